@@ -66,15 +66,31 @@ function listModuleImports(file: SourceFile): readonly { readonly moduleName: st
  */
 const ALLOWED_IMPORTS: Readonly<Record<string, readonly string[]>> = {
   domain: ['domain'],
-  lxd: ['lxd', 'domain', 'messages'],
+  text: ['text', 'domain'],
+  procedures: ['procedures', 'domain', 'text'],
+  planner: ['planner', 'domain', 'procedures'],
+  lxd: ['lxd', 'domain', 'messages', 'text'],
   ports: ['ports', 'domain', 'chat'],
-  messages: ['messages', 'domain'],
-  chat: ['chat', 'domain', 'messages'],
+  messages: ['messages', 'domain', 'planner', 'procedures', 'text'],
+  chat: ['chat', 'domain', 'messages', 'procedures', 'text'],
   report: ['report', 'domain', 'messages'],
-  probe: ['probe', 'domain', 'lxd', 'ports', 'messages'],
-  engine: ['engine', 'domain', 'lxd', 'ports', 'probe', 'messages'],
+  probe: ['probe', 'domain', 'lxd', 'ports', 'messages', 'text'],
+  engine: ['engine', 'domain', 'lxd', 'ports', 'probe', 'messages', 'planner', 'procedures'],
   outbox: ['outbox', 'domain', 'ports', 'messages'],
-  app: ['app', 'domain', 'lxd', 'ports', 'probe', 'engine', 'chat', 'report', 'messages'],
+  app: [
+    'app',
+    'domain',
+    'lxd',
+    'ports',
+    'probe',
+    'engine',
+    'chat',
+    'report',
+    'messages',
+    'planner',
+    'procedures',
+    'text',
+  ],
   commands: ['commands', 'app', 'chat', 'domain'],
   simulator: ['simulator', 'ports', 'domain', 'lxd', 'adapters/sqlite'],
   config: ['config', 'domain', 'messages'],
@@ -113,15 +129,15 @@ const DOMAIN_LAYERS = [
   'run',
   'verification',
   'policy',
-  'strategies',
-  'operations',
-  'planner',
   'watch',
   'incident',
   'json-output',
 ];
 
-const ADAPTER_IMPORTS = ['ports', 'domain', 'lxd', 'chat', 'app', 'messages'];
+/** These modules do no I/O, and are synchronous. */
+const PURE_MODULES = ['domain', 'text', 'procedures', 'planner'];
+
+const ADAPTER_IMPORTS = ['ports', 'domain', 'lxd', 'chat', 'app', 'messages', 'text'];
 /** Code shared by the Slack and Discord adapters. */
 const CHAT_COMMON = 'adapters/chat-common';
 const CHAT_ADAPTERS = ['adapters/slack', 'adapters/discord'];
@@ -152,11 +168,12 @@ const NONDETERMINISM =
   /\bDate\.now\b|\bnew Date\(\s*\)|\bperformance\.now\b|\bsetTimeout\b|\bsetInterval\b|\bsetImmediate\b|\bAbortSignal\.timeout\b|\brandomUUID\b|\brandomBytes\b|\bMath\.random\b|\bprocess\.hrtime\b/;
 
 /**
- * User-facing text belongs in `src/messages`. These files and folders may contain strings that look like prose, for the
- * reason given.
+ * User-facing text belongs in `src/messages`, or in a procedure's `*messages.ts`. These files and folders may contain
+ * strings that look like prose, for the reason given.
  */
 const PROSE_EXCEPTIONS: Readonly<Record<string, string>> = {
   'src/messages/': 'the message catalog',
+  'src/text/': 'phrases that the catalog and the procedures share',
   'src/lxd/legacy-script.ts': 'a shell script that runs on members',
   'src/lxd/step-sql.ts': 'SQL statements',
   'src/lxd/member-commands.ts': 'command names',
@@ -221,6 +238,25 @@ describe('architecture rules', () => {
     expect(violations).toEqual([]);
   });
 
+  test('each procedure has rules and messages, and imports no other procedure', () => {
+    const getFolder = (path: string) => /^src\/procedures\/(?!shared\/)([^/]+)\//.exec(path)?.[1];
+    const files = SOURCES.filter(
+      ({ path }) => path.startsWith('src/procedures/') && path !== 'src/procedures/index.ts',
+    );
+    const violations = files.flatMap((file) =>
+      listModuleImports(file)
+        .filter(({ path }) => ![undefined, getFolder(file.path)].includes(getFolder(path)))
+        .map(({ path }) => `${file.path} imports ${path}`),
+    );
+    expect(violations).toEqual([]);
+    const folders = new Set(files.flatMap(({ path }) => getFolder(path) ?? []));
+    const required = [...folders].flatMap((name) =>
+      ['rules', 'messages'].map((file) => `src/procedures/${name}/${file}.ts`),
+    );
+    expect(required).toContain('src/procedures/hold/rules.ts');
+    expect(required.filter((path) => !existsSync(join(ROOT, path)))).toEqual([]);
+  });
+
   test('ports import only the message model from the chat module', () => {
     const violations = SOURCES.filter((file) => getModule(file.path) === 'ports').flatMap((file) =>
       listModuleImports(file)
@@ -233,7 +269,7 @@ describe('architecture rules', () => {
   test('the simulator does not import the diagnosis, planner or parsers that it is used to test', () => {
     const violations = SOURCES.filter((file) => getModule(file.path) === 'simulator').flatMap((file) =>
       listModuleImports(file)
-        .filter(({ path }) => /src\/(domain\/(diagnosis|planner|strategies)|lxd\/parse)\b/.test(path))
+        .filter(({ path }) => /src\/(domain\/diagnosis|planner|procedures|lxd\/parse)\b/.test(path))
         .map(({ path }) => `${file.path} imports ${path}`),
     );
     expect(violations).toEqual([]);
@@ -252,8 +288,8 @@ describe('architecture rules', () => {
     expect(violations).toEqual([]);
   });
 
-  test('domain imports no package or Node.js module except crypto', () => {
-    const violations = SOURCES.filter((file) => getModule(file.path) === 'domain').flatMap((file) =>
+  test('pure modules import no package or Node.js module except crypto', () => {
+    const violations = SOURCES.filter((file) => PURE_MODULES.includes(getModule(file.path))).flatMap((file) =>
       file.imports
         .filter((name) => !name.startsWith('.') && name !== 'node:crypto')
         .map((name) => `${file.path} imports ${name}`),
@@ -261,7 +297,7 @@ describe('architecture rules', () => {
     expect(violations).toEqual([]);
   });
 
-  test('user-facing text is defined only in src/messages', () => {
+  test('user-facing text is defined only in message files', () => {
     const files = SOURCES.filter(({ path }) => path.startsWith('src/')).map(({ path }) => {
       const prose = findProse(readFileSync(join(ROOT, path), 'utf8'));
       return { path, prose };
@@ -269,7 +305,9 @@ describe('architecture rules', () => {
     const isIn = (path: string, prefixes: readonly string[]): boolean =>
       prefixes.some((prefix) => path.startsWith(prefix));
     const exceptions = Object.keys(PROSE_EXCEPTIONS);
-    const violations = files.filter(({ path }) => !isIn(path, exceptions));
+    const violations = files.filter(
+      ({ path }) => !isIn(path, exceptions) && !/^src\/procedures\/.*messages\.ts$/.test(path),
+    );
     expect(violations.flatMap(({ path, prose }) => prose.map((text) => `${path}: ${text}`))).toEqual([]);
     // Fail on exceptions that no file needs, so that they are removed.
     const filesWithProse = files.filter(({ prose }) => prose.length > 0);
@@ -293,10 +331,10 @@ describe('architecture rules', () => {
     expect(listFilesMatching(/\bsendCleanup\(/)).toEqual(['src/engine/completion/clean-up.ts', 'src/engine/send.ts']);
   });
 
-  test('domain is synchronous', () => {
+  test('pure modules are synchronous', () => {
     const violations = SOURCES.filter(
       (file) =>
-        getModule(file.path) === 'domain' &&
+        PURE_MODULES.includes(getModule(file.path)) &&
         /\basync\s+function|\basync\s*\(|\bPromise\s*[<.(]|\bawait\s+[a-z]+[.(]/.test(file.text),
     );
     expect(violations.map((file) => file.path)).toEqual([]);

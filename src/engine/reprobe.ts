@@ -1,15 +1,15 @@
 /** Probes and diagnoses the cluster for the engine, and builds the planner input from the result. */
 import type { Diagnosis } from '../domain/diagnosis/index.ts';
 import type { ClusterObservation } from '../domain/observation/observation.ts';
-import type { PlanInput } from '../domain/planner/index.ts';
-import { diagnose } from '../domain/planner/triage.ts';
+import type { PlanInput } from '../planner/index.ts';
+import { diagnose } from '../planner/triage.ts';
 import type { Run } from '../domain/run/run.ts';
 import type { RunContext } from './run-context.ts';
 import { isStrategy } from '../domain/enums/strategy-names.ts';
 import type { MaintenanceObservation } from '../domain/observation/maintenance-facts.ts';
 import type { RaftLogObservation } from '../domain/observation/raft-log.ts';
-import { getOperationRules, needsMaintenanceFacts } from '../domain/operations/index.ts';
-import { listSkippedMembers } from '../domain/plan/plan.ts';
+import { getRules } from '../procedures/index.ts';
+import { listSkippedMembers, readProcedure } from '../domain/plan/plan.ts';
 
 /**
  * Probe timeout per member. A process's first probe measures every installed LXD binary, which took 37 s on a two-core
@@ -33,10 +33,11 @@ export async function reprobeCluster({ deps, cluster }: RunContext): Promise<Run
 export async function reprobeForPlan(context: RunContext, { plan }: Run): Promise<RunSnapshot> {
   const { deps, cluster } = context;
   const members = cluster.members.map(({ name }) => name).filter((name) => !listSkippedMembers(plan).includes(name));
-  const needsRaftLogs = plan.operation !== undefined && getOperationRules(plan.operation).needsRaftLogs === true;
+  const procedure = readProcedure(plan);
+  const { needsMaintenanceFacts, needsRaftLogs } = getRules(procedure);
   const [snapshot, maintenance, raftLogs] = await Promise.all([
     reprobeCluster(context),
-    needsMaintenanceFacts(plan.operation) ? deps.maintenance?.read(cluster, members, plan.operation) : undefined,
+    needsMaintenanceFacts?.(procedure) ? deps.maintenance?.read(cluster, members, procedure) : undefined,
     needsRaftLogs ? deps.raftLogs?.read(cluster, members) : undefined,
   ]);
   return { ...snapshot, ...(maintenance && { maintenance }), ...(raftLogs && { raftLogs }) };

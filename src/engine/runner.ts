@@ -3,7 +3,7 @@
  * operator decision, and drains on shutdown. Each run has one worker, and the database decides which of two concurrent
  * starts wins. Methods reject only if the database fails.
  */
-import { withoutMembers } from '../domain/strategies/shared/stale-entries.ts';
+import { withoutMembers } from '../procedures/shared/stale-entries.ts';
 import type { RunId } from '../domain/common/ids.ts';
 import type { RunEvent } from '../domain/message-params/event-payloads.ts';
 import type { ResumeRequest } from '../domain/run/manual-override.ts';

@@ -9,7 +9,7 @@ import type {
 import type { ChangeWindow } from '../domain/observation/cluster-config.ts';
 import type { RefusalReason } from '../domain/plan/refusal.ts';
 import type { AccessReason } from '../domain/policy/policy.ts';
-import { joinSentences } from './grammar.ts';
+import { joinSentences } from '../text/grammar.ts';
 
 export function toAccessRefusalReason({ code, says, named }: AccessReason): RefusalReason {
   return { code, text: formatAccessDenied(says), ...(named === undefined ? {} : { named }) };

@@ -6,9 +6,9 @@ import type { ActionParams, ManualTask, ActiveRun } from '../domain/message-para
 import { formatManualFix } from './manual-fixes.ts';
 import { formatAccessFixes } from './member-access.ts';
 import { formatStepWithCommands } from './remediation-steps.ts';
-import { listAll } from './grammar.ts';
+import { listAll } from '../text/grammar.ts';
 import { type RichText, lxdCommand, richText } from '../domain/common/rich-text.ts';
-import { formatScheduledTime } from './time.ts';
+import { formatScheduledTime } from '../text/time.ts';
 
 /** Formats an action without the Lockstep command that follows it and without a final period. */
 export function formatAction(action: ActionParams): RichText {

@@ -3,7 +3,7 @@ import { assertNever } from '../domain/common/assert-never.ts';
 import { SELF_REFRESH_S } from '../domain/diagnosis/snap.ts';
 import type { VersionCheckReason } from '../domain/diagnosis/version-check-reasons.ts';
 import { formatFindingTitle } from './findings/index.ts';
-import { formatChannels, listTruncated, inflect } from './grammar.ts';
+import { formatChannels, listTruncated, inflect } from '../text/grammar.ts';
 
 export function formatCheckReason(reason: VersionCheckReason): string {
   switch (reason.of) {

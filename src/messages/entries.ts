@@ -3,7 +3,7 @@
  * entries.
  */
 import type { NewTimelineEntry, UnrenderedEntry } from '../domain/timeline/timeline.ts';
-import { listAll } from './grammar.ts';
+import { listAll } from '../text/grammar.ts';
 import { formatIncidentEvent, isIncidentEvent } from './incidents/lifecycle.ts';
 import { formatRunEvents } from './runs/run.ts';
 

@@ -5,8 +5,8 @@ import { toSingleLine } from '../domain/diagnosis/rule-helpers.ts';
 import type { Evidence } from '../domain/finding/finding.ts';
 import type { EvidenceParams, EvidenceParamsByKind } from '../domain/message-params/evidence.ts';
 import { formatClockDistance } from './findings/host.ts';
-import { formatSeconds } from './time.ts';
-import { formatMebibytes, inflect } from './grammar.ts';
+import { formatSeconds } from '../text/time.ts';
+import { formatMebibytes, inflect } from '../text/grammar.ts';
 
 export function formatEvidence({ says }: Pick<Evidence, 'says'>): string {
   return toSingleLine(formatEvidenceLine(says));

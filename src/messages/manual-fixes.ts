@@ -4,8 +4,8 @@ import { type RichText, lxdCommand, richText } from '../domain/common/rich-text.
 import { LOCK_FILE_PATH } from '../domain/diagnosis/lock-files.ts';
 import type { ManualCommandParams, ManualRefreshParams, CountUpdateParams } from '../domain/message-params/actions.ts';
 import { shortTime } from './cards/values.ts';
-import { START_LXD_COMMAND, RESET_AND_START_LXD_COMMAND } from './findings/shell-commands.ts';
-import { listAll } from './grammar.ts';
+import { START_LXD_COMMAND, RESET_AND_START_LXD_COMMAND, buildRefreshCommand } from '../text/shell-commands.ts';
+import { listAll } from '../text/grammar.ts';
 
 export function formatManualFix(fix: ManualCommandParams): RichText {
   switch (fix.of) {
@@ -49,10 +49,6 @@ function formatRefreshCommands({
       return `On ${listAll(members)}: ${buildRefreshCommand(revision, isDevmode)}${revision === null ? revisionNote : ''}`;
     })
     .join('. ');
-}
-
-export function buildRefreshCommand(revision: string | null, isDevmode: boolean): string {
-  return `sudo snap refresh lxd --no-wait --revision=${revision ?? 'N'}${isDevmode ? ' --devmode' : ''}`;
 }
 
 /** The command that sets the healing threshold. It must be run on an online member. */

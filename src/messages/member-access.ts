@@ -2,7 +2,7 @@
 import { assertNever } from '../domain/common/assert-never.ts';
 import type { StepGroup } from '../domain/enums/step-groups.ts';
 import type { AccessProblem } from '../domain/message-params/member-access.ts';
-import { inflect, listAll } from './grammar.ts';
+import { inflect, listAll } from '../text/grammar.ts';
 import type { HostAddress } from '../domain/message-params/actions.ts';
 
 export const PROGRAM_PATH = '/usr/local/bin/lockstep-member';

@@ -2,8 +2,8 @@
 import { assertNever } from '../domain/common/assert-never.ts';
 import type { PlanChangeParams, StepMismatchParams } from '../domain/message-params/run-details.ts';
 import { formatFactChange } from './plans/facts.ts';
-import { formatStepTypeTitle } from './plans/stages.ts';
 import { formatRefusalReason } from './refusals/index.ts';
+import { formatStepTypeTitle } from '../procedures/shared/step-messages.ts';
 
 export function formatPlanChange(changed: PlanChangeParams): string {
   switch (changed.of) {

@@ -1,12 +1,12 @@
 /** Turns the planner's result (a plan or a refusal, with alternatives) into display text. */
 import type { FindingKind } from '../domain/finding/finding-kinds.ts';
 import type { Alternative, PlanResult } from '../domain/plan/plan.ts';
-import type { PlannerResult, StrategyOption, RefusalNextStep } from '../domain/planner/planner-result.ts';
+import type { PlannerResult, StrategyOption, RefusalNextStep } from '../planner/planner-result.ts';
 import { formatNextCommand } from '../domain/finding/remediation.ts';
 import { formatRefusalNextStep } from './actions.ts';
 import { formatRemediation } from './findings/index.ts';
 import { formatRefusalReason } from './refusals/index.ts';
-import { STRATEGY_MESSAGES } from './strategies.ts';
+import { STRATEGY_MESSAGES } from '../procedures/recover/messages.ts';
 import { unprefixedCommand, type RichText, lxdCommand } from '../domain/common/rich-text.ts';
 
 export function formatPlannerResult(answer: PlannerResult): PlanResult {

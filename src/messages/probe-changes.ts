@@ -1,5 +1,5 @@
 /** Timeline entries for what changed between one probe and the next. */
-import { formatDuration } from './time.ts';
+import { formatDuration } from '../text/time.ts';
 import type { MemberState } from '../domain/timeline/timeline.ts';
 
 const MEMBER_STATE_MESSAGES: Readonly<Record<MemberState, string>> = {

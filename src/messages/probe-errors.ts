@@ -20,3 +20,10 @@ export const PROBE_READ_ERRORS = {
   timedOut: () => 'the probe timed out',
   tooLong: () => 'the probe output exceeds the size limit',
 } as const;
+
+export const REMOVAL_READ_ERRORS = {
+  notOnline: (): string => 'LXD is not online',
+  noAnswer: (): string => 'LXD did not respond',
+  malformed: (): string => 'the list of records has an unexpected format',
+  changed: (): string => 'the records changed while they were read',
+};

@@ -21,9 +21,10 @@ import {
   RELOAD_LXD_COMMAND,
   RESET_AND_START_LXD_COMMAND,
   START_LXD_COMMAND,
-} from './findings/shell-commands.ts';
-import { inflect, listAll, listTruncated, lowercaseFirst, plural } from './grammar.ts';
-import { buildRefreshCommand, buildSqlCommand } from './manual-fixes.ts';
+  buildRefreshCommand,
+} from '../text/shell-commands.ts';
+import { inflect, listAll, listTruncated, lowercaseFirst, plural } from '../text/grammar.ts';
+import { buildSqlCommand } from './manual-fixes.ts';
 
 /** `on` is ` on m1 and m2`, or empty for a step without members. */
 const STEP_TITLES: Readonly<Record<RemediationAction, (on: string, names: string) => string>> = {

@@ -8,9 +8,9 @@ import type { Alert } from '../domain/watch/assessment.ts';
 import type { StuckRefresh, WatchNotification } from '../domain/watch/decide.ts';
 import { quoteInput } from './answers/parse-errors.ts';
 import { formatFindingCause, formatRemediationText, formatFindingTitle } from './findings/index.ts';
-import { listAll } from './grammar.ts';
+import { listAll } from '../text/grammar.ts';
 import { formatStepOrder } from './remediation-steps.ts';
-import { formatDuration, formatTimeError } from './time.ts';
+import { formatDuration, formatTimeError } from '../text/time.ts';
 
 type NotificationOfKind<K extends WatchNotification['kind']> = Extract<WatchNotification, { readonly kind: K }>;
 

@@ -1,7 +1,7 @@
 /** Reads from the members, in parallel, what the stop gate or a removal needs beyond the probe. */
 import type { MemberName } from '../domain/common/ids.ts';
 import { err, ok } from '../domain/common/result.ts';
-import type { OperationRequest } from '../domain/message-params/operations.ts';
+import type { ProcedureRequest } from '../domain/message-params/operations.ts';
 import type { ClusterConfig, Member } from '../domain/observation/cluster-config.ts';
 import type { MaintenanceObservation, Reading } from '../domain/observation/maintenance-facts.ts';
 import type { MemberCall } from '../domain/plan/member-call.ts';
@@ -10,7 +10,7 @@ import { parseFrame } from '../lxd/parse/frame.ts';
 import { parseMaintenanceFacts } from '../lxd/parse/maintenance.ts';
 import type { ProbeParts } from '../lxd/parse/part.ts';
 import { parseRemovalFacts } from '../lxd/parse/removal.ts';
-import { MAINTENANCE_READ_ERRORS } from '../messages/stop-gate.ts';
+import { MAINTENANCE_READ_ERRORS } from '../text/stop-gate.ts';
 import type { Ids } from '../ports/system.ts';
 import type { Transport } from '../ports/transport.ts';
 import { classifyExecFailure } from './reachability.ts';
@@ -25,7 +25,7 @@ export interface MaintenanceReader {
   read(
     cluster: ClusterConfig,
     members?: readonly MemberName[],
-    request?: OperationRequest,
+    request?: ProcedureRequest,
   ): Promise<MaintenanceObservation>;
 }
 

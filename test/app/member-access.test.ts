@@ -4,7 +4,7 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { cleanUpStagedFiles, retainStagedFiles } from '../../src/app/staged-snaps/cleanup.ts';
 import { watchOnce } from '../../src/app/watch/watch-once.ts';
 import { assessHealth } from '../../src/domain/diagnosis/health.ts';
-import { diagnose } from '../../src/domain/planner/triage.ts';
+import { diagnose } from '../../src/planner/triage.ts';
 import { INITIAL_WATCH_STATE } from '../../src/domain/watch/watch-state.ts';
 import { formatMissingMembersYaml } from '../../src/messages/findings/membership.ts';
 import { aCluster } from '../support/cluster.ts';

@@ -1,7 +1,7 @@
 /** The metric samples that are recorded for a probe and for a step. */
 import { afterEach, expect, test } from 'vitest';
 import { toProbeSample, toStepSample } from '../../src/app/status/metric-samples.ts';
-import { diagnose } from '../../src/domain/planner/triage.ts';
+import { diagnose } from '../../src/planner/triage.ts';
 import { buildObservation } from '../support/observation.ts';
 import { RELEASES } from '../support/releases.ts';
 import { createWorld } from './world.ts';

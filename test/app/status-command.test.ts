@@ -5,7 +5,7 @@ import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
 import { downgradedAll } from '../support/planning.ts';
 import { createWorld, listData, only, type World } from './world.ts';
 import { assessHealth } from '../../src/domain/diagnosis/health.ts';
-import { diagnose } from '../../src/domain/planner/triage.ts';
+import { diagnose } from '../../src/planner/triage.ts';
 import { assessDiagnosis } from '../../src/domain/watch/assessment.ts';
 
 let world: World;

@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { parseDuration } from '../../src/domain/time/duration.ts';
-import { formatDuration, formatTimeError } from '../../src/messages/time.ts';
+import { formatDuration, formatTimeError } from '../../src/text/time.ts';
 import { parseTimeOrDuration, type TimeError } from '../../src/domain/time/parse-time.ts';
 
 const MINUTE = 60_000;

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { formatRefusedCommandTitle } from '../../src/messages/answers/refusal-titles.ts';
 import { INCIDENT_CARD } from '../../src/messages/cards/incident.ts';
 import { formatProbeProgress } from '../../src/messages/cards/status.ts';
-import { splitSentences } from '../../src/messages/grammar.ts';
+import { splitSentences } from '../../src/text/grammar.ts';
 
 test('the heading of a refusal names the refused command', () => {
   expect(formatRefusedCommandTitle('upgrade', 'prod')).toBe('Cannot upgrade prod');

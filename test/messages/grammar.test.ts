@@ -1,6 +1,6 @@
 /** The grammar helpers from which messages are built. */
 import { expect, test } from 'vitest';
-import { quoteOutput, joinSentences, inflect } from '../../src/messages/grammar.ts';
+import { quoteOutput, joinSentences, inflect } from '../../src/text/grammar.ts';
 
 test('a verb agrees with its count', () => {
   expect([0, 1, 2].map((count) => inflect(count, 'runs', 'run'))).toEqual(['run', 'runs', 'run']);

@@ -14,7 +14,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { DEFER_HEALING_COMMAND, formatRestoreBackupCommand } from '../../src/messages/findings/shell-commands.ts';
+import { DEFER_HEALING_COMMAND, formatRestoreBackupCommand } from '../../src/text/shell-commands.ts';
 import { evaluateShell } from '../support/probe.ts';
 
 const RUN = 'r4k2x9a';

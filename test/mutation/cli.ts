@@ -1,6 +1,6 @@
 /**
  * `npm run mutate [-- --shard N/M] [--only WORD,…] [--most N] [--concurrency N] [--report FILE]` runs Stryker mutation
- * tests on the domain. Shards consist of whole files, balanced by size. Exits 1 if the overall score is below the
+ * tests on diagnosis and planning. Shards consist of whole files, balanced by size. Exits 1 if the overall score is below the
  * limit. `--most` runs at most N tests per test file for each mutant, which is faster and can only lower the score.
  */
 import { copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
@@ -11,7 +11,7 @@ import { parseArgs } from 'node:util';
 import { Stryker } from '@stryker-mutator/core';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
-const DOMAIN = 'src/domain';
+const DECISIONS = ['src/domain', 'src/procedures', 'src/planner'];
 const MIN_SCORE = 85;
 /** Mutant states that count toward the score. Ignored mutants and those that do not compile are excluded. */
 const MUTANT_STATES = ['Killed', 'Timeout', 'Survived', 'NoCoverage'] as const;
@@ -64,9 +64,10 @@ function parseShard(text: string): Shard {
 }
 
 function domainFiles(): readonly string[] {
-  return readdirSync(join(ROOT, DOMAIN), { recursive: true, encoding: 'utf8' })
-    .filter((name) => name.endsWith('.ts'))
-    .map((name) => join(DOMAIN, name))
+  return DECISIONS.flatMap((folder) =>
+    readdirSync(join(ROOT, folder), { recursive: true, encoding: 'utf8' }).map((name) => join(folder, name)),
+  )
+    .filter((name) => name.endsWith('.ts') && !name.endsWith('messages.ts'))
     .sort((a, b) => statSync(join(ROOT, b)).size - statSync(join(ROOT, a)).size);
 }
 

@@ -103,10 +103,10 @@ async function reloadFile(file: string): Promise<unknown> {
 }
 
 function testFiles(): readonly string[] {
-  return readdirSync(join(ROOT, 'test/domain'), { recursive: true, encoding: 'utf8' })
-    .filter((name) => name.endsWith('.test.ts'))
+  return readdirSync(join(ROOT, 'test'), { recursive: true, encoding: 'utf8' })
+    .filter((name) => /^(?:domain|procedures|planner)\/.*\.test\.ts$/.test(name))
     .sort()
-    .map((name) => join(ROOT, 'test/domain', name));
+    .map((name) => join(ROOT, 'test', name));
 }
 
 async function runDry(): Promise<WorkerResponse> {

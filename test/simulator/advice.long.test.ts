@@ -11,7 +11,7 @@ import { expect, test } from 'vitest';
 import { createClock } from '../../src/adapters/system/clock.ts';
 import { createIds } from '../../src/adapters/system/ids.ts';
 import { statusData } from '../../src/chat/views/status.ts';
-import { diagnose } from '../../src/domain/planner/triage.ts';
+import { diagnose } from '../../src/planner/triage.ts';
 import { logPatterns, releaseTable } from '../../src/lxd/data/index.ts';
 import { buildCallScript } from '../../src/lxd/program.ts';
 import type { ExecOutcome, Transport } from '../../src/ports/transport.ts';

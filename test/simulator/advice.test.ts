@@ -5,8 +5,8 @@
 import { expect, test } from 'vitest';
 import { statusData } from '../../src/chat/views/status.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
-import { planRecovery } from '../../src/domain/planner/index.ts';
-import { diagnose } from '../../src/domain/planner/triage.ts';
+import { planRecovery } from '../../src/planner/index.ts';
+import { diagnose } from '../../src/planner/triage.ts';
 import { releaseTable } from '../../src/lxd/data/index.ts';
 import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { bootCluster } from '../../src/simulator/scenario-actions.ts';

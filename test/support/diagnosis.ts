@@ -3,7 +3,7 @@ import { richTextToString } from '../../src/domain/common/rich-text.ts';
 import type { FindingKind } from '../../src/domain/finding/finding-kinds.ts';
 import type { Evidence, Finding } from '../../src/domain/finding/finding.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
-import { diagnose } from '../../src/domain/planner/triage.ts';
+import { diagnose } from '../../src/planner/triage.ts';
 import { formatEvidence } from '../../src/messages/evidence.ts';
 import {
   formatFindingAction,

@@ -9,9 +9,9 @@ import type { OperationRequest } from '../../src/domain/message-params/operation
 import type { BackupPolicy } from '../../src/domain/observation/cluster-config.ts';
 import type { RollbackTarget } from '../../src/domain/plan/effects.ts';
 import type { Plan } from '../../src/domain/plan/plan.ts';
-import { planRecovery } from '../../src/domain/planner/index.ts';
-import { planOperation } from '../../src/domain/planner/plan-operation.ts';
-import { diagnose } from '../../src/domain/planner/triage.ts';
+import { planRecovery } from '../../src/planner/index.ts';
+import { planOperation } from '../../src/planner/plan-operation.ts';
+import { diagnose } from '../../src/planner/triage.ts';
 import { createRun } from '../../src/domain/run/new-run.ts';
 import type { ApprovalRecord, Run } from '../../src/domain/run/run.ts';
 import type { RunnerDeps } from '../../src/engine/deps.ts';

@@ -10,9 +10,9 @@ import type { RemediationStep } from '../../src/domain/finding/remediation-step.
 import { formatNextCommand } from '../../src/domain/finding/remediation.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import type { Plan } from '../../src/domain/plan/plan.ts';
-import type { PlanInput } from '../../src/domain/planner/index.ts';
-import type { PlannerResult } from '../../src/domain/planner/planner-result.ts';
-import { diagnose, type Triage } from '../../src/domain/planner/triage.ts';
+import type { PlanInput } from '../../src/planner/index.ts';
+import type { PlannerResult } from '../../src/planner/planner-result.ts';
+import { diagnose } from '../../src/planner/triage.ts';
 import { formatCheckReason } from '../../src/messages/check-reasons.ts';
 import { formatEvidence } from '../../src/messages/evidence.ts';
 import { formatFindingCause, formatRemediationText, formatFindingTitle } from '../../src/messages/findings/index.ts';
@@ -22,6 +22,7 @@ import { formatStageTitle } from '../../src/messages/plans/stages.ts';
 import { formatStepWithCommands } from '../../src/messages/remediation-steps.ts';
 import { planAndFormat } from './planning.ts';
 import { RELEASES } from './releases.ts';
+import type { Triage } from '../../src/domain/diagnosis/types.ts';
 
 export interface Scenario {
   /** File name of the decision golden. */

@@ -7,17 +7,18 @@ import { requireRunId } from '../../src/domain/common/ids.ts';
 import { richTextToString } from '../../src/domain/common/rich-text.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import type { Plan, PlanResult } from '../../src/domain/plan/plan.ts';
-import { planRecovery, type PlanInput } from '../../src/domain/planner/index.ts';
-import type { PlannerResult } from '../../src/domain/planner/planner-result.ts';
-import { diagnose } from '../../src/domain/planner/triage.ts';
+import { planRecovery, type PlanInput } from '../../src/planner/index.ts';
+import type { PlannerResult } from '../../src/planner/planner-result.ts';
+import { diagnose } from '../../src/planner/triage.ts';
 import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { formatPlannerResult } from '../../src/messages/planner-result.ts';
-import { formatExcludedFollowUp, formatPlan, type PlanText } from '../../src/messages/plans/index.ts';
+import { formatPlan, type PlanText } from '../../src/messages/plans/index.ts';
 import { formatStageTitle } from '../../src/messages/plans/stages.ts';
 import { aCluster } from './cluster.ts';
 import type { MemberSpec, ObservationSpec } from './observation-spec.ts';
 import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from './observation.ts';
 import { RELEASES } from './releases.ts';
+import { formatExcludedFollowUp } from '../../src/procedures/shared/effect-messages.ts';
 
 export const RUN = requireRunId('rtest01');
 

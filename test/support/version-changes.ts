@@ -4,7 +4,7 @@
  */
 import type { BinaryFacts, ClusterObservation, SnapFacts } from '../../src/domain/observation/observation.ts';
 import type { PlanResult } from '../../src/domain/plan/plan.ts';
-import type { PlanInput } from '../../src/domain/planner/index.ts';
+import type { PlanInput } from '../../src/planner/index.ts';
 import { BUILDS, type BuildName } from './builds.ts';
 import { buildObservation, threeMemberSpecs } from './observation.ts';
 import { buildBinaryFacts, type MemberSpec, type ObservationSpec } from './observation-spec.ts';

@@ -4,12 +4,12 @@
  * one of its buttons would show, are suppressed.
  */
 import type { Message } from '../../chat/message.ts';
-import { formatElapsed } from '../../messages/cards/values.ts';
 import type { JsonOutput } from '../../domain/json-output.ts';
 import type { RenderedMessage } from '../../ports/chat.ts';
 import type { Clock } from '../../ports/system.ts';
 import { renderCard, renderMessage, type Layout } from './render.ts';
 import type { Screen } from './screen.ts';
+import { formatElapsed } from '../../text/time.ts';
 
 export type LiveScreen = Pick<Screen, 'hold' | 'live' | 'print'>;
 

@@ -23,7 +23,7 @@ import type { ImageRenderer } from '../../ports/image.ts';
 import type { Metrics } from '../../ports/metrics.ts';
 import type { Store } from '../../ports/store.ts';
 import type { Clock, Ids, Log, Timers } from '../../ports/system.ts';
-import type { OwnHost } from '../../domain/strategies/shared/planner-context.ts';
+import type { OwnHost } from '../../procedures/shared/planner-context.ts';
 import type { MaintenanceReader } from '../../probe/maintenance-reader.ts';
 import type { RaftLogReader } from '../../probe/raft-log-reader.ts';
 import type { MemberReader } from '../../probe/member-reader.ts';

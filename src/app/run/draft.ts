@@ -16,7 +16,6 @@ import {
   formatBlockingRunCommands,
 } from '../../messages/answers/control.ts';
 import { formatLaterStartHint, formatStartTimeError } from '../../messages/answers/start-time.ts';
-import type { UpgradeCardContext } from '../../messages/cards/plan-summary.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import { replyWithProblem, refuse } from '../context/error-replies.ts';
 import { buildClusterRefusal } from '../context/role-checks.ts';
@@ -27,6 +26,7 @@ import { replyWithCardLink } from '../routing/card-link.ts';
 import { buildActionRecord } from '../button-tokens/action-token.ts';
 import { saveRecommendation } from './recommendation.ts';
 import { getApprovalTerms } from '../../domain/policy/policy.ts';
+import type { UpgradeCardContext } from '../../procedures/procedure.ts';
 
 export type AcceptedPlan = Extract<PlanResult, { kind: 'plan' }>;
 

@@ -2,16 +2,16 @@
 import type { Operation } from '../../domain/enums/operation-names.ts';
 import type { OperationRequest } from '../../domain/message-params/operations.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
-import { planOperation } from '../../domain/planner/plan-operation.ts';
+import { planOperation } from '../../planner/plan-operation.ts';
 import { STEP_TYPES } from '../../lxd/steps.ts';
 import { formatRefusedCommandTitle } from '../../messages/answers/refusal-titles.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import { refuse } from '../context/error-replies.ts';
 import { checkBeforeProbe, requestPlan } from './request-plan.ts';
 import type { RunId } from '../../domain/common/ids.ts';
-import { getOperationRules, needsMaintenanceFacts } from '../../domain/operations/index.ts';
-import type { ProbeResult } from '../../domain/planner/inconclusive.ts';
-import type { PlannerResult } from '../../domain/planner/planner-result.ts';
+import { getRules } from '../../procedures/index.ts';
+import type { ProbeResult } from '../../planner/inconclusive.ts';
+import type { PlannerResult } from '../../planner/planner-result.ts';
 import { buildIncidentDetails } from '../incident/incidents.ts';
 
 /** The values of the options that every operation has. */
@@ -53,9 +53,10 @@ export async function planRequestedOperation(
   run: RunId | null,
 ): Promise<PlannerResult> {
   const reached = observation.members.filter(({ facts }) => facts !== null).map(({ member }) => member);
+  const { needsMaintenanceFacts, needsRaftLogs } = getRules(request);
   const maintenance =
-    (needsMaintenanceFacts(request) ? await deps.maintenance?.read(cluster, reached, request) : null) ?? [];
-  const raftLogs = getOperationRules(request).needsRaftLogs ? await deps.raftLogs?.read(cluster, reached) : undefined;
+    (needsMaintenanceFacts?.(request) ? await deps.maintenance?.read(cluster, reached, request) : null) ?? [];
+  const raftLogs = needsRaftLogs ? await deps.raftLogs?.read(cluster, reached) : undefined;
   const settings = { cluster, releases: deps.releases, instances: 'keep', confirmStop: 'at-approval', run } as const;
   const host = deps.ownHost === undefined ? {} : { ownHost: deps.ownHost };
   const facts = { observation, diagnosis, maintenance, ...(raftLogs && { raftLogs }) };

@@ -7,10 +7,10 @@ import { STRATEGIES } from '../../domain/enums/strategy-names.ts';
 import type { RunId } from '../../domain/common/ids.ts';
 import { parseJson } from '../../domain/common/json.ts';
 import type { Alternative } from '../../domain/plan/plan.ts';
-import type { UpgradeCardContext } from '../../messages/cards/plan-summary.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { Store } from '../../ports/store.ts';
 import { STORED_MEMBER, lenientArray } from '../context/stored-schemas.ts';
+import type { UpgradeCardContext } from '../../procedures/procedure.ts';
 
 export interface Recommendation {
   readonly recommended: boolean;

@@ -9,16 +9,15 @@ import { isStrategy, type Strategy } from '../../domain/enums/strategy-names.ts'
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { Refusal } from '../../domain/plan/refusal.ts';
 import { listLockOwners, withoutPreemptedLocks, type PreemptedRun } from '../../domain/plan/take-over.ts';
-import { findFirstStepOperation } from '../../domain/planner/first-step.ts';
-import type { ProbeResult } from '../../domain/planner/inconclusive.ts';
-import { planRecovery, type PlanInput } from '../../domain/planner/index.ts';
-import type { PlannerResult } from '../../domain/planner/planner-result.ts';
-import { diagnose } from '../../domain/planner/triage.ts';
+import { findFirstStepOperation } from '../../planner/remediation/first-step.ts';
+import type { ProbeResult } from '../../planner/inconclusive.ts';
+import { planRecovery, type PlanInput } from '../../planner/index.ts';
+import type { PlannerResult } from '../../planner/planner-result.ts';
+import { diagnose } from '../../planner/triage.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { STEP_TYPES } from '../../lxd/steps.ts';
 import { formatOfRequiresRollback } from '../../messages/answers/control.ts';
 import { formatUnknownMember } from '../../messages/answers/parse-errors.ts';
-import { formatRefusedActionTitle } from '../../messages/answers/refusal-titles.ts';
 import { requireCluster } from '../context/cluster-lookup.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import { refuse, replyWithProblem } from '../context/error-replies.ts';
@@ -28,6 +27,7 @@ import { type OperationValues, planRequestedOperation, requestOperation } from '
 import { findRecommendation } from './recommendation.ts';
 import { checkBeforeProbe, type PlanOptions, requestPlan } from './request-plan.ts';
 import { findRollbackTarget } from './rollback-target.ts';
+import { formatRefusedCommandTitle } from '../../messages/answers/refusal-titles.ts';
 
 export interface RecoverRequest extends PlanOptions {
   readonly strategy: Strategy | null;
@@ -77,7 +77,7 @@ export async function recoverAgain(ctx: CommandContext, { id, cluster, strategy,
 }
 
 export async function recover(ctx: CommandContext, cluster: ClusterConfig, request: RecoverRequest): Promise<void> {
-  const title = formatRefusedActionTitle('recover', cluster.name);
+  const title = formatRefusedCommandTitle('recover', cluster.name);
   const refusal = (await checkBeforeProbe(ctx, cluster, request)) ?? checkRollbackOption(cluster, request);
   if (refusal !== null) return refuse(ctx, title, refusal);
   const undo = request.of === null ? ok(null) : await findRollbackTarget(ctx, cluster, request.of);

@@ -1,7 +1,7 @@
 /** The buttons that a run shows in its current state, and the action behind each token. */
 import type { Action, InputPrompt } from '../../chat/message.ts';
 import { buildReplanCommand } from '../../messages/cards/values.ts';
-import { declaresDead, requiresBreakGlass } from '../../domain/plan/plan.ts';
+import { requiresBreakGlass } from '../../domain/plan/plan.ts';
 import { findApprovalRequest } from '../../domain/run/admission.ts';
 import {
   isScheduled,
@@ -31,6 +31,7 @@ import {
 } from '../../messages/answers/buttons.ts';
 import { buildCommandActions, type CommandButton } from '../button-tokens/command-button.ts';
 import { deriveActionToken, type ButtonAction } from '../button-tokens/action-token.ts';
+import { declaresDead } from '../../domain/enums/operation-names.ts';
 
 interface RunButton extends Omit<Action, 'token'> {
   readonly meaning: ButtonAction;

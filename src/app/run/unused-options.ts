@@ -2,7 +2,7 @@
 import type { Problem } from '../../domain/common/problem.ts';
 import { unprefixedCommand } from '../../domain/common/rich-text.ts';
 import { formatAbortsOne, formatOptionUnusedByStrategy } from '../../messages/answers/parse-errors.ts';
-import { formatOptionUnusedWithDead } from '../../messages/operations/recover-quorum.ts';
+import { formatOptionUnusedWithDead } from '../../procedures/recover-quorum/messages.ts';
 import { quoteIfNeeded } from '../parser/command-definition.ts';
 
 interface RecoverOptions {

@@ -6,7 +6,6 @@
 import { probeFinishedMessage, probingMessage } from '../../chat/views/status.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { ClusterObservation } from '../../domain/observation/observation.ts';
-import type { Triage } from '../../domain/planner/triage.ts';
 import type { RenderedMessage } from '../../ports/chat.ts';
 import { isTransientStoreError } from '../../ports/store.ts';
 import type { ProbeAttempt } from '../../messages/cards/status.ts';
@@ -14,6 +13,7 @@ import type { CommandContext } from '../context/command-context.ts';
 import type { AppDeps } from '../context/deps.ts';
 import { recordProbe } from './record-probe.ts';
 import { probeCluster, type ProbePolicy, REPORT_POLICY } from './probe-cluster.ts';
+import type { Triage } from '../../domain/diagnosis/types.ts';
 
 export interface ClusterInspection {
   readonly cluster: ClusterConfig;

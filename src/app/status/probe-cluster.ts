@@ -2,12 +2,13 @@
 import type { RefusalCode } from '../../domain/enums/refusal-codes.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { ClusterObservation, MemberObservation } from '../../domain/observation/observation.ts';
-import { isProbeIncomplete, isRefusalInconclusive, type ProbeResult } from '../../domain/planner/inconclusive.ts';
-import { diagnose, type Triage } from '../../domain/planner/triage.ts';
+import { isProbeIncomplete, isRefusalInconclusive, type ProbeResult } from '../../planner/inconclusive.ts';
+import { diagnose } from '../../planner/triage.ts';
 import { RUN_PROBE_TIMEOUT_MS } from '../../engine/reprobe.ts';
 import { PROBE_TIMEOUT_MS } from '../../probe/prober.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import type { AppDeps } from '../context/deps.ts';
+import type { Triage } from '../../domain/diagnosis/types.ts';
 
 export interface ProbePolicy {
   /** Timeout for one probe of one member. */

@@ -7,9 +7,8 @@ import { explanationData, explanationMessage, THREAD_DEPTH, FULL_DEPTH } from '.
 import { commandsAfterExplanation, commandsAfterStatus } from '../../chat/views/next-commands.ts';
 import { historyMessage } from '../../chat/views/status-history.ts';
 import { statusData, statusMessage } from '../../chat/views/status.ts';
-import type { Diagnosis } from '../../domain/diagnosis/types.ts';
-import { adaptAdvice } from '../../domain/planner/adapt-advice.ts';
-import type { Triage } from '../../domain/planner/triage.ts';
+import type { Diagnosis, Triage } from '../../domain/diagnosis/types.ts';
+import { adaptAdvice } from '../../planner/remediation/adapt-advice.ts';
 import { computeHistory } from '../../domain/watch/availability.ts';
 import { selectClusters } from '../context/cluster-lookup.ts';
 import type { CommandContext } from '../context/command-context.ts';

@@ -4,8 +4,8 @@ import type { Diagnosis } from '../../domain/diagnosis/types.ts';
 import type { ClusterConfig, Member } from '../../domain/observation/cluster-config.ts';
 import type { ClusterObservation } from '../../domain/observation/observation.ts';
 import type { UpdateCheckResult, ChannelHead } from '../../domain/observation/snap-updates.ts';
-import { resolveRequestedTarget } from '../../domain/strategies/shared/target-build.ts';
-import { buildPlannerContext } from '../../domain/strategies/shared/planner-context.ts';
+import { resolveRequestedTarget } from '../../procedures/shared/target-build.ts';
+import { buildPlannerContext } from '../../procedures/shared/planner-context.ts';
 import type { AppDeps } from '../context/deps.ts';
 import type { UpgradeCandidates } from './choose-revision.ts';
 

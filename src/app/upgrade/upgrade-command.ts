@@ -12,14 +12,13 @@ import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { StagingStatus } from '../../domain/observation/snap-updates.ts';
 import type { PlanResult } from '../../domain/plan/plan.ts';
 import type { Refusal, RefusalReason } from '../../domain/plan/refusal.ts';
-import type { ProbeResult } from '../../domain/planner/inconclusive.ts';
-import { planRecovery } from '../../domain/planner/index.ts';
+import type { ProbeResult } from '../../planner/inconclusive.ts';
+import { planRecovery } from '../../planner/index.ts';
 import { predictDowntime } from '../../domain/run/downtime.ts';
 import type { Run } from '../../domain/run/run.ts';
-import { withoutMembers, withoutStaleEntries } from '../../domain/strategies/shared/stale-entries.ts';
+import { withoutMembers, withoutStaleEntries } from '../../procedures/shared/stale-entries.ts';
 import { STEP_TYPES } from '../../lxd/steps.ts';
 import { compilePlan } from '../../lxd/compile.ts';
-import { formatRefusedActionTitle } from '../../messages/answers/refusal-titles.ts';
 import {
   formatFixAndRetryHint,
   type UpgradeTargetError,
@@ -28,10 +27,9 @@ import {
   formatSnapFileMismatch,
 } from '../../messages/answers/upgrade.ts';
 import { STAGING_CARD } from '../../messages/cards/staging.ts';
-import { shortVersion } from '../../messages/cards/values.ts';
 import { formatPlannerResult } from '../../messages/planner-result.ts';
 import { formatStagingFailure } from '../../messages/staging.ts';
-import { formatScheduledTime } from '../../messages/time.ts';
+import { formatScheduledTime } from '../../text/time.ts';
 import { raceWithAbort } from '../../ports/abortable.ts';
 import type { RenderedMessage } from '../../ports/chat.ts';
 import { requireCluster } from '../context/cluster-lookup.ts';
@@ -52,6 +50,8 @@ import { chooseTarget, type UpgradeCandidates, type UpgradeTarget } from './choo
 import { fetchUpgradeCandidates } from './fetch-candidates.ts';
 import { beginPreparation, endPreparation } from './preparations.ts';
 import { createProgressCard } from './progress-card.ts';
+import { shortVersion } from '../../text/grammar.ts';
+import { formatRefusedCommandTitle } from '../../messages/answers/refusal-titles.ts';
 
 export interface UpgradeRequest {
   /** A version, revision or channel. Null selects the latest release in the tracked channel. */
@@ -379,5 +379,5 @@ async function refusePlan(
 }
 
 function formatRefusalTitle({ name }: ClusterConfig): string {
-  return formatRefusedActionTitle('upgrade', name);
+  return formatRefusedCommandTitle('upgrade', name);
 }

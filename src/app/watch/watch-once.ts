@@ -5,9 +5,9 @@
 import type { ClusterName } from '../../domain/common/ids.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { Finding } from '../../domain/finding/finding.ts';
-import { withReadOnlyAdvice } from '../../domain/planner/access.ts';
-import { dropRefusedOperation } from '../../domain/planner/adapt-advice.ts';
-import { diagnose } from '../../domain/planner/triage.ts';
+import { withReadOnlyAdvice } from '../../planner/access.ts';
+import { dropRefusedOperation } from '../../planner/remediation/adapt-advice.ts';
+import { diagnose } from '../../planner/triage.ts';
 import { isRunInProgress } from '../../domain/run/run.ts';
 import { type Assessment, assessDiagnosis, type Alert } from '../../domain/watch/assessment.ts';
 import { decideNotifications, type WatchConditions, resetAfterRecovery } from '../../domain/watch/decide.ts';

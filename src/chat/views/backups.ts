@@ -4,7 +4,7 @@ import type { StepNote } from '../../domain/message-params/run-details.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { BACKUP_TABLE } from '../../messages/cards/run.ts';
 import { isoTime } from '../../messages/cards/values.ts';
-import { formatDuration } from '../../messages/time.ts';
+import { formatDuration } from '../../text/time.ts';
 import { code, table } from '../build.ts';
 import type { Block } from '../message.ts';
 

@@ -3,7 +3,7 @@ import { CHECK_IDS } from '../../domain/enums/check-ids.ts';
 import type { CheckResult, MemberChecks } from '../../domain/finding/checks.ts';
 import type { MemberChecksData } from '../../domain/json-output.ts';
 import { CHECK_LABELS, CHECK_MATRIX } from '../../messages/cards/status.ts';
-import { listTruncated } from '../../messages/grammar.ts';
+import { listTruncated } from '../../text/grammar.ts';
 import { note, table, text } from '../build.ts';
 import type { Block } from '../message.ts';
 

@@ -5,7 +5,7 @@ import { takeFitting, MAX_CARD_LINES, PHONE_WIDTH } from '../budget.ts';
 import { verbatim, heading, message, nextCommand, note, table, text } from '../build.ts';
 import type { Block, Message, Tone } from '../message.ts';
 import { DOCTOR_CARD } from '../../messages/cards/answers.ts';
-import { truncateSentences } from '../../messages/grammar.ts';
+import { truncateSentences } from '../../text/grammar.ts';
 
 export interface DoctorCheck {
   readonly id: string;

@@ -5,7 +5,6 @@
  */
 import type { ExplanationData } from '../../domain/json-output.ts';
 import type { Evidence, Finding } from '../../domain/finding/finding.ts';
-import type { Triage } from '../../domain/planner/triage.ts';
 import {
   formatRemediation,
   formatFindingCause,
@@ -14,7 +13,7 @@ import {
 } from '../../messages/findings/index.ts';
 import { formatMissingMembersYaml } from '../../messages/findings/membership.ts';
 import { formatEvidence } from '../../messages/evidence.ts';
-import { splitSentences, listAll } from '../../messages/grammar.ts';
+import { splitSentences, listAll } from '../../text/grammar.ts';
 import { verbatim, code, divider, heading, message, note, strong, text, richTextParts } from '../build.ts';
 import type { Action, Block, Message } from '../message.ts';
 import { isoTime, SEVERITY_SYMBOLS, shortTime } from '../../messages/cards/values.ts';
@@ -24,6 +23,7 @@ import { getDiagnosisTone } from './status.ts';
 import { EXPLANATION_CARD } from '../../messages/cards/status.ts';
 import { REMEDIATION_CARD } from '../../messages/remediation-steps.ts';
 import { getUrgency } from '../../domain/finding/checks.ts';
+import type { Triage } from '../../domain/diagnosis/types.ts';
 
 /** Maximum number of evidence lines and API extension names shown per finding. */
 export interface ExplanationDepth {

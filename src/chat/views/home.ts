@@ -5,12 +5,11 @@
 import type { Incident } from '../../domain/incident/incident.ts';
 import type { Run } from '../../domain/run/run.ts';
 import type { MemberState } from '../../domain/timeline/timeline.ts';
-import { formatStrategyName } from '../../messages/strategies.ts';
 import { divider, heading, message, mono, note, strong, text, time } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
-import { formatDuration } from '../../messages/time.ts';
-import { formatRunState } from '../../messages/cards/values.ts';
-import { listAll } from '../../messages/grammar.ts';
+import { formatDuration } from '../../text/time.ts';
+import { formatRunState, formatStrategyName } from '../../messages/cards/values.ts';
+import { listAll } from '../../text/grammar.ts';
 import { HOME_PAGE } from '../../messages/cards/status.ts';
 
 export interface HomeView {

@@ -3,7 +3,7 @@ import type { IncidentData, IncidentsData } from '../../domain/json-output.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { Incident, Attribution } from '../../domain/incident/incident.ts';
 import { isPending, type Run } from '../../domain/run/run.ts';
-import { truncateSentences } from '../../messages/grammar.ts';
+import { truncateSentences } from '../../text/grammar.ts';
 import { heading, message, nextCommand, note, table, text, type Part } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
 import { clockTime, isoTime, shortTime } from '../../messages/cards/values.ts';

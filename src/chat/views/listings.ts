@@ -26,8 +26,8 @@ import {
   WARNINGS_CARD,
   type ListingSubject,
 } from '../../messages/cards/listings.ts';
-import { clockTime, DAEMON_LABELS, isoTime, orUnknown, shortVersion } from '../../messages/cards/values.ts';
-import { listTruncated } from '../../messages/grammar.ts';
+import { clockTime, DAEMON_LABELS, isoTime, orUnknown } from '../../messages/cards/values.ts';
+import { listTruncated, shortVersion } from '../../text/grammar.ts';
 import { heading, message, nextStepBlock, note, table, text } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
 import { gridLines } from '../table.ts';

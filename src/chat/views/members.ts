@@ -5,7 +5,7 @@ import type { DaemonStateData } from '../../domain/json-output.ts';
 import type { MemberAssessment } from '../../domain/diagnosis/types.ts';
 import { parseReleaseVersion } from '../../domain/observation/release.ts';
 import { DAEMON_LABELS } from '../../messages/cards/values.ts';
-import { plural } from '../../messages/grammar.ts';
+import { plural } from '../../text/grammar.ts';
 import { MEMBER_TABLE } from '../../messages/cards/status.ts';
 
 /** Maximum number of rows. If there are more groups, the last row summarizes the rest. */

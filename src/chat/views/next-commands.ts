@@ -1,7 +1,7 @@
 /** Chooses the commands to suggest after `status` and `explain`, based on the first step of the remediation list. */
 import { formatNextCommand } from '../../domain/finding/remediation.ts';
-import type { Triage } from '../../domain/planner/triage.ts';
 import type { ActiveRun } from '../../domain/message-params/actions.ts';
+import type { Triage } from '../../domain/diagnosis/types.ts';
 
 type Advice = Pick<Triage, 'findings' | 'remediation'>;
 

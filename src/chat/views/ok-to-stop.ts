@@ -10,7 +10,7 @@ import {
   formatStopBlocker,
   formatStopBlockers,
   formatStopNote,
-} from '../../messages/stop-gate.ts';
+} from '../../text/stop-gate.ts';
 import { fields, heading, message, nextCommand, note, text } from '../build.ts';
 import type { Message } from '../message.ts';
 

@@ -5,17 +5,18 @@
 import type { StepParams } from '../../domain/enums/step-kinds.ts';
 import { isBreakGlass } from '../../domain/enums/strategy-names.ts';
 import type { PlanData } from '../../domain/json-output.ts';
-import { listDeadMembers, requiresBreakGlass, type Alternative, type Plan } from '../../domain/plan/plan.ts';
+import {
+  listDeadMembers,
+  requiresBreakGlass,
+  type Alternative,
+  type Plan,
+  readProcedure,
+} from '../../domain/plan/plan.ts';
 import { splitCodeHash, type CompiledStep, type PlanStep } from '../../domain/plan/step.ts';
 import type { InvalidatedApproval } from '../../domain/policy/approval-validity.ts';
 import type { ApprovalRecord } from '../../domain/run/run.ts';
 import { formatInvalidatedApprovals } from '../../messages/access.ts';
-import {
-  summarizeConsequences,
-  type SummaryLine,
-  summarizePlan,
-  type UpgradeCardContext,
-} from '../../messages/cards/plan-summary.ts';
+import { summarizeConsequences, type SummaryLine, summarizePlan } from '../../messages/cards/plan-summary.ts';
 import {
   formatApprovalHeadline,
   formatApproveCommand,
@@ -25,13 +26,12 @@ import {
   formatRequester,
   PLAN_CARD,
 } from '../../messages/cards/plan.ts';
-import { clockTime, isoTime } from '../../messages/cards/values.ts';
-import { listAll } from '../../messages/grammar.ts';
+import { clockTime, isoTime, formatStrategySummary } from '../../messages/cards/values.ts';
+import { listAll } from '../../text/grammar.ts';
 import { formatPlan } from '../../messages/plans/index.ts';
 import { formatStageTitle } from '../../messages/plans/stages.ts';
 import { formatTakeover } from '../../messages/plans/take-over.ts';
-import { formatStrategySummary } from '../../messages/strategies.ts';
-import { formatScheduledTime, formatDuration } from '../../messages/time.ts';
+import { formatScheduledTime, formatDuration } from '../../text/time.ts';
 import {
   richTextParts,
   code,
@@ -49,7 +49,8 @@ import {
   type Part,
 } from '../build.ts';
 import type { Action, Block, Message } from '../message.ts';
-import { formatOperationCommand } from '../../domain/message-params/operations.ts';
+import { formatRequestCommand } from '../../domain/message-params/operations.ts';
+import type { UpgradeCardContext } from '../../procedures/procedure.ts';
 
 export interface PlanView {
   /** The run ID, or null for a dry run. */
@@ -347,16 +348,11 @@ function approverParts({ approvers, approvals, plan, allowRequester, requestedBy
 function buildRequestCommand(plan: Plan): string {
   const { to, undoes, instancesPolicy, startsAt, takesOver } = plan;
   return [
-    buildBaseCommand(plan),
+    formatRequestCommand(plan.cluster, readProcedure(plan)),
     ...(to === undefined ? [] : [`--to ${to}`]),
     ...(undoes === undefined ? [] : [`--of ${undoes.run}`]),
     ...(instancesPolicy === 'keep' ? [] : [`--instances ${instancesPolicy}`]),
     ...(startsAt === undefined ? [] : [`--at "${formatScheduledTime(startsAt)}"`]),
     ...(takesOver === undefined ? [] : ['--take-over']),
   ].join(' ');
-}
-
-function buildBaseCommand({ cluster, strategy, operation }: Plan): string {
-  if (operation !== undefined) return formatOperationCommand(cluster, operation);
-  return strategy === 'upgrade' ? `upgrade ${cluster}` : `recover ${cluster} --strategy ${strategy}`;
 }

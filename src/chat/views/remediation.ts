@@ -4,7 +4,7 @@ import { unblocksRuns, type RemediationStep } from '../../domain/finding/remedia
 import { formatNextCommand } from '../../domain/finding/remediation.ts';
 import type { RemediationStepData } from '../../domain/json-output.ts';
 import { formatRemediation } from '../../messages/findings/index.ts';
-import { lowercaseFirst } from '../../messages/grammar.ts';
+import { lowercaseFirst } from '../../text/grammar.ts';
 import {
   formatOperationLead,
   formatShellCommand,

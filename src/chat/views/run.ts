@@ -4,7 +4,7 @@
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { joinRichText, richTextToString, truncateRichText } from '../../domain/common/rich-text.ts';
 import type { RunData, RunsData } from '../../domain/json-output.ts';
-import { requiresBreakGlass } from '../../domain/plan/plan.ts';
+import { requiresBreakGlass, readProcedure } from '../../domain/plan/plan.ts';
 import { formatApproveCommand } from '../../messages/cards/plan.ts';
 import { findApprovalRequest } from '../../domain/run/admission.ts';
 import { listHostProgress } from '../../domain/run/host-progress.ts';
@@ -22,22 +22,18 @@ import {
 } from '../../messages/cards/run.ts';
 import {
   buildReplanCommand,
-  formatElapsed,
   isoTime,
   shortTime,
   formatRunState,
   STEP_LABELS,
+  formatStrategySummary,
 } from '../../messages/cards/values.ts';
-import { listTruncated, splitSentences } from '../../messages/grammar.ts';
-import { getOperationMessages } from '../../messages/operations/index.ts';
-import type { FollowUp } from '../../messages/operations/types.ts';
-import { formatHostProgress, HOST_PROGRESS_COLUMNS } from '../../messages/operations/reboot.ts';
-import { formatExcludedFollowUp } from '../../messages/plans/index.ts';
+import { listTruncated, splitSentences } from '../../text/grammar.ts';
+import { formatHostProgress, HOST_PROGRESS_COLUMNS } from '../../procedures/reboot/messages.ts';
 import { formatStageTitle } from '../../messages/plans/stages.ts';
 import { formatRunEventsForCard } from '../../messages/runs/run.ts';
 import { formatStepNote } from '../../messages/runs/step.ts';
-import { formatScheduledTime, formatDuration } from '../../messages/time.ts';
-import { formatStrategySummary } from '../../messages/strategies.ts';
+import { formatScheduledTime, formatDuration, formatElapsed } from '../../text/time.ts';
 import { takeFitting } from '../budget.ts';
 import {
   code,
@@ -56,6 +52,9 @@ import type { Action, Block, Message, Tone } from '../message.ts';
 import { backupBlocks, listBackups } from './backups.ts';
 import { consequenceBlocks, commandBlocks, type ListStepSql } from './plan.ts';
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
+import { formatExcludedFollowUp } from '../../procedures/shared/effect-messages.ts';
+import type { FollowUp } from '../../procedures/procedure.ts';
+import { getMessages } from '../../procedures/index.ts';
 
 export function runData(run: Run): RunData {
   return {
@@ -313,9 +312,10 @@ export function getRunTone(run: Run): Tone {
   return tone === 'good' ? 'warning' : tone === 'info' ? 'danger' : tone;
 }
 
-function findFollowUp({ cluster, state, plan: { operation } }: Run): FollowUp | undefined {
-  if (operation === undefined || (state !== 'succeeded' && state !== 'accepted')) return undefined;
-  return getOperationMessages(operation).followUp?.(cluster, operation);
+function findFollowUp({ cluster, state, plan }: Run): FollowUp | undefined {
+  if (state !== 'succeeded' && state !== 'accepted') return undefined;
+  const procedure = readProcedure(plan);
+  return getMessages(procedure).followUp?.(cluster, procedure);
 }
 
 function excludedMemberBlocks(run: Run): readonly Block[] {
@@ -325,9 +325,10 @@ function excludedMemberBlocks(run: Run): readonly Block[] {
   return plan.givenUp === undefined ? [] : [text(strong(RUN_CARD.followUp()), formatExcludedFollowUp(plan.givenUp))];
 }
 
-function resultBlocks({ plan: { operation }, state, steps }: Run): readonly Block[] {
-  if (operation === undefined || (state !== 'succeeded' && state !== 'accepted')) return [];
-  const result = getOperationMessages(operation).result?.(operation, steps);
+function resultBlocks({ plan, state, steps }: Run): readonly Block[] {
+  if (state !== 'succeeded' && state !== 'accepted') return [];
+  const procedure = readProcedure(plan);
+  const result = getMessages(procedure).result?.(procedure, steps);
   return result === undefined ? [] : [text(result)];
 }
 

@@ -6,7 +6,7 @@ import type { MemberName } from '../../domain/common/ids.ts';
 import type { StagingStatus } from '../../domain/observation/snap-updates.ts';
 import { fields, heading, message, nextCommand, note, text } from '../build.ts';
 import type { Action, Message } from '../message.ts';
-import { listAll, plural } from '../../messages/grammar.ts';
+import { listAll, plural } from '../../text/grammar.ts';
 import { PREVIEW_CARD, STAGING_CARD } from '../../messages/cards/staging.ts';
 import type { UpgradePreviewData } from '../../domain/json-output.ts';
 

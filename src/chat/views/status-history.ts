@@ -5,7 +5,7 @@ import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
 import type { AvailabilityHistory } from '../../domain/watch/availability.ts';
 import { formatEarlierEntries, HISTORY_CARD, formatAvailability } from '../../messages/cards/status.ts';
 import { shortTime } from '../../messages/cards/values.ts';
-import { formatDuration } from '../../messages/time.ts';
+import { formatDuration } from '../../text/time.ts';
 import { heading, message, note, table, text } from '../build.ts';
 import type { Block, Message } from '../message.ts';
 

@@ -4,19 +4,18 @@
  */
 import type { StatusData } from '../../domain/json-output.ts';
 import { isHealthy, listStaleEntries } from '../../domain/diagnosis/health.ts';
-import type { Diagnosis, MemberAssessment } from '../../domain/diagnosis/types.ts';
+import type { Diagnosis, MemberAssessment, Triage } from '../../domain/diagnosis/types.ts';
 import type { FindingKind } from '../../domain/finding/finding-kinds.ts';
 import type { Finding } from '../../domain/finding/finding.ts';
-import type { Triage } from '../../domain/planner/triage.ts';
 import { parseReleaseVersion } from '../../domain/observation/release.ts';
 import { formatPlainFindingTitle, formatFindingTitle } from '../../messages/findings/index.ts';
 import { formatMissingMembersYaml } from '../../messages/findings/membership.ts';
 import { takeFitting, countPhoneLines, PHONE_WIDTH } from '../budget.ts';
-import { truncateSentences } from '../../messages/grammar.ts';
+import { truncateSentences } from '../../text/grammar.ts';
 import { mono, people, verbatim, heading, message, note, richTextParts, table, text } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
 import { clockTime, isoTime } from '../../messages/cards/values.ts';
-import { formatDuration } from '../../messages/time.ts';
+import { formatDuration } from '../../text/time.ts';
 import { formatOutageHeadline, isOffline, listMemberStates } from '../../messages/cards/headline.ts';
 import { checksData } from './checks.ts';
 import { remediationData, remediationSummaryBlocks } from './remediation.ts';

@@ -6,7 +6,7 @@ import { orderTimeline, type OrderedEntry } from '../../domain/timeline/timeline
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
 import { formatTimelineEntry } from '../../messages/runs/run.ts';
 import { formatEntryNumbers } from '../../messages/entries.ts';
-import { truncateSentences, plural } from '../../messages/grammar.ts';
+import { truncateSentences, plural } from '../../text/grammar.ts';
 import {
   code,
   heading,
@@ -22,7 +22,7 @@ import {
   richTextParts,
 } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
-import { formatDuration } from '../../messages/time.ts';
+import { formatDuration } from '../../text/time.ts';
 import { isoTime, shortTime } from '../../messages/cards/values.ts';
 import { TIMELINE_CARD } from '../../messages/cards/timeline.ts';
 import { joinRichText, richTextToString } from '../../domain/common/rich-text.ts';

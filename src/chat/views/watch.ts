@@ -2,7 +2,7 @@
 import type { WatchData } from '../../domain/json-output.ts';
 import { heading, message, nextCommand, note, table } from '../build.ts';
 import type { Message } from '../message.ts';
-import { formatDuration } from '../../messages/time.ts';
+import { formatDuration } from '../../text/time.ts';
 import { isoTime, shortTime } from '../../messages/cards/values.ts';
 import { WATCH_CARD } from '../../messages/cards/status.ts';
 

@@ -6,6 +6,7 @@ import type { MemberName } from '../common/ids.ts';
 import type { MemberChecks } from '../finding/checks.ts';
 import type { Finding } from '../finding/finding.ts';
 import type { NodeRow, NodesTable, DaemonPhase } from '../observation/observation.ts';
+import type { RemediationStep } from '../finding/remediation-step.ts';
 
 /**
  * The source of an installed binary's API extension count, most reliable first: measured in the binary, reported by its
@@ -67,4 +68,9 @@ export interface Diagnosis {
   readonly rows: ChosenNodesTable | null;
   /** One entry per configured member, in configuration order. */
   readonly members: readonly MemberAssessment[];
+}
+
+export interface Triage extends Diagnosis {
+  /** The cluster's one ordered list of things to do. Empty if there is nothing to do. */
+  readonly remediation: readonly RemediationStep[];
 }

@@ -1,6 +1,6 @@
 /**
  * The names of the operations, which are also their commands. They are public and stored with each run. The rules are in
- * `domain/operations`.
+ * `procedures`.
  */
 import { STRATEGIES, type Strategy } from './strategy-names.ts';
 
@@ -29,4 +29,22 @@ export const RUN_TYPES = [...STRATEGIES, ...OPERATIONS] as const;
 /** Whether this version knows the operation. A stored run may have one from a newer Lockstep. */
 export function isOperation(name: string): name is Operation {
   return OPERATIONS.some((operation) => operation === name);
+}
+
+const DECLARES_DEAD: Readonly<Record<Operation, boolean>> = {
+  restart: false,
+  hold: false,
+  unhold: false,
+  evacuate: false,
+  restore: false,
+  reboot: false,
+  resync: false,
+  'renew-certificate': false,
+  remove: true,
+  'recover-quorum': true,
+};
+
+/** Whether runs of this type give members up as dead, which cannot be undone. */
+export function declaresDead(type: string): boolean {
+  return isOperation(type) && DECLARES_DEAD[type];
 }

@@ -1,4 +1,4 @@
-/** The names of the strategies. They are public and stored with each run. The rules are in `domain/strategies`. */
+/** The names of the strategies. They are public and stored with each run. The rules are in `procedures`. */
 
 /** In order of preference: if several strategies can be selected automatically, the first is recommended. */
 export const STRATEGIES = [
@@ -14,6 +14,8 @@ export const STRATEGIES = [
 
 export type Strategy = (typeof STRATEGIES)[number];
 
+export type Recovery = Exclude<Strategy, 'upgrade'>;
+
 /** Whether this version knows the strategy. A stored run may use one from a newer Lockstep. */
 export function isStrategy(name: string): name is Strategy {
   return STRATEGIES.some((strategy) => strategy === name);
@@ -22,4 +24,9 @@ export function isStrategy(name: string): name is Strategy {
 /** Whether the strategy requires break-glass approval: one user from the break-glass list, with a reason. */
 export function isBreakGlass(strategy: string): boolean {
   return strategy === 'unblock-dead-row';
+}
+
+/** Whether `recover` plans the strategy. */
+export function isRecovery(name: string): name is Recovery {
+  return isStrategy(name) && name !== 'upgrade';
 }

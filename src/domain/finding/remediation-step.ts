@@ -1,4 +1,4 @@
-/** One step of a cluster's remediation list. `src/domain/planner/remediation-list.ts` builds and orders the list. */
+/** One step of a cluster's remediation list. `src/planner/remediation` builds and orders the list. */
 import type { MemberName } from '../common/ids.ts';
 import type { Need } from '../enums/remediation-actions.ts';
 import type { NextCommand, RemediationStepParams } from '../message-params/actions.ts';

@@ -3,7 +3,7 @@
  * the plan's digest and stay in the database, so fields may only be added.
  */
 import type { MemberName } from '../common/ids.ts';
-import type { Operation } from '../enums/operation-names.ts';
+import type { Operation, RunType } from '../enums/operation-names.ts';
 import type { CertificateTypes } from './certificate.ts';
 import type { EvacuateTypes, RebootTypes, RestoreTypes } from './evacuation.ts';
 import type { HoldTypes } from './hold.ts';
@@ -11,9 +11,13 @@ import type { RemoveTypes } from './removal.ts';
 import type { RecoverQuorumTypes } from './recover-quorum.ts';
 import type { RestartTypes } from './restart.ts';
 import type { ResyncTypes } from './resync.ts';
+import { type Strategy, isRecovery } from '../enums/strategy-names.ts';
 
-/** For each operation, `options` are the options of its command, and `details` is what the planner worked out. */
-interface OperationTypes {
+/**
+ * For each operation, `options` are the options of its command, and `details` is what the planner worked out. A
+ * strategy has neither, because its plan has fields for them.
+ */
+interface ProcedureTypes extends Record<Strategy, { readonly options: object; readonly details: null }> {
   restart: RestartTypes;
   hold: HoldTypes;
   unhold: HoldTypes;
@@ -29,21 +33,29 @@ interface OperationTypes {
 /** The options of a command as typed: `true` for a flag. An omitted option is absent. */
 type CommandOptions = { readonly [name: string]: string | true };
 
-export interface OperationRequest<N extends Operation = Operation> {
+export interface ProcedureRequest<N extends RunType = RunType> {
   readonly name: N;
   /** The members that the user named. Empty if the operation selects them. */
   readonly members: readonly MemberName[];
-  readonly options: OperationTypes[N]['options'] & CommandOptions;
+  readonly options: ProcedureTypes[N]['options'] & CommandOptions;
 }
 
-export interface PlannedOperation<N extends Operation = Operation> extends OperationRequest<N> {
-  readonly details: OperationTypes[N]['details'];
+export interface PlannedProcedure<N extends RunType = RunType> extends ProcedureRequest<N> {
+  readonly details: ProcedureTypes[N]['details'];
   /** Unreachable members that the run neither locks nor changes. Absent if there are none. */
   readonly skipped?: readonly MemberName[];
 }
 
-/** Formats the command that requests the operation, as typed after `/lxd`. */
-export function formatOperationCommand(cluster: string, { name, members, options }: OperationRequest): string {
+export type OperationRequest<N extends Operation = Operation> = ProcedureRequest<N>;
+export type PlannedOperation<N extends Operation = Operation> = PlannedProcedure<N>;
+
+export function buildRequest<N extends RunType>(name: N, members: readonly MemberName[] = []): ProcedureRequest<N> {
+  return { name, members, options: {} };
+}
+
+/** Formats the command that requests the procedure, as typed after `/lxd`. */
+export function formatRequestCommand(cluster: string, { name, members, options }: ProcedureRequest): string {
+  if (isRecovery(name)) return `recover ${cluster} --strategy ${name}`;
   if (name === 'recover-quorum') return `recover ${cluster} --dead ${members.join(',')}`;
   const flags = Object.entries(options).map(([key, value]) => (value === true ? `--${key}` : `--${key} ${value}`));
   return [name, cluster, ...members, ...flags].join(' ');

@@ -18,22 +18,21 @@ export function collectPlanFacts(observation: ClusterObservation, diagnosis: Dia
   ];
 }
 
+type Probed = { readonly observation: ClusterObservation; readonly diagnosis: Diagnosis };
+type PlanShape = { readonly operation?: unknown };
+
 /**
  * An operation takes no facts from a dump on disk. A dump can predate the last join, so it would differ from the live
  * database as soon as that stops or starts responding.
  */
-export function collectOperationFacts(observation: ClusterObservation, diagnosis: Diagnosis): readonly PlanFact[] {
-  return collectPlanFacts(observation, diagnosis.rows?.source === 'live' ? diagnosis : { ...diagnosis, rows: null });
+export function collectFactsOf({ operation }: PlanShape, { observation, diagnosis }: Probed): readonly PlanFact[] {
+  const ignoresRows = operation !== undefined && diagnosis.rows?.source !== 'live';
+  return collectPlanFacts(observation, ignoresRows ? { ...diagnosis, rows: null } : diagnosis);
 }
 
 /** Lists those of a plan's facts that have changed. */
-export function listChangedPlanFacts(
-  { operation }: { readonly operation?: unknown },
-  facts: readonly PlanFact[],
-  { observation, diagnosis }: { readonly observation: ClusterObservation; readonly diagnosis: Diagnosis },
-): readonly ChangedFact[] {
-  const collect = operation === undefined ? collectPlanFacts : collectOperationFacts;
-  return listChangedFacts(facts, collect(observation, diagnosis));
+export function listChangedPlanFacts(plan: PlanShape, facts: readonly PlanFact[], now: Probed): readonly ChangedFact[] {
+  return listChangedFacts(facts, collectFactsOf(plan, now));
 }
 
 /**

@@ -11,8 +11,8 @@ import type { StoredFacts } from './plan-facts.ts';
 import type { Refusal } from './refusal.ts';
 import type { PlanStage } from './step.ts';
 import type { PreemptedRun } from './take-over.ts';
-import type { RunType } from '../enums/operation-names.ts';
-import type { PlannedOperation } from '../message-params/operations.ts';
+import { type RunType, declaresDead } from '../enums/operation-names.ts';
+import { type PlannedOperation, type PlannedProcedure, buildRequest } from '../message-params/operations.ts';
 
 export interface Plan extends PlanEffects {
   readonly run: RunId | null;
@@ -51,6 +51,11 @@ export interface Plan extends PlanEffects {
   readonly facts?: StoredFacts;
 }
 
+/** Reads both stored shapes of a plan as one: an operation has its request in the plan, and a strategy only its name. */
+export function readProcedure({ strategy, operation }: Pick<Plan, 'strategy' | 'operation'>): PlannedProcedure {
+  return operation ?? { ...buildRequest(strategy), details: null };
+}
+
 export interface Alternative {
   readonly strategy: Strategy;
   readonly possible: boolean;
@@ -77,13 +82,6 @@ export type PlanResult =
  */
 export function requiresBreakGlass({ strategy, takesOver }: Pick<Plan, 'strategy' | 'takesOver'>): boolean {
   return isBreakGlass(strategy) || takesOver !== undefined;
-}
-
-const IRREVERSIBLE_OPERATIONS: ReadonlySet<string> = new Set(['remove', 'recover-quorum']);
-
-/** Whether runs of this type give members up as dead, which cannot be undone. */
-export function declaresDead(type: string): boolean {
-  return IRREVERSIBLE_OPERATIONS.has(type);
 }
 
 /** Lists the members that the plan gives up as dead. Every approver must type their names. */

@@ -11,10 +11,11 @@ import { assertNever } from '../common/assert-never.ts';
 import { toPrincipal, type Person } from '../common/person.ts';
 import type { AccessDenialParams } from '../message-params/access.ts';
 import type { ClusterConfig } from '../observation/cluster-config.ts';
-import { declaresDead, listDeadMembers, requiresBreakGlass, type Plan } from '../plan/plan.ts';
+import { listDeadMembers, requiresBreakGlass, type Plan } from '../plan/plan.ts';
 import type { Run } from '../run/run.ts';
 import { isWithinWindow } from './change-window.ts';
-import { isStrategy } from '../enums/strategy-names.ts';
+import { declaresDead } from '../enums/operation-names.ts';
+import { isRecovery } from '../enums/strategy-names.ts';
 
 export type PolicyAction = 'view' | 'operate' | 'approve' | 'break-glass';
 
@@ -82,7 +83,7 @@ export function authorize(request: AuthorizationRequest): AuthorizationResult {
  */
 export function withApprovalRule(cluster: ClusterConfig, { strategy }: Pick<Plan, 'strategy'>): ClusterConfig {
   const { approvals } = cluster;
-  const subject = isStrategy(strategy) && strategy !== 'upgrade' ? 'recover' : strategy;
+  const subject = isRecovery(strategy) ? 'recover' : strategy;
   const rule = approvals.operations?.[subject];
   if (!declaresDead(strategy))
     return rule === undefined ? cluster : { ...cluster, approvals: { ...approvals, ...rule } };

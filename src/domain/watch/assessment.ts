@@ -3,11 +3,10 @@
  * rolling refresh is in progress. The assessment is stateless and depends only on the diagnosis.
  */
 import { listStaleEntries } from '../diagnosis/health.ts';
-import type { MemberAssessment } from '../diagnosis/types.ts';
+import type { MemberAssessment, Triage } from '../diagnosis/types.ts';
 import { getFindingTraits, type FindingKind } from '../finding/finding-kinds.ts';
 import type { Finding, Severity } from '../finding/finding.ts';
 import type { RemediationStep } from '../finding/remediation-step.ts';
-import type { Triage } from '../planner/triage.ts';
 import type { MemberName } from '../common/ids.ts';
 import { getUrgency } from '../finding/checks.ts';
 

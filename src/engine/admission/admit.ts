@@ -11,8 +11,6 @@
  */
 import type { MemberName } from '../../domain/common/ids.ts';
 import { findStepType } from '../../domain/plan/step-type.ts';
-import { captureBaseline } from '../../domain/planner/index.ts';
-import { captureOperationBaseline } from '../../domain/planner/plan-operation.ts';
 import { hasSentChange } from '../../domain/run/admission.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { listRunSteps } from '../../domain/run/steps.ts';
@@ -36,6 +34,8 @@ import {
 } from './plan-check.ts';
 import { checkPostcondition } from '../send.ts';
 import { saveRunStart } from './start-record.ts';
+import { captureBaseline } from '../../planner/build-plan.ts';
+import { readProcedure } from '../../domain/plan/plan.ts';
 
 export type Admission =
   | { readonly kind: 'admitted'; readonly run: Run }
@@ -64,11 +64,9 @@ export async function admit(context: RunContext, run: Run, { entry, onPassed }: 
   if (check.kind === 'draining') return { kind: 'interrupted', run };
   if (isFirst) {
     const input = { ...buildPlanInput(context, run, check.snapshot), approved: run.plan };
-    const { operation } = run.plan;
-    const baseline = operation === undefined ? captureBaseline(input) : captureOperationBaseline(input, operation);
     await saveRunStart(deps.store, run, {
       ...buildStartRecord(check.snapshot.observation, check.snapshot.diagnosis),
-      baseline,
+      baseline: captureBaseline(input, readProcedure(run.plan)),
     });
   }
   await grantLease(context, check.until);

@@ -9,7 +9,7 @@ import { listSkippedMembers } from '../../domain/plan/plan.ts';
 import { buildReadOnlyProblem, findAccessProblems, isReadOnly } from '../../domain/policy/member-access.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { listRunSteps, type RunStep } from '../../domain/run/steps.ts';
-import { withoutMembers } from '../../domain/strategies/shared/stale-entries.ts';
+import { withoutMembers } from '../../procedures/shared/stale-entries.ts';
 import { formatAccessFixes, formatAccessProblem } from '../../messages/member-access.ts';
 import { reprobeCluster } from '../reprobe.ts';
 import type { RunContext } from '../run-context.ts';

@@ -6,8 +6,8 @@ import { canonicalJson } from '../../domain/common/canonical-json.ts';
 import type { MemberName } from '../../domain/common/ids.ts';
 import type { PlanChangeParams } from '../../domain/message-params/run-details.ts';
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
-import { findOperationMismatch, findPlanMismatch } from '../../domain/planner/remaining-steps.ts';
-import { mayRowsBeStale, revalidatePlan } from '../../domain/planner/revalidate.ts';
+import { findProcedureMismatch, findPlanMismatch } from '../../planner/remaining-steps.ts';
+import { mayRowsBeStale, revalidatePlan } from '../../planner/revalidate.ts';
 import { hasSentChange } from '../../domain/run/admission.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { STEP_TYPES } from '../../lxd/steps.ts';
@@ -83,7 +83,7 @@ export function findDifference(
 ): PlanDifference | null {
   if (hasSentChange(STEP_TYPES, run)) {
     const mismatch =
-      findPlanMismatch(run, snapshot, lease) ?? findOperationMismatch(run, buildPlanInput(context, run, snapshot));
+      findPlanMismatch(run, snapshot, lease) ?? findProcedureMismatch(run, buildPlanInput(context, run, snapshot));
     if (mismatch === null) return null;
     if (mismatch.of === 'refused') {
       return { what: toChangeEvent(mismatch), topic: getDifferenceKey(mismatch), mayBeTransient: false };

@@ -1,7 +1,7 @@
 /** Completes a verified run: prunes old backups, cleans up on the members, and records the result in one commit. */
 import { richTextToString } from '../../domain/common/rich-text.ts';
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
-import { listSkippedMembers, type Plan, restoresHealing } from '../../domain/plan/plan.ts';
+import { listSkippedMembers, type Plan, restoresHealing, readProcedure } from '../../domain/plan/plan.ts';
 import { listUnrevertedChanges } from '../../domain/run/unreverted-changes.ts';
 import { listManualOverrides } from '../../domain/run/manual-override.ts';
 import type { Run } from '../../domain/run/run.ts';
@@ -9,7 +9,6 @@ import { listStartedInstances } from '../../domain/verification/started-instance
 import { isAdvisory } from '../../domain/watch/assessment.ts';
 import { STEP_TYPES } from '../../lxd/steps.ts';
 import { formatFindingAction, formatFindingTitle } from '../../messages/findings/index.ts';
-import { formatExcludedFollowUp } from '../../messages/plans/index.ts';
 import { formatMitigationReason } from '../../messages/runs/verification.ts';
 import type { RolledBackRun } from '../../ports/store.ts';
 import { createJournal } from '../journal.ts';
@@ -19,7 +18,8 @@ import type { RunContext } from '../run-context.ts';
 import { releaseMembers } from './clean-up.ts';
 import { pruneBackups } from './prune-backups.ts';
 import { summarizeFindings } from './remaining-findings.ts';
-import { getOperationMessages } from '../../messages/operations/index.ts';
+import { formatExcludedFollowUp } from '../../procedures/shared/effect-messages.ts';
+import { getMessages } from '../../procedures/index.ts';
 
 /**
  * The run ends as `accepted` instead of `succeeded` if a significant step was marked as done manually. The final state
@@ -71,8 +71,9 @@ export async function completeVerifiedRun(
  * about it.
  */
 function buildVerifiedSummary({ cluster }: RunContext, { plan }: Run, holdsRefreshes: boolean): readonly RunEvent[] {
-  const { operation } = plan;
-  if (operation !== undefined) return [{ code: 'text', text: getOperationMessages(operation).verified(operation) }];
+  const procedure = readProcedure(plan);
+  const text = getMessages(procedure).verified?.(procedure);
+  if (text !== undefined) return [{ code: 'text', text }];
   const ready = plan.baseline.targets.length;
   if (ready === 0) return [{ code: 'only-file-gone' }];
   const { givenUp } = plan;

@@ -3,7 +3,7 @@
  * for the gate, because the step itself may have closed it.
  */
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
-import { checkStageGate } from '../../domain/planner/plan-operation.ts';
+import { checkStageGate } from '../../planner/plan-operation.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { mayHaveRun, requireStepRecord, type Step } from '../../domain/run/steps.ts';
 import { formatStageTitle } from '../../messages/plans/stages.ts';
@@ -11,6 +11,7 @@ import { formatRefusalReason } from '../../messages/refusals/index.ts';
 import { checkPermission } from '../admission/permission.ts';
 import { buildPlanInput, reprobeForPlan, type RunSnapshot } from '../reprobe.ts';
 import type { RunContext } from '../run-context.ts';
+import { readProcedure } from '../../domain/plan/plan.ts';
 
 const PROBE_INTERVAL_MS = 1_000;
 
@@ -40,8 +41,6 @@ export async function awaitGate(context: RunContext, run: Run, step: Step): Prom
   const { stage, member } = step;
   const { gate } = stage;
   if (gate === undefined) return { kind: 'open' };
-  const { operation } = run.plan;
-  if (operation === undefined) throw new Error(`run ${run.id} has a gate but is not an operation`);
   const { deps, draining, journal } = context;
   if (gate.isCheckpoint && !mayHaveRun(requireStepRecord(run, step))) {
     const why = await checkPermission(context, run, { scope: 'all', at: deps.clock.nowMs() });
@@ -51,7 +50,7 @@ export async function awaitGate(context: RunContext, run: Run, step: Step): Prom
   for (;;) {
     const input = { ...buildPlanInput(context, run, await joinProbe(context, run)), approved: run.plan };
     if (draining.aborted || (await journal.read()).abortRequestedBy !== null) return { kind: 'interrupted' };
-    const blockers = checkStageGate(input, operation, gate, member);
+    const blockers = checkStageGate(input, readProcedure(run.plan), gate, member);
     if (blockers.length === 0) return { kind: 'open' };
     if (deps.clock.monotonicMs() >= deadline) {
       // Like a planner refusal, the reasons are stored as text, so that their params may change between versions.

@@ -2,7 +2,7 @@
  * The final verification of a run. It probes repeatedly until the cluster is in the planned state, a condition fails
  * permanently, or the timeout expires. Successful steps alone never count as a successful run.
  */
-import { listUnmetConditions } from '../../domain/operations/index.ts';
+import { listUnmetConditions } from '../../procedures/index.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { createVerifyHistory, updateVerifyHistory, computeVerifyTimeoutMs } from '../../domain/verification/index.ts';
 import { STEP_TYPES } from '../../lxd/steps.ts';

@@ -8,7 +8,7 @@ import type {
   OvnDatabaseName,
   Reading,
 } from '../../domain/observation/maintenance-facts.ts';
-import { MAINTENANCE_READ_ERRORS } from '../../messages/stop-gate.ts';
+import { MAINTENANCE_READ_ERRORS } from '../../text/stop-gate.ts';
 import { clipText, findLineValue, splitLines } from './bytes.ts';
 import { getPartText, type ProbeParts } from './part.ts';
 import { parseProcesses } from './processes.ts';

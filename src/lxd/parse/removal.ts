@@ -8,10 +8,10 @@ import {
   type RemovalFacts,
   type StrandedInstance,
 } from '../../domain/observation/removal-facts.ts';
-import { REMOVAL_READ_ERRORS } from '../../messages/operations/removal.ts';
 import { clipText, decodeText } from './bytes.ts';
 import type { ProbeParts } from './part.ts';
 import { normalizeAddress } from '../../domain/observation/cluster-address.ts';
+import { REMOVAL_READ_ERRORS } from '../../messages/probe-errors.ts';
 
 const HEX = '(?:[0-9A-F]{2})*';
 const ENTRY = new RegExp(

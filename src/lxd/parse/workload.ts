@@ -8,7 +8,7 @@ import type {
   RunningOperation,
   Workload,
 } from '../../domain/observation/maintenance-facts.ts';
-import { MAINTENANCE_READ_ERRORS } from '../../messages/stop-gate.ts';
+import { MAINTENANCE_READ_ERRORS } from '../../text/stop-gate.ts';
 import { clipText, splitLines } from './bytes.ts';
 import { parseSqlJson, type ResultTable } from './tables.ts';
 

@@ -1,11 +1,12 @@
 /** Labels of the buttons on a run card, and the text of their confirmation dialogs. */
-import { declaresDead, requiresBreakGlass, type Plan } from '../../domain/plan/plan.ts';
+import { requiresBreakGlass, type Plan } from '../../domain/plan/plan.ts';
 import type { Run, StepRecord } from '../../domain/run/run.ts';
-import { formatScheduledTime } from '../time.ts';
-import { formatOperationCommand } from '../../domain/message-params/operations.ts';
+import { formatScheduledTime } from '../../text/time.ts';
+import { formatRequestCommand } from '../../domain/message-params/operations.ts';
 import { richTextToString } from '../../domain/common/rich-text.ts';
 import { summarizePlan } from '../cards/plan-summary.ts';
-import { plural } from '../grammar.ts';
+import { plural } from '../../text/grammar.ts';
+import { declaresDead } from '../../domain/enums/operation-names.ts';
 
 interface ConfirmDialog {
   readonly title: string;
@@ -24,7 +25,7 @@ export function approveLabel(plan: Plan): string {
 
 export function approveConfirm({ id, strategy, cluster, plan, state }: Run): ConfirmDialog {
   const what =
-    plan.operation === undefined ? `strategy ${strategy}` : `"${formatOperationCommand(cluster, plan.operation)}"`;
+    plan.operation === undefined ? `strategy ${strategy}` : `"${formatRequestCommand(cluster, plan.operation)}"`;
   const where = plan.operation === undefined ? ` on ${cluster}` : '';
   const stops = plan.instancesStopped === 0 ? '' : ` It stops ${plural(plan.instancesStopped, 'running instance')}.`;
   // Unlike the command of an operation, the name of a strategy does not say what it does.

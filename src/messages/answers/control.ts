@@ -3,7 +3,7 @@ import { assertNever } from '../../domain/common/assert-never.ts';
 import type { ClusterName, RunId } from '../../domain/common/ids.ts';
 import { type RichText, lxdCommand, richText } from '../../domain/common/rich-text.ts';
 import type { Run, StepRecord } from '../../domain/run/run.ts';
-import { formatScheduledTime } from '../time.ts';
+import { formatScheduledTime } from '../../text/time.ts';
 
 type RunIdAndState = Pick<Run, 'id' | 'state'>;
 

@@ -1,8 +1,8 @@
 /** Replies to `approve` and `reject`. */
 import type { RunId } from '../../domain/common/ids.ts';
 import type { Run } from '../../domain/run/run.ts';
-import { inflect, listAll } from '../grammar.ts';
-import { formatScheduledTime } from '../time.ts';
+import { inflect, listAll } from '../../text/grammar.ts';
+import { formatScheduledTime } from '../../text/time.ts';
 import { truncate } from '../../domain/common/truncate.ts';
 
 export function formatNeedsAnotherApproval(run: RunId): string {

@@ -6,7 +6,7 @@ import type { FindingData } from '../../domain/message-params/finding-params.ts'
 import type { ClusterConfig, Member } from '../../domain/observation/cluster-config.ts';
 import type { Reachability } from '../../domain/observation/observation.ts';
 import { formatMismatches, formatMissingMembersYaml } from '../findings/membership.ts';
-import { listAll } from '../grammar.ts';
+import { listAll } from '../../text/grammar.ts';
 import {
   formatUpdateCommand,
   formatPolicyLines,

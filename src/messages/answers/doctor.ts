@@ -1,5 +1,5 @@
 /** Hints for the `doctor` checks of a member's host and of local storage that fail or warn. */
-import { formatSeconds } from '../time.ts';
+import { formatSeconds } from '../../text/time.ts';
 import { LOCK_FILE_PATH } from '../../domain/diagnosis/lock-files.ts';
 import { formatLockHolders } from '../lock-holders.ts';
 

@@ -2,7 +2,7 @@
 import type { Problem } from '../../domain/common/problem.ts';
 import { unprefixedCommand } from '../../domain/common/rich-text.ts';
 import type { TimeError } from '../../domain/time/duration.ts';
-import { formatTimeError } from '../time.ts';
+import { formatTimeError } from '../../text/time.ts';
 
 type ProblemText = Pick<Problem, 'text' | 'next'>;
 

@@ -1,6 +1,7 @@
 /** Titles of refusals. */
 import { isOperation } from '../../domain/enums/operation-names.ts';
-import { getOperationMessages } from '../operations/index.ts';
+import { getMessages } from '../../procedures/index.ts';
+import { RECOVERY_MESSAGES } from '../../procedures/recover/messages.ts';
 
 /** An action that can be refused. The title of a refusal names the action and its target. */
 export type RefusedAction =
@@ -11,8 +12,6 @@ export type RefusedAction =
   | 'resume'
   | 'wait'
   | 'undo'
-  | 'recover'
-  | 'upgrade'
   | 'plan'
   | 'open-incident'
   | 'change'
@@ -26,8 +25,6 @@ const TITLE_PREFIXES: Readonly<Record<RefusedAction, string>> = {
   resume: 'Cannot resume run',
   wait: 'Cannot wait for run',
   undo: 'Cannot roll back run',
-  recover: 'Cannot recover',
-  upgrade: 'Cannot upgrade',
   plan: 'Cannot schedule a run on',
   'open-incident': 'Cannot open an incident on',
   change: 'Cannot update incident',
@@ -40,8 +37,8 @@ export function formatRefusedActionTitle(action: RefusedAction, target: string):
 
 /** Returns the title for a command that was refused before it started. */
 export function formatRefusedCommandTitle(command: string, cluster: string | null): string {
-  if (cluster !== null && isOperation(command)) return getOperationMessages({ name: command }).refusalTitle(cluster);
-  if (cluster !== null && (command === 'recover' || command === 'upgrade'))
-    return formatRefusedActionTitle(command, cluster);
-  return cluster === null ? `Cannot run "${command}"` : `Cannot run "${command}" on ${cluster}`;
+  if (cluster === null) return `Cannot run "${command}"`;
+  if (command === 'recover') return RECOVERY_MESSAGES.refusalTitle(cluster);
+  if (command === 'upgrade' || isOperation(command)) return getMessages({ name: command }).refusalTitle(cluster);
+  return `Cannot run "${command}" on ${cluster}`;
 }

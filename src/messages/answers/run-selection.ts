@@ -2,8 +2,8 @@
 import type { RunId } from '../../domain/common/ids.ts';
 import type { Run, RunState } from '../../domain/run/run.ts';
 import { formatStageTitle } from '../plans/stages.ts';
-import { formatStrategyName } from '../strategies.ts';
 import { didYouMean } from './parse-errors.ts';
+import { formatStrategyName } from '../cards/values.ts';
 
 type RunRef = Pick<Run, 'id' | 'cluster' | 'state'>;
 

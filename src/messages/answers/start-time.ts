@@ -4,7 +4,7 @@ import type { ClusterName } from '../../domain/common/ids.ts';
 import type { AccessDenialParams } from '../../domain/message-params/access.ts';
 import type { TimeError } from '../../domain/time/duration.ts';
 import { formatAccessDenied } from '../access.ts';
-import { formatScheduledTime, formatTimeError } from '../time.ts';
+import { formatScheduledTime, formatTimeError } from '../../text/time.ts';
 import { quoteInput } from './parse-errors.ts';
 
 export type StartTimeError =

@@ -1,5 +1,5 @@
 /** Text of the replies to `whoami` and `version`. */
-import { listTruncated } from '../grammar.ts';
+import { listTruncated } from '../../text/grammar.ts';
 
 export const ABOUT_CARD = {
   identity: (name: string, principal: string) => `You are ${name} (${principal})`,

@@ -1,7 +1,7 @@
 /** Summarizes the state of a cluster's members in a headline that is short enough for a push notification. */
 import type { Diagnosis } from '../../domain/diagnosis/types.ts';
 import type { MemberState } from '../../domain/timeline/timeline.ts';
-import { listAll } from '../grammar.ts';
+import { listAll } from '../../text/grammar.ts';
 
 export interface MemberStateEntry {
   readonly member: string;

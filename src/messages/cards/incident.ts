@@ -1,6 +1,6 @@
 /** Text of the incident card and the incident list. */
 import type { Incident } from '../../domain/incident/incident.ts';
-import { formatDuration } from '../time.ts';
+import { formatDuration } from '../../text/time.ts';
 
 export function formatIncidentsTitle(count: number, open: number): string {
   return `${count === 1 ? '1 incident' : `${count} incidents, newest first`} (${open} open)`;

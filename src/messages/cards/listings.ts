@@ -2,10 +2,10 @@
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { lxdCommand, richText, type RichText } from '../../domain/common/rich-text.ts';
 import type { ReadFailure } from '../../domain/listings/records.ts';
-import { inflect, listTruncated, plural } from '../grammar.ts';
+import { inflect, listTruncated, plural } from '../../text/grammar.ts';
 import { formatSetupCommand } from '../member-access.ts';
-import { formatDuration } from '../time.ts';
-import { formatElapsed, shortTime } from './values.ts';
+import { formatDuration, formatElapsed } from '../../text/time.ts';
+import { shortTime } from './values.ts';
 
 export type ListingSubject = 'instances' | 'warnings' | 'operations' | 'log';
 

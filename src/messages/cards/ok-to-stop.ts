@@ -3,7 +3,7 @@ import type { OkToStopData } from '../../domain/json-output.ts';
 import { isInterrupted } from '../../domain/maintenance/instance-fate.ts';
 import type { InstanceFate, QuorumMargin, StopCheck } from '../../domain/message-params/stop-gate.ts';
 import type { CephFacts } from '../../domain/observation/maintenance-facts.ts';
-import { inflect, listAll, listTruncated, plural } from '../grammar.ts';
+import { inflect, listAll, listTruncated, plural } from '../../text/grammar.ts';
 
 const LABELS: Readonly<Record<StopCheck, string>> = {
   quorum: 'Quorum',

@@ -1,27 +1,18 @@
 /** Text of the approval card and its Details view. */
 import type { PatchParams } from '../../domain/enums/step-kinds.ts';
-import { listDeadMembers, requiresBreakGlass, type Plan } from '../../domain/plan/plan.ts';
-import { inflect, listAll } from '../grammar.ts';
-import { formatStrategyName } from '../strategies.ts';
-import { shortVersion } from './values.ts';
-import { getOperationMessages } from '../operations/index.ts';
-import { isOperation } from '../../domain/enums/operation-names.ts';
+import { listDeadMembers, requiresBreakGlass, type Plan, readProcedure } from '../../domain/plan/plan.ts';
+import { inflect, listAll } from '../../text/grammar.ts';
+import { isOperation, type RunType } from '../../domain/enums/operation-names.ts';
+import { getMessages } from '../../procedures/index.ts';
+import { formatStrategyName, runNoun } from './values.ts';
 
 /**
  * Returns the headline of a plan that needs approval. A break-glass plan is flagged here, so that the notification
  * shows it.
  */
-export function formatApprovalHeadline(
-  plan: Pick<Plan, 'strategy' | 'takesOver' | 'upgrade' | 'operation'>,
-  isPartlyApproved: boolean,
-): string {
-  const subject = formatSubject(plan);
+export function formatApprovalHeadline(plan: Plan, isPartlyApproved: boolean): string {
+  const subject = getMessages(readProcedure(plan)).subject?.(plan) ?? runNoun({ plan });
   return `${requiresBreakGlass(plan) ? 'BREAK-GLASS: ' : ''}${subject} needs ${isPartlyApproved ? 'one more approval' : 'approval'}`;
-}
-
-function formatSubject({ upgrade, operation }: Pick<Plan, 'upgrade' | 'operation'>): string {
-  if (operation !== undefined) return getOperationMessages(operation).noun(operation);
-  return upgrade === undefined ? 'recovery' : `upgrade to LXD ${shortVersion(upgrade.version)}`;
 }
 
 /**
@@ -69,7 +60,7 @@ export const PLAN_CARD = {
   detailsTitle: (run: string) => `Run ${run}: plan details`,
   strategy: (description: string, isRecommended: boolean) => `: ${description}.${isRecommended ? ' Recommended.' : ''}`,
   strategyLabel: (strategy: string) => (isOperation(strategy) ? 'Operation ' : 'Strategy '),
-  footnote: (run: string, strategy: string) => `Run ${run} · ${formatStrategyName(strategy)}`,
+  footnote: (run: string, strategy: RunType) => `Run ${run} · ${formatStrategyName(strategy)}`,
   fullScripts: () => 'Long scripts are not shown in full here. To read them, run ',
   starts: () => 'Starts',
   downtime: () => 'Downtime',

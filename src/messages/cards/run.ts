@@ -2,18 +2,17 @@
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { MemberName } from '../../domain/common/ids.ts';
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
-import type { Plan } from '../../domain/plan/plan.ts';
+import { type Plan, readProcedure } from '../../domain/plan/plan.ts';
 import { measuredDowntime } from '../../domain/run/downtime.ts';
 import { isEnded, type Run, type StepRecord, type StepState } from '../../domain/run/run.ts';
 import { getCurrentStageIndex, STEP_STATES_WORST_FIRST, getWorstStepState } from '../../domain/run/steps.ts';
-import { lowercaseFirst, listAll } from '../grammar.ts';
+import { lowercaseFirst, listAll } from '../../text/grammar.ts';
 import { formatStageTitle } from '../plans/stages.ts';
-import { formatStrategyName } from '../strategies.ts';
-import { formatScheduledTime, formatDuration } from '../time.ts';
+import { formatScheduledTime, formatDuration, formatDowntime } from '../../text/time.ts';
 import { formatApprovalHeadline } from './plan.ts';
-import { runNoun, formatDowntime, shortVersion } from './values.ts';
-import { getOperationMessages } from '../operations/index.ts';
-import { isOperation } from '../../domain/enums/operation-names.ts';
+import { runNoun, formatStrategyName } from './values.ts';
+import { isOperation, type RunType } from '../../domain/enums/operation-names.ts';
+import { getMessages } from '../../procedures/index.ts';
 
 /** Returns the headline of a run card: the state of the run, without its ID. */
 export function formatRunHeadline(run: Run): string {
@@ -77,15 +76,14 @@ function formatStaleReason({ explanation }: Run): string {
   return (code === undefined ? undefined : STALE_REASONS[code]) ?? 'the cluster changed after the approval';
 }
 
-function formatActivity({ strategy, operation }: Plan): string {
-  if (operation !== undefined) return getOperationMessages(operation).progress(operation);
-  return strategy === 'upgrade' ? 'upgrading' : 'recovering';
+function formatActivity(plan: Plan): string {
+  const procedure = readProcedure(plan);
+  return getMessages(procedure).progress(procedure);
 }
 
-function formatSuccess({ upgrade, givenUp, operation }: Plan): string {
-  if (operation !== undefined) return getOperationMessages(operation).success(operation);
-  if (upgrade !== undefined) return `upgraded to LXD ${shortVersion(upgrade.version)}`;
-  return givenUp === undefined ? 'recovered' : `recovered without ${givenUp.member}`;
+function formatSuccess(plan: Plan): string {
+  const procedure = readProcedure(plan);
+  return getMessages(procedure).success(procedure, plan);
 }
 
 function formatStart({ plan }: Run): string {
@@ -184,7 +182,7 @@ export const RUN_CARD = {
   untouched: () => 'No instance was restarted.',
   originalRun: () => 'Original run: ',
   took: (duration: string) => `Took ${duration}.`,
-  footnote: (run: string, strategy: string, requester: string) =>
+  footnote: (run: string, strategy: RunType, requester: string) =>
     `Run ${run} · ${formatStrategyName(strategy)} · requested by ${requester}`,
   title: (run: string, cluster: string, state: string, took: string | null = null) =>
     `Run ${run} on ${cluster}: ${state}${took === null ? '' : ` after ${took}`}`,

@@ -2,8 +2,8 @@
 import type { CheckId } from '../../domain/enums/check-ids.ts';
 import type { CheckResult } from '../../domain/finding/checks.ts';
 import { computeAvailability, type AvailabilityHistory } from '../../domain/watch/availability.ts';
-import { formatDuration } from '../time.ts';
-import { plural, listAll } from '../grammar.ts';
+import { formatDuration } from '../../text/time.ts';
+import { plural, listAll } from '../../text/grammar.ts';
 
 export function formatAvailability(history: AvailabilityHistory): string {
   const { healthyMs, unhealthyMs, unknownMs } = history;

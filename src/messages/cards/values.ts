@@ -1,16 +1,12 @@
 /** Formats the values that all cards share: times, durations, daemon phases, and run and step states. */
 import type { Severity } from '../../domain/finding/finding.ts';
 import type { DaemonStateData } from '../../domain/json-output.ts';
-import { parseReleaseVersion } from '../../domain/observation/release.ts';
 import { isScheduled, type Run, type RunState, type StepState } from '../../domain/run/run.ts';
-import { formatDuration, formatScheduledTime } from '../time.ts';
-import { getOperationMessages } from '../operations/index.ts';
-import { formatOperationCommand } from '../../domain/message-params/operations.ts';
-
-/** Formats the elapsed time of something in progress. Shows at least 1 s, never milliseconds. */
-export function formatElapsed(ms: number): string {
-  return formatDuration(Math.max(1000, ms));
-}
+import { formatScheduledTime } from '../../text/time.ts';
+import { formatRequestCommand } from '../../domain/message-params/operations.ts';
+import { getMessages } from '../../procedures/index.ts';
+import type { RunType } from '../../domain/enums/operation-names.ts';
+import { readProcedure } from '../../domain/plan/plan.ts';
 
 /** Formats a timestamp as ISO 8601 in UTC, with milliseconds. */
 export function isoTime(at: number): string {
@@ -68,21 +64,25 @@ export const RUN_STATE_LABELS: Readonly<Record<RunState, string>> = {
   stale: 'stale, not run because conditions changed after the approval',
 };
 
-/** Shortens `5.21.3-75def3c` to `5.21.3`. A version without a release number is returned unchanged. */
-export function shortVersion(version: string): string {
-  return parseReleaseVersion(version) ?? version;
+export function runNoun({ plan }: Pick<Run, 'plan'>): string {
+  const procedure = readProcedure(plan);
+  return getMessages(procedure).noun(procedure);
 }
 
-/** Returns the user-facing noun for a run. Every strategy except `upgrade` is a recovery. */
-export function runNoun({ strategy, plan: { operation } }: Pick<Run, 'strategy' | 'plan'>): string {
-  if (operation !== undefined) return getOperationMessages(operation).noun(operation);
-  return strategy === 'upgrade' ? 'upgrade' : 'recovery';
+export function formatStrategySummary(name: RunType): string {
+  return getMessages({ name }).summary;
+}
+
+/** Names a procedure where there is no room for its summary, as in `database patch (patch-in-place)`. */
+export function formatStrategyName(name: RunType): string {
+  const { label } = getMessages({ name });
+  return label === undefined ? name : `${label} (${name})`;
 }
 
 /** Returns the command that creates a new plan of the same kind as this run. */
-export function buildReplanCommand({ strategy, cluster, plan }: Pick<Run, 'strategy' | 'cluster' | 'plan'>): string {
-  if (plan.operation !== undefined) return formatOperationCommand(cluster, plan.operation);
-  return `${strategy === 'upgrade' ? 'upgrade' : 'recover'} ${cluster}`;
+export function buildReplanCommand({ cluster, plan }: Pick<Run, 'cluster' | 'plan'>): string {
+  const procedure = readProcedure(plan);
+  return getMessages(procedure).replanCommand?.(cluster) ?? formatRequestCommand(cluster, procedure);
 }
 
 /** Formats the state of a run, including the start time if the run is scheduled. */
@@ -90,9 +90,4 @@ export function formatRunState(run: Pick<Run, 'state' | 'plan'>): string {
   return isScheduled(run)
     ? `approved, starts ${formatScheduledTime(run.plan.startsAt ?? 0)}`
     : RUN_STATE_LABELS[run.state];
-}
-
-/** Formats a downtime to the nearest second, with a minimum of 1 s. */
-export function formatDowntime(ms: number): string {
-  return formatElapsed(Math.max(1, Math.round(ms / 1000)) * 1000);
 }

@@ -1,7 +1,7 @@
 /** Messages from the console itself: startup, exit, input and attach errors, and the simulator that it can open. */
 import type { Hint } from '../hint.ts';
 import { didYouMean } from '../answers/parse-errors.ts';
-import { formatScheduledTime } from '../time.ts';
+import { formatScheduledTime } from '../../text/time.ts';
 
 interface GreetingParams {
   readonly version: string;

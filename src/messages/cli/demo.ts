@@ -1,6 +1,6 @@
 /** Narration and commands of `lockstep demo`. The text assumes no knowledge of LXD internals. */
 import type { Hint } from '../hint.ts';
-import { formatDuration } from '../time.ts';
+import { formatDuration } from '../../text/time.ts';
 
 export interface DemoChapter {
   readonly title: string;

@@ -1,5 +1,5 @@
 /** Text of `lockstep init`. */
-import { inflect, listAll, plural } from '../grammar.ts';
+import { inflect, listAll, plural } from '../../text/grammar.ts';
 import type { Hint } from '../hint.ts';
 import { POLICY_PATH, PROGRAM_PATH } from '../member-access.ts';
 

@@ -1,6 +1,6 @@
 /** Text of `lockstep member-setup`. What the script prints on a member is in the script itself. */
 import { didYouMean } from '../answers/parse-errors.ts';
-import { listAll } from '../grammar.ts';
+import { listAll } from '../../text/grammar.ts';
 import type { Hint } from '../hint.ts';
 
 export const MEMBER_SETUP_ERRORS = {

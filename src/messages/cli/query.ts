@@ -1,6 +1,6 @@
 /** Text of the commands that run once and exit: `lockstep status`, the other queries and `config validate`. */
 import type { Health } from '../../domain/diagnosis/health.ts';
-import { plural } from '../grammar.ts';
+import { plural } from '../../text/grammar.ts';
 import type { Hint } from '../hint.ts';
 
 /** Returns the first line of a monitoring plugin's output. A `|` would start its performance data, so it is replaced. */

@@ -4,7 +4,7 @@ import type { Problem } from '../../domain/common/problem.ts';
 import { isScheduled, type Run, type RunState } from '../../domain/run/run.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { Hint } from '../hint.ts';
-import { formatSeconds } from '../time.ts';
+import { formatSeconds } from '../../text/time.ts';
 
 /** `consoleCommand` is the shell command that attaches a console to this service. */
 export function formatNoChatWarning(consoleCommand: string): string {

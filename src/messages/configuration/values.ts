@@ -2,7 +2,7 @@
 import { quoteForError } from '../../domain/common/quoting.ts';
 import type { DurationError } from '../../domain/time/duration.ts';
 import type { Hint } from '../hint.ts';
-import { formatTimeError } from '../time.ts';
+import { formatTimeError } from '../../text/time.ts';
 
 interface Bounds {
   /** The lower limit as written in the configuration, such as `1s` or `5m`. `most` is the upper limit. */

@@ -1,5 +1,5 @@
 /** Errors for failed Discord connections and API calls. */
-import { formatSeconds } from '../time.ts';
+import { formatSeconds } from '../../text/time.ts';
 
 export const DISCORD_CONNECTION = {
   badShard: () => 'Discord rejected the shard of this connection. This is a bug in Lockstep.',

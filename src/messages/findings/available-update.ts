@@ -5,7 +5,7 @@
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { memberNames } from '../../domain/diagnosis/rule-helpers.ts';
 import type { FindingData } from '../../domain/message-params/finding-params.ts';
-import { formatBuild, listTruncated, joinSentences, inflect } from '../grammar.ts';
+import { formatBuild, listTruncated, joinSentences, inflect } from '../../text/grammar.ts';
 import type { FindingText, FindingMessages } from './types.ts';
 
 type UpdateParams = FindingData<'newer-in-channel'>['says'];

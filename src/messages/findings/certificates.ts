@@ -1,8 +1,8 @@
 /** Messages for findings about the cluster certificate and the members' server certificates. */
 import type { FindingData } from '../../domain/message-params/finding-params.ts';
-import { inflect, joinSentences, listTruncated } from '../grammar.ts';
-import { formatDuration } from '../time.ts';
-import { KILL_LXD_COMMAND, LXD_DIRECTORY, RELOAD_LXD_COMMAND } from './shell-commands.ts';
+import { inflect, joinSentences, listTruncated } from '../../text/grammar.ts';
+import { formatDuration } from '../../text/time.ts';
+import { KILL_LXD_COMMAND, LXD_DIRECTORY, RELOAD_LXD_COMMAND } from '../../text/shell-commands.ts';
 import type { FindingMessages, FindingText } from './types.ts';
 
 const REPLACE_SERVER_CERTIFICATE =

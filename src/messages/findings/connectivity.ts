@@ -1,7 +1,7 @@
 /** Messages for findings about members that Lockstep cannot reach or log in to. */
 import { assertNever } from '../../domain/common/assert-never.ts';
-import { listTruncated, joinSentences, inflect } from '../grammar.ts';
-import { formatSeconds } from '../time.ts';
+import { listTruncated, joinSentences, inflect } from '../../text/grammar.ts';
+import { formatSeconds } from '../../text/time.ts';
 import type { FindingMessages } from './types.ts';
 
 export const CONNECTIVITY_FINDING_MESSAGES: FindingMessages<

@@ -1,8 +1,8 @@
 /** Messages for findings about one member's LXD daemon: stopped, disabled, hung or crash-looping. */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { formatShellCommand } from '../remediation-steps.ts';
-import { formatDuration } from '../time.ts';
-import { listTruncated, quoteOutput, joinSentences, inflect } from '../grammar.ts';
+import { formatDuration } from '../../text/time.ts';
+import { listTruncated, quoteOutput, joinSentences, inflect } from '../../text/grammar.ts';
 import { explainStartupError } from './startup-errors.ts';
 import {
   ENABLE_SOCKETS_COMMAND,
@@ -12,7 +12,7 @@ import {
   RELOAD_LXD_COMMAND,
   START_LXD_COMMAND,
   RESET_AND_START_LXD_COMMAND,
-} from './shell-commands.ts';
+} from '../../text/shell-commands.ts';
 import type { FindingText, FindingMessages } from './types.ts';
 import type { FindingData } from '../../domain/message-params/finding-params.ts';
 

@@ -1,7 +1,7 @@
 /** Messages for findings about members that were declared dead or have left the cluster. */
 import type { FindingData, DeadHostState } from '../../domain/message-params/finding-params.ts';
-import { inflect, joinSentences, listAll, listTruncated, plural } from '../grammar.ts';
-import { formatRestoreBackupCommand, formatFences, FENCE_LXD_COMMAND } from './shell-commands.ts';
+import { inflect, joinSentences, listAll, listTruncated, plural } from '../../text/grammar.ts';
+import { formatRestoreBackupCommand, formatFences, FENCE_LXD_COMMAND } from '../../text/shell-commands.ts';
 import type { FindingMessages } from './types.ts';
 import { formatJoinTokens } from './membership.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';

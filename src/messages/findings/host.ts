@@ -1,8 +1,8 @@
 /** Messages for findings about the hosts (clocks, disk space, addresses, LXCFS) and LXD's automatic cluster healing. */
-import { listTruncated, formatMebibytes } from '../grammar.ts';
-import { formatDuration } from '../time.ts';
+import { listTruncated, formatMebibytes } from '../../text/grammar.ts';
+import { formatDuration } from '../../text/time.ts';
 import { formatReported } from './member-output.ts';
-import { LXD_DIRECTORY } from './shell-commands.ts';
+import { LXD_DIRECTORY } from '../../text/shell-commands.ts';
 import type { FindingMessages } from './types.ts';
 
 export const HOST_FINDING_MESSAGES: FindingMessages<

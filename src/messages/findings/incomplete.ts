@@ -2,7 +2,7 @@
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { CheckId } from '../../domain/enums/check-ids.ts';
 import type { EssentialPart } from '../../domain/message-params/finding-params.ts';
-import { listTruncated, inflect } from '../grammar.ts';
+import { listTruncated, inflect } from '../../text/grammar.ts';
 import type { FindingMessages } from './types.ts';
 
 const PART_LABELS: Readonly<Record<EssentialPart, string>> = {

@@ -1,7 +1,7 @@
 /** Messages for findings about leftover files, overridden binaries and locks held by another Lockstep installation. */
 import { LOCK_FILE_PATH } from '../../domain/diagnosis/lock-files.ts';
 import { formatLockHolders } from '../lock-holders.ts';
-import { listTruncated, joinSentences } from '../grammar.ts';
+import { listTruncated, joinSentences } from '../../text/grammar.ts';
 import type { FindingMessages } from './types.ts';
 
 type LeftoverFindingKind =

@@ -1,5 +1,5 @@
 /** Messages for findings about how the probe runs on a member: as which user, and through which `lockstep-member`. */
-import { inflect, listTruncated } from '../grammar.ts';
+import { inflect, listTruncated } from '../../text/grammar.ts';
 import { formatUpdateCommand, formatSetupCommand, PROGRAM_PATH } from '../member-access.ts';
 import type { FindingMessages } from './types.ts';
 

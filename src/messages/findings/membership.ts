@@ -4,10 +4,10 @@
  */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { FindingData, InventoryMismatch, UnconfiguredMember } from '../../domain/message-params/finding-params.ts';
-import { formatCounts, listTruncated, joinSentences, inflect } from '../grammar.ts';
-import { formatDuration } from '../time.ts';
+import { formatCounts, listTruncated, joinSentences, inflect } from '../../text/grammar.ts';
+import { formatDuration } from '../../text/time.ts';
 import { formatReported } from './member-output.ts';
-import { formatFences, RELOAD_LXD_COMMAND } from './shell-commands.ts';
+import { formatFences, RELOAD_LXD_COMMAND } from '../../text/shell-commands.ts';
 import type { FindingMessages, FindingText } from './types.ts';
 
 type MembershipFindingKind =

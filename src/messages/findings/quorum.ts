@@ -3,10 +3,10 @@
  * unanswered queries.
  */
 import type { DialErrorKind, FindingData } from '../../domain/message-params/finding-params.ts';
-import { listTruncated, quoteOutput, joinSentences, inflect, lowercaseFirst, plural } from '../grammar.ts';
-import { formatDuration } from '../time.ts';
+import { listTruncated, quoteOutput, joinSentences, inflect, lowercaseFirst, plural } from '../../text/grammar.ts';
+import { formatDuration } from '../../text/time.ts';
 import { formatReported } from './member-output.ts';
-import { FENCE_LXD_COMMAND, KILL_LXD_COMMAND, LXD_DIRECTORY, RELOAD_LXD_COMMAND } from './shell-commands.ts';
+import { FENCE_LXD_COMMAND, KILL_LXD_COMMAND, LXD_DIRECTORY, RELOAD_LXD_COMMAND } from '../../text/shell-commands.ts';
 import type { FindingText, FindingMessages } from './types.ts';
 
 interface DialErrorText {

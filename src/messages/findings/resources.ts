@@ -1,7 +1,7 @@
 /** Messages for findings about storage pools, networks and LXD's own warnings. */
 import type { UnavailableResource } from '../../domain/message-params/finding-params.ts';
 import { formatReported } from './member-output.ts';
-import { inflect, joinSentences, listTruncated, quoteOutput } from '../grammar.ts';
+import { inflect, joinSentences, listTruncated, quoteOutput } from '../../text/grammar.ts';
 import type { FindingMessages, FindingText } from './types.ts';
 
 export const RESOURCE_FINDING_MESSAGES: FindingMessages<'pool-unavailable' | 'network-unavailable' | 'lxd-warning'> = {

@@ -2,7 +2,7 @@
  * Messages for findings about a database schema that a member's LXD does not support. Changing recorded counts cannot
  * fix these.
  */
-import { listTruncated, inflect } from '../grammar.ts';
+import { listTruncated, inflect } from '../../text/grammar.ts';
 import type { FindingMessages } from './types.ts';
 
 export const SCHEMA_FINDING_MESSAGES: FindingMessages<'schema-newer' | 'schema-inconsistent' | 'local-schema-newer'> = {

@@ -1,7 +1,7 @@
 /** Messages for findings about snapd: refreshes, holds, channels and snap store access. */
 import { assertNever } from '../../domain/common/assert-never.ts';
-import { formatDuration } from '../time.ts';
-import { listTruncated, joinSentences, inflect } from '../grammar.ts';
+import { formatDuration } from '../../text/time.ts';
+import { listTruncated, joinSentences, inflect } from '../../text/grammar.ts';
 import type { FindingMessages } from './types.ts';
 
 type SnapFindingKind =

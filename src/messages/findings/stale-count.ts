@@ -1,5 +1,5 @@
 /** Messages for findings where the cluster database records a higher API extension count than any installed LXD has. */
-import { formatBuild, formatCounts, listTruncated, inflect } from '../grammar.ts';
+import { formatBuild, formatCounts, listTruncated, inflect } from '../../text/grammar.ts';
 import type { FindingMessages } from './types.ts';
 
 export const STALE_COUNT_FINDING_MESSAGES: FindingMessages<

@@ -1,6 +1,6 @@
 /** Explanations and fixes for known LXD startup errors that are unrelated to version skew. */
 import type { FailureLine, UnavailableResource } from '../../domain/message-params/finding-params.ts';
-import { inflect, listTruncated, quoteOutput } from '../grammar.ts';
+import { inflect, listTruncated, quoteOutput } from '../../text/grammar.ts';
 import { formatReported } from './member-output.ts';
 import { advisePool } from './resources.ts';
 

@@ -2,8 +2,8 @@
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { SELF_REFRESH_S } from '../../domain/diagnosis/snap.ts';
 import type { BuildGroup } from '../../domain/message-params/version-findings.ts';
-import { formatBuild, formatChannels, listTruncated, joinSentences, inflect } from '../grammar.ts';
-import { FIND_OTHER_LXD_COMMAND } from './shell-commands.ts';
+import { formatBuild, formatChannels, listTruncated, joinSentences, inflect } from '../../text/grammar.ts';
+import { FIND_OTHER_LXD_COMMAND } from '../../text/shell-commands.ts';
 import type { FindingMessages } from './types.ts';
 
 /** Maximum number of version groups listed in a title. */

@@ -1,7 +1,7 @@
 /** Messages for refusals caused by the state of the members. */
 import type { HealthRefusals } from '../../domain/message-params/refusal-params.ts';
-import { listAll, inflect } from '../grammar.ts';
-import type { RefusalMessages } from './types.ts';
+import { listAll, inflect } from '../../text/grammar.ts';
+import type { RefusalMessages } from '../../text/refusal-messages.ts';
 
 export const HEALTH_REFUSALS: RefusalMessages<keyof HealthRefusals> = {
   'patch-unread': ({ members }) => `Lockstep could not check for an existing patch file on ${listAll(members)}.`,

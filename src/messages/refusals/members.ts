@@ -1,9 +1,9 @@
 /** Messages for refusals caused by the identity, reachability or lock state of the members. */
 import { LOCK_FILE_PATH } from '../../domain/diagnosis/lock-files.ts';
 import type { MemberRefusals } from '../../domain/message-params/refusal-params.ts';
-import { listAll, inflect } from '../grammar.ts';
+import { listAll, inflect } from '../../text/grammar.ts';
 import { formatLockHolders } from '../lock-holders.ts';
-import type { RefusalMessages } from './types.ts';
+import type { RefusalMessages } from '../../text/refusal-messages.ts';
 
 const PROBE_FAILURES = {
   'host-key-changed': (names: string) => `The SSH host key of ${names} is not trusted`,

@@ -1,7 +1,7 @@
 /** Messages for refusals to upgrade or downgrade members. */
-import type { VersionChangeRefusals, UpgradeRefusals } from '../../domain/message-params/refusal-params.ts';
-import { listAll, inflect } from '../grammar.ts';
-import type { RefusalMessages } from './types.ts';
+import type { VersionChangeRefusals } from '../../domain/message-params/refusal-params.ts';
+import { listAll } from '../../text/grammar.ts';
+import type { RefusalMessages } from '../../text/refusal-messages.ts';
 
 export const VERSION_CHANGE_REFUSALS: RefusalMessages<keyof VersionChangeRefusals> = {
   'no-revision-kept': () => 'No member has a readable binary of this revision, so its API extension count is unknown.',
@@ -44,28 +44,4 @@ export const VERSION_CHANGE_REFUSALS: RefusalMessages<keyof VersionChangeRefusal
   'target-track-unknown': () =>
     'The track of the target build cannot be determined from its schema and API extension count.',
   'track-no-lts': ({ track }) => `${track} is not an LTS track, and LXD supports downgrades only within an LTS track.`,
-};
-
-export const UPGRADE_REFUSALS: RefusalMessages<keyof UpgradeRefusals> = {
-  'not-staged': ({ members }) => `The new LXD version is not staged on ${listAll(members)} yet.`,
-  'staged-differs': ({ members }) =>
-    `The staged snap files on ${listAll(members)} differ. Members with the same architecture must have the same file.`,
-  'base-missing': ({ members, base }) =>
-    `The new LXD version requires ${base}, which is not installed on ${listAll(members)}. Run sudo snap install ${base} there.`,
-  'snapd-too-old': ({ members, wanted }) =>
-    `The new LXD version requires snapd ${wanted}, but snapd on ${listAll(members)} is older. Run sudo snap refresh snapd there.`,
-  'local-buckets': ({ buckets, version }) =>
-    `The cluster has ${buckets} storage ${inflect(buckets, 'bucket', 'buckets')} on local storage, which would prevent LXD ${version} from starting. Move ${inflect(buckets, 'it', 'them')} first.`,
-  'zfs-unsupported': ({ members, module, tools }) =>
-    `The cluster has a ZFS pool, and ${listAll(members)} ${inflect(members.length, 'has', 'have')} ${module === null ? 'no ZFS module loaded' : `ZFS module ${module}`}, but the new snap has ${tools.length === 0 ? 'no ZFS tools' : `tools only for ZFS ${listAll(tools)}`}. LXD might not start after the upgrade. Boot a kernel with a supported ZFS version, or use the host's ZFS tools if the new LXD version supports that (sudo snap set lxd zfs.external=true).`,
-  'zfs-unread': ({ members }) =>
-    `The new snap has no tools for the ZFS module on ${listAll(members)}, and Lockstep could not determine whether the cluster has a ZFS pool.`,
-  'certificate-expired': ({ members }) =>
-    `The cluster certificate on ${listAll(members)} has expired. After a restart, the members could not connect to each other.`,
-  'not-up': ({ members }) =>
-    `LXD on ${listAll(members)} is neither online nor waiting for the other members. An upgrade requires a running cluster.`,
-  'tracks-skipped': ({ from, to, between }) =>
-    `An upgrade from ${from} to ${to} must go through ${listAll(between)}, because LXD is upgraded one track at a time.`,
-  'cannot-go-lower': ({ from, to }) =>
-    `${to} is older than ${from}, and LXD supports downgrades only within the same LTS track.`,
 };

@@ -2,8 +2,8 @@
 import { richTextToString } from '../../domain/common/rich-text.ts';
 import type { VersionRefusals } from '../../domain/message-params/refusal-params.ts';
 import { formatManualFix } from '../manual-fixes.ts';
-import { listAll, inflect } from '../grammar.ts';
-import type { RefusalMessages } from './types.ts';
+import { listAll, inflect } from '../../text/grammar.ts';
+import type { RefusalMessages } from '../../text/refusal-messages.ts';
 
 export const VERSION_REFUSALS: RefusalMessages<keyof VersionRefusals> = {
   'count-unmeasured': ({ members }) =>

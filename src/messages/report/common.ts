@@ -3,7 +3,7 @@
  * functions are pure and return unescaped text, because each format has its own escaping.
  */
 import { assertNever } from '../../domain/common/assert-never.ts';
-import { formatDuration } from '../time.ts';
+import { formatDuration } from '../../text/time.ts';
 import type { Incident, Attribution } from '../../domain/incident/incident.ts';
 import type { Run } from '../../domain/run/run.ts';
 import type { OrderedEntry } from '../../domain/timeline/timeline-order.ts';

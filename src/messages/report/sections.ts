@@ -2,10 +2,10 @@
  * Builds the report sections other than the timeline: summary, impact, detection, resolution and open items. Markdown
  * and HTML share these sentences. The functions are pure and return plain text that the caller must escape.
  */
-import { formatDuration } from '../time.ts';
+import { formatDuration } from '../../text/time.ts';
 import type { OrderedEntry } from '../../domain/timeline/timeline-order.ts';
 import { toVisibleLine } from '../../domain/common/escape-text.ts';
-import { formatExcludedFollowUp, formatPlan } from '../plans/index.ts';
+import { formatPlan } from '../plans/index.ts';
 import {
   measureGaps,
   type Outage,
@@ -25,6 +25,7 @@ import {
   STATE_LABELS,
 } from './common.ts';
 import { shortTime } from '../cards/values.ts';
+import { formatExcludedFollowUp } from '../../procedures/shared/effect-messages.ts';
 
 export type LabeledValue = readonly [label: string, value: string];
 

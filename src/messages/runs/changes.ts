@@ -1,6 +1,6 @@
 /** Says what a run has changed before it paused or ended early. */
 import type { LeftChange } from '../../domain/message-params/run-details.ts';
-import { listTruncated } from '../grammar.ts';
+import { listTruncated } from '../../text/grammar.ts';
 
 interface Words {
   readonly names: string;

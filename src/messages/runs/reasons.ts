@@ -2,15 +2,11 @@
  * Explains each `reason=CODE` that a step script can print. These messages are for display only: the engine decides
  * what follows from a step's result.
  */
-import { CERTIFICATE_REASONS } from '../operations/certificate.ts';
-import { REMOVAL_REASONS } from '../operations/removal.ts';
-import { RECOVER_QUORUM_REASONS } from '../operations/recover-quorum.ts';
+import { PROCEDURE_REASONS } from '../../procedures/index.ts';
 
 const WRITE_FAILED = "could not be written; the member's disk may be full or read-only";
 
 const REASON_MESSAGES: Readonly<Record<string, string>> = {
-  ...CERTIFICATE_REASONS,
-  ...RECOVER_QUORUM_REASONS,
   'taken-over': "the run's lock on the member has expired, was removed, or was taken over by another Lockstep",
   ack: 'snapd rejected the assertions of the new snap',
   archive: 'the database backup archive is empty',
@@ -128,7 +124,7 @@ const REASON_MESSAGES: Readonly<Record<string, string>> = {
   unreadable: 'the lock file is invalid',
   verify: 'the backup failed verification',
   write: `a file of this run ${WRITE_FAILED}`,
-  ...REMOVAL_REASONS,
+  ...PROCEDURE_REASONS,
 };
 
 /** Returns the explanation of a reason code, or null if the code is unknown. */

@@ -20,17 +20,16 @@ import { getEntryPayloads } from '../../domain/run/legacy-timeline-text.ts';
 import { BREAK_GLASS_PREFIX, type TimelineEntry } from '../../domain/timeline/timeline.ts';
 import { formatAccessDenied, formatValidApprovalCount } from '../access.ts';
 import { buildHealingCommand } from '../manual-fixes.ts';
-import { clockTime, shortTime } from '../cards/values.ts';
-import { formatUnfinishedRecovery } from '../operations/recover-quorum.ts';
+import { clockTime, shortTime, formatStrategyName } from '../cards/values.ts';
+import { formatUnfinishedRecovery } from '../../procedures/recover-quorum/messages.ts';
 import { formatPlanChange, formatPlanMismatch } from '../plan-changes.ts';
-import { listTruncated, plural } from '../grammar.ts';
-import { formatStrategyName } from '../strategies.ts';
-import { formatUnknownCode } from '../unknown-code.ts';
-import { formatDuration, formatScheduledTime } from '../time.ts';
+import { listTruncated, plural } from '../../text/grammar.ts';
+import { formatUnknownCode } from '../../text/unknown-code.ts';
+import { formatDuration, formatScheduledTime } from '../../text/time.ts';
 import { formatAutoStarted, formatVerificationFailure } from './verification.ts';
 import { formatRejection, formatStepSummary, formatStepNote } from './step.ts';
 import { isOperation } from '../../domain/enums/operation-names.ts';
-import { formatOperationCommand } from '../../domain/message-params/operations.ts';
+import { formatRequestCommand } from '../../domain/message-params/operations.ts';
 import { formatLeftChange } from './changes.ts';
 import { formatTransferLeftovers } from './transfer.ts';
 
@@ -391,7 +390,7 @@ function formatRequestSubject(strategy: string = ''): string {
 }
 
 function formatReplanCommand({ cluster, strategy, request }: RunEventFields['draft-again']): string {
-  if (request !== undefined) return formatOperationCommand(cluster, request);
+  if (request !== undefined) return formatRequestCommand(cluster, request);
   return `${strategy === 'upgrade' ? 'upgrade' : 'recover'} ${cluster}`;
 }
 

@@ -1,8 +1,8 @@
 /** Formats the result of a step as one line. */
 import type { Rejection, StepNote } from '../../domain/message-params/run-details.ts';
 import { formatSetupCommand, POLICY_PATH } from '../member-access.ts';
-import { formatDuration } from '../time.ts';
-import { formatUnknownCode } from '../unknown-code.ts';
+import { formatDuration } from '../../text/time.ts';
+import { formatUnknownCode } from '../../text/unknown-code.ts';
 import { explainStepReason } from './reasons.ts';
 
 /** Formats a step result in full, including the raw values that the script printed. */

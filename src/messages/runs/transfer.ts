@@ -1,5 +1,5 @@
 /** Text about files that a run copies between members. */
-import { formatMebibytes, listAll } from '../grammar.ts';
+import { formatMebibytes, listAll } from '../../text/grammar.ts';
 
 interface TransferProgress {
   readonly run: string;

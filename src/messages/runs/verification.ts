@@ -2,7 +2,7 @@
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { RunId } from '../../domain/common/ids.ts';
 import type { UnmetCheckParams, StartedInstances } from '../../domain/message-params/run-details.ts';
-import { inflect } from '../grammar.ts';
+import { inflect } from '../../text/grammar.ts';
 import { formatRefusalReason } from '../refusals/index.ts';
 
 /** Describes one failed verification check in one sentence. */

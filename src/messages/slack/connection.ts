@@ -1,5 +1,5 @@
 /** Errors for failed Slack connections and API calls. */
-import { formatSeconds } from '../time.ts';
+import { formatSeconds } from '../../text/time.ts';
 
 export const SLACK_CONNECTION = {
   socketModeOff: () => 'Socket Mode is disabled for this app. Enable it under "Socket Mode" in the app settings.',

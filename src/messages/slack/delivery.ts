@@ -1,5 +1,5 @@
 /** Notices for Slack messages that were truncated or delivered to a fallback location. Callers escape the arguments. */
-import { inflect } from '../grammar.ts';
+import { inflect } from '../../text/grammar.ts';
 
 export function formatFileFallbackHint(mayInvite: boolean): string {
   const invite = mayInvite ? 'invite the bot with /invite @lockstep and try again, or ' : '';

@@ -1,5 +1,5 @@
 /** Hints for failed `doctor` checks of the Slack app. Each names the setting to change. */
-import { formatSeconds } from '../time.ts';
+import { formatSeconds } from '../../text/time.ts';
 
 export function formatSlackClockSkewHint(aheadMs: number, acceptsRequests: boolean): string {
   const offset = `${formatSeconds(Math.round(Math.abs(aheadMs) / 1000))} ${aheadMs > 0 ? 'ahead of' : 'behind'}`;

@@ -20,7 +20,7 @@ import {
   text,
 } from '../../../src/chat/build.ts';
 import type { Message } from '../../../src/chat/message.ts';
-import { KILL_LXD_COMMAND, RESET_AND_START_LXD_COMMAND } from '../../../src/messages/findings/shell-commands.ts';
+import { KILL_LXD_COMMAND, RESET_AND_START_LXD_COMMAND } from '../../../src/text/shell-commands.ts';
 
 const PLAIN_60 = { width: 60, style: PLAIN };
 

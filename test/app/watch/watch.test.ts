@@ -10,7 +10,7 @@ import { findWatchState, watchOnce, type CachedWatchState } from '../../../src/a
 import { saveWatchSetting, type WatchSetting } from '../../../src/app/watch/watch-settings.ts';
 import { requireClusterName } from '../../../src/domain/common/ids.ts';
 import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';
-import { diagnose } from '../../../src/domain/planner/triage.ts';
+import { diagnose } from '../../../src/planner/triage.ts';
 import { INITIAL_WATCH_STATE } from '../../../src/domain/watch/watch-state.ts';
 import type { ChatPort } from '../../../src/ports/chat.ts';
 import type { Store } from '../../../src/ports/store.ts';

@@ -6,7 +6,7 @@ import { checkMatrixBlocks } from '../../../src/chat/views/checks.ts';
 import { explanationData, explanationMessage, FULL_DEPTH } from '../../../src/chat/views/explanation.ts';
 import { commandsAfterStatus } from '../../../src/chat/views/next-commands.ts';
 import { statusData, statusMessage } from '../../../src/chat/views/status.ts';
-import { diagnose } from '../../../src/domain/planner/triage.ts';
+import { diagnose } from '../../../src/planner/triage.ts';
 import { assessDiagnosis } from '../../../src/domain/watch/assessment.ts';
 import { decideNotifications } from '../../../src/domain/watch/decide.ts';
 import { INITIAL_WATCH_STATE } from '../../../src/domain/watch/watch-state.ts';

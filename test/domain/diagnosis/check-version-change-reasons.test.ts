@@ -4,7 +4,7 @@ import { checkVersionChange } from '../../../src/domain/diagnosis/check-version-
 import { FINDING_KINDS, type FindingKind } from '../../../src/domain/finding/finding-kinds.ts';
 import type { Finding } from '../../../src/domain/finding/finding.ts';
 import type { BinaryFacts } from '../../../src/domain/observation/observation.ts';
-import { diagnose } from '../../../src/domain/planner/triage.ts';
+import { diagnose } from '../../../src/planner/triage.ts';
 import { formatCheckReason } from '../../../src/messages/check-reasons.ts';
 import { buildBinaryFacts, type MemberSpec, type ObservationSpec } from '../../support/observation-spec.ts';
 import { buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { checkVersionChange } from '../../../src/domain/diagnosis/check-version-change.ts';
-import { diagnose } from '../../../src/domain/planner/triage.ts';
+import { diagnose } from '../../../src/planner/triage.ts';
 import { formatCheckReason } from '../../../src/messages/check-reasons.ts';
 import type { ObservationSpec } from '../../support/observation-spec.ts';
 import { buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';

@@ -15,7 +15,7 @@ import {
 import { diagnoseWithText } from '../../support/diagnosis.ts';
 import { buildObservation, NOW } from '../../support/observation.ts';
 import { RELEASES } from '../../support/releases.ts';
-import { planOperation } from '../../../src/domain/planner/plan-operation.ts';
+import { planOperation } from '../../../src/planner/plan-operation.ts';
 import { aPlanInput } from '../../support/planning.ts';
 import { STEP_TYPES } from '../../../src/lxd/steps.ts';
 import { NO_LEFTOVERS } from '../../support/member-facts.ts';

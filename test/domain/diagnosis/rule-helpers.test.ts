@@ -10,10 +10,10 @@ import {
   runningEvidence,
   sshEvidence,
 } from '../../../src/domain/diagnosis/rule-helpers.ts';
-import { listTruncated } from '../../../src/messages/grammar.ts';
+import { listTruncated } from '../../../src/text/grammar.ts';
 import { type DiagnosisContext, buildDiagnosisContext } from '../../../src/domain/diagnosis/diagnosis-context.ts';
 import type { MemberFacts, Reachability, SnapFacts } from '../../../src/domain/observation/observation.ts';
-import { formatBuild } from '../../../src/messages/grammar.ts';
+import { formatBuild } from '../../../src/text/grammar.ts';
 import { buildBinaryFacts, type MemberSpec, type ObservationSpec } from '../../support/observation-spec.ts';
 import { logLine, NOW, buildObservation, threeMemberSpecs } from '../../support/observation.ts';
 import { RELEASES } from '../../support/releases.ts';

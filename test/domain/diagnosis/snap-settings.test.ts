@@ -1,6 +1,6 @@
 /** Tests findings for blocked snap store access and for a channel that does not match the installed LXD. */
 import { expect, test } from 'vitest';
-import { diagnose } from '../../../src/domain/planner/triage.ts';
+import { diagnose } from '../../../src/planner/triage.ts';
 import { formatFindingTitle } from '../../../src/messages/findings/index.ts';
 import { NOW, buildObservation, threeMemberSpecs } from '../../support/observation.ts';
 import { RELEASES } from '../../support/releases.ts';

@@ -6,7 +6,7 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { STRATEGIES } from '../../../src/domain/enums/strategy-names.ts';
 import { checkVersionChange } from '../../../src/domain/diagnosis/check-version-change.ts';
-import { diagnose } from '../../../src/domain/planner/triage.ts';
+import { diagnose } from '../../../src/planner/triage.ts';
 import { arbitraryObservationSpec } from '../../support/arbitrary-observation.ts';
 import type { ObservationSpec } from '../../support/observation-spec.ts';
 import { buildObservation } from '../../support/observation.ts';

@@ -1,7 +1,0 @@
-/** The type shared by the refusal message catalogs. */
-import type { RefusalParams } from '../../domain/message-params/refusal-params.ts';
-
-/** A message catalog with one formatter per refusal reason. */
-export type RefusalMessages<K extends RefusalParams['of']> = {
-  readonly [P in K]: (params: RefusalParams<P>) => string;
-};

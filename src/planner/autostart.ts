@@ -1,0 +1,45 @@
+/**
+ * Predicts which instances LXD will start automatically when it becomes ready, so that operators are not surprised. The
+ * lists are limited in length. An unknown result is null, never an empty list.
+ */
+import type { AutostartFacts } from '../domain/observation/observation.ts';
+import type { MemberAutostart } from '../domain/plan/effects.ts';
+import type { PlannerContext, ReachedMember } from '../procedures/shared/planner-context.ts';
+
+/** Maximum number of instance names per member that a plan stores. */
+const MAX_NAMES = 20;
+
+/** Returns null if the instances could not be read. Members with nothing to start are omitted. */
+export function predictAutostarts(
+  context: PlannerContext,
+  affected: readonly ReachedMember[],
+): readonly MemberAutostart[] | null {
+  const table = findAutostartTable(context);
+  if (affected.length === 0) return [];
+  if (table === null || affected.some(({ facts }) => facts.instances === null)) return null;
+  return affected.flatMap(({ member, row, facts }) => {
+    // LXD starts nothing on an evacuated member.
+    if (row?.state === 'evacuated') return [];
+    const running = new Set(facts.instances?.running.map(({ name }) => name));
+    const names = table.rows
+      .filter((one) => one.member === member)
+      .map(({ project, name }) => ({ project, name, process: project === 'default' ? name : `${project}_${name}` }))
+      .filter((one) => !running.has(one.process))
+      .map(({ project, name }) => (project === 'default' ? name : `${project}/${name}`));
+    if (names.length === 0 && !table.more) return [];
+    return [
+      { member, instances: names.slice(0, MAX_NAMES), more: Math.max(0, names.length - MAX_NAMES), cut: table.more },
+    ];
+  });
+}
+
+/**
+ * Selects the source of the list of autostart instances. The live database is preferred, then the on-disk database dump
+ * from the member whose nodes table the diagnosis uses.
+ */
+function findAutostartTable(context: PlannerContext): AutostartFacts | null {
+  const candidates = context.reached.filter(({ facts }) => facts.autostart !== null);
+  const live = candidates.find(({ facts }) => facts.nodes?.source === 'live');
+  const trusted = candidates.find(({ member }) => member === context.rows?.member);
+  return (live ?? trusted ?? candidates[0])?.facts.autostart ?? null;
+}

@@ -1,0 +1,119 @@
+/**
+ * The planner: a pure function that turns a diagnosis into a plan with numbered stages and steps, or into a refusal.
+ * The rules are defined by each strategy. An explicitly requested strategy is either planned or refused, never replaced
+ * by another.
+ */
+import type { RefusalCode } from '../domain/enums/refusal-codes.ts';
+import type { Strategy } from '../domain/enums/strategy-names.ts';
+import { buildNextCommand } from '../domain/finding/remediation.ts';
+import type { NextCommand } from '../domain/message-params/actions.ts';
+import type { AccessProblem } from '../domain/message-params/member-access.ts';
+import type { StepTraitsByKind } from '../domain/plan/step-type.ts';
+import type { ClusterAccess } from '../domain/policy/member-access.ts';
+import { buildPlannerContext, type PlannerContext, type StrategyInput } from '../procedures/shared/planner-context.ts';
+import { notApplicable, type Reason } from '../procedures/shared/reasons.ts';
+import { findStrategyAccessProblems, toAccessReason } from './access.ts';
+import type { PlannerResult, StrategyOption } from './planner-result.ts';
+import { withFindingMessages } from './remediation/refusal-findings.ts';
+import { selectRefusalRemediation } from './remediation/refusal-remediation.ts';
+import { listAlternatives, findRecommendedStrategy, findStrategyBlockers } from './select-strategy.ts';
+import { buildPlan } from './build-plan.ts';
+import { buildRequest } from '../domain/message-params/operations.ts';
+import { getRules } from '../procedures/index.ts';
+
+export interface PlanInput extends StrategyInput {
+  readonly cluster: StrategyInput['cluster'] & ClusterAccess;
+  /** The strategy that the operator requested, or null to select the safest applicable one. */
+  readonly strategy: Strategy | null;
+}
+
+export function planRecovery(input: PlanInput, stepTypes: StepTraitsByKind): PlannerResult {
+  const context = buildPlannerContext(input);
+  const recommended = findRecommendedStrategy(context);
+  const selected = input.strategy ?? recommended;
+  const decided = decide(context, input, recommended, stepTypes);
+  const alternatives = decided.alternatives.map((option) => withAccessBlocker(context, input, option));
+  const problems = findStrategyAccessProblems(context, input.cluster, selected);
+  return problems.length === 0
+    ? { ...decided, alternatives }
+    : refuseAccess(input, { ...decided, alternatives }, problems);
+}
+
+/** Plans or refuses the request based on the state of the cluster alone. */
+function decide(
+  context: PlannerContext,
+  input: PlanInput,
+  recommended: Strategy | null,
+  stepTypes: StepTraitsByKind,
+): PlannerResult {
+  const selected = input.strategy ?? recommended;
+  if (typeof input.to === 'string' && (input.strategy === null || !getRules({ name: input.strategy }).acceptsTarget)) {
+    return refuse(context, [notApplicable({ of: 'target-not-taken' })], recommended);
+  }
+  if (selected === null) return refuse(context, findStrategyBlockers(context, 'patch-in-place'), null);
+  const reasons = findStrategyBlockers(context, selected);
+  if (reasons.length > 0) return refuse(context, reasons, recommended);
+  return {
+    kind: 'plan',
+    plan: buildPlan(context, buildRequest(selected), stepTypes),
+    recommended: selected === recommended,
+    alternatives: listAlternatives(context, selected),
+  };
+}
+
+function withAccessBlocker(context: PlannerContext, { cluster }: PlanInput, option: StrategyOption): StrategyOption {
+  if (option.blocker !== null) return option;
+  return { ...option, blocker: findStrategyAccessProblems(context, cluster, option.strategy)[0] ?? null };
+}
+
+/** Refusals that describe no problem with the cluster. */
+const HARMLESS_REFUSALS: ReadonlySet<RefusalCode> = new Set(['in-step', 'not-staged', 'strategy-not-available']);
+
+/**
+ * Puts the access problems before any other reasons. If the cluster's state blocks the request too, that remains the
+ * next step, so that no one grants access for a plan that would still be refused.
+ */
+function refuseAccess(input: PlanInput, decided: PlannerResult, problems: readonly AccessProblem[]): PlannerResult {
+  const cluster = input.cluster.name;
+  const reasons = problems.map(toAccessReason);
+  if (decided.kind === 'refusal' && decided.reasons.some(({ code }) => !HARMLESS_REFUSALS.has(code))) {
+    return { ...decided, reasons: [...reasons, ...decided.reasons] };
+  }
+  const way = { act: { of: 'grant-access', problems }, command: repeatRequest(input) } as const;
+  return {
+    kind: 'refusal',
+    cluster,
+    reasons: [...reasons, ...(decided.kind === 'refusal' ? decided.reasons : [])],
+    next: { way, isFromFinding: false },
+    alternatives: decided.alternatives,
+  };
+}
+
+function repeatRequest({ cluster, strategy, to, undo, instances }: PlanInput): NextCommand {
+  const target = typeof to === 'string' ? { to } : {};
+  if (strategy === 'upgrade') return buildNextCommand('upgrade', cluster.name, target);
+  return buildNextCommand('recover', cluster.name, {
+    ...(strategy === null ? {} : { strategy }),
+    ...target,
+    ...(undo === undefined || undo === null ? {} : { of: undo.run }),
+    ...(instances === 'stop' ? { instances } : {}),
+  });
+}
+
+function refuse(context: PlannerContext, reasons: readonly Reason[], instead: Strategy | null): PlannerResult {
+  const remediation = selectRefusalRemediation(context, {
+    reasons,
+    possible: instead,
+    defaultBlockers: findStrategyBlockers(context, 'patch-in-place'),
+  });
+  return {
+    kind: 'refusal',
+    cluster: context.input.cluster.name,
+    reasons: withFindingMessages(context, reasons),
+    next: {
+      way: remediation,
+      isFromFinding: context.input.diagnosis.findings.some((finding) => finding.way === remediation),
+    },
+    alternatives: listAlternatives(context, null),
+  };
+}

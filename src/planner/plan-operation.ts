@@ -1,0 +1,87 @@
+/** Turns the request for an operation into a plan or a refusal. The rules are defined by each operation. */
+import type { MemberName } from '../domain/common/ids.ts';
+import { buildNextCommand } from '../domain/finding/remediation.ts';
+import type { FindingRemediation } from '../domain/finding/finding.ts';
+import type { AccessProblem } from '../domain/message-params/member-access.ts';
+import type { OperationRequest, PlannedProcedure } from '../domain/message-params/operations.ts';
+import { getRules } from '../procedures/index.ts';
+import type { StepTraitsByKind } from '../domain/plan/step-type.ts';
+import type { StageGate } from '../domain/plan/step.ts';
+import { type ClusterAccess, findAccessProblems } from '../domain/policy/member-access.ts';
+import { buildPlannerContext, type PlannerContext, type StrategyInput } from '../procedures/shared/planner-context.ts';
+import type { Reason } from '../procedures/shared/reasons.ts';
+import { listSteps, toAccessReason } from './access.ts';
+import type { PlannerResult } from './planner-result.ts';
+import { selectRefusalRemediation } from './remediation/refusal-remediation.ts';
+import { buildPlan } from './build-plan.ts';
+import { declaresDead } from '../domain/enums/operation-names.ts';
+
+export interface OperationInput extends StrategyInput {
+  readonly cluster: StrategyInput['cluster'] & ClusterAccess;
+}
+
+export function planOperation(
+  input: OperationInput,
+  request: OperationRequest,
+  stepTypes: StepTraitsByKind,
+): PlannerResult {
+  const context = buildPlannerContext(input);
+  const rules = getRules(request);
+  const removed = guardRemovedMembers(context, request);
+  const blockers = removed.length > 0 ? removed : rules.findBlockers(context, request);
+  const steps = blockers.length === 0 ? listSteps(rules.stages(context, request)) : null;
+  const skipped = rules.skippedMembers?.(context, request) ?? [];
+  const { observation } = context.input;
+  const members = observation.members.filter(({ member }) => !skipped.includes(member));
+  const problems = findAccessProblems(input.cluster, { ...observation, members }, steps);
+  if (blockers.length + problems.length === 0) {
+    return { kind: 'plan', plan: buildPlan(context, request, stepTypes), recommended: false, alternatives: [] };
+  }
+  const way = suggestNextStep(context, request, blockers, problems);
+  return {
+    kind: 'refusal',
+    cluster: input.cluster.name,
+    reasons: [...problems.map(toAccessReason), ...blockers],
+    next: { way, isFromFinding: input.diagnosis.findings.some((finding) => finding.way === way) },
+    alternatives: [],
+  };
+}
+
+/** A member that has left the cluster can be named only as dead. */
+function guardRemovedMembers({ input }: PlannerContext, { name, members }: OperationRequest): readonly Reason[] {
+  if (declaresDead(name)) return [];
+  return input.diagnosis.findings
+    .filter((finding) => finding.kind === 'stale-entry' && finding.members.some((member) => members.includes(member)))
+    .map((finding) => ({ code: 'inventory-mismatch', says: { of: 'finding', finding, as: 'sentence' } }));
+}
+
+/** The cluster's state comes first, so that no one grants access for a plan that would still be refused. */
+function suggestNextStep(
+  context: PlannerContext,
+  request: OperationRequest,
+  reasons: readonly Reason[],
+  problems: readonly AccessProblem[],
+): FindingRemediation {
+  const cluster = context.input.cluster.name;
+  if (reasons.length === 0) {
+    return { act: { of: 'grant-access', problems }, command: buildNextCommand('doctor', cluster) };
+  }
+  const suggested = getRules(request).suggest?.(context, request, reasons) ?? null;
+  if (suggested !== null) return suggested;
+  if (reasons.every(({ code }) => code === 'nothing-to-do')) {
+    return { act: { of: 'nothing' }, command: buildNextCommand('status', cluster) };
+  }
+  return selectRefusalRemediation(context, { reasons, possible: null, defaultBlockers: [] });
+}
+
+/** Returns why the gate is closed, or an empty list if the step may be sent. */
+export function checkStageGate(
+  input: StrategyInput,
+  procedure: PlannedProcedure,
+  gate: StageGate,
+  stepMember: MemberName,
+): readonly Reason[] {
+  const { checkGate } = getRules(procedure);
+  if (checkGate === undefined) throw new Error(`${procedure.name} has no gates`);
+  return checkGate(buildPlannerContext(input), gate, procedure, stepMember);
+}

@@ -1,0 +1,205 @@
+/** What each remediation action needs, how to tell that a need holds in a snapshot, and which actions establish it. */
+import type { MemberName } from '../../domain/common/ids.ts';
+import type { Need, RemediationAction } from '../../domain/enums/remediation-actions.ts';
+import type { NeedResult } from '../../domain/finding/remediation-step.ts';
+import type { MemberFacts, SnapChange } from '../../domain/observation/observation.ts';
+import { inPhase, type PlannerContext } from '../../procedures/shared/planner-context.ts';
+import { formMajority } from '../../domain/cluster/raft.ts';
+import { listLiving } from '../../domain/cluster/history.ts';
+import type { MemberCommand } from '../../domain/message-params/actions.ts';
+
+/** Without these, a daemon that is started or restarted does not come up, or does harm. */
+const TO_START: readonly Need[] = [
+  'ssh',
+  'free-disk',
+  'address',
+  'no-refresh',
+  'service',
+  'no-leftovers',
+  'one-history',
+];
+
+const NEEDS_BY_ACTION: Readonly<Record<RemediationAction, readonly Need[]>> = {
+  'fix-access': [],
+  'reach-host': [],
+  'free-disk-space': ['ssh'],
+  'sync-clocks': ['ssh'],
+  'restore-address': ['ssh'],
+  'fix-name-resolution': ['ssh'],
+  'wait-for-snapd': ['free-disk'],
+  'abort-snap-change': ['ssh'],
+  'repair-snap': ['ssh', 'free-disk', 'idle-snapd'],
+  'enable-service': ['ssh', 'free-disk', 'address', 'no-refresh', 'no-leftovers', 'one-history'],
+  'remove-leftover': ['ssh'],
+  'stop-other-lxd': ['ssh'],
+  'fix-startup-failure': ['ssh', 'free-disk', 'address'],
+  'reset-database-copy': [...TO_START, 'peers', 'leader', 'majority'],
+  'start-daemon': [...TO_START, 'startable'],
+  'reload-daemon': [...TO_START, 'startable', 'consistent-versions', 'peers'],
+  'restart-daemon': [...TO_START, 'startable'],
+  'resume-daemon': ['ssh'],
+  'edit-configuration': [],
+  'fix-membership': ['leader'],
+  'retire-member': ['ssh', 'idle-snapd'],
+  'restore-member': ['daemon', 'heartbeat', 'free-disk', 'leader'],
+  'copy-certificate': TO_START,
+  'renew-certificate': ['clock', 'daemon', 'leader'],
+  'replace-certificate': [...TO_START, 'clock'],
+  'open-cluster-port': ['address'],
+  'resolve-split': [],
+  'fence-member': [],
+  'restore-backup': ['ssh', 'free-disk'],
+  'remove-member': ['leader'],
+  'recover-quorum': ['ssh', 'free-disk', 'address', 'one-history'],
+  recover: ['recovery-checks'],
+  'change-version': ['ssh', 'free-disk', 'idle-snapd', 'service', 'no-leftovers'],
+  'correct-counts': ['daemon', 'leader'],
+  'fix-storage-pool': ['ssh'],
+  'fix-network': ['ssh'],
+  'restart-containers': ['daemon', 'leader'],
+  'release-lock': [],
+  'follow-run': [],
+  'hold-refreshes': ['ssh', 'idle-snapd'],
+  'switch-channel': ['ssh', 'idle-snapd'],
+  'unblock-store': ['ssh'],
+  'reboot-host': ['free-disk', 'no-leftovers', 'consistent-versions', 'majority'],
+  investigate: [],
+  wait: [],
+};
+
+/** As much of a step as its needs depend on. */
+export interface StepOutline {
+  readonly action: RemediationAction;
+  readonly members: readonly MemberName[];
+  readonly commands: readonly MemberCommand[];
+}
+
+type NeedRule =
+  /** Unmet for as long as the list has a step with one of these actions on the member, or anywhere in the cluster. */
+  | { readonly kind: 'on-member' | 'in-cluster'; readonly establishedBy: readonly RemediationAction[] }
+  /** Read from the member's facts. `establishedBy: null` means whatever repairs that member. */
+  | {
+      readonly kind: 'member-fact';
+      readonly holds: (member: PlannerContext['members'][number], context: PlannerContext) => boolean;
+      readonly establishedBy: readonly RemediationAction[] | null;
+    }
+  /** Read from the cluster's facts, and established by whatever repairs any member. */
+  | { readonly kind: 'cluster-fact'; readonly holds: (context: PlannerContext, step: StepOutline) => boolean };
+
+/** `recovery-checks` has no rule here, because the planner's guards decide it. */
+const NEED_RULES: Readonly<Record<Exclude<Need, 'recovery-checks'>, NeedRule>> = {
+  ssh: { kind: 'member-fact', holds: ({ reachable }) => reachable, establishedBy: ['fix-access', 'reach-host'] },
+  'free-disk': { kind: 'on-member', establishedBy: ['free-disk-space'] },
+  clock: { kind: 'in-cluster', establishedBy: ['sync-clocks'] },
+  address: { kind: 'on-member', establishedBy: ['restore-address', 'fix-name-resolution'] },
+  'no-refresh': { kind: 'on-member', establishedBy: ['wait-for-snapd', 'abort-snap-change'] },
+  'idle-snapd': {
+    kind: 'member-fact',
+    holds: ({ facts }) => facts !== null && facts.changes !== null && listActiveChanges(facts).length === 0,
+    establishedBy: ['wait-for-snapd', 'abort-snap-change'],
+  },
+  service: { kind: 'on-member', establishedBy: ['repair-snap', 'enable-service'] },
+  'no-leftovers': { kind: 'on-member', establishedBy: ['remove-leftover', 'stop-other-lxd'] },
+  startable: {
+    kind: 'on-member',
+    establishedBy: [
+      'fix-startup-failure',
+      'reset-database-copy',
+      'copy-certificate',
+      'replace-certificate',
+      'retire-member',
+      'resolve-split',
+      'change-version',
+    ],
+  },
+  'consistent-versions': { kind: 'in-cluster', establishedBy: ['recover', 'change-version', 'correct-counts'] },
+  'one-history': { kind: 'in-cluster', establishedBy: ['fence-member', 'restore-backup', 'resolve-split'] },
+  peers: { kind: 'on-member', establishedBy: ['open-cluster-port', 'copy-certificate'] },
+  daemon: { kind: 'member-fact', holds: ({ phase }) => phase === 'serving', establishedBy: null },
+  heartbeat: { kind: 'member-fact', holds: isHeard, establishedBy: null },
+  leader: { kind: 'cluster-fact', holds: hasLeader },
+  majority: { kind: 'cluster-fact', holds: (context, { members }) => hasMajorityWithout(context, members) },
+};
+
+/** Statuses of snapd changes that are not in progress. A change in `Wait` has finished and is waiting for a reboot. */
+const SETTLED: ReadonlySet<string> = new Set(['Done', 'Error', 'Hold', 'Undone', 'Wait']);
+
+/** Lists the snapd changes in progress that affect or may affect LXD. A general refresh does not name its snaps. */
+export function listActiveChanges(facts: MemberFacts | null): readonly SnapChange[] {
+  return (facts?.changes ?? []).filter(
+    ({ status, summary }) => !SETTLED.has(status) && (/\blxd\b/i.test(summary) || !/"[^"]+"/.test(summary)),
+  );
+}
+
+/** Just after a start, a member is online before the others can use it. A daemon that is down is a need of its own. */
+function isHeard({ member, phase }: PlannerContext['members'][number], { input }: PlannerContext): boolean {
+  const results = input.diagnosis.checks.find((one) => one.member === member)?.results ?? [];
+  return phase !== 'serving' || results.some(({ check, state }) => check === 'heartbeat' && state === 'passed');
+}
+
+/** Only a leader can answer a query of the live database. */
+function hasLeader(context: PlannerContext): boolean {
+  return context.rows?.source === 'live' && inPhase(context, 'serving').length > 0;
+}
+
+/** Whether more than half of the voters are online, not counting `members`. False if the voters are unknown. */
+function hasMajorityWithout(context: PlannerContext, members: readonly MemberName[]): boolean {
+  return formMajority(listLiving(inPhase(context, 'serving')).filter(({ member }) => !members.includes(member)));
+}
+
+export interface EvaluatedNeed<Step> extends NeedResult {
+  /** The steps that establish the need. Empty if it is met, or if no step in the list does. */
+  readonly establishedBy: readonly Step[];
+}
+
+/** Evaluates the needs of `step`, apart from `recovery-checks`. `others` are the other required steps of the list. */
+export function evaluateNeeds<Step extends StepOutline>(
+  context: PlannerContext,
+  step: StepOutline,
+  others: readonly Step[],
+): readonly EvaluatedNeed<Step>[] {
+  return NEEDS_BY_ACTION[step.action].flatMap((need) =>
+    need === 'recovery-checks'
+      ? []
+      : [
+          {
+            need,
+            ...evaluateRule(context, NEED_RULES[need], need === 'free-disk' ? withCommandMembers(step) : step, others),
+          },
+        ],
+  );
+}
+
+/** A step can write a file on another member than the ones that it repairs. */
+function withCommandMembers(step: StepOutline): StepOutline {
+  return { ...step, members: [...new Set([...step.members, ...step.commands.flatMap(({ member }) => member ?? [])])] };
+}
+
+function evaluateRule<Step extends StepOutline>(
+  context: PlannerContext,
+  rule: NeedRule,
+  step: StepOutline,
+  others: readonly Step[],
+): Omit<EvaluatedNeed<Step>, 'need'> {
+  if (rule.kind === 'cluster-fact') {
+    const isMet = rule.holds(context, step);
+    return { isMet, members: [], establishedBy: isMet ? [] : others.filter(isRepair) };
+  }
+  const { establishedBy } = rule;
+  const candidates = others.filter((other) => establishedBy?.includes(other.action) ?? isRepair(other));
+  if (rule.kind === 'in-cluster') return { isMet: candidates.length === 0, members: [], establishedBy: candidates };
+  const members = step.members.filter((name) =>
+    rule.kind === 'member-fact'
+      ? !context.members.some((one) => one.member === name && rule.holds(one, context))
+      : candidates.some((other) => other.members.includes(name)),
+  );
+  const onMembers = candidates.filter((other) =>
+    members.some((name) => other.action === 'recover' || other.members.includes(name)),
+  );
+  return { isMet: members.length === 0, members, establishedBy: onMembers };
+}
+
+/** Whether the step can bring a daemon or the database back, which rules out a step that needs them itself. */
+function isRepair({ action }: StepOutline): boolean {
+  return action === 'reset-database-copy' || !NEEDS_BY_ACTION[action].includes('leader');
+}

@@ -1,0 +1,30 @@
+/** Selects the recommended strategy and explains why each alternative is not possible. */
+import { isRecovery, STRATEGIES, type Strategy } from '../domain/enums/strategy-names.ts';
+import { buildRequest } from '../domain/message-params/operations.ts';
+import { getRules } from '../procedures/index.ts';
+import type { PlannerContext } from '../procedures/shared/planner-context.ts';
+import type { Reason } from '../procedures/shared/reasons.ts';
+import type { StrategyOption } from './planner-result.ts';
+
+export function findStrategyBlockers(context: PlannerContext, name: Strategy): readonly Reason[] {
+  return getRules({ name }).findBlockers(context, buildRequest(name));
+}
+
+/**
+ * Returns the strategy to use when the user names none. Stopping daemons or excluding a member is never selected
+ * automatically.
+ */
+export function findRecommendedStrategy(context: PlannerContext): Strategy | null {
+  const isEligible = (name: Strategy): boolean =>
+    getRules({ name }).canAutoSelect?.(context) === true && findStrategyBlockers(context, name).length === 0;
+  return STRATEGIES.find(isEligible) ?? null;
+}
+
+export function listAlternatives(context: PlannerContext, planned: Strategy | null): readonly StrategyOption[] {
+  return STRATEGIES.filter(isRecovery)
+    .filter((strategy) => strategy !== planned)
+    .map((strategy) => ({
+      strategy,
+      blocker: findStrategyBlockers(context, strategy)[0]?.says ?? null,
+    }));
+}

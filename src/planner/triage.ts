@@ -1,0 +1,40 @@
+/** Combines diagnosis and planning: produces the findings that users see, and the steps that resolve them in order. */
+import { isHealthy } from '../domain/diagnosis/health.ts';
+import { runDiagnosisRules } from '../domain/diagnosis/index.ts';
+import { sortByCause } from '../domain/finding/checks.ts';
+import type { Finding } from '../domain/finding/finding.ts';
+import type { ClusterObservation } from '../domain/observation/observation.ts';
+import type { ReleaseTable } from '../domain/observation/release.ts';
+import { buildPlannerContext } from '../procedures/shared/planner-context.ts';
+import { offerOperations } from './remediation/offer-operations.ts';
+import { buildRemediationList } from './remediation/remediation-list.ts';
+import type { Triage } from '../domain/diagnosis/types.ts';
+
+/** Placeholder retention policy. Only blockers are computed here, and none of them depends on backup retention. */
+const NO_PRUNING = { keep: 0, olderThanMs: 0 };
+
+/** Diagnoses a cluster and orders the remediation. Deterministic, and never throws. */
+export function diagnose(observation: ClusterObservation, releases: ReleaseTable): Triage {
+  const diagnosis = runDiagnosisRules(observation, releases);
+  const context = buildPlannerContext({
+    observation,
+    diagnosis,
+    releases,
+    cluster: { name: observation.cluster, backups: NO_PRUNING },
+    to: null,
+    instances: 'keep',
+    confirmStop: 'at-approval',
+    run: null,
+  });
+  const { steps, findings } = offerOperations(context, buildRemediationList(context));
+  return {
+    ...diagnosis,
+    findings: isHealthy(diagnosis) ? findings.map(markOtherwiseHealthy) : sortByCause(findings),
+    remediation: steps,
+  };
+}
+
+/** Makes the title of an advisory also state that the cluster is healthy. */
+function markOtherwiseHealthy(finding: Finding): Finding {
+  return finding.kind === 'in-step' ? finding : { ...finding, besides: 'in-step' };
+}

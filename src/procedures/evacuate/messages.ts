@@ -1,0 +1,70 @@
+/** Text of the operations `evacuate` and `restore`. */
+import type { RestoreTypes, ReturningInstance } from '../../domain/message-params/evacuation.ts';
+import type { InstanceRef } from '../../domain/observation/maintenance-facts.ts';
+import { formatFates, formatInstance, formatStopBlocker } from '../../text/stop-gate.ts';
+import { lxdCommand } from '../../domain/common/rich-text.ts';
+import { TARGET_CHOICE, formatEveryFate, formatHostStageTitle, listInstances } from '../shared/messages.ts';
+import type { ProcedureMessages } from '../procedure.ts';
+
+const API_STAYS_UP = 'None for the LXD API.';
+
+export const EVACUATE_MESSAGES: ProcedureMessages<'evacuate'> = {
+  summary: 'move or stop all instances of one member',
+  refusalTitle: (cluster) => `Cannot evacuate a member of ${cluster}`,
+  noun: ({ members }) => `evacuation of ${members.join()}`,
+  progress: ({ members }) => `evacuating ${members.join()}`,
+  success: ({ members }) => `${members.join()} evacuated`,
+  describe: ({ cluster }, { members: [member = ''], details: { fates, hostBlockers } }) => ({
+    action: `Evacuate ${member}. LXD keeps running there, but takes no instances until the member is restored.`,
+    downtime: API_STAYS_UP,
+    instances: fates.length === 0 ? `${member} has no instances.` : formatFates(fates).join(' '),
+    rollback: lxdCommand(`restore ${cluster} ${member}`),
+    warnings: hostBlockers.map((blocker) => `Do not stop the host yet. ${formatStopBlocker(member, blocker)}`),
+    details: [...formatEveryFate(member, fates), ...(fates.length === 0 ? [] : [TARGET_CHOICE])],
+  }),
+  verified: ({ members }) =>
+    `${members.join()} is evacuated and runs no instance. Each moved instance that ran before is running.`,
+  stageTitle: (_, stage) => formatHostStageTitle(stage),
+};
+
+export const RESTORE_MESSAGES: ProcedureMessages<'restore'> = {
+  summary: 'return the instances of an evacuated member',
+  refusalTitle: (cluster) => `Cannot restore a member of ${cluster}`,
+  noun: ({ members }) => `restore of ${members.join()}`,
+  progress: ({ members }) => `restoring ${members.join()}`,
+  success: ({ members }) => `${members.join()} restored`,
+  describe: ({ cluster }, { members: [member = ''], details }) => ({
+    action:
+      details.evacuatesFirst === undefined
+        ? `Restore ${member} and move its instances back.`
+        : `Complete the failed evacuation of ${member}, then restore it. LXD can restore only an evacuated member.`,
+    downtime: API_STAYS_UP,
+    instances: formatRestoredInstances(details) || `${member} has no instances to move or start.`,
+    rollback: lxdCommand(`evacuate ${cluster} ${member}`),
+    details: [
+      ...details.returning.map((one) => `${formatInstance(one)} on ${one.from}: ${RETURNS[one.how]}.`),
+      ...formatEveryFate(member, details.evacuatesFirst ?? []),
+    ],
+  }),
+  verified: ({ members }) =>
+    `${members.join()} is restored. Its instances are back, and each one that ran before is running.`,
+  stageTitle: (_, stage) => formatHostStageTitle(stage),
+};
+
+const RETURNS: Readonly<Record<ReturningInstance['how'], string>> = {
+  restarted: 'stopped, moved back and started',
+  live: 'moved back live',
+  stopped: 'not running, moved back',
+};
+
+function formatRestoredInstances({ returning, starting, evacuatesFirst = [] }: RestoreTypes['details']): string {
+  const groups: readonly (readonly [readonly InstanceRef[], string])[] = [
+    ...Object.entries(RETURNS).map(([how, text]) => [returning.filter((one) => one.how === how), text] as const),
+    [starting, 'started'],
+  ];
+  const running = evacuatesFirst.filter(({ fate }) => fate.kind !== 'moved' && fate.kind !== 'unaffected');
+  return [
+    ...groups.flatMap(([instances, text]) => (instances.length === 0 ? [] : `${listInstances(instances)}: ${text}.`)),
+    ...(running.length === 0 ? [] : [`Evacuated first: ${formatFates(running).join(' ')}`]),
+  ].join(' ');
+}

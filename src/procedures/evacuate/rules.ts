@@ -1,0 +1,186 @@
+/**
+ * The operation `evacuate` moves or stops all instances of one member, on which LXD keeps running. `restore` returns them.
+ */
+import type { MemberName } from '../../domain/common/ids.ts';
+import type { StopBlocker } from '../../domain/message-params/stop-gate.ts';
+import { compareVersions, parseReleaseVersion } from '../../domain/observation/release.ts';
+import { type PlannerContext, type ReachedMember, inPhase } from '../shared/planner-context.ts';
+import { type Reason, refuseIf } from '../shared/reasons.ts';
+import type { StageDraft } from '../shared/stage-drafts.ts';
+import { buildInstalledTargets } from '../shared/targets.ts';
+import {
+  assessHost,
+  buildStateStage,
+  countInterrupted,
+  GATE_WAIT_S,
+  guardConfirmedCount,
+  guardFates,
+  guardOneMember,
+  isEvacuated,
+  listUnreachable,
+  requireOnlyMember,
+  requireReached,
+  verifyMemberState,
+  buildReconnectStage,
+} from '../shared/evacuation.ts';
+import type { ProcedureRules } from '../procedure.ts';
+import { toStopReason } from '../shared/stop-reasons.ts';
+import { findMaintenanceFacts } from '../../domain/maintenance/stop-gate.ts';
+import type { RestoreTypes, ReturningInstance } from '../../domain/message-params/evacuation.ts';
+import type { InstanceRef, Workload } from '../../domain/observation/maintenance-facts.ts';
+
+/** From this version on, an evacuated member gives up its vote. */
+const FIRST_VERSION_THAT_TAKES_VOTE = '6.9';
+
+export const evacuate: ProcedureRules<'evacuate'> = {
+  needsMaintenanceFacts: () => true,
+  findBlockers(context, request) {
+    const member = requireOnlyMember(request);
+    const blockers = findEvacuationBlockers(context, member);
+    if (blockers.length > 0) return blockers;
+    return [
+      ...refuseIf(isEvacuated(requireReached(context, member)), 'nothing-to-do', { of: 'already-evacuated', member }),
+      ...guardConfirmedCount(context, countInterrupted(assessHost(context, member).fates)),
+    ];
+  },
+  stages: (context, request) => [buildEvacuateStage(context, requireReached(context, requireOnlyMember(request)))],
+  details(context, request) {
+    const { member, fates, blockers } = assessHost(context, requireOnlyMember(request));
+    const own = requireReached(context, member);
+    return { fates: fates ?? [], hostBlockers: blockers.filter((blocker) => !preventsEvacuation(blocker, own)) };
+  },
+  targets: (context, request) => buildInstalledTargets(context, [requireReached(context, requireOnlyMember(request))]),
+  skippedMembers: listUnreachable,
+  effects: (context, request) => ({
+    instancesStopped: countInterrupted(assessHost(context, requireOnlyMember(request)).fates),
+  }),
+  checkGate: (context, { member }) => findEvacuationBlockers(context, member),
+  verify: (input, operation) => verifyMemberState(input, requireOnlyMember(operation), 'evacuated'),
+};
+
+function buildEvacuateStage(context: PlannerContext, member: ReachedMember): StageDraft {
+  const gate = { check: 'ok-to-evacuate', member: member.member, waitS: GATE_WAIT_S };
+  return { ...buildStateStage(context, 'evacuate', member), gate };
+}
+
+function findEvacuationBlockers(context: PlannerContext, member: MemberName): readonly Reason[] {
+  const unavailable = guardOneMember(context, member);
+  if (unavailable.length > 0) return unavailable;
+  const assessment = assessHost(context, member);
+  const blockers = assessment.blockers.filter((one) => preventsEvacuation(one, requireReached(context, member)));
+  return [...blockers.map((blocker) => toStopReason(member, blocker)), ...guardFates(context, assessment)];
+}
+
+/** An evacuation stops no daemon, so Ceph and OVN do not matter, and quorum only if the member loses its vote. */
+function preventsEvacuation(blocker: StopBlocker, { facts }: ReachedMember): boolean {
+  const check = blocker.kind === 'unknown' ? blocker.check : blocker.kind;
+  if (check === 'ceph' || check === 'ovn') return false;
+  if (check !== 'quorum' && check !== 'only-voter') return true;
+  const release = parseReleaseVersion(facts.api?.version ?? '');
+  return release === null || compareVersions(release, FIRST_VERSION_THAT_TAKES_VOTE) >= 0;
+}
+
+/**
+ * Before LXD 6.9, an evacuation that fails halfway resets the member's state but leaves the moved instances where they
+ * are. LXD then refuses a restore, so the plan completes the evacuation first.
+ */
+export const restore: ProcedureRules<'restore'> = {
+  needsMaintenanceFacts: () => true,
+  findBlockers(context, request) {
+    const member = requireOnlyMember(request);
+    const blockers = findRestoreBlockers(context, member);
+    if (blockers.length > 0) return blockers;
+    const details = describeRestore(context, member);
+    if (details.evacuatesFirst !== undefined && details.returning.length + details.starting.length === 0) {
+      return [{ code: 'nothing-to-do', says: { of: 'not-evacuated', member } }];
+    }
+    return [
+      ...(details.evacuatesFirst === undefined ? [] : findEvacuationBlockers(context, member)),
+      ...guardConfirmedCount(context, countRestarted(details)),
+    ];
+  },
+  stages(context, request) {
+    const member = requireReached(context, requireOnlyMember(request));
+    const gate = { check: 'ok-to-restore', member: member.member, waitS: GATE_WAIT_S };
+    return [
+      ...(isEvacuated(member) ? [] : [buildEvacuateStage(context, member)]),
+      buildReconnectStage(context, member),
+      { ...buildStateStage(context, 'restore', member), gate },
+    ];
+  },
+  details: (context, request) => describeRestore(context, requireOnlyMember(request)),
+  targets: (context, request) => buildInstalledTargets(context, [requireReached(context, requireOnlyMember(request))]),
+  skippedMembers: listUnreachable,
+  effects: (context, request) => ({
+    instancesStopped: countRestarted(describeRestore(context, requireOnlyMember(request))),
+  }),
+  checkGate: (context, { check, member }) =>
+    check === 'ok-to-restore' ? findRestoreBlockers(context, member) : findEvacuationBlockers(context, member),
+  verify: (input, operation) => verifyMemberState(input, requireOnlyMember(operation), 'created'),
+};
+
+function findRestoreBlockers(context: PlannerContext, member: MemberName): readonly Reason[] {
+  const unavailable = guardOneMember(context, member);
+  if (unavailable.length > 0) return unavailable;
+  const workload = findWorkload(context, member);
+  if (workload === null) return guardInstances(context, member, []);
+  const locations = [...new Set(workload.displaced.map(({ location }) => location))];
+  const sources = inPhase(context, 'serving').filter((one) => locations.includes(one.member));
+  const offline = locations.filter((location) => !sources.some((one) => one.member === location));
+  const own = listReturning(context, workload).find(
+    ({ name, how }) => name === context.input.ownHost?.hostname && how === 'restarted',
+  );
+  return [
+    ...refuseIf(offline.length > 0, 'recover-first', { of: 'instances-stranded', member, locations: offline }),
+    ...sources.flatMap((source) => guardInstances(context, source.member, workload.displaced)),
+    ...refuseIf(own !== undefined, 'runs-lockstep', { of: 'runs-lockstep', member, instance: own?.name ?? null }),
+  ];
+}
+
+/** A restore stops and inspects the instances that it moves, so it can delete them or crash LXD like an evacuation. */
+function guardInstances(context: PlannerContext, source: MemberName, moved: readonly InstanceRef[]): readonly Reason[] {
+  return assessHost(context, source).blockers.flatMap((blocker) => {
+    if (blocker.kind === 'unknown' && blocker.check === 'instances') return [toStopReason(source, blocker)];
+    if (blocker.kind !== 'ephemeral' && blocker.kind !== 'evacuation-crash') return [];
+    const instances = blocker.instances.filter((one) => moved.some((other) => isSameInstance(one, other)));
+    return instances.length === 0 ? [] : [toStopReason(source, { ...blocker, instances })];
+  });
+}
+
+function describeRestore(context: PlannerContext, member: MemberName): RestoreTypes['details'] {
+  const workload = findWorkload(context, member);
+  if (workload === null) throw new Error(`the instances of ${member} are unknown`);
+  const isComplete = isEvacuated(requireReached(context, member));
+  const starting = workload.instances
+    .filter(({ isRunning, wasRunning, origin }) => !isRunning && wasRunning && (isComplete || origin !== null))
+    .map(({ project, name }) => ({ project, name }));
+  return {
+    returning: listReturning(context, workload),
+    starting,
+    ...(isComplete ? {} : { evacuatesFirst: assessHost(context, member).fates ?? [] }),
+  };
+}
+
+function listReturning(context: PlannerContext, { displaced }: Workload): readonly ReturningInstance[] {
+  const fates = context.reached
+    .filter(({ member }) => displaced.some(({ location }) => location === member))
+    .flatMap(({ member }) => assessHost(context, member).fates ?? []);
+  return displaced.map((instance) => {
+    const { project, name, location: from, wasRunning } = instance;
+    const isLive = fates.some((one) => isSameInstance(one, instance) && one.fate.kind === 'live-migrated');
+    return { project, name, from, how: isLive ? 'live' : wasRunning ? 'restarted' : 'stopped' };
+  });
+}
+
+function countRestarted({ returning, evacuatesFirst }: RestoreTypes['details']): number {
+  return returning.filter(({ how }) => how === 'restarted').length + countInterrupted(evacuatesFirst ?? null);
+}
+
+function findWorkload({ input }: PlannerContext, member: MemberName): Workload | null {
+  const workload = findMaintenanceFacts(input.maintenance ?? [], member)?.workload;
+  return workload?.ok === true ? workload.value : null;
+}
+
+function isSameInstance(a: InstanceRef, b: InstanceRef): boolean {
+  return a.project === b.project && a.name === b.name;
+}

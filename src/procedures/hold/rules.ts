@@ -1,0 +1,94 @@
+/**
+ * The operations `hold` and `unhold` set the refresh hold of the LXD snap on all members. They need only snapd, so they
+ * also work while LXD is down. Every member must respond, because a member that refreshes alone causes version skew.
+ */
+import type { MemberName } from '../../domain/common/ids.ts';
+import { memberNames } from '../../domain/diagnosis/rule-helpers.ts';
+import { buildNextCommand } from '../../domain/finding/remediation.ts';
+import type { MemberObservation, SnapFacts } from '../../domain/observation/observation.ts';
+import { guardHosts } from '../shared/guard-members.ts';
+import type { PlannerContext, ReachedMember } from '../shared/planner-context.ts';
+import { type Reason, refuseMembersIf } from '../shared/reasons.ts';
+import { DAY_MS } from '../../domain/time/units.ts';
+import type { UnmetCondition } from '../../domain/verification/index.ts';
+import type { ProcedureRules } from '../procedure.ts';
+
+type HoldOperation = 'hold' | 'unhold';
+
+/** snapd reports an indefinite hold as one that ends in about 290 years. */
+const INDEFINITE_MS = 100 * 365 * DAY_MS;
+
+export const hold: ProcedureRules<'hold'> = buildRules('hold');
+export const unhold: ProcedureRules<'unhold'> = buildRules('unhold');
+
+function buildRules<N extends HoldOperation>(name: N): ProcedureRules<N> {
+  const isHeld = name === 'hold';
+  return {
+    findBlockers: (context) => findHoldBlockers(context, name),
+    suggest: ({ input }, _request, [first]) =>
+      first?.says.of === 'hold-system-wide'
+        ? { act: { of: 'see-why' }, command: buildNextCommand('status', input.cluster.name) }
+        : null,
+    stages: (context) => [
+      {
+        members: listMembersToChange(context, name),
+        paramsFor: ({ facts }) => ({
+          kind: 'set-hold',
+          isHeld,
+          ...(isHeld && hasOwnHold(facts.snap) ? { replaces: true } : {}),
+        }),
+      },
+    ],
+    details(context) {
+      const changed = memberNames(listMembersToChange(context, name));
+      return { changed, unchanged: memberNames(context.reached).filter((member) => !changed.includes(member)) };
+    },
+    verify: ({ observation }) => observation.members.flatMap((member) => checkHold(member, name)),
+  };
+}
+
+function findHoldBlockers(context: PlannerContext, name: HoldOperation): readonly Reason[] {
+  const inaccessible = guardHosts(context);
+  if (inaccessible.length > 0) return inaccessible;
+  const unread = refuseMembersIf(
+    context.reached,
+    ({ facts }) => facts.snap === null,
+    'probe-incomplete',
+    'hold-unread',
+  );
+  if (unread.length > 0) return unread;
+  if (listMembersToChange(context, name).length > 0) return [];
+  const members = listHeldSystemWide(context);
+  return name === 'unhold' && members.length > 0
+    ? [{ code: 'strategy-not-available', says: { of: 'hold-system-wide', members } }]
+    : [{ code: 'nothing-to-do', says: { of: 'hold-as-requested', isHeld: name === 'hold' } }];
+}
+
+/** A hold on all snaps shows only on a member where LXD has no hold of its own. */
+function listHeldSystemWide({ reached }: PlannerContext): readonly MemberName[] {
+  return memberNames(reached.filter(({ facts }) => facts.snap?.isHeldWithAll === true));
+}
+
+function listMembersToChange({ reached, input }: PlannerContext, name: HoldOperation): readonly ReachedMember[] {
+  return reached.filter(({ facts }) => !isAsRequested(facts.snap, name, input.observation.endedAt));
+}
+
+function hasOwnHold(snap: SnapFacts | null): boolean {
+  return snap?.held === true && snap.isHeldWithAll !== true;
+}
+
+function isAsRequested(snap: SnapFacts | null, name: HoldOperation, now: number): boolean {
+  if (name === 'unhold') return !hasOwnHold(snap);
+  return hasOwnHold(snap) && (snap?.heldUntil ?? Infinity) - now > INDEFINITE_MS;
+}
+
+function checkHold({ member, facts, at }: MemberObservation, name: HoldOperation): readonly UnmetCondition[] {
+  if (facts === null) return [{ code: 'unreachable', member, lasting: false }];
+  if (facts.snap === null) {
+    return [{ code: 'operation', member, says: { of: 'hold-unread', members: [member] }, lasting: false }];
+  }
+  if (isAsRequested(facts.snap, name, at)) return [];
+  return [
+    { code: 'operation', member, says: { of: 'hold-differs', member, isHeld: name === 'unhold' }, lasting: true },
+  ];
+}

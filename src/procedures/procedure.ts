@@ -1,0 +1,155 @@
+/**
+ * The interface that every procedure implements: the strategies of `recover`, `upgrade`, and the operations. All are
+ * approved, executed and recorded in the same way.
+ */
+import type { MemberName } from '../domain/common/ids.ts';
+import type { FindingRemediation } from '../domain/finding/finding.ts';
+import type { StageGate, PlanStage } from '../domain/plan/step.ts';
+import type { Run, StepRecord } from '../domain/run/run.ts';
+import type { PlannerContext, ReachedMember } from './shared/planner-context.ts';
+import type { Reason } from './shared/reasons.ts';
+import type { StageDraft } from './shared/stage-drafts.ts';
+import type { PlannedTargets } from './shared/targets.ts';
+import type { UnmetCondition, VerificationInput } from '../domain/verification/index.ts';
+import type { ClientSession } from '../domain/observation/snap-updates.ts';
+import type { Plan } from '../domain/plan/plan.ts';
+import type { RichText } from '../domain/common/rich-text.ts';
+import type { ManualCommandParams } from '../domain/message-params/actions.ts';
+import type { PlanEffects } from '../domain/plan/effects.ts';
+import type { PlannedProcedure, ProcedureRequest } from '../domain/message-params/operations.ts';
+import type { RunType } from '../domain/enums/operation-names.ts';
+
+type PlanPart<N extends RunType, Part> = (context: PlannerContext, request: ProcedureRequest<N>) => Part;
+
+export interface ProcedureRules<N extends RunType> {
+  /** Whether `context.input.maintenance` must be read with each probe, except during verification. */
+  readonly needsMaintenanceFacts?: (request: ProcedureRequest<N>) => boolean;
+  /** The same for `context.input.raftLogs`, which a status probe does not have. */
+  readonly needsRaftLogs?: true;
+  /**
+   * Returns the reasons why the operation cannot run now, or an empty list if it can. The functions that build the plan
+   * require an empty list.
+   */
+  readonly findBlockers: PlanPart<N, readonly Reason[]>;
+  /** Returns the next step after a refusal, or null to derive it from the first reason. */
+  readonly suggest?: (
+    context: PlannerContext,
+    request: ProcedureRequest<N>,
+    reasons: readonly Reason[],
+  ) => FindingRemediation | null;
+  /**
+   * The run starts only if planning again gives the same steps. Anything that depends on a volatile fact, such as the
+   * leader, must therefore be taken from `context.input.approved` if that is set.
+   */
+  readonly stages: PlanPart<N, readonly StageDraft[]>;
+  readonly details: PlanPart<N, PlannedProcedure<N>['details']>;
+  /** Returns the members that must be ready at the end, with their versions. By default there are none. */
+  readonly targets?: PlanPart<N, PlannedTargets>;
+  /** Returns the members whose daemon becomes ready during the run, and then starts its autostart instances. */
+  readonly startedMembers?: PlanPart<N, readonly ReachedMember[]>;
+  /** Returns the unreachable members that the run does without. */
+  readonly skippedMembers?: PlanPart<N, readonly MemberName[]>;
+  /**
+   * Returns the impact that the plan stores. The approver must type `instancesStopped`, and when the run starts,
+   * `context.input.confirmStop` is the approved number.
+   */
+  readonly effects?: PlanPart<N, Partial<PlanEffects>>;
+  /** Returns further fields for the plan. A new procedure keeps such values in its `details`. */
+  readonly fields?: PlanPart<N, Partial<Pick<Plan, 'givenUp' | 'upgrade' | 'instancesPolicy'>>>;
+  /**
+   * Returns why the gate of a stage is closed, or an empty list. `stepMember` is the member whose step is about to be
+   * sent. Required if a stage has a gate.
+   */
+  readonly checkGate?: (
+    context: PlannerContext,
+    gate: StageGate,
+    operation: PlannedProcedure<N>,
+    stepMember: MemberName,
+  ) => readonly Reason[];
+  /**
+   * Returns why the remaining steps of a partly executed run are no longer valid, or null. The run then needs a new
+   * plan, so a condition that may pass belongs in a gate.
+   */
+  readonly findMismatch?: (context: PlannerContext, run: Run, operation: PlannedProcedure<N>) => Reason | null;
+  /** Returns the conditions of the final state that are not met. */
+  readonly verify: (input: VerificationInput, operation: PlannedProcedure<N>) => readonly UnmetCondition[];
+  /** Whether `recover` may select this strategy when the user names none. */
+  readonly canAutoSelect?: (context: PlannerContext) => boolean;
+  /** The request may have `--to`. */
+  readonly acceptsTarget?: true;
+  /** Returns the equivalent manual commands, or null if there are none. Requires that there are no blockers. */
+  readonly manualCommands?: (context: PlannerContext) => ManualCommandParams | null;
+  /** Returns steps that the members must allow even while the request has blockers. */
+  readonly preliminaryStages?: (context: PlannerContext) => readonly StageDraft[];
+}
+
+/** Context for an upgrade card. It is not part of the approved plan and may change before the run starts. */
+export interface UpgradeCardContext {
+  /** The `lxc` client sessions that were open when the plan was created. */
+  readonly sessions: readonly ClientSession[];
+  /** The downtime of the last comparable upgrade of this cluster, in ms; null where there was none. */
+  readonly lastGapMs: number | null;
+}
+
+/** The lines of the approval card, each as full sentences. */
+export interface Impact {
+  readonly action: string;
+  readonly channel?: string;
+  readonly irreversible?: string;
+  readonly downtime: string;
+  readonly instances: string;
+  readonly sessions?: string;
+  readonly rollback: RichText;
+  readonly warnings?: readonly string[];
+  /** Paragraphs that only the Details view shows. */
+  readonly details?: readonly string[];
+}
+
+/** The effects of a plan in full, for the Details view. */
+export interface EffectsText {
+  readonly outage: string;
+  readonly instances: string;
+  readonly irreversible: readonly string[];
+  readonly rollback: RichText;
+  readonly warnings: readonly string[];
+}
+
+export interface FollowUp {
+  readonly text: RichText;
+  readonly commands: readonly string[];
+}
+
+export interface ProcedureMessages<N extends RunType> {
+  /** What the procedure does, such as `hold automatic snap refreshes on all members`. */
+  readonly summary: string;
+  /** A few words for a name that does not explain itself. */
+  readonly label?: string;
+  /** Such as `Cannot hold refreshes on prod`. */
+  readonly refusalTitle: (cluster: string) => string;
+  /** The subject of a headline such as `refresh hold needs approval`. */
+  readonly noun: (operation: PlannedProcedure<N>) => string;
+  /** Replaces the noun in the request for approval. */
+  readonly subject?: (plan: Plan) => string;
+  /** The headline while the run is in progress, such as `holding refreshes`. */
+  readonly progress: (operation: PlannedProcedure<N>) => string;
+  /** The headline of a successful run, such as `refreshes held`. */
+  readonly success: (operation: PlannedProcedure<N>, plan: Plan) => string;
+  readonly describe: (plan: Plan, operation: PlannedProcedure<N>, context?: UpgradeCardContext) => Impact;
+  /** By default, the Details view has the text of `describe`. */
+  readonly formatEffects?: (plan: Plan) => EffectsText;
+  /** The command that plans anew, if that is not the original request. */
+  readonly replanCommand?: (cluster: string) => string;
+  /** Returns a text file for the Details view, with a list that may be too long for a message. */
+  readonly attachment?: (
+    plan: Plan,
+    operation: PlannedProcedure<N>,
+  ) => { readonly name: string; readonly text: string } | null;
+  /** States for the timeline what the verification has confirmed. By default, that is how many members are ready. */
+  readonly verified?: (operation: PlannedProcedure<N>) => string;
+  /** What the user needs to know or do after a verified run, which may depend on what the steps reported. */
+  readonly result?: (operation: PlannedProcedure<N>, steps: readonly StepRecord[]) => string;
+  /** The Lockstep commands that must follow a verified run. */
+  readonly followUp?: (cluster: string, operation: PlannedProcedure<N>) => FollowUp;
+  /** Returns the title of a stage, or null for the title of its step type. */
+  readonly stageTitle?: (operation: PlannedProcedure<N>, stage: PlanStage) => string | null;
+}

@@ -1,0 +1,119 @@
+/** Text of the operation `reboot`. */
+import type { StepKind } from '../../domain/enums/step-kinds.ts';
+import type { RebootTypes } from '../../domain/message-params/evacuation.ts';
+import type { Fate } from '../../domain/message-params/stop-gate.ts';
+import type { Plan } from '../../domain/plan/plan.ts';
+import type { HostProgress } from '../../domain/run/host-progress.ts';
+import type { RunState } from '../../domain/run/run.ts';
+import { inflect, listTruncated, plural } from '../../text/grammar.ts';
+import { formatInstance, formatStopNote } from '../../text/stop-gate.ts';
+import { formatDuration } from '../../text/time.ts';
+import { formatEveryFate, formatHostStageTitle, TARGET_CHOICE } from '../shared/messages.ts';
+import type { ProcedureMessages } from '../procedure.ts';
+
+type RebootDetails = RebootTypes['details'];
+
+export const REBOOT_MESSAGES: ProcedureMessages<'reboot'> = {
+  summary: 'evacuate, reboot and restore one member at a time',
+  refusalTitle: (cluster) => `Cannot reboot ${cluster}`,
+  noun: ({ details }) => (details.hosts.length === 1 ? `reboot of ${listHosts(details)}` : 'rolling reboot'),
+  progress: ({ details }) => `rebooting ${formatScope(details)}`,
+  success: ({ details }) => `${formatScope(details)} rebooted`,
+  describe: (plan, { details }) => ({
+    action: formatAction(details),
+    downtime: details.hasOutage
+      ? 'The LXD API is down on all members while the only database voter reboots.'
+      : 'None for the LXD API: the other members keep quorum.',
+    instances: formatInstances(details),
+    rollback: `None. If a host is not back after ${formatDuration(details.returnTimeoutS * 1000)}, the run pauses and starts no other member.`,
+    warnings: [
+      ...new Set(details.hosts.flatMap(({ member, notes }) => notes.map((note) => formatStopNote(member, note)))),
+      ...formatGuests(details),
+    ],
+    details: [
+      ...details.hosts.flatMap(({ member, fates }) => formatEveryFate(member, fates)),
+      TARGET_CHOICE,
+      'Before each evacuation and each reboot, Lockstep checks that all members are online and that the host may stop.',
+      ...(details.settleS === 0
+        ? []
+        : [`Each member settles for ${formatDuration(details.settleS * 1000)} after its restore.`]),
+      ...(holdsRefreshes(plan) ? ['Snap refreshes of LXD are held during the run.'] : []),
+    ],
+  }),
+  verified: ({ details }) =>
+    `Rebooted ${listHosts(details)}. Each is online, and its own instances are back and running.`,
+  stageTitle: (_, stage) => formatHostStageTitle(stage),
+};
+
+function listHosts({ hosts }: RebootDetails): string {
+  return listTruncated(hosts.map(({ member }) => member));
+}
+
+function formatScope(details: RebootDetails): string {
+  return details.hosts.length === 1 ? listHosts(details) : plural(details.hosts.length, 'member');
+}
+
+function holdsRefreshes({ stages }: Plan): boolean {
+  return stages.some(({ steps }) => steps[0]?.call.kind === 'hold-refreshes');
+}
+
+function formatAction(details: RebootDetails): string {
+  const { hosts, leader, notNeeded } = details;
+  const evacuated = hosts.filter(({ isEvacuated }) => isEvacuated).map(({ member }) => member);
+  const verbs = evacuated.length === hosts.length ? 'Reboot' : 'Evacuate, reboot and restore';
+  const order = hosts.at(-1)?.member === leader ? `, one at a time and the leader ${leader} last` : ', one at a time';
+  return [
+    `${verbs} ${listHosts(details)}${hosts.length === 1 ? '' : order}.`,
+    ...(evacuated.length === 0 ? [] : [`Already evacuated, and not restored: ${listTruncated(evacuated)}.`]),
+    ...(notNeeded.length === 0 ? [] : [`No reboot needed on ${listTruncated(notNeeded)}.`]),
+  ].join(' ');
+}
+
+function formatGuests({ hosts }: RebootDetails): readonly string[] {
+  const names = hosts.flatMap(({ guests }) => guests.map(formatInstance));
+  return names.length === 0
+    ? []
+    : [
+        `Not moved back, because another member's evacuation displaced ${inflect(names.length, 'it', 'them')} earlier: ${listTruncated(names)}.`,
+      ];
+}
+
+const OUTCOMES: readonly (readonly [(fate: Fate) => boolean, string])[] = [
+  [({ kind }) => kind === 'stopped', 'stopped while the host reboots'],
+  [({ kind }) => kind === 'migrated', 'restarted twice, to move away and back'],
+  [({ kind }) => kind === 'live-migrated', 'moved live, away and back'],
+  [(fate) => fate.kind === 'moved' && fate.isStarted, 'not running, but started by the move (boot.autostart)'],
+];
+
+function formatInstances({ hosts }: RebootDetails): string {
+  const fates = hosts.flatMap((host) => host.fates);
+  const lines = OUTCOMES.flatMap(([matches, outcome]) => {
+    const names = fates.filter(({ fate }) => matches(fate)).map(formatInstance);
+    return names.length === 0 ? [] : `${listTruncated(names)}: ${outcome}.`;
+  });
+  return lines.length === 0 ? 'No running instance is affected.' : lines.join(' ');
+}
+
+const ACTIVITIES: Readonly<Partial<Record<StepKind, string>>> = {
+  evacuate: 'evacuating',
+  'set-noout': 'setting noout',
+  reboot: 'rebooting',
+  'await-online': 'waiting for LXD',
+  'unset-noout': 'clearing noout',
+  'await-ceph': 'waiting for Ceph',
+  'await-ovn': 'waiting for OVN',
+  'await-peer': 'reconnecting',
+  restore: 'restoring',
+  settle: 'settling',
+};
+
+export const HOST_PROGRESS_COLUMNS = ['', 'members', 'progress'];
+
+/** Formats the cell of a host in the table on the run card. */
+export function formatHostProgress({ step, state }: HostProgress, runState: RunState): string {
+  if (step === null) return state === 'done' ? 'rebooted' : 'not started';
+  const activity = ACTIVITIES[step] ?? step;
+  const isAtGate = state === 'pending' && (step === 'evacuate' || step === 'reboot' || step === 'set-noout');
+  if (runState === 'running') return isAtGate ? `checks before ${activity}` : activity;
+  return `${runState === 'paused' ? 'paused' : 'stopped'} ${state === 'pending' ? 'before' : 'while'} ${activity}`;
+}

@@ -1,0 +1,232 @@
+/**
+ * The operation `reboot` evacuates, reboots and restores one member at a time, the leader last. The same guards that
+ * allow the plan are evaluated again before each evacuation and each reboot, so a member that is not back, or any other
+ * that has failed, keeps the next one from starting.
+ */
+import type { MemberName } from '../../domain/common/ids.ts';
+import { memberNames } from '../../domain/diagnosis/rule-helpers.ts';
+import { findMaintenanceFacts } from '../../domain/maintenance/stop-gate.ts';
+import type { RebootTypes } from '../../domain/message-params/evacuation.ts';
+import type { OperationRequest, PlannedOperation } from '../../domain/message-params/operations.ts';
+import type { InstanceFate } from '../../domain/message-params/stop-gate.ts';
+import type { InstanceRef, MaintenanceFacts } from '../../domain/observation/maintenance-facts.ts';
+import { buildAfterRebootStages, buildBeforeRebootStages } from './ceph-ovn-stages.ts';
+import { guardHealth } from '../shared/guard-health.ts';
+import { guardMembers } from '../shared/guard-members.ts';
+import { buildHealingWarnings, withHealingDisabled } from '../shared/healing.ts';
+import { listApprovedMembers, type PlannerContext, type ReachedMember } from '../shared/planner-context.ts';
+import { dedupeReasons, type Reason, refuseIf, refuseMembersIf } from '../shared/reasons.ts';
+import { getPlanRunId, type StageDraft } from '../shared/stage-drafts.ts';
+import { buildInstalledTargets } from '../shared/targets.ts';
+import { checkCluster } from '../../domain/verification/cluster.ts';
+import type { UnmetCondition, VerificationInput } from '../../domain/verification/types.ts';
+import {
+  assessHost,
+  buildReconnectStage,
+  buildStateStage,
+  countInterrupted,
+  GATE_WAIT_S,
+  getRebootSettings,
+  guardConfirmedCount,
+  guardFates,
+  guardOnline,
+  isEvacuated,
+  requireReached,
+  verifyMemberState,
+} from '../shared/evacuation.ts';
+import type { ProcedureRules } from '../procedure.ts';
+import { toStopReason } from '../shared/stop-reasons.ts';
+import { guardStart } from '../shared/start.ts';
+
+type RebootRequest = OperationRequest<'reboot'>;
+
+/** A cluster of up to this size has one voter, so its reboot is an outage that the approver accepts. */
+const MAX_MEMBERS_WITH_ONE_VOTER = 2;
+
+export const reboot: ProcedureRules<'reboot'> = {
+  needsMaintenanceFacts: () => true,
+  findBlockers,
+  stages: buildStages,
+  details: describeReboot,
+  targets: (context) => buildInstalledTargets(context, context.reached),
+  effects: (context, request) => ({
+    instancesStopped: countInstances(context, request),
+    warnings: buildHealingWarnings(context),
+  }),
+  checkGate(context, { member }, { details }) {
+    const unhealthy = guardCluster(context);
+    return unhealthy.length > 0 ? unhealthy : guardHost(context, member, { allowsOutage: details.hasOutage });
+  },
+  verify,
+};
+
+function findBlockers(context: PlannerContext, request: RebootRequest): readonly Reason[] {
+  const unhealthy = guardCluster(context);
+  if (unhealthy.length > 0) return unhealthy;
+  const candidates = listCandidates(context, request);
+  const unread = candidates.filter((one) => findFacts(context, one) === null);
+  if (unread.length > 0)
+    return unread.flatMap(({ member }) => guardHost(context, member, { allowsOutage: true }).slice(0, 1));
+  const hosts = selectHosts(context, request);
+  const allowsOutage = context.members.length <= MAX_MEMBERS_WITH_ONE_VOTER;
+  return [
+    ...refuseIf(hosts.length === 0, 'nothing-to-do', { of: 'no-reboot-needed', members: memberNames(candidates) }),
+    ...refuseMembersIf(hosts, (one) => findFacts(context, one)?.bootId === null, 'probe-incomplete', 'boot-unread'),
+    ...hosts.flatMap(({ member }) => guardHost(context, member, { allowsOutage })),
+    ...guardConfirmedCount(context, countInstances(context, request)),
+  ];
+}
+
+/** Every member must be online, and nothing may be pending that a start of LXD would set off. */
+function guardCluster(context: PlannerContext): readonly Reason[] {
+  const unavailable = [...guardMembers(context), ...guardOnline(context.reached)];
+  if (unavailable.length > 0) return dedupeReasons(unavailable);
+  return dedupeReasons([
+    ...guardStart(context, memberNames(context.reached)),
+    // The run makes no backup.
+    ...guardHealth(context).filter(({ code }) => code !== 'disk-low'),
+  ]);
+}
+
+function guardHost(
+  context: PlannerContext,
+  member: MemberName,
+  { allowsOutage }: { readonly allowsOutage: boolean },
+): readonly Reason[] {
+  const assessment = assessHost(context, member);
+  const blockers = assessment.blockers.filter(({ kind }) => kind !== 'only-voter' || !allowsOutage);
+  const bootId = findFacts(context, { member })?.bootId ?? null;
+  const isOwnHost = bootId !== null && bootId === context.input.ownHost?.bootId;
+  return [
+    ...blockers.map((blocker) => toStopReason(member, blocker)),
+    ...guardFates(context, assessment),
+    ...refuseIf(isOwnHost, 'runs-lockstep', { of: 'runs-lockstep', member, instance: null }),
+  ];
+}
+
+function findFacts({ input }: PlannerContext, { member }: { readonly member: MemberName }): MaintenanceFacts | null {
+  return findMaintenanceFacts(input.maintenance ?? [], member);
+}
+
+function listCandidates(context: PlannerContext, { members }: RebootRequest): readonly ReachedMember[] {
+  return members.length === 0 ? context.reached : members.map((name) => requireReached(context, name));
+}
+
+/** An approved plan keeps its hosts and their order, even if the leader has changed or another host needs a reboot. */
+function selectHosts(context: PlannerContext, request: RebootRequest): readonly ReachedMember[] {
+  if (context.input.approved !== undefined) return listApprovedMembers(context, 'reboot').flat();
+  const leader = findLeader(context);
+  return listCandidates(context, request)
+    .filter((one) => request.options.needed !== true || findFacts(context, one)?.needsReboot === true)
+    .toSorted((a, b) => Number(a.member === leader) - Number(b.member === leader));
+}
+
+function findLeader({ reached }: PlannerContext): MemberName | null {
+  const leader = reached.flatMap(({ facts }) => facts.clusterList ?? []).find(({ isLeader }) => isLeader)?.name;
+  return reached.find(({ member }) => member === leader)?.member ?? null;
+}
+
+function countInstances(context: PlannerContext, request: RebootRequest): number {
+  return countInterrupted(
+    selectHosts(context, request).flatMap(({ member }) => assessHost(context, member).fates ?? []),
+  );
+}
+
+function describeReboot(context: PlannerContext, request: RebootRequest): RebootTypes['details'] {
+  const hosts = selectHosts(context, request).map((host) => ({ host, ...assessHost(context, host.member) }));
+  const { returnTimeoutS, settleS } = getRebootSettings(context);
+  return {
+    hosts: hosts.map(({ host, member, fates, notes }) => ({
+      member,
+      isEvacuated: isEvacuated(host),
+      fates: fates ?? [],
+      guests: listGuests(findFacts(context, host), member, fates ?? []),
+      notes,
+      osds: listOsds(findFacts(context, host)),
+    })),
+    leader: findLeader(context),
+    notNeeded: memberNames(listCandidates(context, request)).filter(
+      (name) => !hosts.some(({ member }) => member === name),
+    ),
+    hasOutage: hosts.some(({ blockers }) => blockers.some(({ kind }) => kind === 'only-voter')),
+    returnTimeoutS,
+    settleS,
+  };
+}
+
+function listGuests(
+  facts: MaintenanceFacts | null,
+  member: MemberName,
+  fates: readonly InstanceFate[],
+): readonly InstanceRef[] {
+  const instances = facts?.workload.ok === true ? facts.workload.value.instances : [];
+  const guests = instances.filter(({ origin }) => origin !== null && origin !== member);
+  return fates
+    .filter(({ fate }) => fate.kind === 'migrated' || fate.kind === 'live-migrated' || fate.kind === 'moved')
+    .filter(({ project, name }) => guests.some((guest) => guest.project === project && guest.name === name))
+    .map(({ project, name }) => ({ project, name }));
+}
+
+function listOsds(facts: MaintenanceFacts | null): readonly number[] {
+  return facts?.ceph.ok === true ? (facts.ceph.value?.osds ?? []) : [];
+}
+
+/** snapd may refresh LXD right after a boot, which would leave that member waiting for the others. */
+function buildStages(context: PlannerContext, request: RebootRequest): readonly StageDraft[] {
+  const unheld = context.reached.filter(({ facts }) => facts.snap?.held !== true);
+  return withHealingDisabled(context, [
+    { members: unheld, paramsFor: () => ({ kind: 'hold-refreshes' }) },
+    ...selectHosts(context, request).flatMap((host) => buildHostStages(context, host)),
+    { members: unheld, paramsFor: () => ({ kind: 'release-hold' }) },
+  ]);
+}
+
+function buildHostStages(context: PlannerContext, host: ReachedMember): readonly StageDraft[] {
+  const { member, revision } = host;
+  const facts = findFacts(context, host);
+  const bootId = facts?.bootId ?? null;
+  if (facts === null || bootId === null || revision === null) throw new Error(`the host of ${member} is unknown`);
+  const run = getPlanRunId(context);
+  const { returnTimeoutS: waitS, settleS } = getRebootSettings(context);
+  const members = [host];
+  const gate = { check: 'ok-to-stop', member, waitS: GATE_WAIT_S };
+  const stopping: readonly StageDraft[] = [
+    ...(isEvacuated(host) ? [] : [buildStateStage(context, 'evacuate', host)]),
+    ...buildBeforeRebootStages(host, run, facts),
+    { members, paramsFor: () => ({ kind: 'reboot', run, bootId, waitS }) },
+  ];
+  const restoring: readonly StageDraft[] = [
+    buildReconnectStage(context, host),
+    buildStateStage(context, 'restore', host),
+    { members: settleS === 0 ? [] : members, paramsFor: () => ({ kind: 'settle', run, settleS }) },
+  ];
+  return [
+    ...stopping.map((stage, index) => ({
+      ...stage,
+      gate: index === 0 ? { ...gate, isCheckpoint: true as const } : gate,
+    })),
+    { members, paramsFor: () => ({ kind: 'await-online', run, revision, waitS }) },
+    ...buildAfterRebootStages(host, run, facts),
+    ...(isEvacuated(host) ? [] : restoring),
+  ];
+}
+
+function verify(input: VerificationInput, { details }: PlannedOperation<'reboot'>): readonly UnmetCondition[] {
+  return [
+    ...details.hosts.flatMap((host) =>
+      verifyMemberState(input, host.member, host.isEvacuated ? 'evacuated' : 'created'),
+    ),
+    ...checkBootIds(input),
+    // Each host's own steps have already waited for a new heartbeat.
+    ...checkCluster(input).filter(({ code }) => code !== 'heartbeat'),
+  ];
+}
+
+function checkBootIds({ plan, observation }: VerificationInput): readonly UnmetCondition[] {
+  const planned = plan.stages
+    .flatMap(({ steps }) => steps)
+    .flatMap(({ call }) => (call.kind === 'reboot' ? call.bootId : []));
+  return observation.members
+    .filter(({ facts }) => planned.includes(facts?.bootId ?? ''))
+    .map(({ member }) => ({ code: 'operation', member, says: { of: 'same-boot', member }, lasting: true }));
+}

@@ -1,0 +1,134 @@
+/**
+ * The `stop-patch-start` strategy follows the classic runbook: stop every daemon, write the patch file to all members,
+ * and start them together. Every daemon must be safe to stop. Online members lose their API temporarily. With
+ * `--instances stop`, their instances are shut down too and must be counted first.
+ */
+import type { StepParams } from '../../domain/enums/step-kinds.ts';
+import { memberNames } from '../../domain/diagnosis/rule-helpers.ts';
+import type { InstanceImpactParams } from '../../domain/message-params/plan.ts';
+import type { PlanEffects } from '../../domain/plan/effects.ts';
+import { listRunningInstanceCounts, buildCommonWarnings, buildPatchEffects } from '../shared/effects.ts';
+import { guardSelfHealing, findPatchBlockers } from './guard-patch.ts';
+import { withHealingDisabled } from '../shared/healing.ts';
+import { requirePatchParams } from '../shared/patch.ts';
+import { inPhase, type PlannerContext, type ReachedMember } from '../shared/planner-context.ts';
+import { refuseMembersIf, refuseIf, type Reason } from '../shared/reasons.ts';
+import {
+  buildAwaitConsumedStage,
+  buildAwaitReadyStage,
+  buildBackupStage,
+  READY_AFTER_START_TIMEOUT_S,
+  buildRemovePatchStage,
+  getPlanRunId,
+  buildWritePatchStage,
+  type StageDraft,
+} from '../shared/stage-drafts.ts';
+import { buildCommonBinaryTargets, STRATEGY_DEFAULTS } from '../shared/targets.ts';
+import type { ProcedureRules } from '../procedure.ts';
+
+/** LXD's default `core.shutdown_timeout`, in minutes. */
+const DEFAULT_SHUTDOWN_MIN = 5;
+const SHUTDOWN_MARGIN_S = 120;
+/** The systemd unit's `TimeoutStopSec` of 600 s, plus time to stop the sockets. */
+const STOP_PLAIN_TIMEOUT_S = 620;
+
+function buildStopPatchStartStages(context: PlannerContext): readonly StageDraft[] {
+  const run = getPlanRunId(context);
+  const patch = requirePatchParams(context, 600);
+  const unheld = context.reached.filter(({ facts }) => facts.snap?.held === false);
+  return withHealingDisabled(context, [
+    { members: unheld, paramsFor: () => ({ kind: 'hold-refreshes' }) },
+    {
+      members: listMembersToStop(context),
+      paramsFor: (member) => buildStopParams(context, member),
+    },
+    buildBackupStage(context, run, true),
+    buildWritePatchStage(context.reached, run, patch),
+    { members: context.reached, paramsFor: () => ({ kind: 'start' }) },
+    buildAwaitConsumedStage(context.reached),
+    buildAwaitReadyStage(context.reached, READY_AFTER_START_TIMEOUT_S),
+    buildRemovePatchStage(context, run),
+    { members: unheld, paramsFor: () => ({ kind: 'release-hold' }) },
+  ]);
+}
+
+/**
+ * Includes members that are already stopped if their snap's stop script handles a daemon that is not ready, because
+ * socket activation could start LXD in the middle of the backup.
+ */
+function listMembersToStop(context: PlannerContext): readonly ReachedMember[] {
+  return context.reached.filter(({ phase, facts }) => phase !== 'stopped' || facts.stopKnowsCrashed === true);
+}
+
+function buildStopParams(context: PlannerContext, { phase, facts }: ReachedMember): StepParams {
+  if (phase !== 'serving') return { kind: 'stop-not-ready' };
+  if (context.input.instances === 'stop') return { kind: 'stop-plain', waitS: STOP_PLAIN_TIMEOUT_S };
+  const minutes = facts.settings?.shutdownTimeoutMin ?? DEFAULT_SHUTDOWN_MIN;
+  return { kind: 'stop-serving', waitS: minutes * 60 + SHUTDOWN_MARGIN_S };
+}
+
+export const stopPatchStart: ProcedureRules<'stop-patch-start'> = {
+  ...STRATEGY_DEFAULTS,
+  findBlockers: findStopPatchStartBlockers,
+  /** Selected automatically only if all members are already stopped. Lockstep never stops a daemon unless asked to. */
+  canAutoSelect: (context) => inPhase(context, 'stopped').length === context.members.length,
+  fields: ({ input }) => ({ instancesPolicy: input.instances }),
+  stages: buildStopPatchStartStages,
+  targets: buildCommonBinaryTargets,
+  effects: buildStopPatchStartEffects,
+};
+
+function buildStopPatchStartEffects(context: PlannerContext): PlanEffects {
+  return {
+    outage: { code: 'restarted', serving: memberNames(inPhase(context, 'serving')), all: memberNames(context.reached) },
+    instances: buildInstanceImpact(context),
+    instancesStopped: countInstancesToStop(context) ?? 0,
+    ...buildPatchEffects(context),
+    warnings: buildCommonWarnings(context, { isStopped: true }),
+  };
+}
+
+function buildInstanceImpact(context: PlannerContext): InstanceImpactParams {
+  const running = listRunningInstanceCounts(context);
+  const stopped = countInstancesToStop(context) ?? 0;
+  if (stopped === 0) return { code: 'kept', running };
+  return { code: 'shut-down', running, stopped, on: memberNames(inPhase(context, 'serving')) };
+}
+
+function findStopPatchStartBlockers(context: PlannerContext): readonly Reason[] {
+  return findPatchBlockers(context, guardStop);
+}
+
+function guardStop(context: PlannerContext): readonly Reason[] {
+  const notReady = inPhase(context, 'crash-looping', 'waiting');
+  return [
+    ...guardSelfHealing(context),
+    ...refuseMembersIf(notReady, ({ facts }) => facts.stopKnowsCrashed !== true, 'stop-unsafe', 'stop-ends-lxcfs'),
+    ...guardInstances(context),
+  ];
+}
+
+/**
+ * Counts the instances that `--instances stop` shuts down, which are those on online members. Returns null if a
+ * member's count is unknown.
+ */
+function countInstancesToStop(context: PlannerContext): number | null {
+  if (context.input.instances === 'keep') return 0;
+  let total = 0;
+  for (const { instances } of inPhase(context, 'serving')) {
+    if (instances === null) return null;
+    total += instances;
+  }
+  return total;
+}
+
+function guardInstances(context: PlannerContext): readonly Reason[] {
+  const stops = countInstancesToStop(context);
+  if (stops === null) return [{ code: 'probe-incomplete', says: { of: 'instances-uncounted' } }];
+  const { confirmStop } = context.input;
+  return refuseIf(stops > 0 && confirmStop !== stops && confirmStop !== 'at-approval', 'confirm-stop', {
+    of: 'confirm-stop',
+    members: memberNames(inPhase(context, 'serving')),
+    instances: stops,
+  });
+}

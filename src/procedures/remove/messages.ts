@@ -1,0 +1,267 @@
+/** Text of the operation `remove`: its card, its list of records, its refusals and the results of its steps. */
+import { assertNever } from '../../domain/common/assert-never.ts';
+import type { PlannedOperation } from '../../domain/message-params/operations.ts';
+import type {
+  AbandonedInstance,
+  LifeSign,
+  RemovalRefusals,
+  RemoveTypes,
+  RescuedInstance,
+} from '../../domain/message-params/removal.ts';
+import type { RecordKind } from '../../domain/observation/removal-facts.ts';
+import type { Plan } from '../../domain/plan/plan.ts';
+import { inflect, joinSentences, listAll, listTruncated, plural, quoteOutput } from '../../text/grammar.ts';
+import type { RefusalMessages } from '../../text/refusal-messages.ts';
+import { formatInstance } from '../../text/stop-gate.ts';
+import { formatFenceChoice } from '../../text/shell-commands.ts';
+import type { Impact, ProcedureMessages } from '../procedure.ts';
+
+type Details = RemoveTypes['details'];
+
+/** Details names at most this many records or instances per paragraph. The attached file has all of them. */
+const MAX_DETAILED_NAMES = 40;
+
+const RECORD_NOUNS: Readonly<Record<RecordKind, string>> = {
+  instance: 'instance',
+  volume: 'custom volume',
+  bucket: 'storage bucket',
+  image: 'image',
+  forward: 'network forward',
+  'load-balancer': 'load balancer',
+  'instance-snapshot': 'instance snapshot',
+  'instance-backup': 'instance backup',
+  'volume-snapshot': 'volume snapshot',
+  'volume-backup': 'volume backup',
+};
+
+export const REMOVE_MESSAGES: ProcedureMessages<'remove'> = {
+  summary: 'remove a dead member from the cluster',
+  refusalTitle: (cluster) => `Cannot remove a member of ${cluster}`,
+  noun: ({ members }) => `removal of ${members.join()}`,
+  progress: ({ members }) => `removing ${members.join()}`,
+  success: ({ members, details }) =>
+    `${members.join()} ${details.isHandedOver ? 'is ready for its removal by MicroCloud' : 'removed'}`,
+  describe: describeRemoval,
+  verified: ({ members, details }) =>
+    joinSentences(
+      details.isHandedOver ? null : `${members.join()} is no longer in the nodes table or the raft configuration.`,
+      formatResult(members.join(), details),
+    ),
+  result: ({ members, details }) => formatResult(members.join(), details),
+  stageTitle: ({ members }, { steps: [step] }) =>
+    step?.call.kind === 'remove-member' ? `Remove ${members.join()} by force` : null,
+  attachment: (plan, operation) =>
+    operation.details.lost.length + operation.details.rescued.length === 0
+      ? null
+      : { name: `${plan.cluster}-remove-${operation.members.join()}.txt`, text: formatRecordList(operation) },
+};
+
+function describeRemoval(plan: Plan, { members, details }: PlannedOperation<'remove'>): Impact {
+  const member = members.join();
+  const { rowId, address, via, rescued, lost } = details;
+  const dump = `/var/snap/lxd/common/lockstep/${plan.run ?? 'RUN'}/global.sql`;
+  const isCut = [...lost.map(({ names }) => names), rescued].some(({ length }) => length > MAX_DETAILED_NAMES);
+  const rescues = formatRescues(rescued, listTruncated);
+  return {
+    action:
+      rowId === null
+        ? `Remove the raft entry ${address}, which is all that is left of ${member}.`
+        : details.isHandedOver
+          ? `Dump the database and move the instances on shared storage. The last step is yours: microcloud remove. ${formatLosses(lost)}`
+          : `Remove ${member} (${address}) from the cluster by force. ${formatLosses(lost)}`,
+    downtime: 'None for the LXD API.',
+    instances: [...rescues, 'Instances on the other members are not affected.'].join(' '),
+    rollback: `None. The host can only join again after its LXD has been wiped. ${via} keeps a dump of the database.`,
+    warnings: listWarnings(member, details),
+    details: [
+      ...lost.map(({ kind, names }) => `Records to delete, ${countRecords({ kind, names })}: ${listDetailed(names)}.`),
+      ...(rescued.length > 1 ? formatRescues(rescued, listDetailed) : []),
+      ...(isCut ? ['The attached file lists every name.'] : []),
+      ...(rowId === null ? [] : [`LXD also deletes the certificate and the settings of ${member}.`]),
+      `The dump is ${dump} on ${via}. It contains secrets, and stays until it is deleted by hand.`,
+    ],
+  };
+}
+
+/** Snapshots and backups are only counted here. */
+function formatLosses(lost: Details['lost']): string {
+  if (lost.length === 0) return 'No instance, volume or image is lost.';
+  const groups = lost.map((group) =>
+    isDependent(group) ? countRecords(group) : `${countRecords(group)}: ${listTruncated(group.names)}`,
+  );
+  const isCut = lost.some((group) => isDependent(group) || listTruncated(group.names) !== listAll(group.names));
+  return `This deletes the records of ${groups.join('; ')}.${isCut ? ' Details has every name.' : ''} No data is erased.`;
+}
+
+function isDependent({ kind }: Details['lost'][number]): boolean {
+  return kind.endsWith('-snapshot') || kind.endsWith('-backup');
+}
+
+function countRecords({ kind, names }: Details['lost'][number]): string {
+  return plural(names.length, RECORD_NOUNS[kind]);
+}
+
+function listDetailed(names: readonly string[]): string {
+  const more = names.length - MAX_DETAILED_NAMES;
+  return more > 0 ? `${names.slice(0, MAX_DETAILED_NAMES).join(', ')} and ${more} more` : names.join(', ');
+}
+
+const RESCUE_LABELS: Readonly<Record<RescuedInstance['after'], string>> = {
+  started: 'To move and start',
+  stopped: 'To move and leave stopped, as last recorded',
+  'needs-volume': 'To move but not start, because an attached volume is lost',
+  'host-answers': 'To move, leave stopped and set to boot.autostart=false, because the host may be on',
+};
+
+/** Groups the rescued instances by what happens to them. */
+function groupRescues(rescued: Details['rescued']): readonly (readonly [label: string, names: readonly string[]])[] {
+  return Object.entries(RESCUE_LABELS)
+    .map(([after, label]) => [label, rescued.filter((one) => one.after === after).map(formatMove)] as const)
+    .filter(([, names]) => names.length > 0);
+}
+
+function formatMove(instance: RescuedInstance): string {
+  return `${formatInstance(instance)} (to ${instance.to})`;
+}
+
+function formatRescues(rescued: Details['rescued'], list: (names: readonly string[]) => string): readonly string[] {
+  return groupRescues(rescued).map(([label, names]) => `${label}: ${list(names)}.`);
+}
+
+const ABANDON_CAUSES: Readonly<Record<AbandonedInstance['why'], string>> = {
+  'no-rescue': '--no-rescue was given',
+  'no-target': 'no online member is eligible (architecture, cluster groups, scheduler.instance, evacuation)',
+  'old-lxd': 'LXD before 5.21.3 and 6.2 can do that only on Ceph',
+};
+
+function listWarnings(member: string, { host, rescued, abandoned, remaining, offline, rowId }: Details): string[] {
+  const risk = rescued.length === 0 ? '' : ' If an instance still runs there, starting it again corrupts its disk.';
+  const hostWarnings: Readonly<Record<Details['host'], readonly string[]>> = {
+    fenced: [],
+    silent: [`Lockstep cannot tell a dead host from one that is cut off. Make sure that ${member} is off.${risk}`],
+    rejecting: [`${member} rejects connections, so its host may be on. Make sure that it is off.${risk}`],
+    unconfigured: [`${member} is not in clusters.yaml, so SSH was not tried. Make sure that it is off.${risk}`],
+  };
+  return [
+    ...hostWarnings[host],
+    ...Object.entries(ABANDON_CAUSES).flatMap(([why, cause]) => {
+      const names = abandoned.filter((one) => one.why === why).map(formatInstance);
+      const verb = inflect(names.length, 'is', 'are');
+      return names.length === 0 ? [] : [`${listTruncated(names)} ${verb} on shared storage but not moved: ${cause}.`];
+    }),
+    ...(offline.length === 0 ? [] : [`Also offline, and not removed by this run: ${listTruncated(offline)}.`]),
+    ...(rowId !== null && remaining === 2
+      ? ['The 2 remaining members will have 1 database voter. Whenever it is down, so is the LXD API.']
+      : []),
+  ];
+}
+
+function formatResult(member: string, { rescued, lost, via, isConfigured, isHandedOver }: Details): string {
+  const started = rescued.filter(({ after }) => after === 'started').map(formatMove);
+  const stopped = rescued.filter(({ after }) => after !== 'started').map(formatMove);
+  const moves = joinSentences(
+    started.length === 0 ? null : `Moved and started: ${listTruncated(started)}.`,
+    stopped.length === 0 ? null : `Moved, not started: ${listTruncated(stopped)}.`,
+    rescued.some(({ after }) => after === 'host-answers')
+      ? `Once ${member} is certainly off, start them and restore their boot.autostart.`
+      : null,
+  );
+  if (isHandedOver) {
+    return joinSentences(
+      moves || null,
+      `${via} has a dump of the database. To finish, run "sudo microcloud remove ${member} --force" there.`,
+      lost.length === 0 ? null : `That deletes the records of ${listAll(lost.map(countRecords))}.`,
+      'It can also lower the size of Ceph pools. After a loss of quorum, first recover MicroCloud, MicroCeph and MicroOVN.',
+    );
+  }
+  return joinSentences(
+    moves || null,
+    lost.length === 0
+      ? null
+      : `The records of ${listAll(lost.map(countRecords))} were deleted; ${via} has the dump from before.`,
+    `Keep ${member} off${isConfigured ? ' and delete it from clusters.yaml' : ''}, or see "Add the host again" in docs/disaster-recovery.md. That erases its local instances.`,
+  );
+}
+
+function formatRecordList({ members, details: { lost, rescued } }: PlannedOperation<'remove'>): string {
+  return [
+    ...lost.map((group) => [`Records to delete with ${members.join()}, ${countRecords(group)}`, group.names] as const),
+    ...groupRescues(rescued),
+  ]
+    .map(([label, names]) => `${label}:\n  ${names.join('\n  ')}\n`)
+    .join('\n');
+}
+
+export const REMOVAL_REASONS: Readonly<Record<string, string>> = {
+  'dump-failed': 'LXD did not return a complete dump of the database',
+  'host-answers':
+    "the dead member's host refuses connections, so it may still run the instances; power it off and retry",
+  'member-answers': "the dead member's cluster port answers, so it is not dead",
+  'member-gone': 'the dead member is no longer in the nodes table',
+  'member-heartbeat': 'the dead member has a recent heartbeat, so it is not dead',
+  'no-dump': 'this run has no intact dump of the database, so the member was not removed',
+  'port-unknown': "the dead member's cluster port could not be tested, which needs curl",
+  'raft-entry-in-use': 'the raft entry belongs to a member of the cluster',
+  'raft-entry-remains': 'the raft configuration still has the entry',
+  'records-changed':
+    'the member has other records than the plan lists, so it was not removed; abort the run and request a new plan',
+  'removal-failed': 'LXD did not remove the member',
+  'removal-running': 'LXD is still removing the member and copying images',
+  'rescue-failed': 'LXD could not move every instance (a plan with --no-rescue gives them up)',
+};
+
+function formatLifeSign(member: string, sign: LifeSign): string {
+  switch (sign.kind) {
+    case 'online':
+      return `${member} is online. Lockstep removes only dead members; evacuate a working one and use lxc cluster remove.`;
+    case 'ssh-answers':
+      return `The host of ${member} accepts SSH connections, and Lockstep could not check that LXD is disabled there.`;
+    case 'lxd-running':
+      return `LXD is running on ${member}.`;
+    case 'lxd-enabled':
+      return `LXD on ${member} is stopped but not disabled, so it could start again.`;
+    case 'unread':
+      return `The host of ${member} answers, and the state of LXD and its instances there could not be read.`;
+    case 'instances':
+      return `${member} still runs ${plural(sign.names.length, 'instance')}: ${listTruncated(sign.names)}.`;
+    case 'heartbeat':
+      return `${member} answered a heartbeat ${sign.ageS} s ago. LXD counts it as offline after ${sign.thresholdS} s.`;
+    case 'port':
+      return `The cluster port of ${member} (${sign.address}) accepts connections from ${listTruncated(sign.from)}.`;
+    default:
+      return assertNever(sign);
+  }
+}
+
+export const REMOVAL_REFUSALS: RefusalMessages<keyof RemovalRefusals> = {
+  'member-alive': ({ member, sign, fence }) =>
+    joinSentences(formatLifeSign(member, sign), fence ? formatFenceChoice(fence) : null),
+  'removal-needs-leader': ({ member }) =>
+    `Removing ${member} needs a database leader, but no other member is online with a working database.`,
+  'removal-not-read': ({ member }) => `The records of ${member} have not been read.`,
+  'removal-unread': ({ member, reader, error }) =>
+    `${reader} did not report the records of ${member}${error === '' ? '' : `: ${quoteOutput(error)}`}.`,
+  'port-untested': ({ address, from }) =>
+    `${listTruncated(from)} could not test whether ${address} answers. The test needs curl.`,
+  'heartbeats-stalled': ({ member }) =>
+    `The leader has recorded no recent heartbeat of any member, so the old one of ${member} proves nothing.`,
+  'nothing-to-remove': ({ cluster, member, members, orphans }) =>
+    `${cluster} has no member ${member}. Its members are ${listTruncated(members)}.${orphans.length === 0 ? '' : ` To remove a leftover raft entry, name it as ${listTruncated(orphans, 'or')}.`}`,
+  'removal-pending': ({ member }) =>
+    `${member} never finished joining, and LXD's API cannot remove a pending member. Delete its row from the nodes table with lxd sql global.`,
+  'removal-host-answers': ({ member }) =>
+    `${member} now rejects connections, so its host may be on. Power it off and retry, or abort and plan again to move its instances without starting them.`,
+  'too-many-records': ({ member, limit }) =>
+    `${member} has more than ${limit} records, which a plan cannot list. Run this on an online member: lxc cluster remove ${member} --force`,
+  'too-many-rescues': ({ member, target, limit }) =>
+    `More than ${limit} instances would move from ${member} to ${target}. Move some with lxc move --target first.`,
+  'losses-changed': ({ member, added, gone }) =>
+    [
+      `The records that are deleted with ${member} have changed since the plan was created.`,
+      ...(added.length === 0 ? [] : [`New: ${listTruncated(added)}.`]),
+      ...(gone.length === 0 ? [] : [`No longer deleted: ${listTruncated(gone)}.`]),
+    ].join(' '),
+  'member-rejoined': ({ member }) => `${member} has joined the cluster again since the plan was created.`,
+  'still-listed': ({ member, reader, table }) => `The ${table} table on ${reader} still lists ${member}.`,
+  'rescued-not-running': ({ instances }) => `Moved but not running: ${listTruncated(instances.map(formatInstance))}.`,
+};

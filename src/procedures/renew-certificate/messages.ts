@@ -1,0 +1,182 @@
+/** Text of the operation `renew-certificate`. */
+import type {
+  CertificateDetails,
+  CertificateRefusals,
+  RenewalMethod,
+  SuppliedPairProblem,
+} from '../../domain/message-params/certificate.ts';
+import type { PlannedOperation } from '../../domain/message-params/operations.ts';
+import type { Plan } from '../../domain/plan/plan.ts';
+import type { PlanStage } from '../../domain/plan/step.ts';
+import type { StepRecord } from '../../domain/run/run.ts';
+import { inflect, joinSentences, listTruncated, quoteOutput } from '../../text/grammar.ts';
+import type { RefusalMessages } from '../../text/refusal-messages.ts';
+import { formatDuration } from '../../text/time.ts';
+import { formatUnaffectedInstances } from '../shared/messages.ts';
+import type { Impact, ProcedureMessages } from '../procedure.ts';
+
+type Renewal = PlannedOperation<'renew-certificate'>;
+
+const LOCKSTEP_DIRECTORY = '/var/snap/lxd/common/lockstep';
+const SUPPLIED_PAIR = `new-cluster.crt and new-cluster.key in ${LOCKSTEP_DIRECTORY}`;
+/** The length at which LXD abbreviates a fingerprint. */
+const SHORT_FINGERPRINT_LENGTH = 12;
+
+export const CERTIFICATE_MESSAGES: ProcedureMessages<'renew-certificate'> = {
+  summary: 'replace the cluster certificate, or repair a member that missed a renewal',
+  refusalTitle: (cluster) => `Cannot renew the certificate of ${cluster}`,
+  noun: (operation) => (isRepair(operation) ? 'certificate repair' : 'certificate renewal'),
+  progress: (operation) => `${isRepair(operation) ? 'repairing' : 'renewing'} the cluster certificate`,
+  success: (operation) =>
+    isRepair(operation)
+      ? `cluster certificate repaired on ${listTruncated(operation.details.members)}`
+      : 'cluster certificate renewed',
+  describe,
+  verified: (operation) =>
+    `LXD on ${listTruncated(operation.details.members)} uses the ${isRepair(operation) ? "cluster's" : 'new'} certificate and has sent new heartbeats. The instances that were running there are still running.`,
+  result: formatResult,
+  stageTitle: formatStageTitle,
+};
+
+function isRepair({ details }: Renewal): boolean {
+  return details.method === 'repair';
+}
+
+function formatDate(at: number): string {
+  return new Date(at).toISOString().slice(0, 10);
+}
+
+const ROLLBACKS: Readonly<Record<RenewalMethod, string>> = {
+  api: 'Each member keeps a copy of the old certificate and key, which can be installed again while it is valid.',
+  files: 'Not needed. Each member keeps a copy of the expired certificate and key.',
+  repair: 'Not needed. A copy of the replaced certificate and key is kept.',
+};
+
+function describe(plan: Plan, { details }: Renewal): Impact {
+  const { method, interrupted, healingS } = details;
+  const kept = `${LOCKSTEP_DIRECTORY}/${plan.run ?? 'RUN'}/previous-certificate`;
+  return {
+    action: formatAction(details),
+    downtime: formatDowntime(details),
+    instances: formatUnaffectedInstances(plan),
+    rollback: ROLLBACKS[method],
+    warnings: [
+      ...(method === 'repair' ? [] : ['Clients that pinned the old certificate must trust the new one.']),
+      ...(interrupted.length === 0
+        ? []
+        : [`Operations and sessions on ${listTruncated(interrupted)} are interrupted.`]),
+      ...(healingS === null
+        ? []
+        : [`Automatic healing stays on, and may move instances of a member that is offline for ${healingS} s.`]),
+    ],
+    details: [
+      `The old certificate and key are kept in ${kept}. To install your own, put them on one member as ${SUPPLIED_PAIR}, and request the renewal again.`,
+      ...(details.certificate === null ? [] : [`Fingerprint to install: ${details.certificate.fingerprint}`]),
+    ],
+  };
+}
+
+function formatAction({ method, origin, source, members, certificate }: CertificateDetails): string {
+  const known =
+    certificate === null
+      ? ''
+      : ` (${certificate.fingerprint.slice(0, SHORT_FINGERPRINT_LENGTH)}, expires ${formatDate(certificate.notAfter)})`;
+  if (method === 'repair')
+    return `Install the cluster certificate of ${source}${known} on ${listTruncated(members)}, and restart LXD there.`;
+  const pair =
+    origin === 'supplied'
+      ? `Take the certificate supplied on ${source}${known}`
+      : `Generate a self-signed certificate for 10 years on ${source}`;
+  return method === 'api'
+    ? `${pair}, and install it on all members through LXD's API. LXD is not restarted.`
+    : `${pair}, replace the expired one on all members, and restart LXD on them together.`;
+}
+
+function formatDowntime({ outage }: CertificateDetails): string {
+  if (outage === 'already-down') return 'No additional downtime. The API is usually back within a minute.';
+  return outage === 'brief' ? 'The whole API is down during the restart, usually for under a minute.' : 'None.';
+}
+
+/** The plan cannot know a generated certificate, so its fingerprint and expiry are taken from a member's report. */
+function formatResult({ details }: Renewal, steps: readonly StepRecord[]): string {
+  const reported = steps.flatMap(({ note }) => (note?.code === 'answer' ? [note.values] : []));
+  const fingerprint = details.certificate?.fingerprint ?? reported.flatMap((values) => values['fingerprint'] ?? [])[0];
+  const expires = reported.flatMap((values) => values['expires'] ?? [])[0] ?? '';
+  const notAfter = details.certificate?.notAfter ?? Date.parse(expires.replaceAll('~', ' '));
+  return joinSentences(
+    fingerprint === undefined ? 'Run "lxc info" on a member for the fingerprint.' : `Fingerprint: ${fingerprint}.`,
+    Number.isNaN(notAfter) ? null : `Expires ${formatDate(notAfter)}.`,
+    details.method === 'repair'
+      ? null
+      : 'Each client that pinned the old certificate must trust this one: add lxc remotes again, and give Juju, Terraform and Prometheus the new cluster.crt. Issue new join and trust tokens for any that are unused.',
+    details.origin === 'supplied' ? `On ${details.source}, remove ${SUPPLIED_PAIR}.` : null,
+  );
+}
+
+function formatStageTitle(_operation: Renewal, { steps }: PlanStage): string | null {
+  const where = listTruncated(steps.map(({ member }) => member));
+  const kind = steps[0]?.call.kind;
+  if (kind === 'reload') return `Restart LXD on ${where}`;
+  if (kind === 'start') return `Start LXD on ${where}`;
+  if (kind === 'await-ready') return `Wait for LXD on ${where} to be ready`;
+  return kind === 'await-peer' ? 'Check that the members can connect to each other' : null;
+}
+
+const SUPPLIED_PROBLEMS: Readonly<Record<SuppliedPairProblem, string>> = {
+  'no-certificate': 'is missing or not in PEM format',
+  'no-key': 'has no key file',
+  dates: 'has expired or is not valid yet',
+  'no-dns-name': 'has no DNS name, which the members need to verify each other',
+  'no-server-auth': 'does not allow server authentication',
+  'in-use': 'is already in use',
+};
+
+const ABORT_AND_REPAIR = 'Abort this run and request renew-certificate again, which repairs the members that differ';
+
+export const CERTIFICATE_REFUSALS: RefusalMessages<keyof CertificateRefusals> = {
+  'certificate-unread': ({ members }) => `The certificates on ${listTruncated(members)} could not be read.`,
+  'certificate-no-openssl': ({ members }) =>
+    `openssl is missing on ${listTruncated(members)}, and is needed to check the certificate. Install it there: sudo apt install openssl.`,
+  'certificate-clock': ({ members, limitMs }) =>
+    `The clock of ${listTruncated(members)} differs from Lockstep's by more than ${formatDuration(limitMs)}, so a valid certificate may be rejected there.`,
+  'certificate-server-expired': ({ members }) =>
+    `The server certificate (server.crt) of ${listTruncated(members)} has expired, which a new cluster certificate does not fix.`,
+  'certificate-authority': ({ members }) =>
+    `cluster.ca exists on ${listTruncated(members)}, so a certificate authority issues this cluster's certificates. Get a new one from it, and install that by hand.`,
+  'certificate-acme': ({ domain, error }) =>
+    `acme.domain is set to ${quoteOutput(domain)}, so LXD renews the certificate itself, 30 days before it expires. ${
+      error === null ? "If it has not, the leader's log shows why." : `Its last attempt failed: ${quoteOutput(error)}.`
+    } To use another certificate, run: lxc config unset acme.domain.`,
+  'certificate-supplied': ({ member, problem }) =>
+    `The certificate supplied on ${member} ${SUPPLIED_PROBLEMS[problem]}. Replace ${SUPPLIED_PAIR}, or remove both to have one generated.`,
+  'certificate-supplied-differ': ({ members }) =>
+    `Different certificates are supplied on ${listTruncated(members)}. Keep ${SUPPLIED_PAIR} on only one member.`,
+  'certificate-in-place': ({ member }) =>
+    `${member} already uses the same valid certificate as the other members. To renew it, name no member.`,
+  'certificate-not-only': ({ member, members }) =>
+    members.length === 0
+      ? `No member has a valid certificate to copy to ${member}. The whole cluster needs a new one.`
+      : `${listTruncated(members)} ${inflect(members.length, 'needs', 'need')} the cluster's certificate, so repairing only ${member} would not be enough.`,
+  'certificate-stranger': ({ members, source }) =>
+    `The raft configurations do not show that ${listTruncated(members)} and ${source} belong to the same cluster, so the private key is not copied. Check the hosts in clusters.yaml.`,
+  'certificate-mixed': () =>
+    `The members have different certificates, so LXD's API cannot update them. ${ABORT_AND_REPAIR}.`,
+  'certificate-not-in-use': ({ member }) => `LXD on ${member} does not use the run's certificate.`,
+};
+
+/** Explains each `reason=CODE` of the certificate steps. */
+export const CERTIFICATE_REASONS: Readonly<Record<string, string>> = {
+  'certificate-busy': 'an earlier attempt of the step is still running',
+  'certificate-changed': 'the certificate on the member has changed since the plan was created',
+  'certificate-dates': "by the member's clock, the certificate has expired or is not valid yet",
+  'certificate-differs': `the member does not have the run's certificate. ${ABORT_AND_REPAIR}`,
+  'certificate-invalid': 'the file is not a valid certificate',
+  'certificate-key': 'the private key is missing, is encrypted or does not belong to the certificate',
+  'certificate-name': 'the certificate has no DNS name, which the members need to verify each other',
+  'certificate-not-loaded': `LXD has not loaded the certificate that is on disk. ${ABORT_AND_REPAIR}`,
+  'certificate-not-prepared': "the member has no checked copy of the run's certificate",
+  'certificate-update': 'LXD could not update the certificate on all members',
+  'certificate-usage': 'the certificate is not valid for a TLS server',
+  'no-openssl': 'the member has no "openssl" command (package openssl)',
+  openssl: 'openssl could not generate the certificate',
+};

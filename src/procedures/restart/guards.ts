@@ -1,0 +1,177 @@
+/** The reasons against a restart, at planning and again before each daemon. */
+import type { MemberName } from '../../domain/common/ids.ts';
+import { getHeartbeatAgeMs } from '../../domain/diagnosis/connectivity.ts';
+import { buildDiagnosisContext } from '../../domain/diagnosis/diagnosis-context.ts';
+import { memberNames } from '../../domain/diagnosis/rule-helpers.ts';
+import type { OperationRequest, PlannedOperation } from '../../domain/message-params/operations.ts';
+import type { StopBlocker } from '../../domain/message-params/stop-gate.ts';
+import type { StageGate } from '../../domain/plan/step.ts';
+import { guardHealing } from '../shared/healing.ts';
+import { inPhase, type PlannerContext } from '../shared/planner-context.ts';
+import { type Reason, refuseIf, refuseMembersIf } from '../shared/reasons.ts';
+import { assessMemberStop, toStopReason } from '../shared/stop-reasons.ts';
+import { isDeadlocked, listRevived, type RestartSelection, selectDaemons } from './selection.ts';
+import {
+  findClusterVoters,
+  isRewritten,
+  listLiving,
+  readsDatabase,
+  hasDatabase,
+} from '../../domain/cluster/history.ts';
+import { selectVoters } from '../../domain/cluster/raft.ts';
+import { hasFinding, guardRequestedHosts, guardStart } from '../shared/start.ts';
+
+export function findRestartBlockers(context: PlannerContext, request: OperationRequest): readonly Reason[] {
+  const inaccessible = guardRequestedHosts(context, request);
+  if (inaccessible.length > 0) return inaccessible;
+  const selection = selectDaemons(context, request);
+  const hazards = guardStart(context, memberNames(Object.values(selection).flat()));
+  if (hazards.length > 0) return hazards;
+  const unfit = [...guardUnfinishedRecovery(context), ...guardDaemons(context, selection)];
+  if (unfit.length > 0) return unfit;
+  return hasDatabase(context) ? guardReloads(context, selection) : guardMajority(context, selection);
+}
+
+/**
+ * A quorum recovery leaves one member alone in its raft configuration, and then gives the other survivors its log. If it
+ * ended in between, their logs disagree.
+ */
+function guardUnfinishedRecovery(context: PlannerContext): readonly Reason[] {
+  const survivors = listLiving(context.reached);
+  if (hasDatabase(context) || survivors.length < 2) return [];
+  const dead = memberNames(context.members.filter(({ member }) => !memberNames(survivors).includes(member)));
+  return refuseMembersIf(
+    survivors,
+    (member) => isRewritten(member) && dead.length > 0,
+    'quorum-lost',
+    (members) => ({ of: 'restart-recovery-unfinished', members, cluster: context.input.cluster.name, dead }),
+  );
+}
+
+function guardDaemons(context: PlannerContext, selection: RestartSelection): readonly Reason[] {
+  const always = (): boolean => true;
+  return [
+    ...refuseMembersIf(selection['crash-looping'], always, 'crash-loop-other-cause', 'restart-crash-looping'),
+    ...refuseMembersIf(
+      Object.values(selection).flat(),
+      ({ facts }) => (facts.unitLoad?.service ?? 'loaded') !== 'loaded' || facts.unitLoad?.socket === 'masked',
+      'strategy-not-available',
+      'restart-unit-unusable',
+    ),
+    ...refuseMembersIf(selection.starting, always, 'probe-incomplete', 'restart-starting'),
+    ...refuseMembersIf(selection.stopping, always, 'probe-incomplete', 'restart-stopping'),
+    ...refuseMembersIf(selection.unclear, always, 'probe-incomplete', 'daemon-unclear'),
+    ...refuseMembersIf(
+      context.reached,
+      ({ facts }) => facts.instances === null,
+      'probe-incomplete',
+      'processes-unread',
+    ),
+  ];
+}
+
+/** Without a database, a restarted daemon becomes ready only if a majority of the voters is running. */
+function guardMajority(context: PlannerContext, selection: RestartSelection): readonly Reason[] {
+  const revived = listRevived(selection);
+  const living = listLiving(context.reached);
+  const left = living.filter((member) => !revived.includes(member));
+  const voters = findClusterVoters(context.members);
+  const down = left.filter(
+    ({ member, phase, facts }) =>
+      phase === 'stopped' ||
+      facts.process?.state === 'suspended' ||
+      hasFinding(context, member, 'crash-loop-other-cause'),
+  );
+  const running = selectVoters(voters, living).filter((member) => !down.includes(member)).length;
+  const { needed } = voters;
+  if (running < needed) {
+    const stopped = memberNames(down.filter(({ phase }) => phase === 'stopped'));
+    return [{ code: 'quorum-lost', says: { of: 'restart-no-majority', running, needed, stopped } }];
+  }
+  if (isDeadlocked(context)) {
+    return refuseIf(left.length > 0, 'not-ok-to-stop', { of: 'restart-all-together', members: memberNames(left) });
+  }
+  // The reloads wait for the database, which only a restart of the other members brings back.
+  return revived.length > 0 ? [] : selection.online.flatMap(({ member }) => listStopReasons(context, member));
+}
+
+/** Predicts the gate of each reload, on the assumption that the members that are restarted first are online by then. */
+function guardReloads(context: PlannerContext, selection: RestartSelection): readonly Reason[] {
+  const revived = memberNames(listRevived(selection));
+  const reasons = selection.online.flatMap(({ member }) =>
+    listStopReasons(context, member, (blocker) => blocker.kind === 'only-voter' || endsWith(blocker, revived)),
+  );
+  return [...reasons, ...(selection.online.length > 0 && revived.length === 0 ? guardHealing(context) : [])];
+}
+
+/** Whether the blocker is a lack of voters that ends once these members are online. */
+function endsWith(blocker: StopBlocker, online: readonly string[]): boolean {
+  if (blocker.kind !== 'quorum') return false;
+  return blocker.remaining + blocker.offline.filter((name) => online.includes(name)).length >= blocker.needed;
+}
+
+function listBlockers(context: PlannerContext, member: MemberName): readonly StopBlocker[] {
+  return assessMemberStop(context, member, 'daemon').blockers;
+}
+
+function listStopReasons(
+  context: PlannerContext,
+  member: MemberName,
+  isAccepted: (blocker: StopBlocker) => boolean = () => false,
+): readonly Reason[] {
+  return listBlockers(context, member)
+    .filter((blocker) => !isAccepted(blocker))
+    .map((blocker) => toStopReason(member, blocker));
+}
+
+/**
+ * Whether the cluster loses its quorum for a moment, which the card announces. A daemon that is not online can still be
+ * a voter that the quorum depends on, and cannot be fixed without a restart.
+ */
+export function causesOutage(context: PlannerContext, selection: RestartSelection): boolean {
+  const started = memberNames(selection.stopped);
+  const isNeeded = (blocker: StopBlocker): boolean => blocker.kind === 'quorum' && !endsWith(blocker, started);
+  const replaced = [...selection.hung, ...selection['not-ready']];
+  return (
+    replaced.some(({ member }) => listBlockers(context, member).some(isNeeded)) ||
+    [...replaced, ...selection.online].some(({ member }) =>
+      listBlockers(context, member).some(({ kind }) => kind === 'only-voter'),
+    )
+  );
+}
+
+/** The gates are `ok-to-start`, `ok-to-replace` for a daemon that is not online, and `ok-to-stop` for one that is. */
+export function checkRestartGate(
+  context: PlannerContext,
+  { check }: StageGate,
+  { details }: PlannedOperation<'restart'>,
+  member: MemberName,
+): readonly Reason[] {
+  const hazards = guardStart(context, [member]);
+  if (hazards.length > 0 || check === 'ok-to-start') return hazards;
+  const isAnnounced = details.outage === 'brief';
+  if (check === 'ok-to-stop') {
+    const reasons = listStopReasons(context, member, ({ kind }) => isAnnounced && kind === 'only-voter');
+    return reasons.length > 0 ? reasons : guardHeartbeats(context, member);
+  }
+  if (context.reached.some((one) => one.member === member && readsDatabase(one))) {
+    return [{ code: 'not-ok-to-stop', says: { of: 'restart-recovered', member } }];
+  }
+  if (isAnnounced || !hasDatabase(context)) return [];
+  return listStopReasons(context, member, ({ kind }) => kind !== 'quorum' && kind !== 'only-voter');
+}
+
+/** A recent heartbeat does not show that a restarted daemon is back in the cluster, unless it is newer than the daemon. */
+function guardHeartbeats(context: PlannerContext, except: MemberName): readonly Reason[] {
+  const diagnosis = buildDiagnosisContext(context.input.observation, context.input.releases);
+  return refuseMembersIf(
+    inPhase(context, 'serving').filter(({ member }) => member !== except),
+    ({ member, facts }) => {
+      const node = diagnosis.members.find((one) => one.member === member);
+      const heartbeatAgeMs = node === undefined ? null : getHeartbeatAgeMs(diagnosis, node);
+      return (heartbeatAgeMs ?? 0) > (facts.process?.ageMs ?? Infinity);
+    },
+    'not-ok-to-stop',
+    'restart-no-heartbeat',
+  );
+}

@@ -1,0 +1,122 @@
+/** Text of the operation `restart`. */
+import type { PlannedOperation } from '../../domain/message-params/operations.ts';
+import type { RestartDetails, RestartRefusals } from '../../domain/message-params/restart.ts';
+import type { Plan } from '../../domain/plan/plan.ts';
+import type { PlanStage } from '../../domain/plan/step.ts';
+import { inflect, listTruncated, plural } from '../../text/grammar.ts';
+import type { RefusalMessages } from '../../text/refusal-messages.ts';
+import { formatUnaffectedInstances } from '../shared/messages.ts';
+import type { Impact, ProcedureMessages } from '../procedure.ts';
+
+type Restart = PlannedOperation<'restart'>;
+
+export const RESTART_MESSAGES: ProcedureMessages<'restart'> = {
+  summary: 'restart LXD or snapd while the instances keep running',
+  refusalTitle: (cluster) => `Cannot restart ${cluster}`,
+  noun: (operation) => `${getSubject(operation)} ${onlyStarts(operation) ? 'start' : 'restart'}`,
+  progress: (operation) => `${onlyStarts(operation) ? 'starting' : 'restarting'} ${getSubject(operation)}`,
+  success: (operation) =>
+    `${getSubject(operation)} ${onlyStarts(operation) ? 'started' : 'restarted'} on ${formatMembers(operation)}`,
+  describe: (plan, operation) =>
+    operation.options.snapd ? describeSnapd(operation) : describeDaemons(plan, operation),
+  verified: (operation) =>
+    operation.options.snapd
+      ? `snapd responds on ${formatMembers(operation)}.`
+      : `LXD is online on ${formatMembers(operation)} and has sent new heartbeats. The instances that were running there are still running.`,
+  stageTitle: (_operation, stage) => formatStageTitle(stage),
+};
+
+function getSubject({ options }: Restart): string {
+  return options.snapd ? 'snapd' : 'LXD';
+}
+
+function listMembers({ details: { started, hung, notReady, reloaded, snapd } }: Restart): readonly string[] {
+  return [...started, ...hung, ...notReady, ...reloaded, ...snapd].toSorted();
+}
+
+function formatMembers(operation: Restart): string {
+  return listTruncated(listMembers(operation));
+}
+
+function onlyStarts(operation: Restart): boolean {
+  return operation.details.started.length === listMembers(operation).length;
+}
+
+function describeSnapd(operation: Restart): Impact {
+  return {
+    action: `Restart snapd on ${formatMembers(operation)}. LXD is not restarted.`,
+    downtime: 'None.',
+    instances: 'Not affected.',
+    rollback: 'Not needed.',
+    details: ['snapd resumes any unfinished snap change, and a refresh of LXD restarts LXD.'],
+  };
+}
+
+function describeDaemons(plan: Plan, { details, skipped = [] }: Restart): Impact {
+  const { sessions } = details;
+  return {
+    action: formatAction(details),
+    downtime: formatDowntime(details),
+    instances: formatUnaffectedInstances(plan),
+    rollback: 'Not needed.',
+    warnings: [
+      ...(sessions === 0 ? [] : [`${plural(sessions, 'exec or console session')} will be disconnected.`]),
+      ...(details.hung.length === 0 ? [] : [`Any operation in progress on ${listTruncated(details.hung)} is lost.`]),
+      ...(skipped.length === 0
+        ? []
+        : [
+            `${listTruncated(skipped)} ${inflect(skipped.length, 'is', 'are')} left out, as unreachable or declared dead.`,
+          ]),
+    ],
+  };
+}
+
+function formatAction({ started, hung, notReady, reloaded }: RestartDetails): string {
+  const sentences: readonly (readonly [readonly string[], string])[] = [
+    [started, `Start LXD on ${listTruncated(started)}.`],
+    [hung, `Replace the unresponsive LXD on ${listTruncated(hung)}, with SIGKILL if it does not exit.`],
+    [notReady, `Kill LXD on ${listTruncated(notReady)}, which is not ready, and start it again.`],
+    [
+      reloaded,
+      `Reload LXD on ${listTruncated(reloaded)}${reloaded.length > 1 ? ', one at a time in this order' : ''}.`,
+    ],
+  ];
+  return sentences.flatMap(([members, sentence]) => (members.length === 0 ? [] : [sentence])).join(' ');
+}
+
+function formatDowntime({ outage, reloaded }: RestartDetails): string {
+  if (outage === 'already-down') return 'No additional downtime. The API is usually back within a minute.';
+  if (outage === 'brief') return 'The whole API is down while a voter restarts, because the quorum depends on it.';
+  if (reloaded.length === 0) return 'None.';
+  return `${reloaded.length === 1 ? listTruncated(reloaded) : 'Each member'} is offline while it restarts. The others stay online, but can stall briefly when the leader changes.`;
+}
+
+function formatStageTitle({ steps }: PlanStage): string | null {
+  const where = listTruncated(steps.map(({ member }) => member));
+  const call = steps[0]?.call;
+  if (call?.kind === 'reload') return `${call.kills ? 'Replace the unresponsive' : 'Reload'} LXD on ${where}`;
+  if (call?.kind === 'stop-not-ready') return `Stop LXD on ${where}`;
+  if (call?.kind === 'start') return `Start LXD on ${where}`;
+  return call?.kind === 'await-ready' ? `Wait for LXD on ${where} to be ready` : null;
+}
+
+export const RESTART_REFUSALS: RefusalMessages<keyof RestartRefusals> = {
+  'restart-crash-looping': ({ members }) =>
+    `LXD on ${listTruncated(members)} is crash-looping. systemd already restarts it, so another restart would not help.`,
+  'restart-starting': ({ members }) =>
+    `LXD on ${listTruncated(members)} started less than a minute ago and may still become ready.`,
+  'restart-stopping': ({ members }) => `systemd is stopping LXD on ${listTruncated(members)}.`,
+  'restart-unit-unusable': ({ members }) => `LXD's systemd units are masked or missing on ${listTruncated(members)}.`,
+  'restart-certificate-expired': ({ members }) =>
+    `A certificate has expired on ${listTruncated(members)}, so the members could not connect to each other after a restart.`,
+  'restart-no-majority': ({ running, needed, stopped }) =>
+    `LXD would not become ready: the quorum needs ${plural(needed, 'voter')}, and only ${running} would be running.${stopped.length === 0 ? '' : ` Include ${listTruncated(stopped)}, where LXD is stopped too.`}`,
+  'restart-all-together': ({ members }) =>
+    `The cluster database responds on no member, so all members must restart together. Include ${listTruncated(members)}.`,
+  'restart-recovery-unfinished': ({ members, cluster, dead }) =>
+    `A quorum recovery has rewritten the raft log on ${listTruncated(members)}, and the other survivors may still have the old one. Finish it with "recover ${cluster} --dead ${dead.join(',')}".`,
+  'restart-recovered': ({ member }) => `LXD on ${member} responds again, so it is not killed. Abort this run.`,
+  'restart-no-heartbeat': ({ members }) =>
+    `The leader has recorded no heartbeat of ${listTruncated(members)} since LXD started there.`,
+  'snapd-silent': ({ member }) => `snapd on ${member} does not respond.`,
+};

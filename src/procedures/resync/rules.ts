@@ -1,0 +1,149 @@
+/**
+ * The operation `resync` discards one member's copy of the cluster database, after which the leader sends it a new one.
+ * That loses nothing only while the other members have a quorum, which is checked again before each change.
+ */
+import type { MemberName } from '../../domain/common/ids.ts';
+import { memberNames } from '../../domain/diagnosis/rule-helpers.ts';
+import type { StepParams } from '../../domain/enums/step-kinds.ts';
+import { getBlockerCheck } from '../../domain/maintenance/stop-gate.ts';
+import type { OperationRequest, PlannedOperation } from '../../domain/message-params/operations.ts';
+import { guardDisk } from '../shared/guard-health.ts';
+import type { PlannerContext, ReachedMember } from '../shared/planner-context.ts';
+import { type Reason, refuseIf, refuseMembersIf } from '../shared/reasons.ts';
+import { getPlanRunId, READY_AFTER_START_TIMEOUT_S, type StageDraft } from '../shared/stage-drafts.ts';
+import type { ProcedureRules } from '../procedure.ts';
+import { assessMemberStop } from '../shared/stop-reasons.ts';
+import { readsDatabase } from '../../domain/cluster/history.ts';
+import {
+  guardRequestedHosts,
+  guardStart,
+  listSkippedMembers,
+  hasFinding,
+  listRequestedMembers,
+  buildStartTargets,
+  verifyDaemons,
+} from '../shared/start.ts';
+
+const QUORUM_WAIT_S = 60;
+const COPY_WAIT_S = 300;
+
+export const resync: ProcedureRules<'resync'> = {
+  needsRaftLogs: true,
+  findBlockers,
+  stages: buildStages,
+  details: (context, { members }) => ({
+    online: memberNames(listOnline(context)),
+    isDamaged: members.some((member) => hasFinding(context, member, 'raft-damaged')),
+    index: findNewestIndex(context) ?? 0,
+  }),
+  targets: (context, request) => buildStartTargets(context, listRequestedMembers(context, request)),
+  startedMembers: listRequestedMembers,
+  skippedMembers: listSkippedMembers,
+  effects: () => ({ warnings: [{ code: 'starts' }] }),
+  checkGate(context, { check, member }, operation) {
+    if (check === 'copied') return guardCopy(context, member, operation);
+    return check === 'ok-to-start' ? guardHazards(context, member) : guardDiscard(context, member);
+  },
+  verify: verifyDaemons,
+};
+
+function findBlockers(context: PlannerContext, request: OperationRequest): readonly Reason[] {
+  const inaccessible = guardRequestedHosts(context, request);
+  if (inaccessible.length > 0) return inaccessible;
+  const unsafe = request.members.flatMap((member) => guardDiscard(context, member));
+  if (unsafe.length > 0) return unsafe;
+  const requested = listRequestedMembers(context, request);
+  return [
+    ...requested.flatMap(({ member }) => guardCause(context, member)),
+    ...guardDisk({ ...context, reached: requested }),
+    ...refuseMembersIf(
+      requested,
+      ({ phase, facts }) => phase !== 'stopped' && facts.stopKnowsCrashed !== true,
+      'stop-unsafe',
+      'stop-ends-lxcfs',
+    ),
+    ...refuseMembersIf(requested, ({ facts }) => facts.instances === null, 'probe-incomplete', 'processes-unread'),
+    ...refuseIf(findNewestIndex(context) === null, 'probe-incomplete', {
+      of: 'resync-no-source',
+      members: memberNames(listOnline(context)),
+    }),
+  ];
+}
+
+function guardDiscard(context: PlannerContext, member: MemberName): readonly Reason[] {
+  if (context.reached.some((one) => one.member === member && one.phase === 'serving')) {
+    return [{ code: 'strategy-not-available', says: { of: 'resync-online', member } }];
+  }
+  const { blockers } = assessMemberStop(context, member, 'daemon');
+  if (listOnline(context).length === 0 || blockers.some((blocker) => getBlockerCheck(blocker) === 'quorum')) {
+    return [{ code: 'quorum-lost', says: { of: 'resync-no-majority', member } }];
+  }
+  return guardHazards(context, member);
+}
+
+/** Damaged files are the one hazard of a start that the run removes. */
+function guardHazards(context: PlannerContext, member: MemberName): readonly Reason[] {
+  return guardStart(context, [member]).filter(({ code }) => code !== 'raft-damaged');
+}
+
+/** With a quorum, the finding lists no majority only if the engine fails for another reason, such as a full disk. */
+function guardCause({ input }: PlannerContext, member: MemberName): readonly Reason[] {
+  const hasOtherCause = input.diagnosis.findings.some(
+    (finding) =>
+      finding.kind === 'raft-damaged' && finding.members.includes(member) && finding.says.majority.length === 0,
+  );
+  return refuseIf(hasOtherCause, 'raft-damaged', { of: 'resync-other-cause', member });
+}
+
+/** LXD is ready as soon as it reaches the leader, even without a copy of its own. A spare never gets one. */
+function guardCopy(
+  context: PlannerContext,
+  member: MemberName,
+  { details }: PlannedOperation<'resync'>,
+): readonly Reason[] {
+  if (isSpare(context, member)) return [];
+  const index = readIndex(context, member);
+  const says = { of: 'resync-copying', member, index, needed: details.index } as const;
+  return refuseIf(index === null || index < details.index, 'raft-damaged', says);
+}
+
+function isSpare(context: PlannerContext, member: MemberName): boolean {
+  const address = context.members.find((one) => one.member === member)?.row?.address;
+  const nodes = listOnline(context).flatMap(({ facts }) => facts.raft?.filter((one) => one.address === address) ?? []);
+  return nodes.length > 0 && nodes.every(({ role }) => role === 'spare');
+}
+
+function listOnline({ reached }: PlannerContext): readonly ReachedMember[] {
+  return reached.filter(readsDatabase);
+}
+
+function readIndex({ input }: PlannerContext, member: MemberName): number | null {
+  const log = input.raftLogs?.find((one) => one.member === member)?.log;
+  if (log?.kind === 'empty') return 0;
+  return log?.kind === 'intact' ? log.index : null;
+}
+
+function findNewestIndex(context: PlannerContext): number | null {
+  const newest = Math.max(0, ...listOnline(context).map(({ member }) => readIndex(context, member) ?? 0));
+  return newest === 0 ? null : newest;
+}
+
+function buildStages(context: PlannerContext, request: OperationRequest): readonly StageDraft[] {
+  const run = getPlanRunId(context);
+  return listRequestedMembers(context, request).flatMap((target) => {
+    const stage = (params: StepParams, check?: string, waitS = QUORUM_WAIT_S): StageDraft => ({
+      members: [target],
+      paramsFor: () => params,
+      ...(check === undefined ? {} : { gate: { check, member: target.member, waitS } }),
+    });
+    const awaitReady = { kind: 'await-ready', waitS: READY_AFTER_START_TIMEOUT_S } as const;
+    return [
+      stage({ kind: 'stop-not-ready' }, 'ok-to-discard'),
+      stage({ kind: 'back-up', run, consistent: true }),
+      stage({ kind: 'reset-database', run }, 'ok-to-discard'),
+      stage({ kind: 'start' }, 'ok-to-start'),
+      stage(awaitReady),
+      stage(awaitReady, 'copied', COPY_WAIT_S),
+    ];
+  });
+}

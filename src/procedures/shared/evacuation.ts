@@ -1,0 +1,125 @@
+/** The guards, stages and checks that the operations `evacuate`, `restore` and `reboot` share. */
+import type { MemberName } from '../../domain/common/ids.ts';
+import { isInterrupted } from '../../domain/maintenance/instance-fate.ts';
+import type { InstanceFate, StopAssessment } from '../../domain/message-params/stop-gate.ts';
+import { DEFAULT_REBOOT_SETTINGS, type RebootSettings } from '../../domain/observation/cluster-config.ts';
+import { guardMembers } from './guard-members.ts';
+import { inPhase, type PlannerContext, type ReachedMember } from './planner-context.ts';
+import { type Reason, refuseIf, refuseMembersIf } from './reasons.ts';
+import { getPlanRunId, type StageDraft } from './stage-drafts.ts';
+import { checkMember } from '../../domain/verification/member.ts';
+import type { UnmetCondition, VerificationInput } from '../../domain/verification/types.ts';
+import { assessMemberStop } from './stop-reasons.ts';
+import { readsDatabase } from '../../domain/cluster/history.ts';
+
+/** How long a gate may stay closed, in seconds. Heartbeats lag after a start, and LXD runs short background tasks. */
+export const GATE_WAIT_S = 120;
+const RECONNECT_WAIT_S = 180;
+
+export function getRebootSettings({ input }: PlannerContext): RebootSettings {
+  return input.cluster.reboot ?? DEFAULT_REBOOT_SETTINGS;
+}
+
+export function assessHost(context: PlannerContext, member: MemberName): StopAssessment {
+  return assessMemberStop(context, member, 'host');
+}
+
+/** Throws unless the member responded, which the operation's guards have checked. */
+export function requireReached({ reached }: PlannerContext, name: MemberName | undefined): ReachedMember {
+  const member = reached.find((one) => one.member === name);
+  if (member === undefined) throw new Error(`member ${name} did not respond`);
+  return member;
+}
+
+export function requireOnlyMember({ members }: { readonly members: readonly MemberName[] }): MemberName {
+  const [member] = members;
+  if (member === undefined || members.length > 1) throw new Error('the operation takes exactly one member');
+  return member;
+}
+
+export function listUnreachable({ members }: PlannerContext): readonly MemberName[] {
+  return members.filter(({ facts }) => facts === null).map(({ member }) => member);
+}
+
+/** Requires the member to be online with a working database. Other members may be down. */
+export function guardOneMember(context: PlannerContext, name: MemberName): readonly Reason[] {
+  const isReached = context.reached.some(({ member }) => member === name);
+  const reasons = guardMembers(context).filter(({ code }) => !isReached || code !== 'member-unreachable');
+  return reasons.length > 0 ? reasons : guardOnline([requireReached(context, name)]);
+}
+
+export function guardOnline(members: readonly ReachedMember[]): readonly Reason[] {
+  return refuseMembersIf(members, (member) => !readsDatabase(member), 'recover-first', 'members-offline');
+}
+
+/** Refuses if instances would still run on the member after its evacuation, or if Lockstep would stop itself. */
+export function guardFates(context: PlannerContext, { member, fates }: StopAssessment): readonly Reason[] {
+  const { cluster, ownHost } = context.input;
+  const instances = (fates ?? []).filter(({ fate }) => fate.kind === 'left-running');
+  const own = fates?.find(({ name, fate }) => name === ownHost?.hostname && isInterrupted(fate));
+  return [
+    ...refuseIf(
+      instances.length > 0,
+      'not-ok-to-stop',
+      isEvacuated(requireReached(context, member))
+        ? { of: 'partly-evacuated', cluster: cluster.name, member, running: instances.length }
+        : { of: 'no-live-target', member, instances },
+    ),
+    ...refuseIf(own !== undefined, 'runs-lockstep', { of: 'runs-lockstep', member, instance: own?.name ?? null }),
+  ];
+}
+
+/** Refuses to start a run that would interrupt more instances than its approver confirmed. */
+export function guardConfirmedCount({ input: { confirmStop } }: PlannerContext, now: number): readonly Reason[] {
+  if (typeof confirmStop !== 'number') return [];
+  return refuseIf(now > confirmStop, 'confirm-stop', { of: 'more-interrupted', approved: confirmStop, now });
+}
+
+export function isEvacuated({ row }: ReachedMember): boolean {
+  return row?.state === 'evacuated';
+}
+
+export function countInterrupted(fates: readonly InstanceFate[] | null): number {
+  return fates?.filter(({ fate }) => isInterrupted(fate)).length ?? 0;
+}
+
+export function buildStateStage(
+  context: PlannerContext,
+  kind: 'evacuate' | 'restore',
+  member: ReachedMember,
+): StageDraft {
+  const params = { kind, run: getPlanRunId(context), waitS: getRebootSettings(context).evacuationTimeoutS };
+  return { members: [member], paramsFor: () => params };
+}
+
+/** A restore moves instances from any other member, so each must have reconnected to the member. */
+export function buildReconnectStage(context: PlannerContext, { member: peer }: ReachedMember): StageDraft {
+  return {
+    members: inPhase(context, 'serving').filter(({ member }) => member !== peer),
+    paramsFor: () => ({ kind: 'await-peer', peer, waitS: RECONNECT_WAIT_S }),
+  };
+}
+
+/**
+ * Verifies a member's daemon and its state. The steps have checked the single instances, each against a list that was
+ * made just before LXD moved it, because users may start and stop instances between the approval and the end.
+ */
+export function verifyMemberState(
+  input: VerificationInput,
+  member: MemberName,
+  expected: 'evacuated' | 'created',
+): readonly UnmetCondition[] {
+  const unmet = input.plan.baseline.targets.flatMap((one) => (one.member === member ? checkMember(input, one) : []));
+  if (unmet.length > 0) return unmet;
+  const facts = input.observation.members.find((one) => one.member === member)?.facts;
+  const state = facts?.nodes?.rows.find(({ name }) => name === member)?.state;
+  if (state !== expected) {
+    const says = { of: 'state-differs', member, isEvacuated: state === 'evacuated' } as const;
+    return [{ code: 'operation', member, says, lasting: true }];
+  }
+  if (expected === 'created') return [];
+  const names = facts?.instances?.running.map(({ name }) => name);
+  if (names === undefined) return [{ code: 'instances-unknown', member, lasting: false }];
+  const says = { of: 'instances-remain', member, names } as const;
+  return names.length === 0 ? [] : [{ code: 'operation', member, says, lasting: false }];
+}

@@ -1,0 +1,159 @@
+/**
+ * Guards on member health: no files remain from an earlier attempt, no other snapd change is in progress, any crash
+ * loop is caused by version skew, the database can reach a quorum, there is disk space for a backup, and no finding
+ * blocks the change.
+ */
+import { isSkewFailure, findNewestFatal } from '../../domain/diagnosis/log-analysis.ts';
+import { getFindingTraits, type FindingKind } from '../../domain/finding/finding-kinds.ts';
+import type { MemberFacts, SnapChange } from '../../domain/observation/observation.ts';
+import { guardHealing } from './healing.ts';
+import { refuseMembersIf, refuseIf, type Reason } from './reasons.ts';
+import { inPhase, type PlannerContext } from './planner-context.ts';
+import { selectVoters } from '../../domain/cluster/raft.ts';
+import { findClusterVoters, listLiving } from '../../domain/cluster/history.ts';
+
+/**
+ * Maximum clock difference between members, in ms. The expiry of Lockstep's SQL statements and LXD's heartbeats depend
+ * on the clocks.
+ */
+const MAX_CLOCK_SPREAD_MS = 5_000;
+/** Required free disk space, as a multiple of the size of the database directory. */
+const DISK_FACTOR = 3;
+/** Statuses of snapd changes that are not in progress. A change in `Wait` has finished and is waiting for a reboot. */
+const SETTLED = new Set(['Done', 'Error', 'Hold', 'Undone', 'Wait']);
+
+export function guardHealth(context: PlannerContext): readonly Reason[] {
+  return [
+    ...guardLeftovers(context),
+    ...guardCrashCause(context),
+    ...guardChanges(context),
+    ...guardQuorum(context),
+    ...guardHealing(context),
+    ...guardClocks(context),
+    ...guardDisk(context),
+    ...guardUnread(context),
+    ...refuseMembersIf(context.reached, ({ phase }) => phase === 'unknown', 'probe-incomplete', 'daemon-unclear'),
+  ];
+}
+
+/**
+ * Refuses if the snapd changes or the instances could not be read, because an unreadable list must not be treated as
+ * empty.
+ */
+function guardUnread(context: PlannerContext): readonly Reason[] {
+  const snaps = context.reached.filter(({ facts }) => facts.install === 'snap');
+  return [
+    ...refuseMembersIf(snaps, ({ facts }) => facts.changes === null, 'probe-incomplete', 'changes-unread'),
+    ...refuseMembersIf(snaps, ({ facts }) => facts.instances === null, 'probe-incomplete', 'processes-unread'),
+  ];
+}
+
+export function guardLeftovers(
+  context: PlannerContext,
+  hasPatch: (facts: MemberFacts) => boolean = hasAnyPatch,
+): readonly Reason[] {
+  return [
+    ...refuseMembersIf(context.reached, ({ facts }) => facts.leftovers === null, 'probe-incomplete', 'patch-unread'),
+    ...refuseMembersIf(context.reached, ({ facts }) => hasPatch(facts), 'patch-left-over', 'patch-there'),
+    ...refuseMembersIf(
+      context.reached,
+      ({ facts }) => facts.leftovers?.recoveryTarball ?? false,
+      'recovery-tarball',
+      'tarball-there',
+    ),
+  ];
+}
+
+/**
+ * Refuses if a crash loop is not caused by LXD's version check. Any other cause would persist after the nodes table is
+ * patched, and the subsequent restart would do harm.
+ */
+function guardCrashCause(context: PlannerContext): readonly Reason[] {
+  return refuseMembersIf(
+    inPhase(context, 'crash-looping'),
+    ({ facts }) => !isSkewFailure(findNewestFatal(facts)),
+    'crash-loop-other-cause',
+    'not-behind',
+  );
+}
+
+/**
+ * Refuses while a snapd change is in progress. A refresh that hangs because LXD does not start is a symptom of the
+ * problem and does not block the plan.
+ */
+function guardChanges(context: PlannerContext): readonly Reason[] {
+  const blocked = context.input.diagnosis.findings.find(({ kind }) => kind === 'refresh-blocked-by-lxd')?.members ?? [];
+  return refuseMembersIf(
+    context.reached,
+    ({ member, facts }) => !blocked.includes(member) && (facts.changes ?? []).some(isUnsettled),
+    'refresh-in-progress',
+    'snapd-at-work',
+  );
+}
+
+function hasAnyPatch({ leftovers }: MemberFacts): boolean {
+  return leftovers !== null && (leftovers.patchGlobal !== null || leftovers.patchLocal);
+}
+
+function isUnsettled(change: SnapChange): boolean {
+  return !SETTLED.has(change.status);
+}
+
+/** SQL needs a database leader, so LXD must be running, or be started by the plan, on a majority of the voters. */
+function guardQuorum(context: PlannerContext): readonly Reason[] {
+  const voters = findClusterVoters(context.members);
+  // A change to the database needs each voter to have confirmed its own address.
+  const confirmed = listLiving(context.reached).filter(
+    ({ facts }) => voters.raft === null || facts.clusterAddress !== null,
+  );
+  const reachableVoters = selectVoters(voters, confirmed);
+  const { needed } = voters;
+  if (reachableVoters.length < needed) return [{ code: 'quorum-lost', says: { of: 'voters-unreached' } }];
+  const down = reachableVoters.filter(({ phase }) => phase === 'stopped').length;
+  const nothingToPatch = context.stale.length === 0;
+  return refuseIf(
+    nothingToPatch && down < context.reached.length && reachableVoters.length - down < needed,
+    'quorum-lost',
+    {
+      of: 'voters-stopped',
+      stopped: down,
+      voters: reachableVoters.length,
+    },
+  );
+}
+
+function guardClocks(context: PlannerContext): readonly Reason[] {
+  const offsets = context.reached.map(({ facts }) => facts.clockOffsetMs).filter((offset) => offset !== null);
+  // With no clock offsets the spread is -Infinity, which passes the check.
+  const spread = Math.max(...offsets) - Math.min(...offsets);
+  return refuseIf(spread > MAX_CLOCK_SPREAD_MS, 'clock-skew', {
+    of: 'clocks',
+    spreadMs: spread,
+    limitMs: MAX_CLOCK_SPREAD_MS,
+  });
+}
+
+export function guardDisk(context: PlannerContext): readonly Reason[] {
+  return [
+    ...refuseMembersIf(
+      context.reached,
+      ({ facts }) => facts.disk !== null && facts.disk.freeBytes <= DISK_FACTOR * facts.disk.databaseBytes,
+      'disk-low',
+      (members) => ({ of: 'disk-low', members, factor: DISK_FACTOR }),
+    ),
+    ...refuseMembersIf(context.reached, ({ facts }) => facts.disk === null, 'probe-incomplete', 'disk-unread'),
+  ];
+}
+
+/**
+ * A safety net for problems that the diagnosis found and no other guard covers. Any finding whose kind has a refusal
+ * code blocks database changes, so the planner honors new diagnosis rules automatically. `except` lists the findings
+ * that the strategy is meant to fix.
+ */
+export function guardFindings(context: PlannerContext, except: readonly FindingKind[] = []): readonly Reason[] {
+  return context.input.diagnosis.findings.flatMap((finding): readonly Reason[] => {
+    const { kind } = finding;
+    const code = getFindingTraits(kind).refusal;
+    return code === undefined || except.includes(kind) ? [] : [{ code, says: { of: 'finding', finding, as: 'title' } }];
+  });
+}

@@ -1,0 +1,100 @@
+/** Text that several procedures use on their cards, and the refusals of their shared guards. */
+import type { Plan } from '../../domain/plan/plan.ts';
+import type { PlanStage } from '../../domain/plan/step.ts';
+import { listTruncated, inflect, plural } from '../../text/grammar.ts';
+import type { InstanceFate } from '../../domain/message-params/stop-gate.ts';
+import { formatFate, formatInstance } from '../../text/stop-gate.ts';
+import type { StepKind } from '../../domain/enums/step-kinds.ts';
+import type { EvacuationRefusals } from '../../domain/message-params/evacuation.ts';
+import type { InstanceRef } from '../../domain/observation/maintenance-facts.ts';
+import type { RefusalMessages } from '../../text/refusal-messages.ts';
+import type { ProcedureMessages } from '../procedure.ts';
+import type { RunType } from '../../domain/enums/operation-names.ts';
+
+export function formatUnaffectedInstances({ baseline, starts }: Plan): string {
+  const affected = baseline.instances.filter(({ member }) => baseline.targets.some((one) => one.member === member));
+  const running = `${affected.flatMap(({ pids }) => pids).length} running, not affected.`;
+  if (starts === null) return `${running} LXD may auto-start others.`;
+  const names = starts.flatMap(({ instances }) => instances);
+  const count = starts.reduce((sum, { more }) => sum + more, names.length);
+  if (count === 0) return running;
+  return `${running} LXD will auto-start ${count > names.length ? `${count} more` : listTruncated(names)}.`;
+}
+
+export const TARGET_CHOICE =
+  'LXD moves one instance at a time to the member with the fewest instances, regardless of free memory. It forces a stop after boot.host_shutdown_timeout (default: 30 s).';
+
+/** Returns one paragraph for each outcome, with all names. */
+export function formatEveryFate(member: string, fates: readonly InstanceFate[]): readonly string[] {
+  return [...new Set(fates.map(({ fate }) => formatFate(fate)))].map((outcome) => {
+    const names = fates.filter(({ fate }) => formatFate(fate) === outcome).map(formatInstance);
+    return `On ${member}, ${outcome}: ${names.join(', ')}.`;
+  });
+}
+
+export function formatHostStageTitle({ steps: [step] }: PlanStage): string | null {
+  return step === undefined ? null : (HOST_STAGE_TITLES[step.call.kind]?.(step.member) ?? null);
+}
+
+const HOST_STAGE_TITLES: Readonly<Partial<Record<StepKind, (member: string) => string>>> = {
+  evacuate: (member) => `Evacuate ${member}`,
+  reboot: (member) => `Reboot ${member}`,
+  'await-online': (member) => `Wait for LXD, storage pools and networks on ${member}`,
+  restore: (member) => `Restore ${member}`,
+  settle: (member) => `Let ${member} settle`,
+};
+
+export function listInstances(instances: readonly InstanceRef[]): string {
+  return listTruncated(instances.map(formatInstance));
+}
+
+export const EVACUATION_REFUSALS: RefusalMessages<keyof EvacuationRefusals> = {
+  'members-offline': ({ members }) => `LXD on ${listTruncated(members)} is not online or cannot read its database.`,
+  'already-evacuated': ({ member }) => `${member} is already evacuated.`,
+  'not-evacuated': ({ member }) => `${member} is not evacuated, and none of its instances is on another member.`,
+  'partly-evacuated': ({ cluster, member, running }) =>
+    `${member} is marked as evacuated but still runs ${plural(running, 'instance')}, and LXD cannot evacuate it twice. Restore it first with "restore ${cluster} ${member}".`,
+  'no-live-target': ({ member, instances }) =>
+    `No other member can take ${listInstances(instances)}, so LXD would leave ${inflect(instances.length, 'it', 'them')} running on ${member}. Stop ${inflect(instances.length, 'it', 'them')}, or set cluster.evacuate=stop.`,
+  'instances-stranded': ({ member, locations }) =>
+    `Instances of ${member} are on ${listTruncated(locations)}, where LXD is not online, so they cannot be moved back.`,
+  'runs-lockstep': ({ member, instance }) =>
+    instance === null
+      ? `Lockstep itself runs on ${member}, so it cannot supervise that reboot. Name only the other members.`
+      : `Lockstep's host name is that of the instance ${instance}, which the plan for ${member} would stop. Move that instance, or run Lockstep elsewhere.`,
+  'more-interrupted': ({ approved, now }) =>
+    `The run would now interrupt ${plural(now, 'instance')}, but the approval covers ${approved}.`,
+  'boot-unread': ({ members }) =>
+    `The boot ID of ${listTruncated(members)} could not be read, so a reboot could not be confirmed.`,
+  'no-reboot-needed': ({ members }) =>
+    `No reboot is needed: /var/run/reboot-required does not exist on ${listTruncated(members)}.`,
+  'state-differs': ({ member, isEvacuated }) => `${member} is ${isEvacuated ? 'still evacuated' : 'not evacuated'}.`,
+  'same-boot': ({ member }) => `${member} has not been rebooted: its boot ID is unchanged.`,
+  'instances-remain': ({ member, names }) => `Still running on ${member}: ${listTruncated(names)}.`,
+};
+
+export function formatInstanceImpact({ baseline, instancesStopped, starts }: Plan): string {
+  const running = baseline.instances.reduce((sum, { pids }) => sum + pids.length, 0);
+  const autoStarted = (starts ?? []).reduce((sum, { instances, more }) => sum + instances.length + more, 0);
+  const qualifier = baseline.instances.length < baseline.targets.length ? 'At least ' : '';
+  const first =
+    instancesStopped > 0
+      ? `${instancesStopped} of ${running} running will be SHUT DOWN.`
+      : `${qualifier}${running} running, not affected.`;
+  return autoStarted === 0 ? first : `${first} LXD will auto-start ${autoStarted} more.`;
+}
+
+/** Maximum length of an irreversible effect on the card, in characters. The Details view has the full text. */
+export const MAX_IRREVERSIBLE_LENGTH = 160;
+
+const UNKNOWN = 'Unknown to this Lockstep version.';
+
+export const NEWER_OPERATION_MESSAGES: ProcedureMessages<RunType> = {
+  summary: 'an operation from a newer Lockstep version',
+  refusalTitle: (cluster) => `Cannot change ${cluster}`,
+  noun: ({ name }) => name,
+  progress: ({ name }) => `running ${name}`,
+  success: ({ name }) => `${name} succeeded`,
+  describe: () => ({ action: UNKNOWN, downtime: UNKNOWN, instances: UNKNOWN, rollback: UNKNOWN }),
+  verified: () => 'The result was verified.',
+};

@@ -1,0 +1,183 @@
+/**
+ * The planner's context: the facts and assessment of each configured member, plus values derived from all members
+ * (their common LXD binary, the rows of the nodes table that are ahead of it, and each member's phase). This module
+ * only joins data and makes no decisions.
+ */
+import type { StepKind } from '../../domain/enums/step-kinds.ts';
+import type { RunId } from '../../domain/common/ids.ts';
+import { relabelLostLeaderErrors } from '../../domain/diagnosis/lost-leader.ts';
+import type { ChosenNodesTable, Diagnosis, InstalledCount, MemberAssessment } from '../../domain/diagnosis/types.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
+import type {
+  DaemonPhase,
+  ClusterObservation,
+  MemberFacts,
+  MemberObservation,
+  NodeRow,
+} from '../../domain/observation/observation.ts';
+import type { RaftLogObservation } from '../../domain/observation/raft-log.ts';
+import type { ReleaseTable } from '../../domain/observation/release.ts';
+import type { RollbackTarget } from '../../domain/plan/effects.ts';
+import type { PlanStage } from '../../domain/plan/step.ts';
+import type { MaintenanceObservation } from '../../domain/observation/maintenance-facts.ts';
+import type { PlannedOperation } from '../../domain/message-params/operations.ts';
+import { withoutStaleEntries } from './stale-entries.ts';
+import { assignHistories, type History, type PlacedMember } from '../../domain/cluster/history.ts';
+
+export interface OwnHost {
+  readonly hostname: string;
+  readonly bootId: string | null;
+}
+
+export interface StrategyInput {
+  readonly observation: ClusterObservation;
+  readonly diagnosis: Diagnosis;
+  readonly cluster: Pick<ClusterConfig, 'name' | 'backups' | 'reboot'>;
+  /** The host on which Lockstep runs, which a plan must not stop. */
+  readonly ownHost?: OwnHost;
+  readonly releases: ReleaseTable;
+  /** The facts for the stop gate. They are read only for an operation that needs them. */
+  readonly maintenance?: MaintenanceObservation;
+  /** The members' raft logs. They are read only for an operation that needs them. */
+  readonly raftLogs?: RaftLogObservation;
+  /** The target version or revision, for strategies that accept one. */
+  readonly to?: string | null;
+  /** For `upgrade`: the snap channel to track afterward, or null to keep the current one. */
+  readonly channel?: string | null;
+  /**
+   * For `upgrade`: refreshes must be held because the channel's latest revision is not the target. If unset, refreshes
+   * are held only for a downgrade.
+   */
+  readonly hold?: boolean;
+  /** For `rollback`: the run to undo. */
+  readonly undo?: RollbackTarget | null;
+  readonly instances: 'keep' | 'stop';
+  /**
+   * The number of instances that the user confirmed will stop. Null if unconfirmed, or `at-approval` if the approver
+   * will be asked to confirm it.
+   */
+  readonly confirmStop: number | 'at-approval' | null;
+  /** Null for a dry run. */
+  readonly run: RunId | null;
+  /**
+   * The approved plan, when replanning at the start of a run. Where any of several members would work, the member that
+   * the approved plan uses is kept.
+   */
+  readonly approved?: { readonly stages: readonly PlanStage[]; readonly operation?: PlannedOperation };
+}
+
+interface PlannedMember extends MemberAssessment, PlacedMember {}
+
+/** A member that responded to the probe. */
+export interface ReachedMember extends PlannedMember {
+  readonly facts: MemberFacts;
+}
+
+/** The properties of the LXD binary that is installed on every member. */
+interface CommonBinary {
+  readonly extensions: number;
+  readonly schema: number;
+  readonly version: string;
+}
+
+export interface PlannerContext {
+  /** Its observation and diagnosis leave out the stale entries. */
+  readonly input: StrategyInput;
+  /** The configured members that are no longer in the cluster. */
+  readonly staleEntries: readonly MemberObservation[];
+  readonly members: readonly PlannedMember[];
+  readonly reached: readonly ReachedMember[];
+  readonly rows: ChosenNodesTable | null;
+  readonly binary: CommonBinary | null;
+  /**
+   * Rows of the nodes table that record more API extensions than the members' common binary has, in states that LXD's
+   * version check considers.
+   */
+  readonly stale: readonly NodeRow[];
+}
+
+export function buildPlannerContext(probed: StrategyInput): PlannerContext {
+  const input = { ...probed, ...withoutStaleEntries(probed) };
+  const staleEntries = probed.observation.members.filter((one) => !input.observation.members.includes(one));
+  const observation = relabelLostLeaderErrors(input.observation);
+  const histories = assignHistories(probed.observation);
+  const members = input.diagnosis.members.map((one) => joinMemberFacts(observation, one, histories.get(one.member)));
+  const reached = members.flatMap((member) => (member.facts === null ? [] : [{ ...member, facts: member.facts }]));
+  const rows = input.diagnosis.rows;
+  const binary = findCommonBinary(members);
+  return { input, staleEntries, members, reached, rows, binary, stale: listStaleRows(rows, binary) };
+}
+
+export function inPhase(context: PlannerContext, ...phases: readonly DaemonPhase[]): readonly ReachedMember[] {
+  return context.reached.filter((member) => phases.includes(member.phase));
+}
+
+/** Selects the candidate on which the approved plan runs this kind of step, or else the first candidate. */
+export function selectApprovedOrFirst(
+  { input }: PlannerContext,
+  kind: StepKind,
+  candidates: readonly ReachedMember[],
+): ReachedMember | null {
+  const steps = input.approved?.stages.flatMap((stage) => stage.steps) ?? [];
+  const approved = steps.find(({ call }) => call.kind === kind)?.member;
+  return candidates.find(({ member }) => member === approved) ?? candidates[0] ?? null;
+}
+
+/** Lists the members of each approved stage with this kind of step, in order. Empty before approval. */
+export function listApprovedMembers(
+  { input, reached }: PlannerContext,
+  kind: StepKind,
+): readonly (readonly ReachedMember[])[] {
+  return (input.approved?.stages ?? [])
+    .filter(({ steps }) => steps[0]?.call.kind === kind)
+    .map(({ steps }) => reached.filter(({ member }) => steps.some((step) => step.member === member)));
+}
+
+/** Compares the API extension count, schema and version, and also the extension names if they could be read. */
+export function isSameBinary(a: MemberAssessment, b: MemberAssessment): boolean {
+  if (a.installed === null || b.installed === null) return false;
+  return (
+    a.installed.extensions === b.installed.extensions &&
+    a.installed.schema === b.installed.schema &&
+    a.version === b.version &&
+    haveSameNames(a.installed, b.installed)
+  );
+}
+
+function haveSameNames(a: InstalledCount, b: InstalledCount): boolean {
+  if (a.names === null || b.names === null) return true;
+  return a.names.length === b.names.length && a.names.every((name, index) => name === b.names?.[index]);
+}
+
+export function findCommonBinary(members: readonly PlannedMember[]): CommonBinary | null {
+  const first = members[0];
+  if (first === undefined || first.installed === null || first.version === null) return null;
+  const { extensions, schema } = first.installed;
+  if (schema === null || !members.every((member) => isSameBinary(first, member))) return null;
+  return { extensions, schema, version: first.version };
+}
+
+/**
+ * Pending rows of the nodes table are never updated and cause their own refusal. Evacuated rows are included, because
+ * LXD's out-of-date check reads them.
+ */
+function listStaleRows(rows: ChosenNodesTable | null, binary: CommonBinary | null): readonly NodeRow[] {
+  if (rows === null || binary === null) return [];
+  return rows.rows.filter(
+    (row) => (row.state === 'created' || row.state === 'evacuated') && row.apiExtensions > binary.extensions,
+  );
+}
+
+function joinMemberFacts(
+  observation: ClusterObservation,
+  assessment: MemberAssessment,
+  history: History = 'current',
+): PlannedMember {
+  const observed = observation.members.find((one) => one.member === assessment.member);
+  return {
+    ...assessment,
+    history,
+    host: observed?.host ?? '',
+    facts: assessment.reachable ? (observed?.facts ?? null) : null,
+  };
+}

@@ -1,0 +1,98 @@
+/** The guards, targets and verification of the procedures that start daemons. */
+import type { MemberName } from '../../domain/common/ids.ts';
+import { memberNames } from '../../domain/diagnosis/rule-helpers.ts';
+import type { OperationRequest } from '../../domain/message-params/operations.ts';
+import { guardLeftovers } from './guard-health.ts';
+import { guardCertificates, guardHosts } from './guard-members.ts';
+import type { PlannerContext, ReachedMember } from './planner-context.ts';
+import { dedupeReasons, type Reason, refuseMembersIf } from './reasons.ts';
+import { listLiving, isDeclaredDead } from '../../domain/cluster/history.ts';
+import { getFindingTraits, type FindingKind } from '../../domain/finding/finding-kinds.ts';
+import { hasUnknownPatch } from '../../domain/cluster/start-patch.ts';
+import { type PlannedTargets, withCurrentSchema } from './targets.ts';
+import { type UnmetCondition, type VerificationInput, verifyFinalState } from '../../domain/verification/index.ts';
+
+/**
+ * A request that names its members does not need the others to be reachable, so that it can restore the quorum. A member
+ * that was declared dead is never needed.
+ */
+export function listSkippedMembers(context: PlannerContext, { members }: OperationRequest): readonly MemberName[] {
+  const isSkipped = (member: MemberName): boolean =>
+    members.length > 0 && !members.includes(member) && hasFinding(context, member, 'member-unreachable');
+  return memberNames(
+    context.members.filter((one) =>
+      isDeclaredDead(one) ? !members.includes(one.member) : one.facts === null && isSkipped(one.member),
+    ),
+  );
+}
+
+export function guardRequestedHosts(context: PlannerContext, request: OperationRequest): readonly Reason[] {
+  const skipped = listSkippedMembers(context, request);
+  const isNeeded = ({ member }: { readonly member: MemberName }): boolean => !skipped.includes(member);
+  return guardHosts({
+    ...context,
+    members: context.members.filter(isNeeded),
+    reached: context.reached.filter(isNeeded),
+  });
+}
+
+/** Refuses if starting LXD on these members would set off a problem. */
+export function guardStart(context: PlannerContext, members: readonly MemberName[]): readonly Reason[] {
+  const findings = context.input.diagnosis.findings.flatMap((finding): readonly Reason[] => {
+    const isOwn = finding.members.some((member) => members.includes(member));
+    const hazard = getFindingTraits(finding.kind).startHazard;
+    if (hazard === null || (hazard.on === 'own' && !isOwn)) return [];
+    return [{ code: hazard.refusal, says: { of: 'finding', finding, as: 'sentence' } }];
+  });
+  const living = { ...context, reached: listLiving(context.reached) };
+  const now = context.input.observation.endedAt;
+  return dedupeReasons([
+    ...findings,
+    ...guardLeftovers(living, hasUnknownPatch),
+    ...guardCertificates(living),
+    ...refuseMembersIf(
+      living.reached,
+      ({ facts: { certificates } }) =>
+        [certificates?.cluster, certificates?.server].some((one) => (one?.notAfter ?? Infinity) < now),
+      'certificate-expired',
+      'restart-certificate-expired',
+    ),
+  ]);
+}
+
+export function listRequestedMembers(context: PlannerContext, { members }: OperationRequest): readonly ReachedMember[] {
+  return members.length === 0
+    ? listLiving(context.reached)
+    : context.reached.filter(({ member }) => members.includes(member));
+}
+
+export function hasFinding({ input }: PlannerContext, member: MemberName, ...kinds: readonly FindingKind[]): boolean {
+  return input.diagnosis.findings.some((finding) => kinds.includes(finding.kind) && finding.members.includes(member));
+}
+
+/** A dump can predate a member's rejoining or an upgrade. Without live rows, `verifyDaemons` reads them at the end. */
+export function buildStartTargets(context: PlannerContext, members: readonly ReachedMember[]): PlannedTargets {
+  const isLive = context.rows?.source === 'live';
+  return withCurrentSchema(
+    isLive ? context : { ...context, rows: null },
+    members.map(({ member, row, installed }) => ({
+      member,
+      rowId: isLive ? (row?.id ?? 0) : 0,
+      extensions: installed?.extensions ?? 0,
+      schema: installed?.schema ?? row?.schema ?? 0,
+    })),
+  );
+}
+
+/** Verifies the restarted members as after a recovery. */
+export function verifyDaemons(input: VerificationInput): readonly UnmetCondition[] {
+  const { baseline } = input.plan;
+  const { rows } = input.diagnosis;
+  const targets = baseline.targets.map((target) => {
+    const row = rows?.rows.find(({ name }) => name === target.member);
+    return { ...target, rowId: target.rowId || (row?.id ?? 0), schema: target.schema || (row?.schema ?? 0) };
+  });
+  const databaseSchema = baseline.databaseSchema || (rows?.databaseSchema ?? 0);
+  return verifyFinalState({ ...input, plan: { ...input.plan, baseline: { ...baseline, targets, databaseSchema } } })
+    .unmet;
+}

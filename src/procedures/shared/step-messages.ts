@@ -1,0 +1,123 @@
+/** The title of each step type, which a procedure may replace with a more specific one. */
+import type { StepParams } from '../../domain/enums/step-kinds.ts';
+import type { RunType } from '../../domain/enums/operation-names.ts';
+import type { PlanStage } from '../../domain/plan/step.ts';
+import { formatUnknownCode } from '../../text/unknown-code.ts';
+
+/** Older plans store the title. */
+export function formatDefaultStageTitle(strategy: RunType, { title, steps: [first] }: PlanStage): string {
+  return title ?? (first === undefined ? 'No action' : formatStepTypeTitle(strategy, first.call));
+}
+
+export function formatStepTypeTitle(strategy: RunType, call: StepParams): string {
+  switch (call.kind) {
+    case 'hold-refreshes':
+      return 'Hold snap refreshes';
+    case 'release-hold':
+      return 'Release the snap refresh hold';
+    case 'set-hold':
+      return call.isHeld ? 'Hold snap refreshes' : 'Release the snap refresh hold';
+    case 'back-up':
+      return call.consistent
+        ? 'Check that LXD is stopped, and back up the database directory'
+        : 'Back up the database directory';
+    case 'stop-serving':
+    case 'stop-not-ready':
+    case 'stop-plain':
+      return 'Stop LXD and its sockets';
+    case 'write-patch':
+      return 'Write the database patch';
+    case 'reset-database':
+      return "Discard the member's copy of the database";
+    case 'rewrite-raft':
+      return 'Make the member the only voter';
+    case 'publish-raft-log':
+      return 'Archive the rewritten database';
+    case 'replace-raft-log':
+      return 'Replace the database with the copy';
+    case 'defer-healing':
+      return 'Keep automatic healing from evacuating the returning members';
+    case 'await-patch-consumed':
+      return 'Wait for LXD to apply the patch';
+    case 'remove-patch':
+      return 'Remove any leftover patch file';
+    case 'run-sql':
+      return 'Correct the API extension counts in the live database';
+    case 'end-change':
+      return 'Abort the snap change that is waiting for LXD';
+    case 'ask-snapd':
+      return 'Check that snapd can refresh each member';
+    case 'refresh':
+      return 'Refresh LXD on the members in parallel';
+    case 'check-refreshed':
+      return 'Check that the refresh finished and no member is online';
+    case 'check-staged':
+      return 'Check that snapd can install the staged snap';
+    case 'prepare-upgrade':
+      return 'Prepare the members and block snap store access';
+    case 'install-staged':
+      return 'Install the new LXD';
+    case 'check-upgraded':
+      return 'Check the upgraded LXD and its instances';
+    case 'check-resources':
+      return 'Check storage pools and networks';
+    case 'set-noout':
+      return "Set noout on the host's OSDs";
+    case 'unset-noout':
+      return "Clear noout on the host's OSDs";
+    case 'await-ceph':
+      return 'Wait for Ceph to recover';
+    case 'await-ovn':
+      return 'Wait for the OVN databases';
+    case 'tidy-upgrade':
+      return 'Unblock snap store access and clean up (after verification)';
+    case 'start':
+      return 'Start all members together';
+    case 'reload':
+      return call.kills ? 'Replace the unresponsive LXD' : 'Reload LXD';
+    case 'receive-file':
+      return `Copy the ${call.file} from ${call.from}`;
+    case 'stage-certificate':
+      return call.origin === 'generated'
+        ? 'Generate the new certificate'
+        : `Check the ${call.origin} certificate and key`;
+    case 'prepare-certificate':
+      return 'Verify the certificate and back up the old one';
+    case 'update-certificate':
+      return "Update the certificate through LXD's API";
+    case 'install-certificate':
+      return 'Replace the certificate files';
+    case 'await-certificate':
+      return 'Check that LXD has loaded the certificate';
+    case 'restart-snapd':
+      return 'Restart snapd';
+    case 'await-ready':
+      return strategy === 'sql-live' ? 'Wait for LXD to be ready' : 'Wait for all members to be ready';
+    case 'evacuate':
+      return 'Evacuate the member';
+    case 'reboot':
+      return 'Reboot the host and wait for it to return';
+    case 'await-online':
+      return 'Wait for LXD, its storage pools and its networks';
+    case 'await-peer':
+      return `Wait for the other members to reconnect to ${call.peer}`;
+    case 'restore':
+      return 'Restore the member';
+    case 'settle':
+      return 'Wait for the settle time and check the instances';
+    case 'healing-off':
+      return 'Disable automatic healing';
+    case 'dump-database':
+      return 'Save a dump of the cluster database';
+    case 'rescue-instances':
+      return 'Move the instances on shared storage';
+    case 'remove-member':
+      return 'Remove the member by force';
+    case 'remove-raft-entry':
+      return 'Remove any leftover raft entry';
+    case 'healing-back':
+      return 'Restore automatic healing (after verification)';
+    default:
+      return formatUnknownCode(call satisfies never);
+  }
+}

@@ -1,0 +1,142 @@
+/**
+ * Plans a version change: which members are refreshed to which revision, and how the nodes table must be corrected
+ * afterward. A refreshed daemon writes its own row at startup. Without the downgrade fix (canonical/lxd#15314, in LXD
+ * 5.21.4 and 6.4), it can do so only if no other row records a newer version.
+ */
+import type { PatchParams } from '../../domain/enums/step-kinds.ts';
+import type { TargetRefusalParams } from '../../domain/message-params/refusal-params.ts';
+import type { NodeRow } from '../../domain/observation/observation.ts';
+import { uniqueAscending } from './patch.ts';
+import { selectApprovedOrFirst, inPhase, type PlannerContext, type ReachedMember } from './planner-context.ts';
+import { resolveNewestTarget, resolveRequestedTarget, type TargetBuild } from './target-build.ts';
+import { withCurrentSchema, type PlannedTargets } from './targets.ts';
+
+export interface MemberVersionChange {
+  readonly member: ReachedMember;
+  readonly revision: string;
+}
+
+/**
+ * How the nodes table is corrected after the version change:
+ * - `none`: the daemons correct it when they start.
+ * - `sql`: with live SQL, through a member that already has the target build and stays online.
+ * - `patch`: with a patch file, because all members restart and none can pass the version check.
+ * - `stuck`: the rows need correcting, but neither method is available.
+ */
+type RowFix = 'none' | 'sql' | 'patch' | 'stuck';
+
+export interface VersionChange {
+  readonly target: TargetBuild;
+  readonly changing: readonly MemberVersionChange[];
+  /** Members for whose architecture no target revision is known. */
+  readonly withoutRevision: readonly ReachedMember[];
+  readonly rowFix: RowFix;
+  /** Rows of the nodes table that record more API extensions than the target build has. */
+  readonly rowsAhead: readonly NodeRow[];
+}
+
+export type VersionChangeResult =
+  | { readonly kind: 'move'; readonly change: VersionChange }
+  | { readonly kind: 'unknown'; readonly reason: TargetRefusalParams };
+
+/** Plans a change to the requested version, or else to the newest build that any member has. */
+export function resolveVersionChange(context: PlannerContext): VersionChangeResult {
+  const to = context.input.to ?? null;
+  const result = to === null ? resolveNewestTarget(context) : resolveRequestedTarget(context, to);
+  return result.kind === 'unknown' ? result : { kind: 'move', change: buildVersionChange(context, result.target) };
+}
+
+export function requireVersionChange(context: PlannerContext): VersionChange {
+  const result = resolveVersionChange(context);
+  if (result.kind === 'unknown') throw new Error(`version change was planned without a target: ${result.reason.of}`);
+  return result.change;
+}
+
+export function buildVersionChange(context: PlannerContext, target: TargetBuild): VersionChange {
+  const notOnTarget = context.reached.filter((member) => !hasTargetBuild(member, target));
+  const changing = notOnTarget.flatMap((member) => {
+    const revision = target.revisions.get(member.architecture ?? '');
+    return revision === undefined ? [] : [{ member, revision }];
+  });
+  const rowsAhead = (context.rows?.rows ?? []).filter(
+    (row) => (row.state === 'created' || row.state === 'evacuated') && row.apiExtensions > target.extensions,
+  );
+  return {
+    target,
+    changing,
+    withoutRevision: notOnTarget.filter((member) => !changing.some((one) => one.member === member)),
+    rowFix: selectRowFix(context, target, changing, rowsAhead),
+    rowsAhead,
+  };
+}
+
+function hasTargetBuild({ revision, architecture, installed }: ReachedMember, target: TargetBuild): boolean {
+  return target.revisions.get(architecture ?? '') === revision && installed?.extensions === target.extensions;
+}
+
+/**
+ * A single row of the nodes table that is ahead of the target build needs no fix if its own member is refreshed,
+ * because a daemon writes its row before it compares versions.
+ */
+function selectRowFix(
+  context: PlannerContext,
+  target: TargetBuild,
+  changing: readonly MemberVersionChange[],
+  rowsAhead: readonly NodeRow[],
+): RowFix {
+  if (rowsAhead.length === 0 || target.hasFix === true) return 'none';
+  if (rowsAhead.length === 1 && changing.some(({ member }) => member.row?.id === rowsAhead[0]?.id)) return 'none';
+  if (findUnchangedWriter(context, changing) !== null) return 'sql';
+  const staying = inPhase(context, 'serving').filter((member) => !changing.some((one) => one.member === member));
+  return staying.length === 0 ? 'patch' : 'stuck';
+}
+
+/**
+ * Lists the members to refresh that have a stuck snapd change. The change waits for LXD, which waits for the other
+ * members, and snapd accepts no other change in the meantime.
+ */
+export function listStuckMembers(changing: readonly MemberVersionChange[]): readonly ReachedMember[] {
+  return changing
+    .map(({ member }) => member)
+    .filter(
+      ({ phase, facts }) =>
+        phase === 'waiting' && (facts.changes ?? []).some(({ status }) => STUCK_STATUSES.has(status)),
+    );
+}
+
+const STUCK_STATUSES: ReadonlySet<string> = new Set(['Doing', 'Abort']);
+
+/** Returns a member that already has the target build, stays online, and can read the live database. */
+export function findUnchangedWriter(
+  context: PlannerContext,
+  changing: readonly MemberVersionChange[],
+): ReachedMember | null {
+  const candidates = inPhase(context, 'serving').filter(
+    (member) => member.facts.nodes?.source === 'live' && !changing.some((one) => one.member === member),
+  );
+  return selectApprovedOrFirst(context, 'run-sql', candidates);
+}
+
+export function buildRowFixParams({ target, rowsAhead }: VersionChange, lifetimeS: number): PatchParams {
+  return {
+    target: target.extensions,
+    schema: target.schema,
+    rowIds: uniqueAscending(rowsAhead.map(({ id }) => id)),
+    oldCounts: uniqueAscending(rowsAhead.map(({ apiExtensions }) => apiExtensions)),
+    lifetimeS,
+  };
+}
+
+/**
+ * Builds the verification targets. The database is migrated to the target's schema as soon as a member starts with that
+ * build.
+ */
+export function buildVersionChangeTargets(context: PlannerContext, { target }: VersionChange): PlannedTargets {
+  const { targets, databaseSchema } = withCurrentSchema(
+    context,
+    context.reached.flatMap(({ member, row }) =>
+      row === null ? [] : [{ member, rowId: row.id, extensions: target.extensions, schema: target.schema }],
+    ),
+  );
+  return { targets, databaseSchema: Math.max(databaseSchema, target.schema) };
+}

@@ -1,0 +1,157 @@
+/** The impact of an upgrade, as shown to approvers. */
+import { memberNames } from '../../domain/diagnosis/rule-helpers.ts';
+import type { PlanEffects, UpgradeFacts } from '../../domain/plan/effects.ts';
+import type { DowntimeCause, IrreversibleParams, PlanWarningParams } from '../../domain/message-params/plan.ts';
+import { buildCommonWarnings, listRunningInstanceCounts } from '../shared/effects.ts';
+import { listStuckMembers, type VersionChange } from '../shared/version-change.ts';
+import type { PlannerContext } from '../shared/planner-context.ts';
+import { planBatches, listVoters } from './order.ts';
+import {
+  buildHostWarnings,
+  leavesHealingOn,
+  losesHealing,
+  listRemovedExtensions,
+  listRemovedFeatures,
+} from './preflight.ts';
+import {
+  includesDowngrade,
+  isReleaseBroken,
+  needsHold,
+  requireStaged,
+  requireStagedChange,
+  listMembersToHold,
+} from './target.ts';
+
+export function buildUpgradeEffects(context: PlannerContext): PlanEffects {
+  const change = requireStagedChange(context);
+  const { version, extensions } = change.target;
+  const held = listStuckMembers(change.changing);
+  const unheld = listMembersToHold(context);
+  const isOutdated = ({ code }: PlanWarningParams): boolean =>
+    code === 'lower-refreshes' || (code === 'healing' && (losesHealing(context) || leavesHealingOn(context, change)));
+  return {
+    outage: {
+      code: 'upgraded',
+      members: memberNames(change.changing.map(({ member }) => member)),
+      to: { version, extensions },
+      order: planBatches(context, change).map(memberNames),
+      downtime: classifyDowntime(context, change),
+    },
+    instances: { code: 'kept', running: listRunningInstanceCounts(context) },
+    instancesStopped: 0,
+    irreversible: listIrreversibleChanges(context, change),
+    rollback: {
+      code: 'old-file',
+      isSchemaRaised: raisesSchema(context, change),
+      before: listPreviousRevisions(change),
+    },
+    warnings: [
+      ...(isReleaseBroken(context) ? [{ code: 'fix-unverified' } as const] : []),
+      ...buildHostWarnings(context),
+      ...warnExpiringHolds(context),
+      { code: 'store-closed' },
+      ...(held.length === 0 ? [] : [{ code: 'change-hangs', members: memberNames(held) } as const]),
+      ...(unheld.length === 0 ? [] : [{ code: 'hold-stays', members: memberNames(unheld) } as const]),
+      ...buildCommonWarnings(context, { heldFromNow: unheld }).filter((warning) => !isOutdated(warning)),
+    ],
+  };
+}
+
+export function buildUpgradeFacts(context: PlannerContext): UpgradeFacts {
+  const { target } = requireStagedChange(context);
+  const builds = context.reached.map((member) => {
+    const { revision, sha256 } = requireStaged(member);
+    return { architecture: member.architecture ?? '', revision, sha256 };
+  });
+  const channel = context.input.channel ?? null;
+  return {
+    from: [...new Set(context.reached.flatMap(({ version }) => version ?? []))],
+    version: target.version ?? '',
+    builds: builds.filter(
+      (one, at) => builds.findIndex(({ architecture }) => architecture === one.architecture) === at,
+    ),
+    extensions: {
+      before: Math.max(0, ...context.reached.map(({ installed }) => installed?.extensions ?? 0)),
+      after: target.extensions,
+    },
+    schema: {
+      before: context.rows?.databaseSchema ?? 0,
+      after: Math.max(context.rows?.databaseSchema ?? 0, target.schema),
+    },
+    ...(channel === null ? {} : { channel }),
+    hold: needsHold(context),
+    afterwards: predictSnapSettings(context),
+  };
+}
+
+function predictSnapSettings(context: PlannerContext): NonNullable<UpgradeFacts['afterwards']> {
+  const held = listMembersToHold(context);
+  return context.reached.map((member) => ({
+    member: member.member,
+    channel: context.input.channel ?? member.facts.snap?.tracking ?? null,
+    inCohort: member.facts.snap?.inCohort === true || member.facts.isCohortDue === true,
+    held: member.facts.snap?.held === true || held.includes(member),
+  }));
+}
+
+/**
+ * Warns about an existing refresh hold that will expire. Lockstep never replaces an operator's own hold, even if it
+ * ends too early.
+ */
+function warnExpiringHolds(context: PlannerContext): readonly PlanWarningParams[] {
+  const expiring = context.reached.filter(
+    (one) => !listMembersToHold(context).includes(one) && typeof one.facts.snap?.heldUntil === 'number',
+  );
+  if (expiring.length === 0 || !needsHold(context)) return [];
+  const until = Math.min(...expiring.map(({ facts }) => facts.snap?.heldUntil ?? Infinity));
+  return [{ code: 'hold-ends', members: memberNames(expiring), until }];
+}
+
+/**
+ * Classifies the expected downtime. LXD makes members wait for each other only if their schema or API extension count
+ * differs.
+ */
+function classifyDowntime(context: PlannerContext, { target, changing, rowFix }: VersionChange): DowntimeCause {
+  if (isReleaseBroken(context)) return 'down';
+  if (rowFix === 'patch') return 'patch';
+  const staysOnline = context.reached.some(
+    ({ phase, installed }) =>
+      phase === 'serving' && installed?.extensions === target.extensions && installed.schema === target.schema,
+  );
+  if (staysOnline && listVoters(context).length >= 3) return 'none';
+  return changing.length === context.reached.length ? 'restart' : 'partial';
+}
+
+function listIrreversibleChanges(context: PlannerContext, change: VersionChange): readonly IrreversibleParams[] {
+  const { target, rowsAhead, rowFix } = change;
+  const to = { version: target.version, extensions: target.extensions };
+  const local = Math.max(
+    0,
+    ...context.reached.map(
+      ({ facts, revision }) => facts.binaries.find((one) => one.revision === revision)?.localSchema ?? 0,
+    ),
+  );
+  const removedExtensions = includesDowngrade(change) ? [] : listRemovedExtensions(context);
+  return [
+    ...listRemovedFeatures(context),
+    ...(includesDowngrade(change) ? [{ code: 'data', to } as const] : []),
+    ...(raisesSchema(context, change) ? [{ code: 'schema', schema: target.schema } as const] : []),
+    ...(local > 0 && (target.localSchema ?? 0) > local
+      ? [{ code: 'local-schema', schema: target.localSchema ?? 0 } as const]
+      : []),
+    ...(removedExtensions.length === 0 ? [] : [{ code: 'extensions-removed', names: removedExtensions } as const]),
+    ...(rowFix === 'none'
+      ? []
+      : [{ code: 'moved-rows', rows: rowsAhead.map(({ name }) => name), to: target.extensions } as const]),
+  ];
+}
+
+function raisesSchema({ rows }: PlannerContext, { target }: VersionChange): boolean {
+  return target.schema > (rows?.databaseSchema ?? 0);
+}
+
+function listPreviousRevisions({
+  changing,
+}: VersionChange): readonly { member: ReturnType<typeof memberNames>[number]; revision: string | null }[] {
+  return changing.map(({ member: { member, revision } }) => ({ member, revision }));
+}

@@ -1,0 +1,144 @@
+/** Text of `upgrade`. */
+import type { UpgradeRefusals } from '../../domain/message-params/refusal-params.ts';
+import { listAll, inflect, truncateSentences, plural, shortVersion } from '../../text/grammar.ts';
+import type { RefusalMessages } from '../../text/refusal-messages.ts';
+import type { IrreversibleParams, PlanWarningParams } from '../../domain/message-params/plan.ts';
+import type { ClientSession } from '../../domain/observation/snap-updates.ts';
+import type { UpgradeFacts } from '../../domain/plan/effects.ts';
+import type { Plan } from '../../domain/plan/plan.ts';
+import { expectedDowntime } from '../../domain/run/downtime.ts';
+import { groupBy } from '../shared/builds.ts';
+import { PATCHED_DOWNTIME, USUAL_DOWNTIME, formatStoredEffects } from '../shared/effect-messages.ts';
+import { formatDowntime } from '../../text/time.ts';
+import { MAX_IRREVERSIBLE_LENGTH, formatInstanceImpact } from '../shared/messages.ts';
+import type { ProcedureMessages } from '../procedure.ts';
+
+export const UPGRADE_MESSAGES: ProcedureMessages<'upgrade'> = {
+  summary: 'move all members to another LXD version together',
+  refusalTitle: (cluster) => `Cannot upgrade ${cluster}`,
+  noun: () => 'upgrade',
+  subject: (plan) => `upgrade to LXD ${shortVersion(requireUpgrade(plan).version)}`,
+  progress: () => 'upgrading',
+  success: (_, plan) => `upgraded to LXD ${shortVersion(requireUpgrade(plan).version)}`,
+  describe(plan, _, { sessions, lastGapMs } = { sessions: [], lastGapMs: null }) {
+    const upgrade = requireUpgrade(plan);
+    const irreversible = plan.irreversible.flatMap((one) =>
+      typeof one === 'string' ? [truncateSentences(one, MAX_IRREVERSIBLE_LENGTH)] : summarizeIrreversible(one),
+    );
+    return {
+      action: formatVersionChange(upgrade),
+      channel: formatChannelSettings(upgrade),
+      irreversible: irreversible.join('; '),
+      warnings: [plan.warnings.flatMap((one) => (typeof one === 'string' ? [] : summarizeWarning(one))).join('; ')],
+      downtime: formatUpgradeDowntime(plan, lastGapMs),
+      instances: formatInstanceImpact(plan),
+      sessions: formatSessions(sessions),
+      rollback: formatUpgradeRollback(upgrade),
+    };
+  },
+  formatEffects: formatStoredEffects,
+};
+
+function requireUpgrade({ upgrade }: Plan): UpgradeFacts {
+  if (upgrade === undefined) throw new Error('the plan of an upgrade has no target');
+  return upgrade;
+}
+
+export const UPGRADE_REFUSALS: RefusalMessages<keyof UpgradeRefusals> = {
+  'not-staged': ({ members }) => `The new LXD version is not staged on ${listAll(members)} yet.`,
+  'staged-differs': ({ members }) =>
+    `The staged snap files on ${listAll(members)} differ. Members with the same architecture must have the same file.`,
+  'base-missing': ({ members, base }) =>
+    `The new LXD version requires ${base}, which is not installed on ${listAll(members)}. Run sudo snap install ${base} there.`,
+  'snapd-too-old': ({ members, wanted }) =>
+    `The new LXD version requires snapd ${wanted}, but snapd on ${listAll(members)} is older. Run sudo snap refresh snapd there.`,
+  'local-buckets': ({ buckets, version }) =>
+    `The cluster has ${buckets} storage ${inflect(buckets, 'bucket', 'buckets')} on local storage, which would prevent LXD ${version} from starting. Move ${inflect(buckets, 'it', 'them')} first.`,
+  'zfs-unsupported': ({ members, module, tools }) =>
+    `The cluster has a ZFS pool, and ${listAll(members)} ${inflect(members.length, 'has', 'have')} ${module === null ? 'no ZFS module loaded' : `ZFS module ${module}`}, but the new snap has ${tools.length === 0 ? 'no ZFS tools' : `tools only for ZFS ${listAll(tools)}`}. LXD might not start after the upgrade. Boot a kernel with a supported ZFS version, or use the host's ZFS tools if the new LXD version supports that (sudo snap set lxd zfs.external=true).`,
+  'zfs-unread': ({ members }) =>
+    `The new snap has no tools for the ZFS module on ${listAll(members)}, and Lockstep could not determine whether the cluster has a ZFS pool.`,
+  'certificate-expired': ({ members }) =>
+    `The cluster certificate on ${listAll(members)} has expired. After a restart, the members could not connect to each other.`,
+  'not-up': ({ members }) =>
+    `LXD on ${listAll(members)} is neither online nor waiting for the other members. An upgrade requires a running cluster.`,
+  'tracks-skipped': ({ from, to, between }) =>
+    `An upgrade from ${from} to ${to} must go through ${listAll(between)}, because LXD is upgraded one track at a time.`,
+  'cannot-go-lower': ({ from, to }) =>
+    `${to} is older than ${from}, and LXD supports downgrades only within the same LTS track.`,
+};
+
+function formatUpgradeDowntime(plan: Plan, lastMs: number | null): string {
+  const expected = expectedDowntime(plan);
+  if (expected === 'none') return 'None. Members restart in turn.';
+  if (expected === 'down') return 'No additional downtime.';
+  if (expected === 'patch') return `API unavailable for ${PATCHED_DOWNTIME}.`;
+  return `API unavailable for ${lastMs === null ? USUAL_DOWNTIME : `about ${formatDowntime(lastMs)}, based on the last comparable upgrade`}.`;
+}
+
+/**
+ * Formats the snap settings after the upgrade, such as `5.21/stable, in cohort, refreshes held`. If members differ,
+ * lists each group with its members.
+ */
+function formatChannelSettings({ afterwards, channel }: UpgradeFacts): string {
+  const groups = groupBy(afterwards ?? [], (one) =>
+    [
+      one.channel ?? 'none',
+      ...(one.inCohort ? ['in cohort'] : []),
+      one.held ? 'refreshes held' : 'refreshes not held',
+    ].join(', '),
+  );
+  const settings = groups.map(([text, group]) =>
+    groups.length === 1
+      ? text
+      : `${text} (${group.length > 3 ? `${group.length} members` : group.map(({ member }) => member).join(', ')})`,
+  );
+  return `${channel === undefined ? '' : 'switches to '}${settings.join('; ') || (channel ?? '')}`;
+}
+
+/** Returns the short form of an irreversible effect. The Details view has the full sentence. */
+function summarizeIrreversible(irreversible: IrreversibleParams): readonly string[] {
+  if (irreversible.code === 'healing-removed') return ['automatic healing is removed'];
+  if (irreversible.code === 'nvidia-removed') return ['nvidia.runtime is removed'];
+  if (irreversible.code === 'data') return ['data changes made by the newer LXD remain'];
+  if (irreversible.code === 'schema')
+    return [`the cluster database moves to schema ${irreversible.schema}, which prevents a downgrade`];
+  if (irreversible.code === 'local-schema')
+    return [`each member's local database moves to schema ${irreversible.schema} when the new LXD first starts`];
+  return irreversible.code === 'extensions-removed'
+    ? [`${plural(irreversible.names.length, 'API extension')} removed`]
+    : [];
+}
+
+function summarizeWarning(warning: PlanWarningParams): readonly string[] {
+  if (warning.code === 'kernel-old')
+    return [`kernel older than ${warning.wanted} on ${plural(warning.members.length, 'member')}`];
+  if (warning.code === 'fix-unverified') return ['check in the release notes that this version fixes the failure'];
+  if (warning.code === 'hold-ends') return ['the snap refresh hold will expire'];
+  return warning.code === 'microcloud' ? ['follow the MicroCloud upgrade order'] : [];
+}
+
+/** Formats the version change, such as `Change LXD from 5.21.2 to 5.21.3 (revision 32455).` */
+function formatVersionChange({ from, version, builds }: UpgradeFacts): string {
+  const [old, now] = [[...new Set(from.map(shortVersion))], shortVersion(version)];
+  const names = old.includes(now) ? `${from.join(', ')} to ${version}` : `${old.join(', ')} to ${now}`;
+  return `Change LXD from ${names} (revision ${builds.map(({ revision }) => revision).join(' and ')}).`;
+}
+
+/** Maximum number of client sessions named on the card. The step that waits for the sessions lists all of them. */
+const MAX_SESSIONS = 2;
+
+function formatSessions(sessions: readonly ClientSession[]): string {
+  const shown = sessions.slice(0, MAX_SESSIONS).map(({ member, user, command, isUnchecked }) => {
+    if (isUnchecked === true) return `any on ${member} (could not be checked)`;
+    return `lxc${command === 'unknown' ? '' : ` ${command}`} by ${user} on ${member}`;
+  });
+  const more = sessions.length - shown.length;
+  return `${shown.join(', ')}${more === 0 ? '' : ` and ${more} more`}`;
+}
+
+function formatUpgradeRollback({ schema }: UpgradeFacts): string {
+  return schema.after > schema.before
+    ? 'Possible only until the last member is upgraded.'
+    : 'Each member keeps the previous snap.';
+}

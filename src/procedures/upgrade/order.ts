@@ -1,0 +1,87 @@
+/**
+ * Determines the order in which members are upgraded. The API is down from when the last old LXD stops until the
+ * database accepts the new version. The last member is therefore upgraded alone, after all others have rejoined the
+ * quorum.
+ */
+import type { VersionChange } from '../shared/version-change.ts';
+import { listApprovedMembers, type PlannerContext, type ReachedMember } from '../shared/planner-context.ts';
+import type { RaftNode } from '../../domain/observation/observation.ts';
+import { isReleaseBroken } from './target.ts';
+import { findRaftEntry, isVoter, countMajority } from '../../domain/cluster/raft.ts';
+import { findClusterVoters } from '../../domain/cluster/history.ts';
+
+/** Members that are upgraded at the same time. */
+export type UpgradeBatch = readonly ReachedMember[];
+
+/**
+ * Splits the members into batches: one canary that shows that the new LXD starts, then all other non-voters, then the
+ * voters in groups that the quorum can spare, then the leader, and finally the last voter. If the new LXD will
+ * crash-loop until the nodes table is patched, all members form one batch, because an upgraded member cannot vote
+ * anyway. The same applies if the installed release is broken.
+ *
+ * The leader is not last, because LXD can panic on a waiting member that became leader seconds before the upgrade
+ * completes, which costs an election. The leader hands over to the first voter in Raft order, so the voters are
+ * upgraded in that order.
+ */
+export function planBatches(context: PlannerContext, { changing, rowFix }: VersionChange): readonly UpgradeBatch[] {
+  const members = changing.map(({ member }) => member);
+  if (rowFix === 'patch' || isReleaseBroken(context) || members.length < 2) return [members];
+  const voters = listVoters(context);
+  const total = getRaftNodes(context).filter(isVoter).length;
+  const spare = total - countMajority(total);
+  const size = Math.max(1, spare);
+  // Keep the approved order if it is still safe. A leader change while the plan awaits approval should not require a
+  // new approval.
+  const approved = listApprovedMembers(context, 'install-staged');
+  const isSame = approved.flat().length === members.length && approved.flat().every((one) => members.includes(one));
+  if (isSame && approved.every((batch) => batch.filter((one) => voters.includes(one)).length <= size)) return approved;
+
+  const leader = members.filter((member) => member.phase === 'serving' && isLeader(context, member)).slice(0, 1);
+  const others = members
+    .filter((member) => !leader.includes(member))
+    .toSorted((a, b) => compareUpgradeOrder(context, voters, a, b));
+  // If the quorum cannot spare a voter, the API is down while the leader restarts, so the leader is upgraded last.
+  const last = spare < 1 && leader.length > 0 ? [] : others.slice(-1);
+  const before = others.filter((member) => !last.includes(member));
+  const first = members.length === context.reached.length ? before.slice(0, 1) : [];
+  const middle = before.slice(first.length);
+  const voting = middle.filter((member) => voters.includes(member));
+  const groups = Array.from({ length: Math.ceil(voting.length / size) }, (_, at) =>
+    voting.slice(at * size, (at + 1) * size),
+  );
+  const batches = [first, middle.filter((member) => !voting.includes(member)), ...groups, leader, last];
+  return batches.filter((batch) => batch.length > 0);
+}
+
+/** Sorts members that are already down first, then non-voters, then voters in Raft order. */
+function compareUpgradeOrder(
+  context: PlannerContext,
+  voters: readonly ReachedMember[],
+  a: ReachedMember,
+  b: ReachedMember,
+): number {
+  const getRank = (member: ReachedMember): number =>
+    2 * Number(member.phase === 'serving') + Number(voters.includes(member));
+  return (
+    getRank(a) - getRank(b) ||
+    (findRaftEntry(a, getRaftNodes(context))?.id ?? 0) - (findRaftEntry(b, getRaftNodes(context))?.id ?? 0)
+  );
+}
+
+/** Lists the voters. A member with an unknown role counts as a voter. */
+export function listVoters(context: PlannerContext): readonly ReachedMember[] {
+  return context.reached.filter((member) => {
+    const role = findRaftEntry(member, getRaftNodes(context))?.role;
+    return role !== 'stand-by' && role !== 'spare';
+  });
+}
+
+function getRaftNodes({ members }: PlannerContext): readonly RaftNode[] {
+  return findClusterVoters(members).raft ?? [];
+}
+
+function isLeader({ reached }: PlannerContext, { member }: ReachedMember): boolean {
+  return reached.some(({ facts }) =>
+    facts.clusterList?.some((entry) => entry.name === member && entry.isLeader === true),
+  );
+}

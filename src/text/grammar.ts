@@ -1,0 +1,107 @@
+/** Formatting helpers that messages share: lists, plurals, quotations and truncation. */
+import type { InstalledBuild } from '../domain/message-params/version-findings.ts';
+import { parseReleaseVersion } from '../domain/observation/release.ts';
+
+/** Maximum number of names in a list. A longer list is cut and ends with "and N more". */
+const MAX_NAMES = 6;
+
+/** Joins names as `m1`, `m1 and m2` or `m1, m2 and m3`. A long list ends with "and N more". */
+export function listTruncated(items: readonly string[], last = 'and'): string {
+  if (items.length > MAX_NAMES) {
+    return `${items.slice(0, MAX_NAMES - 1).join(', ')} and ${items.length - MAX_NAMES + 1} more`;
+  }
+  const end = items.at(-1) ?? 'none';
+  return items.length < 2 ? end : `${items.slice(0, -1).join(', ')} ${last} ${end}`;
+}
+
+/** Joins names as `m1, m2 and m3`, without truncating the list. */
+export function listAll(items: readonly string[]): string {
+  if (items.length < 2) return items[0] ?? 'none';
+  return `${items.slice(0, -1).join(', ')} and ${items.at(-1) ?? ''}`;
+}
+
+/** Chooses the singular or plural form for a count, such as `runs` or `run`. The count is not included. */
+export function inflect(count: number, singular: string, pluralForm: string): string {
+  return count === 1 ? singular : pluralForm;
+}
+
+/** Formats a build as `5.0.1 (313 API extensions)`, omitting any part that is unknown. */
+export function formatBuild({ release, extensions }: InstalledBuild): string {
+  if (release !== null) return extensions === null ? release : `${release} (${extensions} API extensions)`;
+  return extensions === null ? 'an unknown release' : `a build with ${extensions} API extensions`;
+}
+
+/** Joins sentences with spaces, skipping nulls. */
+export function joinSentences(...all: readonly (string | null)[]): string {
+  return all.filter((singular) => singular !== null).join(' ');
+}
+
+/** Lists snap channels, such as `5.21/stable`. Returns `their channel` if none is known. */
+export function formatChannels(channels: readonly string[]): string {
+  return channels.length === 0 ? 'their channel' : listTruncated(channels, 'or');
+}
+
+/** Joins counts as `318` or `402 and 433`. */
+export function formatCounts(counts: readonly number[]): string {
+  return counts.join(' and ');
+}
+
+/** Maximum length of a quotation, in characters. */
+const MAX_QUOTE_LENGTH = 160;
+
+/** Quotes output from a member, truncating it if it is too long. */
+export function quoteOutput(output: string): string {
+  return `“${output.length > MAX_QUOTE_LENGTH ? `${output.slice(0, MAX_QUOTE_LENGTH - 1)}…` : output}”`;
+}
+
+export function formatMebibytes(bytes: number): string {
+  return `${Math.floor(bytes / 1024 / 1024)} MiB`;
+}
+
+export function plural(count: number, singular: string, pluralForm: string = `${singular}s`): string {
+  return `${count} ${count === 1 ? singular : pluralForm}`;
+}
+
+/** Lowercases the first letter of a title for use inside a sentence. A leading acronym such as `LXD` is unchanged. */
+export function lowercaseFirst(title: string): string {
+  return /^[A-Z][a-z]/.test(title) ? title.charAt(0).toLowerCase() + title.slice(1) : title;
+}
+
+/**
+ * Truncates text to the whole sentences that fit the character limit. If the first sentence is too long, cuts it and
+ * adds an ellipsis.
+ */
+export function truncateSentences(text: string, maxLength: number): string {
+  if (text.length <= maxLength) return text;
+  let result = '';
+  for (const sentence of splitSentences(text)) {
+    const extended = result === '' ? sentence : `${result} ${sentence}`;
+    if (extended.length > maxLength) break;
+    result = extended;
+  }
+  if (result !== '') return result;
+  // Cut at a word boundary.
+  return `${text
+    .slice(0, maxLength - 2)
+    .replace(/[\s,;:]+\S*$/, '')
+    .toWellFormed()} …`;
+}
+
+const SENTENCE_SEGMENTER = new Intl.Segmenter('en', { granularity: 'sentence' });
+
+/**
+ * The segmenter does not split before a lowercase word, but a sentence can start with a member name such as `m1`. An
+ * ellipsis or a common abbreviation does not end a sentence.
+ */
+const BEFORE_LOWERCASE_SENTENCE = /(?<=[^.\s]\.)(?<!\b(?:e\.g|i\.e|etc|vs|approx)\.) (?=[a-z0-9])/;
+
+export function splitSentences(text: string): readonly string[] {
+  return [...SENTENCE_SEGMENTER.segment(text)]
+    .flatMap(({ segment }) => segment.trim().split(BEFORE_LOWERCASE_SENTENCE))
+    .filter((sentence) => sentence !== '');
+}
+
+/** Shortens `5.21.3-75def3c` to `5.21.3`. A version without a release number is returned unchanged. */
+export function shortVersion(version: string): string {
+  return parseReleaseVersion(version) ?? version;
+}

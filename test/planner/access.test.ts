@@ -1,0 +1,133 @@
+/** The planner refuses what the cluster's access mode or a member's policy would not allow. */
+import { describe, expect, test } from 'vitest';
+import { aCluster } from '../support/cluster.ts';
+import { buildObservation, threeMemberSpecs, UNREACHABLE } from '../support/observation.ts';
+import {
+  deadMemberAhead,
+  downgradedAll,
+  downgradedOne,
+  getPlannedRefusalCodes,
+  planAndFormat,
+  revertedWhileOnline,
+  stoppedAll,
+} from '../support/planning.ts';
+import { withProgram } from '../support/program.ts';
+import { withStaged } from '../support/staging.ts';
+
+const RESTRICTED = aCluster({ access: 'restricted' });
+const READ_ONLY = aCluster({ access: 'read-only' });
+const HEALTHY = buildObservation({ members: threeMemberSpecs({ build: '5.21.2' }) });
+const HEALING = { settings: { offlineThresholdS: null, healingThresholdS: 30, shutdownTimeoutMin: null } };
+
+const plan = (observation, options = {}) => planAndFormat(observation, { cluster: RESTRICTED, ...options });
+const listProblems = ({ raw }) => raw.reasons.map(({ says }) => ({ ...says, cluster: undefined }));
+
+describe('restricted access', () => {
+  test.each([
+    ['patch-in-place', downgradedAll(), {}, ['database']],
+    ['sql-live', revertedWhileOnline(), {}, ['database']],
+    ['unblock-dead-row', deadMemberAhead(), {}, ['database']],
+    ['stop-patch-start', downgradedAll(), {}, ['service', 'database']],
+    ['stop-patch-start', stoppedAll(), {}, ['service', 'database']],
+    [
+      'stop-patch-start',
+      revertedWhileOnline(),
+      { instances: 'stop', confirmStop: 0 },
+      ['service', 'instances', 'database'],
+    ],
+    ['align-revision', downgradedOne(), {}, ['snap']],
+    ['upgrade', withStaged(HEALTHY, '5.21.3'), {}, ['snap']],
+  ])('%s needs exactly its own groups (case %#)', (strategy, observation, options, groups) => {
+    const request = { strategy, ...options };
+    const allowed = plan(withProgram(observation, { groups }), request);
+    expect(allowed.raw.plan).toEqual(planAndFormat(observation, request).raw.plan);
+    expect(allowed.kind).toBe('plan');
+    for (const group of groups) {
+      const others = ['service', 'instances', 'database', 'snap'].filter((one) => one !== group);
+      const refused = plan(withProgram(observation, { groups: others }), request);
+      expect(listProblems(refused)).toMatchObject([{ of: 'groups-missing', groups: [group] }]);
+    }
+  });
+
+  test('names the members, the file and the line to add', () => {
+    const { refusal } = plan(withProgram(downgradedAll(), { groups: ['snap'] }, { m2: { groups: ['database'] } }));
+    expect(refusal.reasons.map(({ code }) => code)).toEqual(['group-not-allowed']);
+    expect(refusal.next).toBe(
+      'Add "allow database" to /etc/lockstep/member.conf on m1 and m3. Then run: /lxd recover prod',
+    );
+  });
+
+  test('needs some group on a member that is only locked and backed up', () => {
+    const locked = (groups) => plan(withProgram(revertedWhileOnline(), {}, { m3: { groups } }));
+    expect(locked(['service']).kind).toBe('plan');
+    expect(listProblems(locked([]))).toEqual([{ of: 'no-group', members: ['m3'], group: 'database' }]);
+    expect(listProblems(locked(['everything']))).toMatchObject([{ of: 'no-group', members: ['m3'] }]);
+  });
+
+  test('gives one instruction for all members that lack the same line', () => {
+    const { refusal } = plan(withProgram(revertedWhileOnline(), { groups: [] }), { strategy: 'sql-live' });
+    expect(refusal.next).toMatch(/^Add "allow database" to \S+ on m1, m2 and m3\. Then .* --strategy sql-live$/);
+  });
+
+  test.each([
+    ['outdated', { isCurrent: false }, 'program-outdated'],
+    ['unreported', null, 'program-unreported'],
+    ['without a policy', { groups: null }, 'program-unreported'],
+  ])('refuses a program that is %s, with the update command', (_name, m2, of) => {
+    const refused = plan(withProgram(downgradedAll(), {}, { m2 }));
+    expect(listProblems(refused)).toEqual([{ of, members: ['m2'] }]);
+    expect(getPlannedRefusalCodes(refused)).toEqual(['program-outdated']);
+    expect(refused.refusal.next).toContain('lockstep member-setup prod | ssh ADMIN@HOST sudo sh');
+  });
+
+  test('does not switch to another strategy that the members allow', () => {
+    const observation = buildObservation({
+      members: threeMemberSpecs({ build: '5.21.3' }, { m1: { build: '5.21.2', kept: ['5.21.3'] } }),
+      rows: 402,
+    });
+    expect(plan(withProgram(observation)).plan.strategy).toBe('sql-live');
+    const refused = plan(withProgram(observation, { groups: ['snap', 'service'] }));
+    expect(listProblems(refused)).toMatchObject([{ of: 'groups-missing', groups: ['database'] }]);
+  });
+
+  test('lists an alternative that the members do not allow as not possible', () => {
+    const findOption = (groups) =>
+      plan(withProgram(downgradedAll(), { groups })).raw.alternatives.find(
+        (one) => one.strategy === 'stop-patch-start',
+      );
+    expect(findOption(['database', 'service']).blocker).toBeNull();
+    expect(findOption(['database']).blocker).toMatchObject({ of: 'groups-missing', groups: ['service'] });
+  });
+
+  test('knows before staging that an upgrade must turn cluster healing off', () => {
+    const observation = buildObservation({ members: threeMemberSpecs({ build: '5.21.2', facts: HEALING }) });
+    const refused = plan(withProgram(observation, { groups: ['snap'] }), { strategy: 'upgrade' });
+    expect(listProblems(refused)[0]).toEqual({ of: 'groups-missing', members: ['m1'], groups: ['database'] });
+  });
+});
+
+describe('read-only access', () => {
+  test('refuses even if the members allow everything, and names the groups that the plan needs', () => {
+    const refused = plan(withProgram(stoppedAll()), { cluster: READ_ONLY });
+    expect(listProblems(refused)).toEqual([{ of: 'read-only', groups: ['service', 'database'] }]);
+    expect(refused.refusal.next).toMatch(/"allow service" and "allow database".*ssh\.access: restricted/);
+  });
+
+  test('keeps the next step of a refusal that more access would not resolve', () => {
+    const observation = withProgram(downgradedAll({ m3: { reach: UNREACHABLE } }));
+    const refused = plan(observation, { cluster: READ_ONLY });
+    const inShellMode = planAndFormat(observation);
+    expect(getPlannedRefusalCodes(refused)).toEqual(['read-only', ...getPlannedRefusalCodes(inShellMode)]);
+    expect(refused.refusal.next).toBe(inShellMode.refusal.next);
+  });
+});
+
+test.each([
+  ['not-root', withProgram(downgradedAll(), {}, { m2: { uid: 1000, groups: null } }), 'Set sudo: true'],
+  ['program-missing', downgradedAll({ m2: { reach: { kind: 'program-missing', text: '' } } }), 'member-setup prod'],
+  ['program-refused', downgradedAll({ m2: { reach: { kind: 'program-refused', text: '' } } }), 'ssh.access'],
+])('refuses with %s and the fix of that finding', (code, observation, fix) => {
+  const refused = planAndFormat(observation);
+  expect(getPlannedRefusalCodes(refused)[0]).toBe(code);
+  expect(refused.refusal.next).toContain(fix);
+});

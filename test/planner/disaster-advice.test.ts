@@ -1,0 +1,147 @@
+/** Where triage names the operations of disaster recovery, and that no button or plain `recover` gives members up. */
+import { describe, expect, test } from 'vitest';
+import { commandsAfterExplanation, commandsAfterStatus } from '../../src/chat/views/next-commands.ts';
+import { remediationData } from '../../src/chat/views/remediation.ts';
+import { formatNextCommand } from '../../src/domain/finding/remediation.ts';
+import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
+import { adaptAdvice } from '../../src/planner/remediation/adapt-advice.ts';
+import { findFirstStepOperation } from '../../src/planner/remediation/first-step.ts';
+import { diagnose } from '../../src/planner/triage.ts';
+import { RUN_A } from '../contract/store-fixtures.ts';
+import { aCluster } from '../support/cluster.ts';
+import { buildRaft, buildRecovered, LONG_SILENT, SILENT, withDeclared } from '../support/dead-members.ts';
+import { buildObservation, logLine, NOW, threeMemberSpecs } from '../support/observation.ts';
+import { RELEASES } from '../support/releases.ts';
+import type { Triage } from '../../src/domain/diagnosis/types.ts';
+
+const DAY_MS = 86_400_000;
+const NO_LEADER = { part: 'global', reason: 'failed', text: 'no available dqlite leader server found' } as const;
+const CUT_OFF = { ownAddress: 'present', peers: [] } as const;
+const LEADERLESS = { daemon: 'waiting', facts: { failedParts: [NO_LEADER], connectivity: CUT_OFF } } as const;
+const ONE_DEAD = buildObservation({ members: threeMemberSpecs({}, { m3: SILENT }), row: { m3: LONG_SILENT } });
+const TWO_DEAD = buildObservation({ members: threeMemberSpecs(SILENT, { m1: { ...LEADERLESS, reach: undefined } }) });
+
+function listNamed({ remediation }: Triage): readonly string[] {
+  return remediation.flatMap(({ way: { operation } }) =>
+    operation === undefined ? [] : [`${operation.kind}: ${formatNextCommand(operation.command)}`],
+  );
+}
+
+function nameOperations(observation: ClusterObservation): readonly string[] {
+  return listNamed(diagnose(observation, RELEASES));
+}
+
+describe('an operation that gives members up', () => {
+  test.for([
+    ['remove prod m3', 'm3 is', ONE_DEAD],
+    ['recover prod --dead m2,m3', 'm2 and m3 are', TWO_DEAD],
+  ] as const)(
+    '"%s" is named with its condition, after the advice to bring the hosts back',
+    ([command, subject, observation]) => {
+      const triage = diagnose(observation, RELEASES);
+      const [first] = remediationData(triage.remediation);
+      expect(listNamed(triage)).toEqual([`last-resort: ${command}`]);
+      expect(first).toMatchObject({ action: 'reach-host', lockstep: null });
+      expect(first.instructions).toMatch(new RegExp(`.+\\. Only if ${subject} gone for good: ${command}$`));
+    },
+  );
+
+  test.for([
+    ['one dead', ONE_DEAD],
+    ['two dead', TWO_DEAD],
+    ['a recovery that stopped halfway', withDeclared(TWO_DEAD, ['m2', 'm3'])],
+    ['a finished recovery', withDeclared(buildRecovered(), ['m2', 'm3'])],
+  ] as const)('is named, but has no button and is not what plain recover plans: %s', ([, observation]) => {
+    const triage = diagnose(observation, RELEASES);
+    expect(listNamed(triage)).toHaveLength(1);
+    const buttons = [...commandsAfterStatus('prod', triage), ...commandsAfterExplanation('prod', triage)];
+    expect(buttons.filter((line) => /^(?:remove|recover)/.test(line))).toEqual([]);
+    expect(findFirstStepOperation(triage.remediation)).toBeNull();
+  });
+
+  test('is the next step for members that were already declared dead', () => {
+    expect(nameOperations(withDeclared(buildRecovered(), ['m2', 'm3']))).toEqual(['next: remove prod m2']);
+    expect(nameOperations(withDeclared(TWO_DEAD, ['m2', 'm3']))).toEqual(['next: recover prod --dead m2,m3']);
+  });
+
+  test.for(['stopped', 'failed'] as const)(
+    'replaces the start of %s survivors after an abort that followed the rewrite',
+    (daemon) => {
+      const survivor = (raft: ReturnType<typeof buildRaft>) => ({
+        daemon,
+        facts: { raft, connectivity: CUT_OFF, log: [] },
+      });
+      const source = survivor(buildRaft(null, null, 'voter'));
+      const other = survivor(buildRaft('voter', 'voter', 'voter', 'stand-by', 'stand-by'));
+      const members = [SILENT, SILENT, source, other, SILENT].map((one, index) => ({ ...one, name: `m${index + 1}` }));
+      const triage = diagnose(withDeclared(buildObservation({ members }), ['m1', 'm2', 'm5']), RELEASES);
+      expect(triage.remediation.map(({ action }) => action)).toEqual(['recover-quorum', 'remove-member']);
+      expect(listNamed(triage)).toEqual(['next: recover prod --dead m1,m2,m5']);
+      expect(findFirstStepOperation(triage.remediation)).toBeNull();
+    },
+  );
+
+  test('is not named for a member that still sends heartbeats', () => {
+    expect(nameOperations(buildObservation({ members: threeMemberSpecs({}, { m3: SILENT }) }))).toEqual([]);
+  });
+
+  test('is not named if a start brings the majority back', () => {
+    const members = threeMemberSpecs({}, { m1: LEADERLESS, m2: { daemon: 'stopped' }, m3: SILENT });
+    expect(nameOperations(buildObservation({ members }))).toEqual([]);
+  });
+
+  test('also names the unreachable members that are not voters', () => {
+    const raft = buildRaft('voter', 'voter', 'voter', 'stand-by', 'stand-by');
+    const survivor = { ...LEADERLESS, facts: { ...LEADERLESS.facts, raft } };
+    const members = [SILENT, SILENT, survivor, survivor, SILENT].map((one, index) => ({
+      ...one,
+      name: `m${index + 1}`,
+    }));
+    expect(nameOperations(buildObservation({ members }))).toEqual(['last-resort: recover prod --dead m1,m2,m5']);
+  });
+
+  test('is not named while a run is active', () => {
+    const snapshot = {
+      observation: ONE_DEAD,
+      diagnosis: diagnose(ONE_DEAD, RELEASES),
+      releases: RELEASES,
+      cluster: aCluster(),
+    };
+    expect(listNamed(adaptAdvice(snapshot, { id: RUN_A, strategy: 'remove', isPaused: true }))).toEqual([]);
+  });
+});
+
+describe('a repair', () => {
+  const log = [logLine('closed_segment', 'fatal', 'load closed segment 0000000000000001-0000000000000100: short read')];
+  const buildDamaged = (member: string): ClusterObservation =>
+    buildObservation({ members: threeMemberSpecs({}, { [member]: { daemon: 'crash-looping', facts: { log } } }) });
+  const expiresIn = (days: number) => ({ notBefore: NOW - 400 * DAY_MS, notAfter: NOW + days * DAY_MS });
+  const buildExpiring = (cluster: number, server: number, own = {}): ClusterObservation => {
+    const facts = { certificates: { cluster: expiresIn(cluster), server: expiresIn(server) } };
+    return buildObservation({ members: threeMemberSpecs({ facts }, { m3: { facts: { ...facts, ...own } } }) });
+  };
+
+  test.for([
+    ['resync prod m2', buildDamaged('m2')],
+    ['resync prod m1', buildDamaged('m1')],
+    ['renew-certificate prod', buildExpiring(10, 900)],
+    ['renew-certificate prod', buildExpiring(-1, 900)],
+    ['renew-certificate prod m3', buildExpiring(900, 900, { clusterCertificate: 'f'.repeat(64) })],
+  ] as const)('is offered as "%s", in place of the manual procedure (%#)', ([command, observation]) => {
+    const [first] = remediationData(diagnose(observation, RELEASES).remediation);
+    expect(first.lockstep).toBe(command);
+    expect(first.instructions).toMatch(new RegExp(`^[^:]+: ${command}$`));
+  });
+
+  test('is not offered for a server certificate', () => {
+    expect(nameOperations(buildExpiring(900, 10))).toEqual([]);
+  });
+
+  test('gives way to the manual procedure on a read-only cluster', () => {
+    const observation = buildDamaged('m2');
+    const cluster = { ...aCluster(), ssh: { ...aCluster().ssh, access: 'read-only' } } as const;
+    const snapshot = { observation, diagnosis: diagnose(observation, RELEASES), releases: RELEASES, cluster };
+    const [first] = remediationData(adaptAdvice(snapshot, null).remediation);
+    expect(first).toMatchObject({ lockstep: null, instructions: expect.stringContaining('global.damaged') });
+  });
+});

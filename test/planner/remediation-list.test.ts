@@ -1,0 +1,187 @@
+/** The order of the remediation list where several faults meet, and the commands of its steps. */
+import { describe, expect, test } from 'vitest';
+import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
+import { formatNextCommand } from '../../src/domain/finding/remediation.ts';
+import { diagnose } from '../../src/planner/triage.ts';
+import { formatRemediationText } from '../../src/messages/findings/index.ts';
+import { formatShellCommand } from '../../src/messages/remediation-steps.ts';
+import {
+  BUSY_SNAPD,
+  combineFaults,
+  DAMAGED_DATABASE,
+  FULL_DISK,
+  LEFTOVER_PATCH,
+  OTHER_CERTIFICATE,
+  SILENT_DATABASE,
+} from '../support/faulty-observation.ts';
+import type { MemberSpec, ObservationSpec } from '../support/observation-spec.ts';
+import { buildObservation, NOW, threeMemberSpecs } from '../support/observation.ts';
+import { downgradedAll, downgradedOne, getPlannedRefusalCodes, planAndFormat } from '../support/planning.ts';
+import { RELEASES } from '../support/releases.ts';
+
+type Faults = Readonly<Record<string, Omit<MemberSpec, 'name'>>>;
+
+const STOPPED = { daemon: 'stopped' } as const;
+
+function observe(faults: Faults, spec: Partial<ObservationSpec> = {}): ClusterObservation {
+  return buildObservation({ members: threeMemberSpecs({}, faults), ...spec });
+}
+
+/** One line per step, such as `start-daemon m2 (needs free-disk)`. */
+function listSteps(observation: ClusterObservation): readonly string[] {
+  return diagnose(observation, RELEASES).remediation.map(({ action, members, needs }) => {
+    const unmet = needs.filter(({ isMet }) => !isMet).map(({ need }) => need);
+    return `${action} ${members.join()}${unmet.length === 0 ? '' : ` (needs ${unmet.join()})`}`;
+  });
+}
+
+function listFirstCommands(observation: ClusterObservation): readonly string[] {
+  const commands = diagnose(observation, RELEASES).remediation[0]?.commands ?? [];
+  return commands.map(({ member, run }) => `${member}$ ${formatShellCommand(run)}`);
+}
+
+test('a healthy cluster has no steps', () => {
+  expect(listSteps(observe({}))).toEqual([]);
+});
+
+describe('a step follows the steps that establish its needs', () => {
+  const silentAndFull = observe({
+    m1: SILENT_DATABASE,
+    m2: combineFaults(SILENT_DATABASE, FULL_DISK),
+    m3: SILENT_DATABASE,
+  });
+
+  test.each<[string, ClusterObservation, readonly string[]]>([
+    ['a reload needs free disk', silentAndFull, ['free-disk-space m2', 'reload-daemon m1,m2,m3 (needs free-disk)']],
+    [
+      'a start needs free disk',
+      observe({ m2: combineFaults(STOPPED, FULL_DISK) }),
+      ['free-disk-space m2', 'start-daemon m2 (needs free-disk)'],
+    ],
+    [
+      'a start would apply a leftover patch',
+      observe({ m2: combineFaults(STOPPED, LEFTOVER_PATCH) }),
+      ['remove-leftover m2', 'start-daemon m2 (needs no-leftovers)'],
+    ],
+    [
+      'a restore needs the daemon',
+      observe({ m2: STOPPED }, { row: { m2: { state: 'evacuated' } } }),
+      ['start-daemon m2', 'restore-member m2 (needs daemon)'],
+    ],
+    [
+      'a recovery needs its guards to pass',
+      downgradedAll({ m2: FULL_DISK }),
+      ['free-disk-space m2', 'recover m1,m2,m3 (needs recovery-checks)'],
+    ],
+  ])('%s', (_name, observation, expected) => {
+    expect(listSteps(observation)).toEqual(expected);
+  });
+
+  test('a refusal starts with the finding behind the first step, and says nothing about a patch', () => {
+    expect(getPlannedRefusalCodes(planAndFormat(silentAndFull))).toEqual(['disk-low', 'probe-incomplete']);
+  });
+
+  test('no finding and no refusal starts with the reload while a disk is full', () => {
+    const planned = planAndFormat(silentAndFull);
+    const texts = [
+      ...diagnose(silentAndFull, RELEASES).findings.map(formatRemediationText),
+      planned.kind === 'refusal' ? planned.refusal.next : '',
+    ];
+    for (const text of texts) expect(text).toMatch(/^(?:First free|Free) up disk space/);
+  });
+});
+
+test('a fault on another member does not hold a step back', () => {
+  expect(listSteps(observe({ m2: STOPPED, m3: FULL_DISK }))).toEqual(['free-disk-space m3', 'start-daemon m2']);
+});
+
+test('two findings that call for the same start share one step', () => {
+  const [step, ...rest] = diagnose(observe({ m2: STOPPED, m3: STOPPED }, { source: 'disk' }), RELEASES).remediation;
+  expect(step).toMatchObject({
+    action: 'start-daemon',
+    members: ['m2', 'm3'],
+    findings: ['quorum-lost', 'daemon-down'],
+  });
+  expect(rest).toEqual([]);
+});
+
+test('a failed unit is reset before it is started', () => {
+  expect(listFirstCommands(observe({ m2: { daemon: 'failed' } }))).toEqual([
+    expect.stringMatching(/^m2\$ sudo systemctl reset-failed .* && sudo systemctl start /),
+  ]);
+});
+
+test('no refresh is planned or advised on a member whose snap change the plan would not end', () => {
+  const observation = downgradedOne({ m3: BUSY_SNAPD });
+  expect(getPlannedRefusalCodes(planAndFormat(observation, { strategy: 'align-revision' }))).toContain(
+    'refresh-in-progress',
+  );
+  expect(listSteps(observation)).toEqual(['abort-snap-change m3', 'change-version m3 (needs idle-snapd)']);
+  expect(listFirstCommands(observation)).toEqual(['m3$ sudo systemctl stop snap.lxd.activate.service']);
+});
+
+test.each([
+  [2, 'wait-for-snapd m3'],
+  [300, 'abort-snap-change m3'],
+])('a refresh that began %i s ago on a member that is down gets the step %s', (seconds, step) => {
+  const begun = downgradedOne().endedAt - seconds * 1000;
+  const changes = [{ id: '7', status: 'Doing', summary: 'Refresh "lxd" snap', spawn: null, begun }];
+  expect(listSteps(downgradedOne({ m3: { facts: { changes } } }))[0]).toBe(step);
+});
+
+describe('a damaged database copy', () => {
+  test('is moved aside between a stop and a start while a majority is online', () => {
+    expect(listFirstCommands(observe({ m2: DAMAGED_DATABASE }))).toEqual([
+      expect.stringMatching(/^m2\$ .*echo crashed .*systemctl stop snap.lxd.daemon.service$/),
+      expect.stringMatching(/^m2\$ sudo mv .*database\/global .*global.damaged$/),
+      expect.stringMatching(/^m2\$ .*systemctl start /),
+    ]);
+  });
+
+  test('is left alone until the majority is back', () => {
+    const steps = listSteps(observe({ m2: DAMAGED_DATABASE, m3: STOPPED }, { source: 'disk' }));
+    expect(steps[0]).toBe('start-daemon m3');
+    expect(steps.join()).not.toContain('reset-database-copy');
+  });
+
+  test('gets no commands on the first member, which would found a new cluster', () => {
+    expect(listFirstCommands(observe({ m1: DAMAGED_DATABASE }))).toEqual([]);
+  });
+});
+
+test('a release that fails on all members is changed before the failed units are started', () => {
+  const [line] = DAMAGED_DATABASE.facts?.log ?? [];
+  const said = 'failed to open cluster database: driver: bad connection';
+  const log = [{ ...line, pattern: 'daemon_start_failed', severity: 'fatal', text: `Error: ${said}`, said }];
+  const changes = [
+    { id: '7', status: 'Done', summary: 'Refresh "lxd" snap', spawn: null, begun: NOW - 60_000, ended: NOW - 50_000 },
+  ];
+  const broken = { daemon: 'failed', kept: ['5.0.1'], facts: { log, changes } } as const;
+  expect(listSteps(observe({ m1: broken, m2: broken, m3: broken }))).toEqual([
+    'change-version m1,m2,m3',
+    'start-daemon m1,m2,m3 (needs startable)',
+  ]);
+});
+
+test('a missed certificate renewal is copied from an online member, and the waiting daemon is replaced', () => {
+  const current = { facts: { clusterCertificate: 'a'.repeat(64) } };
+  expect(listFirstCommands(observe({ m1: current, m2: OTHER_CERTIFICATE, m3: current }))).toEqual([
+    expect.stringMatching(/^null\$ ssh \S+ sudo tar .* cluster.crt cluster.key \| ssh \S+ sudo tar /),
+    expect.stringMatching(/^m2\$ sudo kill -9 /),
+  ]);
+});
+
+test.each<[string, Faults, readonly (string | null)[]]>([
+  ['recover for the first step', { m2: STOPPED }, ['recover prod']],
+  ['restart for a later step', { m2: STOPPED, m3: FULL_DISK }, [null, 'restart prod m2']],
+  ['nothing for a step that is not ready', { m2: combineFaults(STOPPED, FULL_DISK) }, [null, null]],
+])('Lockstep offers %s', (_name, faults, expected) => {
+  const { remediation } = diagnose(observe(faults), RELEASES);
+  expect(remediation.map(({ lockstep }) => (lockstep === null ? null : formatNextCommand(lockstep)))).toEqual(expected);
+});
+
+test('output from a member cannot add to a shell command', () => {
+  expect(formatShellCommand({ of: 'remove-raft-node', address: "a'; reboot #" })).toBe(
+    String.raw`echo yes | sudo lxd cluster remove-raft-node 'a'\''; reboot #'`,
+  );
+});

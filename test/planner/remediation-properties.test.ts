@@ -1,0 +1,138 @@
+/**
+ * Invariants of the remediation list. What a command needs is stated here a second time, against the raw facts, so that
+ * a wrong entry in the planner's table of needs fails too.
+ *
+ * @module-tag sampled
+ */
+import * as fc from 'fast-check';
+import { expect, test } from 'vitest';
+import type { RemediationStep } from '../../src/domain/finding/remediation-step.ts';
+import type { MemberCommand } from '../../src/domain/message-params/actions.ts';
+import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
+import { STRATEGIES } from '../../src/domain/enums/strategy-names.ts';
+import { diagnose } from '../../src/planner/triage.ts';
+import { formatRemediationText } from '../../src/messages/findings/index.ts';
+import { formatShellCommand, formatStepTitle } from '../../src/messages/remediation-steps.ts';
+import { arbitraryObservationSpec } from '../support/arbitrary-observation.ts';
+import { faultyObservationSpec } from '../support/faulty-observation.ts';
+import { propertyRuns } from '../support/long.ts';
+import { buildObservation } from '../support/observation.ts';
+import { planAndFormat } from '../support/planning.ts';
+import { realisticObservationSpec } from '../support/realistic-observation.ts';
+import { RELEASES } from '../support/releases.ts';
+import type { Triage } from '../../src/domain/diagnosis/types.ts';
+
+const runs = { numRuns: Number(process.env['LOCKSTEP_PROPERTY_RUNS'] ?? propertyRuns(300)) };
+const anySpec = fc.oneof(
+  arbitraryObservationSpec,
+  realisticObservationSpec,
+  faultyObservationSpec,
+  faultyObservationSpec,
+);
+
+function forAnySnapshot(check: (triage: Triage, observation: ClusterObservation) => void): void {
+  fc.assert(
+    fc.property(anySpec, (spec) => {
+      const observation = buildObservation(spec);
+      check(diagnose(observation, RELEASES), observation);
+    }),
+    runs,
+  );
+}
+
+/** Lists the reasons why a command would fail or do harm in this snapshot. */
+function listObstacles({ member, run }: MemberCommand, triage: Triage, observation: ClusterObservation): string[] {
+  if (member === null || run.of === 'inspect') return [];
+  const facts = observation.members.find((one) => one.member === member)?.facts ?? null;
+  if (facts === null) return ['no SSH'];
+  const isSnapdBusy = (facts.changes ?? []).some(({ status }) => status === 'Doing');
+  const isDiskFull = facts.disk !== null && facts.disk.freeBytes < facts.disk.databaseBytes;
+  const hasLeader = triage.rows?.source === 'live';
+  const isReady = facts.ready === 'ready';
+  const online = triage.members.filter((one) => one.phase === 'serving' && one.member !== member);
+  const starts = ['start', 'reload', 'kill', 'refresh'].includes(run.of);
+  const obstacles = {
+    'full disk': starts && isDiskFull,
+    'patch file': starts && typeof facts.leftovers?.patchGlobal === 'string',
+    'busy snapd':
+      ['refresh', 'hold-refreshes', 'switch-channel', 'rewrite-units', 'fence'].includes(run.of) && isSnapdBusy,
+    'daemon not ready': ['restore', 'sql'].includes(run.of) && !isReady,
+    'reload deferred': run.of === 'reload' && facts.ready === 'not-ready',
+    'no leader': ['restore', 'sql', 'move-database'].includes(run.of) && !hasLeader,
+    'no majority': run.of === 'move-database' && online.length < 2,
+  };
+  return Object.entries(obstacles).flatMap(([name, applies]) => (applies ? [`${run.of} on ${member}: ${name}`] : []));
+}
+
+function summarize({ action, members }: RemediationStep): string {
+  return `${action} ${members.join()}`;
+}
+
+test('the first step is ready, and no command of a ready step has an unmet need', () => {
+  forAnySnapshot((triage, observation) => {
+    expect(triage.remediation[0]?.isReady ?? true).toBe(true);
+    const ready = triage.remediation.filter(({ isReady }) => isReady);
+    expect(ready.flatMap(({ needs }) => needs).filter(({ isMet }) => !isMet)).toEqual([]);
+    const commands = ready.flatMap((step) => step.commands);
+    expect(commands.flatMap((command) => listObstacles(command, triage, observation))).toEqual([]);
+  });
+});
+
+test('a warning or critical finding always leads to a required step, and optional steps come last', () => {
+  forAnySnapshot(({ findings, remediation }) => {
+    if (findings.some(({ severity }) => severity !== 'info')) expect(remediation[0]?.isOptional).toBe(false);
+    const optional = remediation.map(({ isOptional }) => Number(isOptional));
+    expect(optional).toEqual(optional.toSorted((a, b) => a - b));
+  });
+});
+
+test('a recovery is ready exactly if the planner accepts it', () => {
+  forAnySnapshot(({ remediation }, observation) => {
+    for (const { lockstep, isReady } of remediation.filter(({ action }) => action === 'recover')) {
+      const strategy = STRATEGIES.find((one) => one === lockstep?.options['strategy']) ?? null;
+      expect(planAndFormat(observation, { strategy }).kind).toBe(isReady ? 'plan' : 'refusal');
+    }
+  });
+});
+
+test.each([null, 'upgrade'] as const)(
+  'status and a refused request (strategy %s) name the same first step',
+  (strategy) => {
+    forAnySnapshot(({ remediation }, observation) => {
+      const [first] = remediation;
+      const { raw } = planAndFormat(observation, { strategy });
+      if (raw.kind !== 'refusal' || first === undefined || first.isOptional) return;
+      if (raw.reasons.every(({ code }) => code === 'not-staged')) return;
+      const { list = [], ...way } = raw.next.way;
+      expect(list.map(summarize)).toEqual(remediation.map(summarize));
+      if (first.action === 'recover') expect(way.command?.name).toBe('recover');
+      else expect(formatRemediationText({ way })).toBe(formatRemediationText(first));
+    });
+  },
+);
+
+test('a finding names the command of a step that is not ready only after the step to do first', () => {
+  forAnySnapshot(({ findings, remediation }) => {
+    const lines = (steps: readonly RemediationStep[]) =>
+      steps
+        .flatMap(({ commands }) => commands.filter(({ run }) => run.of !== 'inspect'))
+        .map(({ run }) => formatShellCommand(run));
+    const allowed = lines(remediation.filter(({ isReady }) => isReady));
+    const premature = lines(remediation).filter((line) => !allowed.includes(line));
+    for (const finding of findings) {
+      const next = formatRemediationText(finding);
+      const hasReadyStep = remediation.some((step) => step.isReady && step.findings.includes(finding.kind));
+      if (!hasReadyStep && premature.some((line) => next.includes(line))) expect(next).toMatch(/^First /);
+    }
+  });
+});
+
+test('titles and commands are complete', () => {
+  forAnySnapshot(({ remediation }) => {
+    for (const step of remediation) {
+      const texts = [formatStepTitle(step), ...step.commands.map(({ run }) => formatShellCommand(run))];
+      expect(texts.join(' ')).not.toMatch(/undefined|NaN|null|\bnone\b|\n|=N\b/);
+      expect(step.isManual || step.action === 'wait' || step.lockstep !== null || step.commands.length > 0).toBe(true);
+    }
+  });
+});

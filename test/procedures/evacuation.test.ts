@@ -1,0 +1,281 @@
+/** Tests what `evacuate`, `restore` and `reboot` plan and refuse. */
+import { describe, expect, test } from 'vitest';
+import { requireMemberName } from '../../src/domain/common/ids.ts';
+import { err, ok } from '../../src/domain/common/result.ts';
+import type { MaintenanceFacts, MemberInstance } from '../../src/domain/observation/maintenance-facts.ts';
+import type { MemberFacts } from '../../src/domain/observation/observation.ts';
+import { planOperation } from '../../src/planner/plan-operation.ts';
+import { listRefusalCodes, type PlannerResult } from '../../src/planner/planner-result.ts';
+import { revalidatePlan } from '../../src/planner/revalidate.ts';
+import { STEP_TYPES } from '../../src/lxd/steps.ts';
+import { buildDevice, buildInstance, buildMaintenance, buildRaft, buildWorkload } from '../support/maintenance.ts';
+import { aSnap, NO_LEFTOVERS } from '../support/member-facts.ts';
+import type { MemberSpec } from '../support/observation-spec.ts';
+import { buildObservation, UNREACHABLE } from '../support/observation.ts';
+import { aPlanInput, requirePlan } from '../support/planning.ts';
+import { getMessages } from '../../src/procedures/index.ts';
+
+interface State {
+  readonly names?: readonly string[];
+  readonly leader?: string;
+  readonly evacuated?: string;
+  readonly members?: Readonly<Record<string, Omit<MemberSpec, 'name'>>>;
+  readonly facts?: Partial<MemberFacts>;
+  readonly hosts?: Readonly<Record<string, Partial<MaintenanceFacts>>>;
+  readonly input?: object;
+}
+
+function buildInput({
+  names = ['m1', 'm2', 'm3'],
+  leader = 'm1',
+  evacuated,
+  members = {},
+  facts,
+  hosts,
+  input,
+}: State) {
+  const raft = buildRaft(...names.map((_, index) => (index > 0 && names.length === 2 ? 'spare' : 'voter')));
+  const clusterList = names.map((name) => ({
+    name,
+    url: null,
+    status: 'Online',
+    message: '',
+    isLeader: name === leader,
+  }));
+  const observation = buildObservation({
+    members: names.map((name) => ({
+      name,
+      ...members[name],
+      facts: { raft, clusterList, ...facts, ...members[name]?.facts },
+    })),
+    row: evacuated === undefined ? {} : { [evacuated]: { state: 'evacuated' } },
+  });
+  return aPlanInput(observation, { maintenance: buildMaintenance(hosts), confirmStop: 'at-approval', ...input });
+}
+
+function plan(line: string, state: State = {}): PlannerResult {
+  const [name, ...words] = line.split(' ');
+  const members = words.filter((word) => word !== '--needed').map(requireMemberName);
+  const options = words.includes('--needed') ? { needed: true } : {};
+  return planOperation(buildInput(state), { name, members, options }, STEP_TYPES);
+}
+
+function listStages(result: PlannerResult): readonly string[] {
+  if (result.kind === 'refusal') return listRefusalCodes(result);
+  return result.plan.stages.map(({ steps, gate }) =>
+    [
+      steps[0].call.kind,
+      ...steps.map(({ member }) => member),
+      ...(gate === undefined ? [] : [`if ${gate.check}`]),
+    ].join(' '),
+  );
+}
+
+function listReboots(result: PlannerResult): readonly string[] {
+  return listStages(result).flatMap((stage) => /^reboot (\S+)/.exec(stage)?.[1] ?? []);
+}
+
+function listReasons(result: PlannerResult): readonly string[] {
+  return result.kind === 'plan'
+    ? []
+    : result.reasons.map(({ says }) => ('blocker' in says ? says.blocker.kind : says.of));
+}
+
+function describeImpact(result: PlannerResult) {
+  const planned = requirePlan(result);
+  return getMessages(planned.operation).describe(planned, planned.operation);
+}
+
+function withInstances(...instances: readonly Partial<MemberInstance>[]): Partial<MaintenanceFacts> {
+  return { workload: ok(buildWorkload({ instances: instances.map(buildInstance) })) };
+}
+
+const DISPLACED = {
+  workload: ok(buildWorkload({ displaced: [{ project: 'default', name: 'web1', location: 'm3', wasRunning: true }] })),
+};
+const M3_DOWN = { m3: { reach: UNREACHABLE } };
+const BUSY = { operations: ok([{ id: 'a', class: 'task', description: 'Backing up instance', createdAt: null }]) };
+
+describe.each(['evacuate m2', 'reboot m2'])('%s', (line) => {
+  test.each([
+    ['an ephemeral instance', withInstances({ isEphemeral: true }), 'ephemeral'],
+    ['a disk that crashes LXD', withInstances({ devices: [buildDevice({})] }), 'evacuation-crash'],
+    [
+      'an instance that would keep running',
+      withInstances({ evacuateMode: 'live-migrate', architecture: 4 }),
+      'no-live-target',
+    ],
+    ['a running operation', BUSY, 'operations'],
+    ['instances that could not be read', { workload: err('no answer') }, 'unknown'],
+  ])('refuses %s', (_, m2, reason) => {
+    expect(listReasons(plan(line, { hosts: { m2 } }))).toEqual([reason]);
+  });
+
+  test('refuses to stop the instance that runs Lockstep', () => {
+    const input = { ownHost: { hostname: 'web1', bootId: null } };
+    expect(listStages(plan(line, { hosts: { m2: withInstances({}) }, input }))).toEqual(['runs-lockstep']);
+  });
+
+  test('refuses an evacuated member that still runs an instance', () => {
+    expect(listReasons(plan(line, { evacuated: 'm2', hosts: { m2: withInstances({}) } }))).toEqual([
+      'partly-evacuated',
+    ]);
+  });
+
+  test('does not start if more instances would be interrupted than were approved', () => {
+    const approved = requirePlan(plan(line, { hosts: { m2: withInstances({}) } }));
+    const input = buildInput({ hosts: { m2: withInstances({}, { name: 'new' }) }, input: { confirmStop: 1 } });
+    expect(approved.instancesStopped).toBe(1);
+    expect(revalidatePlan(approved, input, STEP_TYPES)).toMatchObject({ what: { says: { of: 'more-interrupted' } } });
+  });
+});
+
+describe('evacuate', () => {
+  test('predicts the fate of each instance, and counts those that are interrupted', () => {
+    const vm = { name: 'vm', type: 'virtual-machine', isStateful: true } as const;
+    const result = plan('evacuate m2', { hosts: { m2: withInstances({}, vm, { name: 'db', evacuateMode: 'stop' }) } });
+    expect(listStages(result)).toEqual(['evacuate m2 if ok-to-evacuate']);
+    expect(requirePlan(result).instancesStopped).toBe(2);
+    expect(describeImpact(result).instances).toMatch(
+      /^db: stopped until .* web1: stopped, copied .* vm: moved live\.$/,
+    );
+  });
+
+  test('works while another member is down, and warns against stopping the host', () => {
+    const result = plan('evacuate m2', { members: M3_DOWN });
+    expect(requirePlan(result).operation.skipped).toEqual(['m3']);
+    expect(describeImpact(result).warnings).toEqual([expect.stringContaining('quorum needs 2')]);
+  });
+
+  test('needs quorum without the member on LXD 6.9, which takes its vote', () => {
+    const api = { version: '6.9', extensions: [], serverName: 'm2', clustered: true, clusterAddress: null };
+    expect(listReasons(plan('evacuate m2', { members: { ...M3_DOWN, m2: { facts: { api } } } }))).toEqual(['quorum']);
+  });
+
+  test.each([
+    ['evacuated', { evacuated: 'm2' }, 'nothing-to-do'],
+    ['stopped', { members: { m2: { daemon: 'stopped' } } }, 'recover-first'],
+    ['unreachable', { members: { m2: { reach: UNREACHABLE } } }, 'member-unreachable'],
+  ])('refuses a member that is %s', (_, state, code) => {
+    expect(listStages(plan('evacuate m2', state))).toEqual([code]);
+  });
+});
+
+describe('restore', () => {
+  const RESTORE = ['await-peer m1 m3', 'restore m2 if ok-to-restore'];
+
+  test('moves the instances back once the other members have reconnected', () => {
+    const result = plan('restore m2', { evacuated: 'm2', hosts: { m2: DISPLACED } });
+    expect(listStages(result)).toEqual(RESTORE);
+    expect(requirePlan(result).instancesStopped).toBe(1);
+  });
+
+  test('first completes an evacuation that failed halfway', () => {
+    expect(listStages(plan('restore m2', { hosts: { m2: DISPLACED } }))).toEqual([
+      'evacuate m2 if ok-to-evacuate',
+      ...RESTORE,
+    ]);
+  });
+
+  test.each([
+    ['a member that is not evacuated', {}, 'not-evacuated'],
+    [
+      'an instance on a member that is down',
+      { evacuated: 'm2', hosts: { m2: DISPLACED }, members: M3_DOWN },
+      'instances-stranded',
+    ],
+    [
+      'an instance that has become ephemeral',
+      { evacuated: 'm2', hosts: { m2: DISPLACED, m3: withInstances({ isEphemeral: true }) } },
+      'ephemeral',
+    ],
+    ['instances that could not be read', { evacuated: 'm2', hosts: { m2: { workload: err('no answer') } } }, 'unknown'],
+  ])('refuses %s', (_, state, reason) => {
+    expect(listReasons(plan('restore m2', state))).toEqual([reason]);
+  });
+});
+
+describe('reboot', () => {
+  const M2_STAGES = [
+    'evacuate m2 if ok-to-stop',
+    'reboot m2 if ok-to-stop',
+    'await-online m2',
+    'await-peer m1 m3',
+    'restore m2',
+    'settle m2',
+  ];
+
+  test('asks the gate before the evacuation and again before the reboot', () => {
+    expect(listStages(plan('reboot m2'))).toEqual(M2_STAGES);
+  });
+
+  test('takes the leader last, and keeps the approved order if the leader changes', () => {
+    expect(listReboots(plan('reboot', { leader: 'm2' }))).toEqual(['m1', 'm3', 'm2']);
+    expect(listReboots(plan('reboot m1 m3 m2'))).toEqual(['m3', 'm2', 'm1']);
+    expect(revalidatePlan(requirePlan(plan('reboot')), buildInput({ leader: 'm3' }), STEP_TYPES).kind).toBe('holds');
+  });
+
+  test('does not start if a host was rebooted since the approval', () => {
+    const input = buildInput({ hosts: { m2: { bootId: 'f'.repeat(36) } } });
+    expect(revalidatePlan(requirePlan(plan('reboot')), input, STEP_TYPES).kind).toBe('changed');
+  });
+
+  test('with --needed, takes only the hosts that ask for a reboot', () => {
+    const hosts = { m1: { needsReboot: true }, m3: { needsReboot: true } };
+    expect(listReboots(plan('reboot --needed', { hosts }))).toEqual(['m3', 'm1']);
+    expect(listStages(plan('reboot m2 --needed', { hosts }))).toEqual(['nothing-to-do']);
+  });
+
+  test('leaves a member evacuated that was evacuated before', () => {
+    expect(listStages(plan('reboot m2', { evacuated: 'm2' }))).toEqual(['reboot m2 if ok-to-stop', 'await-online m2']);
+  });
+
+  test('warns of an instance that LXD returns only to another evacuated member', () => {
+    const hosts = { m2: withInstances({}, { name: 'guest', origin: 'm3' }) };
+    expect(describeImpact(plan('reboot m2', { evacuated: 'm3', hosts })).warnings).toEqual([
+      expect.stringMatching(/: guest\.$/),
+    ]);
+  });
+
+  test('disables healing and holds refreshes for the whole run', () => {
+    const settings = { offlineThresholdS: null, healingThresholdS: 60, shutdownTimeoutMin: null };
+    const members = { m3: { facts: { snap: aSnap({ held: false }) } } };
+    expect(listStages(plan('reboot m2', { facts: { settings }, members }))).toEqual([
+      'healing-off m1',
+      'hold-refreshes m3',
+      ...M2_STAGES,
+      'release-hold m3',
+      'healing-back m1',
+    ]);
+  });
+
+  test("uses the cluster's time limits, and skips a settle time of zero", () => {
+    const { cluster } = buildInput({});
+    const reboot = { returnTimeoutS: 300, settleS: 0, evacuationTimeoutS: 900 };
+    const { stages } = requirePlan(plan('reboot m2', { input: { cluster: { ...cluster, reboot } } }));
+    expect(stages.map(({ steps }) => steps[0].call.waitS)).toEqual([900, 300, 300, 180, 900]);
+  });
+
+  test('announces the outage in a cluster of two', () => {
+    expect(describeImpact(plan('reboot', { names: ['m1', 'm2'] })).downtime).toContain('API is down');
+    expect(describeImpact(plan('reboot m2', { names: ['m1', 'm2'] })).downtime).toContain('None');
+  });
+
+  test.each([
+    ['another member is unreachable', { members: M3_DOWN }, 'member-unreachable'],
+    ['another member is stopped', { members: { m3: { daemon: 'stopped' } } }, 'recover-first'],
+    [
+      'a patch file would be applied',
+      { facts: { leftovers: { ...NO_LEFTOVERS, patchGlobal: 'UPDATE' } } },
+      'patch-left-over',
+    ],
+    ['the boot ID is unknown', { hosts: { m2: { bootId: null } } }, 'probe-incomplete'],
+    [
+      'Lockstep runs on the host',
+      { hosts: { m2: { bootId: 'a' } }, input: { ownHost: { hostname: 'x', bootId: 'a' } } },
+      'runs-lockstep',
+    ],
+  ])('refuses if %s', (_, state, code) => {
+    expect(listStages(plan('reboot m2', state))).toEqual([code]);
+  });
+});

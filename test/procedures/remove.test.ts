@@ -1,0 +1,398 @@
+/** Tests what `remove` plans, refuses and verifies. */
+import { describe, expect, test } from 'vitest';
+import { sha256 } from '../../src/domain/common/canonical-json.ts';
+import { requireMemberName } from '../../src/domain/common/ids.ts';
+import { err } from '../../src/domain/common/result.ts';
+import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
+import { MAX_MEMBER_RECORDS } from '../../src/domain/observation/removal-facts.ts';
+import { listUnmetConditions, getMessages } from '../../src/procedures/index.ts';
+import { checkStageGate, planOperation } from '../../src/planner/plan-operation.ts';
+import type { PlannerResult } from '../../src/planner/planner-result.ts';
+import { revalidatePlan } from '../../src/planner/revalidate.ts';
+import { STEP_TYPES } from '../../src/lxd/steps.ts';
+import { formatRefusalReason } from '../../src/messages/refusals/index.ts';
+import {
+  buildRaft,
+  buildRecovered,
+  buildSecondCluster,
+  LONG_SILENT,
+  SILENT,
+  withDeclared,
+} from '../support/dead-members.ts';
+import { aSnap, NO_LXD } from '../support/member-facts.ts';
+import type { MemberSpec, ObservationSpec } from '../support/observation-spec.ts';
+import { buildObservation, FOREIGN_LOCK, threeMemberSpecs } from '../support/observation.ts';
+import { aPlanInput, requirePlan } from '../support/planning.ts';
+import {
+  buildRemovalAnswers,
+  buildRemovalFacts,
+  instanceEntries,
+  memberEntry,
+  parseRemovalText,
+  recordEntry,
+  type RemovalSpec,
+} from '../support/removal.ts';
+import { buildClusterList, buildHealthyHistory } from '../support/verification.ts';
+
+type Host = Omit<MemberSpec, 'name'>;
+
+const NO_INSTANCES = { running: [] };
+const STOPPED_UNIT = { activeState: 'inactive', subState: 'dead', result: null, mainPid: null, restarts: 0 };
+
+function stopped(unitFileState: string, facts: Host['facts'] = {}): Host {
+  const unit = { ...STOPPED_UNIT, restartsLater: 0, unitFileState };
+  return { daemon: 'stopped', facts: { unit, instances: NO_INSTANCES, ...facts } };
+}
+
+function observe(m3: Host = SILENT, survivors: Host = {}, spec: Partial<ObservationSpec> = {}): ClusterObservation {
+  const facts = { raft: buildRaft('voter', 'voter', 'voter'), ...survivors.facts };
+  const members = [
+    { name: 'm1', ...survivors, facts },
+    { name: 'm2', ...survivors, facts },
+    { name: 'm3', ...m3 },
+  ];
+  return buildObservation({ members, row: { m3: LONG_SILENT }, ...spec });
+}
+
+function withoutM3(observation: ClusterObservation): ClusterObservation {
+  return { ...observation, configured: observation.configured.slice(0, 2), members: observation.members.slice(0, 2) };
+}
+
+interface State extends RemovalSpec {
+  readonly observation?: ClusterObservation;
+  readonly input?: object;
+}
+
+function buildInput({ observation = observe(), input, ...spec }: State) {
+  return aPlanInput(observation, { maintenance: buildRemovalAnswers(spec), ...input });
+}
+
+function plan(state: State = {}, member = 'm3', options = {}): PlannerResult {
+  return planOperation(
+    buildInput(state),
+    { name: 'remove', members: [requireMemberName(member)], options },
+    STEP_TYPES,
+  );
+}
+
+function listStages(result: PlannerResult): readonly string[] {
+  return requirePlan(result).stages.map(({ steps, gate }) =>
+    [steps[0].call.kind, ...steps.map(({ member }) => member), ...(gate === undefined ? [] : ['gated'])].join(' '),
+  );
+}
+
+function findCalls(result: PlannerResult, kind: string) {
+  const steps = requirePlan(result).stages.flatMap((stage) => stage.steps);
+  return steps.filter(({ call }) => call.kind === kind).map(({ member, call }) => ({ member, ...call }));
+}
+
+function listReasons(result: { kind: string; reasons?: readonly { says }[] }): readonly string[] {
+  return (result.reasons ?? []).map(({ says }) => {
+    expect(formatRefusalReason(says)).not.toContain('undefined');
+    return 'sign' in says ? says.sign.kind : says.of;
+  });
+}
+
+function getDetails(result: PlannerResult) {
+  return requirePlan(result).operation.details;
+}
+
+const MIXED = [
+  ...instanceEntries(1, 'db', { driver: '' }),
+  recordEntry('instance-snapshot', 'db/snap0', { owner: 1 }),
+  ...instanceEntries(2, 'web', { project: 'shop' }),
+  recordEntry('instance-snapshot', 'web/snap0', { owner: 2, project: 'shop' }),
+  recordEntry('instance-backup', 'web/backup0', { owner: 2, project: 'shop' }),
+  ...instanceEntries(3, 'idle', { power: 0 }),
+  ...instanceEntries(4, 'files', { volume: 1 }),
+  recordEntry('volume', 'data', { place: 'local' }),
+  recordEntry('image', 'ab'.repeat(32), { place: 'golden' }),
+];
+
+describe('the plan', () => {
+  test('dumps the database, rescues, removes and cleans up, and locks only the survivors', () => {
+    const result = plan({ entries: MIXED });
+    expect(listStages(result)).toEqual([
+      'dump-database m1',
+      'rescue-instances m1 m2 gated',
+      'remove-member m1 gated',
+      'remove-raft-entry m1 m2',
+    ]);
+    expect(requirePlan(result).operation.skipped).toEqual(['m3']);
+    expect(findCalls(result, 'rescue-instances')).toMatchObject([
+      { member: 'm1', rowId: 3, instances: [2, 4], start: [2], withBackups: [2] },
+      { member: 'm2', rowId: 3, instances: [3], start: [], withBackups: [] },
+    ]);
+  });
+
+  test('lists what is lost, which includes the backups of a rescued instance but not its snapshots', () => {
+    const result = plan({ entries: MIXED });
+    expect(getDetails(result).lost).toEqual([
+      { kind: 'instance', names: ['db'] },
+      { kind: 'volume', names: ['data (local)'] },
+      { kind: 'image', names: ['abababababab (golden)'] },
+      { kind: 'instance-snapshot', names: ['db/snap0'] },
+      { kind: 'instance-backup', names: ['shop/web/backup0'] },
+    ]);
+    const left = MIXED.filter((entry) => /^record:[a-z-]+:[01]:/.test(entry)).toSorted();
+    expect(findCalls(result, 'remove-member')).toMatchObject([{ recordsSha256: sha256(left.join('\n')) }]);
+  });
+
+  test.for<readonly [string, State, string]>([
+    ['another architecture', { entries: instanceEntries(1, 'web', { architecture: 4 }) }, 'no-target'],
+    ['a project in another group', { entries: instanceEntries(1, 'web', { groups: 'gpu' }) }, 'no-target'],
+    ['a driver that LXD 5.0 cannot move', { entries: instanceEntries(1, 'web', { driver: 'powerflex' }) }, 'old-lxd'],
+  ])('says why an instance with %s is lost', ([, state, why]) => {
+    expect(getDetails(plan(state))).toMatchObject({
+      rescued: [],
+      abandoned: [{ name: 'web', why }],
+      lost: [{ kind: 'instance', names: ['web'] }],
+    });
+  });
+
+  test('moves an instance on any shared storage with LXD 5.21.3, but not to an evacuated member', () => {
+    const row = { m1: { state: 'evacuated' }, m3: LONG_SILENT } as const;
+    const observation = observe(SILENT, { build: '5.21.3' }, { row });
+    const entries = instanceEntries(1, 'web', { driver: 'powerflex' });
+    expect(getDetails(plan({ observation, entries })).rescued).toMatchObject([{ name: 'web', to: 'm2' }]);
+  });
+
+  test('with --no-rescue, lists the shared instances as lost', () => {
+    const result = plan({ entries: MIXED }, 'm3', { 'no-rescue': true });
+    expect(findCalls(result, 'rescue-instances')).toEqual([]);
+    expect(getDetails(result).lost[0].names).toEqual(['db', 'files', 'idle', 'shop/web']);
+  });
+
+  test('has a short card and a file with every name if there are thousands', () => {
+    const names = Array.from({ length: 5000 }, (_, index) => `vm${index}`);
+    const planned = requirePlan(
+      plan({ entries: names.flatMap((name, i) => instanceEntries(i + 1, name, { driver: '' })) }),
+    );
+    const messages = getMessages(planned.operation);
+    const { details = [], ...card } = messages.describe(planned, planned.operation);
+    expect(card.action).toContain('5000 instances');
+    expect(JSON.stringify(card).length).toBeLessThan(1000);
+    expect(details.join().length).toBeLessThan(1000);
+    const listed = messages.attachment(planned, planned.operation).text.match(/vm\d+/g);
+    expect(listed.toSorted()).toEqual(names.toSorted());
+  });
+
+  test.for<readonly [string, State, string]>([
+    ['does not answer', {}, 'silent'],
+    ['rejects connections', { port: 'refused' }, 'rejecting'],
+    ['is not configured', { observation: withoutM3(observe()) }, 'unconfigured'],
+    ['has LXD disabled', { observation: observe(stopped('disabled')), port: 'refused' }, 'fenced'],
+    [
+      'has the snap disabled',
+      { observation: observe(stopped('static', { snap: aSnap({ disabled: true }) })) },
+      'fenced',
+    ],
+    ['has no LXD', { observation: observe({ daemon: 'stopped', facts: { ...NO_LXD, install: 'absent' } }) }, 'fenced'],
+  ])('is made for a host that %s', ([, state, host]) => {
+    expect(getDetails(plan(state)).host).toBe(host);
+  });
+
+  test('is made for each dead member in turn after a quorum recovery', () => {
+    const first = plan({ observation: withDeclared(buildRecovered(), ['m2', 'm3']) });
+    expect(listStages(first)).toEqual(['dump-database m1', 'remove-member m1 gated', 'remove-raft-entry m1']);
+    expect(requirePlan(first).operation.skipped).toEqual(['m2', 'm3']);
+    const observation = withDeclared(buildRecovered(SILENT, SILENT, { m2: null, m3: LONG_SILENT }), ['m2', 'm3']);
+    expect(requirePlan(plan({ observation }))).toMatchObject({ staleEntries: ['m2'], operation: { skipped: ['m3'] } });
+  });
+});
+
+describe('a raft entry without a row', () => {
+  function observeOrphan(name: string, address = '10.0.0.3:8443'): ClusterObservation {
+    const raft = [...buildRaft('voter', 'voter'), { id: 3, name, address, role: 'voter' } as const];
+    return observe(SILENT, { facts: { raft } }, { row: { m3: null } });
+  }
+
+  test.for([
+    ['m3', 'm3'],
+    ['', '10.0.0.3'],
+  ])('named "%s" is removed as %s', ([name = '', typed]) => {
+    const result = plan({ observation: observeOrphan(name), ageS: null }, typed);
+    expect(listStages(result)).toEqual(['dump-database m1', 'remove-raft-entry m1 m2 gated']);
+    expect(findCalls(result, 'remove-raft-entry')[0]).toMatchObject({ address: '10.0.0.3:8443' });
+  });
+
+  test('is removed if only the leader knows it', () => {
+    const { members, ...rest } = observeOrphan('m3');
+    const follower = { ...members[0], facts: { ...members[0].facts, raft: buildRaft('voter', 'voter') } };
+    const maintenance = [
+      { member: 'm1', removal: parseRemovalText('microcloud:0') },
+      { member: 'm2', removal: buildRemovalFacts({ ageS: null }) },
+    ];
+    const result = plan({ observation: { ...rest, members: members.with(0, follower) }, input: { maintenance } });
+    expect(listStages(result)).toEqual(['dump-database m1', 'remove-raft-entry m1 m2 gated']);
+  });
+
+  test("is removed under the spelling in LXD's database", () => {
+    const removal = parseRemovalText('port:silent:[FD00:0::3]:8443\nmicrocloud:0');
+    const maintenance = ['m1', 'm2'].map((member) => ({ member, removal }));
+    const result = plan({ observation: observeOrphan('m3', '[fd00::3]:8443'), input: { maintenance } });
+    expect(findCalls(result, 'remove-raft-entry')[0]).toMatchObject({ address: '[FD00:0::3]:8443' });
+  });
+
+  test('is refused while its port answers', () => {
+    expect(listReasons(plan({ observation: observeOrphan('m3'), ageS: null, port: 'answers' }))).toEqual(['port']);
+  });
+
+  test('is named in the refusal if it cannot be matched to the member', () => {
+    expect(plan({ observation: observeOrphan('', '[fd00::3]:8443'), ageS: null })).toMatchObject({
+      reasons: [{ code: 'nothing-to-do', says: { orphans: ['raft-3'] } }],
+    });
+  });
+});
+
+const RUNNING = { running: [{ pid: 9, name: 'web' }] };
+const SIGNS_OF_LIFE: readonly (readonly [string, State, string])[] = [
+  ['it is online', { observation: buildObservation({ members: threeMemberSpecs({}) }) }, 'online'],
+  ['its LXD waits', { observation: observe({ daemon: 'waiting' }) }, 'lxd-running'],
+  ['its LXD is stopped but enabled', { observation: observe(stopped('enabled')) }, 'lxd-enabled'],
+  ['it runs an instance', { observation: observe(stopped('disabled', { instances: RUNNING })) }, 'instances'],
+  ['its instances are unknown', { observation: observe(stopped('disabled', { instances: null })) }, 'unread'],
+  ['its login fails', { observation: observe({ reach: { kind: 'auth-failed', text: '' } }) }, 'ssh-answers'],
+  ['its probe hangs', { observation: observe({ reach: { kind: 'timed-out', text: '' } }) }, 'ssh-answers'],
+  ['its heartbeat is as old as the threshold', { ageS: 20 }, 'heartbeat'],
+  [
+    'its port answers one survivor',
+    { input: { maintenance: buildRemovalAnswers({}, buildRemovalFacts({ port: 'answers' })) } },
+    'port',
+  ],
+  ['its port cannot be tested', { port: 'unknown' }, 'port-untested'],
+  ['a survivor does not report', { input: { maintenance: buildRemovalAnswers({}, err('EOF')) } }, 'removal-unread'],
+  ['no member has a heartbeat', { members: [memberEntry('m1', { ageS: 99 })] }, 'heartbeats-stalled'],
+];
+
+describe('refusals', () => {
+  test.for(SIGNS_OF_LIFE)('neither the plan nor the gate passes while %s', ([, state, reason]) => {
+    expect(listReasons(plan(state))).toEqual([reason]);
+    const { operation, stages } = requirePlan(plan());
+    const reasons = checkStageGate(buildInput(state), operation, stages[1].gate, requireMemberName('m1'));
+    expect(listReasons({ kind: 'refusal', reasons })).toEqual([reason]);
+  });
+
+  const tooMany = Array.from({ length: MAX_MEMBER_RECORDS + 1 }, (_, index) => recordEntry('volume', `v${index}`));
+  test.for<readonly [string, State, string]>([
+    ['no leader', { observation: observe(SILENT, { daemon: 'waiting' }) }, 'removal-needs-leader'],
+    ['a second cluster', { observation: withDeclared(buildSecondCluster(), ['m2', 'm3']) }, 'finding'],
+    ['a foreign lock', { observation: observe(SILENT, { facts: { marker: FOREIGN_LOCK } }) }, 'held'],
+    [
+      'a full disk',
+      { observation: observe(SILENT, { facts: { disk: { databaseBytes: 9, freeBytes: 9 } } }) },
+      'disk-low',
+    ],
+    ['a pending row', { observation: observe(SILENT, {}, { row: { m3: { state: 'pending' } } }) }, 'removal-pending'],
+    [
+      'an sshd that is booting',
+      { observation: observe({ reach: { ...SILENT.reach, sign: 'host-key' } }) },
+      'ssh-answers',
+    ],
+    ['too many records', { entries: tooMany }, 'too-many-records'],
+    ['only a plain probe', { input: { maintenance: undefined } }, 'removal-not-read'],
+  ])('with %s', ([, state, reason]) => {
+    expect(listReasons(plan(state))).toEqual([reason]);
+  });
+
+  test('of a name that the cluster does not have', () => {
+    expect(listReasons(plan({}, 'm9'))).toEqual(['nothing-to-remove']);
+  });
+
+  test('of a member that is configured under another name and runs instances', () => {
+    const observation = observe(stopped('disabled', { instances: RUNNING }));
+    const members = observation.members.map((one, i) => (i === 2 ? { ...one, member: requireMemberName('old') } : one));
+    expect(listReasons(plan({ observation: { ...observation, members } }))).toEqual(['instances']);
+  });
+});
+
+describe('an approved plan', () => {
+  const approved = requirePlan(plan({ entries: MIXED }));
+  const revalidate = (state: State) => revalidatePlan(approved, buildInput(state), STEP_TYPES);
+
+  test('keeps its targets when the numbers of instances change', () => {
+    const members = [memberEntry('m1', { instances: 50 }), memberEntry('m2')];
+    expect(revalidate({ entries: MIXED, members })).toEqual({ kind: 'holds' });
+  });
+
+  test.for([
+    ['a volume', recordEntry('volume', 'new')],
+    ['a backup of a rescued instance', recordEntry('instance-backup', 'new', { owner: 2 })],
+  ])('does not start if %s would be lost too', ([, entry = '']) => {
+    expect(revalidate({ entries: [...MIXED, entry] })).toMatchObject({
+      what: { says: { of: 'losses-changed', added: ['new'], gone: [] } },
+    });
+  });
+
+  test('does not start if another instance would have to be moved', () => {
+    expect(revalidate({ entries: [...MIXED, ...instanceEntries(9, 'new')] }).kind).toBe('changed');
+  });
+
+  test('does not remove a new member with the same name', () => {
+    const input = buildInput({ observation: observe(SILENT, {}, { row: { m3: { id: 9, ...LONG_SILENT } } }) });
+    const reasons = checkStageGate(input, approved.operation, approved.stages[1].gate, requireMemberName('m1'));
+    expect(listReasons({ kind: 'refusal', reasons })).toEqual(['member-rejoined']);
+  });
+
+  function verify(facts: Host['facts'] = {}, row: ObservationSpec['row'] = { m3: null }): readonly string[] {
+    const before = observe().members[0].facts.instances.running;
+    const instances = { running: [...before, { pid: 77, name: 'shop_web' }] };
+    const own = { raft: buildRaft('voter', 'spare'), clusterList: buildClusterList(), instances, ...facts };
+    const { observation, diagnosis } = aPlanInput(observe(SILENT, { facts: own }, { row }));
+    const baseline = { ...approved.baseline, instances: [{ member: 'm1', pids: [77] }] };
+    const input = { stepTypes: STEP_TYPES, plan: { ...approved, baseline }, observation, diagnosis };
+    const unmet = listUnmetConditions({ ...input, history: buildHealthyHistory() });
+    return unmet.map((one) => (one.code === 'operation' ? `${one.says.of} ${one.member}` : one.code));
+  }
+
+  test('is verified once no survivor lists the member and the instances run', () => {
+    expect(verify()).toEqual([]);
+    expect(verify({}, {})).toEqual(['still-listed m1', 'still-listed m2']);
+    expect(verify({ raft: buildRaft('voter', 'voter', 'spare') })).toEqual(['still-listed m1', 'still-listed m2']);
+    expect(verify({ instances: NO_INSTANCES })).toEqual(['rescued-not-running m1', 'instances-ended']);
+  });
+});
+
+describe('a rescue', () => {
+  const entries = instanceEntries(7, 'web');
+  const refusing: readonly State[] = [
+    { port: 'refused' },
+    { observation: observe({ reach: { ...SILENT.reach, sign: 'refused' } }) },
+  ];
+
+  test.for(refusing)('starts nothing while the host refuses connections (%#)', (state) => {
+    expect(findCalls(plan({ ...state, entries }), 'rescue-instances')).toMatchObject([
+      { instances: [7], start: [], host: 'rejecting' },
+    ]);
+    const { operation, stages } = requirePlan(plan({ entries }));
+    expect(checkStageGate(buildInput({ ...state, entries }), operation, stages[1].gate, 'm1')).toMatchObject([
+      { says: { of: 'removal-host-answers' } },
+    ]);
+  });
+
+  test('starts the instances of a fenced host', () => {
+    const state = { observation: observe(stopped('disabled')), port: 'refused', entries };
+    expect(findCalls(plan(state), 'rescue-instances')).toMatchObject([{ start: [7], host: 'fenced' }]);
+  });
+
+  test('on a MicroCloud comes before the command that deletes the records', () => {
+    const { stages, operation } = requirePlan(
+      plan({ microcloud: 1, entries: [...entries, ...instanceEntries(8, 'db', { driver: '' })] }),
+    );
+    expect(stages.map(({ steps }) => steps[0].call.kind)).toEqual(['dump-database', 'rescue-instances']);
+    expect(getMessages(operation).result(operation, [])).toMatch(
+      /web.*sudo microcloud remove m3 --force.*records of 1 instance/,
+    );
+  });
+});
+
+test.for<readonly [string, State]>([
+  ['the leader is gone', { observation: observe(stopped('disabled'), { facts: { nodes: null } }) }],
+  ['heartbeats have stalled', { members: ['m1', 'm2', 'm3'].map((name) => memberEntry(name, { ageS: 40 })) }],
+])('admission waits if %s for a moment, also beside a fenced member', ([, hiccup]) => {
+  const fenced = { observation: observe(stopped('disabled')), port: 'refused' };
+  expect(revalidatePlan(requirePlan(plan(fenced)), buildInput({ ...fenced, ...hiccup }), STEP_TYPES)).toMatchObject({
+    kind: 'changed',
+    mayBeTransient: true,
+  });
+});
