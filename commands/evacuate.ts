@@ -13,6 +13,7 @@ export const evacuate = defineCommand({
     member: requiredArgument({ kind: 'member' }, 'The member to evacuate.'),
     ...OPERATION_OPTIONS,
   },
+  discordCommand: 'lxd-ops',
   role: 'operate',
   isReadOnly: (values) => values['dry-run'] === true,
   examples: ['evacuate prod m2', 'evacuate prod m2 --reason "disk swap"'],

@@ -11,6 +11,7 @@ export const hold = defineCommand({
     cluster: requiredArgument({ kind: 'cluster' }, 'The cluster whose refreshes to hold.'),
     ...OPERATION_OPTIONS,
   },
+  discordCommand: 'lxd-ops',
   role: 'operate',
   isReadOnly: (values) => values['dry-run'] === true,
   examples: ['hold prod', 'hold prod --reason "change freeze"'],

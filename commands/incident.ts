@@ -82,6 +82,7 @@ export const incident = defineCommand({
       },
     ),
   },
+  discordCommand: 'lxd',
   role: 'view',
   examples: [
     'incident open prod "no member responds" --severity critical',

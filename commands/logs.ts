@@ -17,6 +17,7 @@ export const logs = defineCommand({
       `The number of lines to show. Default: ${DEFAULT_LOG_LINES}, or all with --since.`,
     ),
   },
+  discordCommand: 'lxd',
   role: 'operate',
   isReadOnly: () => true,
   examples: ['logs prod m2', 'logs prod m2 --since 1h'],

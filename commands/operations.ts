@@ -9,6 +9,7 @@ export const operations = defineCommand({
     cluster: argument({ kind: 'cluster' }, 'Cluster name. Default: all clusters.'),
     member: argument({ kind: 'member' }, 'Only the operations on this member.'),
   },
+  discordCommand: 'lxd',
   role: 'view',
   examples: ['operations prod'],
   synonyms: ['operation', 'ops', 'tasks', 'list operations', 'lxc operation list', 'lxc operation ls'],

@@ -14,6 +14,7 @@ export const reboot = defineCommand({
     needed: option({ kind: 'flag' }, 'Reboot only hosts that have /var/run/reboot-required.'),
     ...OPERATION_OPTIONS,
   },
+  discordCommand: 'lxd-ops',
   role: 'operate',
   isReadOnly: (values) => values['dry-run'] === true,
   examples: ['reboot prod', 'reboot prod --needed --at window', 'reboot prod m2 m3'],

@@ -43,6 +43,7 @@ export const recover = defineCommand({
     ),
     'dry-run': option({ kind: 'flag' }, 'Show the plan without requesting approval.'),
   },
+  discordCommand: 'lxd',
   role: 'operate',
   form: ['cluster', 'strategy', 'reason'],
   examples: [

@@ -10,6 +10,7 @@ export const reject = defineCommand({
     run: argument({ kind: 'run' }, 'Run ID. Optional if only one run is awaiting approval.'),
     why: restOfLine('why', 'Reason for the rejection. Shown in the chat and recorded in the timeline.'),
   },
+  discordCommand: 'lxd',
   role: 'approve',
   examples: ['reject', 'reject r4k2x9a wait until tonight'],
   synonyms: ['no$', 'deny', 'decline', 'rejected', 'veto', 'discard'],

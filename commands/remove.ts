@@ -20,6 +20,7 @@ export const remove = defineCommand({
     ),
     ...OPERATION_OPTIONS,
   },
+  discordCommand: 'lxd-ops',
   role: 'operate',
   isReadOnly: (values) => values['dry-run'] === true,
   examples: ['remove prod m3 --dry-run', 'remove prod m3 --reason "mainboard failed"'],

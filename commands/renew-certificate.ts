@@ -13,6 +13,7 @@ export const renewCertificate = defineCommand({
     member: argument({ kind: 'member' }, 'A member that missed a renewal, to repair only that one.'),
     ...OPERATION_OPTIONS,
   },
+  discordCommand: 'lxd-ops',
   role: 'operate',
   isReadOnly: (values) => values['dry-run'] === true,
   examples: ['renew-certificate prod', 'renew-certificate prod m3'],

@@ -14,6 +14,7 @@ export const restart = defineCommand({
     snapd: option({ kind: 'flag' }, 'Restart snapd instead of LXD.'),
     ...OPERATION_OPTIONS,
   },
+  discordCommand: 'lxd-ops',
   role: 'operate',
   isReadOnly: (values) => values['dry-run'] === true,
   examples: ['restart prod', 'restart prod m2 --reason "LXD hangs"', 'restart prod m2 --snapd'],

@@ -13,6 +13,7 @@ export const restore = defineCommand({
     member: requiredArgument({ kind: 'member' }, 'The member to restore.'),
     ...OPERATION_OPTIONS,
   },
+  discordCommand: 'lxd-ops',
   role: 'operate',
   isReadOnly: (values) => values['dry-run'] === true,
   examples: ['restore prod m2', 'restore prod m2 --dry-run'],

@@ -17,6 +17,7 @@ export const resume = defineCommand({
       'retry: run the step again. done: you verified it (requires an approver other than the requester).',
     ),
   },
+  discordCommand: 'lxd',
   role: 'operate',
   examples: ['resume retry', 'resume r4k2x9a 2-write-patch@m2 done'],
   synonyms: [

@@ -13,6 +13,7 @@ export const resync = defineCommand({
     member: requiredArgument({ kind: 'member' }, 'The member whose database files are damaged.'),
     ...OPERATION_OPTIONS,
   },
+  discordCommand: 'lxd-ops',
   role: 'operate',
   isReadOnly: (values) => values['dry-run'] === true,
   examples: ['resync prod m2', 'resync prod m2 --reason "truncated segment after a power loss"'],

@@ -16,6 +16,7 @@ export const timeline = defineCommand({
       'Export the timeline as a file in this format.',
     ),
   },
+  discordCommand: 'lxd',
   role: 'view',
   examples: [
     'timeline prod',

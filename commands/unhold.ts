@@ -11,6 +11,7 @@ export const unhold = defineCommand({
     cluster: requiredArgument({ kind: 'cluster' }, 'The cluster whose refresh hold to release.'),
     ...OPERATION_OPTIONS,
   },
+  discordCommand: 'lxd-ops',
   role: 'operate',
   isReadOnly: (values) => values['dry-run'] === true,
   examples: ['unhold prod', 'unhold prod --at "tue 02:00"'],

@@ -6,6 +6,7 @@ export const version = defineCommand({
   name: 'version',
   summary: 'Show the version of Lockstep.',
   params: {},
+  discordCommand: 'lxd',
   role: null,
   examples: ['version'],
   synonyms: ['about', '-v', 'ping'],

@@ -10,6 +10,7 @@ export const warnings = defineCommand({
     member: argument({ kind: 'member' }, 'Only the warnings of this member.'),
     all: option({ kind: 'flag' }, 'Include acknowledged warnings.'),
   },
+  discordCommand: 'lxd',
   role: 'view',
   examples: ['warnings prod', 'warnings prod --all'],
   synonyms: ['warning', 'list warnings', 'lxc warning list', 'lxc warning ls'],

@@ -31,6 +31,7 @@ export const watch = defineCommand({
     ),
     until: restOfLine('until', 'When to unmute, such as 2h, 18:00 (UTC) or 2026-11-23T18:00Z (mute only).'),
   },
+  discordCommand: 'lxd',
   role: 'view',
   examples: ['watch list', 'watch on prod', 'watch mute prod 2h', 'watch unmute prod', 'watch off prod'],
   synonyms: [

@@ -6,6 +6,7 @@ export const whoami = defineCommand({
   name: 'whoami',
   summary: 'Show your user ID and your roles on each cluster.',
   params: {},
+  discordCommand: 'lxd',
   role: null,
   examples: ['whoami'],
   synonyms: ['who am i', 'id', 'roles', 'permissions'],

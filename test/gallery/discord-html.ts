@@ -8,13 +8,15 @@ import { SAMPLE_TIME } from './status-samples.ts';
 import { element, escapeHtml, replaceMatches } from './html.ts';
 import { findDisplayName } from './people.ts';
 import type { CardSample } from './card-sample.ts';
+import { withRegisteredCommands } from '../../src/adapters/discord/slash-commands.ts';
+import { COMMANDS } from '../../commands/index.ts';
 
 const MARKUP =
   /```\n?([\s\S]*?)\n?```|`([^`\n]+)`|\\([^0-9A-Za-z\s])|<t:(\d+):R>|<@(\d+)>|\[((?:\\.|[^\]\n])*)\]\(<([^>\s]*)>\)|\*\*((?:\\.|[^*\n])+)\*\*/g;
 const STYLES: Readonly<Record<number, string>> = { 1: 'primary', 2: 'secondary', 4: 'danger' };
 
 export function discordBody(sample: CardSample): string {
-  const payload = renderPayload(sample.rendered);
+  const payload = renderPayload(withRegisteredCommands(sample.rendered, COMMANDS));
   const content = element('div', 'content', markdownHtml(payload.content));
   return content + payload.embeds.map(embedHtml).join('') + payload.components.map(rowHtml).join('');
 }

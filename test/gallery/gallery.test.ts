@@ -16,6 +16,8 @@ import { renderGalleryPage } from './page.ts';
 import { findDisplayName } from './people.ts';
 import type { CardSample } from './card-sample.ts';
 import { buildCardSamples } from './card-samples.ts';
+import { withRegisteredCommands } from '../../src/adapters/discord/slash-commands.ts';
+import { COMMANDS } from '../../commands/index.ts';
 
 const VIEWS = new URL('../../src/chat/views/', import.meta.url);
 /** Cards may mention only configured users and may not contain links. */
@@ -84,7 +86,7 @@ describe('the gallery', () => {
   test('contains only messages that Discord accepts', () => {
     const context = { files: [], sizes: [], allowsMention: () => false };
     for (const { id, rendered } of discord) {
-      const { content, embeds, components } = renderPayload(rendered);
+      const { content, embeds, components } = renderPayload(withRegisteredCommands(rendered, COMMANDS));
       const body = { content, embeds, components, allowed_mentions: { parse: [] } };
       expect({ id, found: checkDiscord(body, context) }).toEqual({ id, found: [] });
     }

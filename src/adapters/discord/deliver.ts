@@ -16,6 +16,8 @@ import { renderPayload } from './render.ts';
 import type { Replies } from './replies.ts';
 import { createThreads, type PostedMessage, type Threads } from './threads.ts';
 import { createFallbacks, type Fallbacks } from './fallback.ts';
+import type { CommandShape } from '../../app/inbound/chat-api.ts';
+import { withRegisteredCommands } from './slash-commands.ts';
 
 export interface MessageSender {
   post(address: Address, rendered: RenderedMessage, nonce: string): Promise<DeliveryResult>;
@@ -27,6 +29,7 @@ export interface MessageSenderDeps {
   readonly api: DiscordApi;
   readonly replies: Replies;
   readonly log: Log;
+  readonly commands: readonly CommandShape[];
   /**
    * Recently rendered button actions, keyed by the token in the button's ID. Used to look up the confirmation or input
    * prompt when a button is clicked.
@@ -46,8 +49,8 @@ export function createMessageSender(deps: MessageSenderDeps): MessageSender {
     fallbacks: createFallbacks({ ...deps, postedMessages }),
   };
   return {
-    post: (address, rendered, nonce) => post(state, address, rendered, nonce),
-    edit: (address, id, rendered) => edit(state, address, id, rendered),
+    post: (address, rendered, nonce) => post(state, address, withRegisteredCommands(rendered, deps.commands), nonce),
+    edit: (address, id, rendered) => edit(state, address, id, withRegisteredCommands(rendered, deps.commands)),
     async linkTo(address, id) {
       const channel = postedMessages.get(id)?.channel ?? address.thread ?? address.channel;
       const parentChannel = await deps.api.getChannel(address.channel).catch(() => null);

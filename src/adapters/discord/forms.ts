@@ -12,7 +12,6 @@ import { truncate } from '../../domain/common/truncate.ts';
 import { toCommandArgs, hasForm, MAX_TEXT_INPUT_LENGTH, listSelectOptions } from '../chat-common/forms.ts';
 import { toCustomId, parseCustomId } from './buttons.ts';
 import { COMPONENT_LIMITS } from './limits.ts';
-import { getSlashCommandName } from './slash-commands.ts';
 
 const FORM_ID_PREFIX = 'form:';
 const TEXT_FIELD_ID = 'words';
@@ -42,7 +41,7 @@ export function buildCommandForm(
   });
   return new ModalBuilder()
     .setCustomId(`${FORM_ID_PREFIX}${command.name}`)
-    .setTitle(truncate(`/${getSlashCommandName(command.name)} ${command.name}`, COMPONENT_LIMITS.modalTitle))
+    .setTitle(truncate(`/${command.discordCommand} ${command.name}`, COMPONENT_LIMITS.modalTitle))
     .addLabelComponents(...fields);
 }
 

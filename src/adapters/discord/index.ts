@@ -58,7 +58,7 @@ export function createDiscordChat(options: DiscordOptions): ChatAdapter {
   const api = options.api ?? createApi(options.token, rest);
   const replies = createReplies(clock, log);
   const actions = createBoundedMap<Action>(1000);
-  const sender = createMessageSender({ api, replies, actions, log });
+  const sender = createMessageSender({ api, replies, actions, log, commands: options.commands });
   const stopping = new AbortController();
   // Each command in progress adds an abort listener, so disable the listener limit.
   setMaxListeners(0, stopping.signal);

@@ -18,7 +18,7 @@ import { isMemberParam } from '../../app/parser/member-arguments.ts';
 import { truncate } from '../../domain/common/truncate.ts';
 import { MAX_TEXT_INPUT_LENGTH } from '../chat-common/forms.ts';
 import { COMMAND_LIMITS } from './limits.ts';
-import { ASK, getSlashCommandName, OPS_COMMAND_NAME, SLASH_COMMAND_NAME } from './slash-commands.ts';
+import { ASK, OPS_COMMAND_NAME, SLASH_COMMAND_NAME } from './slash-commands.ts';
 import { DISCORD_APP } from '../../messages/discord/app.ts';
 
 export const NOTE_COMMAND_NAME = DISCORD_APP.noteCommand();
@@ -29,6 +29,7 @@ const ASK_COMMAND: CommandShape = {
   name: ASK.subcommand,
   summary: DISCORD_APP.askSummary(),
   params: { [ASK.option]: requiredArgument({ kind: 'text', placeholder: ASK.option }, DISCORD_APP.askHelp()) },
+  discordCommand: SLASH_COMMAND_NAME,
   role: null,
   examples: [],
 };
@@ -41,7 +42,7 @@ export type CommandJson = RESTPostAPIApplicationCommandsJSONBody;
  */
 export function buildRegistrationJson(commands: readonly CommandShape[]): readonly CommandJson[] {
   const select = (name: string): readonly CommandShape[] =>
-    commands.filter((command) => getSlashCommandName(command.name) === name);
+    commands.filter((command) => command.discordCommand === name);
   const main = buildSlashCommand(SLASH_COMMAND_NAME, DISCORD_APP.description(), [
     ...select(SLASH_COMMAND_NAME),
     ASK_COMMAND,

@@ -15,7 +15,6 @@ import { renderButtons } from './buttons.ts';
 import { clampParts, type MessagePart } from './clamp.ts';
 import { truncateEscaped, escapeLine, formatInlineCode } from './escape.ts';
 import { MAX_FILE_BYTES, MESSAGE_LIMITS } from './limits.ts';
-import { withRegisteredCommands } from './slash-commands.ts';
 import { DISCORD_DELIVERY } from '../../messages/discord/delivery.ts';
 
 export interface DiscordPayload {
@@ -45,7 +44,7 @@ export function renderPayload({ message, data, files = [] }: RenderedMessage): D
   const attachments = selectFiles(files);
   const buttons = renderButtons(message.actions);
   const images = findAttachedImages(message.blocks, attachments.files);
-  const { title, parts, folded } = renderBody(withRegisteredCommands(message, data), images);
+  const { title, parts, folded } = renderBody(message, images);
   const budget = MESSAGE_LIMITS.embedsTotal - title.length - OMISSION_NOTICE_LENGTH;
   const clamped = clampParts(parts, budget);
   const omitted = [

@@ -123,6 +123,8 @@ export interface Definition<P extends Params> {
   readonly summary: string;
   /** Positional arguments in order, followed by options. */
   readonly params: P;
+  /** The slash command under which Discord offers it. Each holds at most 25 commands, so maintenance has its own. */
+  readonly discordCommand: 'lxd' | 'lxd-ops';
   /** The role required on the target cluster, or null if anyone may use the command. */
   readonly role: Exclude<PolicyAction, 'break-glass'> | null;
   readonly examples: readonly string[];

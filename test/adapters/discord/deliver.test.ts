@@ -22,7 +22,7 @@ function setUp(answers: Parameters<typeof createFakeApi>[0] = {}) {
   const { log, logs } = createRecordingLog();
   const time = createFakeTime();
   const replies = createReplies(time.clock, log);
-  const chat = createMessageSender({ api, replies, log, actions: createBoundedMap(10) });
+  const chat = createMessageSender({ api, replies, log, commands: [], actions: createBoundedMap(10) });
   return { api, asked: apiCalls, told: logs, time, replies, chat };
 }
 

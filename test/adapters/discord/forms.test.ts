@@ -30,6 +30,7 @@ const recover = defineCommand({
     reason: option({ kind: 'text', placeholder: 'why' }, 'Why.'),
     'dry-run': option({ kind: 'flag' }, 'Show alone.'),
   },
+  discordCommand: 'lxd',
   role: 'operate',
   examples: [],
   form: ['cluster', 'strategy', 'reason', 'dry-run'],

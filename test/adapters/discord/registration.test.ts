@@ -3,7 +3,11 @@ import { describe, expect, test } from 'vitest';
 import { COMMANDS } from '../../../commands/index.ts';
 import { NOTE_COMMAND_NAME, buildRegistrationJson } from '../../../src/adapters/discord/registration.ts';
 import { renderPayload } from '../../../src/adapters/discord/render.ts';
-import { OPS_COMMAND_NAME, SLASH_COMMAND_NAME } from '../../../src/adapters/discord/slash-commands.ts';
+import {
+  OPS_COMMAND_NAME,
+  SLASH_COMMAND_NAME,
+  withRegisteredCommands,
+} from '../../../src/adapters/discord/slash-commands.ts';
 import { message, nextCommand } from '../../../src/chat/build.ts';
 import { listOutdatedCommands, syncCommands } from '../../../src/adapters/discord/command-sync.ts';
 import {
@@ -37,6 +41,7 @@ const buildCommand = (params: Command['params'], overrides: Partial<Command> = {
     name: 'sample',
     summary: 'A sample.',
     params,
+    discordCommand: 'lxd',
     role: 'view',
     examples: [],
     handle: () => Promise.resolve(),
@@ -69,10 +74,13 @@ describe('command registration', () => {
   });
 
   test('registers maintenance commands under a second slash command, which hints then name', () => {
-    const [, , ops] = buildRegistrationJson([buildCommand({}), buildCommand({}, { name: 'reboot' })]);
+    const [, , ops] = buildRegistrationJson([
+      buildCommand({}),
+      buildCommand({}, { name: 'reboot', discordCommand: 'lxd-ops' }),
+    ]);
     expect(ops).toMatchObject({ name: OPS_COMMAND_NAME, options: [{ name: 'reboot' }] });
     const card = message('', 'info', [nextCommand('reboot prod m2', 'status prod')]);
-    const text = JSON.stringify(renderPayload({ message: card, data: null }).embeds);
+    const text = JSON.stringify(renderPayload(withRegisteredCommands({ message: card, data: null }, COMMANDS)).embeds);
     expect(text).toMatch(/\/lxd-ops reboot prod m2.*\/lxd status prod/);
   });
 
@@ -194,6 +202,8 @@ test('a list of members has room for 16 full host names', () => {
 
 test('the list of commands says which are under /lxd-ops', () => {
   const docs = COMMANDS.map(({ name, summary }) => ({ name, summary, usage: name, who: 'viewer' }));
-  const { embeds } = renderPayload({ message: helpMessage(docs, []), data: helpData(docs) });
+  const { embeds } = renderPayload(
+    withRegisteredCommands({ message: helpMessage(docs, []), data: helpData(docs) }, COMMANDS),
+  );
   expect(embeds[0].description).toMatch(/\/lxd-ops: ok-to-stop, restart, .*remove\./);
 });
