@@ -3,12 +3,12 @@ import { assertNever } from '../domain/common/assert-never.ts';
 import { LOCK_FILE_PATH } from '../domain/diagnosis/lock-files.ts';
 import { isOperation } from '../domain/enums/operation-names.ts';
 import type { ActionParams, ManualTask, ActiveRun } from '../domain/message-params/actions.ts';
-import { formatManualFix } from './manual-fixes.ts';
 import { formatAccessFixes } from './member-access.ts';
 import { formatStepWithCommands } from './remediation-steps.ts';
 import { listAll } from '../text/grammar.ts';
 import { type RichText, lxdCommand, richText } from '../domain/common/rich-text.ts';
 import { formatScheduledTime } from '../text/time.ts';
+import { shortTime } from './cards/values.ts';
 
 /** Formats an action without the Lockstep command that follows it and without a final period. */
 export function formatAction(action: ActionParams): RichText {
@@ -35,8 +35,10 @@ export function formatAction(action: ActionParams): RichText {
       return 'Inspect that member directly';
     case 'decide-version':
       return 'Decide which of the two versions you want before that daemon restarts';
-    case 'by-hand':
-      return richText`${formatManualFix(action.does)}. Then run`;
+    case 'bring-back':
+      return `Bring ${action.member} back. Only if it is gone for good, take it out of the cluster with the remove command. Then run`;
+    case 'end-other-run':
+      return richText`${formatUnlock(action)}. Then run`;
     case 'read-log':
       return `Find the cause in the log on ${listAll(action.members)}: sudo journalctl -u snap.lxd.daemon -n 50. Then run`;
     case 'grant-access':
@@ -46,6 +48,10 @@ export function formatAction(action: ActionParams): RichText {
     default:
       return assertNever(action);
   }
+}
+
+function formatUnlock({ installation, run, until, cluster }: Extract<ActionParams, { of: 'end-other-run' }>): RichText {
+  return richText`On ${installation}, run ${lxdCommand(`wait ${run}`)} or ${lxdCommand(`abort ${run}`)}, or wait until the lock (${LOCK_FILE_PATH}) expires at ${shortTime(until)}. If that host is permanently gone, run: ${lxdCommand(`recover ${cluster} --take-over`)}`;
 }
 
 export function formatRunName({ id, strategy }: ActiveRun): string {
@@ -104,9 +110,9 @@ const MANUAL_TASKS: Readonly<Record<ManualTask, RichText>> = {
 export function formatRefusalNextStep(action: ActionParams, command: RichText): RichText {
   switch (action.of) {
     case 'safe-now':
-      return richText`Use the safe alternative: ${command}${action.byHand === null ? '' : richText`. Or do it manually. ${formatManualFix(action.byHand)}`}`;
-    case 'by-hand':
-      return formatManualFix(action.does);
+      return richText`Use the safe alternative: ${command}${action.byHand === null ? '' : richText`. Or do it manually. ${formatStepWithCommands(action.byHand)}`}`;
+    case 'end-other-run':
+      return formatUnlock(action);
     case 'follow-run':
       return formatAction(action);
     case 'nothing':
@@ -116,6 +122,7 @@ export function formatRefusalNextStep(action: ActionParams, command: RichText): 
     case 'other-plan':
       return command;
     case 'step':
+    case 'bring-back':
     case 'see-measurement':
     case 'keep-running':
     case 'see-member':

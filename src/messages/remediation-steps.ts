@@ -10,6 +10,7 @@ import type {
   MemberCommand,
   RemediationStepParams,
   ShellCommand,
+  VersionMove,
 } from '../domain/message-params/actions.ts';
 import {
   DEFER_HEALING_COMMAND,
@@ -22,9 +23,9 @@ import {
   RESET_AND_START_LXD_COMMAND,
   START_LXD_COMMAND,
   buildRefreshCommand,
+  buildSqlCommand,
 } from '../text/shell-commands.ts';
 import { inflect, listAll, listTruncated, lowercaseFirst, plural } from '../text/grammar.ts';
-import { buildSqlCommand } from './manual-fixes.ts';
 
 /** `on` is ` on m1 and m2`, or empty for a step without members. */
 const STEP_TITLES: Readonly<Record<RemediationAction, (on: string, names: string) => string>> = {
@@ -208,6 +209,7 @@ export function groupCommands(commands: readonly MemberCommand[]): readonly Comm
 
 /** Formats a step as running text without a final period, such as `Start LXD on m2: sudo systemctl start …`. */
 export function formatStepWithCommands(step: RemediationStepParams): string {
+  if (step.move !== undefined) return formatVersionMove(step.move);
   const title = formatStepTitle(step);
   const groups = groupCommands(step.commands);
   const [only] = groups;
@@ -269,3 +271,25 @@ export const REMEDIATION_CARD = {
   runOn: (where: string) => `On ${where}`,
   orRunOn: (where: string) => `To do this step without Lockstep, run on ${where}`,
 } as const;
+
+export function formatVersionMove(move: VersionMove): string {
+  const names = listAll(move.members);
+  const what =
+    move.of === 'roll-back'
+      ? `Return ${names} to ${move.version}, on the same track as the other members`
+      : `Upgrade ${names} to ${move.version}${move.members.length > 1 ? ', all at the same time' : ''}`;
+  return `${what}. ${formatRefreshCommands(move)}`;
+}
+
+/**
+ * Lists the refresh commands. Revisions differ per architecture, so an unknown revision is shown as N with the version
+ * to look up.
+ */
+function formatRefreshCommands({ version, refreshes }: VersionMove): string {
+  return refreshes
+    .map(({ members, revision, architecture, isDevmode }) => {
+      const revisionNote = `, where N is the revision of ${version} for ${architecture ?? 'that architecture'}`;
+      return `On ${listAll(members)}: ${buildRefreshCommand(revision, isDevmode)}${revision === null ? revisionNote : ''}`;
+    })
+    .join('. ');
+}

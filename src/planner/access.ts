@@ -74,7 +74,7 @@ export function withReadOnlyAdvice(finding: Finding, snapshot: Snapshot): Findin
   const requested = command.name === 'upgrade' ? 'upgrade' : command.options['strategy'];
   const strategy = STRATEGIES.find((one) => one === requested) ?? findRecommendedStrategy(context);
   const steps = findSteps(context, strategy);
-  const byHand = strategy === null || steps === null ? null : getRules({ name: strategy }).manualCommands?.(context);
+  const byHand = strategy === null || steps === null ? null : getRules({ name: strategy }).manualStep?.(context);
   const readOnly = { problem: buildReadOnlyProblem(snapshot.cluster, steps ?? []), byHand: byHand ?? null };
   return { ...finding, way: { ...finding.way, readOnly } };
 }

@@ -14,10 +14,10 @@ import type { UnmetCondition, VerificationInput } from '../domain/verification/i
 import type { ClientSession } from '../domain/observation/snap-updates.ts';
 import type { Plan } from '../domain/plan/plan.ts';
 import type { RichText } from '../domain/common/rich-text.ts';
-import type { ManualCommandParams } from '../domain/message-params/actions.ts';
 import type { PlanEffects } from '../domain/plan/effects.ts';
 import type { PlannedProcedure, ProcedureRequest } from '../domain/message-params/operations.ts';
 import type { RunType } from '../domain/enums/operation-names.ts';
+import type { RemediationStepParams } from '../domain/message-params/actions.ts';
 
 type PlanPart<N extends RunType, Part> = (context: PlannerContext, request: ProcedureRequest<N>) => Part;
 
@@ -77,8 +77,8 @@ export interface ProcedureRules<N extends RunType> {
   readonly canAutoSelect?: (context: PlannerContext) => boolean;
   /** The request may have `--to`. */
   readonly acceptsTarget?: true;
-  /** Returns the equivalent manual commands, or null if there are none. Requires that there are no blockers. */
-  readonly manualCommands?: (context: PlannerContext) => ManualCommandParams | null;
+  /** Returns the equivalent in shell commands, or null if there is none. Requires that there are no blockers. */
+  readonly manualStep?: (context: PlannerContext) => RemediationStepParams | null;
   /** Returns steps that the members must allow even while the request has blockers. */
   readonly preliminaryStages?: (context: PlannerContext) => readonly StageDraft[];
 }

@@ -1,5 +1,5 @@
 /** Shell commands that findings tell the operator to run on a member. */
-import type { Fence, MemberFence } from '../domain/message-params/actions.ts';
+import type { Fence, MemberFence, CountUpdateParams } from '../domain/message-params/actions.ts';
 import { listTruncated } from './grammar.ts';
 export const START_LXD_COMMAND = 'sudo systemctl start --no-block snap.lxd.daemon.unix.socket snap.lxd.daemon.service';
 export const RESET_AND_START_LXD_COMMAND = `sudo systemctl reset-failed snap.lxd.daemon.service && ${START_LXD_COMMAND}`;
@@ -64,4 +64,23 @@ export function formatFenceChoice(fence: Fence | null): string {
 
 export function buildRefreshCommand(revision: string | null, isDevmode: boolean): string {
   return `sudo snap refresh lxd --no-wait --revision=${revision ?? 'N'}${isDevmode ? ' --devmode' : ''}`;
+}
+
+/** The command that sets the healing threshold. It must be run on an online member. */
+export function buildHealingCommand(thresholdS: number): string {
+  return `lxc config set cluster.healing_threshold ${thresholdS}`;
+}
+
+export function buildSqlCommand(statement: CountUpdateParams): string {
+  return `sudo lxd sql global "${buildUpdateStatement(statement)}"`;
+}
+
+/**
+ * Builds the UPDATE statement. Unlike a patch file it has no deadline guard, because the operator runs it immediately.
+ */
+function buildUpdateStatement({ target, schema, rowIds, oldCounts }: CountUpdateParams): string {
+  return (
+    `UPDATE nodes SET api_extensions=${target} WHERE schema=${schema} ` +
+    `AND id IN (${rowIds.join(',')}) AND api_extensions IN (${oldCounts.join(',')})`
+  );
 }

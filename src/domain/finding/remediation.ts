@@ -3,12 +3,7 @@
  * decides how the command is displayed on each platform.
  */
 import type { ClusterName, MemberName } from '../common/ids.ts';
-import type {
-  CommandName,
-  ManualCommandParams,
-  NextCommand,
-  RemediationStepParams,
-} from '../message-params/actions.ts';
+import type { CommandName, NextCommand, RemediationStepParams } from '../message-params/actions.ts';
 import type { AccessProblem } from '../message-params/member-access.ts';
 
 export interface Remediation<Action = string> {
@@ -18,7 +13,7 @@ export interface Remediation<Action = string> {
   /** The steps that must be done before `act`, because they establish what it needs. */
   readonly first?: readonly RemediationStepParams[];
   /** Set if `command` would be refused because the cluster is read-only. `byHand` has the same effect. */
-  readonly readOnly?: { readonly problem: AccessProblem<'read-only'>; readonly byHand: ManualCommandParams | null };
+  readonly readOnly?: { readonly problem: AccessProblem<'read-only'>; readonly byHand: RemediationStepParams | null };
   readonly operation?: NamedOperation;
 }
 

@@ -116,6 +116,8 @@ export interface RemediationStepParams {
   readonly members: readonly MemberName[];
   /** In the order in which to run them. */
   readonly commands: readonly MemberCommand[];
+  /** Where a change of version leads. Without a known revision for every member, the step has no commands. */
+  readonly move?: VersionMove;
 }
 
 export type ActionParams =
@@ -123,11 +125,19 @@ export type ActionParams =
   | { readonly of: 'step'; readonly step: RemediationStepParams }
   | { readonly of: 'follow-run'; readonly run: ActiveRun }
   /** `byHand`: the manual equivalent of the suggested strategy, or null if the strategy is more than a few commands. */
-  | { readonly of: 'safe-now'; readonly byHand: ManualCommandParams | null }
+  | { readonly of: 'safe-now'; readonly byHand: RemediationStepParams | null }
   | { readonly of: 'ask-again' | 'nothing' | 'keep-running' | 'other-plan' }
   /** Actions that refer the user to `explain`, by what to look for in its output. */
   | { readonly of: 'see-why' | 'see-measurement' | 'see-member' | 'decide-version' }
-  | { readonly of: 'by-hand'; readonly does: ManualCommandParams }
+  | { readonly of: 'bring-back'; readonly member: MemberName }
+  /** End another installation's run, which locks the cluster until `until` (epoch ms). */
+  | {
+      readonly of: 'end-other-run';
+      readonly installation: string;
+      readonly run: string;
+      readonly until: number;
+      readonly cluster: ClusterName;
+    }
   | { readonly of: 'read-log'; readonly members: readonly MemberName[] }
   | { readonly of: 'grant-access'; readonly problems: readonly AccessProblem[] }
   | { readonly of: 'chore'; readonly chore: ManualTask };
@@ -150,32 +160,16 @@ export interface ManualRefreshParams {
   readonly isDevmode: boolean;
 }
 
-export type ManualCommandParams =
-  /** Refresh these members to `version`. `roll-back` returns them to the track of the other members. */
-  | {
-      readonly of: 'roll-forward' | 'roll-back';
-      readonly members: readonly MemberName[];
-      readonly version: string;
-      readonly refreshes: readonly ManualRefreshParams[];
-    }
-  | {
-      readonly of: 'sql';
-      readonly member: MemberName;
-      /** Whether the SQL statements must be run before any other recovery step. */
-      readonly isFirst: boolean;
-      readonly statements: readonly CountUpdateParams[];
-    }
-  | { readonly of: 'remove-dead'; readonly dead: MemberName; readonly serving: MemberName }
-  /** `isReset`: a unit has failed, and systemd will not start it until its failure count is reset. */
-  | { readonly of: 'start'; readonly members: readonly MemberName[]; readonly isReset: boolean }
-  /** End another installation's run, which locks the cluster until `until` (epoch ms). */
-  | {
-      readonly of: 'end-other-run';
-      readonly installation: string;
-      readonly run: string;
-      readonly until: number;
-      readonly cluster: ClusterName;
-    };
+/**
+ * Refresh these members to `version`. `roll-back` returns them to the track of the other members. Refusals store this
+ * value, so fields may only be added.
+ */
+export interface VersionMove {
+  readonly of: 'roll-forward' | 'roll-back';
+  readonly members: readonly MemberName[];
+  readonly version: string;
+  readonly refreshes: readonly ManualRefreshParams[];
+}
 
 export type CommandName = 'status' | 'explain' | 'recover' | 'check' | 'doctor' | 'upgrade' | Operation;
 

@@ -2,7 +2,7 @@
 import type { MemberName, ClusterName } from '../common/ids.ts';
 import type { FindingTitleData } from './finding-params.ts';
 import type { NodeRow, LockFacts } from '../observation/observation.ts';
-import type { ManualCommandParams } from './actions.ts';
+import type { VersionMove } from './actions.ts';
 import type { AccessRefusals } from './member-access.ts';
 import type { CertificateRefusals } from './certificate.ts';
 import type { EvacuationRefusals } from './evacuation.ts';
@@ -224,7 +224,7 @@ export interface VersionRefusals {
   };
   'rows-latent': WithMembers;
   'wait-for-others': WithMembers & { readonly areOthersHigher: boolean };
-  'roll-forward': { readonly byHand: ManualCommandParams };
+  'roll-forward': { readonly byHand: VersionMove };
   'another-runs': WithMembers;
   'database-newer': { readonly schema: number; readonly known: number };
   'rows-contradict': { readonly schema: number };

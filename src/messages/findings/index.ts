@@ -6,9 +6,8 @@ import type { Finding } from '../../domain/finding/finding.ts';
 import type { NextCommand } from '../../domain/message-params/actions.ts';
 import type { FindingData, FindingTitleData } from '../../domain/message-params/finding-params.ts';
 import { formatAction } from '../actions.ts';
-import { formatManualFix } from '../manual-fixes.ts';
 import { formatAccessFixes } from '../member-access.ts';
-import { formatOperationLead, withPrerequisites } from '../remediation-steps.ts';
+import { formatOperationLead, withPrerequisites, formatStepWithCommands } from '../remediation-steps.ts';
 import { CERTIFICATE_FINDING_MESSAGES } from './certificates.ts';
 import { RESOURCE_FINDING_MESSAGES } from './resources.ts';
 import { DAEMON_FINDING_MESSAGES } from './daemon.ts';
@@ -91,7 +90,7 @@ export function formatRemediation(
     return richText`${step}. ${follow(formatOperationLead(operation), operation.command)}`;
   if (way.readOnly === undefined) return step;
   const { problem, byHand } = way.readOnly;
-  const manual = byHand === null ? '' : richText`. Or do it manually. ${formatManualFix(byHand)}`;
+  const manual = byHand === null ? '' : richText`. Or do it manually. ${formatStepWithCommands(byHand)}`;
   return richText`${problem.cluster} is read-only, so Lockstep cannot change it yet. ${formatAccessFixes([problem])} ${step}${manual}`;
 }
 

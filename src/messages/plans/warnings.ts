@@ -2,9 +2,9 @@
 import type { MemberAutostart } from '../../domain/plan/effects.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
 import type { PlanWarningParams } from '../../domain/message-params/plan.ts';
-import { buildHealingCommand } from '../manual-fixes.ts';
 import { listAll } from '../../text/grammar.ts';
 import { formatUnknownCode } from '../../text/unknown-code.ts';
+import { buildHealingCommand } from '../../text/shell-commands.ts';
 
 export function formatPlanWarning({ cluster, starts }: Plan, warning: PlanWarningParams): string {
   switch (warning.code) {

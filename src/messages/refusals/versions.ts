@@ -1,9 +1,8 @@
 /** Messages for refusals caused by the installed, running or recorded LXD versions. */
-import { richTextToString } from '../../domain/common/rich-text.ts';
 import type { VersionRefusals } from '../../domain/message-params/refusal-params.ts';
-import { formatManualFix } from '../manual-fixes.ts';
 import { listAll, inflect } from '../../text/grammar.ts';
 import type { RefusalMessages } from '../../text/refusal-messages.ts';
+import { formatVersionMove } from '../remediation-steps.ts';
 
 export const VERSION_REFUSALS: RefusalMessages<keyof VersionRefusals> = {
   'count-unmeasured': ({ members }) =>
@@ -25,7 +24,7 @@ export const VERSION_REFUSALS: RefusalMessages<keyof VersionRefusals> = {
     `The API extension count recorded for ${listAll(members)} does not match the running daemon. LXD looks healthy now but will get stuck on its next restart.`,
   'wait-for-others': ({ members, areOthersHigher }) =>
     `${listAll(members)} ${inflect(members.length, 'is', 'are')} waiting for the other members, because ${areOthersHigher ? 'those have a newer LXD version' : 'an upgrade was started but not finished'}.`,
-  'roll-forward': ({ byHand }) => `${richTextToString(formatManualFix(byHand))}.`,
+  'roll-forward': ({ byHand }) => `${formatVersionMove(byHand)}.`,
   'another-runs': ({ members }) => `The running LXD binary on ${listAll(members)} differs from the installed one.`,
   'database-newer': ({ schema, known }) =>
     `The cluster database has schema ${schema}, but this LXD supports only schema ${known} and cannot use it. The only fix is to upgrade.`,

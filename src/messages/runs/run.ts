@@ -19,7 +19,6 @@ import type { Run } from '../../domain/run/run.ts';
 import { getEntryPayloads } from '../../domain/run/legacy-timeline-text.ts';
 import { BREAK_GLASS_PREFIX, type TimelineEntry } from '../../domain/timeline/timeline.ts';
 import { formatAccessDenied, formatValidApprovalCount } from '../access.ts';
-import { buildHealingCommand } from '../manual-fixes.ts';
 import { clockTime, shortTime, formatStrategyName } from '../cards/values.ts';
 import { formatUnfinishedRecovery } from '../../procedures/recover-quorum/messages.ts';
 import { formatPlanChange, formatPlanMismatch } from '../plan-changes.ts';
@@ -32,6 +31,7 @@ import { isOperation } from '../../domain/enums/operation-names.ts';
 import { formatRequestCommand } from '../../domain/message-params/operations.ts';
 import { formatLeftChange } from './changes.ts';
 import { formatTransferLeftovers } from './transfer.ts';
+import { buildHealingCommand } from '../../text/shell-commands.ts';
 
 export function formatRunEvents(payload: readonly RunEvent[]): string {
   return payload

@@ -3,9 +3,9 @@ import type { Finding, FindingRemediation } from '../../domain/finding/finding.t
 import { unblocksRuns, type RemediationStep } from '../../domain/finding/remediation-step.ts';
 import type { ActiveRun } from '../../domain/message-params/actions.ts';
 import { type ClusterAccess, isReadOnly } from '../../domain/policy/member-access.ts';
-import { buildPlannerContext, type StrategyInput } from '../../procedures/shared/planner-context.ts';
+import type { StrategyInput } from '../../procedures/shared/planner-context.ts';
 import { withReadOnlyAdvice } from '../access.ts';
-import { draftManualCommands, suggestsRecovery } from './resolve-remediation.ts';
+import { suggestsRecovery } from './recovery-steps.ts';
 import type { Triage } from '../../domain/diagnosis/types.ts';
 
 interface Snapshot extends Pick<StrategyInput, 'observation' | 'releases'> {
@@ -49,9 +49,7 @@ export function adaptAdvice(snapshot: Snapshot, run: ActiveRun | null): Triage {
     const { way } = adaptFinding({ ...finding, way: step.way });
     if (way === followRun) return { ...step, action: 'follow-run', lockstep: null, way };
     if (way.readOnly === undefined) return step;
-    const { byHand } = way.readOnly;
-    const context = buildPlannerContext({ ...snapshot, instances: 'keep', confirmStop: null, run: null });
-    const commands = byHand === null ? [] : draftManualCommands(context, byHand).commands;
+    const commands = way.readOnly.byHand?.commands ?? [];
     return { ...step, way, commands, lockstep: null, isManual: commands.length === 0 };
   };
   return {

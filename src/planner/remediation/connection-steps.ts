@@ -6,7 +6,6 @@ import type { MemberCommand } from '../../domain/message-params/actions.ts';
 import type { DialErrorKind, FindingData } from '../../domain/message-params/finding-params.ts';
 import { inPhase, type PlannerContext } from '../../procedures/shared/planner-context.ts';
 import {
-  runOn,
   buildRestartCommands,
   draftFix,
   draftManual,
@@ -18,6 +17,7 @@ import {
 } from './step-drafts.ts';
 import { listLiving, isRewritten } from '../../domain/cluster/history.ts';
 import { findHealingThreshold, isHealingUnknown, listHealingRisks } from '../../procedures/shared/healing.ts';
+import { runOn } from '../../procedures/shared/manual-commands.ts';
 
 export function draftQuorumRepair(
   { members, says }: FindingData<'quorum-lost'>,

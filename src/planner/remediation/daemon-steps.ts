@@ -4,17 +4,17 @@ import type { MemberName } from '../../domain/common/ids.ts';
 import type { Finding } from '../../domain/finding/finding.ts';
 import type { FailureLine, FindingData } from '../../domain/message-params/finding-params.ts';
 import { inPhase, type PlannerContext } from '../../procedures/shared/planner-context.ts';
-import { draftRecovery, isRecoveryPlannable, suggestsRecovery } from './resolve-remediation.ts';
+import { draftRecovery, isRecoveryPlannable, suggestsRecovery } from './recovery-steps.ts';
 import {
   buildStartCommands,
   draftFix,
   draftManual,
   draftStart,
   draftSymptom,
-  runOn,
   type StepDraft,
   withOwnInstructions,
 } from './step-drafts.ts';
+import { runOn } from '../../procedures/shared/manual-commands.ts';
 
 export function draftDaemonDown(
   data: FindingData<'daemon-down'>,

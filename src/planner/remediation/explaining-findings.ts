@@ -4,7 +4,7 @@
  */
 import type { RefusalCode } from '../../domain/enums/refusal-codes.ts';
 import type { FindingKind } from '../../domain/finding/finding-kinds.ts';
-import type { Finding, FindingRemediation } from '../../domain/finding/finding.ts';
+import type { Finding } from '../../domain/finding/finding.ts';
 import type { PlannerContext } from '../../procedures/shared/planner-context.ts';
 
 const FINDINGS_BY_REFUSAL: Readonly<Partial<Record<RefusalCode, readonly FindingKind[]>>> = {
@@ -70,8 +70,4 @@ export function findExplainingFinding({ input }: PlannerContext, code: RefusalCo
 /** Suggesting `recover` or `explain` after a refused recovery would send the user in a circle. */
 function isCircularCommand(command: string | undefined): boolean {
   return command === 'recover' || command === 'explain';
-}
-
-export function findDiagnosedRemediation(context: PlannerContext, code: RefusalCode): FindingRemediation | null {
-  return findExplainingFinding(context, code)?.way ?? null;
 }

@@ -7,7 +7,6 @@ import type { FindingKind } from '../../domain/finding/finding-kinds.ts';
 import type { Finding } from '../../domain/finding/finding.ts';
 import type { MemberFence, Inspection, ShellCommand } from '../../domain/message-params/actions.ts';
 import type { FindingData } from '../../domain/message-params/finding-params.ts';
-import { buildManualUnlock } from '../../procedures/shared/guard-members.ts';
 import { type PlannerContext } from '../../procedures/shared/planner-context.ts';
 import { draftCertificateCopy, draftLinkRepair, draftQuorumRepair, withoutUnsafeStart } from './connection-steps.ts';
 import {
@@ -18,7 +17,7 @@ import {
   draftStoppingDaemon,
   draftUnitRepair,
 } from './daemon-steps.ts';
-import { draftRecovery, suggestsRecovery } from './resolve-remediation.ts';
+import { draftRecovery, suggestsRecovery } from './recovery-steps.ts';
 import {
   draftAbortChanges,
   draftFix,
@@ -26,11 +25,11 @@ import {
   draftRestart,
   draftStart,
   draftSymptom,
-  runOn,
   type StepDraft,
-  withManualFix,
   withOwnInstructions,
+  draftUnlock,
 } from './step-drafts.ts';
+import { runOn } from '../../procedures/shared/manual-commands.ts';
 
 type StepRule<K extends FindingKind = FindingKind> = (
   data: FindingData<K>,
@@ -114,9 +113,7 @@ const STEP_RULES: { readonly [K in FindingKind]: StepRule<K> } = {
   'recovery-tarball': manual('remove-leftover'),
   'lxd-debug': manual('remove-leftover'),
   'extension-bump-env': manual('remove-leftover'),
-  'held-elsewhere': ({ members }, context) => [
-    withManualFix(context, draftManual('release-lock', members), buildManualUnlock(context)),
-  ],
+  'held-elsewhere': ({ members }, context) => [draftUnlock(context, members) ?? draftManual('release-lock', members)],
   'marker-unreadable': manual('release-lock'),
 
   'inventory-mismatch': manual('edit-configuration'),

@@ -7,7 +7,7 @@ import { findRequiredStep } from '../../domain/finding/remediation-step.ts';
 import type { PlannerContext } from '../../procedures/shared/planner-context.ts';
 import type { Reason } from '../../procedures/shared/reasons.ts';
 import type { RefusalRemediation } from '../planner-result.ts';
-import { type RefusalDetails, selectGuardRemediation } from './guard-remediation.ts';
+import { type RefusalDetails, draftGuardStep } from './guard-steps.ts';
 import { diagnose } from '../triage.ts';
 
 /** Refusals that a different request or target avoids. No finding reports them, so the list has no step for them. */
@@ -33,10 +33,10 @@ export function selectRefusalRemediation(context: PlannerContext, details: Refus
   const isAboutRequest = details.reasons.every(
     ({ code, says }) => ABOUT_THE_REQUEST.has(code) || ABOUT_THE_TARGET.has(says.of),
   );
-  if (isAboutRequest) return selectGuardRemediation(context, details);
+  if (isAboutRequest) return draftGuardStep(context, details).way;
   const { remediation: list } = diagnose(context.input.observation, context.input.releases);
   const first = findRequiredStep(list);
-  // If the step is the recommended recovery, the guards' remediation is the same one and also names its strategy.
+  // If the step is the recommended recovery, the guards' step is the same one and also names its strategy.
   const useGuards = first === null || (first.action === 'recover' && details.possible !== null);
-  return { ...(useGuards ? selectGuardRemediation(context, details) : first.way), list };
+  return { ...(useGuards ? draftGuardStep(context, details) : first).way, list };
 }

@@ -5,15 +5,16 @@ import type { Finding, FindingRemediation } from '../../domain/finding/finding.t
 import { buildNextCommand } from '../../domain/finding/remediation.ts';
 import type {
   Inspection,
-  ManualCommandParams,
   MemberCommand,
   NextCommand,
   RemediationStepParams,
-  ShellCommand,
+  ActionParams,
 } from '../../domain/message-params/actions.ts';
 import type { PlannerContext } from '../../procedures/shared/planner-context.ts';
 import { listActiveChanges } from './step-needs.ts';
 import { isNewChange } from '../../domain/diagnosis/snap-changes.ts';
+import { buildManualUnlock } from '../../procedures/shared/guard-members.ts';
+import { runOn } from '../../procedures/shared/manual-commands.ts';
 
 export interface StepDraft extends RemediationStepParams {
   readonly isManual: boolean;
@@ -28,10 +29,6 @@ export interface StepDraft extends RemediationStepParams {
   readonly isOptional?: boolean;
   /** If another finding drafts the same step, these instructions are the more specific ones. */
   readonly isPreferred?: true;
-}
-
-export function runOn(members: readonly MemberName[], ...commands: readonly ShellCommand[]): readonly MemberCommand[] {
-  return commands.flatMap((run) => members.map((member) => ({ member, run })));
 }
 
 /** Drafts a step that its commands complete. */
@@ -53,21 +50,19 @@ export function draftSymptom(members: readonly MemberName[]): StepDraft {
   return { ...draftManual('investigate', members), isSymptom: true };
 }
 
-/** Makes the step's title and commands its instructions. */
-export function withOwnInstructions({ input }: PlannerContext, draft: StepDraft): StepDraft {
-  const { action, members, commands } = draft;
-  const act = { of: 'step', step: { action, members, commands } } as const;
-  return { ...draft, way: { act, command: buildNextCommand('status', input.cluster.name) } };
+/** A step with instructions of its own. */
+export interface InstructedStep extends StepDraft {
+  readonly way: FindingRemediation;
 }
 
-/** Makes a manual fix the step's instructions, if there is one. */
-export function withManualFix(
-  { input }: PlannerContext,
-  draft: StepDraft,
-  does: ManualCommandParams | null,
-): StepDraft {
-  const command = buildNextCommand('status', input.cluster.name);
-  return does === null ? draft : { ...draft, way: { act: { of: 'by-hand', does }, command } };
+/** Gives the step instructions that end with `status`. By default, they are its title and commands. */
+export function withOwnInstructions({ input }: PlannerContext, draft: StepDraft, act?: ActionParams): InstructedStep {
+  const { action, members, commands, move } = draft;
+  const step = { action, members, commands, ...(move && { move }) };
+  return {
+    ...draft,
+    way: { act: act ?? { of: 'step', step }, command: buildNextCommand('status', input.cluster.name) },
+  };
 }
 
 export function buildStartCommands(context: PlannerContext, members: readonly MemberName[]): readonly MemberCommand[] {
@@ -129,3 +124,9 @@ export function draftAbortChanges(context: PlannerContext, members: readonly Mem
 
 /** A change in any other status is already being undone. */
 const ABORTABLE: ReadonlySet<string> = new Set(['Do', 'Doing']);
+
+/** Returns null if no other installation has locked the cluster. */
+export function draftUnlock(context: PlannerContext, members: readonly MemberName[]): InstructedStep | null {
+  const act = buildManualUnlock(context);
+  return act === null ? null : withOwnInstructions(context, draftManual('release-lock', members), act);
+}

@@ -22,7 +22,7 @@ export const alignRevision: ProcedureRules<'align-revision'> = {
   stages: (context) => buildVersionChangeStages(context, requireVersionChange(context)),
   targets: (context) => buildVersionChangeTargets(context, requireVersionChange(context)),
   effects: (context) => buildVersionChangeEffects(context, requireVersionChange(context)),
-  manualCommands: buildManualRollForward,
+  manualStep: buildManualRollForward,
 };
 
 function findAlignRevisionBlockers(context: PlannerContext): readonly Reason[] {

@@ -43,7 +43,7 @@ export const sqlLive: ProcedureRules<'sql-live'> = {
   effects: buildSqlLiveEffects,
   // A daemon that stays online starts no instances.
   startedMembers: ({ reached }) => reached.filter(({ phase }) => phase !== 'serving'),
-  manualCommands: buildManualSql,
+  manualStep: buildManualSql,
 };
 
 function buildSqlLiveEffects(context: PlannerContext): PlanEffects {

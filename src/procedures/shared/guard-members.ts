@@ -5,10 +5,10 @@
  */
 import { findForeignLock } from '../../domain/diagnosis/lock-files.ts';
 import { isUnprivileged } from '../../domain/diagnosis/member-program.ts';
-import type { ManualCommandParams } from '../../domain/message-params/actions.ts';
 import type { NodeRow } from '../../domain/observation/observation.ts';
 import { refuseMembersIf, refuseIf, type Reason } from './reasons.ts';
 import type { PlannerContext, ReachedMember } from './planner-context.ts';
+import type { ActionParams } from '../../domain/message-params/actions.ts';
 
 export function guardMembers(context: PlannerContext): readonly Reason[] {
   return [
@@ -153,7 +153,7 @@ function guardForeignLocks(context: PlannerContext): readonly Reason[] {
   ];
 }
 
-export function buildManualUnlock(context: PlannerContext): ManualCommandParams | null {
+export function buildManualUnlock(context: PlannerContext): ActionParams | null {
   const locks = listForeignLocks(context);
   const [first] = locks;
   if (first === undefined) return null;

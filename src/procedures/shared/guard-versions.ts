@@ -7,10 +7,10 @@ import type { NodeRow } from '../../domain/observation/observation.ts';
 import { type Release, type Track, findTrack } from '../../domain/observation/release.ts';
 import type { RefusalParams } from '../../domain/message-params/refusal-params.ts';
 import { groupBy } from './builds.ts';
-import { buildManualRollForward } from './manual-commands.ts';
 import { listLatentSkewRows } from './live-rows.ts';
 import { refuseMembersIf, refuseIf, type Reason } from './reasons.ts';
 import { inPhase, isSameBinary, type PlannerContext, type ReachedMember } from './planner-context.ts';
+import { findRollForward } from './manual-commands.ts';
 
 export function guardVersions(context: PlannerContext): readonly Reason[] {
   return [
@@ -86,7 +86,7 @@ export function guardLatentSkew(context: PlannerContext): readonly Reason[] {
  * is always allowed and needs no SQL.
  */
 export function guardRollForward(context: PlannerContext): readonly Reason[] {
-  const forward = context.binary === null ? buildManualRollForward(context) : null;
+  const forward = context.binary === null ? findRollForward(context) : null;
   if (forward === null) return [];
   const highest = Math.max(...context.reached.map(({ installed }) => installed?.extensions ?? 0));
   const waiting = inPhase(context, 'waiting');

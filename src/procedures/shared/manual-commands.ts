@@ -3,19 +3,35 @@
  * they apply.
  */
 import { memberNames } from '../../domain/diagnosis/rule-helpers.ts';
-import type { ManualCommandParams, ManualRefreshParams } from '../../domain/message-params/actions.ts';
+import type {
+  ManualRefreshParams,
+  MemberCommand,
+  RemediationStepParams,
+  ShellCommand,
+  VersionMove,
+} from '../../domain/message-params/actions.ts';
 import { groupBy, findNewestBuild, findClusterTrack, isOffTrack, type Build } from './builds.ts';
-import { listLatentSkewRows, buildLiveStatements, requireLiveWriter } from './live-rows.ts';
-import { inPhase, type PlannerContext, type ReachedMember } from './planner-context.ts';
+import { buildLiveStatements, requireLiveWriter } from './live-rows.ts';
+import type { PlannerContext, ReachedMember } from './planner-context.ts';
+import type { MemberName } from '../../domain/common/ids.ts';
 
 export function isDevmode(members: readonly ReachedMember[]): boolean {
   return members.some(({ facts }) => facts.snap?.devmode === true);
 }
 
-/**
- * Builds the commands that upgrade every older member to the newest build. LXD always allows this, and it needs no SQL.
- */
-export function buildManualRollForward(context: PlannerContext): ManualCommandParams | null {
+export function buildManualRollForward(context: PlannerContext): RemediationStepParams | null {
+  const move = findRollForward(context);
+  if (move === null) return null;
+  const commands = move.refreshes.flatMap(({ members, revision, ...snap }) =>
+    revision === null ? [] : runOn(members, { of: 'refresh', revision, isDevmode: snap.isDevmode }),
+  );
+  // Refreshing only the members whose revision is known would leave the versions mixed.
+  const isComplete = commands.length === move.members.length;
+  return { action: 'change-version', members: move.members, commands: isComplete ? commands : [], move };
+}
+
+/** Finds how to upgrade every older member to the newest build. LXD always allows this, and it needs no SQL. */
+export function findRollForward(context: PlannerContext): VersionMove | null {
   const newest = findNewestBuild(context);
   if (newest === null) return null;
   const clusterTrack = findClusterTrack(context);
@@ -43,28 +59,12 @@ function buildRefreshCommands(members: readonly ReachedMember[], { version, revi
  * Builds the statements that `sql-live` would run, on the same member. Throws if no online member can read the live
  * database.
  */
-export function buildManualSql(context: PlannerContext): ManualCommandParams {
-  const { member } = requireLiveWriter(context);
-  return {
-    of: 'sql',
-    member,
-    isFirst: listLatentSkewRows(context).length > 0,
-    statements: buildLiveStatements(context, 0),
-  };
+export function buildManualSql(context: PlannerContext): RemediationStepParams {
+  const members = [requireLiveWriter(context).member];
+  const statements = buildLiveStatements(context, 0).map((statement) => ({ of: 'sql', statement }) as const);
+  return { action: 'correct-counts', members, commands: runOn(members, ...statements) };
 }
 
-/** Builds the command that removes a single dead member through LXD itself, which requires an online member. */
-export function buildManualMemberRemoval(context: PlannerContext): ManualCommandParams | null {
-  const serving = inPhase(context, 'serving')[0];
-  const unreached = context.members.filter(({ facts }) => facts === null);
-  const [only] = unreached;
-  if (serving === undefined || only === undefined || unreached.length > 1) return null;
-  return { of: 'remove-dead', dead: only.member, serving: serving.member };
-}
-
-export function buildManualStart(context: PlannerContext): ManualCommandParams | null {
-  const stopped = inPhase(context, 'stopped');
-  if (stopped.length === 0) return null;
-  const isReset = stopped.some(({ facts }) => facts.unit?.activeState === 'failed');
-  return { of: 'start', members: memberNames(stopped), isReset };
+export function runOn(members: readonly MemberName[], ...commands: readonly ShellCommand[]): readonly MemberCommand[] {
+  return commands.flatMap((run) => members.map((member) => ({ member, run })));
 }
