@@ -17,9 +17,14 @@ import { RESTART_MESSAGES, RESTART_REFUSALS } from './restart/messages.ts';
 import { REBOOT_MESSAGES } from './reboot/messages.ts';
 import { RECOVER_QUORUM_MESSAGES, RECOVER_QUORUM_REASONS, RECOVER_QUORUM_REFUSALS } from './recover-quorum/messages.ts';
 import { RESYNC_MESSAGES, RESYNC_REFUSALS } from './resync/messages.ts';
-import { DEAD_ROW_REFUSALS, ROLLBACK_REFUSALS, STRATEGY_REFUSALS } from './recover/refusal-messages.ts';
 import { EVACUATION_REFUSALS, NEWER_OPERATION_MESSAGES } from './shared/messages.ts';
-import { RECOVERY_MESSAGES, STRATEGY_MESSAGES } from './recover/messages.ts';
+import {
+  RECOVERY_MESSAGES,
+  STRATEGY_MESSAGES,
+  DEAD_ROW_REFUSALS,
+  ROLLBACK_REFUSALS,
+  STRATEGY_REFUSALS,
+} from './recover/messages.ts';
 import { RECOVERY_RULES } from './recover/rules.ts';
 import type { Recovery } from '../domain/enums/strategy-names.ts';
 import type { RunType } from '../domain/enums/operation-names.ts';

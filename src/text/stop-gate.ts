@@ -137,7 +137,7 @@ export function formatInstance({ project, name }: InstanceRef): string {
   return project === 'default' ? name : `${project}/${name}`;
 }
 
-function listInstances(instances: readonly InstanceRef[]): string {
+export function listInstances(instances: readonly InstanceRef[]): string {
   return listTruncated(instances.map(formatInstance));
 }
 

@@ -4,7 +4,7 @@
  * all. The chain continues from the file's last hash, which a new entry records, so the archive and the database can
  * still be verified as one chain.
  */
-import { closeSync, fsyncSync, mkdirSync, openSync, renameSync, rmSync } from 'node:fs';
+import { mkdirSync, renameSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import type { IncidentId, RunId } from '../../domain/common/ids.ts';
@@ -14,7 +14,7 @@ import type { NewTimelineEntry } from '../../domain/timeline/timeline.ts';
 import { formatRunEvents } from '../../messages/runs/run.ts';
 import { createArchiveFile } from './archive-file.ts';
 import type { Connection } from './connection.ts';
-import type { DataFiles } from './data-files.ts';
+import { type DataFiles, syncPath } from './data-files.ts';
 import { findIncidentRow } from './incidents.ts';
 import { findRunRow } from './run-rows.ts';
 import { ACTIVE_RUN_CONDITION, countRuns, saveArchivedCounts } from './runs.ts';
@@ -76,7 +76,7 @@ export async function archiveTimeline(
     const written = await writeArchive(connection, tempPath, range);
     if (written.kind === 'broken') return written;
     renameSync(tempPath, path);
-    syncDirectory(dirname(path));
+    syncPath(dirname(path));
     const { last, sha256 } = written;
     const isDone = connection.commit(() => {
       // Abort if the range of entries to archive changed while the archive file was written, for example because a user
@@ -236,13 +236,4 @@ function buildArchiveNote(payload: RunEvent<'archived'>, now: number): NewTimeli
     evidence: null,
     says: [payload],
   };
-}
-
-function syncDirectory(path: string): void {
-  const descriptor = openSync(path, 'r');
-  try {
-    fsyncSync(descriptor);
-  } finally {
-    closeSync(descriptor);
-  }
 }

@@ -3,7 +3,17 @@
  * existing file, because closing any descriptor of a file releases all of the process's POSIX locks on it, including
  * SQLite's.
  */
-import { accessSync, chmodSync, closeSync, constants, mkdirSync, openSync, readdirSync, statSync } from 'node:fs';
+import {
+  accessSync,
+  chmodSync,
+  closeSync,
+  fsyncSync,
+  constants,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  statSync,
+} from 'node:fs';
 import { lchownSync, lstatSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -75,5 +85,14 @@ export function chownToDirectoryOwner({ directory, ...files }: DataFiles, ...ext
     if (entry === undefined || entry.uid === uid) continue;
     // Skip hard links: the data directory's owner could have planted one to gain ownership of another file.
     if (entry.isDirectory() || (entry.isFile() && entry.nlink === 1)) lchownSync(path, uid, gid);
+  }
+}
+
+export function syncPath(path: string): void {
+  const descriptor = openSync(path, 'r');
+  try {
+    fsyncSync(descriptor);
+  } finally {
+    closeSync(descriptor);
   }
 }

@@ -1,13 +1,13 @@
 /** Creates and checks single-file backups of the database while Lockstep is running. `restore.ts` restores them. */
 import { randomBytes } from 'node:crypto';
-import { closeSync, existsSync, fsyncSync, openSync, renameSync, rmSync } from 'node:fs';
+import { existsSync, renameSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Problem } from '../../domain/common/problem.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
 import { BACKUP_ERRORS } from '../../messages/storage.ts';
 import { buildNoDatabaseProblem, createAudit, type Audit } from './audit.ts';
 import { openReader } from './connection.ts';
-import { getDataFiles, preparePrivateFile } from './data-files.ts';
+import { getDataFiles, preparePrivateFile, syncPath } from './data-files.ts';
 import { openDatabase } from './driver.ts';
 import { checkIntegrity } from './integrity.ts';
 import { toStorageProblem } from './sqlite-problem.ts';
@@ -75,15 +75,6 @@ export function checkBackupFile(path: string): Result<AuditResult, Problem> {
     return err(
       problem.code === 'data-corrupt' || problem.code === 'internal' ? buildInvalidBackupProblem(path) : problem,
     );
-  }
-}
-
-export function syncPath(path: string): void {
-  const descriptor = openSync(path, 'r');
-  try {
-    fsyncSync(descriptor);
-  } finally {
-    closeSync(descriptor);
   }
 }
 

@@ -12,13 +12,14 @@ import { StoreError, type Store } from '../../ports/store.ts';
 import { BACKUP_ERRORS } from '../../messages/storage.ts';
 import { createAudit } from './audit.ts';
 import { openConnection, type Connection } from './connection.ts';
-import { checkBackupFile, copyDatabase, buildInvalidBackupProblem, syncPath } from './database-backup.ts';
+import { checkBackupFile, copyDatabase, buildInvalidBackupProblem } from './database-backup.ts';
 import {
   getDataFiles,
   chownToDirectoryOwner,
   prepareDirectory,
   preparePrivateFile,
   type DataFiles,
+  syncPath,
 } from './data-files.ts';
 import { acquireDirectoryLock } from './directory-lock.ts';
 import { writeHeadFile } from './head-file.ts';

@@ -5,7 +5,7 @@ import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { MemberFacts } from '../../domain/observation/observation.ts';
 import { DISCOVERY_MESSAGES, HOST_KEY_MESSAGES, LOGIN_MESSAGES } from '../../messages/cli/init.ts';
 import type { Hint } from '../../messages/hint.ts';
-import type { AdminSsh } from './admin-ssh.ts';
+import { type AdminSsh, formatSshError } from './admin-ssh.ts';
 import type { Dialog } from './dialog.ts';
 import type { HostKey, HostKeys } from './host-keys.ts';
 import {
@@ -17,9 +17,15 @@ import {
   listHostNames,
   listMembers,
 } from './member-list.ts';
-import { probeThroughShell } from './probe.ts';
 import { createRootShells, type OpenRootShell, type RootShell } from './root-shell.ts';
 import { listCandidateRoutes, type Route } from './routes.ts';
+import { createClock } from '../../adapters/system/clock.ts';
+import { createIds } from '../../adapters/system/ids.ts';
+import { logPatterns, releaseTable } from '../../lxd/data/index.ts';
+import { parseFrame } from '../../lxd/parse/frame.ts';
+import { parseMember } from '../../lxd/parse/member.ts';
+import { buildProbeCall } from '../../lxd/probe-calls.ts';
+import { buildCallScript } from '../../lxd/program.ts';
 
 export interface DiscoveredMember {
   readonly name: string;
@@ -216,4 +222,17 @@ async function reachMember(
   discovery.dialog.print(`  ${DISCOVERY_MESSAGES.otherHost(label, route.hostName).text}`);
   const attempt = { key: next, trusted: await discovery.hostKeys.review([next.value]), routes: remaining };
   return reachMember(discovery, attempt, isMember);
+}
+
+/** Runs the probe once through the administrator's root shell. */
+async function probeThroughShell(shell: RootShell): Promise<Result<MemberFacts, string>> {
+  const clock = createClock();
+  const nonce = createIds().token().replaceAll(/\W/g, '').slice(0, 64);
+  const sentAt = clock.nowMs();
+  const output = await shell(buildCallScript(buildProbeCall({ nonce })));
+  if (output.code !== 0) return err(formatSshError(output));
+  const frame = parseFrame(output.stdout, nonce);
+  if (!frame.ok) return err(frame.error.text);
+  const context = { sentAt, receivedAt: clock.nowMs(), releases: releaseTable, patterns: logPatterns };
+  return ok(parseMember(frame.value, { ...context, knownBinaries: new Map() }).facts);
 }

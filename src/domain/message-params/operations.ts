@@ -4,13 +4,13 @@
  */
 import type { MemberName } from '../common/ids.ts';
 import type { Operation, RunType } from '../enums/operation-names.ts';
-import type { CertificateTypes } from './certificate.ts';
-import type { EvacuateTypes, RebootTypes, RestoreTypes } from './evacuation.ts';
-import type { HoldTypes } from './hold.ts';
-import type { RemoveTypes } from './removal.ts';
-import type { RecoverQuorumTypes } from './recover-quorum.ts';
-import type { RestartTypes } from './restart.ts';
-import type { ResyncTypes } from './resync.ts';
+import type { CertificateTypes, CertificateRefusals } from './certificate.ts';
+import type { EvacuateTypes, RebootTypes, RestoreTypes, EvacuationRefusals } from './evacuation.ts';
+import type { HoldTypes, HoldRefusals } from './hold.ts';
+import type { RemoveTypes, RemovalRefusals } from './removal.ts';
+import type { RecoverQuorumTypes, RecoverQuorumRefusals } from './recover-quorum.ts';
+import type { RestartTypes, RestartRefusals } from './restart.ts';
+import type { ResyncTypes, ResyncRefusals } from './resync.ts';
 import { type Strategy, isRecovery } from '../enums/strategy-names.ts';
 
 /**
@@ -29,6 +29,14 @@ interface ProcedureTypes extends Record<Strategy, { readonly options: object; re
   'renew-certificate': CertificateTypes;
   'recover-quorum': RecoverQuorumTypes;
 }
+
+export type OperationRefusals = RemovalRefusals &
+  EvacuationRefusals &
+  CertificateRefusals &
+  HoldRefusals &
+  RestartRefusals &
+  ResyncRefusals &
+  RecoverQuorumRefusals;
 
 /** The options of a command as typed: `true` for a flag. An omitted option is absent. */
 type CommandOptions = { readonly [name: string]: string | true };

@@ -4,14 +4,8 @@ import type { FindingTitleData } from './finding-params.ts';
 import type { NodeRow, LockFacts } from '../observation/observation.ts';
 import type { VersionMove } from './actions.ts';
 import type { AccessRefusals } from './member-access.ts';
-import type { CertificateRefusals } from './certificate.ts';
-import type { EvacuationRefusals } from './evacuation.ts';
-import type { HoldRefusals } from './hold.ts';
-import type { RemovalRefusals } from './removal.ts';
 import type { StopBlocker } from './stop-gate.ts';
-import type { RecoverQuorumRefusals } from './recover-quorum.ts';
-import type { RestartRefusals } from './restart.ts';
-import type { ResyncRefusals } from './resync.ts';
+import type { OperationRefusals } from './operations.ts';
 
 interface FindingRefusals {
   /**
@@ -35,13 +29,7 @@ type RefusalParamsByKind = FindingRefusals &
   StrategyRefusals &
   DeadRowRefusals &
   RollbackRefusals &
-  RemovalRefusals &
-  EvacuationRefusals &
-  CertificateRefusals &
-  HoldRefusals &
-  RestartRefusals &
-  ResyncRefusals &
-  RecoverQuorumRefusals &
+  OperationRefusals &
   UpgradeRefusals;
 
 export type RefusalParams<K extends keyof RefusalParamsByKind = keyof RefusalParamsByKind> = {

@@ -4,9 +4,8 @@ import type { MemberName } from '../common/ids.ts';
 import type { RunEvent } from '../message-params/event-payloads.ts';
 import type { Plan } from '../plan/plan.ts';
 import { listHostLeftovers } from './host-progress.ts';
-import { reportUnfinishedQuorumRecovery } from './quorum-progress.ts';
 import type { Run, StepRecord } from './run.ts';
-import { type RunStep, listRunSteps, mayHaveRun } from './steps.ts';
+import { type RunStep, listRunSteps, mayHaveRun, listAffectedMembers } from './steps.ts';
 import { isTemporary, hasChangedNothing, listStepChanges } from './step-changes.ts';
 
 type StepsOfKind = (kind: StepKind) => readonly RunStep[];
@@ -106,4 +105,23 @@ function isDone({ record }: RunStep): boolean {
 
 function wasSent({ record }: RunStep): boolean {
   return mayHaveRun(record);
+}
+
+/** Returns nothing for another kind of run, and before the first stop. */
+function reportUnfinishedQuorumRecovery(
+  run: Run,
+  { isEnding }: { readonly isEnding: boolean },
+): readonly RunEvent<'quorum-unfinished'>[] {
+  const { operation, cluster } = run.plan;
+  const steps = listRunSteps(run);
+  if (operation?.name !== 'recover-quorum') return [];
+  const stops = listAffectedMembers(run, 'stop-not-ready');
+  if (stops.length === 0) return [];
+  const changed = listAffectedMembers(run, 'rewrite-raft', 'replace-raft-log');
+  const started = steps.filter(({ call, record }) => call.kind === 'start' && record.state === 'done');
+  const stopped = stops.filter((member) => !started.some((step) => step.member === member));
+  const phase = listAffectedMembers(run, 'start').length > 0 ? 'start' : changed.length > 0 ? 'rewrite' : 'stop';
+  return [
+    { code: 'quorum-unfinished', cluster, run: run.id, dead: operation.members, phase, stopped, changed, isEnding },
+  ];
 }

@@ -188,7 +188,7 @@ function parseSlashedDate([, first, second, year]: RegExpExecArray, context: Dat
   return err({ of: 'two-days', one: toIsoDate(one.value), other: toIsoDate(other.value) });
 }
 
-function toIsoDate(at: number): string {
+export function toIsoDate(at: number): string {
   return new Date(at).toISOString().slice(0, 10);
 }
 

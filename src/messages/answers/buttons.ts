@@ -24,12 +24,12 @@ export function approveLabel(plan: Plan): string {
 }
 
 export function approveConfirm({ id, strategy, cluster, plan, state }: Run): ConfirmDialog {
-  const what =
-    plan.operation === undefined ? `strategy ${strategy}` : `"${formatRequestCommand(cluster, plan.operation)}"`;
-  const where = plan.operation === undefined ? ` on ${cluster}` : '';
-  const stops = plan.instancesStopped === 0 ? '' : ` It stops ${plural(plan.instancesStopped, 'running instance')}.`;
   // Unlike the command of an operation, the name of a strategy does not say what it does.
-  const action = plan.operation === undefined ? ` ${richTextToString(summarizePlan(plan)[0]?.[1] ?? '')}` : '';
+  const [what, where, action] =
+    plan.operation === undefined
+      ? [`strategy ${strategy}`, ` on ${cluster}`, ` ${richTextToString(summarizePlan(plan)[0]?.[1] ?? '')}`]
+      : [`"${formatRequestCommand(cluster, plan.operation)}"`, '', ''];
+  const stops = plan.instancesStopped === 0 ? '' : ` It stops ${plural(plan.instancesStopped, 'running instance')}.`;
   if (state === 'paused') {
     return {
       title: `Approve run ${id} again?`,

@@ -4,6 +4,7 @@ import { inflect, joinSentences, listTruncated } from '../../text/grammar.ts';
 import { formatDuration } from '../../text/time.ts';
 import { KILL_LXD_COMMAND, LXD_DIRECTORY, RELOAD_LXD_COMMAND } from '../../text/shell-commands.ts';
 import type { FindingMessages, FindingText } from './types.ts';
+import { toIsoDate } from '../../domain/time/parse-time.ts';
 
 const REPLACE_SERVER_CERTIFICATE =
   `create a new key pair, put its certificate into the member's entry in the trust store (lxc config trust list, lxc config trust edit FINGERPRINT), ` +
@@ -15,7 +16,7 @@ export const CERTIFICATE_FINDING_MESSAGES: FindingMessages<
   'certificate-mismatch': formatMismatch,
 
   'certificate-expiring': ({ members, says }) => ({
-    title: `${nameCertificate(members, says)} expires in ${formatDuration(says.remainingMs)} (${formatDate(says.notAfter)})`,
+    title: `${nameCertificate(members, says)} expires in ${formatDuration(says.remainingMs)} (${toIsoDate(says.notAfter)})`,
     cause: joinSentences(
       `After that date, ${describeImpact(members, says)}. LXD gives no warning of its own.`,
       says.certificate === 'cluster'
@@ -30,7 +31,7 @@ export const CERTIFICATE_FINDING_MESSAGES: FindingMessages<
   }),
 
   'certificate-expired': ({ members, says }) => ({
-    title: `${nameCertificate(members, says)} expired ${formatDuration(-says.remainingMs)} ago (${formatDate(says.notAfter)})`,
+    title: `${nameCertificate(members, says)} expired ${formatDuration(-says.remainingMs)} ago (${toIsoDate(says.notAfter)})`,
     cause:
       `Until it is replaced, ${describeImpact(members, says)}. ` +
       `Existing connections may still work, but a member that restarts does not come back. Instances keep running.`,
@@ -52,10 +53,6 @@ function describeImpact(members: readonly string[], { certificate }: Expiry): st
   return certificate === 'cluster'
     ? 'no member can open a new connection to another, so the database loses its quorum'
     : `the other members reject new connections from ${listTruncated(members)}`;
-}
-
-function formatDate(at: number): string {
-  return new Date(at).toISOString().slice(0, 10);
 }
 
 function formatMismatch({ members, says }: FindingData<'certificate-mismatch'>): FindingText {

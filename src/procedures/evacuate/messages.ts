@@ -1,9 +1,9 @@
 /** Text of the operations `evacuate` and `restore`. */
 import type { RestoreTypes, ReturningInstance } from '../../domain/message-params/evacuation.ts';
 import type { InstanceRef } from '../../domain/observation/maintenance-facts.ts';
-import { formatFates, formatInstance, formatStopBlocker } from '../../text/stop-gate.ts';
+import { formatFates, formatInstance, formatStopBlocker, listInstances } from '../../text/stop-gate.ts';
 import { lxdCommand } from '../../domain/common/rich-text.ts';
-import { TARGET_CHOICE, formatEveryFate, formatHostStageTitle, listInstances } from '../shared/messages.ts';
+import { TARGET_CHOICE, formatEveryFate, formatHostStageTitle } from '../shared/messages.ts';
 import type { ProcedureMessages } from '../procedure.ts';
 
 const API_STAYS_UP = 'None for the LXD API.';

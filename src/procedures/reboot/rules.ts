@@ -3,14 +3,13 @@
  * allow the plan are evaluated again before each evacuation and each reboot, so a member that is not back, or any other
  * that has failed, keeps the next one from starting.
  */
-import type { MemberName } from '../../domain/common/ids.ts';
+import type { MemberName, RunId } from '../../domain/common/ids.ts';
 import { memberNames } from '../../domain/diagnosis/rule-helpers.ts';
 import { findMaintenanceFacts } from '../../domain/maintenance/stop-gate.ts';
 import type { RebootTypes } from '../../domain/message-params/evacuation.ts';
 import type { OperationRequest, PlannedOperation } from '../../domain/message-params/operations.ts';
 import type { InstanceFate } from '../../domain/message-params/stop-gate.ts';
-import type { InstanceRef, MaintenanceFacts } from '../../domain/observation/maintenance-facts.ts';
-import { buildAfterRebootStages, buildBeforeRebootStages } from './ceph-ovn-stages.ts';
+import type { InstanceRef, MaintenanceFacts, OvnDatabaseName } from '../../domain/observation/maintenance-facts.ts';
 import { guardHealth } from '../shared/guard-health.ts';
 import { guardMembers } from '../shared/guard-members.ts';
 import { buildHealingWarnings, withHealingDisabled } from '../shared/healing.ts';
@@ -37,6 +36,7 @@ import {
 import type { ProcedureRules } from '../procedure.ts';
 import { toStopReason } from '../shared/stop-reasons.ts';
 import { guardStart } from '../shared/start.ts';
+import type { StepParams } from '../../domain/enums/step-kinds.ts';
 
 type RebootRequest = OperationRequest<'reboot'>;
 
@@ -229,4 +229,26 @@ function checkBootIds({ plan, observation }: VerificationInput): readonly UnmetC
   return observation.members
     .filter(({ facts }) => planned.includes(facts?.bootId ?? ''))
     .map(({ member }) => ({ code: 'operation', member, says: { of: 'same-boot', member }, lasting: true }));
+}
+
+/** Timeouts in seconds. Ceph has to copy what was written while the OSDs were down. */
+const CEPH_TIMEOUT_S = 1800;
+const OVN_TIMEOUT_S = 300;
+
+/** The stages for Ceph and OVN around the reboot of one host. There are none for a host that runs neither. */
+function buildBeforeRebootStages(member: ReachedMember, run: RunId, facts: MaintenanceFacts): readonly StageDraft[] {
+  return hasOsds(facts) ? [{ members: [member], paramsFor: () => ({ kind: 'set-noout', run }) }] : [];
+}
+
+function buildAfterRebootStages(member: ReachedMember, run: RunId, facts: MaintenanceFacts): readonly StageDraft[] {
+  const databases: readonly OvnDatabaseName[] = facts.ovn.ok ? facts.ovn.value.map(({ name }) => name) : [];
+  const steps: StepParams[] = [];
+  if (hasOsds(facts)) steps.push({ kind: 'unset-noout', run });
+  if (facts.ceph.ok && facts.ceph.value !== null) steps.push({ kind: 'await-ceph', waitS: CEPH_TIMEOUT_S });
+  if (databases.length > 0) steps.push({ kind: 'await-ovn', databases, waitS: OVN_TIMEOUT_S });
+  return steps.map((params) => ({ members: [member], paramsFor: () => params }));
+}
+
+function hasOsds({ ceph }: MaintenanceFacts): boolean {
+  return ceph.ok && ceph.value !== null && ceph.value.osds.length > 0;
 }

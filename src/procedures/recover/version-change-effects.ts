@@ -12,7 +12,7 @@ import type {
 } from '../../domain/message-params/plan.ts';
 import { findClusterTrack, isOffTrack } from '../shared/builds.ts';
 import { buildUntouchedInstances, buildCommonWarnings } from '../shared/effects.ts';
-import { listStuckMembers, type VersionChange } from '../shared/version-change.ts';
+import { listStuckMembers, type VersionChange, includesDowngrade } from '../shared/version-change.ts';
 import { inPhase, type PlannerContext, type ReachedMember } from '../shared/planner-context.ts';
 
 export function buildVersionChangeEffects(context: PlannerContext, change: VersionChange): PlanEffects {
@@ -61,10 +61,6 @@ function listIrreversibleChanges(
       ? []
       : [{ code: 'moved-rows', rows: rowsAhead.map(({ name }) => name), to: target.extensions } as const]),
   ];
-}
-
-function includesDowngrade({ changing, target }: VersionChange): boolean {
-  return changing.some(({ member }) => (member.installed?.extensions ?? 0) > target.extensions);
 }
 
 function buildRollbackOption(change: VersionChange): RollbackParams {

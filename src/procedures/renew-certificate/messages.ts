@@ -14,6 +14,7 @@ import type { RefusalMessages } from '../../text/refusal-messages.ts';
 import { formatDuration } from '../../text/time.ts';
 import { formatUnaffectedInstances } from '../shared/messages.ts';
 import type { Impact, ProcedureMessages } from '../procedure.ts';
+import { toIsoDate } from '../../domain/time/parse-time.ts';
 
 type Renewal = PlannedOperation<'renew-certificate'>;
 
@@ -40,10 +41,6 @@ export const CERTIFICATE_MESSAGES: ProcedureMessages<'renew-certificate'> = {
 
 function isRepair({ details }: Renewal): boolean {
   return details.method === 'repair';
-}
-
-function formatDate(at: number): string {
-  return new Date(at).toISOString().slice(0, 10);
 }
 
 const ROLLBACKS: Readonly<Record<RenewalMethod, string>> = {
@@ -80,7 +77,7 @@ function formatAction({ method, origin, source, members, certificate }: Certific
   const known =
     certificate === null
       ? ''
-      : ` (${certificate.fingerprint.slice(0, SHORT_FINGERPRINT_LENGTH)}, expires ${formatDate(certificate.notAfter)})`;
+      : ` (${certificate.fingerprint.slice(0, SHORT_FINGERPRINT_LENGTH)}, expires ${toIsoDate(certificate.notAfter)})`;
   if (method === 'repair')
     return `Install the cluster certificate of ${source}${known} on ${listTruncated(members)}, and restart LXD there.`;
   const pair =
@@ -105,7 +102,7 @@ function formatResult({ details }: Renewal, steps: readonly StepRecord[]): strin
   const notAfter = details.certificate?.notAfter ?? Date.parse(expires.replaceAll('~', ' '));
   return joinSentences(
     fingerprint === undefined ? 'Run "lxc info" on a member for the fingerprint.' : `Fingerprint: ${fingerprint}.`,
-    Number.isNaN(notAfter) ? null : `Expires ${formatDate(notAfter)}.`,
+    Number.isNaN(notAfter) ? null : `Expires ${toIsoDate(notAfter)}.`,
     details.method === 'repair'
       ? null
       : 'Each client that pinned the old certificate must trust this one: add lxc remotes again, and give Juju, Terraform and Prometheus the new cluster.crt. Issue new join and trust tokens for any that are unused.',

@@ -3,10 +3,9 @@ import type { Plan } from '../../domain/plan/plan.ts';
 import type { PlanStage } from '../../domain/plan/step.ts';
 import { listTruncated, inflect, plural } from '../../text/grammar.ts';
 import type { InstanceFate } from '../../domain/message-params/stop-gate.ts';
-import { formatFate, formatInstance } from '../../text/stop-gate.ts';
+import { formatFate, formatInstance, listInstances } from '../../text/stop-gate.ts';
 import type { StepKind } from '../../domain/enums/step-kinds.ts';
 import type { EvacuationRefusals } from '../../domain/message-params/evacuation.ts';
-import type { InstanceRef } from '../../domain/observation/maintenance-facts.ts';
 import type { RefusalMessages } from '../../text/refusal-messages.ts';
 import type { ProcedureMessages } from '../procedure.ts';
 import type { RunType } from '../../domain/enums/operation-names.ts';
@@ -43,10 +42,6 @@ const HOST_STAGE_TITLES: Readonly<Partial<Record<StepKind, (member: string) => s
   restore: (member) => `Restore ${member}`,
   settle: (member) => `Let ${member} settle`,
 };
-
-export function listInstances(instances: readonly InstanceRef[]): string {
-  return listTruncated(instances.map(formatInstance));
-}
 
 export const EVACUATION_REFUSALS: RefusalMessages<keyof EvacuationRefusals> = {
   'members-offline': ({ members }) => `LXD on ${listTruncated(members)} is not online or cannot read its database.`,

@@ -140,3 +140,7 @@ export function buildVersionChangeTargets(context: PlannerContext, { target }: V
   );
   return { targets, databaseSchema: Math.max(databaseSchema, target.schema) };
 }
+
+export function includesDowngrade({ changing, target }: VersionChange): boolean {
+  return changing.some(({ member }) => (member.installed?.extensions ?? 0) > target.extensions);
+}

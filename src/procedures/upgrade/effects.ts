@@ -3,7 +3,7 @@ import { memberNames } from '../../domain/diagnosis/rule-helpers.ts';
 import type { PlanEffects, UpgradeFacts } from '../../domain/plan/effects.ts';
 import type { DowntimeCause, IrreversibleParams, PlanWarningParams } from '../../domain/message-params/plan.ts';
 import { buildCommonWarnings, listRunningInstanceCounts } from '../shared/effects.ts';
-import { listStuckMembers, type VersionChange } from '../shared/version-change.ts';
+import { listStuckMembers, type VersionChange, includesDowngrade } from '../shared/version-change.ts';
 import type { PlannerContext } from '../shared/planner-context.ts';
 import { planBatches, listVoters } from './order.ts';
 import {
@@ -13,14 +13,7 @@ import {
   listRemovedExtensions,
   listRemovedFeatures,
 } from './preflight.ts';
-import {
-  includesDowngrade,
-  isReleaseBroken,
-  needsHold,
-  requireStaged,
-  requireStagedChange,
-  listMembersToHold,
-} from './target.ts';
+import { isReleaseBroken, needsHold, requireStaged, requireStagedChange, listMembersToHold } from './target.ts';
 
 export function buildUpgradeEffects(context: PlannerContext): PlanEffects {
   const change = requireStagedChange(context);

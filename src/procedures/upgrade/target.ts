@@ -3,7 +3,7 @@
  * read on the member.
  */
 import type { MemberName } from '../../domain/common/ids.ts';
-import { buildVersionChange, type VersionChange } from '../shared/version-change.ts';
+import { buildVersionChange, type VersionChange, includesDowngrade } from '../shared/version-change.ts';
 import { toTargetBuild, type AvailableBuild } from '../shared/target-build.ts';
 import { groupBy } from '../shared/builds.ts';
 import type { PlannerContext, ReachedMember } from '../shared/planner-context.ts';
@@ -35,10 +35,6 @@ export function requireStagedChange(context: PlannerContext): VersionChange {
   const result = resolveStagedChange(context);
   if (result.kind !== 'move') throw new Error(`upgrade was planned without a usable staged snap: ${result.kind}`);
   return result.change;
-}
-
-export function includesDowngrade({ changing, target }: VersionChange): boolean {
-  return changing.some(({ member }) => (member.installed?.extensions ?? 0) > target.extensions);
 }
 
 /** Whether refreshes must be held because snapd's next refresh would replace the target revision. */
