@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { redactSecrets } from '../../src/domain/common/redact-secrets.ts';
+import { redactLines, redactSecrets } from '../../src/domain/common/redact-secrets.ts';
 
 test.each([
   ['url="/1.0/operations/1/websocket?secret=abc123&x=1"', 'url="/1.0/operations/1/websocket?secret=[redacted]&x=1"'],
@@ -12,6 +12,7 @@ test.each([
   ['Failed to run: rbd --key AQBx== --id admin', 'Failed to run: rbd --key [redacted] --id admin'],
   ['a -----BEGIN EC PRIVATE KEY-----\\nMIGk\\n-----END EC PRIVATE KEY----- b', 'a [redacted] b'],
   ['environment="map[DB:hunter2 TERM:xterm]" project=shop', 'environment=[redacted] project=shop'],
+  ['header "Bearer s3cret" rejected', 'header "Bearer [redacted]" rejected'],
   ['password: hunter2', 'password: [redacted]'],
   ['secret="cut in the mid', 'secret=[redacted]'],
 ])('redacts %s', (text, expected) => {
@@ -20,9 +21,33 @@ test.each([
 
 test.each([
   'level=warning msg="Bad trust password" ip="10.0.0.9:41234"',
+  'Bearer token is missing',
+  'ab'.repeat(32),
   'Failed removing expired token: context deadline exceeded',
   `Put "https://10.0.0.3:8443/internal/database": fingerprint=${'ab'.repeat(32)}`,
   'open /var/snap/lxd/common/lxd/cluster.key: no such file or directory',
 ])('keeps %s', (text) => {
   expect(redactSecrets(text)).toBe(text);
+});
+
+const KEY = [
+  '-----BEGIN EC PRIVATE KEY-----',
+  'MIGk'.repeat(16),
+  'Started a session',
+  'c2hvcnQ=',
+  '-----END EC PRIVATE KEY-----',
+];
+
+test.each([
+  ['a whole key', KEY],
+  ['a key without its start', KEY.slice(1)],
+  ['a key without its end', KEY.slice(0, -1)],
+])('redacts %s that spans several lines, and keeps a line in between', (_, lines) => {
+  const shown = redactLines(lines);
+  expect(shown.join('\n')).not.toMatch(/MIGk|c2hvcnQ/);
+  expect(shown).toContain('Started a session');
+});
+
+test('keeps a single word after a key has ended', () => {
+  expect(redactLines([...KEY, 'Stopping']).at(-1)).toBe('Stopping');
 });

@@ -16,7 +16,10 @@ const PATTERNS: readonly RegExp[] = [
   /()-----BEGIN [A-Z ]{0,30}PRIVATE KEY-----[\s\S]*?(?:-----END [A-Z ]{0,30}PRIVATE KEY-----|$)/g,
   // Join tokens, trust tokens and JSON web tokens are JSON objects in Base64.
   /()\beyJ[\w+/=.-]{20,}/g,
-  /(\b(?:Bearer|Basic) )[\w+/=.~-]{16,}/g,
+  /(\bBasic )[\w+/=.~-]{16,}/g,
+  /(\b[Aa]uthorization: Basic |\bBearer (?!(?:token|auth|identit|scheme)[a-z]*\b))[\w+/=.~-]+/g,
+  // A full line of a PEM body. Both cases rule out a hexadecimal hash.
+  /(^|\]: )(?=[\w+/]{0,76}[a-z])(?=[\w+/]{0,76}[A-Z])[A-Za-z0-9+/]{64,76}$/g,
   /(:\/\/[^\s/:@]{0,200}:)[^\s/@]+(?=@)/g,
   new RegExp(String.raw`(${SECRET_KEY}(?:=|\\?": ?))${VALUE}`, 'gi'),
   new RegExp(String.raw`((?:\b(?:password|secret): |--(?:${SECRET_WORD}) |--key[ =]))${VALUE}`, 'gi'),
@@ -24,4 +27,21 @@ const PATTERNS: readonly RegExp[] = [
 
 export function redactSecrets(text: string): string {
   return PATTERNS.reduce((result, pattern) => result.replace(pattern, `$1${REDACTED}`), text);
+}
+
+const KEY_BOUNDARY = /-----(BEGIN|END) [A-Z ]{0,30}PRIVATE KEY-----/g;
+
+/**
+ * Redacts consecutive log messages, oldest first. A private key spans several of them, other programs may log in
+ * between, and the excerpt may start inside the key.
+ */
+export function redactLines(lines: readonly string[]): readonly string[] {
+  const boundaries = lines.map((line) => [...line.matchAll(KEY_BOUNDARY)].map(([, which]) => which));
+  let isInKey = boundaries.flat()[0] === 'END';
+  return lines.map((line, index) => {
+    const isBody = isInKey && /^\s*[A-Za-z0-9+/=]+\s*$/.test(line);
+    const last = boundaries[index]?.at(-1);
+    if (last !== undefined) isInKey = last === 'BEGIN';
+    return isBody ? REDACTED : redactSecrets(line);
+  });
 }

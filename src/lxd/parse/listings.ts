@@ -3,7 +3,7 @@
  * describes their parts. Every free text is redacted here, before any other code sees it.
  */
 import { isRecord, parseJson } from '../../domain/common/json.ts';
-import { redactSecrets } from '../../domain/common/redact-secrets.ts';
+import { redactLines, redactSecrets } from '../../domain/common/redact-secrets.ts';
 import { err, ok } from '../../domain/common/result.ts';
 import type {
   InstanceRecord,
@@ -207,7 +207,9 @@ export function parseMemberLog(output: ListingOutput, maxLines: number): ReadRes
   if (!text.ok) return text;
   const isCutInLine = output.parts.has('truncated');
   const rawLines = splitLines(text.value).slice(0, isCutInLine ? -1 : undefined);
-  const lines = rawLines.flatMap(toLogLine).toReversed();
+  const parsed = rawLines.flatMap(toLogLine).toReversed();
+  const texts = redactLines(parsed.map((line) => line.text));
+  const lines = parsed.map((line, index) => ({ ...line, text: texts[index] ?? '' }));
   // journalctl is ended by SIGPIPE once enough lines were read.
   if (isCutInLine || rawLines.length >= maxLines) return ok({ lines, limit: 'size' });
   const status = getPartText(output.parts, 'journalctl');
@@ -219,5 +221,5 @@ export function parseMemberLog(output: ListingOutput, maxLines: number): ReadRes
 function toLogLine(line: string): readonly LogLine[] {
   const [, time = '', program = '', text = ''] = JOURNAL_LINE.exec(line) ?? [];
   const at = parseTime(time);
-  return at === null ? [] : [{ at, program, text: redactSecrets(text.slice(0, 4000)) }];
+  return at === null ? [] : [{ at, program, text: text.slice(0, 4000) }];
 }
