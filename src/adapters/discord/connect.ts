@@ -7,7 +7,7 @@ import { Client, Events, GatewayIntentBits, Options, type ClientOptions } from '
 import type { ChatStartResult } from '../../app/inbound/chat-api.ts';
 import { toVisibleLine } from '../../chat/visible.ts';
 import { computeBackoffMs } from '../../domain/time/backoff.ts';
-import type { Log, Timers } from '../../ports/system.ts';
+import type { Clock, Log, Timers } from '../../ports/system.ts';
 import { truncate } from '../../domain/common/truncate.ts';
 import { buildRestOptions, type RestOptions } from './api.ts';
 import { getErrorCode, getHttpStatus } from './errors.ts';
@@ -17,6 +17,7 @@ import { DISCORD_CONNECTION } from '../../messages/discord/connection.ts';
 export interface ConnectOptions {
   readonly token: string;
   readonly rest: RestOptions;
+  readonly clock: Pick<Clock, 'monotonicMs'>;
   readonly timers: Timers;
   readonly log: Log;
   /** How long `start` waits for Discord, in ms. */
@@ -46,6 +47,8 @@ const REJECTED_RETRY_DELAY_MS = 5 * 60_000;
  */
 const CRASH_BACKOFF_MS = 15_000;
 const MAX_CRASH_BACKOFF_MS = 10 * 60_000;
+/** A crash that comes this long after the previous one is not part of a crash loop. */
+const CRASH_LOOP_WINDOW_MS = 2 * MAX_CRASH_BACKOFF_MS;
 
 /**
  * Explanations for gateway close codes:
@@ -67,11 +70,12 @@ interface Disconnect {
 }
 
 export function createConnection(options: ConnectOptions): Connection {
-  const { timers, log } = options;
+  const { clock, timers, log } = options;
   const stopping = new AbortController();
   let loop: Promise<void> | null = null;
   let reason = DISCORD_CONNECTION.noResponseYet();
   let crashCount = 0;
+  let lastCrashMs = 0;
   let abandonClient: (disconnect: Disconnect) => void = () => undefined;
 
   async function keepConnected(attach: (client: Client) => void, ready: (as: string) => void): Promise<void> {
@@ -117,6 +121,8 @@ export function createConnection(options: ConnectOptions): Connection {
       return started;
     },
     reconnect() {
+      if (clock.monotonicMs() - lastCrashMs > CRASH_LOOP_WINDOW_MS) crashCount = 0;
+      lastCrashMs = clock.monotonicMs();
       const pauseMs = computeBackoffMs(crashCount, CRASH_BACKOFF_MS, MAX_CRASH_BACKOFF_MS);
       crashCount += 1;
       abandonClient({ reason: DISCORD_CONNECTION.libraryError(), pauseMs });

@@ -72,6 +72,7 @@ export function createDiscordChat(options: DiscordOptions): ChatAdapter {
   const connection = createConnection({
     token: options.token,
     rest,
+    clock,
     timers,
     log,
     readyLimitMs: options.readyLimitMs ?? READY_TIMEOUT_MS,

@@ -57,12 +57,11 @@ export function createApi(options: ApiOptions): SlackApi {
     },
   });
 
-  async function call(method: string, args: Json): Promise<Json> {
+  async function withRateLimit<T>(method: string, send: () => Promise<T>): Promise<T> {
     const remainingMs = (rateLimitedUntil.get(method) ?? 0) - clock.monotonicMs();
     if (remainingMs > 0) throw new webApi.WebAPIRateLimitedError(Math.ceil(remainingMs / 1000));
     try {
-      const response: unknown = await client.apiCall(method, { ...args });
-      return isRecord(response) ? response : {};
+      return await send();
     } catch (error) {
       if (error instanceof webApi.WebAPIRateLimitedError) {
         rateLimitedUntil.set(method, clock.monotonicMs() + error.retryAfter * 1000);
@@ -72,7 +71,10 @@ export function createApi(options: ApiOptions): SlackApi {
   }
 
   return {
-    call,
+    async call(method, args) {
+      const response: unknown = await withRateLimit(method, () => client.apiCall(method, { ...args }));
+      return isRecord(response) ? response : {};
+    },
     clockOffsetMs: () => clockOffset,
     async upload({ channel, thread }, files) {
       const uploads = files.map(({ name, bytes }) => ({ filename: name, title: name, file: Buffer.from(bytes) }));
@@ -83,18 +85,22 @@ export function createApi(options: ApiOptions): SlackApi {
         ...buildClientOptions(options),
         timeout: computeUploadTimeoutMs(files),
       });
-      await uploader.filesUploadV2({ ...destination, file_uploads: uploads });
+      await withRateLimit('files.uploadV2', () => uploader.filesUploadV2({ ...destination, file_uploads: uploads }));
     },
-    async respond(url, body) {
-      const response = await fetch(url, {
-        method: 'POST',
-        headers: { 'content-type': 'application/json; charset=utf-8' },
-        body: JSON.stringify(body),
-        redirect: 'error',
-        signal: AbortSignal.timeout(TIMEOUT_MS),
-      });
-      await response.arrayBuffer();
-      if (!response.ok) throw new Error(`response_url returned HTTP ${response.status}`);
-    },
+    respond: (url, body) => withRateLimit('response_url', () => postResponse(url, body)),
   };
+}
+
+async function postResponse(url: string, body: Json): Promise<void> {
+  const response = await fetch(url, {
+    method: 'POST',
+    headers: { 'content-type': 'application/json; charset=utf-8' },
+    body: JSON.stringify(body),
+    redirect: 'error',
+    signal: AbortSignal.timeout(TIMEOUT_MS),
+  });
+  await response.arrayBuffer();
+  if (response.status === 429)
+    throw new webApi.WebAPIRateLimitedError(Number(response.headers.get('retry-after')) || 1);
+  if (!response.ok) throw new Error(`response_url returned HTTP ${response.status}`);
 }

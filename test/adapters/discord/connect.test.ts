@@ -55,7 +55,9 @@ function setUp(logins: ((client: FakeClient) => Promise<string>)[], limitMs: num
   const { log, logs } = createRecordingLog();
   const clients: FakeClient[] = [];
   const sleeps: number[] = [];
+  const time = { ms: 0 };
   const connection = createConnection({
+    clock: { monotonicMs: () => time.ms },
     token: 't',
     rest: {},
     log,
@@ -68,7 +70,7 @@ function setUp(logins: ((client: FakeClient) => Promise<string>)[], limitMs: num
       return client as unknown as Client;
     },
   });
-  return { connection, told: logs, clients, sleeps };
+  return { connection, told: logs, clients, sleeps, time };
 }
 
 describe('the Discord connection', () => {
@@ -135,6 +137,18 @@ describe('the Discord connection', () => {
     await connection.stop();
     expect(clients.map(({ destroyed }) => destroyed)).toEqual([1, 1, 1]);
     expect(sleeps).toEqual([10_000, 15_000, 30_000]);
+  });
+
+  test('starts the backoff anew after a long time without a crash', async () => {
+    const { connection, clients, sleeps, time } = setUp([ready, ready, ready]);
+    await connection.start(() => {});
+    for (const count of [2, 3]) {
+      time.ms += 3_600_000;
+      connection.reconnect();
+      while (clients.length < count) await new Promise((resolve) => setImmediate(resolve));
+    }
+    await connection.stop();
+    expect(sleeps).toEqual([10_000, 15_000, 15_000]);
   });
 
   test('can be stopped twice, and before it was started', async () => {
