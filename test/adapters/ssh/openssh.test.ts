@@ -172,6 +172,16 @@ suite('host keys, with StrictHostKeyChecking no in the configuration', () => {
     expect([bastion.users, server.acceptedSockets()]).toEqual([[], 0]);
   });
 
+  test('trusts no world-writable file that the OpenSSH configuration names', async () => {
+    const server = await harness.serve();
+    const { knownHostsPath } = harness.world();
+    const configPath = `${knownHostsPath}.config`;
+    writeFileSync(configPath, `UserKnownHostsFile ${knownHostsPath}\n`, { mode: 0o600 });
+    const target = harness.world().target(server, { configPath, inheritsKnownHosts: true });
+    chmodSync(knownHostsPath, 0o606);
+    expect(await exec(target)).toMatchObject({ kind: 'auth-failed', text: expect.stringContaining(knownHostsPath) });
+  });
+
   test('trusts nothing in a world-writable known_hosts', async () => {
     const server = await harness.serve();
     chmodSync(harness.world().knownHostsPath, 0o606);

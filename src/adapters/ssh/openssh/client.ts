@@ -6,7 +6,6 @@
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { err, ok, type Result } from '../../../domain/common/result.ts';
-import type { SshSettings } from '../../../domain/observation/cluster-config.ts';
 import { requireRoute } from '../../../domain/observation/ssh-route.ts';
 import { formatConnectionFailed, formatDisconnectReason } from '../../../messages/ssh/connect.ts';
 import { HOST_KEY_ERRORS } from '../../../messages/ssh/login.ts';
@@ -20,7 +19,7 @@ import { createHandshakeLimiter } from '../handshake-limiter.ts';
 import { withTimeout } from '../timeout.ts';
 import { findUnsafeName, listKeyArguments, listRouteArguments, MAX_CONCURRENT_LOGINS } from './arguments.ts';
 import { type ControlSocket, openControlSocket } from './control-socket.ts';
-import { explainDisconnect, explainFailure, explainTimeout } from './log.ts';
+import { explainDisconnect, explainFailure, explainTimeout, listHostKeyFiles } from './log.ts';
 import { type SshProcess, startSsh } from './process.ts';
 import { type Session, startSession } from './session.ts';
 
@@ -41,7 +40,8 @@ export function createOpenSshClient(options: ClientOptions): MemberClient {
     if (signal.aborted) return err(explainTimeout([], label, ssh.timeoutMs));
     const unsafeName = findUnsafeName(route);
     if (unsafeName !== null) return err(unreachable(OPENSSH_ERRORS.unsafeName(unsafeName)));
-    if (hasWorldWritableKnownHosts(ssh)) return err(authFailed(HOST_KEY_ERRORS.worldWritable(ssh.knownHostsPath)));
+    if (ssh.inheritsKnownHosts !== true && isWorldWritable(ssh.knownHostsPath))
+      return err(authFailed(HOST_KEY_ERRORS.worldWritable(ssh.knownHostsPath)));
     const started = startSsh(
       ssh,
       (directory) => [
@@ -59,8 +59,12 @@ export function createOpenSshClient(options: ClientOptions): MemberClient {
     masters.add(master);
     void master.ended.then(() => masters.delete(master));
     const control = await raceWithAbort(attach(master), signal);
-    if (control !== undefined && control !== null) return ok(createConnection(master, control, options));
+    // Only ssh knows which files its configuration names. No command has been sent yet.
+    const untrusted = listHostKeyFiles(master.log()).find(isWorldWritable);
+    if (control !== undefined && control !== null && untrusted === undefined)
+      return ok(createConnection(master, control, options));
     master.kill();
+    if (untrusted !== undefined) return err(authFailed(HOST_KEY_ERRORS.worldWritable(untrusted)));
     if (control === undefined) return err(explainTimeout(master.log(), label, ssh.timeoutMs));
     return err(explainFailure({ log: master.log(), exitCode: await master.ended, label }));
   }
@@ -85,9 +89,9 @@ function getSocketPath(directory: string): string {
   return join(directory, 'control');
 }
 
-function hasWorldWritableKnownHosts({ knownHostsPath, inheritsKnownHosts }: SshSettings): boolean {
-  if (inheritsKnownHosts === true || !existsSync(knownHostsPath)) return false;
-  const stats = statSync(knownHostsPath, { throwIfNoEntry: false });
+function isWorldWritable(path: string): boolean {
+  if (!existsSync(path)) return false;
+  const stats = statSync(path, { throwIfNoEntry: false });
   return stats?.isFile() === true && (stats.mode & 0o002) !== 0;
 }
 

@@ -55,6 +55,11 @@ export function findLastHost(fullLog: readonly string[]): LastHost | null {
   };
 }
 
+/** Lists the known-hosts files in which ssh found the keys of the hosts on the route. */
+export function listHostKeyFiles(log: readonly string[]): readonly string[] {
+  return log.flatMap((line) => /^debug1: Found (?:CA )?key in (.+):\d+$/.exec(line)?.[1] ?? []);
+}
+
 export function explainFailure({ log, exitCode, label }: FailedAttempt): ConnectFailure {
   if (exitCode === NOT_INSTALLED_CODE) return unreachable(OPENSSH_ERRORS.notInstalled());
   const host = findLastHost(log);
