@@ -15,7 +15,7 @@ export interface StoreRetryOptions {
   readonly draining: AbortSignal;
   /** Called once when database errors have lasted for `NOTIFY_AFTER_MS`. */
   readonly onUnavailable: (error: StoreError, since: number) => void;
-  /** Called when no calls are being retried anymore, if `onUnavailable` was called. */
+  /** Called when the last call that was being retried has succeeded, if `onUnavailable` was called. */
   readonly onRecovered: (since: number) => void;
 }
 
@@ -36,7 +36,9 @@ export function createRetryingStore(store: Store, options: StoreRetryOptions): S
     } catch (error) {
       if (!isTransientStoreError(error)) throw error;
       waiting += 1;
-      return await retryWithBackoff(operation, since, error).finally(finishRetry);
+      const result = await retryWithBackoff(operation, since, error).finally(() => (waiting -= 1));
+      announceRecovery();
+      return result;
     }
   }
 
@@ -62,8 +64,7 @@ export function createRetryingStore(store: Store, options: StoreRetryOptions): S
     }
   }
 
-  function finishRetry(): void {
-    waiting -= 1;
+  function announceRecovery(): void {
     if (waiting > 0 || notifiedSince === null) return;
     onRecovered(notifiedSince);
     notifiedSince = null;

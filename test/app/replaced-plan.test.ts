@@ -2,6 +2,7 @@
 import { afterEach, expect, test } from 'vitest';
 import type { RunId } from '../../src/domain/common/ids.ts';
 import { aCluster } from '../support/cluster.ts';
+import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
 import { downgradedAll } from '../support/planning.ts';
 import { createWorld, only, type World } from './world.ts';
 
@@ -39,4 +40,15 @@ test('a replacement plan can be approved by id, and no id is needed 15 minutes a
   const later = only(await world.type('alice', 'recover prod'), 'plan').run;
   await world.type('bob', 'approve');
   expect(world.started).toEqual([later]);
+});
+
+test('no id is needed after a discarded plan of another command', async () => {
+  const observation = buildObservation({ members: threeMemberSpecs({}, { m2: { daemon: 'stopped' } }) });
+  world = createWorld({ observation, clusters: [aCluster()] });
+  only(await world.type('alice', 'restart prod m2'), 'plan');
+  await world.type('alice', 'abort');
+  world.observation = downgradedAll();
+  const { run } = only(await world.type('alice', 'recover prod'), 'plan');
+  await world.type('bob', 'approve');
+  expect(world.started).toEqual([run]);
 });

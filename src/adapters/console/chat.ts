@@ -61,6 +61,8 @@ export function createConsoleChat(options: ConsoleChatOptions): ConsoleChat {
     if (shown.size > MAX_REMEMBERED_CARDS && oldest !== undefined) shown.delete(oldest);
   };
 
+  const goodNews = new Set<string>();
+
   /** A number must press the button that the user sees, so a card that was not printed does not count. */
   const offerButtons = (id: string, actions: readonly Action[]): void => {
     if (actions.length > 0) last = { id, actions };
@@ -82,7 +84,7 @@ export function createConsoleChat(options: ConsoleChatOptions): ConsoleChat {
       const printed = { id, thread, rendered, before: isEdit ? before : null, isEdit };
       const isPrinted =
         screenCards?.isRedundant(printed) !== true &&
-        (screenCards?.tryShow(printed) === true || printText(options, printed));
+        (screenCards?.tryShow(printed) === true || printText(options, printed, goodNews));
       if (isPrinted || message.actions.length === 0) offerButtons(id, message.actions);
     }
     return { kind: 'delivered', externalId: id };
@@ -102,7 +104,11 @@ interface CardUpdate extends PrintedCard {
 }
 
 /** Returns whether it printed the whole card. */
-function printText(options: ConsoleChatOptions, { thread, rendered, before, isEdit }: CardUpdate): boolean {
+function printText(
+  options: ConsoleChatOptions,
+  { thread, rendered, before, isEdit }: CardUpdate,
+  goodNews: Set<string>,
+): boolean {
   const { output } = options;
   const layout = options.layout();
   if (rendered.message.blocks.length === 0) {
@@ -111,7 +117,10 @@ function printText(options: ConsoleChatOptions, { thread, rendered, before, isEd
   }
   if (isEdit && rendered.data === null) {
     const { summary } = rendered.message;
-    if (summary !== before?.rendered.message.summary) output.print(`  ${toVisibleLine(summary)}`);
+    // An incident's card returns to its all-clear after every later fault, where that would read as news.
+    const isRepeated = rendered.message.tone === 'good' && goodNews.has(summary);
+    if (rendered.message.tone === 'good') goodNews.add(summary);
+    if (summary !== before?.rendered.message.summary && !isRepeated) output.print(`  ${toVisibleLine(summary)}`);
     return false;
   }
   const changes = before === null ? null : formatRunChanges(before.rendered.data, rendered.data);

@@ -34,6 +34,7 @@ export function backUpDatabase(dataDir: string, path: string): Result<AuditResul
     if (verdict.ok) {
       syncPath(tempPath);
       renameSync(tempPath, path);
+      syncPath(dirname(path));
     }
     return verdict;
   } catch (error) {

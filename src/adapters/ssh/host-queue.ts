@@ -119,7 +119,8 @@ export function createHostQueue(dependencies: HostQueueDeps): HostQueue {
       truncated: output.truncated() || !complete,
       durationMs: clock.monotonicMs() - requestedMs,
     }));
-    if (outcome.kind === 'lost') log.warn('ssh exec lost', { member: target.member.name, reason: outcome.reason });
+    // A reboot ends the connection on purpose, so the caller decides whether this is a problem.
+    if (outcome.kind === 'lost') log.info('ssh exec lost', { member: target.member.name, reason: outcome.reason });
     else log.debug('ssh exec', { member: target.member.name, outcome: outcome.kind });
     return outcome;
   }

@@ -33,6 +33,7 @@ import { LAST_RUN } from '../parser/parse-value.ts';
 import { suggest } from '../parser/suggest.ts';
 import { unprefixedCommand } from '../../domain/common/rich-text.ts';
 import { expireOverdueRuns, findVisibleRun, listRecentRuns, listAllVisibleRuns } from './visible-runs.ts';
+import { isStrategy } from '../../domain/enums/strategy-names.ts';
 
 /** The selected run, and the command's free text with any leading ID removed. */
 export interface RunAndText {
@@ -225,12 +226,13 @@ const DECISION_COMMANDS: ReadonlySet<string> = new Set(['approve', 'reject']);
 /** How long after a plan ended a user might still be reading its card. */
 const RECENT_PLAN_MS = 15 * 60_000;
 
-/** Finds another plan for the same cluster that recently ended without starting. */
-function findRecentlyDiscardedPlan(runs: readonly Run[], { id, cluster }: Run, now: number): Run | undefined {
+/** Finds another plan of the same kind for the same cluster that recently ended without starting. */
+function findRecentlyDiscardedPlan(runs: readonly Run[], { id, cluster, strategy }: Run, now: number): Run | undefined {
   return runs.find(
     (run) =>
       run.id !== id &&
       run.cluster === cluster &&
+      (run.strategy === strategy || (isStrategy(run.strategy) && isStrategy(strategy))) &&
       isEnded(run.state) &&
       run.startedAt === null &&
       now - (run.endedAt ?? run.expiresAt) < RECENT_PLAN_MS,

@@ -22,7 +22,9 @@ export function formatVerificationFailure(unmet: UnmetCheckParams): string {
         ? `No member reports the status of ${member}.`
         : `LXD reports ${member} as ${unmet.listed}.`;
     case 'heartbeat':
-      return `${member} has sent ${unmet.advances} of the 2 required new heartbeats${unmet.isSinceReady ? '' : ', and none since all members became ready'}.`;
+      return unmet.advances < 2
+        ? `${member} has sent ${unmet.advances} of the 2 required new heartbeats.`
+        : `${member} has sent no heartbeat since all members became ready.`;
     case 'left-over':
       return unmet.isRead
         ? `A patch file remains on ${member}.`

@@ -175,6 +175,17 @@ describe('run cards on a terminal', () => {
     expect(window.terminal.everything).toBe('\n● a plan\n\n● healthy again');
   });
 
+  test("a pipe gets an incident's all-clear once, although its card returns to it after a later fault", async () => {
+    const lines: string[] = [];
+    const output = { print: (line) => void lines.push(line), progress: () => undefined };
+    const layout = (): Layout => ({ width: 80, style: PLAIN });
+    const chat = createConsoleChat({ output, clock: { nowMs: () => 0 }, json: false, layout });
+    const clear = { message: message('all clear', 'good', [heading('all clear')]), data: null };
+    await chat.post(CONSOLE_ADDRESS, incident('down'), 'incident');
+    for (const update of [clear, incident('down again'), clear]) await chat.edit(CONSOLE_ADDRESS, 'incident', update);
+    expect(lines.slice(-2)).toEqual(['  all clear', '  down again']);
+  });
+
   test('replaces an incident card with its plan, but keeps it when an unrelated message follows', async () => {
     const { window, chat } = openChat(80, 24);
     await chat.post(CONSOLE_ADDRESS, incident('first'), 'i1');

@@ -11,8 +11,9 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { backUpDatabase } from '../../../src/adapters/sqlite/database-backup.ts';
+import { syncPath } from '../../../src/adapters/sqlite/data-files.ts';
 import { restoreDatabase } from '../../../src/adapters/sqlite/restore.ts';
 import { openDatabase } from '../../../src/adapters/sqlite/driver.ts';
 import { openStore } from '../../../src/adapters/sqlite/open-store.ts';
@@ -21,6 +22,8 @@ import { aDraft, anApproval, anEntry, aRun, T0 } from '../../contract/store-fixt
 import { startStoreProcess } from '../../support/sqlite/start-store-process.ts';
 import { makeTemporaryDirectory, type TemporaryDirectory } from '../../support/temporary-directory.ts';
 import { formatExplanation } from '../../support/explanation.ts';
+
+vi.mock('../../../src/adapters/sqlite/data-files.ts', { spy: true });
 
 let folder: TemporaryDirectory;
 beforeEach(() => {
@@ -50,6 +53,8 @@ test('backs up an open database as it was at the time of the backup', async () =
   await store.appendTimeline([anEntry('one'), anEntry('two')], T0);
   const copied = backUpDatabase(tempPath('data'), tempPath('copy'));
   expect(copied).toMatchObject({ ok: true, value: { ok: true, head: { sequence: 2 } } });
+  // The new name survives a power failure only if its directory is synced.
+  expect(syncPath).toHaveBeenLastCalledWith(folder.path);
   await store.appendTimeline([anEntry('three')], T0);
   await store.close();
   expect(statSync(tempPath('copy')).mode & 0o777).toBe(0o600);

@@ -132,19 +132,19 @@ describe('the heartbeat check', () => {
       history: { ...good, heartbeats, heartbeatsAtReady: { ...good.heartbeatsAtReady, m2: atReady } },
     });
   };
-  const none = ', and none since all members became ready';
+  const none = 'no heartbeat since all members became ready';
 
   test.each([
     ['passes with two heartbeats after the initial one', [NOW - 24_000, NOW - 14_000, NOW - 4_000], null],
     ['passes with more than two new heartbeats', [NOW - 34_000, NOW - 24_000, NOW - 14_000, NOW - 4_000], null],
     ['fails with one new heartbeat', [NOW - 24_000, NOW - 14_000], '1 of the 2 required new heartbeats'],
-    ['fails with only the initial heartbeat', [NOW - 24_000], `0 of the 2 required new heartbeats${none}`],
-    ['fails without any heartbeat', [], `0 of the 2 required new heartbeats${none}`],
-    ['fails for a member that was never observed', undefined, `0 of the 2 required new heartbeats${none}`],
+    ['fails with only the initial heartbeat', [NOW - 24_000], '0 of the 2 required new heartbeats'],
+    ['fails without any heartbeat', [], '0 of the 2 required new heartbeats'],
+    ['fails for a member that was never observed', undefined, '0 of the 2 required new heartbeats'],
     [
       'fails if no heartbeat is newer than the one seen when all members were ready',
       [NOW - 44_000, NOW - 34_000, NOW - 24_000],
-      `2 of the 2 required new heartbeats${none}`,
+      none,
     ],
   ] as const)('%s', (_, observed, expectedText) => {
     expect(unmetForHeartbeats(observed)).toEqual(
@@ -154,7 +154,7 @@ describe('the heartbeat check', () => {
 
   test('counts no heartbeat as new if the time at which all members were ready is unknown', () => {
     const observed = [NOW - 24_000, NOW - 14_000, NOW - 4_000];
-    const expected = temporary('heartbeat m2', '2 of the 2', none);
+    const expected = temporary('heartbeat m2', none);
     expect(unmetForHeartbeats(observed, null)).toEqual([expected]);
     expect(listUnmetConditions({ history: buildHealthyHistory({ allReadyAt: null }) })).toContainEqual(expected);
     expect(listUnmetConditions({ history: buildHealthyHistory({ heartbeatsAtReady: {} }) })).toContainEqual(expected);

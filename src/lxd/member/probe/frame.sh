@@ -56,6 +56,7 @@ print_frame() {
   echo >newline
   set --
   for code_file in *.rc; do
+    [ -e "$code_file" ] || break
     content=${code_file%.rc}
     [ -s "$content" ] || content=$content.err
     [ -e "$content" ] || content=nothing
@@ -67,7 +68,7 @@ print_frame() {
     read -r _ end_time
     # Each round replaces the first content file in "$@" with its header, itself and a newline, at the end.
     for code_file in *.rc; do
-      read -r size _
+      read -r size _ || break
       read -r part_code <"$code_file"
       part=${code_file%.rc}
       printf 'part %s %s %s\n' "$part" "$part_code" "$size" >"$part.head"
