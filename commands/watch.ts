@@ -29,7 +29,10 @@ export const watch = defineCommand({
       { kind: 'cluster' },
       'Cluster name. Default: the cluster of this channel, or all clusters for list.',
     ),
-    until: restOfLine('until', 'When to unmute, such as 2h, 18:00 (UTC) or 2026-11-23T18:00Z (mute only).'),
+    until: restOfLine(
+      'until',
+      'When to unmute, such as 2h or 18:00 (UTC), or a period: from 02:00 to 04:00 (mute only).',
+    ),
   },
   discordCommand: 'lxd',
   role: 'view',

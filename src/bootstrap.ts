@@ -13,7 +13,7 @@ import { createTimers } from './adapters/system/timers.ts';
 import type { AppDeps, DoctorCheck, RunControl } from './app/context/deps.ts';
 import { createInbound, type HandleInbound } from './app/inbound/inbound.ts';
 import { buildCommandDocs } from './app/parser/help.ts';
-import { withDeclaredDead } from './app/status/declared-dead.ts';
+import { withRunHistory } from './app/status/run-history.ts';
 import { checkApprovals } from './app/run/approvers.ts';
 import { createCardRenderer } from './app/run/render-card.ts';
 import { recordRestart } from './app/run/record-restart.ts';
@@ -104,7 +104,7 @@ export async function createLockstep(options: LockstepOptions): Promise<Result<L
   const leaseClient = createLeaseClient({ transport, clock, timers, installation });
   const probeOptions = { releases: releaseTable, patterns: logPatterns, installation };
   const deadDeps = { store, releases: releaseTable, log };
-  const prober = withDeclaredDead(createProber({ transport, clock, ids, log, ...probeOptions }), deadDeps);
+  const prober = withRunHistory(createProber({ transport, clock, ids, log, ...probeOptions }), deadDeps);
   const chats = new Map<Platform, ChatPort>(options.chats.map((chat) => [chat.platform, chat]));
   const { clusters } = options;
   const cardRenderer = createCardRenderer({ store, clock, clusters, tokenKey });

@@ -14,7 +14,7 @@ import type { Config } from '../config/load.ts';
 import type { Problem } from '../domain/common/problem.ts';
 import { ok, type Result } from '../domain/common/result.ts';
 import { logPatterns, releaseTable } from '../lxd/data/index.ts';
-import { withDeclaredDead } from '../app/status/declared-dead.ts';
+import { withRunHistory } from '../app/status/run-history.ts';
 import { META_KEYS } from '../ports/meta-keys.ts';
 import type { Store } from '../ports/store.ts';
 import type { Log } from '../ports/system.ts';
@@ -79,7 +79,7 @@ export async function createQueryDeps(config: Config, store: Store): Promise<Que
     timers,
     ids,
     log,
-    prober: withDeclaredDead(prober, { store, releases: releaseTable, log }),
+    prober: withRunHistory(prober, { store, releases: releaseTable, log }),
     offers: {
       read: async (...args) => (await loadOffers()).read(...args),
       channels: async (...args) => (await loadOffers()).channels(...args),

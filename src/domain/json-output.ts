@@ -120,7 +120,7 @@ export interface OkToStopData {
   readonly verdict: 'yes' | 'no' | 'unknown';
   /** Empty if the verdict is `yes`. */
   readonly reasons: readonly {
-    readonly check: 'quorum' | 'operations' | 'instances' | 'ceph' | 'ovn';
+    readonly check: 'quorum' | 'operations' | 'instances' | 'ceph' | 'ovn' | 'host';
     readonly code:
       | 'unknown'
       | 'quorum'
@@ -128,8 +128,13 @@ export interface OkToStopData {
       | 'operations'
       | 'ephemeral'
       | 'evacuation-crash'
+      | 'not-live'
+      | 'left-running'
+      | 'target-unavailable'
       | 'ceph'
-      | 'ovn';
+      | 'ceph-unclean'
+      | 'ovn'
+      | 'inhibitor';
     readonly text: string;
   }[];
   readonly notes: readonly string[];
@@ -345,6 +350,8 @@ export interface WatchData {
     readonly setBy: string | null;
     /** Null if alerts are not muted. */
     readonly mutedUntil: string | null;
+    /** A mute that has not started yet. */
+    readonly scheduledMute: { readonly from: string; readonly until: string } | null;
     readonly lastProbeAt: string | null;
     /** Deprecated alias of `lastProbeAt`. */
     readonly lastLookAt: string | null;

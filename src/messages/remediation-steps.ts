@@ -26,6 +26,7 @@ import {
   buildSqlCommand,
 } from '../text/shell-commands.ts';
 import { inflect, listAll, listTruncated, lowercaseFirst, plural } from '../text/grammar.ts';
+import { fromProcessName } from '../domain/cluster/instances.ts';
 
 /** `on` is ` on m1 and m2`, or empty for a step without members. */
 const STEP_TITLES: Readonly<Record<RemediationAction, (on: string, names: string) => string>> = {
@@ -50,7 +51,7 @@ const STEP_TITLES: Readonly<Record<RemediationAction, (on: string, names: string
   'edit-configuration': () => 'Check the members in clusters.yaml',
   'fix-membership': () => "Correct the cluster's member list",
   'retire-member': (on) => `Stop LXD and its instances${on}, then delete or rejoin the member`,
-  'restore-member': (_on, names) => `Restore ${names} when the maintenance is over`,
+  'restore-member': (_on, names) => `Restore ${names} when ready to run instances`,
   'copy-certificate': (_on, names) => `Copy the cluster certificate to ${names} and restart LXD there`,
   'renew-certificate': () => 'Renew the certificate',
   'replace-certificate': (on) => `Replace the certificate files${on}`,
@@ -58,6 +59,8 @@ const STEP_TITLES: Readonly<Record<RemediationAction, (on: string, names: string
   'resolve-split': () => 'Stop LXD on one side of the split',
   'fence-member': (on) => `Stop and disable LXD${on}`,
   'restore-backup': (on) => `Undo the quorum recovery${on}`,
+  'stop-instance-copy': (on) => `Stop the stray instances${on}`,
+  'start-instance': (on) => `Start the stopped instances${on}`,
   'remove-member': (_on, names) => `Remove ${names} from the cluster`,
   'recover-quorum': () => 'Recover the quorum without the lost members',
   recover: () => 'Plan the recovery',
@@ -165,11 +168,28 @@ export function formatShellCommand(command: ShellCommand): string {
       return `${formatSsh(command.from)} sudo tar -C ${LXD_DIRECTORY} -cf - cluster.crt cluster.key | ${formatSsh(command.to)} sudo tar -C ${LXD_DIRECTORY} -xf -`;
     case 'restore':
       return `sudo lxc cluster restore ${quote(command.member)} --force`;
+    case 'kill-instance':
+      return formatInstanceKill(command);
+    case 'start-instance': {
+      const { project, name } = fromProcessName(command.name);
+      return `sudo lxc start ${quote(name)} --project ${quote(project)}`;
+    }
+    case 'delete-pending-row':
+      return `sudo lxd sql global "DELETE FROM nodes WHERE id=${command.id} AND state=1"`;
     case 'remove-raft-node':
       return `echo yes | sudo lxd cluster remove-raft-node ${quote(command.address)}`;
     default:
       return assertNever(command);
   }
+}
+
+/**
+ * LXD cannot stop an instance that it records elsewhere. A container ends with its init, which is the monitor's child.
+ * The command may be pasted late, so it checks that the PID still belongs to the instance.
+ */
+function formatInstanceKill({ name, pid, isVm }: Extract<ShellCommand, { readonly of: 'kill-instance' }>): string {
+  const check = `sudo grep -qaF ${quote(isVm ? `/${name}/qemu.pid` : `containers ${name}`)} /proc/${pid}/cmdline`;
+  return `${check} && sudo kill -9 ${isVm ? pid : `$(sudo cat /proc/${pid}/task/${pid}/children)`}`;
 }
 
 function formatSsh({ host, port }: HostAddress): string {
@@ -252,6 +272,8 @@ const NEED_LABELS: Readonly<Record<Need, string>> = {
   majority: 'a majority of voters online',
   'one-history': 'members that agree on one database',
   'recovery-checks': 'the steps above',
+  resources: 'its storage pools and networks',
+  'one-copy': 'each instance running only where it is recorded',
 };
 
 /** Says what a step is waiting for, such as `needs free disk space on m2`. Null if it is ready. */

@@ -8,9 +8,11 @@ import type { Alert } from '../domain/watch/assessment.ts';
 import type { StuckRefresh, WatchNotification } from '../domain/watch/decide.ts';
 import { quoteInput } from './answers/parse-errors.ts';
 import { formatFindingCause, formatRemediationText, formatFindingTitle } from './findings/index.ts';
-import { listAll } from '../text/grammar.ts';
+import { listAll, lowercaseFirst } from '../text/grammar.ts';
 import { formatStepOrder } from './remediation-steps.ts';
-import { formatDuration, formatTimeError } from '../text/time.ts';
+import { formatDuration, formatScheduledTime, formatTimeError } from '../text/time.ts';
+import type { Run } from '../domain/run/run.ts';
+import { formatRunName } from './actions.ts';
 
 type NotificationOfKind<K extends WatchNotification['kind']> = Extract<WatchNotification, { readonly kind: K }>;
 
@@ -59,6 +61,16 @@ export function formatMuted(cluster: string, leftMs: number, until: string): str
   return `Alerts for ${cluster} are muted for ${formatDuration(leftMs)}, until ${until}. Lockstep keeps probing and records the results.`;
 }
 
+export function formatMuteScheduled(cluster: string, from: number, until: number): string {
+  return `Alerts for ${cluster} will be muted from ${formatScheduledTime(from)} for ${formatDuration(until - from)}, and are on until then.`;
+}
+
+export function formatPauseReminder(cluster: string, run: Run, pausedMs: number): string {
+  const name = lowercaseFirst(formatRunName({ id: run.id, strategy: run.strategy, isPaused: true }));
+  const minutes = formatDuration(Math.floor(pausedMs / 60_000) * 60_000);
+  return `${cluster}: ${name} has been paused for ${minutes}. What it has changed stays so, and no other run can start until it is resumed or aborted. See why it paused: runs ${run.id}`;
+}
+
 export function formatWatchNeedsCluster(action: string): string {
   return `watch ${action} requires a cluster name.`;
 }
@@ -68,13 +80,16 @@ export function formatWatchNeedsCluster(action: string): string {
  * be parsed.
  */
 export type MuteEndError =
-  | { readonly of: 'missing' | 'over' | 'too-long' }
+  | { readonly of: 'missing' | 'over' | 'too-long' | 'recurring' | 'backward' }
   | { readonly of: 'unread'; readonly typed: string; readonly error: TimeError };
 
 export function buildMuteEndProblem(cluster: string, error: MuteEndError): Pick<Problem, 'text' | 'next'> {
   return {
     text: formatMuteEndError(error),
-    next: richText`${unprefixedCommand(`watch mute ${cluster} 2h`)}, or 18:00 (UTC), or 2026-11-23T18:00Z`,
+    next:
+      error.of === 'recurring' || error.of === 'backward'
+        ? unprefixedCommand(`watch mute ${cluster} from sunday 02:00 to 04:00`)
+        : richText`${unprefixedCommand(`watch mute ${cluster} 2h`)}, or 18:00 (UTC), or 2026-11-23T18:00Z`,
   };
 }
 
@@ -84,6 +99,10 @@ function formatMuteEndError(error: MuteEndError): string {
       return 'watch mute requires a duration or an end time.';
     case 'over':
       return 'That time is in the past.';
+    case 'recurring':
+      return 'A mute cannot repeat. Set one for the next window.';
+    case 'backward':
+      return 'The mute would end before it starts.';
     case 'too-long':
       return 'Alerts can be muted for at most 30 days.';
     case 'unread':

@@ -24,6 +24,8 @@ export const META_KEYS = {
   memberStates: (cluster: ClusterName) => `members:${cluster}`,
   /** The members that runs have declared dead. */
   declaredDead: (cluster: ClusterName) => `declared-dead:${cluster}`,
+  /** The instances that a run stopped before it ended early. */
+  interruptedInstances: (cluster: ClusterName) => `interrupted:${cluster}`,
   /** What monitoring has observed and reported. */
   watchState: (cluster: ClusterName) => `watch:${cluster}`,
   /** Monitoring settings made with the `watch` command. */

@@ -17,6 +17,7 @@ const CHECK_SUBJECTS: Readonly<Record<StopCheck, string>> = {
   instances: 'instances',
   ceph: 'Ceph status',
   ovn: 'OVN status',
+  host: 'shutdown inhibitors',
 };
 
 /** Returns one sentence per blocker, but only one for all checks that failed with the same error. */
@@ -59,6 +60,16 @@ export function formatStopBlocker(member: string, blocker: StopBlocker): string 
         `${inflect(blocker.instances.length, 'has', 'have')} a disk without a storage pool, such as a host path. ` +
         `Set cluster.evacuate=stop on ${inflect(blocker.instances.length, 'that instance', 'those instances')} to avoid it.`
       );
+    case 'not-live':
+      return `${listInstances(blocker.instances)} ${inflect(blocker.instances.length, 'has', 'have')} cluster.evacuate=live-migrate, but LXD can move only a virtual machine with migration.stateful=true live, so the evacuation would fail. Set cluster.evacuate to migrate or auto.`;
+    case 'left-running':
+      return `No evacuation would move or stop ${listInstances(blocker.instances)}, so ${inflect(blocker.instances.length, 'it', 'they')} would go down with ${member}. Move or stop ${inflect(blocker.instances.length, 'it', 'them')} first.`;
+    case 'target-unavailable':
+      return `LXD may move instances of ${member} to ${listTruncated(blocker.members)}, where a storage pool or network that they use is unavailable.`;
+    case 'inhibitor':
+      return `A shutdown of ${member} is blocked by ${listTruncated(blocker.holders.map((holder) => quoteOutput(holder)))} (systemd-inhibit --list).`;
+    case 'ceph-unclean':
+      return `Only ${blocker.clean} of ${blocker.total} Ceph placement groups are clean, and after a reboot Lockstep waits until all are. Let the recovery finish, or fix its cause (ceph -s).`;
     case 'ceph':
       return `Ceph cannot spare the ${blocker.daemon === 'osd' ? 'OSDs' : 'monitor'} on ${member}: ${quoteOutput(blocker.text)}.`;
     case 'ovn':
@@ -78,11 +89,17 @@ export function formatStopNote(member: string, note: StopNote): string {
       return note.service === 'ceph'
         ? 'Ceph was not checked: LXD has a Ceph pool, but no member runs an OSD or a monitor on its host.'
         : 'OVN was not checked: LXD has an OVN network, but no member runs an OVN database on its host.';
+    case 'companions-not-held':
+      return formatUnheldCompanions(note.snaps);
     case 'noout-set':
       return 'The Ceph flag noout is set. Lockstep never clears a flag that it did not set.';
     default:
       return assertNever(note);
   }
+}
+
+export function formatUnheldCompanions(snaps: readonly string[]): string {
+  return `Refreshes of ${listTruncated(snaps)} are not held, and Lockstep holds only LXD. Run on every member: sudo snap refresh --hold ${snaps.join(' ')}`;
 }
 
 /** Returns one line for each outcome, with the most disruptive first. */

@@ -38,6 +38,14 @@ async function listRefusalCodes(person: string, line: string): Promise<readonly 
   return only(await world.type(person, line), 'refusal').reasons.map(({ code }) => code);
 }
 
+test('a removal opens an incident, whose timeline has the run', async () => {
+  const { id, cluster, incident } = await requestRemoval();
+  expect(await world.store.findOpenIncident(cluster)).toMatchObject({ id: incident });
+  expect(only(await world.type('bob', `timeline ${incident}`), 'timeline').entries).toContainEqual(
+    expect.objectContaining({ run: id }),
+  );
+});
+
 describe('the approval', () => {
   test.for([
     'approve',

@@ -81,10 +81,8 @@ export async function benchReboot(rounds: number): Promise<boolean> {
 
 /** Replaces the lab's fake instances, which LXD does not know, with one stopped container per member. */
 async function createInstances(lab: Lab): Promise<void> {
-  for (const { name } of lab.members) {
-    await lab.must(name, ': > /lab/state/instances; labctl instances-stop');
-    await lab.must('m1', `lxc storage create local dir --target ${name}`);
-  }
+  await lab.removeFakeInstances();
+  for (const { name } of lab.members) await lab.must('m1', `lxc storage create local dir --target ${name}`);
   await lab.must('m1', 'lxc storage create local dir');
   for (const { name } of lab.members) {
     await lab.must('m1', `lxc init --empty on-${name} --storage local --target ${name} </dev/null`);

@@ -1,6 +1,6 @@
 /**
  * Replays the incidents in `incidents/`. Each file models a public report, which its `source` field names, and its
- * `expected` field describes the right answer. None has the facts that a newer member program measures.
+ * `expected` field describes the right answer.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
@@ -35,6 +35,45 @@ const ANSWERS: Readonly<Record<string, Answer>> = {
     findings: ['critical crash-loop-other-cause m2'],
     says: [/needs every storage pool/, /Placeholder volume does not exist/, /6\.9/],
     next: /^(?!.*back up)Bring pool remote back/,
+  },
+  '15644-restore-while-pool-is-down': {
+    findings: ['warning pool-unavailable m3', 'info member-evacuated m3'],
+    says: [/First bring the storage pool back on m3.*Only after that.*restore/],
+    next: /^On m3, restore the pool's source/,
+  },
+  '17170-evacuated-but-running': {
+    findings: ['warning instance-stray m2', 'info member-evacuated m1,m2'],
+    says: [/web1 and db1 run on m2, which is evacuated/, /stops with its host/],
+    next: /^Move them .* or restore m2 and evacuate again/,
+  },
+  '18617-join-fails-again': {
+    findings: ['warning not-clustered m4'],
+    says: [/leave a server certificate/],
+    next: /lxc cluster add m4.*lxc config trust list/,
+  },
+  'incus1032-instance-runs-twice': {
+    findings: ['critical instance-duplicated m3', 'warning peer-unreachable m3', 'warning member-evacuated m3'],
+    says: [
+      /web3 runs on more than one member: m1 and m3/,
+      /Automatic healing probably evacuated m3/,
+      /^(?!.*for maintenance)/,
+    ],
+    next: /^Kill the copy on m3 now, or power m3 off.*\/proc\/5000009\//,
+  },
+  'incus2063-pending-for-days': {
+    findings: ['warning member-pending '],
+    says: [/join of m4 has failed.*pending for 3 d/, /^(?!.*(?:still joining|Wait))/],
+    next: /^Delete the pending row on m1: .*WHERE id=4 AND state=1/,
+  },
+  'incus2976-healing-stops-the-leaders-networks': {
+    findings: ['warning member-unreachable m3', 'warning member-evacuated m3', 'warning healing-stopped-networks m1'],
+    says: [/Automatic healing probably evacuated m3/, /Check the networks on m1.*reload LXD/, /^(?!.*for maintenance)/],
+    next: /^Check the SSH error/,
+  },
+  'microceph341-shutdown-hangs': {
+    findings: ['warning member-unreachable m2'],
+    says: [/stuck in a shutdown/, /storage or OVN stopped before/, /^(?!.*(?:may or may not|remove))/],
+    next: /^On the console of m2/,
   },
   '7964-units-missing': {
     findings: ['warning units-missing m2', 'warning refresh-failed m2'],
@@ -83,7 +122,7 @@ test.each(Object.entries(ANSWERS))('diagnoses %s', (name, answer) => {
   );
   const text = findings.map(({ title, cause, next }) => `${title} ${cause} ${next}`).join(' ');
   for (const pattern of answer.says) expect(text).toMatch(pattern);
-  expect(text).not.toMatch(/Correct the member list|clusters\.yaml/);
+  expect(text).not.toMatch(/Correct the member list|members in clusters\.yaml/);
   expect(findings[0].next).toMatch(answer.next);
   // If Lockstep can take the first step itself, `recover` plans it instead of refusing.
   const first = planned.next ?? planned.remediation[0].instructions;

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import type { AccessMode } from '../../src/domain/observation/cluster-config.ts';
 import { runSimulator, type Simulator } from '../../src/simulator/run.ts';
+import { startInstance } from '../../src/simulator/model/daemon.ts';
 import { DATA_SCHEMA } from '../contract/data-schema.ts';
 import { CLI } from '../support/build.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
@@ -71,4 +72,11 @@ test('exits with 3 if it cannot tell or the member does not exist, and starts no
   expect(await query(simulator, 'm1')).toMatchObject({ code: 3, verdict: 'unknown', quorum: null, instances: null });
   expect(simulator.world.state.members.map(({ daemon }) => daemon)).toEqual([null, null, null]);
   expect((await okToStop(simulator, 'm9')).code).toBe(3);
+});
+
+test('says no for an evacuated member on which an instance still runs', async () => {
+  const simulator = await simulate('evacuated');
+  const m3 = simulator.world.state.members[2];
+  startInstance(simulator.world, m3, m3.instances[0]);
+  expect(await query(simulator, 'm3')).toMatchObject({ code: 2, reasons: [{ code: 'left-running' }] });
 });

@@ -1,6 +1,7 @@
 /** Runs `evacuate`, `restore` and `reboot` from the built console against simulated members. */
 import { appendFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import { endInstances, startInstance } from '../../src/simulator/model/daemon.ts';
 import { powerOn } from '../../src/simulator/model/reboot.ts';
 import { requireMember } from '../../src/simulator/model/world.ts';
 import { only } from '../app/world.ts';
@@ -51,6 +52,24 @@ describe.skipIf(process.platform !== 'linux')('on the simulator', () => {
     await cluster.type('alice', 'restore rehearsal m2');
     await expectRun(cluster.type('bob', 'approve --confirm-stop 1'), 'succeeded');
     expect(listRunning(cluster)).toEqual(AT_HOME);
+  }, 300_000);
+
+  test('status names an instance that an aborted evacuation left stopped, until it has run again', async () => {
+    const cluster = await openSimulatedConsole('restricted', 'evacuation-fails');
+    const readStatus = async () => only(await cluster.type('alice', 'status rehearsal'), 'status');
+    await cluster.type('alice', 'evacuate rehearsal m2');
+    await expectRun(cluster.type('bob', 'approve --confirm-stop 2'), 'paused');
+    await expectRun(cluster.type('alice', 'abort'), 'aborted');
+    const { findings, remediation } = await readStatus();
+    expect(findings).toContainEqual(expect.objectContaining({ kind: 'instance-left-stopped', members: ['m2'] }));
+    expect(remediation[0].commands).toEqual([{ member: 'm2', command: 'sudo lxc start db2 --project default' }]);
+
+    const m2 = requireMember(cluster.world.state, 'm2');
+    const db2 = m2.instances.find(({ name }) => name === 'db2');
+    for (const change of [() => startInstance(cluster.world, m2, db2), () => endInstances(cluster.world, m2, [db2])]) {
+      change();
+      expect((await readStatus()).findings.map(({ kind }) => kind)).not.toContain('instance-left-stopped');
+    }
   }, 300_000);
 
   test('a host that stays off pauses the run, which continues once the host is back', async () => {

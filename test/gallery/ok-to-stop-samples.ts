@@ -65,6 +65,6 @@ function sample(name: string, maintenance: MaintenanceObservation, spec?: Observ
       views: ['okToStopMessage'],
       place: 'channel',
     },
-    okToStopMessage({ cluster: 'prod', scope: 'host', canChange: true, ...view }),
+    okToStopMessage({ cluster: 'prod', scope: 'host', canPlan: true, ...view }),
   );
 }

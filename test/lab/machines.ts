@@ -123,6 +123,12 @@ export class Machines {
     return (stdout.match(/\S+$/gm) ?? []).toSorted();
   }
 
+  /** Ends the fake instances of stand-in members for good, and deletes their records. */
+  async removeFakeInstances(): Promise<void> {
+    for (const { name } of this.members) await this.must(name, ': > /lab/state/instances; labctl instances-stop');
+    await this.must('m1', `lxd sql global "DELETE FROM instances WHERE name GLOB 'c[1-7]'"`);
+  }
+
   async partition(member: string): Promise<void> {
     this.pristine = false;
     await requireLabScript(this.place, ['unplug', member]);

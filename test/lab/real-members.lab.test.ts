@@ -77,7 +77,7 @@ test('init sets the members up for restricted access, and doctor and status find
 describe('with a SIGKILL', () => {
   beforeEach(async () => {
     const yaml = await readFile(await setUpAccess(lab, 'restricted'), 'utf8');
-    config = await writeConfig(`${yaml}    reboot: {settleTime: 2s}\n`);
+    config = await writeConfig(`${yaml}    reboot: {settleTime: 2s}\n    watch: {every: 10s}\n`);
   });
 
   function asAlice(...commands: readonly string[]) {
@@ -116,8 +116,13 @@ describe('with a SIGKILL', () => {
     await expectWorkloadsUntouched();
   });
 
-  test('reboot boots each host once, and returns every container to its member', async () => {
+  test('reboot boots each host once, returns every container to its member, and raises no alarm', async () => {
+    await runConsole(asAlice('watch on lab'));
     await runKilledAfter('reboot', 'reboot lab', 'approve --confirm-stop 3');
+
+    const { entries } = requireLastData(await runConsole(asAlice('timeline lab')), 'timeline');
+    expect(entries).toContainEqual(expect.objectContaining({ kind: 'finding-appeared', finding: 'member-evacuated' }));
+    expect(entries.filter(({ kind }) => kind === 'watch-said')).toEqual([]);
     expect(await onEach('journalctl -q -o cat -u systemd-user-sessions.service | grep -c ^Finished')).toEqual([
       '2',
       '2',

@@ -38,13 +38,11 @@ afterAll(async () => {
   await lab.down();
 });
 
-/** Replaces the lab's fake instances, which LXD does not know, with real ones. */
+/** Replaces the lab's fake instances, which LXD cannot move, with real ones. */
 async function prepare(mode: AccessMode, access: AccessOptions = {}) {
   await lab.reset();
-  for (const member of MEMBERS) {
-    await lab.must(member, ': > /lab/state/instances; labctl instances-stop');
-    await lab.must('m1', `lxc storage create local dir --target ${member}`);
-  }
+  await lab.removeFakeInstances();
+  for (const member of MEMBERS) await lab.must('m1', `lxc storage create local dir --target ${member}`);
   await lab.must('m1', 'lxc storage create local dir');
   for (const [name, member] of AT_HOME.split(' ').map((pair) => pair.split(','))) {
     await lab.must('m1', `lxc init --empty ${name} --storage local --target ${member} </dev/null`);

@@ -75,8 +75,13 @@ async function runSql(member: string, sql: string): Promise<void> {
   expect(await lab.exec(member, ['lxd', 'sql', 'global', sql])).toMatchObject({ code: 0 });
 }
 
+/** Leaves out the lab's fake instances. */
 function listInstances(member: string): Promise<readonly string[]> {
-  return select(member, "i.name || '@' || n.name", 'instances i JOIN nodes n ON n.id = i.node_id');
+  return select(
+    member,
+    "i.name || '@' || n.name",
+    `instances i JOIN nodes n ON n.id = i.node_id WHERE i.name NOT GLOB 'c[1-7]'`,
+  );
 }
 
 /** The lab's `lxc` is that of LXD 5.0, whose subcommands do not understand every answer of LXD 6. */
@@ -193,7 +198,7 @@ test('removes the dead leader, which is not configured, although Lockstep is kil
   expect(await select('m2', 'name', 'instances_snapshots')).toEqual(['snap0']);
   expect(await readMemberPids(lab, survivors)).toEqual(workloads);
   const dump = `/var/snap/lxd/common/lockstep/${requireLastData(end, 'run').run}/global.sql`;
-  expect(await lab.must('m2', `stat -c %a ${dump}; grep -c "^INSERT INTO instances VALUES" ${dump}`)).toBe('600\n3');
+  expect(await lab.must('m2', `stat -c %a ${dump}; grep -c "^INSERT INTO instances VALUES" ${dump}`)).toBe('600\n6');
 
   config = withM1;
   const { findings } = requireLastData(await runConsole(asAlice('status lab')), 'status');

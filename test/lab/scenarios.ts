@@ -280,6 +280,7 @@ async function evacuated(lab: Machines, _names: readonly string[], first: string
   const evacuate = async () => (await lab.sh(first, `lxc cluster evacuate ${last} --force`)).code === 0;
   await lab.waitUntil(`${first} may evacuate ${last}`, evacuate);
   await lab.waitUntil(`${last} is EVACUATED`, () => areListedAs(lab, first, [last], 'EVACUATED'));
+  if (lab.kind === 'stand-in') await lab.must(last, 'labctl instances-stop');
   return `${last} is evacuated; the other members are online`;
 }
 

@@ -8,7 +8,7 @@ import { IS_LONG_SUITE } from '../support/long.ts';
 import { fetchPair, type Lab, startLab } from './lab.ts';
 import { REVISIONS, type Revision } from './machines.ts';
 import { allDaemonsReady, changesDone, waitUntilSettled } from './state.ts';
-import { cleanUpTest, readImpact, readWorkloadPids, newDirectory } from './support/cluster.ts';
+import { cleanUpTest, readImpact, readWorkloadPids, newDirectory, writeConfig } from './support/cluster.ts';
 import {
   type ConsoleResult,
   type ConsoleOptions,
@@ -94,10 +94,15 @@ describe.each(IS_LONG_SUITE ? [3, 5] : [3])('%i members', (members) => {
   beforeAll(() => startNewLab(members));
   afterAll(() => lab.down());
 
-  test('upgrades, downgrades and upgrades again without affecting instances', async () => {
+  test('upgrades, downgrades and upgrades again without affecting instances or raising an alarm', async () => {
     await begin();
     const pids = await readWorkloadPids(lab);
-    await expectUpgradedTo(NEWER, await runConsole(approved('upgrade lab')));
+    const config = await writeConfig(`${lab.clustersYaml}    watch: {every: 10s}\n`);
+    await runConsole({ ...consoleOptions('alice', 'watch on lab'), config });
+    await expectUpgradedTo(NEWER, await runConsole({ ...approved('upgrade lab'), config }));
+    const monitored = await runConsole({ ...consoleOptions('alice', 'watch list', 'timeline lab'), config });
+    expect(requireLastData(monitored, 'watch').clusters).toMatchObject([{ lastProbeAt: expect.any(String) }]);
+    expect(requireLastData(monitored, 'timeline').entries.filter(({ kind }) => kind === 'watch-said')).toEqual([]);
     await expectUpgradedTo(OLDER, await runConsole(approved(`upgrade lab --to ${OLDER}`)));
     await expectUpgradedTo(NEWER, await runConsole(approved(`upgrade lab --to ${NEWER}`)));
     expect(await readWorkloadPids(lab)).toEqual(pids);

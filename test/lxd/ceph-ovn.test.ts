@@ -216,6 +216,12 @@ describe.each(['debian-12', 'debian-13'])('%s', (name) => {
       expect(blockers.some(canClear)).toBe(false);
     });
 
+    test('does not take a client that prints nothing for a host without OVN', () => {
+      const root = createHost('healthy', 'm1');
+      root.standIn(DEBIAN.program, '#!/bin/sh\n');
+      expect(readMaintenanceFacts(root).ovn.ok).toBe(false);
+    });
+
     test("blocks if the member's own server does not answer", () => {
       expect(listBlockers('m3-down', ['m3'])).toMatchObject([{ kind: 'unknown', check: 'ovn' }]);
     });

@@ -59,6 +59,15 @@ test('reads the boot ID and whether a reboot is required', () => {
   expect(readMaintenanceFacts(root)).toMatchObject({ bootId, needsReboot: true });
 });
 
+test('lists the cluster links if LXD supports them', () => {
+  expect(readMaintenanceFacts(createMember())).not.toHaveProperty('clusterLinks');
+  const root = createMember(['cluster_links']);
+  respond(root, '1.0_cluster_links', []);
+  expect(readMaintenanceFacts(root).clusterLinks).toEqual([]);
+  respond(root, '1.0_cluster_links', ['/1.0/cluster/links/standby']);
+  expect(readMaintenanceFacts(root).clusterLinks).toEqual(['standby']);
+});
+
 test('sends no request to a stopped LXD, which the socket would start', () => {
   const root = members.stopped();
   const unread = { ok: false, error: 'LXD is not ready' };

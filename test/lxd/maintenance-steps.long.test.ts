@@ -98,6 +98,15 @@ describe.skipIf(process.platform !== 'linux')('on a simulated member', () => {
     expect(cluster.running('m2')).toEqual(['db2', 'web2']);
   });
 
+  test('a retry does not take a member that stayed evacuated after a failure for evacuated', async () => {
+    const cluster = await openCluster('evacuation-fails');
+    cluster.member('m2').staysEvacuated = true;
+    expect(await cluster.finish('m2', EVACUATE)).toMatch(/^failed reason=evacuate-stuck error=.* stopped=db2$/);
+    expect(await cluster.finish('m2', EVACUATE)).toBe('failed reason=evacuate-stuck stopped=db2');
+    expect(await cluster.finish('m2', RESTORE)).toBe('done');
+    expect(cluster.running('m2')).toEqual(['db2', 'web2']);
+  });
+
   test('a member in the evacuated state that still runs an instance is neither evacuated nor rebooted', async () => {
     const cluster = await openCluster('evacuated');
     cluster.member('m3').instances[0].pid = 5_900_000;

@@ -166,6 +166,20 @@ describe('LXCFS process of a container', () => {
     ]);
   });
 
+  test('is none if the container has no LXCFS mount', () => {
+    const root = withTwoLxcfs();
+    for (const [pid, type] of [
+      [4300, 'fuse.lxcfs'],
+      [4600, 'proc'],
+    ]) {
+      root.put(`proc/${pid}/task/${pid}/children`, `${pid + 10} `);
+      root.put(`proc/${pid + 10}/mountinfo`, `51 40 0:9 / /proc/uptime rw - ${type} none rw\n`);
+    }
+    expect(probe(root).instances?.running.filter(({ lacksLxcfs }) => lacksLxcfs)).toEqual([
+      { pid: 4600, name: 'new1', lacksLxcfs: true },
+    ]);
+  });
+
   test('is not reported as dead if LXD restarts during the probe', () => {
     const root = withTwoLxcfs();
     root.put(`${SNAP_COMMON_DIR}/lxcfs.pid`, '4499\n');

@@ -3,6 +3,8 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { openDatabase } from '../../src/adapters/sqlite/driver.ts';
 import { createOnlineMember, type FakeMemberRoot, SNAP_COMMON_DIR } from '../support/member-root.ts';
 import { PROBE_CALL, parseProbeOutput, probe, readShellConstant } from '../support/probe.ts';
+import { parseInstanceRecords } from '../../src/lxd/parse/instance-records.ts';
+import { parseUnheldCompanions } from '../../src/lxd/parse/snap.ts';
 import { getServerCertificate } from '../../src/simulator/model/trust.ts';
 
 const roots: FakeMemberRoot[] = [];
@@ -20,6 +22,64 @@ afterEach(() => {
 function formatSqlResponse(...results: readonly unknown[]): string {
   return JSON.stringify({ metadata: { Results: results } });
 }
+
+describe('the records of the instances', () => {
+  function readRecords(setup: string, version = '5.21.3') {
+    const database = openDatabase(':memory:').exec(`
+CREATE TABLE nodes (id, name);
+CREATE TABLE projects (id, name);
+CREATE TABLE instances (node_id, project_id, name);
+CREATE TABLE operations (node_id, type);
+INSERT INTO nodes VALUES (1, 'm1'), (2, 'm2');
+INSERT INTO projects VALUES (1, 'default'), (2, 'shop');
+${setup}`);
+    const statement = database.prepare(RECORDS_SQL);
+    const columns = statement.columns().map(({ name }) => name);
+    const bytes = Buffer.from(formatSqlResponse({ columns, rows: statement.raw().all() }));
+    return parseInstanceRecords(new Map([['records', { name: 'records', code: 0, bytes }]]), version);
+  }
+  const RECORDS_SQL = readShellConstant('RECORDS_SQL');
+
+  test('has the process names on each member', () => {
+    expect(readRecords("INSERT INTO instances VALUES (1, 1, 'web'), (1, 2, 'web')")).toEqual([
+      { member: 'm1', names: expect.toSatisfy((names) => names.toSorted().join() === 'shop_web,web'), isMoving: false },
+      { member: 'm2', names: [], isMoving: false },
+    ]);
+  });
+
+  test.each([
+    ['a live migration', '5.21.3', 12, true],
+    ['an exec session', '5.21.3', 17, false],
+    ['an evacuation', '5.0.4', 54, true],
+    ['a restore', '5.21.3', 56, true],
+    ['a restore', '6.9', 58, true],
+  ])('%s in LXD %s', (_, version, type, isMoving) => {
+    const records = readRecords(`INSERT INTO operations VALUES (2, ${type})`, version);
+    expect(records.map((one) => one.isMoving)).toEqual([false, isMoving]);
+  });
+
+  test('ignores the finished operations that newer releases keep', () => {
+    const setup = 'ALTER TABLE operations ADD status_code; INSERT INTO operations VALUES (1, 12, 103), (2, 12, 200)';
+    expect(readRecords(setup, '6.9').map((one) => one.isMoving)).toEqual([true, false]);
+  });
+
+  test('is unknown beyond 20,000 instances, because those cut off would look unrecorded', () => {
+    const insert = (count: number) =>
+      `WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT ${count}) INSERT INTO instances SELECT 1, 1, 'c' || i FROM n`;
+    expect(readRecords(insert(20_000))[0].names).toHaveLength(20_000);
+    expect(readRecords(insert(25_000))).toBeNull();
+  });
+});
+
+test('lists the MicroCloud snaps that refresh by themselves', () => {
+  const text = `Name        Version  Rev   Tracking      Publisher   Notes
+microceph   19.2.0   1393  squid/stable  canonical✓  in-cohort
+microcloud  2.1.0    1144  2/stable      canonical✓  in-cohort,held
+microovn    24.03.2  667   24.03/stable  canonical✓  -
+`;
+  const parts = new Map([['companions', { name: 'companions', code: 0, bytes: Buffer.from(text) }]]);
+  expect(parseUnheldCompanions(parts)).toEqual(['microceph', 'microovn']);
+});
 
 describe('warnings, pools and networks', () => {
   /** The columns that the query uses, as defined in LXD 5.0 to 6.9. The probed member is m1. */

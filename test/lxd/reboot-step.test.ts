@@ -82,3 +82,13 @@ test("reports systemd's refusal, after which the step can be sent again", () => 
   });
   expect(runPostconditionCheck(root, REBOOT)).toBe('not-done');
 });
+
+test.each([
+  ['APT 0 root 912 apt-get shutdown:sleep APT is installing packages block', 'refused', 0],
+  ['Unattended Upgrades Shutdown 0 root 700 unattended-upgr shutdown Stop ongoing upgrades delay', 'waiting', 1],
+  ['Player 1000 ada 800 mpv sleep before shutdown block', 'waiting', 1],
+])('with the inhibitor "%s", the step is %s', (line, status, reboots) => {
+  const { root, countReboots } = createEvacuatedMember();
+  root.put('usr/bin/systemd-inhibit', `#!/bin/sh\necho '${line}'\n`, 0o755);
+  expect([runStep(root, REBOOT).status, countReboots()]).toEqual([status, reboots]);
+});

@@ -117,7 +117,10 @@ test('no refresh is planned or advised on a member whose snap change the plan wo
     'refresh-in-progress',
   );
   expect(listSteps(observation)).toEqual(['abort-snap-change m3', 'change-version m3 (needs idle-snapd)']);
-  expect(listFirstCommands(observation)).toEqual(['m3$ sudo systemctl stop snap.lxd.activate.service']);
+  expect(listFirstCommands(observation)).toEqual([
+    'm3$ sudo snap abort 88',
+    'm3$ sudo systemctl stop snap.lxd.activate.service',
+  ]);
 });
 
 test.each([

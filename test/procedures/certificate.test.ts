@@ -13,7 +13,7 @@ import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { summarizePlan } from '../../src/messages/cards/plan-summary.ts';
 import { CERTIFICATE_MESSAGES } from '../../src/procedures/renew-certificate/messages.ts';
 import { formatRefusalReason } from '../../src/messages/refusals/index.ts';
-import { buildRaft } from '../support/maintenance.ts';
+import { buildMaintenance, buildRaft } from '../support/maintenance.ts';
 import { NO_LEFTOVERS } from '../support/member-facts.ts';
 import type { MemberSpec } from '../support/observation-spec.ts';
 import { buildObservation, logLine, NOW, UNREACHABLE } from '../support/observation.ts';
@@ -90,6 +90,14 @@ describe('plans', () => {
     ]);
     expect(getDetails(result)).toMatchObject({ method: 'api', origin: 'generated', certificate: null, outage: 'none' });
     expect(requirePlan(result).stages[5].steps.map(({ call }) => call.peer)).toEqual(['m2', 'm3', 'm1']);
+  });
+
+  test('a warning that names the cluster links, which pin the certificate', () => {
+    const maintenance = buildMaintenance({ m1: { clusterLinks: ['standby'] } });
+    const request = { name: 'renew-certificate', members: [], options: {} } as const;
+    const result = planOperation(aPlanInput(observe([{}, {}, {}]), { maintenance }), request, STEP_TYPES);
+    expect(JSON.stringify(summarizePlan(requirePlan(result)))).toContain('standby');
+    expect(getDetails(plan([{}, {}, {}]))).not.toHaveProperty('links');
   });
 
   test('no transfer for a cluster of one member', () => {

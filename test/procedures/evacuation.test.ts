@@ -13,7 +13,8 @@ import { aSnap, NO_LEFTOVERS } from '../support/member-facts.ts';
 import type { MemberSpec } from '../support/observation-spec.ts';
 import { buildObservation, UNREACHABLE } from '../support/observation.ts';
 import { aPlanInput, requirePlan } from '../support/planning.ts';
-import { getMessages } from '../../src/procedures/index.ts';
+import { getMessages, getRules } from '../../src/procedures/index.ts';
+import { buildPlannerContext } from '../../src/procedures/shared/planner-context.ts';
 
 interface State {
   readonly names?: readonly string[];
@@ -93,6 +94,7 @@ function withInstances(...instances: readonly Partial<MemberInstance>[]): Partia
 const DISPLACED = {
   workload: ok(buildWorkload({ displaced: [{ project: 'default', name: 'web1', location: 'm3', wasRunning: true }] })),
 };
+const POOL_DOWN = { facts: { pools: [{ name: 'local', project: null, state: 'unavailable', error: null }] } };
 const M3_DOWN = { m3: { reach: UNREACHABLE } };
 const BUSY = { operations: ok([{ id: 'a', class: 'task', description: 'Backing up instance', createdAt: null }]) };
 
@@ -105,10 +107,29 @@ describe.each(['evacuate m2', 'reboot m2'])('%s', (line) => {
       withInstances({ evacuateMode: 'live-migrate', architecture: 4 }),
       'no-live-target',
     ],
+    ['a container that is to move live', withInstances({ evacuateMode: 'live-migrate' }), 'not-live'],
+    [
+      'a stateless virtual machine that is to move live',
+      withInstances({ type: 'virtual-machine', evacuateMode: 'live-migrate' }),
+      'not-live',
+    ],
     ['a running operation', BUSY, 'operations'],
     ['instances that could not be read', { workload: err('no answer') }, 'unknown'],
   ])('refuses %s', (_, m2, reason) => {
     expect(listReasons(plan(line, { hosts: { m2 } }))).toEqual([reason]);
+  });
+
+  test("refuses if a possible target lacks an instance's pool", () => {
+    expect(listReasons(plan(line, { members: { m3: POOL_DOWN }, hosts: { m2: withInstances({}) } }))).toEqual([
+      'target-unavailable',
+    ]);
+  });
+
+  test('refuses while an instance runs twice', () => {
+    const running = { facts: { instances: { running: [{ pid: 7, name: 'web1' }] } } };
+    expect(plan(line, { members: { m1: running, m3: running } }).reasons).toMatchObject([
+      { says: { finding: { kind: 'instance-duplicated' } } },
+    ]);
   });
 
   test('refuses to stop the instance that runs Lockstep', () => {
@@ -278,4 +299,49 @@ describe('reboot', () => {
   ])('refuses if %s', (_, state, code) => {
     expect(listStages(plan('reboot m2', state))).toEqual([code]);
   });
+});
+
+test('restore waits for the pool of its member, in the plan and before the step', () => {
+  const state = { evacuated: 'm2', hosts: { m2: DISPLACED } };
+  const { operation, stages } = requirePlan(plan('restore m2', state));
+  const broken = { ...state, members: { m2: POOL_DOWN } };
+  const reasons = [{ says: { finding: { kind: 'pool-unavailable' } } }];
+  expect(plan('restore m2', broken).reasons).toMatchObject(reasons);
+  expect(
+    getRules(operation).checkGate(buildPlannerContext(buildInput(broken)), stages.at(-1).gate, operation, 'm2'),
+  ).toMatchObject(reasons);
+});
+
+describe('what stands against a reboot but not an evacuation', () => {
+  const ceph = {
+    osds: [0],
+    monitors: [],
+    osdVerdict: { isOk: true },
+    monitorVerdict: null,
+    hasNoout: false,
+    placementGroups: 33,
+    cleanPlacementGroups: 20,
+  };
+
+  test.each([
+    ['ceph-unclean', { ceph: ok(ceph) }],
+    ['inhibitor', { inhibitors: ['apt'] }],
+  ])('%s', (kind, m2) => {
+    expect(listReasons(plan('reboot m2', { hosts: { m2 } }))).toEqual([kind]);
+    expect(requirePlan(plan('evacuate m2', { hosts: { m2 } })).operation.details.hostBlockers).toMatchObject([
+      { kind },
+    ]);
+  });
+});
+
+test('from LXD 6.9 on, a cluster of two can reboot only the member without a vote', () => {
+  const state = { names: ['m1', 'm2'], members: { m1: { build: '6.10.1' }, m2: { build: '6.10.1' } } };
+  expect(listReasons(plan('reboot', state))).toEqual(['only-voter-stays']);
+  expect(listReboots(plan('reboot m2', state))).toEqual(['m2']);
+});
+
+test.each(['reboot m2', 'hold'])("%s warns that MicroCloud's other snaps can still refresh", (line) => {
+  const snap = { ...buildInput({}).observation.members[2].facts.snap, held: false };
+  const result = plan(line, { members: { m3: { facts: { snap, unheldCompanions: ['microceph'] } } } });
+  expect(describeImpact(result).warnings).toEqual([expect.stringContaining('snap refresh --hold microceph')]);
 });

@@ -39,6 +39,7 @@ const REQUESTS: readonly (readonly [part: string, path: string, body?: string])[
   ['members', '/1.0/cluster/members?recursion=1'],
   ['autostart', SQL, readShellConstant('AUTOSTART_BODY')],
   ['resources', SQL, readShellConstant('RESOURCES_BODY')],
+  ['records', SQL, readShellConstant('RECORDS_BODY')],
 ];
 const DISK_QUERIES = Object.entries({
   'global/db.bin': { nodes: 'NODES', schema: 'SCHEMA', settings: 'SETTINGS', autostart: 'AUTOSTART' },
@@ -101,8 +102,12 @@ function describeQueryInput({ world: { state }, member }: ToolContext, part: str
   const rows = nodes.rows.map((row) => [row.id, row.name, row.state]);
   if (part === 'global') return [nodes.rows, config.rows, schema.rows];
   if (part === 'resources') return [rows, warnings.rows, pools.rows];
-  if (part !== 'autostart') return null;
-  return [rows, state.members.map(({ instances }) => instances.map((one) => [one.name, one.autostart, one.isStray]))];
+  if (part !== 'autostart' && part !== 'records') return null;
+  return [
+    rows,
+    state.operations?.filter(({ endedAt }) => endedAt === null),
+    state.members.map(({ instances }) => instances.map((one) => [one.name, one.autostart, one.isStray])),
+  ];
 }
 
 /** Returns whether the daemon is ready. */

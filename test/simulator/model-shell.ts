@@ -6,6 +6,7 @@ import type { CommandResult } from '../contract/follow-advice.ts';
 import { callTool } from './model-probe.ts';
 import { restoreBackup } from './model-steps.ts';
 import type { Simulation } from './simulation.ts';
+import { listProcesses } from '../../src/simulator/processes.ts';
 
 export const SUCCESS: CommandResult = { code: 0, output: '' };
 /** Commands that only show a problem. The simulator has no fakes for them, and they must not read this machine. */
@@ -35,6 +36,23 @@ function runSimpleCommand(simulation: Simulation, name: string, command: string)
   if (file !== undefined) {
     if (disk.read(file) !== null) return { code: 1, output: 'File exists' };
     disk.write(file, `${header}\n${sql}\n`);
+    return SUCCESS;
+  }
+  const [, text, pid] = /^sudo grep -qaF '?(.+?)'? \/proc\/(\d+)\/cmdline$/.exec(command) ?? [];
+  if (pid !== undefined) {
+    const matches = listProcesses(member).some(
+      (one) => one.pid === Number(pid) && one.cmdline.join(' ').includes(text),
+    );
+    return matches ? SUCCESS : { code: 1, output: '' };
+  }
+  const killed = member.instances.find((one) =>
+    [`$(sudo cat /proc/${one.pid}/task/${one.pid}/children)`, one.pid].some(
+      (word) => command === `sudo kill -9 ${word}`,
+    ),
+  );
+  if (killed !== undefined) {
+    member.instances = member.instances.filter((one) => one !== killed || one.isStray !== true);
+    killed.pid = null;
     return SUCCESS;
   }
   const [, run] = RESTORE_BACKUP.exec(command) ?? [];

@@ -43,6 +43,8 @@ export const LOG_SAMPLES: Readonly<Record<string, string>> = {
   heartbeat_failed: 'level=warning msg="Failed heartbeat" remote="10.0.0.2:8443"',
   heartbeat_rejected: 'level=warning msg="Rejecting heartbeat request as shutting down"',
   notify_failed: 'level=warning msg="Could not notify all nodes of database upgrade"',
+  transaction_timeout:
+    'level=warning msg="Transaction timed out. Retrying once" err="context deadline exceeded" member=2',
   time_skew: 'level=warning msg="Time skew detected between leader and local"',
   patch_apply_failed: 'err="Failed applying patch \\"storage_rename\\": x"',
   database_locked: 'err="Failed applying patch \\"storage_rename\\": database is locked"',

@@ -1,5 +1,5 @@
 /** Implements the commands that request an operation, such as `hold` and `restart`. */
-import type { Operation } from '../../domain/enums/operation-names.ts';
+import { declaresDead, type Operation } from '../../domain/enums/operation-names.ts';
 import type { OperationRequest } from '../../domain/message-params/operations.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { planOperation } from '../../planner/plan-operation.ts';
@@ -36,6 +36,7 @@ export async function requestOperation<N extends Operation>(
     refusalTitle,
     // Routine work opens no incident, but joins an ongoing one if it ends with members online.
     async findIncident(diagnosis, { baseline }) {
+      if (declaresDead(request.name)) return buildIncidentDetails(diagnosis);
       const incident = await ctx.deps.store.findOpenIncident(cluster.name);
       const isOngoing = incident !== null && incident.state !== 'mitigated';
       return isOngoing && baseline.targets.length > 0 ? buildIncidentDetails(diagnosis) : null;

@@ -2,9 +2,11 @@
 import { okToStopData, okToStopMessage } from '../../chat/views/ok-to-stop.ts';
 import { requireMemberName } from '../../domain/common/ids.ts';
 import { assessStop, findMaintenanceFacts, type StopGateInput } from '../../domain/maintenance/stop-gate.ts';
-import { canChange, requireCluster } from '../context/cluster-lookup.ts';
+import { requireCluster } from '../context/cluster-lookup.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import { inspectCluster } from './inspect-cluster.ts';
+import { planOperation } from '../../planner/plan-operation.ts';
+import { STEP_TYPES } from '../../lxd/steps.ts';
 
 export async function showOkToStop(
   ctx: CommandContext,
@@ -15,14 +17,23 @@ export async function showOkToStop(
   const { deps } = ctx;
   const cluster = requireCluster(deps, clusterName);
   const member = requireMemberName(memberName);
-  const [{ observation, answer }, maintenance = []] = await Promise.all([
+  const [{ observation, diagnosis, answer }, maintenance = []] = await Promise.all([
     inspectCluster(ctx, cluster),
     deps.maintenance?.read(cluster, scope === 'daemon' ? [member] : undefined),
   ]);
+  const settings = {
+    cluster,
+    releases: deps.releases,
+    instances: 'keep',
+    confirmStop: 'at-approval',
+    run: null,
+  } as const;
+  const input = { ...settings, ...(deps.ownHost && { ownHost: deps.ownHost }), observation, diagnosis, maintenance };
+  const request = { name: scope === 'daemon' ? 'restart' : 'reboot', members: [member], options: {} } as const;
   const view = {
     cluster: cluster.name,
     scope,
-    canChange: canChange(deps, cluster.name),
+    canPlan: planOperation(input, request, STEP_TYPES).kind === 'plan',
     assessment: assessStop({ observation, releases: deps.releases, maintenance, member, scope }),
     facts: findMaintenanceFacts(maintenance, member),
   };

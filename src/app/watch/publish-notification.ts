@@ -173,7 +173,7 @@ async function publishWarnings(
 }
 
 /** Posts the entry as a top-level message in each of the cluster's channels. */
-async function postEntry(deps: WatchDeps, cluster: ClusterConfig, { sequence }: TimelineEntry): Promise<void> {
+export async function postEntry(deps: WatchDeps, cluster: ClusterConfig, { sequence }: TimelineEntry): Promise<void> {
   const subject = { kind: 'timeline-entry', sequence } as const;
   for (const address of listNotificationAddresses(deps, cluster)) {
     await deps.store.addCard({ id: `watch-t${sequence}-${address.platform}`, subject, address, parent: null });

@@ -9,9 +9,10 @@ import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { ClusterName } from '../../domain/common/ids.ts';
 import { computeNextProbeDelay } from '../../domain/watch/schedule.ts';
 import { findCluster } from '../context/cluster-lookup.ts';
-import { findWatchSetting, getWatchPeriod, getWatchScope } from './watch-settings.ts';
+import { findWatchSetting, getWatchPeriod, getWatchScope, isMuted } from './watch-settings.ts';
 import type { WatchDeps } from './watch-deps.ts';
 import { findWatchState, watchOnce, type CachedWatchState } from './watch-once.ts';
+import { remindOfPausedRun } from './remind-paused.ts';
 
 export interface WatchOptions {
   /** Called when a probe starts, with its delay relative to the schedule. */
@@ -36,6 +37,7 @@ const MIN_CONCURRENCY = 16;
 const CONCURRENCY_PER_CLUSTER = 1 / 6;
 /** How often to check whether monitoring has been turned on for an unmonitored cluster. */
 const IDLE_POLL_MS = 5_000;
+const REMINDER_POLL_MS = 60_000;
 
 interface LoopContext {
   readonly deps: WatchDeps;
@@ -94,7 +96,7 @@ export function startWatch(deps: WatchDeps, options: WatchOptions = {}): Watch {
 /** Monitors one cluster until monitoring stops or the cluster is removed from the configuration. */
 async function monitorCluster(context: LoopContext, name: ClusterName, clusterLoop: ClusterLoop): Promise<void> {
   const { deps, stopping } = context;
-  const loopState: LoopState = { cached: null, wasOn: false, dueAt: deps.clock.monotonicMs() };
+  const loopState: LoopState = { cached: null, wasOn: false, remindAt: 0, dueAt: deps.clock.monotonicMs() };
   for (;;) {
     const cluster = findCluster(deps, name);
     if (cluster === undefined || stopping.aborted) return;
@@ -116,6 +118,8 @@ async function monitorCluster(context: LoopContext, name: ClusterName, clusterLo
 interface LoopState {
   cached: CachedWatchState | null;
   wasOn: boolean;
+  /** When to look for a paused run again, on the monotonic clock. */
+  remindAt: number;
   /** The scheduled start of the current monitoring iteration, on the monotonic clock. */
   dueAt: number;
 }
@@ -124,6 +128,11 @@ interface LoopState {
 async function runIteration(context: LoopContext, cluster: ClusterConfig, loopState: LoopState): Promise<number> {
   const { deps, options, limit, stopping, updateChecker } = context;
   const setting = await findWatchSetting(deps.store, cluster.name);
+  // A paused run needs a person whether or not the cluster is monitored.
+  if (deps.clock.monotonicMs() >= loopState.remindAt && !isMuted(setting, deps.clock.nowMs())) {
+    loopState.remindAt = deps.clock.monotonicMs() + REMINDER_POLL_MS;
+    await remindOfPausedRun(deps, cluster);
+  }
   const periodMs = getWatchPeriod(cluster, setting, getWatchScope(deps.chats));
   if (periodMs === null) {
     loopState.wasOn = false;

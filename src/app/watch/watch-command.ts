@@ -4,7 +4,7 @@
  */
 import { watchData, watchMessage, type WatchedCluster } from '../../chat/views/watch.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
-import { err, type Result } from '../../domain/common/result.ts';
+import { err, ok, type Result } from '../../domain/common/result.ts';
 import type { Problem } from '../../domain/common/problem.ts';
 import { unprefixedCommand, type RichText } from '../../domain/common/rich-text.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
@@ -12,6 +12,8 @@ import { formatPerson } from '../../domain/common/person.ts';
 import { parseTimeOrDuration } from '../../domain/time/parse-time.ts';
 import { DAY_MS } from '../../domain/time/units.ts';
 import {
+  formatMuteCanceled,
+  formatMuteCoversCluster,
   formatNotMonitored,
   formatOnlyMuteEnds,
   formatUnmuted,
@@ -21,9 +23,10 @@ import { formatMemberIsNotCluster, formatUnknownClusterBrief } from '../../messa
 import { formatRefusedActionTitle } from '../../messages/answers/refusal-titles.ts';
 import { shortTime } from '../../messages/cards/values.ts';
 import {
-  formatMuted,
   buildMuteEndProblem,
   formatMonitoringState,
+  formatMuted,
+  formatMuteScheduled,
   formatWatchNeedsCluster,
   type MuteEndError,
 } from '../../messages/watch.ts';
@@ -35,10 +38,11 @@ import type { ConfiguredNames } from '../parser/command-definition.ts';
 import { findClustersOf } from '../parser/member-arguments.ts';
 import { loadMemberStates } from '../status/member-states.ts';
 import {
+  findScheduledMute,
   findWatchSetting,
-  isMuted,
   getWatchPeriod,
   getWatchScope,
+  isMuted,
   saveWatchSetting,
   type WatchSetting,
 } from './watch-settings.ts';
@@ -65,6 +69,14 @@ export function validateWatch(
   const buildNext = (action: string, rest: readonly string[]): RichText =>
     unprefixedCommand(['watch', action, ...(cluster === null ? [] : [cluster]), ...rest].join(' '));
   const owners = findClustersOf(first, names);
+  if (owners.length > 0 && act === 'mute')
+    return {
+      code: 'unknown-cluster',
+      text: formatMuteCoversCluster(first, cluster ?? owners[0] ?? ''),
+      next: unprefixedCommand(
+        ['watch mute', cluster ?? owners[0], ...(others.length === 0 ? ['2h'] : others)].join(' '),
+      ),
+    };
   if (owners.length > 0)
     return { code: 'unknown-cluster', text: formatMemberIsNotCluster(first, owners), next: buildNext('list', []) };
   if (act === 'mute') return null;
@@ -105,26 +117,37 @@ export async function handleWatch(ctx: CommandContext, args: WatchArgs): Promise
 }
 
 async function unmute(ctx: CommandContext, cluster: ClusterConfig): Promise<void> {
-  const wasMuted = isMuted(await findWatchSetting(ctx.deps.store, cluster.name), ctx.deps.clock.nowMs());
+  const setting = await findWatchSetting(ctx.deps.store, cluster.name);
+  const now = ctx.deps.clock.nowMs();
+  if (findScheduledMute(setting, now) !== null)
+    return updateSetting(ctx, cluster, {}, formatMuteCanceled(cluster.name));
+  const wasMuted = isMuted(setting, now);
   const summary = formatUnmuted(cluster.name, { wasMuted });
   await (wasMuted ? updateSetting(ctx, cluster, {}, summary) : postSettings(ctx, summary, [cluster]));
 }
 
 async function mute(ctx: CommandContext, cluster: ClusterConfig, text: string | null): Promise<void> {
   const now = ctx.deps.clock.nowMs();
-  const until = text === null ? err({ of: 'missing' } as const) : parseMuteUntil(text, now);
-  if (!until.ok) {
-    const code = until.error.of === 'missing' ? 'missing-argument' : 'bad-argument';
-    return replyWithProblem(ctx, { code, ...buildMuteEndProblem(cluster.name, until.error) });
+  const period = text === null ? err({ of: 'missing' } as const) : parseMutePeriod(text, now);
+  if (!period.ok) {
+    const code = period.error.of === 'missing' ? 'missing-argument' : 'bad-argument';
+    return replyWithProblem(ctx, { code, ...buildMuteEndProblem(cluster.name, period.error) });
   }
-  const summary = formatMuted(cluster.name, until.value - now, shortTime(until.value));
-  await updateSetting(ctx, cluster, { mutedUntil: until.value }, summary);
+  const { from, until } = period.value;
+  if (from <= now)
+    return updateSetting(ctx, cluster, { mutedUntil: until }, formatMuted(cluster.name, until - now, shortTime(until)));
+  await updateSetting(
+    ctx,
+    cluster,
+    { mutedFrom: from, mutedUntil: until },
+    formatMuteScheduled(cluster.name, from, until),
+  );
 }
 
 async function updateSetting(
   ctx: CommandContext,
   cluster: ClusterConfig,
-  change: Partial<Pick<WatchSetting, 'on' | 'mutedUntil'>>,
+  change: Partial<Pick<WatchSetting, 'on' | 'mutedFrom' | 'mutedUntil'>>,
   summary: string,
 ): Promise<void> {
   const before = await findWatchSetting(ctx.deps.store, cluster.name);
@@ -159,6 +182,7 @@ async function loadWatchStatus({ deps }: CommandContext, cluster: ClusterConfig)
     periodMs: getWatchPeriod(cluster, setting, getWatchScope(deps.chats)),
     by: setting.by,
     mutedUntil: isMuted(setting, clock.nowMs()) ? setting.mutedUntil : null,
+    scheduledMute: findScheduledMute(setting, clock.nowMs()),
     lastProbeAt: (await loadMemberStates(store, cluster.name))?.at ?? null,
     inTrouble: state.told.length > 0,
     flaps: state.flaps,
@@ -168,6 +192,24 @@ async function loadWatchStatus({ deps }: CommandContext, cluster: ClusterConfig)
 
 /** The longest allowed mute. For a longer one, turn monitoring off. */
 const MAX_MUTE_MS = 30 * DAY_MS;
+
+/** Parses `END` or `from START to END`. An end without a date is the first such time after the start. */
+export function parseMutePeriod(
+  text: string,
+  now: number,
+): Result<{ readonly from: number; readonly until: number }, MuteEndError> {
+  if (/^\s*(?:every|each|daily|weekly)\b/i.test(text)) return err({ of: 'recurring' });
+  const words = text.trim().split(/\s+/);
+  const hasFrom = words[0]?.toLowerCase() === 'from';
+  const at = words.findIndex((word, index) => index > 0 && /^(?:to|until|till|for)$/i.test(word));
+  if (at === -1 && hasFrom) return err({ of: 'missing' });
+  const start = at === -1 ? 'now' : words.slice(Number(hasFrom), at).join(' ');
+  const from = start.toLowerCase() === 'now' ? ok(now) : parseMuteUntil(start, now);
+  if (!from.ok) return from;
+  const until = parseMuteUntil(at === -1 ? text : words.slice(at + 1).join(' '), from.value);
+  if (!until.ok) return until.error.of === 'over' && from.value > now ? err({ of: 'backward' }) : until;
+  return ok({ from: from.value, until: until.value });
+}
 
 /**
  * Parses the end of a mute. Returns a time after `now`, in ms since the epoch, or the reason why the input is invalid.

@@ -6,9 +6,9 @@ import type { ClusterName } from '../../domain/common/ids.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { Finding } from '../../domain/finding/finding.ts';
 import { withReadOnlyAdvice } from '../../planner/access.ts';
-import { dropRefusedOperation } from '../../planner/remediation/adapt-advice.ts';
+import { adaptAdvice, dropRefusedOperation } from '../../planner/remediation/adapt-advice.ts';
 import { diagnose } from '../../planner/triage.ts';
-import { isRunInProgress } from '../../domain/run/run.ts';
+import { isRunInProgress, type Run } from '../../domain/run/run.ts';
 import { type Assessment, assessDiagnosis, type Alert } from '../../domain/watch/assessment.ts';
 import { decideNotifications, type WatchConditions, resetAfterRecovery } from '../../domain/watch/decide.ts';
 import { type UpdateFinding, listUpdateFindings } from '../../domain/watch/update-findings.ts';
@@ -23,6 +23,7 @@ import { parseWatchState } from './stored-state.ts';
 import type { UpdateChecker } from './update-checker.ts';
 import type { WatchDeps } from './watch-deps.ts';
 import { isMuted, type WatchSetting } from './watch-settings.ts';
+import { getRunScope } from '../../domain/watch/run-scope.ts';
 
 export interface CachedWatchState {
   readonly state: WatchState;
@@ -51,22 +52,36 @@ export async function watchOnce(
   { stopping, updateChecker = null }: WatchPassOptions = {},
 ): Promise<WatchPassResult> {
   const { store, prober, releases } = deps;
-  const wasRunActive = await hasActiveRun(store, cluster.name);
+  const runBefore = await findRunInProgress(store, cluster.name);
   const observation = await unlessStopped(prober.probe(cluster), stopping);
   if (observation === null) return { ...before, again: false };
   const diagnosis = diagnose(observation, releases);
   await recordProbe(deps, cluster, diagnosis, observation);
-  const conditions = await loadWatchConditions(deps, cluster.name, setting, wasRunActive);
+  const run = await findRunInProgress(store, cluster.name);
+  // A run that started, went on or ended during the probe has also affected its result.
+  const runs = [runBefore, run].filter((one) => one !== null);
+  const conditions: WatchConditions = {
+    isMuted: isMuted(setting, deps.clock.nowMs()),
+    awaitsRun: runs.length > 0,
+    isMitigated: (await store.findOpenIncident(cluster.name))?.state === 'mitigated',
+  };
   const updateState = updateChecker === null ? {} : await updateChecker.loadState(cluster.name);
   const updates = listUpdateFindings({ observation, diagnosis, updateChecks: updateState, releases });
   const advise = (finding: Finding): Finding =>
     withReadOnlyAdvice(dropRefusedOperation(finding, cluster, null), { cluster, observation, diagnosis, releases });
+  const advised =
+    run === null
+      ? { ...diagnosis, findings: diagnosis.findings.map(advise) }
+      : adaptAdvice(
+          { cluster, observation, diagnosis, releases },
+          { id: run.id, strategy: run.strategy, isPaused: run.state === 'paused' },
+        );
   const assessment = withUpdateWarnings(
-    assessDiagnosis({ ...diagnosis, findings: diagnosis.findings.map(advise) }, observation.endedAt),
-    updates.map((update) => ({ ...update, finding: advise(update.finding) })),
+    assessDiagnosis(advised, observation.endedAt, getRunScope(runs)),
+    conditions.awaitsRun ? [] : updates.map((update) => ({ ...update, finding: advise(update.finding) })),
   );
   const verifiedAt =
-    assessment.out.length === 0 || conditions.quiet === 'run' ? null : await findVerifiedAt(store, cluster.name);
+    assessment.out.length === 0 || conditions.awaitsRun ? null : await findVerifiedAt(store, cluster.name);
   const { state, notifications, again } = decideNotifications(
     resetAfterRecovery(before.state, verifiedAt),
     assessment,
@@ -75,7 +90,7 @@ export async function watchOnce(
   for (const notification of notifications) await publishNotification(deps, cluster, notification);
   if (notifications.some(({ kind }) => kind === 'trouble')) await postIncidentLog(deps, cluster, diagnosis, stopping);
   // Do not query the members for updates while a run is executing on them.
-  if (conditions.quiet !== 'run') updateChecker?.check(cluster, observation);
+  if (!conditions.awaitsRun) updateChecker?.check(cluster, observation);
   const now = deps.clock.nowMs();
   const isOld = before.writtenAt === null || now - before.writtenAt >= FLUSH_MS;
   if (!isOld && !shouldPersistState(before.state, state)) return { state, writtenAt: before.writtenAt, again };
@@ -100,25 +115,9 @@ export async function findWatchState(store: Pick<Store, 'getMeta'>, cluster: Clu
   return parseWatchState(await store.getMeta(META_KEYS.watchState(cluster)));
 }
 
-async function loadWatchConditions(
-  { store, clock }: WatchDeps,
-  cluster: ClusterName,
-  setting: WatchSetting,
-  wasRunActive: boolean,
-): Promise<WatchConditions> {
-  const incident = await store.findOpenIncident(cluster);
-  const isMitigated = incident?.state === 'mitigated';
-  const muted = isMuted(setting, clock.nowMs());
-  // A run that started or ended during the probe has also affected its result.
-  if (wasRunActive || (await hasActiveRun(store, cluster))) {
-    return { quiet: 'run', isMitigated, ...(muted ? { isAlsoMuted: true } : {}) };
-  }
-  return { quiet: muted ? 'muted' : null, isMitigated };
-}
-
-async function hasActiveRun(store: Store, cluster: ClusterName): Promise<boolean> {
+async function findRunInProgress(store: Store, cluster: ClusterName): Promise<Run | null> {
   const run = await store.findActiveRun(cluster);
-  return run !== null && isRunInProgress(run);
+  return run !== null && isRunInProgress(run) ? run : null;
 }
 
 /**

@@ -14,6 +14,8 @@ import { isStandaloneConsole } from '../routing/card-addresses.ts';
 export interface WatchSetting {
   /** Whether a user turned monitoring on or off, or null to follow the configuration. */
   readonly on: boolean | null;
+  /** Start of a mute that was set in advance, in ms since the epoch. */
+  readonly mutedFrom?: number | undefined;
   /** End of the mute, in ms since the epoch. */
   readonly mutedUntil: number | null;
   /** Description of the user who last changed the setting. */
@@ -25,6 +27,7 @@ const DEFAULT_PERIOD_MS = 60_000;
 
 const SETTING = z.object({
   on: z.boolean().nullable().catch(null),
+  mutedFrom: z.number().optional().catch(undefined),
   mutedUntil: z.number().nullable().catch(null),
   by: z.string().nullable().catch(null),
 });
@@ -49,8 +52,15 @@ export function getWatchPeriod(
   return null;
 }
 
-export function isMuted({ mutedUntil }: WatchSetting, now: number): boolean {
-  return mutedUntil !== null && now < mutedUntil;
+export function isMuted({ mutedFrom = 0, mutedUntil }: WatchSetting, now: number): boolean {
+  return mutedUntil !== null && mutedFrom <= now && now < mutedUntil;
+}
+
+export function findScheduledMute(
+  { mutedFrom = 0, mutedUntil }: WatchSetting,
+  now: number,
+): { readonly from: number; readonly until: number } | null {
+  return mutedUntil !== null && now < mutedFrom ? { from: mutedFrom, until: mutedUntil } : null;
 }
 
 export async function findWatchSetting(store: Pick<Store, 'getMeta'>, cluster: ClusterName): Promise<WatchSetting> {

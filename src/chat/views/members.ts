@@ -22,16 +22,16 @@ const STATE_ORDER: readonly (DaemonStateData | 'silent')[] = [
   'serving',
 ];
 
-/** `notSetUp` lists the members that accepted the SSH login, even if they returned no facts. */
+/** `labels` replace the states of the members about which a finding says more. */
 export function memberRows(
   members: readonly MemberAssessment[],
-  notSetUp: readonly string[] = [],
+  labels: ReadonlyMap<string, string> = new Map(),
 ): readonly (readonly string[])[] {
   const answered = members.filter(({ reachable }) => reachable);
   const releasesDiffer = new Set(answered.map(formatRelease)).size > 1;
   const groups = new Map<string, MemberAssessment[]>();
   for (const member of members) {
-    const state = formatState(member, notSetUp);
+    const state = formatState(member, labels);
     const key = [state, formatExtensionCounts(member), releasesDiffer ? formatRelease(member) : ''].join('\n');
     groups.set(key, [...(groups.get(key) ?? []), member]);
   }
@@ -39,7 +39,7 @@ export function memberRows(
   const shown = rows.length > MAX_ROWS ? rows.slice(0, MAX_ROWS - 1) : rows;
   const rest = rows.slice(shown.length).flat();
   return [
-    ...shown.map((group) => buildRow(group, members, { releasesDiffer, notSetUp })),
+    ...shown.map((group) => buildRow(group, members, { releasesDiffer, labels })),
     ...(rest.length === 0 ? [] : [MEMBER_TABLE.others(rest.length)]),
   ];
 }
@@ -47,22 +47,21 @@ export function memberRows(
 function buildRow(
   group: readonly MemberAssessment[],
   all: readonly MemberAssessment[],
-  { releasesDiffer, notSetUp }: { readonly releasesDiffer: boolean; readonly notSetUp: readonly string[] },
+  { releasesDiffer, labels }: { readonly releasesDiffer: boolean; readonly labels: ReadonlyMap<string, string> },
 ): readonly string[] {
   const [first] = group;
   if (first === undefined) return [];
-  if (!first.reachable) return [formatGroupNames(group, all), formatState(first, notSetUp)];
+  if (!first.reachable) return [formatGroupNames(group, all), formatState(first, labels)];
   return [
     formatGroupNames(group, all),
-    formatState(first, notSetUp),
+    formatState(first, labels),
     formatExtensionCounts(first),
     ...(releasesDiffer ? [formatRelease(first)] : []),
   ];
 }
 
-function formatState({ member, reachable, phase }: MemberAssessment, notSetUp: readonly string[]): string {
-  if (reachable) return DAEMON_LABELS[phase];
-  return notSetUp.includes(member) ? MEMBER_TABLE.notProbed() : MEMBER_TABLE.noResponse();
+function formatState({ member, reachable, phase }: MemberAssessment, labels: ReadonlyMap<string, string>): string {
+  return labels.get(member) ?? (reachable ? DAEMON_LABELS[phase] : MEMBER_TABLE.noResponse());
 }
 
 function getState({ reachable, phase }: MemberAssessment): DaemonStateData | 'silent' {

@@ -19,8 +19,8 @@ export interface OkToStopView {
   readonly scope: OkToStopData['scope'];
   readonly assessment: StopAssessment;
   readonly facts: MaintenanceFacts | null;
-  /** Whether the cluster's access mode permits runs. */
-  readonly canChange: boolean;
+  /** Whether the restart or reboot of the member would be planned now. */
+  readonly canPlan: boolean;
 }
 
 const TONES = { yes: 'good', no: 'danger', unknown: 'warning' } as const;
@@ -94,14 +94,14 @@ function listPassedChecks({ scope, assessment, facts }: OkToStopView): readonly 
   );
 }
 
-function selectNextCommand({ cluster, scope, canChange, assessment: { member, blockers } }: OkToStopView): string {
+function selectNextCommand({ cluster, scope, canPlan, assessment: { member, blockers } }: OkToStopView): string {
   const [first] = blockers;
   if (first === undefined) {
-    return canChange
+    return canPlan
       ? `${scope === 'daemon' ? 'restart' : 'reboot'} ${cluster} ${member} --dry-run`
       : `status ${cluster}`;
   }
   if (first.kind === 'operations') return `operations ${cluster} ${member}`;
-  if (first.kind === 'only-voter' || first.kind === 'quorum' || first.kind === 'unknown') return `status ${cluster}`;
+  if (['only-voter', 'quorum', 'unknown', 'target-unavailable'].includes(first.kind)) return `status ${cluster}`;
   return `ok-to-stop ${cluster} ${member}`;
 }

@@ -20,7 +20,7 @@ import { formatOutageHeadline, isOffline, listMemberStates } from '../../message
 import { checksData } from './checks.ts';
 import { remediationData, remediationSummaryBlocks } from './remediation.ts';
 import { memberRows } from './members.ts';
-import { STATUS_CARD, formatProbeProgress, type ProbeAttempt } from '../../messages/cards/status.ts';
+import { formatProbeProgress, MEMBER_TABLE, STATUS_CARD, type ProbeAttempt } from '../../messages/cards/status.ts';
 import type { ActiveRun } from '../../domain/message-params/actions.ts';
 import { formatRunName, formatActiveRun } from '../../messages/actions.ts';
 import { MAX_APPROVERS } from './plan.ts';
@@ -182,7 +182,12 @@ function selectFindings(diagnosis: Diagnosis): FindingList {
 /** Builds the member table. It is omitted if all members are online and would share a single row. */
 function memberTableBlocks({ members, findings }: Diagnosis): readonly Block[] {
   const notSetUp = findings.flatMap((finding) => (SETUP_KINDS.has(finding.kind) ? finding.members : []));
-  const rows = memberRows(members, notSetUp);
+  const leaderless = findings.flatMap((finding) => (finding.kind === 'quorum-lost' ? finding.members : []));
+  const labels = members.flatMap(({ member, reachable, phase }): readonly [string, string][] => {
+    if (!reachable && notSetUp.includes(member)) return [[member, MEMBER_TABLE.notProbed()]];
+    return phase === 'serving' && leaderless.includes(member) ? [[member, MEMBER_TABLE.noQuorum()]] : [];
+  });
+  const rows = memberRows(members, new Map(labels));
   const isPlain = rows.length === 1 && members.every(({ reachable, phase }) => reachable && phase === 'serving');
   return isPlain ? [] : [table(rows[0]?.map(() => '') ?? [], rows)];
 }
@@ -190,10 +195,12 @@ function memberTableBlocks({ members, findings }: Diagnosis): readonly Block[] {
 /** Says what to do now. An active run comes first, because it keeps any other from being planned. */
 export function adviceBlocks({ findings, remediation }: Triage, run: ActiveRun | null): readonly Block[] {
   if (run === null) return [...remediationSummaryBlocks(remediation), ...findings.flatMap(configurationFixBlocks)];
-  // Once a run has started, advice may describe one of its intermediate states. Only fencing cannot wait for its end.
+  // Once a run has started, advice may describe one of its intermediate states. Only fencing and a second copy cannot wait.
   const hasStarted = run.isPaused || run.waitsFor === undefined;
   const steps = remediation.filter((step) =>
-    hasStarted ? step.findings.includes('dead-member-running') : !step.isOptional,
+    hasStarted
+      ? step.findings.some((kind) => kind === 'dead-member-running' || kind === 'instance-duplicated')
+      : !step.isOptional,
   );
   return [activeRunBlock(run), ...(steps[0]?.action === 'follow-run' ? [] : remediationSummaryBlocks(steps))];
 }

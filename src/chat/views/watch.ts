@@ -14,6 +14,8 @@ export interface WatchedCluster {
   readonly by: string | null;
   /** When the mute ends, in ms since the epoch. Null if alerts are not muted. */
   readonly mutedUntil: number | null;
+  /** A mute that has not started yet, in ms since the epoch. */
+  readonly scheduledMute?: { readonly from: number; readonly until: number } | null;
   /** When the cluster was last probed, by monitoring or by a command, in ms since the epoch. */
   readonly lastProbeAt: number | null;
   readonly inTrouble: boolean;
@@ -30,6 +32,10 @@ export function watchData(clusters: readonly WatchedCluster[]): WatchData {
       everySeconds: watched.periodMs === null ? null : watched.periodMs / 1000,
       setBy: watched.by,
       mutedUntil: watched.mutedUntil === null ? null : isoTime(watched.mutedUntil),
+      scheduledMute:
+        watched.scheduledMute == null
+          ? null
+          : { from: isoTime(watched.scheduledMute.from), until: isoTime(watched.scheduledMute.until) },
       lastProbeAt: watched.lastProbeAt === null ? null : isoTime(watched.lastProbeAt),
       lastLookAt: watched.lastProbeAt === null ? null : isoTime(watched.lastProbeAt),
       inTrouble: watched.inTrouble,
@@ -74,7 +80,13 @@ function chooseNextCommand(clusters: readonly WatchedCluster[]): string {
   return isAnyOn ? `status ${first} --since 7d` : `watch on ${first}`;
 }
 
-function formatSchedule({ periodMs, mutedUntil }: WatchedCluster): string {
+function formatSchedule({ periodMs, mutedUntil, scheduledMute }: WatchedCluster): string {
   if (periodMs === null) return WATCH_CARD.off();
+  if (scheduledMute != null)
+    return WATCH_CARD.mutedLater(
+      formatDuration(periodMs),
+      shortTime(scheduledMute.from),
+      shortTime(scheduledMute.until),
+    );
   return WATCH_CARD.every(formatDuration(periodMs), mutedUntil === null ? null : shortTime(mutedUntil));
 }

@@ -7,9 +7,8 @@ import { buildNextCommand } from '../finding/remediation.ts';
 import type { CertificateName } from '../message-params/finding-params.ts';
 import { DAY_MS } from '../time/units.ts';
 import { listForeignMembers } from './cluster-identity.ts';
-import { getMemberTime, type DiagnosisContext, type ReachableMember } from './diagnosis-context.ts';
+import { getMemberTime, isStandalone, type DiagnosisContext, type ReachableMember } from './diagnosis-context.ts';
 import { listFailedDials } from './dial-errors.ts';
-import { isStandalone } from './membership.ts';
 import { apiEvidence, groupBy, logEvidence, memberNames } from './rule-helpers.ts';
 import { getOutageSeverity, hasLiveDatabase } from './version-skew.ts';
 

@@ -11,6 +11,7 @@ import { HOUR_MS } from '../time/units.ts';
 import type { MemberContext, DiagnosisContext } from './diagnosis-context.ts';
 import { getOutageSeverity, hasLiveDatabase, isMemberOnline } from './version-skew.ts';
 import { memberNames, sshEvidence } from './rule-helpers.ts';
+import { pickNewestLine } from './log-analysis.ts';
 
 /**
  * Maximum tolerated clock skew. Above it, LXD logs a warning, heartbeat ages are meaningless, and Lockstep makes no
@@ -51,7 +52,11 @@ function checkUnreachable(context: DiagnosisContext): readonly Finding[] {
   const heartbeats = areAllUnreachable
     ? []
     : affected.map((node) => findLastHeartbeat(context, node)).filter((one) => one !== null);
-  const gone = affected.filter((node) => (findSilenceMs(context, node) ?? 0) >= LONG_GONE_MS);
+  const answering = affected.filter((node) => findSilenceMs(context, node) !== null && answersPeers(context, node));
+  const isStopping = answering.some((node) => rejectsHeartbeats(context, node));
+  const gone = affected.filter(
+    (node) => !answering.includes(node) && (findSilenceMs(context, node) ?? 0) >= LONG_GONE_MS,
+  );
   const target = context.reached.find(
     (node) => isMemberOnline(node) && hasLiveDatabase(node) && node.row?.state === 'created',
   );
@@ -62,7 +67,12 @@ function checkUnreachable(context: DiagnosisContext): readonly Finding[] {
       {
         kind: 'member-unreachable',
         members: memberNames(affected),
-        says: { isEverybody: areAllUnreachable, heard: heartbeats.map(({ says }) => says), longGone },
+        says: {
+          isEverybody: areAllUnreachable,
+          heard: heartbeats.map(({ says }) => says),
+          longGone,
+          ...(answering.length > 0 && { answering: { members: memberNames(answering), isStopping } }),
+        },
       },
       {
         severity: getOutageSeverity(context),
@@ -71,6 +81,20 @@ function checkUnreachable(context: DiagnosisContext): readonly Finding[] {
       },
     ),
   ];
+}
+
+function answersPeers({ reached }: DiagnosisContext, { row }: MemberContext): boolean {
+  return reached
+    .flatMap(({ facts }) => facts.connectivity?.peers ?? [])
+    .some(({ address, result }) => address === row?.address && (result === 'connected' || result === 'no-handshake'));
+}
+
+/** LXD answers a heartbeat with status 503 while it shuts down. */
+function rejectsHeartbeats({ reached }: DiagnosisContext, { row }: MemberContext): boolean {
+  const failures = reached.flatMap(({ facts }) =>
+    facts.log.filter(({ pattern, text }) => pattern === 'heartbeat_failed' && text.includes(row?.address ?? '')),
+  );
+  return /\b503 Service/.test(pickNewestLine(failures)?.text ?? '');
 }
 
 type LastHeartbeat = FindingData<'member-unreachable'>['says']['heard'][number];
@@ -100,7 +124,7 @@ function findLastHeartbeat(
  * read or the members' clocks are skewed. The leader writes heartbeats with its own clock, and the leader is not known
  * here, so the median of the members' clocks is used instead.
  */
-export function getHeartbeatAgeMs(context: DiagnosisContext, node: MemberContext): number | null {
+export function getHeartbeatAgeMs(context: DiagnosisContext, node: Pick<MemberContext, 'row'>): number | null {
   const rows = context.rows;
   const heartbeat = node.row?.heartbeatMs ?? null;
   if (rows === null || rows.source !== 'live' || heartbeat === null) return null;

@@ -8,8 +8,8 @@ import { buildNextCommand } from '../finding/remediation.ts';
 import type { FailureLine, UnavailableResource } from '../message-params/finding-params.ts';
 import type { LogFact } from '../observation/observation.ts';
 import { findFailedRefresh, hasActiveChange, isStoppedByRefresh } from './snap-changes.ts';
-import { isWrapperError, pickNewestLine } from './log-analysis.ts';
-import { findSilenceMs, getHeartbeatAgeMs, getOfflineThresholdMs } from './connectivity.ts';
+import { isWrapperError, pickNewestLine, RAFT_ERROR_PATTERNS } from './log-analysis.ts';
+import { findSilenceMs, getHeartbeatAgeMs, getOfflineThresholdMs, MAX_CLOCK_SKEW_MS } from './connectivity.ts';
 import { countRunningVoters } from './quorum.ts';
 import { findCurrentFatal, getMemberTime, type ReachableMember, type DiagnosisContext } from './diagnosis-context.ts';
 import { getOutageSeverity, hasLiveDatabase, isClusterOperational, isMemberOnline } from './version-skew.ts';
@@ -54,12 +54,15 @@ function hasRecentHeartbeat(context: DiagnosisContext, node: ReachableMember): b
 }
 
 /**
- * Returns whether the member has logged nothing for three times `cluster.offline_threshold`, which rules out that it
- * has only just stopped.
+ * Returns whether the snap's LXD cannot have sent the member's recent heartbeat: it has no database, or has logged nothing
+ * for three times `cluster.offline_threshold`. A heartbeat in the future was written to defer healing.
  */
-function hasStaleLog(context: DiagnosisContext, node: ReachableMember): boolean {
-  const last = pickNewestLine(node.facts.log)?.at ?? null;
-  return last !== null && getMemberTime(node.observation) - last > 3 * getOfflineThresholdMs(context);
+function hasForeignHeartbeat(context: DiagnosisContext, node: ReachableMember): boolean {
+  if (!hasRecentHeartbeat(context, node) || (getHeartbeatAgeMs(context, node) ?? 0) < -MAX_CLOCK_SKEW_MS) return false;
+  const { log, raft, nodes } = node.facts;
+  const last = pickNewestLine(log)?.at ?? null;
+  if (last === null) return (raft ?? []).length === 0 && nodes === null;
+  return getMemberTime(node.observation) - last > 3 * getOfflineThresholdMs(context);
 }
 
 /**
@@ -95,7 +98,7 @@ function checkStoppedDaemons(context: DiagnosisContext): readonly Finding[] {
       !isDisabled(node) &&
       !isStoppedByRefresh(node),
   );
-  const withSecondLxd = affected.filter((node) => hasRecentHeartbeat(context, node) && hasStaleLog(context, node));
+  const withSecondLxd = affected.filter((node) => hasForeignHeartbeat(context, node));
   return [
     ...reportSecondLxd(context, withSecondLxd),
     ...reportStopped(
@@ -131,9 +134,10 @@ function reportStopped(context: DiagnosisContext, affected: readonly ReachableMe
 }
 
 function checkUnitState(context: DiagnosisContext): readonly Finding[] {
-  const failed = context.reached.filter(hasUnitFailed);
+  // A stop by hand can leave the unit failed.
+  const failed = context.reached.filter((node) => hasUnitFailed(node) && !isDisabled(node));
   const disabled = context.reached.filter(
-    (node) => !isMemberOnline(node) && !hasUnitFailed(node) && isDisabled(node) && !isStoppedByRefresh(node),
+    (node) => !isMemberOnline(node) && isDisabled(node) && !isStoppedByRefresh(node),
   );
   const severity = getOutageSeverity(context);
   const findings: Finding[] = [];
@@ -300,8 +304,6 @@ const PATTERNS_WITH_OWN_FINDING: ReadonlySet<string> = new Set([
   'inconsistent',
   'address_mismatch',
 ]);
-const RAFT_ERROR_PATTERNS: ReadonlySet<string> = new Set(['dqlite_start_failed', 'closed_segment']);
-
 /** An abort in the C sources of dqlite or raft, or SQLite's verdict on the global database. */
 const ENGINE_DAMAGE = /\bsrc\/[\w/]+\.c:\d+: .*Assertion|(?:global|cluster) database.*disk image is malformed/;
 
@@ -354,6 +356,7 @@ function reportRaftDamage(context: DiagnosisContext, affected: readonly Reachabl
           said: errors.size === 1 ? [...errors].join('') : null,
           majority: isDamage && isClusterOperational(context) ? memberNames(online) : [],
           isFirstNode: affected.some((node) => mayBeFirstNode(context, node)),
+          ...(!isDamage && { isIntact: true }),
         },
       },
       {

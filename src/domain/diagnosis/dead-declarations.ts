@@ -5,8 +5,12 @@
 import type { ClusterObservation, DeadDeclaration } from '../observation/observation.ts';
 import type { ReleaseTable } from '../observation/release.ts';
 import { haveSeparateLeaders, isInContact } from './cluster-identity.ts';
-import { buildDiagnosisContext, type DiagnosisContext, type ReachableMember } from './diagnosis-context.ts';
-import { isStandalone } from './membership.ts';
+import {
+  buildDiagnosisContext,
+  isStandalone,
+  type DiagnosisContext,
+  type ReachableMember,
+} from './diagnosis-context.ts';
 import { hasLiveDatabase, isMemberOnline } from './version-skew.ts';
 import { assignHistories, readsDatabase } from '../cluster/history.ts';
 

@@ -157,3 +157,12 @@ export function getDaemonAgeMs({ facts, observation }: ReachableMember): number 
 export function hasJustStarted(node: ReachableMember): boolean {
   return (getDaemonAgeMs(node) ?? Number.POSITIVE_INFINITY) < 60_000;
 }
+
+export function isStandalone(node: ReachableMember): boolean {
+  return node.facts.clustered === false || (node.facts.clustered === null && node.facts.api?.clustered === false);
+}
+
+/** A join that fails early leaves the cluster address set, but no raft configuration. */
+export function hasNotJoined({ rows }: DiagnosisContext, node: ReachableMember): boolean {
+  return node.row === null && (isStandalone(node) || (rows?.source === 'live' && node.facts.raft?.length === 0));
+}

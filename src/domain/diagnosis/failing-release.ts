@@ -3,7 +3,7 @@ import { type Finding, createFinding } from '../finding/finding.ts';
 import { buildNextCommand } from '../finding/remediation.ts';
 import type { PreviousRevision } from '../message-params/finding-params.ts';
 import type { BinaryFacts, LogFact } from '../observation/observation.ts';
-import { parseReleaseVersion } from '../observation/release.ts';
+import { findRelease, parseReleaseVersion } from '../observation/release.ts';
 import { findCurrentFatal, type DiagnosisContext, type ReachableMember } from './diagnosis-context.ts';
 import { isWrapperError } from './log-analysis.ts';
 import {
@@ -15,6 +15,7 @@ import {
   snapEvidence,
 } from './rule-helpers.ts';
 import { findLastRefresh } from './snap-changes.ts';
+import { listComparedRows } from './version-skew.ts';
 
 /** The startup errors that a release can cause by itself. All other known errors point to the host or the cluster. */
 const RELEASE_ERRORS: ReadonlySet<string> = new Set([
@@ -45,7 +46,7 @@ export function failingReleaseRules(context: DiagnosisContext): readonly Finding
   );
   if (!isSame || !failing.every(wasRefreshed)) return [];
   const previous = findPreviousRevision(context, failing);
-  const canGoBack = previous !== null && previous.canOpenDatabase !== false;
+  const canGoBack = previous !== null && previous.canOpenDatabase !== false && previous.isBehind !== true;
   return [
     createFinding(
       {
@@ -105,9 +106,14 @@ function findPreviousRevision(context: DiagnosisContext, nodes: readonly Reachab
     return null;
   const findBinary = (wanted: string | null): BinaryFacts | undefined =>
     node.facts.binaries.find((one) => one.revision === wanted);
+  const version = node.facts.keptVersions?.[revision] ?? '';
+  const known = findRelease(context.releases, version);
+  const extensions = findBinary(revision)?.extensions ?? known?.extensions ?? Infinity;
+  const isBehind = known?.hasFix !== true && listComparedRows(context).some((row) => row.apiExtensions > extensions);
   return {
     revision,
-    release: parseReleaseVersion(node.facts.keptVersions?.[revision] ?? ''),
+    release: parseReleaseVersion(version),
+    ...(isBehind && { isBehind }),
     canOpenDatabase: canOpenDatabase(context, node, findBinary(revision), findBinary(node.revision)),
   };
 }

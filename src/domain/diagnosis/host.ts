@@ -1,5 +1,5 @@
 /**
- * Rules for host conditions: clock skew, disk space, the cluster address, LXCFS and LXD's cluster healing.
+ * Rules for host conditions: clock skew, disk space, the cluster address and LXCFS.
  */
 import { type Finding, createFinding } from '../finding/finding.ts';
 import { buildNextCommand } from '../finding/remediation.ts';
@@ -9,10 +9,10 @@ import { listBrokenLinks, listFailedDials } from './dial-errors.ts';
 import { findDaemonStartTime, findNewestLine, isRecentLine, pickNewestLine } from './log-analysis.ts';
 import { findSilenceMs, MAX_CLOCK_SKEW_MS } from './connectivity.ts';
 import { getMemberTime, type ReachableMember, type DiagnosisContext } from './diagnosis-context.ts';
-import { getOutageSeverity, hasLiveDatabase, isMemberOnline } from './version-skew.ts';
+import { getOutageSeverity, hasLiveDatabase } from './version-skew.ts';
 import { apiEvidence, logEvidence, memberNames, toSingleLine } from './rule-helpers.ts';
 import { normalizeAddress } from '../observation/cluster-address.ts';
-import { listLiving } from '../cluster/history.ts';
+import { usesLxcfs } from '../cluster/instances.ts';
 
 /** Required free space as a multiple of the database size: room for the backup, the database and one more copy. */
 const DISK_FACTOR = 3;
@@ -23,13 +23,7 @@ const DISK_CRITICAL_BYTES = 8 * 1024 * 1024;
 const MIN_FREE_INODES = 16;
 
 export function hostRules(context: DiagnosisContext): readonly Finding[] {
-  return [
-    ...checkClockSkew(context),
-    ...checkDiskSpace(context),
-    ...checkOwnAddress(context),
-    ...checkLxcfs(context),
-    ...checkHealing(context),
-  ];
+  return [...checkClockSkew(context), ...checkDiskSpace(context), ...checkOwnAddress(context), ...checkLxcfs(context)];
 }
 
 interface MemberWithOffset extends ReachableMember {
@@ -211,7 +205,7 @@ function checkLxcfs(context: DiagnosisContext): readonly Finding[] {
     const { install, lxcfsPid, instances } = node.facts;
     // Instances and LXCFS come from the same read of the process table, so if instances were found, a null LXCFS pid
     // means that it is not running.
-    const count = instances?.running.length ?? 0;
+    const count = instances?.running.filter(usesLxcfs).length ?? 0;
     return install === 'snap' && lxcfsPid === null && count > 0 ? [{ ...node, count }] : [];
   });
   if (affected.length === 0) return [];
@@ -222,29 +216,6 @@ function checkLxcfs(context: DiagnosisContext): readonly Finding[] {
         severity: 'warning',
         evidence: affected.map((node) => apiEvidence(node, { shows: 'no-lxcfs', instances: node.count })),
         command: buildNextCommand('explain', context.cluster),
-      },
-    ),
-  ];
-}
-
-/**
- * Warns about cluster healing, which treats a crash-looping member as dead and may start its instances a second time on
- * another member.
- */
-function checkHealing(context: DiagnosisContext): readonly Finding[] {
-  const [healing] = context.reached.flatMap((node) => {
-    const threshold = node.facts.settings?.healingThresholdS ?? 0;
-    return threshold > 0 ? [{ ...node, threshold }] : [];
-  });
-  const offline = listLiving(context.members).filter((node) => !isMemberOnline(node));
-  if (healing === undefined || offline.length === 0) return [];
-  return [
-    createFinding(
-      { kind: 'healing-on', members: memberNames(offline), says: { thresholdS: healing.threshold } },
-      {
-        severity: 'warning',
-        evidence: [apiEvidence(healing, { shows: 'healing', thresholdS: healing.threshold })],
-        command: buildNextCommand('recover', context.cluster, { 'dry-run': true }),
       },
     ),
   ];

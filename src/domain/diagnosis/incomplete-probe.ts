@@ -8,10 +8,9 @@ import type { EssentialPart, FindingData } from '../message-params/finding-param
 import { isDatabaseUnresponsive } from './contradictions.ts';
 import { fatalEvidence, lacksUnits } from './daemon.ts';
 import { isUnprivileged } from './member-program.ts';
-import { isStandalone } from './membership.ts';
 import { lacksQuorum } from './quorum.ts';
 import { listConflictingReads } from './nodes-table.ts';
-import type { MemberContext, ReachableMember, DiagnosisContext } from './diagnosis-context.ts';
+import { isStandalone, type DiagnosisContext, type MemberContext, type ReachableMember } from './diagnosis-context.ts';
 import { isAnyMemberOnline, isClusterOperational, isMemberOnline } from './version-skew.ts';
 import { apiEvidence, binaryEvidence, memberNames, rowEvidence, snapEvidence, sshEvidence } from './rule-helpers.ts';
 

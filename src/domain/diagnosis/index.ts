@@ -8,7 +8,7 @@ import { getFindingCheck, sortByCause } from '../finding/checks.ts';
 import { getFindingTraits } from '../finding/finding-kinds.ts';
 import { type Finding, createFinding } from '../finding/finding.ts';
 import { buildNextCommand } from '../finding/remediation.ts';
-import { connectivityRules } from './connectivity.ts';
+import { connectivityRules, findSilenceMs } from './connectivity.ts';
 import { contradictionRules } from './contradictions.ts';
 import { daemonRules } from './daemon.ts';
 import { deadMemberRules, narrowToSurvivors } from './dead-members.ts';
@@ -48,6 +48,9 @@ import type { Diagnosis, MemberAssessment } from './types.ts';
 import { checkUnexplainedOffline } from './unexplained.ts';
 import { suggestCheckCommand } from './version-target.ts';
 import { readsAnyDatabase } from '../cluster/history.ts';
+import { healingRules } from './healing.ts';
+import { checkSlowDatabase } from './slow-database.ts';
+import { instanceRules } from './instances.ts';
 
 export type { Diagnosis } from './types.ts';
 
@@ -76,6 +79,7 @@ const RULES: readonly Rule[] = [
   snapChangeRules,
   snapRules,
   hostRules,
+  healingRules,
   incompleteRules,
 ];
 
@@ -90,7 +94,7 @@ export function runDiagnosisRules(observation: ClusterObservation, releases: Rel
     findings: all.length === 0 ? [reportHealthy(context)] : sortByCause(all),
     checks,
     rows: context.rows,
-    members: context.members.map(toAssessment),
+    members: context.members.map((node) => toAssessment(context, node)),
   };
 }
 
@@ -100,6 +104,7 @@ function collectFindings(context: DiagnosisContext, split: readonly Finding[]): 
   findings.push(...isolationRules(context, getCutOffMembers(findings)));
   findings.push(...heartbeatRules(context, getCutOffMembers(findings)));
   findings.push(...checkUnexplainedOffline(context, getExplainedMembers(context, findings)));
+  findings.push(...checkSlowDatabase(context, findings), ...instanceRules(context, findings));
   // After a split there is no single nodes table to compare the members with.
   return split.length > 0 || context.reached.some((node) => node.history === 'old' && readsAnyDatabase(node))
     ? findings.filter((finding) => !belongsTo(finding, ['membership', 'versions', 'database', 'heartbeat']))
@@ -138,9 +143,9 @@ function getExplainedMembers(context: DiagnosisContext, ruleFindings: readonly F
   );
 }
 
-function toAssessment(node: MemberContext): MemberAssessment {
+function toAssessment(context: DiagnosisContext, node: MemberContext): MemberAssessment {
   const { observation: _, host: _host, facts: _facts, history: _history, ...assessment } = node;
-  return assessment;
+  return findSilenceMs(context, node) === null ? assessment : { ...assessment, isSilent: true };
 }
 
 function reportHealthy(context: DiagnosisContext): Finding {

@@ -9,14 +9,14 @@ import { buildNextCommand } from '../finding/remediation.ts';
 import type { InventoryMismatch, UnconfiguredMember } from '../message-params/finding-params.ts';
 import type { NodeRow } from '../observation/observation.ts';
 import { listForeignMembers, listRemovedMembers } from './cluster-identity.ts';
-import { hasNotJoined } from './membership.ts';
 import { listConflictingReads } from './nodes-table.ts';
 import { usesOldName } from './contradictions.ts';
 import {
   findCurrentFatal,
+  hasNotJoined,
+  type DiagnosisContext,
   type MemberContext,
   type ReachableMember,
-  type DiagnosisContext,
 } from './diagnosis-context.ts';
 import { apiEvidence, logEvidence, memberNames, rowEvidence, sshEvidence, toSingleLine } from './rule-helpers.ts';
 

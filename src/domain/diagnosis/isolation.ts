@@ -8,10 +8,15 @@ import { buildNextCommand } from '../finding/remediation.ts';
 import type { FailedPart } from '../observation/observation.ts';
 import { findSilenceMs } from './connectivity.ts';
 import { findRecentDatabaseError, isDiskError } from './contradictions.ts';
-import { getDaemonAgeMs, hasJustStarted, type DiagnosisContext, type ReachableMember } from './diagnosis-context.ts';
+import {
+  getDaemonAgeMs,
+  hasJustStarted,
+  isStandalone,
+  type DiagnosisContext,
+  type ReachableMember,
+} from './diagnosis-context.ts';
 import { findNewestLine, getWaitReason, WAITING_FOR_LEADER } from './log-analysis.ts';
 import { listBrokenLinks, selectTellingLink } from './dial-errors.ts';
-import { isStandalone } from './membership.ts';
 import { getErrorText, groupBy, logEvidence, memberNames, snapEvidence } from './rule-helpers.ts';
 import { hasLiveDatabase, hasReachedLeader, isClusterOperational, isMemberOnline } from './version-skew.ts';
 

@@ -23,6 +23,9 @@ export const LEADER_EXITED = 'leader_ended';
  */
 export const PEER_BEHIND = 'peer_behind';
 
+/** Log patterns for a database engine that cannot start from its files. */
+export const RAFT_ERROR_PATTERNS: ReadonlySet<string> = new Set(['dqlite_start_failed', 'closed_segment']);
+
 const FATAL_SEVERITIES = new Set(['fatal', 'fatal_refuse']);
 
 /** Log patterns that are fatal for some other LXD command, not for the daemon's start. */
@@ -137,9 +140,26 @@ function isWarning({ text }: LogFact): boolean {
  */
 function selectUnrecognized(lines: readonly LogFact[]): LogFact | null {
   const plain = lines.filter(({ text }) => !/\b(?:level=error|lvl=eror)\b/.test(text));
-  const candidates = plain.length > 0 ? plain : lines;
+  const all = plain.length > 0 ? plain : lines;
+  // A script goes on after a harmless error, so of several programs' errors the last program's is the fatal one.
+  const program = getProgram(all.at(-1));
+  const candidates =
+    program === null ? all : all.slice(all.findLastIndex((line) => ![null, program].includes(getProgram(line))) + 1);
   const end = pickNewestLine(candidates)?.at ?? null;
   return candidates.find(({ at }) => at === null || end === null || end - at < ONE_FAILURE_MS) ?? null;
+}
+
+/** Returns the `mount` of `mount: permission denied`, or null if the line does not start with a program's name. */
+function getProgram(line: LogFact | undefined): string | null {
+  return /^([a-z/][\w./-]*): /.exec(line?.said ?? '')?.[1] ?? null;
+}
+
+/** The start script has survived every error that it logged before it started the daemon. */
+function isSurvived(log: readonly LogFact[], line: LogFact): boolean {
+  const next = log
+    .slice(log.indexOf(line))
+    .find((one) => one.source === line.source && (START_BOUNDARIES.has(one.pattern) || isFatal(one)));
+  return next?.text.includes('=> Starting LXD') === true && (next.at ?? Infinity) - (line.at ?? 0) < ATTEMPT_WINDOW_MS;
 }
 
 /**
@@ -149,7 +169,7 @@ function selectUnrecognized(lines: readonly LogFact[]): LogFact | null {
 export function findUnrecognizedError(facts: MemberFacts): LogFact | null {
   const log = getCurrentLog(facts);
   const last = pickNewestLine(log.filter((line) => line.severity === UNRECOGNIZED_ERROR));
-  if (last === null) return null;
+  if (last === null || isSurvived(log, last)) return null;
   const lines = getAttemptLines(log, last).filter((line) => line.severity === UNRECOGNIZED_ERROR);
   return pickNewestLine(lines.filter(isExitError)) ?? selectUnrecognized(lines) ?? last;
 }

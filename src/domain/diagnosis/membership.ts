@@ -4,10 +4,17 @@
  */
 import { type Finding, createFinding } from '../finding/finding.ts';
 import { buildNextCommand } from '../finding/remediation.ts';
-import { findSilenceMs } from './connectivity.ts';
-import type { ReachableMember, DiagnosisContext } from './diagnosis-context.ts';
+import { findSilenceMs, getHeartbeatAgeMs } from './connectivity.ts';
+import {
+  hasJustStarted,
+  hasNotJoined,
+  isStandalone,
+  type DiagnosisContext,
+  type ReachableMember,
+} from './diagnosis-context.ts';
 import { getOutageSeverity, isMemberOnline } from './version-skew.ts';
-import { apiEvidence, memberNames, rowEvidence, snapEvidence } from './rule-helpers.ts';
+import { apiEvidence, memberNames, rowEvidence, snapEvidence, toSingleLine } from './rule-helpers.ts';
+import { findHealedAgoMs, findHealing } from './healing.ts';
 
 export function membershipRules(context: DiagnosisContext): readonly Finding[] {
   return [
@@ -61,11 +68,6 @@ function checkNotClustered(context: DiagnosisContext): readonly Finding[] {
   return [...reinstalled.map((node) => reportReinstalled(context, node)), ...reportNotJoined(context, outside)];
 }
 
-/** A join that fails early leaves the cluster address set, but no raft configuration. */
-export function hasNotJoined({ rows }: DiagnosisContext, node: ReachableMember): boolean {
-  return node.row === null && (isStandalone(node) || (rows?.source === 'live' && node.facts.raft?.length === 0));
-}
-
 function listServing(context: DiagnosisContext): readonly ReachableMember[] {
   return context.reached.filter((node) => isMemberOnline(node) && !isStandalone(node) && node.row !== null);
 }
@@ -105,10 +107,6 @@ function reportNotJoined(context: DiagnosisContext, affected: readonly Reachable
   ];
 }
 
-export function isStandalone(node: ReachableMember): boolean {
-  return node.facts.clustered === false || (node.facts.clustered === null && node.facts.api?.clustered === false);
-}
-
 /**
  * Reports evacuated members and lists those that are offline. LXD skips evacuated rows in its version check and does
  * not show these members as blocked, so their problems would otherwise stay hidden.
@@ -118,15 +116,23 @@ function checkEvacuated(context: DiagnosisContext): readonly Finding[] {
     (node) => node.row?.state === 'evacuated' && !context.declaredDead.includes(node.member),
   );
   const rows = affected.flatMap((node) => node.row ?? []);
-  const stuck = affected.filter((node) =>
-    node.reachable ? !isMemberOnline(node) : findSilenceMs(context, node) !== null,
+  const justStarted = memberNames(context.reached.filter(hasJustStarted));
+  const healed = memberNames(affected.filter((node) => findHealedAgoMs(context, node) !== null));
+  const stuck = affected.filter(
+    (node) =>
+      (node.reachable && !isMemberOnline(node)) ||
+      (findSilenceMs(context, node) !== null && !justStarted.includes(node.member)),
   );
   const silences = stuck.flatMap((node) => findSilenceMs(context, node) ?? []);
   const silentMs = silences.length === 0 ? null : Math.max(...silences);
   if (affected.length === 0) return [];
   return [
     createFinding(
-      { kind: 'member-evacuated', members: memberNames(affected), says: { stuck: memberNames(stuck), silentMs } },
+      {
+        kind: 'member-evacuated',
+        members: memberNames(affected),
+        says: { stuck: memberNames(stuck), silentMs, ...(findHealing(context) !== null && { healed }) },
+      },
       {
         severity: stuck.length > 0 ? 'warning' : 'info',
         evidence: rowEvidence(context, rows),
@@ -136,13 +142,30 @@ function checkEvacuated(context: DiagnosisContext): readonly Finding[] {
   ];
 }
 
+/** A join takes a few minutes at most. Early in it, the host becomes clustered. */
+const MAX_JOIN_MS = 10 * 60_000;
+const MAX_STANDALONE_JOIN_MS = 60_000;
+
+/** The leader sends no heartbeats to a pending member, so its row keeps the time at which it was created. */
 function checkPending(context: DiagnosisContext): readonly Finding[] {
   const rows = (context.rows?.rows ?? []).filter((row) => row.state === 'pending');
   if (rows.length === 0) return [];
   const affected = context.members.filter((node) => node.row?.state === 'pending');
+  const failed = rows.flatMap((row) => {
+    const ageMs = getHeartbeatAgeMs(context, { row }) ?? 0;
+    const isAlone = context.reached.some((node) => node.member === row.name && isStandalone(node));
+    return ageMs > (isAlone ? MAX_STANDALONE_JOIN_MS : MAX_JOIN_MS)
+      ? [{ id: row.id, name: toSingleLine(row.name), ageMs }]
+      : [];
+  });
+  const [via] = memberNames(listServing(context).filter((node) => !memberNames(affected).includes(node.member)));
   return [
     createFinding(
-      { kind: 'member-pending', members: memberNames(affected), says: {} },
+      {
+        kind: 'member-pending',
+        members: memberNames(affected),
+        says: failed.length === 0 || via === undefined ? {} : { failed: { rows: failed, via } },
+      },
       {
         severity: 'warning',
         evidence: rowEvidence(context, rows),

@@ -5,18 +5,24 @@
  */
 import { type Evidence, type Finding, createFinding } from '../finding/finding.ts';
 import { buildNextCommand } from '../finding/remediation.ts';
-import { isRecentLine, findNewestLine, WAITING_FOR_LEADER, getWaitReason } from './log-analysis.ts';
+import {
+  findNewestLine,
+  getWaitReason,
+  isRecentLine,
+  RAFT_ERROR_PATTERNS,
+  WAITING_FOR_LEADER,
+} from './log-analysis.ts';
 import { getHeartbeatAgeMs, getOfflineThresholdMs } from './connectivity.ts';
 import { type BrokenLink, listBrokenLinks, selectTellingLink } from './dial-errors.ts';
 import {
   findCurrentFatal,
   getMemberTime,
   hasJustStarted,
+  isStandalone,
+  type DiagnosisContext,
   type MemberContext,
   type ReachableMember,
-  type DiagnosisContext,
 } from './diagnosis-context.ts';
-import { isStandalone } from './membership.ts';
 import { isMemberOnline } from './version-skew.ts';
 import { logEvidence, memberNames, snapEvidence } from './rule-helpers.ts';
 import { findRaftEntry, selectVoters } from '../cluster/raft.ts';
@@ -152,6 +158,10 @@ function reportMissingVoters({
   );
   const reachable = voters.members.filter((node) => node.reachable && !erased.includes(node.member));
   const dead = memberNames(voters.members).filter((member) => context.declaredDead.includes(member));
+  const damaged = context.reached.filter((node) => RAFT_ERROR_PATTERNS.has(findCurrentFatal(node)?.pattern ?? ''));
+  const intact = reachable.filter(({ member }) => !memberNames(damaged).includes(member));
+  const isMissingOne = voters.members.some((node) => !node.reachable && !dead.includes(node.member));
+  const needsDamaged = isMissingOne && reachable.length >= needed && intact.length < needed;
   const [survivor] = [...running, ...voters.standBys.filter(isRunning), ...stopped];
   return createFinding(
     {
@@ -168,6 +178,7 @@ function reportMissingVoters({
         needed,
         voters: voters.total,
         survivor: reachable.length >= needed ? null : (survivor?.member ?? null),
+        ...(needsDamaged && { needsDamaged }),
       },
     },
     {

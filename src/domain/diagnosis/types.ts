@@ -52,6 +52,8 @@ export interface MemberAssessment {
   readonly hasFix: boolean | null;
   /** Number of running instances. */
   readonly instances: number | null;
+  /** Set if the cluster considers the member offline, because its last heartbeat is too old. */
+  readonly isSilent?: true;
 }
 
 /**

@@ -5,7 +5,7 @@
 import type { Severity } from '../finding/finding.ts';
 import type { NodeRow } from '../observation/observation.ts';
 import { findTrack } from '../observation/release.ts';
-import type { ReachableMember, DiagnosisContext } from './diagnosis-context.ts';
+import { hasNotJoined, type DiagnosisContext, type ReachableMember } from './diagnosis-context.ts';
 import { getWaitReason } from './log-analysis.ts';
 import type { InstalledCount } from './types.ts';
 
@@ -13,14 +13,17 @@ export interface MeasuredMember extends ReachableMember {
   readonly installed: InstalledCount;
 }
 
-/** Returns the reachable members whose installed API extension count is known. */
+/** Returns the reachable members whose installed API extension count is known. A host that has not joined is no member. */
 export function listMeasuredMembers(context: DiagnosisContext): readonly MeasuredMember[] {
-  return context.reached.flatMap((node) => (node.installed === null ? [] : [{ ...node, installed: node.installed }]));
+  return context.reached.flatMap((node) =>
+    node.installed === null || hasNotJoined(context, node) ? [] : [{ ...node, installed: node.installed }],
+  );
 }
 
 /** Returns whether every configured member is reachable and has a known API extension count. */
 export function areAllMeasured(context: DiagnosisContext): boolean {
-  return context.members.length > 0 && listMeasuredMembers(context).length === context.members.length;
+  const joined = context.members.length - context.reached.filter((node) => hasNotJoined(context, node)).length;
+  return joined > 0 && listMeasuredMembers(context).length === joined;
 }
 
 export interface CommonCount {

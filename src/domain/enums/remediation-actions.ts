@@ -45,6 +45,8 @@ export const REMEDIATION_ACTIONS = [
   'fence-member',
   'remove-member',
   'restore-backup',
+  'stop-instance-copy',
+  'start-instance',
 ] as const;
 export type RemediationAction = (typeof REMEDIATION_ACTIONS)[number];
 
@@ -66,5 +68,7 @@ export const NEEDS = [
   'majority',
   'recovery-checks',
   'one-history',
+  'resources',
+  'one-copy',
 ] as const;
 export type Need = (typeof NEEDS)[number];

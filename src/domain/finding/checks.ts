@@ -84,6 +84,7 @@ function getCauseRank(finding: Finding): number {
   // Two leaders accept conflicting writes, so nothing else is as urgent.
   if (finding.kind === 'cluster-split') return -2;
   if (finding.kind === 'dead-member-running' || finding.kind === 'recovery-unfinished') return -1;
+  if (finding.kind === 'instance-duplicated') return -1;
   const check = findCauseCheck(finding);
   return check === null ? CHECK_IDS.length : CHECK_IDS.indexOf(check);
 }

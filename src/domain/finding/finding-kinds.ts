@@ -442,6 +442,18 @@ const FINDING_TRAITS = {
     recoverable: false,
   },
   'stale-entry': { check: 'membership', role: 'advisory', startHazard: null, recoverable: false },
+  'healing-stopped-networks': { check: 'networks', role: 'advisory', startHazard: null },
+  'instance-duplicated': {
+    check: null,
+    role: 'trouble',
+    startHazard: null,
+    watch: 'urgent',
+    unhealthy: true,
+    recoverable: false,
+  },
+  'instance-stray': { check: null, role: 'advisory', startHazard: null },
+  'instance-left-stopped': { check: null, role: 'advisory', startHazard: null },
+  'database-slow': { check: null, role: 'advisory', startHazard: null, rolling: true },
 } as const satisfies Record<string, FindingTraits>;
 
 export type FindingKind = keyof typeof FINDING_TRAITS;

@@ -4,7 +4,7 @@
  */
 import type { Fate } from '../message-params/stop-gate.ts';
 import type { InstanceDevice, MemberInstance, SchedulerMember, Workload } from '../observation/maintenance-facts.ts';
-import { compareVersions, parseReleaseVersion } from '../observation/release.ts';
+import { isAtLeast } from '../observation/release.ts';
 
 export interface EvacuationContext {
   readonly workload: Workload;
@@ -66,7 +66,8 @@ function isDecidedByDevices({ evacuateMode }: MemberInstance): boolean {
   return !['stop', 'migrate', 'live-migrate'].includes(evacuateMode);
 }
 
-function isStatefulVm({ type, isStateful }: MemberInstance): boolean {
+/** Only these can move live. A container would need CRIU, which the snap leaves off and LXD 6.6 has dropped. */
+export function isStatefulVm({ type, isStateful }: MemberInstance): boolean {
   return type === 'virtual-machine' && isStateful;
 }
 
@@ -92,9 +93,4 @@ export function canHost(
     [member.architecture, ...(PERSONALITIES[member.architecture] ?? [])].includes(instance.architecture) &&
     (instance.allowedGroups?.some((group) => member.groups.includes(group)) ?? true)
   );
-}
-
-function isAtLeast(version: string | null, minimum: string): boolean {
-  const release = parseReleaseVersion(version ?? '');
-  return release !== null && compareVersions(release, minimum) >= 0;
 }

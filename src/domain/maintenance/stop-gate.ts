@@ -7,6 +7,7 @@ import { err } from '../common/result.ts';
 import { getHeartbeatAgeMs, getOfflineThresholdMs } from '../diagnosis/connectivity.ts';
 import { buildDiagnosisContext, type DiagnosisContext, type MemberContext } from '../diagnosis/diagnosis-context.ts';
 import type {
+  Fate,
   InstanceFate,
   QuorumMargin,
   StopAssessment,
@@ -18,13 +19,15 @@ import type {
   InstanceRef,
   MaintenanceFacts,
   MaintenanceObservation,
+  MemberInstance,
   OvnDatabase,
   Reading,
 } from '../observation/maintenance-facts.ts';
-import type { ClusterObservation, RaftNode } from '../observation/observation.ts';
+import type { ClusterObservation, MemberFacts, RaftNode } from '../observation/observation.ts';
 import type { ReleaseTable } from '../observation/release.ts';
-import { crashesEvacuation, predictFate } from './instance-fate.ts';
+import { canHost, crashesEvacuation, isStatefulVm, predictFate, type EvacuationContext } from './instance-fate.ts';
 import { countMajority, isRaftEntryOf, isVoter } from '../cluster/raft.ts';
+import { memberNames } from '../diagnosis/rule-helpers.ts';
 
 export interface StopGateInput {
   readonly observation: ClusterObservation;
@@ -41,7 +44,10 @@ type CheckResult = Partial<Omit<StopAssessment, 'member'>>;
 
 export function assessStop(input: StopGateInput): StopAssessment {
   const context = buildDiagnosisContext(input.observation, input.releases);
-  const hostChecks = input.scope === 'host' ? [checkInstances(context, input), checkCeph(input), checkOvn(input)] : [];
+  const hostChecks =
+    input.scope === 'host'
+      ? [checkInstances(context, input), checkCeph(input), checkOvn(input), checkHost(context, input)]
+      : [];
   const results = [checkQuorum(context, input.member), checkOperations(context, input), ...hostChecks];
   return {
     member: input.member,
@@ -55,13 +61,26 @@ export function assessStop(input: StopGateInput): StopAssessment {
 /** Whether the blocker can end without anyone changing the cluster, so that asking again is useful. */
 export function canClear(blocker: StopBlocker): boolean {
   if (blocker.kind === 'ovn') return blocker.servers > blocker.needed;
-  return !['only-voter', 'ephemeral', 'evacuation-crash'].includes(blocker.kind);
+  return !['only-voter', 'ephemeral', 'evacuation-crash', 'not-live', 'left-running'].includes(blocker.kind);
 }
 
+const BLOCKER_CHECKS: Readonly<Record<Exclude<StopBlocker['kind'], 'unknown'>, StopCheck>> = {
+  quorum: 'quorum',
+  'only-voter': 'quorum',
+  operations: 'operations',
+  ephemeral: 'instances',
+  'evacuation-crash': 'instances',
+  'not-live': 'instances',
+  'left-running': 'instances',
+  'target-unavailable': 'instances',
+  ceph: 'ceph',
+  'ceph-unclean': 'ceph',
+  ovn: 'ovn',
+  inhibitor: 'host',
+};
+
 export function getBlockerCheck(blocker: StopBlocker): StopCheck {
-  if (blocker.kind === 'unknown') return blocker.check;
-  if (blocker.kind === 'only-voter') return 'quorum';
-  return blocker.kind === 'ephemeral' || blocker.kind === 'evacuation-crash' ? 'instances' : blocker.kind;
+  return blocker.kind === 'unknown' ? blocker.check : BLOCKER_CHECKS[blocker.kind];
 }
 
 export function findMaintenanceFacts(maintenance: MaintenanceObservation, member: MemberName): MaintenanceFacts | null {
@@ -165,10 +184,54 @@ function checkInstances(context: DiagnosisContext, input: StopGateInput): CheckR
     return isEphemeral && isRunning && fates[index]?.fate.kind !== 'live-migrated';
   });
   const crashing = isEvacuated ? [] : instances.filter((instance) => crashesEvacuation(instance, evacuation));
-  const blockers: StopBlocker[] = [];
-  if (deleted.length > 0) blockers.push({ kind: 'ephemeral', instances: deleted.map(toRef) });
-  if (crashing.length > 0) blockers.push({ kind: 'evacuation-crash', instances: crashing.map(toRef) });
-  return { fates, blockers };
+  const withFate = (...kinds: readonly Fate['kind'][]): readonly MemberInstance[] =>
+    instances.filter((_, index) => kinds.some((kind) => kind === fates[index]?.fate.kind));
+  const affected = [
+    ['ephemeral', deleted],
+    ['evacuation-crash', crashing],
+    ['not-live', withFate('live-migrated').filter((instance) => !isStatefulVm(instance))],
+    ['left-running', withFate('left-running')],
+  ] as const;
+  const blockers = affected.flatMap(([kind, list]): readonly StopBlocker[] =>
+    list.length === 0 ? [] : [{ kind, instances: list.map(toRef) }],
+  );
+  return {
+    fates,
+    blockers: [...blockers, ...checkTargets(context, evacuation, withFate('migrated', 'live-migrated', 'moved'))],
+  };
+}
+
+/** LXD chooses a target by its number of instances alone. */
+function checkTargets(
+  { reached }: DiagnosisContext,
+  { targets, workload }: EvacuationContext,
+  moved: readonly MemberInstance[],
+): readonly StopBlocker[] {
+  const unfit = reached.filter(({ member, facts }) => {
+    const scheduler = workload.members.find(({ name }) => name === member);
+    const lacks = (resources: MemberFacts['pools'], name: string | null): boolean =>
+      resources?.some((one) => one.name === name && one.state === 'unavailable') === true;
+    const isAffected = (instance: MemberInstance): boolean =>
+      scheduler !== undefined &&
+      canHost(scheduler, instance) &&
+      instance.devices.some(({ pool, network }) => lacks(facts.pools, pool) || lacks(facts.networks, network));
+    return targets.includes(member) && moved.some(isAffected);
+  });
+  return unfit.length === 0 ? [] : [{ kind: 'target-unavailable', members: memberNames(unfit) }];
+}
+
+/** systemd lets root reboot despite an inhibitor lock. */
+function checkHost({ reached }: DiagnosisContext, { maintenance, member }: StopGateInput): CheckResult {
+  const holders = findMaintenanceFacts(maintenance, member)?.inhibitors ?? [];
+  const snaps = listUnheldCompanions(reached);
+  return {
+    blockers: holders.length === 0 ? [] : [{ kind: 'inhibitor', holders }],
+    notes: snaps.length === 0 ? [] : [{ kind: 'companions-not-held', snaps }],
+  };
+}
+
+export function listUnheldCompanions(members: readonly { readonly facts: MemberFacts }[]): readonly string[] {
+  return [...new Set(members.flatMap(({ facts }) => facts.unheldCompanions ?? []))];
 }
 
 function toRef({ project, name }: InstanceRef): InstanceRef {
@@ -190,10 +253,12 @@ function checkCeph(input: StopGateInput): CheckResult {
     const isFound = all.some(({ ceph }) => !ceph.ok || ceph.value !== null);
     return isUsed && !isFound ? { notes: [{ kind: 'not-covered', service: 'ceph' }] } : {};
   }
-  const { osdVerdict, monitorVerdict, hasNoout } = reading.value;
+  const { osdVerdict, monitorVerdict, hasNoout, placementGroups: total, cleanPlacementGroups: clean } = reading.value;
   const blockers: StopBlocker[] = [];
   if (osdVerdict?.isOk === false) blockers.push({ kind: 'ceph', daemon: 'osd', text: osdVerdict.text });
   if (monitorVerdict?.isOk === false) blockers.push({ kind: 'ceph', daemon: 'mon', text: monitorVerdict.text });
+  // Ceph's own verdict needs only active groups, but a reboot then waits until all are clean.
+  if (blockers.length === 0 && clean < total) blockers.push({ kind: 'ceph-unclean', clean, total });
   const notes: readonly StopNote[] = hasNoout ? [{ kind: 'noout-set' }] : [];
   return { blockers, notes };
 }

@@ -90,6 +90,10 @@ export type ShellCommand =
   | { readonly of: 'resume'; readonly pid: number }
   | { readonly of: 'copy-certificate'; readonly from: HostAddress; readonly to: HostAddress }
   | { readonly of: 'restore'; readonly member: MemberName }
+  /** `name` is the instance's name in the process table. */
+  | { readonly of: 'kill-instance'; readonly name: string; readonly pid: number; readonly isVm: boolean }
+  | { readonly of: 'start-instance'; readonly name: string }
+  | { readonly of: 'delete-pending-row'; readonly id: number }
   | { readonly of: 'remove-raft-node'; readonly address: string };
 
 export interface Fence {

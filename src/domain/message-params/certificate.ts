@@ -25,6 +25,8 @@ export interface CertificateDetails {
   readonly outage: 'none' | 'brief' | 'already-down';
   /** `cluster.healing_threshold` if it is on during a restart, because LXD cannot change it without its certificate. */
   readonly healingS: number | null;
+  /** The links to other clusters, which pin the old certificate. Empty if they could not be read, absent if there are none. */
+  readonly links?: readonly string[];
 }
 
 export interface CertificateTypes {

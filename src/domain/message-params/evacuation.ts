@@ -67,6 +67,7 @@ export interface EvacuationRefusals {
   'partly-evacuated': { readonly cluster: ClusterName; readonly member: MemberName; readonly running: number };
   /** These instances would be moved live, but no member can take them. */
   'no-live-target': { readonly member: MemberName; readonly instances: readonly InstanceRef[] };
+  'only-voter-stays': { readonly member: MemberName };
   'instances-stranded': { readonly member: MemberName; readonly locations: readonly string[] };
   /** Lockstep runs on the member's host, or in this instance on it. */
   'runs-lockstep': { readonly member: MemberName; readonly instance: string | null };

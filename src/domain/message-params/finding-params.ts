@@ -22,6 +22,7 @@ type FindingParamsByKind = VersionFindingParams &
   HostFindingParams &
   CertificateFindingParams &
   ResourceFindingParams &
+  InstanceFindingParams &
   IncompleteProbeParams &
   UpdateFindingParams;
 
@@ -54,6 +55,8 @@ export interface PreviousRevision {
   readonly release: string | null;
   /** Whether its schema versions still match the databases. Null if unknown. */
   readonly canOpenDatabase: boolean | null;
+  /** Set if the cluster has recorded more API extensions than it has, so that it would refuse to start. */
+  readonly isBehind?: true;
 }
 
 interface DaemonFindingParams {
@@ -98,6 +101,8 @@ interface DaemonFindingParams {
     readonly majority: readonly MemberName[];
     /** Whether an affected member may have raft ID 1, which founds a new database if it starts without one. */
     readonly isFirstNode: boolean;
+    /** Set if the error does not come from the content of the files. */
+    readonly isIntact?: true;
   };
   'release-fails': {
     readonly release: string | null;
@@ -165,6 +170,33 @@ interface ResourceFindingParams {
   };
 }
 
+/** An instance that runs where it should not. `name` is its process name, and untrusted member output like `other`. */
+export interface MisplacedCopy {
+  readonly name: string;
+  readonly member: MemberName;
+  readonly pid: number;
+  readonly isVm: boolean;
+  /** The member that the instance belongs on, if that is known. */
+  readonly other: string | null;
+}
+
+/** `count` is the number of instances, of which the list may have only the first. */
+interface MisplacedCopies {
+  readonly copies: readonly MisplacedCopy[];
+  readonly count: number;
+}
+
+interface InstanceFindingParams {
+  /** `decided`: the list has only the copies to stop. `undecided`: it has all of them. */
+  'instance-duplicated': MisplacedCopies & { readonly of: 'decided' | 'undecided' };
+  'instance-stray': MisplacedCopies & { readonly of: 'evacuated' | 'elsewhere' | 'unrecorded' };
+  'instance-left-stopped': {
+    readonly run: string;
+    readonly instances: readonly Pick<MisplacedCopy, 'name' | 'member'>[];
+    readonly count: number;
+  };
+}
+
 /**
  * The category of the error that a member logs when it cannot connect to a peer. `nobody` means that the connection was
  * refused.
@@ -205,6 +237,8 @@ interface DatabaseFindingParams {
          * the reachable voters are enough for a quorum.
          */
         readonly survivor: MemberName | null;
+        /** Set if the reachable voters are enough only with one whose files are damaged, and which needs a quorum itself. */
+        readonly needsDamaged?: true;
       };
   'heartbeat-stale': {
     readonly ages: readonly { readonly member: MemberName; readonly ageMs: number }[];
@@ -222,6 +256,7 @@ interface DatabaseFindingParams {
     /** The members whose disk is full. */
     readonly full: readonly MemberName[];
   };
+  'database-slow': NoParams;
   'peer-unreachable': {
     /** Whether the affected members cannot connect to `peers`, or `peers` cannot connect to them. */
     readonly direction: 'outbound' | 'inbound';
@@ -273,6 +308,7 @@ interface HostFindingParams {
   'address-missing': { readonly of: 'missing' | 'unresolved'; readonly address: string };
   'lxcfs-dead': NoParams;
   'healing-on': { readonly thresholdS: number };
+  'healing-stopped-networks': { readonly release: string; readonly healed: readonly MemberName[] };
 }
 
 /** The parts of a probe that a diagnosis cannot do without. */
@@ -343,8 +379,19 @@ interface MembershipFindingParams {
     readonly serving: readonly MemberName[];
   };
   /** `stuck`: the evacuated members that are offline. `silentMs`: the age of the oldest of their heartbeats. */
-  'member-evacuated': { readonly stuck: readonly MemberName[]; readonly silentMs: number | null };
-  'member-pending': NoParams;
+  'member-evacuated': {
+    readonly stuck: readonly MemberName[];
+    readonly silentMs: number | null;
+    /** Set if healing is on: the members that have been silent for longer than its threshold. */
+    readonly healed?: readonly MemberName[];
+  };
+  /** `failed`: the rows that have been pending for too long, and an online member. `name` is untrusted member output. */
+  'member-pending': {
+    readonly failed?: {
+      readonly rows: readonly { readonly id: number; readonly name: string; readonly ageMs: number }[];
+      readonly via: MemberName;
+    };
+  };
   'inventory-mismatch': { readonly misfits: readonly InventoryMismatch[]; readonly isOldCopy: boolean };
   'own-row-missing': NoParams;
   'raft-node-left-over': { readonly addresses: readonly string[]; readonly hasVote: boolean };
@@ -418,6 +465,8 @@ interface ConnectivityFindingParams {
     readonly heard: readonly { readonly member: MemberName; readonly agoS: number; readonly isLost: boolean }[];
     /** Set if the cluster works, and has had no heartbeat from `members` either for an hour or more. */
     readonly longGone: { readonly members: readonly MemberName[]; readonly target: MemberName } | null;
+    /** The members without a heartbeat whose LXD still answers its peers. `isStopping`: it answers with status 503. */
+    readonly answering?: { readonly members: readonly MemberName[]; readonly isStopping: boolean };
   };
   'auth-failed': NoParams;
   'sudo-refused': NoParams;

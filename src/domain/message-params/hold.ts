@@ -10,6 +10,8 @@ export interface HoldTypes {
     readonly changed: Members;
     /** The members that already have the requested setting. */
     readonly unchanged: Members;
+    /** The MicroCloud snaps that may still refresh themselves. */
+    readonly companions?: readonly string[];
   };
 }
 

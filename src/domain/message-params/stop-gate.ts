@@ -2,7 +2,7 @@
 import type { MemberName } from '../common/ids.ts';
 import type { InstanceRef, OvnDatabaseName, RunningOperation } from '../observation/maintenance-facts.ts';
 
-export type StopCheck = 'quorum' | 'operations' | 'instances' | 'ceph' | 'ovn';
+export type StopCheck = 'quorum' | 'operations' | 'instances' | 'ceph' | 'ovn' | 'host';
 
 export type StopBlocker =
   /** The check could not be made. `text` is untrusted member output. */
@@ -22,6 +22,15 @@ export type StopBlocker =
   | { readonly kind: 'ephemeral'; readonly instances: readonly InstanceRef[] }
   /** An evacuation would crash this version of LXD, because these instances have a disk without a pool. */
   | { readonly kind: 'evacuation-crash'; readonly instances: readonly InstanceRef[] }
+  /** These instances have `cluster.evacuate=live-migrate`, which LXD cannot do for them. The evacuation would fail. */
+  | { readonly kind: 'not-live'; readonly instances: readonly InstanceRef[] }
+  /** No evacuation moves or stops these instances, so they would stop with the host. */
+  | { readonly kind: 'left-running'; readonly instances: readonly InstanceRef[] }
+  /** LXD may move instances to these members, which lack a pool or network that they use. The evacuation would fail. */
+  | { readonly kind: 'target-unavailable'; readonly members: readonly MemberName[] }
+  /** `holders` are the programs that block a shutdown. Untrusted member output. */
+  | { readonly kind: 'inhibitor'; readonly holders: readonly string[] }
+  | { readonly kind: 'ceph-unclean'; readonly clean: number; readonly total: number }
   | { readonly kind: 'ceph'; readonly daemon: 'osd' | 'mon'; readonly text: string }
   | {
       readonly kind: 'ovn';
@@ -37,7 +46,9 @@ export type StopNote =
   | { readonly kind: 'sessions'; readonly operations: readonly RunningOperation[] }
   /** LXD uses Ceph or OVN, but no member runs its daemons, so the gate did not check it. */
   | { readonly kind: 'not-covered'; readonly service: 'ceph' | 'ovn' }
-  | { readonly kind: 'noout-set' };
+  | { readonly kind: 'noout-set' }
+  /** These MicroCloud snaps may refresh themselves on some member. */
+  | { readonly kind: 'companions-not-held'; readonly snaps: readonly string[] };
 
 export type Fate =
   | { readonly kind: 'live-migrated' }

@@ -279,6 +279,15 @@ export interface InstanceFacts {
   readonly running: readonly RunningInstance[];
 }
 
+/** What the cluster database records about the instances of one member. */
+export interface InstanceRecords {
+  readonly member: string;
+  /** In the form of `RunningInstance.name`. */
+  readonly names: readonly string[];
+  /** The member has an operation that creates, moves, renames or deletes an instance, or an evacuation or restore. */
+  readonly isMoving: boolean;
+}
+
 /** A run's lock file on a member, which keeps Lockstep installations from changing a cluster at the same time. */
 export type LockFacts =
   | {
@@ -523,6 +532,8 @@ export interface MemberFacts {
   readonly isCohortDue?: true;
   /** Maps each revision that snapd retains to its version. Absent if none could be read. */
   readonly keptVersions?: Readonly<Record<string, string>>;
+  /** The MicroCloud snaps on the host whose refreshes are not held. Absent if there are none. */
+  readonly unheldCompanions?: readonly string[];
   /** Null if nothing is staged. Absent in observations from Lockstep versions without staging. */
   readonly staged?: StagedFacts | null;
   readonly process: ProcessFacts | null;
@@ -558,6 +569,8 @@ export interface MemberFacts {
   readonly connectivity?: ConnectivityFacts;
   /** Null if the autostart instances could not be read. */
   readonly autostart: AutostartFacts | null;
+  /** The instances of the whole cluster. Absent unless the live database answered, and beyond 20,000 instances. */
+  readonly records?: readonly InstanceRecords[];
   /** False if LXD runs as a standalone server. */
   readonly clustered: boolean | null;
   /** Oldest first. */
@@ -589,6 +602,8 @@ export interface ClusterObservation {
   readonly members: readonly MemberObservation[];
   /** The members that runs have declared dead, from Lockstep's database. Absent if there are none. */
   readonly declaredDead?: readonly DeadDeclaration[];
+  /** The instances that an unfinished run stopped, and that no probe has seen running since. Absent if there are none. */
+  readonly interrupted?: readonly { readonly name: string; readonly run: string }[];
 }
 
 /** A member that a run of `remove` or a quorum recovery has given up. */
@@ -612,12 +627,16 @@ export interface DeadDeclaration {
 /** An instance found in a member's process table: a container's monitor process or a virtual machine's QEMU process. */
 export interface RunningInstance {
   readonly pid: number;
+  /** `PROJECT_NAME`, or `NAME` in the default project. Neither part can contain `_`. */
   readonly name: string;
   /**
    * The pid of the LXCFS process that provides the container's view of memory and load, or null if that process has
    * exited. Absent for virtual machines and if it could not be determined.
    */
   readonly lxcfs?: number | null;
+  readonly isVm?: true;
+  /** Set for a container that has no LXCFS mount. */
+  readonly lacksLxcfs?: true;
 }
 
 /**

@@ -130,3 +130,9 @@ export function listInstalledSeries(
   const tracks = members.map(({ version }) => (version === null ? null : findTrack(table, version)));
   return [...new Set(tracks.flatMap((track) => track?.series ?? []))];
 }
+
+/** False if the version is unknown. */
+export function isAtLeast(version: string | null, minimum: string): boolean {
+  const release = parseReleaseVersion(version ?? '');
+  return release !== null && compareVersions(release, minimum) >= 0;
+}

@@ -7,6 +7,7 @@ import type { MemberName } from '../common/ids.ts';
 import type { MemberFacts } from '../observation/observation.ts';
 import type { Baseline } from '../plan/baseline.ts';
 import type { UnmetCondition } from './types.ts';
+import { usesLxcfs } from '../cluster/instances.ts';
 
 type LxcfsRecord = Baseline['lxcfs'][number];
 
@@ -29,7 +30,7 @@ export function checkLxcfs(
   facts: MemberFacts,
 ): readonly UnmetCondition[] {
   const recorded = lxcfs.filter((one) => one.member === member && one.pid !== null);
-  const running = facts.instances?.running ?? [];
+  const running = facts.instances?.running.filter(usesLxcfs) ?? [];
   const disconnected = recorded.flatMap(({ pid, serves = [] }) =>
     running.filter((one) => serves.includes(one.pid) && one.lxcfs !== undefined && one.lxcfs !== pid),
   );

@@ -9,6 +9,8 @@ import type { Finding, Severity } from '../finding/finding.ts';
 import type { RemediationStep } from '../finding/remediation-step.ts';
 import type { MemberName } from '../common/ids.ts';
 import { getUrgency } from '../finding/checks.ts';
+import { isAnnounced, type RunScope } from './run-scope.ts';
+import { memberNames } from '../diagnosis/rule-helpers.ts';
 
 export interface Alert {
   /**
@@ -42,11 +44,11 @@ export interface Assessment {
   readonly warnings: readonly Alert[];
   readonly rolling: RollingRefresh | null;
   readonly remediation: readonly RemediationStep[];
-  /** Whether every member responded. Only then does the absence of a finding prove anything. */
+  /** Whether every member responded and no finding was left out. Only then does the absence of a finding prove anything. */
   readonly complete: boolean;
   readonly anyServes: boolean;
-  /** Set while a member that was declared dead may return, so that probing does not back off. */
-  readonly watchesDead?: true;
+  /** Set during a run and while a member that was declared dead may return, so that probing does not back off. */
+  readonly keepsPace?: true;
 }
 
 /** Returns whether the finding kind is only an advisory, which by itself keeps no member offline. */
@@ -54,10 +56,13 @@ export function isAdvisory(kind: FindingKind): boolean {
   return getFindingTraits(kind).role === 'advisory';
 }
 
-export function assessDiagnosis(triage: Triage, at: number): Assessment {
-  const { findings, remediation } = triage;
+/** Leaves out the findings that the run in `scope` has announced. */
+export function assessDiagnosis(triage: Triage, at: number, scope: RunScope | null = null): Assessment {
+  const { remediation } = triage;
   const members = triage.members.filter(({ member }) => !listStaleEntries(triage).includes(member));
   const down = new Set(members.filter(isDown).map(({ member }) => member));
+  const absent = new Set([...down, ...memberNames(members.filter(({ phase }) => phase !== 'serving'))]);
+  const findings = triage.findings.filter((finding) => scope === null || !isAnnounced(finding, scope, absent));
   const serious = findings.filter(
     ({ kind, severity }) => severity !== 'info' && getFindingTraits(kind).watch !== 'never',
   );
@@ -72,11 +77,11 @@ export function assessDiagnosis(triage: Triage, at: number): Assessment {
     at,
     out: alerts.map(toAlert),
     warnings: [...serious.filter((finding) => !warrantsIncident(finding)), ...advisories].map(toAlert),
-    rolling: detectRollingRefresh(findings, alerts, members),
+    rolling: scope === null ? detectRollingRefresh(findings, alerts, members) : null,
     remediation,
-    complete: members.every(({ reachable }) => reachable),
+    complete: members.every(({ reachable }) => reachable) && findings.length === triage.findings.length,
     anyServes: members.some(({ phase }) => phase === 'serving'),
-    ...(findings.some(({ kind }) => kind === 'declared-dead') ? { watchesDead: true } : {}),
+    ...(scope !== null || findings.some(({ kind }) => kind === 'declared-dead') ? { keepsPace: true } : {}),
   };
 }
 
@@ -92,8 +97,8 @@ function toAlert(finding: Finding): Alert {
   return { key, kind, severity: getUrgency(finding), members, finding };
 }
 
-function isDown({ phase }: MemberAssessment): boolean {
-  return phase === 'waiting' || phase === 'crash-looping' || phase === 'stopped';
+function isDown({ phase, isSilent }: MemberAssessment): boolean {
+  return isSilent === true || phase === 'waiting' || phase === 'crash-looping' || phase === 'stopped';
 }
 
 /**

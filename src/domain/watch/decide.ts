@@ -39,13 +39,9 @@ export type WatchNotification =
   | { readonly kind: 'over'; readonly badSince: number | null; readonly goodSince: number };
 
 export interface WatchConditions {
-  /**
-   * Why notifications are suppressed. `muted`: a user muted them. `run`: a run is in progress on the cluster, which
-   * suppresses all but the urgent alerts.
-   */
-  readonly quiet: 'muted' | 'run' | null;
-  /** Set if a user has muted notifications and a run is in progress too. */
-  readonly isAlsoMuted?: true;
+  readonly isMuted: boolean;
+  /** A run is executing or paused, so the cluster does not count as healthy yet. */
+  readonly awaitsRun: boolean;
   /** Whether the cluster has an incident that is mitigated but not resolved. */
   readonly isMitigated: boolean;
 }
@@ -68,14 +64,15 @@ export function decideNotifications(
   const updated = {
     ...before,
     aheadSince: refreshSince,
-    silentLooks: assessment.complete || assessment.watchesDead === true ? 0 : before.silentLooks + 1,
+    silentLooks:
+      assessment.complete || assessment.keepsPace === true || conditions.awaitsRun ? 0 : before.silentLooks + 1,
     told: rearmUrgentAlerts(before.told, assessment),
   };
   const alerts = isInGracePeriod ? [] : assessment.out;
   const decision =
     alerts.length > 0 ? handleAlerts(updated, assessment, conditions) : handleNoAlerts(updated, assessment, conditions);
   const isBusy = assessment.out.length > 0 || assessment.rolling !== null || decision.state.told.length > 0;
-  return withWarnings(decision, assessment, isBusy || conditions.quiet !== null);
+  return withWarnings(decision, assessment, isBusy || conditions.isMuted);
 }
 
 /**
@@ -100,22 +97,20 @@ function rearmUrgentAlerts(told: readonly string[], { out }: Assessment): readon
 }
 
 function handleAlerts(before: WatchState, assessment: Assessment, conditions: WatchConditions): WatchDecision {
-  const { quiet, isAlsoMuted = false } = conditions;
-  // Ignore other problems that are observed during a run, because the run itself may cause them.
-  const out = assessment.out.filter(({ kind }) => quiet !== 'run' || URGENT_KINDS.includes(kind));
+  const { out } = assessment;
   const fresh = out.filter(({ key }) => !before.told.includes(key));
   const stuck = findStuckRefresh(before, assessment);
   const badSince = before.badSince ?? (stuck === null ? assessment.at : assessment.at - stuck.forMs);
   const state = { ...before, badSince, goodSince: null };
   if (fresh.length === 0) return { state: { ...state, suspicion: null }, notifications: [], again: false };
   const isConfirmed = stuck !== null || (before.suspicion !== null && confirmsSuspicion(before.suspicion, fresh));
-  if (isConfirmed && quiet !== 'muted' && !isAlsoMuted) {
+  if (isConfirmed && !conditions.isMuted) {
     const notified = [...new Set([...before.told, ...out.map(({ key }) => key)])];
     // An urgent alert can recur within one outage, and an earlier date would make it a duplicate of the last one.
     const isUrgent = fresh.some(({ kind }) => URGENT_KINDS.includes(kind));
     const notification: WatchNotification = {
       kind: 'trouble',
-      alerts: quiet === 'run' ? fresh : withSteps(fresh, assessment),
+      alerts: conditions.awaitsRun ? fresh : withSteps(fresh, assessment),
       lastGood: before.lastGood,
       badSince: isUrgent ? (before.suspicion?.at ?? badSince) : badSince,
       stuck,
@@ -163,7 +158,7 @@ function findStuckRefresh({ aheadSince }: WatchState, { rolling, at }: Assessmen
 function handleNoAlerts(
   before: WatchState,
   assessment: Assessment,
-  { quiet, isMitigated }: WatchConditions,
+  { isMuted, awaitsRun, isMitigated }: WatchConditions,
 ): WatchDecision {
   const isHealthy = assessment.complete && assessment.out.length === 0 && assessment.rolling === null;
   if (!isHealthy) return { state: before, notifications: [], again: false };
@@ -172,10 +167,10 @@ function handleNoAlerts(
   if (before.told.length === 0 && !isMitigated) {
     return { state: { ...state, badSince: null, goodSince: null }, notifications: [], again: false };
   }
-  if (quiet === 'run') return { state: { ...state, goodSince: null }, notifications: [], again: false };
+  if (awaitsRun) return { state: { ...state, goodSince: null }, notifications: [], again: false };
   if (before.goodSince === null)
     return { state: { ...state, goodSince: assessment.at }, notifications: [], again: true };
-  if (quiet === 'muted') return { state, notifications: [], again: false };
+  if (isMuted) return { state, notifications: [], again: false };
   const notification: WatchNotification = {
     kind: 'over',
     badSince: before.told.length === 0 ? null : before.badSince,

@@ -17,9 +17,14 @@ import { parseRunningOperations, parseWorkload } from './workload.ts';
 export function parseMaintenanceFacts(parts: ProbeParts): MaintenanceFacts {
   const boot = readPart(parts, 'boot');
   const lines = boot.ok ? splitLines(boot.value) : [];
+  const [inhibitors, links] = [readPart(parts, 'inhibitors'), readPart(parts, 'links')];
   return {
     bootId: /^[0-9a-f-]{36}$/.exec(findLineValue(lines, 'boot-id') ?? '')?.[0] ?? null,
     needsReboot: lines.includes('reboot-required'),
+    ...(inhibitors.ok && inhibitors.value !== '' && { inhibitors: splitLines(inhibitors.value).map(clipText) }),
+    ...(links.ok && {
+      clusterLinks: splitLines(links.value).map((url) => clipText(url.slice(url.lastIndexOf('/') + 1))),
+    }),
     operations: readOperations(parts),
     workload: readWorkload(parts),
     ceph: readCeph(parts),

@@ -20,9 +20,17 @@ import type { Parsed, ProbeParts } from './part.ts';
 import { parseProcesses, parseProcessStatus, type ProcessTable } from './processes.ts';
 import { parseProgram } from './program.ts';
 import { parseResources } from './resources.ts';
-import { parseKeptVersions, parseSnapChanges, parseSnapList, parseStoreBlock, withHolds } from './snap.ts';
+import {
+  parseKeptVersions,
+  parseSnapChanges,
+  parseSnapList,
+  parseStoreBlock,
+  parseUnheldCompanions,
+  withHolds,
+} from './snap.ts';
 import { parseStaged } from './staged.ts';
 import { parseUnit, parseUnitLoad } from './unit.ts';
+import { parseInstanceRecords } from './instance-records.ts';
 
 export interface ParseContext {
   /** When the probe's output was received, in ms on Lockstep's clock. */
@@ -127,6 +135,8 @@ function addOptionalFacts(facts: MemberFacts, parts: ProbeParts): MemberFacts {
   const notReadyReason = parseNotReadyReason(parts);
   const certificates = parseCertificates(parts);
   const connectivity = parseConnectivity(parts, facts.raft, facts.clusterAddress);
+  const unheldCompanions = parseUnheldCompanions(parts);
+  const records = parseInstanceRecords(parts, facts.api?.version ?? null);
   const resources = facts.nodes?.source === 'live' ? parseResources(parts, findOwnName(facts)) : null;
   return {
     ...facts,
@@ -134,6 +144,8 @@ function addOptionalFacts(facts: MemberFacts, parts: ProbeParts): MemberFacts {
     ...(notReadyReason === null ? {} : { notReadyReason }),
     ...(certificates === null ? {} : { certificates }),
     ...(connectivity === null ? {} : { connectivity }),
+    ...(records === null ? {} : { records }),
+    ...(unheldCompanions.length === 0 ? {} : { unheldCompanions }),
     ...(resources?.ok === true ? resources.value : {}),
     ...(resources?.ok === false
       ? { warnings: null, pools: null, networks: null, failedParts: [...facts.failedParts, resources.error] }

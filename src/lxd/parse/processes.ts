@@ -25,7 +25,8 @@ interface Match {
   readonly from: 'cmdline' | 'environ';
 }
 
-const MONITOR = /^\[lxc monitor\] \S+ (\S{1,200})\s*$/;
+/** Plain LXC containers on the host have a monitor too, with another directory. */
+const MONITOR = /^\[lxc monitor\] \S*\/lxd\/containers (\S{1,200})\s*$/;
 const QEMU = /\/(?:logs|run)\/([^/]{1,200})\/qemu\.pid$/;
 const BUMP = /^LXD_ARTIFICIALLY_BUMP_API_EXTENSIONS=(-?\d{1,6})$/;
 
@@ -44,13 +45,19 @@ function findPids(matches: readonly Match[], pattern: RegExp): readonly number[]
  * Lists the running instances, one per PID, because several arguments of a virtual machine can match. Virtual machines
  * do not use LXCFS.
  */
-function listInstances(matches: readonly Match[], lxcfs: readonly number[], startTimes: StartTimes): InstanceFacts {
+function listInstances(matches: readonly Match[], lxcfs: readonly number[], parts: ProbeParts): InstanceFacts {
+  const startTimes = parseStartTimes(parts);
+  // Only the file names count, so an error message in their place matches nothing.
+  const unmounted = decodeLatin1(parts.get('no-lxcfs')?.bytes ?? new Uint8Array());
+  const withoutLxcfs = new Set(unmounted.match(/^\d+(?=\/\.\.\/)/gm)?.map(Number));
+  const describeContainer = (pid: number): Partial<RunningInstance> =>
+    withoutLxcfs.has(pid) ? { lacksLxcfs: true } : findContainerLxcfs(pid, lxcfs, startTimes);
   const running = new Map<number, RunningInstance>();
   for (const { pid, text } of matches) {
     const container = MONITOR.exec(text)?.[1];
     const name = container ?? QEMU.exec(text)?.[1];
     if (name === undefined || running.has(pid)) continue;
-    running.set(pid, { pid, name, ...(container === undefined ? {} : findContainerLxcfs(pid, lxcfs, startTimes)) });
+    running.set(pid, { pid, name, ...(container === undefined ? { isVm: true } : describeContainer(pid)) });
   }
   return { running: [...running.values()] };
 }
@@ -131,7 +138,7 @@ export function parseProcesses(parts: ProbeParts): Parsed<ProcessTable> {
   const ownLxcfs = findPids(argumentMatches, /\/common\/var\/lib\/lxcfs( |$)/);
   const bump = matches.find(({ from, text: value }) => from === 'environ' && BUMP.test(value));
   return ok({
-    instances: listInstances(argumentMatches, ownLxcfs, parseStartTimes(parts)),
+    instances: listInstances(argumentMatches, ownLxcfs, parts),
     lxcfs,
     ownLxcfs,
     daemons: findPids(argumentMatches, /^--logfile(=|$)/).filter((pid) => withLog.has(pid)),

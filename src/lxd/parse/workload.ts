@@ -11,6 +11,7 @@ import type {
 import { MAINTENANCE_READ_ERRORS } from '../../text/stop-gate.ts';
 import { clipText, splitLines } from './bytes.ts';
 import { parseSqlJson, type ResultTable } from './tables.ts';
+import { toProcessName } from '../../domain/cluster/instances.ts';
 
 /** LXD's status codes below this one mean that an operation has not ended. */
 const FIRST_FINAL_STATUS = 200;
@@ -114,7 +115,7 @@ function parseInstance(row: Row, devices: readonly InstanceDevice[], running: Re
     project,
     name,
     type: row('type') === '1' ? 'virtual-machine' : 'container',
-    isRunning: running.has(project === 'default' ? name : `${project}_${name}`),
+    isRunning: running.has(toProcessName({ project, name })),
     isEphemeral: isTrue(row('ephemeral')),
     architecture: Number(row('architecture')),
     evacuateMode: row('evacuate') || 'auto',

@@ -15,3 +15,11 @@ export function formatOnlyMuteEnds(): string {
 export function formatNotMonitored(cluster: string): string {
   return `Monitoring is off for ${cluster}. To turn it on, type "watch on ${cluster}".`;
 }
+
+export function formatMuteCoversCluster(member: string, cluster: string): string {
+  return `Nothing was muted. A mute always covers a whole cluster, so muting ${member} would silence all members of ${cluster}.`;
+}
+
+export function formatMuteCanceled(cluster: string): string {
+  return `The scheduled mute for ${cluster} is canceled.`;
+}

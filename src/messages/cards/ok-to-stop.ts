@@ -11,6 +11,7 @@ const LABELS: Readonly<Record<StopCheck, string>> = {
   instances: 'Instances',
   ceph: 'Ceph',
   ovn: 'OVN',
+  host: 'Host',
 };
 
 export const OK_TO_STOP_CARD = {

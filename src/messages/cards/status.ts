@@ -44,6 +44,7 @@ export const STATUS_CARD = {
 export const MEMBER_TABLE = {
   noResponse: () => '? not responding',
   notProbed: () => '? not probed',
+  noQuorum: () => '✗ no quorum',
   others: (count: number) => [plural(count, 'other member'), 'various states'],
   /** `recorded` is the count in the cluster database, or null if it is unknown or equals the installed count. */
   extensions: (installed: number | null, isAssumed: boolean, recorded: number | null) => {
@@ -70,6 +71,7 @@ export const WATCH_CARD = {
   off: () => 'off',
   every: (period: string, mutedUntil: string | null) =>
     `every ${period}${mutedUntil === null ? '' : `, muted until ${mutedUntil}`}`,
+  mutedLater: (period: string, from: string, until: string) => `every ${period}, muted from ${from} to ${until}`,
   setByConfiguration: () => 'config file',
   neverChecked: () => 'never',
   alert: (incident: string | null, isAlerting: boolean) =>

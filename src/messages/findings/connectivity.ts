@@ -2,12 +2,13 @@
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { listTruncated, joinSentences, inflect } from '../../text/grammar.ts';
 import { formatSeconds } from '../../text/time.ts';
-import type { FindingMessages } from './types.ts';
+import type { FindingMessages, FindingText } from './types.ts';
 
 export const CONNECTIVITY_FINDING_MESSAGES: FindingMessages<
   'member-unreachable' | 'auth-failed' | 'sudo-refused' | 'host-key-changed'
 > = {
-  'member-unreachable': ({ members, says: { isEverybody, heard, longGone } }) => {
+  'member-unreachable': ({ members, says: { isEverybody, heard, longGone, answering } }) => {
+    if (answering?.members.length === members.length) return formatAnsweringHosts(members, answering);
     const names = listTruncated(members);
     const unreachableTitle = `${names} ${inflect(members.length, 'is', 'are')} unreachable over SSH`;
     const silentS = Math.min(...heard.map(({ agoS }) => agoS));
@@ -25,10 +26,11 @@ export const CONNECTIVITY_FINDING_MESSAGES: FindingMessages<
             ? `The cluster has had no heartbeat from ${member} for ${formatSeconds(agoS)} either.`
             : `The cluster had a heartbeat from ${member} ${formatSeconds(agoS)} before this check, so LXD is running there and only the route from the Lockstep host is broken.`,
         ),
-        longGone === null ? null : `The next upgrade would wait for ${listTruncated(longGone.members)}.`,
-        isEverybody
+        answering === undefined
           ? null
-          : `The other findings cover only the reachable members, and Lockstep makes no changes while a member is unreachable.`,
+          : `The other members can still connect to LXD on ${listTruncated(answering.members)}, so that host is up.`,
+        longGone === null ? null : `The next upgrade would wait for ${listTruncated(longGone.members)}.`,
+        isEverybody ? null : `The other findings cover only the reachable members.`,
       ),
       act:
         longGone === null
@@ -94,3 +96,23 @@ export const CONNECTIVITY_FINDING_MESSAGES: FindingMessages<
     }
   },
 };
+
+function formatAnsweringHosts(
+  members: readonly string[],
+  { isStopping }: { readonly isStopping: boolean },
+): FindingText {
+  const names = listTruncated(members);
+  const evidence = `Lockstep cannot log in to ${names} and the cluster gets no heartbeat, but the other members can still connect to LXD there, so the host is up and its instances may be running.`;
+  if (!isStopping) {
+    return {
+      title: `${names} ${inflect(members.length, 'is', 'are')} up, but unreachable over SSH and without a heartbeat`,
+      cause: `${evidence} The host may be overloaded, or hung on its storage.`,
+      act: `Look at the console of ${names}, and restart the host if it does not respond there. Then run`,
+    };
+  }
+  return {
+    title: `${names} ${inflect(members.length, 'is', 'are')} stuck in a shutdown: SSH is gone, but LXD still answers`,
+    cause: `${evidence} LXD rejects heartbeats with status 503, which means that it is shutting down. It usually hangs there because storage or OVN stopped before it did.`,
+    act: `On the console of ${names}, see what the shutdown waits for. If it is LXD, reset the host. Then run`,
+  };
+}

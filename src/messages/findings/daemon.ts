@@ -260,14 +260,16 @@ function formatFailingRelease({
       `The same error appeared on ${everywhere} after a refresh, so the cause is the new release rather than one host.`,
       isMigrated
         ? `It has already migrated the database, so ${target} can no longer open it.`
-        : previous?.canOpenDatabase === true
-          ? `The database schema is unchanged, so ${target} can still open it.`
-          : `Going back works only if the new release has not migrated the database schema.`,
+        : previous?.isBehind === true
+          ? `It has already recorded more API extensions than ${target} has, so going back would leave all members crash-looping.`
+          : previous?.canOpenDatabase === true
+            ? `The database schema is unchanged, so ${target} can still open it.`
+            : `Going back works only if the new release has not migrated the database schema.`,
       ...(previous === null ? ['The members do not all keep the same previous revision.'] : []),
       `Instances keep running. Do not use "snap revert", which shuts them down.`,
     ),
     act:
-      previous === null || isMigrated
+      previous === null || isMigrated || previous.isBehind === true
         ? `Search LXD's issue tracker for the error. If the channel has a release with the fix, upgrade to it`
         : `${backUp}, and go back to ${target} on all members at the same time: sudo snap refresh lxd --revision=${previous.revision} && sudo snap refresh --hold lxd. Then run`,
   };

@@ -2,11 +2,11 @@
 import { listTruncated, formatMebibytes } from '../../text/grammar.ts';
 import { formatDuration } from '../../text/time.ts';
 import { formatReported } from './member-output.ts';
-import { LXD_DIRECTORY } from '../../text/shell-commands.ts';
+import { LXD_DIRECTORY, RELOAD_LXD_COMMAND } from '../../text/shell-commands.ts';
 import type { FindingMessages } from './types.ts';
 
 export const HOST_FINDING_MESSAGES: FindingMessages<
-  'clock-skew' | 'disk-low' | 'address-missing' | 'lxcfs-dead' | 'healing-on'
+  'clock-skew' | 'disk-low' | 'address-missing' | 'lxcfs-dead' | 'healing-on' | 'healing-stopped-networks'
 > = {
   'clock-skew': ({ members, says }) => {
     if (says.of === 'logged') {
@@ -84,9 +84,16 @@ export const HOST_FINDING_MESSAGES: FindingMessages<
     title: `Automatic healing is enabled (${thresholdS} s) while ${listTruncated(members)} may be offline`,
     cause:
       `Because cluster.healing_threshold is set, LXD evacuates a member after ${thresholdS} s without a heartbeat and starts its instances elsewhere. ` +
-      `Containers keep running when their member's daemon is down, so an instance could run twice on the same volume and corrupt its data. ` +
+      `Containers keep running when their member's daemon is down or cut off, so an instance could run twice on the same volume and corrupt its data. ` +
       `Set the threshold to 0 before any recovery, and restore it afterward.`,
     act: 'Resolve the other findings. The recovery plan lists this setting',
+  }),
+  'healing-stopped-networks': ({ members, says: { release, healed } }) => ({
+    title: `Automatic healing may have stopped the networks on ${listTruncated(members)}`,
+    cause:
+      `When LXD ${release} heals a member, here ${listTruncated(healed)}, the leader stops its own networks and still lists them as created. ` +
+      `The instances on the leader then lose their connection. This is fixed in 5.21.5 and 6.6.`,
+    act: `Check the networks on ${listTruncated(members)} (ip -br link). If any is down, reload LXD there, which starts them again (instances keep running): ${RELOAD_LXD_COMMAND}. Then run`,
   }),
 };
 

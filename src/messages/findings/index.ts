@@ -27,6 +27,7 @@ import { VERSION_FINDING_MESSAGES } from './versions.ts';
 import type { FindingText, FindingMessages } from './types.ts';
 import { unprefixedCommand, type RichText, richTextToString, richText } from '../../domain/common/rich-text.ts';
 import { formatNextCommand } from '../../domain/finding/remediation.ts';
+import { INSTANCE_FINDING_MESSAGES } from './instances.ts';
 
 const FINDING_MESSAGES: FindingMessages<FindingData['kind']> = {
   ...VERSION_FINDING_MESSAGES,
@@ -43,6 +44,7 @@ const FINDING_MESSAGES: FindingMessages<FindingData['kind']> = {
   ...HOST_FINDING_MESSAGES,
   ...CERTIFICATE_FINDING_MESSAGES,
   ...RESOURCE_FINDING_MESSAGES,
+  ...INSTANCE_FINDING_MESSAGES,
   ...INCOMPLETE_FINDING_MESSAGES,
   ...UPDATE_FINDING_MESSAGES,
 };

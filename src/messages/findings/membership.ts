@@ -9,6 +9,7 @@ import { formatDuration } from '../../text/time.ts';
 import { formatReported } from './member-output.ts';
 import { formatFences, RELOAD_LXD_COMMAND } from '../../text/shell-commands.ts';
 import type { FindingMessages, FindingText } from './types.ts';
+import { formatShellCommand } from '../remediation-steps.ts';
 
 type MembershipFindingKind =
   | 'lxd-missing'
@@ -64,7 +65,7 @@ export const MEMBERSHIP_FINDING_MESSAGES: FindingMessages<MembershipFindingKind>
           `LXD on ${names} is not clustered, and the cluster does not list it. ` +
           `Either it has never joined, its join failed, or it was removed. Joining erases the instances and settings of the LXD that joins.`,
         act:
-          `To join, create a token on ${onlineMembers} (${formatJoinTokens(members)}) and enter it on ${names}, which must run the same LXD version: sudo /snap/bin/lxd init. ` +
+          `To join, create a token on ${onlineMembers} (${formatJoinTokens(members)}) and enter it on ${names}, which must run the same LXD version: sudo /snap/bin/lxd init. ${LEFTOVER_CERTIFICATES} ` +
           `If ${names} should not be in the cluster, delete ${inflect(members.length, 'it', 'them')} from clusters.yaml. Then run`,
       };
     }
@@ -97,7 +98,7 @@ export const MEMBERSHIP_FINDING_MESSAGES: FindingMessages<MembershipFindingKind>
     };
   },
 
-  'member-evacuated': ({ members, says: { stuck, silentMs } }) => {
+  'member-evacuated': ({ members, says: { stuck, silentMs, healed } }) => {
     const names = listTruncated(members);
     const count = members.length;
     const restore = members.map((member) => `lxc cluster restore ${member}`).join(' && ');
@@ -107,8 +108,8 @@ export const MEMBERSHIP_FINDING_MESSAGES: FindingMessages<MembershipFindingKind>
           ? `${listTruncated(stuck)} ${inflect(stuck.length, 'is', 'are')} evacuated and ${silentMs === null ? 'not online' : `${inflect(stuck.length, 'has', 'have')} been offline for ${formatDuration(silentMs)}`}`
           : `${names} ${inflect(count, 'is', 'are')} evacuated`,
       cause:
-        `${names} ${inflect(count, 'was', 'were')} evacuated for maintenance. Until ${inflect(count, 'it is', 'they are')} restored, ` +
-        `none of ${inflect(count, 'its', 'their')} instances run there and no new instances are placed there. ` +
+        `${formatEvacuationCause(members, healed)} Until ${inflect(count, 'it is', 'they are')} restored, ` +
+        `LXD starts no instance there and places no new ones there. ` +
         `Other members ignore an evacuated member when they compare versions, and LXD lists it as evacuated even if it is stuck. ` +
         `An evacuated member still compares its version with all others when it starts.` +
         (stuck.length === 0
@@ -116,23 +117,13 @@ export const MEMBERSHIP_FINDING_MESSAGES: FindingMessages<MembershipFindingKind>
           : ` While it is offline, changes that need every member fail, such as creating a network or a storage pool.`),
       act:
         stuck.length === 0
-          ? `When the maintenance is over, restore ${inflect(count, 'it', 'them')} from any online member: ${restore}. Then run`
-          : `Once LXD is online on ${listTruncated(stuck)} and the maintenance is over, restore ${inflect(count, 'it', 'them')}: ${restore}. ` +
+          ? `Unless work is still pending there, restore ${inflect(count, 'it', 'them')} from any online member: ${restore}. Then run`
+          : `Once the cluster hears ${listTruncated(stuck)} again and no work is pending there, restore ${inflect(count, 'it', 'them')}: ${restore}. ` +
             `If a member is gone for good, use the remove command instead. Then run`,
     };
   },
 
-  'member-pending': ({ members }) => ({
-    title: `${members.length > 0 ? listTruncated(members) : 'A member that is not in the configuration'} ${inflect(Math.max(members.length, 1), 'is', 'are')} still joining the cluster`,
-    cause:
-      `A row in the nodes table is marked as pending, which means that a join is in progress or was interrupted. ` +
-      `LXD ignores that row when it compares versions, and Lockstep does not change the table while the row is pending. ` +
-      `LXD does not list a pending member, and rejects another join with the same name or address.`,
-    act:
-      `Wait for the join to finish, which takes a few minutes at most. If it was interrupted, delete the row on an online member (sudo /snap/bin/lxd sql global "DELETE FROM nodes WHERE state=1"), ` +
-      `reinstall LXD on the joining host, and join it with a new token (lxc cluster add NAME). Then run`,
-  }),
-
+  'member-pending': formatPending,
   'inventory-mismatch': formatInventoryMismatch,
 
   'own-row-missing': ({ members }) => ({
@@ -194,6 +185,13 @@ export const MEMBERSHIP_FINDING_MESSAGES: FindingMessages<MembershipFindingKind>
     };
   },
 };
+
+function formatEvacuationCause(members: readonly string[], healed: readonly string[] | undefined): string {
+  const subject = `${listTruncated(members)} ${inflect(members.length, 'was', 'were')} evacuated`;
+  if (healed === undefined) return `${subject} for maintenance.`;
+  if (healed.length === 0) return `${subject}, either by an administrator or by automatic healing.`;
+  return `Automatic healing probably evacuated ${listTruncated(healed)}, because the cluster had no heartbeat for longer than cluster.healing_threshold. Healing starts the instances on shared storage elsewhere, even if they are still running there.`;
+}
 
 export function formatJoinTokens(members: readonly string[]): string {
   return members.map((member) => `lxc cluster add ${member}`).join(' && ');
@@ -276,4 +274,29 @@ function formatMismatch(mismatch: InventoryMismatch, isOldCopy: boolean): string
     default:
       return assertNever(mismatch);
   }
+}
+
+const LEFTOVER_CERTIFICATES =
+  'A failed join can leave a server certificate with the name of the host in the trust store, which makes every later join fail. ' +
+  'Look for one (lxc config trust list) and remove it (lxc config trust remove FINGERPRINT).';
+
+function formatPending({ members, says: { failed } }: FindingData<'member-pending'>): FindingText {
+  const effects =
+    `LXD ignores that row when it compares versions, and Lockstep does not change the table while the row is pending. ` +
+    `LXD does not list a pending member, and rejects another join with the same name or address.`;
+  if (failed === undefined) {
+    return {
+      title: `${members.length > 0 ? listTruncated(members) : 'A member that is not in the configuration'} ${inflect(Math.max(members.length, 1), 'is', 'are')} still joining the cluster`,
+      cause: `A row in the nodes table is marked as pending, which means that a join is in progress or was interrupted. ${effects}`,
+      act: 'Wait for the join to finish, which takes a few minutes at most. Then run',
+    };
+  }
+  const { rows, via } = failed;
+  const names = listTruncated(rows.map(({ name }) => formatReported(name)));
+  const commands = rows.map(({ id }) => formatShellCommand({ of: 'delete-pending-row', id })).join(' && ');
+  return {
+    title: `The join of ${names} has failed: ${inflect(rows.length, 'its row has', 'their rows have')} been pending for ${formatDuration(Math.min(...rows.map(({ ageMs }) => ageMs)))}`,
+    cause: `The nodes table still has a row for ${names}, from a join that never finished. ${effects}`,
+    act: `Delete the pending ${inflect(rows.length, 'row', 'rows')} on ${via}: ${commands}. ${LEFTOVER_CERTIFICATES} To join again, reinstall LXD on that host and use a new token (lxc cluster add NAME). Then run`,
+  };
 }

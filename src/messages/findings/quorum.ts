@@ -101,7 +101,13 @@ const LINK_ERROR_MESSAGES: Readonly<Record<DialErrorKind, LinkErrorText>> = {
 };
 
 export const QUORUM_FINDING_MESSAGES: FindingMessages<
-  'quorum-lost' | 'heartbeat-stale' | 'database-silent' | 'peer-unreachable' | 'member-unresponsive' | 'cluster-split'
+  | 'quorum-lost'
+  | 'heartbeat-stale'
+  | 'database-silent'
+  | 'database-slow'
+  | 'peer-unreachable'
+  | 'member-unresponsive'
+  | 'cluster-split'
 > = {
   'quorum-lost': ({ members, says }) =>
     says.of === 'apart' ? formatDisconnectedVoters(says) : formatMissingVoters(members, says),
@@ -187,6 +193,13 @@ export const QUORUM_FINDING_MESSAGES: FindingMessages<
     };
   },
 
+  'database-slow': ({ members }) => ({
+    title: `Database transactions keep timing out on ${listTruncated(members)}`,
+    cause:
+      `LXD on ${listTruncated(members)} has logged repeated timeouts of the cluster database in the last 10 min, so some requests are slow or fail. ` +
+      `The usual causes are a slow disk on a voter, an overloaded leader, and packet loss between the members.`,
+    act: 'Check the disk latency and load on the voters, starting with the leader (iostat -x, dmesg), and the network between them. Then run',
+  }),
   'database-silent': ({ members, says: { said, isDisk, spares, full } }) => ({
     title: `LXD is running on ${listTruncated(members)}, but the cluster database is not responding${said === null ? '' : `: ${quoteOutput(said)}`}`,
     cause:
@@ -263,9 +276,13 @@ function formatMissingVotersAction({
   running,
   needed,
   survivor,
+  needsDamaged,
 }: MissingVoters): string {
   const start = stopped.length === 0 ? null : `Start LXD on ${listTruncated(stopped)}`;
   if (start !== null && running + stopped.length >= needed) return start;
+  if (needsDamaged === true) {
+    return `Bring ${listTruncated(unseen)} back if at all possible, because a damaged database can be replaced only while there is a quorum. Only if ${listTruncated(unseen)} ${inflect(unseen.length, 'is', 'are')} gone for good, request a quorum recovery (recover --dead ${unseen.join(',')}), which says what to do with the damaged member`;
+  }
   const repair = failing.length === 0 ? null : `Get LXD on ${listTruncated(failing)} running again`;
   const steps = [start, repair].filter((step) => step !== null);
   if (running + stopped.length + failing.length >= needed) return steps.join('. ');
@@ -288,7 +305,7 @@ function formatDisconnectedVoters({
   isReady,
 }: DisconnectedVoters): FindingText {
   const names = listTruncated(running);
-  const intro = `The cluster database requires a majority of its voters to be in contact with each other. Enough voters are running, so no member needs to be started. `;
+  const intro = `The cluster database requires a majority of its voters to be in contact with each other. Enough voters are running for that. `;
   if (running.length === 1) {
     return {
       title: `No database leader: ${names} is the only voter, but has not taken the lead${logLine === null ? '' : `: ${quoteOutput(logLine)}`}`,

@@ -18,6 +18,8 @@ const REASON_MESSAGES: Readonly<Record<string, string>> = {
   'ovn-not-ready': 'an OVN database on the host has not rejoined its cluster',
   'boot-id': "the host's boot ID could not be read",
   'evacuate-failed': 'LXD could not complete the evacuation',
+  'evacuate-stuck': 'LXD cannot repeat a failed evacuation, so fix the cause, abort, restore the member and plan again',
+  inhibited: 'a program on the host blocks a shutdown (systemd-inhibit --list), so retry once it has finished',
   interrupted: 'the process that waited for LXD ended without a result, for example because the host restarted',
   'maintenance-running': 'another evacuation or restore is in progress',
   'no-heartbeat': 'the leader has not recorded a heartbeat of the member since LXD started',
@@ -30,7 +32,8 @@ const REASON_MESSAGES: Readonly<Record<string, string>> = {
   'restore-failed': 'LXD could not complete the restore',
   settling: 'LXD has not stayed up for the settle time',
   'still-away': 'some instances are still on other members',
-  'still-running': 'some instances are still running on the member',
+  'still-running':
+    'instances still run on the evacuated member, so move or stop them and retry, or abort, restore the member and plan again',
   'systemctl-reboot': 'systemd refused to reboot the host',
   'change-failed':
     'the snap change failed and snapd restored the previous revision; run "snap tasks" with the change ID to see why',

@@ -30,7 +30,7 @@ export function draftQuorumRepair(
       return [withOwnInstructions(context, draftStart(context, stopped))];
     }
     // The findings about the stopped and failing voters have the steps that bring them back.
-    const isRepairable = running + stopped.length + failing.length >= needed;
+    const isRepairable = running + stopped.length + failing.length >= needed && says.needsDamaged !== true;
     if (!isRepairable && unseen.length === 0 && erased.length + dead.length > 0 && survivor !== null) {
       return [draftManual('recover-quorum', [survivor])];
     }

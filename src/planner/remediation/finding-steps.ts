@@ -6,7 +6,7 @@ import type { RemediationAction } from '../../domain/enums/remediation-actions.t
 import type { FindingKind } from '../../domain/finding/finding-kinds.ts';
 import type { Finding } from '../../domain/finding/finding.ts';
 import type { MemberFence, Inspection, ShellCommand } from '../../domain/message-params/actions.ts';
-import type { FindingData } from '../../domain/message-params/finding-params.ts';
+import type { FindingData, MisplacedCopy } from '../../domain/message-params/finding-params.ts';
 import { type PlannerContext } from '../../procedures/shared/planner-context.ts';
 import { draftCertificateCopy, draftLinkRepair, draftQuorumRepair, withoutUnsafeStart } from './connection-steps.ts';
 import {
@@ -120,21 +120,42 @@ const STEP_RULES: { readonly [K in FindingKind]: StepRule<K> } = {
   'not-clustered': ({ members, says }) => [
     draftManual(says.of === 'alone' ? 'edit-configuration' : 'fix-membership', members),
   ],
-  'member-pending': manual('fix-membership'),
+  'member-pending': ({ members, says: { failed } }) => {
+    if (failed === undefined) return [draftManual('fix-membership', members)];
+    const commands = failed.rows.map(({ id }) => ({ of: 'delete-pending-row', id }) as const);
+    return [draftFix('fix-membership', members, runOn([failed.via], ...commands))];
+  },
   'own-row-missing': manual('fix-startup-failure', 'addresses'),
   'name-outdated': restart,
   'raft-node-left-over': ({ members, says: { addresses } }) => {
     const commands = addresses.map((address) => ({ of: 'remove-raft-node', address }) as const);
     return [draftFix('fix-membership', members, runOn(members.slice(0, 1), ...commands))];
   },
-  'member-evacuated': ({ members }) => [
+  'member-evacuated': ({ members }, { input }) => {
+    // That finding's step is required, and must not make the restore of other members so.
+    const occupied = input.diagnosis.findings.flatMap((one) =>
+      one.kind === 'instance-stray' && one.says.of === 'evacuated' ? one.members : [],
+    );
+    const empty = members.filter((member) => !occupied.includes(member));
+    return [draftRestore(empty.length === 0 ? members : empty)];
+  },
+  'instance-duplicated': ({ members, says }) => [
+    says.of === 'decided'
+      ? draftFix('stop-instance-copy', members, listKillCommands(says.copies))
+      : draftManual('stop-instance-copy', members),
+  ],
+  'instance-stray': ({ members, says }) => {
+    if (says.of === 'evacuated') return [draftRestore(members)];
+    if (says.of === 'unrecorded') return [draftManual('investigate', members)];
+    return [{ ...draftManual('stop-instance-copy', members), commands: listKillCommands(says.copies) }];
+  },
+  'instance-left-stopped': ({ members, says: { instances } }) => [
     draftFix(
-      'restore-member',
+      'start-instance',
       members,
-      members.flatMap((member) => runOn([member], { of: 'restore', member })),
+      instances.flatMap(({ member, name }) => runOn([member], { of: 'start-instance', name })),
     ),
   ],
-
   'units-missing': fix('repair-snap', { of: 'rewrite-units' }),
   'daemon-stopping': draftStoppingDaemon,
   'daemon-hung': draftHungDaemon,
@@ -183,6 +204,8 @@ const STEP_RULES: { readonly [K in FindingKind]: StepRule<K> } = {
     says.isStart ? draftFix('wait', members, []) : draftManual('investigate', members),
   ],
   'healing-on': symptom,
+  'healing-stopped-networks': manual('fix-network', 'networks'),
+  'database-slow': manual('investigate', 'disk'),
 
   'stale-counter': recoverOr(symptom),
   'stale-counter-while-serving': recover,
@@ -207,6 +230,18 @@ export function draftFindingSteps(context: PlannerContext, finding: Finding): re
 
 function applyRule<K extends FindingKind>(data: FindingData<K>, context: PlannerContext, finding: Finding) {
   return STEP_RULES[data.kind](data, context, finding);
+}
+
+function draftRestore(members: FindingData['members']): StepDraft {
+  return draftFix(
+    'restore-member',
+    members,
+    members.flatMap((member) => runOn([member], { of: 'restore', member })),
+  );
+}
+
+function listKillCommands(copies: readonly MisplacedCopy[]): StepDraft['commands'] {
+  return copies.flatMap(({ member, name, pid, isVm }) => runOn([member], { of: 'kill-instance', name, pid, isVm }));
 }
 
 function draftFence(members: FindingData['members']): StepDraft {

@@ -114,7 +114,10 @@ function buildQuorumRecovery(context: PlannerContext, erased: readonly MemberNam
 
 function listLostMembers(finding: FindingData): readonly MemberName[] {
   if (finding.kind === 'member-unreachable') {
-    return finding.says.heard.flatMap(({ member, isLost }) => (isLost ? [member] : []));
+    const { heard, answering } = finding.says;
+    return heard.flatMap(({ member, isLost }) =>
+      isLost && answering?.members.includes(member) !== true ? [member] : [],
+    );
   }
   const isLost =
     finding.kind === 'declared-dead' ||

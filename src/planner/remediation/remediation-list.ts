@@ -56,7 +56,13 @@ function draftEntries(context: PlannerContext, finding: Finding): readonly Entry
 }
 
 /** These repair nothing that could cause another finding. */
-const FOLLOW_UPS: ReadonlySet<RemediationAction> = new Set(['wait', 'remove-member', 'restore-member']);
+const FOLLOW_UPS: ReadonlySet<RemediationAction> = new Set([
+  'wait',
+  'remove-member',
+  'restore-member',
+  'stop-instance-copy',
+  'start-instance',
+]);
 
 /** While there is a cause to act on, neither a symptom nor waiting needs a step of its own. */
 function dropSymptoms(entries: readonly Entry[]): readonly Entry[] {
@@ -76,6 +82,7 @@ const NEVER_MERGED: ReadonlySet<RemediationAction> = new Set([
   'switch-channel',
   'change-version',
   'investigate',
+  'stop-instance-copy',
 ]);
 
 function mergeEntries(entries: readonly Entry[]): readonly Entry[] {
@@ -112,16 +119,17 @@ function includesMembers(outer: Entry, inner: Entry): boolean {
 }
 
 /**
- * Steps of equal priority keep the order of their findings, which is by severity and cause. A split brain gets worse
- * with every write, and another Lockstep's run may change anything. A recovery that the planner accepts has passed every
- * guard. Neither waiting nor the removal of a dead member delays other work.
+ * Steps of equal priority keep the order of their findings, which is by severity and cause. A split brain or a second copy
+ * gets worse with every write, and another Lockstep's run may change anything. A recovery that the planner accepts has passed every
+ * guard. Waiting, a restore and the removal of a dead member delay no other work.
  */
 function getPriority({ action, isOptional, blockedBy }: Entry): number {
   if (isOptional) return 5;
   if (action === 'resolve-split' || action === 'fence-member' || action === 'restore-backup') return 0;
+  if (action === 'stop-instance-copy') return 0;
   if (action === 'release-lock') return 1;
   if (action === 'recover' && blockedBy === undefined) return 2;
-  return action === 'wait' || action === 'remove-member' ? 4 : 3;
+  return action === 'wait' || action === 'remove-member' || action === 'restore-member' ? 4 : 3;
 }
 
 /** Orders the entries depth-first, so that each one follows those that establish its unmet needs. */

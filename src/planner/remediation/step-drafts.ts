@@ -100,8 +100,8 @@ export function draftRestart(context: PlannerContext, members: readonly MemberNa
 }
 
 /**
- * Drafts the end of the snapd changes in progress. `snap abort` has no effect on a change that waits for LXD to become
- * ready, which ends only if its activation service is stopped. A change that has just begun gets time to finish.
+ * Drafts the end of the snapd changes in progress. An aborted change that waits for LXD to become ready goes on
+ * waiting until its activation service is stopped. A change that has just begun gets time to finish.
  */
 export function draftAbortChanges(context: PlannerContext, members: readonly MemberName[]): StepDraft {
   const commands = context.reached
@@ -110,13 +110,12 @@ export function draftAbortChanges(context: PlannerContext, members: readonly Mem
       const now = context.input.observation.endedAt + (facts.clockOffsetMs ?? 0);
       return listActiveChanges(facts).some((change) => !isNewChange(change, now));
     })
-    .flatMap(({ member, phase, facts }) =>
-      phase === 'waiting' || phase === 'crash-looping'
-        ? runOn([member], { of: 'stop-activation' })
-        : listActiveChanges(facts)
-            .filter(({ id, status }) => /^\d+$/.test(id) && ABORTABLE.has(status))
-            .flatMap(({ id }) => runOn([member], { of: 'abort-change', change: id })),
-    );
+    .flatMap(({ member, phase, facts }) => [
+      ...listActiveChanges(facts)
+        .filter(({ id, status }) => /^\d+$/.test(id) && ABORTABLE.has(status))
+        .flatMap(({ id }) => runOn([member], { of: 'abort-change', change: id })),
+      ...(phase === 'waiting' || phase === 'crash-looping' ? runOn([member], { of: 'stop-activation' }) : []),
+    ]);
   return commands.length === 0
     ? draftManual('wait-for-snapd', members, 'snap-changes')
     : draftFix('abort-snap-change', members, commands);

@@ -41,7 +41,9 @@ const NEEDS_BY_ACTION: Readonly<Record<RemediationAction, readonly Need[]>> = {
   'edit-configuration': [],
   'fix-membership': ['leader'],
   'retire-member': ['ssh', 'idle-snapd'],
-  'restore-member': ['daemon', 'heartbeat', 'free-disk', 'leader'],
+  'restore-member': ['daemon', 'heartbeat', 'free-disk', 'leader', 'resources', 'one-copy'],
+  'stop-instance-copy': [],
+  'start-instance': ['daemon', 'leader', 'resources', 'one-copy'],
   'copy-certificate': TO_START,
   'renew-certificate': ['clock', 'daemon', 'leader'],
   'replace-certificate': [...TO_START, 'clock'],
@@ -115,6 +117,8 @@ const NEED_RULES: Readonly<Record<Exclude<Need, 'recovery-checks'>, NeedRule>> =
   'consistent-versions': { kind: 'in-cluster', establishedBy: ['recover', 'change-version', 'correct-counts'] },
   'one-history': { kind: 'in-cluster', establishedBy: ['fence-member', 'restore-backup', 'resolve-split'] },
   peers: { kind: 'on-member', establishedBy: ['open-cluster-port', 'copy-certificate'] },
+  'one-copy': { kind: 'in-cluster', establishedBy: ['stop-instance-copy'] },
+  resources: { kind: 'on-member', establishedBy: ['fix-storage-pool', 'fix-network'] },
   daemon: { kind: 'member-fact', holds: ({ phase }) => phase === 'serving', establishedBy: null },
   heartbeat: { kind: 'member-fact', holds: isHeard, establishedBy: null },
   leader: { kind: 'cluster-fact', holds: hasLeader },
@@ -201,5 +205,6 @@ function evaluateRule<Step extends StepOutline>(
 
 /** Whether the step can bring a daemon or the database back, which rules out a step that needs them itself. */
 function isRepair({ action }: StepOutline): boolean {
+  if (action === 'stop-instance-copy') return false;
   return action === 'reset-database-copy' || !NEEDS_BY_ACTION[action].includes('leader');
 }

@@ -3,13 +3,13 @@
  */
 import type { MemberName } from '../../domain/common/ids.ts';
 import type { StopBlocker } from '../../domain/message-params/stop-gate.ts';
-import { compareVersions, parseReleaseVersion } from '../../domain/observation/release.ts';
 import { type PlannerContext, type ReachedMember, inPhase } from '../shared/planner-context.ts';
 import { type Reason, refuseIf } from '../shared/reasons.ts';
 import type { StageDraft } from '../shared/stage-drafts.ts';
 import { buildInstalledTargets } from '../shared/targets.ts';
 import {
   assessHost,
+  buildReconnectStage,
   buildStateStage,
   countInterrupted,
   GATE_WAIT_S,
@@ -18,19 +18,16 @@ import {
   guardOneMember,
   isEvacuated,
   listUnreachable,
+  losesVoteByEvacuation,
   requireOnlyMember,
   requireReached,
   verifyMemberState,
-  buildReconnectStage,
 } from '../shared/evacuation.ts';
 import type { ProcedureRules } from '../procedure.ts';
 import { toStopReason } from '../shared/stop-reasons.ts';
-import { findMaintenanceFacts } from '../../domain/maintenance/stop-gate.ts';
+import { findMaintenanceFacts, getBlockerCheck } from '../../domain/maintenance/stop-gate.ts';
 import type { RestoreTypes, ReturningInstance } from '../../domain/message-params/evacuation.ts';
 import type { InstanceRef, Workload } from '../../domain/observation/maintenance-facts.ts';
-
-/** From this version on, an evacuated member gives up its vote. */
-const FIRST_VERSION_THAT_TAKES_VOTE = '6.9';
 
 export const evacuate: ProcedureRules<'evacuate'> = {
   needsMaintenanceFacts: () => true,
@@ -71,13 +68,10 @@ function findEvacuationBlockers(context: PlannerContext, member: MemberName): re
   return [...blockers.map((blocker) => toStopReason(member, blocker)), ...guardFates(context, assessment)];
 }
 
-/** An evacuation stops no daemon, so Ceph and OVN do not matter, and quorum only if the member loses its vote. */
-function preventsEvacuation(blocker: StopBlocker, { facts }: ReachedMember): boolean {
-  const check = blocker.kind === 'unknown' ? blocker.check : blocker.kind;
-  if (check === 'ceph' || check === 'ovn') return false;
-  if (check !== 'quorum' && check !== 'only-voter') return true;
-  const release = parseReleaseVersion(facts.api?.version ?? '');
-  return release === null || compareVersions(release, FIRST_VERSION_THAT_TAKES_VOTE) >= 0;
+/** An evacuation stops no daemon, so Ceph, OVN and the host do not matter, and quorum only if the member loses its vote. */
+function preventsEvacuation(blocker: StopBlocker, member: ReachedMember): boolean {
+  const check = getBlockerCheck(blocker);
+  return check === 'quorum' ? losesVoteByEvacuation(member) : check === 'instances' || check === 'operations';
 }
 
 /**
@@ -122,6 +116,8 @@ export const restore: ProcedureRules<'restore'> = {
 function findRestoreBlockers(context: PlannerContext, member: MemberName): readonly Reason[] {
   const unavailable = guardOneMember(context, member);
   if (unavailable.length > 0) return unavailable;
+  const missing = guardResources(context, member);
+  if (missing.length > 0) return missing;
   const workload = findWorkload(context, member);
   if (workload === null) return guardInstances(context, member, []);
   const locations = [...new Set(workload.displaced.map(({ location }) => location))];
@@ -137,11 +133,21 @@ function findRestoreBlockers(context: PlannerContext, member: MemberName): reado
   ];
 }
 
+/** LXD before 5.21.4 and 6.5 does not check this, and stops instances that it then cannot start on the member. */
+function guardResources({ input }: PlannerContext, member: MemberName): readonly Reason[] {
+  return input.diagnosis.findings
+    .filter(
+      ({ kind, members }) =>
+        (kind === 'pool-unavailable' || kind === 'network-unavailable') && members.includes(member),
+    )
+    .map((finding) => ({ code: 'recover-first', says: { of: 'finding', finding, as: 'sentence' } }));
+}
+
 /** A restore stops and inspects the instances that it moves, so it can delete them or crash LXD like an evacuation. */
 function guardInstances(context: PlannerContext, source: MemberName, moved: readonly InstanceRef[]): readonly Reason[] {
   return assessHost(context, source).blockers.flatMap((blocker) => {
     if (blocker.kind === 'unknown' && blocker.check === 'instances') return [toStopReason(source, blocker)];
-    if (blocker.kind !== 'ephemeral' && blocker.kind !== 'evacuation-crash') return [];
+    if (blocker.kind !== 'ephemeral' && blocker.kind !== 'evacuation-crash' && blocker.kind !== 'not-live') return [];
     const instances = blocker.instances.filter((one) => moved.some((other) => isSameInstance(one, other)));
     return instances.length === 0 ? [] : [toStopReason(source, { ...blocker, instances })];
   });

@@ -4,6 +4,7 @@ import { listTruncated } from '../../text/grammar.ts';
 import type { RefusalMessages } from '../../text/refusal-messages.ts';
 import { lxdCommand } from '../../domain/common/rich-text.ts';
 import type { ProcedureMessages } from '../procedure.ts';
+import { formatUnheldCompanions } from '../../text/stop-gate.ts';
 
 const NO_IMPACT = { downtime: 'None.', instances: 'Not affected.' };
 
@@ -17,6 +18,7 @@ export const HOLD_MESSAGES: ProcedureMessages<'hold'> = {
     ...NO_IMPACT,
     action: `Hold automatic snap refreshes of LXD indefinitely on ${formatScope(details, 'Already held')}`,
     rollback: lxdCommand(`unhold ${cluster}`),
+    warnings: details.companions === undefined ? [] : [formatUnheldCompanions(details.companions)],
     details: [
       `LXD gets no security updates until you run /lxd upgrade ${cluster}.`,
       'A hold does not stop "snap refresh lxd", which LXD also runs itself when it finds a newer member.',

@@ -12,6 +12,7 @@ import { type Reason, refuseMembersIf } from '../shared/reasons.ts';
 import { DAY_MS } from '../../domain/time/units.ts';
 import type { UnmetCondition } from '../../domain/verification/index.ts';
 import type { ProcedureRules } from '../procedure.ts';
+import { listUnheldCompanions } from '../../domain/maintenance/stop-gate.ts';
 
 type HoldOperation = 'hold' | 'unhold';
 
@@ -41,7 +42,12 @@ function buildRules<N extends HoldOperation>(name: N): ProcedureRules<N> {
     ],
     details(context) {
       const changed = memberNames(listMembersToChange(context, name));
-      return { changed, unchanged: memberNames(context.reached).filter((member) => !changed.includes(member)) };
+      const companions = isHeld ? listUnheldCompanions(context.reached) : [];
+      return {
+        changed,
+        unchanged: memberNames(context.reached).filter((member) => !changed.includes(member)),
+        ...(companions.length > 0 && { companions }),
+      };
     },
     verify: ({ observation }) => observation.members.flatMap((member) => checkHold(member, name)),
   };

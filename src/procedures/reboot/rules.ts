@@ -27,9 +27,11 @@ import {
   GATE_WAIT_S,
   getRebootSettings,
   guardConfirmedCount,
+  guardCopies,
   guardFates,
   guardOnline,
   isEvacuated,
+  losesVoteByEvacuation,
   requireReached,
   verifyMemberState,
 } from '../shared/evacuation.ts';
@@ -82,6 +84,7 @@ function guardCluster(context: PlannerContext): readonly Reason[] {
   const unavailable = [...guardMembers(context), ...guardOnline(context.reached)];
   if (unavailable.length > 0) return dedupeReasons(unavailable);
   return dedupeReasons([
+    ...guardCopies(context),
     ...guardStart(context, memberNames(context.reached)),
     // The run makes no backup.
     ...guardHealth(context).filter(({ code }) => code !== 'disk-low'),
@@ -95,10 +98,13 @@ function guardHost(
 ): readonly Reason[] {
   const assessment = assessHost(context, member);
   const blockers = assessment.blockers.filter(({ kind }) => kind !== 'only-voter' || !allowsOutage);
+  const host = requireReached(context, member);
+  const staysVoter = blockers.length < assessment.blockers.length && !isEvacuated(host) && losesVoteByEvacuation(host);
   const bootId = findFacts(context, { member })?.bootId ?? null;
   const isOwnHost = bootId !== null && bootId === context.input.ownHost?.bootId;
   return [
     ...blockers.map((blocker) => toStopReason(member, blocker)),
+    ...refuseIf(staysVoter, 'not-ok-to-stop', { of: 'only-voter-stays', member }),
     ...guardFates(context, assessment),
     ...refuseIf(isOwnHost, 'runs-lockstep', { of: 'runs-lockstep', member, instance: null }),
   ];

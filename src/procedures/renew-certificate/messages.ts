@@ -59,6 +59,7 @@ function describe(plan: Plan, { details }: Renewal): Impact {
     rollback: ROLLBACKS[method],
     warnings: [
       ...(method === 'repair' ? [] : ['Clients that pinned the old certificate must trust the new one.']),
+      ...(details.links === undefined ? [] : [formatLinks(details.links)]),
       ...(interrupted.length === 0
         ? []
         : [`Operations and sessions on ${listTruncated(interrupted)} are interrupted.`]),
@@ -71,6 +72,14 @@ function describe(plan: Plan, { details }: Renewal): Impact {
       ...(details.certificate === null ? [] : [`Fingerprint to install: ${details.certificate.fingerprint}`]),
     ],
   };
+}
+
+function formatLinks(links: readonly string[]): string {
+  const subject =
+    links.length === 0
+      ? 'Any cluster links (lxc cluster link list)'
+      : `The cluster ${inflect(links.length, 'link', 'links')} ${listTruncated(links.map((name) => quoteOutput(name)))}`;
+  return `${subject} must be set up again on both clusters. Until then, replication fails in both directions.`;
 }
 
 function formatAction({ method, origin, source, members, certificate }: CertificateDetails): string {
@@ -106,6 +115,7 @@ function formatResult({ details }: Renewal, steps: readonly StepRecord[]): strin
     details.method === 'repair'
       ? null
       : 'Each client that pinned the old certificate must trust this one: add lxc remotes again, and give Juju, Terraform and Prometheus the new cluster.crt. Issue new join and trust tokens for any that are unused.',
+    details.links === undefined ? null : formatLinks(details.links),
     details.origin === 'supplied' ? `On ${details.source}, remove ${SUPPLIED_PAIR}.` : null,
   );
 }

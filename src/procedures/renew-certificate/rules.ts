@@ -18,8 +18,11 @@ import { buildCertificateStages } from './stages.ts';
 import { formMajority } from '../../domain/cluster/raft.ts';
 import { readsDatabase, hasDatabase } from '../../domain/cluster/history.ts';
 import { buildStartTargets, verifyDaemons } from '../shared/start.ts';
+import { findMaintenanceFacts } from '../../domain/maintenance/stop-gate.ts';
+import { isAtLeast } from '../../domain/observation/release.ts';
 
 export const renewCertificate: ProcedureRules<'renew-certificate'> = {
+  needsMaintenanceFacts: () => true,
   findBlockers: findCertificateBlockers,
   suggest,
   stages: (context, request) => buildCertificateStages(context, selectRenewal(context, request)),
@@ -72,7 +75,14 @@ function buildDetails(context: PlannerContext, request: OperationRequest): Certi
     interrupted: memberNames(listRestarted(renewal).filter(({ phase }) => phase === 'serving')),
     outage: method === 'api' ? 'none' : predictOutage(context, members),
     healingS: method === 'api' ? null : findHealingThreshold(context),
+    ...(method !== 'repair' && findLinks(context, source)),
   };
+}
+
+function findLinks({ input }: PlannerContext, { member, version }: ReachedMember): Pick<CertificateDetails, 'links'> {
+  const links = findMaintenanceFacts(input.maintenance ?? [], member)?.clusterLinks;
+  if (links === undefined) return isAtLeast(version, '6.8') ? { links: [] } : {};
+  return links.length === 0 ? {} : { links };
 }
 
 function predictOutage(context: PlannerContext, restarted: readonly ReachedMember[]): CertificateDetails['outage'] {

@@ -86,13 +86,13 @@ function guardHazards(context: PlannerContext, member: MemberName): readonly Rea
   return guardStart(context, [member]).filter(({ code }) => code !== 'raft-damaged');
 }
 
-/** With a quorum, the finding lists no majority only if the engine fails for another reason, such as a full disk. */
+/** A new copy helps only against damaged files, and only if the finding names the members that have a good one. */
 function guardCause({ input }: PlannerContext, member: MemberName): readonly Reason[] {
-  const hasOtherCause = input.diagnosis.findings.some(
-    (finding) =>
-      finding.kind === 'raft-damaged' && finding.members.includes(member) && finding.says.majority.length === 0,
-  );
-  return refuseIf(hasOtherCause, 'raft-damaged', { of: 'resync-other-cause', member });
+  return input.diagnosis.findings.flatMap((finding): readonly Reason[] => {
+    if (finding.kind !== 'raft-damaged' || !finding.members.includes(member)) return [];
+    if (finding.says.isIntact === true) return [{ code: 'raft-damaged', says: { of: 'resync-other-cause', member } }];
+    return refuseIf(finding.says.majority.length === 0, 'quorum-lost', { of: 'resync-no-majority', member });
+  });
 }
 
 /** LXD is ready as soon as it reaches the leader, even without a copy of its own. A spare never gets one. */

@@ -11,6 +11,7 @@ import { checkMember } from '../../domain/verification/member.ts';
 import type { UnmetCondition, VerificationInput } from '../../domain/verification/types.ts';
 import { assessMemberStop } from './stop-reasons.ts';
 import { readsDatabase } from '../../domain/cluster/history.ts';
+import { isAtLeast, parseReleaseVersion } from '../../domain/observation/release.ts';
 
 /** How long a gate may stay closed, in seconds. Heartbeats lag after a start, and LXD runs short background tasks. */
 export const GATE_WAIT_S = 120;
@@ -20,8 +21,10 @@ export function getRebootSettings({ input }: PlannerContext): RebootSettings {
   return input.cluster.reboot ?? DEFAULT_REBOOT_SETTINGS;
 }
 
+/** `guardFates` refuses for instances that are left running, and names the way out. */
 export function assessHost(context: PlannerContext, member: MemberName): StopAssessment {
-  return assessMemberStop(context, member, 'host');
+  const assessment = assessMemberStop(context, member, 'host');
+  return { ...assessment, blockers: assessment.blockers.filter(({ kind }) => kind !== 'left-running') };
 }
 
 /** Throws unless the member responded, which the operation's guards have checked. */
@@ -45,7 +48,16 @@ export function listUnreachable({ members }: PlannerContext): readonly MemberNam
 export function guardOneMember(context: PlannerContext, name: MemberName): readonly Reason[] {
   const isReached = context.reached.some(({ member }) => member === name);
   const reasons = guardMembers(context).filter(({ code }) => !isReached || code !== 'member-unreachable');
-  return reasons.length > 0 ? reasons : guardOnline([requireReached(context, name)]);
+  return reasons.length > 0 ? reasons : [...guardCopies(context), ...guardOnline([requireReached(context, name)])];
+}
+
+/** LXD would start an instance although a copy that it does not know about is running. */
+export function guardCopies({ input }: PlannerContext): readonly Reason[] {
+  return input.diagnosis.findings
+    .filter(
+      (one) => one.kind === 'instance-duplicated' || (one.kind === 'instance-stray' && one.says.of === 'elsewhere'),
+    )
+    .map((finding) => ({ code: 'recover-first', says: { of: 'finding', finding, as: 'sentence' } }));
 }
 
 export function guardOnline(members: readonly ReachedMember[]): readonly Reason[] {
@@ -77,6 +89,12 @@ export function guardConfirmedCount({ input: { confirmStop } }: PlannerContext, 
 
 export function isEvacuated({ row }: ReachedMember): boolean {
   return row?.state === 'evacuated';
+}
+
+/** From LXD 6.9 on, an evacuated member gives up its vote, and the only voter cannot. An unknown version counts. */
+export function losesVoteByEvacuation({ facts }: ReachedMember): boolean {
+  const release = parseReleaseVersion(facts.api?.version ?? '');
+  return release === null || isAtLeast(release, '6.9');
 }
 
 export function countInterrupted(fates: readonly InstanceFate[] | null): number {

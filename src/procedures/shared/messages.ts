@@ -51,6 +51,8 @@ export const EVACUATION_REFUSALS: RefusalMessages<keyof EvacuationRefusals> = {
     `${member} is marked as evacuated but still runs ${plural(running, 'instance')}, and LXD cannot evacuate it twice. Restore it first with "restore ${cluster} ${member}".`,
   'no-live-target': ({ member, instances }) =>
     `No other member can take ${listInstances(instances)}, so LXD would leave ${inflect(instances.length, 'it', 'them')} running on ${member}. Stop ${inflect(instances.length, 'it', 'them')}, or set cluster.evacuate=stop.`,
+  'only-voter-stays': ({ member }) =>
+    `${member} is the only database voter, which LXD 6.9 and later refuse to evacuate. Leave it out, and reboot it by hand, which stops its instances and the LXD API.`,
   'instances-stranded': ({ member, locations }) =>
     `Instances of ${member} are on ${listTruncated(locations)}, where LXD is not online, so they cannot be moved back.`,
   'runs-lockstep': ({ member, instance }) =>

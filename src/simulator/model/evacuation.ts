@@ -138,7 +138,8 @@ export function onOperation(world: World, id: string): void {
   if (found !== null) {
     error = isEvacuation ? evacuateInstance(world, member, found.instance) : restoreInstance(world, member, found);
   }
-  if (error !== null) setMemberState(world, member, isEvacuation ? 'created' : 'evacuated');
+  if (error !== null)
+    setMemberState(world, member, isEvacuation && member.staysEvacuated !== true ? 'created' : 'evacuated');
   if (error !== null || operation.pending.length === 0) endOperation(world, operation, error);
   else schedule(world, INSTANCE_MS, { kind: 'operation', id });
 }

@@ -268,6 +268,8 @@ interface InjectedFaults {
 }
 
 export interface SimulatedMember {
+  /** As from LXD 6.9 on, a failed evacuation does not reset the member's state. */
+  staysEvacuated?: true;
   readonly name: string;
   readonly address: string;
   revision: string;

@@ -6,7 +6,8 @@ import { getRootPool, POWER_KEY } from '../model/evacuation.ts';
 import type { SqlDatabase, SqlRow } from '../model/sql.ts';
 import { listNodeRows } from '../model/tables.ts';
 import type { Instance, SimulatedCluster } from '../model/types.ts';
-import { listRecordedInstances } from '../model/world.ts';
+import { listRecordedInstances, requireBuild, requireMember } from '../model/world.ts';
+import { isAtLeast } from '../../domain/observation/release.ts';
 
 type Settings = Readonly<Record<string, string>>;
 
@@ -34,6 +35,7 @@ const COLUMNS = {
   profiles_config: 'profile_id key value',
   profiles_devices: 'id profile_id name type',
   profiles_devices_config: 'profile_device_id key value',
+  operations: 'node_id type',
   instances_snapshots: 'instance_id name',
   instances_backups: 'instance_id name',
   storage_pools: 'id name driver state',
@@ -68,7 +70,14 @@ export function buildWorkloadDatabase(rows: WorkloadRows): SqlDatabase {
   );
 }
 
-function listRows({ members }: SimulatedCluster, database: SqlDatabase): WorkloadRows {
+/** LXD's number for an evacuation. A restore has the next one. */
+function getEvacuationType(release: string): number {
+  if (isAtLeast(release, '6.7')) return 57;
+  return isAtLeast(release, '5.1') ? 55 : 54;
+}
+
+function listRows(state: SimulatedCluster, database: SqlDatabase): WorkloadRows {
+  const { members, operations = [] } = state;
   const stored = Object.fromEntries(Object.entries(database).map(([name, { rows }]) => [name, rows]));
   const nodeIds = new Map(listNodeRows(database).map(({ id, name }) => [name, id]));
   // Numbered by name, so that an instance keeps its ID when it moves. Those of a removed member have no record.
@@ -115,6 +124,14 @@ function listRows({ members }: SimulatedCluster, database: SqlDatabase): Workloa
     instances_devices_config: devices.flatMap(({ id, config }) =>
       Object.entries(config).map(([key, value]) => ({ instance_device_id: id, key, value })),
     ),
+    operations: operations
+      .filter(({ endedAt }) => endedAt === null)
+      .map(({ member, action }) => ({
+        node_id: nodeIds.get(member) ?? null,
+        type:
+          getEvacuationType(requireBuild(state, requireMember(state, member).revision).release) +
+          Number(action === 'restore'),
+      })),
     storage_volumes: [...(stored['storage_volumes'] ?? []), ...rootVolumes],
     networks: (stored['networks'] ?? []).map((row) => ({ ...row, type: 0 })),
   };

@@ -95,6 +95,7 @@ describe('watch list', () => {
     const defaults = {
       everySeconds: null,
       mutedUntil: null,
+      scheduledMute: null,
       lastProbeAt: null,
       lastLookAt: null,
       inTrouble: false,

@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
-import { parseMuteUntil } from '../../../src/app/watch/watch-command.ts';
+import { parseMutePeriod, parseMuteUntil } from '../../../src/app/watch/watch-command.ts';
+import { replay } from '../../cases/replay.ts';
+import { readFileSync } from 'node:fs';
 
 const NOW = Date.parse('2026-11-23T12:00:00Z');
 
@@ -20,3 +22,30 @@ test.each(['', 'tomorrow', '0h', '25:00', '2026-11-22T01:00Z', '2026-13-40T00:00
     expect(parseMuteUntil(text, NOW).ok).toBe(false);
   },
 );
+
+const NOON = Date.UTC(2026, 10, 23, 12);
+
+test.each([
+  ['2h', [0, 2]],
+  ['until 18:00', [0, 6]],
+  ['from now to 18:00', [0, 6]],
+  ['from 02:00 to 04:00', [14, 16]],
+  ['23:00 to 01:00', [11, 13]],
+  ['from tomorrow 02:00 for 3h', [14, 17]],
+  ['from 02:00', 'missing'],
+  ['from tomorrow 02:00 to 2026-11-23T18:00Z', 'backward'],
+  ['every sunday 02:00-04:00', 'recurring'],
+])('reads the period "%s" at noon', (text, expected) => {
+  const period = parseMutePeriod(text, NOON);
+  expect(
+    period.ok ? [period.value.from, period.value.until].map((at) => (at - NOON) / 3_600_000) : period.error.of,
+  ).toEqual(expected);
+});
+
+test('each line of a reported request for a planned window works, or is refused with the reason', () => {
+  const file = new URL('../../cases/typed/botkube199-mute-for-a-planned-window.json', import.meta.url);
+  const [later, repeated, oneMember] = replay('mute', readFileSync(file)).planned;
+  expect(parseMutePeriod(later.values.until, NOON)).toMatchObject({ value: { from: Date.UTC(2026, 10, 24, 2) } });
+  expect(parseMutePeriod(repeated.values.until, NOON)).toMatchObject({ error: { of: 'recurring' } });
+  expect(oneMember.problem.text).toContain('would silence all members of prod');
+});

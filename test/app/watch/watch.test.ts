@@ -14,7 +14,7 @@ import { diagnose } from '../../../src/planner/triage.ts';
 import { INITIAL_WATCH_STATE } from '../../../src/domain/watch/watch-state.ts';
 import type { ChatPort } from '../../../src/ports/chat.ts';
 import type { Store } from '../../../src/ports/store.ts';
-import { aRun } from '../../contract/store-fixtures.ts';
+import { anEntry, aRun } from '../../contract/store-fixtures.ts';
 import { aCluster } from '../../support/cluster.ts';
 import { buildRecovered, withDeclared } from '../../support/dead-members.ts';
 import { createFakeTime } from '../../support/fake-clock.ts';
@@ -24,6 +24,7 @@ import { downgradedAll, downgradedOne } from '../../support/planning.ts';
 import { RELEASES } from '../../support/releases.ts';
 import { SILENT_LOG } from '../../support/silent-log.ts';
 import { createManualTimers } from '../../support/ssh/system.ts';
+import { remindOfPausedRun } from '../../../src/app/watch/remind-paused.ts';
 
 const CLUSTER = { ...aCluster(), watchEveryMs: 60_000, channels: { slack: 'C1', discord: null } };
 const HEALTHY = buildObservation({ members: threeMemberSpecs({}) });
@@ -232,6 +233,101 @@ test('records findings but opens no incident while muted', async () => {
   fixture.advance(3_600_000);
   await fixture.probe(muted);
   expect(await fixture.store.listIncidents({})).toHaveLength(1);
+});
+
+test('a mute that starts later leaves alerts on until then', async () => {
+  for (const [fromMs, incidents] of [
+    [3_600_000, 1],
+    [30_000, 0],
+  ]) {
+    const fixture = createFixture();
+    const now = fixture.deps.clock.nowMs();
+    fixture.observation = downgradedAll();
+    for (let probeIndex = 0; probeIndex < 3; probeIndex += 1)
+      await fixture.probe({ ...SETTING, mutedFrom: now + fromMs, mutedUntil: now + 7_200_000 });
+    expect(await fixture.store.listIncidents({})).toHaveLength(incidents);
+  }
+});
+
+/** Builds a run whose steps, such as `reboot m2`, each have a stage. The first `done` are done, and the next has started. */
+function buildRun(strategy: string, lines: readonly string[], done: number, state = 'running') {
+  const steps = lines.map((line, index) => ({
+    id: `s${index}`,
+    member: line.split(' ')[1],
+    call: { kind: line.split(' ')[0] },
+  }));
+  const { plan, ...run } = aRun();
+  const operation = strategy === 'upgrade' ? {} : { operation: { name: strategy, members: [], details: {} } };
+  return {
+    ...run,
+    state,
+    strategy,
+    plan: { ...plan, strategy, ...operation, stages: steps.map((step) => ({ steps: [step] })) },
+    steps: steps.map((step, index) => ({
+      ...step,
+      state: index < done ? 'done' : index === done ? 'started' : 'pending',
+    })),
+  };
+}
+
+const REBOOT = ['m2', 'm3'].flatMap((member) =>
+  ['evacuate', 'reboot', 'await-online', 'restore'].map((step) => `${step} ${member}`),
+);
+const UPGRADE = ['install-staged m2', 'install-staged m3', 'install-staged m1', 'await-ready m1'];
+const silent = { heartbeatMs: Date.UTC(2026, 0) };
+const off = (member: string) =>
+  buildObservation({ members: threeMemberSpecs({}, { [member]: { reach: UNREACHABLE } }), row: { [member]: silent } });
+const stopped = (member: string) =>
+  buildObservation({ members: threeMemberSpecs({}, { [member]: { daemon: 'stopped' } }), row: { [member]: silent } });
+const NEWER = { build: '5.0.4', daemon: 'waiting' };
+
+test.each([
+  ['the host that reboots', buildRun('reboot', REBOOT, 1), off('m2'), []],
+  ['its daemon after the boot', buildRun('reboot', REBOOT, 2), stopped('m2'), []],
+  ['another host', buildRun('reboot', REBOOT, 1), off('m1'), ['member-unreachable']],
+  ['a host before its turn', buildRun('reboot', REBOOT, 1), off('m3'), ['member-unreachable']],
+  ['a host after its turn', buildRun('reboot', REBOOT, 5), off('m2'), ['member-unreachable']],
+  ['a daemon that is only being evacuated', buildRun('reboot', REBOOT, 0), stopped('m2'), ['daemon-down']],
+  ['the rebooted host during a pause', buildRun('reboot', REBOOT, 1, 'paused'), off('m2'), ['member-unreachable']],
+  ['the daemon that restarts', buildRun('restart', ['reload m2'], 0), stopped('m2'), []],
+  ['the host of that daemon', buildRun('restart', ['reload m2'], 0), off('m2'), ['member-unreachable']],
+  [
+    'members that wait in an upgrade',
+    buildRun('upgrade', UPGRADE, 1),
+    buildObservation({ members: threeMemberSpecs({}, { m2: NEWER, m3: NEWER }) }),
+    [],
+  ],
+  ['a member that the upgrade has not reached', buildRun('upgrade', UPGRADE, 0), stopped('m1'), ['daemon-down']],
+])('during a run, decides about an outage of %s', async (_, run, observation, reported) => {
+  const fixture = createFixture();
+  fixture.store.findActiveRun = async () => run;
+  fixture.observation = observation;
+  for (let probeIndex = 0; probeIndex < 3; probeIndex += 1) await fixture.probe();
+  expect((await fixture.store.listTimeline({ kind: 'watch-said' })).map(({ finding }) => finding)).toEqual(reported);
+  expect(await fixture.store.listIncidents({})).toHaveLength(reported.length);
+});
+
+test('reminds the channel of a paused run at growing intervals, and starts again with the next pause', async () => {
+  const fixture = createFixture();
+  const { deps, store } = fixture;
+  const run = aRun({ state: 'paused' });
+  store.findActiveRun = async () => run;
+  const start = deps.clock.nowMs();
+  for (const hours of [42, 1]) {
+    await store.appendTimeline([anEntry('paused', { kind: 'run-paused', run: run.id })], deps.clock.nowMs());
+    for (let quarter = 0; quarter < 4 * hours; quarter += 1) {
+      fixture.advance(900_000);
+      await remindOfPausedRun(deps, CLUSTER);
+    }
+  }
+  const reminders = await store.listTimeline({ kind: 'watch-said' });
+  expect(reminders.map(({ happenedAt }) => (happenedAt - start) / 3_600_000)).toEqual([
+    0.25, 1.25, 5.25, 17.25, 41.25, 42.25,
+  ]);
+  expect(reminders[1].text).toContain(`${run.id} has been paused for 1 h 15 min`);
+  expect(await store.listCards({ kind: 'timeline-entry', sequence: reminders[0].sequence })).toMatchObject([
+    { address: { channel: 'C1' }, parent: null },
+  ]);
 });
 
 test('writes nothing for minutes while probe results are unchanged, but still tracks the time of the last probe', async () => {

@@ -14,6 +14,7 @@ import { formatAlert } from '../../../src/messages/watch.ts';
 import { combineFaults, FULL_DISK } from '../../support/faulty-observation.ts';
 import { buildObservation, NOW, threeMemberSpecs } from '../../support/observation.ts';
 import { planAndFormat } from '../../support/planning.ts';
+import { cluster, READY_NO_DATABASE, STOPPED } from '../../support/fault-table.ts';
 import { RELEASES } from '../../support/releases.ts';
 
 const STOPPED_AND_FULL = buildObservation({
@@ -60,7 +61,7 @@ test('status, explain and a refusal have the same list in JSON', () => {
 
 test('the first alert of a notification names the steps in order', () => {
   const assessment = assessDiagnosis(triage, NOW);
-  const conditions = { quiet: null, isMitigated: false };
+  const conditions = { isMuted: false, awaitsRun: false, isMitigated: false };
   const { state } = decideNotifications(INITIAL_WATCH_STATE, assessment, conditions);
   const [notification] = decideNotifications(state, assessment, conditions).notifications;
   const texts = notification?.kind === 'trouble' ? notification.alerts.map((alert) => formatAlert(alert, null)) : [];
@@ -88,4 +89,11 @@ test('with many different members, each group gets a row', () => {
     results: results.map((one, index) => (index === failing ? { ...one, state: 'failed', findings: [] } : one)),
   }));
   expect(checkMatrixBlocks(checks)).toMatchObject([{ kind: 'table', rows: { length: 12 } }, { kind: 'note' }]);
+});
+
+test('a daemon without a quorum is not shown as online', () => {
+  const observation = buildObservation(cluster(['voter', 'spare'], STOPPED, READY_NO_DATABASE));
+  const diagnosis = diagnose(observation, RELEASES);
+  const { blocks } = statusMessage({ cluster: 'prod', description: null, diagnosis, at: NOW, tookMs: 1, actions: [] });
+  expect(blocks.find(({ kind }) => kind === 'table').rows[1].join(' ')).toMatch(/^m2 ✗ no quorum/);
 });

@@ -29,7 +29,9 @@ describe('unreachable member', () => {
     expect(findingForUnreachableM3(4_000)).toMatchObject({
       severity: 'warning',
       title: expect.stringContaining('m3 is unreachable'),
-      cause: expect.stringMatching(/may or may not be running.*heartbeat from m3 4 s before.*makes no changes/),
+      cause: expect.stringMatching(
+        /may or may not be running.*heartbeat from m3 4 s before.*only the reachable members/,
+      ),
       evidence: [
         { member: 'm3', source: 'ssh', at: NOW, text: 'unreachable: connect EHOSTUNREACH' },
         { member: 'm3', source: 'row', at: NOW, text: expect.stringMatching(/4 s old .* m1$/) },

@@ -83,7 +83,7 @@ describe('stopped daemon', () => {
     expect(summarizeSpecFindings(withM2({ daemon: 'stopped', facts }))).toEqual([`warning ${kind} m2`]);
   });
 
-  test('reports a disabled snap, unless the unit has also failed', () => {
+  test('reports a disabled snap, even if the unit has also failed', () => {
     const snap = { version: '5.0.2', revision: '502', tracking: null, held: true, inCohort: false, broken: false };
     const facts = { snap: { ...snap, disabled: true } };
     expect(requireSingleFinding(withM2({ daemon: 'stopped', facts }), 'unit-failed-or-disabled').title).toContain(
@@ -91,7 +91,7 @@ describe('stopped daemon', () => {
     );
     const both = { ...facts, unit: unit({ ...INACTIVE, activeState: 'failed' }), log: [] };
     const finding = requireSingleFinding(withM2({ daemon: 'failed', facts: both }), 'unit-failed-or-disabled');
-    expect(finding.title).toMatch(/gave up .* on m2$/);
+    expect(finding.title).toContain('disabled on m2');
   });
 
   test('reports a missing LXD installation instead of a stopped daemon', () => {

@@ -342,7 +342,7 @@ testFaults('membership', [
     'an evacuated member is off',
     onM2({ reach: UNREACHABLE }, { row: { m2: { ...SILENT, state: 'evacuated' } } }),
     ['warning member-unreachable m2', 'warning member-evacuated m2'],
-    /once LXD is online on m2/,
+    /once the cluster hears m2 again/,
   ],
   [
     'a host has been silent for only ten minutes',
@@ -406,6 +406,7 @@ testFaults('a start that fails', [
         ...failing('Failed to load certificates: bad type', { changes: REFRESHED }),
         kept: ['5.0.1'],
       }),
+      rows: 313,
     },
     ['critical release-fails m1,m2,m3', 'critical crash-loop-other-cause m1,m2,m3'],
     /schema is unchanged.*--revision=501/s,

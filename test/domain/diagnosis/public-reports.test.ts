@@ -198,6 +198,7 @@ testFaults('public reports', [
           changes: [{ ...REFRESH, status: 'Done' }],
         },
       }),
+      rows: 313,
     },
     ['critical release-fails m1,m2,m3', 'critical unit-failed-or-disabled m1,m2,m3'],
     /--revision=501/,
@@ -206,7 +207,7 @@ testFaults('public reports', [
     'canonical/lxd#6313: a join was interrupted',
     { members: threeMemberSpecs({}, { m3: STANDALONE }), row: { m3: { state: 'pending', ...SILENT } } },
     ['warning member-pending m3'],
-    /^(?!.*reinstalled on).*delete the row/s,
+    /^(?!.*reinstalled on).*Delete the pending row/s,
   ],
   [
     'canonical/lxd#5434: a failed join leaves two voters, and one is reinstalled',

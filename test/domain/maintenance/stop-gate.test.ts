@@ -151,6 +151,7 @@ describe('instances', () => {
     const api = { version, extensions: [], serverName: 'm1', clustered: true, clusterAddress: null };
     return { members: threeMemberSpecs({ facts: { ...THREE_VOTERS.facts, api } }) };
   };
+  const LIVE = { type: 'virtual-machine', isStateful: true, evacuateMode: 'live-migrate' } as const;
   const COPIED = { kind: 'migrated', copiesDisk: true };
   const PINNED = { kind: 'stopped', cause: 'device', device: 'extra' };
 
@@ -169,7 +170,7 @@ describe('instances', () => {
       { type: 'virtual-machine', isStateful: true, evacuateMode: 'migrate' },
       COPIED,
     ],
-    ['mode live-migrate', { evacuateMode: 'live-migrate' }, { kind: 'live-migrated' }],
+    ['mode live-migrate', LIVE, { kind: 'live-migrated' }],
     ['mode stop', { evacuateMode: 'stop' }, { kind: 'stopped', cause: 'policy', device: null }],
     ['mode migrate with a proxy', { evacuateMode: 'migrate', ...withDevice({ type: 'proxy' }) }, COPIED],
     ['a proxy', withDevice({ type: 'proxy' }), PINNED],
@@ -184,7 +185,7 @@ describe('instances', () => {
     ['an i686 container', { architecture: 1 }, COPIED],
     ['another architecture', { architecture: 4 }, { kind: 'stopped', cause: 'no-target', device: null }],
     ['a restricted project', { allowedGroups: ['gpu'] }, { kind: 'stopped', cause: 'no-target', device: null }],
-    ['live migration without a target', { architecture: 4, evacuateMode: 'live-migrate' }, { kind: 'left-running' }],
+
     ['a stopped container', { isRunning: false }, { kind: 'moved', isStarted: false }],
     [
       'a stopped one with autostart',
@@ -206,9 +207,16 @@ describe('instances', () => {
     expect(fates?.[0]?.fate).toMatchObject({ kind: 'stopped', cause: 'no-target' });
   });
 
+  test('blocks on an instance that would move live but has no target', () => {
+    expect(assessM1(withInstance({ ...LIVE, architecture: 4 }))).toMatchObject({
+      fates: [{ fate: { kind: 'left-running' } }],
+      blockers: [{ kind: 'left-running' }],
+    });
+  });
+
   test('blocks on an ephemeral instance unless it moves live', () => {
     expect(assessM1(withInstance({ isEphemeral: true })).blockers).toEqual([{ kind: 'ephemeral', instances: [WEB1] }]);
-    expect(assessM1(withInstance({ isEphemeral: true, evacuateMode: 'live-migrate' })).blockers).toEqual([]);
+    expect(assessM1(withInstance({ isEphemeral: true, ...LIVE })).blockers).toEqual([]);
     expect(assessM1({ ...withInstance({ isEphemeral: true }), scope: 'daemon' }).blockers).toEqual([]);
   });
 
@@ -227,7 +235,7 @@ describe('instances', () => {
   test('expects no second evacuation of an evacuated member', () => {
     const spec = { members: HEALTHY, row: { m1: { state: 'evacuated' as const } } };
     expect(assessM1(withInstance(withDevice({})), spec)).toMatchObject({
-      blockers: [],
+      blockers: [{ kind: 'left-running', instances: [WEB1] }],
       fates: [{ fate: { kind: 'left-running' } }],
     });
   });

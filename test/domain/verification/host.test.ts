@@ -204,6 +204,11 @@ describe('the per-container LXCFS check', () => {
     ]);
   });
 
+  test.each([{ lacksLxcfs: true }, { isVm: true }])('passes if LXCFS exited and only %o runs', (traits) => {
+    const instances = { running: [{ pid: 7, name: 'c7', ...traits }] };
+    expect(unmetAfter({ instances, lxcfsPid: null }, { instances, lxcfsPid: 901 })).toEqual([]);
+  });
+
   test('does not report an LXCFS that exited with its container', () => {
     expect(unmetAfter(withContainers({ 8: 902 }))).toEqual([permanent('instances-ended m2', '1 of 2')]);
   });

@@ -45,6 +45,7 @@ describe('downtime', () => {
       'database-silent',
       'dead-member-running',
       'dead-row-blocks',
+      'instance-duplicated',
       'latent-skew',
       'local-schema-newer',
       'member-unresponsive',

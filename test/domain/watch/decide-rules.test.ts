@@ -18,9 +18,9 @@ import { aFinding } from '../../support/finding.ts';
 
 const T0 = Date.UTC(2026, 10, 23);
 const DAY = 86_400_000;
-const UNMUTED: WatchConditions = { quiet: null, isMitigated: false };
-const MUTED: WatchConditions = { quiet: 'muted', isMitigated: false };
-const DURING_RUN: WatchConditions = { quiet: 'run', isMitigated: false };
+const UNMUTED: WatchConditions = { isMuted: false, awaitsRun: false, isMitigated: false };
+const MUTED: WatchConditions = { isMuted: true, awaitsRun: false, isMitigated: false };
+const DURING_RUN: WatchConditions = { isMuted: false, awaitsRun: true, isMitigated: false };
 
 function buildAlert(kind: FindingKind, ...names: readonly string[]): Alert {
   const key = `${kind}@${names.join(',')}`;
@@ -89,7 +89,7 @@ describe('monitoring decides whether to probe again early', () => {
       () => [[assessment(0, down())], [assessment(1, down())], [assessment(2, down())]],
       false,
     ],
-    ['a probe that sees a problem during a run', () => [[assessment(0, down()), DURING_RUN]], false],
+    ['a probe that sees a problem during a run', () => [[assessment(0, down()), DURING_RUN]], true],
     ['an incomplete probe', () => [[assessment(0, { complete: false })]], false],
     [
       'the first healthy probe that follows an alert',
@@ -230,7 +230,7 @@ describe('the recovery notification', () => {
   });
 
   test('has no start time if no alert was sent, even if one probe saw a problem', () => {
-    const mitigated: WatchConditions = { quiet: null, isMitigated: true };
+    const mitigated: WatchConditions = { isMuted: false, awaitsRun: false, isMitigated: true };
     expect(
       lastDecision([assessment(0, down()), mitigated], [assessment(1), mitigated], [assessment(2), mitigated])
         .notifications,
@@ -283,15 +283,15 @@ describe('a warning', () => {
         [assessment(3, { ...notHeld(), complete: false })],
       ],
     ],
-    [
-      'a run',
-      () => [
-        [assessment(0, notHeld()), DURING_RUN],
-        [assessment(1, notHeld()), DURING_RUN],
-      ],
-    ],
   ])('is suppressed by %s', (_, probes) => {
     expect(listNotifications(...probes()).flat()).not.toContain('warning');
+  });
+
+  test('is sent during a run', () => {
+    expect(listNotifications([assessment(0, notHeld()), DURING_RUN], [assessment(1, notHeld()), DURING_RUN])).toEqual([
+      [],
+      ['warning'],
+    ]);
   });
 
   test('is sent once even if it persists for days', () => {

@@ -18,7 +18,7 @@ import { parseWatchState } from '../../../src/app/watch/stored-state.ts';
 import { aFinding } from '../../support/finding.ts';
 
 const MINUTE = 60_000;
-const UNMUTED: WatchConditions = { quiet: null, isMitigated: false };
+const UNMUTED: WatchConditions = { isMuted: false, awaitsRun: false, isMitigated: false };
 const M1 = requireMemberName('m1');
 const M2 = requireMemberName('m2');
 const M3 = requireMemberName('m3');
@@ -122,16 +122,17 @@ describe('a problem', () => {
     expect(state.told).toEqual([]);
   });
 
-  test('is neither reported nor recorded during a run', () => {
-    const { state } = runProbes([assessment(1, DOWN), assessment(2, DOWN)], { ...UNMUTED, quiet: 'run' });
-    expect(state.suspicion).toBeNull();
-    expect(decideNotifications(state, assessment(3, DOWN), UNMUTED).notifications).toEqual([]);
+  test('is reported during a run, but not over before the run has ended', () => {
+    const probes = [assessment(1, DOWN), assessment(2, DOWN), assessment(3), assessment(4)];
+    const { state, words } = runProbes(probes, { ...UNMUTED, awaitsRun: true });
+    expect(words).toMatchObject([{ kind: 'trouble' }]);
+    expect(runProbes([assessment(5), assessment(6)], UNMUTED, state).words).toMatchObject([{ kind: 'over' }]);
   });
 
   test('is not reported while muted, and is reported after unmuting if it persists', () => {
     const { state, words } = runProbes([assessment(1, DOWN), assessment(2, DOWN), assessment(3, DOWN)], {
       ...UNMUTED,
-      quiet: 'muted',
+      isMuted: true,
     });
     expect(words).toEqual([]);
     expect(decideNotifications(state, assessment(4, DOWN), UNMUTED).notifications).toMatchObject([
@@ -236,7 +237,8 @@ const anyProbe = fc.record({
   }),
   complete: fc.boolean(),
   isRolling: fc.boolean(),
-  quiet: fc.constantFrom(null, null, null, 'muted' as const, 'run' as const),
+  isMuted: fc.constantFrom(false, false, false, true),
+  awaitsRun: fc.constantFrom(false, false, false, true),
   isMitigated: fc.boolean(),
   afterMs: fc.integer({ min: 1, max: 20 * MINUTE }),
 });
@@ -257,10 +259,10 @@ function forAnySequence(property: (sequence: ProbeSequence) => void): void {
 function replay(sequence: ProbeSequence): readonly ReplayStep[] {
   let state = INITIAL_WATCH_STATE;
   let at = 0;
-  return sequence.map(({ isRolling, quiet, isMitigated, afterMs, ...parts }) => {
+  return sequence.map(({ isRolling, isMuted, awaitsRun, isMitigated, afterMs, ...parts }) => {
     at += afterMs;
     const assessed = assessment(at, { ...parts, rolling: isRolling ? { waiting: [M3], waitingFor: [M1] } : null });
-    const context = { quiet, isMitigated };
+    const context = { isMuted, awaitsRun, isMitigated };
     const decision = decideNotifications(state, assessed, context);
     state = parseWatchState(JSON.stringify(decision.state));
     return { seen: assessed, around: context, words: decision.notifications };
@@ -268,9 +270,9 @@ function replay(sequence: ProbeSequence): readonly ReplayStep[] {
 }
 
 describe('for any sequence of probes, monitoring', () => {
-  test('sends nothing while muted or during a run', () => {
+  test('sends nothing while muted', () => {
     forAnySequence((sequence) => {
-      for (const { around, words } of replay(sequence)) if (around.quiet !== null) expect(words).toEqual([]);
+      for (const { around, words } of replay(sequence)) if (around.isMuted) expect(words).toEqual([]);
     });
   });
 

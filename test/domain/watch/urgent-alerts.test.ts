@@ -13,11 +13,22 @@ const DEAD = ['m2', 'm3'];
 const QUIET = withDeclared(buildRecovered(), DEAD);
 const RETURNED = withDeclared(buildRecovered({ daemon: 'waiting' }), DEAD);
 
+const WHOLE_CLUSTER = { members: new Map(['m1', ...DEAD].map((member) => [member, 'host'])), changesVersions: false };
+
 function watch(observations: readonly ClusterObservation[], conditions: Partial<WatchConditions> = {}) {
   let state = INITIAL_WATCH_STATE;
   const sent = observations.flatMap((observation, index) => {
-    const assessment = assessDiagnosis(diagnose(observation, RELEASES), NOW + index * 60_000);
-    const decision = decideNotifications(state, assessment, { quiet: null, isMitigated: false, ...conditions });
+    const assessment = assessDiagnosis(
+      diagnose(observation, RELEASES),
+      NOW + index * 60_000,
+      conditions.awaitsRun ? WHOLE_CLUSTER : null,
+    );
+    const decision = decideNotifications(state, assessment, {
+      isMuted: false,
+      awaitsRun: false,
+      isMitigated: false,
+      ...conditions,
+    });
     state = decision.state;
     return decision.notifications.flatMap((one) =>
       one.kind === 'over' ? ['over'] : (one.kind === 'trouble' ? one.alerts : one.warnings).map(({ key }) => key),
@@ -29,16 +40,16 @@ function watch(observations: readonly ClusterObservation[], conditions: Partial<
 test('LXD on a dead member is reported during a run, and the stopped survivor is not', () => {
   const members = threeMemberSpecs({}, { m1: { daemon: 'stopped' }, m2: { daemon: 'waiting' }, m3: SILENT });
   const observation = withDeclared(buildObservation({ members }), DEAD, { isRunOpen: true });
-  expect(watch([observation, observation, observation], { quiet: 'run' }).sent).toEqual(['dead-member-running@m2']);
+  expect(watch([observation, observation, observation], { awaitsRun: true }).sent).toEqual(['dead-member-running@m2']);
 });
 
 test('a split is reported during a run, even if no member was declared dead', () => {
   const split = buildSecondCluster();
-  expect(watch([split, split], { quiet: 'run' }).sent).toEqual(['cluster-split@m1,m2,m3']);
+  expect(watch([split, split], { awaitsRun: true }).sent).toEqual(['cluster-split@m1,m2,m3']);
 });
 
 test('a mute also holds during a run', () => {
-  expect(watch([RETURNED, RETURNED], { quiet: 'run', isAlsoMuted: true }).sent).toEqual([]);
+  expect(watch([RETURNED, RETURNED], { awaitsRun: true, isMuted: true }).sent).toEqual([]);
 });
 
 test('a member that returns a second time is reported again', () => {

@@ -96,7 +96,7 @@ class Daemon(Unit):
             self.launch()
 
     async def start_instances_when_ready(self, pid):
-        """LXD starts the previously running instances once it is online. It does not know the fake instances, so start them here."""
+        """LXD starts the previously running instances once it is online. It cannot start the fake instances, so start them here."""
         while self.main == pid and self.stopping is None:
             if await ready(self.socket.path):
                 self.init.fakes.start_instances()

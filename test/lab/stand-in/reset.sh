@@ -4,8 +4,16 @@
 # a cluster-wide power cut, from which it recovers automatically. A reset therefore undoes anything a test did.
 # shellcheck shell=bash
 
+# LXD gets a record of each fake instance, without storage, so that an evacuation leaves it where it is.
+record_instances() {
+  on m1 lxd sql global "INSERT INTO instances (node_id, name, architecture, type, creation_date, last_use_date, expiry_date, description, project_id)
+    SELECT id, 'c' || substr(name, 2), arch, 0, heartbeat, heartbeat, '0001-01-01 00:00:00+00:00', '', 1 FROM nodes;
+    INSERT INTO instances_config (instance_id, key, value) SELECT id, 'cluster.evacuate', 'stop' FROM instances" > /dev/null
+}
+
 finish_cluster() {
   local member
+  record_instances
   for member in $(members); do signal_daemon "$member" STOP; done
   for member in $(members); do save_member "$member" & done
   wait_jobs

@@ -96,7 +96,7 @@ export const MEMBERS: Readonly<Record<ScenarioName, readonly MemberFacts[]>> = {
   'sudo-refused': M2_UNREACHABLE,
   'auto-refresh-not-held': HEALTHY,
   'newer-in-channel': [member('m1', '501'), member('m2', '501'), member('m3', '501')],
-  evacuated: HEALTHY,
+  evacuated: [member('m1', '502'), member('m2', '502'), member('m3', '502', { instances: 0 })],
   'refresh-in-progress': HEALTHY,
   'healing-on': DOWNGRADED,
 };

@@ -1,6 +1,7 @@
 # Reports what decides whether this member may stop: its running operations, its instances, and the Ceph and OVN daemons
 # on its host. It answers in the probe's output format and changes nothing.
 . lib/ceph.sh
+. lib/inhibitors.sh
 . lib/ovn.sh
 . probe/frame.sh
 . probe/processes.sh
@@ -19,6 +20,7 @@ run_maintenance_facts() {
   collect_ceph &
   collect_ovn nb &
   collect_ovn sb &
+  { print_inhibitors >"$parts_dir/inhibitors"; add_part inhibitors 0; } &
   {
     echo "boot-id $(first_line "$PROC/sys/kernel/random/boot_id")"
     if [ -e "$ROOT/var/run/reboot-required" ]; then echo reboot-required; fi
@@ -57,8 +59,11 @@ capture_ceph_verdict() {
   add_part "$part" $?
 }
 
-# collect_ovn DATABASE: the part is empty if the host has no server for the database.
+# collect_ovn DATABASE: the part is empty if the host has no server for the database. The output goes through a pipe,
+# because AppArmor can keep a confined client from writing to an inherited file.
 collect_ovn() {
-  if find_ovn_socket "$1"; then print_ovn_status "$1" >"$parts_dir/ovn-$1" 2>"$parts_dir/ovn-$1.err"; fi
+  find_ovn_socket "$1" || { add_part "ovn-$1" 0; return 0; }
+  ovn_output=$(print_ovn_status "$1" 2>&1) && [ -n "$ovn_output" ]
   add_part "ovn-$1" $?
+  printf '%s\n' "${ovn_output:-the OVN client printed nothing}" >"$parts_dir/ovn-$1"
 }

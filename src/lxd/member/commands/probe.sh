@@ -35,6 +35,9 @@ run_probe() {
   capture_part changes 10 snap changes lxd &
   capture_part hold 10 snap get system refresh.hold &
   capture_part store 10 snap get system store.access &
+  if [ -e "$ROOT/snap/microceph" ] || [ -e "$ROOT/snap/microovn" ] || [ -e "$ROOT/snap/microcloud" ]; then
+    capture_part companions 10 snap list microceph microovn microcloud &
+  fi
   collect_snapd_api &
   capture_part host 2 uname -nm &
   collect_daemon &

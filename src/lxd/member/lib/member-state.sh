@@ -4,12 +4,14 @@
 #
 #   ACTION.run        the run that requested it last
 #   ACTION.instances  the instances that must run afterward, collected over all attempts of that run
+#   ACTION.stuck      the run whose request failed although the member's state changed
 #   ACTION.result     the status and the values of the last attempt
 . lib/maintenance.sh
 
 select_state_files() {
   state_run_file="$MAINTENANCE_DIR/$state_action.run"
   state_instances_file="$MAINTENANCE_DIR/$state_action.instances"
+  state_stuck_file="$MAINTENANCE_DIR/$state_action.stuck"
   state_result_file="$MAINTENANCE_DIR/$state_action.result"
 }
 
@@ -86,13 +88,25 @@ change_member_state() {
   collect_expected_instances || fail_state_change no-answer
   case $state_action:$is_evacuated in
     evacuate:no | restore:yes)
+      rm -f "$state_stuck_file"
       percent_encode_hex "$own_name_hex"
       run_lxd_operation POST "/1.0/cluster/members/$percent_encoded/state" "{\"action\":\"$state_action\"}" ||
-        fail_state_change "$state_action-failed"
+        fail_request
       ;;
   esac
   read_own_member || fail_state_change no-answer
   if [ "$state_action" = evacuate ]; then judge_evacuation; else judge_restore; fi
+}
+
+# From LXD 6.9 on, a member stays evacuated after a failure, and LXD rejects a second evacuation.
+fail_request() {
+  request_error=$lxd_error failure_reason=$state_action-failed
+  if [ "$state_action" = evacuate ] && read_own_member && [ "$is_evacuated" = yes ]; then
+    failure_reason=evacuate-stuck
+    echo "$run_id" >"$state_stuck_file"
+  fi
+  lxd_error=$request_error
+  fail_state_change "$failure_reason"
 }
 
 # Adds the instances that must run afterward to the run's list, and sets $running_before to those that run now.
@@ -144,13 +158,14 @@ require_instances_running() {
   [ -z "$stopped_labels" ] || save_state_result failed reason=not-running "$(print_label_value stopped "$stopped_labels")"
 }
 
-# An instance that cannot be moved stays on this member, stopped.
+# An instance that cannot be moved stays on this member, stopped. After a failed request, it may be one that should have moved.
 judge_evacuation() {
   [ "$is_evacuated" = yes ] || fail_state_change evacuate-failed
   list_running_here || fail_state_change no-answer
   [ -z "$running_here" ] || save_state_result failed reason=still-running "$(print_label_value running "$running_here")"
   require_instances_running 'away other'
   list_stopped_instances "$state_instances_file" here || fail_state_change no-answer
+  [ -z "$stopped_labels" ] || [ "$(first_line "$state_stuck_file")" != "$run_id" ] || fail_state_change evacuate-stuck
   save_state_result 'done' ${stopped_labels:+"$(print_label_value stopped "$stopped_labels")"}
 }
 

@@ -16,6 +16,7 @@
 LOCAL_TABLES_BODY="{\"database\":\"local\",\"query\":\"$LOCAL_TABLES_SQL\"}"
 GLOBAL_TABLES_BODY="{\"database\":\"global\",\"query\":\"$GLOBAL_TABLES_SQL\"}"
 AUTOSTART_BODY="{\"database\":\"global\",\"query\":\"$AUTOSTART_SQL\"}"
+RECORDS_BODY="{\"database\":\"global\",\"query\":\"$RECORDS_SQL\"}"
 RESOURCES_BODY="{\"database\":\"global\",\"query\":\"$RESOURCES_SQL\"}"
 
 # A snap command starts in about 0.25 s, and takes ten times as long on a busy host.
@@ -87,7 +88,7 @@ has_opened_global_database() {
 
 # Sends all requests with one curl process over one connection, and stops at the first failure. -q must come first and
 # disables root's .curlrc, in which an `ipv4` line would make curl refuse a Unix socket. The part `http` gets one line
-# with the HTTP status of each request. The last request has no -f, so that LXD's error is kept. Sets $ready_code.
+# with the HTTP status of each request. The query of the resources has no -f, so that LXD's error is kept. Sets $ready_code.
 collect_api_with_curl() {
   set -- -sS -f -m 3 --unix-socket "$LXD_SOCKET"
   timeout -k 1 7 curl -q --fail-early \
@@ -98,13 +99,15 @@ collect_api_with_curl() {
     --next "$@" -o "$parts_dir/members" -w 'members %{http_code}\n' 'http://lxd/1.0/cluster/members?recursion=1' \
     --next "$@" -o "$parts_dir/autostart" -w 'autostart %{http_code}\n' -d "$AUTOSTART_BODY" http://lxd/internal/sql \
     --next -sS -m 3 --unix-socket "$LXD_SOCKET" -o "$parts_dir/resources" -w 'resources %{http_code}\n' \
-    -d "$RESOURCES_BODY" http://lxd/internal/sql >"$parts_dir/http" 2>"$parts_dir/http.err" </dev/null
+    -d "$RESOURCES_BODY" http://lxd/internal/sql \
+    --next "$@" -o "$parts_dir/records" -w 'records %{http_code}\n' -d "$RECORDS_BODY" http://lxd/internal/sql \
+    >"$parts_dir/http" 2>"$parts_dir/http.err" </dev/null
   add_part http $?
   while read -r name http_code; do
     [ "$name" = ready ] && ready_code=$http_code
   done <"$parts_dir/http"
   if [ "$ready_code" = 503 ]; then collect_tables_before_ready "$@"; fi
-  for part in api local global members autostart not-ready; do
+  for part in api local global members autostart records not-ready; do
     [ -s "$parts_dir/$part" ] && add_part "$part" 0
   done
   if [ "$ready_code" = 200 ] && has_live_tables global; then add_part resources 0; fi
@@ -146,6 +149,7 @@ collect_api_with_cli() {
     capture_part api "$PROBE_CLI_TIMEOUT_S" lxc query --raw local:/1.0 &
     capture_part members "$PROBE_CLI_TIMEOUT_S" lxc query --raw 'local:/1.0/cluster/members?recursion=1' &
     capture_part resources-text "$PROBE_CLI_TIMEOUT_S" lxd sql global "$RESOURCES_SQL" &
+    capture_part records-text "$PROBE_CLI_TIMEOUT_S" lxd sql global "$RECORDS_SQL" &
   fi
   wait
 }

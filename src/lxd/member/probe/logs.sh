@@ -36,6 +36,8 @@ Triggering cluster
 Rejecting heartbeat
 Could not notify
 Time skew
+Transaction timed out
+transaction: context deadline
 storage buckets backed
 Unsupported upgrade path
 ecovery tarball

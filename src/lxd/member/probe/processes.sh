@@ -31,14 +31,21 @@ collect_processes() {
   collect_start_times
 }
 
-# Adds the stat file of each process that was found, which has its start time.
+# Adds the stat file of each process that was found, which has its start time. Also lists the containers that have no
+# LXCFS mount, as MONITOR/../INIT/mountinfo. A container's init is the child of its monitor.
 collect_start_times() {
   [ -s "$parts_dir/processes" ] || return 0
   tr '\000' '\n' <"$parts_dir/processes" >"$parts_dir/process-lines"
-  stat_files=
-  while IFS=/ read -r pid _; do
-    case $pid in '' | *[!0-9]*) ;; *) stat_files="$stat_files $pid/stat" ;; esac
+  stat_files='' mount_files=''
+  while IFS=/ read -r pid match; do
+    case $pid in '' | *[!0-9]*) continue ;; esac
+    stat_files="$stat_files $pid/stat" child=
+    case $match in 'cmdline:[lxc monitor]'*) ;; *) continue ;; esac
+    if [ -r "$PROC/$pid/task/$pid/children" ]; then read -r child _ <"$PROC/$pid/task/$pid/children"; fi
+    case $child in '' | *[!0-9]*) ;; *) mount_files="$mount_files $pid/../$child/mountinfo" ;; esac
   done <"$parts_dir/process-lines"
   # shellcheck disable=SC2086 # The list is split on purpose.
   [ -z "$stat_files" ] || (cd "$PROC" && capture_part started 3 cat $stat_files)
+  # shellcheck disable=SC2086
+  [ -z "$mount_files" ] || (cd "$PROC" && capture_part no-lxcfs 3 grep -Ls ' - fuse.lxcfs ' $mount_files)
 }

@@ -13,6 +13,9 @@ collect_workload() {
   printf '%s' "$server_name" >"$parts_dir/server"
   add_part server 0
   collect_running_operations &
+  if has_api_extension "$server_info" cluster_links; then
+    { request_lxd /1.0/cluster/links 2>/dev/null | select_json 'metadata/*' >"$parts_dir/links"; add_part links $?; } &
+  fi
   request_lxd /internal/sql "{\"database\":\"global\",\"query\":\"$(print_workload_sql)\"}" \
     >"$parts_dir/workload" 2>"$parts_dir/workload.err"
   add_part workload $?

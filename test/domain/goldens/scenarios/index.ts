@@ -16,4 +16,18 @@ export const SCENARIOS: readonly Scenario[] = [
   ...DOWNGRADES_AND_ROLLBACKS,
   ...REFUSALS,
   ...DEAD_ROW_REFUSALS,
-];
+].map(withOwnInstances);
+
+/** Scenarios give several members the same list of instances. Equal names would be second copies. */
+function withOwnInstances(scenario: Scenario): Scenario {
+  const seen = new Set<string>();
+  const members = scenario.observation.members.map((one) => {
+    const running = one.facts?.instances?.running.map((instance) => {
+      const name = seen.has(instance.name) ? `${instance.name}-${one.member}` : instance.name;
+      seen.add(name);
+      return { ...instance, name };
+    });
+    return running === undefined ? one : { ...one, facts: { ...one.facts, instances: { running } } };
+  });
+  return { ...scenario, observation: { ...scenario.observation, members } };
+}

@@ -15,12 +15,12 @@ export interface Exploration {
 
 export async function explore(story: Story): Promise<Exploration> {
   const transcript = [
-    `seed ${story.seed}: ${story.size} members, LXD ${story.series}${story.hasHealing ? ', automatic healing' : ''}`,
+    `seed ${story.seed}: ${story.size} members, LXD ${story.series}${story.hasHealing ? ', automatic healing' : ''}${story.watchEveryS === null ? '' : ', monitored'}`,
   ];
   const log = (line: string): void => void transcript.push(line);
   const simulation = createHosts(story);
   const truth = new Truth(simulation, log);
-  const service = startService(simulation, truth);
+  const service = startService(simulation, truth, story);
   const operator = new Operator(simulation, service, truth, log);
   const players: Record<Action['kind'], (action) => unknown> = {
     fault({ fault, members, waitS }) {

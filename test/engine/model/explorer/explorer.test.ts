@@ -19,6 +19,54 @@ test.for([...FIRST_STORIES, ...REGRESSIONS])(
   },
 );
 
+test.for(['reboot prod', 'restart prod', 'evacuate prod m2', 'renew-certificate prod'])(
+  '%s raises no alarm',
+  async (line) => {
+    const story = {
+      ...createStory(1),
+      size: 3,
+      watchEveryS: 1,
+      actions: [
+        { kind: 'request', line, steps: Infinity },
+        { kind: 'wait', waitS: 20 },
+      ],
+    };
+    expect(await explore(story)).toMatchObject({
+      violation: null,
+      reached: expect.arrayContaining([`${line.split(' ')[0]} succeeded`]),
+    });
+  },
+);
+
+test('an outage during a paused run opens an incident', async () => {
+  const fault = (kind, members, waitS) => ({ kind: 'fault', fault: kind, members, waitS });
+  const actions = [
+    { kind: 'request', line: 'reboot prod m2', steps: 1 },
+    fault('ssh lost', ['m3'], 900),
+    fault('crash', ['m1'], 300),
+  ];
+  expect(await explore({ ...createStory(1), size: 3, neverReturning: [], actions })).toMatchObject({
+    violation: null,
+    reached: expect.arrayContaining(['reboot paused']),
+  });
+});
+
+test('a container that healing starts a second time is reported', async () => {
+  const actions = [
+    { kind: 'fault', fault: 'firewall', members: ['m3'], waitS: 180 },
+    { kind: 'follow status', usesShell: true, steps: Infinity },
+  ];
+  const { violation, transcript } = await explore({
+    ...createStory(1),
+    size: 3,
+    series: '5.21',
+    hasHealing: true,
+    actions,
+  });
+  expect(violation).toBeNull();
+  expect(transcript.join('\n')).toMatch(/LXD heals m3.*status: instance-duplicated m3.*m3\$ sudo grep .* kill -9/s);
+});
+
 test('a seed always gives the same transcript', async () => {
   const first = await explore(createStory(7));
   expect(first.reached).toContain('recover-quorum running');

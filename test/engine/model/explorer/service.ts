@@ -2,7 +2,7 @@
  * Lockstep on the simulator's model. Time passes only in `runUntil`, from one sleeper to the next, so a story always
  * plays the same way. A step takes effect directly after its gate, and a fault can come before its response.
  */
-import { withDeclaredDead } from '../../../../src/app/status/declared-dead.ts';
+import { withRunHistory } from '../../../../src/app/status/run-history.ts';
 import { err, ok } from '../../../../src/domain/common/result.ts';
 import { createFailpoints } from '../../../../src/engine/failpoints.ts';
 import { LXD_STEP_CATALOG } from '../../../../src/engine/step-catalog.ts';
@@ -23,6 +23,9 @@ import { createManualTimers, flushEventLoop } from '../gates.ts';
 import { composeProcess } from '../process.ts';
 import { hasSsh } from './hosts.ts';
 import type { Truth } from './truth.ts';
+import { watchOnce } from '../../../../src/app/watch/watch-once.ts';
+import { INITIAL_WATCH_STATE } from '../../../../src/domain/watch/watch-state.ts';
+import type { Story } from './story.ts';
 
 /** Lockstep's pauses are at least this long, as on a slow network. It keeps the number of probes down. */
 const MIN_PAUSE_MS = 10_000;
@@ -38,7 +41,7 @@ const LOST: ExecOutcome = {
 
 export type Service = ReturnType<typeof startService>;
 
-export function startService(simulation: Simulation, truth: Truth) {
+export function startService(simulation: Simulation, truth: Truth, { watchEveryS }: Story) {
   const { world } = simulation;
   const clock = { nowMs: () => world.state.now, monotonicMs: () => world.state.now };
   const clusters = [aCluster({ members: simulation.names })];
@@ -118,7 +121,7 @@ export function startService(simulation: Simulation, truth: Truth) {
     const own = makeKillable(store, life);
     const timers = makeKillable({ sleep: (ms, signal) => sleep(Math.max(ms, MIN_PAUSE_MS), signal) }, life);
     const probe = async (cluster) => probeModel(simulation, cluster, hasSsh);
-    const prober = withDeclaredDead(makeKillable({ probe }, life), { store: own, releases, log: SILENT_LOG });
+    const prober = withRunHistory(makeKillable({ probe }, life), { store: own, releases, log: SILENT_LOG });
     const transport = makeKillable(
       { exec: ({ member }, request) => exec(simulation.member(member.name), request) },
       life,
@@ -138,6 +141,37 @@ export function startService(simulation: Simulation, truth: Truth) {
   }
   let process = startProcess();
 
+  const watch = { cached: { state: INITIAL_WATCH_STATE, writtenAt: null }, dueAt: 0 };
+  const watchDeps = {
+    store,
+    clock,
+    clusters,
+    releases,
+    log: SILENT_LOG,
+    ids: { incidentId: () => `iw${nextId().padStart(5, '0')}`, messageId: nextId },
+    prober: withRunHistory(
+      { probe: async (cluster) => probeModel(simulation, cluster, hasSsh) },
+      { store, releases, log: SILENT_LOG },
+    ),
+    outbox: { kick: () => undefined },
+    chats: new Map(),
+  };
+
+  /** Runs between two of Lockstep's actions, so that a story plays the same way every time. */
+  async function monitor(): Promise<void> {
+    if (watchEveryS === null || world.state.now < watch.dueAt) return;
+    watch.dueAt = world.state.now + watchEveryS * 1000;
+    const [cluster] = clusters;
+    watch.cached = await watchOnce(watchDeps, cluster, { on: true, mutedUntil: null, by: null }, watch.cached);
+    const run = await store.findActiveRun(cluster.name);
+    truth.checkMonitoring(
+      cluster.members.map(({ name }) => name),
+      run?.state ?? null,
+      await store.findOpenIncident(cluster.name),
+      watch.cached.state.suspicion?.keys ?? [],
+    );
+  }
+
   async function runUntil(isOver: () => boolean): Promise<void> {
     const deadline = world.state.now + MAX_RUN_MS;
     for (;;) {
@@ -145,9 +179,11 @@ export function startService(simulation: Simulation, truth: Truth) {
       await flushEventLoop();
       if (errors.length > 0) throw errors[0];
       truth.check();
+      await monitor();
       if (isOver() || sleepers.size === 0) return;
       if (world.state.now > deadline) throw new Error('Lockstep never comes to rest');
-      const at = Math.min(world.state.now + MIN_PAUSE_MS, ...[...sleepers].map((one) => one.at));
+      const stepMs = Math.min(MIN_PAUSE_MS, (watchEveryS ?? Infinity) * 1000);
+      const at = Math.min(world.state.now + stepMs, ...[...sleepers].map((one) => one.at));
       simulation.advanceSeconds(Math.max(0, at - world.state.now) / 1000);
       for (const sleeper of sleepers) if (sleeper.at <= world.state.now) sleeper.wake();
     }

@@ -33,6 +33,8 @@ export interface Story {
   readonly size: number;
   readonly series: '5.0' | '5.21';
   readonly hasHealing: boolean;
+  /** Monitoring's interval, or null without monitoring, which makes a story several times faster. */
+  readonly watchEveryS: number | null;
   readonly yieldsToOldLeader: boolean;
   /** The hosts that stay off if they are off when the faults end. */
   readonly neverReturning: readonly string[];
@@ -106,6 +108,7 @@ export function createStory(seed: number, genre: Genre = seed % 3 === 0 ? 'after
     size,
     series,
     hasHealing: series !== '5.0' && random(3) === 0,
+    watchEveryS: seed % 4 === 1 ? 30 : null,
     yieldsToOldLeader: random(2) === 0,
     neverReturning: pick([[], rack, names]),
     actions: [

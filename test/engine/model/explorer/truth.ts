@@ -14,6 +14,8 @@ import { createContext } from '../../../simulator/model-probe.ts';
 import { peekLog, servesDatabase } from '../../../simulator/model-readers.ts';
 import type { Simulation } from '../../../simulator/simulation.ts';
 import { hasSsh, isNoticeable } from './hosts.ts';
+import type { RunState } from '../../../../src/domain/run/run.ts';
+import type { Incident } from '../../../../src/domain/incident/incident.ts';
 
 export class Violation extends Error {
   readonly invariant: string;
@@ -41,6 +43,7 @@ const DISCLOSURES: Readonly<Record<string, RegExp>> = {
   reboot: /reboot/,
 };
 
+const EXPLAINS_SECOND_COPY = ['instance-duplicated', 'dead-member-running', 'cluster-split', 'member-removed'];
 /** The effects of a start show within this time. */
 const START_MS = 30_000;
 const NAMES = String.raw`(m\d(?:(?:, | and )m\d)*)`;
@@ -66,6 +69,12 @@ export class Truth {
   /** The members that a run has rewritten a log without, or begun to remove. */
   readonly #givenUp = new Set<string>();
   #mayStopInstances = false;
+  /** Whether a fault or a shell command has touched a member, or a run has paused. */
+  #wasDisturbed = false;
+  /** The members that the newest run has stopped, started or rebooted. */
+  readonly #takenDown = new Set<string>();
+  /** For how many consecutive monitoring probes each member has been out. */
+  readonly #outages = new Map<string, number>();
 
   constructor(simulation: Simulation, log: (line: string) => void) {
     this.#simulation = simulation;
@@ -106,10 +115,12 @@ export class Truth {
 
   noteFault(): void {
     this.#start = null;
+    this.#wasDisturbed = true;
   }
 
   noteApproval(dead: readonly string[], { stopsInstances }): void {
     this.#plan = { dead, done: new Set() };
+    this.#takenDown.clear();
     this.#mayStopInstances = stopsInstances;
   }
 
@@ -124,6 +135,7 @@ export class Truth {
       this.#noteStart(command);
     if (['rewrite-raft', 'rescue-instances', 'remove-member'].includes(command))
       for (const name of dead) this.#givenUp.add(name);
+    if (/^(?:stop-|start|reload|reboot)/.test(command)) this.#takenDown.add(member.name);
     const hadCopy = ['reset-database', 'replace-raft-log'].includes(command) && this.#hasCopy();
     const outcome = await send();
     this.#log(`    ${command} on ${member.name}: ${outcome.stdout.toString().trim().split('status=')[1]}`);
@@ -153,8 +165,9 @@ export class Truth {
       `${member.name} serves the newest history`,
     );
     if (!isFence) this.#noteStart('advice');
+    this.#wasDisturbed = true;
     const [hadCopy, before] = [this.#hasCopy(), this.#mayStopInstances];
-    this.#mayStopInstances = /shuts down|and its instances|^Restore m|Power off/.test(text);
+    this.#mayStopInstances = /shuts down|and its instances|^Restore m|Power off|stray instances/.test(text);
     run();
     this.check();
     this.#mayStopInstances = before;
@@ -225,8 +238,38 @@ export class Truth {
       demand(!this.#current.has(member), 'history overwritten', `${member.name} serves an older database than before`);
   }
 
+  /** LXD notices a silent member within one probe interval, and monitoring gets three more. */
+  checkMonitoring(
+    configured: readonly string[],
+    runState: RunState | null,
+    incident: Incident | null,
+    suspected: readonly string[],
+  ): void {
+    this.#wasDisturbed ||= runState === 'paused';
+    // A simulated member is back before a second probe can confirm the suspicion, and a real one is not.
+    demand(this.#wasDisturbed || suspected.length === 0, 'false alarm', suspected.join());
+    const isExcused = (name: string): boolean =>
+      this.#givenUp.has(name) || (runState === 'running' && this.#takenDown.has(name));
+    const down = configured.filter((name) => !servesDatabase(this.#world, this.#simulation.member(name)));
+    // The others have no quorum while the run has stopped the voters.
+    const out = down.filter(
+      (name) =>
+        !isExcused(name) && !(down.some(isExcused) && this.#simulation.member(name).daemon?.phase === 'serving'),
+    );
+    for (const name of configured) {
+      const probes = out.includes(name) ? (this.#outages.get(name) ?? 0) + 1 : 0;
+      this.#outages.set(name, probes);
+      demand(probes < 4 || incident !== null, 'outage without an incident', `${name} during ${runState ?? 'no'} run`);
+    }
+  }
+
   checkStatus({ findings, members }: StatusData): void {
     const { state } = this.#world;
+    const running = members.flatMap(({ name, reachable }) =>
+      reachable ? this.#simulation.member(name).instances.flatMap((one) => (one.pid === null ? [] : [one.name])) : [],
+    );
+    const hasFinding = findings.some(({ kind }) => EXPLAINS_SECOND_COPY.includes(kind));
+    demand(new Set(running).size === running.length || hasFinding, 'second copy not reported', running.join());
     for (const { name, reachable } of members)
       demand(reachable || !hasSsh(this.#simulation.member(name)), 'false statement', `${name} is reachable`);
     if (!findings.some(({ kind }) => kind === 'in-step')) return;

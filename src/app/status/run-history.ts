@@ -1,0 +1,59 @@
+/**
+ * Adds what earlier runs have left to every probe: the members that they declared dead, and the instances that they
+ * stopped. An instance is forgotten once it has been seen running, so a later stop is not blamed on the run.
+ */
+import { z } from 'zod';
+import type { AppDeps } from '../context/deps.ts';
+import { DAY_MS } from '../../domain/time/units.ts';
+import { withDeclaredDead } from './declared-dead.ts';
+import type { ClusterObservation } from '../../domain/observation/observation.ts';
+import { META_KEYS } from '../../ports/meta-keys.ts';
+import { parseJson } from '../../domain/common/json.ts';
+import { listInterruptedInstances } from '../../domain/run/interrupted-instances.ts';
+import { groupCopies } from '../../domain/cluster/instances.ts';
+import { isTransientStoreError } from '../../ports/store.ts';
+
+type Deps = Pick<AppDeps, 'store' | 'releases' | 'log'>;
+
+const MAX_AGE_MS = 7 * DAY_MS;
+
+const RECORD = z.object({
+  /** The newest run whose instances were added. */
+  lastRun: z.string().nullable(),
+  instances: z.array(z.object({ name: z.string(), run: z.string(), at: z.number() })),
+});
+
+export function withRunHistory(prober: AppDeps['prober'], deps: Deps): AppDeps['prober'] {
+  const inner = withDeclaredDead(prober, deps);
+  return { probe: async (cluster, options) => addInterrupted(deps, await inner.probe(cluster, options)) };
+}
+
+/** Every plan starts with a probe, so each run is the newest one during some probe after its end. */
+async function addInterrupted(deps: Deps, observation: ClusterObservation): Promise<ClusterObservation> {
+  const key = META_KEYS.interruptedInstances(observation.cluster);
+  const before = RECORD.safeParse(parseJson(await deps.store.getMeta(key))).data ?? { lastRun: null, instances: [] };
+  const [run] = await deps.store.listRuns({ cluster: observation.cluster, limit: 1 });
+  const at = run?.endedAt ?? Infinity;
+  const isNew = run !== undefined && run.id !== before.lastRun && at <= observation.startedAt;
+  const added = isNew ? listInterruptedInstances(run).map((name) => ({ name, run: run.id, at })) : [];
+  if (before.instances.length + added.length === 0) return observation;
+  const running = groupCopies(observation.members);
+  const instances = [...new Map([...before.instances, ...added].map((one) => [one.name, one])).values()].filter(
+    (one) => !running.has(one.name) && observation.endedAt - one.at < MAX_AGE_MS,
+  );
+  if (added.length > 0 || instances.length !== before.instances.length) {
+    await save(deps, key, { lastRun: added[0]?.run ?? before.lastRun, instances });
+  }
+  return instances.length === 0 ? observation : { ...observation, interrupted: instances };
+}
+
+/** If this fails, the next probe comes to the same result. */
+async function save({ store, log }: Deps, key: string, record: z.infer<typeof RECORD>): Promise<void> {
+  if (store.isReadOnly === true) return;
+  try {
+    await store.setMeta(key, JSON.stringify(record));
+  } catch (error) {
+    if (!isTransientStoreError(error)) throw error;
+    log.warn('failed to update the record of interrupted instances', { code: error.problem.code });
+  }
+}

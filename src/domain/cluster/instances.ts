@@ -1,0 +1,66 @@
+/** Joins the instances that run on the hosts with the cluster's records, in time linear in their number. */
+import type { MemberName } from '../common/ids.ts';
+import type { MemberFacts, RunningInstance } from '../observation/observation.ts';
+import type { InstanceRef } from '../observation/maintenance-facts.ts';
+
+interface Host {
+  readonly member: MemberName;
+  readonly facts: MemberFacts | null;
+}
+
+export interface InstanceCopy extends RunningInstance {
+  readonly member: MemberName;
+}
+
+/** Returns the name that the instance has in the process table. */
+export function toProcessName({ project, name }: InstanceRef): string {
+  return project === 'default' ? name : `${project}_${name}`;
+}
+
+export function fromProcessName(text: string): InstanceRef {
+  const at = text.lastIndexOf('_');
+  return { project: at === -1 ? 'default' : text.slice(0, at), name: text.slice(at + 1) };
+}
+
+export function usesLxcfs({ isVm, lacksLxcfs }: RunningInstance): boolean {
+  return isVm !== true && lacksLxcfs !== true;
+}
+
+/** Returns the running copies of each instance, at most one per host. */
+export function groupCopies(hosts: readonly Host[]): ReadonlyMap<string, readonly InstanceCopy[]> {
+  const copies = new Map<string, InstanceCopy[]>();
+  for (const { member, facts } of hosts) {
+    for (const instance of facts?.instances?.running ?? []) {
+      const others = copies.get(instance.name) ?? [];
+      if (others.at(-1)?.member !== member) copies.set(instance.name, [...others, { ...instance, member }]);
+    }
+  }
+  return copies;
+}
+
+export interface Placement {
+  /** The member on which the cluster records each instance. */
+  readonly locations: ReadonlyMap<string, string>;
+  /** If false, only some of the instances that should run are listed, and nothing is known about operations. */
+  readonly isComplete: boolean;
+  /** The members with an operation that can change where an instance runs. */
+  readonly moving: ReadonlySet<string>;
+}
+
+/** Reads the live database. An older member program reports only the instances that LXD would start. */
+export function readPlacement(hosts: readonly Host[]): Placement {
+  const readers = hosts.flatMap(({ facts }) => (facts?.nodes?.source === 'live' ? [facts] : []));
+  const records = readers.find((facts) => facts.records !== undefined)?.records;
+  const autostart = readers.find((facts) => facts.autostart !== null)?.autostart?.rows ?? [];
+  return {
+    locations: new Map(
+      records?.flatMap(({ member, names }) => names.map((name) => [name, member] as const)) ??
+        autostart.map((row) => [toProcessName(row), row.member] as const),
+    ),
+    isComplete: records !== undefined,
+    // The members are read at slightly different times, so an operation that any of them saw counts.
+    moving: new Set(
+      readers.flatMap((facts) => facts.records?.flatMap(({ member, isMoving }) => (isMoving ? [member] : [])) ?? []),
+    ),
+  };
+}

@@ -1,0 +1,174 @@
+/** The comparison of running instances with the cluster's records, and the steps that follow from it. */
+import { describe, expect, test } from 'vitest';
+import { diagnoseWithText } from '../../support/diagnosis.ts';
+import { buildObservation, NOW, UNREACHABLE } from '../../support/observation.ts';
+import { memberAddressAt, type MemberSpec, type ObservationSpec } from '../../support/observation-spec.ts';
+import { formatShellCommand } from '../../../src/messages/remediation-steps.ts';
+import { execFileSync } from 'node:child_process';
+
+const MEMBERS = ['m1', 'm2', 'm3'];
+
+interface State {
+  /** Process names by member. One that starts with `vm` is a virtual machine. */
+  readonly running: Record<string, readonly string[]>;
+  /** Null for a member program that does not report the records. */
+  readonly recorded: Record<string, readonly string[]> | null;
+  readonly moving?: string;
+  readonly row?: ObservationSpec['row'];
+  readonly members?: Record<string, Omit<MemberSpec, 'name'>>;
+  readonly interrupted?: readonly string[];
+}
+
+function diagnoseState({ running, recorded, moving, row, members = {}, interrupted = [] }: State) {
+  const records = MEMBERS.map((member) => ({ member, names: recorded?.[member] ?? [], isMoving: member === moving }));
+  const specs = MEMBERS.map((name) => {
+    const instances = (running[name] ?? []).map((one, index) => ({
+      pid: 100 + index,
+      name: one,
+      ...(one.startsWith('vm') && { isVm: true }),
+    }));
+    return {
+      name,
+      ...members[name],
+      facts: { instances: { running: instances }, ...(recorded && { records }), ...members[name]?.facts },
+    };
+  });
+  return diagnoseWithText({
+    ...buildObservation({ members: specs, row }),
+    interrupted: interrupted.map((name) => ({ name, run: 'r000001' })),
+  });
+}
+
+function summarize(state: State): readonly string[] {
+  return diagnoseState(state)
+    .findings.filter(({ kind }) => kind.startsWith('instance-'))
+    .map(({ severity, kind, says, members }) => [severity, kind, says.of ?? [], members].flat().join(' '));
+}
+
+function listSteps(state: State): readonly string[] {
+  return diagnoseState(state).remediation.map(
+    ({ action, members, isReady }) => `${action} ${members.join()}${isReady ? '' : ' later'}`,
+  );
+}
+
+const SILENT = { heartbeatMs: NOW - 120_000 };
+const TWICE = { running: { m1: ['web'], m3: ['web'] }, recorded: { m1: ['web'] } };
+
+test.each<[string, State, readonly string[]]>([
+  ['each instance on its member', { running: { m1: ['a'], m2: ['b'] }, recorded: { m1: ['a', 'off'], m2: ['b'] } }, []],
+  [
+    'equal names in two projects',
+    { running: { m1: ['web'], m2: ['shop_web'] }, recorded: { m1: ['web'], m2: ['shop_web'] } },
+    [],
+  ],
+  ['a live migration', { ...TWICE, moving: 'm3' }, []],
+  [
+    'a moved instance whose record has not followed yet',
+    { running: { m3: ['web'] }, recorded: { m1: ['web'] }, moving: 'm1' },
+    [],
+  ],
+  [
+    'an evacuation in progress',
+    { running: { m2: ['a'] }, recorded: { m2: ['a'] }, moving: 'm2', row: { m2: { state: 'evacuated' } } },
+    [],
+  ],
+  [
+    'a virtual machine that may be migrating, without records',
+    { running: { m1: ['vm'], m3: ['vm'] }, recorded: null },
+    [],
+  ],
+  [
+    'a host that is not in the cluster',
+    { ...TWICE, row: { m3: null }, members: { m3: { facts: { clustered: false } } } },
+    [],
+  ],
+  ['a second copy', TWICE, ['critical instance-duplicated decided m3']],
+  [
+    'a second copy during work on another member',
+    { ...TWICE, moving: 'm2' },
+    ['critical instance-duplicated decided m3'],
+  ],
+  [
+    'a second copy on a member that died during a move',
+    { ...TWICE, moving: 'm3', row: { m3: SILENT } },
+    ['critical instance-duplicated decided m3'],
+  ],
+  [
+    'a second copy on a silent member, without records',
+    { ...TWICE, recorded: null, row: { m3: SILENT } },
+    ['critical instance-duplicated decided m3'],
+  ],
+  [
+    'two copies of which neither is recorded',
+    { ...TWICE, recorded: { m2: ['web'] } },
+    ['critical instance-duplicated undecided m1 m3'],
+  ],
+  [
+    'an instance that is recorded elsewhere',
+    { running: { m3: ['web'] }, recorded: { m1: ['web'] } },
+    ['warning instance-stray elsewhere m3'],
+  ],
+  [
+    'an instance without a record',
+    { running: { m3: ['web'] }, recorded: {} },
+    ['warning instance-stray unrecorded m3'],
+  ],
+  [
+    'an instance on an evacuated member',
+    { running: { m2: ['a'] }, recorded: { m2: ['a'] }, row: { m2: { state: 'evacuated' } } },
+    ['warning instance-stray evacuated m2'],
+  ],
+])('%s', (_, state, expected) => {
+  expect(summarize(state)).toEqual(expected);
+});
+
+test('one host that is configured twice has no second copies', () => {
+  const members = { m3: { facts: { clusterAddress: memberAddressAt(0) } } };
+  expect(summarize({ ...TWICE, members })).toEqual([]);
+});
+
+test('the second copy is stopped before its member is restored', () => {
+  expect(listSteps({ ...TWICE, row: { m3: { state: 'evacuated' } } })).toEqual([
+    'stop-instance-copy m3',
+    'restore-member m3 later',
+  ]);
+});
+
+test('no command chooses between copies of which neither is recorded', () => {
+  const [step] = diagnoseState({ ...TWICE, recorded: { m2: ['web'] } }).remediation;
+  expect(step).toMatchObject({ action: 'stop-instance-copy', isManual: true, commands: [] });
+});
+
+test("an instance's name cannot add to the command that kills it", () => {
+  const line = formatShellCommand({ of: 'kill-instance', name: "a';echo injected;'", pid: 7, isVm: false });
+  const printArguments = `sudo() { printf '%s\\n' "$4"; return 1; }; ${line}; true`;
+  expect(execFileSync('/bin/sh', ['-c', printArguments], { encoding: 'utf8', env: { PATH: '/nonexistent' } })).toBe(
+    '/proc/7/cmdline\n',
+  );
+});
+
+describe('an instance that a run has stopped', () => {
+  const STOPPED = { running: {}, recorded: { m2: ['shop_web'] }, interrupted: ['shop_web'] };
+
+  test('is started in its project', () => {
+    const [{ commands }] = diagnoseState(STOPPED).remediation;
+    expect(commands.map(({ member, run }) => `${member}: ${formatShellCommand(run)}`)).toEqual([
+      'm2: sudo lxc start web --project shop',
+    ]);
+  });
+
+  test.each<[string, Partial<State>]>([
+    ['was deleted', { recorded: {} }],
+    ['is started by the restore of its member', { row: { m2: { state: 'evacuated' } } }],
+    ['may run on an unreachable member', { members: { m3: { reach: UNREACHABLE } } }],
+  ])('is not reported if it %s', (_, change) => {
+    expect(summarize({ ...STOPPED, ...change })).toEqual([]);
+  });
+});
+
+test('counts all of 10,000 second copies, and lists commands for the first', () => {
+  const names = Array.from({ length: 10_000 }, (_, index) => `c${index}`);
+  const { findings, remediation } = diagnoseState({ running: { m1: names, m3: names }, recorded: { m1: names } });
+  expect(findings[0].title).toBe('10000 instances run on more than one member: m1 and m3');
+  expect(remediation[0].commands).toHaveLength(50);
+});
