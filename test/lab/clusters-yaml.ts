@@ -16,7 +16,7 @@ export function renderClustersYaml(access: LabAccess, mode: AccessMode = 'shell'
   );
   return `clusters:
   lab:
-    description: real LXD on this machine
+    description: real daemons on this machine
     members:
 ${members.join('\n')}
     ssh:

@@ -14,6 +14,7 @@
 #   lab.sh sweep              remove data directories left by killed tests that no guard cleaned up
 # Environment: LOCKSTEP_LAB_DIR, LOCKSTEP_LAB_NET (first three octets of a /24), LOCKSTEP_LAB_TAG (part of network link names).
 # Two labs can run concurrently if all three differ. LOCKSTEP_LAB_OWNER: PID of a process that the lab must not outlive.
+# LOCKSTEP_LAB_PACKAGING, for real members: snap (default), or Debian's packages incus (6.0), incus-7 or lxd.
 # For stand-in members only:
 # LOCKSTEP_LAB_STOP_SECONDS: stop timeout before the daemon is killed. LOCKSTEP_LAB_BUILDS: a directory of real builds, each as
 # REVISION/lxd and REVISION/version with its libraries next to it. LOCKSTEP_LAB_TOOLS: a directory overlaid on each member's /usr.
@@ -27,6 +28,10 @@ for part in common packages builds rust up cluster down guard; do
 done
 # Each kind of member has a directory whose members.sh defines require_member_support, make_store, install_member, has_booted,
 # finish_cluster, reset, release_member, on and in_hardware.
+case $KIND:$PACKAGING in
+  *:snap | real:incus | real:incus-7 | real:lxd) ;;
+  *) fail "LOCKSTEP_LAB_PACKAGING must be snap or, for real members, incus, incus-7 or lxd, not $PACKAGING" ;;
+esac
 [ -f "$HERE/$KIND/members.sh" ] || fail "LOCKSTEP_LAB_KIND must be stand-in or real, not $KIND"
 # shellcheck source=/dev/null
 . "$HERE/$KIND/members.sh"

@@ -15,6 +15,7 @@ import { setUpCluster } from './setup.ts';
 import {
   getDefaultKind,
   getDefaultSlot,
+  type LabPackaging,
   type LabSlot,
   type MemberKind,
   SlotTakenError,
@@ -30,6 +31,8 @@ export interface LabOptions {
   readonly members?: number;
   /** Defaults to LOCKSTEP_LAB_KIND, or else to stand-ins. */
   readonly kind?: MemberKind;
+  /** Defaults to LOCKSTEP_LAB_PACKAGING, or else to the snap. */
+  readonly packaging?: LabPackaging;
   /** Candidate slots, of which the first free one is used. Defaults to `candidateSlots()`. */
   readonly places?: Iterable<LabSlot>;
   /** A directory to overlay on each member's `/usr`, such as the one from `fetchRustTools`. */
@@ -40,6 +43,7 @@ interface UpOptions {
   /** The lab is removed when the process with this PID exits, even if it does not call `down`. */
   readonly owner?: number;
   readonly tools?: string;
+  readonly packaging?: LabPackaging | undefined;
   readonly showsProgress?: boolean;
 }
 
@@ -56,7 +60,11 @@ async function startInFreeSlot(options: LabOptions): Promise<Lab> {
   for (const slot of options.places ?? candidateSlots()) {
     const lab = new Lab(slot, options.members ?? 3, options.kind);
     try {
-      await lab.up({ owner: process.pid, ...(options.tools === undefined ? {} : { tools: options.tools }) });
+      await lab.up({
+        owner: process.pid,
+        packaging: options.packaging,
+        ...(options.tools === undefined ? {} : { tools: options.tools }),
+      });
       return lab;
     } catch (error) {
       if (!(error instanceof SlotTakenError)) throw error;
@@ -79,9 +87,13 @@ export async function fetchRustTools(): Promise<string> {
 export const COLD_BUILD_MS = 1_800_000;
 
 /** Builds and caches the root file system of real members, or throws an error that says what this machine lacks. */
-export async function prepareRealMembers(): Promise<void> {
+export async function preparePackaging(packaging: LabPackaging): Promise<void> {
   const slot = buildSlot('lockstep-lab-none', 0);
-  await requireLabScript(slot, ['prepare'], { env: { LOCKSTEP_LAB_KIND: 'real' } });
+  await requireLabScript(slot, ['prepare'], { env: { LOCKSTEP_LAB_KIND: 'real', LOCKSTEP_LAB_PACKAGING: packaging } });
+}
+
+export function prepareRealMembers(): Promise<void> {
+  return preparePackaging('snap');
 }
 
 /** Attaches to a running lab, such as one started by `npm run lab up`. */
@@ -109,9 +121,10 @@ export class Lab extends Machines {
     this.clustersYaml = renderClustersYaml(this);
   }
 
-  async up({ owner, tools, showsProgress = false }: UpOptions = {}): Promise<void> {
+  async up({ owner, tools, packaging, showsProgress = false }: UpOptions = {}): Promise<void> {
     const env = {
       LOCKSTEP_LAB_KIND: this.kind,
+      ...(packaging === undefined ? {} : { LOCKSTEP_LAB_PACKAGING: packaging }),
       ...(owner === undefined ? {} : { LOCKSTEP_LAB_OWNER: String(owner) }),
       ...(tools === undefined ? {} : { LOCKSTEP_LAB_TOOLS: tools }),
     };

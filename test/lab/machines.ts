@@ -112,7 +112,10 @@ export class Machines {
 
   /** Returns the PID of the newest LXCFS process on the member, or null if it is not running. */
   async lxcfsAlive(member: string): Promise<number | null> {
-    const { stdout } = await this.sh(member, `pgrep -x -F ${COMMON}/lxcfs.pid lxcfs`);
+    const { stdout } = await this.sh(
+      member,
+      `if [ -d ${COMMON} ]; then pgrep -x -F ${COMMON}/lxcfs.pid lxcfs; else systemctl show -P MainPID lxcfs; fi`,
+    );
     const pid = Number(stdout);
     return pid === 0 ? null : pid;
   }

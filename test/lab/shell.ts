@@ -27,6 +27,9 @@ export interface LabSlot {
 /** Whether the members' systemd, snapd and instances are stand-ins or the real programs. LXD and sshd are always real. */
 export type MemberKind = 'stand-in' | 'real';
 
+/** Real members can also have Debian's Incus 6.0, Incus 7.0 or LXD in place of the snap. */
+export type LabPackaging = 'snap' | 'incus' | 'incus-7' | 'lxd';
+
 export interface ShellResult {
   readonly code: number;
   readonly stdout: string;

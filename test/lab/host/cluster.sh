@@ -3,7 +3,7 @@
 
 form_cluster() {
   local member token
-  for member in $(members); do wait_for 60 "the daemon of $member" on "$member" lxd waitready --timeout 30; done
+  for member in $(members); do wait_for 60 "the daemon of $member" on "$member" "${ADMIN[@]}" waitready --timeout 30; done
   seed m1 <<S
 config:
   core.https_address: $(ip_of m1):8443
@@ -13,7 +13,7 @@ cluster:
   enabled: true
 S
   for member in $(members | tail -n +2); do
-    token=$(on m1 lxc cluster add "$member" 2> /dev/null | tail -1)
+    token=$(on m1 "$CLIENT" cluster add "$member" 2> /dev/null | tail -1)
     seed "$member" <<S
 cluster:
   enabled: true
@@ -24,10 +24,10 @@ S
   done
 }
 
-seed() { on "$1" lxd init --preseed; }
+seed() { on "$1" "${ADMIN[@]}" init --preseed; }
 
 all_online() {
   local online
-  online=$(on m1 timeout 5 lxc cluster list -f csv 2> /dev/null | grep -c ',ONLINE,')
+  online=$(on m1 timeout 5 "$CLIENT" cluster list -f csv 2> /dev/null | grep -c ',ONLINE,')
   [ "$online" = "$(members | wc -l)" ]
 }

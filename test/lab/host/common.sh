@@ -9,6 +9,8 @@ BRIDGE_ADDRESS=02$(realpath -m "$LAB" | sha256sum | cut -c1-10 | sed 's/../:&/g'
 SSH_PORT=22
 # A running lab keeps the kind of members that it was started with.
 KIND=$(cat "$LAB/kind" 2> /dev/null || echo "${LOCKSTEP_LAB_KIND:-stand-in}")
+PACKAGING=$(cat "$LAB/packaging" 2> /dev/null || echo "${LOCKSTEP_LAB_PACKAGING:-snap}")
+case $PACKAGING in incus*) CLIENT=incus ADMIN=(incus admin) ;; *) CLIENT=lxc ADMIN=(lxd) ;; esac
 
 fail() {
   echo "lab: $*" >&2

@@ -11,6 +11,7 @@ up() {
   chmod 755 "$LAB"
   : > "$LAB/members" # marks the directory as a lab for `down`
   echo "$KIND" > "$LAB/kind"
+  echo "$PACKAGING" > "$LAB/packaging"
   trap 'code=$?; explain_failure; down; exit $code' EXIT
   post_guard
   claim_network

@@ -1,10 +1,11 @@
 # Members with the real systemd, sshd, sudo and snapd, and one running container each. lab.sh lists the functions that a kind of member
-# defines. Everything that is particular to the snap is in snap.sh: another packaging needs only its own `prepare_layers` and LAYERS.
+# defines. The packaging is in snap.sh or deb.sh, which define `prepare_layers`, LAYERS and REVISIONS.
 # shellcheck shell=bash
-for part in debian-root snap; do
-  # shellcheck source=/dev/null
-  . "$HERE/real/$part.sh"
-done
+# shellcheck source=/dev/null
+. "$HERE/real/debian-root.sh"
+MEMBER_ROOT=$(cache_of snapd-root "$HERE/real/debian-root.sh")
+# shellcheck source=/dev/null
+. "$HERE/real/$([ "$PACKAGING" = snap ] && echo snap || echo deb).sh"
 
 CGROUPS=$(findmnt -n -t cgroup2 -o TARGET | head -1)
 MEMBER_PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/snap/bin
@@ -25,7 +26,7 @@ require_member_support() {
 
 has_file_system() { grep -qw "$1" /proc/filesystems || modprobe -q "$1" 2> /dev/null; }
 
-make_store() { (cd "$LAB/store" && mkdir "${SNAP_REVISIONS[@]}"); }
+make_store() { (cd "$LAB/store" && mkdir "${REVISIONS[@]}"); }
 
 cgroup_of() { echo "$CGROUPS/lockstep-lab-${BRIDGE_ADDRESS//:/}-$1"; }
 
@@ -66,12 +67,12 @@ has_booted() { [ -L "/proc/$1/root/run/systemd/units/invocation:systemd-user-ses
 
 finish_cluster() {
   local member
-  for member in $(members); do on m1 lxc storage create local dir --target "$member" > /dev/null; done
-  on m1 sh -ec 'lxc storage create local dir
+  for member in $(members); do on m1 "$CLIENT" storage create local dir --target "$member" > /dev/null; done
+  on m1 sh -ec '$0 storage create local dir
     printf "config: {security.privileged: true, boot.host_shutdown_timeout: 5}\ndevices: {root: {type: disk, path: /, pool: local}}" |
-      lxc profile edit default
-    lxc image import /opt/lab/busybox.tar.gz --alias busybox' > /dev/null
-  for member in $(members); do on "$member" lxc launch busybox "c${member#m}" --target "$member" < /dev/null > /dev/null & done
+      $0 profile edit default
+    $0 image import /opt/lab/busybox.tar.gz --alias busybox' "$CLIENT" > /dev/null
+  for member in $(members); do on "$member" "$CLIENT" launch busybox "c${member#m}" --target "$member" < /dev/null > /dev/null & done
   wait_jobs
 }
 

@@ -1,8 +1,7 @@
 # The snap packaging of real members: unsigned snaps of Debian 12's LXD, installed once on a template whose disk becomes a layer of every
 # member. snapd numbers unsigned revisions x1, x2 and so on in the order of their installation.
 # shellcheck shell=bash
-SNAP_REVISIONS=(501 502)
-MEMBER_ROOT=$(cache_of snapd-root "$HERE/real/debian-root.sh")
+REVISIONS=(501 502)
 BASE_PACKAGES=lxd,lxd-client,lxcfs,curl,busybox-static,iproute2,procps,mount
 BASE_ROOT=$(cache_of lxd-base "$HERE/real/debian-root.sh" <(echo "$BASE_PACKAGES"))
 TEMPLATE=$(cache_of snap-template "$HERE"/real/{debian-root,snap}.sh "$HERE"/real/snap/*/* "$HERE/older.py")
