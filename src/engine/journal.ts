@@ -11,6 +11,7 @@ import type { StateChange, RolledBackRun } from '../ports/store.ts';
 import { formatRunEvents } from '../messages/runs/run.ts';
 import { announceEntry } from '../ports/thread-replies.ts';
 import type { RunnerDeps } from './deps.ts';
+import { getPackaging } from '../domain/observation/packaging.ts';
 
 const ACTOR = 'lockstep';
 
@@ -104,7 +105,7 @@ export function createJournal(deps: RunnerDeps, run: Run): Journal {
         incident: run.incident,
         member: details.member ?? null,
         actor: details.actor ?? ACTOR,
-        text: formatRunEvents(events),
+        text: formatRunEvents(events, getPackaging(run.plan)),
         evidence: details.evidence ?? null,
         ...(stateObservation === null ? {} : { state: stateObservation.state, since: stateObservation.since }),
         says: events,

@@ -22,6 +22,7 @@ import { checkApprovedCode } from './interruption/approved-code.ts';
 import { computeStageLeaseMs, extendLease, hasLease, renewLease, VERIFY_LEASE_MS } from './lease/run-lease.ts';
 import { buildLeaseFailureOutcome, buildStepFailureOutcome, type RunOutcome } from './outcome.ts';
 import type { RunContext } from './run-context.ts';
+import { getPackaging } from '../domain/observation/packaging.ts';
 
 /**
  * Runs the automatic pre-start checks (admission) on an approved run, and then executes it. A run that fails the
@@ -119,7 +120,7 @@ async function recordStageDone(context: RunContext, run: Run, stage: PlanStage):
       code: 'stage-done',
       stage: stages.indexOf(stage) + 1,
       of: stages.length,
-      title: formatStageTitle(run.plan, stage),
+      title: formatStageTitle(run.plan, stage, getPackaging(run.plan)),
       members,
     }),
   ]);

@@ -14,6 +14,7 @@ import type { RunSnapshot } from './reprobe.ts';
 import { hasSentChange } from '../domain/run/admission.ts';
 import type { LeaseLost, LeaseRefused } from './lease/client.ts';
 import { formatVerificationFailure } from '../messages/runs/verification.ts';
+import { getPackaging, type Packaging } from '../domain/observation/packaging.ts';
 
 /** The run may not enter or remain in `running`. */
 export interface AdmissionDenial {
@@ -73,12 +74,12 @@ export function buildLeaseFailureOutcome(run: Run, { kind, reasons: why }: Lease
 }
 
 function toOpenStepEvent({ plan }: Run, { id, member, state, note }: StepRecord): RunEvent {
-  return { code: 'step-open', id, member, title: formatStepTitle(plan, id), state, note };
+  return { code: 'step-open', id, member, title: formatStepTitle(plan, id, getPackaging(plan)), state, note };
 }
 
 const MAX_UNMET_SHOWN = 5;
 
-export function buildVerifyFailureOutcome(unmet: readonly UnmetCondition[]): RunOutcome {
+export function buildVerifyFailureOutcome(unmet: readonly UnmetCondition[], pkg: Packaging): RunOutcome {
   // If any condition has failed permanently, omit those that are merely pending, which would look like additional
   // problems.
   const permanent = unmet.filter((one) => one.lasting);
@@ -87,15 +88,15 @@ export function buildVerifyFailureOutcome(unmet: readonly UnmetCondition[]): Run
   const more = relevant.length - shown.length;
   const why: readonly RunEvent[] = [
     { code: 'end-missed' },
-    ...shown.map(toUnmetEvent),
+    ...shown.map((one) => toUnmetEvent(one, pkg)),
     ...(more > 0 ? [{ code: 'more', count: more } as const] : []),
   ];
   return { kind: 'end-missed', why };
 }
 
 /** An operation's condition is stored as text, so that its params may change between Lockstep versions. */
-function toUnmetEvent(unmet: UnmetCondition): RunEvent {
+function toUnmetEvent(unmet: UnmetCondition, pkg: Packaging): RunEvent {
   return unmet.code === 'operation'
-    ? { code: 'text', text: formatVerificationFailure(unmet) }
+    ? { code: 'text', text: formatVerificationFailure(unmet, pkg) }
     : { code: 'unmet', unmet };
 }

@@ -298,10 +298,11 @@ export const STEP_TYPES: { readonly [K in StepKind]: StepType<StepParamsOf<K>> }
     timeoutMs: ({ waitS }) => waitTimeoutMs({ waitS: waitS + RELOAD_MARGIN_S }),
     startsDaemon: true,
     joinsPreviousAttempt: true,
-    buildArguments: ({ run, waitS, kills }) => ({
+    buildArguments: ({ run, waitS, kills, isLeaderOnly }) => ({
       run,
       wait: formatBoundedInt(waitS, 1, 7200),
       kill: kills ? 'yes' : undefined,
+      leader: isLeaderOnly ? 'yes' : undefined,
     }),
   },
   /** Restarts snapd and waits for it to respond. */
@@ -433,7 +434,10 @@ export const STEP_TYPES: { readonly [K in StepKind]: StepType<StepParamsOf<K>> }
   'await-online': {
     effect: 'read',
     ...POLLED,
-    buildArguments: ({ run, revision }) => ({ run: requireRunId(run), revision: requireRevision(revision) }),
+    buildArguments: ({ run, revision, isPackage }) => ({
+      run: requireRunId(run),
+      revision: isPackage ? revision.replaceAll('~', '%') : requireRevision(revision),
+    }),
   },
   /** Waits until a member can forward requests to another member. */
   'await-peer': {

@@ -4,8 +4,9 @@ import { SELF_REFRESH_S } from '../domain/diagnosis/snap.ts';
 import type { VersionCheckReason } from '../domain/diagnosis/version-check-reasons.ts';
 import { formatFindingTitle } from './findings/index.ts';
 import { formatChannels, listTruncated, inflect } from '../text/grammar.ts';
+import type { Packaging } from '../domain/observation/packaging.ts';
 
-export function formatCheckReason(reason: VersionCheckReason): string {
+export function formatCheckReason(reason: VersionCheckReason, pkg: Packaging): string {
   switch (reason.of) {
     case 'no-version':
       return 'The target is neither a version such as 5.21.3 nor a snap revision such as 502.';
@@ -65,7 +66,7 @@ export function formatCheckReason(reason: VersionCheckReason): string {
     case 'no-answer':
       return `${listTruncated(reason.members)} did not respond. The other members would wait for any member that cannot be refreshed.`;
     case 'to-settle':
-      return `Resolve this first: ${formatFindingTitle(reason.finding)}.`;
+      return `Resolve this first: ${formatFindingTitle(reason.finding, pkg)}.`;
     case 'old-copy':
       return 'The recorded counts come from a copy on disk, because the live database could not be queried.';
     default:

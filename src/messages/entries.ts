@@ -5,11 +5,15 @@
 import type { NewTimelineEntry, UnrenderedEntry } from '../domain/timeline/timeline.ts';
 import { listAll } from '../text/grammar.ts';
 import { formatIncidentEvent, isIncidentEvent } from './incidents/lifecycle.ts';
-import { formatRunEvents } from './runs/run.ts';
+import { formatOwnEvents } from './runs/run.ts';
 
 export function addEntryText(entry: UnrenderedEntry): NewTimelineEntry {
   const { says } = entry;
-  return { ...entry, text: isIncidentEvent(says) ? formatIncidentEvent(says) : formatRunEvents([says]), says: [says] };
+  return {
+    ...entry,
+    text: isIncidentEvent(says) ? formatIncidentEvent(says) : formatOwnEvents([says]),
+    says: [says],
+  };
 }
 
 /** Formats ascending entry numbers with ranges collapsed, such as `entries 4…7 and 9` or `entry 4`. */

@@ -1,5 +1,4 @@
 /** Formats the evidence lines of a finding: what the probe read, and from which source. */
-import { LOCK_FILE_PATH } from '../domain/diagnosis/lock-files.ts';
 import { formatLockHolders } from './lock-holders.ts';
 import { toSingleLine } from '../domain/diagnosis/rule-helpers.ts';
 import type { Evidence } from '../domain/finding/finding.ts';
@@ -7,13 +6,20 @@ import type { EvidenceParams, EvidenceParamsByKind } from '../domain/message-par
 import { formatClockDistance } from './findings/host.ts';
 import { formatSeconds } from '../text/time.ts';
 import { formatMebibytes, inflect } from '../text/grammar.ts';
+import type { Packaging } from '../domain/observation/packaging.ts';
+import { formatLockPath } from '../text/shell-commands.ts';
 
-export function formatEvidence({ says }: Pick<Evidence, 'says'>): string {
-  return toSingleLine(formatEvidenceLine(says));
+export function formatEvidence({ says }: Pick<Evidence, 'says'>, pkg: Packaging): string {
+  return toSingleLine(formatEvidenceLine(says, pkg));
 }
 
-function formatEvidenceLine<K extends keyof EvidenceParamsByKind>(params: EvidenceParams<K>): string {
-  return EVIDENCE_MESSAGES[params.shows](params);
+/** The source `snap` covers the package manager and systemd. */
+export function formatEvidenceSource({ source }: Pick<Evidence, 'source'>, pkg: Packaging): string {
+  return source === 'snap' && !pkg.hasSnapd ? 'host' : source;
+}
+
+function formatEvidenceLine<K extends keyof EvidenceParamsByKind>(params: EvidenceParams<K>, pkg: Packaging): string {
+  return EVIDENCE_MESSAGES[params.shows](params, pkg);
 }
 
 const SOURCES = {
@@ -23,7 +29,9 @@ const SOURCES = {
   table: 'assumed from the release table',
 } as const;
 
-const EVIDENCE_MESSAGES: { readonly [K in keyof EvidenceParamsByKind]: (params: EvidenceParams<K>) => string } = {
+const EVIDENCE_MESSAGES: {
+  readonly [K in keyof EvidenceParamsByKind]: (params: EvidenceParams<K>, pkg: Packaging) => string;
+} = {
   quote: ({ text }) => text,
   answered: () => 'responded',
   refused: ({ kind, text }) => `${kind}: ${text}`,
@@ -31,8 +39,8 @@ const EVIDENCE_MESSAGES: { readonly [K in keyof EvidenceParamsByKind]: (params: 
   program: ({ code }) => `lockstep-member has the code hash ${code.slice(0, 12)}`,
   part: ({ part, reason, text }) => `${part}: ${reason}: ${text}`,
 
-  build: ({ version, revision, installed }) => {
-    const build = `${version ?? 'unknown version'} (rev ${revision ?? 'unknown'})`;
+  build: ({ version, revision, installed }, pkg) => {
+    const build = `${version ?? 'unknown version'}${pkg.hasSnapd ? ` (rev ${revision ?? 'unknown'})` : ''}`;
     if (installed === null) return `${build}: API extension count unknown`;
     const { extensions, schema } = installed;
     return `${build}: ${extensions} API extensions, schema ${schema ?? 'unknown'}${formatSourceNote(installed)}`;
@@ -68,15 +76,15 @@ const EVIDENCE_MESSAGES: { readonly [K in keyof EvidenceParamsByKind]: (params: 
   healing: ({ thresholdS }) => `cluster.healing_threshold ${thresholdS}`,
 
   'configured-host': ({ host, port }) => `configured as ${host} port ${port}`,
-  unit: ({ active, sub, result, restarts, restartsLater, stateFile, ready }) =>
+  unit: ({ active, sub, result, restarts, restartsLater, stateFile, ready }, pkg) =>
     [
       `unit ${active ?? 'unknown'} (${sub ?? 'unknown'})`,
       `result ${result ?? 'unknown'}`,
       `restart count ${restarts ?? '?'} then ${restartsLater ?? '?'}`,
-      `state file ${stateFile === null ? 'unknown' : JSON.stringify(stateFile)}`,
+      ...(pkg.hasSnapd ? [`state file ${stateFile === null ? 'unknown' : JSON.stringify(stateFile)}`] : []),
       `ready: ${ready}`,
     ].join(', '),
-  'no-unit': () => 'systemd has no unit for LXD (LoadState=not-found)',
+  'no-unit': (_, pkg) => `systemd has no unit for ${pkg.product} (LoadState=not-found)`,
   process: ({ pid, state }) => `process ${pid} is ${state}`,
   'address-state': ({ address, state }) =>
     `cluster address ${address} ${state === 'missing' ? 'is not on any interface' : 'does not resolve'}`,
@@ -89,12 +97,12 @@ const EVIDENCE_MESSAGES: { readonly [K in keyof EvidenceParamsByKind]: (params: 
   'no-lxcfs': ({ instances }) =>
     `${instances} running ${inflect(instances, 'instance', 'instances')}, no LXCFS process`,
   marker: ({ marker }) => `locked by ${formatLockHolders([marker])}`,
-  'no-marker': () => `${LOCK_FILE_PATH} is not a valid lock file`,
+  'no-marker': (_, pkg) => `${formatLockPath(pkg)} is not a valid lock file`,
   'patch-file': ({ text }) => `patch.global.sql: ${text}`,
   file: ({ name }) => `${name} exists`,
   'lxd-debug': ({ exe }) => `lxd.debug exists; running ${exe ?? 'unknown'}`,
 
-  'no-lxd': () => 'no lxd found',
+  'no-lxd': (_, pkg) => `no ${pkg.process} found`,
   'not-the-snap': () => 'lxd is installed outside the snap',
   tracking: ({ channel, held }) => `tracking ${channel}${held ? ', held' : ''}`,
   'not-held': ({ channel }) => `not held, tracking ${channel ?? 'unknown'}`,

@@ -22,8 +22,8 @@ export const PROBE_READ_ERRORS = {
 } as const;
 
 export const REMOVAL_READ_ERRORS = {
-  notOnline: (): string => 'LXD is not online',
-  noAnswer: (): string => 'LXD did not respond',
+  notOnline: (): string => 'the daemon is not online',
+  noAnswer: (): string => 'the daemon did not respond',
   malformed: (): string => 'the list of records has an unexpected format',
   changed: (): string => 'the records changed while they were read',
 };

@@ -13,23 +13,26 @@ import type {
   VersionMove,
 } from '../domain/message-params/actions.ts';
 import {
-  DEFER_HEALING_COMMAND,
-  formatFenceCommand,
-  formatRestoreBackupCommand,
-  ENABLE_SOCKETS_COMMAND,
-  KILL_LXD_COMMAND,
-  LXD_DIRECTORY,
-  RELOAD_LXD_COMMAND,
-  RESET_AND_START_LXD_COMMAND,
-  START_LXD_COMMAND,
   buildRefreshCommand,
   buildSqlCommand,
+  formatAptCommand,
+  formatDeferHealingCommand,
+  formatEnableCommand,
+  formatFenceCommand,
+  formatKillCommand,
+  formatReloadCommand,
+  formatResetAndStartCommand,
+  formatRestoreBackupCommand,
+  formatStartCommand,
+  formatStopCommand,
+  formatUnit,
 } from '../text/shell-commands.ts';
 import { inflect, listAll, listTruncated, lowercaseFirst, plural } from '../text/grammar.ts';
 import { fromProcessName } from '../domain/cluster/instances.ts';
+import type { Packaging } from '../domain/observation/packaging.ts';
 
 /** `on` is ` on m1 and m2`, or empty for a step without members. */
-const STEP_TITLES: Readonly<Record<RemediationAction, (on: string, names: string) => string>> = {
+const STEP_TITLES: Readonly<Record<RemediationAction, (on: string, names: string, pkg: Packaging) => string>> = {
   'fix-access': (_on, names) => `Fix Lockstep's access to ${names}`,
   'reach-host': (_on, names) => `Check the host and network of ${names}`,
   'free-disk-space': (on) => `Free up disk space${on}`,
@@ -39,32 +42,32 @@ const STEP_TITLES: Readonly<Record<RemediationAction, (on: string, names: string
   'wait-for-snapd': (on) => `Wait for the snap change${on}`,
   'abort-snap-change': (on) => `Abort the stuck snap change${on}`,
   'repair-snap': (on) => `Repair the LXD snap${on}`,
-  'enable-service': (on) => `Enable LXD${on}`,
+  'enable-service': (on, _, pkg) => `Enable ${pkg.product}${on}`,
   'remove-leftover': (on) => `Review what was left behind${on}`,
-  'stop-other-lxd': (on) => `Identify the other LXD process${on}`,
+  'stop-other-lxd': (on, _, pkg) => `Identify the other ${pkg.product} process${on}`,
   'fix-startup-failure': (on) => `Fix the startup failure${on}`,
   'reset-database-copy': (on) => `Replace the damaged database copy${on}`,
-  'start-daemon': (on) => `Start LXD${on}`,
-  'reload-daemon': (on) => `Reload LXD${on}`,
-  'restart-daemon': (on) => `Restart LXD${on}`,
-  'resume-daemon': (on) => `Resume or replace the frozen LXD process${on}`,
+  'start-daemon': (on, _, pkg) => `Start ${pkg.product}${on}`,
+  'reload-daemon': (on, _, pkg) => `Reload ${pkg.product}${on}`,
+  'restart-daemon': (on, _, pkg) => `Restart ${pkg.product}${on}`,
+  'resume-daemon': (on, _, pkg) => `Resume or replace the frozen ${pkg.product} process${on}`,
   'edit-configuration': () => 'Check the members in clusters.yaml',
   'fix-membership': () => "Correct the cluster's member list",
-  'retire-member': (on) => `Stop LXD and its instances${on}, then delete or rejoin the member`,
+  'retire-member': (on, _, pkg) => `Stop ${pkg.product} and its instances${on}, then delete or rejoin the member`,
   'restore-member': (_on, names) => `Restore ${names} when ready to run instances`,
-  'copy-certificate': (_on, names) => `Copy the cluster certificate to ${names} and restart LXD there`,
+  'copy-certificate': (_on, names, pkg) => `Copy the cluster certificate to ${names} and restart ${pkg.product} there`,
   'renew-certificate': () => 'Renew the certificate',
   'replace-certificate': (on) => `Replace the certificate files${on}`,
   'open-cluster-port': (on) => `Restore the cluster network${on}`,
-  'resolve-split': () => 'Stop LXD on one side of the split',
-  'fence-member': (on) => `Stop and disable LXD${on}`,
+  'resolve-split': (_, __, pkg) => `Stop ${pkg.product} on one side of the split`,
+  'fence-member': (on, _, pkg) => `Stop and disable ${pkg.product}${on}`,
   'restore-backup': (on) => `Undo the quorum recovery${on}`,
   'stop-instance-copy': (on) => `Stop the stray instances${on}`,
   'start-instance': (on) => `Start the stopped instances${on}`,
   'remove-member': (_on, names) => `Remove ${names} from the cluster`,
   'recover-quorum': () => 'Recover the quorum without the lost members',
   recover: () => 'Plan the recovery',
-  'change-version': (on) => `Change the LXD version${on}`,
+  'change-version': (on, _names, pkg) => `Change the ${pkg.product} version${on}`,
   'correct-counts': (on) => `Correct the recorded API extension counts${on}`,
   'fix-storage-pool': (on) => `Bring the storage pool back${on}`,
   'fix-network': (on) => `Bring the instance network back${on}`,
@@ -79,20 +82,21 @@ const STEP_TITLES: Readonly<Record<RemediationAction, (on: string, names: string
   wait: () => 'Check again in a minute',
 };
 
-export function formatStepTitle(step: RemediationStepParams): string {
-  const title = formatShortStepTitle(step);
+export function formatStepTitle(step: RemediationStepParams, pkg: Packaging): string {
+  const title = formatShortStepTitle(step, pkg);
   if (step.action === 'reload-daemon' || step.action === 'restart-daemon') return `${title} (instances keep running)`;
   if (step.action === 'remove-member' && step.members.length > 1) return `${title}, one at a time`;
   if (step.commands.some(({ run }) => run.of === 'fence' && run.reboots))
     return `${title} (reboots the host, which shuts down the instances there)`;
   if (step.action === 'fence-member') return `${title} (shuts down the instances there)`;
   if (step.commands.some(({ run }) => run.of === 'rewrite-units')) return `${title} (can shut down its instances)`;
-  return step.action === 'start-daemon' && step.members.length > 1 ? `${title}, all at the same time` : title;
+  const isJoint = step.action === 'start-daemon' || step.commands.some(({ run }) => run.of === 'apt-install');
+  return isJoint && step.members.length > 1 ? `${title}, all at the same time` : title;
 }
 
-export function formatShortStepTitle({ action, members }: RemediationStepParams): string {
+export function formatShortStepTitle({ action, members }: RemediationStepParams, pkg: Packaging): string {
   const names = members.length === 0 ? 'the members' : listTruncated(members);
-  return STEP_TITLES[action](members.length === 0 ? '' : ` on ${names}`, names);
+  return STEP_TITLES[action](members.length === 0 ? '' : ` on ${names}`, names, pkg);
 }
 
 /** Returns the words that introduce the command of an operation. */
@@ -104,36 +108,39 @@ export function formatOperationLead({ kind, command, members }: NamedOperation):
     : 'Put one valid cluster certificate on all members';
 }
 
-const COMMON_DIR = '/var/snap/lxd/common';
-
-const INSPECTIONS: Readonly<Record<Inspection, string>> = {
-  disk: `df -h ${COMMON_DIR}`,
-  clock: 'timedatectl',
-  addresses: 'ip -br address',
-  firewall: 'sudo nft list ruleset',
-  'snap-changes': 'snap changes lxd',
-  log: 'sudo journalctl -u snap.lxd.daemon -n 100 --no-pager',
-  processes: 'ps -C lxd -o pid,lstart,args',
-  storage: 'df -h',
-  networks: 'ip -br link',
-};
+function getInspections(pkg: Packaging): Readonly<Record<Inspection, string>> {
+  return {
+    disk: `df -h ${pkg.commonDir}`,
+    clock: 'timedatectl',
+    addresses: 'ip -br address',
+    firewall: 'sudo nft list ruleset',
+    'snap-changes': 'snap changes lxd',
+    log: `sudo journalctl -u ${formatUnit(pkg)} -n 100 --no-pager`,
+    processes: `ps -C ${pkg.process} -o pid,lstart,args`,
+    storage: 'df -h',
+    networks: 'ip -br link',
+  };
+}
 
 /** Returns a line for `sh` that asks no questions and has no placeholders. */
-export function formatShellCommand(command: ShellCommand): string {
+export function formatShellCommand(command: ShellCommand, pkg: Packaging): string {
   switch (command.of) {
     case 'inspect':
-      return INSPECTIONS[command.what];
+      return getInspections(pkg)[command.what];
     case 'start':
-      return command.isReset ? RESET_AND_START_LXD_COMMAND : START_LXD_COMMAND;
+      return command.isReset ? formatResetAndStartCommand(pkg) : formatStartCommand(pkg);
     case 'reload':
-      return RELOAD_LXD_COMMAND;
+      return formatReloadCommand(pkg);
     case 'kill':
-      return KILL_LXD_COMMAND;
+      return formatKillCommand(pkg);
     case 'stop':
-      // With `crashed` in the state file, the snap's stop script leaves the instances and LXCFS running.
-      return `sudo systemctl stop snap.lxd.daemon.unix.socket && echo crashed | sudo tee ${COMMON_DIR}/state && sudo systemctl stop snap.lxd.daemon.service`;
+      return formatStopCommand(pkg);
+    case 'start-shutdown-unit':
+      return `sudo systemctl start ${pkg.shutdownUnit}`;
+    case 'apt-install':
+      return formatAptCommand(command.version, pkg);
     case 'enable-sockets':
-      return ENABLE_SOCKETS_COMMAND;
+      return formatEnableCommand(pkg);
     case 'enable-snap':
       return 'sudo snap enable lxd';
     case 'rewrite-units':
@@ -153,31 +160,31 @@ export function formatShellCommand(command: ShellCommand): string {
     case 'refresh':
       return buildRefreshCommand(quote(command.revision), command.isDevmode);
     case 'sql':
-      return buildSqlCommand(command.statement);
+      return buildSqlCommand(command.statement, pkg);
     case 'move-database':
-      return `sudo mv -T --backup=numbered ${LXD_DIRECTORY}/database/global ${LXD_DIRECTORY}/database/global.damaged`;
+      return `sudo mv -T --backup=numbered ${pkg.dataDir}/database/global ${pkg.dataDir}/database/global.damaged`;
     case 'fence':
-      return formatFenceCommand(command);
+      return formatFenceCommand(command, pkg);
     case 'restore-backup':
-      return formatRestoreBackupCommand(command.run);
+      return formatRestoreBackupCommand(command.run, pkg);
     case 'defer-healing':
-      return DEFER_HEALING_COMMAND;
+      return formatDeferHealingCommand(pkg);
     case 'resume':
       return `sudo kill -CONT ${command.pid}`;
     case 'copy-certificate':
-      return `${formatSsh(command.from)} sudo tar -C ${LXD_DIRECTORY} -cf - cluster.crt cluster.key | ${formatSsh(command.to)} sudo tar -C ${LXD_DIRECTORY} -xf -`;
+      return `${formatSsh(command.from)} sudo tar -C ${pkg.dataDir} -cf - cluster.crt cluster.key | ${formatSsh(command.to)} sudo tar -C ${pkg.dataDir} -xf -`;
     case 'restore':
-      return `sudo lxc cluster restore ${quote(command.member)} --force`;
+      return `sudo ${pkg.client} cluster restore ${quote(command.member)} --force`;
     case 'kill-instance':
       return formatInstanceKill(command);
     case 'start-instance': {
       const { project, name } = fromProcessName(command.name);
-      return `sudo lxc start ${quote(name)} --project ${quote(project)}`;
+      return `sudo ${pkg.client} start ${quote(name)} --project ${quote(project)}`;
     }
     case 'delete-pending-row':
-      return `sudo lxd sql global "DELETE FROM nodes WHERE id=${command.id} AND state=1"`;
+      return `sudo ${pkg.admin} sql global "DELETE FROM nodes WHERE id=${command.id} AND state=1"`;
     case 'remove-raft-node':
-      return `echo yes | sudo lxd cluster remove-raft-node ${quote(command.address)}`;
+      return `echo yes | sudo ${pkg.daemon} cluster remove-raft-node ${quote(command.address)}`;
     default:
       return assertNever(command);
   }
@@ -208,10 +215,10 @@ export interface CommandGroup {
 }
 
 /** Groups commands for display: a line that several members run is shown once, with the lines that follow it there. */
-export function groupCommands(commands: readonly MemberCommand[]): readonly CommandGroup[] {
+export function groupCommands(commands: readonly MemberCommand[], pkg: Packaging): readonly CommandGroup[] {
   const runs: { readonly line: string; readonly places: string[] }[] = [];
   for (const { member, run } of commands) {
-    const line = formatShellCommand(run);
+    const line = formatShellCommand(run, pkg);
     const place = member ?? 'your workstation';
     const last = runs.at(-1);
     if (last?.line === line) last.places.push(place);
@@ -228,10 +235,10 @@ export function groupCommands(commands: readonly MemberCommand[]): readonly Comm
 }
 
 /** Formats a step as running text without a final period, such as `Start LXD on m2: sudo systemctl start …`. */
-export function formatStepWithCommands(step: RemediationStepParams): string {
+export function formatStepWithCommands(step: RemediationStepParams, pkg: Packaging): string {
   if (step.move !== undefined) return formatVersionMove(step.move);
-  const title = formatStepTitle(step);
-  const groups = groupCommands(step.commands);
+  const title = formatStepTitle(step, pkg);
+  const groups = groupCommands(step.commands, pkg);
   const [only] = groups;
   if (only === undefined) return title;
   if (groups.length > 1 || only.where !== listTruncated(step.members)) {
@@ -242,45 +249,54 @@ export function formatStepWithCommands(step: RemediationStepParams): string {
 }
 
 /** Puts the steps that must come first before a finding's own action. */
-export function withPrerequisites(action: RichText, [first, ...rest]: readonly RemediationStepParams[] = []): RichText {
+export function withPrerequisites(
+  action: RichText,
+  pkg: Packaging,
+  [first, ...rest]: readonly RemediationStepParams[] = [],
+): RichText {
   if (first === undefined) return action;
-  const then = rest.map((step) => `Then ${lowercaseFirst(formatStepTitle(step))}. `).join('');
+  const then = rest.map((step) => `Then ${lowercaseFirst(formatStepTitle(step, pkg))}. `).join('');
   const own = typeof action === 'string' ? lowercaseFirst(action) : action;
-  return richText`First ${lowercaseFirst(formatStepWithCommands(first))}. ${then}Only after that, ${own}`;
+  return richText`First ${lowercaseFirst(formatStepWithCommands(first, pkg))}. ${then}Only after that, ${own}`;
 }
 
 /** Formats the order of the required steps as one sentence. */
-export function formatStepOrder(steps: readonly RemediationStepParams[]): string {
-  return `Do this in order: ${steps.map((step, index) => `(${index + 1}) ${lowercaseFirst(formatShortStepTitle(step))}`).join(', ')}.`;
+export function formatStepOrder(steps: readonly RemediationStepParams[], pkg: Packaging): string {
+  return `Do this in order: ${steps.map((step, index) => `(${index + 1}) ${lowercaseFirst(formatShortStepTitle(step, pkg))}`).join(', ')}.`;
 }
 
-const NEED_LABELS: Readonly<Record<Need, string>> = {
-  ssh: 'SSH access',
-  'free-disk': 'free disk space',
-  clock: 'correct clocks',
-  address: 'the cluster address',
-  'no-refresh': 'the snap change to end',
-  'idle-snapd': 'an idle snapd',
-  service: 'a working LXD service',
-  'no-leftovers': 'no leftover files or processes',
-  startable: 'an LXD that can start',
-  'consistent-versions': 'consistent versions',
-  peers: 'a working cluster network',
-  daemon: 'a running daemon',
-  heartbeat: 'a recent heartbeat',
-  leader: 'a database leader',
-  majority: 'a majority of voters online',
-  'one-history': 'members that agree on one database',
-  'recovery-checks': 'the steps above',
-  resources: 'its storage pools and networks',
-  'one-copy': 'each instance running only where it is recorded',
-};
+function getNeedLabels(pkg: Packaging): Readonly<Record<Need, string>> {
+  return {
+    ssh: 'SSH access',
+    'free-disk': 'free disk space',
+    clock: 'correct clocks',
+    address: 'the cluster address',
+    'no-refresh': 'the snap change to end',
+    'idle-snapd': 'an idle snapd',
+    service: `a working ${pkg.product} service`,
+    'no-leftovers': 'no leftover files or processes',
+    startable: `an ${pkg.product} that can start`,
+    'consistent-versions': 'consistent versions',
+    peers: 'a working cluster network',
+    daemon: 'a running daemon',
+    heartbeat: 'a recent heartbeat',
+    leader: 'a database leader',
+    majority: 'a majority of voters online',
+    'one-history': 'members that agree on one database',
+    'recovery-checks': 'the steps above',
+    resources: 'its storage pools and networks',
+    'one-copy': 'each instance running only where it is recorded',
+  };
+}
 
 /** Says what a step is waiting for, such as `needs free disk space on m2`. Null if it is ready. */
-export function formatUnmetNeeds(needs: readonly NeedResult[]): string | null {
+export function formatUnmetNeeds(needs: readonly NeedResult[], pkg: Packaging): string | null {
   const unmet = needs
     .filter(({ isMet }) => !isMet)
-    .map(({ need, members }) => `${NEED_LABELS[need]}${members.length === 0 ? '' : ` on ${listTruncated(members)}`}`);
+    .map(
+      ({ need, members }) =>
+        `${getNeedLabels(pkg)[need]}${members.length === 0 ? '' : ` on ${listTruncated(members)}`}`,
+    );
   return unmet.length === 0 ? null : `needs ${listAll(unmet)}`;
 }
 

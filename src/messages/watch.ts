@@ -13,13 +13,14 @@ import { formatStepOrder } from './remediation-steps.ts';
 import { formatDuration, formatScheduledTime, formatTimeError } from '../text/time.ts';
 import type { Run } from '../domain/run/run.ts';
 import { formatRunName } from './actions.ts';
+import type { Packaging } from '../domain/observation/packaging.ts';
 
 type NotificationOfKind<K extends WatchNotification['kind']> = Extract<WatchNotification, { readonly kind: K }>;
 
 /** Returns the one-line title of an alert. */
-export function formatAlertTitle({ alerts: [first], stuck }: NotificationOfKind<'trouble'>): string {
+export function formatAlertTitle({ alerts: [first], stuck }: NotificationOfKind<'trouble'>, pkg: Packaging): string {
   if (stuck !== null) return formatStalledUpgrade(stuck);
-  return first === undefined ? 'Cluster is unhealthy' : formatFindingTitle(first.finding);
+  return first === undefined ? 'Cluster is unhealthy' : formatFindingTitle(first.finding, pkg);
 }
 
 /** Describes a stalled upgrade, such as `m2 and m3 have been waiting for m1 for 14 min`. */
@@ -29,18 +30,18 @@ function formatStalledUpgrade({ waiting, waitingFor, forMs }: StuckRefresh): str
   return `${listAll(waiting)} ${waiting.length === 1 ? 'has' : 'have'} been waiting for ${others} for ${minutes}`;
 }
 
-export function formatAlert({ kind, finding, steps }: Alert, stuck: StuckRefresh | null): string {
+export function formatAlert({ kind, finding, steps }: Alert, stuck: StuckRefresh | null, pkg: Packaging): string {
   const first = stuck === null || kind !== 'upgrade-waiting' ? '' : `${formatStalledUpgrade(stuck)}. `;
-  const order = steps === undefined ? '' : `${formatStepOrder(steps)} `;
-  return `${first}${formatFindingTitle(finding)}. ${order}${formatFindingCause(finding)} ${formatRemediationText(finding)}`;
+  const order = steps === undefined ? '' : `${formatStepOrder(steps, pkg)} `;
+  return `${first}${formatFindingTitle(finding, pkg)}. ${order}${formatFindingCause(finding, pkg)} ${formatRemediationText(finding, pkg)}`;
 }
 
 /**
  * Formats an early warning. An available update that no member would install automatically is not labeled as a warning.
  */
-export function formatEarlyWarning(cluster: string, warning: Alert): string {
+export function formatEarlyWarning(cluster: string, warning: Alert, pkg: Packaging): string {
   const isAvailableUpdate = warning.severity === 'info' && warning.finding.way.command?.name === 'upgrade';
-  return `${cluster}${isAvailableUpdate ? '' : ' (early warning)'}: ${formatAlert(warning, null)}`;
+  return `${cluster}${isAvailableUpdate ? '' : ' (early warning)'}: ${formatAlert(warning, null, pkg)}`;
 }
 
 export function formatAlertResolved(

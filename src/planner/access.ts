@@ -18,7 +18,7 @@ import type { Reason } from '../procedures/shared/reasons.ts';
 import type { StageDraft } from '../procedures/shared/stage-drafts.ts';
 import { findRecommendedStrategy } from './select-strategy.ts';
 import { buildRequest } from '../domain/message-params/operations.ts';
-import { getRules } from '../procedures/index.ts';
+import { findBlockers, getRules } from '../procedures/index.ts';
 
 const REFUSAL_CODE_BY_PROBLEM: Readonly<Record<AccessProblem['of'], RefusalCode>> = {
   'read-only': 'read-only',
@@ -47,7 +47,7 @@ function findSteps(context: PlannerContext, strategy: Strategy | null): readonly
   if (strategy === null) return null;
   const rules = getRules({ name: strategy });
   const request = buildRequest(strategy);
-  const isBlocked = rules.findBlockers(context, request).length > 0;
+  const isBlocked = findBlockers(context, request).length > 0;
   const stages = isBlocked ? rules.preliminaryStages?.(context) : rules.stages(context, request);
   return stages === undefined ? null : listSteps(stages);
 }

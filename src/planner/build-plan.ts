@@ -20,6 +20,7 @@ import { getRules } from '../procedures/index.ts';
 import { isOperation } from '../domain/enums/operation-names.ts';
 import { predictAutostarts } from './autostart.ts';
 import { withCurrentSchema } from '../procedures/shared/targets.ts';
+import { storePackaging } from '../domain/observation/packaging.ts';
 
 /** An operation describes its impact from its details, but every stored plan has these fields. */
 const NO_EFFECTS: PlanEffects = {
@@ -43,6 +44,7 @@ export function buildPlan(context: PlannerContext, request: ProcedureRequest, st
     run: input.run,
     cluster: input.cluster.name,
     strategy: request.name,
+    ...storePackaging(context.pkg),
     ...stored,
     ...fields,
     ...findHealingChange(stages),

@@ -16,10 +16,16 @@ import { findStrategyAccessProblems, toAccessReason } from './access.ts';
 import type { PlannerResult, StrategyOption } from './planner-result.ts';
 import { withFindingMessages } from './remediation/refusal-findings.ts';
 import { selectRefusalRemediation } from './remediation/refusal-remediation.ts';
-import { listAlternatives, findRecommendedStrategy, findStrategyBlockers } from './select-strategy.ts';
+import {
+  findDefaultBlockers,
+  findRecommendedStrategy,
+  findStrategyBlockers,
+  listAlternatives,
+} from './select-strategy.ts';
 import { buildPlan } from './build-plan.ts';
 import { buildRequest } from '../domain/message-params/operations.ts';
 import { getRules } from '../procedures/index.ts';
+import { getPackaging, storePackaging } from '../domain/observation/packaging.ts';
 
 export interface PlanInput extends StrategyInput {
   readonly cluster: StrategyInput['cluster'] & ClusterAccess;
@@ -50,7 +56,7 @@ function decide(
   if (typeof input.to === 'string' && (input.strategy === null || !getRules({ name: input.strategy }).acceptsTarget)) {
     return refuse(context, [notApplicable({ of: 'target-not-taken' })], recommended);
   }
-  if (selected === null) return refuse(context, findStrategyBlockers(context, 'patch-in-place'), null);
+  if (selected === null) return refuse(context, findDefaultBlockers(context), null);
   const reasons = findStrategyBlockers(context, selected);
   if (reasons.length > 0) return refuse(context, reasons, recommended);
   return {
@@ -82,6 +88,7 @@ function refuseAccess(input: PlanInput, decided: PlannerResult, problems: readon
   const way = { act: { of: 'grant-access', problems }, command: repeatRequest(input) } as const;
   return {
     kind: 'refusal',
+    ...storePackaging(getPackaging(input.diagnosis)),
     cluster,
     reasons: [...reasons, ...(decided.kind === 'refusal' ? decided.reasons : [])],
     next: { way, isFromFinding: false },
@@ -104,10 +111,11 @@ function refuse(context: PlannerContext, reasons: readonly Reason[], instead: St
   const remediation = selectRefusalRemediation(context, {
     reasons,
     possible: instead,
-    defaultBlockers: findStrategyBlockers(context, 'patch-in-place'),
+    defaultBlockers: findDefaultBlockers(context),
   });
   return {
     kind: 'refusal',
+    ...storePackaging(context.pkg),
     cluster: context.input.cluster.name,
     reasons: withFindingMessages(context, reasons),
     next: {

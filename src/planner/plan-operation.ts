@@ -4,7 +4,7 @@ import { buildNextCommand } from '../domain/finding/remediation.ts';
 import type { FindingRemediation } from '../domain/finding/finding.ts';
 import type { AccessProblem } from '../domain/message-params/member-access.ts';
 import type { OperationRequest, PlannedProcedure } from '../domain/message-params/operations.ts';
-import { getRules } from '../procedures/index.ts';
+import { findBlockers, getRules } from '../procedures/index.ts';
 import type { StepTraitsByKind } from '../domain/plan/step-type.ts';
 import type { StageGate } from '../domain/plan/step.ts';
 import { type ClusterAccess, findAccessProblems } from '../domain/policy/member-access.ts';
@@ -15,6 +15,7 @@ import type { PlannerResult } from './planner-result.ts';
 import { selectRefusalRemediation } from './remediation/refusal-remediation.ts';
 import { buildPlan } from './build-plan.ts';
 import { declaresDead } from '../domain/enums/operation-names.ts';
+import { storePackaging } from '../domain/observation/packaging.ts';
 
 export interface OperationInput extends StrategyInput {
   readonly cluster: StrategyInput['cluster'] & ClusterAccess;
@@ -28,7 +29,7 @@ export function planOperation(
   const context = buildPlannerContext(input);
   const rules = getRules(request);
   const removed = guardRemovedMembers(context, request);
-  const blockers = removed.length > 0 ? removed : rules.findBlockers(context, request);
+  const blockers = removed.length > 0 ? removed : findBlockers(context, request);
   const steps = blockers.length === 0 ? listSteps(rules.stages(context, request)) : null;
   const skipped = rules.skippedMembers?.(context, request) ?? [];
   const { observation } = context.input;
@@ -40,6 +41,7 @@ export function planOperation(
   const way = suggestNextStep(context, request, blockers, problems);
   return {
     kind: 'refusal',
+    ...storePackaging(context.pkg),
     cluster: input.cluster.name,
     reasons: [...problems.map(toAccessReason), ...blockers],
     next: { way, isFromFinding: input.diagnosis.findings.some((finding) => finding.way === way) },

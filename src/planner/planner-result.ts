@@ -7,6 +7,7 @@ import type { RefusalParams } from '../domain/message-params/refusal-params.ts';
 import type { Plan } from '../domain/plan/plan.ts';
 import type { Reason } from '../procedures/shared/reasons.ts';
 import type { Recovery } from '../domain/enums/strategy-names.ts';
+import type { PackagingId } from '../domain/observation/observation.ts';
 
 export interface RefusalRemediation extends FindingRemediation {
   /** The remediation list that `status` shows for the same snapshot. Absent if only the request is at fault. */
@@ -34,6 +35,7 @@ export type PlannerResult =
     }
   | {
       readonly kind: 'refusal';
+      readonly packaging?: PackagingId;
       readonly cluster: ClusterName;
       readonly reasons: readonly Reason[];
       readonly next: RefusalNextStep;

@@ -1,13 +1,13 @@
 /** Selects the recommended strategy and explains why each alternative is not possible. */
 import { isRecovery, STRATEGIES, type Strategy } from '../domain/enums/strategy-names.ts';
 import { buildRequest } from '../domain/message-params/operations.ts';
-import { getRules } from '../procedures/index.ts';
+import { findBlockers, getRules } from '../procedures/index.ts';
 import type { PlannerContext } from '../procedures/shared/planner-context.ts';
 import type { Reason } from '../procedures/shared/reasons.ts';
 import type { StrategyOption } from './planner-result.ts';
 
 export function findStrategyBlockers(context: PlannerContext, name: Strategy): readonly Reason[] {
-  return getRules({ name }).findBlockers(context, buildRequest(name));
+  return findBlockers(context, buildRequest(name));
 }
 
 /**
@@ -27,4 +27,9 @@ export function listAlternatives(context: PlannerContext, planned: Strategy | nu
       strategy,
       blocker: findStrategyBlockers(context, strategy)[0]?.says ?? null,
     }));
+}
+
+/** Returns the blockers that explain a refusal if no strategy applies. */
+export function findDefaultBlockers(context: PlannerContext): readonly Reason[] {
+  return findStrategyBlockers(context, context.pkg.crashLoops ? 'patch-in-place' : 'stop-patch-start');
 }

@@ -26,6 +26,8 @@ export const META_KEYS = {
   declaredDead: (cluster: ClusterName) => `declared-dead:${cluster}`,
   /** The instances that a run stopped before it ended early. */
   interruptedInstances: (cluster: ClusterName) => `interrupted:${cluster}`,
+  /** The packaging that the last probe found, unless it is the snap. */
+  packaging: (cluster: ClusterName) => `packaging:${cluster}`,
   /** What monitoring has observed and reported. */
   watchState: (cluster: ClusterName) => `watch:${cluster}`,
   /** Monitoring settings made with the `watch` command. */

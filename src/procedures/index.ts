@@ -9,13 +9,17 @@ import { recoverQuorum } from './recover-quorum/rules.ts';
 import type { ProcedureRules, ProcedureMessages } from './procedure.ts';
 import { restart } from './restart/rules.ts';
 import { resync } from './resync/rules.ts';
-import { CERTIFICATE_MESSAGES, CERTIFICATE_REASONS, CERTIFICATE_REFUSALS } from './renew-certificate/messages.ts';
+import { CERTIFICATE_MESSAGES, getCertificateReasons, CERTIFICATE_REFUSALS } from './renew-certificate/messages.ts';
 import { EVACUATE_MESSAGES, RESTORE_MESSAGES } from './evacuate/messages.ts';
 import { HOLD_MESSAGES, UNHOLD_MESSAGES, HOLD_REFUSALS } from './hold/messages.ts';
-import { REMOVE_MESSAGES, REMOVAL_REASONS, REMOVAL_REFUSALS } from './remove/messages.ts';
+import { REMOVE_MESSAGES, getRemovalReasons, REMOVAL_REFUSALS } from './remove/messages.ts';
 import { RESTART_MESSAGES, RESTART_REFUSALS } from './restart/messages.ts';
 import { REBOOT_MESSAGES } from './reboot/messages.ts';
-import { RECOVER_QUORUM_MESSAGES, RECOVER_QUORUM_REASONS, RECOVER_QUORUM_REFUSALS } from './recover-quorum/messages.ts';
+import {
+  RECOVER_QUORUM_MESSAGES,
+  getRecoverQuorumReasons,
+  RECOVER_QUORUM_REFUSALS,
+} from './recover-quorum/messages.ts';
 import { RESYNC_MESSAGES, RESYNC_REFUSALS } from './resync/messages.ts';
 import { EVACUATION_REFUSALS, NEWER_OPERATION_MESSAGES } from './shared/messages.ts';
 import {
@@ -31,6 +35,10 @@ import type { RunType } from '../domain/enums/operation-names.ts';
 import { UPGRADE_MESSAGES, UPGRADE_REFUSALS } from './upgrade/messages.ts';
 import { readProcedure } from '../domain/plan/plan.ts';
 import { upgrade } from './upgrade/rules.ts';
+import type { PlannerContext } from './shared/planner-context.ts';
+import type { ProcedureRequest } from '../domain/message-params/operations.ts';
+import type { Reason } from './shared/reasons.ts';
+import type { Packaging } from '../domain/observation/packaging.ts';
 
 interface Procedure<N extends RunType> {
   readonly rules: ProcedureRules<N>;
@@ -73,7 +81,13 @@ export const PROCEDURE_REFUSALS = {
 };
 
 /** Explains the values of `reason=` that only one procedure's steps print. */
-export const PROCEDURE_REASONS = { ...CERTIFICATE_REASONS, ...RECOVER_QUORUM_REASONS, ...REMOVAL_REASONS };
+export function getProcedureReasons(pkg: Packaging): Readonly<Record<string, string>> {
+  return {
+    ...getCertificateReasons(pkg),
+    ...getRecoverQuorumReasons(pkg),
+    ...getRemovalReasons(pkg),
+  };
+}
 
 function buildRecovery<N extends Recovery>(name: N): Procedure<N> {
   return { rules: RECOVERY_RULES[name], messages: { ...RECOVERY_MESSAGES, ...STRATEGY_MESSAGES[name] } };
@@ -81,6 +95,17 @@ function buildRecovery<N extends Recovery>(name: N): Procedure<N> {
 
 export function getRules<N extends RunType>({ name }: { readonly name: N }): ProcedureRules<N> {
   return PROCEDURES[name].rules;
+}
+
+export function findBlockers<N extends RunType>(
+  context: PlannerContext,
+  request: ProcedureRequest<N>,
+): readonly Reason[] {
+  const rules = getRules(request);
+  const trait = rules.requires?.(request).find((one) => !context.pkg[one]);
+  return trait === undefined
+    ? rules.findBlockers(context, request)
+    : [{ code: 'not-a-snap', says: { of: 'packaging-lacks', trait } }];
 }
 
 /** A run from a newer Lockstep must still be readable. Only an operation has details. */

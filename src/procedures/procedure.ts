@@ -18,10 +18,13 @@ import type { PlanEffects } from '../domain/plan/effects.ts';
 import type { PlannedProcedure, ProcedureRequest } from '../domain/message-params/operations.ts';
 import type { RunType } from '../domain/enums/operation-names.ts';
 import type { RemediationStepParams } from '../domain/message-params/actions.ts';
+import type { Packaging, PackagingTrait } from '../domain/observation/packaging.ts';
 
 type PlanPart<N extends RunType, Part> = (context: PlannerContext, request: ProcedureRequest<N>) => Part;
 
 export interface ProcedureRules<N extends RunType> {
+  /** Lists what the cluster's packaging must have. Without it, the request is refused before any other rule runs. */
+  readonly requires?: (request: ProcedureRequest<N>) => readonly PackagingTrait[];
   /** Whether `context.input.maintenance` must be read with each probe, except during verification. */
   readonly needsMaintenanceFacts?: (request: ProcedureRequest<N>) => boolean;
   /** The same for `context.input.raftLogs`, which a status probe does not have. */
@@ -127,11 +130,11 @@ export interface ProcedureMessages<N extends RunType> {
   /** Such as `Cannot hold refreshes on prod`. */
   readonly refusalTitle: (cluster: string) => string;
   /** The subject of a headline such as `refresh hold needs approval`. */
-  readonly noun: (operation: PlannedProcedure<N>) => string;
+  readonly noun: (operation: PlannedProcedure<N>, pkg: Packaging) => string;
   /** Replaces the noun in the request for approval. */
   readonly subject?: (plan: Plan) => string;
   /** The headline while the run is in progress, such as `holding refreshes`. */
-  readonly progress: (operation: PlannedProcedure<N>) => string;
+  readonly progress: (operation: PlannedProcedure<N>, pkg: Packaging) => string;
   /** The headline of a successful run, such as `refreshes held`. */
   readonly success: (operation: PlannedProcedure<N>, plan: Plan) => string;
   readonly describe: (plan: Plan, operation: PlannedProcedure<N>, context?: UpgradeCardContext) => Impact;
@@ -145,11 +148,11 @@ export interface ProcedureMessages<N extends RunType> {
     operation: PlannedProcedure<N>,
   ) => { readonly name: string; readonly text: string } | null;
   /** States for the timeline what the verification has confirmed. By default, that is how many members are ready. */
-  readonly verified?: (operation: PlannedProcedure<N>) => string;
+  readonly verified?: (operation: PlannedProcedure<N>, pkg: Packaging) => string;
   /** What the user needs to know or do after a verified run, which may depend on what the steps reported. */
-  readonly result?: (operation: PlannedProcedure<N>, steps: readonly StepRecord[]) => string;
+  readonly result?: (operation: PlannedProcedure<N>, steps: readonly StepRecord[], pkg: Packaging) => string;
   /** The Lockstep commands that must follow a verified run. */
-  readonly followUp?: (cluster: string, operation: PlannedProcedure<N>) => FollowUp;
+  readonly followUp?: (cluster: string, operation: PlannedProcedure<N>, pkg: Packaging) => FollowUp;
   /** Returns the title of a stage, or null for the title of its step type. */
-  readonly stageTitle?: (operation: PlannedProcedure<N>, stage: PlanStage) => string | null;
+  readonly stageTitle?: (operation: PlannedProcedure<N>, stage: PlanStage, pkg: Packaging) => string | null;
 }

@@ -30,6 +30,7 @@ import {
 } from '../messages/report/common.ts';
 import { isoTime, shortTime } from '../messages/cards/values.ts';
 import { REPORT_PAGE, formatChainHeadFooter } from '../messages/report/page.ts';
+import { getPackaging } from '../domain/observation/packaging.ts';
 
 export function renderHtmlReport(subject: ReportSubject): string {
   const title = escape(formatReportTitle(subject));
@@ -146,13 +147,14 @@ function renderCommands(runs: readonly Run[]): readonly string[] {
   return runs.flatMap((run) => {
     const sent = listExecutedScripts(run).map(({ id, text, steps }) => {
       const members = steps.map(
-        (step) => `<li><strong>${escape(step.member)}</strong>: ${escape(formatStepResult(step))}</li>`,
+        (step) =>
+          `<li><strong>${escape(step.member)}</strong>: ${escape(formatStepResult(step, getPackaging(run.plan)))}</li>`,
       );
       const on = escape(steps.map(({ member }) => member).join(', '));
       return `<details><summary>${escape(id)} on ${on}</summary><ul>${members.join('')}</ul><pre>${escapeXmlLines(text)}</pre></details>`;
     });
     const reasonLines = run.reason === null ? [] : [`<p>Reason: ${escape(run.reason)}</p>`];
-    const explanation = formatRunExplanation(run);
+    const explanation = formatRunExplanation(run, getPackaging(run.plan));
     const end = explanation === null ? [] : [`<p>${escape(explanation)}</p>`];
     const none = sent.length === 0 ? [`<p>${REPORT_PAGE.nothingSent()}</p>`] : sent;
     return [

@@ -12,6 +12,7 @@ import { buildSwimlanes, findOutages, type Swimlane } from '../domain/incident/s
 import { REPORT_FORMAT } from './schema.ts';
 import type { ReportSubject } from '../domain/incident/report-subject.ts';
 import { isoTime } from '../messages/cards/values.ts';
+import { getPackaging } from '../domain/observation/packaging.ts';
 
 export function renderJsonReport(subject: ReportSubject): string {
   const { kind, name, cluster, madeAt, generator, members, runs, incident, entries, head, range } = subject;
@@ -66,6 +67,7 @@ function serializeLane({ cluster, member, segments }: Swimlane): unknown {
 }
 
 function serializeRun(run: Run): unknown {
+  const pkg = getPackaging(run.plan);
   const scripts = new Map(run.compiled.map(({ id, member, text }) => [`${id}@${member}`, text]));
   return {
     id: run.id,
@@ -78,7 +80,7 @@ function serializeRun(run: Run): unknown {
     createdAt: isoTime(run.createdAt),
     startedAt: serializeTime(run.startedAt),
     endedAt: serializeTime(run.endedAt),
-    explanation: formatRunExplanation(run),
+    explanation: formatRunExplanation(run, pkg),
     approvals: run.approvals.map(({ describedAs, at, decision, reason }) => ({
       by: describedAs,
       at: isoTime(at),
@@ -93,7 +95,7 @@ function serializeRun(run: Run): unknown {
       startedAt: serializeTime(startedAt),
       endedAt: serializeTime(endedAt),
       exitCode,
-      note: note === null ? null : formatStepNote(note),
+      note: note === null ? null : formatStepNote(note, pkg),
       output,
       command: scripts.get(`${id}@${member}`) ?? null,
     })),

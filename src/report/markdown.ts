@@ -24,6 +24,7 @@ import {
 } from '../messages/report/common.ts';
 import { shortTime } from '../messages/cards/values.ts';
 import { REPORT_PAGE, formatChainHeadFooter } from '../messages/report/page.ts';
+import { getPackaging } from '../domain/observation/packaging.ts';
 
 const TO_FILL_IN = `*${REPORT_PAGE.toFillIn()}*`;
 
@@ -97,13 +98,13 @@ function renderCommands(runs: readonly Run[]): readonly string[] {
     const sent = listExecutedScripts(run).flatMap(({ id, text, steps }) => [
       `#### ${escape(id)} on ${escape(steps.map(({ member }) => member).join(', '))}`,
       '',
-      ...steps.map((step) => `- **${escape(step.member)}:** ${escape(formatStepResult(step))}`),
+      ...steps.map((step) => `- **${escape(step.member)}:** ${escape(formatStepResult(step, getPackaging(run.plan)))}`),
       '',
       ...fenceMarkdown(text, 'sh'),
       '',
     ]);
     const reasonLines = run.reason === null ? [] : [`Reason: ${escape(run.reason)}`, ''];
-    const explanation = formatRunExplanation(run);
+    const explanation = formatRunExplanation(run, getPackaging(run.plan));
     const end = explanation === null ? [] : [escape(explanation), ''];
     const none = sent.length === 0 ? [REPORT_PAGE.nothingSent(), ''] : sent;
     return [

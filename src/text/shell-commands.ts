@@ -1,38 +1,109 @@
 /** Shell commands that findings tell the operator to run on a member. */
 import type { Fence, MemberFence, CountUpdateParams } from '../domain/message-params/actions.ts';
 import { listTruncated } from './grammar.ts';
-export const START_LXD_COMMAND = 'sudo systemctl start --no-block snap.lxd.daemon.unix.socket snap.lxd.daemon.service';
-export const RESET_AND_START_LXD_COMMAND = `sudo systemctl reset-failed snap.lxd.daemon.service && ${START_LXD_COMMAND}`;
-export const ENABLE_SOCKETS_COMMAND =
-  'sudo systemctl enable snap.lxd.daemon.unix.socket snap.lxd.user-daemon.unix.socket';
-export const RELOAD_LXD_COMMAND = 'sudo systemctl reload snap.lxd.daemon';
+import type { Packaging } from '../domain/observation/packaging.ts';
+function listUnits(...units: readonly (string | null)[]): string {
+  return units.filter((unit) => unit !== null).join(' ');
+}
 
-/** Shows which LXD process is running, and whether LXD is also installed from apt. */
-export const FIND_OTHER_LXD_COMMAND = 'ps -C lxd -o pid,lstart,args; dpkg -l lxd';
+export function formatStartCommand({ socket, service, shutdownUnit }: Packaging): string {
+  return `sudo systemctl start --no-block ${listUnits(socket, service, shutdownUnit)}`;
+}
 
-export const LXD_DIRECTORY = '/var/snap/lxd/common/lxd';
+/** A package's unit is still activating after a failed start, so it has to be stopped first. */
+export function formatResetAndStartCommand(pkg: Packaging): string {
+  return `sudo systemctl ${pkg.crashLoops ? 'reset-failed' : 'stop'} ${pkg.service} && ${formatStartCommand(pkg)}`;
+}
+
+export function formatEnableCommand({ socket, userSocket, shutdownUnit }: Packaging): string {
+  return `sudo systemctl enable ${listUnits(socket, userSocket, shutdownUnit)}`;
+}
+
+/** The name of the service as `systemctl` and `journalctl` take it. */
+export function formatUnit({ service }: Packaging): string {
+  return service.replace(/\.service$/, '');
+}
+
+export function formatReloadCommand(pkg: Packaging): string {
+  return `sudo systemctl ${pkg.hasSnapd ? 'reload' : 'restart --no-block'} ${formatUnit(pkg)}`;
+}
+
+/** Shows which daemon is running, and whether the product is also installed from apt. */
+export function formatFindOtherCommand(pkg: Packaging): string {
+  return `ps -C ${pkg.process} -o pid,lstart,args; dpkg -l ${pkg.package}`;
+}
 
 /** Ends a daemon that does not react to a reload. systemd restarts it, and instances keep running. */
-export const KILL_LXD_COMMAND = 'sudo kill -9 $(sudo cat /var/snap/lxd/common/lxd.pid)';
+export function formatKillCommand(pkg: Packaging): string {
+  return pkg.hasSnapd
+    ? 'sudo kill -9 $(sudo cat /var/snap/lxd/common/lxd.pid)'
+    : `${formatReloadCommand(pkg)} && sudo systemctl kill --kill-who=main -s KILL ${formatUnit(pkg)}`;
+}
 
-/** Keeps LXD from starting again. It is enough for a daemon that is ready, or for a stopped one without instances. */
-export const FENCE_LXD_COMMAND = 'sudo snap stop --disable lxd';
+/** Stops a package's daemon in any state. A plain stop of the socket would shut down the instances. */
+function formatPackageStop({ socket, userSocket, service }: Packaging): string {
+  const stopSockets = `systemctl stop --job-mode=ignore-requirements ${listUnits(socket, userSocket)}`;
+  return `u=${service}; ${stopSockets} && systemctl stop --no-block $u; systemctl kill --kill-who=main -s KILL $u; systemctl stop $u`;
+}
 
-/** The daemon is frozen at once, and killed once systemd is stopping it. After an earlier kill it would be restarted. */
-const KILL_AND_FENCE_LXD_COMMAND =
-  "sudo sh -c 'p=$(cat /var/snap/lxd/common/lxd.pid); kill -STOP $p; (sleep 15; kill -9 $p) & snap stop --disable lxd'";
+/** Stops a daemon that is not ready. With `crashed` in the state file, the snap's stop script spares the instances and LXCFS. */
+export function formatStopCommand(pkg: Packaging): string {
+  return pkg.hasSnapd
+    ? `sudo systemctl stop ${pkg.socket} && echo crashed | sudo tee ${pkg.commonDir}/state && sudo systemctl stop ${pkg.service}`
+    : `sudo sh -c '${formatPackageStop(pkg)}'`;
+}
 
-export function formatFenceCommand({ kills, reboots }: Fence): string {
-  return `${kills ? KILL_AND_FENCE_LXD_COMMAND : FENCE_LXD_COMMAND}${reboots ? ' && sudo systemctl reboot' : ''}`;
+/** Keeps the daemon from starting again. It is enough for one that is ready, or for a stopped one without instances. */
+export function formatDisableCommand({ hasSnapd, shutdownUnit, socket, userSocket, service }: Packaging): string {
+  if (hasSnapd) return 'sudo snap stop --disable lxd';
+  // The shutdown unit needs the daemon to shut down the instances, so it goes first.
+  return `sudo systemctl disable --now ${shutdownUnit} && sudo systemctl disable --now ${listUnits(socket, userSocket, service)}`;
+}
+
+/** The snap's daemon is frozen at once, and killed once systemd is stopping it. After an earlier kill it would be restarted. */
+function formatKillAndDisableCommand(pkg: Packaging): string {
+  return pkg.hasSnapd
+    ? "sudo sh -c 'p=$(cat /var/snap/lxd/common/lxd.pid); kill -STOP $p; (sleep 15; kill -9 $p) & snap stop --disable lxd'"
+    : `sudo sh -c '${formatPackageStop(pkg)}; systemctl disable --now ${listUnits(pkg.shutdownUnit, pkg.socket, pkg.userSocket)}'`;
+}
+
+export function formatFenceCommand({ kills, reboots }: Fence, pkg: Packaging): string {
+  return `${(kills ? formatKillAndDisableCommand : formatDisableCommand)(pkg)}${reboots ? ' && sudo systemctl reboot' : ''}`;
+}
+
+/** Without a version, it installs the newest one. */
+export function formatAptCommand(version: string | null, pkg: Packaging): string {
+  const names = [pkg.package, `${pkg.product.toLowerCase()}-client`];
+  return `sudo apt-get install -y ${names.map((name) => (version === null ? name : `${name}=${version}`)).join(' ')}`;
+}
+
+export function formatDumpCommand({ admin }: Packaging): string {
+  return `sudo sh -c 'umask 077; ${admin} sql global .dump >/root/cluster.sql'`;
+}
+
+/** Erases the product with its local instances. */
+export function formatPurgeCommand(pkg: Packaging): string {
+  return pkg.hasSnapd
+    ? 'sudo snap remove --purge lxd'
+    : `sudo apt-get purge -y ${pkg.package} && sudo rm -rf --one-file-system ${pkg.dataDir}`;
+}
+
+/** sudo does not have the snaps in its PATH everywhere. */
+export function formatAdmin({ hasSnapd, admin }: Packaging): string {
+  return `sudo ${hasSnapd ? '/snap/bin/' : ''}${admin}`;
+}
+
+export function formatLockPath({ commonDir }: Packaging): string {
+  return `${commonDir}/lockstep/marker`;
 }
 
 /** Returns one sentence for each way of fencing that the members need. */
-export function formatFences(fences: readonly MemberFence[]): string {
+export function formatFences(fences: readonly MemberFence[], pkg: Packaging): string {
   const groups = new Map(fences.map(({ fence }) => [JSON.stringify(fence), fence]));
   const sentences = [...groups].map(([key, fence]) => {
     const names = listTruncated(fences.filter((one) => JSON.stringify(one.fence) === key).map(({ member }) => member));
     if (fence === null) return `Power off ${names} now.`;
-    return `Stop and disable LXD on ${names} now${fence.reboots ? ' and reboot' : ''}, which shuts down the instances there: ${formatFenceCommand(fence)}.`;
+    return `Stop and disable ${pkg.product} on ${names} now${fence.reboots ? ' and reboot' : ''}, which shuts down the instances there: ${formatFenceCommand(fence, pkg)}.`;
   });
   return sentences.join(' ');
 }
@@ -43,22 +114,29 @@ export function formatFences(fences: readonly MemberFence[]): string {
  * which LXD deletes when it first uses the rewritten log. It clears a failed start, which was about the replaced files.
  * The daemon runs outside its unit's cgroup and can outlive the stop, so the command also kills it.
  */
-export function formatRestoreBackupCommand(run: string): string {
+export function formatRestoreBackupCommand(run: string, pkg: Packaging): string {
+  const refuse = `echo "Not restored: ${pkg.product} is running, or the database has changed. Run status again."; exit 1`;
+  const restore = `cd $c/lockstep/${run} && tar -xzf database.tgz && mv -T $d rewritten && mv -T database $d`;
+  if (!pkg.hasSnapd) {
+    const isStopped = `[ "$(systemctl show --value -p MainPID ${pkg.service})" = 0 ]`;
+    return `sudo sh -c 'c=${pkg.commonDir}; d=$c/database; grep -qs "lockout ${run} " $d/patch.global.sql && ${isStopped} || { ${refuse}; }; ${restore}'`;
+  }
   const names = 'c=/var/snap/lxd/common; d=$c/lxd/database; u=snap.lxd.daemon.service; p=$(cat $c/lxd.pid)';
   const isUnused = `unused() { grep -qs "lockout ${run} " $d/patch.global.sql && ! systemctl -q is-active $u; }`;
   const isAlive = 'alive() { grep -qsx lxd /proc/$p/comm; }';
   const check = 'unused && alive && kill -9 $p && sleep 2; unused && ! alive';
-  const refuse = 'echo "Not restored: LXD is running, or the database has changed. Run status again."; exit 1';
-  const restore = `cd $c/lockstep/${run} && tar -xzf database.tgz && mv -T $d rewritten && mv -T database $d`;
   const clearFailure = 'systemctl reset-failed $u 2>/dev/null; echo shutdown >$c/state';
   return `sudo sh -c '${names}; ${isUnused}; ${isAlive}; ${check} || { ${refuse}; }; ${restore} && { ${clearFailure}; }'`;
 }
 
 /** Writes the same statement as the step `defer-healing`, and never replaces another patch file. */
-export const DEFER_HEALING_COMMAND = `printf '%s\\n' '-- lockstep manual' "UPDATE nodes SET heartbeat=datetime('now','+5 minutes') WHERE address NOT LIKE '%:1' AND EXISTS (SELECT 1 FROM config WHERE key='cluster.healing_threshold' AND CAST(value AS INTEGER)>0);" | sudo dd status=none conv=excl of=${LXD_DIRECTORY}/database/patch.global.sql`;
+export function formatDeferHealingCommand(pkg: Packaging): string {
+  return `printf '%s\\n' '-- lockstep manual' "UPDATE nodes SET heartbeat=datetime('now','+5 minutes') WHERE address NOT LIKE '%:1' AND EXISTS (SELECT 1 FROM config WHERE key='cluster.healing_threshold' AND CAST(value AS INTEGER)>0);" | sudo dd status=none conv=excl of=${pkg.dataDir}/database/patch.global.sql`;
+}
 
-export function formatFenceChoice(fence: Fence | null): string {
-  const command = fence === null ? '' : `, or run "${formatFenceCommand(fence)}" there, which shuts down its instances`;
+export function formatFenceChoice(fence: Fence | null, pkg: Packaging): string {
+  const command =
+    fence === null ? '' : `, or run "${formatFenceCommand(fence, pkg)}" there, which shuts down its instances`;
   return `To give it up, power the host off${command}.`;
 }
 
@@ -67,12 +145,12 @@ export function buildRefreshCommand(revision: string | null, isDevmode: boolean)
 }
 
 /** The command that sets the healing threshold. It must be run on an online member. */
-export function buildHealingCommand(thresholdS: number): string {
-  return `lxc config set cluster.healing_threshold ${thresholdS}`;
+export function buildHealingCommand(thresholdS: number, pkg: Packaging): string {
+  return `${pkg.client} config set cluster.healing_threshold ${thresholdS}`;
 }
 
-export function buildSqlCommand(statement: CountUpdateParams): string {
-  return `sudo lxd sql global "${buildUpdateStatement(statement)}"`;
+export function buildSqlCommand(statement: CountUpdateParams, pkg: Packaging): string {
+  return `sudo ${pkg.admin} sql global "${buildUpdateStatement(statement)}"`;
 }
 
 /**

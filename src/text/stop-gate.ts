@@ -3,6 +3,7 @@ import { assertNever } from '../domain/common/assert-never.ts';
 import type { Fate, InstanceFate, StopBlocker, StopCheck, StopNote } from '../domain/message-params/stop-gate.ts';
 import type { InstanceRef, RunningOperation } from '../domain/observation/maintenance-facts.ts';
 import { inflect, listTruncated, plural, quoteOutput } from './grammar.ts';
+import type { Packaging } from '../domain/observation/packaging.ts';
 
 export const MAINTENANCE_READ_ERRORS = {
   operations: (): string => 'the list of operations has an unexpected format',
@@ -21,12 +22,16 @@ const CHECK_SUBJECTS: Readonly<Record<StopCheck, string>> = {
 };
 
 /** Returns one sentence per blocker, but only one for all checks that failed with the same error. */
-export function formatStopBlockers(member: string, blockers: readonly StopBlocker[]): readonly string[] {
+export function formatStopBlockers(
+  member: string,
+  blockers: readonly StopBlocker[],
+  pkg: Packaging,
+): readonly string[] {
   const unknown = blockers.flatMap((blocker) =>
     blocker.kind === 'unknown' && blocker.check !== 'quorum' ? [blocker] : [],
   );
   const sentences = blockers.map((blocker) => {
-    if (blocker.kind !== 'unknown' || blocker.check === 'quorum') return formatStopBlocker(member, blocker);
+    if (blocker.kind !== 'unknown' || blocker.check === 'quorum') return formatStopBlocker(member, blocker, pkg);
     const checks = unknown.filter(({ text }) => text === blocker.text).map(({ check }) => check);
     return formatUnread(checks, member, blocker.text);
   });
@@ -38,7 +43,7 @@ function formatUnread(checks: readonly StopCheck[], source: string, error: strin
   return `The ${subjects} could not be read from ${source}${error === null ? '' : `: ${quoteOutput(error)}`}.`;
 }
 
-export function formatStopBlocker(member: string, blocker: StopBlocker): string {
+export function formatStopBlocker(member: string, blocker: StopBlocker, pkg: Packaging): string {
   switch (blocker.kind) {
     case 'unknown':
       return formatUnread([blocker.check], blocker.check === 'quorum' ? 'any online member' : member, blocker.text);
@@ -49,11 +54,11 @@ export function formatStopBlocker(member: string, blocker: StopBlocker): string 
       return `Without ${member}, ${remaining} of ${voters} database voters would be online, and quorum needs ${needed}.${cause}`;
     }
     case 'only-voter':
-      return `${member} is the only database voter, so the LXD API is down on all members while it is stopped.`;
+      return `${member} is the only database voter, so the ${pkg.product} API is down on all members while it is stopped.`;
     case 'operations':
       return `Stopping ${member} would interrupt ${plural(blocker.operations.length, 'running operation')}: ${listOperations(blocker.operations)}.`;
     case 'ephemeral':
-      return `${listInstances(blocker.instances)} ${inflect(blocker.instances.length, 'is', 'are')} ephemeral, and LXD deletes an ephemeral instance when it stops.`;
+      return `${listInstances(blocker.instances)} ${inflect(blocker.instances.length, 'is', 'are')} ephemeral, and ${pkg.product} deletes an ephemeral instance when it stops.`;
     case 'evacuation-crash':
       return (
         `An evacuation would crash LXD on ${member} (a bug before LXD 6.8), because ${listInstances(blocker.instances)} ` +
@@ -61,11 +66,11 @@ export function formatStopBlocker(member: string, blocker: StopBlocker): string 
         `Set cluster.evacuate=stop on ${inflect(blocker.instances.length, 'that instance', 'those instances')} to avoid it.`
       );
     case 'not-live':
-      return `${listInstances(blocker.instances)} ${inflect(blocker.instances.length, 'has', 'have')} cluster.evacuate=live-migrate, but LXD can move only a virtual machine with migration.stateful=true live, so the evacuation would fail. Set cluster.evacuate to migrate or auto.`;
+      return `${listInstances(blocker.instances)} ${inflect(blocker.instances.length, 'has', 'have')} cluster.evacuate=live-migrate, but ${pkg.product} can move only a virtual machine with migration.stateful=true live, so the evacuation would fail. Set cluster.evacuate to migrate or auto.`;
     case 'left-running':
       return `No evacuation would move or stop ${listInstances(blocker.instances)}, so ${inflect(blocker.instances.length, 'it', 'they')} would go down with ${member}. Move or stop ${inflect(blocker.instances.length, 'it', 'them')} first.`;
     case 'target-unavailable':
-      return `LXD may move instances of ${member} to ${listTruncated(blocker.members)}, where a storage pool or network that they use is unavailable.`;
+      return `${pkg.product} may move instances of ${member} to ${listTruncated(blocker.members)}, where a storage pool or network that they use is unavailable.`;
     case 'inhibitor':
       return `A shutdown of ${member} is blocked by ${listTruncated(blocker.holders.map((holder) => quoteOutput(holder)))} (systemd-inhibit --list).`;
     case 'ceph-unclean':
@@ -81,14 +86,14 @@ export function formatStopBlocker(member: string, blocker: StopBlocker): string 
   }
 }
 
-export function formatStopNote(member: string, note: StopNote): string {
+export function formatStopNote(member: string, note: StopNote, pkg: Packaging): string {
   switch (note.kind) {
     case 'sessions':
       return `${plural(note.operations.length, 'open session')} on ${member} will end: ${listOperations(note.operations)}.`;
     case 'not-covered':
       return note.service === 'ceph'
-        ? 'Ceph was not checked: LXD has a Ceph pool, but no member runs an OSD or a monitor on its host.'
-        : 'OVN was not checked: LXD has an OVN network, but no member runs an OVN database on its host.';
+        ? `Ceph was not checked: ${pkg.product} has a Ceph pool, but no member runs an OSD or a monitor on its host.`
+        : `OVN was not checked: ${pkg.product} has an OVN network, but no member runs an OVN database on its host.`;
     case 'companions-not-held':
       return formatUnheldCompanions(note.snaps);
     case 'noout-set':

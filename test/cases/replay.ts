@@ -23,6 +23,7 @@ import { formatPlannerResult } from '../../src/messages/planner-result.ts';
 import { formatPlan } from '../../src/messages/plans/index.ts';
 import { formatStageTitle } from '../../src/messages/plans/stages.ts';
 import { aCluster } from '../support/cluster.ts';
+import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 const RUN = requireRunId('rcase01');
 const EXPECTED = /^# EXPECTED: (.*)$/m;
@@ -85,22 +86,22 @@ function replayObservation(observation) {
   const diagnosis = diagnose(observation, releaseTable);
   const result = planDefaultRecovery(observation, diagnosis);
   const planned = formatPlannerResult(result);
-  const remediation = remediationData(diagnosis.remediation);
+  const remediation = remediationData(diagnosis.remediation, SNAP_LXD);
   return {
     findings: diagnosis.findings.map((finding) => ({
       kind: finding.kind,
       severity: finding.severity,
       members: finding.members,
-      title: formatFindingTitle(finding),
-      cause: formatFindingCause(finding),
-      next: formatRemediationText(finding),
-      evidence: finding.evidence.map((one) => `${one.member}: ${formatEvidence(one)}`),
+      title: formatFindingTitle(finding, SNAP_LXD),
+      cause: formatFindingCause(finding, SNAP_LXD),
+      next: formatRemediationText(finding, SNAP_LXD),
+      evidence: finding.evidence.map((one) => `${one.member}: ${formatEvidence(one, SNAP_LXD)}`),
     })),
     planned:
       planned.kind === 'plan'
         ? {
             strategy: planned.plan.strategy,
-            steps: planned.plan.stages.map((stage) => formatStageTitle(planned.plan, stage)),
+            steps: planned.plan.stages.map((stage) => formatStageTitle(planned.plan, stage, SNAP_LXD)),
             warnings: formatPlan(planned.plan).warnings,
             remediation,
           }

@@ -13,9 +13,11 @@ import {
 } from '../../src/domain/common/rich-text.ts';
 import { formatRefusalNextStep } from '../../src/messages/actions.ts';
 import { formatRunEventsForCard } from '../../src/messages/runs/run.ts';
+import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 const commandsIn = (parts) => parts.filter(({ kind }) => kind === 'mono').map(({ text }) => text);
-const entry = (overrides) => entryMessage({ run: null, happenedAt: 0, evidence: null, ...overrides }).blocks[0].parts;
+const entry = (overrides) =>
+  entryMessage({ run: null, happenedAt: 0, evidence: null, ...overrides }, SNAP_LXD).blocks[0].parts;
 
 test('a card adds the /lxd prefix to every command, and the JSON output keeps unprefixed commands as they are', () => {
   const problem = {
@@ -30,7 +32,7 @@ test('a card adds the /lxd prefix to every command, and the JSON output keeps un
 test.each(['see-measurement', 'keep-running', 'see-why', 'see-member', 'nothing'])(
   'the remediation %s formats only its command as code',
   (of) => {
-    expect(commandsIn(richTextParts(formatRefusalNextStep({ of }, lxdCommand('explain prod'))))).toEqual([
+    expect(commandsIn(richTextParts(formatRefusalNextStep({ of }, lxdCommand('explain prod'), SNAP_LXD)))).toEqual([
       '/lxd explain prod',
     ]);
   },
@@ -40,10 +42,13 @@ test('text from a member or a user is never formatted as a command', () => {
   const fragments = fc.constantFrom('/lxd ', 'approve r1', 'status prod', ': ', '“', '”', '. ', 'Next: ');
   fc.assert(
     fc.property(fc.string({ unit: fragments }), (text) => {
-      const message = formatRunEventsForCard([
-        { code: 'not-marked', member: 'm1', why: text },
-        { code: 'draft-again', cluster: 'prod' },
-      ]);
+      const message = formatRunEventsForCard(
+        [
+          { code: 'not-marked', member: 'm1', why: text },
+          { code: 'draft-again', cluster: 'prod' },
+        ],
+        SNAP_LXD,
+      );
       expect(commandsIn(richTextParts(message))).toEqual(['/lxd recover prod']);
       expect(commandsIn(entry({ kind: 'note', text }))).toEqual([]);
       const says = [{ code: 'trouble', advises: 'explain prod' }];
@@ -70,12 +75,15 @@ test('a card reports identical step failures on several members once, using the 
     note: { code: 'text', text },
   });
   expect(
-    formatRunEventsForCard([failedStep('m1', 'no room'), failedStep('m2', 'no tar'), failedStep('m3', 'no room')]),
+    formatRunEventsForCard(
+      [failedStep('m1', 'no room'), failedStep('m2', 'no tar'), failedStep('m3', 'no room')],
+      SNAP_LXD,
+    ),
   ).toBe('"Back up" failed on m1 and m3: no room. "Back up" failed on m2: no tar.');
 });
 
 test('a timeline entry that ends with next steps shows their commands on a separate line', () => {
   const says = [{ code: 'nothing-changed' }, { code: 'decide', run: 'r1', canBeDone: false }];
-  const { blocks } = entryMessage({ kind: 'run-paused', happenedAt: 0, evidence: null, text: '', says });
+  const { blocks } = entryMessage({ kind: 'run-paused', happenedAt: 0, evidence: null, text: '', says }, SNAP_LXD);
   expect(commandsIn(blocks.at(-1).parts)).toEqual(['/lxd resume r1 retry', '/lxd abort r1']);
 });

@@ -9,6 +9,7 @@ import type { TimelineEntry } from '../../src/domain/timeline/timeline.ts';
 import { anApproval, anEntry, aRun, T0 } from '../contract/store-fixtures.ts';
 import { textExplanation } from '../support/explanation.ts';
 import { unprefixedCommand } from '../../src/domain/common/rich-text.ts';
+import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 function countOccurrences(message: Message, needle: string): number {
   return JSON.stringify(message.blocks).split(needle).length - 1;
@@ -52,7 +53,10 @@ test('the reason for a rejection is shown once', () => {
 
 test('a long entry from an older Lockstep version is summarized by its first sentences, with the next command shown separately', () => {
   const details = `Writing failed on m1: exit code 7. ${'Nobody knows more about it. '.repeat(6)}`;
-  const rendered = entryMessage(buildEntry(`r1 is paused. ${details}Next: /lxd resume r1 retry`, 'run-paused'));
+  const rendered = entryMessage(
+    buildEntry(`r1 is paused. ${details}Next: /lxd resume r1 retry`, 'run-paused'),
+    SNAP_LXD,
+  );
   expect(rendered.summary).toBe(
     'r1 is paused. Writing failed on m1: exit code 7. Nobody knows more about it. Nobody knows more about it. Nobody knows more about it.',
   );
@@ -64,7 +68,10 @@ test('a long entry from an older Lockstep version is summarized by its first sen
 });
 
 test('a short entry is used as its own summary', () => {
-  expect(entryMessage(buildEntry('r1 succeeded.'))).toMatchObject({ summary: 'r1 succeeded.', tone: 'neutral' });
+  expect(entryMessage(buildEntry('r1 succeeded.'), SNAP_LXD)).toMatchObject({
+    summary: 'r1 succeeded.',
+    tone: 'neutral',
+  });
 });
 
 test('the heading and the first reason of a refusal appear once', () => {
@@ -73,7 +80,9 @@ test('the heading and the first reason of a refusal appear once', () => {
     reasons: [{ code: 'disk-low', text: 'm2 is low on disk space' }],
     next: unprefixedCommand('help'),
   };
-  const sent = JSON.stringify(renderPayload({ message: refusalMessage('Cannot recover prod', refusal), data: null }));
+  const sent = JSON.stringify(
+    renderPayload({ message: refusalMessage('Cannot recover prod', refusal, SNAP_LXD), data: null }),
+  );
   expect(sent.match(/Cannot recover prod|m2 is low on disk space|\/lxd help/g)).toEqual([
     'Cannot recover prod',
     'm2 is low on disk space',

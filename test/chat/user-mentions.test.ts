@@ -5,6 +5,7 @@ import { renderPayload } from '../../src/adapters/discord/render.ts';
 import { refusalMessage } from '../../src/chat/views/answers.ts';
 import { message, people, text } from '../../src/chat/build.ts';
 import { requireClusterName } from '../../src/domain/common/ids.ts';
+import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 const PRINCIPALS = [
   'slack:U0123ABC',
@@ -50,14 +51,18 @@ test('a long list shows the first names and counts the rest', () => {
 });
 
 test('a refusal mentions the authorized users in its body, but not in the notification text', () => {
-  const refused = refusalMessage('Cannot approve', {
-    cluster: requireClusterName('prod'),
-    reasons: [
-      { code: 'own-approval', text: 'Another approver must approve.' },
-      { code: 'not-allowed', text: 'You are not an approver.', named: ['slack:U0123ABC'] },
-    ],
-    next: 'Ask one of them to approve.',
-  });
+  const refused = refusalMessage(
+    'Cannot approve',
+    {
+      cluster: requireClusterName('prod'),
+      reasons: [
+        { code: 'own-approval', text: 'Another approver must approve.' },
+        { code: 'not-allowed', text: 'You are not an approver.', named: ['slack:U0123ABC'] },
+      ],
+      next: 'Ask one of them to approve.',
+    },
+    SNAP_LXD,
+  );
   const { text: summary, blocks } = renderMessage(refused);
   expect(summary).not.toContain('U0123ABC');
   expect(JSON.stringify(blocks)).toContain('Next: Ask <@U0123ABC>.');

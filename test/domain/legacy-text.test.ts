@@ -10,6 +10,7 @@ import {
 import { formatTimelineEntry, formatRunEvents } from '../../src/messages/runs/run.ts';
 import { anEntry } from '../contract/store-fixtures.ts';
 import type { TimelineEntry } from '../../src/domain/timeline/timeline.ts';
+import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 const PAUSED = '"Write the guarded patch" on m1 is unknown (3-write-patch): no connection.';
 const NEXT_STEP = '/lxd resume ra527iz retry, /lxd resume ra527iz done, or /lxd abort ra527iz';
@@ -39,7 +40,7 @@ describe('a legacy run explanation', () => {
       { code: 'text', text: PAUSED },
       { code: 'way-text', text: NEXT_STEP },
     ]);
-    expect(formatRunEvents(events)).toBe(`${PAUSED} Next: ${NEXT_STEP}`);
+    expect(formatRunEvents(events, SNAP_LXD)).toBe(`${PAUSED} Next: ${NEXT_STEP}`);
   });
 
   test("is treated as the approver's reason for a rejected run, whatever it contains", () => {
@@ -50,11 +51,16 @@ describe('a legacy run explanation', () => {
 
 describe('a legacy timeline entry', () => {
   test('has its next step split off for a run entry, but not for a note', () => {
-    expect(formatTimelineEntry(buildEntry('run-paused', `It is paused. ${PAUSED} Next: ${NEXT_STEP}`))).toEqual({
+    expect(
+      formatTimelineEntry(buildEntry('run-paused', `It is paused. ${PAUSED} Next: ${NEXT_STEP}`), SNAP_LXD),
+    ).toEqual({
       sentences: `It is paused. ${PAUSED}`,
       next: NEXT_STEP,
     });
-    expect(formatTimelineEntry(buildEntry('note', 'Next: lunch'))).toEqual({ sentences: 'Next: lunch', next: null });
+    expect(formatTimelineEntry(buildEntry('note', 'Next: lunch'), SNAP_LXD)).toEqual({
+      sentences: 'Next: lunch',
+      next: null,
+    });
   });
 });
 

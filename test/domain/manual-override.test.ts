@@ -6,6 +6,7 @@ import { createRun } from '../../src/domain/run/new-run.ts';
 import type { Run, StepState } from '../../src/domain/run/run.ts';
 import { downgradedAll, planAndFormat, requirePlan, RUN } from '../support/planning.ts';
 import { formatRunEvents } from '../../src/messages/runs/run.ts';
+import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 const PLAN = requirePlan(planAndFormat(downgradedAll(), { strategy: 'stop-patch-start', run: RUN }));
 
@@ -39,6 +40,6 @@ test('lists steps that were marked as done, except those that verification check
   expect(listManualOverrides(STEP_TYPES, pausedRun('-await-ready', 'done', 'bob'))).toEqual([]);
   expect(listManualOverrides(STEP_TYPES, pausedRun('-write-patch', 'done'))).toEqual([]);
   const [markedDone, ...others] = listManualOverrides(STEP_TYPES, pausedRun('-write-patch', 'done', 'bob'));
-  expect(formatRunEvents([markedDone!])).toMatch(/by bob, not verified.*: \d-write-patch on m1, .+ on m3\.$/);
+  expect(formatRunEvents([markedDone!], SNAP_LXD)).toMatch(/by bob, not verified.*: \d-write-patch on m1, .+ on m3\.$/);
   expect(others).toEqual([]);
 });

@@ -10,6 +10,7 @@ import type { MemberSpec } from '../support/observation-spec.ts';
 import { logLine, NOW, UNREACHABLE } from '../support/observation.ts';
 import { downgradedAll, planAndFormat, requirePlan } from '../support/planning.ts';
 import { RELEASES } from '../support/releases.ts';
+import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 /**
  * Returns the messages that describe how `now` differs from a cluster in which all members crash-loop after a
@@ -18,7 +19,7 @@ import { RELEASES } from '../support/releases.ts';
 function formatChanges(now: ClusterObservation): readonly string[] {
   const getFacts = (observation: ClusterObservation) => collectPlanFacts(observation, diagnose(observation, RELEASES));
   return listChangedFacts(getFacts(downgradedAll()), getFacts(now)).map((fact) =>
-    formatPlanChange({ of: 'other-fact', ...fact }),
+    formatPlanChange({ of: 'other-fact', ...fact }, SNAP_LXD),
   );
 }
 

@@ -14,6 +14,7 @@ import type { ObservationSpec } from '../support/observation-spec.ts';
 import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../support/observation.ts';
 import { downgradedAll, planAndFormat, requirePlan, stoppedAll } from '../support/planning.ts';
 import { RELEASES } from '../support/releases.ts';
+import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 const ONLINE = ['m1', 'm2', 'm3'].map((name) => ({ name, url: null, status: 'Online', message: '' }));
 const INSTANCES = { instances: { running: [7, 8].map((pid) => ({ pid, name: `c${pid}` })) } };
@@ -49,7 +50,7 @@ function verificationGolden(second: ClusterObservation, before: ClusterObservati
   }
   return {
     decisions: unmet.map((one) => JSON.stringify(one)),
-    messages: unmet.map((one) => [one.code, formatVerificationFailure(one)]),
+    messages: unmet.map((one) => [one.code, formatVerificationFailure(one, SNAP_LXD)]),
   };
 }
 

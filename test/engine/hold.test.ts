@@ -4,6 +4,7 @@ import { formatRunHeadline } from '../../src/messages/cards/run.ts';
 import { formatRunExplanation } from '../../src/messages/runs/run.ts';
 import { createEngineFixture, type EngineFixture } from '../support/engine-fixture.ts';
 import { RUN } from '../support/planning.ts';
+import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 function createHoldFixture(daemon: 'serving' | 'crash-looping' = 'serving'): Promise<EngineFixture> {
   return createEngineFixture({
@@ -50,7 +51,7 @@ test('is not started if a hold has changed since the approval, and suggests the 
   await runner.start(RUN);
   expect((await run()).state).toBe('stale');
   expect(world.sent).toEqual([]);
-  expect(formatRunExplanation(await run())).toContain('/lxd hold prod');
+  expect(formatRunExplanation(await run(), SNAP_LXD)).toContain('/lxd hold prod');
 });
 
 test('fails verification if another member loses its hold during the run', async () => {
@@ -60,7 +61,7 @@ test('fails verification if another member loses its hold during the run', async
   };
   await runner.start(RUN);
   expect((await run()).state).toBe('paused');
-  expect(formatRunExplanation(await run())).toContain('not held indefinitely on m2');
+  expect(formatRunExplanation(await run(), SNAP_LXD)).toContain('not held indefinitely on m2');
 });
 
 test.for(['after-intent', 'after-exec', 'before-verify', 'before-end'] as const)(

@@ -6,6 +6,7 @@ import { createLeaseClient, type LeaseClient } from '../../src/engine/lease/clie
 import type { ExecOutcome } from '../../src/ports/transport.ts';
 import { aCluster } from '../support/cluster.ts';
 import { createFakeTime } from '../support/fake-clock.ts';
+import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 const cluster = aCluster();
 const members = cluster.members.map(({ name }) => name);
@@ -60,7 +61,7 @@ test('refuses and names the owner if one member is locked by another installatio
   const { markers, asked } = createClientWithResponses({ m1: [acquired], m2: [foreignLock], m3: [LOST] });
   const answer = await markers.acquire(claim);
   expect(answer).toMatchObject({ kind: 'refused' });
-  expect(answer.kind === 'refused' && formatRunEvents(answer.reasons)).toContain(
+  expect(answer.kind === 'refused' && formatRunEvents(answer.reasons, SNAP_LXD)).toContain(
     'aaaa0000aaaa0000 for its run r999999',
   );
   // A lost response is retried, up to three attempts. That is safe because the command recognizes its own lock file.
@@ -104,7 +105,7 @@ test('names the members that reject the lock request and the fix, and does not a
       { code: 'lock-rejected', members: ['m2'], rejection: { reason: 'unknown-command', cluster: 'prod' } },
     ],
   });
-  expect(formatRunEvents(answer.reasons)).toMatch(
+  expect(formatRunEvents(answer.reasons, SNAP_LXD)).toMatch(
     /"allow GROUP" to \/etc\/lockstep\/member\.conf.*"lockstep member-setup prod \| ssh ADMIN@HOST sudo sh"/,
   );
   expect(asked).toHaveLength(3);

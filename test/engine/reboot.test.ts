@@ -11,6 +11,7 @@ import { createEngineFixture } from '../support/engine-fixture.ts';
 import { NEVER } from '../support/killable-port.ts';
 import { THREE_VOTERS } from '../support/maintenance.ts';
 import { RUN } from '../support/planning.ts';
+import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 const MINUTE_MS = 60_000;
 const RETRY = { run: RUN, verdict: 'retry', step: null, member: null, by: 'alice' } as const;
@@ -120,7 +121,7 @@ test('pauses if a host does not return, and a retry only waits again', async () 
   faults.neverReturns = 'm2';
   const runner = start();
   await runner.start(RUN);
-  expect(formatRunExplanation(await run())).toContain('after 20 min, the SSH connection failed');
+  expect(formatRunExplanation(await run(), SNAP_LXD)).toContain('after 20 min, the SSH connection failed');
   expect(await card()).toMatch(/"m1".*"rebooted".*"m2".*"paused while rebooting".*"m3".*"not started"/);
   await runner.resume(RETRY);
   await runner.idle();
@@ -174,7 +175,7 @@ test('an abort ends the wait for a host at once, and says what is left', async (
   await runner.start(RUN);
   const aborted = await run();
   expect(aborted).toMatchObject({ state: 'aborted', endedAt: requestedAt + MINUTE_MS });
-  expect(formatRunExplanation(aborted)).toContain(
+  expect(formatRunExplanation(aborted, SNAP_LXD)).toContain(
     "m2 has not come back from its reboot. Check the host's console. m2 is still evacuated. Return its instances with /lxd restore prod m2.",
   );
 });

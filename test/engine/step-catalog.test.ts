@@ -15,6 +15,7 @@ import {
   stoppedAll,
 } from '../support/planning.ts';
 import { aSnap } from '../support/member-facts.ts';
+import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 const unheld = aSnap({ version: '5.21.2-2f4ba6b', revision: '30131', tracking: '5.21/stable', held: false });
 const instances = { running: [{ pid: 7, name: 'c7' }] };
@@ -86,7 +87,7 @@ describe('the failure reason of a step', () => {
     // These are rejections of the call itself, which have their own messages.
     for (const reason of ['bad-argument', 'outdated', 'unknown-command']) reasons.delete(reason);
     expect(reasons.size).toBeGreaterThan(30);
-    expect([...reasons].filter((reason) => explainStepReason(reason) === null)).toEqual([]);
+    expect([...reasons].filter((reason) => explainStepReason(reason, SNAP_LXD) === null)).toEqual([]);
   });
 
   test("includes the script's reason code next to the message", () => {
@@ -98,7 +99,7 @@ describe('the failure reason of a step', () => {
       kind: 'failed',
       note: { code: 'answer', status: 'failed', values: { reason: 'notes' } },
     });
-    expect(formatStepNote(note)).toBe(
+    expect(formatStepNote(note, SNAP_LXD)).toBe(
       "the records of this run could not be written; the member's disk may be full or read-only (script output: reason=notes)",
     );
   });

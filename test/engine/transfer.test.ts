@@ -13,6 +13,7 @@ import { NEVER } from '../support/killable-port.ts';
 import { buildRaft } from '../support/maintenance.ts';
 import { NOW } from '../support/observation.ts';
 import { RUN } from '../support/planning.ts';
+import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 const CHUNK = Buffer.alloc(TRANSFER_CHUNK_BYTES, 'SECRET\n');
 const CHUNKS = 3;
@@ -111,7 +112,7 @@ test('says how to fix a source that does not allow the step group', async () => 
   hooks.intercept = (call) =>
     call === 'read-chunk@m1 0' ? rejected('read-chunk', 'reason=not-allowed group=disaster') : undefined;
   await createRunner().start(RUN);
-  expect(formatRunEvents((await run()).explanation)).toMatch(/on m1: .*"allow disaster"/);
+  expect(formatRunEvents((await run()).explanation, SNAP_LXD)).toMatch(/on m1: .*"allow disaster"/);
 });
 
 test('starts the file again after a crash between two chunks', async () => {
@@ -156,7 +157,7 @@ test('stops at the next chunk on an abort, and names a member on which the file 
   expect(aborted.state).toBe('aborted');
   expect(listWrittenChunks()).toBe('0');
   expect(listCleanups()).toEqual(CLEANUPS);
-  expect(formatRunEvents(aborted.explanation)).toContain('may remain on m3.');
+  expect(formatRunEvents(aborted.explanation, SNAP_LXD)).toContain('may remain on m3.');
 });
 
 test('reports the progress of a slow transfer once a minute', async () => {

@@ -15,6 +15,7 @@ import {
 import type { ObservationSpec } from '../support/observation-spec.ts';
 import { NOW, threeMemberSpecs, UNREACHABLE } from '../support/observation.ts';
 import { toSample, type CardSample } from './card-sample.ts';
+import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 const M1 = requireMemberName('m1');
 const CEPH = { osds: [0, 3], monitors: ['m1'], hasNoout: false, placementGroups: 65, cleanPlacementGroups: 65 };
@@ -65,6 +66,6 @@ function sample(name: string, maintenance: MaintenanceObservation, spec?: Observ
       views: ['okToStopMessage'],
       place: 'channel',
     },
-    okToStopMessage({ cluster: 'prod', scope: 'host', canPlan: true, ...view }),
+    okToStopMessage({ cluster: 'prod', scope: 'host', canPlan: true, ...view }, SNAP_LXD),
   );
 }

@@ -7,6 +7,7 @@ import { UNREACHABLE } from '../support/observation.ts';
 import { deadMemberAhead, downgradedAll } from '../support/planning.ts';
 import { hasData, pickSample, toSample, type CardSample } from './card-sample.ts';
 import { createStage, type ChatPlatform, type Stage } from './stage.ts';
+import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 const PLANS = 'Planning';
 const RUNS = 'Running';
@@ -176,11 +177,11 @@ async function entrySamples(stage: Stage, sequence: number): Promise<readonly Ca
   return [
     toSample(
       { ...base, id: 'milestone', title: 'A milestone in the thread', views: ['milestoneMessage'] },
-      milestoneMessage(entry),
+      milestoneMessage(entry, SNAP_LXD),
     ),
     toSample(
       { ...base, id: 'entry', title: 'The same milestone without a card', views: ['entryMessage'] },
-      entryMessage(entry),
+      entryMessage(entry, SNAP_LXD),
     ),
   ];
 }

@@ -169,6 +169,12 @@ const READERS: [string, string, Record<string, unknown>, string][] = [
     'running',
   ],
   [
+    'steps/reload.sh',
+    'require_leader && echo leads',
+    { '1.0': sync(SERVER), sql: sql(['state:0']), '%6D%31': sync({ roles: ['database', 'database-leader'] }) },
+    'leads',
+  ],
+  [
     'lib/member-state.sh',
     'read_state_operations && echo "$state_operations"',
     { operations: OPERATIONS },

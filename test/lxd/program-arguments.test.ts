@@ -59,6 +59,7 @@ const ARGUMENTS: Record<string, readonly [string, RegExp]> = {
   fingerprint: ['a'.repeat(64), HASH],
   origin: ['current', /^(?:generated|supplied|current)$/],
   previous: ['none', /^(?:none|[0-9a-f]{64})$/],
+  leader: YES,
   'per-project': YES,
   preempts: ['other:r456def', OWNERS],
   renew: YES,

@@ -5,6 +5,7 @@ import { requireMemberName } from '../../src/domain/common/ids.ts';
 import { buildNextCommand } from '../../src/domain/finding/remediation.ts';
 import { summarizeFindings } from '../../src/engine/completion/remaining-findings.ts';
 import { formatRunEvents } from '../../src/messages/runs/run.ts';
+import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 test('the most severe findings are listed and the rest are counted', () => {
   const buildFinding = (name: string, severity: Severity) =>
@@ -13,8 +14,8 @@ test('the most severe findings are listed and the rest are counted', () => {
       { severity, evidence: [], command: buildNextCommand('status') },
     );
   const critical = ['m1', 'm2', 'm3', 'm4', 'm5'].map((name) => buildFinding(name, 'critical'));
-  expect(formatRunEvents([summarizeFindings([...critical, buildFinding('m6', 'info')])])).toMatch(
+  expect(formatRunEvents([summarizeFindings([...critical, buildFinding('m6', 'info')], SNAP_LXD)], SNAP_LXD)).toMatch(
     /: [^;]* m1 \(critical\); [^;]* m2 \(critical\); [^;]* m3 \(critical\); and 2 more\.$/,
   );
-  expect(formatRunEvents([summarizeFindings([buildFinding('m6', 'info')])])).toContain('no problems');
+  expect(formatRunEvents([summarizeFindings([buildFinding('m6', 'info')])], SNAP_LXD)).toContain('no problems');
 });

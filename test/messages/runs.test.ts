@@ -3,19 +3,20 @@ import { expect, test } from 'vitest';
 import { requireRunId } from '../../src/domain/common/ids.ts';
 import type { RunEvent } from '../../src/domain/message-params/event-payloads.ts';
 import { formatRunEvents, formatRunEventsForCard } from '../../src/messages/runs/run.ts';
+import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 const run = requireRunId('r4k2x9a');
 
 test('the next step ends the full message and is left out of the card text', () => {
   const says: readonly RunEvent[] = [{ code: 'nothing-changed' }, { code: 'decide', run, canBeDone: null }];
   const next = `/lxd resume ${run} retry, or /lxd abort ${run}`;
-  expect(formatRunEvents(says)).toBe(`Nothing was changed. Next: ${next}`);
-  expect(formatRunEventsForCard(says)).toBe('Nothing was changed.');
+  expect(formatRunEvents(says, SNAP_LXD)).toBe(`Nothing was changed. Next: ${next}`);
+  expect(formatRunEventsForCard(says, SNAP_LXD)).toBe('Nothing was changed.');
 });
 
 test('a user\'s reason that starts with "Next:" is left unchanged', () => {
   const text = 'Next: the backup';
-  expect(formatRunEventsForCard([{ code: 'reason', text }])).toBe(text);
+  expect(formatRunEventsForCard([{ code: 'reason', text }], SNAP_LXD)).toBe(text);
 });
 
 test('missing fields of a lock file are shown as question marks', () => {
@@ -27,11 +28,13 @@ test('missing fields of a lock file are shown as question marks', () => {
     by: null,
     until: null,
   } as const;
-  expect(formatRunEvents([says])).toMatch(/installation \? for its run \? \(requested by \?\) until an unknown time/);
+  expect(formatRunEvents([says], SNAP_LXD)).toMatch(
+    /installation \? for its run \? \(requested by \?\) until an unknown time/,
+  );
 });
 
 test('an event code from a newer Lockstep version is shown as is, and the other events are formatted', () => {
-  expect(formatRunEvents([{ code: 'of-tomorrow' } as never, { code: 'nothing-changed' }])).toBe(
+  expect(formatRunEvents([{ code: 'of-tomorrow' } as never, { code: 'nothing-changed' }], SNAP_LXD)).toBe(
     '(of-tomorrow) Nothing was changed.',
   );
 });

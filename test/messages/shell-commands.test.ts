@@ -14,8 +14,9 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { DEFER_HEALING_COMMAND, formatRestoreBackupCommand } from '../../src/text/shell-commands.ts';
+import { formatDeferHealingCommand, formatRestoreBackupCommand } from '../../src/text/shell-commands.ts';
 import { evaluateShell } from '../support/probe.ts';
+import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 const RUN = 'r4k2x9a';
 let root: string;
@@ -48,7 +49,7 @@ beforeEach(() => {
 afterEach(() => rmSync(root, { recursive: true }));
 
 describe('the command that undoes a quorum recovery', () => {
-  const command = formatRestoreBackupCommand(RUN);
+  const command = formatRestoreBackupCommand(RUN, SNAP_LXD);
   const backup = `lockstep/${RUN}/database.tgz`;
 
   beforeEach(() => {
@@ -108,14 +109,14 @@ describe('the command that undoes a quorum recovery', () => {
 
 describe('the command that defers healing', () => {
   test('writes the statement of the step', async () => {
-    expect((await paste(DEFER_HEALING_COMMAND)).status).toBe(0);
+    expect((await paste(formatDeferHealingCommand(SNAP_LXD))).status).toBe(0);
     const statement = evaluateShell('defer-healing', "print_healing_deferral ''");
     expect(read('lxd/database/patch.global.sql')).toBe(`-- lockstep manual\n${statement}`);
   });
 
   test('does not replace a lockout', async () => {
     writeLockout(RUN, 'source');
-    expect((await paste(DEFER_HEALING_COMMAND)).status).not.toBe(0);
+    expect((await paste(formatDeferHealingCommand(SNAP_LXD))).status).not.toBe(0);
     expect(read('lxd/database/patch.global.sql')).toContain(`lockout ${RUN}`);
   });
 });

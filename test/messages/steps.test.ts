@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import type { StepNote } from '../../src/domain/message-params/run-details.ts';
 import { formatStepNote } from '../../src/messages/runs/step.ts';
+import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 const NOTES: readonly StepNote[] = [
   { code: 'answer', status: 'done', values: { bytes: '10', consistent: 'yes' } },
@@ -24,10 +25,10 @@ const NOTES: readonly StepNote[] = [
 ];
 
 test('formats each step note as one line', async () => {
-  const lines = NOTES.map((note) => `${note.code}: ${formatStepNote(note)}\n`);
+  const lines = NOTES.map((note) => `${note.code}: ${formatStepNote(note, SNAP_LXD)}\n`);
   await expect(lines.join('')).toMatchFileSnapshot('wording/steps.txt');
 });
 
 test('a code from a newer Lockstep version is shown as is', () => {
-  expect(formatStepNote({ code: 'of-tomorrow', much: 1 } as never)).toBe('(of-tomorrow)');
+  expect(formatStepNote({ code: 'of-tomorrow', much: 1 } as never, SNAP_LXD)).toBe('(of-tomorrow)');
 });

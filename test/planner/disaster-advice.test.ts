@@ -13,6 +13,7 @@ import { buildRaft, buildRecovered, LONG_SILENT, SILENT, withDeclared } from '..
 import { buildObservation, logLine, NOW, threeMemberSpecs } from '../support/observation.ts';
 import { RELEASES } from '../support/releases.ts';
 import type { Triage } from '../../src/domain/diagnosis/types.ts';
+import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 const DAY_MS = 86_400_000;
 const NO_LEADER = { part: 'global', reason: 'failed', text: 'no available dqlite leader server found' } as const;
@@ -39,7 +40,7 @@ describe('an operation that gives members up', () => {
     '"%s" is named with its condition, after the advice to bring the hosts back',
     ([command, subject, observation]) => {
       const triage = diagnose(observation, RELEASES);
-      const [first] = remediationData(triage.remediation);
+      const [first] = remediationData(triage.remediation, SNAP_LXD);
       expect(listNamed(triage)).toEqual([`last-resort: ${command}`]);
       expect(first).toMatchObject({ action: 'reach-host', lockstep: null });
       expect(first.instructions).toMatch(new RegExp(`.+\\. Only if ${subject} gone for good: ${command}$`));
@@ -128,7 +129,7 @@ describe('a repair', () => {
     ['renew-certificate prod', buildExpiring(-1, 900)],
     ['renew-certificate prod m3', buildExpiring(900, 900, { clusterCertificate: 'f'.repeat(64) })],
   ] as const)('is offered as "%s", in place of the manual procedure (%#)', ([command, observation]) => {
-    const [first] = remediationData(diagnose(observation, RELEASES).remediation);
+    const [first] = remediationData(diagnose(observation, RELEASES).remediation, SNAP_LXD);
     expect(first.lockstep).toBe(command);
     expect(first.instructions).toMatch(new RegExp(`^[^:]+: ${command}$`));
   });
@@ -141,7 +142,7 @@ describe('a repair', () => {
     const observation = buildDamaged('m2');
     const cluster = { ...aCluster(), ssh: { ...aCluster().ssh, access: 'read-only' } } as const;
     const snapshot = { observation, diagnosis: diagnose(observation, RELEASES), releases: RELEASES, cluster };
-    const [first] = remediationData(adaptAdvice(snapshot, null).remediation);
+    const [first] = remediationData(adaptAdvice(snapshot, null).remediation, SNAP_LXD);
     expect(first).toMatchObject({ lockstep: null, instructions: expect.stringContaining('global.damaged') });
   });
 });

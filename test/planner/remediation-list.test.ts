@@ -18,6 +18,7 @@ import type { MemberSpec, ObservationSpec } from '../support/observation-spec.ts
 import { buildObservation, NOW, threeMemberSpecs } from '../support/observation.ts';
 import { downgradedAll, downgradedOne, getPlannedRefusalCodes, planAndFormat } from '../support/planning.ts';
 import { RELEASES } from '../support/releases.ts';
+import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 type Faults = Readonly<Record<string, Omit<MemberSpec, 'name'>>>;
 
@@ -37,7 +38,7 @@ function listSteps(observation: ClusterObservation): readonly string[] {
 
 function listFirstCommands(observation: ClusterObservation): readonly string[] {
   const commands = diagnose(observation, RELEASES).remediation[0]?.commands ?? [];
-  return commands.map(({ member, run }) => `${member}$ ${formatShellCommand(run)}`);
+  return commands.map(({ member, run }) => `${member}$ ${formatShellCommand(run, SNAP_LXD)}`);
 }
 
 test('a healthy cluster has no steps', () => {
@@ -84,7 +85,7 @@ describe('a step follows the steps that establish its needs', () => {
   test('no finding and no refusal starts with the reload while a disk is full', () => {
     const planned = planAndFormat(silentAndFull);
     const texts = [
-      ...diagnose(silentAndFull, RELEASES).findings.map(formatRemediationText),
+      ...diagnose(silentAndFull, RELEASES).findings.map((one) => formatRemediationText(one, SNAP_LXD)),
       planned.kind === 'refusal' ? planned.refusal.next : '',
     ];
     for (const text of texts) expect(text).toMatch(/^(?:First free|Free) up disk space/);
@@ -184,7 +185,7 @@ test.each<[string, Faults, readonly (string | null)[]]>([
 });
 
 test('output from a member cannot add to a shell command', () => {
-  expect(formatShellCommand({ of: 'remove-raft-node', address: "a'; reboot #" })).toBe(
+  expect(formatShellCommand({ of: 'remove-raft-node', address: "a'; reboot #" }, SNAP_LXD)).toBe(
     String.raw`echo yes | sudo lxd cluster remove-raft-node 'a'\''; reboot #'`,
   );
 });

@@ -21,6 +21,7 @@ import { planAndFormat } from '../support/planning.ts';
 import { realisticObservationSpec } from '../support/realistic-observation.ts';
 import { RELEASES } from '../support/releases.ts';
 import type { Triage } from '../../src/domain/diagnosis/types.ts';
+import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 const runs = { numRuns: Number(process.env['LOCKSTEP_PROPERTY_RUNS'] ?? propertyRuns(300)) };
 const anySpec = fc.oneof(
@@ -106,7 +107,7 @@ test.each([null, 'upgrade'] as const)(
       const { list = [], ...way } = raw.next.way;
       expect(list.map(summarize)).toEqual(remediation.map(summarize));
       if (first.action === 'recover') expect(way.command?.name).toBe('recover');
-      else expect(formatRemediationText({ way })).toBe(formatRemediationText(first));
+      else expect(formatRemediationText({ way }, SNAP_LXD)).toBe(formatRemediationText(first, SNAP_LXD));
     });
   },
 );
@@ -116,11 +117,11 @@ test('a finding names the command of a step that is not ready only after the ste
     const lines = (steps: readonly RemediationStep[]) =>
       steps
         .flatMap(({ commands }) => commands.filter(({ run }) => run.of !== 'inspect'))
-        .map(({ run }) => formatShellCommand(run));
+        .map(({ run }) => formatShellCommand(run, SNAP_LXD));
     const allowed = lines(remediation.filter(({ isReady }) => isReady));
     const premature = lines(remediation).filter((line) => !allowed.includes(line));
     for (const finding of findings) {
-      const next = formatRemediationText(finding);
+      const next = formatRemediationText(finding, SNAP_LXD);
       const hasReadyStep = remediation.some((step) => step.isReady && step.findings.includes(finding.kind));
       if (!hasReadyStep && premature.some((line) => next.includes(line))) expect(next).toMatch(/^First /);
     }
@@ -130,7 +131,10 @@ test('a finding names the command of a step that is not ready only after the ste
 test('titles and commands are complete', () => {
   forAnySnapshot(({ remediation }) => {
     for (const step of remediation) {
-      const texts = [formatStepTitle(step), ...step.commands.map(({ run }) => formatShellCommand(run))];
+      const texts = [
+        formatStepTitle(step, SNAP_LXD),
+        ...step.commands.map(({ run }) => formatShellCommand(run, SNAP_LXD)),
+      ];
       expect(texts.join(' ')).not.toMatch(/undefined|NaN|null|\bnone\b|\n|=N\b/);
       expect(step.isManual || step.action === 'wait' || step.lockstep !== null || step.commands.length > 0).toBe(true);
     }

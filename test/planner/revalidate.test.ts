@@ -14,6 +14,7 @@ import {
   stoppedAll,
 } from '../support/planning.ts';
 import { RELEASES } from '../support/releases.ts';
+import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 /** Revalidates the plan that was approved for the observation `approved` against the observation `now`. */
 function revalidateAt(approved: ClusterObservation, now: ClusterObservation) {
@@ -32,7 +33,7 @@ function revalidateAt(approved: ClusterObservation, now: ClusterObservation) {
     },
     STEP_TYPES,
   );
-  return result.kind === 'holds' ? result : { ...result, what: formatPlanChange(result.what) };
+  return result.kind === 'holds' ? result : { ...result, what: formatPlanChange(result.what, SNAP_LXD) };
 }
 
 describe('an approved plan stays valid', () => {

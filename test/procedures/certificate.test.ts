@@ -19,6 +19,7 @@ import type { MemberSpec } from '../support/observation-spec.ts';
 import { buildObservation, logLine, NOW, UNREACHABLE } from '../support/observation.ts';
 import { aPlanInput, requirePlan } from '../support/planning.ts';
 import { richTextToString } from '../../src/domain/common/rich-text.ts';
+import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 const validity = (fromDays: number, toDays: number) => ({
   notBefore: NOW + fromDays * DAY_MS,
@@ -210,7 +211,7 @@ test.for<[string, readonly State[], string, string?]>([
 ])('refuses %s', ([, states, reason, member]) => {
   const result = member === undefined ? plan(states) : plan(states, member);
   expect(result).toMatchObject({ kind: 'refusal', reasons: [{ says: { of: reason } }] });
-  expect(formatRefusalReason(result.reasons[0].says)).toMatchSnapshot();
+  expect(formatRefusalReason(result.reasons[0].says, SNAP_LXD)).toMatchSnapshot();
 });
 
 describe('after approval', () => {
@@ -277,7 +278,11 @@ test.for<[string, readonly State[]]>([
 ])('words the card and the result of %s', ([, states]) => {
   const planned = requirePlan(plan(states));
   const values = { fingerprint: NEW.fingerprint, expires: 'Nov~~5~04:40:00~2036~GMT' };
-  const result = CERTIFICATE_MESSAGES.result(planned.operation, [{ note: { code: 'answer', status: 'done', values } }]);
+  const result = CERTIFICATE_MESSAGES.result(
+    planned.operation,
+    [{ note: { code: 'answer', status: 'done', values } }],
+    SNAP_LXD,
+  );
   expect([
     ...summarizePlan(planned).map(([label, text]) => `${label}: ${richTextToString(text)}`),
     result,

@@ -33,6 +33,7 @@ import {
   type RemovalSpec,
 } from '../support/removal.ts';
 import { buildClusterList, buildHealthyHistory } from '../support/verification.ts';
+import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 type Host = Omit<MemberSpec, 'name'>;
 
@@ -88,7 +89,7 @@ function findCalls(result: PlannerResult, kind: string) {
 
 function listReasons(result: { kind: string; reasons?: readonly { says }[] }): readonly string[] {
   return (result.reasons ?? []).map(({ says }) => {
-    expect(formatRefusalReason(says)).not.toContain('undefined');
+    expect(formatRefusalReason(says, SNAP_LXD)).not.toContain('undefined');
     return 'sign' in says ? says.sign.kind : says.of;
   });
 }

@@ -14,22 +14,23 @@ import {
 import type { ObservationSpec } from './observation-spec.ts';
 import { buildObservation } from './observation.ts';
 import { RELEASES } from './releases.ts';
+import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 export function withEvidenceText({ says, ...one }: Evidence) {
-  return { ...one, text: formatEvidence({ says }) };
+  return { ...one, text: formatEvidence({ says }, SNAP_LXD) };
 }
 
 /** Adds the user-facing text (title, cause, evidence and next step) to a finding. */
 export function withFindingText(finding: Finding) {
-  const way = { ...finding.way, act: richTextToString(formatFindingAction(finding)) };
+  const way = { ...finding.way, act: richTextToString(formatFindingAction(finding, SNAP_LXD)) };
   const evidence = finding.evidence.map(withEvidenceText);
   return {
     ...finding,
     evidence,
-    title: formatFindingTitle(finding),
-    cause: formatFindingCause(finding),
+    title: formatFindingTitle(finding, SNAP_LXD),
+    cause: formatFindingCause(finding, SNAP_LXD),
     way,
-    next: formatRemediationText(finding),
+    next: formatRemediationText(finding, SNAP_LXD),
   };
 }
 

@@ -23,6 +23,7 @@ import { formatStepWithCommands } from '../../src/messages/remediation-steps.ts'
 import { planAndFormat } from './planning.ts';
 import { RELEASES } from './releases.ts';
 import type { Triage } from '../../src/domain/diagnosis/types.ts';
+import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 export interface Scenario {
   /** File name of the decision golden. */
@@ -111,7 +112,7 @@ function stepGolden(step: RemediationStep): Golden {
       `${isOptional ? 'optional step' : 'step'} ${action} (${members.join(', ')}) ${when}${lockstep === null ? '' : ` → ${formatNextCommand(lockstep)}`}`,
       ...commands.map(({ member, run }) => `  $ ${member}: ${json(run)}`),
     ],
-    messages: [[`step ${action}`, formatStepWithCommands(step)]],
+    messages: [[`step ${action}`, formatStepWithCommands(step, SNAP_LXD)]],
   };
 }
 
@@ -125,10 +126,10 @@ function findingGolden(finding: Finding): Golden {
       `  ${formatNext(way)}`,
     ],
     messages: [
-      [`finding ${kind}`, `title: ${formatFindingTitle(finding)}`],
-      [`finding ${kind}`, `cause: ${formatFindingCause(finding)}`],
-      [`finding ${kind}`, `next: ${formatRemediationText(finding)}`],
-      ...evidence.map((item): Message => [`evidence ${item.source}`, formatEvidence(item)]),
+      [`finding ${kind}`, `title: ${formatFindingTitle(finding, SNAP_LXD)}`],
+      [`finding ${kind}`, `cause: ${formatFindingCause(finding, SNAP_LXD)}`],
+      [`finding ${kind}`, `next: ${formatRemediationText(finding, SNAP_LXD)}`],
+      ...evidence.map((item): Message => [`evidence ${item.source}`, formatEvidence(item, SNAP_LXD)]),
     ],
   };
 }
@@ -178,7 +179,7 @@ function planGolden(recoveryPlan: Plan, { recommended }: { readonly recommended:
     ],
     messages: [
       ...Object.entries(texts).flatMap(([key, value]) => [value].flat().map((text): Message => [`plan ${key}`, text])),
-      ...stages.map((stage): Message => ['plan stage', formatStageTitle(recoveryPlan, stage)]),
+      ...stages.map((stage): Message => ['plan stage', formatStageTitle(recoveryPlan, stage, SNAP_LXD)]),
     ],
   };
 }
@@ -189,7 +190,7 @@ function checkGolden({ verdict, count, schema, fixedIn, order, reasons }: Versio
       `${verdict} ${json({ count, schema, fixedIn, order })}`,
       ...reasons.map((reason) => `  ${json(reason)}`),
     ],
-    messages: reasons.map((reason) => [`check ${reason.of}`, formatCheckReason(reason)]),
+    messages: reasons.map((reason) => [`check ${reason.of}`, formatCheckReason(reason, SNAP_LXD)]),
   };
 }
 

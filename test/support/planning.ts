@@ -19,6 +19,7 @@ import type { MemberSpec, ObservationSpec } from './observation-spec.ts';
 import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from './observation.ts';
 import { RELEASES } from './releases.ts';
 import { formatExcludedFollowUp } from '../../src/procedures/shared/effect-messages.ts';
+import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 export const RUN = requireRunId('rtest01');
 
@@ -57,7 +58,7 @@ function withPlanText(rawPlan: Plan): FormattedPlan {
     ...rawPlan,
     ...formatPlan(rawPlan),
     ...(givenUp === undefined ? {} : { givenUp: { ...givenUp, followUp: formatExcludedFollowUp(givenUp) } }),
-    stages: rawPlan.stages.map((stage) => ({ ...stage, title: formatStageTitle(rawPlan, stage) })),
+    stages: rawPlan.stages.map((stage) => ({ ...stage, title: formatStageTitle(rawPlan, stage, SNAP_LXD) })),
   };
 }
 

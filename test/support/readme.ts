@@ -23,6 +23,7 @@ import { findMissingCommandEffect } from '../../src/messages/answers/doctor.ts';
 import { REPORT_SCHEMA } from '../../src/report/schema.ts';
 import { SCENARIOS } from '../../src/simulator/scenarios.ts';
 import { schemaRows } from './schema-rows.ts';
+import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 const JSON_OUTPUT_PATH = fileURLToPath(new URL('../../src/domain/json-output.ts', import.meta.url));
 
@@ -99,7 +100,7 @@ function memberRows() {
     return [
       `\`${name}\``,
       formatCodeList(entries.map((one) => one.name)),
-      findMissingCommandEffect(entries[0]?.name ?? '') ?? 'Lockstep cannot work on the member',
+      findMissingCommandEffect(entries[0]?.name ?? '', SNAP_LXD) ?? 'Lockstep cannot work on the member',
     ];
   });
 }

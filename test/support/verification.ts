@@ -13,6 +13,7 @@ import type { MemberSpec, ObservationSpec } from './observation-spec.ts';
 import { NOW, buildObservation } from './observation.ts';
 import { downgradedAll, planAndFormat, requirePlan } from './planning.ts';
 import { RELEASES } from './releases.ts';
+import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 /** Builds the `lxc cluster list` entries of the three members, which are online unless `statuses` overrides them. */
 export function buildClusterList(statuses: Readonly<Record<string, string>> = {}): readonly ClusterListEntry[] {
@@ -79,6 +80,6 @@ function findUnmetConditions({
 export function listUnmetConditions(spec: VerificationSpec): readonly string[] {
   return findUnmetConditions(spec).map(
     (condition) =>
-      `${condition.code} ${condition.member ?? 'all'}${condition.lasting ? ' permanent' : ''}: ${formatVerificationFailure(condition)}`,
+      `${condition.code} ${condition.member ?? 'all'}${condition.lasting ? ' permanent' : ''}: ${formatVerificationFailure(condition, SNAP_LXD)}`,
   );
 }

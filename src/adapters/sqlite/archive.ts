@@ -11,7 +11,6 @@ import type { IncidentId, RunId } from '../../domain/common/ids.ts';
 import { verifyChain, type ChainLink } from '../../domain/timeline/timeline-chain.ts';
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import type { NewTimelineEntry } from '../../domain/timeline/timeline.ts';
-import { formatRunEvents } from '../../messages/runs/run.ts';
 import { createArchiveFile } from './archive-file.ts';
 import type { Connection } from './connection.ts';
 import { type DataFiles, syncPath } from './data-files.ts';
@@ -26,6 +25,7 @@ import {
   markArchived,
   listReferencedSequences,
 } from './timeline.ts';
+import { formatOwnEvents } from '../../messages/runs/run.ts';
 
 export interface ArchiveRequest {
   /** Only data that was recorded and has ended by this time (ms UTC) is archived. */
@@ -232,7 +232,7 @@ function buildArchiveNote(payload: RunEvent<'archived'>, now: number): NewTimeli
     incident: null,
     member: null,
     actor: 'lockstep',
-    text: formatRunEvents([payload]),
+    text: formatOwnEvents([payload]),
     evidence: null,
     says: [payload],
   };

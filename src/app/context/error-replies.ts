@@ -5,9 +5,11 @@ import type { Problem } from '../../domain/common/problem.ts';
 import type { Refusal } from '../../domain/plan/refusal.ts';
 import type { RenderedMessage } from '../../ports/chat.ts';
 import type { CommandContext } from './command-context.ts';
+import { getPackaging } from '../../domain/observation/packaging.ts';
 
 export function renderRefusal(title: string, refusal: Refusal): RenderedMessage {
-  return { message: refusalMessage(title, refusal), data: refusalData(refusal) };
+  const pkg = getPackaging(refusal);
+  return { message: refusalMessage(title, refusal, pkg), data: refusalData(refusal, pkg) };
 }
 
 export function renderProblem(problem: Problem): RenderedMessage {

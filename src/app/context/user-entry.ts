@@ -3,8 +3,8 @@ import type { ClusterName, RunId } from '../../domain/common/ids.ts';
 import { formatPerson } from '../../domain/common/person.ts';
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import type { NewTimelineEntry, TimelineKind } from '../../domain/timeline/timeline.ts';
-import { formatRunEvents } from '../../messages/runs/run.ts';
 import type { CommandContext } from './command-context.ts';
+import { formatOwnEvents } from '../../messages/runs/run.ts';
 
 /** Returns an entry that is attributed to the command's user and timestamped now. */
 export function buildUserEntry(
@@ -21,7 +21,7 @@ export function buildUserEntry(
     incident: null,
     member: null,
     actor: formatPerson(ctx.person),
-    text: formatRunEvents([event]),
+    text: formatOwnEvents([event]),
     evidence: null,
     says: [event],
   };

@@ -47,6 +47,7 @@ import { findRoleRefusal, visibleClusters } from '../context/role-checks.ts';
 import { listCardAddresses } from '../routing/card-addresses.ts';
 import { findCardLink } from '../routing/card-link.ts';
 import { probeAndPostIncidentLog } from './incident-log.ts';
+import { getPackaging } from '../../domain/observation/packaging.ts';
 
 const MAX_LISTED = 50;
 const MAX_TITLE_LENGTH = 200;
@@ -298,13 +299,14 @@ async function replyWithIncident(
 }
 
 /** Derives the incident's title and severity from the most severe finding. */
-export function buildIncidentDetails({ findings }: Diagnosis): IncidentDetails {
+export function buildIncidentDetails(diagnosis: Diagnosis): IncidentDetails {
+  const { findings } = diagnosis;
   const [worst] = findings;
   const severity = worst?.severity === 'critical' ? 'critical' : worst?.severity === 'warning' ? 'major' : 'minor';
   const causes = findings.filter((each) => each.severity === worst?.severity && each.severity !== 'info');
   const because = { findings: causes.map(({ kind }) => kind), since: null };
   return {
-    title: worst === undefined ? formatRecoveryIncidentTitle() : formatFindingTitle(worst),
+    title: worst === undefined ? formatRecoveryIncidentTitle() : formatFindingTitle(worst, getPackaging(diagnosis)),
     severity,
     origin: 'recover',
     because,

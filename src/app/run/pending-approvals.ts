@@ -6,6 +6,7 @@ import { formatRunEvents } from '../../messages/runs/run.ts';
 import { announceEntry } from '../../ports/thread-replies.ts';
 import type { AppDeps } from '../context/deps.ts';
 import { announceLatestEntry } from '../routing/announce.ts';
+import { getPackaging } from '../../domain/observation/packaging.ts';
 
 type Deps = Pick<AppDeps, 'store' | 'clock' | 'outbox'>;
 
@@ -33,7 +34,12 @@ async function remind({ store }: Deps, run: Run, now: number): Promise<boolean> 
   if (requests.some(({ actor }) => actor === REMINDER_ACTOR)) return false;
   const events = [{ code: 'still-waits', run: run.id, leftMs: run.expiresAt - now }] as const;
   const about = { cluster: run.cluster, run: run.id, incident: run.incident, member: null };
-  const content = { actor: REMINDER_ACTOR, text: formatRunEvents(events), evidence: null, says: events };
+  const content = {
+    actor: REMINDER_ACTOR,
+    text: formatRunEvents(events, getPackaging(run.plan)),
+    evidence: null,
+    says: events,
+  };
   const entry = { ...about, ...content, happenedAt: now, kind: 'approval-asked' } as const;
   for (const appended of await store.appendTimeline([entry], now)) {
     await announceEntry({ store }, { kind: 'run', run: run.id }, appended);

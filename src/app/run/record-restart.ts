@@ -3,8 +3,8 @@
  * restart cannot affect the other clusters.
  */
 import type { NewTimelineEntry } from '../../domain/timeline/timeline.ts';
-import { formatRunEvents } from '../../messages/runs/run.ts';
 import type { AppDeps } from '../context/deps.ts';
+import { formatOwnEvents } from '../../messages/runs/run.ts';
 
 export async function recordRestart(
   deps: Pick<AppDeps, 'store' | 'clusters' | 'clock' | 'codeVersion'>,
@@ -26,7 +26,7 @@ export async function recordRestart(
       incident: null,
       member: null,
       actor: 'lockstep',
-      text: formatRunEvents(events),
+      text: formatOwnEvents(events),
       evidence: null,
       says: events,
     });

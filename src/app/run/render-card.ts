@@ -26,6 +26,7 @@ import { loadApprovalValidity } from './approvers.ts';
 import { findRecommendation } from './recommendation.ts';
 import { buildRunActions } from './run-actions.ts';
 import { REMINDER_ACTOR } from './pending-approvals.ts';
+import { loadPackaging } from '../status/run-history.ts';
 
 /** Marks a message as progress information, which the run or incident card will also show. */
 const INTERIM = { interim: true } as const;
@@ -43,19 +44,23 @@ export function createCardRenderer(deps: RenderDeps): CardPresenter {
         case 'incident': {
           const incident = await deps.store.findIncident(subject.incident);
           if (incident === null) return null;
-          const message = incidentMessage(await loadIncidentView(deps, incident));
+          const pkg = await loadPackaging(deps.store, incident.cluster);
+          const message = incidentMessage(await loadIncidentView(deps, incident), pkg);
           const mentioned = incident.state === 'open' ? getIncidentMentions(findCluster(deps, incident.cluster)) : [];
           return { message, data: null, calls: mentioned };
         }
         case 'timeline-entry': {
           const entry = await deps.store.findTimelineEntry(subject.sequence);
           if (entry === null) return null;
+          const pkg = await loadPackaging(deps.store, entry.cluster);
           const hasCard = entry.run !== null || entry.incident !== null;
           const mentioned = await loadEntryMentions(deps, entry);
           // A run's timeline entry is shown as a short milestone, because the run card has the details. Monitoring
           // findings and notes have no other card, so they are rendered in full.
           const message =
-            entry.run === null ? entryMessage(entry, buildUpdateActions(deps, entry)) : milestoneMessage(entry);
+            entry.run === null
+              ? entryMessage(entry, pkg, buildUpdateActions(deps, entry))
+              : milestoneMessage(entry, pkg);
           return { message, data: null, calls: mentioned, ...(hasCard ? INTERIM : {}) };
         }
         default:

@@ -5,6 +5,7 @@ import { formatRunNextSteps, formatRunEvents } from '../../messages/runs/run.ts'
 import { refuse } from '../context/error-replies.ts';
 import { type CommandContext, waitForRun } from '../context/command-context.ts';
 import type { RunControl } from '../context/deps.ts';
+import { getPackaging } from '../../domain/observation/packaging.ts';
 
 export async function resumeRun(
   ctx: CommandContext,
@@ -17,7 +18,7 @@ export async function resumeRun(
   const refusal = run.state === 'paused' ? run.explanation?.find((says) => says.code === 'not-resumed') : undefined;
   if (refusal !== undefined) {
     const code = findApprovalRequest(run) === undefined ? 'not-admitted' : 'approval-required';
-    const reasons = [{ code, text: formatRunEvents(refusal.why) }] as const;
+    const reasons = [{ code, text: formatRunEvents(refusal.why, getPackaging(run.plan)) }] as const;
     return refuse(ctx, formatRefusedActionTitle('resume', run.id), {
       cluster: run.cluster,
       reasons,

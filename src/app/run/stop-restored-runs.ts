@@ -10,6 +10,7 @@ import { STEP_TYPES } from '../../lxd/steps.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { StateChange, Store } from '../../ports/store.ts';
 import { formatRunEvents } from '../../messages/runs/run.ts';
+import { getPackaging } from '../../domain/observation/packaging.ts';
 
 const STATES = ['running', 'paused', 'approved', 'awaiting-approval'] as const;
 
@@ -45,7 +46,7 @@ function buildStateChange(run: Run, restored: RunEvent<'restored'>, now: number)
     ...about,
     happenedAt: now,
     kind: `run-${to}`,
-    text: formatRunEvents(events),
+    text: formatRunEvents(events, getPackaging(run.plan)),
     evidence: null,
     says: events,
   } as const;

@@ -22,10 +22,25 @@ import { ANSWER_CARD } from '../../messages/cards/answers.ts';
 import { formatOutageHeadline, listMemberStates } from '../../messages/cards/headline.ts';
 import { formatPlainFindingTitle } from '../../messages/findings/index.ts';
 import { findActiveRun } from './active-run.ts';
+import { getPackaging } from '../../domain/observation/packaging.ts';
+import { formatRefusalReason } from '../../messages/refusals/index.ts';
+import { buildClusterRefusal } from '../context/role-checks.ts';
+import { lxdCommand } from '../../domain/common/rich-text.ts';
+import { renderRefusal } from '../context/error-replies.ts';
 
 export async function handleCheck(ctx: CommandContext, name: string, to: string): Promise<void> {
   const cluster = requireCluster(ctx.deps, name);
   const inspection = await inspectCluster(ctx, cluster);
+  const pkg = getPackaging(inspection.diagnosis);
+  if (!pkg.hasSnapd) {
+    const reason = {
+      code: 'not-a-snap',
+      text: formatRefusalReason({ of: 'packaging-lacks', trait: 'hasSnapd' }, pkg),
+    } as const;
+    const refusal = buildClusterRefusal(cluster, [reason], lxdCommand(`status ${cluster.name}`));
+    await inspection.answer(renderRefusal(ANSWER_CARD.cannotCheck(cluster.name), refusal));
+    return;
+  }
   const tracking = inspection.observation.members.flatMap(({ facts }) => facts?.snap?.tracking ?? []);
   const channel = parseChannel(to, tracking[0] ?? null);
   const { result, notes } =
@@ -45,7 +60,7 @@ export async function handleCheck(ctx: CommandContext, name: string, to: string)
     reasons: [
       ...(health === 'ok' ? [] : describeState(advice, result)),
       ...notes,
-      ...result.reasons.map(formatCheckReason),
+      ...result.reasons.map((one) => formatCheckReason(one, pkg)),
     ],
   };
   const change = findChangeCommand(cluster.name, to.trim(), result);
@@ -53,17 +68,20 @@ export async function handleCheck(ctx: CommandContext, name: string, to: string)
   const next =
     health === 'ok' && run === null
       ? [nextCommand(change ?? `status ${cluster.name}`)]
-      : [...adviceBlocks(advice, run), ...afterward];
+      : [...adviceBlocks(advice, run, pkg), ...afterward];
   await inspection.answer({ message: checkMessage(data, health, next), data });
 }
 
 /** Says what is wrong with the cluster, as far as the reasons for the verdict do not. */
 function describeState(diagnosis: Diagnosis, { reasons }: VersionCheckResult): readonly string[] {
-  const outage = formatOutageHeadline(listMemberStates(diagnosis));
+  const outage = formatOutageHeadline(listMemberStates(diagnosis), getPackaging(diagnosis));
   const causes = diagnosis.findings
     .slice(0, 1)
     .filter(({ kind }) => !reasons.some((reason) => reason.of === 'to-settle' && reason.finding.kind === kind));
-  const problems = [...(outage === null ? [] : [outage]), ...causes.map(formatPlainFindingTitle)];
+  const problems = [
+    ...(outage === null ? [] : [outage]),
+    ...causes.map((one) => formatPlainFindingTitle(one, getPackaging(diagnosis))),
+  ];
   return problems.length === 0 ? [] : [ANSWER_CARD.clusterState(problems)];
 }
 

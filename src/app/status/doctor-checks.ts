@@ -4,7 +4,7 @@ import { type Diagnosis, runDiagnosisRules } from '../../domain/diagnosis/index.
 import { doctorData, doctorDetailMessage, doctorMessage } from '../../chat/views/doctor.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { MEMBER_COMMANDS } from '../../lxd/member-commands.ts';
-import type { ClusterObservation, MemberObservation } from '../../domain/observation/observation.ts';
+import { isSupported, type ClusterObservation, type MemberObservation } from '../../domain/observation/observation.ts';
 import {
   formatClockSkewHint,
   formatLockedHint,
@@ -22,6 +22,8 @@ import { visibleClusters } from '../context/role-checks.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import type { AppDeps, DoctorCheck } from '../context/deps.ts';
 import { checkAccess } from './doctor-access.ts';
+import { findClusterPackaging, getPackaging } from '../../domain/observation/packaging.ts';
+import { formatUntested } from '../../text/packaging.ts';
 
 /** `doctor` warns if a member's clock is off by this much, because log timestamps become hard to compare. */
 const CLOCK_WARN_MS = 5_000;
@@ -75,11 +77,12 @@ function checkMemberList(
   { findings, rows, members }: Diagnosis,
 ): readonly DoctorCheck[] {
   if (!members.some(({ reachable }) => reachable)) return [];
+  const pkg = findClusterPackaging(observation);
   const check = { id: 'members', target: cluster.name };
   const standalone = findings.flatMap((finding) => (finding.kind === 'not-clustered' ? finding.members : []));
-  if (standalone.length > 0) return [{ ...check, state: 'fail', ...describeStandaloneMembers(standalone) }];
+  if (standalone.length > 0) return [{ ...check, state: 'fail', ...describeStandaloneMembers(standalone, pkg) }];
   const mismatch = findings.find((finding) => finding.kind === 'inventory-mismatch');
-  if (mismatch !== undefined) return [{ ...check, state: 'fail', ...describeMemberMismatch(mismatch) }];
+  if (mismatch !== undefined) return [{ ...check, state: 'fail', ...describeMemberMismatch(mismatch, pkg) }];
   // The nodes table on disk dates from LXD's last stop, so it can lack members that raft already knows.
   const isIncomplete =
     rows?.source === 'disk' && observation.members.some(({ facts }) => (facts?.raft?.length ?? 0) > rows.rows.length);
@@ -89,7 +92,9 @@ function checkMemberList(
 
 function lxdCheck(member: MemberObservation, target: string): DoctorCheck {
   const install = member.facts?.install ?? null;
-  if (install === 'snap') return { id: 'lxd', target, state: 'ok', next: null };
+  const pkg = getPackaging(member.facts ?? {});
+  if (install !== null && isSupported(install))
+    return { id: 'lxd', target, state: pkg.isTested ? 'ok' : 'warn', next: pkg.isTested ? null : formatUntested(pkg) };
   const next = formatSnapMissingHint(member.member, install === 'not-a-snap' ? install : 'absent');
   return { id: 'lxd', target, state: 'fail', next };
 }
@@ -103,7 +108,7 @@ function commandsCheck(member: MemberObservation, target: string): readonly Doct
   if (lacks === null) return [];
   const missing = MEMBER_COMMANDS.filter(({ name }) => lacks.includes(name));
   if (missing.length === 0) return [{ id: 'commands', target, state: 'ok', next: null }];
-  const next = formatMissingCommandsHint(member.member, missing);
+  const next = formatMissingCommandsHint(member.member, missing, getPackaging(member.facts ?? {}));
   return [{ id: 'commands', target, state: missing.some(({ isNeeded }) => isNeeded) ? 'fail' : 'warn', next }];
 }
 
@@ -114,7 +119,8 @@ function commandsCheck(member: MemberObservation, target: string): readonly Doct
 function lockCheck(member: MemberObservation, target: string): DoctorCheck {
   const lock = member.facts?.marker ?? null;
   const foreignHolder = findForeignLock(lock);
-  if (lock?.kind === 'unreadable') return { id: 'marker', target, state: 'warn', next: formatInvalidLockFileHint() };
+  if (lock?.kind === 'unreadable')
+    return { id: 'marker', target, state: 'warn', next: formatInvalidLockFileHint(getPackaging(member.facts ?? {})) };
   if (foreignHolder === null) return { id: 'marker', target, state: 'ok', next: null };
   return { id: 'marker', target, state: 'warn', next: formatLockedHint(foreignHolder) };
 }

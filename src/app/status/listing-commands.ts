@@ -29,6 +29,7 @@ import { selectClusters } from '../context/cluster-lookup.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import { inspectCluster, type ClusterInspection } from './inspect-cluster.ts';
 import { buildTextFile, formatLogsCommand, requireReader } from './logs-command.ts';
+import { getPackaging } from '../../domain/observation/packaging.ts';
 
 interface Card {
   readonly message: Message;
@@ -46,7 +47,7 @@ export function showMembers(ctx: CommandContext, name: string | null): Promise<v
       members: listMembers(observation, diagnosis),
       actions: buildActions(ctx, inspection),
     };
-    return Promise.resolve({ message: membersMessage(view), data: membersData(view) });
+    return Promise.resolve({ message: membersMessage(view, getPackaging(diagnosis)), data: membersData(view) });
   });
 }
 
@@ -65,7 +66,10 @@ export function showInstances(ctx: CommandContext, name: string | null, filter: 
       isFiltered: Object.values(options).some((value) => value !== null),
       unknownMembers: selectNames(notProbed, member),
     };
-    return { message: instancesMessage(view), data: instancesData(view) };
+    return {
+      message: instancesMessage(view, getPackaging(diagnosis)),
+      data: instancesData(view, getPackaging(diagnosis)),
+    };
   });
 }
 
@@ -82,7 +86,10 @@ export function showWarnings(
     const unresolved = listWarnings(records, member);
     const warnings = unresolved.filter(({ status }) => all || status === 'new');
     const view = { ...base, warnings, hidden: unresolved.length - warnings.length };
-    return { message: warningsMessage(view), data: warningsData(view) };
+    return {
+      message: warningsMessage(view, getPackaging(inspection.diagnosis)),
+      data: warningsData(view, getPackaging(inspection.diagnosis)),
+    };
   });
 }
 
@@ -103,7 +110,10 @@ export function showOperations(ctx: CommandContext, name: string | null, member:
     });
     const down = base.failure === null ? listMembers(observation, diagnosis).filter(isMemberDown) : [];
     const view = { ...base, ...listOperations(records, member), unknownMembers: selectNames(down, member) };
-    return { message: operationsMessage(view), data: operationsData(view) };
+    return {
+      message: operationsMessage(view, getPackaging(diagnosis)),
+      data: operationsData(view, getPackaging(diagnosis)),
+    };
   });
 }
 

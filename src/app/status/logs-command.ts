@@ -6,6 +6,7 @@ import type { MemberReader } from '../../probe/member-reader.ts';
 import { requireCluster } from '../context/cluster-lookup.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import type { AppDeps } from '../context/deps.ts';
+import { loadPackaging } from './run-history.ts';
 
 export const DEFAULT_LOG_LINES = 200;
 /** The number of lines that are read from the member, before repetitions are folded. */
@@ -22,14 +23,15 @@ export interface LogsRequest {
 /** The caller has checked the operator role. In a chat, only that user gets the reply, and the log is a file. */
 export async function showLogs(ctx: CommandContext, request: LogsRequest): Promise<void> {
   const view = await readLog(ctx, request);
-  const data = logsData(view);
+  const pkg = await loadPackaging(ctx.deps.store, requireCluster(ctx.deps, request.cluster).name);
+  const data = logsData(view, pkg);
   if (ctx.address.platform === 'console') {
-    await ctx.post({ message: logsMessage(view, 'inline'), data });
+    await ctx.post({ message: logsMessage(view, 'inline', pkg), data });
     return;
   }
   const files =
     view.lines.length === 0 ? [] : [buildTextFile(`${view.cluster}-${view.member}.log`, formatLog(view.lines))];
-  await ctx.replyPrivately({ message: logsMessage(view, 'file'), data, files, confidential: true });
+  await ctx.replyPrivately({ message: logsMessage(view, 'file', pkg), data, files, confidential: true });
 }
 
 async function readLog({ deps, detached }: CommandContext, request: LogsRequest): Promise<LogsView> {

@@ -7,6 +7,7 @@ import type { CommandContext } from '../context/command-context.ts';
 import { inspectCluster } from './inspect-cluster.ts';
 import { planOperation } from '../../planner/plan-operation.ts';
 import { STEP_TYPES } from '../../lxd/steps.ts';
+import { getPackaging } from '../../domain/observation/packaging.ts';
 
 export async function showOkToStop(
   ctx: CommandContext,
@@ -37,5 +38,8 @@ export async function showOkToStop(
     assessment: assessStop({ observation, releases: deps.releases, maintenance, member, scope }),
     facts: findMaintenanceFacts(maintenance, member),
   };
-  await answer({ message: okToStopMessage(view), data: okToStopData(view) });
+  await answer({
+    message: okToStopMessage(view, getPackaging(diagnosis)),
+    data: okToStopData(view, getPackaging(diagnosis)),
+  });
 }

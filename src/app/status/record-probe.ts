@@ -29,6 +29,7 @@ import {
 } from './member-states.ts';
 import { parseJson } from '../../domain/common/json.ts';
 import { STORED_MEMBER, lenientArray, lenientRecord } from '../context/stored-schemas.ts';
+import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
 
 /** A finding from the last probe. */
 interface StoredFinding {
@@ -82,7 +83,11 @@ async function recordChanges(
     observation.startedAt,
   );
   const current = diagnosis.findings.map((finding): StoredFinding => {
-    return { kind: finding.kind, members: finding.members, title: formatFindingTitle(finding) };
+    return {
+      kind: finding.kind,
+      members: finding.members,
+      title: formatFindingTitle(finding, getPackaging(diagnosis)),
+    };
   });
   const interval = { cluster: cluster.name, at: observation.endedAt, since: members?.at ?? null };
   const entries = [
@@ -92,7 +97,7 @@ async function recordChanges(
       .map((one) => buildClearedEntry(interval, one)),
     ...diagnosis.findings
       .filter((finding) => !containsFinding(previous, finding))
-      .map((finding) => buildAppearedEntry(interval, finding)),
+      .map((finding) => buildAppearedEntry(interval, finding, getPackaging(diagnosis))),
     ...memberStateEntries(cluster.name, { before: members, now: states, observations: stepObservations }, names),
     ...revisionEntries(cluster.name, members, states, names),
   ];
@@ -170,9 +175,9 @@ interface ProbeInterval {
   readonly since: number | null;
 }
 
-function buildAppearedEntry(interval: ProbeInterval, finding: Finding): NewTimelineEntry {
+function buildAppearedEntry(interval: ProbeInterval, finding: Finding, pkg: Packaging): NewTimelineEntry {
   return {
-    ...buildEntry(interval, 'finding-appeared', formatFindingTitle(finding)),
+    ...buildEntry(interval, 'finding-appeared', formatFindingTitle(finding, pkg)),
     ...dateFinding(finding, interval),
     finding: finding.kind,
     members: finding.members,

@@ -1,17 +1,26 @@
 /**
  * Adds what earlier runs have left to every probe: the members that they declared dead, and the instances that they
- * stopped. An instance is forgotten once it has been seen running, so a later stop is not blamed on the run.
+ * stopped. An instance is forgotten once it has been seen running, so a later stop is not blamed on the run. It
+ * also remembers the packaging, so that the texts name the right product while no member answers.
  */
 import { z } from 'zod';
 import type { AppDeps } from '../context/deps.ts';
 import { DAY_MS } from '../../domain/time/units.ts';
 import { withDeclaredDead } from './declared-dead.ts';
-import type { ClusterObservation } from '../../domain/observation/observation.ts';
+import { PACKAGING_IDS, type ClusterObservation } from '../../domain/observation/observation.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import { parseJson } from '../../domain/common/json.ts';
 import { listInterruptedInstances } from '../../domain/run/interrupted-instances.ts';
 import { groupCopies } from '../../domain/cluster/instances.ts';
-import { isTransientStoreError } from '../../ports/store.ts';
+import { isTransientStoreError, type Store } from '../../ports/store.ts';
+import {
+  findClusterPackaging,
+  getPackaging,
+  storePackaging,
+  type HasPackaging,
+  type Packaging,
+} from '../../domain/observation/packaging.ts';
+import type { ClusterName } from '../../domain/common/ids.ts';
 
 type Deps = Pick<AppDeps, 'store' | 'releases' | 'log'>;
 
@@ -23,9 +32,27 @@ const RECORD = z.object({
   instances: z.array(z.object({ name: z.string(), run: z.string(), at: z.number() })),
 });
 
+const PACKAGING = z.object({ packaging: z.enum(PACKAGING_IDS) });
+
 export function withRunHistory(prober: AppDeps['prober'], deps: Deps): AppDeps['prober'] {
   const inner = withDeclaredDead(prober, deps);
-  return { probe: async (cluster, options) => addInterrupted(deps, await inner.probe(cluster, options)) };
+  return {
+    probe: async (cluster, options) =>
+      addInterrupted(deps, await addPackaging(deps, await inner.probe(cluster, options))),
+  };
+}
+
+/** Returns the packaging that the cluster's last probe found. */
+export async function loadPackaging(store: Pick<Store, 'getMeta'>, cluster: ClusterName | null): Promise<Packaging> {
+  const stored = cluster === null ? null : await store.getMeta(META_KEYS.packaging(cluster));
+  return getPackaging(PACKAGING.safeParse(parseJson(stored)).data ?? {});
+}
+
+async function addPackaging(deps: Deps, observation: ClusterObservation): Promise<ClusterObservation> {
+  const before = storePackaging(await loadPackaging(deps.store, observation.cluster));
+  const now = storePackaging(findClusterPackaging({ ...observation, ...before }));
+  if (now.packaging !== before.packaging) await save(deps, META_KEYS.packaging(observation.cluster), now);
+  return { ...observation, ...now };
 }
 
 /** Every plan starts with a probe, so each run is the newest one during some probe after its end. */
@@ -48,12 +75,12 @@ async function addInterrupted(deps: Deps, observation: ClusterObservation): Prom
 }
 
 /** If this fails, the next probe comes to the same result. */
-async function save({ store, log }: Deps, key: string, record: z.infer<typeof RECORD>): Promise<void> {
+async function save({ store, log }: Deps, key: string, record: z.infer<typeof RECORD> | HasPackaging): Promise<void> {
   if (store.isReadOnly === true) return;
   try {
     await store.setMeta(key, JSON.stringify(record));
   } catch (error) {
     if (!isTransientStoreError(error)) throw error;
-    log.warn('failed to update the record of interrupted instances', { code: error.problem.code });
+    log.warn('failed to update what is known about a cluster', { key, code: error.problem.code });
   }
 }

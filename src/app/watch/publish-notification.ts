@@ -19,12 +19,14 @@ import type { WatchEvent } from '../../domain/message-params/event-payloads.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { NewTimelineEntry, TimelineEntry } from '../../domain/timeline/timeline.ts';
 import type { WatchNotification } from '../../domain/watch/decide.ts';
-import { formatEvidence } from '../../messages/evidence.ts';
+import { formatEvidence, formatEvidenceSource } from '../../messages/evidence.ts';
 import { formatAlertResolved, formatAlertTitle, formatAlert, formatEarlyWarning } from '../../messages/watch.ts';
 import type { Address } from '../../ports/chat.ts';
 import { announceEntry } from '../../ports/thread-replies.ts';
 import { dateFinding } from '../status/record-probe.ts';
 import type { WatchDeps } from './watch-deps.ts';
+import { loadPackaging } from '../status/run-history.ts';
+import type { Packaging } from '../../domain/observation/packaging.ts';
 
 const ACTOR = 'lockstep';
 const MAX_TITLE_LENGTH = 200;
@@ -74,17 +76,18 @@ async function publishAlert(
   cluster: ClusterConfig,
   notification: NotificationOfKind<'trouble'>,
 ): Promise<void> {
+  const pkg = await loadPackaging(deps.store, cluster.name);
   const incident = await openIncident(deps, cluster, notification);
   if (incident === null) return;
   const interval = { at: notification.badSince, since: notification.lastGood };
   const entries = notification.alerts.map((alert): NewTimelineEntry => {
     const { finding } = alert;
     return {
-      ...buildEntry(cluster, incident, buildPayload('trouble', finding), formatAlert(alert, notification.stuck)),
+      ...buildEntry(cluster, incident, buildPayload('trouble', finding), formatAlert(alert, notification.stuck, pkg)),
       ...dateFinding(finding, interval),
       finding: alert.kind,
       members: alert.members,
-      evidence: formatEvidenceLines(finding),
+      evidence: formatEvidenceLines(finding, pkg),
     };
   });
   for (const entry of await appendOnce(deps, entries, notification.badSince)) {
@@ -98,6 +101,7 @@ async function openIncident(
   cluster: ClusterConfig,
   notification: NotificationOfKind<'trouble'>,
 ): Promise<Incident | null> {
+  const pkg = await loadPackaging(deps.store, cluster.name);
   const [primary, ...others] = listNotificationAddresses(deps, cluster);
   if (primary === undefined) {
     deps.log.warn('monitoring detected a problem, but the cluster has no channel for alerts', {
@@ -111,7 +115,7 @@ async function openIncident(
     incident: {
       id: requireIncidentId(deps.ids.incidentId()),
       cluster: cluster.name,
-      title: truncate(formatAlertTitle(notification), MAX_TITLE_LENGTH),
+      title: truncate(formatAlertTitle(notification, pkg), MAX_TITLE_LENGTH),
       severity: getIncidentSeverity(notification),
       origin: 'watch',
       place: { platform, channel, thread },
@@ -134,9 +138,10 @@ async function escalateIncident(
   incident: Incident,
   notification: NotificationOfKind<'trouble'>,
 ): Promise<Incident> {
+  const pkg = await loadPackaging(deps.store, incident.cluster);
   const severity = getIncidentSeverity(notification);
   if (INCIDENT_SEVERITIES.indexOf(severity) >= INCIDENT_SEVERITIES.indexOf(incident.severity)) return incident;
-  const change = { kind: 'worsen', severity, why: formatAlertTitle(notification) } as const;
+  const change = { kind: 'worsen', severity, why: formatAlertTitle(notification, pkg) } as const;
   const moment = { at: deps.clock.nowMs(), by: ACTOR };
   const changed = await deps.store.changeIncident({ incident: incident.id, change, attribution: moment });
   if (changed.kind !== 'changed') return incident;
@@ -155,12 +160,13 @@ async function publishWarnings(
   cluster: ClusterConfig,
   { warnings }: NotificationOfKind<'warning'>,
 ): Promise<void> {
+  const pkg = await loadPackaging(deps.store, cluster.name);
   const open = await deps.store.findOpenIncident(cluster.name);
   const now = deps.clock.nowMs();
   const entries = warnings.map((warning): NewTimelineEntry => {
     const code = warning.finding.way.command?.name === 'upgrade' ? 'offer' : 'warning';
     return {
-      ...buildEntry(cluster, open, buildPayload(code, warning.finding), formatEarlyWarning(cluster.name, warning)),
+      ...buildEntry(cluster, open, buildPayload(code, warning.finding), formatEarlyWarning(cluster.name, warning, pkg)),
       happenedAt: now,
       finding: warning.kind,
       members: warning.members,
@@ -235,10 +241,10 @@ function buildEntry(
   };
 }
 
-function formatEvidenceLines({ evidence }: Finding): string | null {
+function formatEvidenceLines({ evidence }: Finding, pkg: Packaging): string | null {
   const lines = evidence
     .slice(0, MAX_EVIDENCE_LINES)
-    .map((one) => `${one.member} [${one.source}] ${formatEvidence(one)}`);
+    .map((one) => `${one.member} [${formatEvidenceSource(one, pkg)}] ${formatEvidence(one, pkg)}`);
   return lines.length === 0 ? null : truncate(lines.join('\n'), MAX_EVIDENCE_LENGTH);
 }
 

@@ -10,15 +10,21 @@ import { ANSWER_CARD } from '../../messages/cards/answers.ts';
 import { richTextToString } from '../../domain/common/rich-text.ts';
 import { laterStepsBlocks, remediationData } from './remediation.ts';
 import type { Health } from '../../domain/diagnosis/health.ts';
+import type { Packaging } from '../../domain/observation/packaging.ts';
 
-export function refusalData(refusal: Refusal): RefusalData {
+export function refusalData(refusal: Refusal, pkg: Packaging): RefusalData {
   const { cluster, reasons, next, remediation } = refusal;
-  const list = remediation === undefined ? {} : { remediation: remediationData(remediation) };
+  const list = remediation === undefined ? {} : { remediation: remediationData(remediation, pkg) };
   return { kind: 'refusal', cluster, reasons, next: richTextToString(next), ...list };
 }
 
 /** Builds the card for a refused request, which has changed nothing. `title` says what was refused. */
-export function refusalMessage(title: string, refusal: Refusal, actions: readonly Action[] = []): Message {
+export function refusalMessage(
+  title: string,
+  refusal: Refusal,
+  pkg: Packaging,
+  actions: readonly Action[] = [],
+): Message {
   const texts = refusal.reasons.map((reason) => reason.text);
   // The user must choose one of these runs, so show all of them.
   const isChoice = refusal.reasons.every(({ code }) => code === 'ambiguous-run');
@@ -39,7 +45,7 @@ export function refusalMessage(title: string, refusal: Refusal, actions: readonl
       ...shown.map((each) => text(each)),
       ...(more === 0 ? [] : [text(ANSWER_CARD.moreReasons(more))]),
       ...(actions.length === 0 || authorized.length > 0 ? [next] : []),
-      ...laterStepsBlocks(refusal.remediation ?? []),
+      ...laterStepsBlocks(refusal.remediation ?? [], pkg),
     ],
     actions,
   );

@@ -7,6 +7,7 @@ import { isoTime } from '../../messages/cards/values.ts';
 import { formatDuration } from '../../text/time.ts';
 import { code, table } from '../build.ts';
 import type { Block } from '../message.ts';
+import type { Packaging } from '../../domain/observation/packaging.ts';
 
 /** Parses the result of a backup step. Returns null if it lacks a valid size and checksum. */
 function parseBackupResult(note: StepNote | null): Pick<BackupData, 'bytes' | 'sha256' | 'restorable'> | null {
@@ -38,7 +39,7 @@ export function listBackups(run: Run, prunedAt: number | null): readonly BackupD
   });
 }
 
-export function backupBlocks(backups: readonly BackupData[], now: number): readonly Block[] {
+export function backupBlocks(backups: readonly BackupData[], now: number, pkg: Packaging): readonly Block[] {
   if (backups.length === 0) return [];
   return [
     table(
@@ -47,7 +48,11 @@ export function backupBlocks(backups: readonly BackupData[], now: number): reado
         member,
         String(bytes),
         at === null ? '?' : formatDuration(now - Date.parse(at)),
-        prunedAt === null ? (restorable ? BACKUP_TABLE.restorable() : BACKUP_TABLE.evidence()) : BACKUP_TABLE.pruned(),
+        prunedAt === null
+          ? restorable
+            ? BACKUP_TABLE.restorable(pkg)
+            : BACKUP_TABLE.evidence()
+          : BACKUP_TABLE.pruned(),
       ]),
     ),
     code(

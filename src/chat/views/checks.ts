@@ -2,10 +2,11 @@
 import { CHECK_IDS } from '../../domain/enums/check-ids.ts';
 import type { CheckResult, MemberChecks } from '../../domain/finding/checks.ts';
 import type { MemberChecksData } from '../../domain/json-output.ts';
-import { CHECK_LABELS, CHECK_MATRIX } from '../../messages/cards/status.ts';
+import { getCheckLabels, CHECK_MATRIX } from '../../messages/cards/status.ts';
 import { listTruncated } from '../../text/grammar.ts';
 import { note, table, text } from '../build.ts';
 import type { Block } from '../message.ts';
+import type { Packaging } from '../../domain/observation/packaging.ts';
 
 export function checksData(checks: readonly MemberChecks[]): readonly MemberChecksData[] {
   return checks.map(({ member, results }) => ({
@@ -28,15 +29,18 @@ interface MemberGroup {
 const MAX_COLUMNS = 4;
 const MAX_ROWS = 12;
 
-export function checkMatrixBlocks(checks: readonly MemberChecks[]): readonly Block[] {
+export function checkMatrixBlocks(checks: readonly MemberChecks[], pkg: Packaging): readonly Block[] {
   const groups = foldEqualMembers(checks);
   const [first] = groups;
   if (first === undefined) return [];
   if (groups.length === 1 && first.results.every(({ state }) => state === 'passed')) {
-    const labels = CHECK_IDS.map((check) => CHECK_LABELS[check]);
+    const labels = CHECK_IDS.map((check) => getCheckLabels(pkg)[check]);
     return [text(CHECK_MATRIX.allPassed(listTruncated(first.members), labels))];
   }
-  return [...(groups.length <= MAX_COLUMNS ? [matrixTable(groups)] : groupRows(groups)), ...blockerNote(checks)];
+  return [
+    ...(groups.length <= MAX_COLUMNS ? [matrixTable(groups, pkg)] : groupRows(groups, pkg)),
+    ...blockerNote(checks, pkg),
+  ];
 }
 
 function foldEqualMembers(checks: readonly MemberChecks[]): readonly MemberGroup[] {
@@ -50,20 +54,20 @@ function foldEqualMembers(checks: readonly MemberChecks[]): readonly MemberGroup
   return [...groups.values()];
 }
 
-function matrixTable(groups: readonly MemberGroup[]): Block {
+function matrixTable(groups: readonly MemberGroup[], pkg: Packaging): Block {
   return table(
     [CHECK_MATRIX.check(), ...groups.map(({ members }) => CHECK_MATRIX.members(members))],
     CHECK_IDS.map((check, index) => [
-      CHECK_LABELS[check],
+      getCheckLabels(pkg)[check],
       ...groups.map(({ results }) => CHECK_MATRIX.state(results[index]?.state ?? 'unknown')),
     ]),
   );
 }
 
-function groupRows(groups: readonly MemberGroup[]): readonly Block[] {
+function groupRows(groups: readonly MemberGroup[], pkg: Packaging): readonly Block[] {
   const rows = groups.slice(0, MAX_ROWS).map(({ members, results }) => {
     const inState = (state: CheckResult['state']) => results.filter((result) => result.state === state);
-    const listChecks = (state: CheckResult['state']) => inState(state).map(({ check }) => CHECK_LABELS[check]);
+    const listChecks = (state: CheckResult['state']) => inState(state).map(({ check }) => getCheckLabels(pkg)[check]);
     return [
       CHECK_MATRIX.members(members),
       listChecks('failed').join(', ') || '-',
@@ -77,11 +81,11 @@ function groupRows(groups: readonly MemberGroup[]): readonly Block[] {
 }
 
 /** Names the checks that block others, each with the members on which it is failed or unknown. */
-function blockerNote(checks: readonly MemberChecks[]): readonly Block[] {
+function blockerNote(checks: readonly MemberChecks[], pkg: Packaging): readonly Block[] {
   const blocked = checks.flatMap(({ results }) => results.flatMap((one) => (one.state === 'blocked' ? [one] : [])));
   const blockers = CHECK_IDS.flatMap((check) => {
     const members = [...new Set(blocked.filter(({ by }) => by === check).map(({ on }) => on))];
-    return members.length === 0 ? [] : [{ check: CHECK_LABELS[check], members: listTruncated(members) }];
+    return members.length === 0 ? [] : [{ check: getCheckLabels(pkg)[check], members: listTruncated(members) }];
   });
   return blockers.length === 0 ? [] : [note(CHECK_MATRIX.blockedBy(blockers))];
 }

@@ -12,7 +12,7 @@ import {
   formatFindingTitle,
 } from '../../messages/findings/index.ts';
 import { formatMissingMembersYaml } from '../../messages/findings/membership.ts';
-import { formatEvidence } from '../../messages/evidence.ts';
+import { formatEvidence, formatEvidenceSource } from '../../messages/evidence.ts';
 import { splitSentences, listAll } from '../../text/grammar.ts';
 import { verbatim, code, divider, heading, message, note, strong, text, richTextParts } from '../build.ts';
 import type { Action, Block, Message } from '../message.ts';
@@ -24,6 +24,7 @@ import { EXPLANATION_CARD } from '../../messages/cards/status.ts';
 import { REMEDIATION_CARD } from '../../messages/remediation-steps.ts';
 import { getUrgency } from '../../domain/finding/checks.ts';
 import type { Triage } from '../../domain/diagnosis/types.ts';
+import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
 
 /** Maximum number of evidence lines and API extension names shown per finding. */
 export interface ExplanationDepth {
@@ -37,6 +38,7 @@ export const THREAD_DEPTH: ExplanationDepth = { evidence: 4, names: 20, isFull: 
 export const FULL_DEPTH: ExplanationDepth = { evidence: 40, names: 400, isFull: true };
 
 export function explanationData(cluster: string, diagnosis: Triage): ExplanationData {
+  const pkg = getPackaging(diagnosis);
   return {
     kind: 'explanation',
     cluster,
@@ -44,19 +46,19 @@ export function explanationData(cluster: string, diagnosis: Triage): Explanation
       kind: finding.kind,
       severity: finding.severity,
       members: finding.members,
-      title: formatFindingTitle(finding),
-      cause: formatFindingCause(finding),
+      title: formatFindingTitle(finding, pkg),
+      cause: formatFindingCause(finding, pkg),
       evidence: finding.evidence.map((one) => ({
         member: one.member,
         source: one.source,
         at: one.at === null ? null : isoTime(one.at),
-        text: formatEvidence(one),
+        text: formatEvidence(one, pkg),
       })),
       extensionsMissing: finding.extensionsMissing,
-      next: formatRemediationText(finding),
+      next: formatRemediationText(finding, pkg),
     })),
     checks: checksData(diagnosis.checks),
-    remediation: remediationData(diagnosis.remediation),
+    remediation: remediationData(diagnosis.remediation, pkg),
   };
 }
 
@@ -66,27 +68,31 @@ export function explanationMessage(
   depth: ExplanationDepth,
   actions: readonly Action[] = [],
 ): Message {
+  const pkg = getPackaging(diagnosis);
   const [first, ...others] = diagnosis.findings;
   const { remediation } = diagnosis;
-  const next = [...nextStepBlocks(remediation), ...(depth.isFull ? manualAlternativeBlocks(remediation) : [])];
-  const later = remainingStepsBlocks(remediation);
+  const next = [
+    ...nextStepBlocks(remediation, pkg),
+    ...(depth.isFull ? manualAlternativeBlocks(remediation, pkg) : []),
+  ];
+  const later = remainingStepsBlocks(remediation, pkg);
   // A platform cuts a long message off at the end, so the checks precede the less severe findings.
   const sections = [
     first === undefined
       ? []
       : [
-          findingHeading(first, `${cluster}: `),
-          ...findingBlocks(cluster, first, depth, [...next, ...adviceBlocks(first, diagnosis)]),
+          findingHeading(first, pkg, `${cluster}: `),
+          ...findingBlocks(cluster, first, depth, [...next, ...adviceBlocks(first, diagnosis, pkg)], pkg),
         ],
     ...(later.length === 0 ? [] : [[heading(EXPLANATION_CARD.laterSteps()), ...later]]),
-    ...(depth.isFull ? [[heading(EXPLANATION_CARD.checks()), ...checkMatrixBlocks(diagnosis.checks)]] : []),
+    ...(depth.isFull ? [[heading(EXPLANATION_CARD.checks()), ...checkMatrixBlocks(diagnosis.checks, pkg)]] : []),
     ...others.map((finding) => [
-      findingHeading(finding),
-      ...findingBlocks(cluster, finding, depth, adviceBlocks(finding, diagnosis)),
+      findingHeading(finding, pkg),
+      ...findingBlocks(cluster, finding, depth, adviceBlocks(finding, diagnosis, pkg), pkg),
     ]),
   ];
   return message(
-    `${cluster}: ${first === undefined ? EXPLANATION_CARD.nothing() : formatFindingTitle(first)}`,
+    `${cluster}: ${first === undefined ? EXPLANATION_CARD.nothing() : formatFindingTitle(first, pkg)}`,
     getDiagnosisTone(diagnosis),
     sections.flatMap((blocks, index) => (index === 0 ? blocks : [divider, ...blocks])),
     actions,
@@ -94,13 +100,13 @@ export function explanationMessage(
 }
 
 /** Shows the advice of a finding that needs no step, such as an available update, unless a step is required. */
-function adviceBlocks(finding: Finding, { remediation }: Triage): readonly Block[] {
+function adviceBlocks(finding: Finding, { remediation }: Triage, pkg: Packaging): readonly Block[] {
   if (remediation.some(({ isOptional, findings }) => !isOptional || findings.includes(finding.kind))) return [];
-  return [text(strong(REMEDIATION_CARD.optional()), ...richTextParts(formatRemediation(finding)))];
+  return [text(strong(REMEDIATION_CARD.optional()), ...richTextParts(formatRemediation(finding, pkg)))];
 }
 
-function findingHeading(finding: Finding, prefix = ''): Block {
-  return heading(`${SEVERITY_SYMBOLS[getUrgency(finding)]} ${prefix}${formatFindingTitle(finding)}`);
+function findingHeading(finding: Finding, pkg: Packaging, prefix = ''): Block {
+  return heading(`${SEVERITY_SYMBOLS[getUrgency(finding)]} ${prefix}${formatFindingTitle(finding, pkg)}`);
 }
 
 /** The first sentence of a finding's text names the cause, and the others describe its effect. */
@@ -109,8 +115,9 @@ function findingBlocks(
   finding: Finding,
   depth: ExplanationDepth,
   nextStep: readonly Block[],
+  pkg: Packaging,
 ): readonly Block[] {
-  const [why = '', ...more] = splitSentences(formatFindingCause(finding));
+  const [why = '', ...more] = splitSentences(formatFindingCause(finding, pkg));
   const yaml = formatMissingMembersYaml(finding);
   return [
     text(why),
@@ -118,30 +125,40 @@ function findingBlocks(
     ...nextStep,
     ...(yaml === null ? [] : [verbatim(yaml, EXPLANATION_CARD.membersYaml())]),
     ...(finding.members.length === 0 ? [] : [note(EXPLANATION_CARD.members(listAll(finding.members)))]),
-    ...evidenceBlocks(cluster, finding.evidence, depth.evidence),
-    ...missingExtensionBlocks(cluster, finding.extensionsMissing, depth.names),
+    ...evidenceBlocks(cluster, finding.evidence, depth.evidence, pkg),
+    ...missingExtensionBlocks(cluster, finding.extensionsMissing, depth.names, pkg),
   ];
 }
 
-function evidenceBlocks(cluster: string, evidence: readonly Evidence[], limit: number): readonly Block[] {
+function evidenceBlocks(
+  cluster: string,
+  evidence: readonly Evidence[],
+  limit: number,
+  pkg: Packaging,
+): readonly Block[] {
   if (evidence.length === 0) return [];
   const shown = evidence.slice(0, limit);
   return [
-    code(shown.map(evidenceLine).join('\n'), EXPLANATION_CARD.evidence()),
+    code(shown.map((one) => evidenceLine(one, pkg)).join('\n'), EXPLANATION_CARD.evidence()),
     ...truncationNote(cluster, evidence.length - shown.length, 'line'),
   ];
 }
 
-function evidenceLine(evidence: Evidence): string {
+function evidenceLine(evidence: Evidence, pkg: Packaging): string {
   const at = evidence.at === null ? '' : `${evidence.source === 'log' ? '' : ' as of'} ${shortTime(evidence.at)}`;
-  return `${evidence.member} [${evidence.source}${at}] ${formatEvidence(evidence)}`;
+  return `${evidence.member} [${formatEvidenceSource(evidence, pkg)}${at}] ${formatEvidence(evidence, pkg)}`;
 }
 
-function missingExtensionBlocks(cluster: string, names: readonly string[], limit: number): readonly Block[] {
+function missingExtensionBlocks(
+  cluster: string,
+  names: readonly string[],
+  limit: number,
+  pkg: Packaging,
+): readonly Block[] {
   if (names.length === 0) return [];
   const shown = names.slice(0, limit);
   return [
-    code(shown.join(', '), EXPLANATION_CARD.missingExtensions(names.length)),
+    code(shown.join(', '), EXPLANATION_CARD.missingExtensions(names.length, pkg)),
     ...truncationNote(cluster, names.length - shown.length, 'name'),
   ];
 }

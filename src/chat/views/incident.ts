@@ -12,6 +12,7 @@ import { consequenceBlocks, approvalBlocks, type PlanView } from './plan.ts';
 import { formatRunHeadline } from '../../messages/cards/run.ts';
 import { progressBlocks, getRunTone } from './run.ts';
 import { formatIncidentsTitle, INCIDENT_CARD } from '../../messages/cards/incident.ts';
+import type { Packaging } from '../../domain/observation/packaging.ts';
 
 export function incidentData(incident: Incident): IncidentData {
   return { kind: 'incident', ...incidentFields(incident) };
@@ -66,21 +67,26 @@ export interface IncidentView {
  * Builds the incident card: what is wrong, who leads the incident and who must act. The card is edited in place, and
  * its thread has the details.
  */
-export function incidentMessage(view: IncidentView): Message {
+export function incidentMessage(view: IncidentView, pkg: Packaging): Message {
   const { incident, run, actions } = view;
-  const title = `${incident.cluster}: ${formatIncidentHeadline(view)}`;
+  const title = `${incident.cluster}: ${formatIncidentHeadline(view, pkg)}`;
   return message(
     title,
     run === null ? getTone(incident) : getRunTone(run),
-    [heading(title), ...descriptionBlocks(view), ...(run === null ? [] : runBlocks(view, run)), ...footerBlocks(view)],
+    [
+      heading(title),
+      ...descriptionBlocks(view, pkg),
+      ...(run === null ? [] : runBlocks(view, run)),
+      ...footerBlocks(view),
+    ],
     actions,
   );
 }
 
-function formatIncidentHeadline({ incident, run, memberStates }: IncidentView): string {
+function formatIncidentHeadline({ incident, run, memberStates }: IncidentView, pkg: Packaging): string {
   if (run !== null) return formatRunHeadline(run);
   if (incident.state === 'resolved') return INCIDENT_CARD.resolved(incident);
-  const down = formatOutageHeadline(memberStates);
+  const down = formatOutageHeadline(memberStates, pkg);
   if (incident.state === 'mitigated') return down ?? INCIDENT_CARD.mitigated(incident);
   const headline = down ?? truncateSentences(incident.title, MAX_HEADLINE_LENGTH);
   return incident.lead === null ? INCIDENT_CARD.unassigned(headline) : headline;
@@ -93,8 +99,8 @@ const MAX_HEADLINE_LENGTH = 90;
  * Describes the problem, omitting what the headline already says. Once a run has started, the title is omitted to leave
  * room for its progress.
  */
-function descriptionBlocks({ incident, run, memberStates }: IncidentView): readonly Block[] {
-  const down = formatOutageHeadline(memberStates);
+function descriptionBlocks({ incident, run, memberStates }: IncidentView, pkg: Packaging): readonly Block[] {
+  const down = formatOutageHeadline(memberStates, pkg);
   if (run !== null && !isPending(run)) return down === null ? [] : [text(`${down}.`)];
   const isInHeadline = run === null && down === null && incident.state !== 'mitigated' && incident.state !== 'resolved';
   if (isInHeadline && incident.title.length <= MAX_HEADLINE_LENGTH) return [];

@@ -21,7 +21,7 @@ import {
   formatReadFailure,
   INSTANCES_CARD,
   LISTING_CARD,
-  MEMBERS_CARD,
+  getMembersCard,
   OPERATIONS_CARD,
   WARNINGS_CARD,
   type ListingSubject,
@@ -32,6 +32,7 @@ import { heading, message, nextStepBlock, note, table, text } from '../build.ts'
 import type { Action, Block, Message, Tone } from '../message.ts';
 import { gridLines } from '../table.ts';
 import { toVisibleLine } from '../visible.ts';
+import type { Packaging } from '../../domain/observation/packaging.ts';
 
 export interface ListingView {
   readonly cluster: string;
@@ -68,18 +69,21 @@ export interface OperationsView extends ListingView, OperationList {
   readonly unknownMembers: readonly string[];
 }
 
-export function membersMessage({ cluster, at, source, members, actions }: MembersView): Message {
+export function membersMessage({ cluster, at, source, members, actions }: MembersView, pkg: Packaging): Message {
   const down = members.filter(isMemberDown).length;
   const online = members.filter((each) => !isMemberDown(each) && (each.reachable || each.status === 'online')).length;
-  const title = MEMBERS_CARD.title(cluster, online, members.length, members.length - online - down);
+  const title = getMembersCard(pkg).title(cluster, online, members.length, members.length - online - down);
   const sorted = members.toSorted((a, b) => getAttentionRank(b) - getAttentionRank(a));
   return message(
     title,
     online === 0 ? 'danger' : members.some(needsAttention) ? 'warning' : 'good',
     [
       heading(title),
-      table(MEMBERS_CARD.columns, sorted.map(toMemberRow)),
-      ...(source?.kind === 'live' ? [] : [text(MEMBERS_CARD.noDatabase())]),
+      table(
+        getMembersCard(pkg).columns,
+        sorted.map((one) => toMemberRow(one, pkg)),
+      ),
+      ...(source?.kind === 'live' ? [] : [text(getMembersCard(pkg).noDatabase())]),
       note(LISTING_CARD.checked(clockTime(at, at), source?.member ?? null)),
     ],
     actions,
@@ -90,22 +94,22 @@ function getAttentionRank(member: ListedMember): number {
   return Number(isMemberDown(member) || !member.reachable) + Number(needsAttention(member));
 }
 
-function toMemberRow(member: ListedMember): readonly string[] {
+function toMemberRow(member: ListedMember, pkg: Packaging): readonly string[] {
   const { name, address, role, heartbeatAgeMs, version, instances } = member;
   return [
     name,
     orUnknown(address),
     orUnknown(role),
-    formatMemberState(member),
+    formatMemberState(member, pkg),
     heartbeatAgeMs === null ? '?' : LISTING_CARD.ago(heartbeatAgeMs),
     version === null ? '?' : shortVersion(version),
-    instances === null ? '?' : MEMBERS_CARD.running(instances),
+    instances === null ? '?' : getMembersCard(pkg).running(instances),
   ];
 }
 
 /** Shows what Lockstep saw on the member, and the cluster's view where that says more. */
-function formatMemberState({ configured, reachable, daemon, status }: ListedMember): string {
-  const notProbed = configured ? MEMBERS_CARD.unreachable() : MEMBERS_CARD.notConfigured();
+function formatMemberState({ configured, reachable, daemon, status }: ListedMember, pkg: Packaging): string {
+  const notProbed = configured ? getMembersCard(pkg).unreachable() : getMembersCard(pkg).notConfigured();
   const own = reachable ? DAEMON_LABELS[daemon] : notProbed;
   const isRedundant = reachable && (status === 'online' || (status === 'offline' && daemon !== 'serving'));
   return status === null || isRedundant ? own : `${own} (${status})`;
@@ -123,7 +127,7 @@ export function membersData({ cluster, source, members }: MembersView): MembersD
   };
 }
 
-export function instancesMessage(view: InstancesView): Message {
+export function instancesMessage(view: InstancesView, pkg: Packaging): Message {
   const { instances, source, unknownMembers } = view;
   const counts = INSTANCE_STATES.map(
     (state) => [state, instances.filter((one) => one.state === state).length] as const,
@@ -139,17 +143,22 @@ export function instancesMessage(view: InstancesView): Message {
         );
   const hasProjects = instances.some(({ project }) => project !== 'default');
   const dropProject = (row: readonly string[]): readonly string[] => (hasProjects ? row : row.toSpliced(1, 1));
-  return buildCard(view, 'instances', {
-    title,
-    tone: instances.some(isAffected) ? 'warning' : 'neutral',
-    columns: dropProject(INSTANCES_CARD.columns),
-    rows: instances.map((instance) => dropProject(toInstanceRow(instance))),
-    remarks: [
-      source === null && instances.length > 0 ? INSTANCES_CARD.onlyRunning() : null,
-      source?.kind === 'disk' ? INSTANCES_CARD.statesAreCurrent() : null,
-      unknownMembers.length > 0 ? INSTANCES_CARD.notProbed(unknownMembers) : null,
-    ],
-  });
+  return buildCard(
+    view,
+    'instances',
+    {
+      title,
+      tone: instances.some(isAffected) ? 'warning' : 'neutral',
+      columns: dropProject(INSTANCES_CARD.columns),
+      rows: instances.map((instance) => dropProject(toInstanceRow(instance))),
+      remarks: [
+        source === null && instances.length > 0 ? INSTANCES_CARD.onlyRunning() : null,
+        source?.kind === 'disk' ? INSTANCES_CARD.statesAreCurrent() : null,
+        unknownMembers.length > 0 ? INSTANCES_CARD.notProbed(unknownMembers) : null,
+      ],
+    },
+    pkg,
+  );
 }
 
 function toInstanceRow(instance: ListedInstance): readonly string[] {
@@ -159,20 +168,25 @@ function toInstanceRow(instance: ListedInstance): readonly string[] {
   return [name, project, member, type === 'virtual-machine' ? 'VM' : orUnknown(type), stateText];
 }
 
-export function instancesData(view: InstancesView): InstancesData {
+export function instancesData(view: InstancesView, pkg: Packaging): InstancesData {
   const { instances, unknownMembers } = view;
-  return { kind: 'instances', ...toListingData(view, 'instances'), unknownMembers, instances };
+  return { kind: 'instances', ...toListingData(view, 'instances', pkg), unknownMembers, instances };
 }
 
-export function warningsMessage(view: WarningsView): Message {
+export function warningsMessage(view: WarningsView, pkg: Packaging): Message {
   const { warnings, hidden, at } = view;
-  return buildCard(view, 'warnings', {
-    title: WARNINGS_CARD.title(formatScope(view), warnings.length),
-    tone: warnings.some(isSerious) ? 'warning' : 'neutral',
-    columns: WARNINGS_CARD.columns,
-    rows: groupWarnings(warnings).map((group) => toWarningRow(group, at)),
-    remarks: [hidden > 0 ? WARNINGS_CARD.hidden(hidden) : null],
-  });
+  return buildCard(
+    view,
+    'warnings',
+    {
+      title: WARNINGS_CARD.title(formatScope(view), warnings.length),
+      tone: warnings.some(isSerious) ? 'warning' : 'neutral',
+      columns: WARNINGS_CARD.columns,
+      rows: groupWarnings(warnings).map((group) => toWarningRow(group, at)),
+      remarks: [hidden > 0 ? WARNINGS_CARD.hidden(hidden) : null],
+    },
+    pkg,
+  );
 }
 
 function toWarningRow({ warnings, isCgroups }: WarningGroup, now: number): readonly string[] {
@@ -201,10 +215,10 @@ function withResources(subject: string, paths: readonly string[]): string {
   return names.length === 0 ? subject : `${subject}: ${listTruncated([...new Set(names)])}`;
 }
 
-export function warningsData(view: WarningsView): WarningsData {
+export function warningsData(view: WarningsView, pkg: Packaging): WarningsData {
   return {
     kind: 'warnings',
-    ...toListingData(view, 'warnings'),
+    ...toListingData(view, 'warnings', pkg),
     warnings: view.warnings.map((warning) => ({
       ...warning,
       firstSeenAt: toIsoTime(warning.firstSeenAt),
@@ -213,18 +227,23 @@ export function warningsData(view: WarningsView): WarningsData {
   };
 }
 
-export function operationsMessage(view: OperationsView): Message {
+export function operationsMessage(view: OperationsView, pkg: Packaging): Message {
   const { operations, tokens, unknownMembers, at } = view;
-  return buildCard(view, 'operations', {
-    title: OPERATIONS_CARD.title(formatScope(view), operations.filter(isInProgress).length),
-    tone: unknownMembers.length > 0 ? 'warning' : 'neutral',
-    columns: OPERATIONS_CARD.columns,
-    rows: operations.map((operation) => toOperationRow(operation, at)),
-    remarks: [
-      unknownMembers.length > 0 ? OPERATIONS_CARD.unknownMembers(unknownMembers) : null,
-      tokens > 0 ? OPERATIONS_CARD.tokens(tokens) : null,
-    ],
-  });
+  return buildCard(
+    view,
+    'operations',
+    {
+      title: OPERATIONS_CARD.title(formatScope(view), operations.filter(isInProgress).length),
+      tone: unknownMembers.length > 0 ? 'warning' : 'neutral',
+      columns: OPERATIONS_CARD.columns,
+      rows: operations.map((operation) => toOperationRow(operation, at)),
+      remarks: [
+        unknownMembers.length > 0 ? OPERATIONS_CARD.unknownMembers(unknownMembers) : null,
+        tokens > 0 ? OPERATIONS_CARD.tokens(tokens) : null,
+      ],
+    },
+    pkg,
+  );
 }
 
 function toOperationRow(operation: OperationRecord, now: number): readonly string[] {
@@ -234,11 +253,11 @@ function toOperationRow(operation: OperationRecord, now: number): readonly strin
   return [error === null ? subject : `${subject} (${error})`, member, status, started, id];
 }
 
-export function operationsData(view: OperationsView): OperationsData {
+export function operationsData(view: OperationsView, pkg: Packaging): OperationsData {
   const { operations, tokens, unknownMembers } = view;
   return {
     kind: 'operations',
-    ...toListingData(view, 'operations'),
+    ...toListingData(view, 'operations', pkg),
     unknownMembers,
     tokens,
     operations: operations.map((operation) => ({ ...operation, createdAt: toIsoTime(operation.createdAt) })),
@@ -253,10 +272,10 @@ interface CardContent {
   readonly remarks: readonly (string | null)[];
 }
 
-function buildCard(view: ListingView, subject: ListingSubject, content: CardContent): Message {
+function buildCard(view: ListingView, subject: ListingSubject, content: CardContent, pkg: Packaging): Message {
   const { cluster, source, failure, isTruncated, at } = view;
   const { columns, rows } = content;
-  const error = failure === null ? null : formatReadFailure(cluster, subject, failure);
+  const error = failure === null ? null : formatReadFailure(cluster, subject, failure, pkg);
   const title = error !== null && rows.length === 0 ? LISTING_CARD.unknown(formatScope(view), subject) : content.title;
   const remarks = [
     error?.text ?? null,
@@ -278,14 +297,19 @@ function formatScope({ cluster, member }: ListingView): string {
   return LISTING_CARD.scope(cluster, member);
 }
 
-function toListingData(view: ListingView, subject: ListingSubject): ListingData {
+function toListingData(view: ListingView, subject: ListingSubject, pkg: Packaging): ListingData {
   const { cluster, source, failure, isTruncated } = view;
-  const error = failure === null ? null : toReadErrorData(cluster, subject, failure);
+  const error = failure === null ? null : toReadErrorData(cluster, subject, failure, pkg);
   return { cluster, source: toSourceData(source), error, truncated: isTruncated };
 }
 
-export function toReadErrorData(cluster: string, subject: ListingSubject, failure: ReadFailure): ReadErrorData {
-  const { text: errorText, next } = formatReadFailure(cluster, subject, failure);
+export function toReadErrorData(
+  cluster: string,
+  subject: ListingSubject,
+  failure: ReadFailure,
+  pkg: Packaging,
+): ReadErrorData {
+  const { text: errorText, next } = formatReadFailure(cluster, subject, failure, pkg);
   return { code: failure.kind, member: failure.member, text: errorText, next: richTextToString(next) };
 }
 

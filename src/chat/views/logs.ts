@@ -9,6 +9,7 @@ import { code, heading, message, nextStepBlock, note, text } from '../build.ts';
 import type { Message } from '../message.ts';
 import { toVisibleLine } from '../visible.ts';
 import { toReadErrorData } from './listings.ts';
+import type { Packaging } from '../../domain/observation/packaging.ts';
 
 export interface LogsView {
   readonly cluster: string;
@@ -20,12 +21,12 @@ export interface LogsView {
 }
 
 /** With `file`, the card only describes the lines, which the caller attaches. */
-export function logsMessage(view: LogsView, place: 'inline' | 'file'): Message {
+export function logsMessage(view: LogsView, place: 'inline' | 'file', pkg: Packaging): Message {
   const { cluster, lines, truncated, failure } = view;
   const scope = LISTING_CARD.scope(cluster, view.member);
   if (failure !== null) {
     const title = LOG_CARD.failed(scope);
-    const error = formatReadFailure(cluster, 'log', failure);
+    const error = formatReadFailure(cluster, 'log', failure, pkg);
     return message(title, 'warning', [heading(title), text(error.text), nextStepBlock(error.next)]);
   }
   const title = LOG_CARD.title(scope, lines.length, view.sinceMs);
@@ -38,16 +39,16 @@ export function logsMessage(view: LogsView, place: 'inline' | 'file'): Message {
     heading(title),
     ...body,
     ...(truncated === null ? [] : [text(LOG_CARD.truncated[truncated])]),
-    note(LOG_CARD.filtered()),
+    note(LOG_CARD.filtered(pkg)),
   ]);
 }
 
-export function logsData({ cluster, member, lines, truncated, failure }: LogsView): LogsData {
+export function logsData({ cluster, member, lines, truncated, failure }: LogsView, pkg: Packaging): LogsData {
   return {
     kind: 'logs',
     cluster,
     member,
-    error: failure === null ? null : toReadErrorData(cluster, 'log', failure),
+    error: failure === null ? null : toReadErrorData(cluster, 'log', failure, pkg),
     truncated,
     lines: lines.map((line) => ({ ...line, at: isoTime(line.at), firstAt: isoTime(line.firstAt) })),
   };

@@ -13,6 +13,7 @@ import {
 } from '../../text/stop-gate.ts';
 import { fields, heading, message, nextCommand, note, text } from '../build.ts';
 import type { Message } from '../message.ts';
+import type { Packaging } from '../../domain/observation/packaging.ts';
 
 export interface OkToStopView {
   readonly cluster: string;
@@ -27,7 +28,7 @@ const TONES = { yes: 'good', no: 'danger', unknown: 'warning' } as const;
 /** Each device that pins an instance has a line of its own, so the number of lines has no natural limit. */
 const MAX_FATE_LINES = 8;
 
-export function okToStopData({ cluster, scope, assessment, facts }: OkToStopView): OkToStopData {
+export function okToStopData({ cluster, scope, assessment, facts }: OkToStopView, pkg: Packaging): OkToStopData {
   const { member, blockers, notes, quorum, fates } = assessment;
   return {
     kind: 'ok-to-stop',
@@ -38,9 +39,9 @@ export function okToStopData({ cluster, scope, assessment, facts }: OkToStopView
     reasons: blockers.map((blocker) => ({
       check: getBlockerCheck(blocker),
       code: blocker.kind,
-      text: formatStopBlocker(member, blocker),
+      text: formatStopBlocker(member, blocker, pkg),
     })),
-    notes: notes.map((one) => formatStopNote(member, one)),
+    notes: notes.map((one) => formatStopNote(member, one, pkg)),
     quorum: quorum && { voters: quorum.voters, remaining: quorum.remaining, needed: quorum.needed },
     instances:
       fates?.map(({ project, name, fate }) => ({ project, name, fate: fate.kind, text: formatFate(fate) })) ?? null,
@@ -53,19 +54,19 @@ function getVerdict({ blockers }: StopAssessment): OkToStopData['verdict'] {
   return blockers.every(({ kind }) => kind === 'unknown') ? 'unknown' : 'no';
 }
 
-export function okToStopMessage(view: OkToStopView): Message {
+export function okToStopMessage(view: OkToStopView, pkg: Packaging): Message {
   const { member, blockers, notes, fates } = view.assessment;
   const verdict = getVerdict(view.assessment);
-  const title = OK_TO_STOP_CARD.title(view.cluster, member, view.scope, verdict);
+  const title = OK_TO_STOP_CARD.title(view.cluster, member, view.scope, verdict, pkg);
   const fateLines = formatFates(fates ?? []);
   const passed = listPassedChecks(view);
   return message(title, TONES[verdict], [
     heading(title),
-    ...formatStopBlockers(member, blockers).map((reason) => text(reason)),
+    ...formatStopBlockers(member, blockers, pkg).map((reason) => text(reason)),
     ...(passed.length === 0 ? [] : [fields(passed)]),
     ...fateLines.slice(0, MAX_FATE_LINES).map((line) => text(`• ${line}`)),
     ...(fateLines.length > MAX_FATE_LINES ? [text(OK_TO_STOP_CARD.moreFates(view.cluster, member))] : []),
-    ...notes.map((one) => note(formatStopNote(member, one))),
+    ...notes.map((one) => note(formatStopNote(member, one, pkg))),
     ...(view.facts?.needsReboot === true ? [note(OK_TO_STOP_CARD.needsReboot(member))] : []),
     nextCommand(selectNextCommand(view)),
   ]);

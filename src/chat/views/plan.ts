@@ -51,6 +51,7 @@ import {
 import type { Action, Block, Message } from '../message.ts';
 import { formatRequestCommand } from '../../domain/message-params/operations.ts';
 import type { UpgradeCardContext } from '../../procedures/procedure.ts';
+import { getPackaging } from '../../domain/observation/packaging.ts';
 
 export interface PlanView {
   /** The run ID, or null for a dry run. */
@@ -127,11 +128,12 @@ export function planMessage(view: PlanView): Message {
 
 /** Builds the Details view of a plan, with every command, every warning and the alternative strategies. */
 export function planDetailMessage(view: PlanView, listSql: ListStepSql): Message {
+  const pkg = getPackaging(view.plan);
   const { plan } = view;
   const planText = formatPlan(plan);
   const dead = listDeadMembers(plan);
   const irreversible = [
-    ...(dead.length === 0 ? [] : [`${PLAN_CARD.cannotBeUndone()}${PLAN_CARD.declaresDead(dead)}`]),
+    ...(dead.length === 0 ? [] : [`${PLAN_CARD.cannotBeUndone()}${PLAN_CARD.declaresDead(dead, pkg)}`]),
     ...planText.irreversible,
   ];
   const title = view.run === null ? PLAN_CARD.dryRunDetailsTitle(plan.cluster) : PLAN_CARD.detailsTitle(view.run);
@@ -186,12 +188,13 @@ function startFields({ startsAt }: Plan): readonly (readonly [string, string])[]
 
 /** Builds the warnings about a takeover and about members that are given up, which go at the top of the card. */
 function criticalWarningBlocks(plan: Plan): readonly Block[] {
+  const pkg = getPackaging(plan);
   const { strategy, givenUp, takesOver = [] } = plan;
   const dead = listDeadMembers(plan);
   const holders = takesOver.map((holder) =>
-    text(strong(PLAN_CARD.takesOver(holder.installation)), formatTakeover(holder)),
+    text(strong(PLAN_CARD.takesOver(holder.installation)), formatTakeover(holder, pkg)),
   );
-  if (dead.length > 0) return [...holders, text(strong(PLAN_CARD.cannotBeUndone()), PLAN_CARD.declaresDead(dead))];
+  if (dead.length > 0) return [...holders, text(strong(PLAN_CARD.cannotBeUndone()), PLAN_CARD.declaresDead(dead, pkg))];
   if (!isBreakGlass(strategy)) return holders;
   return [...holders, text(strong(PLAN_CARD.excludes(givenUp?.member)), PLAN_CARD.neverRecommended())];
 }
@@ -202,11 +205,12 @@ function getTimeLimitMs({ call, timeoutMs }: PlanStep): number {
 }
 
 function stagesTable(plan: Plan): Block {
+  const pkg = getPackaging(plan);
   return table(
     PLAN_CARD.stepColumns(),
     plan.stages.map((stage, index) => [
       String(index + 1),
-      formatStageTitle(plan, stage),
+      formatStageTitle(plan, stage, pkg),
       stage.steps.map((step) => step.member).join(', '),
       `${Math.ceil(Math.max(0, ...stage.steps.map(getTimeLimitMs)) / 1000)} s`,
     ]),

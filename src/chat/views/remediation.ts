@@ -17,20 +17,21 @@ import {
 import { countPhoneLines } from '../budget.ts';
 import { verbatim, mono, note, type Part, richTextParts, strong, text } from '../build.ts';
 import type { Block } from '../message.ts';
+import type { Packaging } from '../../domain/observation/packaging.ts';
 
-export function remediationData(steps: readonly RemediationStep[]): readonly RemediationStepData[] {
+export function remediationData(steps: readonly RemediationStep[], pkg: Packaging): readonly RemediationStepData[] {
   return steps.map((step) => ({
     action: step.action,
     members: step.members,
-    title: formatStepTitle(step),
+    title: formatStepTitle(step, pkg),
     ready: step.isReady,
     optional: step.isOptional,
     manual: step.isManual,
     findings: step.findings,
     needs: step.needs.map(({ need, members, isMet }) => ({ need, members, met: isMet })),
-    commands: step.commands.map(({ member, run }) => ({ member, command: formatShellCommand(run) })),
+    commands: step.commands.map(({ member, run }) => ({ member, command: formatShellCommand(run, pkg) })),
     lockstep: step.lockstep === null ? null : formatNextCommand(step.lockstep),
-    instructions: richTextToString(formatRemediation(step)),
+    instructions: richTextToString(formatRemediation(step, pkg)),
   }));
 }
 
@@ -43,37 +44,37 @@ const MAX_LISTED_STEPS = 6;
 const MAX_COMMAND_GROUPS = 4;
 
 /** Builds the short form for a status card: the step to do now with one way to do it, and one line for the rest. */
-export function remediationSummaryBlocks(steps: readonly RemediationStep[]): readonly Block[] {
+export function remediationSummaryBlocks(steps: readonly RemediationStep[], pkg: Packaging): readonly Block[] {
   const [first] = steps;
   if (first === undefined) return [];
   const label = strong(first.isOptional ? REMEDIATION_CARD.optional() : REMEDIATION_CARD.now());
-  const later = laterStepsBlocks(steps);
-  const instructions = later.length === 0 || unblocksRuns(first) ? findShortInstructions(first) : null;
+  const later = laterStepsBlocks(steps, pkg);
+  const instructions = later.length === 0 || unblocksRuns(first) ? findShortInstructions(first, pkg) : null;
   if (instructions !== null) return [text(label, ...instructions), ...later];
-  const lines = groupCommands(first.commands).flatMap((group) => group.lines);
+  const lines = groupCommands(first.commands, pkg).flatMap((group) => group.lines);
   return [
-    text(label, ...titleParts(first)),
-    ...(first.lockstep === null && lines.length <= MAX_SUMMARY_COMMANDS ? commandBlocks(first) : []),
+    text(label, ...titleParts(first, pkg)),
+    ...(first.lockstep === null && lines.length <= MAX_SUMMARY_COMMANDS ? commandBlocks(first, pkg) : []),
     ...lastResortBlocks(first),
     ...later,
   ];
 }
 
 /** If no command fixes the problem, the title says too little, so the instructions replace it if they fit. */
-function findShortInstructions(step: RemediationStep): readonly Part[] | null {
+function findShortInstructions(step: RemediationStep, pkg: Packaging): readonly Part[] | null {
   // The title is followed by the command of an operation that performs the step.
   if (step.lockstep !== null || step.way.operation?.kind === 'next') return null;
   if (!step.isManual || step.commands.some(({ run }) => run.of !== 'inspect')) return null;
-  const instructions = formatRemediation(step, lxdCommand);
+  const instructions = formatRemediation(step, pkg, lxdCommand);
   return countPhoneLines(richTextToString(instructions)) <= MAX_INSTRUCTION_LINES ? richTextParts(instructions) : null;
 }
 
 /** Builds the line that names the required steps after the first. */
-export function laterStepsBlocks(steps: readonly RemediationStep[]): readonly Block[] {
+export function laterStepsBlocks(steps: readonly RemediationStep[], pkg: Packaging): readonly Block[] {
   const titles = steps
     .slice(1)
     .filter(({ isOptional }) => !isOptional)
-    .map((step) => lowercaseFirst(formatShortStepTitle(step)));
+    .map((step) => lowercaseFirst(formatShortStepTitle(step, pkg)));
   if (titles.length === 0) return [];
   const more = titles.length - MAX_SUMMARY_STEPS;
   const shown = [...titles.slice(0, MAX_SUMMARY_STEPS), ...(more > 0 ? [REMEDIATION_CARD.more(more)] : [])];
@@ -81,52 +82,59 @@ export function laterStepsBlocks(steps: readonly RemediationStep[]): readonly Bl
 }
 
 /** Builds the step to do now, with its full instructions. */
-export function nextStepBlocks([first]: readonly RemediationStep[]): readonly Block[] {
-  return first === undefined ? [] : stepBlocks(first, first.isOptional ? 'optional' : 'now');
+export function nextStepBlocks([first]: readonly RemediationStep[], pkg: Packaging): readonly Block[] {
+  return first === undefined ? [] : stepBlocks(first, first.isOptional ? 'optional' : 'now', pkg);
 }
 
 /** Builds the steps after the first. */
-export function remainingStepsBlocks(steps: readonly RemediationStep[]): readonly Block[] {
+export function remainingStepsBlocks(steps: readonly RemediationStep[], pkg: Packaging): readonly Block[] {
   const more = steps.length - MAX_LISTED_STEPS;
   return [
-    ...steps.slice(1, MAX_LISTED_STEPS).flatMap((step) => stepBlocks(step, step.isOptional ? 'optional' : 'later')),
+    ...steps
+      .slice(1, MAX_LISTED_STEPS)
+      .flatMap((step) => stepBlocks(step, step.isOptional ? 'optional' : 'later', pkg)),
     ...(more > 0 ? [note(REMEDIATION_CARD.moreSteps(more))] : []),
   ];
 }
 
 /** Builds the shell commands that do the same as the first step's Lockstep command. */
-export function manualAlternativeBlocks([first]: readonly RemediationStep[]): readonly Block[] {
-  return first === undefined || first.lockstep === null ? [] : commandBlocks(first);
+export function manualAlternativeBlocks([first]: readonly RemediationStep[], pkg: Packaging): readonly Block[] {
+  return first === undefined || first.lockstep === null ? [] : commandBlocks(first, pkg);
 }
 
 /** Only a step that is ready has its instructions and commands, so that no later one is run too early. */
-function stepBlocks(step: RemediationStep, when: 'now' | 'later' | 'optional'): readonly Block[] {
+function stepBlocks(step: RemediationStep, when: 'now' | 'later' | 'optional', pkg: Packaging): readonly Block[] {
   const label = strong(REMEDIATION_CARD[when]());
-  const unmet = formatUnmetNeeds(step.needs);
-  if (unmet !== null) return [text(label, ...titleParts(step), `. It ${unmet}.`)];
+  const unmet = formatUnmetNeeds(step.needs, pkg);
+  if (unmet !== null) return [text(label, ...titleParts(step, pkg), `. It ${unmet}.`)];
   // The instructions of a routine step describe only the manual way.
   const isRoutine = step.lockstep !== null && step.action !== 'recover' && step.way.operation?.kind !== 'repair';
-  if (isRoutine) return [text(label, ...titleParts(step))];
-  const instructions = richTextParts(formatRemediation(step));
-  return step.lockstep === null ? manualStepBlocks(step, label, instructions) : [text(label, ...instructions)];
+  if (isRoutine) return [text(label, ...titleParts(step, pkg))];
+  const instructions = richTextParts(formatRemediation(step, pkg));
+  return step.lockstep === null ? manualStepBlocks(step, label, instructions, pkg) : [text(label, ...instructions)];
 }
 
 /** Shows the shell commands once, as a block: where the instructions have them, or else after the instructions. */
-function manualStepBlocks(step: RemediationStep, label: Part, instructions: readonly Part[]): readonly Block[] {
+function manualStepBlocks(
+  step: RemediationStep,
+  label: Part,
+  instructions: readonly Part[],
+  pkg: Packaging,
+): readonly Block[] {
   const [opening, ...rest] = instructions;
   const sentence = typeof opening === 'string' ? opening : '';
   const needsTitle = step.isManual && !step.members.some((member) => sentence.includes(member));
-  const lead = needsTitle && !unblocksRuns(step) ? [label, `${formatStepTitle(step)}. `] : [label];
-  const line = groupCommands(step.commands)
+  const lead = needsTitle && !unblocksRuns(step) ? [label, `${formatStepTitle(step, pkg)}. `] : [label];
+  const line = groupCommands(step.commands, pkg)
     .flatMap(({ lines }) => lines)
     .join(' && ');
   const [before = '', after, ...more] = sentence.split(`: ${line}. `);
-  if (after === undefined || more.length > 0) return [text(...lead, ...instructions), ...commandBlocks(step)];
+  if (after === undefined || more.length > 0) return [text(...lead, ...instructions), ...commandBlocks(step, pkg)];
   return [text(...lead, `${before}:`), verbatim(line), text(after, ...rest)];
 }
 
-function titleParts(step: RemediationStep): readonly Part[] {
-  const title = formatStepTitle(step);
+function titleParts(step: RemediationStep, pkg: Packaging): readonly Part[] {
+  const title = formatStepTitle(step, pkg);
   const { operation, readOnly } = step.way;
   const command = operation?.kind === 'next' ? operation.command : step.lockstep;
   if (command === null || !step.isReady || readOnly !== undefined) return [title];
@@ -138,8 +146,8 @@ function lastResortBlocks({ way: { operation } }: RemediationStep): readonly Blo
   return [text(`${formatOperationLead(operation)}: `, mono(`/lxd ${formatNextCommand(operation.command)}`))];
 }
 
-function commandBlocks({ commands, lockstep }: RemediationStep): readonly Block[] {
-  const groups = groupCommands(commands);
+function commandBlocks({ commands, lockstep }: RemediationStep, pkg: Packaging): readonly Block[] {
+  const groups = groupCommands(commands, pkg);
   const formatTitle = lockstep === null ? REMEDIATION_CARD.runOn : REMEDIATION_CARD.orRunOn;
   if (groups.length <= MAX_COMMAND_GROUPS) {
     return groups.map(({ where, lines }) => verbatim(lines.join('\n'), formatTitle(where)));

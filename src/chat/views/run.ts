@@ -55,6 +55,7 @@ import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import { formatExcludedFollowUp } from '../../procedures/shared/effect-messages.ts';
 import type { FollowUp } from '../../procedures/procedure.ts';
 import { getMessages } from '../../procedures/index.ts';
+import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
 
 export function runData(run: Run): RunData {
   return {
@@ -104,11 +105,12 @@ export function runMessage({ run, now, actions }: RunView): Message {
 
 /** Builds the progress, explanation and outcome of a run. The run card and the incident card both use these blocks. */
 export function progressBlocks(run: Run, now: number, lines: number = MAX_EXPLANATION_LINES): readonly Block[] {
+  const pkg = getPackaging(run.plan);
   return [
     ...progressBarBlocks(run, now),
     ...hostProgressBlocks(run),
     ...scheduleBlocks(run),
-    ...explanationBlocks(run, lines),
+    ...explanationBlocks(run, pkg, lines),
     ...excludedMemberBlocks(run),
     ...resultBlocks(run),
     ...abortBlocks(run),
@@ -138,8 +140,9 @@ const LEFTOVERS: ReadonlySet<RunEvent['code']> = new Set([
 
 /** Shows where each member of a rolling reboot stands. Members at the same point share a row. */
 function hostProgressBlocks(run: Run): readonly Block[] {
+  const pkg = getPackaging(run.plan);
   const hosts = run.startedAt === null || run.state === 'succeeded' ? [] : listHostProgress(run);
-  const cells = hosts.map((host) => ({ ...host, text: formatHostProgress(host, run.state) }));
+  const cells = hosts.map((host) => ({ ...host, text: formatHostProgress(host, run.state, pkg) }));
   const rows = cells
     .filter((cell) => cells.find(({ text: other }) => other === cell.text) === cell)
     .map((first) => [
@@ -196,28 +199,30 @@ function footerNote(run: Run): Block {
 
 /** Builds a short reply with the state of a run. The run card has the rest. */
 export function runLineMessage(run: Run): Message {
+  const pkg = getPackaging(run.plan);
   const took = run.startedAt === null || run.endedAt === null ? null : formatDuration(run.endedAt - run.startedAt);
   const title = RUN_CARD.title(run.id, run.cluster, formatRunState(run), took);
   return message(title, getRunTone(run), [
     heading(title),
-    ...explanationBlocks(run),
+    ...explanationBlocks(run, pkg),
     nextCommand(...commandsAfterRun(run)),
   ]);
 }
 
 /** Builds the Details view of a run: every step with its members, result and raw output, and the backups. */
 export function runDetailMessage(run: Run, now: number, prunedAt: number | null = null): Message {
+  const pkg = getPackaging(run.plan);
   const title = RUN_CARD.title(run.id, run.cluster, formatRunState(run));
   const outputs = run.steps.flatMap((step) =>
     step.output === null || step.output.trim() === '' ? [] : [code(step.output, RUN_CARD.output(step.id, step.member))],
   );
   const notes = run.steps.flatMap((step) =>
-    step.note === null ? [] : [note(RUN_CARD.stepNote(step.id, step.member, formatStepNote(step.note)))],
+    step.note === null ? [] : [note(RUN_CARD.stepNote(step.id, step.member, formatStepNote(step.note, pkg)))],
   );
   return message(title, getRunTone(run), [
     heading(title),
     text(RUN_CARD.strategy(run.strategy, formatStrategySummary(run.strategy))),
-    ...explanationBlocks(run),
+    ...explanationBlocks(run, pkg),
     ...excludedMemberBlocks(run),
     ...resultBlocks(run),
     ...abortBlocks(run),
@@ -228,7 +233,7 @@ export function runDetailMessage(run: Run, now: number, prunedAt: number | null 
       [RUN_CARD.duration(), formatRunDuration(run, now)],
       [RUN_CARD.databaseChange(), formatRecordedCountChange(run)],
     ]),
-    ...backupBlocks(listBackups(run, prunedAt), now),
+    ...backupBlocks(listBackups(run, prunedAt), now, pkg),
     ...notes,
     ...outputs,
     nextCommand(...commandsAfterRun(run)),
@@ -315,7 +320,7 @@ export function getRunTone(run: Run): Tone {
 function findFollowUp({ cluster, state, plan }: Run): FollowUp | undefined {
   if (state !== 'succeeded' && state !== 'accepted') return undefined;
   const procedure = readProcedure(plan);
-  return getMessages(procedure).followUp?.(cluster, procedure);
+  return getMessages(procedure).followUp?.(cluster, procedure, getPackaging(plan));
 }
 
 function excludedMemberBlocks(run: Run): readonly Block[] {
@@ -328,7 +333,7 @@ function excludedMemberBlocks(run: Run): readonly Block[] {
 function resultBlocks({ plan, state, steps }: Run): readonly Block[] {
   if (state !== 'succeeded' && state !== 'accepted') return [];
   const procedure = readProcedure(plan);
-  const result = getMessages(procedure).result?.(procedure, steps);
+  const result = getMessages(procedure).result?.(procedure, steps, getPackaging(plan));
   return result === undefined ? [] : [text(result)];
 }
 
@@ -359,19 +364,25 @@ function getStateTone(state: RunState): Tone {
 }
 
 /** Explains the state of a run in as many whole sentences as fit in `lines`. Next steps are shown separately. */
-function explanationBlocks({ explanation, state }: Run, lines: number = Infinity): readonly Block[] {
+function explanationBlocks({ explanation, state }: Run, pkg: Packaging, lines: number = Infinity): readonly Block[] {
   // A rejection reason is shown next to the name of the user who rejected the run.
   // The heading of a failed run already says that nothing was changed.
   const events = (explanation ?? []).filter(
     (event) => event.code !== 'reason' && !(state === 'failed' && event.code === 'nothing-changed'),
   );
-  const leftovers = formatRunEventsForCard(events.filter((event) => LEFTOVERS.has(event.code)));
-  const fullText = formatRunEventsForCard(events.filter((event) => !LEFTOVERS.has(event.code)));
+  const leftovers = formatRunEventsForCard(
+    events.filter((event) => LEFTOVERS.has(event.code)),
+    pkg,
+  );
+  const fullText = formatRunEventsForCard(
+    events.filter((event) => !LEFTOVERS.has(event.code)),
+    pkg,
+  );
   const sentences = splitSentences(richTextToString(fullText));
   const shown = takeFitting(sentences, lines);
   const shownText =
     shown.length === sentences.length
-      ? formatRunEventsForCard(events)
+      ? formatRunEventsForCard(events, pkg)
       : joinRichText(
           [truncateRichText(fullText, shown.join(' ').length), leftovers].filter((one) => richTextToString(one) !== ''),
           ' ',
@@ -381,13 +392,14 @@ function explanationBlocks({ explanation, state }: Run, lines: number = Infinity
 
 /** Builds a table with one row per stage. Each row shows the status symbol of its least advanced member. */
 function stepsTable(run: Run): Block {
+  const pkg = getPackaging(run.plan);
   return table(
     RUN_CARD.stepColumns(),
     run.plan.stages.map((stage, index) => {
       const steps = listStageRecords(run, stage);
       return [
         STEP_LABELS[getWorstStepState(steps)].slice(0, 1),
-        `${index + 1}. ${formatStageTitle(run.plan, stage)}`,
+        `${index + 1}. ${formatStageTitle(run.plan, stage, pkg)}`,
         formatStageMembers(steps),
       ];
     }),

@@ -25,6 +25,7 @@ import type { ActiveRun } from '../../domain/message-params/actions.ts';
 import { formatRunName, formatActiveRun } from '../../messages/actions.ts';
 import { MAX_APPROVERS } from './plan.ts';
 import { getUrgency } from '../../domain/finding/checks.ts';
+import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
 
 export interface StatusView {
   readonly cluster: string;
@@ -38,18 +39,19 @@ export interface StatusView {
 }
 
 export function statusData(cluster: string, diagnosis: Triage): StatusData {
+  const pkg = getPackaging(diagnosis);
   const { rows } = diagnosis;
   return {
     kind: 'status',
     cluster,
     findings: diagnosis.findings.map((finding) => {
       const { kind, severity, members } = finding;
-      return { kind, severity, members, title: formatFindingTitle(finding) };
+      return { kind, severity, members, title: formatFindingTitle(finding, pkg) };
     }),
     rows: rows === null ? null : { source: rows.source, member: rows.member, at: isoTime(rows.at) },
     members: diagnosis.members.map(memberData),
     checks: checksData(diagnosis.checks),
-    remediation: remediationData(diagnosis.remediation),
+    remediation: remediationData(diagnosis.remediation, pkg),
   };
 }
 
@@ -69,6 +71,7 @@ function memberData(member: MemberAssessment): StatusData['members'][number] {
 }
 
 export function statusMessage(view: StatusView): Message {
+  const pkg = getPackaging(view.diagnosis);
   const { cluster, diagnosis, actions, run = null } = view;
   const title = `${cluster}: ${formatHeadline(diagnosis)}`;
   const findingList = selectFindings(diagnosis);
@@ -79,7 +82,7 @@ export function statusMessage(view: StatusView): Message {
       heading(title),
       ...(isAllClear(diagnosis) ? [formatHealthySummary(diagnosis)] : findingList.shown).map((each) => text(each)),
       ...memberTableBlocks(diagnosis),
-      ...adviceBlocks(diagnosis, run),
+      ...adviceBlocks(diagnosis, run, pkg),
       footerNote(view, findingList),
     ],
     actions,
@@ -104,9 +107,9 @@ export function probeFinishedMessage(cluster: string): Message {
  * Returns the finding to use as the headline when all members are online: the most severe one, unless it is
  * informational or too long.
  */
-function findHeadlineFinding({ findings: [worst] }: Diagnosis): Finding | null {
+function findHeadlineFinding({ findings: [worst] }: Diagnosis, pkg: Packaging): Finding | null {
   if (worst === undefined || getUrgency(worst) === 'info') return null;
-  return countPhoneLines(formatPlainFindingTitle(worst)) <= MAX_HEADLINE_LINES ? worst : null;
+  return countPhoneLines(formatPlainFindingTitle(worst, pkg)) <= MAX_HEADLINE_LINES ? worst : null;
 }
 
 /** Findings about members that respond, but on which Lockstep is not set up to read the state of LXD. */
@@ -117,7 +120,8 @@ const SETUP_KINDS: ReadonlySet<FindingKind> = new Set(['not-root', 'program-miss
  * severe finding makes the better headline: one about dead members, or a setup problem that accounts for all of them.
  */
 function findOutageHeadline(diagnosis: Diagnosis): string | null {
-  const worst = findHeadlineFinding(diagnosis);
+  const pkg = getPackaging(diagnosis);
+  const worst = findHeadlineFinding(diagnosis, pkg);
   const dead = diagnosis.findings.flatMap(({ kind, members }) => (kind === 'declared-dead' ? members : []));
   const gone: readonly string[] = [...listStaleEntries(diagnosis), ...(worst?.kind === 'declared-dead' ? dead : [])];
   const states = listMemberStates(diagnosis).filter(({ member }) => !gone.includes(member));
@@ -126,14 +130,15 @@ function findOutageHeadline(diagnosis: Diagnosis): string | null {
   const isExplained = states.every(
     (one) => one.state === 'serving' || (!isOffline(one) && explained.includes(one.member)),
   );
-  return isExplained ? null : formatOutageHeadline(states);
+  return isExplained ? null : formatOutageHeadline(states, pkg);
 }
 
 function formatHeadline(diagnosis: Diagnosis): string {
+  const pkg = getPackaging(diagnosis);
   const down = findOutageHeadline(diagnosis);
   if (down !== null) return down;
-  const finding = findHeadlineFinding(diagnosis);
-  if (finding !== null) return formatPlainFindingTitle(finding);
+  const finding = findHeadlineFinding(diagnosis, pkg);
+  if (finding !== null) return formatPlainFindingTitle(finding, pkg);
   return getDiagnosisTone(diagnosis) === 'good' ? STATUS_CARD.healthy() : STATUS_CARD.needsAttention();
 }
 
@@ -144,9 +149,10 @@ function isAllClear({ findings }: Diagnosis): boolean {
 
 /** Summarizes a healthy cluster. This replaces the finding's title, which would repeat the headline. */
 function formatHealthySummary(diagnosis: Diagnosis): string {
+  const pkg = getPackaging(diagnosis);
   return [
     STATUS_CARD.allOnline(diagnosis.members.length),
-    formatCommonBuild(diagnosis),
+    formatCommonBuild(diagnosis, pkg),
     formatRunningInstances(diagnosis),
   ]
     .filter((part) => part !== null)
@@ -170,11 +176,12 @@ interface FindingList {
 
 /** Selects the finding titles that fit on the card, most severe first, omitting what the headline already says. */
 function selectFindings(diagnosis: Diagnosis): FindingList {
+  const pkg = getPackaging(diagnosis);
   const isDown = findOutageHeadline(diagnosis) !== null;
-  const inHeadline = isDown ? null : findHeadlineFinding(diagnosis);
+  const inHeadline = isDown ? null : findHeadlineFinding(diagnosis, pkg);
   const titles = diagnosis.findings
     .filter((finding) => finding !== inHeadline && !(isDown && finding.kind === 'member-unreachable'))
-    .map((finding) => truncateSentences(formatPlainFindingTitle(finding), MAX_FINDING_LINES * (PHONE_WIDTH - 3)));
+    .map((finding) => truncateSentences(formatPlainFindingTitle(finding, pkg), MAX_FINDING_LINES * (PHONE_WIDTH - 3)));
   const shown = takeFitting(titles, MAX_FINDING_LINES);
   return { shown, more: titles.length - shown.length };
 }
@@ -193,8 +200,12 @@ function memberTableBlocks({ members, findings }: Diagnosis): readonly Block[] {
 }
 
 /** Says what to do now. An active run comes first, because it keeps any other from being planned. */
-export function adviceBlocks({ findings, remediation }: Triage, run: ActiveRun | null): readonly Block[] {
-  if (run === null) return [...remediationSummaryBlocks(remediation), ...findings.flatMap(configurationFixBlocks)];
+export function adviceBlocks(
+  { findings, remediation }: Triage,
+  run: ActiveRun | null,
+  pkg: Packaging,
+): readonly Block[] {
+  if (run === null) return [...remediationSummaryBlocks(remediation, pkg), ...findings.flatMap(configurationFixBlocks)];
   // Once a run has started, advice may describe one of its intermediate states. Only fencing and a second copy cannot wait.
   const hasStarted = run.isPaused || run.waitsFor === undefined;
   const steps = remediation.filter((step) =>
@@ -202,7 +213,7 @@ export function adviceBlocks({ findings, remediation }: Triage, run: ActiveRun |
       ? step.findings.some((kind) => kind === 'dead-member-running' || kind === 'instance-duplicated')
       : !step.isOptional,
   );
-  return [activeRunBlock(run), ...(steps[0]?.action === 'follow-run' ? [] : remediationSummaryBlocks(steps))];
+  return [activeRunBlock(run), ...(steps[0]?.action === 'follow-run' ? [] : remediationSummaryBlocks(steps, pkg))];
 }
 
 function activeRunBlock(run: ActiveRun): Block {
@@ -223,9 +234,10 @@ function configurationFixBlocks(finding: Finding): readonly Block[] {
 
 /** Builds the footer: the common LXD version, the instance count, and the time and source of the data. */
 function footerNote({ description, diagnosis, at, tookMs }: StatusView, { more }: FindingList): Block {
+  const pkg = getPackaging(diagnosis);
   const parts = [
     more === 0 ? null : STATUS_CARD.moreFindings(more),
-    ...(isAllClear(diagnosis) ? [] : [formatCommonBuild(diagnosis), formatRunningInstances(diagnosis)]),
+    ...(isAllClear(diagnosis) ? [] : [formatCommonBuild(diagnosis, pkg), formatRunningInstances(diagnosis)]),
     STATUS_CARD.checked(clockTime(at, at), formatDuration(tookMs)),
     formatDataSource(diagnosis, at),
     isHealthy(diagnosis) ? description : null,
@@ -233,10 +245,10 @@ function footerNote({ description, diagnosis, at, tookMs }: StatusView, { more }
   return note(parts.filter((part) => part !== null).join(' · '));
 }
 
-function formatCommonBuild({ members }: Diagnosis): string | null {
+function formatCommonBuild({ members }: Diagnosis, pkg: Packaging): string | null {
   const answered = members.filter(({ reachable }) => reachable);
   const builds = new Set(
-    answered.map(({ version, revision }) => STATUS_CARD.build(parseReleaseVersion(version ?? ''), revision)),
+    answered.map(({ version, revision }) => STATUS_CARD.build(parseReleaseVersion(version ?? ''), revision, pkg)),
   );
   const [only] = builds;
   return builds.size === 1 && only !== undefined ? only : null;

@@ -26,6 +26,7 @@ import { formatDuration } from '../../text/time.ts';
 import { isoTime, shortTime } from '../../messages/cards/values.ts';
 import { TIMELINE_CARD } from '../../messages/cards/timeline.ts';
 import { joinRichText, richTextToString } from '../../domain/common/rich-text.ts';
+import type { Packaging } from '../../domain/observation/packaging.ts';
 
 export function timelineData(entries: readonly TimelineEntry[]): TimelineData {
   return {
@@ -238,9 +239,9 @@ function firstLine(evidence: string): string {
 }
 
 /** Builds a one-line update for a card's thread. The timeline has the full entry. */
-export function milestoneMessage(entry: TimelineEntry): Message {
+export function milestoneMessage(entry: TimelineEntry, pkg: Packaging): Message {
   const line = truncateSentences(
-    `${richTextToString(formatTimelineEntry(entry).sentences)}${formatQuote(entry)}`,
+    `${richTextToString(formatTimelineEntry(entry, pkg).sentences)}${formatQuote(entry)}`,
     MAX_MILESTONE_LENGTH,
   );
   return message(line, getTone(entry), [isBreakGlassApproval(entry) ? text(strong(line)) : text(line)]);
@@ -250,8 +251,8 @@ export function milestoneMessage(entry: TimelineEntry): Message {
 const MAX_MILESTONE_LENGTH = 80;
 
 /** Builds the message for an entry that has no card: its full text, evidence and next step. */
-export function entryMessage(entry: TimelineEntry, actions: readonly Action[] = []): Message {
-  const { sentences: first, next } = formatTimelineEntry(entry);
+export function entryMessage(entry: TimelineEntry, pkg: Packaging, actions: readonly Action[] = []): Message {
+  const { sentences: first, next } = formatTimelineEntry(entry, pkg);
   const content = joinRichText([first, formatQuote(entry)]);
   const plainText = richTextToString(content);
   const blocks = [

@@ -3,7 +3,7 @@
  * nothing. Why a check fails is decided by the rules in the other files of this folder.
  */
 import type { CheckId } from '../enums/check-ids.ts';
-import type { ResourceFacts } from '../observation/observation.ts';
+import { isSupported, type ResourceFacts } from '../observation/observation.ts';
 import { getHeartbeatAgeMs, getOfflineThresholdMs } from './connectivity.ts';
 import type { DiagnosisContext, ReachableMember } from './diagnosis-context.ts';
 import { isUnprivileged } from './member-program.ts';
@@ -27,7 +27,8 @@ export const CHECK_DEFINITIONS: Readonly<Record<CheckId, CheckDefinition>> = {
   host: { needs: ['ssh'], isProven: isHostMeasured },
   snap: {
     needs: ['ssh'],
-    isProven: ({ facts }) => facts.snap !== null && facts.unit !== null && facts.changes !== null,
+    isProven: ({ facts }) =>
+      (facts.snap !== null || facts.package !== undefined) && facts.unit !== null && facts.changes !== null,
   },
   // A waiting daemon runs and responds. What it waits for fails a later check.
   daemon: { needs: ['ssh', 'host', 'snap'], isProven: ({ phase }) => phase === 'serving' || phase === 'waiting' },
@@ -63,7 +64,7 @@ function isHostMeasured(node: ReachableMember): boolean {
   // Without LXD, the probe measures nothing.
   if (install === 'absent') return true;
   const isDiskExpected = isMemberOnline(node) || hasFailedPart(node, ['size', 'free']);
-  return clockOffsetMs !== null && (disk !== null || install !== 'snap' || !isDiskExpected);
+  return clockOffsetMs !== null && (disk !== null || !isSupported(install) || !isDiskExpected);
 }
 
 /** Without a nodes table, the member's own list of raft nodes shows that it has joined. */
@@ -106,9 +107,10 @@ function areStarted(node: ReachableMember, resources: readonly ResourceFacts[] |
   return resources?.every(({ state }) => state === 'created' || state === 'pending') ?? false;
 }
 
-function matchesOwnRow(node: ReachableMember): boolean {
+function matchesOwnRow(node: ReachableMember, { pkg }: DiagnosisContext): boolean {
   const { installed, row } = node;
   if (installed === null || row === null) return false;
+  if (!pkg.comparesExtensionCount) return installed.schema === row.schema;
   return getEffectiveCount({ ...node, installed }) === row.apiExtensions;
 }
 

@@ -12,7 +12,14 @@ import { isWrapperError, pickNewestLine, RAFT_ERROR_PATTERNS } from './log-analy
 import { findSilenceMs, getHeartbeatAgeMs, getOfflineThresholdMs, MAX_CLOCK_SKEW_MS } from './connectivity.ts';
 import { countRunningVoters } from './quorum.ts';
 import { findCurrentFatal, getMemberTime, type ReachableMember, type DiagnosisContext } from './diagnosis-context.ts';
-import { getOutageSeverity, hasLiveDatabase, isClusterOperational, isMemberOnline } from './version-skew.ts';
+import {
+  findCommonCount,
+  getOutageSeverity,
+  hasLiveDatabase,
+  isClusterOperational,
+  isMemberOnline,
+  listMeasuredMembers,
+} from './version-skew.ts';
 import {
   getErrorKey,
   toSingleLine,
@@ -265,7 +272,11 @@ function getFailureKey(node: ReachableMember): string {
 function reportFailedUnit(context: DiagnosisContext, group: readonly ReachableMember[]): Finding {
   const [first] = group;
   const line = first === undefined ? null : findCurrentFatal(first);
-  const why = classifyUnitFailure(line);
+  const cause = classifyUnitFailure(line);
+  // apt's packages have no recovery that changes a version.
+  const { hasSnapd, comparesExtensionCount } = context.pkg;
+  const isRecoverable = hasSnapd || (comparesExtensionCount && findCommonCount(listMeasuredMembers(context)) !== null);
+  const why = cause === 'versions' && !isRecoverable ? 'elsewhere' : cause;
   return createFinding(
     {
       kind: 'unit-failed-or-disabled',

@@ -19,6 +19,7 @@ import { getDaemonPhase } from './daemon-phase.ts';
 import { chooseNodesTable } from './nodes-table.ts';
 import type { ChosenNodesTable, MemberAssessment } from './types.ts';
 import { assignHistories, listDeadMembers, type PlacedMember } from '../cluster/history.ts';
+import { findClusterPackaging, type Packaging } from '../observation/packaging.ts';
 
 /** A configured member's assessment together with its raw observation. */
 export interface MemberContext extends MemberAssessment, PlacedMember {
@@ -33,6 +34,8 @@ export interface ReachableMember extends MemberContext {
 export interface DiagnosisContext {
   readonly cluster: ClusterName;
   readonly observation: ClusterObservation;
+  readonly pkg: Packaging;
+  /** Empty unless the members have the snap, whose builds it describes. */
   readonly releases: ReleaseTable;
   readonly rows: ChosenNodesTable | null;
   /** All configured members, in configuration order. */
@@ -63,7 +66,18 @@ export function buildDiagnosisContext(rawObservation: ClusterObservation, releas
     return facts === null ? [] : [{ ...member, facts }];
   });
   const declaredDead = listDeadMembers(observation);
-  return { cluster: observation.cluster, observation, releases, rows, members, reached, declaredDead };
+  const pkg = findClusterPackaging(observation);
+  const ownReleases = pkg.hasSnapd ? releases : { releases: [], extensionNames: () => [] };
+  return {
+    cluster: observation.cluster,
+    observation,
+    pkg,
+    releases: ownReleases,
+    rows,
+    members,
+    reached,
+    declaredDead,
+  };
 }
 
 /**
@@ -108,7 +122,9 @@ function assessMember(
     installed,
     running: getRunningCount(facts),
     row,
-    version: facts.snap === null || facts.snap.version === UNREADABLE_VERSION ? null : facts.snap.version,
+    version:
+      facts.package?.version ??
+      (facts.snap === null || facts.snap.version === UNREADABLE_VERSION ? null : facts.snap.version),
     revision: facts.snap?.revision ?? null,
     architecture: facts.architecture,
     hasFix: hasDowngradeFix(facts, installed, releases),

@@ -3,7 +3,7 @@
  */
 import { type Finding, createFinding } from '../finding/finding.ts';
 import { buildNextCommand } from '../finding/remediation.ts';
-import type { DiskFacts, LogFact } from '../observation/observation.ts';
+import { isSupported, type DiskFacts, type LogFact } from '../observation/observation.ts';
 import { DAY_MS } from '../time/units.ts';
 import { listBrokenLinks, listFailedDials } from './dial-errors.ts';
 import { findDaemonStartTime, findNewestLine, isRecentLine, pickNewestLine } from './log-analysis.ts';
@@ -206,7 +206,7 @@ function checkLxcfs(context: DiagnosisContext): readonly Finding[] {
     // Instances and LXCFS come from the same read of the process table, so if instances were found, a null LXCFS pid
     // means that it is not running.
     const count = instances?.running.filter(usesLxcfs).length ?? 0;
-    return install === 'snap' && lxcfsPid === null && count > 0 ? [{ ...node, count }] : [];
+    return isSupported(install) && lxcfsPid === null && count > 0 ? [{ ...node, count }] : [];
   });
   if (affected.length === 0) return [];
   return [

@@ -13,6 +13,7 @@ import { listConflictingReads } from './nodes-table.ts';
 import { isStandalone, type DiagnosisContext, type MemberContext, type ReachableMember } from './diagnosis-context.ts';
 import { isAnyMemberOnline, isClusterOperational, isMemberOnline } from './version-skew.ts';
 import { apiEvidence, binaryEvidence, memberNames, rowEvidence, snapEvidence, sshEvidence } from './rule-helpers.ts';
+import { isSupported } from '../observation/observation.ts';
 
 export function incompleteRules(context: DiagnosisContext): readonly Finding[] {
   return [
@@ -41,14 +42,14 @@ function checkBusyMembers(context: DiagnosisContext): readonly Finding[] {
 
 /** The essential parts of a probe, each with a test for whether it was read. */
 const ESSENTIALS: readonly (readonly [EssentialPart, (node: ReachableMember) => boolean])[] = [
-  ['snap', (node) => node.facts.snap !== null],
+  ['snap', (node) => node.facts.snap !== null || node.facts.package !== undefined],
   ['service', (node) => node.facts.unit !== null || lacksUnits(node)],
   ['database', (node) => node.facts.leftovers !== null],
 ];
 
 /** Returns the members whose facts should be complete. Where the probe was not root, `not-root` explains the gaps. */
 function listFullyProbed(context: DiagnosisContext): readonly ReachableMember[] {
-  return context.reached.filter((node) => node.facts.install === 'snap' && !isUnprivileged(node));
+  return context.reached.filter((node) => isSupported(node.facts.install) && !isUnprivileged(node));
 }
 
 function checkMissingParts(context: DiagnosisContext): readonly Finding[] {

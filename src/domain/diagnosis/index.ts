@@ -51,17 +51,23 @@ import { readsAnyDatabase } from '../cluster/history.ts';
 import { healingRules } from './healing.ts';
 import { checkSlowDatabase } from './slow-database.ts';
 import { instanceRules } from './instances.ts';
+import { packageRules } from './packages.ts';
+import { storePackaging } from '../observation/packaging.ts';
 
 export type { Diagnosis } from './types.ts';
 
 type Rule = (context: DiagnosisContext) => readonly Finding[];
 
+function ifCountsMatter(rule: Rule): Rule {
+  return (context) => (context.pkg.comparesExtensionCount ? rule(context) : []);
+}
+
 const RULES: readonly Rule[] = [
-  staleCountRules,
+  ifCountsMatter(staleCountRules),
   mixedVersionRules,
   latentSkewRules,
   schemaRules,
-  deadRowRules,
+  ifCountsMatter(deadRowRules),
   checkRemoved,
   inventoryRules,
   certificateRules,
@@ -78,6 +84,7 @@ const RULES: readonly Rule[] = [
   lockRules,
   snapChangeRules,
   snapRules,
+  packageRules,
   hostRules,
   healingRules,
   incompleteRules,
@@ -91,6 +98,7 @@ export function runDiagnosisRules(observation: ClusterObservation, releases: Rel
   // Every check that did not pass leads to a finding, so an empty list means that all of them passed.
   const all = [...found, ...incomplete];
   return {
+    ...storePackaging(context.pkg),
     findings: all.length === 0 ? [reportHealthy(context)] : sortByCause(all),
     checks,
     rows: context.rows,

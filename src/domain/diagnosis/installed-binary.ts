@@ -8,6 +8,7 @@ import type { BinaryFacts, MemberFacts, MemberObservation } from '../observation
 import { findRelease, type ReleaseTable, type Release, findTrack } from '../observation/release.ts';
 import { findNewestLine } from './log-analysis.ts';
 import type { CountSource, InstalledCount, RunningCount } from './types.ts';
+import { getPackaging } from '../observation/packaging.ts';
 
 interface CountCandidate {
   readonly source: CountSource;
@@ -156,6 +157,8 @@ export function hasDowngradeFix(
   releases: ReleaseTable,
 ): boolean | null {
   if (findNewestLine(facts, ['misaligned_wait_new']) !== null && runsInstalledBinary(facts) !== false) return true;
+  if (facts.package !== undefined)
+    return getPackaging(facts).forkedFrom === null && (findRelease(releases, facts.package.version)?.hasFix ?? null);
   const labeled = facts.snap === null ? null : findRelease(releases, facts.snap.version);
   if (labeled === null) return facts.snap === null ? null : (findTrack(releases, facts.snap.version)?.hasFix ?? null);
   if (installed === null || installed.extensions === labeled.extensions) return labeled.hasFix;

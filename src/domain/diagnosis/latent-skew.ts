@@ -20,7 +20,7 @@ export function latentSkewRules(context: DiagnosisContext): readonly Finding[] {
  * dump may predate a daemon's last start.
  */
 function checkLatentSkew(context: DiagnosisContext): readonly Finding[] {
-  if (context.rows?.source !== 'live') return [];
+  if (context.rows?.source !== 'live' || !context.pkg.comparesExtensionCount) return [];
   const skewed = context.reached.filter((node) => isMemberOnline(node) && getRowCountGap(node) !== 0);
   if (skewed.length === 0) return [];
   const skewedRows = skewed.flatMap((node) => (node.row === null ? [] : [node.row]));

@@ -10,8 +10,6 @@ import { memberNames, snapEvidence } from './rule-helpers.ts';
 
 type HeldLock = Extract<LockFacts, { kind: 'held' }>;
 
-export const LOCK_FILE_PATH = '/var/snap/lxd/common/lockstep/marker';
-
 /** Returns the lock if it belongs to another installation and has not expired, otherwise null. */
 export function findForeignLock(lock: LockFacts | null): HeldLock | null {
   return lock?.kind === 'held' && !lock.isOurs && !lock.isOver ? lock : null;

@@ -35,14 +35,16 @@ import {
   rowEvidence,
   runningEvidence,
 } from './rule-helpers.ts';
+import { reportUnfinishedUpgrade } from './packages.ts';
 
 export function mixedVersionRules(context: DiagnosisContext): readonly Finding[] {
   const nodes = listMeasuredMembers(context);
   const waiting = listWaitingForUpgrade(context, nodes);
   const mixed = isMixed(nodes);
+  if (mixed && !context.pkg.hasSnapd) return [reportUnfinishedUpgrade(context)];
   const findings: Finding[] = [];
   if (mixed && !isUnfinishedUpgrade(nodes, waiting)) findings.push(reportMixedBinaries(context, nodes));
-  if (waiting.length > 0) findings.push(reportUpgradeWaiting(context, nodes, waiting));
+  if (waiting.length > 0 && context.pkg.hasSnapd) findings.push(reportUpgradeWaiting(context, nodes, waiting));
   if (!mixed) findings.push(...checkSameCountBuilds(context, nodes));
   return findings;
 }

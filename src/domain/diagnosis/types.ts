@@ -7,6 +7,7 @@ import type { MemberChecks } from '../finding/checks.ts';
 import type { Finding } from '../finding/finding.ts';
 import type { NodeRow, NodesTable, DaemonPhase } from '../observation/observation.ts';
 import type { RemediationStep } from '../finding/remediation-step.ts';
+import type { HasPackaging } from '../observation/packaging.ts';
 
 /**
  * The source of an installed binary's API extension count, most reliable first: measured in the binary, reported by its
@@ -41,7 +42,7 @@ export interface MemberAssessment {
   readonly running: RunningCount | null;
   /** The member's row in the chosen nodes table, which another member may have supplied. */
   readonly row: NodeRow | null;
-  /** The version string from `snap list`. Untrusted member output. */
+  /** The version string from `snap list` or dpkg. Untrusted member output. */
   readonly version: string | null;
   readonly revision: string | null;
   readonly architecture: string | null;
@@ -62,7 +63,7 @@ export interface MemberAssessment {
  */
 export type ChosenNodesTable = NodesTable & { readonly member: MemberName };
 
-export interface Diagnosis {
+export interface Diagnosis extends HasPackaging {
   /** Sorted and never empty. `in-step` (healthy) never appears together with other findings. */
   readonly findings: readonly Finding[];
   /** The result of every check, with one entry per configured member, in configuration order. */

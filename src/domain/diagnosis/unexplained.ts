@@ -7,6 +7,7 @@ import { isSkewFailure, getWaitReason } from './log-analysis.ts';
 import { findCurrentFatal, getDaemonAgeMs, type ReachableMember, type DiagnosisContext } from './diagnosis-context.ts';
 import { getOutageSeverity, isMemberOnline } from './version-skew.ts';
 import { getErrorText, logEvidence, memberNames, unitEvidence } from './rule-helpers.ts';
+import { isSupported } from '../observation/observation.ts';
 
 /**
  * Reports reachable members that are offline and that no other finding explains. Without this rule, a member could be
@@ -23,7 +24,7 @@ export function checkUnexplainedOffline(context: DiagnosisContext, explained: Re
   const withoutCause = crashing.filter((node) => !behind.includes(node));
   // The probe does not inspect an LXD that is not the snap, so missing facts are expected there.
   const unclear = unexplained.filter(
-    (node) => node.facts.install === 'snap' && (node.phase === 'unknown' || node.phase === 'stopped'),
+    (node) => isSupported(node.facts.install) && (node.phase === 'unknown' || node.phase === 'stopped'),
   );
   const ages = starting.flatMap((node) => getDaemonAgeMs(node) ?? []);
   return [

@@ -134,16 +134,30 @@ export type StepParams =
   /** Reboot the evacuated host if its boot ID is still `bootId`, and wait up to `waitS` for another one. */
   | { readonly kind: 'reboot'; readonly run: RunId; readonly bootId: string; readonly waitS: number }
   /** Wait up to `waitS` after a reboot until LXD is ready with this revision, its storage pools and its networks. */
-  | { readonly kind: 'await-online'; readonly run: RunId; readonly revision: string; readonly waitS: number }
+  | {
+      readonly kind: 'await-online';
+      readonly run: RunId;
+      readonly revision: string;
+      readonly waitS: number;
+      /** `revision` is the version of a package. */
+      readonly isPackage?: true;
+    }
   /** Wait up to `waitS` until the member can forward requests to `peer`. */
   | { readonly kind: 'await-peer'; readonly peer: MemberName; readonly waitS: number }
   /** Wait until `settleS` have passed since the restore, then check that the member's instances still run. */
   | { readonly kind: 'settle'; readonly run: RunId; readonly settleS: number }
   /**
    * Run `systemctl reload`, which replaces the daemon while instances keep running, and wait up to `waitS` for the old
-   * daemon to exit. With `kills`, it need not be online, and gets SIGKILL after that time.
+   * daemon to exit. With `kills`, it need not be online, and gets SIGKILL after that time. With `isLeaderOnly`, any
+   * member but the database leader does nothing.
    */
-  | { readonly kind: 'reload'; readonly run: RunId; readonly waitS: number; readonly kills?: true }
+  | {
+      readonly kind: 'reload';
+      readonly run: RunId;
+      readonly waitS: number;
+      readonly kills?: true;
+      readonly isLeaderOnly?: true;
+    }
   /** Copy a file that an earlier step of the run has published on the member `from`, and verify its hash. */
   | {
       readonly kind: 'receive-file';

@@ -10,8 +10,9 @@ export interface EvacuationContext {
   readonly workload: Workload;
   /** The other members that are online and not evacuated. */
   readonly targets: readonly string[];
-  /** The version of LXD on the evacuated member. */
+  /** The version of LXD on the evacuated member, or the one that its product was forked from. */
   readonly version: string | null;
+  readonly isFork?: boolean;
 }
 
 const REMOTE_DRIVERS = ['ceph', 'cephfs', 'cephobject', 'powerflex', 'powerstore', 'pure', 'alletra'];
@@ -52,10 +53,11 @@ export function isInterrupted({ kind }: Fate): boolean {
 
 /**
  * Before LXD 6.8, the check whether a disk without a pool can move dereferences a nil pointer, which ends the daemon.
- * It is made for stopped instances too. An unknown version counts as affected.
+ * It is made for stopped instances too. An unknown version counts as affected. Incus is not.
  */
-export function crashesEvacuation(instance: MemberInstance, { version }: EvacuationContext): boolean {
+export function crashesEvacuation(instance: MemberInstance, { version, isFork }: EvacuationContext): boolean {
   return (
+    isFork !== true &&
     !isAtLeast(version, '6.8') &&
     isDecidedByDevices(instance) &&
     instance.devices.some(({ type, isRootDisk, pool }) => type === 'disk' && !isRootDisk && pool === null)

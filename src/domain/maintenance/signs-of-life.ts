@@ -1,5 +1,5 @@
 /** Decides from a probe whether a host that is said to be dead could still run LXD or instances. */
-import type { MemberFacts, MemberObservation } from '../observation/observation.ts';
+import { isSupported, type MemberFacts, type MemberObservation } from '../observation/observation.ts';
 
 export type HostLife =
   /** Something accepts SSH connections, but the probe did not get an answer from it. */
@@ -21,7 +21,7 @@ export function findHostLife({ reach, facts }: MemberObservation): HostLife | nu
 function findLxdLife({ install, program, process, unit, snap, instances }: MemberFacts): HostLife | null {
   const isStopped = unit === null || unit.activeState === 'inactive' || unit.activeState === 'failed';
   if (process !== null || !isStopped) return { kind: 'lxd-running' };
-  if (instances === null || install !== 'snap' || (program?.uid ?? 0) !== 0) return { kind: 'unread' };
+  if (instances === null || !isSupported(install) || (program?.uid ?? 0) !== 0) return { kind: 'unread' };
   if (instances.running.length > 0) return { kind: 'instances', names: instances.running.map(({ name }) => name) };
   // `snap disable` removes the units.
   if (snap?.disabled === true) return null;

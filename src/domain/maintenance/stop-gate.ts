@@ -171,7 +171,8 @@ function checkInstances(context: DiagnosisContext, input: StopGateInput): CheckR
     targets: context.members
       .filter((one) => one !== own && one.row?.state === 'created' && isLive(context, one))
       .map(({ member }) => member),
-    version: own?.observation.facts?.api?.version ?? own?.version ?? null,
+    isFork: context.pkg.forkedFrom !== null,
+    version: context.pkg.forkedFrom ?? own?.observation.facts?.api?.version ?? own?.version ?? null,
   };
   // An evacuated member is not evacuated again, so whatever still runs there stops with the host.
   const isEvacuated = own?.row?.state === 'evacuated';

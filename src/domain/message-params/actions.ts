@@ -78,6 +78,8 @@ export type ShellCommand =
   | { readonly of: 'reload' | 'kill' | 'stop' }
   | { readonly of: 'enable-sockets' | 'enable-snap' | 'rewrite-units' }
   | { readonly of: 'hold-refreshes' | 'unblock-store' | 'stop-activation' }
+  | { readonly of: 'start-shutdown-unit' }
+  | { readonly of: 'apt-install'; readonly version: string | null }
   | { readonly of: 'remount'; readonly revision: string }
   | { readonly of: 'abort-change'; readonly change: string }
   | { readonly of: 'switch-channel'; readonly channel: string }

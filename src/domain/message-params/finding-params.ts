@@ -5,7 +5,7 @@
  */
 import type { MemberName, ClusterName } from '../common/ids.ts';
 import type { CheckId } from '../enums/check-ids.ts';
-import type { LockFacts, Reachability } from '../observation/observation.ts';
+import type { LockFacts, PackagingId, Reachability } from '../observation/observation.ts';
 import type { SchemaFindingParams, UpdateFindingParams, NoParams, VersionFindingParams } from './version-findings.ts';
 import type { MemberFence } from './actions.ts';
 
@@ -366,6 +366,19 @@ interface MembershipFindingParams {
   /** `isListed`: the cluster still has these members in its nodes table. */
   'lxd-missing': { readonly isListed: boolean };
   'not-a-snap': NoParams;
+  'packaging-differs': {
+    readonly found: readonly { readonly member: MemberName; readonly has: readonly PackagingId[] }[];
+  };
+  /** The finding's members have the older version. */
+  'package-upgrade-unfinished': {
+    readonly newer: readonly MemberName[];
+    readonly version: string | null;
+    /** The newer members wait, and an older one cannot start. */
+    readonly isBlocking: boolean;
+    /** The members on which apt has not finished. */
+    readonly unconfigured: readonly MemberName[];
+  };
+  'shutdown-unit-inactive': NoParams;
   'not-clustered':
     | { readonly of: 'alone' }
     /** The other configured members form a cluster, which has no row for this one. */

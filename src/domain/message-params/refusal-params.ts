@@ -6,6 +6,7 @@ import type { VersionMove } from './actions.ts';
 import type { AccessRefusals } from './member-access.ts';
 import type { StopBlocker } from './stop-gate.ts';
 import type { OperationRefusals } from './operations.ts';
+import type { PackagingTrait } from '../observation/packaging.ts';
 
 interface FindingRefusals {
   /**
@@ -89,6 +90,7 @@ export interface HealthRefusals {
 export interface MemberRefusals {
   'no-lxd': WithMembers;
   'not-the-snap': WithMembers;
+  'packaging-lacks': { readonly trait: PackagingTrait };
   'no-cluster': WithMembers;
   unread: WithMembers & {
     readonly why:

@@ -500,6 +500,24 @@ export interface ConnectivityFacts {
  * Optional fields are absent in observations from older Lockstep versions and if the member's `lockstep-member` is
  * older. Where such a field can be null, null means that the probe tried to read it and failed.
  */
+export const PACKAGING_IDS = ['snap-lxd', 'deb-lxd', 'deb-incus', 'zabbly-incus'] as const;
+export type PackagingId = (typeof PACKAGING_IDS)[number];
+
+/** An installed Debian package. */
+export interface PackageFacts {
+  /** Such as `6.0.4-2+deb13u1`. */
+  readonly version: string;
+  /** False while apt is still working on it, which includes the wait for the new daemon. */
+  readonly isConfigured: boolean;
+  /** Whether the shutdown unit is active. Null if systemd did not answer. */
+  readonly shutsDownInstances: boolean | null;
+}
+
+/** Whether Lockstep knows the paths and units of this installation. */
+export function isSupported(install: MemberFacts['install']): boolean {
+  return install === 'snap' || install === 'package';
+}
+
 export interface MemberFacts {
   /** Absent if it could not be read, and in observations from older Lockstep versions. */
   readonly program?: ProgramFacts;
@@ -511,8 +529,13 @@ export interface MemberFacts {
   readonly isRebootRequired?: boolean;
   /** The member's clock minus Lockstep's clock, corrected by half the round-trip time. */
   readonly clockOffsetMs: number | null;
-  /** `absent` means that the `snap` command or the LXD snap is missing. */
-  readonly install: 'snap' | 'not-a-snap' | 'absent';
+  /** `not-a-snap` is an LXD of no known packaging, and `absent` a host without LXD or Incus. */
+  readonly install: 'snap' | 'package' | 'not-a-snap' | 'absent';
+  readonly packaging?: PackagingId;
+  /** Set if the host has a cluster member from several packagings. The other facts are about the first. */
+  readonly clusteredPackagings?: readonly PackagingId[];
+  /** Absent for the snap, and if dpkg did not answer. */
+  readonly package?: PackageFacts;
   readonly snap: SnapFacts | null;
   readonly changes: readonly SnapChange[] | null;
   /** Null if it could not be read, or if systemd does not know the service. */
@@ -600,6 +623,8 @@ export interface ClusterObservation {
   readonly endedAt: number;
   /** One entry per configured member, in configuration order. */
   readonly members: readonly MemberObservation[];
+  /** The packaging that an earlier probe found, from Lockstep's database. */
+  readonly packaging?: PackagingId;
   /** The members that runs have declared dead, from Lockstep's database. Absent if there are none. */
   readonly declaredDead?: readonly DeadDeclaration[];
   /** The instances that an unfinished run stopped, and that no probe has seen running since. Absent if there are none. */

@@ -91,11 +91,11 @@ function collectMemberFacts(
  */
 function collectHostFacts(
   member: string,
-  { install, snap, leftovers, stopKnowsCrashed }: MemberFacts,
+  { install, packaging, snap, leftovers, stopKnowsCrashed }: MemberFacts,
 ): readonly PlanFact[] {
   const patch = leftovers?.patchGlobal ?? null;
   return [
-    ...factIfKnown('installation', member, install),
+    ...factIfKnown('installation', member, packaging ?? install),
     ...factIfKnown('channel', member, snap?.tracking),
     ...factIfKnown('held', member, snap?.held),
     ...factIfKnown(

@@ -13,8 +13,9 @@ import type { PlanStage } from './step.ts';
 import type { PreemptedRun } from './take-over.ts';
 import { type RunType, declaresDead } from '../enums/operation-names.ts';
 import { type PlannedOperation, type PlannedProcedure, buildRequest } from '../message-params/operations.ts';
+import type { HasPackaging } from '../observation/packaging.ts';
 
-export interface Plan extends PlanEffects {
+export interface Plan extends PlanEffects, HasPackaging {
   readonly run: RunId | null;
   readonly cluster: ClusterName;
   readonly strategy: RunType;

@@ -3,6 +3,7 @@ import type { RefusalCode } from '../enums/refusal-codes.ts';
 import type { ClusterName } from '../common/ids.ts';
 import type { RichText } from '../common/rich-text.ts';
 import type { RemediationStep } from '../finding/remediation-step.ts';
+import type { HasPackaging } from '../observation/packaging.ts';
 
 export interface RefusalReason {
   readonly code: RefusalCode;
@@ -14,7 +15,7 @@ export interface RefusalReason {
 }
 
 /** A refusal is an expected result, not an error. It always includes a reason and a next step. */
-export interface Refusal {
+export interface Refusal extends HasPackaging {
   readonly cluster: ClusterName | null;
   readonly reasons: readonly RefusalReason[];
   /** The next command or action, as a message for the user. */

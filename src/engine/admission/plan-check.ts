@@ -14,6 +14,7 @@ import { STEP_TYPES } from '../../lxd/steps.ts';
 import { formatPlanChange, formatStillChecking } from '../../messages/plan-changes.ts';
 import { reprobeForPlan, buildPlanInput, type RunSnapshot } from '../reprobe.ts';
 import type { RunContext } from '../run-context.ts';
+import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
 
 const PROBE_INTERVAL_MS = 2_000;
 /**
@@ -86,7 +87,11 @@ export function findDifference(
       findPlanMismatch(run, snapshot, lease) ?? findProcedureMismatch(run, buildPlanInput(context, run, snapshot));
     if (mismatch === null) return null;
     if (mismatch.of === 'refused') {
-      return { what: toChangeEvent(mismatch), topic: getDifferenceKey(mismatch), mayBeTransient: false };
+      return {
+        what: toChangeEvent(mismatch, getPackaging(run.plan)),
+        topic: getDifferenceKey(mismatch),
+        mayBeTransient: false,
+      };
     }
     const mayBeTransient =
       mismatch.of === 'rows-unknown' ||
@@ -97,7 +102,7 @@ export function findDifference(
   const revalidation = revalidatePlan(run.plan, buildPlanInput(context, run, snapshot), STEP_TYPES);
   if (revalidation.kind === 'holds') return null;
   return {
-    what: toChangeEvent(revalidation.what),
+    what: toChangeEvent(revalidation.what, getPackaging(run.plan)),
     topic: getDifferenceKey(revalidation.what),
     mayBeTransient: revalidation.mayBeTransient,
   };
@@ -115,8 +120,10 @@ export function toUnresponsiveDifference([member]: readonly MemberName[]): PlanD
  * Converts a plan change to a run event. A planner refusal is stored as formatted text, because the structure of its
  * params may change between Lockstep versions.
  */
-function toChangeEvent(changed: PlanChangeParams): RunEvent {
-  return changed.of === 'refused' ? { code: 'text', text: formatPlanChange(changed) } : { code: 'changed', changed };
+function toChangeEvent(changed: PlanChangeParams, pkg: Packaging): RunEvent {
+  return changed.of === 'refused'
+    ? { code: 'text', text: formatPlanChange(changed, pkg) }
+    : { code: 'changed', changed };
 }
 
 function getDifferenceKey(changed: PlanChangeParams): string {

@@ -20,6 +20,7 @@ import { pruneBackups } from './prune-backups.ts';
 import { summarizeFindings } from './remaining-findings.ts';
 import { formatExcludedFollowUp } from '../../procedures/shared/effect-messages.ts';
 import { getMessages } from '../../procedures/index.ts';
+import { getPackaging } from '../../domain/observation/packaging.ts';
 
 /**
  * The run ends as `accepted` instead of `succeeded` if a significant step was marked as done manually. The final state
@@ -52,7 +53,8 @@ export async function completeVerifiedRun(
   const transition = await journal.transition({
     from: ['running'],
     to: state,
-    explanation: overrides.length === 0 ? null : [...overrides, summarizeFindings(diagnosis.findings)],
+    explanation:
+      overrides.length === 0 ? null : [...overrides, summarizeFindings(diagnosis.findings, getPackaging(diagnosis))],
     // Mark the incident as mitigated only. An operator or monitoring decides when it is resolved.
     mitigates: hasNoCriticalFindings(diagnosis) ? formatMitigationReason(id, state) : null,
     undoes: undone === null ? null : buildRolledBackChange(context, undone),
@@ -72,7 +74,7 @@ export async function completeVerifiedRun(
  */
 function buildVerifiedSummary({ cluster }: RunContext, { plan }: Run, holdsRefreshes: boolean): readonly RunEvent[] {
   const procedure = readProcedure(plan);
-  const text = getMessages(procedure).verified?.(procedure);
+  const text = getMessages(procedure).verified?.(procedure, getPackaging(plan));
   if (text !== undefined) return [{ code: 'text', text }];
   const ready = plan.baseline.targets.length;
   if (ready === 0) return [{ code: 'only-file-gone' }];
@@ -98,15 +100,16 @@ function buildSideNotes(plan: Plan, { observation, diagnosis }: RunSnapshot): re
  * Reports a problem that remains after the run. For example, the `sql-live` strategy succeeds on members with different
  * LXD versions but leaves version skew, which needs another run.
  */
-function reportRemainingProblem({ givenUp }: Plan, { findings }: RunSnapshot['diagnosis']): readonly RunEvent[] {
+function reportRemainingProblem(plan: Plan, { findings }: RunSnapshot['diagnosis']): readonly RunEvent[] {
   const open = findings.find(({ kind, severity }) => severity !== 'info' && !isAdvisory(kind));
-  if (open === undefined || givenUp !== undefined) return [];
+  if (open === undefined || plan.givenUp !== undefined) return [];
+  const pkg = getPackaging(plan);
   const { command } = open.way;
   return [
     {
       code: 'not-in-step',
-      title: formatFindingTitle(open),
-      next: richTextToString(formatFindingAction(open)),
+      title: formatFindingTitle(open, pkg),
+      next: richTextToString(formatFindingAction(open, pkg)),
       ...(command === null ? {} : { command }),
     },
   ];

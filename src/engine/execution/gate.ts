@@ -12,6 +12,7 @@ import { checkPermission } from '../admission/permission.ts';
 import { buildPlanInput, reprobeForPlan, type RunSnapshot } from '../reprobe.ts';
 import type { RunContext } from '../run-context.ts';
 import { readProcedure } from '../../domain/plan/plan.ts';
+import { getPackaging } from '../../domain/observation/packaging.ts';
 
 const PROBE_INTERVAL_MS = 1_000;
 
@@ -54,8 +55,14 @@ export async function awaitGate(context: RunContext, run: Run, step: Step): Prom
     if (blockers.length === 0) return { kind: 'open' };
     if (deps.clock.monotonicMs() >= deadline) {
       // Like a planner refusal, the reasons are stored as text, so that their params may change between versions.
-      const reasons = blockers.map(({ code, says }) => ({ code, text: formatRefusalReason(says) }));
-      return { kind: 'closed', why: { code: 'gate-closed', title: formatStageTitle(run.plan, stage), reasons } };
+      const reasons = blockers.map(({ code, says }) => ({
+        code,
+        text: formatRefusalReason(says, getPackaging(input.diagnosis)),
+      }));
+      return {
+        kind: 'closed',
+        why: { code: 'gate-closed', title: formatStageTitle(run.plan, stage, getPackaging(input.diagnosis)), reasons },
+      };
     }
     if ((await deps.timers.sleep(PROBE_INTERVAL_MS, draining)) === 'aborted') return { kind: 'interrupted' };
   }

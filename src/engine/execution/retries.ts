@@ -16,6 +16,7 @@ import { STEP_TYPES } from '../../lxd/steps.ts';
 import { formatPatchRetry } from '../../messages/plan-changes.ts';
 import { reprobeCluster } from '../reprobe.ts';
 import type { RunContext } from '../run-context.ts';
+import { getPackaging } from '../../domain/observation/packaging.ts';
 
 const MAX_PATCH_WRITES = 4;
 
@@ -37,7 +38,7 @@ export async function preparePatchRetry(context: RunContext, run: Run): Promise<
   if (writing.some((step) => step.record.attempts >= MAX_PATCH_WRITES)) return 'spent';
   const { journal } = context;
   await journal.note([journal.entry('note', { code: 'patch-again' })]);
-  context.deps.notify(run.id, formatPatchRetry(run.id));
+  context.deps.notify(run.id, formatPatchRetry(run.id, getPackaging(run.plan)));
   const toRepeat = [
     ...writing,
     ...steps.filter(({ call }) => call.kind === 'await-patch-consumed' || call.kind === 'await-ready'),

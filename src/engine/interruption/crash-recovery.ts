@@ -16,6 +16,7 @@ import { executeRun } from '../lifecycle.ts';
 import type { AdmissionDenial } from '../outcome.ts';
 import type { RunContext } from '../run-context.ts';
 import { checkApprovedCode } from './approved-code.ts';
+import { getPackaging } from '../../domain/observation/packaging.ts';
 
 /** Maximum number of automatic resumes after a crash. After that, the run waits for an operator. */
 const MAX_AUTO_RESUMES = 3;
@@ -108,7 +109,7 @@ function summarizeProgress({ plan, steps }: Run): readonly RunEvent[] {
       .filter((stage) =>
         matches(steps.filter(({ id }) => stage.steps.some((step) => step.id === id)).map(({ state }) => state)),
       )
-      .map((stage) => formatStageTitle(plan, stage));
+      .map((stage) => formatStageTitle(plan, stage, getPackaging(plan)));
   return [
     {
       code: 'progress',

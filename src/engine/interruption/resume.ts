@@ -27,6 +27,7 @@ import type { AdmissionDenial } from '../outcome.ts';
 import { reprobeCluster } from '../reprobe.ts';
 import type { RunContext } from '../run-context.ts';
 import { checkApprovedCode } from './approved-code.ts';
+import { getPackaging } from '../../domain/observation/packaging.ts';
 
 export async function applyOperatorDecision(context: RunContext, request: ResumeRequest): Promise<Run> {
   const run = await context.journal.read();
@@ -133,7 +134,7 @@ async function acceptFinalState(context: RunContext, run: Run, { by }: ResumeReq
   const leftovers = await releaseMembers(context, run);
   const explanation: readonly RunEvent[] = [
     { code: 'end-accepted', by },
-    summarizeFindings(diagnosis.findings),
+    summarizeFindings(diagnosis.findings, getPackaging(diagnosis)),
     ...listManualOverrides(STEP_TYPES, run),
     ...listUnrevertedChanges(run, { isEnding: true }),
     ...leftovers,

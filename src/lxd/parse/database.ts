@@ -10,6 +10,7 @@ import { failedPart, getPartText, type ProbeParts } from './part.ts';
 import { parseCsv, parseAsciiTables, parseSqlJson, type ResultTable } from './tables.ts';
 import { PROBE_READ_ERRORS } from '../../messages/probe-errors.ts';
 import { normalizeAddress } from '../../domain/observation/cluster-address.ts';
+import { parsePackaging } from './packaging.ts';
 
 export interface DatabaseFacts {
   readonly nodes: NodesTable | null;
@@ -64,7 +65,7 @@ function parseDiskNodes(parts: ProbeParts): Pick<DatabaseFacts, 'nodes' | 'setti
   const at = parseDumpTime(parts, 'stat-db.bin');
   if (at === null) return withoutNodes(failedPart('nodes', 'failed', PROBE_READ_ERRORS.dumpChanged()));
   const table = parseDiskTable(parts, 'disk-nodes');
-  const rows = table === undefined ? null : parseNodesTable(table);
+  const rows = table === undefined ? null : parseNodesTable(table, parsePackaging(parts));
   if (rows === null || rows.length === 0) {
     const sqlite = getPartText(parts, 'sqlite-db.bin');
     return withoutNodes(
@@ -78,7 +79,7 @@ function parseDiskNodes(parts: ProbeParts): Pick<DatabaseFacts, 'nodes' | 'setti
 
 function parseGlobalDatabase(parts: ProbeParts, at: number): Pick<DatabaseFacts, 'nodes' | 'settings' | 'failed'> {
   const [nodes, schema, settings] = parseLiveTables(parts, 'global') ?? [];
-  const rows = nodes === undefined ? null : parseNodesTable(nodes);
+  const rows = nodes === undefined ? null : parseNodesTable(nodes, parsePackaging(parts));
   if (rows === null) return parseDiskNodes(parts);
   return {
     nodes: { source: 'live', at, rows, databaseSchema: parseSchemaVersion(schema) },

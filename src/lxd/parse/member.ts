@@ -3,7 +3,12 @@
  * which part supplies which fact and reconciles parts that overlap; the other files in this folder parse the individual
  * formats. It never throws: a fact that could not be read is null, and `failedParts` records the reason.
  */
-import type { FailedPart, MemberFacts, ProcessFacts } from '../../domain/observation/observation.ts';
+import {
+  isSupported,
+  type FailedPart,
+  type MemberFacts,
+  type ProcessFacts,
+} from '../../domain/observation/observation.ts';
 import type { ReleaseTable } from '../../domain/observation/release.ts';
 import { parseApi, parseClusterList, parseNotReadyReason, parseReady } from './api.ts';
 import { parseBinaries, parseMachine, type BinariesFacts, type MeasuredBinary } from './binary.ts';
@@ -31,6 +36,8 @@ import {
 import { parseStaged } from './staged.ts';
 import { parseUnit, parseUnitLoad } from './unit.ts';
 import { parseInstanceRecords } from './instance-records.ts';
+import { parsePackageFacts, parsePackaging } from './packaging.ts';
+import { getPackaging, storePackaging } from '../../domain/observation/packaging.ts';
 
 export interface ParseContext {
   /** When the probe's output was received, in ms on Lockstep's clock. */
@@ -78,6 +85,7 @@ function computeClockOffset(frame: ProbeFrame, sentAt: number, receivedAt: numbe
 }
 
 function detectInstall(parts: ProbeParts, snapListed: boolean | null, files: FileFacts | null): MemberFacts['install'] {
+  if (!parsePackaging(parts).hasSnapd) return 'package';
   if (snapListed === true) return 'snap';
   if (snapListed === null && files?.snapMounted === true) return 'snap';
   const command = files?.command ?? null;
@@ -110,7 +118,7 @@ function findDaemonProcess(
 function findLxcfsPid(files: FileFacts | null, table: ProcessTable | null): number | null {
   const listed = files?.lxcfsPidFile ?? null;
   if (table === null) return null;
-  if (listed === null) return table.lxcfs[0] ?? null;
+  if (listed === null) return table.ownLxcfs[0] ?? table.lxcfs[0] ?? null;
   return table.lxcfs.find((pid) => pid === listed) ?? table.ownLxcfs.at(-1) ?? null;
 }
 
@@ -136,7 +144,7 @@ function addOptionalFacts(facts: MemberFacts, parts: ProbeParts): MemberFacts {
   const certificates = parseCertificates(parts);
   const connectivity = parseConnectivity(parts, facts.raft, facts.clusterAddress);
   const unheldCompanions = parseUnheldCompanions(parts);
-  const records = parseInstanceRecords(parts, facts.api?.version ?? null);
+  const records = parseInstanceRecords(parts, getPackaging(facts).forkedFrom ?? facts.api?.version ?? null);
   const resources = facts.nodes?.source === 'live' ? parseResources(parts, findOwnName(facts)) : null;
   return {
     ...facts,
@@ -162,7 +170,8 @@ export function parseMember(frame: ProbeFrame, context: ParseContext): ParsedMem
   const files = take(parseFiles(parts));
   const install = detectInstall(parts, snapList.ok ? snap !== null : null, files);
   if (!snapList.ok && install === 'snap') failed.push(snapList.error);
-  const installed = install === 'snap';
+  const installed = isSupported(install);
+  const pkg = parsePackaging(parts);
   const ready = parseReady(parts);
   const database = parseDatabases(parts, context.receivedAt, ready === 'ready');
   if (installed && (files?.directory ?? true)) failed.push(...database.failed);
@@ -180,8 +189,10 @@ export function parseMember(frame: ProbeFrame, context: ParseContext): ParsedMem
     ...files?.boot,
     clockOffsetMs: computeClockOffset(frame, context.sentAt, context.receivedAt),
     install,
+    ...storePackaging(pkg),
+    ...parsePackageFacts(parts),
     snap,
-    changes: installed ? take(parseSnapChanges(parts)) : null,
+    changes: install === 'package' ? [] : installed ? take(parseSnapChanges(parts)) : null,
     unit: installed ? take(parseUnit(parts)) : null,
     stateFile: files?.stateFile ?? null,
     binaries: binaries.binaries,
@@ -207,7 +218,7 @@ export function parseMember(frame: ProbeFrame, context: ParseContext): ParsedMem
     marker: toLockFacts(files?.marker ?? null, context),
     leftovers: files === null ? null : take(files.leftovers),
     disk: parts.has('size') ? take(parseDisk(parts)) : null,
-    stopKnowsCrashed: parseStopScript(parts),
+    stopKnowsCrashed: install === 'package' || parseStopScript(parts),
     extensionBump: table?.extensionBump ?? null,
     failedParts: failed,
   };

@@ -7,6 +7,7 @@ import { clipText, parseCount } from './bytes.ts';
 import type { Cell, ResultTable } from './tables.ts';
 import { parseTime } from './times.ts';
 import { normalizeAddress } from '../../domain/observation/cluster-address.ts';
+import { SNAP_LXD, type Packaging } from '../../domain/observation/packaging.ts';
 
 type Row = ReadonlyMap<string, Cell>;
 
@@ -25,13 +26,18 @@ function getText(row: Row, column: string): string | null {
 }
 
 /** LXD 5.0 and later have a `state` column (0 created, 1 pending, 2 evacuated). LXD 4.0 has `pending` (0 or 1). */
-function parseRowState(row: Row): RowState {
-  if (row.has('state'))
-    return (['created', 'pending', 'evacuated'] as const)[getCount(row, 'state') ?? -1] ?? 'unknown';
+/** Incus 7 has two more states, during an evacuation and during a restore. */
+const ROW_STATES: Readonly<Record<Packaging['product'], readonly RowState[]>> = {
+  LXD: ['created', 'pending', 'evacuated'],
+  Incus: ['created', 'pending', 'evacuated', 'evacuated', 'evacuated'],
+};
+
+function parseRowState(row: Row, product: Packaging['product']): RowState {
+  if (row.has('state')) return ROW_STATES[product][getCount(row, 'state') ?? -1] ?? 'unknown';
   return (['created', 'pending'] as const)[getCount(row, 'pending') ?? -1] ?? 'unknown';
 }
 
-function toNodeRow(row: Row): NodeRow | null {
+function toNodeRow(row: Row, product: Packaging['product']): NodeRow | null {
   const id = getCount(row, 'id');
   const schema = getCount(row, 'schema');
   const apiExtensions = getCount(row, 'api_extensions');
@@ -46,12 +52,12 @@ function toNodeRow(row: Row): NodeRow | null {
     schema,
     apiExtensions,
     heartbeatMs,
-    state: parseRowState(row),
+    state: parseRowState(row, product),
   };
 }
 
-export function parseNodesTable(table: ResultTable): readonly NodeRow[] | null {
-  const rows = toRows(table).map(toNodeRow);
+export function parseNodesTable(table: ResultTable, { product }: Packaging = SNAP_LXD): readonly NodeRow[] | null {
+  const rows = toRows(table).map((row) => toNodeRow(row, product));
   const valid = rows.filter((row) => row !== null);
   return valid.length === rows.length ? valid : null;
 }

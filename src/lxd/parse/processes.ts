@@ -8,6 +8,8 @@ import type { RunningInstance, InstanceFacts, ProcessFacts } from '../../domain/
 import { decodeLatin1, parseCount } from './bytes.ts';
 import { getPartText, type Parsed, type ProbeParts } from './part.ts';
 import { computeAgeMs } from './times.ts';
+import type { Packaging } from '../../domain/observation/packaging.ts';
+import { parsePackageDaemons, parsePackaging } from './packaging.ts';
 
 export interface ProcessTable {
   readonly instances: InstanceFacts;
@@ -26,8 +28,11 @@ interface Match {
 }
 
 /** Plain LXC containers on the host have a monitor too, with another directory. */
-const MONITOR = /^\[lxc monitor\] \S*\/lxd\/containers (\S{1,200})\s*$/;
-const QEMU = /\/(?:logs|run)\/([^/]{1,200})\/qemu\.pid$/;
+const MONITORS: Readonly<Record<Packaging['product'], RegExp>> = {
+  LXD: /^\[lxc monitor\] \S*\/lxd\/containers (\S{1,200})\s*$/,
+  Incus: /^\[lxc monitor\] \S*\/incus\/containers (\S{1,200})\s*$/,
+};
+const QEMU = /\/(?:logs|run|incus|lxd)\/([^/]{1,200})\/qemu\.pid$/;
 const BUMP = /^LXD_ARTIFICIALLY_BUMP_API_EXTENSIONS=(-?\d{1,6})$/;
 
 function parseMatch(entry: string): Match | null {
@@ -52,9 +57,10 @@ function listInstances(matches: readonly Match[], lxcfs: readonly number[], part
   const withoutLxcfs = new Set(unmounted.match(/^\d+(?=\/\.\.\/)/gm)?.map(Number));
   const describeContainer = (pid: number): Partial<RunningInstance> =>
     withoutLxcfs.has(pid) ? { lacksLxcfs: true } : findContainerLxcfs(pid, lxcfs, startTimes);
+  const monitor = MONITORS[parsePackaging(parts).product];
   const running = new Map<number, RunningInstance>();
   for (const { pid, text } of matches) {
-    const container = MONITOR.exec(text)?.[1];
+    const container = monitor.exec(text)?.[1];
     const name = container ?? QEMU.exec(text)?.[1];
     if (name === undefined || running.has(pid)) continue;
     running.set(pid, { pid, name, ...(container === undefined ? { isVm: true } : describeContainer(pid)) });
@@ -135,13 +141,19 @@ export function parseProcesses(parts: ProbeParts): Parsed<ProcessTable> {
   const argumentMatches = matches.filter(({ from }) => from === 'cmdline');
   const withLog = new Set(findPids(argumentMatches, /\/common\/lxd\/logs\/lxd\.log$/));
   const lxcfs = findPids(argumentMatches, /^(?:[^ ]*\/)?lxcfs( |$)/);
-  const ownLxcfs = findPids(argumentMatches, /\/common\/var\/lib\/lxcfs( |$)/);
+  const { hasSnapd, lxcfsDir } = parsePackaging(parts);
+  const ownLxcfs = findPids(
+    argumentMatches,
+    new RegExp(`${hasSnapd ? '/common/var/lib/lxcfs' : `^${lxcfsDir}/?`}( |$)`),
+  );
   const bump = matches.find(({ from, text: value }) => from === 'environ' && BUMP.test(value));
   return ok({
     instances: listInstances(argumentMatches, ownLxcfs, parts),
     lxcfs,
     ownLxcfs,
-    daemons: findPids(argumentMatches, /^--logfile(=|$)/).filter((pid) => withLog.has(pid)),
+    daemons: hasSnapd
+      ? findPids(argumentMatches, /^--logfile(=|$)/).filter((pid) => withLog.has(pid))
+      : parsePackageDaemons(parts),
     extensionBump: bump === undefined ? null : Number(BUMP.exec(bump.text)?.[1]),
   });
 }

@@ -8,6 +8,7 @@ import { ok } from '../../domain/common/result.ts';
 import { clipText, parseCount, splitLines } from './bytes.ts';
 import { getPartText, unparsable, type Parsed, type ProbeParts } from './part.ts';
 import { computeAgeMs } from './times.ts';
+import { parsePackaging } from './packaging.ts';
 
 function parseProperties(text: string): ReadonlyMap<string, string> {
   const pairs = splitLines(text).map((line): readonly [string, string] => {
@@ -35,8 +36,10 @@ export function parseUnit(parts: ProbeParts): Parsed<UnitFacts | null> {
   const pid = parseCount(first.get('MainPID'));
   const changedUs = parseCount(first.get('StateChangeTimestampMonotonic')) ?? 0;
   const stateAgeMs = changedUs === 0 ? null : computeAgeMs(parts, changedUs / 1000);
+  // A package's unit is activating until its daemon is ready, and stays so for ten minutes if the daemon exits first.
+  const isStarting = !parsePackaging(parts).crashLoops && first.get('SubState') === 'start-post';
   return ok({
-    activeState,
+    activeState: isStarting ? (pid === 0 ? 'failed' : 'active') : activeState,
     subState: clipText(first.get('SubState') ?? ''),
     unitFileState: orNull(parseProperties(socket).get('UnitFileState')) ?? orNull(first.get('UnitFileState')),
     result: orNull(first.get('Result')),

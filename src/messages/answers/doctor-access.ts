@@ -15,6 +15,7 @@ import {
   PROGRAM_PATH,
 } from '../member-access.ts';
 import { formatSshCommand } from '../ssh/command.ts';
+import type { Packaging } from '../../domain/observation/packaging.ts';
 
 /** What a check found, and what to do about it. `next` introduces the command or the YAML, if there is one. */
 export interface CheckText {
@@ -145,18 +146,18 @@ export function describeNoGroups({ cluster, member }: CheckedMember): CheckText 
   };
 }
 
-export function describeMemberMismatch(finding: FindingData<'inventory-mismatch'>): CheckText {
+export function describeMemberMismatch(finding: FindingData<'inventory-mismatch'>, pkg: Packaging): CheckText {
   const detail = formatMismatches(finding.says);
   const yaml = formatMissingMembersYaml(finding);
-  const correct = 'Correct the members in clusters.yaml, using the names that lxc cluster list shows.';
+  const correct = `Correct the members in clusters.yaml, using the names that ${pkg.client} cluster list shows.`;
   if (yaml === null) return { detail, next: correct };
   const add = 'Add these lines under members: in clusters.yaml, and change host if SSH uses another address:';
   return { detail, next: finding.members.length === 0 ? add : `${correct} ${add}`, yaml };
 }
 
-export function describeStandaloneMembers(members: readonly string[]): CheckText {
+export function describeStandaloneMembers(members: readonly string[], pkg: Packaging): CheckText {
   return {
-    detail: `LXD on ${listAll(members)} is not part of a cluster.`,
+    detail: `${pkg.product} on ${listAll(members)} is not part of a cluster.`,
     next: 'Check that clusters.yaml points to the right hosts.',
   };
 }

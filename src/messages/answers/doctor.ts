@@ -1,41 +1,45 @@
 /** Hints for the `doctor` checks of a member's host and of local storage that fail or warn. */
 import { formatSeconds } from '../../text/time.ts';
-import { LOCK_FILE_PATH } from '../../domain/diagnosis/lock-files.ts';
 import { formatLockHolders } from '../lock-holders.ts';
+import { formatLockPath } from '../../text/shell-commands.ts';
+import type { Packaging } from '../../domain/observation/packaging.ts';
 
 export function formatSnapMissingHint(member: string, install: 'not-a-snap' | 'absent'): string {
   return install === 'not-a-snap'
-    ? 'LXD on this member was not installed from the snap. Lockstep supports only the LXD snap.'
-    : `Install the LXD snap on ${member}, or remove the member from the configuration.`;
+    ? "LXD on this member was not installed from the snap or from Debian's package, which are all that Lockstep supports."
+    : `Neither LXD nor Incus is installed on ${member}. Install what the other members have, or remove it from the configuration.`;
 }
 
 /** Optional commands on a member, each with the effect of its absence. */
-const OPTIONAL_COMMAND_EFFECTS: Readonly<Record<string, string>> = {
-  curl: 'Lockstep queries LXD through the slower command-line client, and cannot test the connections between members',
-  logger: "changes are not recorded in the member's journal",
-  openssl: 'Lockstep cannot renew or repair the cluster certificate',
-  sqlite3: 'Lockstep cannot read the database tables of a member while its LXD is down',
-};
+function getOptionalCommandEffects(pkg: Packaging): Readonly<Record<string, string>> {
+  return {
+    curl: `Lockstep queries ${pkg.product} through the slower command-line client, and cannot test the connections between members`,
+    logger: "changes are not recorded in the member's journal",
+    openssl: 'Lockstep cannot renew or repair the cluster certificate',
+    sqlite3: `Lockstep cannot read the database tables of a member while its ${pkg.product} is down`,
+  };
+}
 
 /** Returns the effect of a missing optional command, or null if the command is required. */
-export function findMissingCommandEffect(command: string): string | null {
-  return OPTIONAL_COMMAND_EFFECTS[command] ?? null;
+export function findMissingCommandEffect(command: string, pkg: Packaging): string | null {
+  return getOptionalCommandEffects(pkg)[command] ?? null;
 }
 
 export function formatMissingCommandsHint(
   member: string,
   missing: readonly { readonly name: string; readonly package: string }[],
+  pkg: Packaging,
 ): string {
   const names = missing.map(({ name }) => {
-    const effect = findMissingCommandEffect(name);
+    const effect = findMissingCommandEffect(name, pkg);
     return effect === null ? name : `${name} (without it, ${effect})`;
   });
   const packages = [...new Set(missing.map((each) => each.package))].join(' ');
   return `Missing commands: ${names.join(', ')}. Run on ${member}: sudo apt install ${packages}`;
 }
 
-export function formatInvalidLockFileHint(): string {
-  return `${LOCK_FILE_PATH} is not a valid lock file. Find out who created it, then remove it.`;
+export function formatInvalidLockFileHint(pkg: Packaging): string {
+  return `${formatLockPath(pkg)} is not a valid lock file. Find out who created it, then remove it.`;
 }
 
 export function formatLockedHint(lock: Parameters<typeof formatLockHolders>[0][number]): string {

@@ -33,6 +33,7 @@ export const ANSWER_CARD = {
       : `${cluster}: the cluster ${state}, and ${change}`;
   },
   clusterState: (problems: readonly string[]) => `Current state: ${problems.join('. ')}.`,
+  cannotCheck: (cluster: string) => `Cannot check a version change of ${cluster}`,
   whenHealthy: () => 'When the cluster is healthy: ',
   targetExtensions: () => 'Target API extensions',
   targetSchema: () => 'Target database schema',
@@ -45,7 +46,7 @@ export const ANSWER_CARD = {
 export const HELP_CARD = {
   title: () => 'Lockstep commands',
   lead: () =>
-    'All members of an LXD cluster must run the same version. Lockstep diagnoses version skew and recovers the cluster.',
+    'All members of an LXD or Incus cluster must run the same version. Lockstep diagnoses version skew and recovers the cluster.',
   columns: () => ['command', 'role', 'description'],
   parameterColumns: () => ['parameter', 'description'],
   usage: () => 'Usage',

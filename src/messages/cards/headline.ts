@@ -2,6 +2,7 @@
 import type { Diagnosis } from '../../domain/diagnosis/types.ts';
 import type { MemberState } from '../../domain/timeline/timeline.ts';
 import { listAll } from '../../text/grammar.ts';
+import type { Packaging } from '../../domain/observation/packaging.ts';
 
 export interface MemberStateEntry {
   readonly member: string;
@@ -16,15 +17,15 @@ export function listMemberStates({ members }: Diagnosis): readonly MemberStateEn
 const MAX_NAMES = 3;
 
 /** Returns a headline such as `LXD is down on all 3 members`, or null if all members are online. */
-export function formatOutageHeadline(states: readonly MemberStateEntry[]): string | null {
+export function formatOutageHeadline(states: readonly MemberStateEntry[], pkg: Packaging): string | null {
   const unresponsive = states.filter(({ state }) => state === 'unreachable');
   const unknown = states.filter(({ state }) => state === 'unknown');
   const offline = states.filter(isOffline);
   const parts = [
     ...(offline.length === 0
       ? []
-      : [`LXD is ${offline.every(isWaiting) ? 'not ready' : 'down'} on ${formatMembers(offline, states)}`]),
-    ...(unknown.length === 0 ? [] : [`LXD's state is unknown on ${formatMembers(unknown, states)}`]),
+      : [`${pkg.product} is ${offline.every(isWaiting) ? 'not ready' : 'down'} on ${formatMembers(offline, states)}`]),
+    ...(unknown.length === 0 ? [] : [`${pkg.product}'s state is unknown on ${formatMembers(unknown, states)}`]),
     ...(unresponsive.length === 0 ? [] : [formatUnresponsive(unresponsive, states)]),
   ];
   return parts.length === 0 ? null : parts.join('; ');

@@ -6,6 +6,7 @@ import { inflect, listTruncated, plural } from '../../text/grammar.ts';
 import { formatSetupCommand } from '../member-access.ts';
 import { formatDuration, formatElapsed } from '../../text/time.ts';
 import { shortTime } from './values.ts';
+import type { Packaging } from '../../domain/observation/packaging.ts';
 
 export type ListingSubject = 'instances' | 'warnings' | 'operations' | 'log';
 
@@ -21,6 +22,7 @@ export function formatReadFailure(
   cluster: string,
   subject: ListingSubject,
   failure: ReadFailure,
+  pkg: Packaging,
 ): { readonly text: string; readonly next: RichText } {
   const cannot = `Cannot read the ${subject} from ${failure.member ?? cluster}`;
   const explain = lxdCommand(`explain ${cluster}`);
@@ -34,7 +36,7 @@ export function formatReadFailure(
         next: explain,
       };
     case 'not-online':
-      return { text: `${cannot}: LXD is no longer online there.`, next: explain };
+      return { text: `${cannot}: ${pkg.product} is no longer online there.`, next: explain };
     case 'ssh-failed':
     case 'failed':
       return { text: `${cannot}: ${failure.text}`, next: explain };
@@ -71,15 +73,18 @@ export const LISTING_CARD = {
   logs: (member: string) => `Logs of ${member}`,
 } as const;
 
-export const MEMBERS_CARD = {
-  columns: ['Member', 'Address', 'Role', 'State', 'Heartbeat', 'LXD', 'Instances'],
-  running: (count: number) => `${count} running`,
-  title: (cluster: string, online: number, total: number, unknown: number) =>
-    `${cluster}: ${online} of ${plural(total, 'member')} online${unknown === 0 ? '' : `, ${unknown} unknown`}`,
-  unreachable: () => '? unreachable',
-  notConfigured: () => '? not in clusters.yaml',
-  noDatabase: () => 'The database does not answer. Roles are as last recorded, and leader and heartbeats are unknown.',
-} as const;
+export function getMembersCard(pkg: Packaging) {
+  return {
+    columns: ['Member', 'Address', 'Role', 'State', 'Heartbeat', pkg.product, 'Instances'],
+    running: (count: number) => `${count} running`,
+    title: (cluster: string, online: number, total: number, unknown: number) =>
+      `${cluster}: ${online} of ${plural(total, 'member')} online${unknown === 0 ? '' : `, ${unknown} unknown`}`,
+    unreachable: () => '? unreachable',
+    notConfigured: () => '? not in clusters.yaml',
+    noDatabase: () =>
+      'The database does not answer. Roles are as last recorded, and leader and heartbeats are unknown.',
+  } as const;
+}
 
 export const INSTANCES_CARD = {
   columns: ['Instance', 'Project', 'Member', 'Type', 'State'],
@@ -140,7 +145,7 @@ export const LOG_CARD = {
     `${scope}: ${count === 0 ? 'no log lines' : plural(count, 'log line')}${sinceMs === null ? '' : ` in the last ${formatDuration(sinceMs)}`}`,
   failed: (scope: string) => `${scope}: the log is not available`,
   range: (from: number, to: number) => `From ${shortTime(from)} to ${shortTime(to)}.`,
-  filtered: () => 'Journal of snap.lxd.daemon.service. Debug lines are omitted and secrets are redacted.',
+  filtered: (pkg: Packaging) => `Journal of ${pkg.service}. Debug lines are omitted and secrets are redacted.`,
   truncated: {
     lines: 'Older lines are not shown. Use --lines to get more.',
     size: 'Older lines were not read, because the log is larger than the limit.',

@@ -4,6 +4,7 @@ import { isInterrupted } from '../../domain/maintenance/instance-fate.ts';
 import type { InstanceFate, QuorumMargin, StopCheck } from '../../domain/message-params/stop-gate.ts';
 import type { CephFacts } from '../../domain/observation/maintenance-facts.ts';
 import { inflect, listAll, listTruncated, plural } from '../../text/grammar.ts';
+import type { Packaging } from '../../domain/observation/packaging.ts';
 
 const LABELS: Readonly<Record<StopCheck, string>> = {
   quorum: 'Quorum',
@@ -15,8 +16,14 @@ const LABELS: Readonly<Record<StopCheck, string>> = {
 };
 
 export const OK_TO_STOP_CARD = {
-  title(cluster: string, member: string, scope: OkToStopData['scope'], verdict: OkToStopData['verdict']): string {
-    const action = scope === 'daemon' ? `restart LXD on ${member}` : `stop ${member}`;
+  title(
+    cluster: string,
+    member: string,
+    scope: OkToStopData['scope'],
+    verdict: OkToStopData['verdict'],
+    pkg: Packaging,
+  ): string {
+    const action = scope === 'daemon' ? `restart ${pkg.product} on ${member}` : `stop ${member}`;
     if (verdict === 'unknown') return `${cluster}: cannot tell whether it is safe to ${action}`;
     return `${cluster}: ${verdict === 'yes' ? 'safe' : 'not safe'} to ${action}`;
   },

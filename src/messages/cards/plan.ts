@@ -5,6 +5,7 @@ import { inflect, listAll } from '../../text/grammar.ts';
 import { isOperation, type RunType } from '../../domain/enums/operation-names.ts';
 import { getMessages } from '../../procedures/index.ts';
 import { formatStrategyName, runNoun } from './values.ts';
+import type { Packaging } from '../../domain/observation/packaging.ts';
 
 /**
  * Returns the headline of a plan that needs approval. A break-glass plan is flagged here, so that the notification
@@ -74,8 +75,8 @@ export const PLAN_CARD = {
   takesOver: (installation: string) => `This plan takes over the cluster from ${installation}. `,
   excludes: (member: string | undefined) => `This plan excludes ${member ?? 'a member'} as dead.`,
   cannotBeUndone: () => 'This run cannot be undone.',
-  declaresDead: (members: readonly string[]) =>
-    ` It declares ${listAll(members)} dead, and ${inflect(members.length, 'that host', 'those hosts')} must not run LXD again.`,
+  declaresDead: (members: readonly string[], pkg: Packaging) =>
+    ` It declares ${listAll(members)} dead, and ${inflect(members.length, 'that host', 'those hosts')} must not run ${pkg.product} again.`,
   typeNames: () => 'To approve, type the names of the dead members, separated by commas: ',
   neverRecommended: () => ' Lockstep never recommends this strategy.',
   change: () => 'Database change: the recorded API extension count is set to ',

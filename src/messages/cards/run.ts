@@ -13,6 +13,7 @@ import { formatApprovalHeadline } from './plan.ts';
 import { runNoun, formatStrategyName } from './values.ts';
 import { isOperation, type RunType } from '../../domain/enums/operation-names.ts';
 import { getMessages } from '../../procedures/index.ts';
+import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
 
 /** Returns the headline of a run card: the state of the run, without its ID. */
 export function formatRunHeadline(run: Run): string {
@@ -78,7 +79,7 @@ function formatStaleReason({ explanation }: Run): string {
 
 function formatActivity(plan: Plan): string {
   const procedure = readProcedure(plan);
-  return getMessages(procedure).progress(procedure);
+  return getMessages(procedure).progress(procedure, getPackaging(plan));
 }
 
 function formatSuccess(plan: Plan): string {
@@ -95,12 +96,13 @@ function formatStart({ plan }: Run): string {
  * stage.
  */
 function formatProgress(run: Run, form: 'with-title' | 'number-only'): string {
+  const pkg = getPackaging(run.plan);
   const { stages } = run.plan;
   const at = getCurrentStageIndex(run);
   const stage = stages[at];
   if (stage === undefined) return 'final verification';
   const position = `step ${at + 1} of ${stages.length}`;
-  return form === 'with-title' ? `${position}: ${lowercaseFirst(formatStageTitle(run.plan, stage))}` : position;
+  return form === 'with-title' ? `${position}: ${lowercaseFirst(formatStageTitle(run.plan, stage, pkg))}` : position;
 }
 
 /** Formats the measured API downtime of a finished upgrade. Returns null if it was not measured. */
@@ -207,7 +209,7 @@ export const RUN_CARD = {
 
 export const BACKUP_TABLE = {
   columns: () => ['backup on', 'bytes', 'age', 'status'],
-  restorable: () => 'restorable (LXD was stopped)',
+  restorable: (pkg: Packaging) => `restorable (${pkg.product} was stopped)`,
   evidence: () => 'for diagnosis only, not restorable',
   pruned: () => 'removed by the retention policy',
   paths: () => 'Backup paths and checksums',

@@ -3,7 +3,9 @@ import type { CheckId } from '../../domain/enums/check-ids.ts';
 import type { CheckResult } from '../../domain/finding/checks.ts';
 import { computeAvailability, type AvailabilityHistory } from '../../domain/watch/availability.ts';
 import { formatDuration } from '../../text/time.ts';
-import { plural, listAll } from '../../text/grammar.ts';
+import { listAll, plural } from '../../text/grammar.ts';
+import type { Packaging } from '../../domain/observation/packaging.ts';
+import { formatPackageKind } from '../../text/packaging.ts';
 
 export function formatAvailability(history: AvailabilityHistory): string {
   const { healthyMs, unhealthyMs, unknownMs } = history;
@@ -30,7 +32,8 @@ export const STATUS_CARD = {
   allOnline: (total: number) => `${total} of ${plural(total, 'member')} online`,
   needsAttention: () => 'online, but needs attention',
   moreFindings: (count: number) => plural(count, 'more finding'),
-  build: (release: string | null, revision: string | null) => `LXD ${release ?? '?'} (rev ${revision ?? '?'})`,
+  build: (release: string | null, revision: string | null, pkg: Packaging) =>
+    `${pkg.product} ${release ?? '?'}${pkg.hasSnapd ? ` (rev ${revision ?? '?'})` : ''}`,
   instances: (count: number, isPartial: boolean) =>
     `${isPartial ? 'at least ' : ''}${plural(count, 'instance')} running`,
   checked: (at: string, took: string) => `checked ${at} in ${took}`,
@@ -86,26 +89,29 @@ export const EXPLANATION_CARD = {
   members: (members: string) => `Applies to ${members}.`,
   membersYaml: () => 'Add under members: in clusters.yaml, and change host if SSH uses another address',
   evidence: () => 'Evidence',
-  missingExtensions: (count: number) => `API extensions missing from the older LXD (${count})`,
+  missingExtensions: (count: number, pkg: Packaging) =>
+    `API extensions missing from the older ${pkg.product} (${count})`,
   more: (count: number, noun: 'line' | 'name', cluster: string) =>
     `${plural(count, `more ${noun}`)} not shown: /lxd explain ${cluster}`,
 } as const;
 
-export const CHECK_LABELS: Readonly<Record<CheckId, string>> = {
-  ssh: 'SSH',
-  host: 'host',
-  snap: 'snap',
-  daemon: 'daemon',
-  membership: 'membership',
-  certificates: 'certificates',
-  peers: 'peers',
-  quorum: 'quorum',
-  versions: 'versions',
-  database: 'database',
-  storage: 'storage',
-  networks: 'networks',
-  heartbeat: 'heartbeat',
-};
+export function getCheckLabels(pkg: Packaging): Readonly<Record<CheckId, string>> {
+  return {
+    ssh: 'SSH',
+    host: 'host',
+    snap: formatPackageKind(pkg),
+    daemon: 'daemon',
+    membership: 'membership',
+    certificates: 'certificates',
+    peers: 'peers',
+    quorum: 'quorum',
+    versions: 'versions',
+    database: 'database',
+    storage: 'storage',
+    networks: 'networks',
+    heartbeat: 'heartbeat',
+  };
+}
 
 export const CHECK_MATRIX = {
   check: () => 'check',

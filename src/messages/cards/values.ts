@@ -7,6 +7,7 @@ import { formatRequestCommand } from '../../domain/message-params/operations.ts'
 import { getMessages } from '../../procedures/index.ts';
 import type { RunType } from '../../domain/enums/operation-names.ts';
 import { readProcedure } from '../../domain/plan/plan.ts';
+import { getPackaging } from '../../domain/observation/packaging.ts';
 
 /** Formats a timestamp as ISO 8601 in UTC, with milliseconds. */
 export function isoTime(at: number): string {
@@ -66,7 +67,7 @@ export const RUN_STATE_LABELS: Readonly<Record<RunState, string>> = {
 
 export function runNoun({ plan }: Pick<Run, 'plan'>): string {
   const procedure = readProcedure(plan);
-  return getMessages(procedure).noun(procedure);
+  return getMessages(procedure).noun(procedure, getPackaging(plan));
 }
 
 export function formatStrategySummary(name: RunType): string {

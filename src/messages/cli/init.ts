@@ -128,15 +128,15 @@ export const DISCOVERY_MESSAGES = {
     next: sshCommand,
   }),
   noLxd: (label: string): Hint => ({
-    text: `LXD is not installed on ${label}.`,
+    text: `Neither LXD nor Incus is installed on ${label}.`,
     next: 'Name a member of the cluster: lockstep init USER@MEMBER',
   }),
   standalone: (label: string): Hint => ({
-    text: `LXD on ${label} is not part of a cluster.`,
+    text: `The server on ${label} is not part of a cluster.`,
     next: 'Name a member of the cluster: lockstep init USER@MEMBER',
   }),
   noMemberList: (label: string, errors: readonly string[]): Hint => ({
-    text: `Cannot read the complete member list on ${label}, from LXD or from its database.${errors.length === 0 ? '' : ` Errors: ${errors.join('; ')}`}`,
+    text: `Cannot read the complete member list on ${label}, from the daemon or from its database.${errors.length === 0 ? '' : ` Errors: ${errors.join('; ')}`}`,
     next: 'Name another member, or write clusters.yaml yourself (see docs/setup.md).',
   }),
   tooManyMembers: (label: string, count: number, limit: number): Hint => ({
@@ -171,7 +171,7 @@ export const INIT_MESSAGES = {
     ...(newFiles.length === 0 ? [] : [`  Create ${listAll(newFiles)} on this host.`]),
     `  On ${listAll(members)}, set up the user ${user}, whose key and sudo rule allow only ${PROGRAM_PATH}.`,
     `  Access: ${groups.length === 0 ? 'read-only' : `restricted to the step ${inflect(groups.length, 'group', 'groups')} ${listAll(groups)}`}${policy === 'keep' ? `, unless a member already has ${POLICY_PATH}` : ''}.`,
-    '  LXD is not changed or restarted.',
+    '  The cluster is not changed or restarted.',
   ],
   dryRun: () => 'This was a dry run. Nothing was changed.',
   askSetUp: () => 'Set up the members now? (yes or no)',

@@ -5,6 +5,7 @@ import { isScheduled, type Run, type RunState } from '../../domain/run/run.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { Hint } from '../hint.ts';
 import { formatSeconds } from '../../text/time.ts';
+import { getPackaging } from '../../domain/observation/packaging.ts';
 
 /** `consoleCommand` is the shell command that attaches a console to this service. */
 export function formatNoChatWarning(consoleCommand: string): string {
@@ -134,7 +135,8 @@ export function formatRemovedClusterInUse({ id, state }: Pick<Run, 'id' | 'state
 
 /** Reports a scheduled run that was canceled because the reloaded configuration does not allow it to start. */
 export function formatScheduledRunCanceled(run: Run): string {
-  return `The scheduled run ${run.id} on ${run.cluster} was canceled. ${formatRunExplanation(run) ?? ''}`;
+  const pkg = getPackaging(run.plan);
+  return `The scheduled run ${run.id} on ${run.cluster} was canceled. ${formatRunExplanation(run, pkg) ?? ''}`;
 }
 
 interface ServiceProcess {

@@ -3,12 +3,13 @@ import { assertNever } from '../../domain/common/assert-never.ts';
 import { listTruncated, joinSentences, inflect } from '../../text/grammar.ts';
 import { formatSeconds } from '../../text/time.ts';
 import type { FindingMessages, FindingText } from './types.ts';
+import type { Packaging } from '../../domain/observation/packaging.ts';
 
 export const CONNECTIVITY_FINDING_MESSAGES: FindingMessages<
   'member-unreachable' | 'auth-failed' | 'sudo-refused' | 'host-key-changed'
 > = {
-  'member-unreachable': ({ members, says: { isEverybody, heard, longGone, answering } }) => {
-    if (answering?.members.length === members.length) return formatAnsweringHosts(members, answering);
+  'member-unreachable': ({ members, says: { isEverybody, heard, longGone, answering } }, pkg) => {
+    if (answering?.members.length === members.length) return formatAnsweringHosts(members, answering, pkg);
     const names = listTruncated(members);
     const unreachableTitle = `${names} ${inflect(members.length, 'is', 'are')} unreachable over SSH`;
     const silentS = Math.min(...heard.map(({ agoS }) => agoS));
@@ -20,43 +21,43 @@ export const CONNECTIVITY_FINDING_MESSAGES: FindingMessages<
       cause: joinSentences(
         areAllGone
           ? `Neither Lockstep nor the cluster can reach ${names}, so ${inflect(members.length, 'the host is', 'the hosts are')} probably off or disconnected.`
-          : `Lockstep could not probe ${names}, so LXD there may or may not be running. The problem may be the host, the network or the SSH settings.`,
+          : `Lockstep could not probe ${names}, so ${pkg.product} there may or may not be running. The problem may be the host, the network or the SSH settings.`,
         ...heard.map(({ member, agoS, isLost }) =>
           isLost
             ? `The cluster has had no heartbeat from ${member} for ${formatSeconds(agoS)} either.`
-            : `The cluster had a heartbeat from ${member} ${formatSeconds(agoS)} before this check, so LXD is running there and only the route from the Lockstep host is broken.`,
+            : `The cluster had a heartbeat from ${member} ${formatSeconds(agoS)} before this check, so ${pkg.product} is running there and only the route from the Lockstep host is broken.`,
         ),
         answering === undefined
           ? null
-          : `The other members can still connect to LXD on ${listTruncated(answering.members)}, so that host is up.`,
+          : `The other members can still connect to ${pkg.product} on ${listTruncated(answering.members)}, so that host is up.`,
         longGone === null ? null : `The next upgrade would wait for ${listTruncated(longGone.members)}.`,
         isEverybody ? null : `The other findings cover only the reachable members.`,
       ),
       act:
         longGone === null
           ? 'Check the SSH error in the evidence, the hosts and the network. Then run'
-          : `Check the power and network of ${names}. Once ${listTruncated(longGone.members)} ${inflect(longGone.members.length, 'is', 'are')} known to be off, instances on shared storage can be moved: lxc move NAME --target ${longGone.target}. Then run`,
+          : `Check the power and network of ${names}. Once ${listTruncated(longGone.members)} ${inflect(longGone.members.length, 'is', 'are')} known to be off, instances on shared storage can be moved: ${pkg.client} move NAME --target ${longGone.target}. Then run`,
     };
   },
 
-  'auth-failed': ({ members }) => ({
+  'auth-failed': ({ members }, pkg) => ({
     title: `SSH authentication failed on ${listTruncated(members)}`,
     cause:
-      `Lockstep reached ${listTruncated(members)} but could not log in with the configured user and key, so the state of LXD there is unknown. ` +
+      `Lockstep reached ${listTruncated(members)} but could not log in with the configured user and key, so the state of ${pkg.product} there is unknown. ` +
       `Either the key is not in the user's authorized_keys, the configuration has the wrong user or key, ` +
       `or the key or ssh-agent on the Lockstep host is unusable. The evidence shows which.`,
     act: 'Set up the SSH key. Then run',
   }),
 
-  'sudo-refused': ({ members }) => ({
+  'sudo-refused': ({ members }, pkg) => ({
     title: `Passwordless sudo failed on ${listTruncated(members)}`,
     cause:
-      `The SSH login to ${listTruncated(members)} succeeded but "sudo -n" failed, and only root can read LXD's files and database. ` +
-      `The state of LXD there is unknown. Either the configured user has no sudoers rule, or sudo is not installed.`,
+      `The SSH login to ${listTruncated(members)} succeeded but "sudo -n" failed, and only root can read ${pkg.product}'s files and database. ` +
+      `The state of ${pkg.product} there is unknown. Either the configured user has no sudoers rule, or sudo is not installed.`,
     act: 'Install the sudoers rule (or log in as root and set sudo: false). Then run',
   }),
 
-  'host-key-changed': ({ members, says: { reason } }) => {
+  'host-key-changed': ({ members, says: { reason } }, pkg) => {
     const names = listTruncated(members);
     switch (reason) {
       case 'changed':
@@ -80,7 +81,7 @@ export const CONNECTIVITY_FINDING_MESSAGES: FindingMessages<
           title: `The SSH host key of ${names} is not in known_hosts`,
           cause:
             `The configured known_hosts file has no entry for ${names}, and Lockstep never trusts a key on first use. ` +
-            `It did not log in, so the state of LXD there is unknown.`,
+            `It did not log in, so the state of ${pkg.product} there is unknown.`,
           act: 'Verify the fingerprint and add the key to known_hosts. Then run',
         };
       case 'known-hosts-unreadable':
@@ -100,9 +101,10 @@ export const CONNECTIVITY_FINDING_MESSAGES: FindingMessages<
 function formatAnsweringHosts(
   members: readonly string[],
   { isStopping }: { readonly isStopping: boolean },
+  pkg: Packaging,
 ): FindingText {
   const names = listTruncated(members);
-  const evidence = `Lockstep cannot log in to ${names} and the cluster gets no heartbeat, but the other members can still connect to LXD there, so the host is up and its instances may be running.`;
+  const evidence = `Lockstep cannot log in to ${names} and the cluster gets no heartbeat, but the other members can still connect to ${pkg.product} there, so the host is up and its instances may be running.`;
   if (!isStopping) {
     return {
       title: `${names} ${inflect(members.length, 'is', 'are')} up, but unreachable over SSH and without a heartbeat`,
@@ -111,8 +113,8 @@ function formatAnsweringHosts(
     };
   }
   return {
-    title: `${names} ${inflect(members.length, 'is', 'are')} stuck in a shutdown: SSH is gone, but LXD still answers`,
-    cause: `${evidence} LXD rejects heartbeats with status 503, which means that it is shutting down. It usually hangs there because storage or OVN stopped before it did.`,
-    act: `On the console of ${names}, see what the shutdown waits for. If it is LXD, reset the host. Then run`,
+    title: `${names} ${inflect(members.length, 'is', 'are')} stuck in a shutdown: SSH is gone, but ${pkg.product} still answers`,
+    cause: `${evidence} ${pkg.product} rejects heartbeats with status 503, which means that it is shutting down. It usually hangs there because storage or OVN stopped before it did.`,
+    act: `On the console of ${names}, see what the shutdown waits for. If it is ${pkg.product}, reset the host. Then run`,
   };
 }

@@ -4,17 +4,18 @@ import { formatShellCommand } from '../remediation-steps.ts';
 import { formatDuration } from '../../text/time.ts';
 import { listTruncated, quoteOutput, joinSentences, inflect } from '../../text/grammar.ts';
 import { explainStartupError } from './startup-errors.ts';
-import {
-  ENABLE_SOCKETS_COMMAND,
-  FIND_OTHER_LXD_COMMAND,
-  KILL_LXD_COMMAND,
-  LXD_DIRECTORY,
-  RELOAD_LXD_COMMAND,
-  START_LXD_COMMAND,
-  RESET_AND_START_LXD_COMMAND,
-} from '../../text/shell-commands.ts';
 import type { FindingText, FindingMessages } from './types.ts';
 import type { FindingData } from '../../domain/message-params/finding-params.ts';
+import {
+  formatEnableCommand,
+  formatFindOtherCommand,
+  formatKillCommand,
+  formatReloadCommand,
+  formatResetAndStartCommand,
+  formatStartCommand,
+  formatUnit,
+} from '../../text/shell-commands.ts';
+import type { Packaging } from '../../domain/observation/packaging.ts';
 
 type DaemonFindingKind =
   | 'daemon-down'
@@ -28,27 +29,27 @@ type DaemonFindingKind =
   | 'daemon-hung';
 
 export const DAEMON_FINDING_MESSAGES: FindingMessages<DaemonFindingKind> = {
-  'daemon-down': ({ members, says }) => {
+  'daemon-down': ({ members, says }, pkg) => {
     const names = listTruncated(members);
     switch (says.of) {
       case 'stopped':
         return {
-          title: `LXD is stopped on ${names}`,
+          title: `${pkg.product} is stopped on ${names}`,
           cause: joinSentences(
-            `The LXD service is inactive on ${names} and will not start on its own.`,
+            `The ${pkg.product} service is inactive on ${names} and will not start on its own.`,
             says.silentMs === null ? null : `It has been offline for ${formatDuration(says.silentMs)}.`,
             says.quorum === null ? null : formatRemainingQuorum(says.quorum),
-            `LXD compares the versions of all members at startup, so resolve any version findings before you start it.`,
-            `Even a read-only "lxc" command can start a stopped daemon, and with it all autostart instances.`,
+            `${pkg.product} compares the versions of all members at startup, so resolve any version findings before you start it.`,
+            `Even a read-only "${pkg.client}" command can start a stopped daemon, and with it all autostart instances.`,
             says.heard.length === 0
               ? null
-              : `However, the cluster has a recent heartbeat from ${listTruncated(says.heard)}: either LXD was only just stopped there, or a second LXD is running, such as one from apt (${FIND_OTHER_LXD_COMMAND}).`,
+              : `However, the cluster has a recent heartbeat from ${listTruncated(says.heard)}: either ${pkg.product} was only just stopped there, or a second ${pkg.product} is running, such as one from apt (${formatFindOtherCommand(pkg)}).`,
           ),
-          act: 'Check whether it is safe to start LXD',
+          act: `Check whether it is safe to start ${pkg.product}`,
         };
       case 'starting':
         return {
-          title: `LXD is still starting on ${names}`,
+          title: `${pkg.product} is still starting on ${names}`,
           cause: joinSentences(
             `The daemon on ${names} ${says.forMs === null ? 'is running' : `has been running for ${formatDuration(says.forMs)}`} but is not online yet.`,
             says.isLeaderless
@@ -59,43 +60,43 @@ export const DAEMON_FINDING_MESSAGES: FindingMessages<DaemonFindingKind> = {
         };
       case 'hanging':
         return {
-          title: `LXD startup on ${names} has been stuck for ${formatDuration(says.forMs)}${says.said === null ? '' : `, last log line: ${quoteOutput(says.said)}`}`,
+          title: `${pkg.product} startup on ${names} has been stuck for ${formatDuration(says.forMs)}${says.said === null ? '' : `, last log line: ${quoteOutput(says.said)}`}`,
           cause:
-            `Startup normally takes a few minutes at most and LXD is not waiting for another member, so it is hung. All LXD commands on ${names} hang too, but instances keep running. ` +
-            `${HANG_HINTS[says.at].likelyCause} ` +
+            `Startup normally takes a few minutes at most and ${pkg.product} is not waiting for another member, so it is hung. All ${pkg.product} commands on ${names} hang too, but instances keep running. ` +
+            `${getHangHints(pkg)[says.at].likelyCause} ` +
             `Until that is fixed, a restart will hang at the same point.`,
           act:
-            `On ${names}, check ${HANG_HINTS[says.at].whatToCheck}. ` +
-            `To find where LXD hangs, enable debug logging (sudo snap set lxd daemon.debug=true), end the daemon so that systemd restarts it (${KILL_LXD_COMMAND}), and read the log. Then run`,
+            `On ${names}, check ${getHangHints(pkg)[says.at].whatToCheck}. ` +
+            `To find where ${pkg.product} hangs, enable debug logging (${pkg.hasSnapd ? 'sudo snap set lxd daemon.debug=true' : `add --debug to the command line in ${pkg.service}`}), end the daemon so that systemd restarts it (${formatKillCommand(pkg)}), and read the log. Then run`,
         };
       default:
         return assertNever(says);
     }
   },
 
-  'unit-failed-or-disabled': (finding) => {
+  'unit-failed-or-disabled': (finding, pkg) => {
     const { members, says } = finding;
     const names = listTruncated(members);
     const count = members.length;
     switch (says.of) {
       case 'given-up':
-        return formatFailedUnit(names, says);
+        return formatFailedUnit(names, says, pkg);
       case 'switched-off':
         return {
-          title: `LXD is disabled on ${names}`,
+          title: `${pkg.product} is disabled on ${names}`,
           cause:
-            `The snap or its service is disabled or masked on ${names}, so LXD will not come back after a restart or a reboot. ` +
+            `The ${pkg.hasSnapd ? 'snap or its ' : ''}service is disabled or masked on ${names}, so ${pkg.product} will not come back after a restart or a reboot. ` +
             `This was done deliberately, so find out why before you undo it.`,
           // No single command applies if a unit is masked, or if the snap and the sockets are both disabled.
-          act: `If LXD should be running, enable it on the host${says.by === null ? '' : says.by === 'snap' ? ' (sudo snap enable lxd)' : ` (${ENABLE_SOCKETS_COMMAND} && ${START_LXD_COMMAND})`}. Then run`,
+          act: `If ${pkg.product} should be running, enable it on the host${says.by === null ? '' : says.by === 'snap' ? ' (sudo snap enable lxd)' : ` (${formatEnableCommand(pkg)} && ${formatStartCommand(pkg)})`}. Then run`,
         };
       case 'not-after-reboot':
         return {
-          title: `LXD on ${names} is running but will not start after a reboot`,
+          title: `${pkg.product} on ${names} is running but will not start after a reboot`,
           cause:
-            `The socket units that start LXD are disabled on ${names}, for example by "snap stop --disable". ` +
-            `There is no impact until the next reboot, after which LXD and the instances on ${inflect(count, 'that member', 'those members')} will stay down.`,
-          act: `Enable the sockets on ${names}: ${ENABLE_SOCKETS_COMMAND}. Then run`,
+            `The socket units that start ${pkg.product} are disabled on ${names}, for example by "${pkg.hasSnapd ? 'snap stop --disable' : 'systemctl disable'}". ` +
+            `There is no impact until the next reboot, after which ${pkg.product} and the instances on ${inflect(count, 'that member', 'those members')} will stay down.`,
+          act: `Enable the sockets on ${names}: ${formatEnableCommand(pkg)}. Then run`,
         };
       case 'broken':
         return {
@@ -110,32 +111,32 @@ export const DAEMON_FINDING_MESSAGES: FindingMessages<DaemonFindingKind> = {
     }
   },
 
-  'socket-missing': ({ members }) => ({
-    title: `LXD is running on ${listTruncated(members)} but its socket is not responding`,
+  'socket-missing': ({ members }, pkg) => ({
+    title: `${pkg.product} is running on ${listTruncated(members)} but its socket is not responding`,
     cause:
       `The service is active and the process is running, but the unix socket is missing, refuses connections or does not respond. ` +
       `The socket unit may be stopped, the socket file may have been deleted, or the daemon may be hung. ` +
       `Without the socket, neither local tools nor Lockstep can query this daemon.`,
-    act: `Check the socket unit on ${listTruncated(members)} (systemctl status snap.lxd.daemon.unix.socket), and reload LXD there (instances keep running): ${RELOAD_LXD_COMMAND}. Then run`,
+    act: `Check the socket unit on ${listTruncated(members)} (systemctl status ${pkg.socket}), and reload ${pkg.product} there (instances keep running): ${formatReloadCommand(pkg)}. Then run`,
   }),
 
-  'crash-loop-other-cause': ({ members, says: { line } }) => {
+  'crash-loop-other-cause': ({ members, says: { line } }, pkg) => {
     const names = listTruncated(members);
-    const headline = `LXD is crash-looping on ${names}`;
+    const headline = `${pkg.product} is crash-looping on ${names}`;
     if (line === null) {
       return {
         title: `${headline}, cause unknown`,
         cause:
-          `LXD keeps restarting on ${names}, and Lockstep found no log line that explains why. ` +
+          `${pkg.product} keeps restarting on ${names}, and Lockstep found no log line that explains why. ` +
           `Lockstep does not offer a recovery without a confirmed cause.`,
-        act: `Read the log on ${names}: sudo journalctl -u snap.lxd.daemon -n 100. Then run`,
+        act: `Read the log on ${names}: sudo journalctl -u ${formatUnit(pkg)} -n 100. Then run`,
       };
     }
-    const { reason, action } = explainStartupError(line);
+    const { reason, action } = explainStartupError(line, pkg);
     return {
       title: `${headline}: ${quoteOutput(line.said)}`,
       cause:
-        `LXD fails to start on ${names}: ${reason}. ` +
+        `${pkg.product} fails to start on ${names}: ${reason}. ` +
         `This is not version skew, so changing the recorded API extension counts would not help and Lockstep does not offer it.`,
       act: `${action}. Then run`,
     };
@@ -145,12 +146,12 @@ export const DAEMON_FINDING_MESSAGES: FindingMessages<DaemonFindingKind> = {
 
   'release-fails': formatFailingRelease,
 
-  'units-missing': ({ members, says: { change, said } }) => {
+  'units-missing': ({ members, says: { change, said } }, pkg) => {
     const names = listTruncated(members);
     return {
       title: `The LXD snap is installed on ${names}, but its systemd units are missing`,
       cause: joinSentences(
-        `systemd has no unit to run LXD with on ${names}, so LXD cannot be started there.`,
+        `systemd has no unit to run ${pkg.product} with on ${names}, so ${pkg.product} cannot be started there.`,
         said === null ? null : `snapd failed on this in change ${change}: ${quoteOutput(said)}.`,
         `snapd writes these units, and an interrupted refresh can leave them deleted. LXD's data is not affected.`,
       ),
@@ -160,35 +161,36 @@ export const DAEMON_FINDING_MESSAGES: FindingMessages<DaemonFindingKind> = {
     };
   },
 
-  'daemon-stopping': ({ members, says: { forMs, isStuck, hasExited } }) => {
+  'daemon-stopping': ({ members, says: { forMs, isStuck, hasExited } }, pkg) => {
     const names = listTruncated(members);
     return {
-      title: `LXD ${forMs === null ? 'is' : 'has been'} shutting down on ${names}${forMs === null ? '' : ` for ${formatDuration(forMs)}`}`,
-      cause: hasExited
-        ? `The daemon on ${names} has exited, but the snap's stop script is still running. It shuts down LXCFS and unmounts file systems, and LXD cannot start until it ends.`
-        : `LXD on ${names} was asked to stop and takes no new requests, but its process has not exited. ` +
-          `It waits for running operations such as "lxc exec" sessions, by default for 5 min, and at a host shutdown also for its instances.`,
+      title: `${pkg.product} ${forMs === null ? 'is' : 'has been'} shutting down on ${names}${forMs === null ? '' : ` for ${formatDuration(forMs)}`}`,
+      cause:
+        hasExited && pkg.hasSnapd
+          ? `The daemon on ${names} has exited, but the snap's stop script is still running. It shuts down LXCFS and unmounts file systems, and LXD cannot start until it ends.`
+          : `${pkg.product} on ${names} was asked to stop and takes no new requests, but its process has not exited. ` +
+            `It waits for running operations such as "${pkg.client} exec" sessions, by default for 5 min, and at a host shutdown also for its instances.`,
       act: isStuck
-        ? `This takes too long. On ${names}, see what is still running (systemctl status snap.lxd.daemon) and what is blocked on storage (ps axo stat,pid,args | grep ^D)${hasExited ? '' : `, and end the daemon: ${KILL_LXD_COMMAND}`}. Then run`
-        : `Close any "lxc exec" or console session on ${names}, and wait for LXD to stop. Then run`,
+        ? `This takes too long. On ${names}, see what is still running (systemctl status ${formatUnit(pkg)}) and what is blocked on storage (ps axo stat,pid,args | grep ^D)${hasExited ? '' : `, and end the daemon: ${formatKillCommand(pkg)}`}. Then run`
+        : `Close any "${pkg.client} exec" or console session on ${names}, and wait for ${pkg.product} to stop. Then run`,
     };
   },
 
-  'daemon-hung': ({ members, says: { of, pid, silentMs } }) => {
+  'daemon-hung': ({ members, says: { of, pid, silentMs } }, pkg) => {
     const names = listTruncated(members);
     const silence =
       silentMs === null ? null : `The cluster has had no heartbeat from it for ${formatDuration(silentMs)}.`;
-    const impact = `All LXD commands on ${names} hang, but instances keep running.`;
+    const impact = `All ${pkg.product} commands on ${names} hang, but instances keep running.`;
     if (of === 'suspended') {
       return {
-        title: `LXD is frozen on ${names}: its process is suspended`,
+        title: `${pkg.product} is frozen on ${names}: its process is suspended`,
         cause: joinSentences(`A signal or a debugger has stopped process ${pid}.`, silence, impact),
         act: `Resume the process on ${names}: sudo kill -CONT ${pid}. Then run`,
       };
     }
-    const restart = `daemon, which systemd then restarts (instances keep running): ${KILL_LXD_COMMAND}. Then run`;
+    const restart = `daemon, which systemd then restarts (instances keep running): ${formatKillCommand(pkg)}. Then run`;
     return {
-      title: `LXD is hung on ${names}: it is running but does not respond`,
+      title: `${pkg.product} is hung on ${names}: it is running but does not respond`,
       cause: joinSentences(
         of === 'uninterruptible'
           ? `Process ${pid} is blocked in the kernel, usually on unresponsive storage, and cannot be ended until that responds.`
@@ -198,7 +200,7 @@ export const DAEMON_FINDING_MESSAGES: FindingMessages<DaemonFindingKind> = {
       ),
       act:
         of === 'uninterruptible'
-          ? `On ${names}, check dmesg and ${HANG_HINTS.storage.whatToCheck}. If LXD stays hung, end the ${restart}`
+          ? `On ${names}, check dmesg and ${getHangHints(pkg).storage.whatToCheck}. If ${pkg.product} stays hung, end the ${restart}`
           : `On ${names}, end the ${restart}`,
     };
   },
@@ -215,24 +217,24 @@ function isSegmentDamaged(said: string | null): boolean {
   return /segment \d+-\d+/.test(said ?? '');
 }
 
-function formatDamagedDatabase({
-  members,
-  says: { said, majority, isFirstNode },
-}: FindingData<'raft-damaged'>): FindingText {
+function formatDamagedDatabase(
+  { members, says: { said, majority, isFirstNode } }: FindingData<'raft-damaged'>,
+  pkg: Packaging,
+): FindingText {
   const names = listTruncated(members);
-  const title = `LXD cannot open its database files on ${names}${said === null ? '' : `: ${quoteOutput(said)}`}`;
+  const title = `${pkg.product} cannot open its database files on ${names}${said === null ? '' : `: ${quoteOutput(said)}`}`;
   if (majority.length === 0) {
     return {
       title,
       cause:
-        `The database engine on ${names} cannot start from the files on disk, so LXD fails before it compares versions. ` +
+        `The database engine on ${names} cannot start from the files on disk, so ${pkg.product} fails before it compares versions. ` +
         `Possible causes are corrupt files, a failing disk or a port that is already in use. ` +
         `Every restart will fail the same way, and editing the nodes table cannot help. Do not modify the files, and back them up before you do anything else. ` +
         `Unless a majority of the other members is online, they may hold the only current copy.`,
-      act: `First back up ${LXD_DIRECTORY}/database on ${names}, and check the disk there (df -h, dmesg). ${isSegmentDamaged(said) ? 'If no other member can supply the database, the last resort is to remove the named segment and all later ones from database/global, which loses the most recent changes. ' : ''}Then run`,
+      act: `First back up ${pkg.dataDir}/database on ${names}, and check the disk there (df -h, dmesg). ${isSegmentDamaged(said) ? 'If no other member can supply the database, the last resort is to remove the named segment and all later ones from database/global, which loses the most recent changes. ' : ''}Then run`,
     };
   }
-  const moveAside = `On ${names}, stop LXD without stopping its instances (${formatShellCommand({ of: 'stop' })}), and move database/global aside, leaving local.db in place: ${formatShellCommand({ of: 'move-database' })}.`;
+  const moveAside = `On ${names}, stop ${pkg.product} without stopping its instances (${formatShellCommand({ of: 'stop' }, pkg)}), and move database/global aside, leaving local.db in place: ${formatShellCommand({ of: 'move-database' }, pkg)}.`;
   return {
     title,
     cause:
@@ -241,18 +243,18 @@ function formatDamagedDatabase({
         ? `The member that founded the cluster (raft ID 1) must not start without a database, because it would create a new, empty one.`
         : `A member that starts without its copy gets a new one from the leader. This is safe only while the others keep their quorum.`),
     act: isFirstNode
-      ? `${moveAside} Do not start it empty: stop LXD on ${majority[0]} in the same way, which can interrupt the API, and copy database/global from there to ${names}. Start LXD on both: ${RESET_AND_START_LXD_COMMAND}. Then run`
-      : `${moveAside} Start LXD, which gets the database from the leader: ${RESET_AND_START_LXD_COMMAND}. Then run`,
+      ? `${moveAside} Do not start it empty: stop ${pkg.product} on ${majority[0]} in the same way, which can interrupt the API, and copy database/global from there to ${names}. Start ${pkg.product} on both: ${formatResetAndStartCommand(pkg)}. Then run`
+      : `${moveAside} Start ${pkg.product}, which gets the database from the leader: ${formatResetAndStartCommand(pkg)}. Then run`,
   };
 }
 
-function formatFailingRelease({
-  members,
-  says: { release, said, previous },
-}: FindingData<'release-fails'>): FindingText {
+function formatFailingRelease(
+  { members, says: { release, said, previous } }: FindingData<'release-fails'>,
+  pkg: Packaging,
+): FindingText {
   const everywhere = members.length === 1 ? listTruncated(members) : `all ${members.length} reachable members`;
   const target = previous?.release ?? 'the previous release';
-  const backUp = `Back up ${LXD_DIRECTORY}/database on every member`;
+  const backUp = `Back up ${pkg.dataDir}/database on every member`;
   const isMigrated = previous?.canOpenDatabase === false;
   return {
     title: `LXD ${release === null ? '' : `${release} `}fails to start on ${everywhere} since the refresh: ${quoteOutput(said)}`,
@@ -279,38 +281,49 @@ function formatFailingRelease({
  * The likely cause of a hung startup and what to check, by the subsystem that LXD's log says it was about to
  * initialize.
  */
-const HANG_HINTS = {
-  storage: {
-    likelyCause: `The usual cause is unresponsive storage: a pool, a network mount or an unkillable process.`,
-    whatToCheck: 'the storage pools and mounts (zpool status, ceph -s, df -h, ps axo stat,pid,args | grep ^D)',
-  },
-  networks: {
-    likelyCause:
-      'LXD was about to initialize its networks, and is blocked by an unresponsive bridge, OVN or firewall tool.',
-    whatToCheck:
-      'the networks (ip -br link; for OVN, ovs-vsctl show) and look for hung commands (ps axo stat,etime,pid,args --sort=-etime)',
-  },
-};
+function getHangHints(pkg: Packaging) {
+  return {
+    storage: {
+      likelyCause: `The usual cause is unresponsive storage: a pool, a network mount or an unkillable process.`,
+      whatToCheck: 'the storage pools and mounts (zpool status, ceph -s, df -h, ps axo stat,pid,args | grep ^D)',
+    },
+    networks: {
+      likelyCause: `${pkg.product} was about to initialize its networks, and is blocked by an unresponsive bridge, OVN or firewall tool.`,
+      whatToCheck:
+        'the networks (ip -br link; for OVN, ovs-vsctl show) and look for hung commands (ps axo stat,etime,pid,args --sort=-etime)',
+    },
+  };
+}
 
 type FailedUnitParams = Extract<FindingData<'unit-failed-or-disabled'>['says'], { readonly of: 'given-up' }>;
 
-function formatFailedUnit(names: string, { why, line }: FailedUnitParams): FindingText {
-  const failure = why === 'line' && line !== null ? explainStartupError(line) : null;
+function formatFailedUnit(names: string, { why, line }: FailedUnitParams, pkg: Packaging): FindingText {
+  const failure = why === 'line' && line !== null ? explainStartupError(line, pkg) : null;
   const cause = joinSentences(
-    `LXD failed on ${names} so often or so quickly that systemd stopped restarting it.`,
-    `It will stay down even after the cause is fixed, until the unit is reset and started.`,
+    ...(pkg.crashLoops
+      ? [
+          `${pkg.product} failed on ${names} so often or so quickly that systemd stopped restarting it.`,
+          `It will stay down even after the cause is fixed, until the unit is reset and started.`,
+        ]
+      : [
+          `${pkg.product} on ${names} has exited, and systemd tries again after ten minutes at the earliest.`,
+          `Until then, systemctl can show the unit as activating, and "systemctl start" does nothing.`,
+        ]),
     failure !== null
       ? `Cause: ${failure.reason}.`
       : why === 'unread'
         ? 'The log lines that Lockstep read do not show why it failed.'
         : 'The most recent fatal line in the log shows why it failed.',
   );
-  const title = `systemd gave up restarting LXD on ${names}${line === null ? '' : `: ${quoteOutput(line.said)}`}`;
+  const failed = pkg.crashLoops
+    ? `systemd gave up restarting ${pkg.product} on ${names}`
+    : `${pkg.product} has failed on ${names} and is not being restarted`;
+  const title = `${failed}${line === null ? '' : `: ${quoteOutput(line.said)}`}`;
   if (failure !== null) {
     return {
       title,
       cause,
-      act: `${failure.action}. Next, start LXD on ${names}: ${RESET_AND_START_LXD_COMMAND}. Then run`,
+      act: `${failure.action}. Next, start ${pkg.product} on ${names}: ${formatResetAndStartCommand(pkg)}. Then run`,
     };
   }
   switch (why) {
@@ -320,7 +333,7 @@ function formatFailedUnit(names: string, { why, line }: FailedUnitParams): Findi
       return {
         title,
         cause,
-        act: `Read the log on ${names}: sudo journalctl -u snap.lxd.daemon -n 100. Once the cause is fixed, start LXD: ${RESET_AND_START_LXD_COMMAND}. Then run`,
+        act: `Read the log on ${names}: sudo journalctl -u ${formatUnit(pkg)} -n 100. Once the cause is fixed, start ${pkg.product}: ${formatResetAndStartCommand(pkg)}. Then run`,
       };
     case 'elsewhere':
     case 'line':

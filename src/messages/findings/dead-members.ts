@@ -1,20 +1,30 @@
 /** Messages for findings about members that were declared dead or have left the cluster. */
 import type { FindingData, DeadHostState } from '../../domain/message-params/finding-params.ts';
 import { inflect, joinSentences, listAll, listTruncated, plural } from '../../text/grammar.ts';
-import { formatRestoreBackupCommand, formatFences, FENCE_LXD_COMMAND } from '../../text/shell-commands.ts';
+import {
+  formatAdmin,
+  formatDisableCommand,
+  formatFences,
+  formatPurgeCommand,
+  formatRestoreBackupCommand,
+} from '../../text/shell-commands.ts';
 import type { FindingMessages } from './types.ts';
 import { formatJoinTokens } from './membership.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
+import type { Packaging } from '../../domain/observation/packaging.ts';
 
-const HOST_STATES: Readonly<Record<DeadHostState, (names: string) => string>> = {
-  silent: (names) => `There is no response from ${names}.`,
-  unreadable: (names) => `Lockstep reached ${names} but could not probe it, so it cannot tell whether LXD runs there.`,
-  stopped: (names) =>
-    `LXD on ${names} is not running, but it is not disabled, so a reboot or an lxc command starts it.`,
-  fenced: (names) => `LXD on ${names} is stopped and disabled.`,
-  uninstalled: (names) => `LXD has been uninstalled on ${names}.`,
-  reinstalled: (names) => `LXD on ${names} has been reinstalled and no longer has the old database.`,
-};
+function getHostStates(pkg: Packaging): Readonly<Record<DeadHostState, (names: string) => string>> {
+  return {
+    silent: (names) => `There is no response from ${names}.`,
+    unreadable: (names) =>
+      `Lockstep reached ${names} but could not probe it, so it cannot tell whether ${pkg.product} runs there.`,
+    stopped: (names) =>
+      `${pkg.product} on ${names} is not running, but it is not disabled, so a reboot or an ${pkg.client} command starts it.`,
+    fenced: (names) => `${pkg.product} on ${names} is stopped and disabled.`,
+    uninstalled: (names) => `${pkg.product} has been uninstalled on ${names}.`,
+    reinstalled: (names) => `${pkg.product} on ${names} has been reinstalled and no longer has the old database.`,
+  };
+}
 
 const RETURN_RISK =
   'A member that returns with its old database can form a second cluster, and start instances that already run elsewhere.';
@@ -22,71 +32,71 @@ const RETURN_RISK =
 export const DEAD_MEMBER_FINDING_MESSAGES: FindingMessages<
   'dead-member-running' | 'recovery-unfinished' | 'declared-dead' | 'stale-entry'
 > = {
-  'dead-member-running': ({
-    members,
-    says: { runs, instances, unreachable, isOnlyInstances, fences, overwritten },
-  }) => {
+  'dead-member-running': (
+    { members, says: { runs, instances, unreachable, isOnlyInstances, fences, overwritten } },
+    pkg,
+  ) => {
     const names = listTruncated(members);
     const survivors = listTruncated(overwritten?.members ?? []);
     return {
-      title: `${isOnlyInstances ? 'Instances are' : 'LXD is'} running on ${names}, which ${inflect(members.length, 'was', 'were')} declared dead${overwritten === undefined ? '' : `, and ${survivors} now ${inflect(overwritten.members.length, 'serves', 'serve')} the old database`}`,
+      title: `${isOnlyInstances ? 'Instances are' : `${pkg.product} is`} running on ${names}, which ${inflect(members.length, 'was', 'were')} declared dead${overwritten === undefined ? '' : `, and ${survivors} now ${inflect(overwritten.members.length, 'serves', 'serve')} the old database`}`,
       cause: joinSentences(
         `${runs.length === 0 ? 'A quorum recovery' : `${inflect(runs.length, 'Run', 'Runs')} ${listAll(runs)}`} gave up ${names}, and the cluster has continued without ${inflect(members.length, 'it', 'them')}.`,
         overwritten === undefined
           ? RETURN_RISK
           : `The changes since the recovery are missing on ${survivors}, but may still be in the raft log there.`,
-        'This also applies to an LXD that is still waiting for a leader.',
+        `This also applies to an ${pkg.product} that is still waiting for a leader.`,
         instances === 0
           ? null
           : `There ${inflect(instances, 'is', 'are')} ${plural(instances, 'running instance')} there.`,
         unreachable.length === 0
           ? null
-          : `Lockstep cannot probe ${listTruncated(unreachable)}, but the other members reach LXD there.`,
+          : `Lockstep cannot probe ${listTruncated(unreachable)}, but the other members reach ${pkg.product} there.`,
       ),
       act: joinSentences(
-        formatFences(fences ?? members.map((member) => ({ member, fence: null }))),
+        formatFences(fences ?? members.map((member) => ({ member, fence: null })), pkg),
         overwritten === undefined
           ? null
-          : `Do not restart LXD on ${survivors}, which can erase the newer changes. To get them back, request "recover ${overwritten.cluster} --dead ${overwritten.dead.join(',')}" again.`,
+          : `Do not restart ${pkg.product} on ${survivors}, which can erase the newer changes. To get them back, request "recover ${overwritten.cluster} --dead ${overwritten.dead.join(',')}" again.`,
         'Then run',
       ),
     };
   },
 
-  'recovery-unfinished': ({ members, says: { run, isReachable, running } }) => {
+  'recovery-unfinished': ({ members, says: { run, isReachable, running } }, pkg) => {
     const names = listTruncated(members);
     return {
       title: `A quorum recovery is unfinished on ${names}, and members that it left out are back`,
       cause: joinSentences(
         isReachable
-          ? `Run ${run} has rewritten the raft log on ${names}, but LXD has not used it yet, so undoing that loses nothing.`
+          ? `Run ${run} has rewritten the raft log on ${names}, but ${pkg.product} has not used it yet, so undoing that loses nothing.`
           : `Run ${run} may have rewritten the raft log on ${names}, which Lockstep cannot probe.`,
         isReachable
-          ? 'A start of LXD there can form a second cluster. The members that are back have the newest data.'
-          : 'If LXD has started there, it is a second cluster and may have newer data than the members that are back.',
+          ? `A start of ${pkg.product} there can form a second cluster. The members that are back have the newest data.`
+          : `If ${pkg.product} has started there, it is a second cluster and may have newer data than the members that are back.`,
       ),
       act: isReachable
-        ? `Abort run ${run} if it is paused. ${running.length === 0 ? 'Restore' : `Stop LXD on ${listTruncated(running)}, and restore`} the backup on ${names}: ${formatRestoreBackupCommand(run)}. Then run`
-        : `Restore access to ${names} without starting LXD. If the host is gone for good, delete it from clusters.yaml, which ends the recovery and gives up any changes made there. Then run`,
+        ? `Abort run ${run} if it is paused. ${running.length === 0 ? 'Restore' : `Stop ${pkg.product} on ${listTruncated(running)}, and restore`} the backup on ${names}: ${formatRestoreBackupCommand(run, pkg)}. Then run`
+        : `Restore access to ${names} without starting ${pkg.product}. If the host is gone for good, delete it from clusters.yaml, which ends the recovery and gives up any changes made there. Then run`,
     };
   },
 
-  'declared-dead': ({ members, says: { host, run } }) => {
+  'declared-dead': ({ members, says: { host, run } }, pkg) => {
     const names = listTruncated(members);
     const them = inflect(members.length, 'it', 'them');
     return {
       title: `${names} ${inflect(members.length, 'was', 'were')} declared dead and must not return`,
       cause: joinSentences(
         `${run === null ? 'A quorum recovery' : `Run ${run}`} gave up ${names}, but the cluster still lists ${them}.`,
-        HOST_STATES[host](names),
+        getHostStates(pkg)[host](names),
         RETURN_RISK,
         `Lockstep keeps probing ${them}. The remove command takes a dead member out of the cluster.`,
       ),
-      act: `${formatKeepOff(names, host)} Then run`,
+      act: `${formatKeepOff(names, host, pkg)} Then run`,
     };
   },
 
-  'stale-entry': ({ members, says: { host, run, join } }) => {
+  'stale-entry': ({ members, says: { host, run, join } }, pkg) => {
     const names = listTruncated(members);
     const them = inflect(members.length, 'it', 'them');
     const isWiped = host === 'uninstalled' || host === 'reinstalled';
@@ -96,20 +106,22 @@ export const DEAD_MEMBER_FINDING_MESSAGES: FindingMessages<
         run === null
           ? `The cluster does not list ${names}, as after a removal.`
           : `${names} ${inflect(members.length, 'was', 'were')} declared dead by run ${run} and removed.`,
-        HOST_STATES[host](names),
+        getHostStates(pkg)[host](names),
         `Plans ignore ${them}.`,
-        isWiped ? null : `Lockstep can warn that LXD is running there again only while clusters.yaml lists ${them}.`,
+        isWiped
+          ? null
+          : `Lockstep can warn that ${pkg.product} is running there again only while clusters.yaml lists ${them}.`,
       ),
-      act: `${formatWayBack(members, host, join)} Then run`,
+      act: `${formatWayBack(members, host, join, pkg)} Then run`,
     };
   },
 };
 
-function formatKeepOff(names: string, host: DeadHostState): string {
-  if (host === 'stopped') return `Disable LXD on ${names}: ${FENCE_LXD_COMMAND}.`;
+function formatKeepOff(names: string, host: DeadHostState, pkg: Packaging): string {
+  if (host === 'stopped') return `Disable ${pkg.product} on ${names}: ${formatDisableCommand(pkg)}.`;
   return host === 'uninstalled' || host === 'reinstalled'
-    ? `Do not restore the old LXD on ${names}.`
-    : `Keep LXD on ${names} off.`;
+    ? `Do not restore the old ${pkg.product} on ${names}.`
+    : `Keep ${pkg.product} on ${names} off.`;
 }
 
 /** Names the next step from a removed host to a working member. */
@@ -117,22 +129,23 @@ function formatWayBack(
   members: readonly string[],
   host: DeadHostState,
   join: FindingData<'stale-entry'>['says']['join'],
+  pkg: Packaging,
 ): string {
   const names = listTruncated(members);
   const them = inflect(members.length, 'it', 'them');
   const lead = `Delete ${names} from clusters.yaml, or add ${them} again.`;
   switch (host) {
     case 'stopped':
-      return formatKeepOff(names, host);
+      return formatKeepOff(names, host, pkg);
     case 'silent':
     case 'unreadable':
       return `Once the ${inflect(members.length, 'host is', 'hosts are')} disposed of, delete ${names} from clusters.yaml. To use ${them} again, boot one host at a time.`;
     case 'fenced':
-      return `${lead} For that, save any instance data, and then erase LXD and its local instances: sudo snap remove --purge lxd.`;
+      return `${lead} For that, save any instance data, and then erase ${pkg.product} and its local instances: ${formatPurgeCommand(pkg)}.`;
     case 'uninstalled':
-      return `${lead} For that, install the members' LXD${join === undefined || !/^\d+$/.test(join.revision) ? '' : `: sudo snap install lxd --revision=${join.revision}`}.`;
+      return `${lead} For that, install the members' ${pkg.product}${join === undefined || !/^\d+$/.test(join.revision) ? '' : `: sudo snap install lxd --revision=${join.revision}`}.`;
     case 'reinstalled':
-      return `${lead} For that, create a token on ${join?.via ?? 'an online member'} (${formatJoinTokens(members)}) and enter it in sudo /snap/bin/lxd init.`;
+      return `${lead} For that, create a token on ${join?.via ?? 'an online member'} (${formatJoinTokens(members, pkg)}) and enter it in ${formatAdmin(pkg)} init.`;
     default:
       return assertNever(host);
   }

@@ -2,18 +2,18 @@
 import { listTruncated, formatMebibytes } from '../../text/grammar.ts';
 import { formatDuration } from '../../text/time.ts';
 import { formatReported } from './member-output.ts';
-import { LXD_DIRECTORY, RELOAD_LXD_COMMAND } from '../../text/shell-commands.ts';
 import type { FindingMessages } from './types.ts';
+import { formatReloadCommand } from '../../text/shell-commands.ts';
 
 export const HOST_FINDING_MESSAGES: FindingMessages<
   'clock-skew' | 'disk-low' | 'address-missing' | 'lxcfs-dead' | 'healing-on' | 'healing-stopped-networks'
 > = {
-  'clock-skew': ({ members, says }) => {
+  'clock-skew': ({ members, says }, pkg) => {
     if (says.of === 'logged') {
       return {
-        title: `Clock skew reported by LXD on ${listTruncated(members)}`,
+        title: `Clock skew reported by ${pkg.product} on ${listTruncated(members)}`,
         cause:
-          `LXD logged that its clock differs from the leader's by more than 5 s, and Lockstep could not measure the clock itself. ` +
+          `${pkg.product} logged that its clock differs from the leader's by more than 5 s, and Lockstep could not measure the clock itself. ` +
           `Heartbeat ages are unreliable until the clocks agree.`,
         act: 'Check time synchronization (NTP). Then run',
       };
@@ -25,34 +25,34 @@ export const HOST_FINDING_MESSAGES: FindingMessages<
       cause:
         `The clock on ${listTruncated(members)} differs from the clock on the Lockstep host. ` +
         (says.isCutOff
-          ? `By that clock the cluster certificate is not valid, so LXD there cannot connect to the other members. `
+          ? `By that clock the cluster certificate is not valid, so ${pkg.product} there cannot connect to the other members. `
           : '') +
-        `LXD compares timestamps between members to decide which are alive, so clock skew can make a healthy member appear offline and puts log lines out of order. ` +
+        `${pkg.product} compares timestamps between members to decide which are alive, so clock skew can make a healthy member appear offline and puts log lines out of order. ` +
         `A recovery with a deadline could also expire immediately, so Lockstep makes no changes until the clocks agree.`,
       act: 'Synchronize the clocks (NTP). Then run',
     };
   },
 
-  'disk-low': ({ members, says: { free, factor, isFull } }) => {
+  'disk-low': ({ members, says: { free, factor, isFull } }, pkg) => {
     const amounts = listTruncated(
       free.map(
         ({ member, bytes, inodes }) =>
           `${member} (${inodes === undefined ? formatMebibytes(bytes) : `${inodes} inodes`} free)`,
       ),
     );
-    const required = `Free space must be ${factor} times the database size and at least 64 MiB, because Lockstep backs up the database directory before any change and LXD writes 8 MiB segments.`;
+    const required = `Free space must be ${factor} times the database size and at least 64 MiB, because Lockstep backs up the database directory before any change and ${pkg.product} writes 8 MiB segments.`;
     return {
       title: isFull
-        ? `The disk of the LXD database is full on ${amounts}`
-        : `Low disk space for the LXD database on ${amounts}`,
+        ? `The disk of the ${pkg.product} database is full on ${amounts}`
+        : `Low disk space for the ${pkg.product} database on ${amounts}`,
       cause: isFull
-        ? `LXD cannot write its database on a full disk, which makes queries hang or fail. An LXD that restarts on a full disk does not come back. ${required}`
-        : `${required} If the disk fills up, LXD cannot start its database and will fail on its next restart.`,
-      act: `Free up disk space on ${listTruncated(members)}, but delete nothing in ${LXD_DIRECTORY}/database. Then run`,
+        ? `${pkg.product} cannot write its database on a full disk, which makes queries hang or fail. An ${pkg.product} that restarts on a full disk does not come back. ${required}`
+        : `${required} If the disk fills up, ${pkg.product} cannot start its database and will fail on its next restart.`,
+      act: `Free up disk space on ${listTruncated(members)}, but delete nothing in ${pkg.dataDir}/database. Then run`,
     };
   },
 
-  'address-missing': ({ members, says: { of, address } }) => {
+  'address-missing': ({ members, says: { of, address } }, pkg) => {
     const names = listTruncated(members);
     return {
       title:
@@ -60,7 +60,7 @@ export const HOST_FINDING_MESSAGES: FindingMessages<
           ? `${names} no longer has its cluster address ${formatReported(address)}`
           : `The cluster address of ${names}, ${formatReported(address)}, does not resolve there`,
       cause:
-        `The other members know ${names} only by this address, and LXD cannot listen on it. ` +
+        `The other members know ${names} only by this address, and ${pkg.product} cannot listen on it. ` +
         (of === 'missing'
           ? `The interface may be down, or DHCP may have assigned another address.`
           : `Its name is neither in DNS nor in /etc/hosts.`),
@@ -71,29 +71,29 @@ export const HOST_FINDING_MESSAGES: FindingMessages<
     };
   },
 
-  'lxcfs-dead': ({ members }) => ({
+  'lxcfs-dead': ({ members }, pkg) => ({
     title: `LXCFS is down on ${listTruncated(members)} while instances are running`,
     cause:
-      `LXCFS, which gives containers their own view of memory and load, was terminated while instances were running. This happens when LXD is stopped during a failed start. ` +
+      `LXCFS, which gives containers their own view of memory and load, was terminated while instances were running. This happens when ${pkg.product} is stopped during a failed start. ` +
       `Containers on ${listTruncated(members)} get "Transport endpoint is not connected" when they read /proc/meminfo. ` +
       `The only fix is to restart those containers. Virtual machines are not affected.`,
     act: 'Schedule a restart of the affected containers. For details, run',
   }),
 
-  'healing-on': ({ members, says: { thresholdS } }) => ({
+  'healing-on': ({ members, says: { thresholdS } }, pkg) => ({
     title: `Automatic healing is enabled (${thresholdS} s) while ${listTruncated(members)} may be offline`,
     cause:
-      `Because cluster.healing_threshold is set, LXD evacuates a member after ${thresholdS} s without a heartbeat and starts its instances elsewhere. ` +
+      `Because cluster.healing_threshold is set, ${pkg.product} evacuates a member after ${thresholdS} s without a heartbeat and starts its instances elsewhere. ` +
       `Containers keep running when their member's daemon is down or cut off, so an instance could run twice on the same volume and corrupt its data. ` +
       `Set the threshold to 0 before any recovery, and restore it afterward.`,
     act: 'Resolve the other findings. The recovery plan lists this setting',
   }),
-  'healing-stopped-networks': ({ members, says: { release, healed } }) => ({
+  'healing-stopped-networks': ({ members, says: { release, healed } }, pkg) => ({
     title: `Automatic healing may have stopped the networks on ${listTruncated(members)}`,
     cause:
-      `When LXD ${release} heals a member, here ${listTruncated(healed)}, the leader stops its own networks and still lists them as created. ` +
+      `When ${pkg.product} ${release} heals a member, here ${listTruncated(healed)}, the leader stops its own networks and still lists them as created. ` +
       `The instances on the leader then lose their connection. This is fixed in 5.21.5 and 6.6.`,
-    act: `Check the networks on ${listTruncated(members)} (ip -br link). If any is down, reload LXD there, which starts them again (instances keep running): ${RELOAD_LXD_COMMAND}. Then run`,
+    act: `Check the networks on ${listTruncated(members)} (ip -br link). If any is down, reload ${pkg.product} there, which starts them again (instances keep running): ${formatReloadCommand(pkg)}. Then run`,
   }),
 };
 

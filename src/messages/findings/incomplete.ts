@@ -4,33 +4,39 @@ import type { CheckId } from '../../domain/enums/check-ids.ts';
 import type { EssentialPart } from '../../domain/message-params/finding-params.ts';
 import { listTruncated, inflect } from '../../text/grammar.ts';
 import type { FindingMessages } from './types.ts';
+import type { Packaging } from '../../domain/observation/packaging.ts';
+import { formatPackaging } from '../../text/packaging.ts';
 
-const PART_LABELS: Readonly<Record<EssentialPart, string>> = {
-  snap: 'the snap state',
-  service: 'the service state',
-  database: 'the database directory',
-};
+function getPartLabels(pkg: Packaging): Readonly<Record<EssentialPart, string>> {
+  return {
+    snap: pkg.hasSnapd ? 'the snap state' : 'the package version',
+    service: 'the service state',
+    database: 'the database directory',
+  };
+}
 
 /** What each check verifies. Completes "Could not verify". */
-const CHECK_SUBJECTS: Readonly<Record<CheckId, string>> = {
-  ssh: 'SSH access',
-  host: 'the disk, clock and address of the host',
-  snap: 'the state of the LXD snap',
-  daemon: 'the state of the LXD daemon',
-  membership: 'cluster membership',
-  certificates: 'the certificates',
-  peers: 'the connections to the other members',
-  quorum: 'the database quorum',
-  versions: 'the recorded LXD version',
-  database: 'that the cluster database responds',
-  storage: 'the storage pools',
-  networks: 'the networks',
-  heartbeat: 'the heartbeat',
-};
+function getCheckSubjects(pkg: Packaging): Readonly<Record<CheckId, string>> {
+  return {
+    ssh: 'SSH access',
+    host: 'the disk, clock and address of the host',
+    snap: `the state of ${formatPackaging(pkg)}`,
+    daemon: `the state of the ${pkg.product} daemon`,
+    membership: 'cluster membership',
+    certificates: 'the certificates',
+    peers: 'the connections to the other members',
+    quorum: 'the database quorum',
+    versions: `the recorded ${pkg.product} version`,
+    database: 'that the cluster database responds',
+    storage: 'the storage pools',
+    networks: 'the networks',
+    heartbeat: 'the heartbeat',
+  };
+}
 
 export const INCOMPLETE_FINDING_MESSAGES: FindingMessages<'probe-incomplete' | 'unknown-version' | 'check-incomplete'> =
   {
-    'probe-incomplete': ({ members, says }) => {
+    'probe-incomplete': ({ members, says }, pkg) => {
       const names = listTruncated(members);
       const count = members.length;
       switch (says.of) {
@@ -46,18 +52,18 @@ export const INCOMPLETE_FINDING_MESSAGES: FindingMessages<'probe-incomplete' | '
             title: `Invalid probe output from ${names}`,
             cause:
               `The SSH login to ${names} succeeded, but the output could not be parsed. Possible causes are a login banner, a forced command or a dropped connection. ` +
-              `The state of LXD there is unknown.`,
+              `The state of ${pkg.product} there is unknown.`,
             act: 'Check again',
           };
         case 'busy':
           return {
             title: `${names} ${inflect(count, 'was', 'were')} not probed: Lockstep is running a step there`,
-            cause: `Lockstep runs one command at a time on each member, and the probe timed out waiting for the current command on ${names}. This says nothing about the state of LXD there.`,
+            cause: `Lockstep runs one command at a time on each member, and the probe timed out waiting for the current command on ${names}. This says nothing about the state of ${pkg.product} there.`,
             act: 'Wait for the step to finish. Then run',
           };
         case 'parts':
           return {
-            title: `Incomplete probe of ${names}: cannot read ${says.parts.map((part) => PART_LABELS[part]).join(', ')}`,
+            title: `Incomplete probe of ${names}: cannot read ${says.parts.map((part) => getPartLabels(pkg)[part]).join(', ')}`,
             cause:
               `${names} responded, but parts of the probe output are missing, so the other findings may be incomplete. ` +
               `Possible causes are a slow or overloaded host, or a missing command.`,
@@ -86,17 +92,17 @@ export const INCOMPLETE_FINDING_MESSAGES: FindingMessages<'probe-incomplete' | '
           return {
             title: `${names} ${inflect(count, 'fails', 'fail')} with "version is behind", but the other members' versions are unknown`,
             cause:
-              `LXD on ${names} finds a newer version recorded in the cluster database and exits on every start. ` +
+              `${pkg.product} on ${names} finds a newer version recorded in the cluster database and exits on every start. ` +
               `Lockstep could not read a member or the nodes table, so it cannot tell whether that record is stale or another member really has that version. ` +
               `A change based on a guess could make things worse.`,
             act: 'Check again in a minute',
           };
         case 'daemon':
           return {
-            title: `The state of LXD on ${names} is unknown`,
+            title: `The state of ${pkg.product} on ${names} is unknown`,
             cause:
-              `${names} responded, but the probe does not show whether LXD is online, waiting or failing there. ` +
-              `LXD may be between two states, in which case another check in a minute usually gives a clear result.`,
+              `${names} responded, but the probe does not show whether ${pkg.product} is online, waiting or failing there. ` +
+              `${pkg.product} may be between two states, in which case another check in a minute usually gives a clear result.`,
             act: 'Check again in a minute',
           };
         default:
@@ -104,20 +110,20 @@ export const INCOMPLETE_FINDING_MESSAGES: FindingMessages<'probe-incomplete' | '
       }
     },
 
-    'check-incomplete': ({ members, says: { check } }) => ({
-      title: `Could not verify ${CHECK_SUBJECTS[check]} on ${listTruncated(members)}`,
+    'check-incomplete': ({ members, says: { check } }, pkg) => ({
+      title: `Could not verify ${getCheckSubjects(pkg)[check]} on ${listTruncated(members)}`,
       cause:
         `The probe of ${listTruncated(members)} did not return the facts that the ${check} check needs, so the cluster is not reported as healthy. ` +
         `No fault was found in this check. The evidence lists any parts of the probe that failed.`,
       act: 'Check again',
     }),
 
-    'unknown-version': ({ members }) => ({
-      title: `The API extension count of LXD on ${listTruncated(members)} is unknown`,
+    'unknown-version': ({ members }, pkg) => ({
+      title: `The API extension count of ${pkg.product} on ${listTruncated(members)} is unknown`,
       cause:
         `Lockstep could not get the count from the installed binary, the running daemon, other members with the same revision or its table of releases. ` +
-        `The count decides whether a member can start, and it cannot be inferred from the snap's version label. ` +
+        `The count decides whether a member can start, and it cannot be inferred from the version label. ` +
         `Lockstep does not plan a recovery until the count is known.`,
-      act: 'Check that the LXD binary is readable there. Then run',
+      act: `Check that the ${pkg.product} binary is readable there. Then run`,
     }),
   };

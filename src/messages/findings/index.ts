@@ -28,6 +28,8 @@ import type { FindingText, FindingMessages } from './types.ts';
 import { unprefixedCommand, type RichText, richTextToString, richText } from '../../domain/common/rich-text.ts';
 import { formatNextCommand } from '../../domain/finding/remediation.ts';
 import { INSTANCE_FINDING_MESSAGES } from './instances.ts';
+import { PACKAGE_FINDING_MESSAGES } from './packages.ts';
+import type { Packaging } from '../../domain/observation/packaging.ts';
 
 const FINDING_MESSAGES: FindingMessages<FindingData['kind']> = {
   ...VERSION_FINDING_MESSAGES,
@@ -41,6 +43,7 @@ const FINDING_MESSAGES: FindingMessages<FindingData['kind']> = {
   ...DEAD_MEMBER_FINDING_MESSAGES,
   ...LEFTOVER_FINDING_MESSAGES,
   ...SNAP_FINDING_MESSAGES,
+  ...PACKAGE_FINDING_MESSAGES,
   ...HOST_FINDING_MESSAGES,
   ...CERTIFICATE_FINDING_MESSAGES,
   ...RESOURCE_FINDING_MESSAGES,
@@ -49,53 +52,54 @@ const FINDING_MESSAGES: FindingMessages<FindingData['kind']> = {
   ...UPDATE_FINDING_MESSAGES,
 };
 
-function formatFindingText<K extends FindingData['kind']>(data: FindingData<K>): FindingText {
-  return FINDING_MESSAGES[data.kind](data);
+function formatFindingText<K extends FindingData['kind']>(data: FindingData<K>, pkg: Packaging): FindingText {
+  return FINDING_MESSAGES[data.kind](data, pkg);
 }
 
 /** The finding's one-line title, without the note that the cluster is otherwise healthy. */
-export function formatPlainFindingTitle(finding: FindingData): string {
-  return formatFindingText(finding).title;
+export function formatPlainFindingTitle(finding: FindingData, pkg: Packaging): string {
+  return formatFindingText(finding, pkg).title;
 }
 
 /** The finding's title. An advisory about a healthy cluster says so, so that it does not read like an alert. */
-export function formatFindingTitle(finding: FindingTitleData): string {
-  const title = formatPlainFindingTitle(finding);
+export function formatFindingTitle(finding: FindingTitleData, pkg: Packaging): string {
+  const title = formatPlainFindingTitle(finding, pkg);
   return finding.besides === 'in-step' ? `${title} (the cluster is otherwise healthy)` : title;
 }
 
 /** Explains what happened and what each member will do on its next restart. */
-export function formatFindingCause(finding: Finding): string {
-  return formatFindingText(finding).cause;
+export function formatFindingCause(finding: Finding, pkg: Packaging): string {
+  return formatFindingText(finding, pkg).cause;
 }
 
 /**
  * The action that the operator should take next, without the Lockstep command that follows it and without a final
  * period.
  */
-export function formatFindingAction({ way }: Pick<Finding, 'way'>): RichText {
-  const action = 'kind' in way.act ? formatFindingText(way.act).act : formatAction(way.act);
-  return withPrerequisites(action, way.first);
+export function formatFindingAction({ way }: Pick<Finding, 'way'>, pkg: Packaging): RichText {
+  const action = 'kind' in way.act ? formatFindingText(way.act, pkg).act : formatAction(way.act, pkg);
+  return withPrerequisites(action, pkg, way.first);
 }
 
 /** The action followed by its command, such as `Check again: status prod`. `renderCommand` formats the command. */
 export function formatRemediation(
   { way }: Pick<Finding, 'way'>,
+  pkg: Packaging,
   renderCommand: (line: string) => RichText = unprefixedCommand,
 ): RichText {
   const { operation } = way;
   const follow = (lead: RichText, command: NextCommand | null): RichText =>
     command === null ? lead : richText`${lead}: ${renderCommand(formatNextCommand(command))}`;
   if (operation?.kind === 'repair') return follow(formatOperationLead(operation), operation.command);
-  const step = follow(formatFindingAction({ way }), operation?.kind === 'next' ? operation.command : way.command);
+  const step = follow(formatFindingAction({ way }, pkg), operation?.kind === 'next' ? operation.command : way.command);
   if (operation?.kind === 'last-resort')
     return richText`${step}. ${follow(formatOperationLead(operation), operation.command)}`;
   if (way.readOnly === undefined) return step;
   const { problem, byHand } = way.readOnly;
-  const manual = byHand === null ? '' : richText`. Or do it manually. ${formatStepWithCommands(byHand)}`;
+  const manual = byHand === null ? '' : richText`. Or do it manually. ${formatStepWithCommands(byHand, pkg)}`;
   return richText`${problem.cluster} is read-only, so Lockstep cannot change it yet. ${formatAccessFixes([problem])} ${step}${manual}`;
 }
 
-export function formatRemediationText(finding: Pick<Finding, 'way'>): string {
-  return richTextToString(formatRemediation(finding));
+export function formatRemediationText(finding: Pick<Finding, 'way'>, pkg: Packaging): string {
+  return richTextToString(formatRemediation(finding, pkg));
 }

@@ -6,11 +6,12 @@ import { formatReported } from './member-output.ts';
 import { formatInstance } from '../../text/stop-gate.ts';
 import { fromProcessName } from '../../domain/cluster/instances.ts';
 import type { MisplacedCopy } from '../../domain/message-params/finding-params.ts';
+import type { Packaging } from '../../domain/observation/packaging.ts';
 
 export const INSTANCE_FINDING_MESSAGES: FindingMessages<
   'instance-duplicated' | 'instance-stray' | 'instance-left-stopped'
 > = {
-  'instance-duplicated': ({ members, says: { of, copies, count } }) => {
+  'instance-duplicated': ({ members, says: { of, copies, count } }, pkg) => {
     const names = listTruncated(members);
     const hosts = listTruncated([...new Set([...copies.flatMap(({ other }) => other ?? []), ...members])]);
     return {
@@ -20,42 +21,42 @@ export const INSTANCE_FINDING_MESSAGES: FindingMessages<
         `This happens when an instance is moved off a member that is only cut off, for example by automatic healing. Check the file system of each affected instance afterward.`,
       act:
         of === 'decided'
-          ? `Kill the ${inflect(count, 'copy', 'copies')} on ${names} now, or power ${names} off. A clean shutdown would write to the volume. ${formatKills(copies)}. Then run`
-          : `Lockstep cannot tell which copy the cluster uses. Choose one, and kill the others or power their hosts off. ${formatKills(copies)}. Then run`,
+          ? `Kill the ${inflect(count, 'copy', 'copies')} on ${names} now, or power ${names} off. A clean shutdown would write to the volume. ${formatKills(copies, pkg)}. Then run`
+          : `Lockstep cannot tell which copy the cluster uses. Choose one, and kill the others or power their hosts off. ${formatKills(copies, pkg)}. Then run`,
     };
   },
-  'instance-stray': ({ members, says: { of, copies, count } }) => {
+  'instance-stray': ({ members, says: { of, copies, count } }, pkg) => {
     const names = listTruncated(members);
     const subject = `${formatSubject(copies, count)} ${inflect(count, 'runs', 'run')} on ${names}`;
     const them = inflect(count, 'it', 'them');
     if (of === 'evacuated') {
       return {
         title: `${subject}, which ${inflect(members.length, 'is', 'are')} evacuated`,
-        cause: `Whatever runs on an evacuated member stops with its host, and LXD cannot evacuate a member twice. The evacuation failed halfway, or an instance arrived during it.`,
-        act: `Move ${them} (lxc move NAME --target MEMBER), or restore ${names} and evacuate again: ${members.map((member) => formatShellCommand({ of: 'restore', member })).join(' && ')}. Then run`,
+        cause: `Whatever runs on an evacuated member stops with its host, and ${pkg.product} cannot evacuate a member twice. The evacuation failed halfway, or an instance arrived during it.`,
+        act: `Move ${them} (${pkg.client} move NAME --target MEMBER), or restore ${names} and evacuate again: ${members.map((member) => formatShellCommand({ of: 'restore', member }, pkg)).join(' && ')}. Then run`,
       };
     }
     if (of === 'unrecorded') {
       return {
         title: `${subject}, but the cluster has no record of ${them}`,
-        cause: `LXD cannot stop, move or back up an instance that is not in its database, and does not start it again. The record is lost if a member is removed by force or the database goes back to an earlier state.`,
+        cause: `${pkg.product} cannot stop, move or back up an instance that is not in its database, and does not start it again. The record is lost if a member is removed by force or the database goes back to an earlier state.`,
         act: `To keep ${them}, import ${them} again with "sudo lxd recover" on ${names}. Otherwise shut ${them} down from the inside. Then run`,
       };
     }
     const homes = listTruncated([...new Set(copies.map(({ other }) => formatReported(other ?? '')))]);
     return {
       title: `${subject}, but the cluster records ${them} on ${homes}`,
-      cause: `LXD does not know about ${inflect(count, 'this copy', 'these copies')}. A start on ${homes} would run a second one on the same volume, which corrupts it.`,
-      act: `Shut ${them} down from the inside, or kill ${them}. ${formatKills(copies)}. Only then start ${them} with lxc start, and run`,
+      cause: `${pkg.product} does not know about ${inflect(count, 'this copy', 'these copies')}. A start on ${homes} would run a second one on the same volume, which corrupts it.`,
+      act: `Shut ${them} down from the inside, or kill ${them}. ${formatKills(copies, pkg)}. Only then start ${them} with ${pkg.client} start, and run`,
     };
   },
-  'instance-left-stopped': ({ says: { run, instances, count } }) => ({
+  'instance-left-stopped': ({ says: { run, instances, count } }, pkg) => ({
     title: `${formatSubject(instances, count)} ${inflect(count, 'was', 'were')} left stopped by run ${run}`,
     cause:
-      `${inflect(count, 'It was', 'They were')} running before that run, which ended early, and LXD will not start ${inflect(count, 'it', 'them')} by itself. ` +
+      `${inflect(count, 'It was', 'They were')} running before that run, which ended early, and ${pkg.product} will not start ${inflect(count, 'it', 'them')} by itself. ` +
       `This warning ends once an instance has been seen running or is deleted, and otherwise after 7 days.`,
     act: `Start ${inflect(count, 'it', 'them')}: ${formatShown(
-      instances.map(({ name }) => formatShellCommand({ of: 'start-instance', name })),
+      instances.map(({ name }) => formatShellCommand({ of: 'start-instance', name }, pkg)),
       ' && ',
     )}. Then run`,
   }),
@@ -73,9 +74,9 @@ function formatShown(commands: readonly string[], separator: string): string {
   return `${commands.slice(0, MAX_COMMANDS).join(separator)}${commands.length > MAX_COMMANDS ? ', and the same for the others' : ''}`;
 }
 
-function formatKills(copies: readonly MisplacedCopy[]): string {
+function formatKills(copies: readonly MisplacedCopy[], pkg: Packaging): string {
   return formatShown(
-    copies.map((copy) => `On ${copy.member}: ${formatShellCommand({ of: 'kill-instance', ...copy })}`),
+    copies.map((copy) => `On ${copy.member}: ${formatShellCommand({ of: 'kill-instance', ...copy }, pkg)}`),
     '. ',
   );
 }

@@ -1,8 +1,8 @@
 /** Messages for findings about leftover files, overridden binaries and locks held by another Lockstep installation. */
-import { LOCK_FILE_PATH } from '../../domain/diagnosis/lock-files.ts';
 import { formatLockHolders } from '../lock-holders.ts';
 import { listTruncated, joinSentences } from '../../text/grammar.ts';
 import type { FindingMessages } from './types.ts';
+import { formatLockPath, formatUnit } from '../../text/shell-commands.ts';
 
 type LeftoverFindingKind =
   | 'patch-left-over'
@@ -13,26 +13,26 @@ type LeftoverFindingKind =
   | 'marker-unreadable';
 
 export const LEFTOVER_FINDING_MESSAGES: FindingMessages<LeftoverFindingKind> = {
-  'patch-left-over': ({ members }) => ({
-    title: `Leftover database patch file on ${listTruncated(members)} will run when LXD next starts`,
+  'patch-left-over': ({ members }, pkg) => ({
+    title: `Leftover database patch file on ${listTruncated(members)} will run when ${pkg.product} next starts`,
     cause:
-      `LXD runs the SQL in a patch file once at its next start, whenever that is, and then deletes the file. ` +
-      `A patch that was correct when it was written can break the cluster later, and one whose SQL fails prevents LXD from starting. ` +
+      `${pkg.product} runs the SQL in a patch file once at its next start, whenever that is, and then deletes the file. ` +
+      `A patch that was correct when it was written can break the cluster later, and one whose SQL fails prevents ${pkg.product} from starting. ` +
       `Lockstep never overwrites the file and makes no changes while it exists, so find out who created it and remove it.`,
     act: 'Review the file, and remove it from the host if it is no longer needed. Then run',
   }),
 
-  'recovery-tarball': ({ members, says: { edited, isIdle } }) => ({
-    title: `LXD's own cluster recovery is pending on ${listTruncated(members)} and applies at the next start`,
+  'recovery-tarball': ({ members, says: { edited, isIdle } }, pkg) => ({
+    title: `${pkg.product}'s own cluster recovery is pending on ${listTruncated(members)} and applies at the next start`,
     cause: joinSentences(
-      `A recovery was started with "lxd cluster edit"${edited.length > 0 ? ` on ${listTruncated(edited)}` : ''}.`,
+      `A recovery was started with "${pkg.daemon} cluster edit"${edited.length > 0 ? ` on ${listTruncated(edited)}` : ''}.`,
       `That command creates a tarball that replaces the database on the other members, and a patch.global.sql on the first member that writes the new addresses to the nodes table.`,
       `These files belong together: if one is removed, the members start with diverging copies of the database.`,
       `Lockstep makes no changes while they exist.`,
     ),
     act:
-      `Find out who started the recovery. To finish it, make sure that every other member has the tarball${isIdle ? `, then start LXD on all members at the same time: sudo systemctl start --no-block snap.lxd.daemon.unix.socket snap.lxd.daemon` : ' and restart them'}. ` +
-      `To undo it, stop LXD on all members and restore each member's database directory from the db_backup archive that LXD created. Never remove just one of the files. Then run`,
+      `Find out who started the recovery. To finish it, make sure that every other member has the tarball${isIdle ? `, then start ${pkg.product} on all members at the same time: sudo systemctl start --no-block ${pkg.socket} ${formatUnit(pkg)}` : ' and restart them'}. ` +
+      `To undo it, stop ${pkg.product} on all members and restore each member's database directory from the db_backup archive that ${pkg.product} created. Never remove just one of the files. Then run`,
   }),
 
   'lxd-debug': ({ members }) => ({
@@ -44,11 +44,11 @@ export const LEFTOVER_FINDING_MESSAGES: FindingMessages<LeftoverFindingKind> = {
     act: 'Remove lxd.debug if it is no longer needed. Then run',
   }),
 
-  'extension-bump-env': ({ members }) => ({
+  'extension-bump-env': ({ members }, pkg) => ({
     title: `A test setting overrides the API extension count on ${listTruncated(members)}`,
     cause:
       `LXD_ARTIFICIALLY_BUMP_API_EXTENSIONS is set for the daemon on ${listTruncated(members)}. ` +
-      `This variable is meant for LXD's own tests: it changes the count that LXD records and compares, but not what the binary supports. ` +
+      `This variable is meant for ${pkg.product}'s own tests: it changes the count that ${pkg.product} records and compares, but not what the binary supports. ` +
       `The counts are unreliable while it is set, so Lockstep does not plan a recovery.`,
     act: `Remove the variable from the service's environment. Then run`,
   }),
@@ -62,11 +62,11 @@ export const LEFTOVER_FINDING_MESSAGES: FindingMessages<LeftoverFindingKind> = {
     act: 'Finish or abort the run on the other installation, or wait for its lock to expire. Then run',
   }),
 
-  'marker-unreadable': ({ members }) => ({
+  'marker-unreadable': ({ members }, pkg) => ({
     title: `Invalid lock file on ${listTruncated(members)}`,
     cause:
       `Lockstep cannot parse the file at its lock path and never overwrites it, because it may belong to a newer Lockstep version or may have been created by hand. ` +
       `No run can be planned or started while the file exists.`,
-    act: `Find out who created the file, and remove it from the host (sudo rm ${LOCK_FILE_PATH}). Then run`,
+    act: `Find out who created the file, and remove it from the host (sudo rm ${formatLockPath(pkg)}). Then run`,
   }),
 };

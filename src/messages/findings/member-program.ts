@@ -6,28 +6,28 @@ import type { FindingMessages } from './types.ts';
 export const PROGRAM_FINDING_MESSAGES: FindingMessages<
   'not-root' | 'program-missing' | 'program-refused' | 'program-outdated'
 > = {
-  'not-root': ({ members, says: { cluster, isInstalled } }) => ({
+  'not-root': ({ members, says: { cluster, isInstalled } }, pkg) => ({
     title: `The probe did not run as root on ${listTruncated(members)}`,
     cause:
-      `Only root can read LXD's database files and log, and membership in the lxd group is not enough. ` +
+      `Only root can read ${pkg.product}'s database files and log, and membership in the lxd group is not enough. ` +
       `Lockstep therefore cannot diagnose an outage on ${listTruncated(members)}, and any other finding about ${inflect(members.length, 'it', 'them')} may be incomplete.`,
     act: isInstalled
       ? `Repeat the member setup for each of these hosts: ${formatSetupCommand(cluster)}. Then run`
       : `Set sudo: true in the cluster's ssh section of clusters.yaml. Then run`,
   }),
 
-  'program-missing': ({ members, says: { cluster } }) => ({
+  'program-missing': ({ members, says: { cluster } }, pkg) => ({
     title: `lockstep-member is not installed on ${listTruncated(members)}`,
     cause:
-      `The SSH login to ${listTruncated(members)} succeeded, but ${PROGRAM_PATH} does not exist there, so the state of LXD is unknown. ` +
+      `The SSH login to ${listTruncated(members)} succeeded, but ${PROGRAM_PATH} does not exist there, so the state of ${pkg.product} is unknown. ` +
       `The read-only and restricted access modes need this program on every member.`,
     act: `Install it on each of these hosts: ${formatSetupCommand(cluster)}. Then run`,
   }),
 
-  'program-refused': ({ members }) => ({
+  'program-refused': ({ members }, pkg) => ({
     title: `lockstep-member rejected the probe on ${listTruncated(members)}`,
     cause:
-      `Lockstep's key can only run lockstep-member on ${listTruncated(members)}, and the program rejected the request, so the state of LXD there is unknown. ` +
+      `Lockstep's key can only run lockstep-member on ${listTruncated(members)}, and the program rejected the request, so the state of ${pkg.product} there is unknown. ` +
       `This happens if clusters.yaml has ssh.access: shell, which is the default, for a member that was set up with lockstep member-setup.`,
     act: 'Check that ssh.access in clusters.yaml is read-only or restricted. Then run',
   }),

@@ -7,9 +7,10 @@ import type { FindingData, InventoryMismatch, UnconfiguredMember } from '../../d
 import { formatCounts, listTruncated, joinSentences, inflect } from '../../text/grammar.ts';
 import { formatDuration } from '../../text/time.ts';
 import { formatReported } from './member-output.ts';
-import { formatFences, RELOAD_LXD_COMMAND } from '../../text/shell-commands.ts';
+import { formatAdmin, formatFences, formatPurgeCommand, formatReloadCommand } from '../../text/shell-commands.ts';
 import type { FindingMessages, FindingText } from './types.ts';
 import { formatShellCommand } from '../remediation-steps.ts';
+import type { Packaging } from '../../domain/observation/packaging.ts';
 
 type MembershipFindingKind =
   | 'lxd-missing'
@@ -27,31 +28,31 @@ type MembershipFindingKind =
 const MAX_MISMATCHES_SHOWN = 4;
 
 export const MEMBERSHIP_FINDING_MESSAGES: FindingMessages<MembershipFindingKind> = {
-  'lxd-missing': ({ members, says: { isListed } }) => ({
-    title: `LXD is not installed on ${listTruncated(members)}`,
+  'lxd-missing': ({ members, says: { isListed } }, pkg) => ({
+    title: `${pkg.product} is not installed on ${listTruncated(members)}`,
     cause:
-      `${listTruncated(members)} ${inflect(members.length, 'is', 'are')} reachable, but no LXD is installed there, either as a snap or otherwise. ` +
-      `Either the snap was removed, or the configuration points to the wrong host.`,
+      `${listTruncated(members)} ${inflect(members.length, 'is', 'are')} reachable, but neither LXD nor Incus is installed there. ` +
+      `Either it was removed, or the configuration points to the wrong host.`,
     act: isListed
-      ? `Check that this is the right host. If it was reinstalled, remove the old member, install the same LXD version as the others, and join it again (${formatJoinTokens(members)}). Then run`
+      ? `Check that this is the right host. If it was reinstalled, remove the old member, install the same ${pkg.product} version as the others, and join it again (${formatJoinTokens(members, pkg)}). Then run`
       : 'Check that the configuration points to the right host. Then run',
   }),
 
   'not-a-snap': ({ members }) => ({
-    title: `LXD on ${listTruncated(members)} is not installed as a snap`,
+    title: `LXD on ${listTruncated(members)} is not installed from a package that Lockstep knows`,
     cause:
-      `Lockstep knows only the snap's file paths, services and refresh procedure, and this LXD was installed another way. ` +
+      `Lockstep knows only the file paths and services of the snap and of Debian's package, and this LXD was installed another way. ` +
       `Lockstep reports what it can read there but makes no changes.`,
     act: 'See what Lockstep could read',
   }),
 
-  'not-clustered': ({ members, says }) => {
+  'not-clustered': ({ members, says }, pkg) => {
     const names = listTruncated(members);
     if (says.of === 'alone') {
       return {
-        title: `LXD on ${names} is not part of a cluster`,
+        title: `${pkg.product} on ${names} is not part of a cluster`,
         cause:
-          `${names} ${inflect(members.length, 'runs', 'run')} LXD in standalone mode. ` +
+          `${names} ${inflect(members.length, 'runs', 'run')} ${pkg.product} in standalone mode. ` +
           `Versions have to match only within a cluster, so there is nothing to compare. ` +
           `Either the member was removed from the cluster, or the configuration points to the wrong host.`,
         act: 'Check that the configuration points to the right host. Then run',
@@ -62,46 +63,46 @@ export const MEMBERSHIP_FINDING_MESSAGES: FindingMessages<MembershipFindingKind>
       return {
         title: `${names} ${inflect(members.length, 'has', 'have')} not joined the cluster`,
         cause:
-          `LXD on ${names} is not clustered, and the cluster does not list it. ` +
-          `Either it has never joined, its join failed, or it was removed. Joining erases the instances and settings of the LXD that joins.`,
+          `${pkg.product} on ${names} is not clustered, and the cluster does not list it. ` +
+          `Either it has never joined, its join failed, or it was removed. Joining erases the instances and settings of the ${pkg.product} that joins.`,
         act:
-          `To join, create a token on ${onlineMembers} (${formatJoinTokens(members)}) and enter it on ${names}, which must run the same LXD version: sudo /snap/bin/lxd init. ${LEFTOVER_CERTIFICATES} ` +
+          `To join, create a token on ${onlineMembers} (${formatJoinTokens(members, pkg)}) and enter it on ${names}, which must run the same ${pkg.product} version: ${formatAdmin(pkg)} init. ${formatLeftoverCertificates(pkg)} ` +
           `If ${names} should not be in the cluster, delete ${inflect(members.length, 'it', 'them')} from clusters.yaml. Then run`,
       };
     }
     return {
-      title: `LXD on ${names} is a fresh install, but the cluster still lists the old member`,
+      title: `${pkg.product} on ${names} is a fresh install, but the cluster still lists the old member`,
       cause:
-        `LXD was reinstalled on ${names} or lost its database, so it is no longer part of the cluster. ` +
+        `${pkg.product} was reinstalled on ${names} or lost its database, so it is no longer part of the cluster. ` +
         `The old member's row is still in the nodes table, and other members wait for it when they start. The Lockstep configuration is correct. ` +
-        `Anything that only the old LXD on ${names} knew about, especially its local instances, is lost to the cluster. Look for those instances before you remove the member.`,
-      act: `On ${onlineMembers}, remove the old member: lxc cluster remove ${names} --force. Rejoin ${names} with a new token (lxc cluster add ${names}) and the same LXD version as the others. Then run`,
+        `Anything that only the old ${pkg.product} on ${names} knew about, especially its local instances, is lost to the cluster. Look for those instances before you remove the member.`,
+      act: `On ${onlineMembers}, remove the old member: ${pkg.client} cluster remove ${names} --force. Rejoin ${names} with a new token (${pkg.client} cluster add ${names}) and the same ${pkg.product} version as the others. Then run`,
     };
   },
 
-  'member-removed': ({
-    members,
-    says: { running, serving, fences = running.map((member) => ({ member, fence: null })) },
-  }) => {
+  'member-removed': (
+    { members, says: { running, serving, fences = running.map((member) => ({ member, fence: null })) } },
+    pkg,
+  ) => {
     const names = listTruncated(members);
     const them = inflect(members.length, 'it', 'them');
     return {
       title: `${names} ${inflect(members.length, 'was', 'were')} removed from the cluster but still ${inflect(members.length, 'has', 'have')} the old cluster state`,
       cause:
-        `The cluster no longer lists ${names} and rejects ${them}, so LXD there cannot come back as a member by itself. ` +
+        `The cluster no longer lists ${names} and rejects ${them}, so ${pkg.product} there cannot come back as a member by itself. ` +
         `The cluster has also forgotten the instances there, but their data is still on disk. Removed members that reach each other can form a second cluster.`,
       act: joinSentences(
-        running.length === 0 ? `Leave LXD stopped on ${names}.` : formatFences(fences),
-        `Delete ${names} from clusters.yaml, or rejoin ${them}: save any instance data, reinstall LXD (sudo snap remove --purge lxd erases it),`,
-        `create a token on ${serving.length === 0 ? 'an online member' : listTruncated(serving, 'or')} (${formatJoinTokens(members)}) and enter it in sudo /snap/bin/lxd init. Then run`,
+        running.length === 0 ? `Leave ${pkg.product} stopped on ${names}.` : formatFences(fences, pkg),
+        `Delete ${names} from clusters.yaml, or rejoin ${them}: save any instance data, reinstall ${pkg.product} (${formatPurgeCommand(pkg)} erases it),`,
+        `create a token on ${serving.length === 0 ? 'an online member' : listTruncated(serving, 'or')} (${formatJoinTokens(members, pkg)}) and enter it in ${formatAdmin(pkg)} init. Then run`,
       ),
     };
   },
 
-  'member-evacuated': ({ members, says: { stuck, silentMs, healed } }) => {
+  'member-evacuated': ({ members, says: { stuck, silentMs, healed } }, pkg) => {
     const names = listTruncated(members);
     const count = members.length;
-    const restore = members.map((member) => `lxc cluster restore ${member}`).join(' && ');
+    const restore = members.map((member) => `${pkg.client} cluster restore ${member}`).join(' && ');
     return {
       title:
         stuck.length > 0
@@ -109,8 +110,8 @@ export const MEMBERSHIP_FINDING_MESSAGES: FindingMessages<MembershipFindingKind>
           : `${names} ${inflect(count, 'is', 'are')} evacuated`,
       cause:
         `${formatEvacuationCause(members, healed)} Until ${inflect(count, 'it is', 'they are')} restored, ` +
-        `LXD starts no instance there and places no new ones there. ` +
-        `Other members ignore an evacuated member when they compare versions, and LXD lists it as evacuated even if it is stuck. ` +
+        `${pkg.product} starts no instance there and places no new ones there. ` +
+        `Other members ignore an evacuated member when they compare versions, and ${pkg.product} lists it as evacuated even if it is stuck. ` +
         `An evacuated member still compares its version with all others when it starts.` +
         (stuck.length === 0
           ? ''
@@ -126,16 +127,16 @@ export const MEMBERSHIP_FINDING_MESSAGES: FindingMessages<MembershipFindingKind>
   'member-pending': formatPending,
   'inventory-mismatch': formatInventoryMismatch,
 
-  'own-row-missing': ({ members }) => ({
+  'own-row-missing': ({ members }, pkg) => ({
     title: `${listTruncated(members)} cannot find ${inflect(members.length, 'its own row', 'their own rows')} in the nodes table`,
     cause:
       `At startup, a member writes its version to the row that has its cluster address, and no such row exists for ${listTruncated(members)}. ` +
       `Either the address changed, or the row was removed while the member was offline. ` +
       `Every restart fails at this point, before versions are compared, so changing the recorded versions would not help.`,
-    act: `If the address changed, give ${listTruncated(members)} the old address back, or follow LXD's procedure for changing a member's address (lxd cluster edit). To compare the two addresses, run`,
+    act: `If the address changed, give ${listTruncated(members)} the old address back, or follow ${pkg.product}'s procedure for changing a member's address (${pkg.daemon} cluster edit). To compare the two addresses, run`,
   }),
 
-  'raft-node-left-over': ({ members, says: { addresses, hasVote } }) => ({
+  'raft-node-left-over': ({ members, says: { addresses, hasVote } }, pkg) => ({
     title: `The database still lists ${inflect(addresses.length, 'a raft node that is no longer a cluster member', `${addresses.length} raft nodes that are no longer cluster members`)}`,
     cause: joinSentences(
       `A member was removed from the cluster, but its entry in the database's raft configuration remains.`,
@@ -144,29 +145,32 @@ export const MEMBERSHIP_FINDING_MESSAGES: FindingMessages<MembershipFindingKind>
         : `The stale node is not a voter, but it could be promoted to one.`,
       `The Lockstep configuration and the nodes table match and are correct. Lockstep makes no changes to this cluster until the entry is removed.`,
     ),
-    act: `Remove the stale ${inflect(addresses.length, 'node', 'nodes')} on ${listTruncated(members)}: ${addresses.map((address) => `sudo lxd cluster remove-raft-node ${address}`).join(' && ')}. Then run`,
+    act: `Remove the stale ${inflect(addresses.length, 'node', 'nodes')} on ${listTruncated(members)}: ${addresses.map((address) => `sudo ${pkg.daemon} cluster remove-raft-node ${address}`).join(' && ')}. Then run`,
   }),
 
-  'name-outdated': ({ members, says: { oldNames } }) => {
+  'name-outdated': ({ members, says: { oldNames } }, pkg) => {
     const names = listTruncated(members);
     const count = members.length;
     return {
-      title: `${names} ${inflect(count, 'was', 'were')} renamed, but LXD there still uses the old ${inflect(count, 'name', 'names')}`,
+      title: `${names} ${inflect(count, 'was', 'were')} renamed, but ${pkg.product} there still uses the old ${inflect(count, 'name', 'names')}`,
       cause:
         `The nodes table and the Lockstep configuration both correctly have the new ${inflect(count, 'name', 'names')}. ` +
         `The running ${inflect(count, 'daemon keeps the old name', 'daemons keep the old names')} until restarted, so members look each other up by names that no longer exist. ` +
         `Creating an instance then fails with "Missing event connection with target cluster member".`,
-      act: `Restart LXD on ${names}${count === 1 ? '' : ', one at a time'} (instances keep running): ${RELOAD_LXD_COMMAND}. Do not change the configuration back to ${listTruncated(oldNames)}. Then run`,
+      act: `Restart ${pkg.product} on ${names}${count === 1 ? '' : ', one at a time'} (instances keep running): ${formatReloadCommand(pkg)}. Do not change the configuration back to ${listTruncated(oldNames)}. Then run`,
     };
   },
 
-  'dead-row-blocks': ({ members, says: { recorded, extensions, held, isFatal, mayBeGivenUp, isDeclaredDead } }) => {
+  'dead-row-blocks': (
+    { members, says: { recorded, extensions, held, isFatal, mayBeGivenUp, isDeclaredDead } },
+    pkg,
+  ) => {
     const names = listTruncated(members);
     const outcome = isFatal ? 'considers itself outdated and exits' : 'waits for the unreachable member';
     return {
       title: `Version skew: ${names} ${inflect(members.length, 'is', 'are')} unreachable and recorded with ${formatCounts(recorded)} API extensions, but all reachable members have ${extensions}`,
       cause: joinSentences(
-        `At startup, LXD compares its version with every row in the nodes table, including the row of a dead member.`,
+        `At startup, ${pkg.product} compares its version with every row in the nodes table, including the row of a dead member.`,
         held.length > 0
           ? `That row keeps ${listTruncated(held)} from coming online: ${inflect(held.length, 'it', 'each')} ${outcome}.`
           : `Any member that restarts now finds that row and ${outcome}.`,
@@ -193,8 +197,8 @@ function formatEvacuationCause(members: readonly string[], healed: readonly stri
   return `Automatic healing probably evacuated ${listTruncated(healed)}, because the cluster had no heartbeat for longer than cluster.healing_threshold. Healing starts the instances on shared storage elsewhere, even if they are still running there.`;
 }
 
-export function formatJoinTokens(members: readonly string[]): string {
-  return members.map((member) => `lxc cluster add ${member}`).join(' && ');
+export function formatJoinTokens(members: readonly string[], pkg: Packaging): string {
+  return members.map((member) => `${pkg.client} cluster add ${member}`).join(' && ');
 }
 
 function formatInventoryMismatch({ members, says }: FindingData<'inventory-mismatch'>): FindingText {
@@ -276,14 +280,17 @@ function formatMismatch(mismatch: InventoryMismatch, isOldCopy: boolean): string
   }
 }
 
-const LEFTOVER_CERTIFICATES =
-  'A failed join can leave a server certificate with the name of the host in the trust store, which makes every later join fail. ' +
-  'Look for one (lxc config trust list) and remove it (lxc config trust remove FINGERPRINT).';
+function formatLeftoverCertificates(pkg: Packaging): string {
+  return (
+    'A failed join can leave a server certificate with the name of the host in the trust store, which makes every later join fail. ' +
+    `Look for one (${pkg.client} config trust list) and remove it (${pkg.client} config trust remove FINGERPRINT).`
+  );
+}
 
-function formatPending({ members, says: { failed } }: FindingData<'member-pending'>): FindingText {
+function formatPending({ members, says: { failed } }: FindingData<'member-pending'>, pkg: Packaging): FindingText {
   const effects =
-    `LXD ignores that row when it compares versions, and Lockstep does not change the table while the row is pending. ` +
-    `LXD does not list a pending member, and rejects another join with the same name or address.`;
+    `${pkg.product} ignores that row when it compares versions, and Lockstep does not change the table while the row is pending. ` +
+    `${pkg.product} does not list a pending member, and rejects another join with the same name or address.`;
   if (failed === undefined) {
     return {
       title: `${members.length > 0 ? listTruncated(members) : 'A member that is not in the configuration'} ${inflect(Math.max(members.length, 1), 'is', 'are')} still joining the cluster`,
@@ -293,10 +300,10 @@ function formatPending({ members, says: { failed } }: FindingData<'member-pendin
   }
   const { rows, via } = failed;
   const names = listTruncated(rows.map(({ name }) => formatReported(name)));
-  const commands = rows.map(({ id }) => formatShellCommand({ of: 'delete-pending-row', id })).join(' && ');
+  const commands = rows.map(({ id }) => formatShellCommand({ of: 'delete-pending-row', id }, pkg)).join(' && ');
   return {
     title: `The join of ${names} has failed: ${inflect(rows.length, 'its row has', 'their rows have')} been pending for ${formatDuration(Math.min(...rows.map(({ ageMs }) => ageMs)))}`,
     cause: `The nodes table still has a row for ${names}, from a join that never finished. ${effects}`,
-    act: `Delete the pending ${inflect(rows.length, 'row', 'rows')} on ${via}: ${commands}. ${LEFTOVER_CERTIFICATES} To join again, reinstall LXD on that host and use a new token (lxc cluster add NAME). Then run`,
+    act: `Delete the pending ${inflect(rows.length, 'row', 'rows')} on ${via}: ${commands}. ${formatLeftoverCertificates(pkg)} To join again, reinstall ${pkg.product} on that host and use a new token (${pkg.client} cluster add NAME). Then run`,
   };
 }

@@ -3,29 +3,30 @@ import type { UnavailableResource } from '../../domain/message-params/finding-pa
 import { formatReported } from './member-output.ts';
 import { inflect, joinSentences, listTruncated, quoteOutput } from '../../text/grammar.ts';
 import type { FindingMessages, FindingText } from './types.ts';
+import type { Packaging } from '../../domain/observation/packaging.ts';
 
 export const RESOURCE_FINDING_MESSAGES: FindingMessages<'pool-unavailable' | 'network-unavailable' | 'lxd-warning'> = {
-  'pool-unavailable': ({ members, says: { resources } }) =>
-    formatUnavailable(members, resources, { noun: 'Storage pool', command: 'storage', advise: advisePool }),
+  'pool-unavailable': ({ members, says: { resources } }, pkg) =>
+    formatUnavailable(members, resources, { noun: 'Storage pool', command: 'storage', advise: advisePool }, pkg),
 
-  'network-unavailable': ({ members, says: { resources } }) =>
-    formatUnavailable(members, resources, { noun: 'Network', command: 'network', advise: adviseNetwork }),
+  'network-unavailable': ({ members, says: { resources } }, pkg) =>
+    formatUnavailable(members, resources, { noun: 'Network', command: 'network', advise: adviseNetwork }, pkg),
 
-  'lxd-warning': ({ members, says: { type, entities, said } }) => {
+  'lxd-warning': ({ members, says: { type, entities, said } }, pkg) => {
     const names = listTruncated(members);
-    const acknowledge = 'To dismiss the warning, run lxc warning acknowledge with its ID from lxc warning list';
+    const acknowledge = `To dismiss the warning, run ${pkg.client} warning acknowledge with its ID from ${pkg.client} warning list`;
     if (type === 'certificate-update-failed') {
       return {
-        title: `LXD on ${names} could not update the cluster certificate: ${quoteOutput(said)}`,
-        cause: `LXD has an open warning that a certificate update failed. It keeps the old certificate, which will still expire.`,
-        act: `Fix that error, and repeat the update while all members are online, with the renew-certificate command or with lxc cluster update-certificate NEW.crt NEW.key. ${acknowledge}. Then run`,
+        title: `${pkg.product} on ${names} could not update the cluster certificate: ${quoteOutput(said)}`,
+        cause: `${pkg.product} has an open warning that a certificate update failed. It keeps the old certificate, which will still expire.`,
+        act: `Fix that error, and repeat the update while all members are online, with the renew-certificate command or with ${pkg.client} cluster update-certificate NEW.crt NEW.key. ${acknowledge}. Then run`,
       };
     }
     const instances = entities.length === 0 ? 'an instance' : listTruncated(entities.map(formatReported));
     return {
-      title: `LXD could not start ${instances} on ${names}: ${quoteOutput(said)}`,
-      cause: `LXD has an open warning that it failed to start ${instances} automatically when it came online, and it does not try again.`,
-      act: `Fix that error, and start ${inflect(Math.max(entities.length, 1), 'the instance', 'the instances')} with lxc start. ${acknowledge}. Then run`,
+      title: `${pkg.product} could not start ${instances} on ${names}: ${quoteOutput(said)}`,
+      cause: `${pkg.product} has an open warning that it failed to start ${instances} automatically when it came online, and it does not try again.`,
+      act: `Fix that error, and start ${inflect(Math.max(entities.length, 1), 'the instance', 'the instances')} with ${pkg.client} start. ${acknowledge}. Then run`,
     };
   },
 };
@@ -35,13 +36,14 @@ interface ResourceWording {
   /** The `lxc` subcommand. */
   readonly command: string;
   /** What to check, as a clause that follows "On m1,". */
-  readonly advise: (resource: UnavailableResource) => string;
+  readonly advise: (resource: UnavailableResource, pkg: Packaging) => string;
 }
 
 function formatUnavailable(
   members: readonly string[],
   resources: readonly UnavailableResource[],
   { noun, command, advise }: ResourceWording,
+  pkg: Packaging,
 ): FindingText {
   const names = listTruncated(members);
   const count = resources.length;
@@ -52,15 +54,15 @@ function formatUnavailable(
   return {
     title: `${subject} ${inflect(count, 'is', 'are')} unavailable on ${names}${said === null ? '' : `: ${quoteOutput(said)}`}`,
     cause: joinSentences(
-      `LXD is online on ${names}, but no instance that uses ${them} can start there.`,
+      `${pkg.product} is online on ${names}, but no instance that uses ${them} can start there.`,
       retried.length === 0
-        ? `LXD failed to create ${them} and does not try again.`
-        : `LXD retries every minute and continues by itself once the cause is fixed, so it needs no restart.`,
+        ? `${pkg.product} failed to create ${them} and does not try again.`
+        : `${pkg.product} retries every minute and continues by itself once the cause is fixed, so it needs no restart.`,
     ),
     act:
       retried.length === 0
-        ? `Delete ${them} (lxc ${command} delete) and create ${them} again. Then run`
-        : `On ${names}, ${[...new Set(retried.map(advise))].join(', and ')}. Wait a minute for LXD to retry. Then run`,
+        ? `Delete ${them} (${pkg.client} ${command} delete) and create ${them} again. Then run`
+        : `On ${names}, ${[...new Set(retried.map((one) => advise(one, pkg)))].join(', and ')}. Wait a minute for ${pkg.product} to retry. Then run`,
   };
 }
 
@@ -79,17 +81,20 @@ const POOL_HINTS: readonly (readonly [RegExp, string])[] = [
   [/\blvm\b|volume group|thin ?pool/i, 'check that the volume group is present and active (vgs, lvs)'],
 ];
 
-export function advisePool({ driver, source, said }: Pick<UnavailableResource, 'driver' | 'source' | 'said'>): string {
+export function advisePool(
+  { driver, source, said }: Pick<UnavailableResource, 'driver' | 'source' | 'said'>,
+  pkg: Packaging,
+): string {
   const hint = POOL_HINTS.find(([pattern]) => pattern.test(driver ?? said ?? ''))?.[1];
   if (hint !== undefined) return hint;
   return source === null
-    ? 'restore the disk, directory or server behind the pool (lxc storage show names its source)'
+    ? `restore the disk, directory or server behind the pool (${pkg.client} storage show names its source)`
     : `restore the pool's source, ${quoteOutput(source)}`;
 }
 
-function adviseNetwork({ said }: UnavailableResource): string {
+function adviseNetwork({ said }: UnavailableResource, pkg: Packaging): string {
   if (/\bov[ns]\b|openvswitch/i.test(said ?? '')) {
-    return 'check that OVN and Open vSwitch are running and can reach the OVN database (ovs-vsctl show, ovn-nbctl show; with MicroOVN: snap services microovn)';
+    return `check that OVN and Open vSwitch are running and can reach the OVN database (ovs-vsctl show, ovn-nbctl show${pkg.hasSnapd ? '; with MicroOVN: snap services microovn' : ''})`;
   }
   if (/dnsmasq|address already in use/i.test(said ?? '')) {
     return "check whether another DNS or DHCP server holds the bridge's ports (ss -lnup)";

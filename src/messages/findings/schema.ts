@@ -6,35 +6,35 @@ import { listTruncated, inflect } from '../../text/grammar.ts';
 import type { FindingMessages } from './types.ts';
 
 export const SCHEMA_FINDING_MESSAGES: FindingMessages<'schema-newer' | 'schema-inconsistent' | 'local-schema-newer'> = {
-  'schema-newer': ({ members, says: { schema } }) => {
+  'schema-newer': ({ members, says: { schema } }, pkg) => {
     const names = listTruncated(members);
     const count = members.length;
     return {
-      title: `${schema === null ? 'The database schema' : `Database schema ${schema}`} is too new for LXD on ${names}`,
+      title: `${schema === null ? 'The database schema' : `Database schema ${schema}`} is too new for ${pkg.product} on ${names}`,
       cause:
-        `A newer LXD has migrated the cluster database to this schema, and the migration cannot be undone. ` +
-        `LXD refuses to start on a schema that it does not support, so ${names} will fail on ${inflect(count, 'its', 'their')} next restart, if ${inflect(count, 'it is', 'they are')} not failing already. ` +
+        `A newer ${pkg.product} has migrated the cluster database to this schema, and the migration cannot be undone. ` +
+        `${pkg.product} refuses to start on a schema that it does not support, so ${names} will fail on ${inflect(count, 'its', 'their')} next restart, if ${inflect(count, 'it is', 'they are')} not failing already. ` +
         `Changing the recorded versions would not help and could damage the database. ` +
-        `The only fix is to upgrade every member to the LXD version that created this schema, or a newer one.`,
+        `The only fix is to upgrade every member to the ${pkg.product} version that created this schema, or a newer one.`,
       act: 'Find a version that supports the schema',
     };
   },
 
-  'schema-inconsistent': ({ members }) => ({
-    title: `Mixed snap tracks: schema and API extension count conflict on ${listTruncated(members)}`,
+  'schema-inconsistent': ({ members }, pkg) => ({
+    title: `Mixed ${pkg.hasSnapd ? 'snap tracks' : 'release series'}: schema and API extension count conflict on ${listTruncated(members)}`,
     cause:
       `One member has the newer database schema while another has more API extensions, which happens when members are on different tracks, such as 5.0 and 5.4. ` +
-      `No LXD release can tell which member is ahead in this state, so it refuses to start. ` +
+      `No ${pkg.product} release can tell which member is ahead in this state, so it refuses to start. ` +
       `${listTruncated(members)} will fail on restart. Editing the database cannot fix this: all members must be upgraded to the same version on the same track.`,
     act: 'See which track each member is on',
   }),
 
-  'local-schema-newer': ({ members }) => ({
-    title: `The local database on ${listTruncated(members)} is too new for the installed LXD`,
+  'local-schema-newer': ({ members }, pkg) => ({
+    title: `The local database on ${listTruncated(members)} is too new for the installed ${pkg.product}`,
     cause:
-      `A newer LXD has migrated the local database on ${listTruncated(members)}, which each member keeps in addition to the cluster database. ` +
-      `The installed LXD refuses to open it on every start. ` +
-      `The nodes table is not involved, so changing it would not help. The member needs the newer LXD again.`,
+      `A newer ${pkg.product} has migrated the local database on ${listTruncated(members)}, which each member keeps in addition to the cluster database. ` +
+      `The installed ${pkg.product} refuses to open it on every start. ` +
+      `The nodes table is not involved, so changing it would not help. The member needs the newer ${pkg.product} again.`,
     act: 'Find a newer version that is compatible',
   }),
 };

@@ -1,5 +1,6 @@
 /** Types shared by the finding message catalogs. */
 import type { FindingData } from '../../domain/message-params/finding-params.ts';
+import type { Packaging } from '../../domain/observation/packaging.ts';
 
 export interface FindingText {
   /** One short line, used as a card's first line and as the notification text. */
@@ -15,5 +16,5 @@ export interface FindingText {
 
 /** A message catalog with one formatter per finding kind. */
 export type FindingMessages<K extends FindingData['kind']> = {
-  readonly [P in K]: (finding: FindingData<P>) => FindingText;
+  readonly [P in K]: (finding: FindingData<P>, pkg: Packaging) => FindingText;
 };

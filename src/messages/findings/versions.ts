@@ -2,9 +2,10 @@
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { SELF_REFRESH_S } from '../../domain/diagnosis/snap.ts';
 import type { BuildGroup } from '../../domain/message-params/version-findings.ts';
-import { formatBuild, formatChannels, listTruncated, joinSentences, inflect } from '../../text/grammar.ts';
-import { FIND_OTHER_LXD_COMMAND } from '../../text/shell-commands.ts';
+import { formatBuild, formatChannels, inflect, joinSentences, listTruncated } from '../../text/grammar.ts';
 import type { FindingMessages } from './types.ts';
+import { formatFindOtherCommand } from '../../text/shell-commands.ts';
+import { formatPackageKind } from '../../text/packaging.ts';
 
 /** Maximum number of version groups listed in a title. */
 const MAX_GROUPS_SHOWN = 4;
@@ -20,18 +21,18 @@ type VersionFindingKind =
   | 'running-differs-from-installed';
 
 export const VERSION_FINDING_MESSAGES: FindingMessages<VersionFindingKind> = {
-  'in-step': ({ members: { length: count }, says: { runs } }) => ({
+  'in-step': ({ members: { length: count }, says: { runs } }, pkg) => ({
     title:
       count === 1
         ? `Healthy: the only member runs ${formatBuild(runs)}`
         : `Healthy: all ${count} members run ${formatBuild(runs)}`,
     cause:
-      `All members are online and run the same LXD version, which matches the cluster database. ` +
+      `All members are online and run the same ${pkg.product} version, which matches the cluster database. ` +
       `Any member can restart without waiting for the others.`,
     act: 'Before the next refresh, check what it would do',
   }),
 
-  'mixed-binaries': ({ members, says }) => {
+  'mixed-binaries': ({ members, says }, pkg) => {
     const { groups, lower, lowerWait, higher, recorded, replaced, shortest } = says;
     const count = lower.length;
     const fails = lowerWait ? 'wait without coming online' : 'crash-loop';
@@ -46,7 +47,7 @@ export const VERSION_FINDING_MESSAGES: FindingMessages<VersionFindingKind> = {
     return {
       title: `Version skew: ${formatVersionGroups(groups)}`,
       cause: joinSentences(
-        `The members have different LXD versions, and LXD starts only when all members have the same API extension count.`,
+        `The members have different ${pkg.product} versions, and ${pkg.product} starts only when all members have the same API extension count.`,
         count === 0
           ? equalCountsNote
           : `${listTruncated(lower)} ${inflect(count, 'has', 'have')} an older version and will ${fails} after ${inflect(count, 'its', 'their')} next restart.`,
@@ -60,7 +61,7 @@ export const VERSION_FINDING_MESSAGES: FindingMessages<VersionFindingKind> = {
     };
   },
 
-  'upgrade-waiting': ({ members, says }) => {
+  'upgrade-waiting': ({ members, says }, pkg) => {
     const names = listTruncated(members);
     const count = members.length;
     switch (says.of) {
@@ -77,7 +78,7 @@ export const VERSION_FINDING_MESSAGES: FindingMessages<VersionFindingKind> = {
               : `; ${listTruncated(refreshing)} may refresh ${inflect(refreshingCount, 'itself', 'themselves')} within ${SELF_REFRESH_S} s`),
           cause: joinSentences(
             `${names} ${inflect(count, 'was', 'were')} upgraded and cannot come online until all members have the same API extension count.`,
-            `Until then ${inflect(count, 'its', 'their')} API hangs, although LXD may list ${inflect(count, 'it', 'them')} as online. Instances keep running.`,
+            `Until then ${inflect(count, 'its', 'their')} API hangs, although ${pkg.product} may list ${inflect(count, 'it', 'them')} as online. Instances keep running.`,
             `If ${others} ${inflect(behind.length, 'restarts', 'restart')} on the older version, ${inflect(behind.length, 'it', 'they')} will find the higher recorded count and will not come online either.`,
             refreshingCount === 0
               ? null
@@ -97,7 +98,7 @@ export const VERSION_FINDING_MESSAGES: FindingMessages<VersionFindingKind> = {
         return {
           title: `Track mismatch: ${names} ${inflect(count, 'was', 'were')} moved to ${formatBuild(ahead)}, while ${listTruncated(others)} ${inflect(others.length, 'has', 'have')} ${formatBuild(home)}`,
           cause:
-            `${names} ${inflect(count, 'is', 'are')} on a different track and waiting until all members have the same LXD version. ${inflect(count, 'Its', 'Their')} API hangs until then, but instances keep running. ` +
+            `${names} ${inflect(count, 'is', 'are')} on a different track and waiting until all members have the same ${pkg.product} version. ${inflect(count, 'Its', 'Their')} API hangs until then, but instances keep running. ` +
             `Do not move the other members to that version: that would change their track${migrationNote}, which cannot be undone. ` +
             `Roll ${names} back instead. The database has not been migrated, so only the snap has to change.`,
           act: `Roll ${names} back to the version of the other members (requires approval)`,
@@ -109,7 +110,7 @@ export const VERSION_FINDING_MESSAGES: FindingMessages<VersionFindingKind> = {
         const otherCount = others.length;
         return {
           title:
-            `${names} ${inflect(count, 'is', 'are')} waiting for ${otherNames}, which ${inflect(otherCount, 'has', 'have')} the same LXD version but ` +
+            `${names} ${inflect(count, 'is', 'are')} waiting for ${otherNames}, which ${inflect(otherCount, 'has', 'have')} the same ${pkg.product} version but ` +
             (areStopped
               ? `${inflect(otherCount, 'is', 'are')} stopped`
               : `${inflect(otherCount, 'fails', 'fail')} to start`),
@@ -122,7 +123,9 @@ export const VERSION_FINDING_MESSAGES: FindingMessages<VersionFindingKind> = {
             }`,
             `Once ${otherNames} ${inflect(otherCount, 'is', 'are')} up, ${names} will come online within a minute.`,
           ),
-          act: areStopped ? `Start LXD on ${otherNames}. Then run` : `Fix the startup failure on ${otherNames}`,
+          act: areStopped
+            ? `Start ${pkg.product} on ${otherNames}. Then run`
+            : `Fix the startup failure on ${otherNames}`,
         };
       }
       default:
@@ -130,12 +133,12 @@ export const VERSION_FINDING_MESSAGES: FindingMessages<VersionFindingKind> = {
     }
   },
 
-  'same-count-different-version': ({ members, says: { groups, extensions, differ, namesDiffer } }) => ({
+  'same-count-different-version': ({ members, says: { groups, extensions, differ, namesDiffer } }, pkg) => ({
     title: differ
       ? `Members run different releases with the same API extension count (${extensions}): ${formatVersionGroups(groups)}`
       : `Versions are consistent, but ${listTruncated(members)} ${inflect(members.length, 'runs', 'run')} a different build of the same release`,
     cause: joinSentences(
-      `LXD compares API extension counts rather than versions, and these builds have the same count, so LXD sees no difference.`,
+      `${pkg.product} compares API extension counts rather than versions, and these builds have the same count, so ${pkg.product} sees no difference.`,
       namesDiffer
         ? `The extensions themselves differ, so a client may find a feature on one member but not on another.`
         : `The members can start and run together.`,
@@ -144,7 +147,7 @@ export const VERSION_FINDING_MESSAGES: FindingMessages<VersionFindingKind> = {
     act: 'See the details for each member',
   }),
 
-  'latent-skew': ({ members, says: { counts, isRowLow, held } }) => {
+  'latent-skew': ({ members, says: { counts, isRowLow, held } }, pkg) => {
     const labels = new Set(counts.map(({ runs, recorded }) => `${runs} API extensions running, ${recorded} recorded`));
     const numbers = labels.size === 1 ? [...labels].join('') : 'running and recorded API extension counts differ';
     const summary = `on ${listTruncated(members)}: ${numbers}`;
@@ -156,7 +159,7 @@ export const VERSION_FINDING_MESSAGES: FindingMessages<VersionFindingKind> = {
       cause: joinSentences(
         `The API extension counts in the nodes table were changed by hand or by a repair of a single member: ${perMember.join('; ')}.`,
         isRowLow
-          ? `On its next restart, an affected member will record its real count, find lower counts for the others and wait. Its API will hang while LXD still lists it as online. ` +
+          ? `On its next restart, an affected member will record its real count, find lower counts for the others and wait. Its API will hang while ${pkg.product} still lists it as online. ` +
               `LXD will then also refresh the members with lower counts automatically, which undoes a downgrade.`
           : `While a row records too high a count, any other member that restarts considers itself outdated and exits. ` +
               `A restart of the affected member would correct its own row.`,
@@ -167,15 +170,15 @@ export const VERSION_FINDING_MESSAGES: FindingMessages<VersionFindingKind> = {
     };
   },
 
-  'running-differs-from-installed': ({ members, says }) => {
+  'running-differs-from-installed': ({ members, says }, pkg) => {
     const names = listTruncated(members);
     const count = members.length;
     switch (says.of) {
       case 'replaced':
         return {
-          title: `The running LXD on ${names} differs from the installed version`,
+          title: `The running ${pkg.product} on ${names} differs from the installed version`,
           cause: joinSentences(
-            `Either the snap was replaced without restarting the daemon, or the running daemon is not from the snap.`,
+            `Either the ${formatPackageKind(pkg)} was replaced without restarting the daemon, or the running daemon is not from the ${formatPackageKind(pkg)}.`,
             `The next restart of ${names} will start the installed version${says.countsDiffer ? ', which has a different API extension count' : ''}.`,
             says.countsDiffer ? `That restart may cause version skew.` : `There is no impact at the moment.`,
           ),
@@ -183,21 +186,21 @@ export const VERSION_FINDING_MESSAGES: FindingMessages<VersionFindingKind> = {
         };
       case 'orphan':
         return {
-          title: `Orphaned LXD process on ${names}: the service is not active`,
+          title: `Orphaned ${pkg.product} process on ${names}: the service is not active`,
           cause:
-            `An LXD process is running on ${names} although systemd reports the service as inactive. Either it survived a stop, or it was started by hand. ` +
+            `An ${pkg.product} process is running on ${names} although systemd reports the service as inactive. Either it survived a stop, or it was started by hand. ` +
             `Starting the service now would run two daemons on the same database. ` +
             `Stop the old process before you start anything.`,
           act: `Inspect the process on ${names}. Then run`,
         };
       case 'another-package':
         return {
-          title: `Another LXD is running on ${names}: the snap is stopped, but heartbeats continue`,
+          title: `Another ${pkg.product} is running on ${names}: the ${pkg.hasSnapd ? 'snap' : 'service'} is stopped, but heartbeats continue`,
           cause:
-            `The snap's service has been down for longer than the cluster's offline threshold, but ${names} still ${inflect(count, 'has a recent heartbeat', 'have recent heartbeats')}. ` +
-            `Another LXD must be running in its place, usually one from apt that was never removed. ` +
-            `Starting the snap as well would run two daemons on the same address and database.`,
-          act: `Do not start anything on ${names} yet. Find out which LXD is running there (${FIND_OTHER_LXD_COMMAND}), and keep only one of the two. Then run`,
+            `The ${formatPackageKind(pkg)}'s service has been down for longer than the cluster's offline threshold, but ${names} still ${inflect(count, 'has a recent heartbeat', 'have recent heartbeats')}. ` +
+            `Another ${pkg.product} must be running in its place, usually one from apt that was never removed. ` +
+            `Starting the ${pkg.hasSnapd ? 'snap' : 'service'} as well would run two daemons on the same address and database.`,
+          act: `Do not start anything on ${names} yet. Find out which ${pkg.product} is running there (${formatFindOtherCommand(pkg)}), and keep only one of the two. Then run`,
         };
       default:
         return assertNever(says);

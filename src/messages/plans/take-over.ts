@@ -1,24 +1,27 @@
 /** Describes the run of another Lockstep installation whose locks a plan takes over. */
 import type { PreemptedRun, ArtifactCode } from '../../domain/plan/take-over.ts';
 import { shortTime } from '../cards/values.ts';
+import type { Packaging } from '../../domain/observation/packaging.ts';
 
-const LEFTOVER_LABELS: Readonly<Record<ArtifactCode, string>> = {
-  backup: 'a backup',
-  'patch-unread': 'an unapplied patch file',
-  'patch-taken': 'a patch that LXD has applied',
-  hold: 'a snap refresh hold',
-};
+function getLeftoverLabels(pkg: Packaging): Readonly<Record<ArtifactCode, string>> {
+  return {
+    backup: 'a backup',
+    'patch-unread': 'an unapplied patch file',
+    'patch-taken': `a patch that ${pkg.product} has applied`,
+    hold: 'a snap refresh hold',
+  };
+}
 
 /**
  * Describes who holds the locks and for how long, what that run planned and left behind, and the effect of the
  * takeover.
  */
-export function formatTakeover(holder: PreemptedRun): string {
+export function formatTakeover(holder: PreemptedRun, pkg: Packaging): string {
   const { installation, run, by, since, until, members, planned, healingS, traces } = holder;
   const from = since === null ? '' : ` since ${shortTime(since)}`;
   // Plans from older Lockstep versions store `traces` as finished text.
   const leftovers = traces.map((one) =>
-    typeof one === 'string' ? one : `${LEFTOVER_LABELS[one.what]} on ${one.members.join(', ')}`,
+    typeof one === 'string' ? one : `${getLeftoverLabels(pkg)[one.what]} on ${one.members.join(', ')}`,
   );
   return [
     `${installation} has locked ${members.join(', ')}${from} for its run ${run} (requested by ${by}). The lock expires at ${shortTime(until)}.`,

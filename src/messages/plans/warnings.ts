@@ -5,26 +5,30 @@ import type { PlanWarningParams } from '../../domain/message-params/plan.ts';
 import { listAll } from '../../text/grammar.ts';
 import { formatUnknownCode } from '../../text/unknown-code.ts';
 import { buildHealingCommand } from '../../text/shell-commands.ts';
+import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
 
-export function formatPlanWarning({ cluster, starts }: Plan, warning: PlanWarningParams): string {
+export function formatPlanWarning(plan: Plan, warning: PlanWarningParams): string {
+  const pkg = getPackaging(plan);
+  const { cluster, starts } = plan;
   switch (warning.code) {
     case 'starts':
-      return formatAutoStarts(starts);
+      return formatAutoStarts(starts, pkg);
     case 'unheld':
       return `Snap refreshes are not held on ${listAll(warning.members)}, so snapd may refresh LXD to the latest revision in its channel again.`;
     case 'lower-refreshes':
       return 'A member with an older LXD than its peers refreshes itself to the latest revision in its channel, even if refreshes are held. Keep all members on the same revision.';
     case 'evidence-only':
-      return 'The backups are taken while LXD may be writing. They are for diagnosis only and cannot be restored.';
+      return `The backups are taken while ${pkg.product} may be writing. They are for diagnosis only and cannot be restored.`;
     case 'healing-unread':
       return 'cluster.healing_threshold could not be read because no member is online.';
     case 'healing':
       return (
         `cluster.healing_threshold is ${warning.thresholdS} s. It is set to 0 ${warning.isFirst ? 'first' : 'by the patch'}, so that no instance is started twice, and restored after verification. ` +
-        `If the run stops earlier, it stays 0. To restore it: ${buildHealingCommand(warning.thresholdS)}`
+        `If the run stops earlier, it stays 0. To restore it: ${buildHealingCommand(warning.thresholdS, pkg)}`
       );
+
     case 'fix-unverified':
-      return 'The installed LXD fails to start, and Lockstep cannot tell whether the target fixes that. Check its release notes.';
+      return `The installed ${pkg.product} fails to start, and Lockstep cannot tell whether the target fixes that. Check its release notes.`;
     case 'as-before':
       return 'The problem that the earlier run was meant to fix remains.';
     case 'still-mixed':
@@ -32,11 +36,11 @@ export function formatPlanWarning({ cluster, starts }: Plan, warning: PlanWarnin
     case 'store-closed':
       return 'Snap store access is blocked for all snaps on these hosts during the run, so that LXD does not refresh itself. A timer on each host unblocks it within 30 min, even after a reboot.';
     case 'stay-stopped':
-      return `LXD on ${listAll(warning.members)} is stopped and will stay stopped.`;
+      return `${pkg.product} on ${listAll(warning.members)} is stopped and will stay stopped.`;
     case 'maybe-alive':
       return `BREAK-GLASS: ${warning.dead} did not respond, and Lockstep cannot tell a dead member from a network partition. Confirm that it is down before you approve: a member that is still running will overwrite its row in the cluster database.`;
     case 'healed-elsewhere':
-      return `Automatic healing is enabled on this cluster. Once it is restored, LXD may start the instances of ${warning.dead} on other members. Make sure that they are no longer running on ${warning.dead}.`;
+      return `Automatic healing is enabled on this cluster. Once it is restored, ${pkg.product} may start the instances of ${warning.dead} on other members. Make sure that they are no longer running on ${warning.dead}.`;
     case 'refresh-failed':
       return `The last snap refresh on ${warning.member} failed, and this one may fail too. To see why, first run on ${warning.member}: snap change ${warning.change}`;
     case 'change-hangs':
@@ -58,14 +62,14 @@ export function formatPlanWarning({ cluster, starts }: Plan, warning: PlanWarnin
   }
 }
 
-function formatAutoStarts(starts: readonly MemberAutostart[] | null): string {
+function formatAutoStarts(starts: readonly MemberAutostart[] | null, pkg: Packaging): string {
   if (starts === null) {
-    return 'Lockstep could not read which instances LXD will auto-start. When it becomes ready, LXD starts instances that have boot.autostart set or whose last recorded state is running.';
+    return `Lockstep could not read which instances ${pkg.product} will auto-start. When it becomes ready, ${pkg.product} starts instances that have boot.autostart set or whose last recorded state is running.`;
   }
-  if (starts.length === 0) return 'LXD will not auto-start any stopped instances when it becomes ready.';
+  if (starts.length === 0) return `${pkg.product} will not auto-start any stopped instances when it becomes ready.`;
   const lists = starts.map(({ member, instances, more, cut }) => {
     const names = [...instances, ...(more > 0 ? [`${more} more`] : []), ...(cut ? ['possibly others'] : [])];
     return `${member}: ${names.join(', ')}`;
   });
-  return `When LXD becomes ready, it will auto-start these stopped instances: ${lists.join('; ')}.`;
+  return `When ${pkg.product} becomes ready, it will auto-start these stopped instances: ${lists.join('; ')}.`;
 }

@@ -7,19 +7,19 @@ export const HEALTH_REFUSALS: RefusalMessages<keyof HealthRefusals> = {
   'patch-unread': ({ members }) => `Lockstep could not check for an existing patch file on ${listAll(members)}.`,
   'patch-there': ({ members }) =>
     `A patch file already exists on ${listAll(members)}. Lockstep never overwrites one, and a second patch could be applied during the same start.`,
-  'tarball-there': ({ members }) =>
-    `A recovery tarball exists on ${listAll(members)} and would replace the database when LXD next starts.`,
+  'tarball-there': ({ members }, pkg) =>
+    `A recovery tarball exists on ${listAll(members)} and would replace the database when ${pkg.product} next starts.`,
   'not-behind': ({ members }) =>
     `Lockstep cannot confirm that ${listAll(members)} ${inflect(members.length, 'is failing because its version is behind', 'are failing because their versions are behind')}: the latest fatal log line shows a different error, or none was found.`,
   'snapd-at-work': ({ members }) => `A snap change of LXD is in progress on ${listAll(members)}.`,
   'voters-unreached': () => 'Lockstep cannot reach a majority of the database voters.',
-  'voters-stopped': ({ stopped, voters }) =>
-    `LXD is stopped on ${stopped} of ${voters} database voters, so there is no quorum and no leader.`,
-  healing: ({ thresholdS, waiting }) =>
-    `cluster.healing_threshold is ${thresholdS} s, so LXD may start a second copy of an instance elsewhere while its member appears offline. ` +
+  'voters-stopped': ({ stopped, voters }, pkg) =>
+    `${pkg.product} is stopped on ${stopped} of ${voters} database voters, so there is no quorum and no leader.`,
+  healing: ({ thresholdS, waiting }, pkg) =>
+    `cluster.healing_threshold is ${thresholdS} s, so ${pkg.product} may start a second copy of an instance elsewhere while its member appears offline. ` +
     (waiting.length === 0
       ? 'Lockstep cannot change the setting, because the live database could not be read through an online member.'
-      : `LXD cannot change the setting while ${listAll(waiting)} ${inflect(waiting.length, 'is', 'are')} waiting, because a waiting member never responds.`),
+      : `${pkg.product} cannot change the setting while ${listAll(waiting)} ${inflect(waiting.length, 'is', 'are')} waiting, because a waiting member never responds.`),
   clocks: ({ spreadMs, limitMs }) =>
     `The members' clocks differ by ${(spreadMs / 1000).toFixed(1)} s. Clock skew of more than ${limitMs / 1000} s makes heartbeats and the patch deadline unreliable.`,
   'disk-low': ({ members, factor }) =>
@@ -33,6 +33,6 @@ export const HEALTH_REFUSALS: RefusalMessages<keyof HealthRefusals> = {
     'The storage buckets could not be counted. The new LXD version does not start if any bucket is on local storage.',
   'heartbeat-unread': ({ members }) =>
     `The last heartbeat of ${listAll(members)} could not be read, so it may still be running.`,
-  'daemon-unclear': ({ members }) =>
-    `The state of LXD on ${listAll(members)} could not be determined from two samples.`,
+  'daemon-unclear': ({ members }, pkg) =>
+    `The state of ${pkg.product} on ${listAll(members)} could not be determined from two samples.`,
 };

@@ -10,10 +10,11 @@ import type { RefusalMessages } from '../../text/refusal-messages.ts';
 import { VERSION_REFUSALS } from './versions.ts';
 import { formatStopBlocker } from '../../text/stop-gate.ts';
 import { PROCEDURE_REFUSALS } from '../../procedures/index.ts';
+import type { Packaging } from '../../domain/observation/packaging.ts';
 
 const REFUSAL_MESSAGES: RefusalMessages<RefusalParams['of']> = {
-  finding: ({ finding, as }) => {
-    const title = formatFindingTitle(finding);
+  finding: ({ finding, as }, pkg) => {
+    const title = formatFindingTitle(finding, pkg);
     switch (as) {
       case 'title':
         return title;
@@ -25,7 +26,7 @@ const REFUSAL_MESSAGES: RefusalMessages<RefusalParams['of']> = {
         return assertNever(as);
     }
   },
-  'stop-blocked': ({ member, blocker }) => formatStopBlocker(member, blocker),
+  'stop-blocked': ({ member, blocker }, pkg) => formatStopBlocker(member, blocker, pkg),
   'read-only': formatAccessProblem,
   'program-outdated': formatAccessProblem,
   'program-unreported': formatAccessProblem,
@@ -38,6 +39,6 @@ const REFUSAL_MESSAGES: RefusalMessages<RefusalParams['of']> = {
   ...PROCEDURE_REFUSALS,
 };
 
-export function formatRefusalReason<K extends RefusalParams['of']>(params: RefusalParams<K>): string {
-  return REFUSAL_MESSAGES[params.of](params);
+export function formatRefusalReason<K extends RefusalParams['of']>(params: RefusalParams<K>, pkg: Packaging): string {
+  return REFUSAL_MESSAGES[params.of](params, pkg);
 }

@@ -14,6 +14,7 @@ import { formatEntryNumbers } from '../entries.ts';
 import type { DurationRange } from '../../domain/incident/swimlanes.ts';
 import type { ReportSubject, TimeRange } from '../../domain/incident/report-subject.ts';
 import { isoTime, shortTime } from '../cards/values.ts';
+import type { Packaging } from '../../domain/observation/packaging.ts';
 
 export const STATE_LABELS: Readonly<Record<MemberState, string>> = {
   serving: 'online',
@@ -138,18 +139,14 @@ export function formatReportEntryText({ text }: Pick<TimelineEntry, 'text'>): st
 }
 
 /** Formats the result of a step, such as `done in 4 s, exit 0: backup of 12 MB`. */
-export function formatStepResult({
-  state,
-  startedAt,
-  endedAt,
-  exitCode,
-  note,
-  attempts,
-}: Run['steps'][number]): string {
+export function formatStepResult(
+  { state, startedAt, endedAt, exitCode, note, attempts }: Run['steps'][number],
+  pkg: Packaging,
+): string {
   const took = startedAt === null || endedAt === null ? '' : ` in ${formatDuration(endedAt - startedAt)}`;
   const exit = exitCode === null ? '' : `, exit ${exitCode}`;
   const tries = attempts > 1 ? `, ${attempts} attempts` : '';
-  return `${state}${took}${exit}${tries}${note === null ? '' : `: ${toVisibleLine(noteWords(note))}`}`;
+  return `${state}${took}${exit}${tries}${note === null ? '' : `: ${toVisibleLine(noteWords(note, pkg))}`}`;
 }
 
 /** Summarizes a run, such as `succeeded after 4 min, requested by …, approved by …`. */

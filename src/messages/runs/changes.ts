@@ -1,6 +1,7 @@
 /** Says what a run has changed before it paused or ended early. */
 import type { LeftChange } from '../../domain/message-params/run-details.ts';
 import { listTruncated } from '../../text/grammar.ts';
+import type { Packaging } from '../../domain/observation/packaging.ts';
 
 interface Words {
   readonly names: string;
@@ -9,12 +10,10 @@ interface Words {
   readonly detail: string;
 }
 
-const RUNS_DIRECTORY = '/var/snap/lxd/common/lockstep';
-
-const SENTENCES: Readonly<Record<LeftChange['change'], (words: Words) => string>> = {
-  stopped: ({ names, was }) => `LXD ${was} stopped on ${names}.`,
-  'instances-stopped': ({ names, were }) => `LXD and its instances ${were} stopped on ${names}.`,
-  started: ({ names, was }) => `A new LXD process ${was} started on ${names}.`,
+const SENTENCES: Readonly<Record<LeftChange['change'], (words: Words, pkg: Packaging) => string>> = {
+  stopped: ({ names, was }, pkg) => `${pkg.product} ${was} stopped on ${names}.`,
+  'instances-stopped': ({ names, were }, pkg) => `${pkg.product} and its instances ${were} stopped on ${names}.`,
+  started: ({ names, was }, pkg) => `A new ${pkg.product} process ${was} started on ${names}.`,
   'snapd-restarted': ({ names, was }) => `snapd ${was} restarted on ${names}.`,
   rebooted: ({ names }) => `Already rebooted: ${names}.`,
   hold: ({ names, was }) => `The refresh hold ${was} changed on ${names}.`,
@@ -22,18 +21,19 @@ const SENTENCES: Readonly<Record<LeftChange['change'], (words: Words) => string>
   installed: ({ names, was }) => `The planned LXD revision ${was} installed on ${names}.`,
   counts: ({ were }) => `The recorded API extension counts ${were} changed.`,
   'database-discarded': ({ names, were }) => `The database files on ${names} ${were} discarded; the backup has them.`,
-  dump: ({ names, was, detail }) =>
-    `A database dump with secrets ${was} saved in ${RUNS_DIRECTORY}/${detail} on ${names}.`,
+  dump: ({ names, was, detail }, pkg) =>
+    `A database dump with secrets ${was} saved in ${pkg.commonDir}/lockstep/${detail} on ${names}.`,
   rescued: ({ names, were }) => `Instances ${were} moved to ${names}, and stay there.`,
   removed: ({ names, was }) => `${names} ${was} removed from the cluster.`,
   certificate: ({ names, was, detail }) =>
     `The cluster certificate ${was} replaced on ${names}. Clients must trust the new one${/^[\da-f]{64}$/.test(detail) ? `, with fingerprint ${detail}` : ''}.`,
-  copies: ({ names, were, detail }) => `Secrets ${were} copied to ${RUNS_DIRECTORY}/${detail}/transfer-* on ${names}.`,
-  'healing-patch': ({ names }) =>
-    `A patch file may remain on ${names}. It only delays automatic healing at LXD's next start.`,
+  copies: ({ names, were, detail }, pkg) =>
+    `Secrets ${were} copied to ${pkg.commonDir}/lockstep/${detail}/transfer-* on ${names}.`,
+  'healing-patch': ({ names }, pkg) =>
+    `A patch file may remain on ${names}. It only delays automatic healing at ${pkg.product}'s next start.`,
 };
 
-export function formatLeftChange({ change, members, isSure, detail = '' }: LeftChange): string {
+export function formatLeftChange({ change, members, isSure, detail = '' }: LeftChange, pkg: Packaging): string {
   const verbs = isSure ? { was: 'was', were: 'were' } : { was: 'may have been', were: 'may have been' };
-  return SENTENCES[change]({ names: listTruncated(members), detail, ...verbs });
+  return SENTENCES[change]({ names: listTruncated(members), detail, ...verbs }, pkg);
 }

@@ -7,7 +7,6 @@ import {
   richTextToString,
   richText,
 } from '../../domain/common/rich-text.ts';
-import { LOCK_FILE_PATH } from '../../domain/diagnosis/lock-files.ts';
 import { formatNextCommand } from '../../domain/finding/remediation.ts';
 import type {
   EntryPayload,
@@ -31,12 +30,18 @@ import { isOperation } from '../../domain/enums/operation-names.ts';
 import { formatRequestCommand } from '../../domain/message-params/operations.ts';
 import { formatLeftChange } from './changes.ts';
 import { formatTransferLeftovers } from './transfer.ts';
-import { buildHealingCommand } from '../../text/shell-commands.ts';
+import { buildHealingCommand, formatLockPath } from '../../text/shell-commands.ts';
+import { SNAP_LXD, type Packaging } from '../../domain/observation/packaging.ts';
 
-export function formatRunEvents(payload: readonly RunEvent[]): string {
+export function formatRunEvents(payload: readonly RunEvent[], pkg: Packaging): string {
   return payload
-    .map((one) => richTextToString(isNextStep(one) ? richText`Next: ${formatNextStep(one)}` : formatSentence(one)))
+    .map((one) => richTextToString(isNextStep(one) ? richText`Next: ${formatNextStep(one)}` : formatSentence(one, pkg)))
     .join(' ');
+}
+
+/** Formats events about users and about Lockstep itself, which read the same for every packaging. */
+export function formatOwnEvents(payload: readonly RunEvent[]): string {
+  return formatRunEvents(payload, SNAP_LXD);
 }
 
 /** Formats the next steps for a run, without the `Next:` prefix. */
@@ -45,8 +50,8 @@ export function formatRunNextSteps({ explanation }: Pick<Run, 'explanation'>): R
 }
 
 /** Explains why a run is in its current state, followed by the next steps. */
-export function formatRunExplanation({ explanation }: Pick<Run, 'explanation'>): string | null {
-  return explanation === null ? null : formatRunEvents(explanation);
+export function formatRunExplanation({ explanation }: Pick<Run, 'explanation'>, pkg: Packaging): string | null {
+  return explanation === null ? null : formatRunEvents(explanation, pkg);
 }
 
 interface EntryText {
@@ -59,23 +64,23 @@ interface EntryText {
  * Formats events for a run card. Omits next steps, which the card offers as buttons, and raw step output, which is in
  * Details. Members on which a step had the same result share one sentence.
  */
-export function formatRunEventsForCard(payload: readonly RunEvent[]): RichText {
+export function formatRunEventsForCard(payload: readonly RunEvent[], pkg: Packaging): RichText {
   const open = payload.filter((one) => one.code === 'step-open');
   const sentences = payload.flatMap((one): readonly RichText[] => {
     if (isNextStep(one)) return [];
-    if (one.code !== 'step-open') return [formatSentence(one)];
-    const sameResult = open.filter((other) => buildResultKey(other) === buildResultKey(one));
+    if (one.code !== 'step-open') return [formatSentence(one, pkg)];
+    const sameResult = open.filter((other) => buildResultKey(other, pkg) === buildResultKey(one, pkg));
     return sameResult[0] === one
       ? [
-          `${formatStepOutcome(one, listTruncated(sameResult.map(({ member }) => member)))}: ${formatNote(one, formatStepSummary)}.`,
+          `${formatStepOutcome(one, listTruncated(sameResult.map(({ member }) => member)))}: ${formatNote(one, pkg, formatStepSummary)}.`,
         ]
       : [];
   });
   return joinRichText(sentences, ' ');
 }
 
-function buildResultKey(step: RunEventFields['step-open']): string {
-  return JSON.stringify([step.id, step.state, formatNote(step, formatStepSummary)]);
+function buildResultKey(step: RunEventFields['step-open'], pkg: Packaging): string {
+  return JSON.stringify([step.id, step.state, formatNote(step, pkg, formatStepSummary)]);
 }
 
 function formatStepOutcome({ title, state }: RunEventFields['step-open'], where: string): string {
@@ -85,20 +90,23 @@ function formatStepOutcome({ title, state }: RunEventFields['step-open'], where:
     : `"${title}" on ${where} is ${state === 'started' ? 'running' : state}`;
 }
 
-function formatNote({ note }: RunEventFields['step-open'], format: typeof formatStepNote = formatStepNote): string {
-  return note === null ? 'no reason was recorded' : format(note);
+function formatNote({ note }: RunEventFields['step-open'], pkg: Packaging, format = formatStepNote): string {
+  return note === null ? 'no reason was recorded' : format(note, pkg);
 }
 
 /**
  * Returns the text of a timeline entry and, separately, its next steps. An entry without next steps keeps its stored
  * text.
  */
-export function formatTimelineEntry(entry: TimelineEntry): EntryText {
+export function formatTimelineEntry(entry: TimelineEntry, pkg: Packaging): EntryText {
   const payload = getEntryPayloads(entry).filter(isRunEvent);
   const nextSteps = payload.filter(isNextStep).map(formatNextStep);
   if (nextSteps.length > 0)
     return {
-      sentences: formatRunEvents(payload.filter((one) => !isNextStep(one))),
+      sentences: formatRunEvents(
+        payload.filter((one) => !isNextStep(one)),
+        pkg,
+      ),
       next: joinRichText(nextSteps, ' '),
     };
   const [suggestedCommand] = getEntryPayloads(entry).flatMap((one) => ('advises' in one ? [one.advises] : []));
@@ -132,22 +140,24 @@ function isNextStep(payload: RunEvent): payload is RunEvent<RemediationCode> {
   return Object.hasOwn(NEXT_STEP_MESSAGES, payload.code);
 }
 
-function formatEvent(payload: RunEvent): RichText {
-  return isNextStep(payload) ? formatNextStep(payload) : formatSentence(payload);
+function formatEvent(payload: RunEvent, pkg: Packaging): RichText {
+  return isNextStep(payload) ? formatNextStep(payload) : formatSentence(payload, pkg);
 }
 
 function formatNextStep<C extends RemediationCode>(payload: RunEvent<C>): RichText {
   return NEXT_STEP_MESSAGES[payload.code](payload);
 }
 
-function formatSentence<C extends SentenceCode>(payload: RunEvent<C>): RichText {
+function formatSentence<C extends SentenceCode>(payload: RunEvent<C>, pkg: Packaging): RichText {
   return Object.hasOwn(EVENT_MESSAGES, payload.code)
-    ? EVENT_MESSAGES[payload.code](payload)
+    ? EVENT_MESSAGES[payload.code](payload, pkg)
     : formatUnknownCode(payload);
 }
 
 type SentenceCode = Exclude<keyof RunEventFields, RemediationCode>;
-type EventFormatters<Code extends keyof RunEventFields> = { readonly [C in Code]: (payload: RunEvent<C>) => RichText };
+type EventFormatters<Code extends keyof RunEventFields> = {
+  readonly [C in Code]: (payload: RunEvent<C>, pkg: Packaging) => RichText;
+};
 
 const STATE_MESSAGES: Readonly<Record<RunEventFields['stands']['as'], string>> = {
   paused: 'is paused.',
@@ -184,7 +194,7 @@ function formatApprovedRun({ run, digest, dead }: RunEventFields['approved']): s
   return `run ${run}, plan digest ${digest}${dead === undefined ? '' : `, confirming ${dead.join(', ')} as dead`}`;
 }
 
-const NEXT_STEP_MESSAGES: EventFormatters<RemediationCode> = {
+const NEXT_STEP_MESSAGES: { readonly [C in RemediationCode]: (payload: RunEvent<C>) => RichText } = {
   decide: ({ run, canBeDone }) => {
     const [retry, done, abort] = [
       lxdCommand(`resume ${run} retry`),
@@ -241,14 +251,14 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
     return `${by} resumed run ${run}: ${verdict === 'done' ? 'marked as done' : 'retrying'} ${about}.`;
   },
   'step-sent': ({ id, member }) => `Started step ${id} on ${member}.`,
-  'step-settled': ({ id, member, note }) => `Step ${id} on ${member}: ${formatStepNote(note)}`,
+  'step-settled': ({ id, member, note }, pkg) => `Step ${id} on ${member}: ${formatStepNote(note, pkg)}`,
   'step-vouched': ({ id, member, by }) => `Step ${id} on ${member}: marked as done by ${by}.`,
   'stage-done': ({ stage, of, title, members }) =>
     `Step ${stage} of ${of} done: ${title}${members.every((member) => title.split(/,? /).includes(member)) ? '' : ` (${members.join(', ')})`}.`,
-  'patch-again': () =>
-    'LXD rolled back the patch: the file is gone and the cluster database is unchanged. Writing the patch again.',
-  'wait-again': ({ members }) =>
-    `LXD on ${listTruncated(members)} may have failed before the cluster database was corrected. Waiting for it again.`,
+  'patch-again': (_, pkg) =>
+    `${pkg.product} rolled back the patch: the file is gone and the cluster database is unchanged. Writing the patch again.`,
+  'wait-again': ({ members }, pkg) =>
+    `${pkg.product} on ${listTruncated(members)} may have failed before the cluster database was corrected. Waiting for it again.`,
   archived: ({ first, last, file, sha256 }) =>
     `Archived entries ${first} to ${last}, with their runs and incidents, to ${file}. SHA-256 of that file: ${sha256}.`,
   pruned: ({ runs, left }) =>
@@ -257,9 +267,10 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
       : `The backups of finished runs (${runs.join(', ')}) could not be removed from ${left.join(', ')}. The next run will retry.`,
 
   'digest-differs': () => 'The digest of the stored plan does not match the approved plan.',
-  changed: ({ changed }) => formatPlanChange(changed),
-  misfit: ({ misfit }) => formatPlanMismatch(misfit),
-  'not-resumed': ({ why }) => joinRichText(['The run was not resumed.', ...why.map(formatEvent)], ' '),
+  changed: ({ changed }, pkg) => formatPlanChange(changed, pkg),
+  misfit: ({ misfit }, pkg) => formatPlanMismatch(misfit, pkg),
+  'not-resumed': ({ why }, pkg) =>
+    joinRichText(['The run was not resumed.', ...why.map((one) => formatEvent(one, pkg))], ' '),
   'needs-approval': () => 'The run needs a new approval to continue.',
   'ready-to-resume': () => 'The run has a new approval and can be resumed.',
   'no-change-recorded': () => 'Lockstep has no record of any change by this run.',
@@ -290,24 +301,24 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
     return ahead.length === 0 ? first : `${first} Not started: ${quoteTitles(ahead)}.`;
   },
   // The title comes first for the reader. The step ID follows because commands refer to a step by its ID.
-  'step-open': (step) => `${formatStepOutcome(step, step.member)} (step ${step.id}): ${formatNote(step)}.`,
+  'step-open': (step, pkg) => `${formatStepOutcome(step, step.member)} (step ${step.id}): ${formatNote(step, pkg)}.`,
   'gate-closed': ({ title, reasons }) => `"${title}" was not started. ${reasons.map(({ text }) => text).join(' ')}`,
   'patch-spent': ({ run, cluster }) =>
     richText`The patch file is gone, but the cluster database is still unchanged. This run will not write the patch again, so a retry only repeats the wait. For a new plan, run ${lxdCommand(`abort ${run}`)} and then ${lxdCommand(`recover ${cluster}`)}.`,
   'end-missed': () => 'All steps completed, but the final verification failed.',
-  unmet: ({ unmet }) => formatVerificationFailure(unmet),
+  unmet: ({ unmet }, pkg) => formatVerificationFailure(unmet, pkg),
   more: ({ count }) => `${plural(count, 'more problem')} not shown.`,
   aborted: ({ by, when }) => `${by ?? 'An unknown user'} ${ABORTED[when]}`,
   'end-accepted': ({ by }) => `${by} marked the run as complete. The timeline lists the failed verification checks.`,
   undone: ({ by }) => `The changes were undone by rollback run ${by}.`,
   'nothing-changed': () => 'Nothing was changed.',
 
-  'held-by': ({ member, installation, run, by, until }) =>
+  'held-by': ({ member, installation, run, by, until }, pkg) =>
     `${member} is locked by Lockstep installation ${installation ?? '?'} for its run ${run ?? '?'} ` +
-    `(requested by ${by ?? '?'}) until ${until === null ? 'an unknown time' : shortTime(until)}, according to ${LOCK_FILE_PATH}. ` +
+    `(requested by ${by ?? '?'}) until ${until === null ? 'an unknown time' : shortTime(until)}, according to ${formatLockPath(pkg)}. ` +
     'Finish or abort that run, or wait for the lock to expire. If that host is permanently gone, use "recover" with --take-over.',
-  'no-marker': ({ member }) =>
-    `${member} has an invalid lock file. Find out who created it, then remove it with "sudo rm ${LOCK_FILE_PATH}".`,
+  'no-marker': ({ member }, pkg) =>
+    `${member} has an invalid lock file. Find out who created it, then remove it with "sudo rm ${formatLockPath(pkg)}".`,
   'not-marked': ({ member, why }) => `The lock for this run could not be acquired on ${member} (${why}).`,
   'lock-rejected': ({ members, rejection }) =>
     `The lock for this run could not be acquired on ${listTruncated(members)}, because ${formatRejection(rejection)}.`,
@@ -325,8 +336,8 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
     `The run's lock keeps other Lockstep installations out until ${shortTime(until)}. Resuming after that requires a new approval.`,
 
   'patch-gone': ({ run, member }) => `No patch file of run ${run} remains on ${member}.`,
-  'patch-unsure': ({ run, member, why }) =>
-    `A patch file of run ${run} may remain on ${member} (${formatStepNote(why)}). If so, it expires within 15 minutes.`,
+  'patch-unsure': ({ run, member, why }, pkg) =>
+    `A patch file of run ${run} may remain on ${member} (${formatStepNote(why, pkg)}). If so, it expires within 15 minutes.`,
   'refreshes-held': ({ members, isSure }) =>
     isSure
       ? `This run still holds snap refreshes on ${members.join(', ')}. To release the hold, run "sudo snap refresh --unhold lxd".`
@@ -339,13 +350,13 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
       ? richText`${state} Return its instances with ${lxdCommand(`restore ${cluster} ${member}`)}.`
       : state;
   },
-  'copies-left': ({ run, members }) => formatTransferLeftovers(run, members),
+  'copies-left': ({ run, members }, pkg) => formatTransferLeftovers(run, members, pkg),
   'left-changed': formatLeftChange,
   'quorum-unfinished': formatUnfinishedRecovery,
   'noout-left': ({ member, osds }) =>
     `Ceph's noout flag is still set for ${member}. To clear it, run "sudo ceph osd unset-group noout ${osds.map((id) => `osd.${id}`).join(' ')}".`,
-  'healing-left-off': ({ thresholdS }) =>
-    `This run changed cluster.healing_threshold from ${thresholdS} s to 0. Once all members are online, restore it on any member: ${buildHealingCommand(thresholdS)} (a resumed run does this itself after verification).`,
+  'healing-left-off': ({ thresholdS }, pkg) =>
+    `This run changed cluster.healing_threshold from ${thresholdS} s to 0. Once all members are online, restore it on any member: ${buildHealingCommand(thresholdS, pkg)} (a resumed run does this itself after verification).`,
   'upgrade-split': formatPartialUpgrade,
   'settings-left': ({ cohort, branch }) =>
     [
@@ -368,7 +379,7 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
   'only-file-gone': () => 'The patch file was removed from all members. Nothing else was changed.',
   verified: formatVerified,
   'healing-back': ({ thresholdS }) => `cluster.healing_threshold was restored to ${thresholdS} s.`,
-  'instances-started': ({ started }) => formatAutoStarted(started),
+  'instances-started': ({ started }, pkg) => formatAutoStarted(started, pkg),
   'not-in-step': ({ title, next, command }) =>
     richText`The cluster is not healthy yet: ${title}. ${command === undefined ? next : richText`${next}: ${lxdCommand(formatNextCommand(command))}`}.`,
   vouched: ({ by, steps }) =>

@@ -4,15 +4,16 @@ import { formatSetupCommand, POLICY_PATH } from '../member-access.ts';
 import { formatDuration } from '../../text/time.ts';
 import { formatUnknownCode } from '../../text/unknown-code.ts';
 import { explainStepReason } from './reasons.ts';
+import type { Packaging } from '../../domain/observation/packaging.ts';
 
 /** Formats a step result in full, including the raw values that the script printed. */
-export function formatStepNote(note: StepNote): string {
-  return formatResult(note, formatAnswerInFull);
+export function formatStepNote(note: StepNote, pkg: Packaging): string {
+  return formatResult(note, (one) => formatAnswerInFull(one, pkg));
 }
 
 /** Formats a step result for a card, without the script's raw output. */
-export function formatStepSummary(note: StepNote): string {
-  return formatResult(note, summarizeAnswer);
+export function formatStepSummary(note: StepNote, pkg: Packaging): string {
+  return formatResult(note, (one) => summarizeAnswer(one, pkg));
 }
 
 /** Says why a member refused a request and how to fix that. The text follows the word "because". */
@@ -113,16 +114,16 @@ function formatResult(note: StepNote, formatAnswer: (answer: ScriptAnswer) => st
 }
 
 /** Explains a script's result and appends its raw values for debugging. */
-function formatAnswerInFull({ status, values }: ScriptAnswer): string {
+function formatAnswerInFull({ status, values }: ScriptAnswer, pkg: Packaging): string {
   const details = Object.entries(values).map(([name, value]) => `${name}=${value.replaceAll('~', ' ')}`);
-  const explanation = explainStepReason(values['reason'] ?? '') ?? STATUS_MESSAGES.get(status);
+  const explanation = explainStepReason(values['reason'] ?? '', pkg) ?? STATUS_MESSAGES.get(status);
   if (explanation === undefined || explanation === status) return [status, ...details].join(' ');
   return details.length === 0 ? explanation : `${explanation} (script output: ${details.join(' ')})`;
 }
 
-function summarizeAnswer({ status, values }: ScriptAnswer): string {
+function summarizeAnswer({ status, values }: ScriptAnswer, pkg: Packaging): string {
   const meaning = STATUS_MESSAGES.get(status) ?? `the script ended with status "${status}"`;
-  const explanation = explainStepReason(values['reason'] ?? '') ?? `${meaning} (see Details for the output)`;
+  const explanation = explainStepReason(values['reason'] ?? '', pkg) ?? `${meaning} (see Details for the output)`;
   const lists = [...LIST_LABELS].flatMap(([key, label]) =>
     values[key] === undefined ? [] : `. ${label}: ${values[key].replaceAll(',', ', ')}`,
   );

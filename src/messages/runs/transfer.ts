@@ -1,5 +1,6 @@
 /** Text about files that a run copies between members. */
 import { formatMebibytes, listAll } from '../../text/grammar.ts';
+import type { Packaging } from '../../domain/observation/packaging.ts';
 
 interface TransferProgress {
   readonly run: string;
@@ -18,6 +19,6 @@ export function formatTransferStopped(): string {
   return 'copying was stopped';
 }
 
-export function formatTransferLeftovers(run: string, members: readonly string[]): string {
-  return `Copied files that hold secrets may remain on ${listAll(members)}. Remove them there: sudo find /var/snap/lxd/common/lockstep/${run} -regex '.+/transfer-[^/]+' -delete.`;
+export function formatTransferLeftovers(run: string, members: readonly string[], pkg: Packaging): string {
+  return `Copied files that hold secrets may remain on ${listAll(members)}. Remove them there: sudo find ${pkg.commonDir}/lockstep/${run} -regex '.+/transfer-[^/]+' -delete.`;
 }

@@ -4,9 +4,10 @@ import type { RunId } from '../../domain/common/ids.ts';
 import type { UnmetCheckParams, StartedInstances } from '../../domain/message-params/run-details.ts';
 import { inflect } from '../../text/grammar.ts';
 import { formatRefusalReason } from '../refusals/index.ts';
+import type { Packaging } from '../../domain/observation/packaging.ts';
 
 /** Describes one failed verification check in one sentence. */
-export function formatVerificationFailure(unmet: UnmetCheckParams): string {
+export function formatVerificationFailure(unmet: UnmetCheckParams, pkg: Packaging): string {
   const { member } = unmet;
   switch (unmet.code) {
     case 'no-live-rows':
@@ -20,7 +21,7 @@ export function formatVerificationFailure(unmet: UnmetCheckParams): string {
     case 'status':
       return unmet.listed === null
         ? `No member reports the status of ${member}.`
-        : `LXD reports ${member} as ${unmet.listed}.`;
+        : `${pkg.product} reports ${member} as ${unmet.listed}.`;
     case 'heartbeat':
       return unmet.advances < 2
         ? `${member} has sent ${unmet.advances} of the 2 required new heartbeats.`
@@ -44,7 +45,7 @@ export function formatVerificationFailure(unmet: UnmetCheckParams): string {
     case 'not-ready':
       return `${member} is not ready (${unmet.phase}).`;
     case 'old-process':
-      return `${member} is still running the LXD process from before the run.`;
+      return `${member} is still running the ${pkg.product} process from before the run.`;
     case 'no-live-read':
       return `The cluster database could not be read via ${member}.`;
     case 'no-row':
@@ -52,17 +53,17 @@ export function formatVerificationFailure(unmet: UnmetCheckParams): string {
     case 'row-differs':
       return `The cluster database records ${unmet.recorded.extensions} API extensions and schema ${unmet.recorded.schema} for ${member} (expected ${unmet.planned.extensions} and schema ${unmet.planned.schema}).`;
     case 'count-differs':
-      return `The API extension count on ${member} is ${unmet.running ?? 'unknown'} for the running LXD and ${unmet.installed ?? 'unknown'} for the installed LXD (expected ${unmet.planned}).`;
+      return `The API extension count on ${member} is ${unmet.running ?? 'unknown'} for the running ${pkg.product} and ${unmet.installed ?? 'unknown'} for the installed ${pkg.product} (expected ${unmet.planned}).`;
     case 'restarts-unknown':
-      return `The LXD restart count on ${member} could not be read.`;
+      return `The ${pkg.product} restart count on ${member} could not be read.`;
     case 'changes-unknown':
       return `The snap changes on ${member} could not be read.`;
     case 'process-unknown':
-      return `The LXD process on ${member} could not be identified.`;
+      return `The ${pkg.product} process on ${member} could not be identified.`;
     case 'restarted':
-      return `LXD on ${member} restarted after it had become ready.`;
+      return `${pkg.product} on ${member} restarted after it had become ready.`;
     case 'operation':
-      return formatRefusalReason(unmet.says);
+      return formatRefusalReason(unmet.says, pkg);
     default:
       return assertNever(unmet);
   }
@@ -78,12 +79,12 @@ export function formatMitigationReason(run: RunId, as: 'succeeded' | 'accepted')
 }
 
 /** Lists the instances that LXD auto-started during the run. Empty if there are none. */
-export function formatAutoStarted(started: readonly StartedInstances[]): string {
+export function formatAutoStarted(started: readonly StartedInstances[], pkg: Packaging): string {
   if (started.length === 0) return '';
   const total = started.reduce((sum, { all }) => sum + all, 0);
   const lists = started.map(({ member, names, all }) => {
     const more = all > names.length ? ` and ${all - names.length} more` : '';
     return `${member}: ${names.join(', ')}${more}`;
   });
-  return `LXD auto-started ${total} ${inflect(total, 'instance that was', 'instances that were')} not running before: ${lists.join('; ')}.`;
+  return `${pkg.product} auto-started ${total} ${inflect(total, 'instance that was', 'instances that were')} not running before: ${lists.join('; ')}.`;
 }

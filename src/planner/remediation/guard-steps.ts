@@ -162,6 +162,7 @@ const STEP_RULES: Readonly<Partial<Record<RefusalCode, StepRule>>> = {
     const step = draftUnlock(context, []);
     return step && { ...step, isExact: true };
   },
+  'not-a-snap': (context) => withOwnInstructions(context, draftManual('investigate', []), { of: 'ask-again' }),
   'marker-unreadable': task('find-marker', 'release-lock'),
   'in-step': (context) =>
     start(context) ?? withOwnInstructions(context, draftManual('investigate', []), { of: 'nothing' }),

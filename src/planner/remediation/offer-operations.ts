@@ -9,11 +9,11 @@ import { buildNextCommand, type NamedOperation } from '../../domain/finding/reme
 import type { NextCommand } from '../../domain/message-params/actions.ts';
 import type { FindingData } from '../../domain/message-params/finding-params.ts';
 import type { OperationRequest } from '../../domain/message-params/operations.ts';
-import { getRules } from '../../procedures/index.ts';
 import type { PlannerContext } from '../../procedures/shared/planner-context.ts';
 import { findFirstStepOperation } from './first-step.ts';
 import type { RemediationList } from './remediation-list.ts';
 import { isDeclaredDead, listLiving } from '../../domain/cluster/history.ts';
+import { findBlockers } from '../../procedures/index.ts';
 
 export function offerOperations(context: PlannerContext, list: RemediationList): RemediationList {
   const named = new Map(list.findings.map((finding) => [finding, nameOperation(context, finding, list.steps)]));
@@ -136,11 +136,9 @@ const READ_ON_REQUEST: ReadonlySet<string> = new Set([
 
 /** Returns the command that requests the operation, or null if it would be refused. */
 function findCommand(context: PlannerContext, request: OperationRequest): NextCommand | null {
-  const isPlannable = getRules(request)
-    .findBlockers(context, request)
-    .every(
-      ({ says }) => READ_ON_REQUEST.has(says.of) || (says.of === 'stop-blocked' && says.blocker.kind === 'unknown'),
-    );
+  const isPlannable = findBlockers(context, request).every(
+    ({ says }) => READ_ON_REQUEST.has(says.of) || (says.of === 'stop-blocked' && says.blocker.kind === 'unknown'),
+  );
   if (!isPlannable) return null;
   const { name, members } = request;
   const cluster = context.input.cluster.name;

@@ -9,7 +9,7 @@ import type { Finding } from '../../domain/finding/finding.ts';
 import { buildNextCommand } from '../../domain/finding/remediation.ts';
 import type { NextCommand } from '../../domain/message-params/actions.ts';
 import type { PlannerContext } from '../../procedures/shared/planner-context.ts';
-import { findRecommendedStrategy, findStrategyBlockers } from '../select-strategy.ts';
+import { findDefaultBlockers, findRecommendedStrategy, findStrategyBlockers } from '../select-strategy.ts';
 import { draftFix, type StepDraft } from './step-drafts.ts';
 import { type GuardStep, deferTo, draftGuardStep } from './guard-steps.ts';
 
@@ -54,7 +54,7 @@ const REPLACES_RECOVERY: ReadonlySet<RemediationAction> = new Set(['change-versi
 function draftBlockerStep(context: PlannerContext, requested: Strategy | null): GuardStep | null {
   const recommended = findRecommendedStrategy(context);
   if (requested === null && recommended !== null) return null;
-  const defaultBlockers = findStrategyBlockers(context, 'patch-in-place');
+  const defaultBlockers = findDefaultBlockers(context);
   const reasons = requested === null ? defaultBlockers : findStrategyBlockers(context, requested);
   if (reasons.length === 0) return null;
   // A finding whose kind matches the first blocker is the most specific.

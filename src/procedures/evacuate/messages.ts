@@ -3,10 +3,13 @@ import type { RestoreTypes, ReturningInstance } from '../../domain/message-param
 import type { InstanceRef } from '../../domain/observation/maintenance-facts.ts';
 import { formatFates, formatInstance, formatStopBlocker, listInstances } from '../../text/stop-gate.ts';
 import { lxdCommand } from '../../domain/common/rich-text.ts';
-import { TARGET_CHOICE, formatEveryFate, formatHostStageTitle } from '../shared/messages.ts';
+import { formatTargetChoice, formatEveryFate, formatHostStageTitle } from '../shared/messages.ts';
 import type { ProcedureMessages } from '../procedure.ts';
+import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
 
-const API_STAYS_UP = 'None for the LXD API.';
+function formatApiStaysUp(pkg: Packaging): string {
+  return `None for the ${pkg.product} API.`;
+}
 
 export const EVACUATE_MESSAGES: ProcedureMessages<'evacuate'> = {
   summary: 'move or stop all instances of one member',
@@ -14,17 +17,21 @@ export const EVACUATE_MESSAGES: ProcedureMessages<'evacuate'> = {
   noun: ({ members }) => `evacuation of ${members.join()}`,
   progress: ({ members }) => `evacuating ${members.join()}`,
   success: ({ members }) => `${members.join()} evacuated`,
-  describe: ({ cluster }, { members: [member = ''], details: { fates, hostBlockers } }) => ({
-    action: `Evacuate ${member}. LXD keeps running there, but takes no instances until the member is restored.`,
-    downtime: API_STAYS_UP,
-    instances: fates.length === 0 ? `${member} has no instances.` : formatFates(fates).join(' '),
-    rollback: lxdCommand(`restore ${cluster} ${member}`),
-    warnings: hostBlockers.map((blocker) => `Do not stop the host yet. ${formatStopBlocker(member, blocker)}`),
-    details: [...formatEveryFate(member, fates), ...(fates.length === 0 ? [] : [TARGET_CHOICE])],
-  }),
+  describe(plan, { members: [member = ''], details: { fates, hostBlockers } }) {
+    const { cluster } = plan;
+    const pkg = getPackaging(plan);
+    return {
+      action: `Evacuate ${member}. ${pkg.product} keeps running there, but takes no instances until the member is restored.`,
+      downtime: formatApiStaysUp(pkg),
+      instances: fates.length === 0 ? `${member} has no instances.` : formatFates(fates).join(' '),
+      rollback: lxdCommand(`restore ${cluster} ${member}`),
+      warnings: hostBlockers.map((blocker) => `Do not stop the host yet. ${formatStopBlocker(member, blocker, pkg)}`),
+      details: [...formatEveryFate(member, fates), ...(fates.length === 0 ? [] : [formatTargetChoice(pkg)])],
+    };
+  },
   verified: ({ members }) =>
     `${members.join()} is evacuated and runs no instance. Each moved instance that ran before is running.`,
-  stageTitle: (_, stage) => formatHostStageTitle(stage),
+  stageTitle: (_, stage, pkg) => formatHostStageTitle(stage, pkg),
 };
 
 export const RESTORE_MESSAGES: ProcedureMessages<'restore'> = {
@@ -33,22 +40,26 @@ export const RESTORE_MESSAGES: ProcedureMessages<'restore'> = {
   noun: ({ members }) => `restore of ${members.join()}`,
   progress: ({ members }) => `restoring ${members.join()}`,
   success: ({ members }) => `${members.join()} restored`,
-  describe: ({ cluster }, { members: [member = ''], details }) => ({
-    action:
-      details.evacuatesFirst === undefined
-        ? `Restore ${member} and move its instances back.`
-        : `Complete the failed evacuation of ${member}, then restore it. LXD can restore only an evacuated member.`,
-    downtime: API_STAYS_UP,
-    instances: formatRestoredInstances(details) || `${member} has no instances to move or start.`,
-    rollback: lxdCommand(`evacuate ${cluster} ${member}`),
-    details: [
-      ...details.returning.map((one) => `${formatInstance(one)} on ${one.from}: ${RETURNS[one.how]}.`),
-      ...formatEveryFate(member, details.evacuatesFirst ?? []),
-    ],
-  }),
+  describe(plan, { members: [member = ''], details }) {
+    const { cluster } = plan;
+    const pkg = getPackaging(plan);
+    return {
+      action:
+        details.evacuatesFirst === undefined
+          ? `Restore ${member} and move its instances back.`
+          : `Complete the failed evacuation of ${member}, then restore it. ${pkg.product} can restore only an evacuated member.`,
+      downtime: formatApiStaysUp(pkg),
+      instances: formatRestoredInstances(details) || `${member} has no instances to move or start.`,
+      rollback: lxdCommand(`evacuate ${cluster} ${member}`),
+      details: [
+        ...details.returning.map((one) => `${formatInstance(one)} on ${one.from}: ${RETURNS[one.how]}.`),
+        ...formatEveryFate(member, details.evacuatesFirst ?? []),
+      ],
+    };
+  },
   verified: ({ members }) =>
     `${members.join()} is restored. Its instances are back, and each one that ran before is running.`,
-  stageTitle: (_, stage) => formatHostStageTitle(stage),
+  stageTitle: (_, stage, pkg) => formatHostStageTitle(stage, pkg),
 };
 
 const RETURNS: Readonly<Record<ReturningInstance['how'], string>> = {

@@ -25,6 +25,7 @@ export const unhold: ProcedureRules<'unhold'> = buildRules('unhold');
 function buildRules<N extends HoldOperation>(name: N): ProcedureRules<N> {
   const isHeld = name === 'hold';
   return {
+    requires: () => ['hasSnapd'],
     findBlockers: (context) => findHoldBlockers(context, name),
     suggest: ({ input }, _request, [first]) =>
       first?.says.of === 'hold-system-wide'

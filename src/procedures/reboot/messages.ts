@@ -8,8 +8,9 @@ import type { RunState } from '../../domain/run/run.ts';
 import { inflect, listTruncated, plural } from '../../text/grammar.ts';
 import { formatInstance, formatStopNote } from '../../text/stop-gate.ts';
 import { formatDuration } from '../../text/time.ts';
-import { formatEveryFate, formatHostStageTitle, TARGET_CHOICE } from '../shared/messages.ts';
+import { formatEveryFate, formatHostStageTitle, formatTargetChoice } from '../shared/messages.ts';
 import type { ProcedureMessages } from '../procedure.ts';
+import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
 
 type RebootDetails = RebootTypes['details'];
 
@@ -22,17 +23,21 @@ export const REBOOT_MESSAGES: ProcedureMessages<'reboot'> = {
   describe: (plan, { details }) => ({
     action: formatAction(details),
     downtime: details.hasOutage
-      ? 'The LXD API is down on all members while the only database voter reboots.'
-      : 'None for the LXD API: the other members keep quorum.',
+      ? `The ${getPackaging(plan).product} API is down on all members while the only database voter reboots.`
+      : `None for the ${getPackaging(plan).product} API: the other members keep quorum.`,
     instances: formatInstances(details),
     rollback: `None. If a host is not back after ${formatDuration(details.returnTimeoutS * 1000)}, the run pauses and starts no other member.`,
     warnings: [
-      ...new Set(details.hosts.flatMap(({ member, notes }) => notes.map((note) => formatStopNote(member, note)))),
+      ...new Set(
+        details.hosts.flatMap(({ member, notes }) =>
+          notes.map((note) => formatStopNote(member, note, getPackaging(plan))),
+        ),
+      ),
       ...formatGuests(details),
     ],
     details: [
       ...details.hosts.flatMap(({ member, fates }) => formatEveryFate(member, fates)),
-      TARGET_CHOICE,
+      formatTargetChoice(getPackaging(plan)),
       'Before each evacuation and each reboot, Lockstep checks that all members are online and that the host may stop.',
       ...(details.settleS === 0
         ? []
@@ -42,7 +47,7 @@ export const REBOOT_MESSAGES: ProcedureMessages<'reboot'> = {
   }),
   verified: ({ details }) =>
     `Rebooted ${listHosts(details)}. Each is online, and its own instances are back and running.`,
-  stageTitle: (_, stage) => formatHostStageTitle(stage),
+  stageTitle: (_, stage, pkg) => formatHostStageTitle(stage, pkg),
 };
 
 function listHosts({ hosts }: RebootDetails): string {
@@ -94,25 +99,27 @@ function formatInstances({ hosts }: RebootDetails): string {
   return lines.length === 0 ? 'No running instance is affected.' : lines.join(' ');
 }
 
-const ACTIVITIES: Readonly<Partial<Record<StepKind, string>>> = {
-  evacuate: 'evacuating',
-  'set-noout': 'setting noout',
-  reboot: 'rebooting',
-  'await-online': 'waiting for LXD',
-  'unset-noout': 'clearing noout',
-  'await-ceph': 'waiting for Ceph',
-  'await-ovn': 'waiting for OVN',
-  'await-peer': 'reconnecting',
-  restore: 'restoring',
-  settle: 'settling',
-};
+function getActivities(pkg: Packaging): Readonly<Partial<Record<StepKind, string>>> {
+  return {
+    evacuate: 'evacuating',
+    'set-noout': 'setting noout',
+    reboot: 'rebooting',
+    'await-online': `waiting for ${pkg.product}`,
+    'unset-noout': 'clearing noout',
+    'await-ceph': 'waiting for Ceph',
+    'await-ovn': 'waiting for OVN',
+    'await-peer': 'reconnecting',
+    restore: 'restoring',
+    settle: 'settling',
+  };
+}
 
 export const HOST_PROGRESS_COLUMNS = ['', 'members', 'progress'];
 
 /** Formats the cell of a host in the table on the run card. */
-export function formatHostProgress({ step, state }: HostProgress, runState: RunState): string {
+export function formatHostProgress({ step, state }: HostProgress, runState: RunState, pkg: Packaging): string {
   if (step === null) return state === 'done' ? 'rebooted' : 'not started';
-  const activity = ACTIVITIES[step] ?? step;
+  const activity = getActivities(pkg)[step] ?? step;
   const isAtGate = state === 'pending' && (step === 'evacuate' || step === 'reboot' || step === 'set-noout');
   if (runState === 'running') return isAtGate ? `checks before ${activity}` : activity;
   return `${runState === 'paused' ? 'paused' : 'stopped'} ${state === 'pending' ? 'before' : 'while'} ${activity}`;

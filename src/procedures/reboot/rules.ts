@@ -179,7 +179,7 @@ function listOsds(facts: MaintenanceFacts | null): readonly number[] {
 
 /** snapd may refresh LXD right after a boot, which would leave that member waiting for the others. */
 function buildStages(context: PlannerContext, request: RebootRequest): readonly StageDraft[] {
-  const unheld = context.reached.filter(({ facts }) => facts.snap?.held !== true);
+  const unheld = context.reached.filter(({ facts }) => context.pkg.hasSnapd && facts.snap?.held !== true);
   return withHealingDisabled(context, [
     { members: unheld, paramsFor: () => ({ kind: 'hold-refreshes' }) },
     ...selectHosts(context, request).flatMap((host) => buildHostStages(context, host)),
@@ -188,7 +188,8 @@ function buildStages(context: PlannerContext, request: RebootRequest): readonly 
 }
 
 function buildHostStages(context: PlannerContext, host: ReachedMember): readonly StageDraft[] {
-  const { member, revision } = host;
+  const { member } = host;
+  const revision = host.facts.package?.version ?? host.revision;
   const facts = findFacts(context, host);
   const bootId = facts?.bootId ?? null;
   if (facts === null || bootId === null || revision === null) throw new Error(`the host of ${member} is unknown`);
@@ -211,7 +212,16 @@ function buildHostStages(context: PlannerContext, host: ReachedMember): readonly
       ...stage,
       gate: index === 0 ? { ...gate, isCheckpoint: true as const } : gate,
     })),
-    { members, paramsFor: () => ({ kind: 'await-online', run, revision, waitS }) },
+    {
+      members,
+      paramsFor: () => ({
+        kind: 'await-online',
+        run,
+        revision,
+        waitS,
+        ...(!context.pkg.hasSnapd && { isPackage: true }),
+      }),
+    },
     ...buildAfterRebootStages(host, run, facts),
     ...(isEvacuated(host) ? [] : restoring),
   ];

@@ -16,6 +16,7 @@ import type { RefusalMessages } from '../../text/refusal-messages.ts';
 import { formatFenceChoice } from '../../text/shell-commands.ts';
 import { formatUnaffectedInstances } from '../shared/messages.ts';
 import type { Impact, ProcedureMessages } from '../procedure.ts';
+import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
 
 type Recovery = PlannedOperation<'recover-quorum'>;
 
@@ -26,15 +27,15 @@ export const RECOVER_QUORUM_MESSAGES: ProcedureMessages<'recover-quorum'> = {
   progress: () => 'recovering the quorum',
   success: ({ members }) => `quorum recovered without ${listTruncated(members)}`,
   describe,
-  verified: ({ members, details }) =>
-    `LXD is online on ${listTruncated(listSurvivors(details))}, with one leader and new heartbeats. The instances that were running there are still running. ${listTruncated(members)} no longer ${inflect(members.length, 'votes', 'vote')}.`,
-  stageTitle: (_operation, stage) => formatStageTitle(stage),
-  followUp(cluster, { members }) {
+  verified: ({ members, details }, pkg) =>
+    `${pkg.product} is online on ${listTruncated(listSurvivors(details))}, with one leader and new heartbeats. The instances that were running there are still running. ${listTruncated(members)} no longer ${inflect(members.length, 'votes', 'vote')}.`,
+  stageTitle: (_operation, stage, pkg) => formatStageTitle(stage, pkg),
+  followUp(cluster, { members }, pkg) {
     const commands = members.map((member) => `remove ${cluster} ${member}`);
     const them = inflect(members.length, 'it', 'them');
     return {
       commands,
-      text: richText`Keep ${listTruncated(members)} off: this cluster has locked ${them} out, but LXD there can still start instances. Remove ${them} from the cluster with ${joinRichText(commands.map(lxdCommand), ', then ')}.`,
+      text: richText`Keep ${listTruncated(members)} off: this cluster has locked ${them} out, but ${pkg.product} there can still start instances. Remove ${them} from the cluster with ${joinRichText(commands.map(lxdCommand), ', then ')}.`,
     };
   },
 };
@@ -44,29 +45,30 @@ function listSurvivors({ survivors }: RecoverQuorumDetails): readonly string[] {
 }
 
 function describe(plan: Plan, { members, details }: Recovery): Impact {
+  const pkg = getPackaging(plan);
   const { source, isHealingEnabled } = details;
   const dead = listTruncated(members);
   const others = listSurvivors(details).filter((member) => member !== source);
-  const healing = `LXD restarts the instances of ${dead} that are on shared storage`;
+  const healing = `${pkg.product} restarts the instances of ${dead} that are on shared storage`;
   return {
     action:
       others.length === 0
-        ? `Stop LXD on ${source}, back up its database, make it the only voter, and start it again.`
-        : `Stop LXD on ${listTruncated(listSurvivors(details))} and back up their databases. Make ${source}, which has the newest raft log, the only voter. Copy its database to ${listTruncated(others)}, and start them all.`,
+        ? `Stop ${pkg.product} on ${source}, back up its database, make it the only voter, and start it again.`
+        : `Stop ${pkg.product} on ${listTruncated(listSurvivors(details))} and back up their databases. Make ${source}, which has the newest raft log, the only voter. Copy its database to ${listTruncated(others)}, and start them all.`,
     warnings: [
       `Changes that only ${dead} recorded are lost. This cluster locks ${inflect(members.length, 'it', 'them')} out for good. A host that is only cut off keeps running as a second cluster.`,
       ...(isHealingEnabled === true ? [`Automatic healing is enabled, so ${healing}.`] : []),
       ...(isHealingEnabled === null ? [`If automatic healing is enabled, ${healing}.`] : []),
     ],
     downtime: 'No additional downtime. The API is usually back within two minutes.',
-    instances: `${formatUnaffectedInstances(plan)} The records of those on ${dead} are kept.`,
-    rollback: 'None once LXD has started. Until then, the backups can be restored by hand.',
+    instances: `${formatUnaffectedInstances(plan, pkg)} The records of those on ${dead} are kept.`,
+    rollback: `None once ${pkg.product} has started. Until then, the backups can be restored by hand.`,
     details: [
       `Last raft log entries: ${details.survivors.map(formatPosition).join('; ')}. The logs are read again after the stop.`,
-      `After the start, LXD adds the other members as spares and promotes those that are online. It does not remove ${dead}.`,
-      `To lock ${dead} out, the survivors stop trusting the server certificates and record the addresses with port 1. A locked-out host can join again only after its LXD has been wiped.`,
+      `After the start, ${pkg.product} adds the other members as spares and promotes those that are online. It does not remove ${dead}.`,
+      `To lock ${dead} out, the survivors stop trusting the server certificates and record the addresses with port 1. A locked-out host can join again only after its ${pkg.product} has been wiped.`,
       'On a MicroCloud, the databases of MicroCloud, MicroCeph and MicroOVN each need their own quorum recovery.',
-      `cluster.healing_threshold cannot be read without a leader. If it is set, a patch.global.sql on ${source} dates the survivors' heartbeats five minutes ahead, so that LXD does not evacuate them.`,
+      `cluster.healing_threshold cannot be read without a leader. If it is set, a patch.global.sql on ${source} dates the survivors' heartbeats five minutes ahead, so that ${pkg.product} does not evacuate them.`,
     ],
   };
 }
@@ -75,29 +77,29 @@ function formatPosition({ member, position }: RecoverQuorumDetails['survivors'][
   return position === null ? `${member} none in use` : `${member} term ${position.term}, index ${position.index}`;
 }
 
-function formatStageTitle({ steps }: PlanStage): string | null {
+function formatStageTitle({ steps }: PlanStage, pkg: Packaging): string | null {
   const kind = steps[0]?.call.kind;
   const where = listTruncated(steps.map(({ member }) => member));
   if (kind === 'back-up') return 'Back up the database directory';
   if (kind === 'rewrite-raft') return `Make ${where} the only voter and lock out the dead`;
-  if (kind === 'start') return `Start LXD on ${where}`;
-  return kind === 'await-ready' ? `Wait for LXD on ${where} to be ready` : null;
+  if (kind === 'start') return `Start ${pkg.product} on ${where}`;
+  return kind === 'await-ready' ? `Wait for ${pkg.product} on ${where} to be ready` : null;
 }
 
 /** Says in which state the survivors are and, once the run has ended, how to finish or undo the recovery. */
-export function formatUnfinishedRecovery(state: UnfinishedQuorumRecovery): RichText {
+export function formatUnfinishedRecovery(state: UnfinishedQuorumRecovery, pkg: Packaging): RichText {
   const { cluster, dead, phase, stopped, changed, isEnding } = state;
   const again = lxdCommand(`recover ${cluster} --dead ${dead.join(',')}`);
   const restart = lxdCommand(`restart ${cluster} ${stopped.join(' ')}`);
   switch (phase) {
     case 'stop': {
-      const text = `No database was changed, but this run has stopped LXD on ${listTruncated(stopped)}, or tried to.`;
+      const text = `No database was changed, but this run has stopped ${pkg.product} on ${listTruncated(stopped)}, or tried to.`;
       return isEnding
         ? richText`${text} Plan again with ${again}, or run ${restart} if the dead members are back.`
         : text;
     }
     case 'rewrite': {
-      const text = `LXD is stopped on ${listTruncated(stopped)}, and the raft log on ${listTruncated(changed)} may already be rewritten. Do not start LXD by hand.`;
+      const text = `${pkg.product} is stopped on ${listTruncated(stopped)}, and the raft log on ${listTruncated(changed)} may already be rewritten. Do not start ${pkg.product} by hand.`;
       return isEnding
         ? richText`${text} Finish with ${again}. If the dead members are back, run ${lxdCommand(`status ${cluster}`)} instead, which shows how to undo it while that is safe.`
         : text;
@@ -115,13 +117,15 @@ export function formatOptionUnusedWithDead(option: string): string {
   return `--${option} cannot be combined with --dead.`;
 }
 
-const SIGNS: Readonly<Record<DeadMemberSign, string>> = {
-  'ssh-answers': 'its host accepts SSH connections, and the state of LXD there could not be read',
-  'lxd-running': 'LXD is running there',
-  'lxd-enabled': 'its host responds, and LXD can start there at any time',
-  instances: 'instances are running there',
-  unread: 'its host responds, and the state of LXD there could not be read',
-};
+function getSigns(pkg: Packaging): Readonly<Record<DeadMemberSign, string>> {
+  return {
+    'ssh-answers': `its host accepts SSH connections, and the state of ${pkg.product} there could not be read`,
+    'lxd-running': `${pkg.product} is running there`,
+    'lxd-enabled': `its host responds, and ${pkg.product} can start there at any time`,
+    instances: 'instances are running there',
+    unread: `its host responds, and the state of ${pkg.product} there could not be read`,
+  };
+}
 
 const DAMAGE: Readonly<Record<RaftDamage, string>> = {
   corrupt: 'is truncated or does not match its checksums',
@@ -139,29 +143,30 @@ export const RECOVER_QUORUM_REFUSALS: RefusalMessages<keyof RecoverQuorumRefusal
     `The quorum is not lost: the cluster database responds on ${listTruncated(members)}.`,
   'quorum-restart-suffices': ({ reachable, voters }) =>
     `${reachable.length} of ${plural(voters, 'voter')} can be reached (${listTruncated(reachable)}), which is a majority. A restart can restore the quorum without losing data.`,
-  'quorum-host-answers': ({ member, sign, fence }) =>
-    `${member} is not dead: ${SIGNS[sign]}. If it is back for good, abort any paused run and follow status. ${formatFenceChoice(fence)}`,
-  'quorum-address-answers': ({ member, address, from, isListening }) =>
+  'quorum-host-answers': ({ member, sign, fence }, pkg) =>
+    `${member} is not dead: ${getSigns(pkg)[sign]}. If it is back for good, abort any paused run and follow status. ${formatFenceChoice(fence, pkg)}`,
+  'quorum-address-answers': ({ member, address, from, isListening }, pkg) =>
     isListening
-      ? `${member} is not dead: ${from} can connect to its cluster address ${address}. If it is back for good, abort any paused run and follow status. ${formatFenceChoice(null)}`
-      : `${member} may not be dead: its cluster address ${address} refuses connections from ${from}, so its host seems to be up. Switch the host off, or restore SSH access so that its LXD can be checked.`,
-  'quorum-identity-unread': ({ members }) =>
-    `The server certificate or LXD's schema version could not be read on ${listTruncated(members)}, so the dead members could not be locked out.`,
+      ? `${member} is not dead: ${from} can connect to its cluster address ${address}. If it is back for good, abort any paused run and follow status. ${formatFenceChoice(null, pkg)}`
+      : `${member} may not be dead: its cluster address ${address} refuses connections from ${from}, so its host seems to be up. Switch the host off, or restore SSH access so that its ${pkg.product} can be checked.`,
+  'quorum-identity-unread': ({ members }, pkg) =>
+    `The server certificate or ${pkg.product}'s schema version could not be read on ${listTruncated(members)}, so the dead members could not be locked out.`,
   'quorum-untested': ({ members }) =>
     `${listTruncated(members)} could not test whether the dead members' cluster addresses respond. That needs curl.`,
   'quorum-raft-nodes-unread': ({ members }) =>
     `The raft configuration in local.db could not be read on ${listTruncated(members)}, or does not include that member.`,
-  'quorum-raft-nodes-differ': ({ members }) =>
-    `${listTruncated(members)} list different raft members. Compare "sudo lxd cluster show" on each.`,
-  'quorum-raft-ids-differ': ({ members }) =>
-    `The raft ID of ${listTruncated(members)} differs from its ID in the nodes table, so LXD would not add it back correctly. Use LXD's manual cluster recovery.`,
+  'quorum-raft-nodes-differ': ({ members }, pkg) =>
+    `${listTruncated(members)} list different raft members. Compare "sudo ${pkg.daemon} cluster show" on each.`,
+  'quorum-raft-ids-differ': ({ members }, pkg) =>
+    `The raft ID of ${listTruncated(members)} differs from its ID in the nodes table, so ${pkg.product} would not add it back correctly. Use ${pkg.product}'s manual cluster recovery.`,
   'quorum-only-spares': ({ members }) =>
     `No survivor is a voter or a stand-by. As ${inflect(members.length, 'a spare', 'spares')}, ${listTruncated(members)} ${inflect(members.length, 'has', 'have')} no current copy of the database. Bring one of the other members back, or restore a backup.`,
-  'quorum-builds-differ': ({ members }) => `${listTruncated(members)} are not known to have the same LXD version.`,
+  'quorum-builds-differ': ({ members }, pkg) =>
+    `${listTruncated(members)} are not known to have the same ${pkg.product} version.`,
   'quorum-log-unread': ({ member, error }) =>
     `The raft log on ${member} could not be read${error === null ? '' : `: ${quoteOutput(error)}`}.`,
-  'quorum-log-damaged': ({ member, file, damage, fence }) =>
-    `The raft log on ${member} is damaged: database/global/${file} ${DAMAGE[damage]}. It may hold the newest data. To recover without it, add ${member} to --dead. ${formatFenceChoice(fence)}`,
+  'quorum-log-damaged': ({ member, file, damage, fence }, pkg) =>
+    `The raft log on ${member} is damaged: database/global/${file} ${DAMAGE[damage]}. It may hold the newest data. To recover without it, add ${member} to --dead. ${formatFenceChoice(fence, pkg)}`,
   'quorum-logs-empty': ({ members }) => `The raft log is empty on ${listTruncated(members)}. Restore a backup.`,
   'quorum-source-outdated': ({ source, newest, isRewritten }) =>
     `${newest} has a newer raft log than ${source}, so a recovery from ${source} would lose data. ${isRewritten ? `An earlier recovery has rewritten ${source}. Restore its backup first.` : 'Abort this run and plan again.'}`,
@@ -171,15 +176,17 @@ export const RECOVER_QUORUM_REFUSALS: RefusalMessages<keyof RecoverQuorumRefusal
 };
 
 /** Explains each `reason=CODE` that only the steps of a quorum recovery print. */
-export const RECOVER_QUORUM_REASONS: Readonly<Record<string, string>> = {
-  'changed-since-backup': 'the database files have changed since the backup; abort this run and plan again',
-  'has-leader': 'the cluster database responds again, so LXD was left running',
-  'lxd-started': 'LXD has started again since this run stopped it; abort this run and plan again',
-  'not-a-raft-log': 'the copied archive is not a raft log',
-  'not-locked-out': 'LXD did not apply patch.local.sql, which locks the dead members out',
-  'not-rewritten': 'the member is not the only voter of its raft configuration',
-  'raft-log-differs': 'the raft log differs from the copied one',
-  'raft-nodes-unread': '"lxd cluster show" failed',
-  'rewrite-failed': 'LXD could not rewrite the raft configuration',
-  'socket-active': "LXD's socket is active, so any client could start LXD; stop snap.lxd.daemon.unix.socket",
-};
+export function getRecoverQuorumReasons(pkg: Packaging): Readonly<Record<string, string>> {
+  return {
+    'changed-since-backup': 'the database files have changed since the backup; abort this run and plan again',
+    'has-leader': `the cluster database responds again, so ${pkg.product} was left running`,
+    'lxd-started': `${pkg.product} has started again since this run stopped it; abort this run and plan again`,
+    'not-a-raft-log': 'the copied archive is not a raft log',
+    'not-locked-out': `${pkg.product} did not apply patch.local.sql, which locks the dead members out`,
+    'not-rewritten': 'the member is not the only voter of its raft configuration',
+    'raft-log-differs': 'the raft log differs from the copied one',
+    'raft-nodes-unread': `"${pkg.daemon} cluster show" failed`,
+    'rewrite-failed': `${pkg.product} could not rewrite the raft configuration`,
+    'socket-active': `${pkg.product}'s socket is active, so any client could start ${pkg.product}; stop ${pkg.socket}`,
+  };
+}

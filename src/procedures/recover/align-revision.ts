@@ -16,6 +16,7 @@ import { STRATEGY_DEFAULTS } from '../shared/targets.ts';
 
 export const alignRevision: ProcedureRules<'align-revision'> = {
   ...STRATEGY_DEFAULTS,
+  requires: () => ['hasSnapd'],
   findBlockers: findAlignRevisionBlockers,
   canAutoSelect: () => true,
   acceptsTarget: true,

@@ -17,6 +17,7 @@ import type {
   RollbackRefusals,
 } from '../../domain/message-params/refusal-params.ts';
 import type { RefusalMessages } from '../../text/refusal-messages.ts';
+import { getPackaging } from '../../domain/observation/packaging.ts';
 
 export const RECOVERY_MESSAGES: ProcedureMessages<RunType> = {
   summary: 'a strategy from a newer Lockstep version',
@@ -25,11 +26,12 @@ export const RECOVERY_MESSAGES: ProcedureMessages<RunType> = {
   progress: () => 'recovering',
   success: (_, { givenUp }) => (givenUp === undefined ? 'recovered' : `recovered without ${givenUp.member}`),
   describe(plan) {
+    const pkg = getPackaging(plan);
     const steps = plan.stages.flatMap((stage) => stage.steps);
     return {
       action: formatAction(plan, steps),
       downtime: formatRecoveryDowntime(steps),
-      instances: formatInstanceImpact(plan),
+      instances: formatInstanceImpact(plan, pkg),
       rollback: formatRecoveryRollback(plan, steps),
     };
   },
@@ -86,6 +88,7 @@ function listStepMembers(steps: readonly PlanStep[], ...kinds: readonly StepKind
 }
 
 function formatAction(plan: Plan, steps: readonly PlanStep[]): string {
+  const pkg = getPackaging(plan);
   if (steps.every(({ call }) => call.kind === 'remove-patch')) return 'Remove a patch file that LXD did not apply.';
   const [refresh] = listStepParams(steps, 'refresh');
   const [patch] = listStepParams(steps, 'write-patch');
@@ -101,7 +104,8 @@ function formatAction(plan: Plan, steps: readonly PlanStep[]): string {
     ),
     ...(stops.length === 0 || refresh !== undefined ? [] : ['Start LXD again.']),
   ];
-  if (parts.length === 0) return plan.stages.map((stage) => formatDefaultStageTitle(plan.strategy, stage)).join('; ');
+  if (parts.length === 0)
+    return plan.stages.map((stage) => formatDefaultStageTitle(plan.strategy, stage, pkg)).join('; ');
   return stops.length === 0 && refresh === undefined ? `${parts.join(' ')} No service is stopped.` : parts.join(' ');
 }
 

@@ -29,6 +29,7 @@ import type { ProcedureRules } from '../procedure.ts';
 
 export const patchInPlace: ProcedureRules<'patch-in-place'> = {
   ...STRATEGY_DEFAULTS,
+  requires: () => ['comparesExtensionCount', 'crashLoops'],
   findBlockers: findPatchInPlaceBlockers,
   canAutoSelect: () => true,
   stages: buildPatchInPlaceStages,

@@ -17,6 +17,7 @@ import { STRATEGY_DEFAULTS } from '../shared/targets.ts';
 
 export const plannedDowngrade: ProcedureRules<'planned-downgrade'> = {
   ...STRATEGY_DEFAULTS,
+  requires: () => ['hasSnapd'],
   findBlockers: findPlannedDowngradeBlockers,
   acceptsTarget: true,
   stages: (context) => buildVersionChangeStages(context, requireVersionChange(context), { hold: true }),

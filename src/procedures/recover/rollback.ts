@@ -26,6 +26,7 @@ import type { ProcedureRules } from '../procedure.ts';
 
 export const rollback: ProcedureRules<'rollback'> = {
   ...STRATEGY_DEFAULTS,
+  requires: () => ['hasSnapd'],
   findBlockers: findRollbackBlockers,
   stages: buildRollbackStages,
   targets: buildRollbackTargets,

@@ -36,6 +36,7 @@ import type { ProcedureRules } from '../procedure.ts';
 
 export const sqlLive: ProcedureRules<'sql-live'> = {
   ...STRATEGY_DEFAULTS,
+  requires: () => ['comparesExtensionCount'],
   findBlockers: findSqlLiveBlockers,
   canAutoSelect: () => true,
   stages: buildSqlLiveStages,

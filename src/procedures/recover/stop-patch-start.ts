@@ -69,9 +69,10 @@ function buildStopParams(context: PlannerContext, { phase, facts }: ReachedMembe
 
 export const stopPatchStart: ProcedureRules<'stop-patch-start'> = {
   ...STRATEGY_DEFAULTS,
+  requires: () => ['comparesExtensionCount'],
   findBlockers: findStopPatchStartBlockers,
-  /** Selected automatically only if all members are already stopped. Lockstep never stops a daemon unless asked to. */
-  canAutoSelect: (context) => inPhase(context, 'stopped').length === context.members.length,
+  /** Selected automatically only if all members are already stopped, or if the packaging cannot patch in place. */
+  canAutoSelect: (context) => !context.pkg.crashLoops || inPhase(context, 'stopped').length === context.members.length,
   fields: ({ input }) => ({ instancesPolicy: input.instances }),
   stages: buildStopPatchStartStages,
   targets: buildCommonBinaryTargets,

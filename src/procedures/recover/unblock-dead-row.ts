@@ -170,6 +170,7 @@ function buildUnblockDeadRowStages(fullContext: PlannerContext): readonly StageD
 
 export const unblockDeadRow: ProcedureRules<'unblock-dead-row'> = {
   ...STRATEGY_DEFAULTS,
+  requires: () => ['comparesExtensionCount', 'crashLoops'],
   findBlockers: findUnblockDeadRowBlockers,
   stages: buildUnblockDeadRowStages,
   targets: (context) => buildCommonBinaryTargets(toSurvivorContext(context)),

@@ -11,6 +11,7 @@ import {
   type StrandedInstance,
 } from '../../domain/observation/removal-facts.ts';
 import type { PlannerContext, ReachedMember } from '../shared/planner-context.ts';
+import { getPackaging } from '../../domain/observation/packaging.ts';
 
 interface Rescue extends RescuedInstance {
   readonly id: number;
@@ -64,7 +65,9 @@ function assignTargets(
   for (const instance of facts.instances.toSorted((a, b) => a.id - b.id)) {
     const { id, project, name, sharedDriver } = instance;
     if (sharedDriver === null) continue;
-    const able = available.filter(({ facts: own }) => canRescue(own.api?.version ?? null, sharedDriver));
+    const able = available.filter(({ facts: own }) =>
+      canRescue(getPackaging(own).forkedFrom ?? own.api?.version ?? null, sharedDriver),
+    );
     const candidates = able
       .map(({ member }) => member)
       .filter((member) => facts.members.some((one) => one.name === member && canHost(one, instance)))

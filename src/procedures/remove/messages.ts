@@ -15,6 +15,7 @@ import type { RefusalMessages } from '../../text/refusal-messages.ts';
 import { formatInstance } from '../../text/stop-gate.ts';
 import { formatFenceChoice } from '../../text/shell-commands.ts';
 import type { Impact, ProcedureMessages } from '../procedure.ts';
+import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
 
 type Details = RemoveTypes['details'];
 
@@ -57,9 +58,10 @@ export const REMOVE_MESSAGES: ProcedureMessages<'remove'> = {
 };
 
 function describeRemoval(plan: Plan, { members, details }: PlannedOperation<'remove'>): Impact {
+  const pkg = getPackaging(plan);
   const member = members.join();
   const { rowId, address, via, rescued, lost } = details;
-  const dump = `/var/snap/lxd/common/lockstep/${plan.run ?? 'RUN'}/global.sql`;
+  const dump = `${pkg.commonDir}/lockstep/${plan.run ?? 'RUN'}/global.sql`;
   const isCut = [...lost.map(({ names }) => names), rescued].some(({ length }) => length > MAX_DETAILED_NAMES);
   const rescues = formatRescues(rescued, listTruncated);
   return {
@@ -69,15 +71,15 @@ function describeRemoval(plan: Plan, { members, details }: PlannedOperation<'rem
         : details.isHandedOver
           ? `Dump the database and move the instances on shared storage. The last step is yours: microcloud remove. ${formatLosses(lost)}`
           : `Remove ${member} (${address}) from the cluster by force. ${formatLosses(lost)}`,
-    downtime: 'None for the LXD API.',
+    downtime: `None for the ${pkg.product} API.`,
     instances: [...rescues, 'Instances on the other members are not affected.'].join(' '),
-    rollback: `None. The host can only join again after its LXD has been wiped. ${via} keeps a dump of the database.`,
-    warnings: listWarnings(member, details),
+    rollback: `None. The host can only join again after its ${pkg.product} has been wiped. ${via} keeps a dump of the database.`,
+    warnings: listWarnings(member, details, pkg),
     details: [
       ...lost.map(({ kind, names }) => `Records to delete, ${countRecords({ kind, names })}: ${listDetailed(names)}.`),
       ...(rescued.length > 1 ? formatRescues(rescued, listDetailed) : []),
       ...(isCut ? ['The attached file lists every name.'] : []),
-      ...(rowId === null ? [] : [`LXD also deletes the certificate and the settings of ${member}.`]),
+      ...(rowId === null ? [] : [`${pkg.product} also deletes the certificate and the settings of ${member}.`]),
       `The dump is ${dump} on ${via}. It contains secrets, and stays until it is deleted by hand.`,
     ],
   };
@@ -128,13 +130,19 @@ function formatRescues(rescued: Details['rescued'], list: (names: readonly strin
   return groupRescues(rescued).map(([label, names]) => `${label}: ${list(names)}.`);
 }
 
-const ABANDON_CAUSES: Readonly<Record<AbandonedInstance['why'], string>> = {
-  'no-rescue': '--no-rescue was given',
-  'no-target': 'no online member is eligible (architecture, cluster groups, scheduler.instance, evacuation)',
-  'old-lxd': 'LXD before 5.21.3 and 6.2 can do that only on Ceph',
-};
+function getAbandonCauses(pkg: Packaging): Readonly<Record<AbandonedInstance['why'], string>> {
+  return {
+    'no-rescue': '--no-rescue was given',
+    'no-target': 'no online member is eligible (architecture, cluster groups, scheduler.instance, evacuation)',
+    'old-lxd': `${pkg.product} before 5.21.3 and 6.2 can do that only on Ceph`,
+  };
+}
 
-function listWarnings(member: string, { host, rescued, abandoned, remaining, offline, rowId }: Details): string[] {
+function listWarnings(
+  member: string,
+  { host, rescued, abandoned, remaining, offline, rowId }: Details,
+  pkg: Packaging,
+): string[] {
   const risk = rescued.length === 0 ? '' : ' If an instance still runs there, starting it again corrupts its disk.';
   const hostWarnings: Readonly<Record<Details['host'], readonly string[]>> = {
     fenced: [],
@@ -144,14 +152,14 @@ function listWarnings(member: string, { host, rescued, abandoned, remaining, off
   };
   return [
     ...hostWarnings[host],
-    ...Object.entries(ABANDON_CAUSES).flatMap(([why, cause]) => {
+    ...Object.entries(getAbandonCauses(pkg)).flatMap(([why, cause]) => {
       const names = abandoned.filter((one) => one.why === why).map(formatInstance);
       const verb = inflect(names.length, 'is', 'are');
       return names.length === 0 ? [] : [`${listTruncated(names)} ${verb} on shared storage but not moved: ${cause}.`];
     }),
     ...(offline.length === 0 ? [] : [`Also offline, and not removed by this run: ${listTruncated(offline)}.`]),
     ...(rowId !== null && remaining === 2
-      ? ['The 2 remaining members will have 1 database voter. Whenever it is down, so is the LXD API.']
+      ? [`The 2 remaining members will have 1 database voter. Whenever it is down, so is the ${pkg.product} API.`]
       : []),
   ];
 }
@@ -192,40 +200,42 @@ function formatRecordList({ members, details: { lost, rescued } }: PlannedOperat
     .join('\n');
 }
 
-export const REMOVAL_REASONS: Readonly<Record<string, string>> = {
-  'dump-failed': 'LXD did not return a complete dump of the database',
-  'host-answers':
-    "the dead member's host refuses connections, so it may still run the instances; power it off and retry",
-  'member-answers': "the dead member's cluster port answers, so it is not dead",
-  'member-gone': 'the dead member is no longer in the nodes table',
-  'member-heartbeat': 'the dead member has a recent heartbeat, so it is not dead',
-  'no-dump': 'this run has no intact dump of the database, so the member was not removed',
-  'port-unknown': "the dead member's cluster port could not be tested, which needs curl",
-  'raft-entry-in-use': 'the raft entry belongs to a member of the cluster',
-  'raft-entry-remains': 'the raft configuration still has the entry',
-  'records-changed':
-    'the member has other records than the plan lists, so it was not removed; abort the run and request a new plan',
-  'removal-failed': 'LXD did not remove the member',
-  'removal-running': 'LXD is still removing the member and copying images',
-  'rescue-failed': 'LXD could not move every instance (a plan with --no-rescue gives them up)',
-};
+export function getRemovalReasons(pkg: Packaging): Readonly<Record<string, string>> {
+  return {
+    'dump-failed': `${pkg.product} did not return a complete dump of the database`,
+    'host-answers':
+      "the dead member's host refuses connections, so it may still run the instances; power it off and retry",
+    'member-answers': "the dead member's cluster port answers, so it is not dead",
+    'member-gone': 'the dead member is no longer in the nodes table',
+    'member-heartbeat': 'the dead member has a recent heartbeat, so it is not dead',
+    'no-dump': 'this run has no intact dump of the database, so the member was not removed',
+    'port-unknown': "the dead member's cluster port could not be tested, which needs curl",
+    'raft-entry-in-use': 'the raft entry belongs to a member of the cluster',
+    'raft-entry-remains': 'the raft configuration still has the entry',
+    'records-changed':
+      'the member has other records than the plan lists, so it was not removed; abort the run and request a new plan',
+    'removal-failed': `${pkg.product} did not remove the member`,
+    'removal-running': `${pkg.product} is still removing the member and copying images`,
+    'rescue-failed': `${pkg.product} could not move every instance (a plan with --no-rescue gives them up)`,
+  };
+}
 
-function formatLifeSign(member: string, sign: LifeSign): string {
+function formatLifeSign(member: string, sign: LifeSign, pkg: Packaging): string {
   switch (sign.kind) {
     case 'online':
-      return `${member} is online. Lockstep removes only dead members; evacuate a working one and use lxc cluster remove.`;
+      return `${member} is online. Lockstep removes only dead members; evacuate a working one and use ${pkg.client} cluster remove.`;
     case 'ssh-answers':
-      return `The host of ${member} accepts SSH connections, and Lockstep could not check that LXD is disabled there.`;
+      return `The host of ${member} accepts SSH connections, and Lockstep could not check that ${pkg.product} is disabled there.`;
     case 'lxd-running':
-      return `LXD is running on ${member}.`;
+      return `${pkg.product} is running on ${member}.`;
     case 'lxd-enabled':
-      return `LXD on ${member} is stopped but not disabled, so it could start again.`;
+      return `${pkg.product} on ${member} is stopped but not disabled, so it could start again.`;
     case 'unread':
-      return `The host of ${member} answers, and the state of LXD and its instances there could not be read.`;
+      return `The host of ${member} answers, and the state of ${pkg.product} and its instances there could not be read.`;
     case 'instances':
       return `${member} still runs ${plural(sign.names.length, 'instance')}: ${listTruncated(sign.names)}.`;
     case 'heartbeat':
-      return `${member} answered a heartbeat ${sign.ageS} s ago. LXD counts it as offline after ${sign.thresholdS} s.`;
+      return `${member} answered a heartbeat ${sign.ageS} s ago. ${pkg.product} counts it as offline after ${sign.thresholdS} s.`;
     case 'port':
       return `The cluster port of ${member} (${sign.address}) accepts connections from ${listTruncated(sign.from)}.`;
     default:
@@ -234,8 +244,8 @@ function formatLifeSign(member: string, sign: LifeSign): string {
 }
 
 export const REMOVAL_REFUSALS: RefusalMessages<keyof RemovalRefusals> = {
-  'member-alive': ({ member, sign, fence }) =>
-    joinSentences(formatLifeSign(member, sign), fence ? formatFenceChoice(fence) : null),
+  'member-alive': ({ member, sign, fence }, pkg) =>
+    joinSentences(formatLifeSign(member, sign, pkg), fence ? formatFenceChoice(fence, pkg) : null),
   'removal-needs-leader': ({ member }) =>
     `Removing ${member} needs a database leader, but no other member is online with a working database.`,
   'removal-not-read': ({ member }) => `The records of ${member} have not been read.`,
@@ -247,14 +257,14 @@ export const REMOVAL_REFUSALS: RefusalMessages<keyof RemovalRefusals> = {
     `The leader has recorded no recent heartbeat of any member, so the old one of ${member} proves nothing.`,
   'nothing-to-remove': ({ cluster, member, members, orphans }) =>
     `${cluster} has no member ${member}. Its members are ${listTruncated(members)}.${orphans.length === 0 ? '' : ` To remove a leftover raft entry, name it as ${listTruncated(orphans, 'or')}.`}`,
-  'removal-pending': ({ member }) =>
-    `${member} never finished joining, and LXD's API cannot remove a pending member. Delete its row from the nodes table with lxd sql global.`,
+  'removal-pending': ({ member }, pkg) =>
+    `${member} never finished joining, and ${pkg.product}'s API cannot remove a pending member. Delete its row from the nodes table with ${pkg.admin} sql global.`,
   'removal-host-answers': ({ member }) =>
     `${member} now rejects connections, so its host may be on. Power it off and retry, or abort and plan again to move its instances without starting them.`,
-  'too-many-records': ({ member, limit }) =>
-    `${member} has more than ${limit} records, which a plan cannot list. Run this on an online member: lxc cluster remove ${member} --force`,
-  'too-many-rescues': ({ member, target, limit }) =>
-    `More than ${limit} instances would move from ${member} to ${target}. Move some with lxc move --target first.`,
+  'too-many-records': ({ member, limit }, pkg) =>
+    `${member} has more than ${limit} records, which a plan cannot list. Run this on an online member: ${pkg.client} cluster remove ${member} --force`,
+  'too-many-rescues': ({ member, target, limit }, pkg) =>
+    `More than ${limit} instances would move from ${member} to ${target}. Move some with ${pkg.client} move --target first.`,
   'losses-changed': ({ member, added, gone }) =>
     [
       `The records that are deleted with ${member} have changed since the plan was created.`,

@@ -15,11 +15,16 @@ import { formatDuration } from '../../text/time.ts';
 import { formatUnaffectedInstances } from '../shared/messages.ts';
 import type { Impact, ProcedureMessages } from '../procedure.ts';
 import { toIsoDate } from '../../domain/time/parse-time.ts';
+import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
 
 type Renewal = PlannedOperation<'renew-certificate'>;
 
-const LOCKSTEP_DIRECTORY = '/var/snap/lxd/common/lockstep';
-const SUPPLIED_PAIR = `new-cluster.crt and new-cluster.key in ${LOCKSTEP_DIRECTORY}`;
+function formatLockstepDirectory(pkg: Packaging): string {
+  return `${pkg.commonDir}/lockstep`;
+}
+function formatSuppliedPair(pkg: Packaging): string {
+  return `new-cluster.crt and new-cluster.key in ${formatLockstepDirectory(pkg)}`;
+}
 /** The length at which LXD abbreviates a fingerprint. */
 const SHORT_FINGERPRINT_LENGTH = 12;
 
@@ -33,8 +38,8 @@ export const CERTIFICATE_MESSAGES: ProcedureMessages<'renew-certificate'> = {
       ? `cluster certificate repaired on ${listTruncated(operation.details.members)}`
       : 'cluster certificate renewed',
   describe,
-  verified: (operation) =>
-    `LXD on ${listTruncated(operation.details.members)} uses the ${isRepair(operation) ? "cluster's" : 'new'} certificate and has sent new heartbeats. The instances that were running there are still running.`,
+  verified: (operation, pkg) =>
+    `${pkg.product} on ${listTruncated(operation.details.members)} uses the ${isRepair(operation) ? "cluster's" : 'new'} certificate and has sent new heartbeats. The instances that were running there are still running.`,
   result: formatResult,
   stageTitle: formatStageTitle,
 };
@@ -50,16 +55,17 @@ const ROLLBACKS: Readonly<Record<RenewalMethod, string>> = {
 };
 
 function describe(plan: Plan, { details }: Renewal): Impact {
+  const pkg = getPackaging(plan);
   const { method, interrupted, healingS } = details;
-  const kept = `${LOCKSTEP_DIRECTORY}/${plan.run ?? 'RUN'}/previous-certificate`;
+  const kept = `${formatLockstepDirectory(pkg)}/${plan.run ?? 'RUN'}/previous-certificate`;
   return {
-    action: formatAction(details),
+    action: formatAction(details, pkg),
     downtime: formatDowntime(details),
-    instances: formatUnaffectedInstances(plan),
+    instances: formatUnaffectedInstances(plan, pkg),
     rollback: ROLLBACKS[method],
     warnings: [
       ...(method === 'repair' ? [] : ['Clients that pinned the old certificate must trust the new one.']),
-      ...(details.links === undefined ? [] : [formatLinks(details.links)]),
+      ...(details.links === undefined ? [] : [formatLinks(details.links, pkg)]),
       ...(interrupted.length === 0
         ? []
         : [`Operations and sessions on ${listTruncated(interrupted)} are interrupted.`]),
@@ -68,34 +74,34 @@ function describe(plan: Plan, { details }: Renewal): Impact {
         : [`Automatic healing stays on, and may move instances of a member that is offline for ${healingS} s.`]),
     ],
     details: [
-      `The old certificate and key are kept in ${kept}. To install your own, put them on one member as ${SUPPLIED_PAIR}, and request the renewal again.`,
+      `The old certificate and key are kept in ${kept}. To install your own, put them on one member as ${formatSuppliedPair(pkg)}, and request the renewal again.`,
       ...(details.certificate === null ? [] : [`Fingerprint to install: ${details.certificate.fingerprint}`]),
     ],
   };
 }
 
-function formatLinks(links: readonly string[]): string {
+function formatLinks(links: readonly string[], pkg: Packaging): string {
   const subject =
     links.length === 0
-      ? 'Any cluster links (lxc cluster link list)'
+      ? `Any cluster links (${pkg.client} cluster link list)`
       : `The cluster ${inflect(links.length, 'link', 'links')} ${listTruncated(links.map((name) => quoteOutput(name)))}`;
   return `${subject} must be set up again on both clusters. Until then, replication fails in both directions.`;
 }
 
-function formatAction({ method, origin, source, members, certificate }: CertificateDetails): string {
+function formatAction({ method, origin, source, members, certificate }: CertificateDetails, pkg: Packaging): string {
   const known =
     certificate === null
       ? ''
       : ` (${certificate.fingerprint.slice(0, SHORT_FINGERPRINT_LENGTH)}, expires ${toIsoDate(certificate.notAfter)})`;
   if (method === 'repair')
-    return `Install the cluster certificate of ${source}${known} on ${listTruncated(members)}, and restart LXD there.`;
+    return `Install the cluster certificate of ${source}${known} on ${listTruncated(members)}, and restart ${pkg.product} there.`;
   const pair =
     origin === 'supplied'
       ? `Take the certificate supplied on ${source}${known}`
       : `Generate a self-signed certificate for 10 years on ${source}`;
   return method === 'api'
-    ? `${pair}, and install it on all members through LXD's API. LXD is not restarted.`
-    : `${pair}, replace the expired one on all members, and restart LXD on them together.`;
+    ? `${pair}, and install it on all members through ${pkg.product}'s API. ${pkg.product} is not restarted.`
+    : `${pair}, replace the expired one on all members, and restart ${pkg.product} on them together.`;
 }
 
 function formatDowntime({ outage }: CertificateDetails): string {
@@ -104,28 +110,30 @@ function formatDowntime({ outage }: CertificateDetails): string {
 }
 
 /** The plan cannot know a generated certificate, so its fingerprint and expiry are taken from a member's report. */
-function formatResult({ details }: Renewal, steps: readonly StepRecord[]): string {
+function formatResult({ details }: Renewal, steps: readonly StepRecord[], pkg: Packaging): string {
   const reported = steps.flatMap(({ note }) => (note?.code === 'answer' ? [note.values] : []));
   const fingerprint = details.certificate?.fingerprint ?? reported.flatMap((values) => values['fingerprint'] ?? [])[0];
   const expires = reported.flatMap((values) => values['expires'] ?? [])[0] ?? '';
   const notAfter = details.certificate?.notAfter ?? Date.parse(expires.replaceAll('~', ' '));
   return joinSentences(
-    fingerprint === undefined ? 'Run "lxc info" on a member for the fingerprint.' : `Fingerprint: ${fingerprint}.`,
+    fingerprint === undefined
+      ? `Run "${pkg.client} info" on a member for the fingerprint.`
+      : `Fingerprint: ${fingerprint}.`,
     Number.isNaN(notAfter) ? null : `Expires ${toIsoDate(notAfter)}.`,
     details.method === 'repair'
       ? null
-      : 'Each client that pinned the old certificate must trust this one: add lxc remotes again, and give Juju, Terraform and Prometheus the new cluster.crt. Issue new join and trust tokens for any that are unused.',
-    details.links === undefined ? null : formatLinks(details.links),
-    details.origin === 'supplied' ? `On ${details.source}, remove ${SUPPLIED_PAIR}.` : null,
+      : `Each client that pinned the old certificate must trust this one: add ${pkg.client} remotes again, and give Juju, Terraform and Prometheus the new cluster.crt. Issue new join and trust tokens for any that are unused.`,
+    details.links === undefined ? null : formatLinks(details.links, pkg),
+    details.origin === 'supplied' ? `On ${details.source}, remove ${formatSuppliedPair(pkg)}.` : null,
   );
 }
 
-function formatStageTitle(_operation: Renewal, { steps }: PlanStage): string | null {
+function formatStageTitle(_operation: Renewal, { steps }: PlanStage, pkg: Packaging): string | null {
   const where = listTruncated(steps.map(({ member }) => member));
   const kind = steps[0]?.call.kind;
-  if (kind === 'reload') return `Restart LXD on ${where}`;
-  if (kind === 'start') return `Start LXD on ${where}`;
-  if (kind === 'await-ready') return `Wait for LXD on ${where} to be ready`;
+  if (kind === 'reload') return `Restart ${pkg.product} on ${where}`;
+  if (kind === 'start') return `Start ${pkg.product} on ${where}`;
+  if (kind === 'await-ready') return `Wait for ${pkg.product} on ${where} to be ready`;
   return kind === 'await-peer' ? 'Check that the members can connect to each other' : null;
 }
 
@@ -150,14 +158,14 @@ export const CERTIFICATE_REFUSALS: RefusalMessages<keyof CertificateRefusals> = 
     `The server certificate (server.crt) of ${listTruncated(members)} has expired, which a new cluster certificate does not fix.`,
   'certificate-authority': ({ members }) =>
     `cluster.ca exists on ${listTruncated(members)}, so a certificate authority issues this cluster's certificates. Get a new one from it, and install that by hand.`,
-  'certificate-acme': ({ domain, error }) =>
-    `acme.domain is set to ${quoteOutput(domain)}, so LXD renews the certificate itself, 30 days before it expires. ${
+  'certificate-acme': ({ domain, error }, pkg) =>
+    `acme.domain is set to ${quoteOutput(domain)}, so ${pkg.product} renews the certificate itself, 30 days before it expires. ${
       error === null ? "If it has not, the leader's log shows why." : `Its last attempt failed: ${quoteOutput(error)}.`
-    } To use another certificate, run: lxc config unset acme.domain.`,
-  'certificate-supplied': ({ member, problem }) =>
-    `The certificate supplied on ${member} ${SUPPLIED_PROBLEMS[problem]}. Replace ${SUPPLIED_PAIR}, or remove both to have one generated.`,
-  'certificate-supplied-differ': ({ members }) =>
-    `Different certificates are supplied on ${listTruncated(members)}. Keep ${SUPPLIED_PAIR} on only one member.`,
+    } To use another certificate, run: ${pkg.client} config unset acme.domain.`,
+  'certificate-supplied': ({ member, problem }, pkg) =>
+    `The certificate supplied on ${member} ${SUPPLIED_PROBLEMS[problem]}. Replace ${formatSuppliedPair(pkg)}, or remove both to have one generated.`,
+  'certificate-supplied-differ': ({ members }, pkg) =>
+    `Different certificates are supplied on ${listTruncated(members)}. Keep ${formatSuppliedPair(pkg)} on only one member.`,
   'certificate-in-place': ({ member }) =>
     `${member} already uses the same valid certificate as the other members. To renew it, name no member.`,
   'certificate-not-only': ({ member, members }) =>
@@ -166,24 +174,26 @@ export const CERTIFICATE_REFUSALS: RefusalMessages<keyof CertificateRefusals> = 
       : `${listTruncated(members)} ${inflect(members.length, 'needs', 'need')} the cluster's certificate, so repairing only ${member} would not be enough.`,
   'certificate-stranger': ({ members, source }) =>
     `The raft configurations do not show that ${listTruncated(members)} and ${source} belong to the same cluster, so the private key is not copied. Check the hosts in clusters.yaml.`,
-  'certificate-mixed': () =>
-    `The members have different certificates, so LXD's API cannot update them. ${ABORT_AND_REPAIR}.`,
-  'certificate-not-in-use': ({ member }) => `LXD on ${member} does not use the run's certificate.`,
+  'certificate-mixed': (_, pkg) =>
+    `The members have different certificates, so ${pkg.product}'s API cannot update them. ${ABORT_AND_REPAIR}.`,
+  'certificate-not-in-use': ({ member }, pkg) => `${pkg.product} on ${member} does not use the run's certificate.`,
 };
 
 /** Explains each `reason=CODE` of the certificate steps. */
-export const CERTIFICATE_REASONS: Readonly<Record<string, string>> = {
-  'certificate-busy': 'an earlier attempt of the step is still running',
-  'certificate-changed': 'the certificate on the member has changed since the plan was created',
-  'certificate-dates': "by the member's clock, the certificate has expired or is not valid yet",
-  'certificate-differs': `the member does not have the run's certificate. ${ABORT_AND_REPAIR}`,
-  'certificate-invalid': 'the file is not a valid certificate',
-  'certificate-key': 'the private key is missing, is encrypted or does not belong to the certificate',
-  'certificate-name': 'the certificate has no DNS name, which the members need to verify each other',
-  'certificate-not-loaded': `LXD has not loaded the certificate that is on disk. ${ABORT_AND_REPAIR}`,
-  'certificate-not-prepared': "the member has no checked copy of the run's certificate",
-  'certificate-update': 'LXD could not update the certificate on all members',
-  'certificate-usage': 'the certificate is not valid for a TLS server',
-  'no-openssl': 'the member has no "openssl" command (package openssl)',
-  openssl: 'openssl could not generate the certificate',
-};
+export function getCertificateReasons(pkg: Packaging): Readonly<Record<string, string>> {
+  return {
+    'certificate-busy': 'an earlier attempt of the step is still running',
+    'certificate-changed': 'the certificate on the member has changed since the plan was created',
+    'certificate-dates': "by the member's clock, the certificate has expired or is not valid yet",
+    'certificate-differs': `the member does not have the run's certificate. ${ABORT_AND_REPAIR}`,
+    'certificate-invalid': 'the file is not a valid certificate',
+    'certificate-key': 'the private key is missing, is encrypted or does not belong to the certificate',
+    'certificate-name': 'the certificate has no DNS name, which the members need to verify each other',
+    'certificate-not-loaded': `${pkg.product} has not loaded the certificate that is on disk. ${ABORT_AND_REPAIR}`,
+    'certificate-not-prepared': "the member has no checked copy of the run's certificate",
+    'certificate-update': `${pkg.product} could not update the certificate on all members`,
+    'certificate-usage': 'the certificate is not valid for a TLS server',
+    'no-openssl': 'the member has no "openssl" command (package openssl)',
+    openssl: 'openssl could not generate the certificate',
+  };
+}

@@ -19,7 +19,7 @@ import { formMajority } from '../../domain/cluster/raft.ts';
 import { readsDatabase, hasDatabase } from '../../domain/cluster/history.ts';
 import { buildStartTargets, verifyDaemons } from '../shared/start.ts';
 import { findMaintenanceFacts } from '../../domain/maintenance/stop-gate.ts';
-import { isAtLeast } from '../../domain/observation/release.ts';
+import { isAtLeastLxd } from '../../domain/observation/packaging.ts';
 
 export const renewCertificate: ProcedureRules<'renew-certificate'> = {
   needsMaintenanceFacts: () => true,
@@ -79,9 +79,12 @@ function buildDetails(context: PlannerContext, request: OperationRequest): Certi
   };
 }
 
-function findLinks({ input }: PlannerContext, { member, version }: ReachedMember): Pick<CertificateDetails, 'links'> {
+function findLinks(
+  { input, pkg }: PlannerContext,
+  { member, version }: ReachedMember,
+): Pick<CertificateDetails, 'links'> {
   const links = findMaintenanceFacts(input.maintenance ?? [], member)?.clusterLinks;
-  if (links === undefined) return isAtLeast(version, '6.8') ? { links: [] } : {};
+  if (links === undefined) return isAtLeastLxd(pkg, version, '6.8') ? { links: [] } : {};
   return links.length === 0 ? {} : { links };
 }
 

@@ -7,27 +7,28 @@ import { inflect, listTruncated, plural } from '../../text/grammar.ts';
 import type { RefusalMessages } from '../../text/refusal-messages.ts';
 import { formatUnaffectedInstances } from '../shared/messages.ts';
 import type { Impact, ProcedureMessages } from '../procedure.ts';
+import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
 
 type Restart = PlannedOperation<'restart'>;
 
 export const RESTART_MESSAGES: ProcedureMessages<'restart'> = {
-  summary: 'restart LXD or snapd while the instances keep running',
+  summary: 'restart the daemon while the instances keep running',
   refusalTitle: (cluster) => `Cannot restart ${cluster}`,
-  noun: (operation) => `${getSubject(operation)} ${onlyStarts(operation) ? 'start' : 'restart'}`,
-  progress: (operation) => `${onlyStarts(operation) ? 'starting' : 'restarting'} ${getSubject(operation)}`,
-  success: (operation) =>
-    `${getSubject(operation)} ${onlyStarts(operation) ? 'started' : 'restarted'} on ${formatMembers(operation)}`,
+  noun: (operation, pkg) => `${getSubject(operation, pkg)} ${onlyStarts(operation) ? 'start' : 'restart'}`,
+  progress: (operation, pkg) => `${onlyStarts(operation) ? 'starting' : 'restarting'} ${getSubject(operation, pkg)}`,
+  success: (operation, plan) =>
+    `${getSubject(operation, getPackaging(plan))} ${onlyStarts(operation) ? 'started' : 'restarted'} on ${formatMembers(operation)}`,
   describe: (plan, operation) =>
     operation.options.snapd ? describeSnapd(operation) : describeDaemons(plan, operation),
-  verified: (operation) =>
+  verified: (operation, pkg) =>
     operation.options.snapd
       ? `snapd responds on ${formatMembers(operation)}.`
-      : `LXD is online on ${formatMembers(operation)} and has sent new heartbeats. The instances that were running there are still running.`,
-  stageTitle: (_operation, stage) => formatStageTitle(stage),
+      : `${pkg.product} is online on ${formatMembers(operation)} and has sent new heartbeats. The instances that were running there are still running.`,
+  stageTitle: (_operation, stage, pkg) => formatStageTitle(stage, pkg),
 };
 
-function getSubject({ options }: Restart): string {
-  return options.snapd ? 'snapd' : 'LXD';
+function getSubject({ options }: Restart, pkg: Packaging): string {
+  return options.snapd ? 'snapd' : pkg.product;
 }
 
 function listMembers({ details: { started, hung, notReady, reloaded, snapd } }: Restart): readonly string[] {
@@ -53,11 +54,12 @@ function describeSnapd(operation: Restart): Impact {
 }
 
 function describeDaemons(plan: Plan, { details, skipped = [] }: Restart): Impact {
+  const pkg = getPackaging(plan);
   const { sessions } = details;
   return {
-    action: formatAction(details),
+    action: formatAction(details, pkg),
     downtime: formatDowntime(details),
-    instances: formatUnaffectedInstances(plan),
+    instances: formatUnaffectedInstances(plan, pkg),
     rollback: 'Not needed.',
     warnings: [
       ...(sessions === 0 ? [] : [`${plural(sessions, 'exec or console session')} will be disconnected.`]),
@@ -71,14 +73,14 @@ function describeDaemons(plan: Plan, { details, skipped = [] }: Restart): Impact
   };
 }
 
-function formatAction({ started, hung, notReady, reloaded }: RestartDetails): string {
+function formatAction({ started, hung, notReady, reloaded }: RestartDetails, pkg: Packaging): string {
   const sentences: readonly (readonly [readonly string[], string])[] = [
-    [started, `Start LXD on ${listTruncated(started)}.`],
-    [hung, `Replace the unresponsive LXD on ${listTruncated(hung)}, with SIGKILL if it does not exit.`],
-    [notReady, `Kill LXD on ${listTruncated(notReady)}, which is not ready, and start it again.`],
+    [started, `Start ${pkg.product} on ${listTruncated(started)}.`],
+    [hung, `Replace the unresponsive ${pkg.product} on ${listTruncated(hung)}, with SIGKILL if it does not exit.`],
+    [notReady, `Kill ${pkg.product} on ${listTruncated(notReady)}, which is not ready, and start it again.`],
     [
       reloaded,
-      `Reload LXD on ${listTruncated(reloaded)}${reloaded.length > 1 ? ', one at a time in this order' : ''}.`,
+      `Reload ${pkg.product} on ${listTruncated(reloaded)}${reloaded.length > 1 ? ', one at a time in this order' : ''}.`,
     ],
   ];
   return sentences.flatMap(([members, sentence]) => (members.length === 0 ? [] : [sentence])).join(' ');
@@ -91,32 +93,35 @@ function formatDowntime({ outage, reloaded }: RestartDetails): string {
   return `${reloaded.length === 1 ? listTruncated(reloaded) : 'Each member'} is offline while it restarts. The others stay online, but can stall briefly when the leader changes.`;
 }
 
-function formatStageTitle({ steps }: PlanStage): string | null {
+function formatStageTitle({ steps }: PlanStage, pkg: Packaging): string | null {
   const where = listTruncated(steps.map(({ member }) => member));
   const call = steps[0]?.call;
-  if (call?.kind === 'reload') return `${call.kills ? 'Replace the unresponsive' : 'Reload'} LXD on ${where}`;
-  if (call?.kind === 'stop-not-ready') return `Stop LXD on ${where}`;
-  if (call?.kind === 'start') return `Start LXD on ${where}`;
-  return call?.kind === 'await-ready' ? `Wait for LXD on ${where} to be ready` : null;
+  if (call?.kind === 'reload')
+    return `${call.kills ? 'Replace the unresponsive' : 'Reload'} ${pkg.product} on ${where}`;
+  if (call?.kind === 'stop-not-ready') return `Stop ${pkg.product} on ${where}`;
+  if (call?.kind === 'start') return `Start ${pkg.product} on ${where}`;
+  return call?.kind === 'await-ready' ? `Wait for ${pkg.product} on ${where} to be ready` : null;
 }
 
 export const RESTART_REFUSALS: RefusalMessages<keyof RestartRefusals> = {
-  'restart-crash-looping': ({ members }) =>
-    `LXD on ${listTruncated(members)} is crash-looping. systemd already restarts it, so another restart would not help.`,
-  'restart-starting': ({ members }) =>
-    `LXD on ${listTruncated(members)} started less than a minute ago and may still become ready.`,
-  'restart-stopping': ({ members }) => `systemd is stopping LXD on ${listTruncated(members)}.`,
-  'restart-unit-unusable': ({ members }) => `LXD's systemd units are masked or missing on ${listTruncated(members)}.`,
+  'restart-crash-looping': ({ members }, pkg) =>
+    `${pkg.product} on ${listTruncated(members)} is crash-looping. systemd already restarts it, so another restart would not help.`,
+  'restart-starting': ({ members }, pkg) =>
+    `${pkg.product} on ${listTruncated(members)} started less than a minute ago and may still become ready.`,
+  'restart-stopping': ({ members }, pkg) => `systemd is stopping ${pkg.product} on ${listTruncated(members)}.`,
+  'restart-unit-unusable': ({ members }, pkg) =>
+    `${pkg.product}'s systemd units are masked or missing on ${listTruncated(members)}.`,
   'restart-certificate-expired': ({ members }) =>
     `A certificate has expired on ${listTruncated(members)}, so the members could not connect to each other after a restart.`,
-  'restart-no-majority': ({ running, needed, stopped }) =>
-    `LXD would not become ready: the quorum needs ${plural(needed, 'voter')}, and only ${running} would be running.${stopped.length === 0 ? '' : ` Include ${listTruncated(stopped)}, where LXD is stopped too.`}`,
+  'restart-no-majority': ({ running, needed, stopped }, pkg) =>
+    `${pkg.product} would not become ready: the quorum needs ${plural(needed, 'voter')}, and only ${running} would be running.${stopped.length === 0 ? '' : ` Include ${listTruncated(stopped)}, where ${pkg.product} is stopped too.`}`,
   'restart-all-together': ({ members }) =>
     `The cluster database responds on no member, so all members must restart together. Include ${listTruncated(members)}.`,
   'restart-recovery-unfinished': ({ members, cluster, dead }) =>
     `A quorum recovery has rewritten the raft log on ${listTruncated(members)}, and the other survivors may still have the old one. Finish it with "recover ${cluster} --dead ${dead.join(',')}".`,
-  'restart-recovered': ({ member }) => `LXD on ${member} responds again, so it is not killed. Abort this run.`,
-  'restart-no-heartbeat': ({ members }) =>
-    `The leader has recorded no heartbeat of ${listTruncated(members)} since LXD started there.`,
+  'restart-recovered': ({ member }, pkg) =>
+    `${pkg.product} on ${member} responds again, so it is not killed. Abort this run.`,
+  'restart-no-heartbeat': ({ members }, pkg) =>
+    `The leader has recorded no heartbeat of ${listTruncated(members)} since ${pkg.product} started there.`,
   'snapd-silent': ({ member }) => `snapd on ${member} does not respond.`,
 };

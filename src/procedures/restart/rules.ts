@@ -29,6 +29,7 @@ type RestartRequest = OperationRequest<'restart'>;
 const SNAPD_WAIT_S = 150;
 
 export const restart: ProcedureRules<'restart'> = {
+  requires: (request) => (isSnapd(request) ? ['hasSnapd'] : []),
   needsMaintenanceFacts: (request) => !isSnapd(request),
   findBlockers: (context, request) =>
     isSnapd(request) ? guardRequestedHosts(context, request) : findRestartBlockers(context, request),

@@ -6,6 +6,7 @@ import { inflect, listTruncated } from '../../text/grammar.ts';
 import type { RefusalMessages } from '../../text/refusal-messages.ts';
 import { formatUnaffectedInstances } from '../shared/messages.ts';
 import type { ProcedureMessages } from '../procedure.ts';
+import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
 
 type Resync = PlannedOperation<'resync'>;
 
@@ -16,17 +17,21 @@ export const RESYNC_MESSAGES: ProcedureMessages<'resync'> = {
   progress: (operation) => `resyncing ${getMember(operation)}`,
   success: (operation) => `${getMember(operation)} resynced`,
   describe(plan, operation) {
+    const pkg = getPackaging(plan);
     const { details, skipped = [] } = operation;
     const member = getMember(operation);
+    const restartsLeader = plan.stages.some(({ steps }) => steps[0]?.call.kind === 'reload');
     return {
-      action: `Stop LXD on ${member}, set its ${details.isDamaged ? 'damaged ' : ''}database files aside, and start it again. It then copies the database from the leader.`,
-      downtime: `None. ${listTruncated(details.online)} ${inflect(details.online.length, 'has', 'have')} a quorum and the complete database.`,
-      instances: formatUnaffectedInstances(plan),
+      action: `Stop ${pkg.product} on ${member}, set its ${details.isDamaged ? 'damaged ' : ''}database files aside, and start it again. It then copies the database from the leader${restartsLeader ? ', whose daemon is restarted to set that off' : ''}.`,
+      downtime: `${restartsLeader ? 'The API is down for a few seconds while a new leader is elected' : 'None'}. ${listTruncated(details.online)} ${inflect(details.online.length, 'has', 'have')} a quorum and the complete database.`,
+      instances: formatUnaffectedInstances(plan, pkg),
       rollback: `Not needed. The old files stay in the backup on ${member}.`,
       warnings: [
         ...(details.isDamaged
           ? []
-          : [`The log of ${member} shows no damaged database files. If LXD only needs to start, use restart.`]),
+          : [
+              `The log of ${member} shows no damaged database files. If ${pkg.product} only needs to start, use restart.`,
+            ]),
         ...(skipped.length === 0
           ? []
           : [
@@ -35,27 +40,31 @@ export const RESYNC_MESSAGES: ProcedureMessages<'resync'> = {
       ],
     };
   },
-  verified: (operation) =>
-    `LXD is online on ${getMember(operation)} and has sent new heartbeats. The instances that were running there are still running.`,
-  stageTitle: (operation, stage) => formatStageTitle(getMember(operation), stage),
+  verified: (operation, pkg) =>
+    `${pkg.product} is online on ${getMember(operation)} and has sent new heartbeats. The instances that were running there are still running.`,
+  stageTitle: (operation, stage, pkg) => formatStageTitle(getMember(operation), stage, pkg),
 };
 
 function getMember({ members }: Resync): string {
   return listTruncated(members);
 }
 
-function formatStageTitle(member: string, { steps, gate }: PlanStage): string | null {
+function formatStageTitle(member: string, { steps, gate }: PlanStage, pkg: Packaging): string | null {
   const kind = steps[0]?.call.kind;
-  if (kind === 'stop-not-ready') return `Stop LXD on ${member}`;
+  if (kind === 'stop-not-ready') return `Stop ${pkg.product} on ${member}`;
+  if (kind === 'reload') return `Restart ${pkg.product} on the leader`;
+  if (kind === 'await-ready' && steps[0]?.member !== member) return 'Wait for the other members to be ready';
   if (kind === 'back-up') return `Back up the database files of ${member}`;
   if (kind === 'reset-database') return `Discard the database files on ${member}`;
-  if (kind === 'start') return `Start LXD on ${member}`;
+  if (kind === 'start') return `Start ${pkg.product} on ${member}`;
   if (kind !== 'await-ready') return null;
-  return gate === undefined ? `Wait for LXD on ${member} to be ready` : `Check that ${member} has copied the database`;
+  return gate === undefined
+    ? `Wait for ${pkg.product} on ${member} to be ready`
+    : `Check that ${member} has copied the database`;
 }
 
 export const RESYNC_REFUSALS: RefusalMessages<keyof ResyncRefusals> = {
-  'resync-online': ({ member }) => `LXD on ${member} is ready, so it could load its database files.`,
+  'resync-online': ({ member }, pkg) => `${pkg.product} on ${member} is ready, so it could load its database files.`,
   'resync-no-majority': ({ member }) =>
     `The other members have no quorum without ${member}, so its files may hold changes that exist nowhere else.`,
   'resync-other-cause': ({ member }) =>

@@ -26,6 +26,8 @@ import {
 
 const QUORUM_WAIT_S = 60;
 const COPY_WAIT_S = 300;
+/** systemd kills a daemon that has not exited after 330 s. */
+const LEADER_EXIT_WAIT_S = 360;
 
 export const resync: ProcedureRules<'resync'> = {
   needsRaftLogs: true,
@@ -143,7 +145,18 @@ function buildStages(context: PlannerContext, request: OperationRequest): readon
       stage({ kind: 'reset-database', run }, 'ok-to-discard'),
       stage({ kind: 'start' }, 'ok-to-start'),
       stage(awaitReady),
+      ...(context.pkg.resyncNeedsLeaderChange && !isSpare(context, target.member) ? buildElection(context) : []),
       stage(awaitReady, 'copied', COPY_WAIT_S),
     ];
   });
+}
+
+/** Whichever of the online members leads by then restarts its daemon. */
+function buildElection(context: PlannerContext): readonly StageDraft[] {
+  const members = listOnline(context);
+  const reload = { kind: 'reload', run: getPlanRunId(context), waitS: LEADER_EXIT_WAIT_S, isLeaderOnly: true } as const;
+  return [
+    { members, paramsFor: () => reload },
+    { members, paramsFor: () => ({ kind: 'await-ready', waitS: READY_AFTER_START_TIMEOUT_S }) },
+  ];
 }

@@ -14,6 +14,7 @@ import type { ExcludedMember } from '../../domain/plan/effects.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
 import { buildRefreshCommand } from '../../text/shell-commands.ts';
 import type { EffectsText } from '../procedure.ts';
+import { getPackaging } from '../../domain/observation/packaging.ts';
 
 /** Downtime estimates for a cluster that has no comparable upgrade on record. */
 export const USUAL_DOWNTIME = '20 to 60 s';
@@ -180,11 +181,14 @@ function formatIrreversible({ givenUp }: Plan, effect: IrreversibleParams): stri
 
 const FAILED_REFRESH_NOTE = 'If a refresh fails, that member stays unchanged, and the run pauses and names it.';
 
-function formatRollback({ cluster }: Plan, rollback: RollbackParams): string {
+function formatRollback(plan: Plan, rollback: RollbackParams): string {
+  const { cluster } = plan;
   switch (rollback.code) {
     case 'draft-again':
       return `To plan the same patch again: /lxd recover ${cluster}`;
     case 'forward':
+      if (!getPackaging(plan).hasSnapd)
+        return 'Before LXD applies the patch, Lockstep can delete its patch file. Afterward, install the newer LXD on all members at the same time. No SQL is needed.';
       return `Before LXD applies the patch, Lockstep can delete its patch file. Afterward, refresh all members to the newer LXD at the same time (${buildRefreshCommand(rollback.revision, rollback.isDevmode)}). No SQL is needed.`;
     case 'dead-row':
       return `Before LXD applies the patch, Lockstep can delete its patch file. Afterward, there is nothing to undo with SQL: the row for ${rollback.dead} is correct again once that member returns with the same version as the others.`;

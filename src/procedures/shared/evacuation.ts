@@ -11,7 +11,8 @@ import { checkMember } from '../../domain/verification/member.ts';
 import type { UnmetCondition, VerificationInput } from '../../domain/verification/types.ts';
 import { assessMemberStop } from './stop-reasons.ts';
 import { readsDatabase } from '../../domain/cluster/history.ts';
-import { isAtLeast, parseReleaseVersion } from '../../domain/observation/release.ts';
+import { parseReleaseVersion } from '../../domain/observation/release.ts';
+import { getPackaging, isAtLeastLxd } from '../../domain/observation/packaging.ts';
 
 /** How long a gate may stay closed, in seconds. Heartbeats lag after a start, and LXD runs short background tasks. */
 export const GATE_WAIT_S = 120;
@@ -94,7 +95,7 @@ export function isEvacuated({ row }: ReachedMember): boolean {
 /** From LXD 6.9 on, an evacuated member gives up its vote, and the only voter cannot. An unknown version counts. */
 export function losesVoteByEvacuation({ facts }: ReachedMember): boolean {
   const release = parseReleaseVersion(facts.api?.version ?? '');
-  return release === null || isAtLeast(release, '6.9');
+  return release === null || isAtLeastLxd(getPackaging(facts), release, '6.9');
 }
 
 export function countInterrupted(fates: readonly InstanceFate[] | null): number {

@@ -5,7 +5,7 @@
  */
 import { isSkewFailure, findNewestFatal } from '../../domain/diagnosis/log-analysis.ts';
 import { getFindingTraits, type FindingKind } from '../../domain/finding/finding-kinds.ts';
-import type { MemberFacts, SnapChange } from '../../domain/observation/observation.ts';
+import { isSupported, type MemberFacts, type SnapChange } from '../../domain/observation/observation.ts';
 import { guardHealing } from './healing.ts';
 import { refuseMembersIf, refuseIf, type Reason } from './reasons.ts';
 import { inPhase, type PlannerContext } from './planner-context.ts';
@@ -41,7 +41,7 @@ export function guardHealth(context: PlannerContext): readonly Reason[] {
  * empty.
  */
 function guardUnread(context: PlannerContext): readonly Reason[] {
-  const snaps = context.reached.filter(({ facts }) => facts.install === 'snap');
+  const snaps = context.reached.filter(({ facts }) => isSupported(facts.install));
   return [
     ...refuseMembersIf(snaps, ({ facts }) => facts.changes === null, 'probe-incomplete', 'changes-unread'),
     ...refuseMembersIf(snaps, ({ facts }) => facts.instances === null, 'probe-incomplete', 'processes-unread'),

@@ -28,6 +28,9 @@ export function guardHosts(context: PlannerContext): readonly Reason[] {
     ...refuseMembersIf(context.reached, isUnprivileged, 'not-root', 'not-root'),
     ...refuseMembersIf(context.reached, ({ facts }) => facts.install === 'absent', 'lxd-missing', 'no-lxd'),
     ...refuseMembersIf(context.reached, ({ facts }) => facts.install === 'not-a-snap', 'not-a-snap', 'not-the-snap'),
+    ...context.input.diagnosis.findings
+      .filter(({ kind }) => kind === 'packaging-differs')
+      .map((finding): Reason => ({ code: 'not-a-snap', says: { of: 'finding', finding, as: 'sentence' } })),
     ...refuseMembersIf(context.reached, ({ facts }) => facts.clustered === false, 'not-clustered', 'no-cluster'),
   ];
 }

@@ -3,7 +3,7 @@
  * table and the database agree on the schema, and no track boundary is crossed. With mixed binaries no recorded count
  * is correct, because each member rewrites its own row on restart.
  */
-import type { NodeRow } from '../../domain/observation/observation.ts';
+import { isSupported, type NodeRow } from '../../domain/observation/observation.ts';
 import { type Release, type Track, findTrack } from '../../domain/observation/release.ts';
 import type { RefusalParams } from '../../domain/message-params/refusal-params.ts';
 import { groupBy } from './builds.ts';
@@ -37,7 +37,7 @@ export function guardSurvivorVersions(context: PlannerContext): readonly Reason[
 export function guardCounts(context: PlannerContext): readonly Reason[] {
   return [
     ...refuseMembersIf(
-      context.reached.filter(({ facts }) => facts.install === 'snap'),
+      context.reached.filter(({ facts }) => isSupported(facts.install)),
       ({ installed }) => installed === null || installed.source === 'table' || installed.schema === null,
       'unknown-version',
       'count-unmeasured',

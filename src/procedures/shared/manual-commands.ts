@@ -33,7 +33,7 @@ export function buildManualRollForward(context: PlannerContext): RemediationStep
 /** Finds how to upgrade every older member to the newest build. LXD always allows this, and it needs no SQL. */
 export function findRollForward(context: PlannerContext): VersionMove | null {
   const newest = findNewestBuild(context);
-  if (newest === null) return null;
+  if (newest === null || !context.pkg.hasSnapd) return null;
   const clusterTrack = findClusterTrack(context);
   const offTrack = context.reached.filter((member) => isOffTrack(context, member, clusterTrack));
   // Roll back only the members that are ahead on another track. Upgrading the others to that track would migrate the

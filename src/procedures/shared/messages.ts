@@ -9,19 +9,21 @@ import type { EvacuationRefusals } from '../../domain/message-params/evacuation.
 import type { RefusalMessages } from '../../text/refusal-messages.ts';
 import type { ProcedureMessages } from '../procedure.ts';
 import type { RunType } from '../../domain/enums/operation-names.ts';
+import type { Packaging } from '../../domain/observation/packaging.ts';
 
-export function formatUnaffectedInstances({ baseline, starts }: Plan): string {
+export function formatUnaffectedInstances({ baseline, starts }: Plan, pkg: Packaging): string {
   const affected = baseline.instances.filter(({ member }) => baseline.targets.some((one) => one.member === member));
   const running = `${affected.flatMap(({ pids }) => pids).length} running, not affected.`;
-  if (starts === null) return `${running} LXD may auto-start others.`;
+  if (starts === null) return `${running} ${pkg.product} may auto-start others.`;
   const names = starts.flatMap(({ instances }) => instances);
   const count = starts.reduce((sum, { more }) => sum + more, names.length);
   if (count === 0) return running;
-  return `${running} LXD will auto-start ${count > names.length ? `${count} more` : listTruncated(names)}.`;
+  return `${running} ${pkg.product} will auto-start ${count > names.length ? `${count} more` : listTruncated(names)}.`;
 }
 
-export const TARGET_CHOICE =
-  'LXD moves one instance at a time to the member with the fewest instances, regardless of free memory. It forces a stop after boot.host_shutdown_timeout (default: 30 s).';
+export function formatTargetChoice(pkg: Packaging): string {
+  return `${pkg.product} moves one instance at a time to the member with the fewest instances, regardless of free memory. It forces a stop after boot.host_shutdown_timeout (default: 30 s).`;
+}
 
 /** Returns one paragraph for each outcome, with all names. */
 export function formatEveryFate(member: string, fates: readonly InstanceFate[]): readonly string[] {
@@ -31,30 +33,33 @@ export function formatEveryFate(member: string, fates: readonly InstanceFate[]):
   });
 }
 
-export function formatHostStageTitle({ steps: [step] }: PlanStage): string | null {
-  return step === undefined ? null : (HOST_STAGE_TITLES[step.call.kind]?.(step.member) ?? null);
+export function formatHostStageTitle({ steps: [step] }: PlanStage, pkg: Packaging): string | null {
+  return step === undefined ? null : (getHostStageTitles(pkg)[step.call.kind]?.(step.member) ?? null);
 }
 
-const HOST_STAGE_TITLES: Readonly<Partial<Record<StepKind, (member: string) => string>>> = {
-  evacuate: (member) => `Evacuate ${member}`,
-  reboot: (member) => `Reboot ${member}`,
-  'await-online': (member) => `Wait for LXD, storage pools and networks on ${member}`,
-  restore: (member) => `Restore ${member}`,
-  settle: (member) => `Let ${member} settle`,
-};
+function getHostStageTitles(pkg: Packaging): Readonly<Partial<Record<StepKind, (member: string) => string>>> {
+  return {
+    evacuate: (member) => `Evacuate ${member}`,
+    reboot: (member) => `Reboot ${member}`,
+    'await-online': (member) => `Wait for ${pkg.product}, storage pools and networks on ${member}`,
+    restore: (member) => `Restore ${member}`,
+    settle: (member) => `Let ${member} settle`,
+  };
+}
 
 export const EVACUATION_REFUSALS: RefusalMessages<keyof EvacuationRefusals> = {
-  'members-offline': ({ members }) => `LXD on ${listTruncated(members)} is not online or cannot read its database.`,
+  'members-offline': ({ members }, pkg) =>
+    `${pkg.product} on ${listTruncated(members)} is not online or cannot read its database.`,
   'already-evacuated': ({ member }) => `${member} is already evacuated.`,
   'not-evacuated': ({ member }) => `${member} is not evacuated, and none of its instances is on another member.`,
-  'partly-evacuated': ({ cluster, member, running }) =>
-    `${member} is marked as evacuated but still runs ${plural(running, 'instance')}, and LXD cannot evacuate it twice. Restore it first with "restore ${cluster} ${member}".`,
-  'no-live-target': ({ member, instances }) =>
-    `No other member can take ${listInstances(instances)}, so LXD would leave ${inflect(instances.length, 'it', 'them')} running on ${member}. Stop ${inflect(instances.length, 'it', 'them')}, or set cluster.evacuate=stop.`,
+  'partly-evacuated': ({ cluster, member, running }, pkg) =>
+    `${member} is marked as evacuated but still runs ${plural(running, 'instance')}, and ${pkg.product} cannot evacuate it twice. Restore it first with "restore ${cluster} ${member}".`,
+  'no-live-target': ({ member, instances }, pkg) =>
+    `No other member can take ${listInstances(instances)}, so ${pkg.product} would leave ${inflect(instances.length, 'it', 'them')} running on ${member}. Stop ${inflect(instances.length, 'it', 'them')}, or set cluster.evacuate=stop.`,
   'only-voter-stays': ({ member }) =>
     `${member} is the only database voter, which LXD 6.9 and later refuse to evacuate. Leave it out, and reboot it by hand, which stops its instances and the LXD API.`,
-  'instances-stranded': ({ member, locations }) =>
-    `Instances of ${member} are on ${listTruncated(locations)}, where LXD is not online, so they cannot be moved back.`,
+  'instances-stranded': ({ member, locations }, pkg) =>
+    `Instances of ${member} are on ${listTruncated(locations)}, where ${pkg.product} is not online, so they cannot be moved back.`,
   'runs-lockstep': ({ member, instance }) =>
     instance === null
       ? `Lockstep itself runs on ${member}, so it cannot supervise that reboot. Name only the other members.`
@@ -70,7 +75,7 @@ export const EVACUATION_REFUSALS: RefusalMessages<keyof EvacuationRefusals> = {
   'instances-remain': ({ member, names }) => `Still running on ${member}: ${listTruncated(names)}.`,
 };
 
-export function formatInstanceImpact({ baseline, instancesStopped, starts }: Plan): string {
+export function formatInstanceImpact({ baseline, instancesStopped, starts }: Plan, pkg: Packaging): string {
   const running = baseline.instances.reduce((sum, { pids }) => sum + pids.length, 0);
   const autoStarted = (starts ?? []).reduce((sum, { instances, more }) => sum + instances.length + more, 0);
   const qualifier = baseline.instances.length < baseline.targets.length ? 'At least ' : '';
@@ -78,7 +83,7 @@ export function formatInstanceImpact({ baseline, instancesStopped, starts }: Pla
     instancesStopped > 0
       ? `${instancesStopped} of ${running} running will be SHUT DOWN.`
       : `${qualifier}${running} running, not affected.`;
-  return autoStarted === 0 ? first : `${first} LXD will auto-start ${autoStarted} more.`;
+  return autoStarted === 0 ? first : `${first} ${pkg.product} will auto-start ${autoStarted} more.`;
 }
 
 /** Maximum length of an irreversible effect on the card, in characters. The Details view has the full text. */

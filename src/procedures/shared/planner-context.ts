@@ -23,6 +23,7 @@ import type { MaintenanceObservation } from '../../domain/observation/maintenanc
 import type { PlannedOperation } from '../../domain/message-params/operations.ts';
 import { withoutStaleEntries } from './stale-entries.ts';
 import { assignHistories, type History, type PlacedMember } from '../../domain/cluster/history.ts';
+import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
 
 export interface OwnHost {
   readonly hostname: string;
@@ -81,6 +82,7 @@ interface CommonBinary {
 }
 
 export interface PlannerContext {
+  readonly pkg: Packaging;
   /** Its observation and diagnosis leave out the stale entries. */
   readonly input: StrategyInput;
   /** The configured members that are no longer in the cluster. */
@@ -105,7 +107,16 @@ export function buildPlannerContext(probed: StrategyInput): PlannerContext {
   const reached = members.flatMap((member) => (member.facts === null ? [] : [{ ...member, facts: member.facts }]));
   const rows = input.diagnosis.rows;
   const binary = findCommonBinary(members);
-  return { input, staleEntries, members, reached, rows, binary, stale: listStaleRows(rows, binary) };
+  return {
+    input,
+    pkg: getPackaging(input.diagnosis),
+    staleEntries,
+    members,
+    reached,
+    rows,
+    binary,
+    stale: listStaleRows(rows, binary),
+  };
 }
 
 export function inPhase(context: PlannerContext, ...phases: readonly DaemonPhase[]): readonly ReachedMember[] {

@@ -3,13 +3,18 @@ import type { StepParams } from '../../domain/enums/step-kinds.ts';
 import type { RunType } from '../../domain/enums/operation-names.ts';
 import type { PlanStage } from '../../domain/plan/step.ts';
 import { formatUnknownCode } from '../../text/unknown-code.ts';
+import type { Packaging } from '../../domain/observation/packaging.ts';
 
 /** Older plans store the title. */
-export function formatDefaultStageTitle(strategy: RunType, { title, steps: [first] }: PlanStage): string {
-  return title ?? (first === undefined ? 'No action' : formatStepTypeTitle(strategy, first.call));
+export function formatDefaultStageTitle(
+  strategy: RunType,
+  { title, steps: [first] }: PlanStage,
+  pkg: Packaging,
+): string {
+  return title ?? (first === undefined ? 'No action' : formatStepTypeTitle(strategy, first.call, pkg));
 }
 
-export function formatStepTypeTitle(strategy: RunType, call: StepParams): string {
+export function formatStepTypeTitle(strategy: RunType, call: StepParams, pkg: Packaging): string {
   switch (call.kind) {
     case 'hold-refreshes':
       return 'Hold snap refreshes';
@@ -19,12 +24,12 @@ export function formatStepTypeTitle(strategy: RunType, call: StepParams): string
       return call.isHeld ? 'Hold snap refreshes' : 'Release the snap refresh hold';
     case 'back-up':
       return call.consistent
-        ? 'Check that LXD is stopped, and back up the database directory'
+        ? `Check that ${pkg.product} is stopped, and back up the database directory`
         : 'Back up the database directory';
     case 'stop-serving':
     case 'stop-not-ready':
     case 'stop-plain':
-      return 'Stop LXD and its sockets';
+      return `Stop ${pkg.product} and its sockets`;
     case 'write-patch':
       return 'Write the database patch';
     case 'reset-database':
@@ -38,7 +43,7 @@ export function formatStepTypeTitle(strategy: RunType, call: StepParams): string
     case 'defer-healing':
       return 'Keep automatic healing from evacuating the returning members';
     case 'await-patch-consumed':
-      return 'Wait for LXD to apply the patch';
+      return `Wait for ${pkg.product} to apply the patch`;
     case 'remove-patch':
       return 'Remove any leftover patch file';
     case 'run-sql':
@@ -48,7 +53,7 @@ export function formatStepTypeTitle(strategy: RunType, call: StepParams): string
     case 'ask-snapd':
       return 'Check that snapd can refresh each member';
     case 'refresh':
-      return 'Refresh LXD on the members in parallel';
+      return `Refresh ${pkg.product} on the members in parallel`;
     case 'check-refreshed':
       return 'Check that the refresh finished and no member is online';
     case 'check-staged':
@@ -74,7 +79,7 @@ export function formatStepTypeTitle(strategy: RunType, call: StepParams): string
     case 'start':
       return 'Start all members together';
     case 'reload':
-      return call.kills ? 'Replace the unresponsive LXD' : 'Reload LXD';
+      return call.kills ? `Replace the unresponsive ${pkg.product}` : `Reload ${pkg.product}`;
     case 'receive-file':
       return `Copy the ${call.file} from ${call.from}`;
     case 'stage-certificate':
@@ -84,21 +89,21 @@ export function formatStepTypeTitle(strategy: RunType, call: StepParams): string
     case 'prepare-certificate':
       return 'Verify the certificate and back up the old one';
     case 'update-certificate':
-      return "Update the certificate through LXD's API";
+      return `Update the certificate through ${pkg.product}'s API`;
     case 'install-certificate':
       return 'Replace the certificate files';
     case 'await-certificate':
-      return 'Check that LXD has loaded the certificate';
+      return `Check that ${pkg.product} has loaded the certificate`;
     case 'restart-snapd':
       return 'Restart snapd';
     case 'await-ready':
-      return strategy === 'sql-live' ? 'Wait for LXD to be ready' : 'Wait for all members to be ready';
+      return strategy === 'sql-live' ? `Wait for ${pkg.product} to be ready` : 'Wait for all members to be ready';
     case 'evacuate':
       return 'Evacuate the member';
     case 'reboot':
       return 'Reboot the host and wait for it to return';
     case 'await-online':
-      return 'Wait for LXD, its storage pools and its networks';
+      return `Wait for ${pkg.product}, its storage pools and its networks`;
     case 'await-peer':
       return `Wait for the other members to reconnect to ${call.peer}`;
     case 'restore':

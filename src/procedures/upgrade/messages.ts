@@ -12,6 +12,7 @@ import { PATCHED_DOWNTIME, USUAL_DOWNTIME, formatStoredEffects } from '../shared
 import { formatDowntime } from '../../text/time.ts';
 import { MAX_IRREVERSIBLE_LENGTH, formatInstanceImpact } from '../shared/messages.ts';
 import type { ProcedureMessages } from '../procedure.ts';
+import { getPackaging } from '../../domain/observation/packaging.ts';
 
 export const UPGRADE_MESSAGES: ProcedureMessages<'upgrade'> = {
   summary: 'move all members to another LXD version together',
@@ -21,6 +22,7 @@ export const UPGRADE_MESSAGES: ProcedureMessages<'upgrade'> = {
   progress: () => 'upgrading',
   success: (_, plan) => `upgraded to LXD ${shortVersion(requireUpgrade(plan).version)}`,
   describe(plan, _, { sessions, lastGapMs } = { sessions: [], lastGapMs: null }) {
+    const pkg = getPackaging(plan);
     const upgrade = requireUpgrade(plan);
     const irreversible = plan.irreversible.flatMap((one) =>
       typeof one === 'string' ? [truncateSentences(one, MAX_IRREVERSIBLE_LENGTH)] : summarizeIrreversible(one),
@@ -31,7 +33,7 @@ export const UPGRADE_MESSAGES: ProcedureMessages<'upgrade'> = {
       irreversible: irreversible.join('; '),
       warnings: [plan.warnings.flatMap((one) => (typeof one === 'string' ? [] : summarizeWarning(one))).join('; ')],
       downtime: formatUpgradeDowntime(plan, lastGapMs),
-      instances: formatInstanceImpact(plan),
+      instances: formatInstanceImpact(plan, pkg),
       sessions: formatSessions(sessions),
       rollback: formatUpgradeRollback(upgrade),
     };

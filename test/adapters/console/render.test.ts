@@ -20,7 +20,8 @@ import {
   text,
 } from '../../../src/chat/build.ts';
 import type { Message } from '../../../src/chat/message.ts';
-import { KILL_LXD_COMMAND, RESET_AND_START_LXD_COMMAND } from '../../../src/text/shell-commands.ts';
+import { formatKillCommand, formatResetAndStartCommand } from '../../../src/text/shell-commands.ts';
+import { SNAP_LXD } from '../../../src/domain/observation/packaging.ts';
 
 const PLAIN_60 = { width: 60, style: PLAIN };
 
@@ -120,7 +121,7 @@ describe('text that users copy or compare', () => {
   });
 
   test('prints a block of commands without wrapping or a prefix, even in a thread', () => {
-    const commands = [RESET_AND_START_LXD_COMMAND, KILL_LXD_COMMAND];
+    const commands = [formatResetAndStartCommand(SNAP_LXD), formatKillCommand(SNAP_LXD)];
     const card = message('m', 'info', [verbatim(commands.join('\n'), 'On m1')]);
     expect(renderCard(card, 'thread', NARROW).split('\n')).toEqual(['┊   On m1', ...commands]);
   });

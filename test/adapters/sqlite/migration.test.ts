@@ -22,6 +22,7 @@ import { formatStepNote } from '../../../src/messages/runs/step.ts';
 import { computePlanDigest } from '../../../src/domain/plan/digest.ts';
 import { ADDRESS, anEntry, T0 } from '../../contract/store-fixtures.ts';
 import { makeTemporaryDirectory, type TemporaryDirectory } from '../../support/temporary-directory.ts';
+import { SNAP_LXD } from '../../../src/domain/observation/packaging.ts';
 
 const FIXTURES = fileURLToPath(new URL('../../fixtures/data', import.meta.url));
 
@@ -94,14 +95,14 @@ describe.each(readdirSync(FIXTURES).map((name) => Number(name.replace('format-',
     const stored = readTable('step', columns).rows as { note: string | null; says?: string | null }[];
     // From format 6 on, a step's note is stored as structured message params in the `says` column.
     const before = stored.map(({ says, ...step }) =>
-      says == null ? step : { ...step, note: formatStepNote(JSON.parse(says)) },
+      says == null ? step : { ...step, note: formatStepNote(JSON.parse(says), SNAP_LXD) },
     );
     const store = open();
     const runs = await store.listRuns({});
     const notes = runs.flatMap((run) => run.steps.map(({ id, member, note }) => ({ run: run.id, id, member, note })));
     const formatted = notes.map(({ note, ...step }) => ({
       ...step,
-      note: note === null ? null : formatStepNote(note),
+      note: note === null ? null : formatStepNote(note, SNAP_LXD),
     }));
     expect(formatted).toHaveLength(before.length);
     expect(formatted).toEqual(expect.arrayContaining(before));
@@ -125,7 +126,7 @@ describe.each(readdirSync(FIXTURES).map((name) => Number(name.replace('format-',
     const { plan, compiled } = run!;
     expect(computePlanDigest(plan, compiled)).toBe(run!.digest);
     const formatted = formatPlan(plan);
-    const titles = plan.stages.map((stage) => formatStageTitle(plan, stage));
+    const titles = plan.stages.map((stage) => formatStageTitle(plan, stage, SNAP_LXD));
     const { outage, instances, irreversible, rollback, warnings, around = [] } = format < 6 ? storedPlan : formatted;
     expect(formatted).toEqual({ outage, instances, irreversible, rollback, warnings, around });
     const texts = [outage, instances, rollback, ...warnings, ...titles];
@@ -197,7 +198,7 @@ test('preserves the reason and the next step of a run that an older format left 
   db.close();
   const store = open();
   const [paused, rejected] = await store.listRuns({});
-  expect([paused!.state, formatRunExplanation(paused!)]).toEqual(['paused', explanationText]);
+  expect([paused!.state, formatRunExplanation(paused!, SNAP_LXD)]).toEqual(['paused', explanationText]);
   expect(paused!.explanation?.at(-1)).toEqual({ code: 'way-text', text: '/lxd abort r1' });
   expect(rejected).toMatchObject({
     state: 'rejected',

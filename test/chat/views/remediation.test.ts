@@ -16,6 +16,7 @@ import { buildObservation, NOW, threeMemberSpecs } from '../../support/observati
 import { planAndFormat } from '../../support/planning.ts';
 import { cluster, READY_NO_DATABASE, STOPPED } from '../../support/fault-table.ts';
 import { RELEASES } from '../../support/releases.ts';
+import { SNAP_LXD } from '../../../src/domain/observation/packaging.ts';
 
 const STOPPED_AND_FULL = buildObservation({
   members: threeMemberSpecs({}, { m2: combineFaults({ daemon: 'stopped' }, FULL_DISK) }),
@@ -56,7 +57,9 @@ test('status, explain and a refusal have the same list in JSON', () => {
     ['start-daemon', false],
   ]);
   expect(explanationData('prod', triage).remediation).toEqual(remediation);
-  expect(refusalData({ cluster: null, reasons: [], next: '', remediation: list }).remediation).toEqual(remediation);
+  expect(refusalData({ cluster: null, reasons: [], next: '', remediation: list }, SNAP_LXD).remediation).toEqual(
+    remediation,
+  );
 });
 
 test('the first alert of a notification names the steps in order', () => {
@@ -64,20 +67,21 @@ test('the first alert of a notification names the steps in order', () => {
   const conditions = { isMuted: false, awaitsRun: false, isMitigated: false };
   const { state } = decideNotifications(INITIAL_WATCH_STATE, assessment, conditions);
   const [notification] = decideNotifications(state, assessment, conditions).notifications;
-  const texts = notification?.kind === 'trouble' ? notification.alerts.map((alert) => formatAlert(alert, null)) : [];
+  const texts =
+    notification?.kind === 'trouble' ? notification.alerts.map((alert) => formatAlert(alert, null, SNAP_LXD)) : [];
   expect(texts[0]).toContain('(1) free up disk space on m2, (2) start LXD on m2');
   expect(texts[1]).not.toContain('(1)');
 });
 
 test('the matrix folds equal members into one column', () => {
-  const [matrix] = checkMatrixBlocks(triage.checks);
+  const [matrix] = checkMatrixBlocks(triage.checks, SNAP_LXD);
   expect(matrix).toMatchObject({ kind: 'table', columns: ['check', 'm1 m3', 'm2'] });
   expect(matrix?.kind === 'table' && matrix.rows).toContainEqual(['daemon', 'passed', 'FAILED']);
 });
 
 test('the matrix of a healthy cluster is one line', () => {
   const { checks } = diagnose(buildObservation({ members: threeMemberSpecs({}) }), RELEASES);
-  expect(checkMatrixBlocks(checks).map(toLine)).toEqual([
+  expect(checkMatrixBlocks(checks, SNAP_LXD).map(toLine)).toEqual([
     expect.stringMatching(/^All 13 checks passed on m1, m2 and m3/),
   ]);
 });
@@ -88,7 +92,10 @@ test('with many different members, each group gets a row', () => {
     member: `m${failing}`,
     results: results.map((one, index) => (index === failing ? { ...one, state: 'failed', findings: [] } : one)),
   }));
-  expect(checkMatrixBlocks(checks)).toMatchObject([{ kind: 'table', rows: { length: 12 } }, { kind: 'note' }]);
+  expect(checkMatrixBlocks(checks, SNAP_LXD)).toMatchObject([
+    { kind: 'table', rows: { length: 12 } },
+    { kind: 'note' },
+  ]);
 });
 
 test('a daemon without a quorum is not shown as online', () => {

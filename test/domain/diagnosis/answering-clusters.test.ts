@@ -11,6 +11,7 @@ import { memberAddressAt } from '../../support/observation-spec.ts';
 import { buildRaft, THREE_VOTERS } from '../../support/maintenance.ts';
 import { crashLooping, failedDials, failedStart, lxdLog } from '../../support/member-logs.ts';
 import { formatRemediationText } from '../../../src/messages/findings/index.ts';
+import { SNAP_LXD } from '../../../src/domain/observation/packaging.ts';
 
 const HEALING = { facts: { settings: { offlineThresholdS: null, healingThresholdS: 60, shutdownTimeoutMin: null } } };
 const silentFor = (seconds: number) => ({ heartbeatMs: NOW - seconds * 1000 });
@@ -163,5 +164,5 @@ test('with one voter unreachable and one damaged, the first step names the way o
   };
   const m2 = { ...damaged, facts: { ...THREE_VOTERS.facts, ...damaged.facts } };
   const [first] = diagnoseSpec({ members: threeMemberSpecs({}, { m1, m2, m3: { reach: UNREACHABLE } }) }).remediation;
-  expect(formatRemediationText(first)).toMatch(/^Bring m3 back.*Only if m3 is gone for good.*--dead m3/);
+  expect(formatRemediationText(first, SNAP_LXD)).toMatch(/^Bring m3 back.*Only if m3 is gone for good.*--dead m3/);
 });

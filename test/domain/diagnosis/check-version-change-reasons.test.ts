@@ -9,6 +9,7 @@ import { formatCheckReason } from '../../../src/messages/check-reasons.ts';
 import { buildBinaryFacts, type MemberSpec, type ObservationSpec } from '../../support/observation-spec.ts';
 import { buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
 import { RELEASES } from '../../support/releases.ts';
+import { SNAP_LXD } from '../../../src/domain/observation/packaging.ts';
 
 function check(spec: ObservationSpec, to: string) {
   const observation = buildObservation(spec);
@@ -197,13 +198,15 @@ describe('change to a version with fewer API extensions', () => {
 
   test('counts lost extensions from the newest member, and omits their names if unknown', () => {
     const members = threeMemberSpecs({}, { m1: { build: '5.0.1' } });
-    expect(reasons({ members }, '5.0.0').map(formatCheckReason)).toContainEqual(
+    expect(reasons({ members }, '5.0.0').map((one) => formatCheckReason(one, SNAP_LXD))).toContainEqual(
       expect.stringContaining('12 API extensions: '),
     );
     const nameless = withRetainedRevision({}, { extensions: 319, names: null });
-    expect(reasons({ members: threeMemberSpecs(nameless), rows: 319 }, '5.0.1').map(formatCheckReason)).toContainEqual(
-      expect.stringContaining('6 API extensions. '),
-    );
+    expect(
+      reasons({ members: threeMemberSpecs(nameless), rows: 319 }, '5.0.1').map((one) =>
+        formatCheckReason(one, SNAP_LXD),
+      ),
+    ).toContainEqual(expect.stringContaining('6 API extensions. '));
   });
 });
 
@@ -288,6 +291,7 @@ describe('existing findings', () => {
       'not-clustered',
       'not-root',
       'own-row-missing',
+      'packaging-differs',
       'patch-left-over',
       'peer-unreachable',
       'pool-unavailable',

@@ -5,11 +5,12 @@ import { formatCheckReason } from '../../../src/messages/check-reasons.ts';
 import type { ObservationSpec } from '../../support/observation-spec.ts';
 import { buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
 import { RELEASES } from '../../support/releases.ts';
+import { SNAP_LXD } from '../../../src/domain/observation/packaging.ts';
 
 function check(spec: ObservationSpec, to: string) {
   const observation = buildObservation(spec);
   const result = checkVersionChange(observation, diagnose(observation, RELEASES), RELEASES, to);
-  return { ...result, reasons: result.reasons.map(formatCheckReason) };
+  return { ...result, reasons: result.reasons.map((one) => formatCheckReason(one, SNAP_LXD)) };
 }
 
 const HEALTHY: ObservationSpec = { members: threeMemberSpecs({ kept: ['5.0.1'] }) };
@@ -115,6 +116,6 @@ describe('version change check', () => {
     const modified = { ...observation, members };
     const result = checkVersionChange(modified, diagnose(modified, RELEASES), RELEASES, '5.0.2');
     expect(result.count).toBe(340);
-    expect(result.reasons.map(formatCheckReason).join(' ')).toContain('the release has 318');
+    expect(result.reasons.map((one) => formatCheckReason(one, SNAP_LXD)).join(' ')).toContain('the release has 318');
   });
 });

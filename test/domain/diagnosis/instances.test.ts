@@ -5,6 +5,7 @@ import { buildObservation, NOW, UNREACHABLE } from '../../support/observation.ts
 import { memberAddressAt, type MemberSpec, type ObservationSpec } from '../../support/observation-spec.ts';
 import { formatShellCommand } from '../../../src/messages/remediation-steps.ts';
 import { execFileSync } from 'node:child_process';
+import { SNAP_LXD } from '../../../src/domain/observation/packaging.ts';
 
 const MEMBERS = ['m1', 'm2', 'm3'];
 
@@ -140,7 +141,7 @@ test('no command chooses between copies of which neither is recorded', () => {
 });
 
 test("an instance's name cannot add to the command that kills it", () => {
-  const line = formatShellCommand({ of: 'kill-instance', name: "a';echo injected;'", pid: 7, isVm: false });
+  const line = formatShellCommand({ of: 'kill-instance', name: "a';echo injected;'", pid: 7, isVm: false }, SNAP_LXD);
   const printArguments = `sudo() { printf '%s\\n' "$4"; return 1; }; ${line}; true`;
   expect(execFileSync('/bin/sh', ['-c', printArguments], { encoding: 'utf8', env: { PATH: '/nonexistent' } })).toBe(
     '/proc/7/cmdline\n',
@@ -152,7 +153,7 @@ describe('an instance that a run has stopped', () => {
 
   test('is started in its project', () => {
     const [{ commands }] = diagnoseState(STOPPED).remediation;
-    expect(commands.map(({ member, run }) => `${member}: ${formatShellCommand(run)}`)).toEqual([
+    expect(commands.map(({ member, run }) => `${member}: ${formatShellCommand(run, SNAP_LXD)}`)).toEqual([
       'm2: sudo lxc start web --project shop',
     ]);
   });

@@ -56,7 +56,7 @@ describe('standalone server', () => {
 test('reports missing LXD for one or several members', () => {
   const absent = { facts: { ...NO_LXD, install: 'absent' } } as const;
   expect(requireSingleFinding({ members: threeMemberSpecs({}, { m2: absent }) }, 'lxd-missing').cause).toMatch(
-    /^m2 is reachable, but no LXD/,
+    /^m2 is reachable, but neither LXD/,
   );
   expect(requireSingleFinding({ members: threeMemberSpecs(absent) }, 'lxd-missing').cause).toMatch(
     /^m1, m2 and m3 are reachable/,

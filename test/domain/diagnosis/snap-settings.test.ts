@@ -4,6 +4,7 @@ import { diagnose } from '../../../src/planner/triage.ts';
 import { formatFindingTitle } from '../../../src/messages/findings/index.ts';
 import { NOW, buildObservation, threeMemberSpecs } from '../../support/observation.ts';
 import { RELEASES } from '../../support/releases.ts';
+import { SNAP_LXD } from '../../../src/domain/observation/packaging.ts';
 
 const diagnoseMembers = (member, overrides) =>
   diagnose(buildObservation({ members: threeMemberSpecs(member, overrides) }), RELEASES).findings;
@@ -21,7 +22,7 @@ test.each([
 ])('reports blocked snap store access with the unblock time %s', (opensAt, severity, expected) => {
   const [finding, ...others] = diagnoseMembers({}, { m2: storeBlocked(opensAt) });
   expect([finding, others]).toMatchObject([{ kind: 'store-closed', members: ['m2'], severity }, []]);
-  expect(formatFindingTitle(finding)).toContain(expected);
+  expect(formatFindingTitle(finding, SNAP_LXD)).toContain(expected);
 });
 
 test('does not predict an automatic refresh on a member with blocked snap store access', () => {

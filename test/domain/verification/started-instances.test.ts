@@ -7,6 +7,7 @@ import { formatAutoStarted } from '../../../src/messages/runs/verification.ts';
 import { buildFinalObservation } from '../../support/verification.ts';
 import { UNREACHABLE } from '../../support/observation.ts';
 import { downgradedAll, planAndFormat, requirePlan } from '../../support/planning.ts';
+import { SNAP_LXD } from '../../../src/domain/observation/packaging.ts';
 
 type Running = readonly (readonly [pid: number, name: string])[];
 
@@ -26,7 +27,7 @@ function running(byMember: Readonly<Record<string, Running>>): ClusterObservatio
 }
 
 function formatStartedSince(...args: Parameters<typeof listStartedInstances>): string {
-  return formatAutoStarted(listStartedInstances(...args));
+  return formatAutoStarted(listStartedInstances(...args), SNAP_LXD);
 }
 
 const numbered = (count: number): Running => Array.from({ length: count }, (_, index) => [index + 1, `c${index + 1}`]);

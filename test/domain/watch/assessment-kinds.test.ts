@@ -84,6 +84,7 @@ describe('an incident', () => {
       'refresh-failed',
       'refresh-in-progress',
       'same-count-different-version',
+      'shutdown-unit-inactive',
       'stale-entry',
       'store-closed',
     ]);

@@ -50,6 +50,7 @@ describe('downtime', () => {
       'local-schema-newer',
       'member-unresponsive',
       'mixed-binaries',
+      'package-upgrade-unfinished',
       'peer-unreachable',
       'quorum-lost',
       'recovery-unfinished',

@@ -7,7 +7,7 @@
 # The first row is always empty, which distinguishes "no warnings" from "nothing was read". Status 3 means resolved.
 UNRESOLVED_WARNINGS_SQL="SELECT '' AS uuid, '' AS member, '' AS project, '' AS code, '' AS status, '' AS count, \
 '' AS first_seen, '' AS last_seen, '' AS message UNION ALL SELECT * FROM ( \
-SELECT warnings.uuid, nodes.name, projects.name, type_code, status, count, \
+SELECT warnings.uuid, nodes.name, projects.name, $WARNING_TYPE_SQL, status, count, \
 first_seen_date, last_seen_date, SUBSTR(last_message, 1, 500) FROM warnings \
 LEFT JOIN nodes ON nodes.id = warnings.node_id LEFT JOIN projects ON projects.id = warnings.project_id \
 WHERE status != 3 ORDER BY last_seen_date DESC LIMIT 5001)"

@@ -23,22 +23,14 @@ define_probe() {
 }
 
 run_probe() {
-  if [ ! -e "$SNAP_DIR" ] && [ ! -e "$COMMON_DIR" ]; then
+  if is_snap && [ ! -e "$SNAP_DIR" ] && [ ! -e "$COMMON_DIR" ]; then
     print_frame_without_lxd
     return
   fi
   create_parts_dir
   find_sqlite
   record_probe_start
-  # A query takes 2 to 3 s on a host that is busy with a crash loop, and no plan can be made without the answer.
-  capture_part snap 10 snap list lxd &
-  capture_part changes 10 snap changes lxd &
-  capture_part hold 10 snap get system refresh.hold &
-  capture_part store 10 snap get system store.access &
-  if [ -e "$ROOT/snap/microceph" ] || [ -e "$ROOT/snap/microovn" ] || [ -e "$ROOT/snap/microcloud" ]; then
-    capture_part companions 10 snap list microceph microovn microcloud &
-  fi
-  collect_snapd_api &
+  if is_snap; then start_snap_queries; else start_package_queries; fi
   capture_part host 2 uname -nm &
   collect_daemon &
   collect_files &
@@ -51,7 +43,37 @@ run_probe() {
   print_frame
 }
 
-# Reports a host without the LXD snap using only shell builtins, so that probing it costs little more than connecting to
+start_snap_queries() {
+  # A query takes 2 to 3 s on a host that is busy with a crash loop, and no plan can be made without the answer.
+  capture_part snap 10 snap list lxd &
+  capture_part changes 10 snap changes lxd &
+  capture_part hold 10 snap get system refresh.hold &
+  capture_part store 10 snap get system store.access &
+  if [ -e "$ROOT/snap/microceph" ] || [ -e "$ROOT/snap/microovn" ] || [ -e "$ROOT/snap/microcloud" ]; then
+    capture_part companions 10 snap list microceph microovn microcloud &
+  fi
+  collect_snapd_api &
+  ! has_several_clusters || collect_packaging
+}
+
+start_package_queries() {
+  package_daemons=$(print_daemon_pids)
+  collect_packaging &
+}
+
+# shellcheck disable=SC2016 # dpkg-query expands its own format.
+collect_packaging() {
+  {
+    printf 'id %s\nclustered %s\ndaemons %s\n' "$PACKAGING" "$CLUSTERED_PACKAGINGS" "$package_daemons"
+    if ! is_snap; then
+      timeout -k 1 5 dpkg-query -W -f 'version ${Version}\nstatus ${db:Status-Abbrev}\n' "$PACKAGE"
+      printf 'shutdown-unit %s\n' "$(timeout -k 1 3 systemctl is-active "$SHUTDOWN_UNIT")"
+    fi
+  } >"$parts_dir/packaging" 2>/dev/null </dev/null
+  add_part packaging 0
+}
+
+# Reports a host without any packaging using only shell builtins, so that probing it costs little more than connecting to
 # it. The clock is not read.
 print_frame_without_lxd() {
   find_lxd_command

@@ -2,6 +2,8 @@
 #
 # Every absolute path starts with $ROOT, which is empty on a real member. A simulated member sets LOCKSTEP_ROOT to its
 # own directory and puts fake tools first in PATH. The installed program ignores both variables of its caller.
+. core/packaging.sh
+
 set -u
 LC_ALL=C
 export LC_ALL
@@ -12,12 +14,9 @@ export PATH
 
 PROC="$ROOT/proc"
 SNAP_DIR="$ROOT/snap/lxd"
-COMMON_DIR="$ROOT/var/snap/lxd/common"
-DATA_DIR="$COMMON_DIR/lxd"
+detect_packaging
 DATABASE_DIR="$DATA_DIR/database"
 LXD_SOCKET="$DATA_DIR/unix.socket"
-SERVICE_UNIT=snap.lxd.daemon.service
-SOCKET_UNIT=snap.lxd.daemon.unix.socket
 
 # Lockstep's own files: the lock file, and one directory per run with its backup and logs.
 LOCKSTEP_DIR="$COMMON_DIR/lockstep"

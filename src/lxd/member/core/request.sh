@@ -76,6 +76,7 @@ log_change() {
 
 serve_request() {
   if [ "$EFFECT" = change ] && [ -n "$LOCK_OWNER" ]; then require_lock; fi
+  if [ "$EFFECT" != read ] && has_several_clusters; then refused reason=several-clusters; fi
   [ "$EFFECT" = read ] || log_change
   if [ "$READS_INPUT" = yes ]; then "$HANDLER"; else "$HANDLER" </dev/null; fi
   exit

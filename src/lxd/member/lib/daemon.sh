@@ -3,6 +3,7 @@
 
 # Sets $state to the ActiveState of LXD's service. Fails if systemd does not answer.
 read_unit_state() {
+  is_snap || { read_package_unit_state; return; }
   properties=$(timeout -k 1 5 systemctl show "$SERVICE_UNIT" --property=ActiveState) || return 1
   state=
   while IFS='=' read -r key value; do [ "$key" = ActiveState ] && state=$value; done <<END
@@ -11,16 +12,35 @@ END
   [ -n "$state" ]
 }
 
-# Sets $pid from LXD's PID file. Fails unless that process is a running LXD.
+# A package's unit is activating until the daemon is ready, which counts as active. If the daemon exits before that,
+# the unit stays so for ten minutes and then starts it again. That state is `stalled`.
+read_package_unit_state() {
+  properties=$(timeout -k 1 5 systemctl show "$SERVICE_UNIT" --property=ActiveState,SubState,MainPID) || return 1
+  state=${properties#*ActiveState=}
+  state=${state%%[!a-z]*}
+  case $properties in *SubState=start-post*) case $properties in *MainPID=0*) state=stalled ;; *) state=active ;; esac ;; esac
+  [ -n "$state" ]
+}
+
+# print_unit_property UNIT PROPERTY
+print_unit_property() { TZ=UTC timeout -k 1 5 systemctl show --value --property="$2" "$1"; }
+
+# Prints when the newest daemon was started, in Unix seconds.
+print_daemon_start() {
+  is_snap && { stat -c %Y "$COMMON_DIR/lxd.pid"; return; }
+  start_text=$(print_unit_property "$SERVICE_UNIT" ExecMainStartTimestamp) && [ -n "$start_text" ] && date -d "$start_text" +%s
+}
+
+# Sets $pid from the snap's PID file, or from systemd. Fails unless that process is a running LXD.
 read_daemon_pid() {
-  pid=$(first_line "$COMMON_DIR/lxd.pid")
+  if is_snap; then pid=$(first_line "$COMMON_DIR/lxd.pid"); else pid=$(print_unit_property "$SERVICE_UNIT" MainPID); fi
   case $pid in '' | *[!0-9]*) pid=; return 1 ;; esac
   [ -e "$PROC/$pid" ] && is_lxd_binary "$PROC/$pid/exe"
 }
 
 # Prints the PID of LXCFS, or `none`.
 print_lxcfs_pid() {
-  pid=$(first_line "$COMMON_DIR/lxcfs.pid")
+  if is_snap; then pid=$(first_line "$COMMON_DIR/lxcfs.pid"); else pid=$(print_unit_property "$LXCFS_UNIT" MainPID); fi
   case $pid in '' | *[!0-9]*) echo none; return 0 ;; esac
   if [ -e "$PROC/$pid" ]; then echo "$pid"; else echo none; fi
 }
@@ -33,7 +53,7 @@ query_readiness() {
       http://lxd/internal/ready)
     case $?:$answer in 0:200) return 0 ;; 0:503 | 7:* | 52:* | 55:* | 56:*) return 1 ;; esac
   else
-    timeout -k 1 5 lxd waitready --timeout 1 >/dev/null 2>&1
+    run_admin 5 waitready --timeout 1 >/dev/null 2>&1
     case $? in 0) return 0 ;; 1) return 1 ;; esac
   fi
   return 2

@@ -77,7 +77,7 @@ print_server_config() {
   if command -v curl >/dev/null; then
     timeout -k 1 8 curl -q -sS -m 7 --unix-socket "$LXD_SOCKET" http://lxd/1.0 </dev/null
   else
-    timeout -k 1 8 lxc query --raw local:/1.0 </dev/null
+    timeout -k 1 8 "$CLIENT" query --raw local:/1.0 </dev/null
   fi
 }
 
@@ -88,7 +88,7 @@ patch_healing_threshold() {
     patch_response=$(timeout -k 1 18 curl -q -sS -m 17 --unix-socket "$LXD_SOCKET" -X PATCH -d "$patch_body" \
       http://lxd/1.0 </dev/null)
   else
-    patch_response=$(timeout -k 1 18 lxc query --raw -X PATCH -d "$patch_body" local:/1.0 </dev/null 2>&1)
+    patch_response=$(timeout -k 1 18 "$CLIENT" query --raw -X PATCH -d "$patch_body" local:/1.0 </dev/null 2>&1)
   fi
   printf '%s\n' "$patch_response"
   [ -n "$patch_response" ]

@@ -39,7 +39,7 @@ fetch_selection() {
     if command -v curl >/dev/null; then
       timeout -k 1 $((API_TIMEOUT_S + 2)) curl -q -sS -m "$API_TIMEOUT_S" --unix-socket "$LXD_SOCKET" "http://lxd$1"
     else
-      timeout -k 1 "$API_TIMEOUT_S" lxc query --raw "local:$1"
+      timeout -k 1 "$API_TIMEOUT_S" "$CLIENT" query --raw "local:$1"
     fi 2>"$parts_dir/error" </dev/null
     echo $? >"$parts_dir/request-status"
   } | head -c "$MAX_RESPONSE_BYTES" >"$parts_dir/response"

@@ -11,7 +11,7 @@
 #   schema=N           the schema version of the cluster database
 . lib/start-patch.sh
 
-# From this schema version, the trust store is the table `identities`.
+# From this schema version, LXD's trust store is the table `identities`, which Incus does not have.
 IDENTITIES_SCHEMA=70
 # From LXD 6.8, a member without an identity cannot be removed, and an identity with a wrong identifier is not trusted.
 REQUIRED_IDENTITY_SCHEMA=84
@@ -37,7 +37,7 @@ print_global_lockout() {
     echo 'UPDATE nodes SET id=id WHERE 0;'
     return
   fi
-  if [ "$schema" -lt "$IDENTITIES_SCHEMA" ]; then
+  if [ "$CLIENT" = incus ] || [ "$schema" -lt "$IDENTITIES_SCHEMA" ]; then
     echo "DELETE FROM certificates WHERE type=2 AND fingerprint NOT IN $(print_trusted_list);"
   elif [ "$schema" -lt "$REQUIRED_IDENTITY_SCHEMA" ]; then
     echo "DELETE FROM identities WHERE type=3 AND identifier NOT IN $(print_trusted_list);"
@@ -68,7 +68,7 @@ print_local_lockout() {
 prepare_lockout() {
   require_replaceable_patch
   [ ! -s "$old_raft_nodes" ] || return 0
-  timeout -k 1 20 lxd cluster show >"$old_raft_nodes.new" || failed reason=raft-nodes-unread
+  timeout -k 1 20 "$DAEMON" cluster show >"$old_raft_nodes.new" || failed reason=raft-nodes-unread
   sync "$old_raft_nodes.new" && mv -f "$old_raft_nodes.new" "$old_raft_nodes" || failed reason=write
 }
 
@@ -78,6 +78,6 @@ lock_out() {
   install_patch "$patch_file" "$(print_global_lockout "$1")"
   install_patch "$DATABASE_DIR/patch.local.sql" "$local_lockout"
   # Every command that opens local.db applies its patch file.
-  timeout -k 1 20 lxd cluster show >/dev/null && [ ! -e "$DATABASE_DIR/patch.local.sql" ] || failed reason=not-locked-out
+  timeout -k 1 20 "$DAEMON" cluster show >/dev/null && [ ! -e "$DATABASE_DIR/patch.local.sql" ] || failed reason=not-locked-out
   : >"$lockout_marker" && sync "$lockout_marker" || failed reason=mark
 }

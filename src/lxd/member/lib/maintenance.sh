@@ -23,7 +23,7 @@ call_lxd_api() {
     lxd_response=$(timeout -k 1 $(($1 + 2)) curl -q -sS -m "$1" --unix-socket "$LXD_SOCKET" -X "$2" ${4:+-d "$4"} \
       "http://lxd$3" 2>&1)
   else
-    lxd_response=$(timeout -k 1 "$1" lxc query --raw -X "$2" ${4:+-d "$4"} "local:$3" 2>&1)
+    lxd_response=$(timeout -k 1 "$1" "$CLIENT" query --raw -X "$2" ${4:+-d "$4"} "local:$3" 2>&1)
   fi
   request_status=$? lxd_error=
   case $request_status in
@@ -59,7 +59,8 @@ read_own_member() {
   own_name_hex=$server_name_hex
   case $(print_column "SELECT 'state:' || state AS entry FROM nodes WHERE hex(name)='$own_name_hex'") in
     state:0) is_evacuated=no ;;
-    state:2) is_evacuated=yes ;;
+    # Incus 7 has the states 3 and 4 during an evacuation and a restore.
+    state:[234]) is_evacuated=yes ;;
     *) return 1 ;;
   esac
 }

@@ -13,8 +13,11 @@ list_own_processes() {
   done
 }
 
-# is_lxd_binary LINK: tests whether the link points to a binary of the LXD snap, from an installed or removed revision.
+# is_lxd_binary LINK: tests whether the link points to the daemon's binary, also a replaced or removed one.
 is_lxd_binary() {
+  if ! is_snap; then
+    case $(readlink "$1") in "$DAEMON_BINARY" | "$DAEMON_BINARY (deleted)") return 0 ;; *) return 1 ;; esac
+  fi
   for binary in "$SNAP_DIR"/*/sbin/lxd "$SNAP_DIR"/*/bin/lxd "$COMMON_DIR/lxd.debug"; do
     # shellcheck disable=SC3013
     [ "$1" -ef "$binary" ] && return 0
@@ -29,9 +32,11 @@ is_lxd_binary() {
 # argument identifies it. Fails if the process table cannot be searched. Exit code 2 from grep only means that a process
 # exited during the search.
 print_daemon_pids() {
+  # A package's daemon may log to syslog instead.
+  if is_snap; then daemon_argument='^--logfile(=|$)'; else daemon_argument='^--group$'; fi
   list_own_processes
   # shellcheck disable=SC2086 # The list is split on purpose.
-  found=$(cd "$PROC" || exit 3; timeout 5 grep -lsazE '^--logfile(=|$)' $own_cmdlines)
+  found=$(cd "$PROC" || exit 3; timeout 5 grep -lsazE "$daemon_argument" $own_cmdlines)
   [ $? -le 2 ] || return 1
   for entry in $found; do
     if is_lxd_binary "$PROC/${entry%/cmdline}/exe"; then printf '%s ' "${entry%/cmdline}"; fi

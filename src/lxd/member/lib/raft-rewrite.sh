@@ -40,7 +40,7 @@ query_raft_rewritten() {
   rewrite_index=${rewrite_index#"${rewrite_index%%[1-9]*}"}
   grep -qF " $last_segment" "$LOCKSTEP_DIR/$run_id/database.listing"
   case $? in 0) return 1 ;; 1) ;; *) return 2 ;; esac
-  raft_members=$(timeout -k 1 20 lxd cluster show) || return 2
+  raft_members=$(timeout -k 1 20 "$DAEMON" cluster show) || return 2
   [ "$(printf '%s\n' "$raft_members" | grep -cx ' *role: voter')" = 1 ]
 }
 

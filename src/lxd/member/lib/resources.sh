@@ -13,7 +13,7 @@ fetch_api_resource() {
   if command -v curl >/dev/null; then
     answer=$(timeout -k 1 12 curl -q -sS -f -m 10 --unix-socket "$LXD_SOCKET" "http://lxd$1" 2>&1)
   else
-    answer=$(timeout -k 1 12 lxc query --raw "local:$1" 2>&1)
+    answer=$(timeout -k 1 12 "$CLIENT" query --raw "local:$1" 2>&1)
   fi
 }
 

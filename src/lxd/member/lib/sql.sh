@@ -8,7 +8,7 @@ send_sql() {
     timeout -k 1 12 curl -q -sS -f -m 10 --unix-socket "$LXD_SOCKET" \
       -d "{\"database\":\"global\",\"query\":\"$1\"}" http://lxd/internal/sql </dev/null
   else
-    timeout -k 1 12 lxd sql global "$1" </dev/null
+    run_admin 12 sql global "$1" </dev/null
   fi
 }
 

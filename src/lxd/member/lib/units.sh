@@ -1,7 +1,5 @@
-# Starts and stops the systemd units of the LXD snap.
+# Starts and stops LXD's systemd units.
 
-USER_SOCKET_UNIT=snap.lxd.user-daemon.unix.socket
-USER_SERVICE_UNIT=snap.lxd.user-daemon.service
 
 # control_units ACTION UNIT...: runs systemctl once for all units. Exit code 5 means that a unit does not exist in this
 # revision of the snap. The action is then repeated for each unit, and missing ones are skipped.
@@ -17,18 +15,21 @@ control_units() {
   done
 }
 
+# shellcheck disable=SC2086 # A unit that the packaging lacks is left out.
 start_lxd_units() {
-  control_units 'start --no-block' "$SOCKET_UNIT" "$USER_SOCKET_UNIT" "$SERVICE_UNIT"
+  control_units 'start --no-block' "$SOCKET_UNIT" $USER_SOCKET_UNIT "$SERVICE_UNIT" $SHUTDOWN_UNIT
 }
 
 # Afterwards, a connection to one of LXD's sockets no longer starts the daemon.
+# A plain stop of the socket would also stop the shutdown unit, which requires it, and so shut down every instance.
+# shellcheck disable=SC2086 # The list is split on purpose.
 stop_socket_activation() {
-  control_units stop "$SOCKET_UNIT" "$USER_SOCKET_UNIT" "$USER_SERVICE_UNIT"
+  control_units "stop${SHUTDOWN_UNIT:+ --job-mode=ignore-requirements}" "$SOCKET_UNIT" $USER_UNITS
 }
 
 # Returns 0 if both sockets are stopped, 1 if one is not, and 2 if systemd does not answer.
 query_sockets_stopped() {
-  for unit in "$SOCKET_UNIT" "$USER_SOCKET_UNIT"; do
+  for unit in "$SOCKET_UNIT" $USER_SOCKET_UNIT; do
     case $(timeout -k 1 5 systemctl show "$unit" --property=ActiveState) in
       ActiveState=inactive | ActiveState=failed) ;;
       ActiveState=*) return 1 ;;

@@ -1,6 +1,6 @@
 # Lists and measures the lxd binary of each installed revision (the current one first), of the staged revision, and of
 # the running daemon if that is a different file. A binary is identified by the key REVISION:SIZE:MTIME:INODE. One whose
-# key is in $known_binaries is listed but not read again.
+# key is in $known_binaries is listed but not read again. A package's binary has the revision 0.
 . lib/upgrade-paths.sh
 . probe/frame.sh
 . probe/processes.sh
@@ -31,7 +31,9 @@ collect_binaries() {
     done
     [ $# -ge 8 ] && break
   done
-  if find_staged_binary; then
+  if ! is_snap; then
+    set -- "$DAEMON_BINARY"
+  elif find_staged_binary; then
     case " $* " in *"/$staged_revision/"*) ;; *) set -- "$@" "$staged_binary" ;; esac
   fi
   [ -e "$PROC/$pid/exe" ] && set -- "$@" "$PROC/$pid/exe"
@@ -67,6 +69,7 @@ measure_new_binaries() {
         esac
         revision=running
         ;;
+      "$DAEMON_BINARY") revision=0 ;;
       "$STAGING_DIR"/*) revision=$staged_revision ;;
       *)
         revision=${file#"$SNAP_DIR/"}

@@ -8,6 +8,7 @@
 #   trace in the journal.
 . lib/json.sh
 . probe/frame.sh
+. probe/processes.sh
 . probe/queries.sh
 . probe/logs.sh
 . probe/database-files.sh
@@ -32,6 +33,8 @@ collect_daemon() {
   while IFS='=' read -r key value; do
     case $key:$active_state in ActiveState:) active_state=$value ;; esac
   done <"$parts_dir/unit"
+  # A package's unit is activating until its daemon is ready.
+  case $active_state:$package_daemons in activating:?*) active_state=active ;; esac
   if [ "$active_state" = active ]; then
     if command -v curl >/dev/null; then collect_api_with_curl; else collect_api_with_cli; fi
     filter_api_response
@@ -80,7 +83,7 @@ collect_units() {
 # start.
 has_opened_global_database() {
   collect_journal
-  case $(grep -aoE '=> Starting LXD|Wait for other cluster nodes' "$parts_dir/journal" | tail -n 1) in
+  case $(grep -aoE '=> Starting LXD|Starting (lxd|incus)[.]service|Wait for other cluster nodes' "$parts_dir/journal" | tail -n 1) in
     Wait*) return 0 ;;
   esac
   return 1
@@ -129,8 +132,9 @@ collect_tables_before_ready() {
 
 # The fallback without curl, with one process per request. It names `local:` because root's default remote may be
 # another server. Sets $ready_code.
+# shellcheck disable=SC2086 # $ADMIN is a constant of one or two words.
 collect_api_with_cli() {
-  capture_part waitready "$PROBE_CLI_TIMEOUT_S" lxd waitready --timeout 1
+  capture_part waitready "$PROBE_CLI_TIMEOUT_S" $ADMIN waitready --timeout 1
   read -r part_code <"$parts_dir/waitready.rc"
   if [ "$part_code" = 0 ]; then
     ready_code=200
@@ -140,16 +144,16 @@ collect_api_with_cli() {
   echo "ready $ready_code" >"$parts_dir/http"
   add_part http 0
   case $ready_code in 200 | 503) ;; *) return 0 ;; esac
-  capture_part local-text "$PROBE_CLI_TIMEOUT_S" lxd sql local "$LOCAL_TABLES_SQL" &
+  capture_part local-text "$PROBE_CLI_TIMEOUT_S" $ADMIN sql local "$LOCAL_TABLES_SQL" &
   if [ "$ready_code" = 200 ] || has_opened_global_database; then
-    capture_part global-text "$PROBE_CLI_TIMEOUT_S" lxd sql global "$GLOBAL_TABLES_SQL" &
-    capture_part autostart-text "$PROBE_CLI_TIMEOUT_S" lxd sql global "$AUTOSTART_SQL" &
+    capture_part global-text "$PROBE_CLI_TIMEOUT_S" $ADMIN sql global "$GLOBAL_TABLES_SQL" &
+    capture_part autostart-text "$PROBE_CLI_TIMEOUT_S" $ADMIN sql global "$AUTOSTART_SQL" &
   fi
   if [ "$ready_code" = 200 ]; then
-    capture_part api "$PROBE_CLI_TIMEOUT_S" lxc query --raw local:/1.0 &
-    capture_part members "$PROBE_CLI_TIMEOUT_S" lxc query --raw 'local:/1.0/cluster/members?recursion=1' &
-    capture_part resources-text "$PROBE_CLI_TIMEOUT_S" lxd sql global "$RESOURCES_SQL" &
-    capture_part records-text "$PROBE_CLI_TIMEOUT_S" lxd sql global "$RECORDS_SQL" &
+    capture_part api "$PROBE_CLI_TIMEOUT_S" "$CLIENT" query --raw local:/1.0 &
+    capture_part members "$PROBE_CLI_TIMEOUT_S" "$CLIENT" query --raw 'local:/1.0/cluster/members?recursion=1' &
+    capture_part resources-text "$PROBE_CLI_TIMEOUT_S" $ADMIN sql global "$RESOURCES_SQL" &
+    capture_part records-text "$PROBE_CLI_TIMEOUT_S" $ADMIN sql global "$RECORDS_SQL" &
   fi
   wait
 }

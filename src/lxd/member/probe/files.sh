@@ -22,7 +22,7 @@ collect_files() {
     capture_part size 3 du -sb "$DATABASE_DIR" &
     capture_part free 2 stat -f -c '%a %S %d %c' "$DATABASE_DIR" &
   fi
-  if [ -e "$SNAP_DIR/current" ]; then
+  if is_snap && [ -e "$SNAP_DIR/current" ]; then
     capture_part versions 2 grep -sHm1 '^version:' "$SNAP_DIR"/[0-9x]*/meta/snap.yaml &
     capture_part stop-script 2 grep -c crashed "$SNAP_DIR/current/commands/daemon.stop"
   fi

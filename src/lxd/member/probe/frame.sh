@@ -22,6 +22,8 @@ create_parts_dir() {
   trap 'exit 129' HUP
   trap 'exit 130' INT
   trap 'exit 143' TERM
+  # Processes and database rows are read differently for each packaging. An answer without this part is from the snap.
+  is_snap || { echo "id $PACKAGING" >"$parts_dir/packaging"; add_part packaging 0; }
 }
 
 # Records the start time, both from the member's clock and as a file's modification time.

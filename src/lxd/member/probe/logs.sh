@@ -29,6 +29,7 @@ No node registered
 Failed (to start|starting|to initialize|initializing)[ ]
 Failed (connecting to global|heartbeat|adding member event|applying patch)
 qlite
+owsql
 past last snapshot
 count in preamble
 out-of-date
@@ -55,7 +56,7 @@ restart counter is'
 
 collect_log() {
   {
-    timeout -k 1 3 tail -c 262144 "$DATA_DIR/logs/lxd.log" 2>"$parts_dir/log.err" </dev/null
+    timeout -k 1 3 tail -c 262144 "$LOG_FILE" 2>"$parts_dir/log.err" </dev/null
     add_part log $?
   } | grep -aE "$LOG_FILTER" | grep -avE "^$DEBUG_MESSAGE" >"$parts_dir/log"
 }

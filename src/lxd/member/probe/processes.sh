@@ -8,13 +8,19 @@ INSTANCE_ARGUMENTS='^\[lxc monitor\] .*|/common/lxd/(logs|run)/[^/]+/qemu\.pid$'
 LXCFS_ARGUMENTS='^([^ ]*/)?lxcfs( |$)|/common/var/lib/lxcfs( |$)'
 DAEMON_ARGUMENTS='^--logfile(=|$)|/common/lxd/logs/lxd\.log$'
 DAEMON_VARIABLES='^LXD_ARTIFICIALLY_BUMP_API_EXTENSIONS=.{0,20}'
+if ! is_snap; then
+  INSTANCE_ARGUMENTS='^\[lxc monitor\] .*|/(run|log)/(incus|lxd)/[^/]+/qemu\.pid$'
+  LXCFS_ARGUMENTS="^([^ ]*/)?lxcfs( |\$)|$LXCFS_DIR/?( |\$)" DAEMON_ARGUMENTS='^--group$'
+fi
 PROCESS_FILTER="$INSTANCE_ARGUMENTS|$LXCFS_ARGUMENTS|$DAEMON_ARGUMENTS|$DAEMON_VARIABLES"
 # GNU grep is slow with large bounds in a pattern, so the matches are cut afterwards.
 MAX_MATCH_BYTES=360
+# The PIDs of a package's daemons, each followed by a space.
+package_daemons=
 
-# Sets $pid to the number in LXD's PID file, or to 0. The process may have exited.
+# Sets $pid to the number in the snap's PID file, to a package's daemon, or to 0. The process may have exited.
 read_recorded_pid() {
-  pid=
+  pid=${package_daemons%% *}
   if [ -r "$COMMON_DIR/lxd.pid" ]; then read -r pid <"$COMMON_DIR/lxd.pid"; fi
   case $pid in '' | *[!0-9]*) pid=0 ;; esac
 }

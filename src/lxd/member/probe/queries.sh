@@ -44,16 +44,16 @@ LIMIT 302"
 # determines what a warning is about: 20 a network, 21 a member, 22 an instance and 24 a storage pool (canonical/lxd,
 # lxd/db/warningtype). Line breaks and `|` are replaced because they would break the table that `lxd sql` prints.
 WARNINGS_SQL="SELECT 'warning' AS kind, COALESCE(nodes.name, '') AS member, COALESCE(projects.name, '') AS project, \
-COALESCE(CASE type_code WHEN 20 THEN (SELECT name FROM networks WHERE id = entity_id) \
+COALESCE(CASE $WARNING_TYPE_SQL WHEN 20 THEN (SELECT name FROM networks WHERE id = entity_id) \
 WHEN 21 THEN (SELECT name FROM nodes WHERE id = entity_id) \
 WHEN 22 THEN (SELECT name FROM instances WHERE id = entity_id) \
 WHEN 24 THEN (SELECT name FROM storage_pools WHERE id = entity_id) END, '') AS name, \
-status AS state, type_code AS type, count, COALESCE(strftime('%s', last_seen_date), '') AS seen, \
+status AS state, $WARNING_TYPE_SQL AS type, count, COALESCE(strftime('%s', last_seen_date), '') AS seen, \
 REPLACE(REPLACE(SUBSTR(last_message, 1, 500), CHAR(10), ' '), '|', ' ') AS message, \
-COALESCE((SELECT value FROM storage_pools_config WHERE type_code = 24 AND storage_pool_id = entity_id \
+COALESCE((SELECT value FROM storage_pools_config WHERE $WARNING_TYPE_SQL = 24 AND storage_pool_id = entity_id \
 AND storage_pools_config.node_id = warnings.node_id AND key = 'source'), '') AS source \
 FROM warnings LEFT JOIN nodes ON nodes.id = warnings.node_id LEFT JOIN projects ON projects.id = warnings.project_id \
-WHERE status != 3 AND type_code NOT BETWEEN 1 AND 12 ORDER BY type_code IN (20, 24) DESC LIMIT 500"
+WHERE status != 3 AND $WARNING_TYPE_SQL NOT BETWEEN 1 AND 12 ORDER BY $WARNING_TYPE_SQL IN (20, 24) DESC LIMIT 500"
 
 # One row for each pool and network, and one more for each member on which it is not created (state 1), so that the
 # result does not grow with the product of members and networks.

@@ -7,7 +7,8 @@
 define_await_online() {
   describe any read
   required run is_run_id; run_id=$value
-  required revision is_revision; planned_revision=$value
+  if is_snap; then required revision is_revision; else required revision true; fi
+  planned_revision=$value
 }
 
 # Sets $newly_unavailable to the pools and networks that were available before the reboot, each preceded by a comma.
@@ -21,9 +22,16 @@ list_newly_unavailable() {
 }
 
 has_heartbeat_since_start() {
-  daemon_started_at=$(stat -c %Y "$COMMON_DIR/lxd.pid") || return 1
+  daemon_started_at=$(print_daemon_start) || return 1
   count_rows nodes "hex(name)='$own_name_hex' AND CAST(strftime('%s',heartbeat) AS INTEGER)>=$daemon_started_at" &&
     [ "$row_count" = 1 ]
+}
+
+# A package has its version instead, with `%` for each `~`.
+print_current_revision() {
+  is_snap || { dpkg-query -W -f '${Version}' "$PACKAGE" | tr '~' %; return; }
+  current_revision=$(readlink "$SNAP_DIR/current")
+  echo "${current_revision##*/}"
 }
 
 run_await_online() {
@@ -37,8 +45,7 @@ run_await_online() {
     elif ! list_newly_unavailable; then
       set -- reason=no-answer
     else
-      current_revision=$(readlink "$SNAP_DIR/current")
-      [ "${current_revision##*/}" = "$planned_revision" ] || failed reason=revision
+      [ "$(print_current_revision)" = "$planned_revision" ] || failed reason=revision
       [ -n "$newly_unavailable" ] || finish_done
       set -- reason=resources-down "$(print_label_value resources "$newly_unavailable")"
     fi

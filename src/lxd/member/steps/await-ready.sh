@@ -21,7 +21,7 @@ run_await_ready() {
     else
       is_ready && finish_done
     fi
-    [ "$state" = failed ] && failed reason=unit-failed
+    case $state in failed | stalled) failed reason=unit-failed ;; esac
     rounds=$((rounds + 1))
     if [ $((rounds % 6)) = 0 ]; then
       [ "$(count_version_behind_errors)" -lt 2 ] || waiting reason=still-behind "state=$state"

@@ -18,7 +18,7 @@ run_dump_database() {
   dump_draft="$run_dir/.global.sql"
   # A confined snap command may not write to an inherited file, so the dump goes through a pipe. Only a complete dump
   # ends with COMMIT.
-  lxd sql global .dump 2>"$dump_draft.err" | cat >"$dump_draft" || abandon_dump reason=write
+  $ADMIN sql global .dump 2>"$dump_draft.err" | cat >"$dump_draft" || abandon_dump reason=write
   tail -c 20 "$dump_draft" | grep -qx 'COMMIT;' ||
     abandon_dump reason=dump-failed "$(print_error_values "$(first_line "$dump_draft.err")")"
   checksum_line=$(sha256sum "$dump_draft") || abandon_dump reason=sha256

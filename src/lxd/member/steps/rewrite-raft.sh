@@ -32,7 +32,7 @@ run_rewrite_raft() {
 rewrite_raft_log() {
   begin_raft_change "$LOCKSTEP_DIR/$run_id/rewrite-raft.begun"
   prepare_lockout
-  rewrite_output=$(lxd cluster recover-from-quorum-loss --quiet 2>&1) ||
+  rewrite_output=$("$DAEMON" cluster recover-from-quorum-loss --quiet 2>&1) ||
     failed reason=rewrite-failed "$(print_error_values "$rewrite_output")"
   sync "$RAFT_DIR" || failed reason=write
   query_raft_rewritten

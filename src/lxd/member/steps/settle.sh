@@ -9,11 +9,10 @@ define_settle() {
   state_action=restore
 }
 
-# Sets $settled_at. Both times are those of files, so that the step keeps no state of its own.
+# Sets $settled_at. Both times are on record anyway, so that the step keeps no state of its own.
 compute_settle_end() {
   settled_at=0
-  for time_file in "$state_result_file" "$COMMON_DIR/lxd.pid"; do
-    changed_at=$(stat -c %Y "$time_file" 2>/dev/null) || continue
+  for changed_at in $({ stat -c %Y "$state_result_file"; print_daemon_start; } 2>/dev/null); do
     [ $((changed_at + settle_s)) -le "$settled_at" ] || settled_at=$((changed_at + settle_s))
   done
 }

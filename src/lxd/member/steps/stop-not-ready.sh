@@ -11,6 +11,8 @@
 # The daemon stays frozen until the unit is down. If it exited earlier, its start script would rewrite the state file,
 # and a stop script that read the briefly empty file would assume a host shutdown.
 #
+# A package has no stop script, so it needs neither the freeze nor the state file.
+#
 # An interrupted attempt can leave two situations: `crashed` in the state file of a live daemon, and a frozen daemon
 # with a recorded PID whose unit is down. Any other daemon is killed only if it has just started, reports that it is not
 # ready, or refuses the connection.
@@ -38,7 +40,7 @@ define_stop_not_ready() {
 run_stop_not_ready() {
   read_unit_state || failed reason=systemctl
   case $state in inactive | failed) finish_with_unit_down ;; esac
-  grep -q crashed "$SNAP_DIR/current/commands/daemon.stop" || refused reason=stop-script
+  ! is_snap || grep -q crashed "$SNAP_DIR/current/commands/daemon.stop" || refused reason=stop-script
   if [ "$state" = active ] && query_readiness; then
     [ "$leaderless" = yes ] || refused reason=serving
     # Any successful answer shows a leader, even one that cannot be parsed.
@@ -52,7 +54,7 @@ run_stop_not_ready() {
   trap 'resume_frozen_daemon; exit 1' HUP INT TERM
   # A crash-looping daemon may exit at any point. The next round then deals with its successor.
   while [ "$state" != inactive ] && [ "$state" != failed ]; do
-    if is_safe_to_kill; then freeze_and_kill_daemon; else sleep 0.1; fi
+    if ! is_snap; then stop_package_unit; elif is_safe_to_kill; then freeze_and_kill_daemon; else sleep 0.1; fi
     [ "$state" = inactive ] && break
     read_unit_state || state=unknown
     [ "$(date +%s)" -lt "$deadline" ] || waiting reason=still-active "state=$state" "killed=$killed"
@@ -96,7 +98,14 @@ is_safe_to_kill() {
   case $? in 0) refused reason=became-ready "killed=$killed" ;; 1) return 0 ;; esac
   # The daemon did not answer, which is expected only of one that is frozen or starting.
   [ "$pid" = "$(first_line "$FROZEN_PID_FILE")" ] && return 0
-  started_at=$(stat -c %Y "$COMMON_DIR/lxd.pid") && [ $(($(date +%s) - started_at)) -lt "$STARTUP_WINDOW_S" ]
+  started_at=$(print_daemon_start) && [ $(($(date +%s) - started_at)) -lt "$STARTUP_WINDOW_S" ]
+}
+
+# Once systemd is stopping the unit, it starts no further daemon, and an interrupted attempt can simply continue.
+stop_package_unit() {
+  if [ "$state" = active ] && ! is_safe_to_kill; then sleep 0.1; return; fi
+  control_units 'stop --no-block' "$SERVICE_UNIT" || failed reason=systemctl-stop
+  if read_daemon_pid; then kill_and_await_exit "$pid"; killed=$((killed + 1)); else sleep 0.1; fi
 }
 
 # Kills nothing if the daemon has exited or been replaced before it was frozen.

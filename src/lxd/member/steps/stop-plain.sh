@@ -1,4 +1,4 @@
-# Runs `snap stop lxd`, which also shuts down the instances.
+# Runs `snap stop lxd` or stops a package's units, which also shuts down the instances.
 . lib/daemon.sh
 . lib/processes.sh
 . lib/stopping.sh
@@ -11,7 +11,8 @@ define_stop_plain() {
 run_stop_plain() {
   read_unit_state || failed reason=systemctl
   [ "$state" = inactive ] && has_no_daemon && already
-  timeout -k 5 "$wait_s" snap stop lxd
+  if is_snap; then set -- snap stop lxd; else set -- systemctl stop "$SHUTDOWN_UNIT" "$SOCKET_UNIT" "$SERVICE_UNIT"; fi
+  timeout -k 5 "$wait_s" "$@"
   stop_code=$?
   case $stop_code in
     0) ;;

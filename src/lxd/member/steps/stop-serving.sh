@@ -41,13 +41,15 @@ terminate_ready_daemon() {
   stop_socket_activation || failed reason=sockets
   is_ready && read_daemon_pid && [ "$pid" = "$serving_pid" ] || refused reason=not-ready-any-more
   mkdir -p "$LOCKSTEP_DIR" && echo "$serving_pid" >"$TERMINATED_PID_FILE" || failed reason=mark
-  send_signal TERM "$serving_pid" || failed reason=signal
+  if is_snap; then send_signal TERM "$serving_pid"; else control_units 'stop --no-block' "$SERVICE_UNIT"; fi || failed reason=signal
 }
 
 await_clean_shutdown() {
   deadline=$(($(date +%s) + wait_s))
   while :; do
     read_unit_state || state=unknown
+    # systemd kills a package's daemon that takes too long, which leaves the instances running too.
+    case $state in inactive | failed) is_snap || [ -e "$PROC/$serving_pid" ] || return 0 ;; esac
     [ "$state" = failed ] && failed reason=unit-failed
     if [ "$state" = inactive ] && [ "$(first_line "$SNAP_STATE_FILE")" = shutdown ]; then
       [ -e "$PROC/$serving_pid" ] || return 0

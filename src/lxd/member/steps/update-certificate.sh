@@ -40,7 +40,7 @@ check_update_certificate() {
 # Sets $lxd_error if it fails. `lxc query` would need the key as an argument, so the fallback is another command.
 send_certificate_update() {
   if ! command -v curl >/dev/null; then
-    lxd_error=$(timeout -k 1 "$CERTIFICATE_UPDATE_WAIT_S" lxc cluster update-certificate local: \
+    lxd_error=$(timeout -k 1 "$CERTIFICATE_UPDATE_WAIT_S" "$CLIENT" cluster update-certificate local: \
       "$pair_dir/cluster.crt" "$pair_dir/cluster.key" 2>&1)
     return
   fi

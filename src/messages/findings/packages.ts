@@ -1,0 +1,45 @@
+/** Messages for findings about the packaging, and about apt's packages. */
+import { getPackaging } from '../../domain/observation/packaging.ts';
+import type { FindingMessages } from './types.ts';
+import { inflect, joinSentences, listAll, listTruncated } from '../../text/grammar.ts';
+import { formatAptCommand, formatDumpCommand } from '../../text/shell-commands.ts';
+import { formatShellCommand } from '../remediation-steps.ts';
+import { formatPackaging } from '../../text/packaging.ts';
+
+export const PACKAGE_FINDING_MESSAGES: FindingMessages<
+  'packaging-differs' | 'package-upgrade-unfinished' | 'shutdown-unit-inactive'
+> = {
+  'packaging-differs': ({ members, says: { found } }, pkg) => ({
+    title: `${listTruncated(members)} ${inflect(members.length, 'is', 'are')} not installed like the rest of the cluster`,
+    cause: joinSentences(
+      ...found.map(
+        ({ member, has }) =>
+          `${member} has a cluster member from ${listAll(has.map((packaging) => formatPackaging(getPackaging({ packaging }))))}.`,
+      ),
+      `Lockstep changes a cluster only if every member has just one, and all have the same, here from ${formatPackaging(pkg)}.`,
+    ),
+    act: 'Check that the configuration points to the right hosts, and remove any installation that is no longer used. Then run',
+  }),
+  'package-upgrade-unfinished': ({ members, says: { newer, version, isBlocking, unconfigured } }, pkg) => {
+    const [ahead, behind] = [listTruncated(newer), listTruncated(members)];
+    return {
+      title: `The upgrade of ${pkg.product}${version === null ? '' : ` to ${version}`} has reached ${ahead}, but not ${behind}`,
+      cause: joinSentences(
+        isBlocking
+          ? `${pkg.product} on ${ahead} waits until all members are upgraded, and an older member that restarts now fails to start. Instances keep running.`
+          : `Both versions have the same database schema, so all members keep working.`,
+        `Do not go by "${pkg.client} cluster list", which shows the upgraded members as operational and the others as blocked.`,
+        unconfigured.length === 0
+          ? null
+          : `apt on ${listTruncated(unconfigured)} waits too and holds its lock. It finishes by itself after the last member.`,
+        isBlocking ? `The database is migrated without a backup, and there is no way back afterward.` : null,
+      ),
+      act: `${isBlocking ? `If an older member is online, save a dump there (${formatDumpCommand(pkg)}). ` : ''}Upgrade ${behind}${members.length > 1 ? ' at the same time, because apt does not return before the last one' : ''}: ${formatAptCommand(version, pkg)}. Then run`,
+    };
+  },
+  'shutdown-unit-inactive': ({ members }, pkg) => ({
+    title: `The next shutdown of ${listTruncated(members)} will not stop the instances cleanly`,
+    cause: `${pkg.shutdownUnit} shuts the instances down with the host, but it is not active, as after a stop of ${pkg.socket}. Starting it affects no running instance.`,
+    act: `On ${listTruncated(members)}, start it: ${formatShellCommand({ of: 'start-shutdown-unit' }, pkg)}. Then run`,
+  }),
+};

@@ -1,0 +1,174 @@
+/** The table of packagings, its twin in the member program, and what Lockstep says about apt's packages. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { afterEach, describe, expect, test } from 'vitest';
+import { withRunHistory } from '../../src/app/status/run-history.ts';
+import { explanationMessage, FULL_DEPTH } from '../../src/chat/views/explanation.ts';
+import { statusData, statusMessage } from '../../src/chat/views/status.ts';
+import { type ClusterObservation, PACKAGING_IDS, type PackagingId } from '../../src/domain/observation/observation.ts';
+import { getPackaging } from '../../src/domain/observation/packaging.ts';
+import { diagnose } from '../../src/planner/triage.ts';
+import { createWorld, only, type World } from '../app/world.ts';
+import { aCluster } from '../support/cluster.ts';
+import { listForeignWords } from '../support/foreign-words.ts';
+import { FakeMemberRoot } from '../support/member-root.ts';
+import { buildObservation, NOW, threeMemberSpecs, UNREACHABLE } from '../support/observation.ts';
+import { downgradedAll, planAndFormat } from '../support/planning.ts';
+import { evaluateShell, PROBE_CALL } from '../support/probe.ts';
+import { RELEASES } from '../support/releases.ts';
+import { SCENARIOS } from './goldens/scenarios/index.ts';
+
+/** Gives the members a package in place of the snap, and drops what only a snap can show. */
+function repackage(observation: ClusterObservation, packaging: PackagingId, member?: string): ClusterObservation {
+  const members = observation.members.map((one) => {
+    if (one.facts?.install !== 'snap' || (member !== undefined && one.member !== member)) return one;
+    const { snap, storeClosed: _, keptVersions: __, staged: ___, ...facts } = one.facts;
+    const current = facts.binaries.filter(({ revision }) => revision === snap?.revision);
+    const rename = (text: string) => text.replaceAll(/\S*snap\S*/g, 'x').replaceAll(/lxd/gi, 'x');
+    return {
+      ...one,
+      facts: {
+        ...facts,
+        install: 'package',
+        packaging,
+        package: { version: snap?.version ?? '1', isConfigured: true, shutsDownInstances: true },
+        snap: null,
+        changes: [],
+        stateFile: null,
+        stopKnowsCrashed: true,
+        extensionBump: null,
+        binaries: current.map((binary) => ({ ...binary, revision: '0', path: '/daemon' })),
+        process: facts.process && { ...facts.process, exe: '/daemon' },
+        leftovers: facts.leftovers && { ...facts.leftovers, lxdDebug: false, recoveryTarball: false },
+        failedParts: facts.failedParts.filter(({ part, text }) => !/snap|lx[cd]/i.test(part + text)),
+        log: facts.log.map((line) => ({ ...line, text: rename(line.text), said: line.said && rename(line.said) })),
+      },
+    };
+  });
+  return { ...observation, members, packaging };
+}
+
+const HEALTHY = buildObservation({ members: threeMemberSpecs({}) });
+const listKinds = (observation: ClusterObservation) => diagnose(observation, RELEASES).findings.map(({ kind }) => kind);
+
+describe('the member program', () => {
+  test.for(PACKAGING_IDS)('has the same names and paths for %s', (id) => {
+    const pkg = getPackaging({ packaging: id });
+    const variables =
+      'PACKAGE CLIENT ADMIN DAEMON COMMON_DIR DATA_DIR SERVICE_UNIT SOCKET_UNIT USER_SOCKET_UNIT SHUTDOWN_UNIT';
+    const script = `select_packaging ${id}; printf '%s|' ${variables.replaceAll(/\w+/g, '"$$$&"')}`;
+    const values = [
+      pkg.package,
+      pkg.client,
+      pkg.admin,
+      pkg.daemon,
+      pkg.commonDir,
+      pkg.dataDir,
+
+      pkg.service,
+      pkg.socket,
+      pkg.userSocket,
+      pkg.shutdownUnit,
+    ];
+    expect(evaluateShell('probe', script)).toBe(`${values.join('|')}|`);
+    if (!pkg.hasSnapd)
+      expect(evaluateShell('probe', `select_packaging ${id}; printf %s $LXCFS_DIR`)).toBe(pkg.lxcfsDir);
+  });
+
+  const [SNAP, INCUS] = ['var/snap/lxd/common/lxd', 'var/lib/incus'];
+  test.for([
+    [[], null],
+    [[SNAP], null],
+    [[INCUS], 'id deb-incus\nclustered deb-incus \n'],
+    [[SNAP, INCUS], 'id snap-lxd\nclustered snap-lxd deb-incus \n'],
+  ])('takes the snap or Incus by which of them is clustered: %j', ([clustered, part], { onTestFinished }) => {
+    const root = new FakeMemberRoot();
+    onTestFinished(() => root.dispose());
+    root.put(`${SNAP}/server.crt`, '');
+    root.put('usr/libexec/incus/incusd', '', 0o755);
+    for (const directory of clustered) root.put(`${directory}/cluster.crt`, '');
+    expect(/id \S+\nclustered .*\n/.exec(root.call(PROBE_CALL).stdout.toString())?.[0] ?? null).toBe(part);
+    const { stdout } = root.call({ command: 'start', args: {} });
+    expect(stdout.toString().includes('reason=several-clusters')).toBe(clustered.length > 1);
+  });
+});
+
+test.for(['deb-incus', 'deb-lxd'] as const)(
+  'no diagnosis or refusal on %s has the words of another packaging',
+  (id) => {
+    const cases = readdirSync('test/cases/incidents').flatMap((name) =>
+      name.endsWith('.json')
+        ? (JSON.parse(
+            readFileSync(`test/cases/incidents/${name}`, 'utf8').replaceAll('/var/snap/lxd/common/lxd', '/data'),
+          ).observation ?? [])
+        : [],
+    );
+    const observations = [...SCENARIOS.map(({ observation }) => observation), ...cases].filter(({ members }) =>
+      members.every(({ facts }) => facts?.install !== 'not-a-snap'),
+    );
+    const foreign = observations.flatMap((original) => {
+      const observation = repackage(original, id);
+      const diagnosis = diagnose(observation, RELEASES);
+      const status = statusMessage({ cluster: 'prod', description: null, diagnosis, at: NOW, tookMs: 1, actions: [] });
+      const steps = statusData('prod', diagnosis).remediation.map(({ instructions, commands }) => [
+        instructions,
+        commands,
+      ]);
+      const answer = planAndFormat(observation);
+      const planned =
+        answer.kind === 'plan'
+          ? [answer.plan.rollback, answer.plan.warnings]
+          : [answer.refusal.reasons.map(({ text }) => text), answer.refusal.next];
+      return listForeignWords(getPackaging(observation), [
+        status,
+        explanationMessage('prod', diagnosis, FULL_DEPTH),
+        steps,
+        planned,
+      ]);
+    });
+    expect(observations.length).toBeGreaterThan(100);
+    expect([...new Set(foreign)]).toEqual([]);
+  },
+);
+
+test('stale counts are a fault of LXD only, whose package is patched while it is stopped', () => {
+  expect(listKinds(repackage(downgradedAll(), 'deb-incus'))).not.toContain('stale-counter');
+  const observation = repackage(downgradedAll(), 'deb-lxd');
+  expect(planAndFormat(observation)).toMatchObject({ plan: { strategy: 'stop-patch-start', packaging: 'deb-lxd' } });
+  expect(planAndFormat(observation, { strategy: 'patch-in-place' }).raw).toMatchObject({
+    reasons: [{ says: { trait: 'crashLoops' } }],
+  });
+});
+
+describe('in the console', () => {
+  let world: World;
+  afterEach(() => world.close());
+
+  test('a member with another packaging blocks every change', async () => {
+    world = createWorld({ observation: repackage(HEALTHY, 'deb-lxd', 'm3'), clusters: [aCluster()] });
+    expect(only(await world.type('alice', 'status prod'), 'status').findings[0]).toMatchObject({
+      kind: 'packaging-differs',
+      members: ['m3'],
+    });
+    expect(only(await world.type('alice', 'hold prod'), 'refusal').reasons).toMatchObject([{ code: 'not-a-snap' }]);
+  });
+
+  test("a plan for Zabbly's package says that it is untested", async () => {
+    const stopped = buildObservation({ members: threeMemberSpecs({}, { m2: { daemon: 'stopped' } }) });
+    world = createWorld({ observation: repackage(stopped, 'zabbly-incus'), clusters: [aCluster()] });
+    expect(JSON.stringify(await world.type('alice', 'restart prod m2'))).toContain('not been tested with Zabbly');
+  });
+});
+
+test('each cluster keeps its packaging while none of its members answers', async () => {
+  const world = createWorld({ observation: HEALTHY });
+  const silent = buildObservation({ members: threeMemberSpecs({ reach: UNREACHABLE }) });
+  const probe = async (observation: ClusterObservation, cluster: string) => {
+    const { packaging: _, ...probed } = observation;
+    const prober = withRunHistory({ probe: async () => ({ ...probed, cluster }) }, world.deps);
+    return diagnose(await prober.probe({ ...aCluster(), name: cluster }), RELEASES).packaging;
+  };
+  await probe(repackage(HEALTHY, 'deb-incus'), 'new');
+  await probe(HEALTHY, 'old');
+  expect([await probe(silent, 'new'), await probe(silent, 'old')]).toEqual(['deb-incus', undefined]);
+  await world.close();
+});

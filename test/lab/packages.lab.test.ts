@@ -1,0 +1,348 @@
+/**
+ * Lockstep on Debian's unmodified Incus and LXD packages, with real containers, in `restricted` mode. Every result is
+ * read on the members, and every card is checked for the words of another packaging.
+ */
+import { readFile } from 'node:fs/promises';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { getPackaging, type Packaging } from '../../src/domain/observation/packaging.ts';
+import { DAY_MS } from '../../src/domain/time/units.ts';
+import { createPair } from '../support/certificate-pair.ts';
+import { listForeignWords } from '../support/foreign-words.ts';
+import { COLD_BUILD_MS, type Lab, preparePackaging, startLab } from './lab.ts';
+import type { LabPackaging } from './shell.ts';
+import { setUpAccess } from './support/access.ts';
+import { cleanUpTest, newDirectory, readMemberPids, type WorkloadPids, writeConfig } from './support/cluster.ts';
+import {
+  type ConsoleResult,
+  formatConsoleResult,
+  getRunCardJson,
+  holdConsole,
+  listData,
+  requireLastData,
+  runConsole,
+} from './support/console.ts';
+import { createWorkstation } from './support/workstation.ts';
+
+const ALL = ['m1', 'm2', 'm3'];
+const AT_HOME = ['c1,RUNNING,m1', 'c2,RUNNING,m2', 'c3,RUNNING,m3'];
+const ALWAYS = { tags: 'always' };
+
+let lab: Lab;
+let pkg: Packaging;
+let config: string;
+let data: string;
+let workloads: readonly WorkloadPids[];
+
+function useMembers(packaging: LabPackaging): void {
+  beforeAll(() => preparePackaging(packaging), COLD_BUILD_MS);
+  beforeAll(async () => {
+    lab = await startLab({ kind: 'real', packaging });
+    pkg = getPackaging({ packaging: packaging === 'lxd' ? 'deb-lxd' : 'deb-incus' });
+  });
+  beforeEach(async () => {
+    await lab.reset();
+    data = newDirectory();
+    workloads = await readMemberPids(lab, ALL);
+    expect(workloads).toMatchObject(ALL.map(() => ({ lxcfs: expect.any(Number), instances: [expect.any(String)] })));
+    const yaml = await readFile(await setUpAccess(lab, 'restricted'), 'utf8');
+    config = await writeConfig(`${yaml}    reboot: {settleTime: 2s}\n`);
+  });
+  afterEach(cleanUpTest);
+  afterAll(() => lab?.down());
+}
+
+function checkWords(end: ConsoleResult): ConsoleResult {
+  const commands = listData(end, 'status').flatMap(({ remediation }) => remediation.map((step) => step.commands));
+  expect.soft(listForeignWords(pkg, [end.lines.map(({ message }) => message), commands])).toEqual([]);
+  return end;
+}
+
+async function type(...commands: readonly string[]): Promise<ConsoleResult> {
+  return checkWords(await runConsole({ config, data, as: 'alice', commands }));
+}
+
+async function readStatus() {
+  return requireLastData(await type('status lab'), 'status');
+}
+
+function expectSuccess(end: ConsoleResult): void {
+  const state = listData(end, 'run').at(-1)?.state;
+  expect(state, `${formatConsoleResult(end)}\n${getRunCardJson(end)}`).toBe('succeeded');
+}
+
+/** Approves with the command that the plan's card shows. */
+async function run(request: string, instancesStopped = 0): Promise<void> {
+  const planned = await type(request);
+  const card = JSON.stringify(planned.lines.map(({ message }) => message));
+  const { run: id } = requireLastData(planned, 'plan');
+  expect(Number(/--confirm-stop (\d+)/.exec(card)?.[1] ?? 0), card).toBe(instancesStopped);
+  const approval = new RegExp(`approve ${id}[\\w ,-]*`).exec(card)?.[0] ?? 'approve';
+  expectSuccess(
+    await type(
+      '/as bob',
+      approval.replace('NAMES', /--dead (\S+)|remove lab (\S+)/.exec(request)?.slice(1).join('') ?? ''),
+    ),
+  );
+}
+
+function onEach(command: string, members: readonly string[] = ALL): Promise<readonly string[]> {
+  return Promise.all(members.map((member) => lab.must(member, command)));
+}
+
+function sql(member: string, statement: string): Promise<string> {
+  return lab.must(member, `timeout 20 ${pkg.admin} sql global "${statement}"`);
+}
+
+async function listInstances(through: string): Promise<readonly string[]> {
+  return (await lab.must(through, `${pkg.client} list -f csv -c nsL`)).split('\n');
+}
+
+async function expectUntouched(members: readonly string[] = ALL): Promise<void> {
+  expect(await readMemberPids(lab, members)).toEqual(workloads.filter(({ member }) => members.includes(member)));
+}
+
+async function awaitFinding(kind: string) {
+  let status = await readStatus();
+  await lab.waitUntil(`status reports ${kind}`, async () => {
+    status = status.findings.some((one) => one.kind === kind) ? status : await readStatus();
+    return status.findings.some((one) => one.kind === kind);
+  });
+  return status;
+}
+
+function awaitFailedStart(members: readonly string[]): Promise<void> {
+  return lab.waitUntil('the starts have failed', async () =>
+    (await onEach(`systemctl show -p MainPID -p SubState ${pkg.service}`, members)).every(
+      (text) => /MainPID=0\b/.test(text) && text.includes('start-post'),
+    ),
+  );
+}
+
+/** Runs the shell commands of the first step, on all of its members at the same time. */
+async function followAdvice(kind: string): Promise<void> {
+  const [{ commands }] = (await awaitFinding(kind)).remediation;
+  expect(commands).not.toEqual([]);
+  await Promise.all(
+    ALL.map(async (name) => {
+      for (const { member, command } of commands) if (member === name) await lab.must(name, command);
+    }),
+  );
+}
+
+async function evacuateAndRestore(): Promise<void> {
+  await run('evacuate lab m2', 1);
+  expect(await listInstances('m1')).toEqual([AT_HOME[0], expect.stringMatching(/^c2,RUNNING,m[13]$/), AT_HOME[2]]);
+  await run('restore lab m2', 1);
+  expect(await listInstances('m1')).toEqual(AT_HOME);
+  await expectUntouched(['m1', 'm3']);
+}
+
+async function rebootOne(): Promise<void> {
+  await run('reboot lab m3', 1);
+  const boots = await onEach('journalctl -q -o cat -u systemd-user-sessions.service | grep -c ^Finished');
+  expect(boots).toEqual(['1', '1', '2']);
+  expect(await listInstances('m1')).toEqual(AT_HOME);
+  await expectUntouched(['m1', 'm2']);
+}
+
+describe('Incus 6.0', () => {
+  useMembers('incus');
+
+  test('init, and the read-only commands in every access mode', ALWAYS, async () => {
+    const workstation = await createWorkstation(lab);
+    const init = 'lockstep init admin@m1 --name prod --access restricted --allow all --yes --accept-new-host-keys';
+    for (const command of [init, 'lockstep doctor', 'lockstep status']) {
+      const { code, output } = await workstation.run(command);
+      expect(code, output).toBe(0);
+    }
+    for (const mode of ['shell', 'read-only', 'restricted'] as const) {
+      config = await setUpAccess(lab, mode);
+      const end = await type(
+        ...['status', 'explain', 'members', 'instances', 'warnings', 'operations'].map((name) => `${name} lab`),
+        'logs lab m1',
+        'ok-to-stop lab m2',
+      );
+      expect(listData(end, 'status')[0].findings).toMatchObject([{ kind: 'in-step' }]);
+      expect(requireLastData(end, 'instances').instances).toMatchObject(ALL.map(() => ({ state: 'running' })));
+      expect(requireLastData(end, 'logs').lines).not.toEqual([]);
+      expect(requireLastData(end, 'ok-to-stop').verdict).toBe('yes');
+    }
+    const refused = await type('upgrade lab', 'check lab --to 7.0', 'hold lab', 'restart lab --snapd', 'recover lab');
+    expect(listData(refused, 'refusal').map(({ reasons }) => reasons[0].code)).toEqual(Array(5).fill('not-a-snap'));
+    await expectUntouched();
+  });
+
+  test('restart replaces a frozen daemon although Lockstep is killed, and then all daemons', async () => {
+    const readPids = () => onEach(`systemctl show -P MainPID ${pkg.service}`);
+    const before = await readPids();
+    await lab.must('m3', `kill -STOP ${before[2]}`);
+    await awaitFinding('daemon-hung');
+    const options = { config, data, as: 'alice', commands: ['restart lab m3', '/as bob', 'approve'] };
+    checkWords(await (await holdConsole(options, { failpoint: 'after-exec', step: 'reload' })).kill());
+    expectSuccess(await type());
+    expect((await readPids()).map((pid, index) => pid === before[index])).toEqual([true, true, false]);
+    await run('restart lab');
+    expect((await readPids()).filter((pid) => before.includes(pid))).toEqual([]);
+    await expectUntouched();
+  });
+
+  test('evacuate, restore and reboot, with a disk that crashes the evacuation of an older LXD', async () => {
+    await lab.must(
+      'm2',
+      'incus init busybox pinned --target m2 </dev/null && incus config device add pinned d disk source=/mnt path=/mnt',
+    );
+    await run('evacuate lab m2', 1);
+    expect(await listInstances('m1')).toContain('pinned,STOPPED,m2');
+    await run('restore lab m2', 1);
+    await lab.must('m1', 'incus delete pinned');
+    workloads = await readMemberPids(lab, ALL);
+    await rebootOne();
+  });
+
+  test('resync refills a damaged member, which takes a new leader', ALWAYS, async () => {
+    await lab.must('m3', `systemctl stop ${pkg.service}`);
+    await lab.must(
+      'm3',
+      `cd ${pkg.dataDir}/database/global && for file in metadata1 metadata2; do printf %032d 7 >$file; done`,
+    );
+    await lab.must('m1', 'incus project create meanwhile </dev/null');
+    await lab.must('m3', `systemctl start --no-block ${pkg.service}`);
+    await awaitFinding('raft-damaged');
+    await run('resync lab m3');
+    await expectUntouched();
+    // Without m2, a write needs the log of m3.
+    await lab.partition('m2');
+    await lab.waitUntil('m3 can write', () =>
+      sql('m3', "UPDATE projects SET description='written'").then(Boolean, () => false),
+    );
+    expect(await sql('m3', "SELECT description FROM projects WHERE name='meanwhile'")).toContain('written');
+  });
+
+  test('renew-certificate replaces a valid certificate, and an expired one that keeps all daemons from starting', async () => {
+    const readCertificates = async () => new Set(await onEach(`incus query /1.0 | grep certificate_fingerprint`));
+    const [first] = await readCertificates();
+    await run('renew-certificate lab');
+    const renewed = await readCertificates();
+    expect([renewed.size, renewed.has(first)]).toEqual([1, false]);
+
+    const expired = createPair({ validUntil: -DAY_MS });
+    for (const member of ALL) {
+      await lab.exec(member, ['tee', `${pkg.dataDir}/cluster.crt`], expired.certificate);
+      await lab.exec(member, ['tee', `${pkg.dataDir}/cluster.key`], expired.key);
+    }
+    await onEach(`systemctl kill --kill-whom=main -s KILL ${pkg.service}`);
+    await awaitFinding('certificate-expired');
+    await run('renew-certificate lab');
+    expect([...(await readCertificates())]).toEqual([expect.not.stringContaining(expired.fingerprint)]);
+    await expectUntouched();
+  });
+
+  test('remove deletes a member that has lost its power', async () => {
+    await lab.must('m1', 'incus config set cluster.offline_threshold 11');
+    await lab.powerOff('m3');
+    await lab.waitUntil('m3 is offline', async () =>
+      /m3.*OFFLINE/.test(await lab.must('m1', 'incus cluster list -f csv')),
+    );
+    await run('remove lab m3');
+    expect(await listInstances('m2')).toEqual(AT_HOME.slice(0, 2));
+    await expectUntouched(['m1', 'm2']);
+  });
+
+  test('a quorum recovery keeps a write when the old majority returns, and the advised fence stops it', async () => {
+    const dead = ['m1', 'm2'];
+    await Promise.all(dead.map((member) => lab.powerOff(member)));
+    await run('recover lab --dead m1,m2');
+    await lab.must('m3', 'incus profile create recovered');
+
+    await Promise.all(dead.map((member) => lab.powerOn(member)));
+    await onEach('incus admin waitready --timeout 90', dead);
+    await followAdvice('dead-member-running');
+    expect(await readMemberPids(lab, dead)).toMatchObject([{ instances: [] }, { instances: [] }]);
+    expect((await readStatus()).findings.map(({ kind }) => kind)).toEqual(['declared-dead']);
+    expect(await lab.must('m3', 'incus profile list -f csv')).toContain('recovered');
+    await expectUntouched(['m3']);
+  });
+
+  test('the advice finishes an apt upgrade that has reached one member, while another has failed to restart', async () => {
+    await onEach(`cd /opt/lab/newer && for file in *.deb; do dpkg-deb -f $file; echo "Filename: ./$file"
+      echo "Size: $(stat -c %s $file)"; echo "SHA256: $(sha256sum <$file | cut -c 1-64)"; echo; done >Packages
+      rm /etc/apt/sources.list.d/*; echo 'deb [trusted=yes] file:/opt/lab/newer ./' >/etc/apt/sources.list; apt-get update -qq`);
+    await lab.must('m1', 'systemd-run -q apt-get install -y --no-install-recommends incus-base');
+    await lab.waitUntil('m1 has recorded its version', async () =>
+      /\b77\b/.test(await sql('m2', 'SELECT MAX(schema) FROM nodes').catch(() => '')),
+    );
+    const { findings } = await readStatus();
+    expect(findings).toMatchObject([{ kind: 'package-upgrade-unfinished', members: ['m2', 'm3'] }]);
+    expect(requireLastData(await type('restart lab m3'), 'refusal').reasons).toMatchObject([
+      { code: 'mixed-binaries' },
+    ]);
+
+    await lab.must('m3', `systemctl restart --no-block ${pkg.service}`);
+    await awaitFailedStart(['m3']);
+    await followAdvice('package-upgrade-unfinished');
+    await awaitFinding('in-step');
+    expect(await onEach("dpkg-query -W -f '${db:Status-Abbrev}${Version}' incus-base")).toEqual(
+      ALL.map(() => expect.stringMatching(/^ii 7\.0/)),
+    );
+    await expectUntouched();
+  });
+
+  test('the advice starts a failed, a stopped and a disabled daemon, and the shutdown unit', async () => {
+    const patch = `${pkg.dataDir}/database/patch.local.sql`;
+    await lab.must('m3', `echo 'SELECT nonsense;' >${patch} && systemctl restart --no-block ${pkg.service}`);
+    await awaitFailedStart(['m3']);
+    expect((await readStatus()).findings).toContainEqual(
+      expect.objectContaining({ kind: 'unit-failed-or-disabled', members: ['m3'] }),
+    );
+    await lab.must('m3', `rm ${patch}`);
+    await run('restart lab m3');
+
+    await lab.must('m3', `systemctl stop ${pkg.service}`);
+    await followAdvice('daemon-down');
+    await awaitFinding('in-step');
+    await expectUntouched();
+
+    await lab.must(
+      'm3',
+      `systemctl disable --now ${pkg.shutdownUnit} && systemctl disable --now ${pkg.socket} ${pkg.service}`,
+    );
+    await followAdvice('unit-failed-or-disabled');
+    await awaitFinding('in-step');
+
+    await lab.must('m2', `systemctl stop ${pkg.socket} && systemctl start ${pkg.socket} ${pkg.service}`);
+    await followAdvice('shutdown-unit-inactive');
+    await awaitFinding('in-step');
+    expect(await listInstances('m1')).toEqual(AT_HOME);
+  });
+});
+
+describe('Incus 7.0', () => {
+  useMembers('incus-7');
+
+  test('status, evacuate, restore and reboot', async () => {
+    expect((await readStatus()).findings).toMatchObject([{ kind: 'in-step' }]);
+    await evacuateAndRestore();
+    workloads = await readMemberPids(lab, ALL);
+    await rebootOne();
+  });
+});
+
+describe("Debian's LXD", () => {
+  useMembers('lxd');
+
+  // Debian has only one build per release, so the rows are raised as a newer build would have left them.
+  test.for([{ restarted: ALL }, { restarted: ['m3'] }])(
+    'recover corrects stale counts that keep $restarted from starting',
+    async ({ restarted }) => {
+      await sql('m1', 'UPDATE nodes SET api_extensions = api_extensions + 15');
+      await onEach(`systemctl restart --no-block ${pkg.service}`, restarted);
+      await awaitFinding(restarted === ALL ? 'stale-counter' : 'latent-skew');
+      await run('recover lab');
+      // The live correction leaves a failed member to the next step.
+      if (restarted !== ALL) await run('recover lab');
+      expect((await readStatus()).findings).toMatchObject([{ kind: 'in-step' }]);
+      expect(await listInstances('m2')).toEqual(AT_HOME);
+      await expectUntouched();
+    },
+  );
+});
