@@ -17,6 +17,7 @@ import {
   buildSqlCommand,
   formatAptCommand,
   formatDeferHealingCommand,
+  formatDumpCommand,
   formatEnableCommand,
   formatFenceCommand,
   formatKillCommand,
@@ -137,6 +138,8 @@ export function formatShellCommand(command: ShellCommand, pkg: Packaging): strin
       return formatStopCommand(pkg);
     case 'start-shutdown-unit':
       return `sudo systemctl start ${pkg.shutdownUnit}`;
+    case 'dump':
+      return formatDumpCommand(pkg);
     case 'apt-install':
       return formatAptCommand(command.version, pkg);
     case 'enable-sockets':

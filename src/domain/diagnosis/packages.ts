@@ -69,6 +69,7 @@ export function reportUnfinishedUpgrade(context: DiagnosisContext): Finding {
         newer: memberNames(newer),
         version: newest?.version ?? null,
         isBlocking: context.pkg.comparesExtensionCount || schemas.size > 1,
+        dumpOn: schemas.size > 1 ? (memberNames(older.filter(isMemberOnline))[0] ?? null) : null,
         unconfigured: memberNames(nodes.filter(({ facts }) => facts.package?.isConfigured === false)),
       },
     },

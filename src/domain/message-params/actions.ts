@@ -79,6 +79,7 @@ export type ShellCommand =
   | { readonly of: 'enable-sockets' | 'enable-snap' | 'rewrite-units' }
   | { readonly of: 'hold-refreshes' | 'unblock-store' | 'stop-activation' }
   | { readonly of: 'start-shutdown-unit' }
+  | { readonly of: 'dump' }
   | { readonly of: 'apt-install'; readonly version: string | null }
   | { readonly of: 'remount'; readonly revision: string }
   | { readonly of: 'abort-change'; readonly change: string }

@@ -375,6 +375,8 @@ interface MembershipFindingParams {
     readonly version: string | null;
     /** The newer members wait, and an older one cannot start. */
     readonly isBlocking: boolean;
+    /** An older member that can still dump the database before it is migrated. */
+    readonly dumpOn: MemberName | null;
     /** The members on which apt has not finished. */
     readonly unconfigured: readonly MemberName[];
   };

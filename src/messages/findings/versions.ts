@@ -29,7 +29,7 @@ export const VERSION_FINDING_MESSAGES: FindingMessages<VersionFindingKind> = {
     cause:
       `All members are online and run the same ${pkg.product} version, which matches the cluster database. ` +
       `Any member can restart without waiting for the others.`,
-    act: 'Before the next refresh, check what it would do',
+    act: pkg.hasSnapd ? 'Before the next refresh, check what it would do' : 'After the next apt upgrade, check again',
   }),
 
   'mixed-binaries': ({ members, says }, pkg) => {

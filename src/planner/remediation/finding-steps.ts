@@ -88,8 +88,14 @@ const STEP_RULES: { readonly [K in FindingKind]: StepRule<K> } = {
   'not-a-snap': manual('investigate'),
   'packaging-differs': manual('investigate'),
   'shutdown-unit-inactive': fix('enable-service', { of: 'start-shutdown-unit' }),
-  'package-upgrade-unfinished': ({ members, says: { version } }) => [
-    { ...draftManual('change-version', members), commands: runOn(members, { of: 'apt-install', version }) },
+  'package-upgrade-unfinished': ({ members, says: { version, dumpOn } }) => [
+    {
+      ...draftManual('change-version', members),
+      commands: [
+        ...runOn(dumpOn === null ? [] : [dumpOn], { of: 'dump' }),
+        ...runOn(members, { of: 'apt-install', version }),
+      ],
+    },
   ],
   'refresh-in-progress': ({ members, says }, context) => [
     says.of === 'stuck' ? draftAbortChanges(context, members) : draftManual('wait-for-snapd', members, 'snap-changes'),
