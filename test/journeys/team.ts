@@ -118,16 +118,16 @@ class Team {
   }
 }
 
-export async function runJourney(frontEnd: keyof typeof FRONT_ENDS, journey: Journey): Promise<void> {
-  const folder = makeTemporaryDirectory();
-  const cleanup: Cleanup = [async () => folder.remove()];
+/** Plays the journey on any members, checks the runs that it leaves, and returns all cards that Ada has seen. */
+export async function playJourney(
+  frontEnd: keyof typeof FRONT_ENDS,
+  journey: Journey,
+  config: string,
+): Promise<readonly Card[]> {
+  const cleanup: Cleanup = [];
   let chat: FrontEnd | undefined;
   try {
-    const access = journey.needsShell ? 'shell' : 'restricted';
-    const simulator = await runSimulator({ scenario: journey.scenario, access, dir: folder.path, idleMs: 0 });
-    cleanup.push(() => simulator.close());
-    appendFileSync(simulator.config, '    reboot: {settleTime: 0s}\n');
-    const [cluster] = loadChatClusters(simulator.config, { slack: false, discord: false });
+    const [cluster] = loadChatClusters(config, { slack: false, discord: false });
     const { ssh, members, approvals, roles } = cluster;
     // The examples in the help call the cluster `prod`.
     const prod = { ...cluster, name: 'prod', approvals: { ...approvals, breakGlass: roles.approvers } };
@@ -143,13 +143,28 @@ export async function runJourney(frontEnd: keyof typeof FRONT_ENDS, journey: Jou
     expect(runs.map(({ strategy, state }) => (state === 'succeeded' ? strategy : `${strategy} ${state}`))).toEqual(
       journey.runs,
     );
-    if (runs.length === 0) return;
-    const alive = simulator.world.state.members.filter((one) => !isPoweredOff(one) && !one.faults.partitioned);
-    expect(new Set(alive.map(({ daemon }) => daemon?.phase))).toEqual(new Set(['serving']));
+    return chat.read('ada');
   } catch (error) {
     const cards = chat?.read('ada').slice(-5) ?? [];
     error.message += cards.map(({ text, buttons }) => `\n---\n${text}\n[${buttons.join('] [')}]`).join('');
     throw error;
+  } finally {
+    await closeAll(cleanup);
+  }
+}
+
+export async function runJourney(frontEnd: keyof typeof FRONT_ENDS, journey: Journey): Promise<void> {
+  const folder = makeTemporaryDirectory();
+  const cleanup: Cleanup = [async () => folder.remove()];
+  try {
+    const access = journey.needsShell ? 'shell' : 'restricted';
+    const simulator = await runSimulator({ scenario: journey.scenario, access, dir: folder.path, idleMs: 0 });
+    cleanup.push(() => simulator.close());
+    appendFileSync(simulator.config, '    reboot: {settleTime: 0s}\n');
+    await playJourney(frontEnd, journey, simulator.config);
+    if (journey.runs.length === 0) return;
+    const alive = simulator.world.state.members.filter((one) => !isPoweredOff(one) && !one.faults.partitioned);
+    expect(new Set(alive.map(({ daemon }) => daemon?.phase))).toEqual(new Set(['serving']));
   } finally {
     await closeAll(cleanup);
   }

@@ -4,8 +4,11 @@
  */
 import { readFile } from 'node:fs/promises';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import type { AccessMode } from '../../src/domain/observation/cluster-config.ts';
 import { getPackaging, type Packaging } from '../../src/domain/observation/packaging.ts';
 import { DAY_MS } from '../../src/domain/time/units.ts';
+import { JOURNEYS } from '../journeys/journeys.ts';
+import { playJourney } from '../journeys/team.ts';
 import { createPair } from '../support/certificate-pair.ts';
 import { listForeignWords } from '../support/foreign-words.ts';
 import { COLD_BUILD_MS, type Lab, preparePackaging, startLab } from './lab.ts';
@@ -33,6 +36,11 @@ let config: string;
 let data: string;
 let workloads: readonly WorkloadPids[];
 
+async function useAccess(mode: AccessMode): Promise<void> {
+  const yaml = await readFile(await setUpAccess(lab, mode), 'utf8');
+  config = await writeConfig(`${yaml}    reboot: {settleTime: 2s}\n    watch: {every: 10s}\n`);
+}
+
 function useMembers(packaging: LabPackaging): void {
   beforeAll(() => preparePackaging(packaging), COLD_BUILD_MS);
   beforeAll(async () => {
@@ -44,8 +52,7 @@ function useMembers(packaging: LabPackaging): void {
     data = newDirectory();
     workloads = await readMemberPids(lab, ALL);
     expect(workloads).toMatchObject(ALL.map(() => ({ lxcfs: expect.any(Number), instances: [expect.any(String)] })));
-    const yaml = await readFile(await setUpAccess(lab, 'restricted'), 'utf8');
-    config = await writeConfig(`${yaml}    reboot: {settleTime: 2s}\n`);
+    await useAccess('restricted');
   });
   afterEach(cleanUpTest);
   afterAll(() => lab?.down());
@@ -138,35 +145,43 @@ async function evacuateAndRestore(): Promise<void> {
 }
 
 async function rebootOne(): Promise<void> {
+  await type('watch on lab');
   await run('reboot lab m3', 1);
+  const { entries } = requireLastData(await type('timeline lab'), 'timeline');
+  expect(entries).toContainEqual(expect.objectContaining({ kind: 'finding-appeared', finding: 'member-evacuated' }));
+  expect(entries.filter(({ kind }) => kind === 'watch-said')).toEqual([]);
   const boots = await onEach('journalctl -q -o cat -u systemd-user-sessions.service | grep -c ^Finished');
   expect(boots).toEqual(['1', '1', '2']);
   expect(await listInstances('m1')).toEqual(AT_HOME);
   await expectUntouched(['m1', 'm2']);
 }
 
+async function setUpAndRead(): Promise<void> {
+  const workstation = await createWorkstation(lab);
+  const init = 'lockstep init admin@m1 --name prod --access restricted --allow all --yes --accept-new-host-keys';
+  for (const command of [init, 'lockstep doctor', 'lockstep status']) {
+    const { code, output } = await workstation.run(command);
+    expect(code, output).toBe(0);
+  }
+  for (const mode of ['shell', 'read-only', 'restricted'] as const) {
+    await useAccess(mode);
+    const end = await type(
+      ...['status', 'explain', 'members', 'instances', 'warnings', 'operations'].map((name) => `${name} lab`),
+      'logs lab m1',
+      'ok-to-stop lab m2',
+    );
+    expect(listData(end, 'status')[0].findings).toMatchObject([{ kind: 'in-step' }]);
+    expect(requireLastData(end, 'instances').instances).toMatchObject(ALL.map(() => ({ state: 'running' })));
+    expect(requireLastData(end, 'logs').lines).not.toEqual([]);
+    expect(requireLastData(end, 'ok-to-stop').verdict).toBe('yes');
+  }
+}
+
 describe('Incus 6.0', () => {
   useMembers('incus');
 
   test('init, and the read-only commands in every access mode', ALWAYS, async () => {
-    const workstation = await createWorkstation(lab);
-    const init = 'lockstep init admin@m1 --name prod --access restricted --allow all --yes --accept-new-host-keys';
-    for (const command of [init, 'lockstep doctor', 'lockstep status']) {
-      const { code, output } = await workstation.run(command);
-      expect(code, output).toBe(0);
-    }
-    for (const mode of ['shell', 'read-only', 'restricted'] as const) {
-      config = await setUpAccess(lab, mode);
-      const end = await type(
-        ...['status', 'explain', 'members', 'instances', 'warnings', 'operations'].map((name) => `${name} lab`),
-        'logs lab m1',
-        'ok-to-stop lab m2',
-      );
-      expect(listData(end, 'status')[0].findings).toMatchObject([{ kind: 'in-step' }]);
-      expect(requireLastData(end, 'instances').instances).toMatchObject(ALL.map(() => ({ state: 'running' })));
-      expect(requireLastData(end, 'logs').lines).not.toEqual([]);
-      expect(requireLastData(end, 'ok-to-stop').verdict).toBe('yes');
-    }
+    await setUpAndRead();
     const refused = await type('upgrade lab', 'check lab --to 7.0', 'hold lab', 'restart lab --snapd', 'recover lab');
     expect(listData(refused, 'refusal').map(({ reasons }) => reasons[0].code)).toEqual(Array(5).fill('not-a-snap'));
     await expectUntouched();
@@ -263,6 +278,26 @@ describe('Incus 6.0', () => {
     await expectUntouched(['m3']);
   });
 
+  test.for([
+    ['Slack', 'status in member-stopped', 'systemctl stop incus.service'],
+    ['Discord', 'a typed approval, and the rollback on the card', 'true'],
+  ] as const)('a journey in %s: %s', async ([frontEnd, name, fault]) => {
+    await lab.must('m3', fault);
+    const cards = await playJourney(
+      frontEnd,
+      JOURNEYS.find((journey) => journey.name === name),
+      config,
+    );
+    expect(
+      listForeignWords(
+        pkg,
+        cards.map(({ text }) => text),
+      ),
+    ).toEqual([]);
+    expect(await listInstances('m3')).toEqual(AT_HOME);
+    await expectUntouched(['m1', 'm3']);
+  });
+
   test('the advice finishes an apt upgrade that has reached one member, while another has failed to restart', async () => {
     await onEach(`cd /opt/lab/newer && for file in *.deb; do dpkg-deb -f $file; echo "Filename: ./$file"
       echo "Size: $(stat -c %s $file)"; echo "SHA256: $(sha256sum <$file | cut -c 1-64)"; echo; done >Packages
@@ -281,6 +316,7 @@ describe('Incus 6.0', () => {
     await awaitFailedStart(['m3']);
     await followAdvice('package-upgrade-unfinished');
     await awaitFinding('in-step');
+    expect(await lab.must('m2', 'grep -c "INSERT INTO nodes " /root/cluster.sql')).toBe('3');
     expect(await onEach("dpkg-query -W -f '${db:Status-Abbrev}${Version}' incus-base")).toEqual(
       ALL.map(() => expect.stringMatching(/^ii 7\.0/)),
     );
@@ -319,8 +355,8 @@ describe('Incus 6.0', () => {
 describe('Incus 7.0', () => {
   useMembers('incus-7');
 
-  test('status, evacuate, restore and reboot', async () => {
-    expect((await readStatus()).findings).toMatchObject([{ kind: 'in-step' }]);
+  test('init, the read-only commands, evacuate, restore and reboot', async () => {
+    await setUpAndRead();
     await evacuateAndRestore();
     workloads = await readMemberPids(lab, ALL);
     await rebootOne();
@@ -329,6 +365,13 @@ describe('Incus 7.0', () => {
 
 describe("Debian's LXD", () => {
   useMembers('lxd');
+
+  test('init, the read-only commands, restart and reboot', async () => {
+    await setUpAndRead();
+    await run('restart lab');
+    await expectUntouched();
+    await rebootOne();
+  });
 
   // Debian has only one build per release, so the rows are raised as a newer build would have left them.
   test.for([{ restarted: ALL }, { restarted: ['m3'] }])(
