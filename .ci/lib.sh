@@ -36,7 +36,7 @@ prepare() {
   [ -z "$(git -C "$ROOT" -c safe.directory='*' status --porcelain 2>/dev/null)" ] || echo "Note: uncommitted changes are not tested."
   stage "Debian packages" 600 on_host "apt-get update -qq && $APT_INSTALL \
     g++ make python3 git sudo lxd lxd-client openssh-server openssh-client iproute2 nftables procps sqlite3 curl \
-    faketime zsh fish tcsh prometheus systemd debhelper shellcheck groff-base openssl rsync" || exit
+    faketime zsh fish tcsh prometheus systemd debhelper shellcheck groff-base strace openssl rsync" || exit
   create_clone || { echo "The clone for $CI_USER could not be created."; FAILED=1; exit 1; }
   stage "npm ci" 900 as_user "npm ci" || exit
 }

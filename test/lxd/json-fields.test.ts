@@ -114,7 +114,7 @@ const READERS: [string, string, Record<string, unknown>, string][] = [
     'probe/daemon.sh',
     'filter_api_response; cat api api-fields',
     { api: sync(SERVER) },
-    JSON.stringify({ api_extensions: SERVER.api_extensions, ...SERVER.environment }).slice(1, -1),
+    JSON.stringify({ api_extensions: SERVER.api_extensions, ...SERVER.environment }),
   ],
   ['probe/connectivity.sh', 'lists_offline_member; echo $?', { members: sync([{ status: 'Online' }]) }, '1'],
   ['probe/connectivity.sh', 'lists_offline_member && echo yes', { members: sync([{ status: 'Offline' }]) }, 'yes'],

@@ -1,7 +1,13 @@
 import { createHash } from 'node:crypto';
 import { afterEach, describe, expect, test } from 'vitest';
 import { buildCallScript } from '../../src/lxd/program.ts';
-import { SNAP_COMMON_DIR, LXD_DATABASE_DIR, createOnlineMember, type FakeMemberRoot } from '../support/member-root.ts';
+import {
+  SNAP_COMMON_DIR,
+  LXD_DATABASE_DIR,
+  addSnapdApi,
+  createOnlineMember,
+  type FakeMemberRoot,
+} from '../support/member-root.ts';
 import { PROBE_CALL, probe } from '../support/probe.ts';
 
 const roots: FakeMemberRoot[] = [];
@@ -60,22 +66,59 @@ test('detects a system-wide refresh hold, which snap list does not show', () => 
   expect(probe(root).snap?.held).toBe(true);
 });
 
-test('queries the snapd socket, if present, for details that the CLI omits', () => {
-  const root = createMember();
-  const change = { id: '9', summary: 'Refresh "lxd" snap', status: 'Error', 'spawn-time': '2026-11-23T04:00:00Z' };
-  root.answer('curl.snapd-changes', JSON.stringify({ type: 'sync', result: [{ ...change, err: 'no space left' }] }));
-  root.answer(
-    'curl.snapd-snap',
-    JSON.stringify({ type: 'sync', result: { name: 'lxd', hold: '2030-01-01T00:00:00Z' } }),
-  );
-  expect(probe(root).changes?.map(({ id }) => id)).toEqual(['7']);
-  root.put('run/snapd.socket', '');
-  const { changes, snap } = probe(root);
-  expect(changes).toMatchObject([{ id: '9', error: 'no space left', begun: Date.UTC(2026, 10, 23, 4) }]);
-  expect(snap).toMatchObject({ held: true, heldUntil: Date.UTC(2030, 0, 1) });
-  const snapdCalls = root.calls().filter((call) => call.includes('snapd.socket'));
-  expect(snapdCalls).toHaveLength(1);
-  expect(snapdCalls[0]).toMatch(/\/v2\/snaps\/lxd .*\/v2\/changes\?select=all&for=lxd$/);
+describe("snapd's API", () => {
+  const CHANGE = { id: '9', summary: 'Refresh "lxd" snap', status: 'Error', 'spawn-time': '2026-11-23T04:00:00Z' };
+
+  function createMemberWithSnapd(results: Readonly<Record<string, unknown>> = {}): FakeMemberRoot {
+    const root = createMember();
+    addSnapdApi(root, results);
+    return root;
+  }
+  const listSnapCalls = (root: FakeMemberRoot) => root.calls().filter((call) => call.startsWith('snap '));
+
+  test('replaces the snap command, and adds the details that it omits', () => {
+    const root = createMemberWithSnapd({
+      snap: { hold: '2030-01-01T00:00:00Z' },
+      changes: [{ ...CHANGE, err: 'no space left' }],
+      store: { 'store.access': 'offline' },
+    });
+    root.answer('curl.snapd-hold.code', '400');
+    const { changes, snap, storeClosed } = probe(root);
+    expect(changes).toMatchObject([{ id: '9', error: 'no space left', begun: Date.UTC(2026, 10, 23, 4) }]);
+    expect(snap).toMatchObject({ held: true, heldUntil: Date.UTC(2030, 0, 1) });
+    expect(storeClosed).toEqual({ opensAt: null });
+    expect(listSnapCalls(root)).toEqual([]);
+  });
+
+  test('reports a system-wide hold', () => {
+    const root = createMemberWithSnapd({ hold: { 'refresh.hold': 'forever' } });
+    expect(probe(root).snap).toMatchObject({ held: true, isHeldWithAll: true });
+  });
+
+  test.each([
+    [{}, '5.21.2-2f4ba6b 30131 - canonical -'],
+    [{ 'tracking-channel': '5.21/stable', 'cohort-key': 'k' }, '5.21.2-2f4ba6b 30131 5.21/stable canonical in-cohort'],
+    [{ 'tracking-channel': '5.21/stable/ubuntu-24.04' }, '5.21.2-2f4ba6b 30131 5.21/stable/… canonical -'],
+    [
+      { status: 'installed', devmode: true, hold: '1970-01-01T00:00:00.5Z' },
+      '5.21.2-2f4ba6b 30131 - - disabled,devmode',
+    ],
+    [{ version: '', broken: 'cannot find installed snap' }, '- 30131 - canonical broken'],
+  ])('gives the same facts as snap list for %j', (fields, row) => {
+    const withTable = createMember();
+    withTable.answer('snap.list', `Name Version Rev Tracking Publisher Notes\nlxd ${row}\n`);
+    const { brokenWhy: _reason, ...fromApi } = probe(createMemberWithSnapd({ snap: fields })).snap;
+    expect(fromApi).toEqual(probe(withTable).snap);
+  });
+
+  test('leaves to the snap command what it does not answer', () => {
+    const root = createMemberWithSnapd();
+    root.answer('curl.snapd-store.code', '500');
+    probe(root);
+    expect(listSnapCalls(root)).toContain('snap get system store.access');
+    root.answer('curl.snapd-snap.code', '000');
+    expect(probe(root).changes?.map(({ id }) => id)).toEqual(['7']);
+  });
 });
 
 describe('database dump that is being rewritten', () => {

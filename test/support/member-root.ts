@@ -54,23 +54,24 @@ const FAKE_CURL = `#!/bin/sh
 PATH=/usr/bin:/bin
 printf 'curl %s\\n' "$*" >>"$LOCKSTEP_ROOT/calls"
 if [ "\${1-}" != -q ] && grep -qsx ipv4 "$HOME/.curlrc"; then exit 7; fi
-early=no out= words=
+early=no fails=no out= words=
 finish_one() {
   name=\${out##*/} code=200
   [ "$out" = /dev/null ] && name=ready
   [ -e "$LOCKSTEP_ROOT/answers/curl.$name.code" ] && code=$(cat "$LOCKSTEP_ROOT/answers/curl.$name.code")
   if [ "$code" = 200 ] && [ "$out" != /dev/null ]; then cat "$LOCKSTEP_ROOT/answers/curl.$name" >"$out"; fi
-  printf '%s' "$words" | sed "s/%{http_code}/$code/; s/\\\\\\\\n/\\\\n/"
+  printf '%s' "$words" | sed "s/%{http_code}/$code/; s/%{size_download}/1/; s/\\\\\\\\n/\\\\n/"
   [ "$code" != 000 ] || exit 28
-  [ "$code" = 200 ] || [ "$early" = no ] || exit 22
+  [ "$code" = 200 ] || [ "$early:$fails" != yes:yes ] || exit 22
 }
 while [ $# -gt 0 ]; do
   case $1 in
     --fail-early) early=yes ;;
-    --next) finish_one ;;
+    -f) fails=yes ;;
+    --next) finish_one; fails=no ;;
     -o) out=$2; shift ;;
     -w) words=$2; shift ;;
-    -m|--unix-socket|-d) shift ;;
+    -m|--unix-socket|-d|--pinnedpubkey) shift ;;
   esac
   shift
 done
@@ -280,4 +281,12 @@ export function createOnlineMember(binaries: { readonly current: Binary; readonl
     }),
   );
   return root;
+}
+
+/** Makes snapd's REST API answer for an online member. `results` replaces the result of a request, by part name. */
+export function addSnapdApi(root: FakeMemberRoot, results: Readonly<Record<string, object>> = {}): void {
+  const snap = { name: 'lxd', version: '5.21.2-2f4ba6b', revision: '30131', status: 'active', ...results['snap'] };
+  root.put('run/snapd.socket', '');
+  for (const [name, result] of Object.entries({ changes: [], hold: {}, store: {}, ...results, snap }))
+    root.answer(`curl.snapd-${name}`, JSON.stringify({ type: 'sync', result }));
 }

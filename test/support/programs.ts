@@ -11,6 +11,7 @@ const PROGRAMS = {
   promtool: 'prometheus',
   zsh: 'zsh',
   fish: 'fish',
+  strace: 'strace',
   groff: 'groff-base',
 } as const;
 

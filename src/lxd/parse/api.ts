@@ -70,15 +70,15 @@ function getString(record: unknown, key: string): string | null {
 }
 
 /**
- * Returns `/1.0` as JSON. The probe sends only selected `"name": value` pairs, which are put back into the shape of a
- * response. The member program of 0.2 ends each pair with NUL, and output recorded by 0.1 has the whole response.
+ * Returns `/1.0` as JSON. The probe sends only selected fields, which are put back into the shape of a response. The
+ * member program of 0.2 sends them without braces and ends each with NUL, and output recorded by 0.1 has the whole response.
  */
 function getServerResponse(parts: ProbeParts): Parsed<string> {
   const response = getResponseBody(parts, 'api');
   const pairs = parts.get('api-fields');
   if (!response.ok || pairs === undefined) return response;
   const text = decodeText(pairs.bytes.map((byte) => (byte === 0 ? COMMA : byte))).replace(/,$/, '');
-  const fields = parseJson(`{${text}}`);
+  const fields = parseJson(text.startsWith('{') ? text : `{${text}}`);
   return isRecord(fields)
     ? ok(JSON.stringify({ ...fields, environment: fields, config: fields }))
     : unparsable('api', text);

@@ -18,12 +18,15 @@ interface ConnectionTest {
 const CURL_UNRESOLVED = '6';
 const CURL_TIMED_OUT = '28';
 const CURL_CANNOT_BIND = '45';
+/** The probe pins a key that no server has, so that curl stops after a successful handshake. */
+const CURL_OTHER_KEY = '90';
 const CONNECT_ERRORS = ['refused', 'no-route', 'unresolved', 'no-handshake'] as const;
 
 function parseTest(line: string): ConnectionTest {
   const [kind = '', address = '', exitCode = '', tcpSeconds, tlsSeconds, error] = line.split(' ');
   const test = { kind, address: normalizeAddress(address), exitCode };
-  if (exitCode === '0' || Number(tlsSeconds) > 0) return { ...test, result: 'connected' };
+  if (exitCode === '0' || exitCode === CURL_OTHER_KEY || Number(tlsSeconds) > 0)
+    return { ...test, result: 'connected' };
   if (Number(tcpSeconds) > 0) return { ...test, result: 'no-handshake' };
   if (exitCode === CURL_UNRESOLVED) return { ...test, result: 'unresolved' };
   const known = CONNECT_ERRORS.find((name) => name === error);

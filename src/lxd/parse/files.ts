@@ -99,7 +99,7 @@ export function parseDisk(parts: ProbeParts): Parsed<DiskFacts> {
 }
 
 /**
- * Returns whether the snap's stop script handles the `crashed` state, according to `grep -c crashed`. Null if unknown.
+ * Returns whether the snap's stop script handles the `crashed` state. Null if unknown.
  */
 export function parseStopScript(parts: ProbeParts): boolean | null {
   const text = getPartText(parts, 'stop-script', [0, 1]);

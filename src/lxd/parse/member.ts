@@ -164,7 +164,7 @@ function addOptionalFacts(facts: MemberFacts, parts: ProbeParts): MemberFacts {
 export function parseMember(frame: ProbeFrame, context: ParseContext): ParsedMember {
   const { parts } = frame;
   const { failed, take } = createFailureCollector();
-  const snapList = parseSnapList(parts);
+  const snapList = parseSnapList(parts, context.receivedAt);
   const listed = snapList.ok ? snapList.value : null;
   const snap = listed === null ? null : withHolds(listed, parts, context.receivedAt);
   const files = take(parseFiles(parts));

@@ -1,12 +1,12 @@
 /**
- * Parses `snap list lxd` and `snap changes lxd` as printed by snapd 2.3x to 2.7x, and adds details from snapd's REST
- * API.
+ * Parses `snap list lxd` and `snap changes lxd` as printed by snapd 2.3x to 2.7x. The probe sends either these
+ * tables or the responses of snapd's REST API, and older member programs send both.
  */
 import { UNREADABLE_VERSION, type SnapChange, type SnapFacts } from '../../domain/observation/observation.ts';
 import { err, ok } from '../../domain/common/result.ts';
 import { clipText, splitLines } from './bytes.ts';
 import { getPartText, unparsable, type Parsed, type ProbeParts } from './part.ts';
-import { parseChangesResponse, parseSnapResponse } from './snapd.ts';
+import { parseChangesResponse, parseOptionResponse, parseSnapResponse, type SnapRow } from './snapd.ts';
 import { parseTime } from './times.ts';
 
 const VERSION = /^[A-Za-z0-9][A-Za-z0-9.+~_-]{0,63}$/;
@@ -21,21 +21,29 @@ export function isRevision(word: string): boolean {
   return REVISION.test(word);
 }
 
-/**
- * Parses the `lxd` row of `snap list`. The value is null if the snap is not installed. The publisher's check mark may
- * be `✓`, `**` or invalid UTF-8.
- */
-export function parseSnapList(parts: ProbeParts): Parsed<SnapFacts | null> {
+/** The value is null if the snap is not installed. */
+export function parseSnapList(parts: ProbeParts, nowMs: number): Parsed<SnapFacts | null> {
+  const fromApi = parts.has('snap') ? null : (parseSnapResponse(parts, nowMs)?.row ?? null);
+  if (fromApi !== null) return toSnapFacts(fromApi, `lxd ${fromApi.version} ${fromApi.revision}`);
   const text = getPartText(parts, 'snap');
   if (!text.ok) return NOT_INSTALLED.test(text.error.text) ? ok(null) : text;
-  const row = splitLines(text.value)
+  return toSnapFacts(parseSnapRow(text.value), text.value);
+}
+
+/** Parses the `lxd` row of `snap list`. The publisher's check mark may be `✓`, `**` or invalid UTF-8. */
+function parseSnapRow(table: string): SnapRow {
+  const row = splitLines(table)
     .map((line) => line.trim().split(/\s+/))
     .find((cells) => cells[0] === 'lxd' && cells.length >= 4);
   const [, version = '', revision = '', tracking = '-'] = row ?? [];
   const notes = (row !== undefined && row.length >= 6 ? (row.at(-1) ?? '') : '').split(',');
+  return { version, revision, tracking, notes };
+}
+
+function toSnapFacts({ version, revision, tracking, notes }: SnapRow, source: string): Parsed<SnapFacts> {
   // The version is stored inside the snap, so snapd cannot report it for a snap that is not mounted.
   const isUnread = version === UNREADABLE_VERSION && notes.includes('broken');
-  if (!(isVersion(version) || isUnread) || !isRevision(revision)) return unparsable('snap', text.value);
+  if (!(isVersion(version) || isUnread) || !isRevision(revision)) return unparsable('snap', source);
   return ok({
     version,
     revision,
@@ -48,13 +56,18 @@ export function parseSnapList(parts: ProbeParts): Parsed<SnapFacts | null> {
   });
 }
 
+/** Returns an empty string if the option is not set or snapd did not answer. */
+function getSystemOption(parts: ProbeParts, name: string, key: string): string {
+  const text = getPartText(parts, name);
+  return text.ok ? text.value.trim() : (parseOptionResponse(parts, `snapd-${name}`, key) ?? '');
+}
+
 /**
  * Returns the end of a system-wide refresh hold in ms since the epoch, or null if there is none. `snap list` does not
  * show such a hold. `snap get system refresh.hold` prints a timestamp or `forever`, and fails if the option is not set.
  */
 function parseSystemHold(parts: ProbeParts, nowMs: number): number | null {
-  const text = getPartText(parts, 'hold');
-  const value = text.ok ? text.value.trim() : '';
+  const value = getSystemOption(parts, 'hold', 'refresh.hold');
   const until = value === 'forever' ? Number.POSITIVE_INFINITY : (parseTime(value) ?? 0);
   return until > nowMs ? until : null;
 }
@@ -64,7 +77,7 @@ function parseSystemHold(parts: ProbeParts, nowMs: number): number | null {
  * also has its own hold, the later end time applies.
  */
 export function withHolds(snap: SnapFacts, parts: ProbeParts, nowMs: number): SnapFacts {
-  const [all, answer] = [parseSystemHold(parts, nowMs), parseSnapResponse(parts)];
+  const [all, answer] = [parseSystemHold(parts, nowMs), parseSnapResponse(parts, nowMs)];
   const own = snap.held ? (answer?.heldUntil ?? Number.POSITIVE_INFINITY) : null;
   const until = Math.max(all ?? 0, own ?? 0);
   return {
@@ -124,8 +137,8 @@ export function parseKeptVersions(parts: ProbeParts): Readonly<Record<string, st
  * not blocked or snapd did not answer.
  */
 export function parseStoreBlock(parts: ProbeParts): { readonly opensAt: number | null } | null {
-  const [access, timer] = [getPartText(parts, 'store'), getPartText(parts, 'store-timer')];
-  if (!access.ok || access.value.trim() !== 'offline') return null;
+  if (getSystemOption(parts, 'store', 'store.access') !== 'offline') return null;
+  const timer = getPartText(parts, 'store-timer');
   const [, day, time] = /^OnCalendar=(\S+) (\S+) UTC$/m.exec(timer.ok ? timer.value : '') ?? [];
   return { opensAt: day === undefined ? null : parseTime(`${day}T${time}Z`) };
 }

@@ -1,4 +1,4 @@
-/** Parses responses of snapd's REST API: the LXD snap, and its changes with their times and errors. */
+/** Parses responses of snapd's REST API: the LXD snap, its changes with their times and errors, and system options. */
 import type { SnapChange } from '../../domain/observation/observation.ts';
 import { clipText, decodeText } from './bytes.ts';
 import type { ProbeParts } from './part.ts';
@@ -50,6 +50,8 @@ export function parseChangesResponse(parts: ProbeParts): readonly SnapChange[] |
 }
 
 interface SnapDetails {
+  /** The columns of `snap list` after the name, or null if the response has no revision. */
+  readonly row: SnapRow | null;
   /**
    * The end of the refresh hold in ms since the epoch, or null if there is no hold. An indefinite hold ends centuries
    * in the future.
@@ -59,8 +61,36 @@ interface SnapDetails {
   readonly brokenWhy: string | null;
 }
 
-export function parseSnapResponse(parts: ProbeParts): SnapDetails | null {
+export interface SnapRow {
+  readonly version: string;
+  readonly revision: string;
+  readonly tracking: string;
+  readonly notes: readonly string[];
+}
+
+export function parseSnapResponse(parts: ProbeParts, nowMs: number): SnapDetails | null {
   const result = parseSyncResult(parts, 'snapd-snap');
   if (!isRecord(result) || result['name'] !== 'lxd') return null;
-  return { heldUntil: getTime(result, 'hold'), brokenWhy: getText(result, 'broken') };
+  const [revision, heldUntil, brokenWhy] = [
+    getText(result, 'revision'),
+    getTime(result, 'hold'),
+    getText(result, 'broken'),
+  ];
+  const notes = Object.entries({
+    held: (heldUntil ?? 0) > nowMs,
+    'in-cohort': getText(result, 'cohort-key') !== null,
+    disabled: result['status'] !== 'active',
+    broken: brokenWhy !== null,
+    devmode: result['devmode'] === true,
+  }).flatMap(([note, applies]) => (applies ? [note] : []));
+  // `snap list` hides a channel's branch. Members must compare equal, whichever of the two they answered with.
+  const tracking = getText(result, 'tracking-channel')?.replace(/^(.+\/.+\/).+$/, '$1…') ?? '-';
+  const row = revision === null ? null : { version: getText(result, 'version') ?? '-', revision, tracking, notes };
+  return { row, heldUntil, brokenWhy };
+}
+
+/** Returns the value of a system option from the named part, or null if the part is absent or the option is not set. */
+export function parseOptionResponse(parts: ProbeParts, name: string, key: string): string | null {
+  const result = parseSyncResult(parts, name);
+  return isRecord(result) ? getText(result, key) : null;
 }

@@ -9,6 +9,8 @@ export interface PeerTransfer {
   readonly limitMs: number | null;
   /** Whether `--interface` binds the connection to the member's own address. */
   readonly isBound: boolean;
+  /** Whether `--pinnedpubkey` is given. No simulated member has the pinned key. */
+  readonly pinsKey: boolean;
 }
 
 export function connectToPeer({ world, member }: ToolContext, transfer: PeerTransfer): ToolReply {
@@ -21,7 +23,7 @@ export function connectToPeer({ world, member }: ToolContext, transfer: PeerTran
   if (transfer.isBound && member.faults.addressLost === true) {
     return toolOutput(out, '* bind failed with errno 99: Cannot assign requested address\n', 45);
   }
-  if (result === 'connected') return toolOutput(out);
+  if (result === 'connected') return toolOutput(out, '', transfer.pinsKey ? 90 : 0);
   if (result === 'refused' || result === 'no-route') {
     const reason = result === 'refused' ? 'Connection refused' : 'No route to host';
     return toolOutput(out, `* connect to ${address.replace(':', ' port ')} failed: ${reason}\n`, 7);

@@ -21,6 +21,7 @@ interface Transfer {
   showError: boolean;
   fail: boolean;
   isBound: boolean;
+  pinsKey: boolean;
 }
 
 const VALUE_OPTIONS: ReadonlySet<string> = new Set([
@@ -41,6 +42,7 @@ const VALUE_OPTIONS: ReadonlySet<string> = new Set([
   '--connect-timeout',
   '--noproxy',
   '--interface',
+  '--pinnedpubkey',
 ]);
 
 function emptyTransfer(): Transfer {
@@ -56,6 +58,7 @@ function emptyTransfer(): Transfer {
     showError: false,
     fail: false,
     isBound: false,
+    pinsKey: false,
   };
 }
 
@@ -92,6 +95,7 @@ function setValue(transfer: Transfer, option: string, value: string, stdin: stri
   if (option === '-m' || option === '--max-time') transfer.limitMs = Number(value) * 1000;
   else if (option === '--unix-socket') transfer.socket = value;
   else if (option === '--interface') transfer.isBound = true;
+  else if (option === '--pinnedpubkey') transfer.pinsKey = true;
   else if (option === '-o' || option === '--output') transfer.output = value;
   else if (option === '-w' || option === '--write-out') transfer.format = value;
   else if (option === '-X' || option === '--request') transfer.method = value;

@@ -30,29 +30,25 @@ run_probe() {
   create_parts_dir
   find_sqlite
   record_probe_start
+  # Whatever can wait for another program runs concurrently. The rest only reads files, and shares this shell.
   if is_snap; then start_snap_queries; else start_package_queries; fi
-  capture_part host 2 uname -nm &
   collect_daemon &
-  collect_files &
   collect_processes &
-  collect_log &
-  collect_staged &
-  collect_binaries &
+  collect_binaries
+  collect_files
+  collect_log
+  collect_staged
   collect_program
+  capture_unlimited host uname -nm
   wait
   print_frame
 }
 
 start_snap_queries() {
-  # A query takes 2 to 3 s on a host that is busy with a crash loop, and no plan can be made without the answer.
-  capture_part snap 10 snap list lxd &
-  capture_part changes 10 snap changes lxd &
-  capture_part hold 10 snap get system refresh.hold &
-  capture_part store 10 snap get system store.access &
+  collect_snap &
   if [ -e "$ROOT/snap/microceph" ] || [ -e "$ROOT/snap/microovn" ] || [ -e "$ROOT/snap/microcloud" ]; then
-    capture_part companions 10 snap list microceph microovn microcloud &
+    capture_part companions "$SNAP_QUERY_TIMEOUT_S" snap list microceph microovn microcloud &
   fi
-  collect_snapd_api &
   ! has_several_clusters || collect_packaging
 }
 

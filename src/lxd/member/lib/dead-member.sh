@@ -34,7 +34,7 @@ print_port_state() (
   # shellcheck disable=SC2046 # The line is split on purpose, and `set -f` prevents wildcard expansion.
   set -f && set -- $(test_connection peer "$1")
   case $3:$4:$6 in
-    0:* | *:*[1-9]*:* | *:no-handshake) echo answers ;;
+    0:* | 90:* | *:*[1-9]*:* | *:no-handshake) echo answers ;;
     7:*:refused) echo refused ;;
     6:* | 7:*:no-route | 28:*) echo silent ;;
     *) echo unknown ;;

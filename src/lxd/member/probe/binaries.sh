@@ -14,9 +14,20 @@ is_binary_key() {
   [ "${#value}" -le 69 ]
 }
 
-collect_binaries() {
-  current_revision=$(readlink "$SNAP_DIR/current" 2>/dev/null)
+# Sets $current_revision. Only a dangling link costs a process.
+read_current_revision() {
+  current_revision=
+  for revision_dir in "$SNAP_DIR"/[0-9x]*; do
+    # shellcheck disable=SC3013 # dash and BusyBox have -ef, and POSIX has since 2024.
+    if [ "$revision_dir" -ef "$SNAP_DIR/current" ] && [ ! -L "$revision_dir" ]; then current_revision=$revision_dir; fi
+  done
+  if [ -z "$current_revision" ] && [ -L "$SNAP_DIR/current" ]; then current_revision=$(readlink "$SNAP_DIR/current"); fi
   current_revision=${current_revision##*/}
+}
+
+# The caller must wait for the measurements, which run in the background.
+collect_binaries() {
+  read_current_revision
   read_recorded_pid
   # "$@" collects the paths, of at most eight installed revisions.
   set --
@@ -49,7 +60,6 @@ collect_binaries() {
     measure_new_binaries <"$parts_dir/stats"
   fi
   add_part binaries 0
-  wait
 }
 
 # Reads one line of `stat` per binary, lists it in the part `binaries`, and measures it in the background if it is new.

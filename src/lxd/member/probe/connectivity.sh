@@ -1,10 +1,11 @@
 # Tests whether this member can connect to the cluster addresses in its local database, and whether it still has its own
-# address. The addresses never come from the caller. Each test is one unauthenticated request for `/`, whose response is
-# discarded, so the peer's certificate is not verified.
+# address. The addresses never come from the caller. Each test is one TLS handshake, without a client
+# certificate and without a request, which a starting LXD would leave unanswered.
 #
 # The part `connectivity` has one line per test: `peer|own ADDRESS EXIT_CODE TCP_SECONDS TLS_SECONDS ERROR`.
 . lib/json.sh
 . probe/frame.sh
+. probe/database-files.sh
 
 CLUSTER_ADDRESS_PATTERN='(\[[0-9A-Fa-f:.]+\]|[A-Za-z0-9][A-Za-z0-9.-]*):[0-9]{1,5}'
 MAX_TESTED_PEERS=16
@@ -12,15 +13,63 @@ MAX_TESTED_PEERS=16
 MAX_ADDRESS_BYTES=300
 # Long enough for one lost SYN packet, which is sent again after one second.
 CONNECT_TIMEOUT_S=2
+# No server has this key, so curl ends the connection after the handshake, with exit code 90.
+NO_PUBLIC_KEY='sha256//AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA='
 
 # lists_offline_member: tests whether the daemon's list of cluster members has one that is offline.
 lists_offline_member() {
   [ -s "$parts_dir/members" ] || return 1
-  case $(select_json 'metadata/*/status' <"$parts_dir/members") in *Offline*) ;; *) return 1 ;; esac
+  select_json 'metadata/*/status' <"$parts_dir/members" >"$parts_dir/statuses"
+  while read -r line; do
+    [ "$line" != Offline ] || return 0
+  done <"$parts_dir/statuses"
+  return 1
+}
+
+# A daemon that takes this long to answer is probably waiting for a timeout, which the tests should overlap.
+SLOW_DAEMON_S=0.5
+
+# Starts a process that tests the connections if it is not canceled in time. The daemon has not answered by then, so it
+# reads the addresses from disk. Its directory is separate, because a daemon that is only slow needs no tests.
+schedule_early_tests() {
+  run_early_tests >/dev/null 2>&1 </dev/null &
+  early_tests_pid=$!
+}
+
+run_early_tests() {
+  sleep "$SLOW_DAEMON_S"
+  claim_early_tests && has_sqlite || return 0
+  parts_dir=$parts_dir/early
+  mkdir -p "$parts_dir/copy" && query_local_copy && test_connections
+}
+
+# Succeeds for only one of the two processes. If that is the parent, the child is still running and its PID is valid.
+claim_early_tests() {
+  set -C
+  { true >"$parts_dir/claimed"; } 2>/dev/null
+  claim_code=$?
+  set +C
+  return "$claim_code"
+}
+
+cancel_early_tests() {
+  claim_early_tests || return 0
+  kill "$early_tests_pid"
+  wait "$early_tests_pid" 2>/dev/null
 }
 
 # The local tables must have been collected, either live or from disk.
 collect_connectivity() {
+  if [ -d "$parts_dir/early" ]; then wait "$early_tests_pid"; fi
+  if [ -e "$parts_dir/early/connectivity.rc" ]; then
+    mv "$parts_dir"/early/connectivity* "$parts_dir"
+  else
+    # The subshell waits only for its own tests.
+    (test_connections)
+  fi
+}
+
+test_connections() {
   if [ -s "$parts_dir/local" ]; then
     select_json 'metadata/Results/*/rows/*' <"$parts_dir/local" >"$parts_dir/local-rows"
   fi
@@ -66,7 +115,8 @@ test_connection() {
   # Port 1 marks a member that is locked out. If its LXD has another port than the default, its host still refuses.
   case $address in *:1) tested_address=${address%:1}:8443 ;; *) tested_address=$address ;; esac
   timings=$(timeout -k 1 $((CONNECT_TIMEOUT_S + 1)) curl -q -s -v -k -g --noproxy '*' -m "$CONNECT_TIMEOUT_S" "$@" \
-    -o /dev/null -w '%{time_connect} %{time_appconnect}' "https://$tested_address/" 2>"$trace_file" </dev/null)
+    --pinnedpubkey "$NO_PUBLIC_KEY" -o /dev/null -w '%{time_connect} %{time_appconnect}' "https://$tested_address/" \
+    2>"$trace_file" </dev/null)
   curl_code=$? connect_error=-
   # Only the verbose output says why a connection failed.
   if [ "$curl_code" = 7 ] || [ "$curl_code" = 28 ]; then

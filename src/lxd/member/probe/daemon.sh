@@ -27,6 +27,8 @@ PROBE_CLI_TIMEOUT_S=5
 # journal, reads the tables from disk, and tests the connections to the other members.
 collect_daemon() {
   active_state='' ready_code=000
+  read_uptime
+  first_sample_cs=$uptime_cs
   collect_units unit
   collect_uptime
   # The first ActiveState is that of the service.
@@ -36,20 +38,50 @@ collect_daemon() {
   # A package's unit is activating until its daemon is ready.
   case $active_state:$package_daemons in activating:?*) active_state=active ;; esac
   if [ "$active_state" = active ]; then
-    if command -v curl >/dev/null; then collect_api_with_curl; else collect_api_with_cli; fi
+    collect_api
     filter_api_response
   fi
   if [ "$ready_code" = 200 ] && has_live_tables global; then
     if lists_offline_member; then collect_connectivity; fi
-    return 0
+  else
+    if [ "$ready_code" != 200 ]; then
+      { await_second_sample; collect_units unit-later; } &
+    fi
+    collect_journal &
+    # The subshell waits only for its own queries.
+    has_live_tables global || (collect_database_files)
+    collect_connectivity
   fi
-  if [ "$ready_code" != 200 ]; then
-    { sleep 1; collect_units unit-later; } &
-  fi
-  collect_journal &
-  has_live_tables global || collect_database_files
-  collect_connectivity
   wait
+}
+
+collect_api() {
+  if command -v curl >/dev/null; then
+    schedule_early_tests
+    collect_api_with_curl
+    cancel_early_tests
+  else
+    collect_api_with_cli
+  fi
+}
+
+# Sets $uptime_cs to the hundredths of a second since boot, or to 0 if that is unknown.
+read_uptime() {
+  uptime_cs=0 uptime_s=
+  if [ -r "$PROC/uptime" ]; then read -r uptime_s _ <"$PROC/uptime"; fi
+  case $uptime_s in *.[0-9][0-9]) uptime_cs=$((${uptime_s%.*} * 100 + 1${uptime_s#*.} - 100)) ;; esac
+}
+
+# The samples of the restart counter are at least one second apart. A daemon that gave no answer may have just died, so
+# its second starts now, which gives systemd the time to count the restart.
+await_second_sample() {
+  read_uptime
+  remaining_cs=$((100 - uptime_cs + first_sample_cs))
+  if [ "$ready_code" != 503 ] || [ "$remaining_cs" -ge 100 ]; then
+    sleep 1
+  elif [ "$remaining_cs" -gt 0 ]; then
+    sleep "0.$((remaining_cs / 10))$((remaining_cs % 10))"
+  fi
 }
 
 # systemd and the process table report times as the time since boot.
@@ -59,15 +91,13 @@ collect_uptime() {
   add_part uptime 0
 }
 
-# Empties the part `api`, which keeps its exit code and errors, and adds the only fields of /1.0 that leave the member,
-# without braces. The rest includes the server configuration, which can hold credentials such as maas.api.key.
+# Empties the part `api`, which keeps its exit code and errors, and adds the only fields of /1.0 that leave the member.
+# The rest includes the server configuration, which can hold credentials such as maas.api.key.
 filter_api_response() {
   [ -s "$parts_dir/api" ] || return 0
-  api_fields=$(select_json metadata api_extensions config/cluster.https_address config/acme.domain \
+  select_json metadata api_extensions config/cluster.https_address config/acme.domain \
     environment/server_version environment/server_name environment/server_clustered \
-    environment/certificate_fingerprint <"$parts_dir/api")
-  api_fields=${api_fields#?}
-  printf '%s' "${api_fields%?}" >"$parts_dir/api-fields"
+    environment/certificate_fingerprint <"$parts_dir/api" >"$parts_dir/api-fields"
   add_part api-fields 0
   : >"$parts_dir/api"
 }

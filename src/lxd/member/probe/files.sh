@@ -19,14 +19,32 @@ collect_files() {
     capture_part patch 2 head -c 4096 "$DATABASE_DIR/patch.global.sql"
   fi
   if [ -d "$DATABASE_DIR" ]; then
-    capture_part size 3 du -sb "$DATABASE_DIR" &
-    capture_part free 2 stat -f -c '%a %S %d %c' "$DATABASE_DIR" &
+    capture_part size 3 du -sb "$DATABASE_DIR"
+    capture_unlimited free stat -f -c '%a %S %d %c' "$DATABASE_DIR"
   fi
   if is_snap && [ -e "$SNAP_DIR/current" ]; then
-    capture_part versions 2 grep -sHm1 '^version:' "$SNAP_DIR"/[0-9x]*/meta/snap.yaml &
-    capture_part stop-script 2 grep -c crashed "$SNAP_DIR/current/commands/daemon.stop"
+    capture_unlimited versions print_snap_versions
+    capture_unlimited stop-script count_crash_handling "$SNAP_DIR/current/commands/daemon.stop"
   fi
-  wait
+}
+
+# Prints FILE:LINE for the version line of each installed revision.
+print_snap_versions() {
+  for file in "$SNAP_DIR"/[0-9x]*/meta/snap.yaml; do
+    [ -f "$file" ] || continue
+    while IFS= read -r line || [ -n "$line" ]; do
+      case $line in version:*) printf '%s:%s\n' "$file" "$line"; break ;; esac
+    done <"$file"
+  done
+}
+
+# count_crash_handling SCRIPT: prints 1 if the script mentions the state `crashed`, and otherwise 0.
+count_crash_handling() {
+  [ -f "$1" ] && [ -r "$1" ] || return 2
+  while IFS= read -r line || [ -n "$line" ]; do
+    case $line in *crashed*) echo 1; return 0 ;; esac
+  done <"$1"
+  echo 0
 }
 
 # Prints one line per fact.
@@ -92,9 +110,12 @@ print_lock_fact() {
 # lxd-installer, which is not LXD and would install LXD if it ran.
 find_lxd_command() {
   lxd_command=
-  command -v lxd >/dev/null || return 0
-  lxd_command=$(command -v lxd)
-  case $lxd_command in "$ROOT/snap/"*) return 0 ;; esac
+  directories=$PATH:
+  while [ -n "$directories" ] && [ -z "$lxd_command" ]; do
+    file=${directories%%:*}/lxd directories=${directories#*:}
+    if [ -f "$file" ] && [ -x "$file" ]; then lxd_command=$file; fi
+  done
+  case $lxd_command in '' | "$ROOT/snap/"*) return 0 ;; esac
   if head -c 4096 "$lxd_command" 2>/dev/null | grep -q lxd-installer; then lxd_command=; fi
 }
 

@@ -40,6 +40,15 @@ capture_part() {
   echo $? >"$parts_dir/$part.rc"
 }
 
+# capture_unlimited NAME COMMAND...: the same without the process that a time limit costs, for a single system call that
+# can block only where the shell's own file tests already would.
+capture_unlimited() {
+  part=$1
+  shift
+  "$@" >"$parts_dir/$part" 2>"$parts_dir/$part.err" </dev/null
+  add_part "$part" $?
+}
+
 # add_part NAME EXIT_CODE: adds a part whose files the caller writes itself.
 add_part() {
   echo "$2" >"$parts_dir/$1.rc"

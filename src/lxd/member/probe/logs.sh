@@ -55,10 +55,10 @@ start-limit-hit
 restart counter is'
 
 collect_log() {
-  {
-    timeout -k 1 3 tail -c 262144 "$LOG_FILE" 2>"$parts_dir/log.err" </dev/null
-    add_part log $?
-  } | grep -aE "$LOG_FILTER" | grep -avE "^$DEBUG_MESSAGE" >"$parts_dir/log"
+  timeout -k 1 3 tail -c 262144 "$LOG_FILE" >"$parts_dir/log-tail" 2>"$parts_dir/log.err" </dev/null
+  add_part log $?
+  [ -s "$parts_dir/log-tail" ] || return 0
+  grep -aE "$LOG_FILTER" "$parts_dir/log-tail" | grep -avE "^$DEBUG_MESSAGE" >"$parts_dir/log"
 }
 
 # Reads the journal at most once per probe. It reads more lines than it sends, because most may be debug lines.

@@ -25,15 +25,16 @@ read_recorded_pid() {
   case $pid in '' | *[!0-9]*) pid=0 ;; esac
 }
 
+# This function changes the working directory.
 collect_processes() {
   read_recorded_pid
   list_own_processes
-  (
-    cd "$PROC" 2>/dev/null || exit 0
+  cd "$PROC" 2>/dev/null || return 0
+  {
     # shellcheck disable=SC2086 # The list is split on purpose.
     timeout -k 1 10 grep -aosHzE "$PROCESS_FILTER" $own_cmdlines "$pid/environ" 2>"$parts_dir/processes.err" </dev/null
     add_part processes $?
-  ) | cut -z -b "1-$MAX_MATCH_BYTES" >"$parts_dir/processes" || add_part processes 127
+  } | cut -z -b "1-$MAX_MATCH_BYTES" >"$parts_dir/processes" || add_part processes 127
   collect_start_times
 }
 
@@ -51,7 +52,7 @@ collect_start_times() {
     case $child in '' | *[!0-9]*) ;; *) mount_files="$mount_files $pid/../$child/mountinfo" ;; esac
   done <"$parts_dir/process-lines"
   # shellcheck disable=SC2086 # The list is split on purpose.
-  [ -z "$stat_files" ] || (cd "$PROC" && capture_part started 3 cat $stat_files)
+  [ -z "$stat_files" ] || capture_part started 3 cat $stat_files
   # shellcheck disable=SC2086
-  [ -z "$mount_files" ] || (cd "$PROC" && capture_part no-lxcfs 3 grep -Ls ' - fuse.lxcfs ' $mount_files)
+  [ -z "$mount_files" ] || capture_part no-lxcfs 3 grep -Ls ' - fuse.lxcfs ' $mount_files
 }

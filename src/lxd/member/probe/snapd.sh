@@ -1,18 +1,48 @@
-# Queries snapd's REST API about the LXD snap. The JSON has details that the tables of the `snap` command omit, such as
-# when a change started, why it failed, and when a refresh hold ends. The probe always requests the tables too, because
-# they are the only source on a host without curl.
+# What snapd knows about the LXD snap. One curl process asks its REST API, whose JSON also has details that the tables of
+# the `snap` command omit, such as when a change started, why it failed, and when a refresh hold ends. The `snap` command
+# is the fallback for each answer that the API did not give.
 . probe/frame.sh
 
-# A larger response is discarded in favor of the tables. It can be large because it lists every task of every change.
+# A query takes 2 to 3 s on a host that is busy with a crash loop, and no plan can be made without the answer.
+SNAP_QUERY_TIMEOUT_S=10
+# A larger response is discarded in favor of the table. It can be large because it lists every task of every change.
 MAX_SNAPD_RESPONSE_BYTES=1048576
 
+collect_snap() {
+  snapd_code=0
+  if [ -e "$ROOT/run/snapd.socket" ] && command -v curl >/dev/null; then collect_snapd_api; fi
+  fall_back_to_snap snap list lxd
+  fall_back_to_snap changes changes lxd
+  fall_back_to_snap hold get system refresh.hold
+  fall_back_to_snap store get system store.access
+  wait
+}
+
+# Adds the parts snapd-NAME and sets $snapd_code. snapd answers 400 for an option that is not set.
 collect_snapd_api() {
-  [ -e "$ROOT/run/snapd.socket" ] && command -v curl >/dev/null || return 0
-  set -- -sS -f -m 8 --unix-socket "$ROOT/run/snapd.socket"
-  timeout -k 1 16 curl -q "$@" -o "$parts_dir/snapd-snap" http://localhost/v2/snaps/lxd \
-    --next "$@" -o "$parts_dir/snapd-changes" 'http://localhost/v2/changes?select=all&for=lxd' 2>/dev/null </dev/null
-  for part in snapd-snap snapd-changes; do
-    [ -s "$parts_dir/$part" ] && [ "$(wc -c <"$parts_dir/$part")" -le "$MAX_SNAPD_RESPONSE_BYTES" ] || continue
-    add_part "$part" 0
-  done
+  set -- -s --unix-socket "$ROOT/run/snapd.socket"
+  snapd_result='%{http_code} %{size_download}\n' snapd_conf='http://localhost/v2/snaps/system/conf?keys'
+  timeout -k 1 "$SNAP_QUERY_TIMEOUT_S" curl -q --fail-early \
+    "$@" -o "$parts_dir/snapd-snap" -w "snap $snapd_result" http://localhost/v2/snaps/lxd \
+    --next "$@" -o "$parts_dir/snapd-changes" -w "changes $snapd_result" 'http://localhost/v2/changes?select=all&for=lxd' \
+    --next "$@" -o "$parts_dir/snapd-hold" -w "hold $snapd_result" "$snapd_conf=refresh.hold" \
+    --next "$@" -o "$parts_dir/snapd-store" -w "store $snapd_result" "$snapd_conf=store.access" \
+    >"$parts_dir/snapd-results" 2>/dev/null </dev/null
+  snapd_code=$?
+  [ "$snapd_code" = 0 ] || return 0
+  while read -r name http_code size; do
+    case $name:$http_code in *:200 | hold:400 | store:400) ;; *) continue ;; esac
+    if [ "$size" -le "$MAX_SNAPD_RESPONSE_BYTES" ]; then add_part "snapd-$name" 0; fi
+  done <"$parts_dir/snapd-results"
+}
+
+# fall_back_to_snap NAME ARGUMENT...: starts `snap` unless the API has answered. If the API timed out, so would `snap`.
+fall_back_to_snap() {
+  name=$1
+  shift
+  [ ! -e "$parts_dir/snapd-$name.rc" ] || return 0
+  case $snapd_code in
+    124 | 125 | 137) add_part "$name" "$snapd_code" ;;
+    *) capture_part "$name" "$SNAP_QUERY_TIMEOUT_S" snap "$@" & ;;
+  esac
 }

@@ -13,7 +13,7 @@ run_await_patch_consumed() {
   deadline=$(($(date +%s) + wait_s)) rounds=0
   while [ -e "$DATABASE_DIR/patch.global.sql" ]; do
     rounds=$((rounds + 1))
-    [ $((rounds % 10)) = 0 ] && is_ready && [ -e "$DATABASE_DIR/patch.global.sql" ] && finish_done file=unread
+    [ $((rounds % 3)) = 0 ] && is_ready && [ -e "$DATABASE_DIR/patch.global.sql" ] && finish_done file=unread
     [ "$(date +%s)" -lt "$deadline" ] || waiting reason=still-there
     sleep 0.1
   done

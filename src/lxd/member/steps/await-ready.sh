@@ -23,11 +23,11 @@ run_await_ready() {
     fi
     case $state in failed | stalled) failed reason=unit-failed ;; esac
     rounds=$((rounds + 1))
-    if [ $((rounds % 6)) = 0 ]; then
+    if [ $((rounds % 12)) = 0 ]; then
       [ "$(count_version_behind_errors)" -lt 2 ] || waiting reason=still-behind "state=$state"
     fi
     [ "$(date +%s)" -lt "$deadline" ] || waiting reason=not-ready "state=$state"
-    sleep 0.5
+    sleep 0.25
   done
 }
 
