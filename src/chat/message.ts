@@ -68,4 +68,6 @@ export interface Message {
   readonly tone: Tone;
   readonly blocks: readonly Block[];
   readonly actions: readonly Action[];
+  /** Marks progress that an output must show even if it does not repeat the whole card. */
+  readonly isMilestone?: true;
 }

@@ -5,6 +5,7 @@
 import { assertNever } from '../domain/common/assert-never.ts';
 import type { Platform } from '../domain/common/person.ts';
 import { isEnded } from '../domain/run/run.ts';
+import { isDaemonBack } from '../domain/run/steps.ts';
 import { computeBackoffMs } from '../domain/time/backoff.ts';
 import { DAY_MS } from '../domain/time/units.ts';
 import { formatUndeliveredReason } from '../messages/deliveries.ts';
@@ -109,10 +110,15 @@ export function createDeliverer(deps: Omit<OutboxDeps, 'minEditMs'>, minEditMs: 
     return failed.get(id)?.isBlocked === true;
   }
 
-  /** Returns the remaining edit throttle in ms. Only the card of a running run changes often enough to be throttled. */
+  /**
+   * Returns the remaining edit throttle in ms. Only the card of a running run changes often enough to be throttled, and
+   * the edit that says that LXD is back is not held up.
+   */
   async function loadEditDelay(card: Card, chat: ChatPort): Promise<number> {
     const wait = card.externalId === null || chat.hasFreeEdits === true ? 0 : throttle.getDelayMs(card, clock.nowMs());
-    return wait > 0 && (await isInProgress(store, card.subject)) ? wait : 0;
+    const run = wait > 0 && card.subject.kind === 'run' ? await store.findRun(card.subject.run) : null;
+    if (run?.state !== 'running') return 0;
+    return isDaemonBack(run) && throttle.skipOnce(card) ? 0 : wait;
   }
 
   async function resolveDestination(card: Card, pending: readonly Card[]): Promise<Destination> {
@@ -197,11 +203,6 @@ export function createDeliverer(deps: Omit<OutboxDeps, 'minEditMs'>, minEditMs: 
   }
 
   return { deliver };
-}
-
-/** Returns whether the subject is a running run, whose card shows progress. */
-async function isInProgress(store: Store, subject: CardSubject): Promise<boolean> {
-  return subject.kind === 'run' && (await store.findRun(subject.run))?.state === 'running';
 }
 
 /**

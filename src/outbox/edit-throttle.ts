@@ -8,6 +8,8 @@ import type { Card } from '../ports/store.ts';
 export interface EditThrottle {
   /** Returns the time in ms until the card may be edited again. 0 or less means that it may be edited now. */
   getDelayMs(card: Card, now: number): number;
+  /** Returns true for the first call about an active card, which may then be edited early. */
+  skipOnce(card: Card): boolean;
   recordDelivery(card: Card, now: number): void;
 }
 
@@ -24,6 +26,7 @@ interface LastDelivery {
 
 export function createEditThrottle(minEditMs: number): EditThrottle {
   const deliveries = new Map<string, LastDelivery>();
+  const skipped = new Set<string>();
 
   function countActiveCards(platform: Platform, now: number): number {
     return [...deliveries.values()].filter(
@@ -38,8 +41,14 @@ export function createEditThrottle(minEditMs: number): EditThrottle {
         ? 0
         : previous.at + minEditMs * Math.max(1, countActiveCards(address.platform, now)) - now;
     },
+    skipOnce({ id }) {
+      const isFirst = !skipped.has(id);
+      skipped.add(id);
+      return isFirst;
+    },
     recordDelivery({ id, address, externalId, subject }, now) {
       for (const [cardId, { at }] of deliveries) if (now - at > ACTIVE_WINDOW_MS) deliveries.delete(cardId);
+      for (const cardId of skipped) if (!deliveries.has(cardId)) skipped.delete(cardId);
       if (subject.kind === 'run')
         deliveries.set(id, { platform: address.platform, at: now, wasEdit: externalId !== null });
     },

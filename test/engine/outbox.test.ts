@@ -1,4 +1,5 @@
 import { describe, expect, test, vi } from 'vitest';
+import { formatRunHeadline } from '../../src/messages/cards/run.ts';
 import { createOutbox } from '../../src/outbox/outbox.ts';
 import type { Address, ChatPort, DeliveryResult, RenderedMessage } from '../../src/ports/chat.ts';
 import type { CardSubject, Store } from '../../src/ports/store.ts';
@@ -107,6 +108,22 @@ describe('the outbox', () => {
     expect(fixture.calls.slice(shown).map(({ text }) => text)).toEqual(['running: started started']);
     const [last, before] = [fixture.calls.at(-1)!, fixture.calls.at(-2)!];
     expect(last.at - before.at).toBeGreaterThanOrEqual(2_000);
+  });
+
+  test.each([
+    ['immediately', { code: 'answer', status: 'done', values: {} }, 0],
+    ['not early if someone only marked the step as done', { code: 'word', by: 'b' }, 2_000],
+  ] as const)('says that LXD is back %s', async (_when, note, delayMs) => {
+    const fixture = await createOutboxFixture();
+    await startRun(fixture);
+    for (const member of [M1, M2]) await fixture.store.recordIntent(intent(member));
+    await fixture.outbox.idle();
+    const at = fixture.time.clock.nowMs();
+    for (const member of [M1, M2])
+      await fixture.store.recordOutcome({ ...intent(member), state: 'done', note, output: null, exitCode: 0 });
+    await fixture.outbox.idle();
+    expect(fixture.calls.at(-1)).toMatchObject({ at: at + delayMs, text: 'running: done done' });
+    expect(formatRunHeadline(await fixture.store.findRun(RUN_A)).includes('LXD is back')).toBe(delayMs === 0);
   });
 
   test('delivers the outcome of a run immediately', async () => {

@@ -61,7 +61,7 @@ export function createConsoleChat(options: ConsoleChatOptions): ConsoleChat {
     if (shown.size > MAX_REMEMBERED_CARDS && oldest !== undefined) shown.delete(oldest);
   };
 
-  const goodNews = new Set<string>();
+  const summaries: PrintedSummaries = { goodNews: new Set(), lastSummary: null };
 
   /** A number must press the button that the user sees, so a card that was not printed does not count. */
   const offerButtons = (id: string, actions: readonly Action[]): void => {
@@ -84,7 +84,7 @@ export function createConsoleChat(options: ConsoleChatOptions): ConsoleChat {
       const printed = { id, thread, rendered, before: isEdit ? before : null, isEdit };
       const isPrinted =
         screenCards?.isRedundant(printed) !== true &&
-        (screenCards?.tryShow(printed) === true || printText(options, printed, goodNews));
+        (screenCards?.tryShow(printed) === true || printText(options, printed, summaries));
       if (isPrinted || message.actions.length === 0) offerButtons(id, message.actions);
     }
     return { kind: 'delivered', externalId: id };
@@ -103,14 +103,25 @@ interface CardUpdate extends PrintedCard {
   readonly isEdit: boolean;
 }
 
+interface PrintedSummaries {
+  readonly goodNews: Set<string>;
+  lastSummary: string | null;
+}
+
 /** Returns whether it printed the whole card. */
 function printText(
   options: ConsoleChatOptions,
   { thread, rendered, before, isEdit }: CardUpdate,
-  goodNews: Set<string>,
+  printed: PrintedSummaries,
 ): boolean {
   const { output } = options;
+  const { goodNews } = printed;
   const layout = options.layout();
+  // A run's card and its incident's card have the same summary.
+  const printSummary = (summary: string): void => {
+    if (printed.lastSummary !== summary) output.print(`  ${toVisibleLine(summary)}`);
+    printed.lastSummary = summary;
+  };
   if (rendered.message.blocks.length === 0) {
     output.progress(renderMessage(rendered.message, layout).join('\n'));
     return false;
@@ -120,12 +131,14 @@ function printText(
     // An incident's card returns to its all-clear after every later fault, where that would read as news.
     const isRepeated = rendered.message.tone === 'good' && goodNews.has(summary);
     if (rendered.message.tone === 'good') goodNews.add(summary);
-    if (summary !== before?.rendered.message.summary && !isRepeated) output.print(`  ${toVisibleLine(summary)}`);
+    if (summary !== before?.rendered.message.summary && !isRepeated) printSummary(summary);
     return false;
   }
   const changes = before === null ? null : formatRunChanges(before.rendered.data, rendered.data);
   if (changes !== null) {
     if (changes.length > 0) output.print(changes.join('\n'));
+    const { isMilestone, summary } = rendered.message;
+    if (isMilestone === true && summary !== before?.rendered.message.summary) printSummary(summary);
     return false;
   }
   output.print(renderCard(rendered.message, thread, layout));

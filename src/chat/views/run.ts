@@ -9,7 +9,7 @@ import { formatApproveCommand } from '../../messages/cards/plan.ts';
 import { findApprovalRequest } from '../../domain/run/admission.ts';
 import { listHostProgress } from '../../domain/run/host-progress.ts';
 import { isScheduled, isEnded, type Run, type RunState } from '../../domain/run/run.ts';
-import { listStageRecords, getWorstStepState } from '../../domain/run/steps.ts';
+import { isDaemonBack, listStageRecords, getWorstStepState } from '../../domain/run/steps.ts';
 import {
   formatRunHeadline,
   formatMeasuredDowntime,
@@ -100,7 +100,8 @@ export interface RunView {
 /** Builds the run card: the run's state and any action required. `runDetailMessage` has the rest. */
 export function runMessage({ run, now, actions }: RunView): Message {
   const title = `${run.cluster}: ${formatRunHeadline(run)}`;
-  return message(title, getRunTone(run), [heading(title), ...progressBlocks(run, now), footerNote(run)], actions);
+  const card = message(title, getRunTone(run), [heading(title), ...progressBlocks(run, now), footerNote(run)], actions);
+  return isDaemonBack(run) ? { ...card, isMilestone: true } : card;
 }
 
 /** Builds the progress, explanation and outcome of a run. The run card and the incident card both use these blocks. */

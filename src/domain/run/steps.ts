@@ -79,3 +79,13 @@ export const STEP_STATES_WORST_FIRST = ['unknown', 'failed', 'started', 'pending
 export function getWorstStepState(steps: readonly StepRecord[]): StepState {
   return STEP_STATES_WORST_FIRST.find((state) => steps.some((step) => step.state === state)) ?? 'pending';
 }
+
+/**
+ * Whether a running run has seen LXD become ready for the last time in its plan, so that only cleanup and verification
+ * remain. A step that someone marked as done proves nothing.
+ */
+export function isDaemonBack(run: Run): boolean {
+  const waits = run.plan.stages.findLast(({ steps }) => steps.some(({ call }) => call.kind === 'await-ready'));
+  if (run.state !== 'running' || waits === undefined) return false;
+  return listStageRecords(run, waits).every(({ state, note }) => state === 'done' && note?.code !== 'word');
+}

@@ -5,7 +5,12 @@ import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import { type Plan, readProcedure } from '../../domain/plan/plan.ts';
 import { measuredDowntime } from '../../domain/run/downtime.ts';
 import { isEnded, type Run, type StepRecord, type StepState } from '../../domain/run/run.ts';
-import { getCurrentStageIndex, STEP_STATES_WORST_FIRST, getWorstStepState } from '../../domain/run/steps.ts';
+import {
+  getCurrentStageIndex,
+  isDaemonBack,
+  STEP_STATES_WORST_FIRST,
+  getWorstStepState,
+} from '../../domain/run/steps.ts';
 import { lowercaseFirst, listAll } from '../../text/grammar.ts';
 import { formatStageTitle } from '../plans/stages.ts';
 import { formatScheduledTime, formatDuration, formatDowntime } from '../../text/time.ts';
@@ -25,6 +30,7 @@ export function formatRunHeadline(run: Run): string {
     case 'approved':
       return `${noun} approved, ${formatStart(run)}`;
     case 'running':
+      if (isDaemonBack(run)) return `${getPackaging(run.plan).product} is back, verification continues`;
       return `${formatActivity(run.plan)}, ${formatProgress(run, 'with-title')}`;
     case 'paused':
       return `${noun} paused at ${formatProgress(run, 'number-only')}`;
