@@ -1,6 +1,6 @@
 /** `resume`: applies an operator's decision to a paused run. */
 import { resume as resumeRun } from '../src/app/run/control.ts';
-import { argument, defineCommand, requiredArgument } from '../src/app/parser/command-definition.ts';
+import { argument, defineCommand, option, requiredArgument } from '../src/app/parser/command-definition.ts';
 import { chooseRun } from '../src/app/run/choose-run.ts';
 
 export const resume = defineCommand({
@@ -16,6 +16,7 @@ export const resume = defineCommand({
       { kind: 'enum', values: ['retry', 'done'] },
       'retry: run the step again. done: you verified it (requires an approver other than the requester).',
     ),
+    'no-wait': option({ kind: 'flag' }, 'Return immediately while the run continues. Same as a trailing &.'),
   },
   discordCommand: 'lxd',
   role: 'operate',
@@ -26,7 +27,7 @@ export const resume = defineCommand({
     ['try again', 'resume retry'],
   ],
   isDecision: () => true,
-  handle: async (ctx, { run, step, verdict }) => {
+  handle: async (ctx, { run, step, verdict, 'no-wait': returnsAtOnce }) => {
     const chosen = await chooseRun(ctx, { id: run, acceptedStates: ['paused'], command: 'resume' });
     if (!chosen.ok) {
       await ctx.replyPrivately(chosen.error);
@@ -34,6 +35,6 @@ export const resume = defineCommand({
     }
     // Split at the first @ only, because a member name may contain one.
     const [, id = null, member = null] = /^([^@]+)(?:@(.*))?$/s.exec(step ?? '') ?? [];
-    await resumeRun(ctx, chosen.value, { verdict, step: id, member, wait: true });
+    await resumeRun(ctx, chosen.value, { verdict, step: id, member, wait: !returnsAtOnce });
   },
 });

@@ -3,7 +3,7 @@
  * The command-line entry point. The first argument after any global options selects a command, and only that command's
  * code is loaded. This file sets the exit code and reports any error that the command did not catch.
  */
-import { reportUsageError, printStderr, USAGE_EXIT } from './cli/usage-error.ts';
+import { printStderr, USAGE_EXIT } from './cli/usage-error.ts';
 import { splitArguments, type SplitArguments } from './cli/command-syntax.ts';
 import type { QueryName } from './cli/query.ts';
 import { readVersion } from './cli/installation.ts';
@@ -17,7 +17,10 @@ async function loadQuery(name: QueryName): Promise<CliCommand> {
   return (args) => queryCommand(name, args);
 }
 
-/** Loads the code of each command in the manual (`src/messages/cli/manual.ts`). */
+/**
+ * Loads the code of each command in the manual (`src/messages/cli/manual.ts`). The remaining chat commands go through
+ * the running service.
+ */
 const LOADERS: Readonly<Record<CliCommandName, () => Promise<CliCommand>>> = {
   init: async () => (await import('./cli/init-command.ts')).initCommand,
   status: () => loadQuery('status'),
@@ -61,35 +64,13 @@ async function main({ name, args }: SplitArguments): Promise<number> {
   if (name === COMPLETE) return (await import('./cli/completion-command.ts')).completeCommand(args);
   if (HELP.has(name)) return help(splitArguments(args).name);
   if (args.some((arg) => arg !== 'help' && HELP.has(arg))) return help(name);
-  if (!isCliCommandName(name)) return unknownCommand(name, args);
-  return (await LOADERS[name]())(args);
+  if (isCliCommandName(name)) return (await LOADERS[name]())(args);
+  const exitCode = await (await import('./cli/service-command.ts')).serviceCommand(name, args);
+  return exitCode ?? (await import('./cli/help-command.ts')).reportUnknownCommand(name);
 }
 
-async function help(commandName: string | undefined, exitCode = 0): Promise<number> {
-  const { formatCliCommandHelp, formatCliOverview } = await import('./cli/usage.ts');
-  const { outputLayout } = await import('./cli/terminal.ts');
-  const width = Math.min(outputLayout().width, 100);
-  const text =
-    commandName === undefined || commandName.startsWith('-')
-      ? formatCliOverview(width)
-      : formatCliCommandHelp(commandName, width);
-  if (text === null) return unknownCommand(commandName ?? '', []);
-  process.stdout.write(text);
-  return exitCode;
-}
-
-async function unknownCommand(commandName: string, args: readonly string[]): Promise<number> {
-  const { ARGUMENT_ERRORS } = await import('./messages/cli/arguments.ts');
-  if (commandName.startsWith('-')) return reportUsageError(ARGUMENT_ERRORS.optionBeforeCommand(commandName));
-  const { COMMANDS: typed } = await import('../commands/index.ts');
-  if (typed.some(({ name }) => name === commandName)) {
-    const { describeConsoleRoute } = await import('./cli/console-route.ts');
-    return reportUsageError(describeConsoleRoute(commandName, args));
-  }
-  const { suggest } = await import('./app/parser/suggest.ts');
-  return reportUsageError(
-    ARGUMENT_ERRORS.unknownCommand(commandName, suggest(commandName, [...Object.keys(LOADERS), 'help'])),
-  );
+async function help(name: string | undefined, exitCode = 0): Promise<number> {
+  return (await import('./cli/help-command.ts')).helpCommand(name, exitCode);
 }
 
 /** Flushes standard output and then exits explicitly, so that a leaked handle cannot keep the process alive. */

@@ -10,7 +10,10 @@ import { build } from 'esbuild';
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 const [FOLDER = `${ROOT}dist/src/cli`, ...PROGRAMS] = process.argv.slice(2);
 
-/** Every command loads these two, which have some 150 modules. They remain dependencies, with their licenses. */
+/**
+ * Every command loads these two, which have some 150 modules. They remain dependencies, with their licenses. Zod's unused
+ * parts are dropped only if every file imports it with `import * as z`.
+ */
 const BUNDLED_PACKAGES = ['yaml', 'zod'];
 const { dependencies, optionalDependencies } = JSON.parse(readFileSync(`${ROOT}package.json`, 'utf8'));
 
@@ -55,7 +58,7 @@ const listEntries = (...commands) => commands.map((name) => join(FOLDER, `${name
 
 if (PROGRAMS.length > 0) await bundle('chunk-', PROGRAMS);
 else {
-  await bundle('chunk-', listEntries('console', 'start', 'demo', 'doctor', 'init', 'rehearsal'));
+  await bundle('chunk-', listEntries('console', 'start', 'service', 'help', 'completion', 'demo', 'doctor', 'init', 'rehearsal'));
   // `status` and the other read-only commands start faster if their chunks are not split for the commands above.
   await bundle('query-chunk-', listEntries('query'));
 }

@@ -11,7 +11,7 @@ import { runInteractive } from '../adapters/console/interactive.ts';
 import { createOutput, type TerminalOutput } from '../adapters/console/output.ts';
 import { runPiped } from '../adapters/console/piped.ts';
 import { createSession } from '../adapters/console/session.ts';
-import { getConsoleSocketPaths } from '../adapters/console/protocol.ts';
+import { getConsoleSocketPaths } from '../adapters/console/socket.ts';
 import { findDirectoryOwner } from '../adapters/sqlite/directory-lock.ts';
 import { createClock } from '../adapters/system/clock.ts';
 import { createIds } from '../adapters/system/ids.ts';

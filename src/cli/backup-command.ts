@@ -17,11 +17,12 @@ import {
   formatRestoreResult,
 } from '../messages/cli/records.ts';
 import { META_KEYS } from '../ports/meta-keys.ts';
-import { formatShellUsage } from '../messages/cli/manual.ts';
+import { formatShellUsage, toShellName } from '../messages/cli/manual.ts';
 import { reportUsageError, printStderr } from './usage-error.ts';
-import { readVersion } from './installation.ts';
+import { formatCliCommand, readVersion } from './installation.ts';
 import { openWithoutClusters } from './setup.ts';
-import { parseOptions } from './options.ts';
+import { extractPathOptions, parseOptions } from './options.ts';
+import { quoteForShell } from './shell-hints.ts';
 
 const BACKUP_USAGE = formatShellUsage('backup');
 const RESTORE_USAGE = formatShellUsage('restore');
@@ -53,6 +54,10 @@ function backup({ file, dataDir }: BackupPaths): number {
 }
 
 export async function restoreCommand(args: readonly string[]): Promise<number> {
+  if (looksLikeMemberRestore(extractPathOptions(args).rest)) {
+    const command = formatCliCommand([toShellName('restore'), ...args.map(quoteForShell)].join(' '));
+    return reportUsageError(ARGUMENT_ERRORS.notABackup(command));
+  }
   const paths = parseBackupArgs(args, RESTORE_USAGE);
   if (typeof paths === 'number') return paths;
   const { file, dataDir } = paths;
@@ -70,6 +75,11 @@ export async function restoreCommand(args: readonly string[]): Promise<number> {
   if (!restored.ok) return reportUsageError(restored.error);
   process.stdout.write(`${formatRestoreResult(paths, restored.value.aside, restored.value.prepared).join('\n')}\n`);
   return 0;
+}
+
+/** In chat, `restore prod m2` and `restore m2` return the instances of an evacuated member. */
+function looksLikeMemberRestore([first = '']: readonly string[]): boolean {
+  return /^\w[\w-]*$/.test(first) && !existsSync(first);
 }
 
 /** Returns the parsed arguments, or an exit code after printing the error. */

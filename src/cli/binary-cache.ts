@@ -5,7 +5,7 @@
  */
 import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { z } from 'zod';
+import * as z from 'zod';
 import { sha256 } from '../domain/common/canonical-json.ts';
 import type { Log } from '../ports/system.ts';
 import type { BinaryCache, MemberBinaries } from '../probe/prober.ts';

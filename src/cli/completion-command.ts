@@ -9,9 +9,10 @@ import { stripQuotes } from '../domain/common/quoting.ts';
 import type { ClusterConfig } from '../domain/observation/cluster-config.ts';
 import { ARGUMENT_ERRORS } from '../messages/cli/arguments.ts';
 import { formatShellUsage, HELP_ENTRY, VERSION_BRIEF } from '../messages/cli/manual.ts';
-import { CLI_COMMANDS, GLOBAL_OPTIONS, parseSyntax, splitArguments, type OptionSyntax } from './command-syntax.ts';
+import { GLOBAL_OPTIONS, parseSyntax, splitArguments, type OptionSyntax } from './command-syntax.ts';
 import { findInstallation } from './installation.ts';
 import { extractPathOptions } from './options.ts';
+import { ALL_COMMANDS } from './service-syntax.ts';
 import { reportUsageError } from './usage-error.ts';
 
 /** The scripts have the names under which each shell looks for them. */
@@ -36,7 +37,7 @@ export async function completeCommand(words: readonly string[]): Promise<number>
   return 0;
 }
 
-const COMMANDS = [...CLI_COMMANDS, parseSyntax('help', HELP_ENTRY)];
+const COMMANDS = [...ALL_COMMANDS, parseSyntax('help', HELP_ENTRY)];
 
 /**
  * Completes the last word, which may be empty. Each line is a candidate, with an optional description after a tab. The
@@ -68,8 +69,9 @@ async function listCandidates(before: readonly string[], current: string): Promi
   if (command === undefined) return listValues('COMMAND', args);
   const typed = args.filter((word, at) => !word.startsWith('-') && findValueSyntax(args[at - 1]) === null);
   const positional = command.positionals[typed.length];
-  if (command.positionals.includes('MEMBER')) {
-    const names = await listClusterOrMemberNames(typed, extractPathOptions(args).config);
+  const takesSeveral = command.positionals.includes('MEMBER...');
+  if (takesSeveral || command.positionals.includes('MEMBER')) {
+    const names = await listClusterOrMemberNames(typed, extractPathOptions(args).config, takesSeveral);
     return names ?? unused.map(describeOption);
   }
   return positional === undefined ? unused.map(describeOption) : listValues(positional, args);
@@ -95,16 +97,17 @@ async function listValues(syntax: string, args: readonly string[]): Promise<read
   return choices.filter((choice) => !/[A-Z]/.test(choice));
 }
 
-/** Completes `[CLUSTER] MEMBER`, where the cluster can be omitted. Returns null once a member has been typed. */
+/** Completes `[CLUSTER] MEMBER`, where the cluster can be omitted. Returns null once no further member can follow. */
 async function listClusterOrMemberNames(
   typed: readonly string[],
   typedPath: string | undefined,
+  takesSeveral: boolean,
 ): Promise<readonly string[] | null> {
   const clusters = await loadClusters(typedPath);
   const listMembers = ({ members }: ClusterConfig): readonly string[] => members.map(({ name }) => name);
   if (typed.length === 0) return [...new Set([...clusters.map(({ name }) => name), ...clusters.flatMap(listMembers)])];
-  const cluster = typed.length === 1 ? clusters.find(({ name }) => name === typed[0]) : undefined;
-  return cluster === undefined ? null : listMembers(cluster);
+  const cluster = typed.length === 1 || takesSeveral ? clusters.find(({ name }) => name === typed[0]) : undefined;
+  return cluster === undefined ? null : listMembers(cluster).filter((name) => !typed.includes(name));
 }
 
 /** `typedPath` is as the user typed it, before the shell expands it. An invalid configuration has no clusters. */

@@ -2,6 +2,7 @@
  * `lockstep status` and the other commands in `QUERIES`: run one read-only command and exit. They take no lock
  * and write nothing to the data directory, so any number of them can run beside the service.
  */
+import { isServiceListening } from '../adapters/console/socket.ts';
 import { EMPTY_STORE } from '../adapters/sqlite/empty-store.ts';
 import type { AppDeps } from '../app/context/deps.ts';
 import type { Command } from '../app/parser/command-definition.ts';
@@ -132,7 +133,7 @@ async function produceReport(
   warnings: string[],
 ): Promise<Report> {
   const parsed = parseInvocation(name, await QUERIES[name](), args);
-  if (!parsed.ok) return buildErrorReport(name, toReportError(parsed.error, NO_PATHS));
+  if (!parsed.ok) return buildErrorReport(name, toReportError(parsed.error));
   const invocation = parsed.value;
   const { config, data } = invocation;
   const loaded = loadConfig({
@@ -145,15 +146,14 @@ async function produceReport(
   if (!loaded.ok) return buildErrorReport(name, toConfigError(loaded.error, config));
   const configWarnings = expandBundledPaths(formatConfigProblems(loaded.value.warnings));
   if (configWarnings !== '') warnings.push(configWarnings.trimEnd());
-  const paths = { config, data, clustersPath: loaded.value.clustersPath ?? NO_PATHS.clustersPath };
+  const hasService = await isServiceListening(loaded.value.dataDir);
+  const paths = { config, data, clustersPath: loaded.value.clustersPath ?? 'clusters.yaml', hasService };
   const store = await openStore(invocation, loaded.value, warnings);
   const report = store.ok
     ? await answer(invocation, { config: loaded.value, store: store.value, paths }, signals)
     : store;
   return report.ok ? report.value : buildErrorReport(name, toReportError(report.error, paths));
 }
-
-const NO_PATHS: HintPaths = { config: undefined, data: undefined, clustersPath: 'clusters.yaml' };
 
 /** Parses the arguments. The command's own options come from its definition, which later validates their values. */
 function parseInvocation(name: QueryName, command: Command, args: readonly string[]): Result<Invocation, Problem> {
@@ -219,7 +219,7 @@ async function answer(
   { interrupted, crashed }: Signals,
 ): Promise<Result<Report, Problem>> {
   const { name, subjects, options } = invocation;
-  const opened = await createQueryDeps(config, store);
+  const opened = await createQueryDeps(config, store, { usesService: name === 'status' && paths.hasService === true });
   const progress = createProgressLine();
   try {
     const wantsImage = String(options['format']).toLowerCase() === 'png';
@@ -288,7 +288,7 @@ function toConfigError(problems: readonly ConfigProblem[], config: string | unde
 }
 
 function toCrashError(error: unknown): ReportError {
-  if (error instanceof StoreError) return toReportError(error.problem, NO_PATHS);
+  if (error instanceof StoreError) return toReportError(error.problem);
   const details = error instanceof Error ? (error.stack ?? error.message) : String(error);
   return { code: 'internal', ...QUERY_ERRORS.internal(details.replaceAll(/\s+/g, ' ')), problems: [] };
 }

@@ -46,7 +46,7 @@ function isMissing(path: string): boolean {
   }
 }
 
-export async function createQueryDeps(config: Config, store: Store): Promise<QueryDeps> {
+export async function createQueryDeps(config: Config, store: Store, { usesService = false } = {}): Promise<QueryDeps> {
   const clock = createClock();
   const ids = createIds();
   const timers = createTimers();
@@ -66,6 +66,10 @@ export async function createQueryDeps(config: Config, store: Store): Promise<Que
     ...(installation === null ? {} : { installation }),
     ...(cacheDir === null ? {} : { binaryCache: createFileBinaryCache({ directory: cacheDir, version, log }) }),
   });
+  const own = withRunHistory(prober, { store, releases: releaseTable, log });
+  const service = usesService
+    ? await (await import('./service-prober.ts')).connectServiceProber(config.dataDir, version, own)
+    : null;
   const loadOffers = async (): Promise<UpdateReader> =>
     (await import('../probe/update-reader.ts')).createUpdateReader({ connect, ids });
   const loadReader = async (): Promise<MemberReader> =>
@@ -79,7 +83,7 @@ export async function createQueryDeps(config: Config, store: Store): Promise<Que
     timers,
     ids,
     log,
-    prober: withRunHistory(prober, { store, releases: releaseTable, log }),
+    prober: service ?? own,
     offers: {
       read: async (...args) => (await loadOffers()).read(...args),
       channels: async (...args) => (await loadOffers()).channels(...args),
@@ -107,6 +111,7 @@ export async function createQueryDeps(config: Config, store: Store): Promise<Que
   return {
     deps,
     async close() {
+      service?.close();
       await transport.close();
       await store.close();
     },

@@ -57,7 +57,9 @@ export function buildErrorReport(command: QueryName, error: ReportError): Report
   return { command, health, summary: error.text, results: [], error, cards: [], file: null };
 }
 
-export function toReportError({ code, text, next }: Problem, paths: HintPaths): ReportError {
+const NO_PATHS: HintPaths = { config: undefined, data: undefined, clustersPath: 'clusters.yaml' };
+
+export function toReportError({ code, text, next }: Problem, paths: HintPaths = NO_PATHS): ReportError {
   const parts = toSegments(next).map((part) => (typeof part === 'string' ? part : formatShellHint(part.line, paths)));
   return { code, text, next: richTextToString(joinRichText(parts)), problems: [] };
 }
@@ -140,7 +142,9 @@ function summarize(results: readonly AnswerResult[]): string {
   return formatClustersSummary(results.length, notOk);
 }
 
-export function formatJsonReport({ command, health, summary, results, error }: Report): string {
+type JsonReport = Pick<Report, 'health' | 'summary' | 'results' | 'error'> & { readonly command: string };
+
+export function formatJsonReport({ command, health, summary, results, error }: JsonReport): string {
   return `${toTerminalSafeJson({ command, health, summary, results, error })}\n`;
 }
 

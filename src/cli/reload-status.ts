@@ -2,7 +2,7 @@
  * The result of the last reload, in a file in the data directory. The service writes it, and `lockstep reload` polls
  * it.
  */
-import { z } from 'zod';
+import * as z from 'zod';
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 

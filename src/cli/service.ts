@@ -5,6 +5,9 @@
  */
 import { listMemberNames } from '../adapters/console/complete.ts';
 import { COMMANDS } from '../../commands/index.ts';
+import { computeProbeKey } from '../adapters/console/protocol.ts';
+import { ensureConsoleCard } from '../app/routing/card-link.ts';
+import { requireRunId } from '../domain/common/ids.ts';
 import { createConsoleServer } from '../adapters/console/server.ts';
 import type { SqliteStore } from '../adapters/sqlite/open-store.ts';
 import { createClock } from '../adapters/system/clock.ts';
@@ -35,7 +38,7 @@ import type { MonitoringServer } from './monitoring.ts';
 import { CHATS } from '../domain/common/person.ts';
 
 export interface ServiceOptions {
-  readonly config: Pick<Config, 'clusters' | 'agentSocket'> & ChatAccess;
+  readonly config: Pick<Config, 'clusters' | 'agentSocket'> & Partial<Pick<Config, 'clustersPath'>> & ChatAccess;
   readonly dataDir: string;
   readonly codeVersion: string;
   readonly command: string;
@@ -108,6 +111,15 @@ export async function startService(options: ServiceOptions): Promise<Result<Serv
     findRun: (run) => lockstep.store.findRun(run),
     outboxIdle: () => lockstep.outboxIdle('console'),
     memberNames: () => listMemberNames(config.clusters),
+    clustersPath: config.clustersPath ?? undefined,
+    async probe(key, probeOptions) {
+      const cluster = config.clusters.find((each) => computeProbeKey(each) === key);
+      return cluster === undefined ? null : lockstep.deps.prober.probe(cluster, probeOptions);
+    },
+    async showRun(run, address) {
+      await ensureConsoleCard({ deps: lockstep.deps, address }, requireRunId(run));
+      lockstep.deps.outbox.kick();
+    },
   });
   const chatsStarted = startChats(chats, api, options);
   const watch = startWatch(lockstep.deps);

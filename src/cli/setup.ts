@@ -158,7 +158,7 @@ function findRealClusters(dataDir: string): readonly string[] {
 const SIMULATED_CLUSTER = 'rehearsal';
 
 /** Returns the path of the configuration that `lockstep start` would use, or null if there is no valid one. */
-function findConfiguration(): string | null {
+export function findConfiguration(): string | null {
   const loaded = loadConfigured({ config: undefined, data: undefined });
   return loaded.ok ? loaded.value.clustersPath : null;
 }

@@ -1,15 +1,14 @@
 /**
  * Rewrites the commands that a card suggests, which are written for chat, for a user at a shell. `/lxd explain prod`
- * becomes `lockstep explain prod` with the paths that the user passed. A command that exists only in the console, such
- * as `recover`, comes with the command that opens the console.
+ * becomes `lockstep explain prod` with the paths that the user passed. While no service is running, a command that
+ * needs one, such as `recover`, comes with the command that opens the console.
  */
 import { mono, text } from '../chat/build.ts';
 import type { Block, Inline, Message } from '../chat/message.ts';
 import { formatConsoleRoute } from '../messages/cli/arguments.ts';
-import { isCliCommandName } from '../messages/cli/manual.ts';
+import { isCliCommandName, toShellName } from '../messages/cli/manual.ts';
 import { SHELL_HINTS } from '../messages/cli/query.ts';
 import { formatCliCommand } from './installation.ts';
-import { isOperation } from '../domain/enums/operation-names.ts';
 
 export interface HintPaths {
   /** The values of `--config` and `--data`, which a suggested command must repeat. */
@@ -17,11 +16,12 @@ export interface HintPaths {
   readonly data: string | undefined;
   /** The configuration in use. The console needs it even if it is the default, or it would start the simulator. */
   readonly clustersPath: string;
+  readonly hasService?: boolean;
 }
 
 const CHAT_PREFIX = '/lxd ';
 /** Matches the start of a command inside a sentence. Some texts, such as those of a stored plan, have no structure. */
-const COMMAND_IN_SENTENCE = /(?<=[ (])\/lxd ([a-z]+)/g;
+const COMMAND_IN_SENTENCE = /(?<=[ (])\/lxd ([a-z-]+)/g;
 
 export function quoteForShell(word: string): string {
   return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
@@ -39,25 +39,27 @@ export function formatConsoleCommand({ config, data, clustersPath }: HintPaths):
   return formatCliCommand(['console', ...formatPathOptions({ config: config ?? clustersPath, data })].join(' '));
 }
 
-/** An operation exists only in the console. At a shell, `restore` would replace Lockstep's own database. */
-function isShellCommand(line: string): boolean {
+function isShellCommand(line: string, { hasService }: HintPaths): boolean {
   const [name = ''] = line.split(' ');
-  return isCliCommandName(name) && !isOperation(name);
+  return hasService === true || isCliCommandName(toShellName(name));
 }
 
 /** Formats a chat command, given without its prefix, as an instruction that works in a shell. */
 export function formatShellHint(line: string, paths: HintPaths): string {
-  if (!isShellCommand(line)) return formatConsoleRoute(formatConsoleCommand(paths), line);
-  return formatCliCommand([line, ...formatPathOptions(paths)].join(' '));
+  if (!isShellCommand(line, paths)) return formatConsoleRoute(formatConsoleCommand(paths), line);
+  const [name = '', ...words] = line.split(' ');
+  // A line can end with an option whose value the user must add.
+  const at = /^--(?:break-glass|confirm-dead)$/.test(words.at(-1) ?? '') ? words.length - 1 : words.length;
+  return formatCliCommand([toShellName(name), ...words.toSpliced(at, 0, ...formatPathOptions(paths))].join(' '));
 }
 
 /** Returns the card with its commands rewritten, and with a `Next:` line in place of its buttons. */
 export function toShellMessage(message: Message, paths: HintPaths): Message {
   const blocks = message.blocks.map((block) => mapInlines(block, (part) => rewriteInline(part, paths)));
   const buttons = message.actions.flatMap(({ command }) => command ?? []);
-  const inShell = buttons.filter(isShellCommand);
-  const inConsole = buttons.filter((line) => !isShellCommand(line));
-  const needsConsole = !listSuggestedCommands(message).every(isShellCommand);
+  const inShell = buttons.filter((line) => isShellCommand(line, paths));
+  const inConsole = buttons.filter((line) => !isShellCommand(line, paths));
+  const needsConsole = !listSuggestedCommands(message).every((line) => isShellCommand(line, paths));
   const next = [
     ...inShell.map((line) => [mono(formatShellHint(line, paths))]),
     ...inConsole.map((line) => SHELL_HINTS.viaConsole(mono(formatConsoleCommand(paths)), mono(line))),
@@ -95,15 +97,15 @@ function rewriteInline(part: Inline, paths: HintPaths): readonly Inline[] {
   if (part.kind === 'plain') return [{ ...part, text: rewriteSentence(part.text, paths) }];
   if (part.kind !== 'mono' || !part.text.startsWith(CHAT_PREFIX)) return [part];
   const line = part.text.slice(CHAT_PREFIX.length);
-  if (isShellCommand(line)) return [mono(formatShellHint(line, paths))];
+  if (isShellCommand(line, paths)) return [mono(formatShellHint(line, paths))];
   return [mono(line), { kind: 'plain', text: ` ${SHELL_HINTS.inConsole()}` }];
 }
 
 /** The end of a command in a sentence is unknown, so the path options go before the command's name. */
 function rewriteSentence(sentence: string, paths: HintPaths): string {
   return sentence.replaceAll(COMMAND_IN_SENTENCE, (_match, name: string) =>
-    isShellCommand(name)
-      ? formatCliCommand([...formatPathOptions(paths), name].join(' '))
+    isShellCommand(name, paths)
+      ? formatCliCommand([...formatPathOptions(paths), toShellName(name)].join(' '))
       : `${SHELL_HINTS.inConsole()} ${name}`,
   );
 }

@@ -4,11 +4,13 @@ import { SCENARIOS } from '../simulator/scenarios.ts';
 import {
   GLOBAL_USAGE,
   HELP_ENTRY,
+  SERVICE_COMMAND_HELP,
   formatMoreHelpHint,
   formatOtherCommands,
   formatScenarioList,
 } from '../messages/cli/manual.ts';
-import { CLI_COMMANDS, formatOption } from './command-syntax.ts';
+import { CLI_COMMANDS, formatOption, type CommandSyntax } from './command-syntax.ts';
+import { ALL_COMMANDS, SERVICE_COMMANDS } from './service-syntax.ts';
 
 const INDENT = 6;
 /** Maximum line width in the manual. */
@@ -17,15 +19,25 @@ const SYNOPSIS = `lockstep ${GLOBAL_USAGE} COMMAND`;
 
 /** Formats the command overview, with one line per command. */
 export function formatCliOverview(width: number): string {
-  const rows = CLI_COMMANDS.map(({ title, brief }) => [title, brief] as const);
-  return [...wrap(SYNOPSIS, width), '', ...formatList(rows, width), ...wrap(formatMoreHelpHint(), width), ''].join(
-    '\n',
-  );
+  const list = (commands: readonly CommandSyntax[]): readonly string[] =>
+    formatList(
+      commands.map(({ title, brief }) => [title, brief] as const),
+      width,
+    );
+  return [
+    ...wrap(SYNOPSIS, width),
+    '',
+    ...list(CLI_COMMANDS),
+    ...wrap(SERVICE_COMMAND_HELP.heading, width),
+    ...list(SERVICE_COMMANDS),
+    ...wrap(formatMoreHelpHint(), width),
+    '',
+  ].join('\n');
 }
 
 /** Formats the help for one command, or returns null if there is no such command. */
 export function formatCliCommandHelp(name: string, width: number): string | null {
-  const command = CLI_COMMANDS.find((each) => each.name === name);
+  const command = ALL_COMMANDS.find((each) => each.name === name);
   if (command === undefined) return null;
   const usage = command.usage.replace(/\[.+?\]/g, (option) =>
     option.length <= width - 'lockstep '.length ? keepTogether(option) : option,
@@ -33,7 +45,7 @@ export function formatCliCommandHelp(name: string, width: number): string | null
   const options = command.options.map(
     (option) => [formatOption(option).replace(/ .*\|.*/, ' …'), option.help] as const,
   );
-  const others = CLI_COMMANDS.filter((other) => other !== command).map((other) => other.name);
+  const others = ALL_COMMANDS.filter((other) => other !== command).map((other) => other.name);
   return [
     ...wrapWithPrefix('lockstep ', `${name} ${usage}`, width),
     '',

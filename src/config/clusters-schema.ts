@@ -3,7 +3,7 @@
  * `clusters-rules.ts`.
  */
 import { join } from 'node:path';
-import { z } from 'zod';
+import * as z from 'zod';
 import { err } from '../domain/common/result.ts';
 import {
   ACCESS_MODES,

@@ -1,5 +1,5 @@
 /** The names under `people`, which stand for all identities of a person wherever principals are listed. */
-import { z } from 'zod';
+import * as z from 'zod';
 import { isChatPrincipal } from '../domain/common/person.ts';
 import { err, ok } from '../domain/common/result.ts';
 import { CONFIG_VALUE_ERRORS } from '../messages/configuration/values.ts';

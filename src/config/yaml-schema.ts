@@ -3,7 +3,7 @@
  * problem with a line number.
  */
 import { isAlias, isScalar } from 'yaml';
-import { z } from 'zod';
+import * as z from 'zod';
 import { err, ok, type Result } from '../domain/common/result.ts';
 import { stripQuotes } from '../domain/common/quoting.ts';
 import type { Hint } from '../messages/hint.ts';

@@ -5,21 +5,19 @@ import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { displayWidth } from '../../src/chat/columns.ts';
 import { CLI_COMMANDS, splitArguments } from '../../src/cli/command-syntax.ts';
+import { ALL_COMMANDS } from '../../src/cli/service-syntax.ts';
 import { QUERIES } from '../../src/cli/query.ts';
-import { formatCliCommandHelp, formatCliOverview, usageText } from '../../src/cli/usage.ts';
+import { formatCliCommandHelp, formatCliOverview } from '../../src/cli/usage.ts';
 import { SCENARIOS } from '../../src/simulator/scenarios.ts';
 import { PAGES, ROOT } from '../docs/pages.ts';
 import { formatManPage } from '../support/man-page.ts';
 import { hasProgram } from '../support/programs.ts';
 
-const NAMES = [...usageText().matchAll(/^ {2}([a-z-]+)/gm)]
-  .map(([, name]) => name ?? '')
-  .filter((name) => name !== 'help');
+const NAMES = ALL_COMMANDS.map(({ name }) => name);
 
 describe('the help text', () => {
-  test('lists every command on one line of at most 80 columns', () => {
+  test('lists every command within 80 columns', () => {
     const lines = formatCliOverview(80).trimEnd().split('\n');
-    expect(lines).toHaveLength(NAMES.length + 4);
     expect(Math.max(...lines.map(displayWidth))).toBeLessThanOrEqual(80);
     for (const name of ['status', ...NAMES]) expect(formatCliOverview(80)).toMatch(new RegExp(`^  ${name} `, 'm'));
   });
@@ -43,7 +41,7 @@ describe('the help text', () => {
 
 describe('the manual', () => {
   test('describes every option', () => {
-    const options = CLI_COMMANDS.flatMap(({ name, options: all }) =>
+    const options = ALL_COMMANDS.flatMap(({ name, options: all }) =>
       all.map((option) => ({ ...option, command: name })),
     );
     expect(options.length).toBeGreaterThan(30);
@@ -74,9 +72,9 @@ describe('the man page', () => {
   });
 
   test.skipIf(!hasProgram('groff'))('renders without warnings, and shows the usage of every command', () => {
-    const groff = spawnSync('groff', ['-man', '-ww', '-Tutf8', '-P-cbou', '-rLL=300n', path], { encoding: 'utf8' });
+    const groff = spawnSync('groff', ['-man', '-ww', '-Tutf8', '-P-cbou', '-rLL=400n', path], { encoding: 'utf8' });
     expect(groff.stderr).toBe('');
-    for (const { name, usage } of CLI_COMMANDS) expect(groff.stdout).toContain(`${name} ${usage}`);
+    for (const { name, usage } of ALL_COMMANDS) expect(groff.stdout).toContain(`${name} ${usage}`);
   });
 });
 

@@ -2,6 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { COMMANDS } from '../../commands/index.ts';
 import { parseLine } from '../../src/app/parser/parse.ts';
+import { SERVICE_COMMANDS } from '../../src/cli/service-syntax.ts';
 import { usageText } from '../../src/cli/usage.ts';
 import { PAGES } from './pages.ts';
 
@@ -40,7 +41,7 @@ function isChatCommand(text) {
 }
 
 describe('shell commands', () => {
-  const usage = usageText();
+  const usage = [usageText(), ...SERVICE_COMMANDS.map((command) => `  ${command.name} ${command.usage}`)].join('\n');
   const codes = PAGES.flatMap(({ name, codes: all }) =>
     all.map(({ line, text }) => ({ where: `${name}:${line}`, text })),
   );

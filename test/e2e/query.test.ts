@@ -9,7 +9,7 @@ import { createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { z } from 'zod';
-import { getConsoleSocketPaths } from '../../src/adapters/console/protocol.ts';
+import { getConsoleSocketPaths } from '../../src/adapters/console/socket.ts';
 import { openStore } from '../../src/adapters/sqlite/open-store.ts';
 import { createSshTransport } from '../../src/adapters/ssh/transport.ts';
 import { createClock } from '../../src/adapters/system/clock.ts';

@@ -1,5 +1,6 @@
 /** Generates docs/lockstep.1 from the manual of the command line. `npm run readme` writes it. */
-import { CLI_COMMANDS, formatOption, GLOBAL_OPTIONS, parseSyntax } from '../../src/cli/command-syntax.ts';
+import { ALL_COMMANDS } from '../../src/cli/service-syntax.ts';
+import { formatOption, GLOBAL_OPTIONS, parseSyntax } from '../../src/cli/command-syntax.ts';
 import type { CommandSyntax } from '../../src/cli/command-syntax.ts';
 import { GLOBAL_USAGE, HELP_ENTRY, MAN_PAGE, VERSION_BRIEF } from '../../src/messages/cli/manual.ts';
 
@@ -54,7 +55,7 @@ export function formatManPage(): string {
     escape(MAN_PAGE.globalOptions),
     ...GLOBAL_OPTIONS.flatMap((option) => formatItem(formatSyntax(formatOption(option)), option.help)),
     '.SH COMMANDS',
-    ...[...CLI_COMMANDS, parseSyntax('help', HELP_ENTRY)].flatMap(formatCommand),
+    ...[...ALL_COMMANDS, parseSyntax('help', HELP_ENTRY)].flatMap(formatCommand),
     ...formatList([['--version', VERSION_BRIEF]]),
     '.SH EXIT STATUS',
     ...formatList(MAN_PAGE.exitStatus),

@@ -2,9 +2,8 @@
  * The client that attaches a console to the running service. It provides a session backend over the service's socket,
  * and reports why the handshake failed if the socket exists but cannot be used.
  */
-import { once } from 'node:events';
-import { lstatSync, writeFileSync } from 'node:fs';
-import { createConnection, type Socket } from 'node:net';
+import { writeFileSync } from 'node:fs';
+import type { Socket } from 'node:net';
 import { basename, join } from 'node:path';
 import type { Problem } from '../../domain/common/problem.ts';
 import type { RunState } from '../../domain/run/run.ts';
@@ -13,13 +12,17 @@ import type { ChatPort } from '../../ports/chat.ts';
 import { CONSOLE_ADDRESS, type ConsoleBackend } from './session.ts';
 import {
   readFrames,
-  getConsoleSocketPaths,
+  computeProbeKey,
   sendFrame,
   type ConsoleFrame,
   type ServiceFrame,
   type CommandOutcome,
   type ConsoleInput,
+  type ProbeRequest,
 } from './protocol.ts';
+import { connectSocket, getConsoleSocketPaths } from './socket.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
+import type { ClusterObservation } from '../../domain/observation/observation.ts';
 import type { MemberNames } from './complete.ts';
 
 export interface AttachedService {
@@ -29,6 +32,8 @@ export interface AttachedService {
   readonly pid: number;
   readonly clusters: readonly string[];
   readonly members: MemberNames | undefined;
+  /** The path of the service's configuration. */
+  readonly clustersPath: string | undefined;
   /** Fires when the service exits or disconnects this console. */
   readonly gone: AbortSignal;
   /** Forwards all further posts and edits from the service to `chat`. */
@@ -38,6 +43,10 @@ export interface AttachedService {
    * unreachable.
    */
   runStates(): Promise<readonly RunState[]>;
+  /** Requests the card of a run, and all its later edits. */
+  follow(run: string): Promise<void>;
+  /** Probes over the service's connections. Resolves to null if it has no identical cluster, or does not respond. */
+  probe(cluster: ClusterConfig, options: ProbeRequest): Promise<ClusterObservation | null>;
   disconnect(): void;
 }
 
@@ -52,19 +61,22 @@ interface AttachOptions {
   readonly version: string;
   /** Timeout for each handshake frame from the service, in ms. Default 10 s. */
   readonly handshakeTimeoutMs?: number;
+  /** A query can only probe. It does not identify its user, and so writes nothing to the data directory. */
+  readonly isQuery?: boolean;
 }
 
 const HANDSHAKE_TIMEOUT_MS = 10_000;
-/** How long to wait for the service's reply after Ctrl-C before giving up. */
+/** How long to wait for the service's reply after Ctrl-C or a probe's timeout, before giving up. */
 const DETACH_GRACE_MS = 3_000;
 
 export async function connectToService({
   dataDir,
   version,
   handshakeTimeoutMs = HANDSHAKE_TIMEOUT_MS,
+  isQuery = false,
 }: AttachOptions): Promise<AttachResult> {
   const paths = getConsoleSocketPaths(dataDir);
-  const socket = await connect(paths.socket);
+  const socket = await connectSocket(dataDir);
   if (socket === 'none') return { kind: 'none' };
   if (socket === 'forbidden') return { kind: 'problem', problem: ATTACH_ERRORS.forbidden(dataDir) };
   const reader = createFrameReader(socket);
@@ -77,14 +89,14 @@ export async function connectToService({
     socket.destroy();
     return { kind: 'problem', problem: ATTACH_ERRORS.version(dataDir, hello.lockstep, version) };
   }
-  writeProofFile(join(paths.directory, basename(hello.proof)));
-  sendFrame(socket, { kind: 'here' });
+  if (!isQuery) writeProofFile(join(paths.directory, basename(hello.proof)));
+  sendFrame(socket, { kind: 'here', isQuery });
   const welcome = await reader.next('welcome', handshakeTimeoutMs);
   if (welcome !== null) {
-    const { osUser, clusters, members } = welcome;
+    const { osUser, clusters, members, clustersPath } = welcome;
     return {
       kind: 'attached',
-      service: createAttachedService(socket, reader, { osUser, clusters, members, pid: hello.pid }),
+      service: createAttachedService(socket, reader, { osUser, clusters, members, clustersPath, pid: hello.pid }),
     };
   }
   socket.destroy();
@@ -101,19 +113,6 @@ function writeProofFile(path: string): void {
   } catch {
     // Attach even if the file that proves our OS user cannot be created. That happens on a full disk, which is exactly
     // when an operator needs access.
-  }
-}
-
-async function connect(path: string): Promise<Socket | 'none' | 'forbidden'> {
-  try {
-    // Skip the connection attempt if the socket does not exist.
-    lstatSync(path);
-    const socket = createConnection(path);
-    await once(socket, 'connect');
-    return socket;
-  } catch (error) {
-    const code = error instanceof Error && 'code' in error ? error.code : null;
-    return code === 'EACCES' || code === 'EPERM' ? 'forbidden' : 'none';
   }
 }
 
@@ -162,18 +161,16 @@ function isFrameOfKind<K extends ServiceFrame['kind']>(frame: ServiceFrame | nul
 }
 
 type ResponseFrame = Extract<ServiceFrame, { ask: number }>;
-type RequestFrame = { readonly kind: 'typed'; readonly name: string; readonly body: ConsoleInput } | SettleRequest;
-interface SettleRequest {
-  readonly kind: 'settle';
-  readonly what: Extract<ConsoleFrame, { kind: 'settle' }>['what'];
-}
+type WithoutId<F> = F extends unknown ? Omit<F, 'ask'> : never;
+type RequestFrame = WithoutId<Extract<ConsoleFrame, { kind: 'typed' | 'settle' | 'follow' | 'probe' }>>;
 
 const CONNECTION_LOST: CommandOutcome = { kind: 'threw', runs: [], background: false };
 
-type ServiceInfo = Pick<AttachedService, 'osUser' | 'pid' | 'clusters' | 'members'>;
+type ServiceInfo = Pick<AttachedService, 'osUser' | 'pid' | 'clusters' | 'members' | 'clustersPath'>;
 
 function createAttachedService(socket: Socket, reader: FrameReader, info: ServiceInfo): AttachedService {
   const pending = new Map<number, (answer: ResponseFrame | null) => void>();
+  const memberListeners = new Map<number, ProbeRequest['onMember']>();
   let lastRequestId = 0;
   let chat: ChatPort | null = null;
 
@@ -183,6 +180,8 @@ function createAttachedService(socket: Socket, reader: FrameReader, info: Servic
       const address = { ...CONSOLE_ADDRESS, user, thread };
       if (kind === 'post') void chat?.post(address, { message, data }, id);
       else void chat?.edit(address, id, { message, data });
+    } else if (frame.kind === 'member-probed') {
+      memberListeners.get(frame.probe)?.(frame.observation);
     } else if ('ask' in frame) {
       pending.get(frame.ask)?.(frame);
     }
@@ -214,7 +213,9 @@ function createAttachedService(socket: Socket, reader: FrameReader, info: Servic
       else detached?.addEventListener('abort', detach, { once: true });
     });
 
-  const fetchRunStates = async (what: SettleRequest['what']): Promise<readonly RunState[]> => {
+  const fetchRunStates = async (
+    what: Extract<ConsoleFrame, { kind: 'settle' }>['what'],
+  ): Promise<readonly RunState[]> => {
     const answer = await sendRequest({ kind: 'settle', what });
     return answer?.kind === 'settled' ? answer.states : [];
   };
@@ -240,6 +241,17 @@ function createAttachedService(socket: Socket, reader: FrameReader, info: Servic
       chat = screen;
     },
     runStates: () => fetchRunStates('now'),
+    follow: async (run) => void (await sendRequest({ kind: 'follow', run })),
+    async probe(cluster, { timeoutMs, onMember }) {
+      const answered = sendRequest({ kind: 'probe', key: computeProbeKey(cluster), timeoutMs });
+      const id = lastRequestId;
+      memberListeners.set(id, onMember);
+      const timer = setTimeout(() => pending.get(id)?.(null), timeoutMs + DETACH_GRACE_MS);
+      const answer = await answered;
+      clearTimeout(timer);
+      memberListeners.delete(id);
+      return answer?.kind === 'probed' ? answer.observation : null;
+    },
     disconnect: () => void socket.end(),
   };
 }

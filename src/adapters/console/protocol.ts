@@ -2,9 +2,8 @@
  * The protocol between a console and the running service: one JSON object per line, over a Unix socket in the data
  * directory. Both ends must run the same Lockstep version, which the first frame announces.
  */
-import { z } from 'zod';
+import * as z from 'zod';
 import type { Socket } from 'node:net';
-import { join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import type { Message } from '../../chat/message.ts';
 import type { JsonOutput } from '../../domain/json-output.ts';
@@ -12,15 +11,20 @@ import type { RunId } from '../../domain/common/ids.ts';
 import type { RunState } from '../../domain/run/run.ts';
 import { isPersonName } from './session.ts';
 import { parseJson } from '../../domain/common/json.ts';
+import { canonicalJson, sha256 } from '../../domain/common/canonical-json.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
+import type { ClusterObservation, MemberObservation } from '../../domain/observation/observation.ts';
 import type { MemberNames } from './complete.ts';
 
-/**
- * Returns the path of the service's console socket and of its directory. Only the directory's owner can enter it, so a
- * client is either the service's user or root.
- */
-export function getConsoleSocketPaths(dataDir: string): { readonly directory: string; readonly socket: string } {
-  const directory = join(dataDir, 'lockstep-console');
-  return { directory, socket: join(directory, 'socket') };
+/** Identifies the hosts that a probe of the cluster reaches, and how it logs in. */
+export function computeProbeKey({ name, members, ssh }: ClusterConfig): string {
+  return sha256(canonicalJson({ name, members, ssh }));
+}
+
+export interface ProbeRequest {
+  /** The timeout per member. */
+  readonly timeoutMs: number;
+  readonly onMember?: (observation: MemberObservation) => void;
 }
 
 const CONSOLE_INPUT = z.discriminatedUnion('kind', [
@@ -46,6 +50,7 @@ export type ServiceFrame =
       readonly osUser: string;
       readonly clusters: readonly string[];
       readonly members?: MemberNames | undefined;
+      readonly clustersPath?: string | undefined;
     }
   | {
       readonly kind: 'post' | 'edit';
@@ -56,10 +61,22 @@ export type ServiceFrame =
       readonly data: JsonOutput | null;
     }
   | { readonly kind: 'handled'; readonly ask: number; readonly outcome: CommandOutcome }
-  | { readonly kind: 'settled'; readonly ask: number; readonly states: readonly RunState[] };
+  | { readonly kind: 'settled'; readonly ask: number; readonly states: readonly RunState[] }
+  | { readonly kind: 'member-probed'; readonly probe: number; readonly observation: MemberObservation }
+  /** The observation is null if the service has no cluster with the requested key. */
+  | { readonly kind: 'probed'; readonly ask: number; readonly observation: ClusterObservation | null };
 
 export const CONSOLE_FRAME = z.discriminatedUnion('kind', [
-  z.object({ kind: z.literal('here') }),
+  // A query only probes, so its visits are not logged.
+  z.object({ kind: z.literal('here'), isQuery: z.boolean().optional() }),
+  z.object({
+    kind: z.literal('probe'),
+    ask: z.number(),
+    key: z.string(),
+    timeoutMs: z.number().int().min(1).max(600_000),
+  }),
+  // Asks for the card of a run, which the service then keeps up to date.
+  z.object({ kind: z.literal('follow'), ask: z.number(), run: z.string() }),
   z.object({ kind: z.literal('typed'), ask: z.number(), name: z.string().refine(isPersonName), body: CONSOLE_INPUT }),
   // Tells the service that the user has stopped waiting for the response to the request whose ID is `ask`.
   z.object({ kind: z.literal('detached'), ask: z.number() }),

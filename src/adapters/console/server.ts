@@ -18,12 +18,14 @@ import type { Ids, Log } from '../../ports/system.ts';
 import { saveAttachments } from './attachments.ts';
 import {
   readFrames,
-  getConsoleSocketPaths,
   sendFrame,
   type ConsoleFrame,
   type CommandOutcome,
+  type ProbeRequest,
   CONSOLE_FRAME,
 } from './protocol.ts';
+import { getConsoleSocketPaths } from './socket.ts';
+import type { ClusterObservation } from '../../domain/observation/observation.ts';
 import type { MemberNames } from './complete.ts';
 
 /** The parts of the running service that attached consoles use. */
@@ -35,6 +37,11 @@ export interface ConsoleHost {
   /** Resolves when all pending console cards have been delivered. */
   outboxIdle(): Promise<void>;
   memberNames(): MemberNames;
+  readonly clustersPath?: string | undefined;
+  /** Probes the cluster with this key (`computeProbeKey`). Resolves to null if there is none. */
+  probe(key: string, options: ProbeRequest): Promise<ClusterObservation | null>;
+  /** Posts the run's card to a console, unless that console already has one. */
+  showRun(run: string, address: Address): Promise<void>;
 }
 
 export interface ConsoleServerOptions {
@@ -61,7 +68,8 @@ export interface ConsoleServer extends ChatPort {
 interface ConsoleClient {
   readonly socket: Socket;
   readonly channel: string;
-  readonly osUser: string;
+  /** Null for a query, which can only probe. */
+  readonly osUser: string | null;
   readonly runs: Set<RunId>;
   /** Commands in progress, by request ID. A controller is aborted when the user stops waiting. */
   readonly waiting: Map<number, AbortController>;
@@ -108,7 +116,7 @@ export function createConsoleServer(options: ConsoleServerOptions): ConsoleServe
       if (client === null) return;
       clients.delete(client.channel);
       for (const waiting of client.waiting.values()) waiting.abort();
-      log.info('console disconnected', { osUser: client.osUser });
+      if (client.osUser !== null) log.info('console disconnected', { osUser: client.osUser });
     });
     sendFrame(socket, { kind: 'hello', lockstep: options.version, pid: process.pid, proof });
     readFrames(socket, MAX_FRAME_CHARS, (value) => {
@@ -116,20 +124,30 @@ export function createConsoleServer(options: ConsoleServerOptions): ConsoleServe
       if (frame === null || (frame.kind === 'here') !== (client === null)) {
         socket.destroy();
       } else if (client === null) {
-        client = registerClient(host, socket, proof);
+        client = registerClient(host, socket, proof, frame.kind === 'here' && frame.isQuery === true);
+      } else if (client.osUser === null && frame.kind !== 'probe') {
+        socket.destroy();
       } else {
         void handleFrame(host, client, frame);
       }
     });
   }
 
-  function registerClient(host: ConsoleHost, socket: Socket, proof: string): ConsoleClient {
-    const osUser = consumeProofFile(join(getConsoleSocketPaths(dataDir).directory, proof), options.osUser);
+  function registerClient(host: ConsoleHost, socket: Socket, proof: string, isQuery: boolean): ConsoleClient {
+    const osUser = isQuery
+      ? null
+      : consumeProofFile(join(getConsoleSocketPaths(dataDir).directory, proof), options.osUser);
     const client = { socket, channel: `console-${proof}`, osUser, runs: new Set<RunId>(), waiting: new Map() };
     clients.set(client.channel, client);
-    log.info('console attached', { osUser });
+    if (osUser !== null) log.info('console attached', { osUser });
     const members = host.memberNames();
-    sendFrame(socket, { kind: 'welcome', osUser, clusters: Object.keys(members), members });
+    sendFrame(socket, {
+      kind: 'welcome',
+      osUser: osUser ?? '',
+      clusters: Object.keys(members),
+      members,
+      clustersPath: host.clustersPath,
+    });
     return client;
   }
 
@@ -139,6 +157,18 @@ export function createConsoleServer(options: ConsoleServerOptions): ConsoleServe
       if (frame.kind === 'typed') {
         const outcome = await handleInput(host, client, frame);
         sendFrame(client.socket, { kind: 'handled', ask: frame.ask, outcome });
+      }
+      if (frame.kind === 'probe') {
+        const observation = await host.probe(frame.key, {
+          timeoutMs: frame.timeoutMs,
+          onMember: (member) =>
+            sendFrame(client.socket, { kind: 'member-probed', probe: frame.ask, observation: member }),
+        });
+        sendFrame(client.socket, { kind: 'probed', ask: frame.ask, observation });
+      }
+      if (frame.kind === 'follow') {
+        await host.showRun(frame.run, toAddress(client));
+        sendFrame(client.socket, { kind: 'settled', ask: frame.ask, states: [] });
       }
       if (frame.kind === 'settle') {
         if (frame.what === 'cards') await host.outboxIdle();
@@ -158,7 +188,7 @@ export function createConsoleServer(options: ConsoleServerOptions): ConsoleServe
     client: ConsoleClient,
     { ask, name, body }: Extract<ConsoleFrame, { kind: 'typed' }>,
   ): Promise<CommandOutcome> {
-    const address: Address = { platform: 'console', channel: client.channel, user: null, thread: null };
+    const address = toAddress(client);
     if (isShuttingDown) {
       const message = problemMessage(SHUTTING_DOWN);
       deliver('post', address, ids.messageId(), { message, data: problemData(SHUTTING_DOWN) });
@@ -210,6 +240,10 @@ export function createConsoleServer(options: ConsoleServerOptions): ConsoleServe
       for (const socket of sockets) socket.end();
     },
   };
+}
+
+function toAddress({ channel }: ConsoleClient): Address {
+  return { platform: 'console', channel, user: null, thread: null };
 }
 
 const SHUTTING_DOWN = { code: 'ending', ...CONSOLE_INPUT_ERRORS.shuttingDown() } as const;

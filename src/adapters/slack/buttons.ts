@@ -2,7 +2,7 @@
  * Converts card actions to Slack buttons and parses button clicks. `action_id` holds an opaque token that identifies
  * the action. `value` holds the prompt to show if the button asks for text. Confirmations use Slack's built-in dialog.
  */
-import { z } from 'zod';
+import * as z from 'zod';
 import type { Action, InputPrompt } from '../../chat/message.ts';
 import { toPlainText } from './escape.ts';
 import { BUTTON_LIMITS } from './limits.ts';

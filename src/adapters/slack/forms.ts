@@ -2,7 +2,7 @@
  * Builds Slack modals and parses their submissions. There are two kinds: the form for a command that was entered
  * without arguments, and the text prompt that a button opens.
  */
-import { z } from 'zod';
+import * as z from 'zod';
 import type { Fields as Given } from '../../app/parser/parse-fields.ts';
 import type { Param } from '../../app/parser/command-definition.ts';
 import type { Choice, CommandShape } from '../../app/inbound/chat-api.ts';

@@ -2,7 +2,7 @@
  * Schemas for the parts of Slack's payloads that Lockstep reads. Only IDs are required; any other invalid field is
  * treated as absent.
  */
-import { z } from 'zod';
+import * as z from 'zod';
 
 const ID = z.string().min(1);
 /** A string that parses as null if it is missing, empty or of another type. */

@@ -10,7 +10,7 @@ import type { Incident } from '../../domain/incident/incident.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { verifyChain, type ChainLink } from '../../domain/timeline/timeline-chain.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
-import { z } from 'zod';
+import * as z from 'zod';
 import { isRecord } from '../../domain/common/json.ts';
 
 interface ArchiveHeader {

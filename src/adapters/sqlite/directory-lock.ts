@@ -3,7 +3,7 @@
  * releases it however the process exits, so it can never go stale. `holder.json` identifies the owner and is
  * informational only.
  */
-import { z } from 'zod';
+import * as z from 'zod';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import type { Problem } from '../../domain/common/problem.ts';

@@ -8,7 +8,7 @@
  * stays intact and lags by at most one commit, which does not count as a mismatch. An atomic rename would double the
  * cost of each append.
  */
-import { z } from 'zod';
+import * as z from 'zod';
 import { closeSync, openSync, readFileSync, writeFileSync, writeSync } from 'node:fs';
 import type { Problem } from '../../domain/common/problem.ts';
 import { formatTimelineHeadMismatch, type HeadMismatch } from '../../messages/storage.ts';

@@ -1,5 +1,5 @@
 /** Schema building blocks for the JSON values that the app keeps in Lockstep's database. */
-import { z } from 'zod';
+import * as z from 'zod';
 import type { MemberName } from '../../domain/common/ids.ts';
 import { PLATFORMS } from '../../domain/common/person.ts';
 

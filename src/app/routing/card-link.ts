@@ -36,7 +36,10 @@ export async function confirmDecision(ctx: CommandContext, run: RunId, summary: 
 /**
  * Adds a console card for a run that was requested elsewhere, so that a console user who acts on the run can follow it.
  */
-export async function ensureConsoleCard({ deps, address }: CommandContext, run: RunId): Promise<void> {
+export async function ensureConsoleCard(
+  { deps, address }: Pick<CommandContext, 'deps' | 'address'>,
+  run: RunId,
+): Promise<void> {
   if (address.platform !== 'console') return;
   const subject = { kind: 'run', run } as const;
   const cards = await deps.store.listCards(subject);

@@ -3,7 +3,7 @@
  * groups are stored with each approval for this purpose. Approvals to continue a paused run (renewals) are timeline
  * entries.
  */
-import { z } from 'zod';
+import * as z from 'zod';
 import { parseJson } from '../../domain/common/json.ts';
 import type { RunEventFields } from '../../domain/message-params/event-payloads.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';

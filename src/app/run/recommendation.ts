@@ -2,7 +2,7 @@
  * Stores the planner's notes on a plan (whether it is recommended, and the alternatives), so that the approval card can
  * be rendered at any time. The record is written before the run, and is ignored if the run is never created.
  */
-import { z } from 'zod';
+import * as z from 'zod';
 import { STRATEGIES } from '../../domain/enums/strategy-names.ts';
 import type { RunId } from '../../domain/common/ids.ts';
 import { parseJson } from '../../domain/common/json.ts';

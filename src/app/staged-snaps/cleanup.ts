@@ -2,7 +2,7 @@
  * Tracks the files staged on members for an upgrade, and removes them after a rejection, expiry, abort, refused plan or
  * crash of Lockstep. They are removed only when no active run needs them and this process is not staging.
  */
-import { z } from 'zod';
+import * as z from 'zod';
 import type { ClusterName } from '../../domain/common/ids.ts';
 import { stagingInterruptedMessage } from '../../chat/views/staging.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';

@@ -3,7 +3,7 @@
  * it outlives the archiving of those runs. A record is written when its run is approved, and counts once that run
  * may have given the members up.
  */
-import { z } from 'zod';
+import * as z from 'zod';
 import { type ClusterName, requireRunId } from '../../domain/common/ids.ts';
 import { parseJson } from '../../domain/common/json.ts';
 import { reviewDeclarations } from '../../domain/diagnosis/dead-declarations.ts';

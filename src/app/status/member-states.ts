@@ -5,7 +5,7 @@
  * A probe without changes only advances the last probe time, which is kept in memory and written every few minutes. A
  * restart can therefore widen a recorded interval, but cannot make it wrong.
  */
-import { z } from 'zod';
+import * as z from 'zod';
 import type { ClusterName, MemberName } from '../../domain/common/ids.ts';
 import type { ClusterObservation } from '../../domain/observation/observation.ts';
 import type { Diagnosis, MemberAssessment } from '../../domain/diagnosis/types.ts';

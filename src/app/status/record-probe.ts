@@ -2,7 +2,7 @@
  * Stores each cluster's findings from the last probe, so that the timeline gets an entry only when a finding appears or
  * clears.
  */
-import { z } from 'zod';
+import * as z from 'zod';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { Diagnosis } from '../../domain/diagnosis/types.ts';
 import { FINDING_KINDS, type FindingKind } from '../../domain/finding/finding-kinds.ts';

@@ -3,7 +3,7 @@
  * stopped. An instance is forgotten once it has been seen running, so a later stop is not blamed on the run. It
  * also remembers the packaging, so that the texts name the right product while no member answers.
  */
-import { z } from 'zod';
+import * as z from 'zod';
 import type { AppDeps } from '../context/deps.ts';
 import { DAY_MS } from '../../domain/time/units.ts';
 import { withDeclaredDead } from './declared-dead.ts';

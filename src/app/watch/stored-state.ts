@@ -2,7 +2,7 @@
  * Parses the persisted monitoring state. Unreadable values fall back to defaults, which at worst repeats a notification
  * or a query.
  */
-import { z } from 'zod';
+import * as z from 'zod';
 import { parseJson } from '../../domain/common/json.ts';
 import type { UpdateCheckState } from '../../domain/watch/update-checks.ts';
 import { INITIAL_WATCH_STATE, type WatchState } from '../../domain/watch/watch-state.ts';

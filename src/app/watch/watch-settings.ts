@@ -2,7 +2,7 @@
  * Determines whether a cluster is monitored, how often, and until when it is muted. Settings made with `watch` are
  * persisted and override the configuration.
  */
-import { z } from 'zod';
+import * as z from 'zod';
 import type { ClusterName } from '../../domain/common/ids.ts';
 import { parseJson } from '../../domain/common/json.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';

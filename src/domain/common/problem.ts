@@ -27,6 +27,7 @@ export const PROBLEM_CODES = [
   'data-newer',
   'data-corrupt',
   'config-invalid',
+  'no-service',
   'not-implemented-here',
   'ending',
   'too-many-commands',

@@ -2,7 +2,7 @@
  * The state of the members when a run started: instances and processes that must survive, and heartbeats that must
  * advance. It is saved in the database, because a different process may verify the run.
  */
-import { z } from 'zod';
+import * as z from 'zod';
 import type { Baseline } from '../../domain/plan/baseline.ts';
 import type { Run } from '../../domain/run/run.ts';
 import type { StartRecord } from '../../domain/verification/index.ts';

@@ -2,16 +2,20 @@
 import { didYouMean } from '../answers/parse-errors.ts';
 import type { Hint } from '../hint.ts';
 
-/** Explains how to run a command that exists only in chat and in the console. */
+/** Explains how to run a command that changes something while no service is running. */
 export function formatConsoleRoute(consoleCommand: string, line: string): string {
   return `Run "${consoleCommand}", then type: ${line}`;
 }
 
 export const ARGUMENT_ERRORS = {
-  /** `consoleCommand` is the shell command that opens the console, and `line` is the command with its arguments. */
-  chatOnlyCommand: (command: string, consoleCommand: string, line: string): Hint => ({
-    text: `"${command}" is a chat or console command, not a subcommand of "lockstep".`,
-    next: formatConsoleRoute(consoleCommand, line),
+  empty: (usage: string): Hint => ({ text: 'An argument is empty.', next: usage }),
+  unquotable: (text: string): Hint => ({
+    text: `The argument ${JSON.stringify(text)} has both double and single quotes at the end of a word.`,
+    next: 'Use only one kind of quotes.',
+  }),
+  notABackup: (command: string): Hint => ({
+    text: '"restore" takes the file name of a backup of Lockstep\'s own database.',
+    next: `To restore an evacuated member, run: ${command}`,
   }),
   optionBeforeCommand: (typed: string): Hint => ({
     text: `Only --config, --data and --json can come before the command, not ${JSON.stringify(typed)}.`,

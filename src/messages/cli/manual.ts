@@ -193,7 +193,7 @@ export const MANUAL = {
   restore: {
     usage: 'FILE [--data DIR]',
     brief: 'Restore a backup. Lockstep must be stopped.',
-    more: 'The existing data is moved aside. Runs in the backup do not continue without a new approval.',
+    more: 'The existing data is moved aside. Runs in the backup do not continue without a new approval. To restore an evacuated member, use "restore-member".',
   },
   rehearsal: {
     usage: '--scenario SCENARIO --dir DIR [--series 5.21|5.0] [--fresh]',
@@ -215,6 +215,23 @@ export type CliCommandName = keyof typeof MANUAL;
 export function isCliCommandName(name: string): name is CliCommandName {
   return Object.hasOwn(MANUAL, name);
 }
+
+/** Returns the name of a chat command at the shell, where `restore` replaces Lockstep's own database. */
+export function toShellName(name: string): string {
+  return name === 'restore' ? 'restore-member' : name;
+}
+
+/** What the help adds for the chat commands that go through the running service. */
+export const SERVICE_COMMAND_HELP = {
+  heading: 'Through the running service, with its roles and approvals:',
+  more: 'It needs a running service.',
+  options: {
+    '--wait':
+      'Follow the run until it ends or pauses. The exit code is 0 if it succeeds, 3 if it pauses, and otherwise 1.',
+    '--as': 'The user name for roles and approvals. Default: your login name.',
+    '--config': 'Refuse unless the service uses this configuration.',
+  },
+} as const;
 
 /** Help for the options that mean the same in every command that accepts them. */
 export const OPTIONS: Readonly<Record<string, string>> = {
@@ -238,7 +255,7 @@ export function formatShellUsage(command: CliCommandName): string {
 }
 
 export function formatMoreHelpHint(): string {
-  return 'Options: "lockstep help COMMAND". Chat commands: "help" in the console.';
+  return 'Options: "lockstep help COMMAND".';
 }
 
 export function formatOtherCommands(names: readonly string[]): string {
@@ -254,14 +271,17 @@ export const MAN_PAGE = {
   purpose: 'diagnose and recover LXD clusters',
   description: [
     'Lockstep diagnoses version skew between the members of an LXD cluster, plans the recovery, and runs it after a second person approves. It reaches the members over SSH, so it works while the LXD API is down.',
-    'The commands status, explain, check, runs and timeline change nothing and take no lock, so they work beside a running service. To recover or upgrade a cluster, use the console, Slack or Discord.',
+    'The commands status, explain, check, runs and timeline change nothing and take no lock, so they work beside a running service. Commands that change something, such as recover and approve, go through the running service. They also work in the console, Slack and Discord.',
   ],
   globalOptions: 'These options can be given before or after a command that accepts them.',
   exitStatus: [
     ['0', 'Success. For status and check: OK.'],
     ['1', 'A failure. For status and check: warning.'],
     ['2', 'Invalid arguments, configuration or data directory. For status and check: critical.'],
-    ['3', 'Only for status and check: unknown. This includes invalid arguments or configuration.'],
+    [
+      '3',
+      'With --wait: the run has paused, or the service has stopped. For status and check: unknown, which includes invalid arguments or configuration.',
+    ],
     ['130', 'Interrupted.'],
   ],
   environment: [
@@ -280,6 +300,7 @@ export const MAN_PAGE = {
     ['lockstep status prod', 'Show the health of the cluster prod.'],
     ['lockstep check prod --to 5.21.2', 'Check whether prod would survive a change to LXD 5.21.2.'],
     ['lockstep timeline prod --format html > prod.html', 'Export the timeline of prod.'],
+    ['lockstep reboot prod --needed --wait', 'Request a rolling reboot, and follow it from approval to its end.'],
     ['lockstep console --config clusters.yaml', 'Open the console, where "recover prod" plans a recovery.'],
   ],
   seeAlso:

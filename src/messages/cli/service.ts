@@ -193,3 +193,25 @@ export function formatServiceNotRunning(dataDir: string, command: string): Pick<
 export function formatAttachHint(command: string): string {
   return `A Lockstep service is running on this host. To attach to it, run: ${command}`;
 }
+
+export function formatRunContinues(run: string, command: string): string {
+  return `Run ${run} continues in the service. To follow it, run: ${command}`;
+}
+
+/** Errors of the shell commands that go through the running service. */
+export const SERVICE_COMMAND_ERRORS = {
+  notRunning: (dataDir: string, start: string, console: string): Hint => ({
+    text: `This command needs the Lockstep service, and none is running for the data directory ${dataDir}.`,
+    next: `Start one with "${start}", or type the command in "${console}". If it uses another directory, add --data DIR.`,
+  }),
+  environment: (command: string): Hint => ({ text: 'The environment or .env is invalid.', next: command }),
+  otherConfig: (dataDir: string, path: string): Hint => ({
+    text: `The service for the data directory ${dataDir} uses another configuration: ${path}.`,
+    next: 'Add --data DIR for the service that you mean, or omit --config.',
+  }),
+  interrupted: (next: string): Hint => ({ text: 'Stopped waiting. The service continues any work in progress.', next }),
+  stopped: (command: string): Hint => ({
+    text: 'The service has stopped. A run in progress continues when it starts again.',
+    next: `Start the service, then run: ${command}`,
+  }),
+} as const;

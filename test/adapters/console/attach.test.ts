@@ -10,7 +10,7 @@ import { beforeEach, expect, onTestFinished, test } from 'vitest';
 import { connectToService, type AttachedService } from '../../../src/adapters/console/attach.ts';
 import { createConsoleServer, type ConsoleHost, type ConsoleServer } from '../../../src/adapters/console/server.ts';
 import { CONSOLE_ADDRESS } from '../../../src/adapters/console/session.ts';
-import { getConsoleSocketPaths } from '../../../src/adapters/console/protocol.ts';
+import { getConsoleSocketPaths } from '../../../src/adapters/console/socket.ts';
 import { createIds } from '../../../src/adapters/system/ids.ts';
 import type { Inbound } from '../../../src/app/inbound/inbound.ts';
 import { createMemoryLog } from '../../support/ssh/system.ts';

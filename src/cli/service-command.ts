@@ -1,0 +1,234 @@
+/**
+ * `lockstep recover`, `lockstep approve` and the other commands that the running service executes. Each is one command
+ * of an attached console, with the same roles and approvals, followed by an exit code that a script can act on.
+ */
+import { realpathSync } from 'node:fs';
+import { connectToService, type AttachedService } from '../adapters/console/attach.ts';
+import { createConsoleChat } from '../adapters/console/chat.ts';
+import { createOutput, type TerminalOutput } from '../adapters/console/output.ts';
+import { createSession } from '../adapters/console/session.ts';
+import { createClock } from '../adapters/system/clock.ts';
+import { createIds } from '../adapters/system/ids.ts';
+import type { Problem } from '../domain/common/problem.ts';
+import { err, ok, type Result } from '../domain/common/result.ts';
+import type { JsonOutput } from '../domain/json-output.ts';
+import { isEnded, type RunState } from '../domain/run/run.ts';
+import { SERVICE_COMMAND_ERRORS, formatRunContinues } from '../messages/cli/service.ts';
+import { raceWithAbort } from '../ports/abortable.ts';
+import type { Address, ChatPort, DeliveryResult, RenderedMessage } from '../ports/chat.ts';
+import { reportLostOutput } from './attached-console.ts';
+import { formatCliCommand, readVersion } from './installation.ts';
+import { formatJsonReport, toReportError, type ReportError } from './query-report.ts';
+import { parseServiceRequest, SERVICE_COMMANDS, type ServiceCommand, type ServiceRequest } from './service-syntax.ts';
+import { findConfiguration, findDataDir } from './setup.ts';
+import {
+  formatConsoleCommand,
+  formatPathOptions,
+  formatShellHint,
+  toShellMessage,
+  toShellNext,
+  type HintPaths,
+} from './shell-hints.ts';
+import { createShutdownSignal } from './signals.ts';
+import { isScreen, outputLayout, writeStdout } from './terminal.ts';
+import { printStderr, reportUsageError, USAGE_EXIT } from './usage-error.ts';
+
+/** The run is not over: it has paused, or the service has stopped. */
+const UNFINISHED_EXIT = 3;
+const INTERRUPTED_EXIT = 130;
+
+interface Outcome {
+  readonly exitCode: number;
+  /** The final version of each card that has data, in order. */
+  readonly cards: readonly RenderedMessage[];
+  readonly error: ReportError | null;
+}
+
+/** Returns the exit code, or null if there is no such command. */
+export async function serviceCommand(name: string, args: readonly string[]): Promise<number | null> {
+  const command = SERVICE_COMMANDS.find((each) => each.name === name);
+  if (command === undefined) return null;
+  const isJson = args.includes('--json');
+  const { exitCode, cards, error } = await execute(command, args, isJson);
+  if (!isJson) {
+    if (error !== null) reportUsageError(error);
+    return exitCode;
+  }
+  const summary = error?.text ?? cards.at(-1)?.message.summary ?? '';
+  const results = cards.flatMap(({ data }) => data ?? []);
+  return (await writeStdout(formatJsonReport({ command: name, health: null, summary, results, error }))) ? exitCode : 1;
+}
+
+function fail(exitCode: number, problem: Problem, paths?: HintPaths): Outcome {
+  return { exitCode, cards: [], error: toReportError(problem, paths) };
+}
+
+async function execute(command: ServiceCommand, args: readonly string[], isJson: boolean): Promise<Outcome> {
+  const request = parseServiceRequest(command, args);
+  if (!request.ok) return fail(USAGE_EXIT, request.error);
+  const { config, data, followsRun } = request.value;
+  const paths = { config, data, clustersPath: findConfiguration() ?? 'clusters.yaml', hasService: true };
+  const service = await connect(request.value, paths);
+  if (!service.ok) return fail(USAGE_EXIT, service.error);
+  // With --json, standard output is reserved for the document, so progress goes to standard error.
+  const output = isJson ? createOutput(process.stderr, false) : createOutput(process.stdout, isScreen());
+  const cards = createCardTracker(isJson && !followsRun ? null : output, paths);
+  service.value.forwardTo(cards);
+  try {
+    const outcome = await converse(service.value, request.value, cards, paths);
+    const exitCode = outcome.error === null ? getExitCode(command, outcome.cards, followsRun) : outcome.exitCode;
+    return { ...outcome, exitCode: reportLostOutput(output) ? 1 : exitCode };
+  } finally {
+    service.value.disconnect();
+  }
+}
+
+async function connect({ config, data }: ServiceRequest, paths: HintPaths): Promise<Result<AttachedService, Problem>> {
+  const dataDir = findDataDir(data);
+  if (dataDir === null)
+    return err({ code: 'config-invalid', ...SERVICE_COMMAND_ERRORS.environment(formatCliCommand('config validate')) });
+  const connection = await connectToService({ dataDir, version: readVersion() });
+  if (connection.kind === 'problem') return err({ code: 'no-service', ...connection.problem });
+  if (connection.kind === 'none') {
+    const start = formatCliCommand(['start', ...formatPathOptions(paths)].join(' '));
+    return err({
+      code: 'no-service',
+      ...SERVICE_COMMAND_ERRORS.notRunning(dataDir, start, formatConsoleCommand(paths)),
+    });
+  }
+  const { service } = connection;
+  // Another configuration may use the same cluster name for other hosts.
+  if (config === undefined || resolveFile(config) === resolveFile(service.clustersPath ?? config)) return ok(service);
+  service.disconnect();
+  return err({ code: 'no-service', ...SERVICE_COMMAND_ERRORS.otherConfig(dataDir, service.clustersPath ?? '') });
+}
+
+function resolveFile(path: string): string {
+  try {
+    return realpathSync(path);
+  } catch {
+    return path;
+  }
+}
+
+async function converse(
+  service: AttachedService,
+  request: ServiceRequest,
+  cards: CardTracker,
+  paths: HintPaths,
+): Promise<Outcome> {
+  const { backend, osUser, gone } = service;
+  const interrupted = createShutdownSignal({ interrupts: true });
+  const stop = AbortSignal.any([interrupted, gone]);
+  const chat = { ...cards, button: () => null };
+  const session = createSession({
+    backend,
+    chat,
+    ids: createIds(),
+    name: request.as ?? osUser,
+    osUser,
+    waitsForRuns: false,
+  });
+  await session.line(request.line, stop);
+  await session.settle(stop);
+  const run = findRun(cards.list())?.id ?? null;
+  const hint = formatShellHint(run === null ? 'runs' : `wait ${run}`, paths);
+  const isOpen = (): boolean => !isAtRest(findRun(cards.list())?.state);
+  if (run !== null && isOpen() && findRefusal(cards.list()) === undefined && !stop.aborted) {
+    if (request.followsRun) {
+      await service.follow(run);
+      while (isOpen() && !stop.aborted) await raceWithAbort(cards.nextChange(), stop);
+      await raceWithAbort(backend.runsIdle(), stop);
+      await session.settle(stop);
+    } else if (findRun(cards.list())?.state !== 'awaiting-approval') printStderr(formatRunContinues(run, hint));
+  }
+  const ended = (exitCode: number, problem: Problem): Outcome => ({ ...fail(exitCode, problem), cards: cards.list() });
+  if (interrupted.aborted)
+    return ended(INTERRUPTED_EXIT, { code: 'ending', ...SERVICE_COMMAND_ERRORS.interrupted(hint) });
+  if (gone.aborted && (run === null || isOpen()))
+    return ended(UNFINISHED_EXIT, { code: 'ending', ...SERVICE_COMMAND_ERRORS.stopped(hint) });
+  const problem = cards.list().find(({ data }) => data?.kind === 'problem')?.data;
+  if (problem?.kind === 'problem') return fail(session.threw ? 1 : USAGE_EXIT, problem);
+  return { exitCode: 0, cards: cards.list(), error: null };
+}
+
+function isAtRest(state: RunState | undefined): boolean {
+  return state === undefined || state === 'paused' || isEnded(state);
+}
+
+/** Returns the run that the command created or acted on, in its latest state. */
+function findRun(cards: readonly RenderedMessage[]): { readonly id: string; readonly state: RunState } | undefined {
+  const data = cards.findLast((card) => card.data?.kind === 'run' || card.data?.kind === 'plan')?.data;
+  if (data?.kind === 'run') return { id: data.run, state: data.state };
+  return data?.kind === 'plan' && data.run !== null ? { id: data.run, state: 'awaiting-approval' } : undefined;
+}
+
+function findRefusal(cards: readonly RenderedMessage[]): Extract<JsonOutput, { kind: 'refusal' }> | undefined {
+  return cards.flatMap(({ data }) => (data?.kind === 'refusal' ? [data] : []))[0];
+}
+
+function getExitCode({ name }: ServiceCommand, cards: readonly RenderedMessage[], followsRun: boolean): number {
+  const refusal = findRefusal(cards);
+  // `reboot --needed` from cron has done its job if no host needs one.
+  if (refusal !== undefined) return refusal.reasons.every(({ code }) => code === 'nothing-to-do') ? 0 : 1;
+  const state = findRun(cards)?.state;
+  if (!followsRun || state === undefined) return 0;
+  if (state === 'paused') return UNFINISHED_EXIT;
+  return state === (name === 'abort' ? 'aborted' : 'succeeded') ? 0 : 1;
+}
+
+/** The only button of such a run aborts it, which must not be offered as the next command. */
+function isUnderway(data: JsonOutput | null): boolean {
+  return data?.kind === 'run' && (data.state === 'approved' || data.state === 'running');
+}
+
+interface CardTracker extends ChatPort {
+  /** Returns the latest version of each card that has data, with the most recently changed one last. */
+  list(): readonly RenderedMessage[];
+  nextChange(): Promise<void>;
+}
+
+/** Remembers the cards and prints them with commands for the shell. An input error is left to the caller to report. */
+function createCardTracker(output: TerminalOutput | null, paths: HintPaths): CardTracker {
+  const printer =
+    output === null ? null : createConsoleChat({ output, clock: createClock(), json: false, layout: outputLayout });
+  const cards = new Map<string, RenderedMessage>();
+  const hidden = new Set<string>();
+  let notify = (): void => undefined;
+  const receive = async (
+    kind: 'post' | 'edit',
+    address: Address,
+    id: string,
+    { message, data }: RenderedMessage,
+  ): Promise<DeliveryResult> => {
+    const hasNext = data?.kind === 'problem' || data?.kind === 'refusal';
+    const card = {
+      message: toShellMessage(isUnderway(data) ? { ...message, actions: [] } : message, paths),
+      data: hasNext ? { ...data, next: toShellNext(data.next, message, paths) } : data,
+    };
+    // A run can have a second card, such as the reply of `wait`.
+    const key = data?.kind === 'run' || data?.kind === 'plan' ? (data.run ?? id) : id;
+    if (data !== null) {
+      cards.delete(key);
+      cards.set(key, card);
+    }
+    // An incident's card repeats the plan of its run, which follows.
+    if (data === null && message.actions.some(({ command }) => command?.startsWith('approve '))) hidden.add(id);
+    if (data?.kind !== 'problem' && !hidden.has(id)) {
+      const place = data === null ? address : { ...address, thread: null };
+      await (kind === 'post' ? printer?.post(place, card, id) : printer?.edit(place, id, card));
+    }
+    notify();
+    return { kind: 'delivered', externalId: id };
+  };
+  return {
+    platform: 'console',
+    post: (address, rendered, id) => receive('post', address, id, rendered),
+    edit: (address, id, rendered) => receive('edit', address, id, rendered),
+    list: () => [...cards.values()],
+    nextChange: () =>
+      new Promise((resolve) => {
+        notify = resolve;
+      }),
+  };
+}

@@ -1,0 +1,127 @@
+/** Runs the shell commands that go through the service, as separate processes of the built CLI. */
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { launch, run, type RunningProcess } from './cli.ts';
+import { openSimulatedConsole, type SimulatedConsole } from './support/simulated-console.ts';
+
+async function startService({ config, dataDir }: SimulatedConsole): Promise<RunningProcess> {
+  const service = launch(['start', '--config', config, '--data', dataDir], '');
+  onTestFinished(async () => {
+    service.child.kill('SIGKILL');
+    await service.ended;
+  });
+  await expect.poll(async () => (await run(['whoami', '--data', dataDir])).code, { timeout: 60_000 }).toBe(0);
+  return service;
+}
+
+/** Returns the arguments of the first command that the output suggests for this subcommand. */
+function findSuggested(output: string, name: string): string[] {
+  const line = new RegExp(`(?:lockstep|cli\\.js) (${name} .*)`).exec(output.replaceAll(/\n +(?![A-Z ])/g, ' '))?.[1];
+  expect(line, output).toBeDefined();
+  return line?.split(' ') ?? [];
+}
+
+describe.skipIf(process.platform !== 'linux')('commands at the shell', () => {
+  test(
+    'one user requests a reboot and waits, and only another can approve it',
+    { tags: 'long' },
+    async () => {
+      const cluster = await openSimulatedConsole('restricted', 'reboot-required');
+      appendFileSync(cluster.config, '    reboot: {settleTime: 0s}\n');
+      await startService(cluster);
+      const request = ['reboot', 'rehearsal', '--needed', '--wait', '--as', 'alice', '--data', cluster.dataDir];
+      const requester = launch(request, '');
+      let output = '';
+      requester.child.stdout.on('data', (chunk) => (output += chunk));
+      await requester.printed(/ reject r\w{6}/);
+      const approve = findSuggested(output, 'approve');
+
+      const own = await run([...approve, '--as', 'alice', '--json']);
+      expect(own.code).toBe(1);
+      expect(JSON.parse(own.stdout).results[0].reasons[0].code).toBe('own-approval');
+
+      const approved = await run([...approve, '--as', 'bob', '--wait', '--json']);
+      expect(approved.code, approved.stderr).toBe(0);
+      expect(JSON.parse(approved.stdout)).toMatchObject({
+        command: 'approve',
+        results: [{ state: 'succeeded' }],
+        error: null,
+      });
+      expect(approved.stderr).toMatch(/reboot +m3 +✓ done/);
+      expect(await requester.ended).toMatchObject({ code: 0, stdout: expect.stringMatching(/reboot +m3 +✓ done/) });
+      expect(
+        cluster.world.state.members.map(({ impact }) => impact.some(({ event }) => event === 'reboot-requested')),
+      ).toEqual([true, false, true]);
+
+      const again = await run([...request, '--json']);
+      expect([again.code, JSON.parse(again.stdout).results[0].reasons[0].code]).toEqual([0, 'nothing-to-do']);
+    },
+    300_000,
+  );
+
+  test(
+    'the exit code of --wait is the outcome',
+    { tags: 'long' },
+    async () => {
+      const cluster = await openSimulatedConsole('restricted', 'evacuation-fails');
+      const service = await startService(cluster);
+      const as = (person: string, line: string) => [...line.split(' '), '--as', person, '--data', cluster.dataDir];
+      const request = async (line: string): Promise<RunningProcess> => {
+        const requester = launch(as('alice', `${line} --wait`), '');
+        await requester.printed(/ reject r\w{6}/);
+        return requester;
+      };
+
+      const rejected = await request('evacuate rehearsal m2');
+      expect((await run([...as('bob', 'reject'), `it's "late" now`])).code).toBe(0);
+      expect(await rejected.ended).toMatchObject({ code: 1, stdout: expect.stringContaining(`it's "late" now`) });
+
+      const interrupted = await request('evacuate rehearsal m2');
+      interrupted.child.kill('SIGINT');
+      const { code, stdout, stderr } = await interrupted.ended;
+      expect(code).toBe(130);
+      const follower = launch(findSuggested(stderr, 'wait'), '');
+      const approved = await run([...findSuggested(stdout, 'approve'), '--as', 'bob']);
+      expect(approved).toMatchObject({ code: 0, stderr: expect.stringContaining('continues in the service') });
+      expect(approved.stdout).not.toContain('abort');
+      expect((await follower.ended).code).toBe(3);
+      const aborted = await run(as('alice', 'abort --wait'));
+      expect(aborted.code).toBe(0);
+
+      const [name, ...args] = findSuggested(aborted.stdout, 'restore\\S*');
+      const orphaned = await request(`${name} ${args.slice(0, 2).join(' ')}`);
+      service.child.kill('SIGKILL');
+      expect(await orphaned.ended).toMatchObject({
+        code: 3,
+        stderr: expect.stringContaining('The service has stopped'),
+      });
+    },
+    300_000,
+  );
+
+  test('status uses the connections of a service with the same configuration, and otherwise its own', async () => {
+    const cluster = await openSimulatedConsole('restricted', 'healthy');
+    const paths = ['--config', cluster.config, '--data', cluster.dataDir];
+    const refused = await run(['restart', 'rehearsal', ...paths]);
+    expect(refused).toMatchObject({ code: 2, stderr: expect.stringContaining(paths.join(' ')) });
+
+    const service = await startService(cluster);
+    const other = `${cluster.config}.other.yaml`;
+    const knownHosts = cluster.config.replace(/clusters\.yaml$/, 'known_hosts');
+    expect((await run(['status', ...paths])).code).toBe(0);
+    writeFileSync(other, readFileSync(cluster.config, 'utf8').replace('known_hosts', 'known_hosts.empty'));
+    writeFileSync(`${knownHosts}.empty`, '');
+    expect((await run(['status', '--config', other, '--data', cluster.dataDir])).code).toBe(3);
+    // A new connection would now be refused, because the host keys are unknown.
+    const hostKeys = readFileSync(knownHosts);
+    writeFileSync(knownHosts, '');
+    expect((await run(['status', ...paths])).code).toBe(0);
+    writeFileSync(knownHosts, hostKeys);
+
+    const mismatch = await run(['restart', 'rehearsal', '--config', other, '--data', cluster.dataDir, '--json']);
+    expect([mismatch.code, JSON.parse(mismatch.stdout).error.code]).toEqual([2, 'no-service']);
+
+    service.child.kill('SIGSTOP');
+    expect((await run(['status', ...paths])).code).toBe(0);
+  });
+});
