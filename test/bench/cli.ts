@@ -41,7 +41,7 @@ const BENCHES: Readonly<Record<string, Bench>> = {
   flood: { needs: [], run: async (rounds) => (await import('./flood-bench.ts')).benchFlood(rounds ?? 5) },
   recovery: {
     needs: [ROOT, SSHD, LXD],
-    run: async (rounds) => (await import('./recovery-bench.ts')).benchRecovery(rounds ?? 5),
+    run: async (rounds) => (await import('./recovery-bench.ts')).benchRecovery(rounds ?? 9),
   },
   upgrade: {
     needs: [ROOT, SSHD, LXD],
@@ -54,7 +54,8 @@ const BENCHES: Readonly<Record<string, Bench>> = {
 };
 const DEFAULT = ['probe', 'memory'];
 
-process.exitCode = await main(process.argv.slice(2));
+// An interrupted round may still be waiting for a lab that is gone.
+process.exit(await main(process.argv.slice(2)));
 
 async function main(args: string[]): Promise<number> {
   const { positionals, values } = parseArgs({ args, options: { rounds: { type: 'string' } }, allowPositionals: true });

@@ -21,10 +21,12 @@ export interface InstalledMember {
 /** Overlays every directory that the setup writes to, and holds the namespace until standard input closes. */
 const HOLD_NAMESPACE = `set -eu
 mount -t tmpfs tmpfs "$1"
-for path in /etc /usr/local /var/lib /var/log; do
+for path in /etc /usr/local /usr/libexec /usr/lib/systemd /var/lib /var/log; do
   mkdir -p "$1/upper$path" "$1/work$path"
   mount -t overlay -o "lowerdir=$path,upperdir=$1/upper$path,workdir=$1/work$path" overlay "$path"
 done
+# The member has no LXD or Incus, even if this machine does. These removals affect only the overlays.
+rm -f /usr/lib/systemd/system/lxd-containers.service /usr/libexec/incus/incusd
 mount -t tmpfs -o mode=755 tmpfs /run
 mkdir /run/sshd
 # sudo resolves the host name, which must not involve a DNS server.

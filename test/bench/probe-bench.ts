@@ -6,8 +6,8 @@
  * baselines as whole processes.
  *
  * The limits apply to hosts without LXD, where the script costs almost nothing and the connection overhead is measured.
- * With a full member file tree behind each host, the members' own work on this machine dominates, so those ratios are
- * informational.
+ * With a full member file tree behind each host, the members' own work on this machine dominates, so the peer there is
+ * the probe of 0.2.0.
  */
 import { createClock } from '../../src/adapters/system/clock.ts';
 import { createIds } from '../../src/adapters/system/ids.ts';
@@ -29,15 +29,18 @@ import type { Transport } from '../../src/ports/transport.ts';
 import { type Prober, createProber } from '../../src/probe/prober.ts';
 import { buildLxdBinary } from '../../src/simulator/binary.ts';
 import { aCluster } from '../support/cluster.ts';
-import { type FakeMemberRoot, createOnlineMember } from '../support/member-root.ts';
+import { addSnapdApi, type FakeMemberRoot, createOnlineMember } from '../support/member-root.ts';
 import { createMemoryLog } from '../support/ssh/system.ts';
 import { type Farm, type FarmOptions, startFarm } from './farm.ts';
 import { clush, closeControlConnections, runOverOpenConnections } from './baselines.ts';
+import { withReleasedProbe } from './releases.ts';
 import { type Contestant, formatRatio, measureInTurns, printComparison } from './stats.ts';
 
 /** The OpenSSH client has no limit for new connections, because it starts one `ssh` per host just as ClusterShell does. */
 const MAX_COLD_RATIO = { 'node-ssh': 0.5, openssh: null } as const;
-const MAX_WARM_RATIO = 0.3;
+/** With the installed program, both sides wait for `sudo` on each host. */
+const MAX_WARM_RATIO = { shell: 0.3, 'read-only': 0.5, restricted: 0.5 } as const;
+const MAX_RELEASE_RATIO = 0.6;
 const MAX_OPEN_SSH_RATIO = 1.25;
 
 interface ProbeClient {
@@ -56,10 +59,13 @@ function farmCluster({ world, hosts, access, user }: Farm, client: SshClient): C
   };
 }
 
-function createProbeClient(): ProbeClient {
+function createTransport(): Transport {
+  return createSshTransport({ clock: createClock(), timers: createTimers(), log: createMemoryLog() });
+}
+
+function createProbeClient(ssh = createTransport()): ProbeClient {
   const clock = createClock();
   const log = createMemoryLog();
-  const ssh = createSshTransport({ clock, timers: createTimers(), log });
   let sent: MemberCall | null = null;
   const transport: Transport = {
     exec: (target, request) => {
@@ -136,10 +142,9 @@ interface Comparison extends FarmOptions {
   readonly title: string;
   readonly members: number;
   readonly rounds: number;
-  readonly hasLimits: boolean;
 }
 
-async function compare({ title, members, rounds, hasLimits, ...options }: Comparison): Promise<boolean> {
+async function compare({ title, members, rounds, ...options }: Comparison): Promise<boolean> {
   const farm = await startFarm(members, options);
   const entrants = SSH_CLIENTS.map((client) => createEntrant(farm, client));
   try {
@@ -159,12 +164,10 @@ async function compare({ title, members, rounds, hasLimits, ...options }: Compar
       (
         [
           [`${client} / clush, cold`, cold, clushCold, MAX_COLD_RATIO[client]],
-          [`${client} / clush, warm`, warm, clushWarm, MAX_WARM_RATIO],
+          [`${client} / clush, warm`, warm, clushWarm, MAX_WARM_RATIO[farm.access]],
           [`${client} / ssh, warm`, warm, sshWarm, MAX_OPEN_SSH_RATIO],
         ] as const
-      ).map(([name, ours, theirs, limit]) =>
-        formatRatio(name, getSeries(ours), getSeries(theirs), hasLimits ? limit : null),
-      ),
+      ).map(([name, ours, theirs, limit]) => formatRatio(name, getSeries(ours), getSeries(theirs), limit)),
     );
     return printComparison(`${title}, ${rounds} rounds`, contestants.map(getSeries), ratios);
   } finally {
@@ -186,19 +189,36 @@ export async function benchProbe(members: number, rounds: number): Promise<boole
   for (const access of ACCESS_MODES) {
     const title = `Probe of ${members} real sshd on loopback, ${access} access`;
     if (access !== 'shell' && process.getuid?.() !== 0) process.stdout.write(`\n${title}: skipped, requires root\n`);
-    else met = (await compare({ title, members, rounds, access, hasLimits: true })) && met;
+    else met = (await compare({ title, members, rounds, access })) && met;
   }
+  return (await compareWithRelease(members, rounds)) && met;
+}
+
+async function compareWithRelease(members: number, rounds: number): Promise<boolean> {
   const root = buildMember();
+  addSnapdApi(root);
+  const farm = await startFarm(members, {
+    environment: [`LOCKSTEP_ROOT=${root.path}`, `PATH=${root.at('bin')}:/usr/bin:/bin`],
+  });
+  const clients = {
+    'this version': createProbeClient(),
+    '0.2.0': createProbeClient(await withReleasedProbe(createTransport(), '0.2.0')),
+  };
   try {
-    await compare({
-      title: 'Shell access with the files of an online member behind every host',
-      members,
-      rounds: Math.min(rounds, 3),
-      environment: [`LOCKSTEP_ROOT=${root.path}`, `PATH=${root.at('bin')}:/usr/bin:/bin`],
-      hasLimits: false,
-    });
+    const cluster = farmCluster(farm, 'node-ssh');
+    const contestants = Object.entries(clients).map(([name, client]) => ({
+      name,
+      run: () => probeAll(client, cluster),
+    }));
+    const [ours, released] = contestants.map(await measureInTurns(contestants, rounds));
+    return printComparison(
+      `Probe of ${members} online members over open connections, ${rounds} rounds`,
+      [ours, released],
+      [formatRatio('this version / 0.2.0', ours, released, MAX_RELEASE_RATIO)],
+    );
   } finally {
+    await Promise.all(Object.values(clients).map(({ transport }) => transport.close()));
+    await farm.close();
     root.dispose();
   }
-  return met;
 }

@@ -10,9 +10,10 @@ import { newDirectory, removeDirectories, writeConfig } from '../lab/support/clu
 import { formatConsoleResult, requireLastData, runConsole } from '../lab/support/console.ts';
 import { ensureBuilt } from '../support/build.ts';
 import { extractTimes } from './recovery/lockstep.ts';
-import { type Contestant, formatRatio, measureInTurns, printComparison } from './stats.ts';
+import { type Contestant, formatRatio, measureInTurns, median, printComparison } from './stats.ts';
 
-const MAX_RATIO = 1.15;
+/** Lockstep's checks take the same time per member however long a host takes to boot, so the limit is no ratio. */
+const MAX_EXTRA_MS_PER_MEMBER = 4_000;
 
 /**
  * Its arguments are the hosts. It waits only as long as the next command needs to succeed: LXD moves no instance to a
@@ -68,10 +69,16 @@ export async function benchReboot(rounds: number): Promise<boolean> {
       },
     };
     const getSeries = await measureInTurns([lockstep, loop], rounds);
+    const extraMs = (median(getSeries(lockstep).ms) - median(getSeries(loop).ms)) / lab.members.length;
+    const met = extraMs <= MAX_EXTRA_MS_PER_MEMBER;
+    const extra = {
+      met,
+      text: `${extraMs.toFixed(0)} ms more per member (at most ${MAX_EXTRA_MS_PER_MEMBER} ms)${met ? '' : '   OVER'}`,
+    };
     return printComparison(
       `Rolling reboot of 3 members, ${rounds} rounds`,
       [getSeries(lockstep), getSeries(loop)],
-      [formatRatio('reboot / shell loop', getSeries(lockstep), getSeries(loop), MAX_RATIO)],
+      [formatRatio('reboot / shell loop', getSeries(lockstep), getSeries(loop), null), extra],
     );
   } finally {
     await lab.down();

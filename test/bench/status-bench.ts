@@ -1,9 +1,13 @@
 /**
  * Compares the built `lockstep status` on the lab's three healthy members with `ssh MEMBER lxc cluster list` on each
  * member in turn. Every run is a new process with new connections, and Lockstep has no database. The uncounted first
- * round fills its cache of measured binaries. The baseline logs in as root, so it needs no sudo, while Lockstep uses
- * sudo in every access mode.
+ * round fills its cache of measured binaries. On stand-in members, the baseline logs in as root, so it needs no sudo, while Lockstep uses
+ * sudo in every access mode. One more contestant has a running service, whose connections it uses.
  */
+import { spawn, type ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { isServiceListening } from '../../src/adapters/console/socket.ts';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseDocument } from 'yaml';
@@ -15,7 +19,8 @@ import { CLI, ensureBuilt } from '../support/build.ts';
 import { runProcess } from './baselines.ts';
 import { type Contestant, formatRatio, measureInTurns, printComparison } from './stats.ts';
 
-const MAX_RATIO = 1.5;
+const MAX_RATIO = { 'node-ssh': 1, openssh: 1.5 } as const;
+const MAX_SERVICE_RATIO = 0.5;
 
 /** Resolves to true if every ratio is within the limit. */
 export async function benchStatus(rounds: number): Promise<boolean> {
@@ -26,10 +31,18 @@ export async function benchStatus(rounds: number): Promise<boolean> {
     let met = true;
     for (const mode of ACCESS_MODES) {
       const configPath = await setUpAccess(lab, mode);
-      const ours = SSH_CLIENTS.map((client) => ({ client, ...createStatus(configPath, client) }));
-      const getSeries = await measureInTurns([...ours, baseline], rounds);
+      const alone = SSH_CLIENTS.map((client) => ({ limit: MAX_RATIO[client], ...createStatus(configPath, client) }));
+      const served = {
+        ...createStatus(configPath, 'node-ssh'),
+        name: 'lockstep status with a service',
+        limit: MAX_SERVICE_RATIO,
+      };
+      const ours = [...alone, served];
+      const service = await startService(served.directory);
+      const getSeries = await measureInTurns([...ours, baseline], rounds).finally(() => service.kill());
+      await once(service, 'close');
       const ratios = ours.map((each) =>
-        formatRatio(`${each.client} / ssh`, getSeries(each), getSeries(baseline), MAX_RATIO),
+        formatRatio(`${each.name} / ssh`, getSeries(each), getSeries(baseline), each.limit),
       );
       const title = `Status of ${lab.members.length} real members, ${mode} access, ${rounds} rounds`;
       met = printComparison(title, [...ours, baseline].map(getSeries), ratios) && met;
@@ -42,7 +55,7 @@ export async function benchStatus(rounds: number): Promise<boolean> {
 }
 
 /** `lockstep status` exits with code 0 only for a healthy cluster, so a run that fails early cannot be counted. */
-function createStatus(labConfigPath: string, client: SshClient): Contestant {
+function createStatus(labConfigPath: string, client: SshClient): Contestant & { readonly directory: string } {
   const directory = newDirectory();
   const config = parseDocument(readFileSync(labConfigPath, 'utf8'));
   config.setIn(['clusters', 'lab', 'ssh', 'client'], client);
@@ -63,10 +76,22 @@ function createStatus(labConfigPath: string, client: SshClient): Contestant {
     '--data',
     'data',
   ];
-  return { name: `lockstep status with ${client}`, run: () => runProcess('env', args, directory) };
+  return { directory, name: `lockstep status with ${client}`, run: () => runProcess('env', args, directory) };
 }
 
-function createBaseline({ members, key, knownHosts }: Lab): Contestant {
+async function startService(directory: string): Promise<ChildProcess> {
+  const service = spawn(process.execPath, [CLI, 'start', '--config', 'clusters.yaml', '--data', 'data'], {
+    cwd: directory,
+    stdio: 'ignore',
+  });
+  while (!(await isServiceListening(join(directory, 'data')))) {
+    if (service.exitCode !== null) throw new Error(`the service exited with code ${service.exitCode}`);
+    await sleep(100);
+  }
+  return service;
+}
+
+function createBaseline({ members, key, knownHosts, kind }: Lab): Contestant {
   const options = [
     'BatchMode=yes',
     'IdentitiesOnly=yes',
@@ -74,11 +99,19 @@ function createBaseline({ members, key, knownHosts }: Lab): Contestant {
     `UserKnownHostsFile=${knownHosts}`,
   ];
   const common = ['-F', '/dev/null', '-i', key, ...options.flatMap((option) => ['-o', option])];
+  // Real members do not let root log in.
+  const [user, sudo] = kind === 'real' ? ['ops', 'sudo '] : ['root', ''];
   return {
     name: 'ssh MEMBER lxc cluster list, in turn',
     async run() {
       for (const { host, port } of members)
-        await runProcess('ssh', [...common, '-p', String(port), `root@${host}`, '/snap/bin/lxc cluster list']);
+        await runProcess('ssh', [
+          ...common,
+          '-p',
+          String(port),
+          `${user}@${host}`,
+          `${sudo}/snap/bin/lxc cluster list`,
+        ]);
     },
   };
 }

@@ -27,6 +27,8 @@ export interface RecoveryResult {
   readonly endedAt: number;
   /** When the card that reports success was shown. */
   readonly shownAt: number;
+  /** When the card first said that LXD is back. */
+  readonly backShownAt: number;
   readonly stages: readonly StageTime[];
   readonly watched: ClusterSamples;
 }
@@ -49,7 +51,8 @@ export async function recover(lab: Lab, strategy: string): Promise<RecoveryResul
   if (state !== 'succeeded')
     throw new Error(`${run} ended in state ${state}: ${formatConsoleResult(end).slice(-3000)}`);
   const timelineOutput = await runConsole({ ...paths, as: 'alice', commands: [`timeline ${run}`] });
-  return { run, ...extractTimes(timelineOutput, run), shownAt: shownAt(end), watched };
+  const backShownAt = Date.parse(end.lines.find(({ message }) => message.summary.includes(' is back'))?.at ?? '');
+  return { run, backShownAt, ...extractTimes(timelineOutput, run), shownAt: shownAt(end), watched };
 }
 
 function shownAt({ lines }: ConsoleResult): number {
