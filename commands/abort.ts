@@ -13,6 +13,7 @@ export const abort = defineCommand({
     run: argument({ kind: 'run', or: ['cluster'] }, 'Run ID or cluster. Optional if only one run is active.'),
     staging: option({ kind: 'cluster' }, 'Cancel the upgrade download on this cluster instead of a run.'),
   },
+  help: { group: 'decide', brief: 'Stop a run' },
   discordCommand: 'lxd',
   role: 'operate',
   examples: ['abort', 'abort r4k2x9a', 'abort --staging prod'],

@@ -25,6 +25,7 @@ export const approve = defineCommand({
     ),
     'no-wait': option({ kind: 'flag' }, 'Return immediately while the run continues. Same as a trailing &.'),
   },
+  help: { group: 'decide', brief: 'Approve a run' },
   discordCommand: 'lxd',
   role: 'approve',
   examples: [

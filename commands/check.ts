@@ -12,6 +12,7 @@ export const check = defineCommand({
       'Target version, revision or channel, such as 5.21.2.',
     ),
   },
+  help: { group: 'maintain', brief: 'Is a version change safe?' },
   discordCommand: 'lxd',
   role: 'view',
   examples: ['check prod --to 5.21.2', 'check prod --to 30131', 'check prod --to 5.21/stable'],

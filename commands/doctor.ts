@@ -7,6 +7,7 @@ export const doctor = defineCommand({
   name: 'doctor',
   summary: "Check SSH, host keys, sudo, clocks, disk space and Lockstep's database, and suggest fixes.",
   params: { cluster: argument({ kind: 'cluster' }, 'Cluster name. Default: all clusters.') },
+  help: { group: 'look', brief: "Check Lockstep's setup" },
   discordCommand: 'lxd',
   role: 'view',
   examples: ['doctor', 'doctor prod'],

@@ -13,6 +13,7 @@ export const evacuate = defineCommand({
     member: requiredArgument({ kind: 'member' }, 'The member to evacuate.'),
     ...OPERATION_OPTIONS,
   },
+  help: { group: 'maintain', brief: "Move a member's instances away" },
   discordCommand: 'lxd-ops',
   role: 'operate',
   isReadOnly: (values) => values['dry-run'] === true,

@@ -9,6 +9,7 @@ export const explain = defineCommand({
   name: 'explain',
   summary: "Explain a cluster's problems: the cause, its effect, the next step and the evidence.",
   params: { cluster: argument({ kind: 'cluster' }, 'Cluster name. Default: all clusters.') },
+  help: { group: 'look', brief: 'Cause and evidence of each problem' },
   discordCommand: 'lxd',
   role: 'view',
   examples: ['explain prod'],

@@ -6,6 +6,7 @@ export const help = defineCommand({
   name: 'help',
   summary: 'List the commands, or show help for one command.',
   params: { command: argument({ kind: 'command' }, 'Command name. Omit to list all commands.') },
+  help: { group: 'look', brief: 'This list, or one command' },
   discordCommand: 'lxd',
   role: null,
   examples: ['help', 'help recover'],

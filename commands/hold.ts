@@ -11,6 +11,7 @@ export const hold = defineCommand({
     cluster: requiredArgument({ kind: 'cluster' }, 'The cluster whose refreshes to hold.'),
     ...OPERATION_OPTIONS,
   },
+  help: { group: 'maintain', brief: 'Hold snap refreshes' },
   discordCommand: 'lxd-ops',
   role: 'operate',
   isReadOnly: (values) => values['dry-run'] === true,

@@ -45,7 +45,7 @@ const SEVERITY_ALIASES = {
 
 export const incident = defineCommand({
   name: 'incident',
-  summary: 'Open, update, resolve or list incidents. Changes require the operator role.',
+  summary: 'Open, update, resolve or list incidents. A viewer can only list and show them.',
   params: {
     act: requiredArgument(
       { kind: 'enum', values: INCIDENT_ACTIONS, aliases: ACTION_ALIASES, fallback: 'show' },
@@ -82,6 +82,7 @@ export const incident = defineCommand({
       },
     ),
   },
+  help: { group: 'incidents', brief: 'Open, update or resolve one' },
   discordCommand: 'lxd',
   role: 'view',
   examples: [

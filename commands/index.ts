@@ -17,6 +17,7 @@ import { members } from './members.ts';
 import { operations } from './operations.ts';
 import { okToStop } from './ok-to-stop.ts';
 import { recover } from './recover.ts';
+import { recoverQuorum } from './recover-quorum.ts';
 import { renewCertificate } from './renew-certificate.ts';
 import { remove } from './remove.ts';
 import { restart } from './restart.ts';
@@ -60,6 +61,7 @@ export const COMMANDS: readonly Command[] = [
   resync,
   renewCertificate,
   remove,
+  recoverQuorum,
   runs,
   incident,
   timeline,

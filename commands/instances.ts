@@ -13,6 +13,7 @@ export const instances = defineCommand({
     name: option({ kind: 'text', placeholder: '<text>' }, 'Only the instances whose name contains this text.'),
     state: option({ kind: 'enum', values: INSTANCE_STATES }, 'Only the instances in this state.'),
   },
+  help: { group: 'look', brief: 'What runs where' },
   discordCommand: 'lxd',
   role: 'view',
   examples: ['instances prod', 'instances prod --state stopped', 'instances prod --name web'],

@@ -17,6 +17,7 @@ export const logs = defineCommand({
       `The number of lines to show. Default: ${DEFAULT_LOG_LINES}, or all with --since.`,
     ),
   },
+  help: { group: 'look', brief: "A member's LXD log" },
   discordCommand: 'lxd',
   role: 'operate',
   isReadOnly: () => true,

@@ -6,6 +6,7 @@ export const members = defineCommand({
   name: 'members',
   summary: 'List the members with their role, state, heartbeat and LXD version.',
   params: { cluster: argument({ kind: 'cluster' }, 'Cluster name. Default: all clusters.') },
+  help: { group: 'look', brief: 'Roles, states and versions' },
   discordCommand: 'lxd',
   role: 'view',
   examples: ['members prod'],

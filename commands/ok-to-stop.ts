@@ -10,6 +10,7 @@ export const okToStop = defineCommand({
     member: requiredArgument({ kind: 'member' }, 'The member to check.'),
     restart: option({ kind: 'flag' }, 'Check only a restart of LXD, which keeps instances running.'),
   },
+  help: { group: 'maintain', brief: 'Can a member be stopped?' },
   discordCommand: 'lxd-ops',
   role: 'view',
   examples: ['ok-to-stop prod m2', 'ok-to-stop prod m2 --restart'],

@@ -9,6 +9,7 @@ export const operations = defineCommand({
     cluster: argument({ kind: 'cluster' }, 'Cluster name. Default: all clusters.'),
     member: argument({ kind: 'member' }, 'Only the operations on this member.'),
   },
+  help: { group: 'look', brief: "LXD's tasks in progress" },
   discordCommand: 'lxd',
   role: 'view',
   examples: ['operations prod'],

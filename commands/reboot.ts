@@ -14,6 +14,7 @@ export const reboot = defineCommand({
     needed: option({ kind: 'flag' }, 'Reboot only hosts that have /var/run/reboot-required.'),
     ...OPERATION_OPTIONS,
   },
+  help: { group: 'maintain', brief: 'Reboot one member at a time' },
   discordCommand: 'lxd-ops',
   role: 'operate',
   isReadOnly: (values) => values['dry-run'] === true,

@@ -25,10 +25,7 @@ export const recover = defineCommand({
       { kind: 'enum', values: ['keep', 'stop'] },
       'Keep instances running (default), or allow the plan to stop them.',
     ),
-    dead: option(
-      { kind: 'text', placeholder: 'NAMES' },
-      'Restore a lost quorum without these members, separated by commas. Cannot be undone.',
-    ),
+    dead: { ...option({ kind: 'text', placeholder: 'NAMES' }, 'The same as recover-quorum.'), isHidden: true },
     at: option(
       { kind: 'moment', or: [WINDOW_KEYWORD] },
       'Approve now and start later: a time, or "window" for the next maintenance window.',
@@ -43,6 +40,7 @@ export const recover = defineCommand({
     ),
     'dry-run': option({ kind: 'flag' }, 'Show the plan without requesting approval.'),
   },
+  help: { group: 'fix', brief: 'Plan the repair that status names' },
   discordCommand: 'lxd',
   role: 'operate',
   form: ['cluster', 'strategy', 'reason'],
@@ -52,7 +50,6 @@ export const recover = defineCommand({
     'recover prod --strategy align-revision --reason "after the refresh"',
     'recover prod --strategy planned-downgrade --to 5.21.2 --at "tue 02:00"',
     'recover prod --strategy unblock-dead-row --reason "m3 will not return"',
-    'recover prod --dead m2,m3 --reason "rack B is destroyed"',
   ],
   synonyms: [
     'fix',

@@ -5,11 +5,12 @@ import { chooseRunWithText } from '../src/app/run/choose-run.ts';
 
 export const reject = defineCommand({
   name: 'reject',
-  summary: 'Reject a run that is awaiting approval.',
+  summary: 'Reject a run that is awaiting approval. Its requester can do so too.',
   params: {
     run: argument({ kind: 'run' }, 'Run ID. Optional if only one run is awaiting approval.'),
     why: restOfLine('why', 'Reason for the rejection. Shown in the chat and recorded in the timeline.'),
   },
+  help: { group: 'decide', brief: 'Reject a run' },
   discordCommand: 'lxd',
   role: 'approve',
   examples: ['reject', 'reject r4k2x9a wait until tonight'],

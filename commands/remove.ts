@@ -20,6 +20,7 @@ export const remove = defineCommand({
     ),
     ...OPERATION_OPTIONS,
   },
+  help: { group: 'fix', brief: 'Remove a dead member' },
   discordCommand: 'lxd-ops',
   role: 'operate',
   isReadOnly: (values) => values['dry-run'] === true,

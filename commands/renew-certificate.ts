@@ -13,6 +13,7 @@ export const renewCertificate = defineCommand({
     member: argument({ kind: 'member' }, 'A member that missed a renewal, to repair only that one.'),
     ...OPERATION_OPTIONS,
   },
+  help: { group: 'fix', brief: 'Renew the cluster certificate' },
   discordCommand: 'lxd-ops',
   role: 'operate',
   isReadOnly: (values) => values['dry-run'] === true,

@@ -14,6 +14,7 @@ export const restart = defineCommand({
     snapd: option({ kind: 'flag' }, 'Restart snapd instead of LXD.'),
     ...OPERATION_OPTIONS,
   },
+  help: { group: 'fix', brief: 'Start or restart LXD' },
   discordCommand: 'lxd-ops',
   role: 'operate',
   isReadOnly: (values) => values['dry-run'] === true,

@@ -13,6 +13,7 @@ export const restore = defineCommand({
     member: requiredArgument({ kind: 'member' }, 'The member to restore.'),
     ...OPERATION_OPTIONS,
   },
+  help: { group: 'maintain', brief: 'Bring them back' },
   discordCommand: 'lxd-ops',
   role: 'operate',
   isReadOnly: (values) => values['dry-run'] === true,

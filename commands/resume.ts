@@ -18,6 +18,7 @@ export const resume = defineCommand({
     ),
     'no-wait': option({ kind: 'flag' }, 'Return immediately while the run continues. Same as a trailing &.'),
   },
+  help: { group: 'decide', brief: 'Continue a paused run' },
   discordCommand: 'lxd',
   role: 'operate',
   examples: ['resume retry', 'resume r4k2x9a 2-write-patch@m2 done'],

@@ -13,6 +13,7 @@ export const resync = defineCommand({
     member: requiredArgument({ kind: 'member' }, 'The member whose database files are damaged.'),
     ...OPERATION_OPTIONS,
   },
+  help: { group: 'fix', brief: 'Replace a damaged database copy' },
   discordCommand: 'lxd-ops',
   role: 'operate',
   isReadOnly: (values) => values['dry-run'] === true,

@@ -9,6 +9,7 @@ export const runs = defineCommand({
     run: argument({ kind: 'run', or: ['cluster', 'last'] }, 'Run ID, cluster or "last". Omit to list recent runs.'),
     text: option({ kind: 'flag' }, 'Show the exact command of every step.'),
   },
+  help: { group: 'decide', brief: 'Recent runs, or one in detail' },
   discordCommand: 'lxd',
   role: 'view',
   examples: ['runs', 'runs prod', 'runs last', 'runs r4k2x9a --text'],

@@ -14,6 +14,7 @@ export const status = defineCommand({
       'Also show the history for a duration, such as 7d, or since a given time.',
     ),
   },
+  help: { group: 'look', brief: 'Health and the next step' },
   discordCommand: 'lxd',
   role: 'view',
   examples: ['status', 'status prod', 'status prod --since 7d'],

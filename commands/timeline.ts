@@ -16,6 +16,7 @@ export const timeline = defineCommand({
       'Export the timeline as a file in this format.',
     ),
   },
+  help: { group: 'incidents', brief: 'What happened, and who did it' },
   discordCommand: 'lxd',
   role: 'view',
   examples: [

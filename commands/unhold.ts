@@ -11,6 +11,7 @@ export const unhold = defineCommand({
     cluster: requiredArgument({ kind: 'cluster' }, 'The cluster whose refresh hold to release.'),
     ...OPERATION_OPTIONS,
   },
+  help: { group: 'maintain', brief: 'Allow snap refreshes' },
   discordCommand: 'lxd-ops',
   role: 'operate',
   isReadOnly: (values) => values['dry-run'] === true,

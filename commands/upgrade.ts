@@ -16,6 +16,7 @@ export const upgrade = defineCommand({
     ...OPERATION_OPTIONS,
     'dry-run': option({ kind: 'flag' }, 'Show the target version and channel without downloading anything.'),
   },
+  help: { group: 'maintain', brief: 'Change the LXD version' },
   discordCommand: 'lxd',
   role: 'operate',
   form: ['cluster', 'to', 'at', 'reason'],

@@ -6,6 +6,7 @@ export const version = defineCommand({
   name: 'version',
   summary: 'Show the version of Lockstep.',
   params: {},
+  help: { group: 'look', brief: "Lockstep's version" },
   discordCommand: 'lxd',
   role: null,
   examples: ['version'],

@@ -7,6 +7,7 @@ export const wait = defineCommand({
   name: 'wait',
   summary: 'Wait until a run ends or needs attention, then show its state.',
   params: { run: argument({ kind: 'run', or: ['cluster'] }, 'Run ID or cluster. Optional if only one run is active.') },
+  help: { group: 'decide', brief: 'Wait for a run to end' },
   discordCommand: 'lxd',
   role: 'view',
   examples: ['wait', 'wait r4k2x9a'],

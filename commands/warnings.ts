@@ -10,6 +10,7 @@ export const warnings = defineCommand({
     member: argument({ kind: 'member' }, 'Only the warnings of this member.'),
     all: option({ kind: 'flag' }, 'Include acknowledged warnings.'),
   },
+  help: { group: 'look', brief: "LXD's own warnings" },
   discordCommand: 'lxd',
   role: 'view',
   examples: ['warnings prod', 'warnings prod --all'],

@@ -19,7 +19,7 @@ const ACTION_ALIASES = {
 
 export const watch = defineCommand({
   name: 'watch',
-  summary: 'Monitor clusters and open an incident when one is unhealthy. Changes require the operator role.',
+  summary: 'Monitor clusters and open an incident when one is unhealthy. A viewer can only list the settings.',
   params: {
     act: requiredArgument(
       { kind: 'enum', values: WATCH_ACTIONS, aliases: ACTION_ALIASES, fallback: 'list' },
@@ -34,6 +34,7 @@ export const watch = defineCommand({
       'When to unmute, such as 2h or 18:00 (UTC), or a period: from 02:00 to 04:00 (mute only).',
     ),
   },
+  help: { group: 'incidents', brief: 'Monitoring on, off or muted' },
   discordCommand: 'lxd',
   role: 'view',
   examples: ['watch list', 'watch on prod', 'watch mute prod 2h', 'watch unmute prod', 'watch off prod'],

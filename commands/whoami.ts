@@ -6,6 +6,7 @@ export const whoami = defineCommand({
   name: 'whoami',
   summary: 'Show your user ID and your roles on each cluster.',
   params: {},
+  help: { group: 'look', brief: 'Your roles' },
   discordCommand: 'lxd',
   role: null,
   examples: ['whoami'],

@@ -19,12 +19,12 @@ clusters:
     ssh:
       client: node-ssh                  # default; openssh reads ~/.ssh/config and supports certificates and jump chains
       # config: ssh_config              # with openssh: read this file instead of ~/.ssh/config
-      access: shell                     # read-only, restricted or shell; default: shell
-      user: ubuntu
+      access: restricted                # read-only, restricted or shell; default: shell
+      user: lockstep-member
       port: 22                          # default: 22
       key: ~/.ssh/lockstep              # mode 0600, no passphrase; or agent: true
       knownHosts: ~/.ssh/known_hosts    # required; `lockstep trust prod` adds keys after confirmation. Unknown or changed keys are rejected
-      sudo: true                        # run commands with `sudo -n`, with access: shell; default: false
+      # sudo: true                      # run commands with `sudo -n`, with access: shell; default: false
       jump: bastion.example.net         # optional: [user@]host[:port]
       timeout: 10s                      # connection timeout; default: 10s
     channels:                           # optional: IDs of the channels where incidents and plans are posted
@@ -37,12 +37,14 @@ clusters:
       viewers: ["*"]
       operators: [console:alice, slack:U01ALICE]
       approvers: [console:bob, slack:group:S01ONCALL, discord:role:42]
+    guests: false                       # default; whether "*" includes users of other workspaces in Slack Connect
     approvals:                          # optional; these are the defaults
       required: 1                       # number of distinct approvers
       allowRequester: false             # whether requesters can approve their own runs
       expires: 15m
       console: true                     # whether console approvals count; console names are not authenticated
       breakGlass: []                    # who can approve alone, with a reason; flagged in the audit log
+      # operations: {restart: {allowRequester: true}}   # rules for one kind of run
     changeWindow:                       # optional; runs cannot start outside this window
       days: [mon, tue, wed, thu]
       from: "01:00"
@@ -51,4 +53,8 @@ clusters:
     backups:                            # optional; backups on members are pruned after a successful run, if both rules allow it
       keep: 5                           # always keep this many of the newest backups
       olderThan: 30d                    # only remove backups older than this
+    reboot:                             # optional; these are the defaults
+      returnTimeout: 20m                # how long a host may take to come back
+      settleTime: 1m                    # the pause after each member
+      evacuationTimeout: 1h             # how long one evacuation or restore may take
     watch: {every: 60s}                 # optional: probe in the background

@@ -1,5 +1,5 @@
 # Runs a single Lockstep instance: kubectl apply -f kubernetes.yaml. Requires a Secret named lockstep with the files clusters.yaml,
-# known_hosts and key, plus one file per token, named after its environment variable. docs/operation.md shows how to create it.
+# known_hosts and key, plus one file per token, named after its environment variable. docs/deployment.md shows how to create it.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:

@@ -73,7 +73,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Lockstep failed to reload its configuration
-          description: The previous configuration is still active. Run `lockstep reload` on the Lockstep host to see the errors.
+          description: The previous configuration is still active. Run `lockstep config reload` on the Lockstep host to see the errors.
           runbook: docs/operation.md#alerts
 
       - alert: LockstepSlow

@@ -22,7 +22,7 @@ export default defineConfig({
         isExcluded: ({ tags }) => tags.includes('long'),
         notes: [
           ...formatMissingPrograms(),
-          'Not included: the long tests and those that need root or real LXD daemons. See docs/development.md.',
+          'Not included: the long tests and those that need root or real LXD daemons. See docs/dev/development.md.',
         ],
       }),
     ],

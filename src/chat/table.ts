@@ -1,6 +1,6 @@
 /**
- * Lays out a table for a narrow screen: as a monospace grid if it fits, otherwise as a list with one wrappable line per
- * row. Cells must already have their control characters escaped.
+ * Lays out a table for a narrow screen: as a monospace grid if it fits, as several narrower grids if it is short, and
+ * otherwise as a list with one wrappable line per row. Cells must already have their control characters escaped.
  */
 import { padTo, displayWidth } from './columns.ts';
 
@@ -9,8 +9,32 @@ const LETTER = /\p{L}/u;
 
 type Row = readonly string[];
 
-/** Returns the lines of the grid, or null if the grid would be wider than `width`. */
+/** The most lines that a table may take when it is split into several grids. */
+const MAX_SPLIT_LINES = 32;
+
+/**
+ * Returns the lines of the grid, or null if it would be wider than `width`. A table whose first column has a name is
+ * split if necessary, and each part repeats that column.
+ */
 export function gridLines(columns: Row, rows: readonly Row[], width: number): readonly string[] | null {
+  const whole = layOutGrid(columns, rows, width);
+  if (whole !== null || (columns[0] ?? '') === '') return whole;
+  const layOut = (indexes: readonly number[]): readonly string[] | null => {
+    const select = (row: Row): Row => indexes.map((at) => row[at] ?? '');
+    return layOutGrid(select(columns), rows.map(select), width);
+  };
+  const parts: number[][] = [];
+  for (let at = 1; at < columns.length; at += 1) {
+    const part = parts.find((indexes) => layOut([...indexes, at]) !== null);
+    if (part !== undefined) part.push(at);
+    else if (layOut([0, at]) === null) return null;
+    else parts.push([0, at]);
+  }
+  const lines = parts.flatMap((indexes) => ['', ...(layOut(indexes) ?? [])]).slice(1);
+  return lines.length > 0 && lines.length <= MAX_SPLIT_LINES ? lines : null;
+}
+
+function layOutGrid(columns: Row, rows: readonly Row[], width: number): readonly string[] | null {
   const grid = columns.some((column) => column.trim() !== '') ? [columns, ...rows] : rows;
   const count = Math.max(0, ...grid.map((row) => row.length));
   const widths = Array.from({ length: count }, (_, at) =>

@@ -11,6 +11,8 @@ export interface OptionSyntax {
 
 export interface CommandSyntax extends Pick<ManualEntry, 'usage' | 'brief'> {
   readonly name: string;
+  /** The words that come before `usage`. */
+  readonly spelling: string;
   /** The name and its fixed subcommand, if it has one, such as `audit verify`. */
   readonly title: string;
   readonly description: string;
@@ -21,12 +23,16 @@ export interface CommandSyntax extends Pick<ManualEntry, 'usage' | 'brief'> {
 
 const OPTION = /(--[a-z-]+)(?: ([^\s[\]-][^\s[\]]*))?/g;
 
-export function parseSyntax(name: string, { usage, brief, more, options }: ManualEntry): CommandSyntax {
+export function parseSyntax(
+  name: string,
+  { spelling = name, usage, brief, more, options }: ManualEntry,
+): CommandSyntax {
   const positionals = usage.replaceAll(OPTION, '').match(/[^\s[\]]+/g) ?? [];
   const subcommand = /^[a-z]+(?= |$)/.exec(usage)?.[0];
   return {
     name,
-    title: subcommand === undefined ? name : `${name} ${subcommand}`,
+    spelling,
+    title: subcommand === undefined ? spelling : `${name} ${subcommand}`,
     usage,
     brief,
     description: more === undefined ? brief : `${brief} ${more}`,
@@ -56,13 +62,23 @@ export interface SplitArguments {
   readonly args: readonly string[];
 }
 
+/** Maps two words, such as `config reload`, to their command. `backup create` alone still names a file, as in 0.2. */
+function resolveSpelling(name: string | undefined, args: readonly string[], at: number): SplitArguments {
+  const command = CLI_COMMANDS.find(({ spelling }) => spelling === `${name ?? ''} ${args[at] ?? ''}`);
+  const rest = args.toSpliced(at, 1);
+  const hasFile = rest.some((word, index) => !word.startsWith('-') && rest[index - 1] !== '--data');
+  return command === undefined || (name === 'backup' && !hasFile && !rest.includes('--help'))
+    ? { name, args }
+    : { name: command.name, args: rest };
+}
+
 /** Finds the command in the program's arguments, skipping any global options before it. */
 export function splitArguments(argv: readonly string[]): SplitArguments {
   let at = 0;
   for (;;) {
     const word = argv[at];
     const option = GLOBAL_OPTIONS.find(({ name }) => word?.split('=')[0] === name);
-    if (option === undefined) return { name: word, args: argv.toSpliced(at, 1) };
+    if (option === undefined) return resolveSpelling(word, argv.toSpliced(at, 1), at);
     at += option.value !== null && word === option.name ? 2 : 1;
   }
 }

@@ -53,7 +53,11 @@ export async function listCompletions(words: readonly string[]): Promise<readonl
 }
 
 async function listCandidates(before: readonly string[], current: string): Promise<readonly string[]> {
-  const { name, args } = splitArguments(before);
+  const split = splitArguments([...before, 'WORD']);
+  const [name, args] = split.name === 'WORD' ? [undefined, split.args] : [split.name, split.args.slice(0, -1)];
+  const subcommands = COMMANDS.filter(({ title }) => title.startsWith(`${before.at(-1) ?? ''} `));
+  if (subcommands.length > 0 && name === before.at(-1) && !current.startsWith('-'))
+    return subcommands.map(({ title, brief }) => `${title.split(' ')[1] ?? ''}\t${brief}`);
   const command = COMMANDS.find((each) => each.name === name);
   if (name !== undefined && command === undefined) return [];
   const options = command?.options ?? GLOBAL_OPTIONS;
@@ -89,7 +93,10 @@ async function listValues(syntax: string, args: readonly string[]): Promise<read
   if (choices.includes('CLUSTER')) {
     return (await loadClusters(extractPathOptions(args).config)).map(({ name }) => name);
   }
-  if (choices.includes('COMMAND')) return COMMANDS.map(({ name, brief }) => `${name}\t${brief}`);
+  if (choices.includes('COMMAND'))
+    return COMMANDS.filter(({ name, spelling }) => spelling.startsWith(name)).map(
+      ({ name, brief }) => `${name}\t${brief}`,
+    );
   if (choices.includes('SCENARIO')) {
     const { SCENARIOS } = await import('../simulator/scenarios.ts');
     return SCENARIOS.map(({ name, summary }) => `${name}\t${summary}`);

@@ -24,6 +24,8 @@ import {
   formatConsoleStopping,
   formatGreeting,
   formatConsoleHelpHint,
+  formatSimulatorReset,
+  formatSimulatorStillRunning,
   formatStartServiceHint,
   formatUnattendedRun,
 } from '../messages/cli/console.ts';
@@ -97,6 +99,7 @@ async function runConsole(setup: Setup, options: ConsoleOptions): Promise<number
   const started = await openLockstep(setup, chat, { failpoints: options.failpoints, output });
   if (!started.ok) return reportUsageError(started.error);
   const lockstep = started.value;
+  if (setup.rehearsal?.isFresh === true) await abortOpenRuns(lockstep);
   const session = createSession({
     backend: lockstep,
     chat,
@@ -114,7 +117,16 @@ async function runConsole(setup: Setup, options: ConsoleOptions): Promise<number
     const scheduled = await listScheduledRuns(lockstep);
     await lockstep.stop();
     warnAboutScheduledRuns(scheduled, setup);
+    if (setup.rehearsal?.pid !== undefined) printStderr(formatSimulatorStillRunning(setup.rehearsal.pid));
   }
+}
+
+/** The runs of the simulated cluster that `--fresh` has replaced would block the new one. */
+async function abortOpenRuns({ store, deps }: Lockstep): Promise<void> {
+  const open = ['awaiting-approval', 'approved', 'running', 'paused'] as const;
+  const explanation = [{ code: 'text', text: formatSimulatorReset() }] as const;
+  for (const { id } of await store.listRuns({ states: open }))
+    await store.changeState({ run: id, from: open, to: 'aborted', at: deps.clock.nowMs(), explanation, entries: [] });
 }
 
 /** A database error must not prevent the shutdown. The command that ran into it has already reported it. */

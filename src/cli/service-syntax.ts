@@ -37,7 +37,7 @@ function listOptions({ params }: Command): readonly (readonly [string, Param])[]
 }
 
 function toServiceCommand(definition: Command): ServiceCommand {
-  const options = listOptions(definition);
+  const options = listOptions(definition).filter(([, { isHidden }]) => isHidden !== true);
   const positionals = Object.entries(definition.params).filter(([, { place }]) => place !== 'option');
   const usage = [
     ...[...positionals, ...options].map(([name, param]) => formatParam(name, param)),
@@ -79,9 +79,10 @@ export interface ServiceRequest extends PathOptions {
 /** Checks the options' names. Their values and the arguments are validated by the service, as for any chat command. */
 export function parseServiceRequest(command: ServiceCommand, args: readonly string[]): Result<ServiceRequest, Problem> {
   const { definition } = command;
-  const types: OptionTypes = Object.fromEntries(
-    command.options.map(({ name, value }) => [name.slice(2), value === null ? 'boolean' : 'string']),
-  );
+  const types: OptionTypes = Object.fromEntries([
+    ...command.options.map(({ name, value }) => [name.slice(2), value === null ? 'boolean' : 'string'] as const),
+    ...listOptions(definition).map(([name, { type }]) => [name, type.kind === 'flag' ? 'boolean' : 'string'] as const),
+  ]);
   const usage = `lockstep ${command.name} ${command.usage}`;
   const parsed = parseOptions(args, types, usage);
   if (!parsed.ok) return parsed;

@@ -23,7 +23,12 @@ export interface Setup {
   readonly config: Config;
   /** The data directory of this process. */
   readonly dataDir: string;
-  readonly rehearsal: { readonly scenario: string; readonly dir: string } | null;
+  readonly rehearsal: {
+    readonly scenario: string;
+    readonly dir: string;
+    readonly pid?: number;
+    readonly isFresh?: boolean;
+  } | null;
 }
 
 export interface SetupOptions {
@@ -134,7 +139,14 @@ async function openSimulator({ data, scenario, fresh }: SetupOptions): Promise<S
   });
   if (!loaded.ok) return failed(reportConfigProblems(loaded.error));
   const { dataDir } = loaded.value;
-  return { ok: true, setup: { config: loaded.value, dataDir, rehearsal: { scenario: ready.scenario, dir } } };
+  return {
+    ok: true,
+    setup: {
+      config: loaded.value,
+      dataDir,
+      rehearsal: { scenario: ready.scenario, dir, pid: ready.pid, isFresh: fresh },
+    },
+  };
 }
 
 /**
@@ -172,7 +184,7 @@ export function printConfigurationHint(): void {
 }
 
 type LaunchResult =
-  | { readonly ok: true; readonly config: string; readonly scenario: string }
+  | { readonly ok: true; readonly config: string; readonly scenario: string; readonly pid: number }
   | { readonly ok: false; readonly exitCode: number };
 
 interface LaunchOptions {
@@ -186,7 +198,7 @@ async function launchSimulator({ dir, scenario, fresh }: LaunchOptions): Promise
     const { ensureSimulator, stopSimulator } = await import('../simulator/ensure.ts');
     if (fresh) await stopSimulator(dir);
     const info = await ensureSimulator({ dir, scenario, fresh });
-    return { ok: true, config: info.config, scenario: info.scenario };
+    return { ok: true, config: info.config, scenario: info.scenario, pid: info.pid };
   } catch (error) {
     return failed(
       reportUsageError(CONSOLE_STARTUP_ERRORS.simulatorFailed(error instanceof Error ? error.message : String(error))),

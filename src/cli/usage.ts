@@ -45,9 +45,9 @@ export function formatCliCommandHelp(name: string, width: number): string | null
   const options = command.options.map(
     (option) => [formatOption(option).replace(/ .*\|.*/, ' …'), option.help] as const,
   );
-  const others = ALL_COMMANDS.filter((other) => other !== command).map((other) => other.name);
+  const others = ALL_COMMANDS.filter((other) => other !== command).map((other) => other.spelling);
   return [
-    ...wrapWithPrefix('lockstep ', `${name} ${usage}`, width),
+    ...wrapWithPrefix('lockstep ', `${command.spelling} ${usage}`, width),
     '',
     ...wrap(command.description, width),
     '',
@@ -66,8 +66,8 @@ export function formatCliCommandHelp(name: string, width: number): string | null
 
 /** Formats the reference of all commands for the manual. */
 export function usageText(): string {
-  const all = CLI_COMMANDS.flatMap(({ name, usage, description, options }) => [
-    `  ${name} ${usage}`,
+  const all = CLI_COMMANDS.flatMap(({ spelling, usage, description, options }) => [
+    `  ${spelling} ${usage}`,
     ...wrapWithPrefix(' '.repeat(INDENT), description, MANUAL_WIDTH),
     ...options
       .filter((option) => !GLOBAL_USAGE.includes(option.name))

@@ -49,7 +49,7 @@ const STEP_TITLES: Readonly<Record<RemediationAction, (on: string, names: string
   'fix-startup-failure': (on) => `Fix the startup failure${on}`,
   'reset-database-copy': (on) => `Replace the damaged database copy${on}`,
   'start-daemon': (on, _, pkg) => `Start ${pkg.product}${on}`,
-  'reload-daemon': (on, _, pkg) => `Reload ${pkg.product}${on}`,
+  'reload-daemon': (on, _, pkg) => `Restart ${pkg.product}${on}`,
   'restart-daemon': (on, _, pkg) => `Restart ${pkg.product}${on}`,
   'resume-daemon': (on, _, pkg) => `Resume or replace the frozen ${pkg.product} process${on}`,
   'edit-configuration': () => 'Check the members in clusters.yaml',
@@ -309,6 +309,7 @@ export const REMEDIATION_CARD = {
   optional: () => 'Optional: ',
   more: (count: number) => `${count} more`,
   moreSteps: (count: number) => `${plural(count, 'more step')} not shown. The list moves up as steps are done.`,
+  orRequest: () => 'Or have Lockstep do it: ',
   runOn: (where: string) => `On ${where}`,
   orRunOn: (where: string) => `To do this step without Lockstep, run on ${where}`,
 } as const;

@@ -26,7 +26,7 @@ export const STORAGE_ERRORS = {
   /** `reason` is the SQLite error, or null if the database belongs to another application. */
   corrupt: (dataDir: string, reason: string | null): Hint => ({
     text: `The database in ${dataDir} is corrupt or is not a Lockstep database (${reason ?? 'it has the application ID of another program'}).`,
-    next: `Stop Lockstep and restore a backup: lockstep restore FILE --data ${dataDir}. If you have no backup, move all of ${dataDir} elsewhere and start with an empty directory.`,
+    next: `Stop Lockstep and restore a backup: lockstep backup restore FILE --data ${dataDir}. If you have no backup, move all of ${dataDir} elsewhere and start with an empty directory.`,
   }),
   /** `writer` is the Lockstep version that wrote the database, if the database records it. */
   newer: (dataDir: string, format: number, maxSupported: number, writer: string | undefined): Hint => ({
@@ -70,11 +70,11 @@ export const BACKUP_ERRORS = {
   }),
   notABackup: (path: string): Hint => ({
     text: `${path} is corrupt or is not a Lockstep backup. Nothing was changed.`,
-    next: 'Use another file created by "lockstep backup".',
+    next: 'Use another file created by "lockstep backup create".',
   }),
   missing: (path: string): Hint => ({
     text: `The file ${path} does not exist.`,
-    next: 'Specify a file created by "lockstep backup".',
+    next: 'Specify a file created by "lockstep backup create".',
   }),
   broken: (path: string): Hint => ({
     text: `The timeline in ${path} is corrupt or was modified. Nothing was restored.`,

@@ -35,6 +35,7 @@ const PERSISTENT_REFUSALS: ReadonlySet<RefusalCode> = new Set([
   'schema-newer',
   'local-schema-newer',
   'raft-damaged',
+  'certificate-expired',
 ]);
 
 /** Startup errors caused by the loss of the database leader. They do not indicate a problem with the member itself. */

@@ -96,6 +96,8 @@ export interface UpgradeCardContext {
 
 /** The lines of the approval card, each as full sentences. */
 export interface Impact {
+  /** For a procedure that destroys something. The card leads with these, and leaves the rollback to Details. */
+  readonly consequences?: { readonly lost: string; readonly check: string };
   readonly action: string;
   readonly channel?: string;
   readonly irreversible?: string;

@@ -1,4 +1,4 @@
-/** The command `recover --dead`: its names and options, and that nothing else plans a quorum recovery. */
+/** The command `recover-quorum` and its old spelling `recover --dead`: its names and options, and that nothing else plans a quorum recovery. */
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { RaftLogReader } from '../../src/probe/raft-log-reader.ts';
 import { buildCertificates, buildRaft, SILENT } from '../support/dead-members.ts';
@@ -54,3 +54,20 @@ test.each(['recover prod', 'recover prod m2 m3', 'recover prod m2,m3'])(
     expect(await world.store.listRuns({ limit: 1 })).toEqual([]);
   },
 );
+
+test.each([
+  'recover-quorum prod m2 m3',
+  'recover-quorum prod m3,m2',
+  'recover-quorum m2, m3',
+  'recover prod --dead m2 m3',
+  'recover prod --dead m2, m3 --reason fire',
+])('"%s" declares m2 and m3 dead', async (line) => {
+  only(await world.type('alice', line), 'plan');
+  const [run] = await world.store.listRuns({ limit: 1 });
+  expect(run.plan.operation).toMatchObject({ name: 'recover-quorum', members: ['m2', 'm3'] });
+});
+
+test('recover-quorum never chooses the dead members itself', async () => {
+  only(await world.type('alice', 'recover-quorum prod'), 'problem');
+  expect(await world.store.listRuns({ limit: 1 })).toEqual([]);
+});

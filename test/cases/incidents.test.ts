@@ -20,7 +20,7 @@ const ANSWERS: Readonly<Record<string, Answer>> = {
   '15035-one-member-finds-no-leader': {
     findings: ['warning member-unresponsive m2'],
     says: [/lxc cluster list/, /m1 and m3 respond/],
-    next: /^Reload LXD on m2 .*sudo systemctl reload snap\.lxd\.daemon/,
+    next: /^Restart LXD on m2 .*sudo systemctl reload snap\.lxd\.daemon/,
   },
   '15115-evacuated-and-down': {
     findings: ['warning daemon-down m2', 'warning member-evacuated m2'],
@@ -67,7 +67,11 @@ const ANSWERS: Readonly<Record<string, Answer>> = {
   },
   'incus2976-healing-stops-the-leaders-networks': {
     findings: ['warning member-unreachable m3', 'warning member-evacuated m3', 'warning healing-stopped-networks m1'],
-    says: [/Automatic healing probably evacuated m3/, /Check the networks on m1.*reload LXD/, /^(?!.*for maintenance)/],
+    says: [
+      /Automatic healing probably evacuated m3/,
+      /Check the networks on m1.*restart LXD/,
+      /^(?!.*for maintenance)/,
+    ],
     next: /^Check the SSH error/,
   },
   'microceph341-shutdown-hangs': {

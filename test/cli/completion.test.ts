@@ -25,7 +25,7 @@ test.each([
   ['--json --data d expl', ['explain']],
   ['help ru', ['runs']],
   ['--c', ['--config']],
-  ['config ', ['validate']],
+  ['config ', ['reload', 'validate']],
   ['completion ', ['bash', 'zsh', 'fish']],
   ['status --config CONFIG ', ['prod', 'staging', 'm1']],
   ['--config=CONFIG runs s', ['staging']],

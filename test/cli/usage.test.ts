@@ -13,23 +13,21 @@ import { PAGES, ROOT } from '../docs/pages.ts';
 import { formatManPage } from '../support/man-page.ts';
 import { hasProgram } from '../support/programs.ts';
 
-const NAMES = ALL_COMMANDS.map(({ name }) => name);
-
 describe('the help text', () => {
   test('lists every command within 80 columns', () => {
     const lines = formatCliOverview(80).trimEnd().split('\n');
     expect(Math.max(...lines.map(displayWidth))).toBeLessThanOrEqual(80);
-    for (const name of ['status', ...NAMES]) expect(formatCliOverview(80)).toMatch(new RegExp(`^  ${name} `, 'm'));
+    for (const { spelling } of ALL_COMMANDS) expect(formatCliOverview(80)).toMatch(new RegExp(`^  ${spelling} `, 'm'));
   });
 
   test.each(['console', 'rehearsal'])('for %s lists every scenario', (name) => {
     for (const scenario of SCENARIOS) expect(formatCliCommandHelp(name, 80)).toContain(scenario.name);
   });
 
-  test.each(NAMES)('for %s starts with the usage line and fits the terminal width', (name) => {
+  test.each(ALL_COMMANDS)('for $name starts with the usage line and fits the terminal width', ({ name, spelling }) => {
     for (const width of [44, 80]) {
       const text = formatCliCommandHelp(name, width) ?? '';
-      expect(text).toMatch(new RegExp(`^lockstep ${name}\\b`));
+      expect(text).toMatch(new RegExp(`^lockstep ${spelling}\\b`));
       expect(Math.max(...text.split('\n').map(displayWidth))).toBeLessThanOrEqual(width);
     }
   });
@@ -74,7 +72,7 @@ describe('the man page', () => {
   test.skipIf(!hasProgram('groff'))('renders without warnings, and shows the usage of every command', () => {
     const groff = spawnSync('groff', ['-man', '-ww', '-Tutf8', '-P-cbou', '-rLL=400n', path], { encoding: 'utf8' });
     expect(groff.stderr).toBe('');
-    for (const { name, usage } of ALL_COMMANDS) expect(groff.stdout).toContain(`${name} ${usage}`);
+    for (const { spelling, usage } of ALL_COMMANDS) expect(groff.stdout).toContain(`${spelling} ${usage}`);
   });
 });
 

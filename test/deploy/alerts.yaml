@@ -114,7 +114,7 @@ tests:
           - exp_labels: {instance: a, severity: warning}
             exp_annotations:
               summary: Lockstep failed to reload its configuration
-              description: The previous configuration is still active. Run `lockstep reload` on the Lockstep host to see the errors.
+              description: The previous configuration is still active. Run `lockstep config reload` on the Lockstep host to see the errors.
               runbook: docs/operation.md#alerts
       - eval_time: 16m
         alertname: LockstepChatDisconnected

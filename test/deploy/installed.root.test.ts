@@ -10,8 +10,9 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { requirePage, ROOT } from '../docs/pages.ts';
 import { startIsolatedSystem, type IsolatedSystem } from '../support/own-system.ts';
 
-const [installCommands, copyCommands, tokenCommands, startCommands, checkCommands] = requirePage('setup.md')
-  .blocks.filter(({ marks }) => marks.includes('for=installed'))
+const [installCommands, copyCommands, tokenCommands, startCommands, checkCommands] = ['setup.md', 'members.md']
+  .flatMap((page) => requirePage(page).blocks)
+  .filter(({ marks }) => marks.includes('for=installed'))
   .map(({ text }) => text);
 const packages = () => readdirSync(ROOT).filter((name) => name.endsWith('.deb'));
 let system: IsolatedSystem;

@@ -56,8 +56,8 @@ describe('shell commands', () => {
     ({ text }) => {
       const [, command, rest = ''] = /lockstep (\S+)(.*)/.exec(text);
       if (command === '…') return;
-      const described = new RegExp(`^  ${command}\\b.*`, 'm').exec(usage)?.[0];
-      expect(described).toBeDefined();
+      const described = [...usage.matchAll(new RegExp(`^  ${command}\\b.*`, 'gm'))].join(' ');
+      expect(described).not.toBe('');
       for (const [option] of rest.matchAll(/--[a-z]+/g)) expect(described).toContain(option);
     },
   );

@@ -82,26 +82,40 @@ describe('the README', () => {
   });
 });
 
-describe('recovery.md', () => {
-  const page = requirePage('recovery.md');
+describe('the reference', () => {
+  const page = requirePage('findings.md');
 
   test('lists exactly the finding kinds and strategies that exist', () => {
     expect(listFirstColumnCodes(findTableRows(page, 'kind')).toSorted()).toEqual([...FINDING_KINDS].toSorted());
-    expect(listFirstColumnCodes(findTableRows(page, 'strategy')).toSorted()).toEqual([...STRATEGIES].toSorted());
+    expect(listFirstColumnCodes(findTableRows(requirePage('procedures.md'), 'strategy')).toSorted()).toEqual(
+      [...STRATEGIES].toSorted(),
+    );
   });
 
   test('explains every refusal code, either under the finding of the same name or in its own row', () => {
     const own = listFirstColumnCodes(findTableRows(page, 'code'));
     const kinds: readonly string[] = FINDING_KINDS;
     expect(own.filter((code) => kinds.includes(code))).toEqual([]);
-    expect([...own, ...REFUSAL_CODES.filter((code) => kinds.includes(code))].toSorted()).toEqual(
+    // No release has produced this code, but the released types include it.
+    expect([...own, 'somebody-waits', ...REFUSAL_CODES.filter((code) => kinds.includes(code))].toSorted()).toEqual(
       [...REFUSAL_CODES].toSorted(),
     );
   });
 });
 
-test('discord.md invites the bot with exactly the permissions that it needs', () => {
-  const { text } = requirePage('discord.md');
+test('the manual can be read in an evening', () => {
+  const names = ['README', 'setup', 'on-call', 'planned-work', 'disaster-recovery', 'security', 'operation'];
+  expect(names.flatMap((name) => requirePage(`${name}.md`).text.split(/\s+/)).length).toBeLessThan(10_000);
+});
+
+test('the links that released versions print still resolve', () => {
+  const pages = ['commands.md', 'configuration.md', 'json.md', 'setup.md'];
+  const links = [...pages, 'operation.md#alerts', 'disaster-recovery.md#add-the-host-again'];
+  expect(links.filter((link) => !isValidLink(README, `docs/${link}`))).toEqual([]);
+});
+
+test('the manual invites the Discord bot with exactly the permissions that it needs', () => {
+  const text = ['setup.md', 'deployment.md'].map((name) => requirePage(name).text).join('');
   expect(/https:\/\/discord\.com\/oauth2\/authorize\?[^`\s]+/.exec(text)?.[0]).toBe(buildInviteUrl('APPLICATION_ID'));
   for (const { name } of REQUIRED_PERMISSIONS) expect(text.replaceAll(/\s+/g, ' ')).toContain(name);
 });

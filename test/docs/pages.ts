@@ -35,7 +35,9 @@ export interface Page {
 }
 
 function listPageNames(): readonly string[] {
-  const pages = readdirSync(join(ROOT, 'docs')).filter((name) => name.endsWith('.md'));
+  const pages = readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' }).filter((name) =>
+    name.endsWith('.md'),
+  );
   return ['README.md', ...pages.toSorted().map((name) => `docs/${name}`)];
 }
 

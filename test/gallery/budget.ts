@@ -26,7 +26,9 @@ const LINE_BUDGETS: Readonly<Record<string, number>> = {
 };
 
 /** Returns null for messages that have no line budget, such as lists, files and explanations. */
-export function getLineBudget({ views, rendered }: Pick<CardSample, 'views' | 'rendered'>): number | null {
+export function getLineBudget({ id, views, rendered }: Pick<CardSample, 'id' | 'views' | 'rendered'>): number | null {
+  // These say in full what a run has changed or what must follow it, which can take as long as its plan.
+  if (/^procedure-.*-(?:paused|succeeded)$/.test(id ?? '')) return MAX_CARD_LINES.plan;
   // An incident card with an Approve button also states what is approved.
   const asksForApproval = rendered.message.actions.some(({ command }) => command?.startsWith('approve '));
   if (views[0] === 'incidentMessage' && asksForApproval) return MAX_CARD_LINES.plan;

@@ -4,6 +4,7 @@ import { buildListingSamples } from './listing-samples.ts';
 import { buildStatusSamples } from './status-samples.ts';
 import type { CardSample } from './card-sample.ts';
 import { buildOkToStopSamples } from './ok-to-stop-samples.ts';
+import { buildProcedureSamples } from './procedure-samples.ts';
 import { buildRebootSamples } from './reboot-samples.ts';
 import { buildRecoverySamples } from './recovery-samples.ts';
 import type { ChatPlatform } from './stage.ts';
@@ -15,6 +16,7 @@ const GROUPS = [
   'Planning',
   'Running',
   'Upgrading',
+  'Procedures',
   'Incidents',
   'Reports',
   'Home tab',
@@ -29,6 +31,7 @@ export async function buildCardSamples(platform: ChatPlatform): Promise<readonly
     ...(await buildRecoverySamples(platform)),
     ...(await buildUpgradeSamples(platform)),
     ...(await buildRebootSamples(platform)),
+    ...(await buildProcedureSamples(platform)),
     ...(await buildIncidentSamples(platform)),
   ];
   const supported = platform === 'slack' ? all : all.filter(({ place }) => place !== 'home');

@@ -59,7 +59,7 @@ async function writeReadmeImage(): Promise<void> {
   const scratch = mkdtempSync(join(tmpdir(), 'lockstep-gallery-'));
   try {
     const page = join(scratch, 'recovery.html');
-    writeFileSync(page, renderReadmePage(await buildCardSamples('slack')));
+    writeFileSync(page, await renderReadmePage());
     await takeScreenshots({ chromium, pages: [{ page, folder }], format: 'webp' });
   } finally {
     rmSync(scratch, { recursive: true });

@@ -17,6 +17,8 @@ import { findDisplayName } from './people.ts';
 import type { CardSample } from './card-sample.ts';
 import { buildCardSamples } from './card-samples.ts';
 import { withRegisteredCommands } from '../../src/adapters/discord/slash-commands.ts';
+import { OPERATIONS } from '../../src/domain/enums/operation-names.ts';
+import { STRATEGIES } from '../../src/domain/enums/strategy-names.ts';
 import { COMMANDS } from '../../commands/index.ts';
 
 const VIEWS = new URL('../../src/chat/views/', import.meta.url);
@@ -48,6 +50,36 @@ describe('the gallery', () => {
     const elsewhere = slack.filter(({ place }) => place === 'home').flatMap((sample) => sample.views);
     const shown = new Set([...discord.flatMap((sample) => sample.views), ...elsewhere]);
     expect([...shown].toSorted()).toEqual(views.toSorted());
+  });
+
+  test.each([...STRATEGIES, ...OPERATIONS])('has the plan, pause and result cards of %s', (name) => {
+    for (const samples of [slack, discord]) {
+      const shown = samples.flatMap(({ rendered: { data } }) =>
+        data?.strategy === name ? [data.state ?? data.kind] : [],
+      );
+      expect(shown).toEqual(expect.arrayContaining(['plan', 'paused', 'succeeded']));
+    }
+  });
+
+  test.each(['remove', 'recover-quorum', 'resync', 'renew-certificate'])(
+    'starts the plan of %s with its consequences',
+    (name) => {
+      const { blocks } = slack.find(({ id }) => id === `procedure-${name}-plan`).rendered.message;
+      expect(blocks[1].fields.map(({ label }) => label)).toEqual(['Lost', 'Check']);
+    },
+  );
+
+  test('shows the whole help on both platforms', () => {
+    const find = (samples: readonly CardSample[]) =>
+      samples.find(({ views }) => views.includes('helpMessage')).rendered;
+    const payloads = [
+      renderMessage(find(slack).message, find(slack).data),
+      renderPayload(withRegisteredCommands(find(discord), COMMANDS)),
+    ];
+    for (const payload of payloads) {
+      for (const { help } of COMMANDS) expect(JSON.stringify(payload).replaceAll('\\', '')).toContain(help.brief);
+      expect(JSON.stringify(payload)).not.toContain('Not shown');
+    }
   });
 
   test('keeps every card within its line budget on a phone', () => {

@@ -55,6 +55,7 @@ export interface StageOptions {
   readonly staging?: Pick<AppDeps, 'offers' | 'stager'>;
   readonly reader?: MemberReader;
   readonly maintenance?: AppDeps['maintenance'];
+  readonly raftLogs?: AppDeps['raftLogs'];
   /** Use LXD's real API extension counts and names instead of the short test data. */
   readonly realReleases?: boolean;
 }
@@ -150,6 +151,7 @@ export function createStage(options: StageOptions): Stage {
     localChecks: () => Promise.resolve(options.checks ?? []),
     ...options.staging,
     maintenance: options.maintenance,
+    raftLogs: options.raftLogs,
     ...(options.reader === undefined ? {} : { reader: options.reader }),
     docs: buildCommandDocs(COMMANDS),
     helpNotes: options.helpNotes ?? [],

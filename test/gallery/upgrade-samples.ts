@@ -6,6 +6,7 @@ import type { Run, RunState } from '../../src/domain/run/run.ts';
 import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
 import { createFakeStaging, withStaged } from '../support/staging.ts';
 import { hasData, pickSample, toSample, type CardSample } from './card-sample.ts';
+import { buildOutcomeSamples } from './procedure-samples.ts';
 import { createStage, type ChatPlatform, type Stage } from './stage.ts';
 
 const GROUP = 'Upgrading';
@@ -70,6 +71,7 @@ export async function buildUpgradeSamples(platform: ChatPlatform): Promise<reado
       abortedMessage('prod', 'Ada'),
     ),
     ...runs(stage, run),
+    ...buildOutcomeSamples(run),
   ];
 }
 

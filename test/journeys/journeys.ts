@@ -10,6 +10,7 @@ const EXAMPLES: Readonly<Record<string, Partial<Journey>>> = {
   hold: { scenario: 'auto-refresh-not-held' },
   resync: { scenario: 'database-damaged' },
   remove: { scenario: 'member-dead' },
+  'recover-quorum': { scenario: 'majority-dead' },
   restore: {
     runs: ['evacuate', 'restore'],
     async play(team) {

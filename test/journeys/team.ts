@@ -33,7 +33,7 @@ const getCommandName = (command: string): string => command.split(' ')[1];
 
 /** Returns what a form or a placeholder asks for: the members that the card calls dead, or else a reason. */
 function answerFor({ text }: Card): string {
-  const dead = /declares\s+(.+?)\s+dead/s.exec(text)?.[1];
+  const dead = /Make\s+sure\s+that\s+(.+?)\s+(?:is|are)\s+off/s.exec(text)?.[1];
   return dead?.split(/,\s+|\s+and\s+/).join(',') ?? 'the host is powered off';
 }
 

@@ -87,7 +87,7 @@ async function run(request: string, instancesStopped = 0): Promise<void> {
   expectSuccess(
     await type(
       '/as bob',
-      approval.replace('NAMES', /--dead (\S+)|remove lab (\S+)/.exec(request)?.slice(1).join('') ?? ''),
+      approval.replace('NAMES', /(?:recover-quorum|remove) lab (.+)/.exec(request)?.[1].replaceAll(' ', ',') ?? ''),
     ),
   );
 }
@@ -266,7 +266,7 @@ describe('Incus 6.0', () => {
   test('a quorum recovery keeps a write when the old majority returns, and the advised fence stops it', async () => {
     const dead = ['m1', 'm2'];
     await Promise.all(dead.map((member) => lab.powerOff(member)));
-    await run('recover lab --dead m1,m2');
+    await run('recover-quorum lab m1 m2');
     await lab.must('m3', 'incus profile create recovered');
 
     await Promise.all(dead.map((member) => lab.powerOn(member)));

@@ -214,15 +214,15 @@ describe('three members', () => {
   useLab(3);
 
   test('refuses while the quorum is intact, or a restart would bring it back', async () => {
-    expect(listRefusals(await runConsole(asAlice('recover lab --dead m2,m3')))).toEqual(['quorum-not-lost']);
+    expect(listRefusals(await runConsole(asAlice('recover-quorum lab m2 m3')))).toEqual(['quorum-not-lost']);
     await killMembers('m2', 'm3');
-    expect(listRefusals(await runConsole(asAlice('recover lab --dead m3')))).toEqual(['member-unreachable']);
+    expect(listRefusals(await runConsole(asAlice('recover-quorum lab m3')))).toEqual(['member-unreachable']);
     expect(requireLastData(await runConsole(asAlice('recover lab')), 'refusal').reasons).not.toEqual([]);
     await lab.partition('m1');
     await powerOn('m2');
     await lab.must('m2', `systemctl stop snap.lxd.daemon.unix.socket && kill -STOP $(cat ${COMMON}/lxd.pid)`);
     await lab.heal('m1');
-    const end = await runConsole(asAlice('recover lab --dead m2,m3'));
+    const end = await runConsole(asAlice('recover-quorum lab m2 m3'));
     expect(listRefusals(end)).toEqual(['quorum-not-lost', 'member-not-dead']);
     expect(JSON.stringify(requireLastData(end, 'refusal'))).toMatch(/snap stop --disable lxd.*restart lab m/);
   });
@@ -279,7 +279,7 @@ describe('three members', () => {
     expectState(await held.release(), 'paused');
     expectState(await runConsole(asAlice('abort')), 'aborted');
 
-    expect(await readExplanation()).toContain('recover lab --dead m1,m2');
+    expect(await readExplanation()).toContain('recover-quorum lab m1 m2');
     for (const command of ['restart lab m3', 'resync lab m3'])
       expect(listRefusals(await runConsole(asAlice(command)))).not.toEqual([]);
     await followStatus('fence-member');
@@ -404,7 +404,7 @@ describe('five members', () => {
     expect(await hashDatabase('m4')).toBe(files);
     const aborted = await runConsole(asAlice(`abort ${run}`));
     expectState(aborted, 'aborted');
-    expect(getRunCardJson(aborted)).toContain('recover lab --dead m1,m2,m3');
+    expect(getRunCardJson(aborted)).toContain('recover-quorum lab m1 m2 m3');
     const points = [
       ...listPoints(AROUND_AN_UNSENT_STEP, 'publish-raft-log'),
       ...listPoints(['after-intent', 'mid-transfer', 'after-outcome'], 'receive-file'),

@@ -191,7 +191,7 @@ describe('with a SIGKILL', () => {
   test('a quorum recovery keeps a write when the old majority returns, and the advised fence stops it', async () => {
     const dead = ['m1', 'm2'];
     await Promise.all(dead.map((member) => lab.powerOff(member)));
-    await runKilledAfter('rewrite-raft', 'recover lab --dead m1,m2', 'approve --confirm-dead m1,m2');
+    await runKilledAfter('rewrite-raft', 'recover-quorum lab m1 m2', 'approve --confirm-dead m1,m2');
     await lab.must('m3', 'lxc profile create recovered');
 
     await Promise.all(dead.map((member) => lab.powerOn(member)));

@@ -311,7 +311,7 @@ test('removes both dead members after a quorum recovery', async () => {
   const hasNoLeader = async (): Promise<boolean> =>
     (await lab.sh('m1', 'timeout 3 lxd sql global "SELECT 1"')).code !== 0;
   await lab.waitUntil('m1 has no leader', hasNoLeader);
-  const recovery = asAlice('recover lab --dead m2,m3', '/as bob', 'approve --confirm-dead m2,m3');
+  const recovery = asAlice('recover-quorum lab m2 m3', '/as bob', 'approve --confirm-dead m2,m3');
   expectState(await runConsole(recovery), 'succeeded');
   expectState(await runConsole(await requestRemoval('m2')), 'succeeded');
   expect(await listInstances('m1')).toEqual(['on-m1@m1', 'on-m3@m3']);

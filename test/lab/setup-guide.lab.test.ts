@@ -1,4 +1,4 @@
-/** Runs the commands of `docs/setup.md` verbatim, on real sshd, sudo and LXD. A block is named by its `for=` mark. */
+/** Runs the commands of the setup and member access pages verbatim, on real sshd, sudo and LXD. A block is named by its `for=` mark. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
@@ -24,8 +24,10 @@ afterAll(async () => {
 });
 
 function requireBlock(name: string): string {
-  const block = requirePage('setup.md').blocks.find(({ marks }) => marks.includes(`for=${name}`));
-  if (block === undefined) throw new Error(`docs/setup.md has no block for=${name}`);
+  const block = ['setup.md', 'members.md']
+    .flatMap((page) => requirePage(page).blocks)
+    .find(({ marks }) => marks.includes(`for=${name}`));
+  if (block === undefined) throw new Error(`the docs have no block for=${name}`);
   return block.text;
 }
 

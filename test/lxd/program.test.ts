@@ -1,6 +1,5 @@
 /** The structure of the member program: its includes, its names, and the declarations that Lockstep relies on. */
 import { spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { GROUP_BY_STEP } from '../../src/domain/enums/step-groups.ts';
 import { buildCall, formatCall, parseCall } from '../../src/lxd/call.ts';
@@ -42,16 +41,6 @@ test.each(Object.entries(STEP_TYPES))('%s declares the group and effect that the
 test('a read-only member allows no change', () => {
   const allowed = listProgramCommands().filter((command) => readDeclaration(command).group === 'none');
   expect(allowed.filter((command) => readDeclaration(command).effect !== 'read')).toEqual([]);
-});
-
-test('docs/security.md lists every command under its group', () => {
-  const page = readFileSync(new URL('../../docs/security.md', import.meta.url), 'utf8');
-  const rows = [...page.matchAll(/^\| (?:`(\w+)`|(none|any)\b[^|]*) \| ((?:`[a-z-]+`,? )+)\|/gm)];
-  const documented = rows.flatMap(([, group, other, commands]) =>
-    commands.match(/[a-z-]+/g).map((command) => `${group ?? other} ${command}`),
-  );
-  const declared = listProgramCommands().map((command) => `${readDeclaration(command).group} ${command}`);
-  expect(documented.sort()).toEqual(declared.sort());
 });
 
 test('a call survives formatting, and text that needs quoting cannot become one', () => {

@@ -35,7 +35,7 @@ function nameOperations(observation: ClusterObservation): readonly string[] {
 describe('an operation that gives members up', () => {
   test.for([
     ['remove prod m3', 'm3 is', ONE_DEAD],
-    ['recover prod --dead m2,m3', 'm2 and m3 are', TWO_DEAD],
+    ['recover-quorum prod m2 m3', 'm2 and m3 are', TWO_DEAD],
   ] as const)(
     '"%s" is named with its condition, after the advice to bring the hosts back',
     ([command, subject, observation]) => {
@@ -62,7 +62,7 @@ describe('an operation that gives members up', () => {
 
   test('is the next step for members that were already declared dead', () => {
     expect(nameOperations(withDeclared(buildRecovered(), ['m2', 'm3']))).toEqual(['next: remove prod m2']);
-    expect(nameOperations(withDeclared(TWO_DEAD, ['m2', 'm3']))).toEqual(['next: recover prod --dead m2,m3']);
+    expect(nameOperations(withDeclared(TWO_DEAD, ['m2', 'm3']))).toEqual(['next: recover-quorum prod m2 m3']);
   });
 
   test.for(['stopped', 'failed'] as const)(
@@ -77,7 +77,7 @@ describe('an operation that gives members up', () => {
       const members = [SILENT, SILENT, source, other, SILENT].map((one, index) => ({ ...one, name: `m${index + 1}` }));
       const triage = diagnose(withDeclared(buildObservation({ members }), ['m1', 'm2', 'm5']), RELEASES);
       expect(triage.remediation.map(({ action }) => action)).toEqual(['recover-quorum', 'remove-member']);
-      expect(listNamed(triage)).toEqual(['next: recover prod --dead m1,m2,m5']);
+      expect(listNamed(triage)).toEqual(['next: recover-quorum prod m1 m2 m5']);
       expect(findFirstStepOperation(triage.remediation)).toBeNull();
     },
   );
@@ -98,7 +98,7 @@ describe('an operation that gives members up', () => {
       ...one,
       name: `m${index + 1}`,
     }));
-    expect(nameOperations(buildObservation({ members }))).toEqual(['last-resort: recover prod --dead m1,m2,m5']);
+    expect(nameOperations(buildObservation({ members }))).toEqual(['last-resort: recover-quorum prod m1 m2 m5']);
   });
 
   test('is not named while a run is active', () => {

@@ -90,7 +90,7 @@ describe('unblock-dead-row', () => {
     const recoveryPlan = requirePlan(planAndFormat(deadMemberAhead(), REQUEST));
     expect(recoveryPlan.givenUp).toMatchObject({ member: 'm3', rowId: 3, extensions: 387 });
     expect(recoveryPlan.irreversible.join(' ')).toContain('m3 is excluded');
-    expect(recoveryPlan.irreversible.join(' ')).toContain('with the remove command');
+    expect(recoveryPlan.irreversible.join(' ')).toContain('use the remove command');
     expect(recoveryPlan.irreversible.join(' ')).toContain('before it rejoins');
     expect(recoveryPlan.warnings[0]).toContain('BREAK-GLASS');
     expect(recoveryPlan.rollback).not.toContain('UPDATE');

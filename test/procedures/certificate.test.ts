@@ -10,7 +10,7 @@ import { revalidatePlan } from '../../src/planner/revalidate.ts';
 import { DAY_MS } from '../../src/domain/time/units.ts';
 import { createVerifyHistory } from '../../src/domain/verification/index.ts';
 import { STEP_TYPES } from '../../src/lxd/steps.ts';
-import { summarizePlan } from '../../src/messages/cards/plan-summary.ts';
+import { summarizeLosses, summarizePlan } from '../../src/messages/cards/plan-summary.ts';
 import { CERTIFICATE_MESSAGES } from '../../src/procedures/renew-certificate/messages.ts';
 import { formatRefusalReason } from '../../src/messages/refusals/index.ts';
 import { buildMaintenance, buildRaft } from '../support/maintenance.ts';
@@ -284,7 +284,9 @@ test.for<[string, readonly State[]]>([
     SNAP_LXD,
   );
   expect([
-    ...summarizePlan(planned).map(([label, text]) => `${label}: ${richTextToString(text)}`),
+    ...[...summarizeLosses(planned), ...summarizePlan(planned)].map(
+      ([label, text]) => `${label}: ${richTextToString(text)}`,
+    ),
     result,
   ]).toMatchSnapshot();
 });

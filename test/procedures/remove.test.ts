@@ -171,7 +171,7 @@ describe('the plan', () => {
     );
     const messages = getMessages(planned.operation);
     const { details = [], ...card } = messages.describe(planned, planned.operation);
-    expect(card.action).toContain('5000 instances');
+    expect(card.consequences.lost).toContain('5000 instances');
     expect(JSON.stringify(card).length).toBeLessThan(1000);
     expect(details.join().length).toBeLessThan(1000);
     const listed = messages.attachment(planned, planned.operation).text.match(/vm\d+/g);

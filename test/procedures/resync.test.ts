@@ -5,7 +5,7 @@ import type { RaftNode } from '../../src/domain/observation/observation.ts';
 import { checkStageGate, planOperation } from '../../src/planner/plan-operation.ts';
 import type { PlannerResult } from '../../src/planner/planner-result.ts';
 import { STEP_TYPES } from '../../src/lxd/steps.ts';
-import { summarizePlan } from '../../src/messages/cards/plan-summary.ts';
+import { summarizeLosses } from '../../src/messages/cards/plan-summary.ts';
 import { failedStart, journal } from '../support/member-logs.ts';
 import { buildRaft } from '../support/maintenance.ts';
 import type { MemberSpec } from '../support/observation-spec.ts';
@@ -64,7 +64,8 @@ test('changes only the named member, and checks the quorum before the stop and b
 });
 
 test('warns only if no damage was found', () => {
-  const summarize = (state: State): string => JSON.stringify(summarizePlan(requirePlan(plan([ONLINE, state, ONLINE]))));
+  const summarize = (state: State): string =>
+    JSON.stringify(summarizeLosses(requirePlan(plan([ONLINE, state, ONLINE]))));
   expect(summarize(STOPPED)).toContain('shows no damaged database files');
   expect(summarize(DAMAGED)).not.toContain('shows no damaged database files');
 });

@@ -30,11 +30,11 @@ function formatList(rows: readonly (readonly [string, string])[]): readonly stri
   return rows.flatMap(([term, description]) => formatItem(`\\fB${escape(term)}\\fR`, description));
 }
 
-function formatCommand({ name, usage, description, options }: CommandSyntax): readonly string[] {
+function formatCommand({ spelling, usage, description, options }: CommandSyntax): readonly string[] {
   const own = options.filter(({ help }) => !GLOBAL_OPTIONS.some((global) => global.help === help));
   const items = own.flatMap((option) => formatItem(formatSyntax(formatOption(option)), option.help));
   return [
-    ...formatItem(formatSyntax(`${name} ${usage}`), description),
+    ...formatItem(formatSyntax(`${spelling} ${usage}`), description),
     ...(items.length === 0 ? [] : ['.RS', ...items, '.RE']),
   ];
 }

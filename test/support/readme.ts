@@ -20,6 +20,8 @@ import { MEMBER_STATES, TIMELINE_KINDS } from '../../src/domain/timeline/timelin
 import { releaseTable } from '../../src/lxd/data/index.ts';
 import { MEMBER_COMMANDS } from '../../src/lxd/member-commands.ts';
 import { findMissingCommandEffect } from '../../src/messages/answers/doctor.ts';
+import { buildInstalledProgram } from '../../src/lxd/program.ts';
+import { HELP_GROUPS } from '../../src/messages/cards/answers.ts';
 import { REPORT_SCHEMA } from '../../src/report/schema.ts';
 import { SCENARIOS } from '../../src/simulator/scenarios.ts';
 import { schemaRows } from './schema-rows.ts';
@@ -48,15 +50,42 @@ const AUDIENCE_NOTES: Readonly<Record<string, string>> = {
   approver: 'Requires the approver role.',
 };
 
+const COMMAND_DOCS = buildCommandDocs(COMMANDS);
+
+/** The options that at least three commands describe in the same words. */
+const SHARED_OPTIONS = COMMAND_DOCS.flatMap(({ params }) => params).filter((param, index, all) => {
+  const copies = all.filter(({ shown, help }) => shown === param.shown && help === param.help);
+  return param.shown.startsWith('[--') && copies.length >= 3 && all.indexOf(copies[0]) === index;
+});
+
+function formatParamTable(params): string {
+  return table(
+    ['Argument', 'Description'],
+    params.map(({ shown, help }) => [`\`${shown}\``, help]),
+  );
+}
+
+/** Lists the commands of the member program by the group that the program itself declares. */
+function groupRows() {
+  const program = buildInstalledProgram({ version: '0.0.0' });
+  const declared = [...program.matchAll(/^define_(\w+)\(\) \{\n +describe (\S+)/gm)];
+  return [...new Set(['none', 'any', ...declared.map(([, , group]) => group)])].map((name) => [
+    { none: 'None needed', any: 'Any one group' }[name] ?? `\`${name}\``,
+    formatCodeList(declared.filter(([, , group]) => group === name).map(([, command]) => command.replaceAll('_', '-'))),
+  ]);
+}
+
 /** Formats the reference for each command, matching its `help COMMAND` output. */
 function formatCommandReference(): string {
-  const parts = buildCommandDocs(COMMANDS).map(({ name, usage, summary, who, params, examples }) => {
-    const rows = params.map(({ shown, help }) => [`\`${shown}\``, help]);
+  const parts = COMMAND_DOCS.map(({ name, usage, summary, who, params, examples }) => {
+    const own = params.filter(
+      ({ shown, help }) => !SHARED_OPTIONS.some((one) => one.shown === shown && one.help === help),
+    );
     return [
       `### ${name}`,
       `${summary} ${AUDIENCE_NOTES[who] ?? ''}`,
       fenced('text', `/lxd ${usage}`),
-      ...(rows.length === 0 ? [] : [table(['Argument', 'Description'], rows)]),
+      ...(own.length === 0 ? [] : [formatParamTable(own)]),
       `${examples.length === 1 ? 'Example' : 'Examples'}: ${examples.map((example) => `\`/lxd ${example}\``).join(', ')}`,
     ].join('\n\n');
   });
@@ -107,9 +136,16 @@ function memberRows() {
 
 export const GENERATED_PARTS: Readonly<Record<string, string>> = {
   commands: table(
-    ['Command', 'Role', 'Description'],
-    buildCommandDocs(COMMANDS).map(({ name, who, summary }) => [`[\`${name}\`](#${name})`, who, summary]),
+    ['Group', 'Commands'],
+    Object.entries(HELP_GROUPS).map(([id, title]) => [
+      title,
+      COMMAND_DOCS.filter(({ group }) => group === id)
+        .map(({ name }) => `[\`${name}\`](#${name})`)
+        .join(' '),
+    ]),
   ),
+  shared: formatParamTable(SHARED_OPTIONS),
+  groups: table(['Group', 'Commands'], groupRows()),
   details: formatCommandReference(),
   cli: fenced('text', usageText()),
   scenarios: table(

@@ -61,7 +61,7 @@ export const THREAD_LIMITS = { name: 100, archiveMinutes: 1440 } as const;
 export const INTERACTION_LIMITS = { ackTimeoutMs: 3000, tokenTtlMs: 15 * 60_000 } as const;
 
 /**
- * Width in characters of a code block in an embed that fits on a phone without wrapping. Wider tables are rendered as
- * lists. This limit is Lockstep's, not Discord's.
+ * Width in characters of a code block in an embed that fits on a phone without wrapping. Wider tables are split, or
+ * rendered as lists. This limit is Lockstep's, not Discord's.
  */
-export const MAX_TABLE_WIDTH = 33;
+export const MAX_TABLE_WIDTH = 30;

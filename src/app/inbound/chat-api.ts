@@ -9,8 +9,8 @@ import type { DoctorCheck } from '../context/deps.ts';
 import type { HandleInbound } from './inbound.ts';
 import type { Command } from '../parser/command-definition.ts';
 
-/** A command without its handler. */
-export type CommandShape = Omit<Command, 'run'>;
+/** A command without its handler and its line in the help. */
+export type CommandShape = Omit<Command, 'run' | 'help'>;
 
 export interface Choice {
   /** The text shown to the user. */

@@ -7,6 +7,7 @@ import { assertNever } from '../../domain/common/assert-never.ts';
 import type { Problem } from '../../domain/common/problem.ts';
 import type { PolicyAction } from '../../domain/policy/policy.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../domain/time/units.ts';
+import type { HelpGroup } from '../../messages/cards/answers.ts';
 import type { CommandContext } from '../context/command-context.ts';
 
 /**
@@ -67,6 +68,8 @@ export interface Param<T extends ParamType = ParamType, R extends boolean = bool
   readonly only?: Condition;
   /** When an option can also be typed as an argument, as in `incident severity critical`. */
   readonly asArgument?: Condition;
+  /** An old spelling, which keeps working but is left out of the help. */
+  readonly isHidden?: true;
 }
 
 /** Holds if parameter `with` has one of the values in `of`. */
@@ -121,6 +124,8 @@ export interface ConfiguredNames {
 export interface Definition<P extends Params> {
   readonly name: string;
   readonly summary: string;
+  /** The command's line in the list of all commands. `brief` must fit beside the name on a phone. */
+  readonly help: { readonly group: HelpGroup; readonly brief: string };
   /** Positional arguments in order, followed by options. */
   readonly params: P;
   /** The slash command under which Discord offers it. Each holds at most 25 commands, so maintenance has its own. */
@@ -226,9 +231,13 @@ export function quoteIfNeeded(text: string): string {
   return text.includes('"') ? `'${text}'` : `"${text}"`;
 }
 
+export function listShownParams({ params }: Command): readonly (readonly [string, Param])[] {
+  return Object.entries(params).filter(([, { isHidden }]) => isHidden !== true);
+}
+
 /** Formats the usage line, such as `recover <cluster> [--strategy sql-live|…] [--dry-run]`. */
 export function formatCommandUsage(command: Command): string {
-  return [command.name, ...Object.entries(command.params).map(([name, param]) => formatParam(name, param))].join(' ');
+  return [command.name, ...listShownParams(command).map(([name, param]) => formatParam(name, param))].join(' ');
 }
 
 export function formatParam(name: string, param: Param): string {

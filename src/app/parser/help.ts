@@ -5,7 +5,7 @@
 import { commandHelpMessage, helpData, helpMessage, type CommandDoc } from '../../chat/views/help.ts';
 import { visibleClusters } from '../context/role-checks.ts';
 import type { CommandContext } from '../context/command-context.ts';
-import { formatParam, formatCommandUsage, type Command, adaptExample } from './command-definition.ts';
+import { formatParam, formatCommandUsage, listShownParams, type Command, adaptExample } from './command-definition.ts';
 
 export async function help(ctx: CommandContext, name: string | null): Promise<void> {
   const { docs, helpNotes } = ctx.deps;
@@ -27,8 +27,9 @@ export function buildCommandDocs(commands: readonly Command[]): readonly Command
     name: command.name,
     usage: formatCommandUsage(command),
     summary: command.summary,
+    ...command.help,
     who: command.role === null ? 'anyone' : ROLE_LABELS[command.role],
-    params: Object.entries(command.params).map(([name, param]) => ({
+    params: listShownParams(command).map(([name, param]) => ({
       shown: formatParam(name, param),
       help: param.help,
     })),

@@ -133,10 +133,24 @@ function parseOption(
   };
   if (inline !== null) return parse(inline, 0);
   if (type.kind === 'duration' || type.kind === 'moment') return parseMultiTokenValue(following, parse, vocabulary);
+  if (type.kind === 'text' && type.placeholder === 'NAMES') {
+    const names = takeNames(following, vocabulary);
+    return parse(names.join(',').replaceAll(/,+/g, ','), names.length);
+  }
   const sentence = isSentenceParam(type) && option.allowsSentence ? takeSentence(command, following) : [];
   return sentence.length > 1
     ? parse(extractFreeText(line, sentence) ?? '', sentence.length)
     : parse(valueToken.text, 1);
+}
+
+/** Returns the first word, and the member names that follow it. */
+function takeNames(tokens: readonly Token[], vocabulary: Vocabulary): readonly string[] {
+  const words = tokens.map(({ text }) => text);
+  const end = words.findIndex(
+    (word, at) =>
+      at > 0 && (matchName(vocabulary.clusters, word) !== null || !isName(word.split(',')[0] ?? '', vocabulary)),
+  );
+  return end === -1 ? words : words.slice(0, end);
 }
 
 /** Returns the tokens before the next option. */

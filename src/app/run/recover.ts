@@ -110,7 +110,7 @@ export async function recover(ctx: CommandContext, cluster: ClusterConfig, reque
   });
 }
 
-/** Implements `recover --dead`. The names must be exact, because a guess could declare the wrong member dead. */
+/** Implements `recover-quorum`. The names must be exact, because a guess could declare the wrong member dead. */
 export function recoverQuorum(
   ctx: CommandContext,
   cluster: ClusterConfig,

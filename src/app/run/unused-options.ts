@@ -30,7 +30,7 @@ function validateQuorumRecovery(options: RecoverOptions, dead: string): Problem 
       (name) => options[name] !== null && options[name] !== false,
     ) ?? (options.instances === 'stop' ? 'instances stop' : null);
   if (option === null) return null;
-  const next = unprefixedCommand(`recover ${options.cluster} --dead ${quoteIfNeeded(dead)}`);
+  const next = unprefixedCommand(`recover-quorum ${options.cluster} ${quoteIfNeeded(dead)}`);
   return { code: 'bad-argument', text: formatOptionUnusedWithDead(option), next };
 }
 

@@ -7,6 +7,7 @@ import type { RunId } from '../../domain/common/ids.ts';
 import { unprefixedCommand } from '../../domain/common/rich-text.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
 import { formatTimelineSubject } from '../../messages/cards/timeline.ts';
+import { runNoun } from '../../messages/cards/values.ts';
 import { formatAmbiguousMember, formatUnknownTimelineSubject } from '../../messages/answers/parse-errors.ts';
 import {
   formatFilteredTimeline,
@@ -28,7 +29,10 @@ import { suggest } from '../parser/suggest.ts';
 import { chooseRun } from '../run/choose-run.ts';
 import { renderExportFile, loadReportSubject, type ExportScope } from './timeline-export.ts';
 
-const MAX_CARD_ENTRIES = 100;
+/** The number of entries in the JSON data. */
+const MAX_DATA_ENTRIES = 100;
+/** Most entries are steps, which the card folds into their run. */
+const MAX_CARD_ENTRIES = 1_000;
 /**
  * Maximum number of entries in a file exported to a chat. Rendering blocks all other commands, so it must finish before
  * users notice.
@@ -194,12 +198,22 @@ async function postCard(ctx: CommandContext, target: TimelineTarget): Promise<vo
   const message = timelineMessage({
     about: formatSubject(target),
     entries: shown.entries,
-    omitted: shown.all - shown.entries.length,
+    isPartial: shown.all > shown.entries.length,
+    nouns: await loadRunNouns(ctx, shown.entries),
     next: target.next,
     chartFile: chart?.name ?? null,
   });
-  const data = timelineData(shown.entries);
+  const data = timelineData(shown.entries.slice(-MAX_DATA_ENTRIES));
   await ctx.post(chart === null ? { message, data } : { message, data, files: [chart] });
+}
+
+async function loadRunNouns(
+  { deps }: CommandContext,
+  entries: readonly TimelineEntry[],
+): Promise<ReadonlyMap<string, string>> {
+  const ids = [...new Set(entries.flatMap(({ run }) => run ?? []))];
+  const runs = await Promise.all(ids.map((id) => deps.store.findRun(id)));
+  return new Map(runs.flatMap((run) => (run === null ? [] : [[run.id, runNoun(run)] as const])));
 }
 
 /**
@@ -242,5 +256,5 @@ async function postFile(ctx: CommandContext, target: TimelineTarget, format: Rep
     isImage: format === 'png',
     next: target.next,
   });
-  await ctx.post({ message, data: timelineData(exported.entries.slice(-MAX_CARD_ENTRIES)), files: [file.value] });
+  await ctx.post({ message, data: timelineData(exported.entries.slice(-MAX_DATA_ENTRIES)), files: [file.value] });
 }

@@ -1,14 +1,16 @@
 /** Help cards generated from the command definitions: the command list, and the help for one command. */
 import type { HelpData } from '../../domain/json-output.ts';
-import { verbatim, heading, message, nextCommand, note, table, text } from '../build.ts';
+import { fields, strong, verbatim, heading, message, nextCommand, note, table, text } from '../build.ts';
 import type { Message } from '../message.ts';
-import { HELP_CARD } from '../../messages/cards/answers.ts';
+import { HELP_CARD, HELP_GROUPS, type HelpGroup } from '../../messages/cards/answers.ts';
 
 /** The help text of a command, derived from its definition. */
 export interface CommandDoc {
   readonly name: string;
   readonly usage: string;
   readonly summary: string;
+  readonly group: HelpGroup;
+  readonly brief: string;
   /** The required role: `viewer`, `operator`, `approver` or `anyone`. */
   readonly who: string;
   readonly params: readonly { readonly shown: string; readonly help: string }[];
@@ -24,10 +26,10 @@ export function helpMessage(docs: readonly CommandDoc[], notes: readonly string[
   return message(HELP_CARD.title(), 'neutral', [
     heading(HELP_CARD.title()),
     text(HELP_CARD.lead()),
-    table(
-      HELP_CARD.columns(),
-      docs.map((doc) => [doc.name, doc.who, doc.summary]),
-    ),
+    ...Object.entries(HELP_GROUPS).flatMap(([group, title]) => [
+      text(strong(title.toUpperCase())),
+      fields(docs.filter((doc) => doc.group === group).map(({ name, brief }) => [name, brief])),
+    ]),
     ...notes.map((line) => note(line)),
     nextCommand('status', 'help recover'),
   ]);

@@ -9,6 +9,7 @@ import type { Action, Block, Message, Tone } from '../message.ts';
 import { clockTime, isoTime, shortTime } from '../../messages/cards/values.ts';
 import { formatOutageHeadline, type MemberStateEntry } from '../../messages/cards/headline.ts';
 import { consequenceBlocks, approvalBlocks, type PlanView } from './plan.ts';
+import { summarizeLosses } from '../../messages/cards/plan-summary.ts';
 import { formatRunHeadline } from '../../messages/cards/run.ts';
 import { progressBlocks, getRunTone } from './run.ts';
 import { formatIncidentsTitle, INCIDENT_CARD } from '../../messages/cards/incident.ts';
@@ -102,6 +103,8 @@ const MAX_HEADLINE_LENGTH = 90;
 function descriptionBlocks({ incident, run, memberStates }: IncidentView, pkg: Packaging): readonly Block[] {
   const down = formatOutageHeadline(memberStates, pkg);
   if (run !== null && !isPending(run)) return down === null ? [] : [text(`${down}.`)];
+  // What the plan would destroy matters more than the problem that it solves.
+  if (run !== null && summarizeLosses(run.plan).length > 0) return [];
   const isInHeadline = run === null && down === null && incident.state !== 'mitigated' && incident.state !== 'resolved';
   if (isInHeadline && incident.title.length <= MAX_HEADLINE_LENGTH) return [];
   return [
@@ -122,7 +125,7 @@ const MAX_EXPLANATION_LINES = 3;
 
 function runBlocks({ plan, now }: IncidentView, run: Run): readonly Block[] {
   if (plan === null) return progressBlocks(run, now, MAX_EXPLANATION_LINES);
-  return [...approvalBlocks(plan), ...consequenceBlocks(plan.plan, plan.upgrade)];
+  return consequenceBlocks(plan.plan, plan.upgrade, approvalBlocks(plan));
 }
 
 /** Builds the resolution summary, if there is one, and the footer: incident ID, severity, opening time and lead. */

@@ -16,7 +16,12 @@ import { splitCodeHash, type CompiledStep, type PlanStep } from '../../domain/pl
 import type { InvalidatedApproval } from '../../domain/policy/approval-validity.ts';
 import type { ApprovalRecord } from '../../domain/run/run.ts';
 import { formatInvalidatedApprovals } from '../../messages/access.ts';
-import { summarizeConsequences, type SummaryLine, summarizePlan } from '../../messages/cards/plan-summary.ts';
+import {
+  summarizeConsequences,
+  summarizeLosses,
+  type SummaryLine,
+  summarizePlan,
+} from '../../messages/cards/plan-summary.ts';
 import {
   formatApprovalHeadline,
   formatApproveCommand,
@@ -132,10 +137,7 @@ export function planDetailMessage(view: PlanView, listSql: ListStepSql): Message
   const { plan } = view;
   const planText = formatPlan(plan);
   const dead = listDeadMembers(plan);
-  const irreversible = [
-    ...(dead.length === 0 ? [] : [`${PLAN_CARD.cannotBeUndone()}${PLAN_CARD.declaresDead(dead, pkg)}`]),
-    ...planText.irreversible,
-  ];
+  const irreversible = [...(dead.length === 0 ? [] : [PLAN_CARD.dead(dead, pkg)]), ...planText.irreversible];
   const title = view.run === null ? PLAN_CARD.dryRunDetailsTitle(plan.cluster) : PLAN_CARD.detailsTitle(view.run);
   // Drop the Details button, which would open this same view.
   const actions = view.actions.filter(({ command }) => command !== `runs ${view.run ?? ''}`);
@@ -149,10 +151,11 @@ export function planDetailMessage(view: PlanView, listSql: ListStepSql): Message
     ...approvalBlocks(view),
     summaryBlock([
       ...startFields(plan),
+      ...summarizeLosses(plan),
       ...summarizePlan(plan).slice(0, 1),
       [PLAN_CARD.downtime(), planText.outage],
       [PLAN_CARD.instances(), planText.instances],
-      [PLAN_CARD.irreversible(), irreversible.length === 0 ? PLAN_CARD.nothingIrreversible() : irreversible.join(' ')],
+      ...(irreversible.length === 0 ? [] : [[PLAN_CARD.irreversible(), irreversible.join(' ')] as const]),
       [PLAN_CARD.rollback(), planText.rollback],
     ]),
     ...planText.warnings.map((warning) => text(`! ${warning}`)),
@@ -166,10 +169,15 @@ export function planDetailMessage(view: PlanView, listSql: ListStepSql): Message
   return message(title, 'neutral', blocks, actions);
 }
 
-/** States what an approval covers, for the other cards that have its button. */
-export function consequenceBlocks(plan: Plan, upgrade?: UpgradeCardContext): readonly Block[] {
+/** States what an approval covers, for the other cards that have its button. `between` follows the warnings. */
+export function consequenceBlocks(
+  plan: Plan,
+  upgrade?: UpgradeCardContext,
+  between: readonly Block[] = [],
+): readonly Block[] {
   return [
     ...criticalWarningBlocks(plan),
+    ...between,
     summaryBlock([...startFields(plan), ...summarizeConsequences(plan, upgrade)]),
   ];
 }
@@ -186,15 +194,15 @@ function startFields({ startsAt }: Plan): readonly (readonly [string, string])[]
   return startsAt === undefined ? [] : [[PLAN_CARD.starts(), formatScheduledTime(startsAt)]];
 }
 
-/** Builds the warnings about a takeover and about members that are given up, which go at the top of the card. */
+/** Builds the warnings about a takeover and about what is lost or given up, which go at the top of the card. */
 function criticalWarningBlocks(plan: Plan): readonly Block[] {
   const pkg = getPackaging(plan);
   const { strategy, givenUp, takesOver = [] } = plan;
-  const dead = listDeadMembers(plan);
+  const losses = summarizeLosses(plan);
   const holders = takesOver.map((holder) =>
     text(strong(PLAN_CARD.takesOver(holder.installation)), formatTakeover(holder, pkg)),
   );
-  if (dead.length > 0) return [...holders, text(strong(PLAN_CARD.cannotBeUndone()), PLAN_CARD.declaresDead(dead, pkg))];
+  if (losses.length > 0) return [...holders, summaryBlock(losses)];
   if (!isBreakGlass(strategy)) return holders;
   return [...holders, text(strong(PLAN_CARD.excludes(givenUp?.member)), PLAN_CARD.neverRecommended())];
 }
@@ -334,14 +342,14 @@ function formatMinutesLeft(ms: number): string {
 export const MAX_APPROVERS = 3;
 
 /** Names who can still approve. An approver who has already approved cannot count twice, and is left out. */
-function approverParts({ approvers, approvals, plan, allowRequester, requestedBy }: PlanView): readonly Part[] {
+function approverParts({ approvers, approvals, plan, allowRequester }: PlanView): readonly Part[] {
   if (approvers.length === 0) {
     return [formatNoApprovers(plan)];
   }
   const remaining = approvers.filter((approver) => !approvals.some(({ by }) => by === approver));
   return [
     ...people(remaining.length === 0 ? approvers : remaining, MAX_APPROVERS, 'or'),
-    ...(allowRequester ? [] : [PLAN_CARD.notRequester(requestedBy)]),
+    ...(allowRequester ? [] : [PLAN_CARD.notRequester()]),
   ];
 }
 

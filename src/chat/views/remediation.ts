@@ -3,6 +3,7 @@ import { lxdCommand, richTextToString } from '../../domain/common/rich-text.ts';
 import { unblocksRuns, type RemediationStep } from '../../domain/finding/remediation-step.ts';
 import { formatNextCommand } from '../../domain/finding/remediation.ts';
 import type { RemediationStepData } from '../../domain/json-output.ts';
+import type { Refusal } from '../../domain/plan/refusal.ts';
 import { formatRemediation } from '../../messages/findings/index.ts';
 import { lowercaseFirst } from '../../text/grammar.ts';
 import {
@@ -102,14 +103,26 @@ export function manualAlternativeBlocks([first]: readonly RemediationStep[], pkg
   return first === undefined || first.lockstep === null ? [] : commandBlocks(first, pkg);
 }
 
+/** Names the Lockstep command for a refusal's next step, if that step describes only the manual way. */
+export function commandAlternativeBlocks({ next, remediation = [] }: Refusal, pkg: Packaging): readonly Block[] {
+  const [first] = remediation;
+  if (first === undefined || first.lockstep === null || !isRoutine(first)) return [];
+  const isNext = richTextToString(next) === richTextToString(formatRemediation(first, pkg, lxdCommand));
+  const command = lxdCommand(formatNextCommand(first.lockstep));
+  return isNext ? [text(REMEDIATION_CARD.orRequest(), ...richTextParts(command))] : [];
+}
+
+/** The instructions of a routine step describe only the manual way. */
+function isRoutine({ lockstep, action, way }: RemediationStep): boolean {
+  return lockstep !== null && action !== 'recover' && way.operation?.kind !== 'repair';
+}
+
 /** Only a step that is ready has its instructions and commands, so that no later one is run too early. */
 function stepBlocks(step: RemediationStep, when: 'now' | 'later' | 'optional', pkg: Packaging): readonly Block[] {
   const label = strong(REMEDIATION_CARD[when]());
   const unmet = formatUnmetNeeds(step.needs, pkg);
   if (unmet !== null) return [text(label, ...titleParts(step, pkg), `. It ${unmet}.`)];
-  // The instructions of a routine step describe only the manual way.
-  const isRoutine = step.lockstep !== null && step.action !== 'recover' && step.way.operation?.kind !== 'repair';
-  if (isRoutine) return [text(label, ...titleParts(step, pkg))];
+  if (isRoutine(step)) return [text(label, ...titleParts(step, pkg))];
   const instructions = richTextParts(formatRemediation(step, pkg));
   return step.lockstep === null ? manualStepBlocks(step, label, instructions, pkg) : [text(label, ...instructions)];
 }

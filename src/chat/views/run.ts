@@ -210,15 +210,21 @@ export function runLineMessage(run: Run): Message {
   ]);
 }
 
+const RESULT_LINE = /^lockstep-result .*$/gm;
+
 /** Builds the Details view of a run: every step with its members, result and raw output, and the backups. */
 export function runDetailMessage(run: Run, now: number, prunedAt: number | null = null): Message {
   const pkg = getPackaging(run.plan);
   const title = RUN_CARD.title(run.id, run.cluster, formatRunState(run));
-  const outputs = run.steps.flatMap((step) =>
-    step.output === null || step.output.trim() === '' ? [] : [code(step.output, RUN_CARD.output(step.id, step.member))],
-  );
+  // The tables already show a step that simply succeeded, and a note repeats the result line of its output.
+  const outputs = run.steps.flatMap((step) => {
+    const output = (step.note === null ? step.output : step.output?.replaceAll(RESULT_LINE, ''))?.trim() ?? '';
+    return output === '' ? [] : [code(output, RUN_CARD.output(step.id, step.member))];
+  });
   const notes = run.steps.flatMap((step) =>
-    step.note === null ? [] : [note(RUN_CARD.stepNote(step.id, step.member, formatStepNote(step.note, pkg)))],
+    step.note === null || (step.state === 'done' && step.note.code === 'answer')
+      ? []
+      : [note(RUN_CARD.stepNote(step.id, step.member, formatStepNote(step.note, pkg)))],
   );
   return message(title, getRunTone(run), [
     heading(title),

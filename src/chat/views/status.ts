@@ -73,11 +73,12 @@ function memberData(member: MemberAssessment): StatusData['members'][number] {
 export function statusMessage(view: StatusView): Message {
   const pkg = getPackaging(view.diagnosis);
   const { cluster, diagnosis, actions, run = null } = view;
-  const title = `${cluster}: ${formatHeadline(diagnosis)}`;
+  const isOnlyPaused = run?.isPaused === true && getDiagnosisTone(diagnosis) === 'good';
+  const title = `${cluster}: ${isOnlyPaused ? STATUS_CARD.runPaused() : formatHeadline(diagnosis)}`;
   const findingList = selectFindings(diagnosis);
   return message(
     title,
-    getDiagnosisTone(diagnosis),
+    isOnlyPaused ? 'warning' : getDiagnosisTone(diagnosis),
     [
       heading(title),
       ...(isAllClear(diagnosis) ? [formatHealthySummary(diagnosis)] : findingList.shown).map((each) => text(each)),
@@ -115,9 +116,12 @@ function findHeadlineFinding({ findings: [worst] }: Diagnosis, pkg: Packaging): 
 /** Findings about members that respond, but on which Lockstep is not set up to read the state of LXD. */
 const SETUP_KINDS: ReadonlySet<FindingKind> = new Set(['not-root', 'program-missing', 'program-refused']);
 
+/** Findings that say more about their members than the member states do. */
+const PRECISE_KINDS: ReadonlySet<FindingKind> = new Set([...SETUP_KINDS, 'daemon-hung', 'daemon-down']);
+
 /**
  * Returns the headline for members that are not known to be online. Returns null if there are none, or if the most
- * severe finding makes the better headline: one about dead members, or a setup problem that accounts for all of them.
+ * severe finding makes the better headline: one about dead members, or a more precise one that accounts for all of them.
  */
 function findOutageHeadline(diagnosis: Diagnosis): string | null {
   const pkg = getPackaging(diagnosis);
@@ -126,11 +130,17 @@ function findOutageHeadline(diagnosis: Diagnosis): string | null {
   const gone: readonly string[] = [...listStaleEntries(diagnosis), ...(worst?.kind === 'declared-dead' ? dead : [])];
   const states = listMemberStates(diagnosis).filter(({ member }) => !gone.includes(member));
   if (worst?.kind === 'dead-member-running' || worst?.kind === 'recovery-unfinished') return null;
-  const explained: readonly string[] = worst !== null && SETUP_KINDS.has(worst.kind) ? worst.members : [];
+  const explained: readonly string[] = worst !== null && PRECISE_KINDS.has(worst.kind) ? worst.members : [];
   const isExplained = states.every(
-    (one) => one.state === 'serving' || (!isOffline(one) && explained.includes(one.member)),
+    (one) =>
+      one.state === 'serving' || (explained.includes(one.member) && (!isOffline(one) || worst?.kind === 'daemon-down')),
   );
-  return isExplained ? null : formatOutageHeadline(states, pkg);
+  if (isExplained) return null;
+  const outage = formatOutageHeadline(states, pkg);
+  const hasNoQuorum = diagnosis.findings.some(({ kind }) => kind === 'quorum-lost');
+  return outage !== null && hasNoQuorum && states.some(({ state }) => state === 'serving')
+    ? STATUS_CARD.apiDown(outage)
+    : outage;
 }
 
 function formatHeadline(diagnosis: Diagnosis): string {
@@ -180,18 +190,24 @@ function selectFindings(diagnosis: Diagnosis): FindingList {
   const isDown = findOutageHeadline(diagnosis) !== null;
   const inHeadline = isDown ? null : findHeadlineFinding(diagnosis, pkg);
   const titles = diagnosis.findings
-    .filter((finding) => finding !== inHeadline && !(isDown && finding.kind === 'member-unreachable'))
+    .filter((finding) => finding !== inHeadline && !(isDown && repeatsMemberState(finding)))
     .map((finding) => truncateSentences(formatPlainFindingTitle(finding, pkg), MAX_FINDING_LINES * (PHONE_WIDTH - 3)));
   const shown = takeFitting(titles, MAX_FINDING_LINES);
   return { shown, more: titles.length - shown.length };
+}
+
+function repeatsMemberState(finding: Finding): boolean {
+  return finding.kind === 'member-unreachable' || (finding.kind === 'daemon-down' && finding.says.of === 'stopped');
 }
 
 /** Builds the member table. It is omitted if all members are online and would share a single row. */
 function memberTableBlocks({ members, findings }: Diagnosis): readonly Block[] {
   const notSetUp = findings.flatMap((finding) => (SETUP_KINDS.has(finding.kind) ? finding.members : []));
   const leaderless = findings.flatMap((finding) => (finding.kind === 'quorum-lost' ? finding.members : []));
+  const frozen = findings.flatMap((finding) => (finding.kind === 'daemon-hung' ? finding.members : []));
   const labels = members.flatMap(({ member, reachable, phase }): readonly [string, string][] => {
     if (!reachable && notSetUp.includes(member)) return [[member, MEMBER_TABLE.notProbed()]];
+    if (frozen.includes(member)) return [[member, MEMBER_TABLE.frozen()]];
     return phase === 'serving' && leaderless.includes(member) ? [[member, MEMBER_TABLE.noQuorum()]] : [];
   });
   const rows = memberRows(members, new Map(labels));

@@ -1,5 +1,6 @@
 /** The timeline card, the message that accompanies an export, and single entries posted to a thread. */
-import { truncate } from '../../domain/common/truncate.ts';
+import { toIsoDate } from '../../domain/time/parse-time.ts';
+import { formatEventLine, formatStateChange } from '../../messages/cards/timeline-events.ts';
 import type { TimelineData } from '../../domain/json-output.ts';
 import { getEntryPayloads } from '../../domain/run/legacy-timeline-text.ts';
 import { orderTimeline, type OrderedEntry } from '../../domain/timeline/timeline-order.ts';
@@ -16,14 +17,14 @@ import {
   nextStepBlock,
   note,
   strong,
-  table,
+  fields,
   text,
   time,
   richTextParts,
 } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
 import { formatDuration } from '../../text/time.ts';
-import { isoTime, shortTime } from '../../messages/cards/values.ts';
+import { isoTime } from '../../messages/cards/values.ts';
 import { TIMELINE_CARD } from '../../messages/cards/timeline.ts';
 import { joinRichText, richTextToString } from '../../domain/common/rich-text.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
@@ -61,29 +62,33 @@ export interface TimelineView {
   readonly about: string | null;
   /** Entries in sequence order. The card shows them in chronological order. */
   readonly entries: readonly TimelineEntry[];
-  /** Number of earlier entries that were omitted. */
-  readonly omitted: number;
+  /** Whether there are earlier entries than these. */
+  readonly isPartial: boolean;
+  /** What each run did, such as `recovery`, by run ID. */
+  readonly nouns: ReadonlyMap<string, string>;
   readonly next: string;
   /** File name of the timeline chart, or null if there is no chart. */
   readonly chartFile?: string | null;
 }
 
+const MAX_EVENTS = 30;
+
 export function timelineMessage(view: TimelineView): Message {
-  const title = TIMELINE_CARD.title(view.about, plural(view.entries.length, 'entry', 'entries'));
-  const last = view.entries.at(-1);
-  if (last === undefined) {
+  const title = TIMELINE_CARD.title(view.about);
+  const events = listEvents(view);
+  if (events.length === 0) {
     return message(title, 'neutral', [text(TIMELINE_CARD.empty(view.about)), nextCommand(view.next)]);
   }
-  const ordered = orderTimeline(view.entries);
-  const shown = ordered.filter(({ entry }) => !isRoutine(entry));
+  const shown = events.slice(-MAX_EVENTS);
+  const days = [...new Set(shown.map(({ at }) => toIsoDate(at)))];
   return message(title, 'neutral', [
     heading(title),
     ...chartBlocks(view),
-    ...(view.omitted > 0 ? [note(TIMELINE_CARD.omitted(view.omitted))] : []),
-    table(TIMELINE_CARD.columns(), buildRows(shown)),
-    ...durationNote(ordered),
-    ...routineNote(view.entries.length - shown.length),
-    note(TIMELINE_CARD.endsAt(last.sequence, last.hash.slice(0, 12))),
+    ...days.flatMap((day) => [
+      text(strong(TIMELINE_CARD.day(day))),
+      fields(shown.filter(({ at }) => toIsoDate(at) === day).map(({ at, line }) => [isoTime(at).slice(11, 16), line])),
+    ]),
+    note(TIMELINE_CARD.more(view.isPartial || shown.length < events.length)),
     nextCommand(view.next),
   ]);
 }
@@ -126,106 +131,57 @@ export function fileMessage(view: FileView): Message {
   ]);
 }
 
-/** Returns true for a step that started or finished normally on one member. The entry for its stage covers it. */
-function isRoutine(entry: TimelineEntry): boolean {
-  return entry.member !== null && (entry.kind === 'step-started' || entry.kind === 'step-done');
+/** The entries that the start, pause or end of their run stands for. */
+const FOLDED_KINDS: ReadonlySet<TimelineEntry['kind']> = new Set([
+  'plan-drafted',
+  'step-started',
+  'step-done',
+  'step-failed',
+  'step-unknown',
+  'verified',
+]);
+
+function isFolded(entry: TimelineEntry): boolean {
+  return FOLDED_KINDS.has(entry.kind) || getEntryPayloads(entry).some((payload) => payload.code === 'still-waits');
 }
 
-interface Group {
-  readonly entries: readonly OrderedEntry[];
-}
-
-/** Groups the member states or cleared findings from a single probe, so that they share one row. */
-function groupEntries(ordered: readonly OrderedEntry[]): readonly Group[] {
-  const groups: OrderedEntry[][] = [];
-  for (const each of ordered) {
-    const group = groups.at(-1);
-    const before = group?.at(-1)?.entry;
-    if (group !== undefined && before !== undefined && isSameProbe(before, each)) group.push(each);
-    else groups.push([each]);
+/** Returns one line per event. Members that one probe found in the same state share a line. */
+function listEvents({ entries, nouns }: TimelineView): readonly { readonly at: number; readonly line: string }[] {
+  const groups = new Map<string, readonly [OrderedEntry, ...OrderedEntry[]]>();
+  for (const each of orderTimeline(entries).filter(({ entry }) => !isFolded(entry))) {
+    const { kind, cluster, state, happenedAt, sequence } = each.entry;
+    const isShared = kind === 'member-state' && each.correctedBy.length === 0;
+    const key = isShared ? [cluster, state, happenedAt].join() : String(sequence);
+    const before = groups.get(key);
+    groups.set(key, before === undefined ? [each] : [...before, each]);
   }
-  return groups.map((entries) => ({ entries }));
-}
-
-function isSameProbe(before: TimelineEntry, { entry, correctedBy }: OrderedEntry): boolean {
-  const grouped = entry.kind === 'member-state' || entry.kind === 'finding-cleared';
-  return grouped && correctedBy.length === 0 && before.kind === entry.kind && before.happenedAt === entry.happenedAt;
-}
-
-function buildRows(ordered: readonly OrderedEntry[]): readonly (readonly string[])[] {
-  let before: number | null = null;
-  return groupEntries(ordered).flatMap(({ entries }) => {
-    const [first] = entries;
-    if (first === undefined) return [];
-    const { entry } = first;
-    const numbers =
-      entries.length === 1 ? String(entry.sequence) : `${entry.sequence}…${entries.at(-1)?.entry.sequence ?? ''}`;
-    const row = [
-      numbers,
-      shortTime(entry.happenedAt),
-      formatGap(before, entry.happenedAt),
-      entry.actor,
-      formatGroup(entries),
-    ];
-    before = entry.happenedAt;
-    return [row];
+  const hasSeveralClusters = new Set(entries.flatMap(({ cluster }) => cluster ?? [])).size > 1;
+  const events = [...groups.values()].map((group) => {
+    const [{ entry }] = group;
+    const line =
+      entry.kind === 'member-state' && entry.state !== undefined
+        ? formatStateChange(
+            group.flatMap((each) => each.entry.member ?? []),
+            entry.state,
+          )
+        : formatEventLine(entry, nouns.get(entry.run ?? '')) + formatQuote(entry);
+    const cluster = hasSeveralClusters && entry.cluster !== null ? `${entry.cluster}: ` : '';
+    return { at: entry.happenedAt, line: cluster + line + formatAnnotations(group[0]) };
   });
+  // A finding and the alert about it have the same first words.
+  return events.filter(({ at, line }, index) => line !== events[index - 1]?.line || at !== events[index - 1]?.at);
 }
 
-/** Formats the time since the previous row. Gaps of less than a second are omitted. */
-function formatGap(before: number | null, at: number): string {
-  return before === null || at - before < 1000 ? '' : `+${formatDuration(at - before)}`;
-}
-
-function formatGroup(entries: readonly OrderedEntry[]): string {
-  return entries
-    .map((each) => `${truncate(formatEntryText(each.entry), MAX_CELL_LENGTH)}${formatAnnotations(each)}`)
-    .join(' · ');
-}
-
-/** Maximum length of an entry in the table, in characters. The thread and the exports have the full text. */
-const MAX_CELL_LENGTH = 240;
-
-/** Formats an entry's annotations: timing uncertainty, related entries, late recording and corrections. */
+/** A user's note has its number, which a correction needs. */
 function formatAnnotations({ entry, lateMs, correctedBy }: OrderedEntry): string {
+  const isUserNote = entry.kind === 'note' && entry.actor !== 'lockstep';
   const annotations = [
-    ...(entry.since === undefined
-      ? []
-      : [TIMELINE_CARD.happenedWithin(formatDuration(entry.happenedAt - entry.since))]),
-    ...(entry.includes === undefined ? [] : [TIMELINE_CARD.ledTo(formatEntryNumbers(entry.includes))]),
-    ...(lateMs === null ? [] : [TIMELINE_CARD.recordedLater(formatDuration(lateMs))]),
+    ...(isUserNote || correctedBy.length > 0 ? [formatEntryNumbers([entry.sequence])] : []),
+    ...(isUserNote && lateMs !== null ? [TIMELINE_CARD.recordedLater(formatDuration(lateMs))] : []),
     ...(entry.corrects === undefined ? [] : [TIMELINE_CARD.corrects(entry.corrects)]),
     ...(correctedBy.length === 0 ? [] : [TIMELINE_CARD.correctedBy(formatEntryNumbers(correctedBy))]),
   ];
   return annotations.length === 0 ? '' : ` (${annotations.join('; ')})`;
-}
-
-/** Reports the duration of the incident and of each run whose start and end are both in the list. */
-function durationNote(ordered: readonly OrderedEntry[]): readonly Block[] {
-  const at = (kind: TimelineEntry['kind'], run: string | null): number | undefined =>
-    ordered.find(({ entry }) => entry.kind === kind && (run === null || entry.run === run))?.entry.happenedAt;
-  const runs = new Set(ordered.flatMap(({ entry }) => (entry.run === null ? [] : [entry.run])));
-  const took = [...runs].flatMap((run) => {
-    const [from, to] = [at('run-started', run), at('run-ended', run)];
-    return from === undefined || to === undefined ? [] : [TIMELINE_CARD.runTook(run, formatDuration(to - from))];
-  });
-  const incidents = new Set(ordered.flatMap(({ entry }) => (entry.incident === null ? [] : [entry.incident])));
-  const [opened, mitigatedAt] = [at('incident-opened', null), at('incident-mitigated', null)];
-  const whole =
-    incidents.size !== 1 || opened === undefined || mitigatedAt === undefined || mitigatedAt < opened
-      ? []
-      : [TIMELINE_CARD.mitigated([...incidents][0] ?? '', formatDuration(mitigatedAt - opened))];
-  const durations = [...whole, ...took];
-  return durations.length === 0 ? [] : [note(durations.join(' '))];
-}
-
-function routineNote(count: number): readonly Block[] {
-  if (count === 0) return [];
-  return [note(TIMELINE_CARD.stepsHidden(plural(count, 'entry', 'entries')))];
-}
-
-function formatEntryText(entry: TimelineEntry): string {
-  return `${entry.text}${formatQuote(entry)}`;
 }
 
 /** Quotes the first line of the chat message that a note refers to. */

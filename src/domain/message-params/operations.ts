@@ -64,7 +64,6 @@ export function buildRequest<N extends RunType>(name: N, members: readonly Membe
 /** Formats the command that requests the procedure, as typed after `/lxd`. */
 export function formatRequestCommand(cluster: string, { name, members, options }: ProcedureRequest): string {
   if (isRecovery(name)) return `recover ${cluster} --strategy ${name}`;
-  if (name === 'recover-quorum') return `recover ${cluster} --dead ${members.join(',')}`;
   const flags = Object.entries(options).map(([key, value]) => (value === true ? `--${key}` : `--${key} ${value}`));
   return [name, cluster, ...members, ...flags].join(' ');
 }

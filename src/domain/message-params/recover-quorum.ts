@@ -1,4 +1,4 @@
-/** Message params of the operation `recover-quorum`, which is requested as `recover CLUSTER --dead MEMBER,…`. */
+/** Message params of the operation `recover-quorum`. */
 import type { ClusterName, MemberName, RunId } from '../common/ids.ts';
 import type { RaftDamage, RaftPosition } from '../observation/raft-log.ts';
 import type { Fence } from './actions.ts';

@@ -219,7 +219,10 @@ export function findOptionAlternative(command: string, option: string): ProblemT
   if (option === 'json')
     return { text: 'JSON is available on the Lockstep host.', next: 'Run there, for example: lockstep status --json' };
   if (command === 'watch' && ['every', 'interval'].includes(option))
-    return { text: 'The interval is a setting.', next: 'Set watch.every in clusters.yaml, then run: lockstep reload' };
+    return {
+      text: 'The interval is a setting.',
+      next: 'Set watch.every in clusters.yaml, then run: lockstep config reload',
+    };
   if (command !== 'status') return null;
   if (['all', 'a'].includes(option))
     return { text: 'Without a cluster name, it shows all clusters.', next: unprefixedCommand('status') };

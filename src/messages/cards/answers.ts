@@ -43,11 +43,19 @@ export const ANSWER_CARD = {
   reconnecting: () => 'Lockstep keeps trying to reconnect. All commands still work here, and no run is blocked.',
 } as const;
 
+export const HELP_GROUPS = {
+  look: 'Look',
+  fix: 'Fix',
+  maintain: 'Maintain',
+  decide: 'Decide',
+  incidents: 'Incidents',
+} as const;
+
+export type HelpGroup = keyof typeof HELP_GROUPS;
+
 export const HELP_CARD = {
   title: () => 'Lockstep commands',
-  lead: () =>
-    'All members of an LXD or Incus cluster must run the same version. Lockstep diagnoses version skew and recovers the cluster.',
-  columns: () => ['command', 'role', 'description'],
+  lead: () => 'Start with status, which names the next step. Every change is planned, approved and verified.',
   parameterColumns: () => ['parameter', 'description'],
   usage: () => 'Usage',
   examples: () => 'Examples',

@@ -22,9 +22,7 @@ export function formatOutageHeadline(states: readonly MemberStateEntry[], pkg: P
   const unknown = states.filter(({ state }) => state === 'unknown');
   const offline = states.filter(isOffline);
   const parts = [
-    ...(offline.length === 0
-      ? []
-      : [`${pkg.product} is ${offline.every(isWaiting) ? 'not ready' : 'down'} on ${formatMembers(offline, states)}`]),
+    ...(offline.length === 0 ? [] : [formatOffline(offline, states, pkg)]),
     ...(unknown.length === 0 ? [] : [`${pkg.product}'s state is unknown on ${formatMembers(unknown, states)}`]),
     ...(unresponsive.length === 0 ? [] : [formatUnresponsive(unresponsive, states)]),
   ];
@@ -34,6 +32,12 @@ export function formatOutageHeadline(states: readonly MemberStateEntry[], pkg: P
 /** Whether LXD on the member is known not to be online. */
 export function isOffline({ state }: MemberStateEntry): boolean {
   return state !== 'serving' && state !== 'unreachable' && state !== 'unknown';
+}
+
+function formatOffline(offline: readonly MemberStateEntry[], all: readonly MemberStateEntry[], pkg: Packaging): string {
+  if (!offline.every(isWaiting)) return `${pkg.product} is down on ${formatMembers(offline, all)}`;
+  const isEveryMember = offline.length === all.length && all.length > 1;
+  return `${pkg.product} is not ready on ${isEveryMember ? `any of the ${all.length} members` : formatMembers(offline, all)}`;
 }
 
 function isWaiting({ state }: MemberStateEntry): boolean {

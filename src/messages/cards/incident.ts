@@ -3,7 +3,7 @@ import type { Incident } from '../../domain/incident/incident.ts';
 import { formatDuration } from '../../text/time.ts';
 
 export function formatIncidentsTitle(count: number, open: number): string {
-  return `${count === 1 ? '1 incident' : `${count} incidents, newest first`} (${open} open)`;
+  return `${count === 1 ? '1 incident' : `${count} incidents, newest first`} (${open} unresolved)`;
 }
 
 export const INCIDENT_CARD = {

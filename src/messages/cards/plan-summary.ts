@@ -2,16 +2,31 @@
 import { type Plan, readProcedure } from '../../domain/plan/plan.ts';
 import type { RichText } from '../../domain/common/rich-text.ts';
 import { getMessages } from '../../procedures/index.ts';
-import type { UpgradeCardContext } from '../../procedures/procedure.ts';
+import type { Impact, UpgradeCardContext } from '../../procedures/procedure.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
 import { formatUntested } from '../../text/packaging.ts';
 
 export type SummaryLine = readonly [label: string, text: RichText];
 
-export function summarizePlan(plan: Plan, context?: UpgradeCardContext): readonly SummaryLine[] {
+function describePlan(plan: Plan, context?: UpgradeCardContext): Impact {
   const procedure = readProcedure(plan);
+  return getMessages(procedure).describe(plan, procedure, context);
+}
+
+/** Returns what is lost and what the approver must check, which come before everything else on a card. */
+export function summarizeLosses(plan: Plan): readonly SummaryLine[] {
+  const { consequences } = describePlan(plan);
+  return consequences === undefined
+    ? []
+    : [
+        ['Lost', consequences.lost],
+        ['Check', consequences.check],
+      ];
+}
+
+export function summarizePlan(plan: Plan, context?: UpgradeCardContext): readonly SummaryLine[] {
   const pkg = getPackaging(plan);
-  const impact = getMessages(procedure).describe(plan, procedure, context);
+  const impact = describePlan(plan, context);
   const lines: readonly SummaryLine[] = [
     ['Action', impact.action],
     ['Channel', impact.channel ?? ''],
@@ -20,12 +35,12 @@ export function summarizePlan(plan: Plan, context?: UpgradeCardContext): readonl
     ['Downtime', impact.downtime],
     ['Instances', impact.instances],
     ['Sessions to close', impact.sessions ?? ''],
-    ['Rollback', impact.rollback],
+    ['Rollback', impact.consequences === undefined ? impact.rollback : ''],
   ];
   return lines.filter(([, text]) => text !== '');
 }
 
-/** The lines that every card with an approval button has: what the run does, and what it stops or loses. */
+/** The lines that every card with an approval button has: what the run does, and what it stops. */
 export function summarizeConsequences(plan: Plan, context?: UpgradeCardContext): readonly SummaryLine[] {
   return summarizePlan(plan, context).filter(([label]) => label !== 'Rollback');
 }

@@ -197,7 +197,7 @@ export const RUN_CARD = {
   output: (step: string, member: string) => `Last output lines of step ${step} on ${member}`,
   stepNote: (step: string, member: string, note: string) => `Step ${step} on ${member}: ${note}`,
   strategy: (name: string, description: string) =>
-    `${isOperation(name) ? 'Operation' : 'Strategy'} ${name}: ${description}.`,
+    `${isOperation(name) ? 'Run type' : 'Strategy'} ${name}: ${description}.`,
   requestedBy: () => 'Requested by',
   decision: () => 'Decision',
   duration: () => 'Duration',

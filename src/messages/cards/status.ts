@@ -29,6 +29,8 @@ export const STATUS_CARD = {
   awaitsApproval: (run: string) => `${run} awaits approval from `,
   probed: (cluster: string) => `${cluster}: probe finished. The next card shows the result.`,
   healthy: () => 'healthy',
+  runPaused: () => 'online, but a run is paused',
+  apiDown: (outage: string) => `the API is down; ${outage}`,
   allOnline: (total: number) => `${total} of ${plural(total, 'member')} online`,
   needsAttention: () => 'online, but needs attention',
   moreFindings: (count: number) => plural(count, 'more finding'),
@@ -47,6 +49,7 @@ export const STATUS_CARD = {
 export const MEMBER_TABLE = {
   noResponse: () => '? not responding',
   notProbed: () => '? not probed',
+  frozen: () => '✗ hung',
   noQuorum: () => '✗ no quorum',
   others: (count: number) => [plural(count, 'other member'), 'various states'],
   /** `recorded` is the count in the cluster database, or null if it is unknown or equals the installed count. */

@@ -52,7 +52,10 @@ export const ARGUMENT_ERRORS = {
     next: `lockstep trust ${suggestion ?? first ?? '<cluster>'}`,
   }),
   auditUsage: (usage: string): Hint => ({ text: '"audit" requires the subcommand "verify".', next: usage }),
-  configUsage: (usage: string): Hint => ({ text: '"config" requires the subcommand "validate".', next: usage }),
+  configUsage: (usage: string): Hint => ({
+    text: '"config" requires the subcommand "validate" or "reload".',
+    next: usage,
+  }),
   twoConfigFiles: (usage: string): Hint => ({ text: '"config validate" checks one file at a time.', next: usage }),
   shellRequired: (usage: string): Hint => ({ text: '"completion" requires one of bash, zsh and fish.', next: usage }),
   invalidHash: (): Hint => ({

@@ -176,3 +176,11 @@ export function formatFileSaveResult(path: string, errorCode: string | null): st
 export function formatFileNotSaved(name: string): string {
   return `File not saved: ${name}`;
 }
+
+export function formatSimulatorStillRunning(pid: number): string {
+  return `The simulated cluster keeps running for the next console, and ends after 30 idle minutes. To end it now, run: kill ${pid}`;
+}
+
+export function formatSimulatorReset(): string {
+  return 'The simulated cluster was reset.';
+}

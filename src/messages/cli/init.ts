@@ -137,11 +137,11 @@ export const DISCOVERY_MESSAGES = {
   }),
   noMemberList: (label: string, errors: readonly string[]): Hint => ({
     text: `Cannot read the complete member list on ${label}, from the daemon or from its database.${errors.length === 0 ? '' : ` Errors: ${errors.join('; ')}`}`,
-    next: 'Name another member, or write clusters.yaml yourself (see docs/setup.md).',
+    next: 'Name another member, or write clusters.yaml yourself (see docs/configuration.md).',
   }),
   tooManyMembers: (label: string, count: number, limit: number): Hint => ({
     text: `${label} lists ${count} members, and "init" sets up at most ${limit}.`,
-    next: 'Write clusters.yaml yourself and use lockstep member-setup (see docs/setup.md).',
+    next: 'Write clusters.yaml yourself and use lockstep member-setup (see docs/members.md).',
   }),
   noValidHost: (name: string): Hint => ({
     text: `Neither the name nor the cluster address of ${name} is a valid host.`,

@@ -3,6 +3,8 @@
  * man page and docs/commands.md, and the type checker requires a loader for it in `src/cli.ts`.
  */
 export interface ManualEntry {
+  /** The two words that the help shows for this command. Its key is the old spelling, which keeps working. */
+  readonly spelling?: string;
   /**
    * The arguments that follow the command's name. Completion is derived from them: a lowercase word is typed as shown,
    * `a|b` is a choice, and `FILE`, `DIR`, `CLUSTER`, `MEMBER`, `SCENARIO` and `COMMAND` complete to what they
@@ -112,7 +114,7 @@ export const MANUAL = {
   },
   console: {
     usage: '[--config FILE] [--data DIR] [--as NAME] [--json] [--scenario SCENARIO] [--fresh]',
-    brief: 'Open an interactive console, to recover or upgrade.',
+    brief: 'Open an interactive console.',
     more: 'If a service is using the data directory, the console attaches to it. With no service and no --config, it starts a simulated cluster on this machine. The simulator refuses a data directory that contains real clusters.',
     options: {
       '--config': 'Cluster configuration. Without this option, the console uses the simulator.',
@@ -135,6 +137,7 @@ export const MANUAL = {
     },
   },
   reload: {
+    spelling: 'config reload',
     usage: '[--data DIR]',
     brief: 'Reload the configuration of the running service.',
     more: 'If the new configuration is invalid, all errors are listed and the previous configuration stays in effect.',
@@ -187,10 +190,12 @@ export const MANUAL = {
     options: { '--format': 'Export the entries to standard output in this format.' },
   },
   backup: {
+    spelling: 'backup create',
     usage: 'FILE [--data DIR]',
     brief: "Back up Lockstep's database, even while it is running.",
   },
   restore: {
+    spelling: 'backup restore',
     usage: 'FILE [--data DIR]',
     brief: 'Restore a backup. Lockstep must be stopped.',
     more: 'The existing data is moved aside. Runs in the backup do not continue without a new approval. To restore an evacuated member, use "restore-member".',
@@ -216,7 +221,7 @@ export function isCliCommandName(name: string): name is CliCommandName {
   return Object.hasOwn(MANUAL, name);
 }
 
-/** Returns the name of a chat command at the shell, where `restore` replaces Lockstep's own database. */
+/** Returns the name of a chat command at the shell, where `restore` is the old spelling of `backup restore`. */
 export function toShellName(name: string): string {
   return name === 'restore' ? 'restore-member' : name;
 }
@@ -251,7 +256,8 @@ export const VERSION_BRIEF = 'Print the version.';
 
 /** Returns the usage line of a command, such as `lockstep audit verify [--data DIR] [--expect HASH]`. */
 export function formatShellUsage(command: CliCommandName): string {
-  return `lockstep ${command} ${MANUAL[command].usage}`;
+  const { spelling = command, usage }: ManualEntry = MANUAL[command];
+  return `lockstep ${spelling} ${usage}`;
 }
 
 export function formatMoreHelpHint(): string {
@@ -268,19 +274,19 @@ export function formatScenarioList(names: readonly string[]): string {
 
 /** The sections of the man page that are not about a single command. */
 export const MAN_PAGE = {
-  purpose: 'diagnose and recover LXD clusters',
+  purpose: 'diagnose, repair and maintain LXD and Incus clusters',
   description: [
-    'Lockstep diagnoses version skew between the members of an LXD cluster, plans the recovery, and runs it after a second person approves. It reaches the members over SSH, so it works while the LXD API is down.',
-    'The commands status, explain, check, runs and timeline change nothing and take no lock, so they work beside a running service. Commands that change something, such as recover and approve, go through the running service. They also work in the console, Slack and Discord.',
+    'Lockstep diagnoses an LXD or Incus cluster and names the next step. It plans repairs, upgrades and reboots, runs them after a second person approves, and verifies the result. It reaches the members over SSH, so it works while the LXD API is down.',
+    'The commands from status to timeline change nothing and take no lock, so they work with or without a running service. Commands that change something, such as recover and approve, go through the running service. They also work in the console, Slack and Discord.',
   ],
   globalOptions: 'These options can be given before or after a command that accepts them.',
   exitStatus: [
-    ['0', 'Success. For status and check: OK.'],
-    ['1', 'A failure. For status and check: warning.'],
-    ['2', 'Invalid arguments, configuration or data directory. For status and check: critical.'],
+    ['0', 'Success. For status, check and ok-to-stop: OK.'],
+    ['1', 'A failure. For status, check and ok-to-stop: warning.'],
+    ['2', 'Invalid arguments, configuration or data directory. For status, check and ok-to-stop: critical.'],
     [
       '3',
-      'With --wait: the run has paused, or the service has stopped. For status and check: unknown, which includes invalid arguments or configuration.',
+      'With --wait: the run has paused, or the service has stopped. For status, check and ok-to-stop: unknown, which includes invalid arguments or configuration.',
     ],
     ['130', 'Interrupted.'],
   ],

@@ -20,7 +20,7 @@ export const MEMBER_SETUP_ERRORS = {
   invalidAccess: (typed: string): Hint => ({
     text:
       typed === 'shell'
-        ? 'Shell access installs nothing on the members and is set up manually (see docs/setup.md).'
+        ? 'Shell access installs nothing on the members and is set up manually (see docs/members.md).'
         : `Unknown access mode ${JSON.stringify(typed)}.`,
     next: 'Use --access read-only or --access restricted.',
   }),

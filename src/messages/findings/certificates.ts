@@ -10,7 +10,7 @@ import type { Packaging } from '../../domain/observation/packaging.ts';
 function formatReplaceServerCertificate(pkg: Packaging): string {
   return (
     `create a new key pair, put its certificate into the member's entry in the trust store (${pkg.client} config trust list, ${pkg.client} config trust edit FINGERPRINT), ` +
-    `install the pair as server.crt and server.key in ${pkg.dataDir}, and reload ${pkg.product}: ${formatReloadCommand(pkg)}`
+    `install the pair as server.crt and server.key in ${pkg.dataDir}, and restart ${pkg.product}: ${formatReloadCommand(pkg)}`
   );
 }
 
@@ -42,7 +42,7 @@ export const CERTIFICATE_FINDING_MESSAGES: FindingMessages<
     act:
       says.certificate === 'cluster'
         ? `The API cannot renew an expired certificate. Copy the same new cluster.crt and cluster.key over the old files in ${pkg.dataDir} on every member, ` +
-          `and reload ${pkg.product} on all of them together (instances keep running): ${formatReloadCommand(pkg)}. Then run`
+          `and restart ${pkg.product} on all of them together (instances keep running): ${formatReloadCommand(pkg)}. Then run`
         : `On ${listTruncated(members)}, ${formatReplaceServerCertificate(pkg)}. Then run`,
   }),
 };
@@ -67,13 +67,13 @@ function formatMismatch({ members, says }: FindingData<'certificate-mismatch'>, 
       cause:
         `cluster.crt was replaced on ${names} after ${pkg.product} started, and ${pkg.product} reads it only at startup. ` +
         `Members that use different certificates reject each other's connections.`,
-      act: `Reload ${pkg.product} on ${names} (instances keep running): ${formatReloadCommand(pkg)}. Then run`,
+      act: `Restart ${pkg.product} on ${names} (instances keep running): ${formatReloadCommand(pkg)}. Then run`,
     };
   }
   const impact = `Members with different certificates reject each other's connections. The Lockstep configuration is correct.`;
   const restart =
     says.notReady.length === 0
-      ? `reload ${pkg.product} there (instances keep running): ${formatReloadCommand(pkg)}`
+      ? `restart ${pkg.product} there (instances keep running): ${formatReloadCommand(pkg)}`
       : `make ${pkg.product} there reload them (instances keep running). A daemon that is not ready defers "systemctl reload", so end it, and systemd restarts it: ${formatKillCommand(pkg)}`;
   if (says.source === null) {
     return {

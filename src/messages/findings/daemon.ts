@@ -117,7 +117,7 @@ export const DAEMON_FINDING_MESSAGES: FindingMessages<DaemonFindingKind> = {
       `The service is active and the process is running, but the unix socket is missing, refuses connections or does not respond. ` +
       `The socket unit may be stopped, the socket file may have been deleted, or the daemon may be hung. ` +
       `Without the socket, neither local tools nor Lockstep can query this daemon.`,
-    act: `Check the socket unit on ${listTruncated(members)} (systemctl status ${pkg.socket}), and reload ${pkg.product} there (instances keep running): ${formatReloadCommand(pkg)}. Then run`,
+    act: `Check the socket unit on ${listTruncated(members)} (systemctl status ${pkg.socket}), and restart ${pkg.product} there (instances keep running): ${formatReloadCommand(pkg)}. Then run`,
   }),
 
   'crash-loop-other-cause': ({ members, says: { line } }, pkg) => {
@@ -194,7 +194,7 @@ export const DAEMON_FINDING_MESSAGES: FindingMessages<DaemonFindingKind> = {
       cause: joinSentences(
         of === 'uninterruptible'
           ? `Process ${pid} is blocked in the kernel, usually on unresponsive storage, and cannot be ended until that responds.`
-          : `The service is active and process ${pid} exists, but it does not answer on its socket, so it would not react to a reload either.`,
+          : `The service is active and process ${pid} exists, but it does not answer on its socket, so it would not react to a request to restart either.`,
         silence,
         impact,
       ),

@@ -57,7 +57,7 @@ export const DEAD_MEMBER_FINDING_MESSAGES: FindingMessages<
         formatFences(fences ?? members.map((member) => ({ member, fence: null })), pkg),
         overwritten === undefined
           ? null
-          : `Do not restart ${pkg.product} on ${survivors}, which can erase the newer changes. To get them back, request "recover ${overwritten.cluster} --dead ${overwritten.dead.join(',')}" again.`,
+          : `Do not restart ${pkg.product} on ${survivors}, which can erase the newer changes. To get them back, request "recover-quorum ${overwritten.cluster} ${overwritten.dead.join(' ')}" again.`,
         'Then run',
       ),
     };

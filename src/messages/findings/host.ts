@@ -93,7 +93,7 @@ export const HOST_FINDING_MESSAGES: FindingMessages<
     cause:
       `When ${pkg.product} ${release} heals a member, here ${listTruncated(healed)}, the leader stops its own networks and still lists them as created. ` +
       `The instances on the leader then lose their connection. This is fixed in 5.21.5 and 6.6.`,
-    act: `Check the networks on ${listTruncated(members)} (ip -br link). If any is down, reload ${pkg.product} there, which starts them again (instances keep running): ${formatReloadCommand(pkg)}. Then run`,
+    act: `Check the networks on ${listTruncated(members)} (ip -br link). If any is down, restart ${pkg.product} there, which starts them again (instances keep running): ${formatReloadCommand(pkg)}. Then run`,
   }),
 };
 

@@ -77,12 +77,12 @@ function getLinkErrorMessages(pkg: Packaging): Readonly<Record<DialErrorKind, Li
       reason: 'a certificate is expired or not yet valid',
       action: (from, to) =>
         `Check the clock on ${from} (timedatectl) and the dates of cluster.crt on ${to} (openssl x509 -noout -dates -in ${pkg.dataDir}/cluster.crt). ` +
-        `If it has expired, copy the same new cluster.crt and cluster.key to every member, and reload ${pkg.product} on all of them: ${formatReloadCommand(pkg)}`,
+        `If it has expired, copy the same new cluster.crt and cluster.key to every member, and restart ${pkg.product} on all of them: ${formatReloadCommand(pkg)}`,
     },
     certificate: {
       reason: 'the cluster certificate is rejected',
       action: (from, to) =>
-        `Compare ${pkg.dataDir}/cluster.crt on ${from} with that on ${to}. On the member that is cut off, install cluster.crt and cluster.key from an online member, and reload ${pkg.product}: ${formatReloadCommand(pkg)}`,
+        `Compare ${pkg.dataDir}/cluster.crt on ${from} with that on ${to}. On the member that is cut off, install cluster.crt and cluster.key from an online member, and restart ${pkg.product}: ${formatReloadCommand(pkg)}`,
     },
     forbidden: {
       reason: 'its server certificate is not trusted (HTTP 403)',
@@ -105,7 +105,7 @@ function getLinkErrorMessages(pkg: Packaging): Readonly<Record<DialErrorKind, Li
     nobody: {
       reason: 'connections to the cluster port are refused',
       action: (_from, to) =>
-        `Check that ${pkg.product} listens on its cluster address on ${to} (ss -ltnp). If it does, a firewall rejects the connection. If not, reload ${pkg.product} there (instances keep running): ${formatReloadCommand(pkg)}`,
+        `Check that ${pkg.product} listens on its cluster address on ${to} (ss -ltnp). If it does, a firewall rejects the connection. If not, restart ${pkg.product} there (instances keep running): ${formatReloadCommand(pkg)}`,
     },
   };
 }
@@ -177,7 +177,7 @@ export const QUORUM_FINDING_MESSAGES: FindingMessages<
           : `Its log points to the disk: ${quoteOutput(diskError)}.`,
         'Instances keep running.',
       ),
-      act: `${diskError === null ? '' : `Check the disk on ${names} (df -h, dmesg), and fix it before any restart. `}Reload ${pkg.product} on ${names}${members.length === 1 ? '' : ', one at a time'} (instances keep running): ${formatReloadCommand(pkg)}. Then run`,
+      act: `${diskError === null ? '' : `Check the disk on ${names} (df -h, dmesg), and fix it before any restart. `}Restart ${pkg.product} on ${names}${members.length === 1 ? '' : ', one at a time'} (instances keep running): ${formatReloadCommand(pkg)}. Then run`,
     };
   },
 
@@ -199,7 +199,7 @@ export const QUORUM_FINDING_MESSAGES: FindingMessages<
       act: isStart
         ? 'Check again in a minute'
         : `Search the leader's log for "heartbeat" (${pkg.client} cluster list shows the leader), and check the network between the members. ` +
-          `To get a new leader, reload ${pkg.product} on the current one (instances keep running): ${formatReloadCommand(pkg)}. Then run`,
+          `To get a new leader, restart ${pkg.product} on the current one (instances keep running): ${formatReloadCommand(pkg)}. Then run`,
     };
   },
 
@@ -218,7 +218,7 @@ export const QUORUM_FINDING_MESSAGES: FindingMessages<
       `${full.length > 0 ? `The full disk on ${listTruncated(full)} is the likely cause.` : 'The daemons are either stuck on a dead database connection or have no leader.'} This is not version skew.`,
     act: joinSentences(
       isDisk ? 'First check the disk on every member (df -h, dmesg).' : null,
-      `Reload ${pkg.product} on ${listTruncated(members)}${members.length === 1 ? '' : ', one at a time'} (instances keep running): ${formatReloadCommand(pkg)}.`,
+      `Restart ${pkg.product} on ${listTruncated(members)}${members.length === 1 ? '' : ', one at a time'} (instances keep running): ${formatReloadCommand(pkg)}.`,
       spares.length === 0
         ? `If a daemon does not exit, end it: ${formatKillCommand(pkg)}.`
         : `If that does not help, stop ${pkg.product} on all members, move database/global aside on the members that have no database role (${listTruncated(spares)}), and start ${pkg.product} on all members.`,
@@ -230,7 +230,7 @@ export const QUORUM_FINDING_MESSAGES: FindingMessages<
 /** A daemon that is not ready defers a reload until it is. */
 function formatRestart(names: string, { isReady }: { readonly isReady: boolean }, pkg: Packaging): string {
   return isReady
-    ? `Reload ${pkg.product} on ${names} (instances keep running): ${formatReloadCommand(pkg)}`
+    ? `Restart ${pkg.product} on ${names} (instances keep running): ${formatReloadCommand(pkg)}`
     : `End the daemon on ${names}, which systemd then restarts (instances keep running): ${formatKillCommand(pkg)}`;
 }
 
@@ -260,7 +260,7 @@ function formatMissingVoters(members: readonly string[], says: MissingVoters, pk
       `This is not version skew.`,
       survivor === null || (unseen.length === 0 && erased.length + dead.length > 0)
         ? null
-        : `If ${unseen.length === 0 ? 'the missing voters are' : isOrAre(unseen)} permanently lost, a quorum recovery (recover --dead) lets the surviving members continue alone, ` +
+        : `If ${unseen.length === 0 ? 'the missing voters are' : isOrAre(unseen)} permanently lost, a quorum recovery (recover-quorum) lets the surviving members continue alone, ` +
             `discarding any data that only the lost members had. Do not use it if they might come back, because that would split the cluster.`,
     ),
     act: `${formatMissingVotersAction({ ...says, unseen, erased: [...erased, ...dead] }, pkg)}. Then run`,
@@ -285,7 +285,7 @@ function formatMissingVotersAction(
   const start = stopped.length === 0 ? null : `Start ${pkg.product} on ${listTruncated(stopped)}`;
   if (start !== null && running + stopped.length >= needed) return start;
   if (needsDamaged === true) {
-    return `Bring ${listTruncated(unseen)} back if at all possible, because a damaged database can be replaced only while there is a quorum. Only if ${listTruncated(unseen)} ${inflect(unseen.length, 'is', 'are')} gone for good, request a quorum recovery (recover --dead ${unseen.join(',')}), which says what to do with the damaged member`;
+    return `Bring ${listTruncated(unseen)} back if at all possible, because a damaged database can be replaced only while there is a quorum. Only if ${listTruncated(unseen)} ${inflect(unseen.length, 'is', 'are')} gone for good, request a quorum recovery (recover-quorum ${unseen.join(' ')}), which says what to do with the damaged member`;
   }
   const repair = failing.length === 0 ? null : `Get ${pkg.product} on ${listTruncated(failing)} running again`;
   const steps = [start, repair].filter((step) => step !== null);
@@ -293,7 +293,7 @@ function formatMissingVotersAction(
   if (unseen.length === 0 && erased.length > 0 && survivor !== null) {
     return [
       ...steps,
-      `The quorum can only be recovered without ${listTruncated(erased)}, which recover --dead does`,
+      `The quorum can only be recovered without ${listTruncated(erased)}, which recover-quorum does`,
     ].join('. ');
   }
   const lost = unseen.length === 0 ? 'the missing voters' : listTruncated(unseen);

@@ -218,6 +218,10 @@ const STEP_RULES: Readonly<Partial<Record<RefusalCode, StepRule>>> = {
   'extension-bump-env': task('end-bump', 'remove-leftover'),
   'not-clustered': task('check-host', 'edit-configuration'),
   'lxd-missing': task('check-host', 'edit-configuration'),
+  'not-staged': ({ input }) => ({
+    ...draftFix('change-version', [], []),
+    way: { act: { of: 'other-plan' }, command: buildNextCommand('upgrade', input.cluster.name) },
+  }),
   'base-missing': task('bring-snaps'),
   'snapd-too-old': task('bring-snaps'),
   'local-buckets': task('move-buckets'),

@@ -141,8 +141,5 @@ function findCommand(context: PlannerContext, request: OperationRequest): NextCo
   );
   if (!isPlannable) return null;
   const { name, members } = request;
-  const cluster = context.input.cluster.name;
-  return name === 'recover-quorum'
-    ? buildNextCommand('recover', cluster, { dead: members.join(',') })
-    : { ...buildNextCommand(name, cluster), members };
+  return { ...buildNextCommand(name, context.input.cluster.name), members };
 }

@@ -11,7 +11,7 @@ import type {
 import type { RaftDamage } from '../../domain/observation/raft-log.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
 import type { PlanStage } from '../../domain/plan/step.ts';
-import { inflect, listTruncated, plural, quoteOutput } from '../../text/grammar.ts';
+import { inflect, listAll, listTruncated, plural, quoteOutput } from '../../text/grammar.ts';
 import type { RefusalMessages } from '../../text/refusal-messages.ts';
 import { formatFenceChoice } from '../../text/shell-commands.ts';
 import { formatUnaffectedInstances } from '../shared/messages.ts';
@@ -51,19 +51,18 @@ function describe(plan: Plan, { members, details }: Recovery): Impact {
   const others = listSurvivors(details).filter((member) => member !== source);
   const healing = `${pkg.product} restarts the instances of ${dead} that are on shared storage`;
   return {
-    action:
-      others.length === 0
-        ? `Stop ${pkg.product} on ${source}, back up its database, make it the only voter, and start it again.`
-        : `Stop ${pkg.product} on ${listTruncated(listSurvivors(details))} and back up their databases. Make ${source}, which has the newest raft log, the only voter. Copy its database to ${listTruncated(others)}, and start them all.`,
-    warnings: [
-      `Changes that only ${dead} recorded are lost. This cluster locks ${inflect(members.length, 'it', 'them')} out for good. A host that is only cut off keeps running as a second cluster.`,
-      ...(isHealingEnabled === true ? [`Automatic healing is enabled, so ${healing}.`] : []),
-      ...(isHealingEnabled === null ? [`If automatic healing is enabled, ${healing}.`] : []),
-    ],
-    downtime: 'No additional downtime. The API is usually back within two minutes.',
-    instances: `${formatUnaffectedInstances(plan, pkg)} The records of those on ${dead} are kept.`,
+    consequences: {
+      lost: `Changes that only ${dead} recorded. Cannot be undone.`,
+      check: `Make sure that ${listAll(members)} ${inflect(members.length, 'is', 'are')} off. A host that is only cut off becomes a second cluster.`,
+    },
+    action: `Make ${source} the only voter, and lock ${dead} out.`,
+    warnings: [...(isHealingEnabled === true ? [`Automatic healing is enabled, so ${healing}.`] : [])],
+    downtime: 'None added.',
+    instances: formatUnaffectedInstances(plan, pkg),
     rollback: `None once ${pkg.product} has started. Until then, the backups can be restored by hand.`,
     details: [
+      `The run stops ${pkg.product} on ${listTruncated(listSurvivors(details))} and backs up the database. ${source} has the newest raft log${others.length === 0 ? '' : `, which is copied to ${listTruncated(others)}`}. The API is usually back within two minutes, and the records of the instances on ${dead} are kept.`,
+      ...(isHealingEnabled === null ? [`If automatic healing is enabled, ${healing}.`] : []),
       `Last raft log entries: ${details.survivors.map(formatPosition).join('; ')}. The logs are read again after the stop.`,
       `After the start, ${pkg.product} adds the other members as spares and promotes those that are online. It does not remove ${dead}.`,
       `To lock ${dead} out, the survivors stop trusting the server certificates and record the addresses with port 1. A locked-out host can join again only after its ${pkg.product} has been wiped.`,
@@ -89,7 +88,7 @@ function formatStageTitle({ steps }: PlanStage, pkg: Packaging): string | null {
 /** Says in which state the survivors are and, once the run has ended, how to finish or undo the recovery. */
 export function formatUnfinishedRecovery(state: UnfinishedQuorumRecovery, pkg: Packaging): RichText {
   const { cluster, dead, phase, stopped, changed, isEnding } = state;
-  const again = lxdCommand(`recover ${cluster} --dead ${dead.join(',')}`);
+  const again = lxdCommand(`recover-quorum ${cluster} ${dead.join(' ')}`);
   const restart = lxdCommand(`restart ${cluster} ${stopped.join(' ')}`);
   switch (phase) {
     case 'stop': {
@@ -114,7 +113,7 @@ export function formatUnfinishedRecovery(state: UnfinishedQuorumRecovery, pkg: P
 }
 
 export function formatOptionUnusedWithDead(option: string): string {
-  return `--${option} cannot be combined with --dead.`;
+  return `--${option} does not apply to a quorum recovery.`;
 }
 
 function getSigns(pkg: Packaging): Readonly<Record<DeadMemberSign, string>> {
@@ -136,7 +135,7 @@ const DAMAGE: Readonly<Record<RaftDamage, string>> = {
 export const RECOVER_QUORUM_REFUSALS: RefusalMessages<keyof RecoverQuorumRefusals> = {
   'quorum-no-survivor': () => 'All members are named as dead. At least one must survive.',
   'quorum-unnamed': ({ members }) =>
-    `${listTruncated(members)} ${inflect(members.length, 'is', 'are')} unreachable but not named as dead, and may have the newest data. Restore access, or add ${members.join(',')} to --dead.`,
+    `${listTruncated(members)} ${inflect(members.length, 'is', 'are')} unreachable but not named as dead, and may have the newest data. Restore access, or name ${inflect(members.length, 'it', 'them')} too.`,
   'quorum-unconfigured': ({ names }) =>
     `The raft configuration includes ${listTruncated(names)}, which clusters.yaml does not. Add every member there, so that each can be checked.`,
   'quorum-has-leader': ({ members }) =>
@@ -166,7 +165,7 @@ export const RECOVER_QUORUM_REFUSALS: RefusalMessages<keyof RecoverQuorumRefusal
   'quorum-log-unread': ({ member, error }) =>
     `The raft log on ${member} could not be read${error === null ? '' : `: ${quoteOutput(error)}`}.`,
   'quorum-log-damaged': ({ member, file, damage, fence }, pkg) =>
-    `The raft log on ${member} is damaged: database/global/${file} ${DAMAGE[damage]}. It may hold the newest data. To recover without it, add ${member} to --dead. ${formatFenceChoice(fence, pkg)}`,
+    `The raft log on ${member} is damaged: database/global/${file} ${DAMAGE[damage]}. It may hold the newest data. To recover without it, name ${member} as dead too. ${formatFenceChoice(fence, pkg)}`,
   'quorum-logs-empty': ({ members }) => `The raft log is empty on ${listTruncated(members)}. Restore a backup.`,
   'quorum-source-outdated': ({ source, newest, isRewritten }) =>
     `${newest} has a newer raft log than ${source}, so a recovery from ${source} would lose data. ${isRewritten ? `An earlier recovery has rewritten ${source}. Restore its backup first.` : 'Abort this run and plan again.'}`,

@@ -1,4 +1,6 @@
 /** Text of `recover`: its cards, its strategies, and why a strategy does not apply. */
+import { parseReleaseVersion } from '../../domain/observation/release.ts';
+import { getStoredFacts } from '../../domain/plan/plan-facts.ts';
 import type { RunType } from '../../domain/enums/operation-names.ts';
 import type { PatchParams, StepParams, StepKind } from '../../domain/enums/step-kinds.ts';
 import type { MemberName } from '../../domain/common/ids.ts';
@@ -87,6 +89,15 @@ function listStepMembers(steps: readonly PlanStep[], ...kinds: readonly StepKind
   return [...new Set(steps.filter(({ call }) => kinds.includes(call.kind)).map(({ member }) => member))];
 }
 
+/** Names the version too, if a member has that revision or the request named it. */
+function formatRevision(plan: Plan, revision: string): string {
+  const known = getStoredFacts(plan).flatMap((fact) =>
+    fact.of === 'build' && fact.is.revision === revision ? [fact.is.version] : [],
+  );
+  const version = parseReleaseVersion(known[0] ?? plan.to ?? '');
+  return version === null ? `revision ${revision}` : `${version} (revision ${revision})`;
+}
+
 function formatAction(plan: Plan, steps: readonly PlanStep[]): string {
   const pkg = getPackaging(plan);
   if (steps.every(({ call }) => call.kind === 'remove-patch')) return 'Remove a patch file that LXD did not apply.';
@@ -96,7 +107,9 @@ function formatAction(plan: Plan, steps: readonly PlanStep[]): string {
   const parts = [
     ...(refresh === undefined
       ? []
-      : [`Refresh LXD on ${formatMembers(listStepMembers(steps, 'refresh'), plan)} to revision ${refresh.revision}.`]),
+      : [
+          `Refresh LXD on ${formatMembers(listStepMembers(steps, 'refresh'), plan)} to ${formatRevision(plan, refresh.revision)}.`,
+        ]),
     ...(stops.length === 0 || refresh !== undefined ? [] : [`Stop LXD on ${formatMembers(stops, plan)}.`]),
     ...(patch === undefined ? [] : [`Set ${formatCountChange(patch.patch)} with patch.global.sql.`]),
     ...listStepParams(steps, 'run-sql').flatMap(({ statements }) =>

@@ -65,21 +65,29 @@ function describeRemoval(plan: Plan, { members, details }: PlannedOperation<'rem
   const isCut = [...lost.map(({ names }) => names), rescued].some(({ length }) => length > MAX_DETAILED_NAMES);
   const rescues = formatRescues(rescued, listTruncated);
   return {
+    consequences: {
+      lost: rowId === null ? 'Nothing. Cannot be undone.' : formatLosses(lost),
+      check: formatHostCheck(member, details),
+    },
     action:
       rowId === null
         ? `Remove the raft entry ${address}, which is all that is left of ${member}.`
         : details.isHandedOver
-          ? `Dump the database and move the instances on shared storage. The last step is yours: microcloud remove. ${formatLosses(lost)}`
-          : `Remove ${member} (${address}) from the cluster by force. ${formatLosses(lost)}`,
-    downtime: `None for the ${pkg.product} API.`,
-    instances: [...rescues, 'Instances on the other members are not affected.'].join(' '),
+          ? 'Dump the database and move the instances on shared storage. The last step is yours: microcloud remove.'
+          : `Remove ${member} from the cluster by force.`,
+    downtime: 'None.',
+    instances: rescues.length === 0 ? 'Those on other members keep running.' : rescues.join(' '),
     rollback: `None. The host can only join again after its ${pkg.product} has been wiped. ${via} keeps a dump of the database.`,
-    warnings: listWarnings(member, details, pkg),
+    warnings: listWarnings(details, pkg),
     details: [
       ...lost.map(({ kind, names }) => `Records to delete, ${countRecords({ kind, names })}: ${listDetailed(names)}.`),
       ...(rescued.length > 1 ? formatRescues(rescued, listDetailed) : []),
       ...(isCut ? ['The attached file lists every name.'] : []),
-      ...(rowId === null ? [] : [`${pkg.product} also deletes the certificate and the settings of ${member}.`]),
+      ...(rowId === null
+        ? []
+        : [
+            `${pkg.product} also deletes the certificate and the settings of ${member} (${address}). It erases no data.`,
+          ]),
       `The dump is ${dump} on ${via}. It contains secrets, and stays until it is deleted by hand.`,
     ],
   };
@@ -87,12 +95,12 @@ function describeRemoval(plan: Plan, { members, details }: PlannedOperation<'rem
 
 /** Snapshots and backups are only counted here. */
 function formatLosses(lost: Details['lost']): string {
-  if (lost.length === 0) return 'No instance, volume or image is lost.';
+  if (lost.length === 0) return 'No instance, volume or image. Cannot be undone.';
   const groups = lost.map((group) =>
     isDependent(group) ? countRecords(group) : `${countRecords(group)}: ${listTruncated(group.names)}`,
   );
   const isCut = lost.some((group) => isDependent(group) || listTruncated(group.names) !== listAll(group.names));
-  return `This deletes the records of ${groups.join('; ')}.${isCut ? ' Details has every name.' : ''} No data is erased.`;
+  return `The records of ${groups.join('; ')}.${isCut ? ' Details has every name.' : ''} Cannot be undone.`;
 }
 
 function isDependent({ kind }: Details['lost'][number]): boolean {
@@ -138,29 +146,26 @@ function getAbandonCauses(pkg: Packaging): Readonly<Record<AbandonedInstance['wh
   };
 }
 
-function listWarnings(
-  member: string,
-  { host, rescued, abandoned, remaining, offline, rowId }: Details,
-  pkg: Packaging,
-): string[] {
-  const risk = rescued.length === 0 ? '' : ' If an instance still runs there, starting it again corrupts its disk.';
-  const hostWarnings: Readonly<Record<Details['host'], readonly string[]>> = {
-    fenced: [],
-    silent: [`Lockstep cannot tell a dead host from one that is cut off. Make sure that ${member} is off.${risk}`],
-    rejecting: [`${member} rejects connections, so its host may be on. Make sure that it is off.${risk}`],
-    unconfigured: [`${member} is not in clusters.yaml, so SSH was not tried. Make sure that it is off.${risk}`],
+function formatHostCheck(member: string, { host, rescued }: Details): string {
+  const risk = rescued.length === 0 ? '' : ' An instance that runs twice corrupts its disk.';
+  const checks: Readonly<Record<Details['host'], string>> = {
+    fenced: `${member} is fenced. Keep it so.`,
+    silent: `Make sure that ${member} is off, not just cut off.${risk}`,
+    rejecting: `Make sure that ${member} is off. It rejects connections, so it may be on.${risk}`,
+    unconfigured: `Make sure that ${member} is off. It is not in clusters.yaml, so SSH was not tried.${risk}`,
   };
+  return checks[host];
+}
+
+function listWarnings({ abandoned, remaining, offline, rowId }: Details, pkg: Packaging): string[] {
   return [
-    ...hostWarnings[host],
     ...Object.entries(getAbandonCauses(pkg)).flatMap(([why, cause]) => {
       const names = abandoned.filter((one) => one.why === why).map(formatInstance);
       const verb = inflect(names.length, 'is', 'are');
       return names.length === 0 ? [] : [`${listTruncated(names)} ${verb} on shared storage but not moved: ${cause}.`];
     }),
     ...(offline.length === 0 ? [] : [`Also offline, and not removed by this run: ${listTruncated(offline)}.`]),
-    ...(rowId !== null && remaining === 2
-      ? [`The 2 remaining members will have 1 database voter. Whenever it is down, so is the ${pkg.product} API.`]
-      : []),
+    ...(rowId !== null && remaining === 2 ? ['Only 1 database voter remains.'] : []),
   ];
 }
 

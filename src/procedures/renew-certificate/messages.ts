@@ -59,12 +59,21 @@ function describe(plan: Plan, { details }: Renewal): Impact {
   const { method, interrupted, healingS } = details;
   const kept = `${formatLockstepDirectory(pkg)}/${plan.run ?? 'RUN'}/previous-certificate`;
   return {
+    consequences:
+      method === 'repair'
+        ? {
+            lost: 'Nothing. The replaced certificate is kept.',
+            check: `${details.source} has the certificate that your clients trust.`,
+          }
+        : {
+            lost: 'Access for every client that pinned the old certificate.',
+            check: `You can give the new one to ${pkg.client} remotes, Juju, Terraform and Prometheus.`,
+          },
     action: formatAction(details, pkg),
     downtime: formatDowntime(details),
     instances: formatUnaffectedInstances(plan, pkg),
     rollback: ROLLBACKS[method],
     warnings: [
-      ...(method === 'repair' ? [] : ['Clients that pinned the old certificate must trust the new one.']),
       ...(details.links === undefined ? [] : [formatLinks(details.links, pkg)]),
       ...(interrupted.length === 0
         ? []

@@ -80,7 +80,7 @@ function formatAction({ started, hung, notReady, reloaded }: RestartDetails, pkg
     [notReady, `Kill ${pkg.product} on ${listTruncated(notReady)}, which is not ready, and start it again.`],
     [
       reloaded,
-      `Reload ${pkg.product} on ${listTruncated(reloaded)}${reloaded.length > 1 ? ', one at a time in this order' : ''}.`,
+      `Restart ${pkg.product} on ${listTruncated(reloaded)}${reloaded.length > 1 ? ', one at a time in this order' : ''}.`,
     ],
   ];
   return sentences.flatMap(([members, sentence]) => (members.length === 0 ? [] : [sentence])).join(' ');
@@ -97,7 +97,7 @@ function formatStageTitle({ steps }: PlanStage, pkg: Packaging): string | null {
   const where = listTruncated(steps.map(({ member }) => member));
   const call = steps[0]?.call;
   if (call?.kind === 'reload')
-    return `${call.kills ? 'Replace the unresponsive' : 'Reload'} ${pkg.product} on ${where}`;
+    return `${call.kills ? 'Replace the unresponsive' : 'Restart'} ${pkg.product} on ${where}`;
   if (call?.kind === 'stop-not-ready') return `Stop ${pkg.product} on ${where}`;
   if (call?.kind === 'start') return `Start ${pkg.product} on ${where}`;
   return call?.kind === 'await-ready' ? `Wait for ${pkg.product} on ${where} to be ready` : null;
@@ -118,7 +118,7 @@ export const RESTART_REFUSALS: RefusalMessages<keyof RestartRefusals> = {
   'restart-all-together': ({ members }) =>
     `The cluster database responds on no member, so all members must restart together. Include ${listTruncated(members)}.`,
   'restart-recovery-unfinished': ({ members, cluster, dead }) =>
-    `A quorum recovery has rewritten the raft log on ${listTruncated(members)}, and the other survivors may still have the old one. Finish it with "recover ${cluster} --dead ${dead.join(',')}".`,
+    `A quorum recovery has rewritten the raft log on ${listTruncated(members)}, and the other survivors may still have the old one. Finish it with "recover-quorum ${cluster} ${dead.join(' ')}".`,
   'restart-recovered': ({ member }, pkg) =>
     `${pkg.product} on ${member} responds again, so it is not killed. Abort this run.`,
   'restart-no-heartbeat': ({ members }, pkg) =>

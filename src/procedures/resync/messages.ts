@@ -22,16 +22,17 @@ export const RESYNC_MESSAGES: ProcedureMessages<'resync'> = {
     const member = getMember(operation);
     const restartsLeader = plan.stages.some(({ steps }) => steps[0]?.call.kind === 'reload');
     return {
+      consequences: {
+        lost: `Nothing. ${listTruncated(details.online)} ${inflect(details.online.length, 'has', 'have')} the complete database.`,
+        check: details.isDamaged
+          ? `The disk of ${member} works, or the damage returns.`
+          : `The log of ${member} shows no damaged database files. If ${pkg.product} only needs to start, use restart.`,
+      },
       action: `Stop ${pkg.product} on ${member}, set its ${details.isDamaged ? 'damaged ' : ''}database files aside, and start it again. It then copies the database from the leader${restartsLeader ? ', whose daemon is restarted to set that off' : ''}.`,
-      downtime: `${restartsLeader ? 'The API is down for a few seconds while a new leader is elected' : 'None'}. ${listTruncated(details.online)} ${inflect(details.online.length, 'has', 'have')} a quorum and the complete database.`,
+      downtime: restartsLeader ? 'The API is down for a few seconds while a new leader is elected.' : 'None.',
       instances: formatUnaffectedInstances(plan, pkg),
       rollback: `Not needed. The old files stay in the backup on ${member}.`,
       warnings: [
-        ...(details.isDamaged
-          ? []
-          : [
-              `The log of ${member} shows no damaged database files. If ${pkg.product} only needs to start, use restart.`,
-            ]),
         ...(skipped.length === 0
           ? []
           : [

@@ -141,7 +141,7 @@ function formatFollowUp(member: string, followUp: FollowUpParams): string {
         records === null
           ? 'its LXD fails at every start, because it is older than the cluster database expects'
           : `it records ${records} API extensions again, and LXD on ${listAll(living)} then refreshes itself to the latest revision in its channel or fails at its next restart`;
-      return `${member} was not verified and must not rejoin unchanged. If it is permanently gone, take it out of the cluster with the remove command, which first rescues its instances on shared storage. If it returns, install LXD ${version} on it before it rejoins. Otherwise ${otherwise}.`;
+      return `${member} was not verified and must not rejoin unchanged. If it is permanently gone, use the remove command. If it returns, install LXD ${version} on it before it rejoins. Otherwise ${otherwise}.`;
     }
     default:
       return formatUnknownCode(followUp);

@@ -79,7 +79,7 @@ export function formatStepTypeTitle(strategy: RunType, call: StepParams, pkg: Pa
     case 'start':
       return 'Start all members together';
     case 'reload':
-      return call.kills ? `Replace the unresponsive ${pkg.product}` : `Reload ${pkg.product}`;
+      return call.kills ? `Replace the unresponsive ${pkg.product}` : `Restart ${pkg.product}`;
     case 'receive-file':
       return `Copy the ${call.file} from ${call.from}`;
     case 'stage-certificate':

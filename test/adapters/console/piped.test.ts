@@ -43,13 +43,13 @@ describe('tab completion', () => {
   const source = { commands: COMMANDS, clusters: ['prod', 'lab'] };
   test.each([
     ['st', ['status ']],
-    ['/lxd rec', ['recover ']],
+    ['/lxd rec', ['recover ', 'recover-quorum ']],
     ['status p', ['prod ']],
     ['recover prod --st', ['--strategy ']],
     ['recover prod --strategy patch', ['patch-in-place ']],
     [
       'recover prod --dry-run --',
-      ['--strategy ', '--to ', '--of ', '--instances ', '--dead ', '--at ', '--reason ', '--take-over '],
+      ['--strategy ', '--to ', '--of ', '--instances ', '--at ', '--reason ', '--take-over '],
     ],
     ['help wa', ['warnings ', 'wait ', 'watch ']],
     ['nonsense x', []],

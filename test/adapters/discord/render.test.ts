@@ -192,11 +192,27 @@ describe('Discord payloads', () => {
       **Health** critical
       **Read at** 2025-11-23 07:57:36Z (<t:1763884656:R>)
 
-      -# member · version · rev · extensions · recorded · schema · daemon · instances
-      **m1**  5.21.2-2f4ba6b · rev 30131 · extensions 387 · recorded 402 ≠ · schema 73 · ✗ crash-looping · instances 2
-      **m2**  5.21.2-2f4ba6b · rev 30131 · extensions 387 · recorded 402 ≠ · schema 73 · ✗ crash-looping · instances 2
-      **m3**  5.21.2-2f4ba6b · rev 30131 · extensions 387 · recorded 402 ≠ · schema 73 · ✗ crash-looping · instances 2
+      \`\`\`
+      member  version         rev
+      m1      5.21.2-2f4ba6b  30131
+      m2      5.21.2-2f4ba6b  30131
+      m3      5.21.2-2f4ba6b  30131
 
+      member  extensions  recorded
+      m1      387         402 ≠
+      m2      387         402 ≠
+      m3      387         402 ≠
+
+      member  schema  daemon
+      m1      73      ✗ crash-looping
+      m2      73      ✗ crash-looping
+      m3      73      ✗ crash-looping
+
+      member  instances
+      m1      2
+      m2      2
+      m3      2
+      \`\`\`
       -# Records from a copy on the disk of \`m2\`
 
       Next: \`/lxd explain prod\`",

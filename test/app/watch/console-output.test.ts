@@ -184,7 +184,9 @@ describe('an incident opened by monitoring', () => {
     expect(output).toContain(`${TITLE}. All members were downgraded`);
     expect(output).toContain('│ m1 [row] m1: schema 73, api_extensions 402');
     const timeline = await runCommand(`timeline ${id}`);
-    expect(timeline).toContain(`${TITLE}. All members were downgraded`);
+    expect(timeline).toContain(
+      'times in UTC 04:39 Version skew after a downgrade 04:40 m1, m2 and m3 are crash-looping',
+    );
     expect(timeline).not.toContain('recover prod');
   });
 
@@ -215,7 +217,8 @@ describe('an incident opened by monitoring', () => {
     await probe(HEALTHY);
     const id = (await world.store.listIncidents({}))[0]?.id ?? '?';
     expect(await readNotifications()).toContain('prod: incident resolved after 30 s');
-    expect(await runCommand(`timeline ${id}`)).toContain(
+    expect(await runCommand(`timeline ${id}`)).toContain('The incident was resolved');
+    expect((await world.store.listTimeline({ incident: id })).map(({ text }) => text).join()).toContain(
       `${id} was resolved: All members are online and healthy again after 30 s, confirmed by two probes. Original alert: ${TITLE}.`,
     );
   });

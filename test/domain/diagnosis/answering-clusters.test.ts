@@ -164,5 +164,7 @@ test('with one voter unreachable and one damaged, the first step names the way o
   };
   const m2 = { ...damaged, facts: { ...THREE_VOTERS.facts, ...damaged.facts } };
   const [first] = diagnoseSpec({ members: threeMemberSpecs({}, { m1, m2, m3: { reach: UNREACHABLE } }) }).remediation;
-  expect(formatRemediationText(first, SNAP_LXD)).toMatch(/^Bring m3 back.*Only if m3 is gone for good.*--dead m3/);
+  expect(formatRemediationText(first, SNAP_LXD)).toMatch(
+    /^Bring m3 back.*Only if m3 is gone for good.*recover-quorum m3/,
+  );
 });

@@ -158,7 +158,7 @@ describe('after a quorum recovery', () => {
     expect(diagnoseWithText(observation).findings[0]).toMatchObject({
       kind: 'dead-member-running',
       severity: 'critical',
-      next: expect.stringMatching(/Do not restart LXD on m1.*recover prod --dead m2,m3/),
+      next: expect.stringMatching(/Do not restart LXD on m1.*recover-quorum prod m2 m3/),
     });
     expect(listSteps(observation)[0]).toBe('fence-member m2,m3');
     expect(listRefusals(observation)).toEqual(['refusal', 'refusal']);

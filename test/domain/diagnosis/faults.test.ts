@@ -43,13 +43,13 @@ testFaults('quorum arithmetic', [
     'the voter of two is gone and the other is a spare',
     cluster(['voter', 'spare'], { reach: UNREACHABLE }, NO_LEADER),
     ['critical quorum-lost m2', 'critical member-unreachable m1'],
-    /^(?!.*recover --dead).*Bring m1 back/s,
+    /^(?!.*recover-quorum).*Bring m1 back/s,
   ],
   [
     'the voter of two is gone and the other is a stand-by',
     cluster(['voter', 'stand-by'], { reach: UNREACHABLE }, NO_LEADER),
     ['critical quorum-lost m2', 'critical member-unreachable m1'],
-    /If m1 is permanently lost, a quorum recovery \(recover --dead\)/,
+    /If m1 is permanently lost, a quorum recovery \(recover-quorum\)/,
   ],
   [
     'the spare of two is stopped',

@@ -52,7 +52,7 @@ testFaults('public reports', [
     'canonical/lxd#11237: a ready member no longer listens',
     heartbeatFails(`dial tcp ${A2}: connect: connection refused`),
     ['warning peer-unreachable m2'],
-    /ss -ltnp.*reload LXD there/,
+    /ss -ltnp.*restart LXD there/,
   ],
   [
     'canonical/lxd#11461: heartbeats to one member time out',
@@ -136,7 +136,7 @@ testFaults('public reports', [
     'canonical/lxd#9400: the leader lost power and the others hang',
     cluster(VOTERS, { reach: UNREACHABLE }, READY_NO_DATABASE, READY_NO_DATABASE),
     ['critical member-unreachable m1', 'critical database-silent m2,m3'],
-    /^(?!.*Quorum lost).*Reload LXD on m2 and m3/s,
+    /^(?!.*Quorum lost).*Restart LXD on m2 and m3/s,
   ],
   [
     'canonical/lxd#15554: the server certificates were deleted from the trust store',

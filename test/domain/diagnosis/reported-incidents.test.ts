@@ -288,7 +288,7 @@ describe('cross-checks between facts', () => {
     });
     expect(kinds).toEqual(['critical database-silent m1,m2,m3']);
     expect(titles[0]).toContain('“Failed to begin transaction: not an error”');
-    expect(planned).toMatch(/^Reload LXD on m1, m2 and m3.*sudo systemctl reload snap\.lxd\.daemon/);
+    expect(planned).toMatch(/^Restart LXD on m1, m2 and m3.*sudo systemctl reload snap\.lxd\.daemon/);
   });
 
   test('suggests checking the disk first if the database error points to it', () => {
@@ -472,7 +472,7 @@ describe('no leader although voters are running', () => {
     const { titles, ways, all } = diagnoseAndPlan({ members, source: 'disk' });
     expect(titles[0]).toMatch(/on m2: 1 of 2 voters .* 2 are required/);
     expect(all).toContain('If m1 is permanently lost');
-    expect(ways[0]).toMatch(/^Bring m1 back.*Only if m1 is gone for good: recover prod --dead m1$/);
+    expect(ways[0]).toMatch(/^Bring m1 back.*Only if m1 is gone for good: recover-quorum prod m1$/);
   });
 
   test('does not report quorum loss for a leader search while other members crash-loop', () => {

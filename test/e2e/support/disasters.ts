@@ -39,7 +39,7 @@ export const REMOVAL: Disaster = {
 
 export const RECOVERY_OF_THREE: Disaster = {
   scenario: 'majority-dead',
-  request: 'recover rehearsal --dead m2,m3',
+  request: 'recover-quorum rehearsal m2 m3',
   approval: 'approve --confirm-dead m2,m3',
   survivors: ['m1'],
   expectResolved(cluster, run) {
@@ -50,7 +50,7 @@ export const RECOVERY_OF_THREE: Disaster = {
 
 export const RECOVERY_OF_FIVE: Disaster = {
   scenario: 'majority-dead-of-five',
-  request: 'recover rehearsal --dead m1,m2,m5',
+  request: 'recover-quorum rehearsal m1 m2 m5',
   approval: 'approve --confirm-dead m1,m2,m5',
   survivors: ['m3', 'm4'],
   expectResolved(cluster, run) {

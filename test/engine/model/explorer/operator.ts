@@ -10,7 +10,7 @@ import { hasSsh } from './hosts.ts';
 import type { Service } from './service.ts';
 import { demand, type Truth, Violation } from './truth.ts';
 
-const OPERATION = /(?:recover|restart|resync|remove|restore|renew-certificate) prod(?: --dead [m\d,]*\d| m\d)*/g;
+const OPERATION = /(?:recover|recover-quorum|restart|resync|remove|restore|renew-certificate) prod(?: m\d)*/g;
 const MAX_ROUNDS = 20;
 /** Refusals that leave a person the choice between losing data and repairing a host. */
 const DECISIONS = new Set(['no-survivor', 'raft-damaged']);
@@ -87,7 +87,7 @@ export class Operator {
     }
     const text = readText(plan);
     this.#truth.checkStatements(text);
-    const dead = /declares (.+?) dead/.exec(text)?.[1].match(/m\d/g) ?? [];
+    const dead = /Make sure that .+? (?:is|are) off|m\d is fenced\. Keep/.exec(text)?.[0].match(/m\d/g) ?? [];
     demand(
       dead.every((name) => silent.includes(name)),
       'false statement',

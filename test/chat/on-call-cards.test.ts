@@ -1,0 +1,49 @@
+/** What a person on call reads at a glance: headlines, the timeline and tables on a phone. */
+import { expect, test } from 'vitest';
+import type { Message } from '../../src/chat/message.ts';
+import { gridLines } from '../../src/chat/table.ts';
+import { openScenario } from '../gallery/procedure-samples.ts';
+import { createStage } from '../gallery/stage.ts';
+
+async function reply(stage, line: string, kind: string): Promise<Message> {
+  const sent = await stage.say('ada', line);
+  return sent.findLast(({ rendered }) => rendered.data?.kind === kind).rendered.message;
+}
+
+test.each([
+  ['majority-dead', /the API is down/],
+  ['daemon-hung', /frozen on m3/],
+  ['member-stopped', /stopped on m3/],
+])('the headline of %s matches %s', async (scenario, headline) => {
+  const { summary } = await reply(openScenario('slack', scenario), 'status prod', 'status');
+  expect(summary).toMatch(headline);
+});
+
+test('a refusal names the command that does its next step', async () => {
+  const card = await reply(openScenario('slack', 'daemon-hung'), 'restart prod m2', 'refusal');
+  expect(JSON.stringify(card.blocks)).toMatch(/have Lockstep do it.*(?:recover|restart) prod/);
+});
+
+test('the timeline has the date once and one short line per event, without steps or hashes', async () => {
+  const stage = createStage({ platform: 'slack' });
+  await stage.say('ada', 'recover prod');
+  await stage.say('ben', 'approve');
+  await stage.work();
+  const { blocks } = await reply(stage, 'timeline', 'timeline');
+  const events = blocks.flatMap(({ fields = [] }) => fields.map(({ label, value }) => `${label} ${value[0].text}`));
+  expect(events).toContainEqual(expect.stringMatching(/^\d\d:\d\d Ben approved the recovery$/));
+  expect(events.filter((event) => event.length > 100)).toEqual([]);
+  expect(JSON.stringify(blocks).match(/\d{4}-\d\d-\d\d/g)).toHaveLength(1);
+  expect(JSON.stringify(blocks)).not.toMatch(/hash|write-patch/i);
+});
+
+test('a table that is too wide for a phone is split, and each part repeats the first column', () => {
+  const rows = [['m1', '10.0.0.1:8443', 'voter', 'crash-looping']];
+  expect(gridLines(['Member', 'Address', 'Role', 'State'], rows, 30)).toEqual([
+    'Member  Address        Role',
+    'm1      10.0.0.1:8443  voter',
+    '',
+    'Member  State',
+    'm1      crash-looping',
+  ]);
+});
