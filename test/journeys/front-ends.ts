@@ -160,6 +160,12 @@ function fillOptions(subcommand: Json, text: string, cluster: string): Record<st
       : (free.find((one) => listChoices(one).includes(word)) ?? free.find((one) => listChoices(one).length === 0));
     if (option === undefined) throw new Error(`Discord has no option for ${word} in ${text}`);
     const value = option['type'] === OPTION_TYPES.boolean || (isNamed ? words.shift() : word);
+    if (option['name'] === 'members') {
+      // A list of members is one option.
+      const end = words.findIndex((next) => next.startsWith('--'));
+      values['members'] = [value, ...words.splice(0, end === -1 ? words.length : end)].join(' ');
+      continue;
+    }
     values[asText(option['name'])] = option['type'] === OPTION_TYPES.integer ? Number(value) : value;
   }
   return values;
