@@ -65,7 +65,7 @@ export async function restoreCommand(args: readonly string[]): Promise<number> {
   const restored = await restoreDatabase({
     from: file,
     dataDir,
-    command: `lockstep backup restore ${file}`,
+    command: `lockstep restore ${file}`,
     nowMs,
     async prepare(store) {
       await store.setMeta(META_KEYS.codeVersion, readVersion());

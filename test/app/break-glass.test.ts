@@ -89,7 +89,7 @@ describe('a plan that requires break-glass', () => {
     expect(printed).toContain('console:carol');
     expect(printed).not.toContain('console:bob');
     await world.type('alice', 'runs');
-    expect(printed).toContain('with the remove command');
+    expect(printed).toContain('use the remove command');
   });
 
   test('can be rejected by an approver, the requester or a break-glass approver', async () => {

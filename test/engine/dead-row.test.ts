@@ -36,7 +36,7 @@ test("updates the dead member's row through the live members, verifies only thos
   ]);
   const end = (await store.listTimeline({ run: RUN })).find(({ kind }) => kind === 'run-ended');
   expect(end?.text).toContain('2 of 3 members are ready with consistent versions (m3 is excluded)');
-  expect(end?.text).toContain('with the remove command');
+  expect(end?.text).toContain('use the remove command');
 });
 
 test('makes the run stale and sends nothing if the dead member responds at the start', async () => {

@@ -203,15 +203,15 @@ describe('Discord payloads', () => {
       m2      387         402 ≠
       m3      387         402 ≠
 
-      member  schema  daemon
-      m1      73      ✗ crash-looping
-      m2      73      ✗ crash-looping
-      m3      73      ✗ crash-looping
+      member  schema  instances
+      m1      73      2
+      m2      73      2
+      m3      73      2
 
-      member  instances
-      m1      2
-      m2      2
-      m3      2
+      member  daemon
+      m1      ✗ crash-looping
+      m2      ✗ crash-looping
+      m3      ✗ crash-looping
       \`\`\`
       -# Records from a copy on the disk of \`m2\`
 
