@@ -15,7 +15,7 @@ import { isTableUndisputed } from './inventory.ts';
 import { groupBy, memberNames, rowEvidence, sshEvidence, unitEvidence } from './rule-helpers.ts';
 import { checkAbandonedCopies, findUndoableRecovery } from './unfinished-recovery.ts';
 import { listFences } from './fence.ts';
-import { readsDatabase, readsAnyDatabase } from '../cluster/history.ts';
+import { listLiving, readsDatabase, readsAnyDatabase } from '../cluster/history.ts';
 
 const SILENT: ReadonlySet<Reachability['kind']> = new Set(['unreachable', 'timed-out', 'lost']);
 
@@ -139,9 +139,19 @@ function listEvidence(context: DiagnosisContext, nodes: readonly MemberContext[]
   });
 }
 
+/** A running survivor whose database does not respond may be following the leader of the members that it outvoted. */
+function listPossiblyOverwritten(context: DiagnosisContext, returned: readonly MemberContext[]): readonly MemberName[] {
+  const canLead = returned.some(
+    ({ member, phase }) => phase !== 'stopped' && findDeclaration(context, member)?.isQuorumRecovery !== false,
+  );
+  const running = listLiving(context.reached).filter(({ phase }) => phase !== 'stopped');
+  return canLead ? memberNames(running.filter((node) => !readsAnyDatabase(node))) : [];
+}
+
 function reportRunning(context: DiagnosisContext, affected: readonly MemberContext[]): readonly Finding[] {
   if (affected.length === 0) return [];
-  const overwritten = memberNames(context.reached.filter((node) => node.history === 'old' && readsAnyDatabase(node)));
+  const members = memberNames(context.reached.filter((node) => node.history === 'old' && readsAnyDatabase(node)));
+  const unconfirmed = listPossiblyOverwritten(context, affected);
   return [
     createFinding(
       {
@@ -153,9 +163,9 @@ function reportRunning(context: DiagnosisContext, affected: readonly MemberConte
           unreachable: memberNames(affected.filter(({ reachable }) => !reachable)),
           isOnlyInstances: affected.every(({ phase }) => phase === 'stopped'),
           fences: listFences(affected),
-          ...(overwritten.length === 0
+          ...(members.length + unconfirmed.length === 0
             ? {}
-            : { overwritten: { members: overwritten, cluster: context.cluster, dead: context.declaredDead } }),
+            : { overwritten: { members, unconfirmed, cluster: context.cluster, dead: context.declaredDead } }),
         },
       },
       {

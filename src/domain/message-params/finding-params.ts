@@ -457,6 +457,8 @@ interface DeadMemberFindingParams {
     /** The survivors that serve the dead members' database, and the request that restores their own. */
     readonly overwritten?: {
       readonly members: readonly MemberName[];
+      /** The survivors that may serve it, but whose database did not respond. */
+      readonly unconfirmed?: readonly MemberName[];
       readonly cluster: string;
       readonly dead: readonly MemberName[];
     };

@@ -37,14 +37,18 @@ export const DEAD_MEMBER_FINDING_MESSAGES: FindingMessages<
     pkg,
   ) => {
     const names = listTruncated(members);
-    const survivors = listTruncated(overwritten?.members ?? []);
+    const { members: confirmed = [], unconfirmed = [] } = overwritten ?? {};
+    const survivors = listTruncated(confirmed);
     return {
-      title: `${isOnlyInstances ? 'Instances are' : `${pkg.product} is`} running on ${names}, which ${inflect(members.length, 'was', 'were')} declared dead${overwritten === undefined ? '' : `, and ${survivors} now ${inflect(overwritten.members.length, 'serves', 'serve')} the old database`}`,
+      title: `${isOnlyInstances ? 'Instances are' : `${pkg.product} is`} running on ${names}, which ${inflect(members.length, 'was', 'were')} declared dead${confirmed.length === 0 ? '' : `, and ${survivors} now ${inflect(confirmed.length, 'serves', 'serve')} the old database`}`,
       cause: joinSentences(
         `${runs.length === 0 ? 'A quorum recovery' : `${inflect(runs.length, 'Run', 'Runs')} ${listAll(runs)}`} gave up ${names}, and the cluster has continued without ${inflect(members.length, 'it', 'them')}.`,
-        overwritten === undefined
+        confirmed.length === 0
           ? RETURN_RISK
           : `The changes since the recovery are missing on ${survivors}, but may still be in the raft log there.`,
+        unconfirmed.length === 0
+          ? null
+          : `The database does not respond on ${listTruncated(unconfirmed)}, so ${pkg.product} there may have switched to the old one.`,
         `This also applies to an ${pkg.product} that is still waiting for a leader.`,
         instances === 0
           ? null
@@ -57,7 +61,7 @@ export const DEAD_MEMBER_FINDING_MESSAGES: FindingMessages<
         formatFences(fences ?? members.map((member) => ({ member, fence: null })), pkg),
         overwritten === undefined
           ? null
-          : `Do not restart ${pkg.product} on ${survivors}, which can erase the newer changes. To get them back, request "recover-quorum ${overwritten.cluster} ${overwritten.dead.join(' ')}" again.`,
+          : `Do not restart ${pkg.product} on ${listTruncated([...confirmed, ...unconfirmed])}, which can erase the newer changes. ${confirmed.length === 0 ? 'If they are missing' : 'To get them back'}, request "recover-quorum ${overwritten.cluster} ${overwritten.dead.join(' ')}" again.`,
         'Then run',
       ),
     };

@@ -164,6 +164,29 @@ describe('after a quorum recovery', () => {
     expect(listRefusals(observation)).toEqual(['refusal', 'refusal']);
   });
 
+  describe('a survivor whose database does not respond', () => {
+    const silent = { nodes: null, failedParts: [{ part: 'global', reason: 'timed-out', text: '' }] };
+
+    test.for([
+      ['the old', {}],
+      ['the recovered', { raft }],
+    ])('must not be restarted, with %s raft configuration', ([, facts]) => {
+      const observation = withSource({ facts: { ...silent, ...facts } }, {});
+      expect(diagnoseWithText(observation).findings[0]).toMatchObject({
+        title: 'LXD is running on m2 and m3, which were declared dead',
+        cause: expect.stringContaining('does not respond on m1, so LXD there may have switched to the old one'),
+        next: expect.stringMatching(/Do not restart LXD on m1.*If they are missing.*recover-quorum prod m2 m3/),
+      });
+      expect(listRefusals(observation)).toEqual(['refusal', 'refusal']);
+    });
+
+    test('gets no such warning if the members were only removed', () => {
+      const observation = withSource({ facts: silent }, { isQuorumRecovery: false });
+      const finding = diagnoseWithText(observation).findings.find(({ kind }) => kind === 'dead-member-running');
+      expect(finding.next).not.toContain('recover-quorum');
+    });
+  });
+
   test('a stopped survivor is started only after the fence', () => {
     const observation = withSource({ daemon: 'stopped', facts: { raft } }, {});
     expect(diagnoseWithText(observation).remediation).toMatchObject([
