@@ -319,6 +319,7 @@ describe('unusual hosts', { tags: 'long' }, () => {
       'lxd sql global',
       'lxd sql global',
       'lxd sql global',
+      'lxd sql global',
       'lxd sql local',
       'lxd waitready --timeout',
     ]);
