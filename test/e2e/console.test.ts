@@ -170,7 +170,7 @@ describe('the CLI', () => {
     [['console', '--data', '/proc/nowhere'], 'Cannot create the data directory'],
     [['start', '--config', 'absent.yaml'], 'File not found'],
     [['trust'], 'exactly one cluster name'],
-    [['recover', 'prod', '--config', 'a b.yaml'], `--config 'a b.yaml'", then type: recover prod`],
+    [['recover', 'prod', '--config', 'a b.yaml'], `--config 'a b.yaml'", or type the command in`],
     [['help', 'nosuch'], 'Unknown command "nosuch"'],
     [['audit', 'verify', '--data', join(home.path, 'absent')], 'No Lockstep database'],
     [['rehearsal'], 'requires --scenario and --dir'],

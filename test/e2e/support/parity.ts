@@ -114,7 +114,7 @@ export function normalizeMessages({ messages }: PlatformDriver): readonly Normal
         data: firstAndLast.map((data) => maskValue(data) as JsonOutput),
         message: maskValue({
           ...message,
-          blocks: all.at(-1)?.kind === 'timeline' ? message.blocks.map(withoutRows) : message.blocks,
+          blocks: all.at(-1)?.kind === 'timeline' ? message.blocks.map(withoutEvents) : message.blocks,
           actions: message.actions.map(({ token: _token, ...shown }) => shown),
         }),
         labels: message.actions.map(({ label }) => label),
@@ -165,8 +165,8 @@ function maskDeep(value: unknown, mask: (text: string) => string, key = ''): unk
   return Object.fromEntries(entries.filter(([name]) => !(key === 'rows' && name === 'member')));
 }
 
-function withoutRows(block: Block): Block {
-  return block.kind === 'table' ? { ...block, rows: [] } : block;
+function withoutEvents(block: Block): Block {
+  return block.kind === 'fields' ? { ...block, fields: [] } : block;
 }
 
 function withoutSequence(value: unknown): unknown {
