@@ -153,7 +153,7 @@ describe.skipIf(process.platform !== 'linux').for([
     const chat = await open('majority-dead');
     await chat.enter('ada', 'recover', CLUSTER, { dead: 'm2,m3' });
     await expectRun(chat, 'recover-quorum', 'awaiting-approval');
-    expect(showTranscript(chat)).toContain('This run cannot be undone.');
+    expect(showTranscript(chat)).toContain('Changes that only m2 and m3 recorded. Cannot be undone.');
     await chat.enter('ben', 'approve', {});
     expect(findLastRefusal(chat)).toEqual(['confirm-dead']);
     expect(await chat.fillForm('m2')).not.toMatch(/\bm[23]\b/);
