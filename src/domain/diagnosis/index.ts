@@ -93,7 +93,8 @@ const RULES: readonly Rule[] = [
 /** Applies every rule to the observation. Deterministic, and never throws. */
 export function runDiagnosisRules(observation: ClusterObservation, releases: ReleaseTable): Diagnosis {
   const context = buildDiagnosisContext(observation, releases);
-  const found = [...deadMemberRules(context), ...collectFindings(narrowToSurvivors(context), checkSplit(context))];
+  const ruled = [...deadMemberRules(context), ...collectFindings(narrowToSurvivors(context), checkSplit(context))];
+  const found = addDuplicatesOnReturned(observation, releases, ruled);
   const { checks, incomplete } = evaluateChecks(context, found);
   // Every check that did not pass leads to a finding, so an empty list means that all of them passed.
   const all = [...found, ...incomplete];
@@ -104,6 +105,22 @@ export function runDiagnosisRules(observation: ClusterObservation, releases: Rel
     rows: context.rows,
     members: context.members.map((node) => toAssessment(context, node)),
   };
+}
+
+/**
+ * If a quorum recovery is to be undone, the members that it left out stay up, and their automatic healing can start the
+ * survivors' instances. So duplicates are looked for in the cluster as it will be after the undo.
+ */
+function addDuplicatesOnReturned(
+  observation: ClusterObservation,
+  releases: ReleaseTable,
+  findings: readonly Finding[],
+): readonly Finding[] {
+  const has = (kind: Finding['kind']): boolean => findings.some((finding) => finding.kind === kind);
+  if (!has('recovery-unfinished') || has('dead-member-running')) return findings;
+  const isDuplicate = ({ kind }: Finding): boolean => kind === 'instance-duplicated';
+  const undone = buildDiagnosisContext({ ...observation, declaredDead: [] }, releases);
+  return [...findings.filter((one) => !isDuplicate(one)), ...instanceRules(undone, findings).filter(isDuplicate)];
 }
 
 /** The rules for symptoms run last, and only for the members whose state no earlier finding explains. */

@@ -204,6 +204,22 @@ describe('after a quorum recovery', () => {
     expect(listDeclared(withSource({ daemon: 'stopped' }, { unconfirmedSource: 'm1' }))).toEqual([]);
   });
 
+  test('an instance that the returned members have started again is reported with the undo', () => {
+    const leftovers = { ...NO_LEFTOVERS, patchGlobal: '-- lockstep lockout r4k2x9a source\n' };
+    const instances = { running: [{ pid: 7, name: 'web' }] };
+    const members = [
+      { name: 'm1', daemon: 'stopped', facts: { raft, leftovers, instances } },
+      { name: 'm2', facts: { instances } },
+      { name: 'm3' },
+    ] as const;
+    const observation = withDeclared(buildObservation({ members }), DEAD, { unconfirmedSource: 'm1' });
+    expect(summarize(observation).slice(0, 2)).toEqual([
+      'critical recovery-unfinished m1',
+      'critical instance-duplicated m1',
+    ]);
+    expect(listSteps(observation).slice(0, 2).toSorted()).toEqual(['restore-backup m1', 'stop-instance-copy m1']);
+  });
+
   test('an undo after a start that never became ready ends the declaration, and nothing else does', () => {
     const unready = { unconfirmedSource: 'm1' };
     expect(listDeclared(withSource({ daemon: 'stopped' }, unready))).toEqual([]);
