@@ -173,7 +173,8 @@ async function setUpAndRead(): Promise<void> {
     expect(listData(end, 'status')[0].findings).toMatchObject([{ kind: 'in-step' }]);
     expect(requireLastData(end, 'instances').instances).toMatchObject(ALL.map(() => ({ state: 'running' })));
     expect(requireLastData(end, 'logs').lines).not.toEqual([]);
-    expect(requireLastData(end, 'ok-to-stop').verdict).toBe('yes');
+    const answer = requireLastData(end, 'ok-to-stop');
+    expect(answer.verdict, JSON.stringify(answer)).toBe('yes');
   }
 }
 

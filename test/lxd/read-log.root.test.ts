@@ -22,6 +22,8 @@ let system: IsolatedSystem;
 beforeAll(async () => {
   system = await startIsolatedSystem();
   writeFileSync(system.hostPath('/root/output'), `${OUTPUT.join('\n')}\n`);
+  // The system is a copy of this machine, which can have Debian's LXD. The snap's directory takes precedence.
+  expect(system.exec('mkdir -p /var/snap/lxd/common')).toMatchObject({ code: 0 });
   // The service stays alive until journald has attributed its lines to it.
   const service = `systemd-run -q -u snap.lxd.daemon.service -p SyslogIdentifier=lxd.daemon tail -n +1 -f /root/output`;
   const wait = `until journalctl -u snap.lxd.daemon.service | grep 'the last line' >/dev/null; do sleep 0.1; done`;
