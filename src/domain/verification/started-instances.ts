@@ -3,7 +3,7 @@
  * ready. This is informational and never fails verification.
  */
 import type { ClusterObservation } from '../observation/observation.ts';
-import type { Baseline } from '../plan/baseline.ts';
+import type { Plan } from '../plan/plan.ts';
 import type { StartedInstances } from '../message-params/run-details.ts';
 
 const MAX_NAMES = 10;
@@ -11,9 +11,14 @@ const MAX_NAMES = 10;
 const MAX_NAME_LENGTH = 63;
 
 export function listStartedInstances(
-  { instances }: Baseline,
+  { baseline: { instances }, instancesStopped, stages }: Pick<Plan, 'baseline' | 'instancesStopped' | 'stages'>,
   observation: ClusterObservation,
 ): readonly StartedInstances[] {
+  // The baseline has only PIDs, so an instance that the run has stopped or moved would look new.
+  const moves = stages.some(({ steps }) =>
+    steps.some(({ call }) => call.kind === 'evacuate' || call.kind === 'restore'),
+  );
+  if (instancesStopped > 0 || moves) return [];
   return observation.members.flatMap(({ member, facts }) => {
     const before = instances.find((one) => one.member === member)?.pids ?? [];
     const names = (facts?.instances?.running ?? []).filter(({ pid }) => !before.includes(pid)).map(({ name }) => name);

@@ -86,7 +86,7 @@ function buildVerifiedSummary({ cluster }: RunContext, { plan }: Run, holdsRefre
 
 /** Builds informational notes that do not affect the run's result. */
 function buildSideNotes(plan: Plan, { observation, diagnosis }: RunSnapshot): readonly RunEvent[] {
-  const started = listStartedInstances(plan.baseline, observation);
+  const started = listStartedInstances(plan, observation);
   return [
     ...(plan.healingS === undefined || !restoresHealing(plan)
       ? []

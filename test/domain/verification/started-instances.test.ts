@@ -26,8 +26,11 @@ function running(byMember: Readonly<Record<string, Running>>): ClusterObservatio
   );
 }
 
-function formatStartedSince(...args: Parameters<typeof listStartedInstances>): string {
-  return formatAutoStarted(listStartedInstances(...args), SNAP_LXD);
+function formatStartedSince(baseline: Baseline, observation: ClusterObservation, plan = {}): string {
+  return formatAutoStarted(
+    listStartedInstances({ baseline, instancesStopped: 0, stages: [], ...plan }, observation),
+    SNAP_LXD,
+  );
 }
 
 const numbered = (count: number): Running => Array.from({ length: count }, (_, index) => [index + 1, `c${index + 1}`]);
@@ -47,6 +50,13 @@ test('names a started instance and its member', () => {
     ],
   });
   expect(formatStartedSince(buildBaseline({ m1: [[7, 'web']] }), observation)).toMatch(/ 1 instance [^:]*: m1: db\.$/);
+});
+
+test.for([
+  ['restarted', { instancesStopped: 1 }],
+  ['migrated live', { stages: [{ steps: [{ call: { kind: 'evacuate' } }] }] }],
+])('does not call an instance new that the run has %s', ([, plan]) => {
+  expect(formatStartedSince(buildBaseline({ m1: [[7, 'web']] }), running({ m2: [[8, 'web']] }), plan)).toBe('');
 });
 
 test('treats the same PID on another member as a different process', () => {
