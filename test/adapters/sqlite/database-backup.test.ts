@@ -23,6 +23,8 @@ import { startStoreProcess } from '../../support/sqlite/start-store-process.ts';
 import { makeTemporaryDirectory, type TemporaryDirectory } from '../../support/temporary-directory.ts';
 import { formatExplanation } from '../../support/explanation.ts';
 
+// Test files share their modules, and one that an earlier file has loaded would not get the mock.
+vi.hoisted(() => vi.resetModules());
 vi.mock('../../../src/adapters/sqlite/data-files.ts', { spy: true });
 
 let folder: TemporaryDirectory;
