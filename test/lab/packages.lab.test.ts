@@ -14,6 +14,7 @@ import { listForeignWords } from '../support/foreign-words.ts';
 import { COLD_BUILD_MS, type Lab, preparePackaging, startLab } from './lab.ts';
 import type { LabPackaging } from './shell.ts';
 import { setUpAccess } from './support/access.ts';
+import { expectNoFalseAlarm } from './support/assertions.ts';
 import { cleanUpTest, newDirectory, readMemberPids, type WorkloadPids, writeConfig } from './support/cluster.ts';
 import {
   type ConsoleResult,
@@ -148,8 +149,7 @@ async function rebootOne(): Promise<void> {
   await type('watch on lab');
   await run('reboot lab m3', 1);
   const { entries } = requireLastData(await type('timeline lab'), 'timeline');
-  expect(entries).toContainEqual(expect.objectContaining({ kind: 'finding-appeared', finding: 'member-evacuated' }));
-  expect(entries.filter(({ kind }) => kind === 'watch-said')).toEqual([]);
+  expectNoFalseAlarm(entries);
   const boots = await onEach('journalctl -q -o cat -u systemd-user-sessions.service | grep -c ^Finished');
   expect(boots).toEqual(['1', '1', '2']);
   expect(await listInstances('m1')).toEqual(AT_HOME);

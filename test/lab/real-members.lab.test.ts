@@ -14,7 +14,7 @@ import { DATABASE } from './machines.ts';
 import { reachScenario } from './scenarios.ts';
 import { allDaemonsReady, areCrashLooping, areListedAs, journalContains, readNodeRows } from './state.ts';
 import { setUpAccess } from './support/access.ts';
-import { expectClusterRecovered } from './support/assertions.ts';
+import { expectClusterRecovered, expectNoFalseAlarm } from './support/assertions.ts';
 import { cleanUpTest, newDirectory, readMemberPids, type WorkloadPids, writeConfig } from './support/cluster.ts';
 import { formatConsoleResult, getRunCardJson, holdConsole, requireLastData, runConsole } from './support/console.ts';
 import { createWorkstation, listSetUpMembers } from './support/workstation.ts';
@@ -121,8 +121,7 @@ describe('with a SIGKILL', () => {
     await runKilledAfter('reboot', 'reboot lab', 'approve --confirm-stop 3');
 
     const { entries } = requireLastData(await runConsole(asAlice('timeline lab')), 'timeline');
-    expect(entries).toContainEqual(expect.objectContaining({ kind: 'finding-appeared', finding: 'member-evacuated' }));
-    expect(entries.filter(({ kind }) => kind === 'watch-said')).toEqual([]);
+    expectNoFalseAlarm(entries);
     expect(await onEach('journalctl -q -o cat -u systemd-user-sessions.service | grep -c ^Finished')).toEqual([
       '2',
       '2',

@@ -138,6 +138,20 @@ describe('a repair', () => {
     expect(nameOperations(buildExpiring(900, 10))).toEqual([]);
   });
 
+  test('waits for an executing run, unless it is a fence', () => {
+    const listActions = (observation: ClusterObservation, isPaused: boolean): readonly string[] => {
+      const diagnosis = diagnose(observation, RELEASES);
+      const snapshot = { observation, diagnosis, releases: RELEASES, cluster: aCluster() };
+      const { remediation } = adaptAdvice(snapshot, { id: RUN_A, strategy: 'reboot', isPaused });
+      return remediation.map(({ action, commands }) => `${action}${commands.length === 0 ? '' : ' by hand'}`);
+    };
+    const stopped = buildObservation({ members: threeMemberSpecs({}, { m1: { daemon: 'stopped' } }) });
+    expect(listActions(stopped, false)).toEqual(['follow-run']);
+    expect(listActions(stopped, true)).toEqual(['start-daemon by hand']);
+    const returned = withDeclared(buildRecovered({ daemon: 'waiting' }), ['m2', 'm3']);
+    expect(listActions(returned, false)).toEqual(['fence-member by hand', 'follow-run']);
+  });
+
   test('gives way to the manual procedure on a read-only cluster', () => {
     const observation = buildDamaged('m2');
     const cluster = { ...aCluster(), ssh: { ...aCluster().ssh, access: 'read-only' } } as const;

@@ -1,5 +1,6 @@
 /** Adapts a cluster's advice to what this installation can do now. */
 import type { Finding, FindingRemediation } from '../../domain/finding/finding.ts';
+import { type FindingKind, getFindingTraits } from '../../domain/finding/finding-kinds.ts';
 import { unblocksRuns, type RemediationStep } from '../../domain/finding/remediation-step.ts';
 import type { ActiveRun } from '../../domain/message-params/actions.ts';
 import { type ClusterAccess, isReadOnly } from '../../domain/policy/member-access.ts';
@@ -34,7 +35,8 @@ export function adaptAdvice(snapshot: Snapshot, run: ActiveRun | null): Triage {
   const remediation = snapshot.diagnosis.remediation.map(drop);
   const followRun: FindingRemediation | null = run === null ? null : { act: { of: 'follow-run', run }, command: null };
   const adaptFinding = (finding: Finding): Finding =>
-    followRun !== null && suggestsRecovery(finding)
+    followRun !== null &&
+    (suggestsRecovery(finding) || (isExecuting(run) && finding.severity !== 'info' && !isUrgent(finding.kind)))
       ? { ...finding, way: followRun }
       : withReadOnlyAdvice(finding, snapshot);
   const adaptStep = (step: RemediationStep): RemediationStep => {
@@ -52,11 +54,34 @@ export function adaptAdvice(snapshot: Snapshot, run: ActiveRun | null): Triage {
     const commands = way.readOnly.byHand?.commands ?? [];
     return { ...step, way, commands, lockstep: null, isManual: commands.length === 0 };
   };
+  const steps = withUnblockingFirst(remediation.map(adaptStep));
   return {
     ...snapshot.diagnosis,
     findings: findings.map(adaptFinding),
-    remediation: withUnblockingFirst(remediation.map(adaptStep)),
+    remediation: followRun !== null && isExecuting(run) ? deferSteps(steps, followRun) : steps,
   };
+}
+
+/**
+ * An executing run counts on the members that it is not working on, so a restart by hand could cost the quorum. A paused
+ * run keeps the advice, because it waits for the operator to fix something.
+ */
+function isExecuting(run: ActiveRun | null): boolean {
+  return run !== null && !run.isPaused && run.waitsFor === undefined;
+}
+
+function isUrgent(kind: FindingKind): boolean {
+  return getFindingTraits(kind).watch === 'urgent';
+}
+
+/** Replaces all steps that can wait with one that follows the run. */
+function deferSteps(steps: readonly RemediationStep[], way: FindingRemediation): readonly RemediationStep[] {
+  const urgent = steps.filter(({ findings }) => findings.some(isUrgent));
+  const deferred = steps.filter((step) => !urgent.includes(step));
+  const first = deferred.find(({ isOptional }) => !isOptional) ?? deferred[0];
+  if (first === undefined) return urgent;
+  const findings = [...new Set(deferred.flatMap((step) => step.findings))];
+  return [...urgent, { ...first, action: 'follow-run', findings, commands: [], lockstep: null, way }];
 }
 
 /** A step without which every run is refused is required, and precedes the first step that plans a run. */

@@ -307,6 +307,19 @@ test.each([
   expect(await fixture.store.listIncidents({})).toHaveLength(reported.length);
 });
 
+test.for([
+  ['running', /is in progress: \/lxd runs r\w+$/],
+  ['paused', /sudo /],
+])('an alert during a %s reboot ends with the advice that is safe then', async ([state, advice]) => {
+  const fixture = createFixture();
+  fixture.store.findActiveRun = async () => buildRun('reboot', REBOOT, 0, state);
+  fixture.observation = stopped('m1');
+  for (let probeIndex = 0; probeIndex < 3; probeIndex += 1) await fixture.probe();
+  const [{ text }] = await fixture.store.listTimeline({ kind: 'watch-said' });
+  expect(text).toMatch(advice);
+  expect(text.includes('sudo')).toBe(state === 'paused');
+});
+
 test('reminds the channel of a paused run at growing intervals, and starts again with the next pause', async () => {
   const fixture = createFixture();
   const { deps, store } = fixture;

@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { openDatabase } from '../../../src/adapters/sqlite/driver.ts';
+import type { TimelineData } from '../../../src/domain/json-output.ts';
 import type { Lab } from '../lab.ts';
 import { allDaemonsReady, readNodeRows } from '../state.ts';
 import { listLockstepFiles } from './cluster.ts';
@@ -49,4 +50,21 @@ export function expectExplained(data: string, ...parts: readonly object[]): void
 
 function listObjects(value: unknown): readonly object[] {
   return typeof value === 'object' && value !== null ? [value, ...Object.values(value).flatMap(listObjects)] : [];
+}
+
+const SLOWNESS: readonly (string | null)[] = ['heartbeat-stale', 'member-unresponsive', 'database-slow'];
+
+/**
+ * Asserts that monitoring has not mistaken a reboot for an outage. While instances are being copied, a busy machine can
+ * make a database slow for real. A warning about that is true, but must not advise a restart in the middle of the run.
+ */
+export function expectNoFalseAlarm(entries: TimelineData['entries']): void {
+  expect(entries).toContainEqual(expect.objectContaining({ kind: 'finding-appeared', finding: 'member-evacuated' }));
+  const steps = entries.filter(({ kind, text }) => kind === 'step-started' && /-(?:evacuate|reboot) /.test(text));
+  const isTrue = ({ finding, incident, sequence, text }: TimelineData['entries'][number]): boolean =>
+    SLOWNESS.includes(finding) &&
+    incident === null &&
+    !text.includes('sudo') &&
+    steps.findLast((step) => step.sequence < sequence)?.text.includes('-evacuate ') === true;
+  expect(entries.filter((entry) => entry.kind === 'watch-said' && !isTrue(entry))).toEqual([]);
 }
