@@ -1,4 +1,4 @@
-/** Tests how often a gated stage with several members probes the cluster. */
+/** Tests how often a gated stage probes the cluster. */
 import { expect, test } from 'vitest';
 import { createEngineFixture } from '../support/engine-fixture.ts';
 import { buildRaft } from '../support/maintenance.ts';
@@ -30,4 +30,33 @@ test("the steps of a stage share one probe, so that none waits on its member beh
   await runner.start(RUN);
   expect((await run()).state).toBe('succeeded');
   expect(probesBeforeStart).toEqual([1, 1, 1]);
+});
+
+test.for([
+  { closedProbes: 1, state: 'succeeded' },
+  { closedProbes: 2, state: 'paused' },
+])('a probe that outlasts the wait is repeated once: $closedProbes closed, $state', async ({ closedProbes, state }) => {
+  const { runner, world, time, run } = await createEngineFixture({
+    daemon: 'serving',
+    operation: { name: 'restart', members: [], options: {} },
+    prepare(cluster) {
+      for (const member of cluster.members)
+        Object.assign(member, { row: 387, facts: { raft: buildRaft('voter', 'voter', 'voter') } });
+    },
+  });
+  const waitS = Math.max(...(await run()).plan.stages.map(({ gate }) => gate?.waitS ?? 0));
+  world.onExec = (call) => {
+    if (call === 'await-ready@m1') world.member('m3').daemon = 'stopped';
+  };
+  const { probe } = world.prober;
+  let slowProbes = 0;
+  world.prober.probe = async () => {
+    if (world.member('m3').daemon !== 'stopped') return probe();
+    if (++slowProbes > closedProbes) world.member('m3').daemon = 'serving';
+    await time.timers.sleep((waitS + 1) * 1000);
+    return probe();
+  };
+  await runner.start(RUN);
+  expect((await run()).state).toBe(state);
+  expect(slowProbes).toBe(2);
 });

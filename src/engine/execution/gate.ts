@@ -37,7 +37,10 @@ function joinProbe(context: RunContext, run: Run): Promise<RunSnapshot> {
   return probe;
 }
 
-/** Probes until the gate of the step's stage is open, or its time is up. */
+/**
+ * Probes until the gate of the step's stage is open, or its time is up. The time counts from the end of the first probe,
+ * because a probe that waits for a dead host could use all of it.
+ */
 export async function awaitGate(context: RunContext, run: Run, step: Step): Promise<GateResult> {
   const { stage, member } = step;
   const { gate } = stage;
@@ -47,12 +50,13 @@ export async function awaitGate(context: RunContext, run: Run, step: Step): Prom
     const why = await checkPermission(context, run, { scope: 'all', at: deps.clock.nowMs() });
     if (why !== null) return { kind: 'closed', why };
   }
-  const deadline = deps.clock.monotonicMs() + gate.waitS * 1000;
+  let deadline: number | undefined;
   for (;;) {
     const input = { ...buildPlanInput(context, run, await joinProbe(context, run)), approved: run.plan };
     if (draining.aborted || (await journal.read()).abortRequestedBy !== null) return { kind: 'interrupted' };
     const blockers = checkStageGate(input, readProcedure(run.plan), gate, member);
     if (blockers.length === 0) return { kind: 'open' };
+    deadline ??= deps.clock.monotonicMs() + gate.waitS * 1000;
     if (deps.clock.monotonicMs() >= deadline) {
       // Like a planner refusal, the reasons are stored as text, so that their params may change between versions.
       const reasons = blockers.map(({ code, says }) => ({
