@@ -254,7 +254,6 @@ describe('Incus 6.0', () => {
   });
 
   test('remove deletes a member that has lost its power', async () => {
-    await lab.must('m1', 'incus config set cluster.offline_threshold 11');
     await lab.powerOff('m3');
     await lab.waitUntil('m3 is offline', async () =>
       /m3.*OFFLINE/.test(await lab.must('m1', 'incus cluster list -f csv')),

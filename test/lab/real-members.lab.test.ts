@@ -178,7 +178,6 @@ describe('with a SIGKILL', () => {
   });
 
   test('remove deletes a member that has lost its power', async () => {
-    await lab.must('m1', 'lxc config set cluster.offline_threshold 11');
     await lab.powerOff('m3');
     await lab.waitUntil('m3 is offline', () => areListedAs(lab, 'm1', ['m3'], 'OFFLINE'));
     await runKilledAfter('remove-member', 'remove lab m3', 'approve --confirm-dead m3');

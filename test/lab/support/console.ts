@@ -63,7 +63,10 @@ export async function holdConsole(options: ConsoleOptions, point: HoldPoint): Pr
   const { child, ended } = running;
   const reached = async (wanted: HoldPoint): Promise<void> => {
     const end = await Promise.race([once(child, 'message').then(() => null), ended]);
-    if (end !== null) throw new Error(`Lockstep exited before ${JSON.stringify(wanted)}: ${formatConsoleResult(end)}`);
+    if (end !== null)
+      throw new Error(
+        `Lockstep exited before ${JSON.stringify(wanted)}: ${formatConsoleResult(end)}\n${getRunCardJson(end)}`,
+      );
   };
   let heldAt = point;
   await reached(point);
