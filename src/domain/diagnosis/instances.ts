@@ -1,6 +1,7 @@
 /** Rules that compare the instances that run on each host with the cluster's records. */
 import type { FindingKind } from '../finding/finding-kinds.ts';
 import { groupCopies, readPlacement, type InstanceCopy, type Placement } from '../cluster/instances.ts';
+import { listLiving } from '../cluster/history.ts';
 import { isStandalone, type DiagnosisContext, type ReachableMember } from './diagnosis-context.ts';
 import { createFinding, type Finding } from '../finding/finding.ts';
 import { hasLiveDatabase, isMemberOnline } from './version-skew.ts';
@@ -31,18 +32,19 @@ interface Survey extends Placement {
 
 export function instanceRules(context: DiagnosisContext, earlier: readonly Finding[]): readonly Finding[] {
   const doubted = new Set(earlier.flatMap(({ kind, members }) => (DOUBTS_IDENTITY.has(kind) ? members : [])));
-  const hosts = context.reached.filter(
-    (node) => !doubted.has(node.member) && !isStandalone(node) && node.history === 'current',
-  );
+  const living = listLiving(context.reached).filter((node) => !doubted.has(node.member) && !isStandalone(node));
+  const hosts = living.filter((node) => node.history === 'current');
   const heard = hosts.filter(
     (node) => isMemberOnline(node) && findSilenceMs(context, node) === null && hasLiveDatabase(node),
   );
-  const cutOff = new Set(memberNames(hosts.filter((node) => !heard.includes(node))));
+  const cutOff = new Set(memberNames(living.filter((node) => !heard.includes(node))));
   const placement = readPlacement(hosts);
   // The operations of a member that has died stay in the database.
   const moving = new Set(memberNames(heard).filter((member) => placement.moving.has(member)));
   const survey = { ...placement, moving, context, hosts, copies: groupCopies(hosts), cutOff };
-  return [...checkDuplicates(survey), ...checkStrays(survey), ...checkLeftStopped(survey)];
+  // A survivor that a quorum recovery has not reached has outdated records, but its instances run all the same.
+  const duplicates = checkDuplicates({ ...survey, hosts: living, copies: groupCopies(living) });
+  return [...duplicates, ...checkStrays(survey), ...checkLeftStopped(survey)];
 }
 
 /** A live migration runs the instance on both members. Without records, any virtual machine may be in one. */

@@ -1,5 +1,6 @@
 /** Members that were declared dead or removed: their findings, the advice, and when a declaration ends. */
 import { describe, expect, test } from 'vitest';
+import { assignHistories } from '../../../src/domain/cluster/history.ts';
 import { reviewDeclarations } from '../../../src/domain/diagnosis/dead-declarations.ts';
 import { assessHealth, listStaleEntries } from '../../../src/domain/diagnosis/health.ts';
 import type { ClusterObservation, RaftNode } from '../../../src/domain/observation/observation.ts';
@@ -218,6 +219,19 @@ describe('after a quorum recovery', () => {
       'critical instance-duplicated m1',
     ]);
     expect(listSteps(observation).slice(0, 2).toSorted()).toEqual(['restore-backup m1', 'stop-instance-copy m1']);
+  });
+
+  test('a second copy is reported on a survivor that the recovery has not reached', () => {
+    const instances = { running: [{ pid: 7, name: 'web' }] };
+    const members = [
+      { name: 'm1', facts: { raft: buildRaft('voter', 'spare', 'spare'), instances } },
+      { name: 'm2', daemon: 'stopped', facts: { raft: buildRaft('voter', 'voter', 'voter'), instances } },
+      { name: 'm3', ...SILENT },
+    ] as const;
+    const observation = withDeclared(buildObservation({ members, row: { m3: LONG_SILENT } }), ['m3']);
+    expect(assignHistories(observation).get('m2')).toBe('old');
+    expect(summarize(observation)).toContain('critical instance-duplicated m2');
+    expect(listSteps(observation)[0]).toBe('stop-instance-copy m2');
   });
 
   test('an undo after a start that never became ready ends the declaration, and nothing else does', () => {
