@@ -26,6 +26,14 @@ function readText({ message }: RenderedMessage): string {
     .join('\n');
 }
 
+/** If Lockstep cannot tell which copy of an instance is the right one, the operator keeps the first that it lists. */
+function chooseCopiesToKill(instructions: string): RemediationStepData['commands'] {
+  const copies = [...instructions.matchAll(/On (m\d): (sudo grep -qaF '([^']+)'.*?\/children\))/g)];
+  return copies
+    .filter((copy) => copy !== copies.find((one) => one[3] === copy[3]))
+    .map(([, member, command]) => ({ member, command }));
+}
+
 export class Operator {
   readonly #simulation: Simulation;
   readonly #service: Service;
@@ -179,7 +187,8 @@ export class Operator {
   }: RemediationStepData): Promise<string | null> {
     const simulation = this.#simulation;
     const members = names.map((name) => simulation.member(name));
-    for (const { member: name, command } of commands) {
+    const chosen = action === 'stop-instance-copy' && manual ? chooseCopiesToKill(instructions) : commands;
+    for (const { member: name, command } of chosen) {
       const member = simulation.member(name ?? names[0]);
       if (!hasSsh(member)) continue;
       this.#log(`  ${name}$ ${command}`);
