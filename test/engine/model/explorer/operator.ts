@@ -26,11 +26,11 @@ function readText({ message }: RenderedMessage): string {
     .join('\n');
 }
 
-/** If Lockstep cannot tell which copy of an instance is the right one, the operator keeps the first that it lists. */
+/** Reads the commands from the instructions. If asked to choose a copy of an instance, the operator keeps the first. */
 function chooseCopiesToKill(instructions: string): RemediationStepData['commands'] {
   const copies = [...instructions.matchAll(/On (m\d): (sudo grep -qaF '([^']+)'.*?\/children\))/g)];
   return copies
-    .filter((copy) => copy !== copies.find((one) => one[3] === copy[3]))
+    .filter((copy) => !instructions.includes('Choose one') || copy !== copies.find((one) => one[3] === copy[3]))
     .map(([, member, command]) => ({ member, command }));
 }
 
