@@ -130,11 +130,12 @@ export class Operator {
 
   /** Returns the first step. */
   async readStatus(): Promise<RemediationStepData | undefined> {
+    const running = this.#truth.listRunningCopies();
     const cards = await this.#type('status prod');
     const status: StatusData = cards.findLast(({ data }) => data?.kind === 'status').data;
     const [step] = status.remediation;
     this.#log(`> status: ${status.findings.map(({ kind, members }) => `${kind} ${members.join()}`).join('; ')}`);
-    this.#truth.checkStatus(status);
+    this.#truth.checkStatus(status, running);
     for (const card of cards)
       if (['status', 'explanation'].includes(card.data?.kind)) this.#truth.checkStatements(readText(card));
     this.#unpasted = step?.commands ?? [];

@@ -48,6 +48,11 @@ const EXPLAINS_SECOND_COPY = ['instance-duplicated', 'dead-member-running', 'clu
 const START_MS = 30_000;
 const NAMES = String.raw`(m\d(?:(?:, | and )m\d)*)`;
 
+interface InstanceCopy {
+  readonly member: string;
+  readonly name: string;
+}
+
 const listWrites = ({ database }: Pick<RaftLog, 'database'>): readonly string[] =>
   (database['config']?.rows ?? []).map(({ key }) => String(key)).filter((key) => key.startsWith('user.'));
 
@@ -263,11 +268,19 @@ export class Truth {
     }
   }
 
-  checkStatus({ findings, members }: StatusData): void {
-    const { state } = this.#world;
-    const running = members.flatMap(({ name, reachable }) =>
-      reachable ? this.#simulation.member(name).instances.flatMap((one) => (one.pid === null ? [] : [one.name])) : [],
+  listRunningCopies(): readonly InstanceCopy[] {
+    return this.#world.state.members.flatMap(({ name: member, instances }) =>
+      instances.filter(({ pid }) => pid !== null).map(({ name }) => ({ member, name })),
     );
+  }
+
+  /** A probe takes time. `before` are the copies that ran when `status` was typed, and it cannot know of later ones. */
+  checkStatus({ findings, members }: StatusData, before: readonly InstanceCopy[]): void {
+    const { state } = this.#world;
+    const running = this.listRunningCopies()
+      .filter(({ member }) => members.some(({ name, reachable }) => name === member && reachable))
+      .filter(({ member, name }) => before.some((one) => one.member === member && one.name === name))
+      .map(({ name }) => name);
     const hasFinding = findings.some(({ kind }) => EXPLAINS_SECOND_COPY.includes(kind));
     demand(new Set(running).size === running.length || hasFinding, 'second copy not reported', running.join());
     for (const { name, reachable } of members)
