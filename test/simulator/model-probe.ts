@@ -8,6 +8,7 @@ import { parseMember } from '../../src/lxd/parse/member.ts';
 import type { ProbePart } from '../../src/lxd/parse/part.ts';
 import { binaryPath } from '../../src/simulator/host/disk.ts';
 import { connect } from '../../src/simulator/model/network.ts';
+import { getBootId } from '../../src/simulator/model/reboot.ts';
 import type { SimulatedMember } from '../../src/simulator/model/types.ts';
 import {
   getGroup,
@@ -185,7 +186,7 @@ function measureDirectly(world: World, member: SimulatedMember, facts: MemberFac
   const seesProblem = facts.clusterList?.some(({ status }) => status === 'Offline') ?? true;
   const ownAddress = member.faults.addressLost === true ? 'missing' : 'present';
   return {
-    bootId: getBootId(member),
+    bootId: getBootId(world, member),
     binaries: [...new Set([member.revision, ...member.installed])].map(describe),
     process: facts.process &&
       running && {
@@ -227,10 +228,6 @@ function startModelProbe(world: World, member: SimulatedMember): () => MemberFac
     const { facts } = parseMember({ memberMs: at, elapsedMs: 0, parts }, parsing);
     return { ...facts, ...readCertificates(context), ...measureDirectly(world, measured, facts) };
   };
-}
-
-export function getBootId({ boots = 0 }: SimulatedMember): string {
-  return `00000000-0000-4000-8000-${String(boots).padStart(12, '0')}`;
 }
 
 /** Probes the configured members, which takes one simulated second. */

@@ -14,7 +14,8 @@ import type { SimulatedMember } from '../../src/simulator/model/types.ts';
 import { getGroup, listRecordedInstances, requireMember, type World } from '../../src/simulator/model/world.ts';
 import { sendApiRequest } from '../../src/simulator/tools/api.ts';
 import { evaluateShell } from '../support/probe.ts';
-import { createContext, getBootId } from './model-probe.ts';
+import { createContext } from './model-probe.ts';
+import { getBootId } from '../../src/simulator/model/reboot.ts';
 
 const ARCHITECTURE = 2;
 
@@ -42,7 +43,7 @@ export function readRaftLog(world: World, member: SimulatedMember): RaftLog {
 }
 
 export function readMaintenanceFacts(world: World, member: SimulatedMember): MaintenanceFacts {
-  const host = { bootId: getBootId(member), needsReboot: false, ceph: ok(null), ovn: ok([]) };
+  const host = { bootId: getBootId(world, member), needsReboot: false, ceph: ok(null), ovn: ok([]) };
   if (!servesDatabase(world, member)) return { ...host, operations: err('no answer'), workload: err('no answer') };
   const hex = Buffer.from(member.name).toString('hex').toUpperCase();
   const query = evaluateShell('maintenance-facts', `server_name_hex=${hex}; print_workload_sql`);

@@ -17,7 +17,7 @@ import { createKeyPair } from '../../src/simulator/model/key-pair.ts';
 import { listRaftNodes, loadLocalDatabase, LOCAL_PATCH_FILE } from '../../src/simulator/model/local-database.ts';
 import { removeMember } from '../../src/simulator/model/membership.ts';
 import { GLOBAL_DIR } from '../../src/simulator/model/raft-log.ts';
-import { requestReboot } from '../../src/simulator/model/reboot.ts';
+import { getBootId, requestReboot } from '../../src/simulator/model/reboot.ts';
 import { recoverFromQuorumLoss } from '../../src/simulator/model/recovery.ts';
 import { isEvacuated, listNodeRows } from '../../src/simulator/model/tables.ts';
 import type { SimulatedMember } from '../../src/simulator/model/types.ts';
@@ -34,7 +34,7 @@ import {
 } from '../../src/simulator/model/world.ts';
 import { setConfig } from '../../src/simulator/tools/cluster-api.ts';
 import { evaluateShell } from '../support/probe.ts';
-import { callTool, createContext, getBootId } from './model-probe.ts';
+import { callTool, createContext } from './model-probe.ts';
 import { getInstanceId, isReady, readRemovalFacts, servesDatabase } from './model-readers.ts';
 
 interface Call {
@@ -286,7 +286,7 @@ const STEPS: Readonly<Record<string, Step>> = {
   reboot: {
     isPolled: true,
     writesFiles: true,
-    isDone: ({ member, args }) => getBootId(member) !== args.boot,
+    isDone: ({ world, member, args }) => getBootId(world, member) !== args.boot,
     run: ({ world, member }) => requestReboot(world, member),
   },
   'await-online': {

@@ -14,10 +14,15 @@ const REQUEST_MS = 300;
 const SHUTDOWN_MS = 1_500;
 const OFF_MS = 2_000;
 
-export function writeBootId(world: World, member: SimulatedMember): void {
-  const host = String(world.state.members.indexOf(member) + 1).padStart(8, '0');
+/** Like the kernel's, the ID differs from host to host and from boot to boot. */
+export function getBootId(world: World, member: SimulatedMember): string {
+  const host = String(world.state.members.findIndex(({ name }) => name === member.name) + 1).padStart(8, '0');
   const boot = String((member.boots ?? 0) + 1).padStart(12, '0');
-  world.disk(member).write('proc/sys/kernel/random/boot_id', `${host}-0000-4000-8000-${boot}\n`);
+  return `${host}-0000-4000-8000-${boot}`;
+}
+
+export function writeBootId(world: World, member: SimulatedMember): void {
+  world.disk(member).write('proc/sys/kernel/random/boot_id', `${getBootId(world, member)}\n`);
 }
 
 /** Simulates `systemctl --no-block reboot`. */

@@ -19,7 +19,7 @@ test.for([...FIRST_STORIES, ...REGRESSIONS])(
   },
 );
 
-test.for(['reboot prod', 'restart prod', 'evacuate prod m2', 'renew-certificate prod'])(
+test.for(['reboot prod', 'reboot prod m2', 'restart prod', 'evacuate prod m2', 'renew-certificate prod'])(
   '%s raises no alarm',
   async (line) => {
     const story = {
