@@ -43,16 +43,15 @@ export const DEAD_MEMBER_FINDING_MESSAGES: FindingMessages<
       title: `${isOnlyInstances ? 'Instances are' : `${pkg.product} is`} running on ${names}, which ${inflect(members.length, 'was', 'were')} declared dead${confirmed.length === 0 ? '' : `, and ${survivors} now ${inflect(confirmed.length, 'serves', 'serve')} the old database`}`,
       cause: joinSentences(
         `${runs.length === 0 ? 'A quorum recovery' : `${inflect(runs.length, 'Run', 'Runs')} ${listAll(runs)}`} gave up ${names}, and the cluster has continued without ${inflect(members.length, 'it', 'them')}.`,
+        instances === 0
+          ? null
+          : `There ${inflect(instances, 'is', 'are')} ${plural(instances, 'running instance')} there.`,
         confirmed.length === 0
-          ? RETURN_RISK
+          ? `${RETURN_RISK} This also applies to an ${pkg.product} that is still waiting for a leader.`
           : `The changes since the recovery are missing on ${survivors}, but may still be in the raft log there.`,
         unconfirmed.length === 0
           ? null
           : `The database does not respond on ${listTruncated(unconfirmed)}, so ${pkg.product} there may have switched to the old one.`,
-        `This also applies to an ${pkg.product} that is still waiting for a leader.`,
-        instances === 0
-          ? null
-          : `There ${inflect(instances, 'is', 'are')} ${plural(instances, 'running instance')} there.`,
         unreachable.length === 0
           ? null
           : `Lockstep cannot probe ${listTruncated(unreachable)}, but the other members reach ${pkg.product} there.`,
