@@ -107,7 +107,7 @@ function testProbeScript(shell: string): void {
       ready: 'ready',
       process: { pid: 4242, extensions: 387 },
       api: { version: '5.21.2', serverName: 'm1', clustered: true },
-      nodes: { source: 'live', at: 1000, databaseSchema: 73, rows: [{ id: 1, apiExtensions: 402, state: 'created' }] },
+      nodes: { source: 'live', databaseSchema: 73, rows: [{ id: 1, apiExtensions: 402, state: 'created' }] },
       raft: [{ id: 1, role: 'voter' }],
       settings: { healingThresholdS: 30, offlineThresholdS: null },
       clusterAddress: '10.0.0.1:8443',

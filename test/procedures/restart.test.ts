@@ -18,7 +18,7 @@ import { buildRecovered, withDeclared } from '../support/dead-members.ts';
 import { buildMaintenance, buildRaft } from '../support/maintenance.ts';
 import { NO_LEFTOVERS } from '../support/member-facts.ts';
 import type { MemberSpec, ObservationSpec } from '../support/observation-spec.ts';
-import { buildObservation, NOW, UNREACHABLE } from '../support/observation.ts';
+import { buildObservation, NOW, UNREACHABLE, withSlowProbe } from '../support/observation.ts';
 import { aPlanInput, downgradedAll, requirePlan, stoppedAll } from '../support/planning.ts';
 import { RELEASES } from '../support/releases.ts';
 
@@ -225,6 +225,7 @@ describe('the gates', () => {
     const heard = (agoMs: number) => observe(restarted, { row: { m3: { heartbeatMs: NOW - agoMs } } });
     expect(askGate(approved, heard(9_000))).toEqual(['restart-no-heartbeat']);
     expect(askGate(approved, heard(1_000))).toEqual([]);
+    expect(askGate(approved, withSlowProbe(heard(1_000), 5_000))).toEqual(['restart-no-heartbeat']);
   });
 
   test('a daemon that responds again is not killed', () => {

@@ -101,3 +101,8 @@ export const FOREIGN_LOCK = {
   until: Date.UTC(2026, 10, 23, 12),
   isOver: false,
 } as const;
+
+/** Lets every member's probe end this much later. */
+export function withSlowProbe(observation: ClusterObservation, delayMs: number): ClusterObservation {
+  return { ...observation, members: observation.members.map((one) => ({ ...one, at: one.at + delayMs })) };
+}

@@ -134,6 +134,15 @@ export function getHeartbeatAgeMs(context: DiagnosisContext, node: Pick<MemberCo
   return rows.at + (offsets[Math.floor(offsets.length / 2)] ?? 0) - heartbeat;
 }
 
+/** The table was read at some time during its probe. Guards that need a recent heartbeat assume the probe's end. */
+export function getMaxHeartbeatAgeMs(context: DiagnosisContext, node: MemberContext): number | null {
+  const { rows, members } = context;
+  const ageMs = getHeartbeatAgeMs(context, node);
+  if (rows === null || ageMs === null) return null;
+  const readerAt = members.find(({ member }) => member === rows.member)?.observation.at ?? rows.at;
+  return ageMs + Math.max(0, readerAt - rows.at);
+}
+
 /** Returns the age of the member's last heartbeat if the cluster considers the member offline, and otherwise null. */
 export function findSilenceMs(context: DiagnosisContext, node: MemberContext): number | null {
   const ageMs = getHeartbeatAgeMs(context, node);

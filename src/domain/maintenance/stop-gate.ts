@@ -4,7 +4,7 @@
  */
 import type { MemberName } from '../common/ids.ts';
 import { err } from '../common/result.ts';
-import { getHeartbeatAgeMs, getOfflineThresholdMs } from '../diagnosis/connectivity.ts';
+import { findSilenceMs, getMaxHeartbeatAgeMs, getOfflineThresholdMs } from '../diagnosis/connectivity.ts';
 import { buildDiagnosisContext, type DiagnosisContext, type MemberContext } from '../diagnosis/diagnosis-context.ts';
 import type {
   Fate,
@@ -140,11 +140,14 @@ function measureQuorum(
   };
 }
 
-/** If the clocks differ, a heartbeat's age is unknown and LXD's own verdict counts. `Evacuated` can hide `Offline`. */
+/**
+ * If the clocks differ, or a slow probe leaves the heartbeat's age in doubt, LXD's own verdict counts. `Evacuated` can
+ * hide `Offline`.
+ */
 function isLive(context: DiagnosisContext, node: MemberContext): boolean {
   if (node.phase !== 'serving' || node.history !== 'current') return false;
-  const ageMs = getHeartbeatAgeMs(context, node);
-  if (ageMs !== null) return ageMs <= getOfflineThresholdMs(context);
+  if (findSilenceMs(context, node) !== null) return false;
+  if ((getMaxHeartbeatAgeMs(context, node) ?? Infinity) <= getOfflineThresholdMs(context)) return true;
   const listed = node.observation.facts?.clusterList?.find(({ name }) => name === node.member);
   return listed?.status === 'Online';
 }

@@ -238,7 +238,10 @@ export interface NodeRow {
 /** The `nodes` table as read from one member. */
 export interface NodesTable {
   readonly source: 'live' | 'disk';
-  /** The time of the query or, for `disk`, the time of the on-disk database dump on the member's clock. */
+  /**
+   * The start of the probe, so that its duration does not make the heartbeats look older. For `disk`, the time of the
+   * on-disk database dump on the member's clock.
+   */
   readonly at: number;
   readonly rows: readonly NodeRow[];
   /** The highest version in the `schema` table. */

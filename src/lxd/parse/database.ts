@@ -112,7 +112,7 @@ function globalQueryFailure(parts: ProbeParts): FailedPart {
   return failedPart('global', timedOut ? 'timed-out' : 'failed', PROBE_READ_ERRORS.databaseUnresponsive());
 }
 
-/** `at` is the time of the live query on Lockstep's clock. `ready` is whether the daemon reported that it is ready. */
+/** `at` is the start of the probe on Lockstep's clock. `ready` is whether the daemon reported that it is ready. */
 export function parseDatabases(parts: ProbeParts, at: number, ready: boolean): DatabaseFacts {
   const facts = parseGlobalDatabase(parts, at);
   const failed = ready && facts.nodes?.source !== 'live' ? [globalQueryFailure(parts), ...facts.failed] : facts.failed;

@@ -75,13 +75,17 @@ function createFailureCollector(): FailureCollector {
 }
 
 /**
- * Estimates the member's clock minus Lockstep's clock. The one-way latency is taken as half of the round trip minus the
- * script's run time.
+ * Estimates when the script started, on Lockstep's clock. The one-way latency is taken as half of the round trip minus
+ * the script's run time.
  */
-function computeClockOffset(frame: ProbeFrame, sentAt: number, receivedAt: number): number | null {
+function estimateStart({ elapsedMs }: ProbeFrame, { sentAt, receivedAt }: ParseContext): number {
+  return elapsedMs === null ? sentAt : sentAt + Math.max(0, receivedAt - sentAt - elapsedMs) / 2;
+}
+
+/** Estimates the member's clock minus Lockstep's clock. */
+function computeClockOffset(frame: ProbeFrame, context: ParseContext): number | null {
   if (frame.memberMs === null || frame.elapsedMs === null) return null;
-  const latencyMs = Math.max(0, receivedAt - sentAt - frame.elapsedMs);
-  return Math.round(frame.memberMs - (sentAt + latencyMs / 2));
+  return Math.round(frame.memberMs - estimateStart(frame, context));
 }
 
 function detectInstall(parts: ProbeParts, snapListed: boolean | null, files: FileFacts | null): MemberFacts['install'] {
@@ -173,7 +177,7 @@ export function parseMember(frame: ProbeFrame, context: ParseContext): ParsedMem
   const installed = isSupported(install);
   const pkg = parsePackaging(parts);
   const ready = parseReady(parts);
-  const database = parseDatabases(parts, context.receivedAt, ready === 'ready');
+  const database = parseDatabases(parts, Math.round(estimateStart(frame, context)), ready === 'ready');
   if (installed && (files?.directory ?? true)) failed.push(...database.failed);
   const binaries = parseBinaries(parts, context.knownBinaries, context.releases);
   failed.push(...binaries.failed);
@@ -187,7 +191,7 @@ export function parseMember(frame: ProbeFrame, context: ParseContext): ParsedMem
     ...(program === null ? {} : { program }),
     ...parseMachine(parts),
     ...files?.boot,
-    clockOffsetMs: computeClockOffset(frame, context.sentAt, context.receivedAt),
+    clockOffsetMs: computeClockOffset(frame, context),
     install,
     ...storePackaging(pkg),
     ...parsePackageFacts(parts),

@@ -1,6 +1,6 @@
 /** The reasons against a restart, at planning and again before each daemon. */
 import type { MemberName } from '../../domain/common/ids.ts';
-import { getHeartbeatAgeMs } from '../../domain/diagnosis/connectivity.ts';
+import { getMaxHeartbeatAgeMs } from '../../domain/diagnosis/connectivity.ts';
 import { buildDiagnosisContext } from '../../domain/diagnosis/diagnosis-context.ts';
 import { memberNames } from '../../domain/diagnosis/rule-helpers.ts';
 import type { OperationRequest, PlannedOperation } from '../../domain/message-params/operations.ts';
@@ -168,7 +168,7 @@ function guardHeartbeats(context: PlannerContext, except: MemberName): readonly 
     inPhase(context, 'serving').filter(({ member }) => member !== except),
     ({ member, facts }) => {
       const node = diagnosis.members.find((one) => one.member === member);
-      const heartbeatAgeMs = node === undefined ? null : getHeartbeatAgeMs(diagnosis, node);
+      const heartbeatAgeMs = node === undefined ? null : getMaxHeartbeatAgeMs(diagnosis, node);
       return (heartbeatAgeMs ?? 0) > (facts.process?.ageMs ?? Infinity);
     },
     'not-ok-to-stop',

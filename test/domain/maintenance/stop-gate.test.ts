@@ -12,7 +12,7 @@ import {
   buildWorkload,
   THREE_VOTERS,
 } from '../../support/maintenance.ts';
-import { NOW, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
+import { buildObservation, NOW, threeMemberSpecs, UNREACHABLE, withSlowProbe } from '../../support/observation.ts';
 
 const HEALTHY = threeMemberSpecs(THREE_VOTERS);
 
@@ -40,6 +40,17 @@ describe('quorum', () => {
   test.each(['created', 'evacuated'] as const)('does not count a voter with an old heartbeat in state %s', (state) => {
     const row = { m3: { state, heartbeatMs: NOW - 25_000 } };
     expect(assessM1({}, { members: HEALTHY, row }).blockers).toEqual(WITHOUT_M3);
+  });
+
+  test.each([
+    ['Online', []],
+    ['Offline', WITHOUT_M3],
+    ['Evacuated', WITHOUT_M3],
+  ])('goes by the status %s if a heartbeat may have expired during a slow probe', (status, blockers) => {
+    const facts = { ...THREE_VOTERS.facts, clusterList: [{ name: 'm3', url: null, status, message: '' }] };
+    const members = threeMemberSpecs(THREE_VOTERS, { m3: { facts } });
+    const observation = withSlowProbe(buildObservation({ members, row: { m3: { heartbeatMs: NOW - 17_000 } } }), 5000);
+    expect(assessM1({ observation }).blockers).toEqual(blockers);
   });
 
   test('counts an evacuated voter with a current heartbeat', () => {

@@ -101,3 +101,15 @@ describe('probe responses captured from real daemons (LXD 5.0.2, and 5.0.2 short
     expect(facts.instances?.running.map(({ name }) => name)).toEqual(['c3']);
   });
 });
+
+test('the duration of a slow probe does not add to the age of the heartbeats', () => {
+  const frame = parseFrame(readFileSync(new URL('../../fixtures/probe/serving.frame', import.meta.url)), 'n1');
+  const readAge = (elapsedMs: number): number => {
+    const times = { sentAt: 0, receivedAt: elapsedMs + 100 };
+    const context = { ...times, knownBinaries: new Map(), releases: releaseTable, patterns: logPatterns };
+    const { nodes, clockOffsetMs } = parseMember({ ...frame.value, elapsedMs }, context).facts;
+    return nodes.at + clockOffsetMs - nodes.rows[0].heartbeatMs;
+  };
+  expect(readAge(200)).toBeLessThan(20_000);
+  expect(readAge(8000)).toBe(readAge(200));
+});
