@@ -1,8 +1,16 @@
 /** Tests the probe's measurements for the health checks: warnings, pools, networks, certificates and connectivity. */
-import { afterEach, describe, expect, test } from 'vitest';
+import { execFile } from 'node:child_process';
+import { once } from 'node:events';
+import type { AddressInfo } from 'node:net';
+import { createServer } from 'node:tls';
+import { promisify } from 'node:util';
+import { afterEach, describe, expect, onTestFinished, test } from 'vitest';
 import { openDatabase } from '../../src/adapters/sqlite/driver.ts';
 import { createOnlineMember, type FakeMemberRoot, SNAP_COMMON_DIR } from '../support/member-root.ts';
 import { PROBE_CALL, parseProbeOutput, probe, readShellConstant } from '../support/probe.ts';
+import { hasProgram } from '../support/programs.ts';
+import { TLS } from '../support/tls.ts';
+import { buildCallScript } from '../../src/lxd/program.ts';
 import { parseInstanceRecords } from '../../src/lxd/parse/instance-records.ts';
 import { parseUnheldCompanions } from '../../src/lxd/parse/snap.ts';
 import { getServerCertificate } from '../../src/simulator/model/trust.ts';
@@ -213,7 +221,7 @@ describe('connectivity', () => {
   const OWN = 'own.test:8443';
 
   /** `cases` are the branches of a shell `case` on curl's arguments, which stand for the connection tests. */
-  function probeWithPeers(peers: readonly string[], cases: string, status = 'Offline') {
+  function createMemberWithPeers(peers: readonly string[], cases: string, status = 'Offline') {
     const root = createMember();
     const rows = [OWN, ...peers].map((address, index) => [index + 1, address, 0, `m${index + 1}`]);
     root.answer(
@@ -227,8 +235,29 @@ describe('connectivity', () => {
     root.answer('curl.members', JSON.stringify({ metadata: [{ server_name: 'm2', status }] }));
     root.standIn('curl-api', root.read('bin/curl'));
     root.standIn('curl', `#!/bin/sh\ncase $* in\n*--unix-socket*) exec curl-api "$@" ;;\n${cases}\nesac\n`);
-    return probe(root).connectivity;
+    return root;
   }
+
+  function probeWithPeers(peers: readonly string[], cases: string, status = 'Offline') {
+    return probe(createMemberWithPeers(peers, cases, status)).connectivity;
+  }
+
+  test.skipIf(!hasProgram('curl'))('completes a handshake with the real curl, and never offers HTTP/2', async () => {
+    const offers: string[][] = [];
+    const ALPNCallback = ({ protocols }) => offers.push(protocols) && protocols[0];
+    const server = createServer({ ...TLS, ALPNCallback }).listen(0, '127.0.0.1');
+    onTestFinished(() => void server.close());
+    await once(server, 'listening');
+    const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+    const root = createMemberWithPeers([address], '*//127.0.0.1:*) PATH=/usr/bin:/bin exec curl "$@" ;;');
+    const env = { PATH: `${root.at('bin')}:/usr/bin:/bin`, LOCKSTEP_ROOT: root.path };
+    const { stdout } = await promisify(execFile)('sh', ['-c', buildCallScript(PROBE_CALL)], {
+      env,
+      encoding: 'buffer',
+    });
+    expect(parseProbeOutput(stdout).connectivity.peers).toMatchObject([{ address, result: 'connected' }]);
+    expect(offers).toEqual([]);
+  });
 
   test('tells apart the ways in which a connection fails', () => {
     const peers = ['a.test:8443', 'b.test:8443', 'c.test:8443', 'd.test:8443', 'e.test:8443', '[2001:db8::1]:8443'];

@@ -12,6 +12,7 @@ const PROGRAMS = {
   zsh: 'zsh',
   fish: 'fish',
   strace: 'strace',
+  curl: 'curl',
   groff: 'groff-base',
 } as const;
 

@@ -77,7 +77,7 @@ function parseCurlArgs(call: ToolCall): CurlArgs | string {
       current = emptyTransfer();
       transfers.push(current);
     } else if (arg === '--fail-early') failEarly = true;
-    else if (index === 0 && (arg === '-q' || arg === '--disable')) continue;
+    else if (arg === '--no-alpn' || (index === 0 && (arg === '-q' || arg === '--disable'))) continue;
     else if (VALUE_OPTIONS.has(arg)) {
       index += 1;
       setValue(current, arg, call.argv[index] ?? '', call.stdin);

@@ -114,8 +114,10 @@ test_connection() {
   shift 2
   # Port 1 marks a member that is locked out. If its LXD has another port than the default, its host still refuses.
   case $address in *:1) tested_address=${address%:1}:8443 ;; *) tested_address=$address ;; esac
+  # Never negotiate HTTP/2. If such a connection is dropped, the daemon logs a line that starts with `http2:`, on which
+  # the log filter of most LXD and Incus releases loops forever (canonical/lxd, stripLog).
   timings=$(timeout -k 1 $((CONNECT_TIMEOUT_S + 1)) curl -q -s -v -k -g --noproxy '*' -m "$CONNECT_TIMEOUT_S" "$@" \
-    --pinnedpubkey "$NO_PUBLIC_KEY" -o /dev/null -w '%{time_connect} %{time_appconnect}' "https://$tested_address/" \
+    --no-alpn --pinnedpubkey "$NO_PUBLIC_KEY" -o /dev/null -w '%{time_connect} %{time_appconnect}' "https://$tested_address/" \
     2>"$trace_file" </dev/null)
   curl_code=$? connect_error=-
   # Only the verbose output says why a connection failed.
