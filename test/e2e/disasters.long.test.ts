@@ -2,6 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { getSeriesBuilds } from '../../src/simulator/builds.ts';
+import { requireMember } from '../../src/simulator/model/world.ts';
 import { createScenarioActions } from '../../src/simulator/scenario-actions.ts';
 import { requireLastData } from '../lab/support/console.ts';
 import { CERTIFICATE_REPAIR, RENEWAL_AFTER_EXPIRY, RENEWAL_IN_TIME } from './support/disasters.ts';
@@ -52,6 +53,13 @@ describe.skipIf(process.platform !== 'linux')('on the simulator', () => {
     run.expectResolved();
     expect(await listProblems(cluster)).toContain('warning stale-entry m3');
     expect(requireLastData(await typeAs(cluster, 'alice', 'restart rehearsal m1'), 'plan').run).not.toBeNull();
+  });
+
+  test('remove moves and starts a virtual machine on shared storage', { tags: 'always' }, async () => {
+    const cluster = await openSimulatedConsole('restricted', REMOVAL.scenario);
+    const [web3] = requireMember(cluster.world.state, 'm3').instances;
+    Object.assign(web3, { kind: 'virtual-machine' });
+    await resolveDisaster(cluster, REMOVAL);
   });
 
   test('the survivor with the newest log is recovered, and the other gets a copy', async () => {

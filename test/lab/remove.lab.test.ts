@@ -1,11 +1,7 @@
-/**
- * `remove` on real daemons, in `restricted` access mode. Every result is read on the members.
- *
- * The lab has no Ceph. Its shared pool exists only in the database, which is all that LXD changes when it moves an
- * instance from an offline member. Such an instance cannot start.
- */
+/** `remove` on real daemons, in `restricted` access mode. Every result is read on the members. */
 import { readFile } from 'node:fs/promises';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
+import { getPackaging } from '../../src/domain/observation/packaging.ts';
 import type { HoldPoint } from '../matrix/child.ts';
 import { type Lab, startLab } from './lab.ts';
 import { allDaemonsReady, areListedAs, waitForHeartbeats } from './state.ts';
@@ -21,6 +17,7 @@ import {
   requireLastData,
   runConsole,
 } from './support/console.ts';
+import { recordOnSharedPool } from './support/shared-pool.ts';
 
 const ALL = ['m1', 'm2', 'm3'];
 /** The lowest value that LXD accepts, with a heartbeat every 5.5 s. */
@@ -94,22 +91,8 @@ function createInstance(name: string, member: string): Promise<string> {
   return post(member, `instances?target=${member}`, { name, source: { type: 'none' }, devices });
 }
 
-/** Records that these instances are on a Ceph pool, and gives LXD's driver the tools that it looks for. */
-async function moveToSharedPool(member: string, ...names: readonly string[]): Promise<void> {
-  // `rbd unmap` exits with 22 if the volume is not mapped.
-  const stub = '#!/bin/sh\ncase $* in --version) echo ceph version 18.2.0 ;; *unmap*) exit 22 ;; *) exit 1 ;; esac\n';
-  const install = `tee /usr/bin/ceph >/usr/bin/rbd && chmod +x /usr/bin/ceph /usr/bin/rbd &&
-    cd /var/snap/lxd/common/lxd/storage-pools && mkdir -p shared/containers shared/containers-snapshots`;
-  for (const one of ALL) expect(await lab.exec(one, ['sh', '-c', install], stub)).toMatchObject({ code: 0 });
-  const list = `('${names.join("','")}')`;
-  await runSql(
-    member,
-    `INSERT INTO storage_pools (id, name, driver, description, state) VALUES (90, 'shared', 'ceph', '', 1);
-    INSERT INTO storage_pools_nodes (storage_pool_id, node_id, state) SELECT 90, id, 1 FROM nodes;
-    UPDATE storage_volumes SET storage_pool_id = 90, node_id = NULL WHERE name IN ${list};
-    UPDATE instances_devices_config SET value = 'shared' WHERE key = 'pool' AND instance_device_id IN
-      (SELECT d.id FROM instances_devices d JOIN instances i ON i.id = d.instance_id WHERE i.name IN ${list})`,
-  );
+function moveToSharedPool(member: string, ...names: readonly string[]): Promise<void> {
+  return recordOnSharedPool(lab, getPackaging({}), member, names);
 }
 
 async function writeConfigWithout(member: string): Promise<string> {

@@ -13,6 +13,7 @@ type Settings = Readonly<Record<string, string>>;
 
 const X86_64 = 2;
 const FIRST_ROOT_VOLUME_ID = 1000;
+const VOLUME_TYPES: Readonly<Record<Instance['kind'], number>> = { container: 0, 'virtual-machine': 3 };
 /** LXD stores a device's type as its index in this list. */
 const DEVICE_TYPES = ['none', 'nic', 'disk', 'unix-char', 'unix-block', 'usb', 'gpu', 'infiniband', 'proxy'];
 const DEFAULT_DEVICES: Readonly<Record<string, Settings>> = {
@@ -93,7 +94,7 @@ function listRows(state: SimulatedCluster, database: SqlDatabase): WorkloadRows 
     name: one.name,
     storage_pool_id: stored['storage_pools']?.find(({ name }) => name === getRootPool(one))?.['id'] ?? null,
     node_id: getRootPool(one) === 'local' ? one.node_id : null,
-    type: one.type,
+    type: VOLUME_TYPES[one.kind],
     project_id: 1,
   }));
   const devices = instances

@@ -34,12 +34,21 @@ export function expectHealthyStatus(end: ConsoleResult, extensions = 313): void 
   );
 }
 
+function readNewestRun(data: string, column: 'plan' | 'says') {
+  const database = openDatabase(join(data, 'lockstep.db'), { timeout: 5000 });
+  const text = database.prepare(`SELECT ${column} FROM run ORDER BY ordinal DESC LIMIT 1`).pluck().get() as string;
+  database.close();
+  return JSON.parse(text);
+}
+
+/** Returns the stored plan from which the newest run's approval card is rendered. */
+export function readPlan(data: string) {
+  return readNewestRun(data, 'plan');
+}
+
 /** Lists the parts, at any depth, of the stored explanation from which the newest run's card is rendered. */
 export function readExplanation(data: string): readonly object[] {
-  const database = openDatabase(join(data, 'lockstep.db'), { timeout: 5000 });
-  const { says } = database.prepare('SELECT says FROM run ORDER BY ordinal DESC LIMIT 1').get() as { says: string };
-  database.close();
-  return listObjects(JSON.parse(says));
+  return listObjects(readNewestRun(data, 'says'));
 }
 
 /** A part is given by its codes and values, so rewording the card changes nothing. */

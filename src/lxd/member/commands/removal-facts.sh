@@ -54,11 +54,13 @@ AS entry FROM nodes n UNION ALL SELECT 'microcloud:' || ((SELECT COUNT(*) FROM c
 }
 
 # print_local_disks_sql OWNER ROW_ID: the disks of each `instance` or `profile` that attach a volume of the member.
+# In Incus, the source can also be a path inside the volume.
 print_local_disks_sql() {
   printf '%s' "SELECT d.$1_id AS owner, d.name AS name FROM $1s_devices d \
 JOIN $1s_devices_config dp ON dp.$1_device_id=d.id AND dp.key='pool' \
 JOIN $1s_devices_config ds ON ds.$1_device_id=d.id AND ds.key='source' JOIN storage_pools s ON s.name=dp.value \
-JOIN storage_volumes v ON v.storage_pool_id=s.id AND v.name=ds.value AND v.type=2 AND v.node_id=$2"
+JOIN storage_volumes v ON v.storage_pool_id=s.id AND v.name=SUBSTR(ds.value, 1, INSTR(ds.value || '/', '/') - 1) \
+AND v.type=$CUSTOM_VOLUME_TYPE AND v.node_id=$2"
 }
 
 # print_dead_instances ROW_ID: POWER is 1 if the instance was last recorded as running, and VOLUME if it attaches a
@@ -74,7 +76,7 @@ hex(r.driver) || ':' || hex((SELECT value FROM projects_config WHERE project_id=
 AND key='restricted.cluster.groups' AND project_id IN (SELECT project_id FROM projects_config WHERE key='restricted' \
 AND LOWER(value) IN ('true', '1', 'yes', 'on')))) AS entry FROM instances i \
 LEFT JOIN (SELECT v.project_id, v.name, MIN(s.driver) AS driver FROM storage_volumes v \
-JOIN storage_pools s ON s.id=v.storage_pool_id WHERE v.node_id IS NULL AND v.type IN (0, 1) \
+JOIN storage_pools s ON s.id=v.storage_pool_id WHERE v.node_id IS NULL AND v.type IN ($INSTANCE_VOLUME_TYPES) \
 GROUP BY v.project_id, v.name) r ON r.project_id=i.project_id AND r.name=i.name \
 WHERE i.node_id=$1 LIMIT $MAX_LISTED_RECORDS" 'instance(:[0-9]+){4}(:[0-9A-F]*){2}'
 }

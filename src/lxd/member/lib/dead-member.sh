@@ -7,6 +7,9 @@ ADDRESS_CHARACTERS='[][A-Za-z0-9.:_-]'
 DEFAULT_OFFLINE_THRESHOLD_S=20
 # Lockstep lists at most 20,000 records, and one more shows that the list is incomplete.
 MAX_LISTED_RECORDS=20001
+# The types of storage volumes are not those of instances: 0 is a container's, 1 an image's and 3 a virtual machine's.
+INSTANCE_VOLUME_TYPES='0, 3'
+CUSTOM_VOLUME_TYPE=2
 
 is_row_id() { is_integer 1 999999999; }
 
@@ -83,11 +86,11 @@ UNION ALL $(print_record_sql instance-snapshot i.id "''" "i.name || '/' || c.nam
 FROM instances_snapshots c JOIN instances i ON i.id=c.instance_id $of_instances \
 UNION ALL $(print_record_sql instance-backup i.id "''" c.name) \
 FROM instances_backups c JOIN instances i ON i.id=c.instance_id $of_instances \
-UNION ALL $(print_record_sql volume 0 s.name v.name) FROM storage_volumes v $of_pools AND v.type=2 \
+UNION ALL $(print_record_sql volume 0 s.name v.name) FROM storage_volumes v $of_pools AND v.type=$CUSTOM_VOLUME_TYPE \
 UNION ALL $(print_record_sql volume-snapshot 0 s.name "v.name || '/' || c.name") \
-FROM storage_volumes_snapshots c JOIN storage_volumes v ON v.id=c.storage_volume_id $of_pools AND v.type=2 \
+FROM storage_volumes_snapshots c JOIN storage_volumes v ON v.id=c.storage_volume_id $of_pools AND v.type=$CUSTOM_VOLUME_TYPE \
 UNION ALL $(print_record_sql volume-backup 0 s.name c.name) \
-FROM storage_volumes_backups c JOIN storage_volumes v ON v.id=c.storage_volume_id $of_pools AND v.type=2 \
+FROM storage_volumes_backups c JOIN storage_volumes v ON v.id=c.storage_volume_id $of_pools AND v.type=$CUSTOM_VOLUME_TYPE \
 UNION ALL $(print_record_sql image 0 "$image_alias" m.fingerprint) \
 FROM images m JOIN projects p ON p.id=m.project_id WHERE m.id IN (SELECT image_id FROM images_nodes WHERE node_id=$1) \
 AND m.id NOT IN (SELECT image_id FROM images_nodes WHERE node_id!=$1) \

@@ -54,8 +54,8 @@ rescue_all_instances() {
 # if it is on this one, and otherwise `other`. A volume on shared storage belongs to no member.
 select_rescued_instance() {
   rescue_entry=$(print_entries "SELECT CASE WHEN hex(n.name)='$own_name_hex' THEN 'here' WHEN n.id!=$dead_id THEN 'other' \
-WHEN EXISTS (SELECT 1 FROM storage_volumes WHERE project_id=p.id AND name=i.name AND type IN (0, 1) AND node_id IS NULL) \
-THEN 'shared' ELSE 'local' END || ':any:' || hex(p.name) || ':' || hex(i.name) || ':' || \
+WHEN EXISTS (SELECT 1 FROM storage_volumes WHERE project_id=p.id AND name=i.name AND node_id IS NULL \
+AND type IN ($INSTANCE_VOLUME_TYPES)) THEN 'shared' ELSE 'local' END || ':any:' || hex(p.name) || ':' || hex(i.name) || ':' || \
 CASE p.name WHEN 'default' THEN '' ELSE p.name || '/' END || i.name AS entry \
 FROM instances i JOIN projects p ON p.id=i.project_id JOIN nodes n ON n.id=i.node_id WHERE i.id=$rescue_id" \
     '(here|other|shared|local):any:[0-9A-F]+:[0-9A-F]+:[A-Za-z0-9./_-]*') || end_removal_job failed reason=no-answer

@@ -1,0 +1,10 @@
+/** The packagings of real members, for tests that run on each of them. */
+import { getPackaging, type Packaging } from '../../../src/domain/observation/packaging.ts';
+import type { LabPackaging } from '../shell.ts';
+
+export const LAB_PACKAGINGS: Readonly<Record<LabPackaging, Packaging>> = {
+  snap: getPackaging({ packaging: 'snap-lxd' }),
+  lxd: getPackaging({ packaging: 'deb-lxd' }),
+  incus: getPackaging({ packaging: 'deb-incus' }),
+  'incus-7': getPackaging({ packaging: 'deb-incus' }),
+};
