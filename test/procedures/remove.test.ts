@@ -158,6 +158,12 @@ describe('the plan', () => {
     expect(getDetails(plan({ observation, entries })).rescued).toMatchObject([{ name: 'web', to: 'm2' }]);
   });
 
+  test.for(['lvmcluster', 'linstor', 'truenas'])('moves an instance on %s with Incus', (driver) => {
+    const observation = observe(SILENT, { facts: { packaging: 'deb-incus' } });
+    const details = getDetails(plan({ observation, entries: instanceEntries(1, 'web', { driver }) }));
+    expect(details).toMatchObject({ rescued: [{ name: 'web' }], abandoned: [], lost: [] });
+  });
+
   test('with --no-rescue, lists the shared instances as lost', () => {
     const result = plan({ entries: MIXED }, 'm3', { 'no-rescue': true });
     expect(findCalls(result, 'rescue-instances')).toEqual([]);

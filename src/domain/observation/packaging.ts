@@ -24,6 +24,8 @@ export interface Packaging extends PackagingTraits {
   readonly isTested: boolean;
   /** The leader refills an empty raft log only after an election. */
   readonly resyncNeedsLeaderChange: boolean;
+  /** Every version moves an instance away from an offline member on any shared storage, and not only on Ceph. */
+  readonly rescuesOnAnyDriver: boolean;
   /** The LXD release whose behavior the product has kept. Its own version numbers mean nothing in LXD's history. */
   readonly forkedFrom: string | null;
   readonly client: string;
@@ -52,6 +54,7 @@ export const SNAP_LXD: Packaging = {
   comparesExtensionCount: true,
   crashLoops: true,
   resyncNeedsLeaderChange: false,
+  rescuesOnAnyDriver: false,
   forkedFrom: null,
   client: 'lxc',
   admin: 'lxd',
@@ -87,6 +90,7 @@ const DEB_INCUS: Packaging = {
   package: 'incus-base',
   comparesExtensionCount: false,
   resyncNeedsLeaderChange: true,
+  rescuesOnAnyDriver: true,
   forkedFrom: '5.16',
   client: 'incus',
   admin: 'incus admin',

@@ -65,8 +65,8 @@ function assignTargets(
   for (const instance of facts.instances.toSorted((a, b) => a.id - b.id)) {
     const { id, project, name, sharedDriver } = instance;
     if (sharedDriver === null) continue;
-    const able = available.filter(({ facts: own }) =>
-      canRescue(getPackaging(own).forkedFrom ?? own.api?.version ?? null, sharedDriver),
+    const able = available.filter(
+      ({ facts: own }) => getPackaging(own).rescuesOnAnyDriver || canRescue(own.api?.version ?? null, sharedDriver),
     );
     const candidates = able
       .map(({ member }) => member)
