@@ -44,6 +44,14 @@ INSERT INTO instances_config VALUES (1, 'boot.autostart', 'True'), (2, 'volatile
     });
   });
 
+  test("treats Incus's last-state like an unset key", () => {
+    const rows = runQuery(`
+INSERT INTO instances VALUES (1, 1, 1, 'ran'), (2, 1, 1, 'stopped');
+INSERT INTO instances_config VALUES (1, 'boot.autostart', 'last-state'), (1, 'volatile.last_state.power', 'RUNNING'),
+  (2, 'boot.autostart', 'last-state'), (2, 'volatile.last_state.power', 'STOPPED');`);
+    expect(parseRows(rows)?.rows.map(({ name }) => name)).toEqual(['ran']);
+  });
+
   test("prefers the instance's own setting, then the last profile's", () => {
     const rows = runQuery(`
 INSERT INTO instances VALUES (1, 1, 1, 'by-profile'), (2, 1, 1, 'own-word');

@@ -237,6 +237,17 @@ test('reads the instances with their profiles applied, and only the settings tha
   expect(root.call(MAINTENANCE_CALL).stdout.toString()).not.toContain('SECRET');
 });
 
+test("treats Incus's boot.autostart=last-state like an unset key", () => {
+  const root = createMember();
+  root.call(MAINTENANCE_CALL);
+  const profiles_config = settings('profile_id', 1, { 'boot.autostart': 'last-state' });
+  const database = buildWorkloadDatabase({ ...DATABASE, profiles_config });
+  respond(root, 'internal_sql', { Results: executeSql(database, JSON.parse(root.read('posted')).query, 0).results });
+  expect(readMaintenanceFacts(root).workload).toMatchObject({
+    value: { instances: [{ startsAutomatically: true }, { startsAutomatically: false }] },
+  });
+});
+
 test.each(["m1' OR ''='", 'rack 1; Zürich'])('selects only the instances of a member named %s', (name) => {
   const root = createMember();
   respond(root, '1.0', { environment: { server_name: name } });

@@ -7,12 +7,13 @@ import { promisify } from 'node:util';
 import { afterEach, describe, expect, onTestFinished, test } from 'vitest';
 import { openDatabase } from '../../src/adapters/sqlite/driver.ts';
 import { createOnlineMember, type FakeMemberRoot, SNAP_COMMON_DIR } from '../support/member-root.ts';
-import { PROBE_CALL, parseProbeOutput, probe, readShellConstant } from '../support/probe.ts';
+import { evaluateShell, PROBE_CALL, parseProbeOutput, probe, readShellConstant } from '../support/probe.ts';
 import { hasProgram } from '../support/programs.ts';
 import { TLS } from '../support/tls.ts';
 import { buildCallScript } from '../../src/lxd/program.ts';
 import { parseInstanceRecords } from '../../src/lxd/parse/instance-records.ts';
 import { parseUnheldCompanions } from '../../src/lxd/parse/snap.ts';
+import { formatWarningType } from '../../src/messages/cards/listings.ts';
 import { getServerCertificate } from '../../src/simulator/model/trust.ts';
 
 const roots: FakeMemberRoot[] = [];
@@ -59,6 +60,8 @@ ${setup}`);
     ['a live migration', '5.21.3', 12, true],
     ['an exec session', '5.21.3', 17, false],
     ['an evacuation', '5.0.4', 54, true],
+    ['an evacuation', '5.14', 54, true],
+    ['a restore', '5.15', 56, true],
     ['a restore', '5.21.3', 56, true],
     ['a restore', '6.9', 58, true],
   ])('%s in LXD %s', (_, version, type, isMoving) => {
@@ -143,6 +146,20 @@ INSERT INTO warnings VALUES
       { name: 'ovn', project: 'default', state: 'created', error: null },
       { name: 'ovn', project: 'shop', state: 'unavailable', error: 'ovn-nbctl timed out' },
     ]);
+  });
+
+  test.each([
+    [15, 'Missing virtiofsd'],
+    [16, 'Skipping AppArmor for dnsmasq due to raw.dnsmasq being set'],
+    [18, 'Proxy bridge netfilter not enabled'],
+    [23, 'Storage pool unavailable'],
+    [24, 'Unable to update cluster certificate'],
+    [25, 'SELinux support has been disabled'],
+    [26, 'Type 26'],
+  ])("names Incus's warning type %i", (code, name) => {
+    const type = evaluateShell('probe', 'select_packaging deb-incus; printf %s "$WARNING_TYPE_SQL"');
+    const query = openDatabase(':memory:').prepare(`SELECT ${type} FROM (SELECT ${code} AS type_code)`);
+    expect(formatWarningType(query.pluck().get() as number)).toBe(name);
   });
 
   test("reports them as unknown, with LXD's error, if the query fails", () => {

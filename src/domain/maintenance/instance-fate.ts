@@ -22,6 +22,7 @@ const PERSONALITIES: Readonly<Record<number, readonly number[]>> = {
   3: [13],
   4: [3, 13, 14],
   6: [5],
+  10: [9],
   14: [3, 13],
 };
 

@@ -12,7 +12,7 @@ const INSTANCE_OPERATIONS = [8, 10, 11, 12, 15];
 /** The types of an evacuation and a restore, which LXD has renumbered twice. */
 function listMemberOperations(version: string | null): readonly number[] {
   if (isAtLeast(version, '6.7')) return [57, 58];
-  return isAtLeast(version, '5.1') ? [55, 56] : [54, 55];
+  return isAtLeast(version, '5.15') ? [55, 56] : [54, 55];
 }
 
 /** Returns null if the records were not read in full. */

@@ -110,6 +110,7 @@ export function parseWorkload(text: string, server: string, running: ReadonlySet
 function parseInstance(row: Row, devices: readonly InstanceDevice[], running: ReadonlySet<string>): MemberInstance {
   const [project, name] = [row('project'), row('name')];
   const wasRunning = row('power') === 'RUNNING';
+  const followsLastState = ['', 'last-state'].includes(row('autostart'));
   const isRestricted = isTrue(row('restricted')) && row('allowed_groups') !== '';
   return {
     project,
@@ -120,7 +121,7 @@ function parseInstance(row: Row, devices: readonly InstanceDevice[], running: Re
     architecture: Number(row('architecture')),
     evacuateMode: row('evacuate') || 'auto',
     isStateful: isTrue(row('stateful')),
-    startsAutomatically: !isTrue(row('protected')) && (row('autostart') === '' ? wasRunning : isTrue(row('autostart'))),
+    startsAutomatically: !isTrue(row('protected')) && (followsLastState ? wasRunning : isTrue(row('autostart'))),
     wasRunning,
     shutdownTimeoutS: /^\d{1,9}$/.test(row('shutdown_timeout'))
       ? Number(row('shutdown_timeout'))

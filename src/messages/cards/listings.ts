@@ -107,7 +107,10 @@ export const WARNINGS_CARD = {
     `${plural(count, 'acknowledged warning')} ${inflect(count, 'is', 'are')} shown only with --all.`,
 } as const;
 
-/** The names of the type codes in LXD's database (`lxd/db/warningtype`). The codes 1 to 12 are about cgroups. */
+/**
+ * The names of the type codes in LXD's database (`lxd/db/warningtype`). The codes 1 to 12 are about cgroups. The member
+ * program adds 1000 to the types that only Incus has.
+ */
 const WARNING_TYPES: Readonly<Record<string, string>> = {
   13: 'Time skew detected between leader and local',
   14: 'AppArmor support has been disabled',
@@ -123,11 +126,12 @@ const WARNING_TYPES: Readonly<Record<string, string>> = {
   24: 'Storage pool unavailable',
   25: 'Unable to update cluster certificate',
   26: 'Failed applying OIDC settings',
+  1025: 'SELinux support has been disabled',
 };
 const CGROUP_WARNING_TYPE = 'Could not find a CGroup controller';
 
 export function formatWarningType(code: number): string {
-  return code >= 1 && code <= 12 ? CGROUP_WARNING_TYPE : (WARNING_TYPES[code] ?? `Type ${code}`);
+  return code >= 1 && code <= 12 ? CGROUP_WARNING_TYPE : (WARNING_TYPES[code] ?? `Type ${code % 1000}`);
 }
 
 export const OPERATIONS_CARD = {

@@ -74,7 +74,7 @@ export function buildWorkloadDatabase(rows: WorkloadRows): SqlDatabase {
 /** LXD's number for an evacuation. A restore has the next one. */
 function getEvacuationType(release: string): number {
   if (isAtLeast(release, '6.7')) return 57;
-  return isAtLeast(release, '5.1') ? 55 : 54;
+  return isAtLeast(release, '5.15') ? 55 : 54;
 }
 
 function listRows(state: SimulatedCluster, database: SqlDatabase): WorkloadRows {

@@ -24,8 +24,8 @@ select_packaging() {
       # `incus admin cluster` swallows options, so the daemon's binary is called directly.
       PACKAGE=incus-base CLIENT=incus ADMIN='incus admin' DAEMON="$ROOT/usr/libexec/incus/incusd"
       DAEMON_BINARY=$DAEMON
-      # From 19 on, Incus's warning types are one lower than LXD's, in which Lockstep counts.
-      WARNING_TYPE_SQL='(type_code + (type_code >= 19))'
+      # Lockstep uses LXD's warning types. Incus lacks LXD's 16, and has its own types from 25, to which 1000 is added.
+      WARNING_TYPE_SQL='(type_code + CASE WHEN type_code >= 25 THEN 1000 ELSE type_code >= 16 END)'
       ;;
   esac
   if [ "$1" = zabbly-incus ]; then

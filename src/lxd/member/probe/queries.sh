@@ -21,9 +21,9 @@ LAST_PROFILE_SQL='ORDER BY instances_profiles.apply_order DESC LIMIT 1'
 TRUE_VALUES_SQL="('true', '1', 'yes', 'on')"
 
 # The instances that LXD will start when it becomes ready (canonical/lxd, instanceShouldAutoStart): those with
-# boot.autostart enabled or, if that key is unset, those last recorded as running. Start-protected instances are
-# excluded. The query is sent separately and last, so that a release with different tables does not make the other
-# queries fail.
+# boot.autostart enabled or, if that key is unset or Incus's `last-state`, those last recorded as running.
+# Start-protected instances are excluded. The query is sent separately and last, so that a release with different tables
+# does not make the other queries fail.
 #
 # The first row is always empty, which distinguishes "no instances" from "nothing was read". Lockstep reports at most
 # 300 instances, and one more shows that the list is incomplete.
@@ -37,7 +37,7 @@ COALESCE(($INSTANCE_VALUE_SQL 'security.protection.start'), \
 FROM instances JOIN nodes ON nodes.id = instances.node_id JOIN projects ON projects.id = instances.project_id \
 ORDER BY nodes.id, instances.name) \
 WHERE LOWER(protected) NOT IN $TRUE_VALUES_SQL \
-AND (LOWER(autostart) IN $TRUE_VALUES_SQL OR (autostart = '' AND power = 'RUNNING')) \
+AND (LOWER(autostart) IN $TRUE_VALUES_SQL OR (autostart IN ('', 'last-state') AND power = 'RUNNING')) \
 LIMIT 302"
 
 # LXD's unresolved warnings (status 3 is resolved), except those about cgroup controllers (types 1 to 12). The type
