@@ -2,7 +2,9 @@
 import { assertNever } from '../domain/common/assert-never.ts';
 import type { StepGroup } from '../domain/enums/step-groups.ts';
 import type { AccessProblem } from '../domain/message-params/member-access.ts';
-import { inflect, listAll } from '../text/grammar.ts';
+import type { Packaging } from '../domain/observation/packaging.ts';
+import { inflect, listAll, listTruncated } from '../text/grammar.ts';
+import { formatReloadCommand } from '../text/shell-commands.ts';
 import type { HostAddress } from '../domain/message-params/actions.ts';
 
 export const PROGRAM_PATH = '/usr/local/bin/lockstep-member';
@@ -17,6 +19,16 @@ export function formatSetupCommand(cluster: string, destination: string = 'ADMIN
 export function formatUpdateCommand(cluster: string, { host, port }: HostAddress): string {
   const withPort = host.includes(':') ? `'[${host}]:${port}'` : `${host}:${port}`;
   return `lockstep init ${port === 22 ? host : withPort} --name ${cluster}`;
+}
+
+/** Says what the program of Lockstep 0.3.0 on these members does to the daemons that it connects to. */
+export function formatProbeHarm(members: readonly string[], { product }: Packaging): string {
+  return `The probe of Lockstep 0.3.0 on ${listTruncated(members)} can make ${product} on any member use a whole CPU core until it is restarted.`;
+}
+
+/** The command by hand is for read-only access. It is named because `snap restart` would shut down the instances. */
+export function formatRestartAfterUpdate(cluster: string, pkg: Packaging): string {
+  return `After the update, restart ${pkg.product} on all members with "lockstep restart ${cluster}". With read-only access, run "${formatReloadCommand(pkg)}" on one member at a time, each time once all members are online. Instances keep running.`;
 }
 
 export function formatAccessProblem(problem: AccessProblem): string {

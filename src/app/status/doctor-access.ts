@@ -1,14 +1,17 @@
 /** The `doctor` checks of Lockstep's access to a member: SSH, root, `lockstep-member` and the member's policy. */
+import { hasHarmfulProbe } from '../../domain/diagnosis/member-program.ts';
 import type {
   MemberFacts,
   MemberObservation,
   ProgramFacts,
   Reachability,
 } from '../../domain/observation/observation.ts';
+import { getPackaging } from '../../domain/observation/packaging.ts';
 import { listAllowedGroups } from '../../domain/policy/member-access.ts';
 import {
   type CheckedMember,
   describeConnectionFailure,
+  describeHarmfulProgram,
   describeNoGroups,
   describeNotRoot,
   describeOutdatedProgram,
@@ -46,7 +49,7 @@ const FAILURES: Readonly<
 
 export function checkAccess(checked: CheckedMember, { reach, facts }: MemberObservation): readonly Result[] {
   const login = LOGIN_CHECKS.map(pass);
-  if (reach.kind === 'answered') return [...login, checkRoot(checked, facts), ...checkMode(checked, facts?.program)];
+  if (reach.kind === 'answered') return [...login, checkRoot(checked, facts), ...checkMode(checked, facts)];
   const { id, isLoggedIn } = FAILURES[reach.kind];
   return [...(isLoggedIn ? login : []), { id, state: 'fail', ...describeConnectionFailure(checked, reach) }];
 }
@@ -62,13 +65,17 @@ function checkRoot(checked: CheckedMember, facts: MemberFacts | null): Result {
   return uid === 0 ? pass('sudo') : { id: 'sudo', state: 'fail', ...describeNotRoot(checked, uid) };
 }
 
-function checkMode(checked: CheckedMember, program: ProgramFacts | undefined): readonly Result[] {
+function checkMode(checked: CheckedMember, facts: MemberFacts | null): readonly Result[] {
+  const program = facts?.program;
   if (checked.cluster.ssh.access === 'shell') return [{ ...pass('access'), detail: formatAccess(checked.cluster, []) }];
   if (program === undefined || program.groups === null) {
     return [{ id: 'program', state: 'fail', ...describeUnreportedProgram(checked) }];
   }
+  const outdated = hasHarmfulProbe(program)
+    ? describeHarmfulProgram(checked, getPackaging(facts ?? {}))
+    : describeOutdatedProgram(checked);
   return [
-    program.isCurrent ? pass('program') : { id: 'program', state: 'warn', ...describeOutdatedProgram(checked) },
+    program.isCurrent ? pass('program') : { id: 'program', state: 'warn', ...outdated },
     program.isForced
       ? pass('forced-command')
       : { id: 'forced-command', state: 'fail', ...describeUnforcedKey(checked) },

@@ -16,6 +16,13 @@ export function isUnprivileged({ facts }: { readonly facts: MemberFacts }): bool
   return facts.program !== undefined && facts.program.uid !== 0;
 }
 
+/** The code hash of the program of Lockstep 0.3.0, whose TLS test sends a daemon into an endless loop. */
+const HARMFUL_PROGRAM = 'a205fcd61cac3ea0c80edcad14686dec8f4b25539755e12a64a451b13414d38b';
+
+export function hasHarmfulProbe(program: ProgramFacts | undefined): boolean {
+  return program?.code === HARMFUL_PROGRAM;
+}
+
 function checkRoot(context: DiagnosisContext): readonly Finding[] {
   const affected = context.reached.filter(isUnprivileged);
   if (affected.length === 0) return [];
@@ -33,17 +40,18 @@ function checkRoot(context: DiagnosisContext): readonly Finding[] {
   ];
 }
 
-/** An outdated program still answers the probe and does not affect LXD. See the trait `blocksRuns`. */
+/** An outdated program still answers the probe. See the trait `blocksRuns`. */
 function checkOutdated(context: DiagnosisContext): readonly Finding[] {
   const affected = context.reached.filter(({ facts }) => facts.program?.isCurrent === false);
   if (affected[0] === undefined) return [];
   const { host, port } = affected[0].observation;
+  const harmful = memberNames(affected.filter(({ facts }) => hasHarmfulProbe(facts.program)));
   return [
     createFinding(
       {
         kind: 'program-outdated',
         members: memberNames(affected),
-        says: { cluster: context.cluster, via: { host, port } },
+        says: { cluster: context.cluster, via: { host, port }, ...(harmful.length === 0 ? {} : { harmful }) },
       },
       {
         severity: 'info',

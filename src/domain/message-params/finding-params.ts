@@ -499,6 +499,8 @@ interface ProgramFindingParams {
   'program-outdated': {
     readonly cluster: ClusterName;
     readonly via?: { readonly host: string; readonly port: number };
+    /** The members whose program is that of Lockstep 0.3.0. */
+    readonly harmful?: readonly MemberName[];
   };
 }
 

@@ -10,6 +10,8 @@ import { listAll } from '../../text/grammar.ts';
 import {
   formatUpdateCommand,
   formatPolicyLines,
+  formatProbeHarm,
+  formatRestartAfterUpdate,
   formatSetupCommand,
   POLICY_PATH,
   PROGRAM_PATH,
@@ -109,6 +111,18 @@ export function describeOutdatedProgram(checked: CheckedMember): CheckText {
     detail: 'lockstep-member is outdated. It answers the probe, but refuses every step.',
     next: 'To update all members with your own SSH login, run this in the directory of clusters.yaml:',
     command: formatUpdateCommand(checked.cluster.name, checked.member),
+  };
+}
+
+export function describeHarmfulProgram(checked: CheckedMember, pkg: Packaging): CheckText {
+  const outdated = describeOutdatedProgram(checked);
+  return {
+    ...outdated,
+    detail: [
+      formatProbeHarm([checked.member.name], pkg),
+      outdated.detail,
+      formatRestartAfterUpdate(checked.cluster.name, pkg),
+    ].join(' '),
   };
 }
 

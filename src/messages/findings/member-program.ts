@@ -1,6 +1,12 @@
 /** Messages for findings about how the probe runs on a member: as which user, and through which `lockstep-member`. */
 import { inflect, listTruncated } from '../../text/grammar.ts';
-import { formatUpdateCommand, formatSetupCommand, PROGRAM_PATH } from '../member-access.ts';
+import {
+  formatProbeHarm,
+  formatRestartAfterUpdate,
+  formatUpdateCommand,
+  formatSetupCommand,
+  PROGRAM_PATH,
+} from '../member-access.ts';
 import type { FindingMessages } from './types.ts';
 
 export const PROGRAM_FINDING_MESSAGES: FindingMessages<
@@ -32,12 +38,25 @@ export const PROGRAM_FINDING_MESSAGES: FindingMessages<
     act: 'Check that ssh.access in clusters.yaml is read-only or restricted. Then run',
   }),
 
-  'program-outdated': ({ members, says: { cluster, via = { host: 'MEMBER', port: 22 } } }) => ({
-    title: `lockstep-member is outdated on ${listTruncated(members)}`,
-    cause:
-      `The program on ${listTruncated(members)} was installed by a different version of Lockstep. ` +
-      `Status checks and monitoring still work, but every run is refused until it is updated, even a recovery. ` +
-      `The update uses your own SSH login, so put USER@ before the host if that differs. For a single member: ${formatSetupCommand(cluster)}`,
-    act: `Update lockstep-member on all members, or every run is refused. In the directory of clusters.yaml, run: ${formatUpdateCommand(cluster, via)}. Then run`,
-  }),
+  'program-outdated': ({ members, says: { cluster, via = { host: 'MEMBER', port: 22 }, harmful } }, pkg) => {
+    const title = `lockstep-member is outdated on ${listTruncated(members)}`;
+    const update = `In the directory of clusters.yaml, run: ${formatUpdateCommand(cluster, via)}.`;
+    const login = `The update uses your own SSH login, so put USER@ before the host if that differs. For a single member: ${formatSetupCommand(cluster)}`;
+    if (harmful === undefined) {
+      return {
+        title,
+        cause:
+          `The program on ${listTruncated(members)} was installed by a different version of Lockstep. ` +
+          `Status checks and monitoring still work, but every run is refused until it is updated, even a recovery. ${login}`,
+        act: `Update lockstep-member on all members, or every run is refused. ${update} Then run`,
+      };
+    }
+    return {
+      title: `${title}, and can overload ${pkg.product}`,
+      cause:
+        `${formatProbeHarm(harmful, pkg)} Each status check and monitoring pass can cause this while a member is offline or slow. ` +
+        `Every run is refused until the program is updated, even a recovery. ${login}`,
+      act: `Update lockstep-member on all members now. ${update} ${formatRestartAfterUpdate(cluster, pkg)} Then run`,
+    };
+  },
 };
