@@ -60,6 +60,32 @@ describe('commands on a member', () => {
   });
 });
 
+describe('a ready daemon whose database does not respond gets no SQL, which it would never cancel', () => {
+  const UNRESPONSIVE = expect.arrayContaining([expect.objectContaining({ part: 'global' })]);
+
+  test('with curl', () => {
+    const root = createMember();
+    root.answer('curl.database.code', '000');
+    const { stdout } = root.call(PROBE_CALL);
+    expect(stdout.toString()).toContain('ready 200\napi 200\nlocal 200\ndatabase 000\n\n');
+    expect(parseProbeOutput(stdout)).toMatchObject({ ready: 'ready', failedParts: UNRESPONSIVE });
+  });
+
+  test('with the CLI', () => {
+    const root = createMember();
+    root.remove('bin/curl');
+    root.keepOnly(MEMBER_COMMANDS.map(({ name }) => name).filter((name) => name !== 'curl'));
+    root.answer('lxc.query.sh', 'case $3 in */images/aliases/*) exit 124 ;; esac\n');
+    expect(probe(root)).toMatchObject({ ready: 'ready', failedParts: UNRESPONSIVE });
+    expect(
+      root
+        .calls()
+        .filter((call) => call.startsWith('lxd sql'))
+        .map((call) => call.split(' ')[2]),
+    ).toEqual(['local']);
+  });
+});
+
 describe("LXD's server configuration", () => {
   const SERVER = {
     config: {

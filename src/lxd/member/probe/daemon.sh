@@ -6,6 +6,8 @@
 # - Readiness is requested first, because on a waiting member the public API hangs while /internal responds.
 # - The global database is queried only after LXD has opened it, because each earlier query causes a panic and a stack
 #   trace in the journal.
+# - A ready daemon gets SQL for the global database only after it has answered $DATABASE_TEST_PATH. It never cancels
+#   SQL, so without a quorum each query would keep a goroutine and a file, and queue up for its only database connection.
 . lib/json.sh
 . probe/frame.sh
 . probe/processes.sh
@@ -19,6 +21,8 @@ GLOBAL_TABLES_BODY="{\"database\":\"global\",\"query\":\"$GLOBAL_TABLES_SQL\"}"
 AUTOSTART_BODY="{\"database\":\"global\",\"query\":\"$AUTOSTART_SQL\"}"
 RECORDS_BODY="{\"database\":\"global\",\"query\":\"$RECORDS_SQL\"}"
 RESOURCES_BODY="{\"database\":\"global\",\"query\":\"$RESOURCES_SQL\"}"
+# Costs one indexed lookup, and is canceled when the client disconnects. The answer does not matter, and is usually 404.
+DATABASE_TEST_PATH=/1.0/images/aliases/lockstep-probe
 
 # A snap command starts in about 0.25 s, and takes ten times as long on a busy host.
 PROBE_CLI_TIMEOUT_S=5
@@ -128,6 +132,8 @@ collect_api_with_curl() {
     -sS -f -m 2 --unix-socket "$LXD_SOCKET" -o "$parts_dir/ready" -w 'ready %{http_code}\n' http://lxd/internal/ready \
     --next "$@" -o "$parts_dir/api" -w 'api %{http_code}\n' http://lxd/1.0 \
     --next "$@" -o "$parts_dir/local" -w 'local %{http_code}\n' -d "$LOCAL_TABLES_BODY" http://lxd/internal/sql \
+    --next -sS -m 3 --unix-socket "$LXD_SOCKET" -o "$parts_dir/database" -w 'database %{http_code}\n' \
+    "http://lxd$DATABASE_TEST_PATH" \
     --next "$@" -o "$parts_dir/global" -w 'global %{http_code}\n' -d "$GLOBAL_TABLES_BODY" http://lxd/internal/sql \
     --next "$@" -o "$parts_dir/members" -w 'members %{http_code}\n' 'http://lxd/1.0/cluster/members?recursion=1' \
     --next "$@" -o "$parts_dir/autostart" -w 'autostart %{http_code}\n' -d "$AUTOSTART_BODY" http://lxd/internal/sql \
@@ -175,15 +181,17 @@ collect_api_with_cli() {
   add_part http 0
   case $ready_code in 200 | 503) ;; *) return 0 ;; esac
   capture_part local-text "$PROBE_CLI_TIMEOUT_S" $ADMIN sql local "$LOCAL_TABLES_SQL" &
-  if [ "$ready_code" = 200 ] || has_opened_global_database; then
-    capture_part global-text "$PROBE_CLI_TIMEOUT_S" $ADMIN sql global "$GLOBAL_TABLES_SQL" &
-    capture_part autostart-text "$PROBE_CLI_TIMEOUT_S" $ADMIN sql global "$AUTOSTART_SQL" &
-  fi
   if [ "$ready_code" = 200 ]; then
     capture_part api "$PROBE_CLI_TIMEOUT_S" "$CLIENT" query --raw local:/1.0 &
     capture_part members "$PROBE_CLI_TIMEOUT_S" "$CLIENT" query --raw 'local:/1.0/cluster/members?recursion=1' &
+    timeout -k 1 "$PROBE_CLI_TIMEOUT_S" "$CLIENT" query --raw "local:$DATABASE_TEST_PATH" >/dev/null 2>&1 </dev/null
+    case $? in 124 | 137) wait; return 0 ;; esac
     capture_part resources-text "$PROBE_CLI_TIMEOUT_S" $ADMIN sql global "$RESOURCES_SQL" &
     capture_part records-text "$PROBE_CLI_TIMEOUT_S" $ADMIN sql global "$RECORDS_SQL" &
+  fi
+  if [ "$ready_code" = 200 ] || has_opened_global_database; then
+    capture_part global-text "$PROBE_CLI_TIMEOUT_S" $ADMIN sql global "$GLOBAL_TABLES_SQL" &
+    capture_part autostart-text "$PROBE_CLI_TIMEOUT_S" $ADMIN sql global "$AUTOSTART_SQL" &
   fi
   wait
 }
