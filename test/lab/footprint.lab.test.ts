@@ -55,10 +55,11 @@ const CRASH_LOOP = /snap\.lxd\.daemon|daemon\.start|lxd --logfile/;
 
 interface State {
   readonly name: string;
+  readonly only?: LabPackaging;
   readonly reach: (lab: Lab, pkg: Packaging) => Promise<unknown>;
   /** The members that are powered on. */
   readonly hosts: readonly string[];
-  /** The members on which one daemon runs throughout. */
+  /** The members on which one daemon runs throughout. In a crash loop there is none. */
   readonly daemons: readonly string[];
   /** This daemon cannot be measured in the state, so it is measured before it and after it has been continued. */
   readonly frozen?: string;
@@ -72,6 +73,23 @@ function awaitStatus(lab: Lab, pkg: Packaging, member: string, status: string): 
   const query = `timeout 10 ${pkg.client} query /1.0/cluster/members/${member}`;
   return lab.waitUntil(`${member} is ${status}`, async () =>
     (await lab.sh('m1', query)).stdout.includes(`"${status}"`),
+  );
+}
+
+/**
+ * Debian has only one build per release, so the rows are raised as a newer build would have left them. Its unit does not
+ * retry a failed start, so m2 and m3 stay down, and m1 waits for a quorum.
+ */
+async function failStarts(lab: Lab, pkg: Packaging): Promise<void> {
+  await lab.must('m1', `${pkg.admin} sql global "UPDATE nodes SET api_extensions = api_extensions + 15"`);
+  for (const member of ['m3', 'm2', 'm1']) {
+    const wanted = member === 'm1' ? /^[1-9]\d* start-post$/ : /^0 start-post$/;
+    const read = `echo $(systemctl show -P MainPID ${pkg.service}) $(systemctl show -P SubState ${pkg.service})`;
+    await lab.must(member, `systemctl restart --no-block ${pkg.service}`);
+    await lab.waitUntil(`${member} has restarted`, async () => wanted.test(await lab.must(member, read)));
+  }
+  await lab.waitUntil('m1 has opened its sockets', async () =>
+    (await lab.must('m1', 'ss -Hltn sport = :8443')).includes('8443'),
   );
 }
 
@@ -114,21 +132,19 @@ const STATES: readonly State[] = [
   },
   {
     name: 'down after a downgrade',
-    reach: async (lab, pkg) => {
-      if (pkg.hasSnapd) return reachScenario(lab, 'downgraded-all');
-      // Debian has only one build per release, so the rows are raised as a newer build would have left them.
-      await lab.must('m1', 'lxd sql global "UPDATE nodes SET api_extensions = api_extensions + 15"');
-      await Promise.all(ALL.map((member) => lab.must(member, `systemctl restart --no-block ${pkg.service}`)));
-      const hasFailed = async (member: string) =>
-        /^(?=[^]*MainPID=0\b)(?=[^]*start-post)/.test(
-          await lab.must(member, `systemctl show -p MainPID -p SubState ${pkg.service}`),
-        );
-      return lab.waitUntil('the starts have failed', async () =>
-        (await Promise.all(ALL.map(hasFailed))).every(Boolean),
-      );
-    },
+    only: 'snap',
+    reach: (lab) => reachScenario(lab, 'downgraded-all'),
     hosts: ALL,
     daemons: [],
+    hasDatabase: false,
+    finding: 'stale-counter',
+  },
+  {
+    name: 'down after a downgrade',
+    only: 'lxd',
+    reach: failStarts,
+    hosts: ALL,
+    daemons: ['m1'],
     hasDatabase: false,
     finding: 'stale-counter',
   },
@@ -202,13 +218,13 @@ describe.for(Object.keys(LAB_PACKAGINGS) as LabPackaging[])('%s', (packaging) =>
   afterAll(() => lab?.down());
 
   async function compareAroundReads({ name, reach, hosts, daemons, frozen, hasDatabase, finding }: State) {
-    const crashLoops = daemons.length === 0 && pkg.crashLoops;
+    const crashLoops = daemons.length === 0;
     const measure = (member: string) => sampleDaemon(lab, pkg, member);
     const readLogs = () => mapMembers(hosts, (member) => readDaemonLog(lab, pkg, member));
     const label = (member: string) => `${packaging}, ${name}, ${member}`;
     await lab.reset();
     const config = await setUpAccess(lab, 'restricted');
-    await mapMembers(ALL, (member) => enableProfiler(lab, pkg, member));
+    for (const member of ALL) await enableProfiler(lab, pkg, member);
     const warnings = await readWarnings(lab, pkg, 'm1');
     const beforeFreeze = frozen === undefined ? null : await measure(frozen);
     await reach(lab, pkg);
@@ -255,9 +271,7 @@ describe.for(Object.keys(LAB_PACKAGINGS) as LabPackaging[])('%s', (packaging) =>
     }
   }
 
-  for (const state of STATES) {
-    // Incus starts whatever the recorded API extension counts are.
-    if (state.daemons.length === 0 && !pkg.comparesExtensionCount) continue;
+  for (const state of STATES.filter(({ only = packaging }) => only === packaging)) {
     const tags = packaging === 'incus' && state.name === 'one member offline' ? ['always'] : [];
     test(state.name, { tags }, () => compareAroundReads(state));
   }

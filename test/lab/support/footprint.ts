@@ -27,7 +27,7 @@ export function formatDaemonPid(pkg: Packaging): string {
 
 /** Turns on Go's profiler, which answers without the database. */
 export async function enableProfiler(lab: Lab, pkg: Packaging, member: string): Promise<void> {
-  await lab.must(member, `${pkg.client} config set core.debug_address ${PROFILER}`);
+  await lab.must(member, `${pkg.client} query -X PATCH -d '{"config":{"core.debug_address":"${PROFILER}"}}' /1.0`);
 }
 
 export async function sampleDaemon(lab: Lab, pkg: Packaging, member: string): Promise<DaemonSample> {
