@@ -29,6 +29,10 @@ const BENCHES: Readonly<Record<string, Bench>> = {
     needs: ROOT.there() ? [SSHD, CLUSH, SUDO] : [SSHD, CLUSH],
     run: async (rounds) => (await import('./probe-bench.ts')).benchProbe(16, rounds ?? 7),
   },
+  'probe-cost': {
+    needs: [ROOT],
+    run: async (rounds) => (await import('./probe-cost-bench.ts')).benchProbeCost(rounds ?? 15),
+  },
   status: {
     needs: [ROOT, SSHD, LXD],
     run: async (rounds) => (await import('./status-bench.ts')).benchStatus(rounds ?? 9),
@@ -70,7 +74,7 @@ async function main(args: string[]): Promise<number> {
   const missing = new Set(chosen.flatMap(({ needs }) => needs.filter(({ there }) => !there())));
   if (missing.has(ROOT))
     return printUsageError(
-      'the status, recovery, upgrade and reboot benchmarks use the lab, which requires root on Debian',
+      'the probe-cost, status, recovery, upgrade and reboot benchmarks use the lab, which requires root on Debian',
     );
   if (missing.size > 0) {
     const what = [...missing].map((need) => need.what).join(' and ');

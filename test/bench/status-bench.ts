@@ -55,7 +55,7 @@ export async function benchStatus(rounds: number): Promise<boolean> {
 }
 
 /** `lockstep status` exits with code 0 only for a healthy cluster, so a run that fails early cannot be counted. */
-function createStatus(labConfigPath: string, client: SshClient): Contestant & { readonly directory: string } {
+export function createStatus(labConfigPath: string, client: SshClient): Contestant & { readonly directory: string } {
   const directory = newDirectory();
   const config = parseDocument(readFileSync(labConfigPath, 'utf8'));
   config.setIn(['clusters', 'lab', 'ssh', 'client'], client);
@@ -79,7 +79,7 @@ function createStatus(labConfigPath: string, client: SshClient): Contestant & { 
   return { directory, name: `lockstep status with ${client}`, run: () => runProcess('env', args, directory) };
 }
 
-async function startService(directory: string): Promise<ChildProcess> {
+export async function startService(directory: string): Promise<ChildProcess> {
   const service = spawn(process.execPath, [CLI, 'start', '--config', 'clusters.yaml', '--data', 'data'], {
     cwd: directory,
     stdio: 'ignore',
@@ -91,7 +91,7 @@ async function startService(directory: string): Promise<ChildProcess> {
   return service;
 }
 
-function createBaseline({ members, key, knownHosts, kind }: Lab): Contestant {
+export function createBaseline({ members, key, knownHosts, kind }: Lab): Contestant {
   const options = [
     'BatchMode=yes',
     'IdentitiesOnly=yes',
