@@ -17,7 +17,11 @@ export async function recordOnSharedPool(
   through: string,
   names: readonly string[],
 ): Promise<void> {
-  const install = `tee /usr/bin/ceph >/usr/bin/rbd && chmod +x /usr/bin/ceph /usr/bin/rbd &&
+  // A real snap sees the read-only /usr of its base, so the stubs are overlaid in the daemon's mount namespace.
+  const isConfined = pkg.hasSnapd && lab.kind === 'real';
+  const directory = isConfined ? `${pkg.commonDir}/stubs` : '/usr/bin';
+  const overlay = `nsenter -m -t $(cat ${pkg.commonDir}/lxd.pid) mount -t overlay -o lowerdir=${directory}:/usr/sbin stubs /usr/sbin`;
+  const install = `mkdir -p ${directory} && cd ${directory} && tee ceph >rbd && chmod +x ceph rbd && ${isConfined ? overlay : 'true'} &&
     mkdir -p ${pkg.dataDir}/storage-pools/shared && cd ${pkg.dataDir}/storage-pools/shared &&
     mkdir -p containers containers-snapshots virtual-machines virtual-machines-snapshots`;
   for (const { name } of lab.members)
