@@ -316,6 +316,7 @@ describe('unusual hosts', { tags: 'long' }, () => {
     ).toEqual([
       'lxc query --raw local:/1.0',
       'lxc query --raw local:/1.0/cluster/members?recursion=1',
+      'lxc query --raw local:/1.0/images/aliases/lockstep-probe',
       'lxd sql global',
       'lxd sql global',
       'lxd sql global',
