@@ -54,11 +54,18 @@ describe.skipIf(process.platform !== 'linux')('on the simulator', () => {
     expect(listRunning(cluster)).toEqual(AT_HOME);
   }, 300_000);
 
-  test('status names an instance that an aborted evacuation left stopped, until it has run again', async () => {
+  test('status names an instance that a paused or aborted evacuation left stopped, until it has run again', async () => {
     const cluster = await openSimulatedConsole('restricted', 'evacuation-fails');
     const readStatus = async () => only(await cluster.type('alice', 'status rehearsal'), 'status');
     await cluster.type('alice', 'evacuate rehearsal m2');
     await expectRun(cluster.type('bob', 'approve --confirm-stop 2'), 'paused');
+    expect((await readStatus()).findings).toContainEqual(
+      expect.objectContaining({
+        kind: 'instance-left-stopped',
+        severity: 'warning',
+        title: expect.stringMatching(/^db2 /),
+      }),
+    );
     await expectRun(cluster.type('alice', 'abort'), 'aborted');
     const { findings, remediation } = await readStatus();
     expect(findings).toContainEqual(expect.objectContaining({ kind: 'instance-left-stopped', members: ['m2'] }));

@@ -58,6 +58,8 @@ ${setup}`);
 
   test.each([
     ['a live migration', '5.21.3', 12, true],
+    ['a launch', '5.21.3', 8, false],
+    ['a deletion', '5.21.3', 15, false],
     ['an exec session', '5.21.3', 17, false],
     ['an evacuation', '5.0.4', 54, true],
     ['an evacuation', '5.14', 54, true],

@@ -262,6 +262,9 @@ CREATE INDEX action_by_run ON action (run);
 /** Changes no table. It locks out Lockstep 0.1.1, which accepts format 7 but cannot read the runs of operations. */
 const VERSION_8 = '';
 
+/** Changes no table. It locks out Lockstep 0.3.0, which does not know the findings and refusals that are stored now. */
+const VERSION_9 = '';
+
 export const MIGRATIONS: readonly string[] = [
   VERSION_1,
   VERSION_2,
@@ -271,6 +274,7 @@ export const MIGRATIONS: readonly string[] = [
   VERSION_6,
   VERSION_7,
   VERSION_8,
+  VERSION_9,
 ];
 
 /** The file's `application_id`, ASCII "LkSt". It prevents Lockstep from migrating another application's database. */

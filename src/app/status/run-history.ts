@@ -63,7 +63,9 @@ async function addInterrupted(deps: Deps, observation: ClusterObservation): Prom
   const at = run?.endedAt ?? Infinity;
   const isNew = run !== undefined && run.id !== before.lastRun && at <= observation.startedAt;
   const added = isNew ? listInterruptedInstances(run).map((name) => ({ name, run: run.id, at })) : [];
-  if (before.instances.length + added.length === 0) return observation;
+  // A paused run may still start its instances, so they are not stored.
+  const paused = run?.state === 'paused' ? listInterruptedInstances(run).map((name) => ({ name, run: run.id })) : [];
+  if (before.instances.length + added.length + paused.length === 0) return observation;
   const running = groupCopies(observation.members);
   const instances = [...new Map([...before.instances, ...added].map((one) => [one.name, one])).values()].filter(
     (one) => !running.has(one.name) && observation.endedAt - one.at < MAX_AGE_MS,
@@ -71,7 +73,9 @@ async function addInterrupted(deps: Deps, observation: ClusterObservation): Prom
   if (added.length > 0 || instances.length !== before.instances.length) {
     await save(deps, key, { lastRun: added[0]?.run ?? before.lastRun, instances });
   }
-  return instances.length === 0 ? observation : { ...observation, interrupted: instances };
+  const all = [...instances, ...paused.map((one) => ({ ...one, isPaused: true as const }))];
+  const interrupted = [...new Map(all.map((one) => [one.name, one])).values()];
+  return interrupted.length === 0 ? observation : { ...observation, interrupted };
 }
 
 /** If this fails, the next probe comes to the same result. */

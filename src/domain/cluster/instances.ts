@@ -45,6 +45,8 @@ export interface Placement {
   readonly isComplete: boolean;
   /** The members with an operation that can change where an instance runs. */
   readonly moving: ReadonlySet<string>;
+  /** The members with an operation that adds or removes a record. */
+  readonly changing: ReadonlySet<string>;
 }
 
 /** Reads the live database. An older member program reports only the instances that LXD would start. */
@@ -52,15 +54,15 @@ export function readPlacement(hosts: readonly Host[]): Placement {
   const readers = hosts.flatMap(({ facts }) => (facts?.nodes?.source === 'live' ? [facts] : []));
   const records = readers.find((facts) => facts.records !== undefined)?.records;
   const autostart = readers.find((facts) => facts.autostart !== null)?.autostart?.rows ?? [];
+  // The members are read at slightly different times, so an operation that any of them saw counts.
+  const seen = readers.flatMap((facts) => facts.records ?? []);
   return {
     locations: new Map(
       records?.flatMap(({ member, names }) => names.map((name) => [name, member] as const)) ??
         autostart.map((row) => [toProcessName(row), row.member] as const),
     ),
     isComplete: records !== undefined,
-    // The members are read at slightly different times, so an operation that any of them saw counts.
-    moving: new Set(
-      readers.flatMap((facts) => facts.records?.flatMap(({ member, isMoving }) => (isMoving ? [member] : [])) ?? []),
-    ),
+    moving: new Set(seen.flatMap(({ member, isMoving }) => (isMoving ? [member] : []))),
+    changing: new Set(seen.flatMap(({ member, isChanging }) => (isChanging === true ? [member] : []))),
   };
 }

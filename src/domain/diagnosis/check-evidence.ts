@@ -89,8 +89,10 @@ function isConnected(node: ReachableMember): boolean {
   return hasReachedLeader(node) || areAllConnected;
 }
 
-function doesDatabaseAnswer(node: ReachableMember): boolean {
+/** The instance records are the same on all members, so one read is enough. */
+function doesDatabaseAnswer(node: ReachableMember, { reached }: DiagnosisContext): boolean {
   return (
+    (!hasFailedPart(node, ['records', 'records-text']) || reached.some(({ facts }) => facts.records !== undefined)) &&
     isMemberOnline(node) &&
     hasLiveDatabase(node) &&
     !hasFailedPart(node, ['api', 'members']) &&

@@ -6,7 +6,7 @@ import { isStandalone, type DiagnosisContext, type ReachableMember } from './dia
 import { createFinding, type Finding } from '../finding/finding.ts';
 import { hasLiveDatabase, isMemberOnline } from './version-skew.ts';
 import { findSilenceMs } from './connectivity.ts';
-import { memberNames, rowEvidence, toSingleLine } from './rule-helpers.ts';
+import { groupBy, memberNames, rowEvidence, toSingleLine } from './rule-helpers.ts';
 import type { MemberName } from '../common/ids.ts';
 import type { FindingData } from '../message-params/finding-params.ts';
 import { buildNextCommand } from '../finding/remediation.ts';
@@ -43,8 +43,13 @@ export function instanceRules(context: DiagnosisContext, earlier: readonly Findi
   const moving = new Set(memberNames(heard).filter((member) => placement.moving.has(member)));
   const survey = { ...placement, moving, context, hosts, copies: groupCopies(hosts), cutOff };
   // A survivor that a quorum recovery has not reached has outdated records, but its instances run all the same.
-  const duplicates = checkDuplicates({ ...survey, hosts: living, copies: groupCopies(living) });
-  return [...duplicates, ...checkStrays(survey), ...checkLeftStopped(survey)];
+  const everywhere = { ...survey, hosts: living, copies: groupCopies(living) };
+  return [
+    ...checkDuplicates(everywhere),
+    ...checkUnverified(everywhere),
+    ...checkStrays(survey),
+    ...checkLeftStopped(survey),
+  ];
 }
 
 /** A live migration runs the instance on both members. Without records, any virtual machine may be in one. */
@@ -83,8 +88,31 @@ function checkDuplicates(survey: Survey): readonly Finding[] {
   ];
 }
 
+/** The database does not say which instance an operation moves, so a move excuses a copy but does not prove it right. */
+function checkUnverified(survey: Survey): readonly Finding[] {
+  const { context, locations, isComplete } = survey;
+  const isElsewhere = ({ name, member }: InstanceCopy): boolean =>
+    isComplete && (locations.get(name) ?? member) !== member;
+  const excused = [...survey.copies.values()].filter(
+    (copies) => (copies.length > 1 || copies.some(isElsewhere)) && mayBeMoving(survey, copies),
+  );
+  if (excused.length === 0) return [];
+  const members = new Set(excused.flat().map(({ member }) => member));
+  const instances = excused.slice(0, MAX_LISTED).map(([copy]) => ({ name: toSingleLine(copy?.name ?? '') }));
+  return [
+    createFinding(
+      {
+        kind: 'instance-unverified',
+        members: memberNames(survey.hosts.filter(({ member }) => members.has(member))),
+        says: { of: isComplete ? 'moving' : 'unread', instances, count: excused.length },
+      },
+      { severity: 'warning', evidence: [], command: buildNextCommand('status', context.cluster) },
+    ),
+  ];
+}
+
 function checkStrays(survey: Survey): readonly Finding[] {
-  const { copies, locations, isComplete, cutOff, hosts } = survey;
+  const { copies, locations, isComplete, cutOff, hosts, changing } = survey;
   const evacuated = new Set(
     memberNames(hosts.filter(({ row, member }) => row?.state === 'evacuated' && !cutOff.has(member))),
   );
@@ -92,7 +120,8 @@ function checkStrays(survey: Survey): readonly Finding[] {
     .filter((all) => all.length === 1 && !(isComplete && mayBeMoving(survey, all)))
     .flat()
     .map((copy) => ({ ...copy, other: locations.get(copy.name) ?? null }));
-  const unrecorded = isComplete ? single.filter(({ other }) => other === null) : [];
+  const isChanging = (member: string): boolean => changing.has(member) && !cutOff.has(member);
+  const unrecorded = isComplete ? single.filter(({ other, member }) => other === null && !isChanging(member)) : [];
   const elsewhere = isComplete ? single.filter(({ other, member }) => other !== null && other !== member) : [];
   const remaining = single.filter(({ other, member }) => evacuated.has(member) && (other === member || !isComplete));
   return [
@@ -104,7 +133,6 @@ function checkStrays(survey: Survey): readonly Finding[] {
 
 function report(
   { context, hosts }: Survey,
-
   copies: readonly (InstanceCopy & { readonly other: string | null })[],
   of: FindingData<'instance-duplicated' | 'instance-stray'>['says']['of'],
 ): readonly Finding[] {
@@ -135,7 +163,10 @@ function report(
   ];
 }
 
-/** A host that was not read may run the instance, and a restore starts those on an evacuated member. */
+/**
+ * A host that was not read may run the instance. Those on an evacuated member wait for its restore, which is a fault only
+ * while the run that would restore it is paused.
+ */
 function checkLeftStopped({
   context,
   hosts,
@@ -147,21 +178,23 @@ function checkLeftStopped({
 }: Survey): readonly Finding[] {
   const areAllRead = hosts.filter(({ facts }) => facts.instances !== null).length === context.members.length;
   if (!areAllRead || !isComplete || moving.size > 0) return [];
-  const stopped = (context.observation.interrupted ?? []).flatMap(({ name, run }) => {
+  const stopped = (context.observation.interrupted ?? []).flatMap(({ name, run, isPaused }) => {
     const node = hosts.find(({ member }) => member === locations.get(name));
-    const canStart = node?.row?.state === 'created' && !cutOff.has(node.member);
-    return canStart && !copies.has(name) ? [{ name, run, member: node.member }] : [];
+    if (node === undefined || copies.has(name)) return [];
+    const canStart = node.row?.state === 'created' && !cutOff.has(node.member);
+    return canStart || isPaused === true ? [{ name, run, isPaused, canStart, member: node.member }] : [];
   });
-  const [first] = stopped;
-  if (first === undefined) return [];
-  const affected = hosts.filter((node) => stopped.some(({ member }) => member === node.member));
-  const instances = stopped.slice(0, MAX_LISTED).map(({ name, member }) => ({ name, member }));
-  return [
-    createFinding(
+  return groupBy(stopped, ({ isPaused, canStart }) => `${isPaused} ${canStart}`).flatMap((group) => {
+    const [first] = group;
+    if (first === undefined) return [];
+    const affected = hosts.filter((node) => group.some(({ member }) => member === node.member));
+    const instances = group.slice(0, MAX_LISTED).map(({ name, member }) => ({ name, member }));
+    const paused = first.isPaused === true && { paused: { canStart: first.canStart } };
+    return createFinding(
       {
         kind: 'instance-left-stopped',
         members: memberNames(affected),
-        says: { run: first.run, instances, count: stopped.length },
+        says: { run: first.run, instances, count: group.length, ...paused },
       },
       {
         severity: 'warning',
@@ -171,6 +204,6 @@ function checkLeftStopped({
         ),
         command: buildNextCommand('status', context.cluster),
       },
-    ),
-  ];
+    );
+  });
 }

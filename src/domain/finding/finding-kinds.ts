@@ -469,6 +469,7 @@ const FINDING_TRAITS = {
     recoverable: false,
   },
   'instance-stray': { check: null, role: 'advisory', startHazard: null },
+  'instance-unverified': { check: null, inconclusive: true, role: 'advisory', startHazard: null, watch: 'never' },
   'instance-left-stopped': { check: null, role: 'advisory', startHazard: null },
   'database-slow': { check: null, role: 'advisory', startHazard: null, rolling: true },
 } as const satisfies Record<string, FindingTraits>;

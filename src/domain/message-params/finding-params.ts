@@ -190,8 +190,16 @@ interface InstanceFindingParams {
   /** `decided`: the list has only the copies to stop. `undecided`: it has all of them. */
   'instance-duplicated': MisplacedCopies & { readonly of: 'decided' | 'undecided' };
   'instance-stray': MisplacedCopies & { readonly of: 'evacuated' | 'elsewhere' | 'unrecorded' };
+  /** `moving`: one of the members has a move in progress. `unread`: the records and operations were not read. */
+  'instance-unverified': {
+    readonly of: 'moving' | 'unread';
+    readonly instances: readonly Pick<MisplacedCopy, 'name'>[];
+    readonly count: number;
+  };
   'instance-left-stopped': {
     readonly run: string;
+    /** Set while the run is paused. An instance cannot be started on a member that is evacuated or offline. */
+    readonly paused?: { readonly canStart: boolean };
     readonly instances: readonly Pick<MisplacedCopy, 'name' | 'member'>[];
     readonly count: number;
   };

@@ -287,8 +287,10 @@ export interface InstanceRecords {
   readonly member: string;
   /** In the form of `RunningInstance.name`. */
   readonly names: readonly string[];
-  /** The member has an operation that creates, moves, renames or deletes an instance, or an evacuation or restore. */
+  /** The member has an operation that moves an instance, or an evacuation or restore. */
   readonly isMoving: boolean;
+  /** The member has an operation that creates, renames or deletes an instance. */
+  readonly isChanging?: true;
 }
 
 /** A run's lock file on a member, which keeps Lockstep installations from changing a cluster at the same time. */
@@ -631,7 +633,7 @@ export interface ClusterObservation {
   /** The members that runs have declared dead, from Lockstep's database. Absent if there are none. */
   readonly declaredDead?: readonly DeadDeclaration[];
   /** The instances that an unfinished run stopped, and that no probe has seen running since. Absent if there are none. */
-  readonly interrupted?: readonly { readonly name: string; readonly run: string }[];
+  readonly interrupted?: readonly { readonly name: string; readonly run: string; readonly isPaused?: true }[];
 }
 
 /** A member that a run of `remove` or a quorum recovery has given up. */

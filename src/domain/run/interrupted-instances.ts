@@ -3,10 +3,11 @@ import { isEnded, type Run } from './run.ts';
 import { listAffectedMembers } from './steps.ts';
 import { toProcessName } from '../cluster/instances.ts';
 
-/** Returns their process names. Empty unless the run has ended early. */
+/** Returns their process names. Empty unless the run is paused or has ended early. */
 export function listInterruptedInstances(run: Run): readonly string[] {
   const { operation } = run.plan;
-  if (operation === undefined || !isEnded(run.state) || run.state === 'succeeded') return [];
+  const isHalted = run.state === 'paused' || (isEnded(run.state) && run.state !== 'succeeded');
+  if (operation === undefined || !isHalted) return [];
   const touched = listAffectedMembers(run, 'evacuate', 'restore');
   if (touched.length === 0) return [];
   const { details } = operation;

@@ -1,18 +1,28 @@
 /** Parses where the cluster database records its instances, and which members are changing that. */
 import { isAtLeast } from '../../domain/observation/release.ts';
-import { getPartText, type ProbeParts } from './part.ts';
-import type { InstanceRecords } from '../../domain/observation/observation.ts';
+import { failedPart, getPartText, type ProbeParts } from './part.ts';
+import type { FailedPart, InstanceRecords } from '../../domain/observation/observation.ts';
 import { parseAsciiTables, parseSqlJson } from './tables.ts';
 
 const MAX_INSTANCES = 20_000;
 
-/** LXD's operation types for creating, renaming, migrating and deleting an instance (`lxd/db/operationtype`). */
-const INSTANCE_OPERATIONS = [8, 10, 11, 12, 15];
+/** LXD's operation types for migrating an instance, and for creating, renaming and deleting one (`lxd/db/operationtype`). */
+const MIGRATIONS = [11, 12];
+const RECORD_CHANGES = [8, 10, 15];
 
 /** The types of an evacuation and a restore, which LXD has renumbered twice. */
 function listMemberOperations(version: string | null): readonly number[] {
   if (isAtLeast(version, '6.7')) return [57, 58];
   return isAtLeast(version, '5.15') ? [55, 56] : [54, 55];
+}
+
+/** Returns the failure if the records were requested and did not arrive. An older member program does not request them. */
+export function findRecordsFailure(parts: ProbeParts): FailedPart | null {
+  const http = getPartText(parts, 'http', [parts.get('http')?.code ?? 0]);
+  const status = http.ok ? /^records (\d+)$/m.exec(http.value)?.[1] : undefined;
+  if (status !== undefined && status !== '200') return failedPart('records', 'failed', `HTTP status ${status}`);
+  const text = parts.has('records-text') ? getPartText(parts, 'records-text') : null;
+  return text?.ok === false ? text.error : null;
 }
 
 /** Returns null if the records were not read in full. */
@@ -32,11 +42,13 @@ export function parseInstanceRecords(parts: ProbeParts, version: string | null):
         ]),
     );
   const operations = readLists('operations', ',');
-  const moves = [...INSTANCE_OPERATIONS, ...listMemberOperations(version)].map(String);
+  const hasOperation = (member: string, types: readonly number[]): boolean =>
+    operations.get(member)?.some((type) => types.includes(Number(type))) === true;
   const records = [...readLists('instances', '/')].map(([member, names]) => ({
     member,
     names,
-    isMoving: operations.get(member)?.some((type) => moves.includes(type)) === true,
+    isMoving: hasOperation(member, [...MIGRATIONS, ...listMemberOperations(version)]),
+    ...(hasOperation(member, RECORD_CHANGES) && { isChanging: true as const }),
   }));
   return records.reduce((sum, { names }) => sum + names.length, 0) > MAX_INSTANCES ? null : records;
 }

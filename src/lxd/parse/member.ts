@@ -35,7 +35,7 @@ import {
 } from './snap.ts';
 import { parseStaged } from './staged.ts';
 import { parseUnit, parseUnitLoad } from './unit.ts';
-import { parseInstanceRecords } from './instance-records.ts';
+import { findRecordsFailure, parseInstanceRecords } from './instance-records.ts';
 import { parsePackageFacts, parsePackaging } from './packaging.ts';
 import { getPackaging, storePackaging } from '../../domain/observation/packaging.ts';
 
@@ -184,6 +184,8 @@ export function parseMember(frame: ProbeFrame, context: ParseContext): ParsedMem
   const table = take(parseProcesses(parts));
   const api = ready === 'ready' ? take(parseApi(parts)) : null;
   const clustered = api?.clustered ?? (database.clusterAddress === undefined ? null : database.clusterAddress !== null);
+  const recordsFailure = findRecordsFailure(parts);
+  if (recordsFailure !== null) failed.push(recordsFailure);
   const keptVersions = parseKeptVersions(parts);
   const storeClosed = parseStoreBlock(parts);
   const program = parseProgram(parts);

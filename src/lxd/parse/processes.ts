@@ -27,12 +27,15 @@ interface Match {
   readonly from: 'cmdline' | 'environ';
 }
 
-/** Plain LXC containers on the host have a monitor too, with another directory. */
-const MONITORS: Readonly<Record<Packaging['product'], RegExp>> = {
-  LXD: /^\[lxc monitor\] \S*\/lxd\/containers (\S{1,200})\s*$/,
-  Incus: /^\[lxc monitor\] \S*\/incus\/containers (\S{1,200})\s*$/,
-};
-const QEMU = /\/(?:logs|run|incus|lxd)\/([^/]{1,200})\/qemu\.pid$/;
+/** Plain LXC and a second installation on the host have such processes too, with other directories. */
+function buildInstancePatterns({ dataDir, hasSnapd, product }: Packaging): { monitor: RegExp; qemu: RegExp } {
+  const pidDir = hasSnapd ? '/common/lxd/(?:logs|run)' : `/(?:log|run)/${product.toLowerCase()}`;
+  return {
+    monitor: new RegExp(String.raw`^\[lxc monitor\] \S*${dataDir}/containers (\S{1,200})\s*$`),
+    qemu: new RegExp(String.raw`${pidDir}/([^/]{1,200})/qemu\.pid$`),
+  };
+}
+
 const BUMP = /^LXD_ARTIFICIALLY_BUMP_API_EXTENSIONS=(-?\d{1,6})$/;
 
 function parseMatch(entry: string): Match | null {
@@ -57,11 +60,11 @@ function listInstances(matches: readonly Match[], lxcfs: readonly number[], part
   const withoutLxcfs = new Set(unmounted.match(/^\d+(?=\/\.\.\/)/gm)?.map(Number));
   const describeContainer = (pid: number): Partial<RunningInstance> =>
     withoutLxcfs.has(pid) ? { lacksLxcfs: true } : findContainerLxcfs(pid, lxcfs, startTimes);
-  const monitor = MONITORS[parsePackaging(parts).product];
+  const { monitor, qemu } = buildInstancePatterns(parsePackaging(parts));
   const running = new Map<number, RunningInstance>();
   for (const { pid, text } of matches) {
     const container = monitor.exec(text)?.[1];
-    const name = container ?? QEMU.exec(text)?.[1];
+    const name = container ?? qemu.exec(text)?.[1];
     if (name === undefined || running.has(pid)) continue;
     running.set(pid, { pid, name, ...(container === undefined ? { isVm: true } : describeContainer(pid)) });
   }

@@ -9,7 +9,7 @@ import type { MisplacedCopy } from '../../domain/message-params/finding-params.t
 import type { Packaging } from '../../domain/observation/packaging.ts';
 
 export const INSTANCE_FINDING_MESSAGES: FindingMessages<
-  'instance-duplicated' | 'instance-stray' | 'instance-left-stopped'
+  'instance-duplicated' | 'instance-stray' | 'instance-unverified' | 'instance-left-stopped'
 > = {
   'instance-duplicated': ({ members, says: { of, copies, count } }, pkg) => {
     const names = listTruncated(members);
@@ -40,7 +40,7 @@ export const INSTANCE_FINDING_MESSAGES: FindingMessages<
       return {
         title: `${subject}, but the cluster has no record of ${them}`,
         cause: `${pkg.product} cannot stop, move or back up an instance that is not in its database, and does not start it again. The record is lost if a member is removed by force or the database goes back to an earlier state.`,
-        act: `To keep ${them}, import ${them} again with "sudo lxd recover" on ${names}. Otherwise shut ${them} down from the inside. Then run`,
+        act: `To keep ${them}, import ${them} again with "sudo ${pkg.admin} recover" on ${names}. Otherwise shut ${them} down from the inside. Then run`,
       };
     }
     const homes = listTruncated([...new Set(copies.map(({ other }) => formatReported(other ?? '')))]);
@@ -50,16 +50,27 @@ export const INSTANCE_FINDING_MESSAGES: FindingMessages<
       act: `Shut ${them} down from the inside, or kill ${them}. ${formatKills(copies, pkg)}. Only then start ${them} with ${pkg.client} start, and run`,
     };
   },
-  'instance-left-stopped': ({ says: { run, instances, count } }, pkg) => ({
-    title: `${formatSubject(instances, count)} ${inflect(count, 'was', 'were')} left stopped by run ${run}`,
+  'instance-unverified': ({ members, says: { of, instances, count } }) => ({
+    title: `${formatSubject(instances, count)} ${inflect(count, 'runs', 'run')} on ${listTruncated(members)}, and may be migrating`,
     cause:
-      `${inflect(count, 'It was', 'They were')} running before that run, which ended early, and ${pkg.product} will not start ${inflect(count, 'it', 'them')} by itself. ` +
-      `This warning ends once an instance has been seen running or is deleted, and otherwise after 7 days.`,
-    act: `Start ${inflect(count, 'it', 'them')}: ${formatShown(
-      instances.map(({ name }) => formatShellCommand({ of: 'start-instance', name }, pkg)),
-      ' && ',
-    )}. Then run`,
+      `${of === 'moving' ? 'A move is in progress there, but the cluster database does not say of which instance' : 'The instance records and running operations could not be read'}. ` +
+      'Lockstep therefore cannot rule out a second copy, which would corrupt a shared volume. It refuses evacuations, restores and reboots until it can.',
+    act: of === 'moving' ? 'Wait for the move to end. Then run' : 'Check again',
   }),
+  'instance-left-stopped': ({ members, says: { run, instances, count, paused } }, pkg) => {
+    const them = inflect(count, 'it', 'them');
+    const starts = instances.map(({ name }) => formatShellCommand({ of: 'start-instance', name }, pkg));
+    return {
+      title: `${formatSubject(instances, count)} ${inflect(count, 'was', 'were')} left stopped by run ${run}`,
+      cause:
+        `${inflect(count, 'It was', 'They were')} running before that run, which ${paused === undefined ? 'ended early' : 'is paused'}, and ${pkg.product} will not start ${them} by itself. ` +
+        `This warning ends once an instance has been seen running or is deleted${paused === undefined ? ', and otherwise after 7 days' : ''}.`,
+      act:
+        paused?.canStart === false
+          ? `Resume run ${run}, or abort it and bring ${listTruncated(members)} back into service. ${pkg.product} starts no instance on an evacuated or offline member. Then run`
+          : `Start ${them}: ${formatShown(starts, ' && ')}. Then run`,
+    };
+  },
 };
 
 function formatSubject(instances: readonly { readonly name: string }[], count: number): string {

@@ -160,13 +160,12 @@ const STEP_RULES: { readonly [K in FindingKind]: StepRule<K> } = {
     if (says.of === 'unrecorded') return [draftManual('investigate', members)];
     return [{ ...draftManual('stop-instance-copy', members), commands: listKillCommands(says.copies) }];
   },
-  'instance-left-stopped': ({ members, says: { instances } }) => [
-    draftFix(
-      'start-instance',
-      members,
-      instances.flatMap(({ member, name }) => runOn([member], { of: 'start-instance', name })),
-    ),
-  ],
+  'instance-unverified': wait,
+  'instance-left-stopped': ({ members, says: { instances, paused } }) => {
+    if (paused?.canStart === false) return [draftManual('follow-run', members)];
+    const commands = instances.flatMap(({ member, name }) => runOn([member], { of: 'start-instance', name }));
+    return [draftFix('start-instance', members, commands)];
+  },
   'units-missing': fix('repair-snap', { of: 'rewrite-units' }),
   'daemon-stopping': draftStoppingDaemon,
   'daemon-hung': draftHungDaemon,

@@ -62,6 +62,7 @@ const FOLLOW_UPS: ReadonlySet<RemediationAction> = new Set([
   'restore-member',
   'stop-instance-copy',
   'start-instance',
+  'follow-run',
 ]);
 
 /** While there is a cause to act on, neither a symptom nor waiting needs a step of its own. */

@@ -1,6 +1,7 @@
 /** What each remediation action needs, how to tell that a need holds in a snapshot, and which actions establish it. */
 import type { MemberName } from '../../domain/common/ids.ts';
 import type { Need, RemediationAction } from '../../domain/enums/remediation-actions.ts';
+import type { FindingKind } from '../../domain/finding/finding-kinds.ts';
 import type { NeedResult } from '../../domain/finding/remediation-step.ts';
 import type { MemberFacts, SnapChange } from '../../domain/observation/observation.ts';
 import { inPhase, type PlannerContext } from '../../procedures/shared/planner-context.ts';
@@ -77,8 +78,14 @@ export interface StepOutline {
 }
 
 type NeedRule =
-  /** Unmet for as long as the list has a step with one of these actions on the member, or anywhere in the cluster. */
-  | { readonly kind: 'on-member' | 'in-cluster'; readonly establishedBy: readonly RemediationAction[] }
+  /** Unmet for as long as the list has a step with one of these actions on the member. */
+  | { readonly kind: 'on-member'; readonly establishedBy: readonly RemediationAction[] }
+  /** The same for anywhere in the cluster, and also while there is a finding of the kind `doubtedBy`. */
+  | {
+      readonly kind: 'in-cluster';
+      readonly establishedBy: readonly RemediationAction[];
+      readonly doubtedBy?: FindingKind;
+    }
   /** Read from the member's facts. `establishedBy: null` means whatever repairs that member. */
   | {
       readonly kind: 'member-fact';
@@ -117,7 +124,7 @@ const NEED_RULES: Readonly<Record<Exclude<Need, 'recovery-checks'>, NeedRule>> =
   'consistent-versions': { kind: 'in-cluster', establishedBy: ['recover', 'change-version', 'correct-counts'] },
   'one-history': { kind: 'in-cluster', establishedBy: ['fence-member', 'restore-backup', 'resolve-split'] },
   peers: { kind: 'on-member', establishedBy: ['open-cluster-port', 'copy-certificate'] },
-  'one-copy': { kind: 'in-cluster', establishedBy: ['stop-instance-copy'] },
+  'one-copy': { kind: 'in-cluster', establishedBy: ['stop-instance-copy'], doubtedBy: 'instance-unverified' },
   resources: { kind: 'on-member', establishedBy: ['fix-storage-pool', 'fix-network'] },
   daemon: { kind: 'member-fact', holds: ({ phase }) => phase === 'serving', establishedBy: null },
   heartbeat: { kind: 'member-fact', holds: isHeard, establishedBy: null },
@@ -191,7 +198,10 @@ function evaluateRule<Step extends StepOutline>(
   }
   const { establishedBy } = rule;
   const candidates = others.filter((other) => establishedBy?.includes(other.action) ?? isRepair(other));
-  if (rule.kind === 'in-cluster') return { isMet: candidates.length === 0, members: [], establishedBy: candidates };
+  if (rule.kind === 'in-cluster') {
+    const isDoubted = context.input.diagnosis.findings.some(({ kind }) => kind === rule.doubtedBy);
+    return { isMet: candidates.length === 0 && !isDoubted, members: [], establishedBy: candidates };
+  }
   const members = step.members.filter((name) =>
     rule.kind === 'member-fact'
       ? !context.members.some((one) => one.member === name && rule.holds(one, context))
@@ -205,6 +215,6 @@ function evaluateRule<Step extends StepOutline>(
 
 /** Whether the step can bring a daemon or the database back, which rules out a step that needs them itself. */
 function isRepair({ action }: StepOutline): boolean {
-  if (action === 'stop-instance-copy') return false;
+  if (action === 'stop-instance-copy' || action === 'follow-run') return false;
   return action === 'reset-database-copy' || !NEEDS_BY_ACTION[action].includes('leader');
 }

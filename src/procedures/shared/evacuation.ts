@@ -56,7 +56,10 @@ export function guardOneMember(context: PlannerContext, name: MemberName): reado
 export function guardCopies({ input }: PlannerContext): readonly Reason[] {
   return input.diagnosis.findings
     .filter(
-      (one) => one.kind === 'instance-duplicated' || (one.kind === 'instance-stray' && one.says.of === 'elsewhere'),
+      (one) =>
+        one.kind === 'instance-duplicated' ||
+        one.kind === 'instance-unverified' ||
+        (one.kind === 'instance-stray' && one.says.of === 'elsewhere'),
     )
     .map((finding) => ({ code: 'recover-first', says: { of: 'finding', finding, as: 'sentence' } }));
 }

@@ -4,6 +4,8 @@ import { diagnoseWithText } from '../../support/diagnosis.ts';
 import { buildObservation, NOW, UNREACHABLE } from '../../support/observation.ts';
 import { memberAddressAt, type MemberSpec, type ObservationSpec } from '../../support/observation-spec.ts';
 import { formatShellCommand } from '../../../src/messages/remediation-steps.ts';
+import { assessHealth } from '../../../src/domain/diagnosis/health.ts';
+import { guardCopies } from '../../../src/procedures/shared/evacuation.ts';
 import { execFileSync } from 'node:child_process';
 import { SNAP_LXD } from '../../../src/domain/observation/packaging.ts';
 
@@ -15,13 +17,20 @@ interface State {
   /** Null for a member program that does not report the records. */
   readonly recorded: Record<string, readonly string[]> | null;
   readonly moving?: string;
+  readonly changing?: string;
   readonly row?: ObservationSpec['row'];
   readonly members?: Record<string, Omit<MemberSpec, 'name'>>;
   readonly interrupted?: readonly string[];
+  readonly isPaused?: true;
 }
 
-function diagnoseState({ running, recorded, moving, row, members = {}, interrupted = [] }: State) {
-  const records = MEMBERS.map((member) => ({ member, names: recorded?.[member] ?? [], isMoving: member === moving }));
+function diagnoseState({ running, recorded, moving, changing, row, members = {}, interrupted = [], isPaused }: State) {
+  const records = MEMBERS.map((member) => ({
+    member,
+    names: recorded?.[member] ?? [],
+    isMoving: member === moving,
+    isChanging: member === changing,
+  }));
   const specs = MEMBERS.map((name) => {
     const instances = (running[name] ?? []).map((one, index) => ({
       pid: 100 + index,
@@ -36,7 +45,7 @@ function diagnoseState({ running, recorded, moving, row, members = {}, interrupt
   });
   return diagnoseWithText({
     ...buildObservation({ members: specs, row }),
-    interrupted: interrupted.map((name) => ({ name, run: 'r000001' })),
+    interrupted: interrupted.map((name) => ({ name, run: 'r000001', isPaused })),
   });
 }
 
@@ -62,11 +71,22 @@ test.each<[string, State, readonly string[]]>([
     { running: { m1: ['web'], m2: ['shop_web'] }, recorded: { m1: ['web'], m2: ['shop_web'] } },
     [],
   ],
-  ['a live migration', { ...TWICE, moving: 'm3' }, []],
+  ['a live migration', { ...TWICE, moving: 'm3' }, ['warning instance-unverified moving m1 m3']],
+  ['a second copy during a launch', { ...TWICE, changing: 'm1' }, ['critical instance-duplicated decided m3']],
+  [
+    'an instance that is recorded elsewhere, during a launch',
+    { running: { m3: ['web'] }, recorded: { m1: ['web'] }, changing: 'm3' },
+    ['warning instance-stray elsewhere m3'],
+  ],
+  [
+    'an instance that was created after the records were read',
+    { running: { m3: ['web'] }, recorded: {}, changing: 'm3' },
+    [],
+  ],
   [
     'a moved instance whose record has not followed yet',
     { running: { m3: ['web'] }, recorded: { m1: ['web'] }, moving: 'm1' },
-    [],
+    ['warning instance-unverified moving m3'],
   ],
   [
     'an evacuation in progress',
@@ -76,7 +96,7 @@ test.each<[string, State, readonly string[]]>([
   [
     'a virtual machine that may be migrating, without records',
     { running: { m1: ['vm'], m3: ['vm'] }, recorded: null },
-    [],
+    ['warning instance-unverified unread m1 m3'],
   ],
   [
     'a host that is not in the cluster',
@@ -135,6 +155,25 @@ test('the second copy is stopped before its member is restored', () => {
   ]);
 });
 
+test('a member is not restored while a move may hide a second copy', () => {
+  const state = { ...TWICE, moving: 'm1', row: { m3: { state: 'evacuated' } } };
+  expect(listSteps(state)).toEqual(['wait m1,m3', 'restore-member m3 later']);
+  expect(guardCopies({ input: { diagnosis: diagnoseState(state) } })).toMatchObject([{ code: 'recover-first' }]);
+});
+
+describe('a failed read of the records', () => {
+  const FAILED = { facts: { failedParts: [{ part: 'records', reason: 'failed', text: 'HTTP status 000' }] } };
+  const assess = (recorded, members) => assessHealth(diagnoseState({ running: {}, recorded, members }));
+
+  test('is not healthy', () => {
+    expect(assess(null, { m1: FAILED, m2: FAILED, m3: FAILED })).toBe('warning');
+  });
+
+  test('does not matter if another member has read them', () => {
+    expect(assess({}, { m1: { facts: { ...FAILED.facts, records: undefined } } })).toBe('ok');
+  });
+});
+
 test('no command chooses between copies of which neither is recorded', () => {
   const [step] = diagnoseState({ ...TWICE, recorded: { m2: ['web'] } }).remediation;
   expect(step).toMatchObject({ action: 'stop-instance-copy', isManual: true, commands: [] });
@@ -156,6 +195,13 @@ describe('an instance that a run has stopped', () => {
     expect(commands.map(({ member, run }) => `${member}: ${formatShellCommand(run, SNAP_LXD)}`)).toEqual([
       'm2: sudo lxc start web --project shop',
     ]);
+  });
+
+  test('is reported while the run is paused, and is not started on an evacuated member', () => {
+    expect(listSteps({ ...STOPPED, isPaused: true })).toEqual(['start-instance m2']);
+    const evacuated = { ...STOPPED, isPaused: true, row: { m2: { state: 'evacuated' } } };
+    expect(summarize(evacuated)).toEqual(['warning instance-left-stopped m2']);
+    expect(diagnoseState(evacuated).remediation[0]).toMatchObject({ action: 'follow-run', commands: [] });
   });
 
   test.each<[string, Partial<State>]>([

@@ -47,12 +47,12 @@ function filterKinds(predicate: (kind: FindingKind) => boolean): readonly Findin
 }
 
 describe('an incident', () => {
-  test('is raised for every critical finding except a refresh in progress and a foreign lock', () => {
+  test('is raised for every critical finding except a refresh in progress, a foreign lock and a possible migration', () => {
     const assessed = FINDING_KINDS.map((kind) => assess([aFinding(kind, 'critical', 'm1')], [member('m1')]));
     const ignored = assessed.flatMap(({ out, warnings }, index) =>
       out.length === 0 && warnings.length === 0 ? [FINDING_KINDS[index]] : [],
     );
-    expect(ignored).toEqual(['refresh-in-progress', 'held-elsewhere']);
+    expect(ignored).toEqual(['refresh-in-progress', 'held-elsewhere', 'instance-unverified']);
     expect(assessed.every(({ warnings }) => warnings.length === 0)).toBe(true);
   });
 
@@ -73,6 +73,7 @@ describe('an incident', () => {
       'held-elsewhere',
       'instance-left-stopped',
       'instance-stray',
+      'instance-unverified',
       'lxd-warning',
       'marker-unreadable',
       'member-evacuated',
@@ -170,6 +171,7 @@ describe('a rolling refresh', () => {
       'database-slow',
       'heartbeat-stale',
       'held-elsewhere',
+      'instance-unverified',
       'member-unresponsive',
       'mixed-binaries',
       'probe-incomplete',
