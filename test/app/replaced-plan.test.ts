@@ -42,13 +42,47 @@ test('a replacement plan can be approved by id, and no id is needed 15 minutes a
   expect(world.started).toEqual([later]);
 });
 
-test('no id is needed after a discarded plan of another command', async () => {
-  const observation = buildObservation({ members: threeMemberSpecs({}, { m2: { daemon: 'stopped' } }) });
-  world = createWorld({ observation, clusters: [aCluster()] });
-  only(await world.type('alice', 'restart prod m2'), 'plan');
-  await world.type('alice', 'abort');
-  world.observation = downgradedAll();
+test.each(['approve', 'approve prod', 'reject'])(
+  '"%s" asks for the id after a plan of another command',
+  async (line) => {
+    const observation = buildObservation({ members: threeMemberSpecs({}, { m2: { daemon: 'stopped' } }) });
+    world = createWorld({ observation, clusters: [aCluster()] });
+    only(await world.type('alice', 'restart prod m2'), 'plan');
+    await world.type('alice', 'reject');
+    world.observation = downgradedAll();
+    only(await world.type('alice', 'recover prod'), 'plan');
+    expect(only(await world.type('bob', line), 'refusal').reasons[0]?.code).toBe('ambiguous-run');
+    expect(world.started).toEqual([]);
+  },
+);
+
+function openTwoClusters(): void {
+  const roles = { viewers: ['*'], operators: ['console:alice'], approvers: ['console:bob', 'console:dana'] };
+  const clusters = ['prod', 'lab'].map((name) => ({ ...aCluster(), name, roles }));
+  world = createWorld({ observation: downgradedAll(), clusters });
+}
+
+test('after a discarded plan of another cluster, the cluster identifies the plan as well as the id', async () => {
+  openTwoClusters();
+  await world.type('alice', 'recover lab', 'abort');
   const { run } = only(await world.type('alice', 'recover prod'), 'plan');
-  await world.type('bob', 'approve');
+  expect(only(await world.type('bob', 'approve'), 'refusal').next).toBe(`approve ${run}`);
+  await world.type('bob', 'approve prod');
   expect(world.started).toEqual([run]);
+});
+
+test.each([
+  { user: 'bob', line: 'approve', minutes: 14, state: 'awaiting-approval' },
+  { user: 'bob', line: 'approve', minutes: 15, state: 'approved' },
+  { user: 'dana', line: 'approve', minutes: 0, state: 'approved' },
+  { user: 'alice', line: 'reject', minutes: 0, state: 'rejected' },
+])('$minutes min after dana approved another plan, "$line" by $user leaves the run $state', async (row) => {
+  openTwoClusters();
+  await world.type('alice', 'recover lab');
+  await world.type('dana', 'approve');
+  expect(world.started).toHaveLength(1);
+  world.clock.now += row.minutes * 60_000;
+  const { run } = only(await world.type('alice', 'recover prod'), 'plan');
+  await world.type(row.user, row.line);
+  expect((await world.store.findRun(run as RunId))?.state).toBe(row.state);
 });

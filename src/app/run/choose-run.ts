@@ -3,7 +3,7 @@ import { findApprovalRequest } from '../../domain/run/admission.ts';
 import { isEnded, type Run, type RunState } from '../../domain/run/run.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
 import type { RefusalReason } from '../../domain/plan/refusal.ts';
-import { isExpired } from '../../domain/policy/policy.ts';
+import { isExpired, isSamePerson } from '../../domain/policy/policy.ts';
 import type { RenderedMessage } from '../../ports/chat.ts';
 import {
   formatNoMatchingRunInGroup,
@@ -17,6 +17,7 @@ import {
   formatWhichPlanTitle,
   formatWhichRunTitle,
 } from '../../messages/answers/run-selection.ts';
+import { requireCluster } from '../context/cluster-lookup.ts';
 import { renderProblem, renderRefusal } from '../context/error-replies.ts';
 import { visibleClusters } from '../context/role-checks.ts';
 import type { CommandContext } from '../context/command-context.ts';
@@ -33,7 +34,6 @@ import { LAST_RUN } from '../parser/parse-value.ts';
 import { suggest } from '../parser/suggest.ts';
 import { unprefixedCommand } from '../../domain/common/rich-text.ts';
 import { expireOverdueRuns, findVisibleRun, listRecentRuns, listAllVisibleRuns } from './visible-runs.ts';
-import { isStrategy } from '../../domain/enums/strategy-names.ts';
 
 /** The selected run, and the command's free text with any leading ID removed. */
 export interface RunAndText {
@@ -198,12 +198,11 @@ function chooseOnlyMatch(
     );
   }
   const first = candidates[0];
-  const other =
-    first === undefined || !DECISION_COMMANDS.has(selector.command)
-      ? undefined
-      : findRecentlyDiscardedPlan(runs, first, now);
-  if (first !== undefined && other !== undefined) return err(ambiguousPlanError(selector, first, other));
-  if (first !== undefined && candidates.length === 1) return ok(first);
+  if (first !== undefined && candidates.length === 1) {
+    const rivals = scope === null ? runs : runs.filter(({ cluster }) => cluster === first.cluster);
+    const other = DECISION_COMMANDS.has(selector.command) ? findOtherRecentPlan(ctx, rivals, first) : undefined;
+    return other === undefined ? ok(first) : err(ambiguousPlanError(selector, first, other));
+  }
   if (first === undefined) {
     return err(
       renderRefusal(formatNoRunTitle(selector.command), {
@@ -223,25 +222,28 @@ function chooseOnlyMatch(
 }
 
 const DECISION_COMMANDS: ReadonlySet<string> = new Set(['approve', 'reject']);
-/** How long after a plan ended a user might still be reading its card. */
+/** How long after a plan was decided or discarded a user might still be reading its card. */
 const RECENT_PLAN_MS = 15 * 60_000;
 
-/** Finds another plan of the same kind for the same cluster that recently ended without starting. */
-function findRecentlyDiscardedPlan(runs: readonly Run[], { id, cluster, strategy }: Run, now: number): Run | undefined {
-  return runs.find(
-    (run) =>
-      run.id !== id &&
-      run.cluster === cluster &&
-      (run.strategy === strategy || (isStrategy(run.strategy) && isStrategy(strategy))) &&
-      isEnded(run.state) &&
-      run.startedAt === null &&
-      now - (run.endedAt ?? run.expiresAt) < RECENT_PLAN_MS,
-  );
+/**
+ * Finds another plan that recently stopped waiting for approval, so that the user may mean it instead of `pending`. A
+ * plan that went ahead does not count for a user who approved it, or who requested the pending one.
+ */
+function findOtherRecentPlan({ deps, person }: CommandContext, runs: readonly Run[], pending: Run): Run | undefined {
+  const isUser = (run: Run, principal: string): boolean =>
+    isSamePerson(requireCluster(deps, run.cluster), principal, person);
+  const isRecent = (at: number): boolean => deps.clock.nowMs() - at < RECENT_PLAN_MS;
+  return runs.find((run) => {
+    if (run.id === pending.id) return false;
+    if (isEnded(run.state) && run.startedAt === null) return isRecent(run.endedAt ?? run.expiresAt);
+    const isKnown = isUser(pending, pending.requestedBy) || run.approvals.some(({ by }) => isUser(run, by));
+    return !isKnown && run.approvals.some(({ at }) => isRecent(at));
+  });
 }
 
 /**
- * Builds the refusal that asks for a run ID because the cluster had two plans within minutes. It keeps a user from
- * deciding on a plan that they have not read.
+ * Builds the refusal that asks for a run ID because there were two plans within minutes. It keeps a user from deciding
+ * on a plan that they have not read.
  */
 function ambiguousPlanError(selector: RunSelector, pending: Run, other: Run): RenderedMessage {
   const toReasons = (run: Run): readonly RefusalReason[] =>
