@@ -1,15 +1,11 @@
 /** The member command that removes the backups of finished runs. */
 import { readdirSync } from 'node:fs';
-import { afterEach, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { buildCall } from '../../src/lxd/call.ts';
 import { parseStepResult, type StepResult } from '../../src/lxd/step-result.ts';
-import { type FakeMemberRoot, SNAP_COMMON_DIR } from '../support/member-root.ts';
-import { createStepMembers } from '../support/step-members.ts';
+import type { FakeMemberRoot } from '../support/member-root.ts';
+import { describeEachPackaging } from '../support/step-members.ts';
 
-const members = createStepMembers();
-afterEach(() => members.dispose());
-
-const LOCKSTEP_DIR = `${SNAP_COMMON_DIR}/lockstep`;
 const EXTERNAL_DIR = 'var/backups/lockstep';
 
 function prune(root: FakeMemberRoot, runs: readonly string[]): StepResult {
@@ -21,52 +17,56 @@ function listRunIds(count: number): readonly string[] {
   return Array.from({ length: count }, (_, index) => `r${String(index).padStart(6, '0')}`);
 }
 
-test('removes only the named backups, and logs the request', () => {
-  const root = members.serving();
-  for (const run of ['r000gon', 'r000new', 'r777oth']) root.put(`${LOCKSTEP_DIR}/${run}/database.tgz`, 'x');
-  root.put(`${LOCKSTEP_DIR}/marker`, 'lockstep-marker 1 ops r123abc 1000 900 ada\n');
-  expect(prune(root, ['r000gon', 'r000non'])).toMatchObject({ status: 'done', values: { removed: '1' } });
-  expect(readdirSync(root.at(LOCKSTEP_DIR)).sort()).toEqual(['marker', 'r000new', 'r777oth']);
-  expect(root.journal()).toEqual(['prune-backups runs=r000gon,r000non timeout=60']);
-});
+describeEachPackaging(({ members, commonDir }) => {
+  const LOCKSTEP_DIR = `${commonDir}/lockstep`;
 
-test('removes 50 backups in one call', () => {
-  const root = members.serving();
-  for (const run of listRunIds(50)) root.put(`${LOCKSTEP_DIR}/${run}/database.tgz`, 'x');
-  expect(prune(root, listRunIds(50))).toMatchObject({ status: 'done', values: { removed: '50' } });
-  expect(readdirSync(root.at(LOCKSTEP_DIR))).toEqual([]);
-});
+  test('removes only the named backups, and logs the request', () => {
+    const root = members.serving();
+    for (const run of ['r000gon', 'r000new', 'r777oth']) root.put(`${LOCKSTEP_DIR}/${run}/database.tgz`, 'x');
+    root.put(`${LOCKSTEP_DIR}/marker`, 'lockstep-marker 1 ops r123abc 1000 900 ada\n');
+    expect(prune(root, ['r000gon', 'r000non'])).toMatchObject({ status: 'done', values: { removed: '1' } });
+    expect(readdirSync(root.at(LOCKSTEP_DIR)).sort()).toEqual(['marker', 'r000new', 'r777oth']);
+    expect(root.journal()).toEqual(['prune-backups runs=r000gon,r000non timeout=60']);
+  });
 
-test('has nothing to do on a member without backups', () => {
-  expect(prune(members.serving(), ['r000gon'])).toMatchObject({ status: 'already' });
-});
+  test('removes 50 backups in one call', () => {
+    const root = members.serving();
+    for (const run of listRunIds(50)) root.put(`${LOCKSTEP_DIR}/${run}/database.tgz`, 'x');
+    expect(prune(root, listRunIds(50))).toMatchObject({ status: 'done', values: { removed: '50' } });
+    expect(readdirSync(root.at(LOCKSTEP_DIR))).toEqual([]);
+  });
 
-test('also removes the links outside the snap directory, even if the snap was removed', () => {
-  const root = members.serving();
-  for (const run of ['r000gon', 'r777oth']) root.put(`${EXTERNAL_DIR}/${run}/database.tgz`, 'x');
-  root.remove('var/snap');
-  expect(prune(root, ['r000gon'])).toMatchObject({ status: 'done', values: { removed: '1' } });
-  expect(readdirSync(root.at(EXTERNAL_DIR))).toEqual(['r777oth']);
-});
+  test('has nothing to do on a member without backups', () => {
+    expect(prune(members.serving(), ['r000gon'])).toMatchObject({ status: 'already' });
+  });
 
-test.each([LOCKSTEP_DIR, EXTERNAL_DIR])('does not follow a symlink in %s', (directory) => {
-  const root = members.serving();
-  root.put('precious/file', 'x');
-  root.link(`${directory}/r000gon`, root.at('precious'));
-  expect(prune(root, ['r000gon'])).toMatchObject({ status: 'foreign', values: { reason: 'link', run: 'r000gon' } });
-  expect(root.has('precious/file')).toBe(true);
-});
+  test('also removes the links outside the data directory, even if that was removed', () => {
+    const root = members.serving();
+    for (const run of ['r000gon', 'r777oth']) root.put(`${EXTERNAL_DIR}/${run}/database.tgz`, 'x');
+    root.remove(commonDir);
+    expect(prune(root, ['r000gon'])).toMatchObject({ status: 'done', values: { removed: '1' } });
+    expect(readdirSync(root.at(EXTERNAL_DIR))).toEqual(['r777oth']);
+  });
 
-test.each([
-  ['no run', []],
-  ['a parent directory', ['r000000', '../lxd']],
-  ['an empty run ID', ['r000000', '']],
-  ['the lock file', ['marker']],
-  ['a path below a run', ['r000000/..']],
-  ['more than 50 runs', listRunIds(51)],
-])('refuses %s before it removes anything', (_, runs) => {
-  const root = members.serving();
-  root.put(`${LOCKSTEP_DIR}/r000000/database.tgz`, 'x');
-  expect(prune(root, runs)).toMatchObject({ status: 'refused', values: { reason: 'bad-argument', key: 'runs' } });
-  expect(root.has(`${LOCKSTEP_DIR}/r000000/database.tgz`)).toBe(true);
+  test.each([LOCKSTEP_DIR, EXTERNAL_DIR])('does not follow a symlink in %s', (directory) => {
+    const root = members.serving();
+    root.put('precious/file', 'x');
+    root.link(`${directory}/r000gon`, root.at('precious'));
+    expect(prune(root, ['r000gon'])).toMatchObject({ status: 'foreign', values: { reason: 'link', run: 'r000gon' } });
+    expect(root.has('precious/file')).toBe(true);
+  });
+
+  test.each([
+    ['no run', []],
+    ['a parent directory', ['r000000', '../lxd']],
+    ['an empty run ID', ['r000000', '']],
+    ['the lock file', ['marker']],
+    ['a path below a run', ['r000000/..']],
+    ['more than 50 runs', listRunIds(51)],
+  ])('refuses %s before it removes anything', (_, runs) => {
+    const root = members.serving();
+    root.put(`${LOCKSTEP_DIR}/r000000/database.tgz`, 'x');
+    expect(prune(root, runs)).toMatchObject({ status: 'refused', values: { reason: 'bad-argument', key: 'runs' } });
+    expect(root.has(`${LOCKSTEP_DIR}/r000000/database.tgz`)).toBe(true);
+  });
 });

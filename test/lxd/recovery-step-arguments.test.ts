@@ -1,22 +1,19 @@
 /** Validation of the recovery steps' arguments: by Lockstep before approval, and again by the member. */
-import { afterEach, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import type { RunId } from '../../src/domain/common/ids.ts';
 import { buildCall, type CallArguments, formatCall } from '../../src/lxd/call.ts';
 import { buildStepCall } from '../../src/lxd/compile.ts';
 import { parseStepResult, type StepResult } from '../../src/lxd/step-result.ts';
 import { installProgram, runForced } from '../support/installed-program.ts';
-import { type FakeMemberRoot, SNAP_COMMON_DIR } from '../support/member-root.ts';
+import type { FakeMemberRoot } from '../support/member-root.ts';
 import {
   BACKUP_STEP,
-  createStepMembers,
+  describeEachPackaging,
   PATCH,
   REMOVE_PATCH_STEP,
   RUN,
   WRITE_PATCH_STEP,
 } from '../support/step-members.ts';
-
-const members = createStepMembers();
-afterEach(() => members.dispose());
 
 interface Case {
   readonly valid: CallArguments;
@@ -86,44 +83,50 @@ function send(root: FakeMemberRoot, step: string, args: CallArguments): StepResu
   return parseStepResult(step, stdout, code ?? -1);
 }
 
-describe.each(Object.entries(CASES))('%s', (step, { valid, invalid }) => {
-  test('accepts valid arguments', () => {
-    const { stdout, code } = members.stopped().call(buildCall(step, { ...valid, mode: 'check' }));
-    expect([code, stdout.toString()]).toEqual([0, expect.stringMatching(/ status=(done|not-done|unknown)\b/)]);
+describeEachPackaging(({ members, commonDir, longOnIncus }) => {
+  describe.each(Object.entries(CASES))('%s', { tags: longOnIncus }, (step, { valid, invalid }) => {
+    test('accepts valid arguments', () => {
+      const { stdout, code } = members.stopped().call(buildCall(step, { ...valid, mode: 'check' }));
+      expect([code, stdout.toString()]).toEqual([0, expect.stringMatching(/ status=(done|not-done|unknown)\b/)]);
+    });
+
+    test.each(Object.entries(invalid))('refuses an invalid %s before it does anything', (key, values) => {
+      const root = members.serving();
+      for (const value of values) {
+        expect(send(root, step, { ...valid, [key]: value }), value?.slice(0, 40)).toMatchObject({
+          status: 'refused',
+          values: { reason: 'bad-argument', key },
+        });
+      }
+      expect([root.calls(), root.journal(), root.has(`${commonDir}/lockstep`)]).toEqual([[], [], false]);
+    });
   });
 
-  test.each(Object.entries(invalid))('refuses an invalid %s before it does anything', (key, values) => {
-    const root = members.serving();
-    for (const value of values) {
-      expect(send(root, step, { ...valid, [key]: value }), value?.slice(0, 40)).toMatchObject({
-        status: 'refused',
-        values: { reason: 'bad-argument', key },
+  test('write-patch refuses an old count equal to the target even if it may raise counts', () => {
+    const args = { ...CASES['write-patch']?.valid, 'may-raise': 'yes', old: [386, 387] };
+    expect(send(members.stopped(), 'write-patch', args)).toMatchObject({
+      status: 'refused',
+      values: { reason: 'bad-argument', key: 'old' },
+    });
+  });
+
+  test.each(['sh', 'bash'])('the installed program accepts the arguments that Lockstep sends, under %s', (shell) => {
+    const root = members.stopped();
+    installProgram(root, 'allow database\n');
+    for (const call of [BACKUP_STEP, WRITE_PATCH_STEP, REMOVE_PATCH_STEP]) {
+      const result = runForced(root, formatCall(buildStepCall({ call, timeoutMs: 60_000 })), shell);
+      expect(result).toMatchObject({
+        code: 0,
+        stdout: expect.stringContaining(`${call.kind} status=done`),
+        stderr: '',
       });
     }
-    expect([root.calls(), root.journal(), root.has(`${SNAP_COMMON_DIR}/lockstep`)]).toEqual([[], [], false]);
+    expect(root.journal()).toEqual([
+      'back-up run=r123abc consistent=yes timeout=60',
+      'write-patch run=r123abc target=387 schema=73 rows=1,2,3 old=402,433 lifetime=600 timeout=60',
+      'remove-patch run=r123abc timeout=60',
+    ]);
   });
-});
-
-test('write-patch refuses an old count equal to the target even if it may raise counts', () => {
-  const args = { ...CASES['write-patch']?.valid, 'may-raise': 'yes', old: [386, 387] };
-  expect(send(members.stopped(), 'write-patch', args)).toMatchObject({
-    status: 'refused',
-    values: { reason: 'bad-argument', key: 'old' },
-  });
-});
-
-test.each(['sh', 'bash'])('the installed program accepts the arguments that Lockstep sends, under %s', (shell) => {
-  const root = members.stopped();
-  installProgram(root, 'allow database\n');
-  for (const call of [BACKUP_STEP, WRITE_PATCH_STEP, REMOVE_PATCH_STEP]) {
-    const result = runForced(root, formatCall(buildStepCall({ call, timeoutMs: 60_000 })), shell);
-    expect(result).toMatchObject({ code: 0, stdout: expect.stringContaining(`${call.kind} status=done`), stderr: '' });
-  }
-  expect(root.journal()).toEqual([
-    'back-up run=r123abc consistent=yes timeout=60',
-    'write-patch run=r123abc target=387 schema=73 rows=1,2,3 old=402,433 lifetime=600 timeout=60',
-    'remove-patch run=r123abc timeout=60',
-  ]);
 });
 
 describe('before approval', () => {

@@ -34,7 +34,7 @@ export const LXD_DATABASE_DIR = `${SNAP_COMMON_DIR}/lxd/database`;
  * The generic fake command. It logs its arguments and reads its output and exit code from files, so that tests can
  * change them.
  */
-const FAKE_COMMAND = `#!/bin/sh
+export const FAKE_COMMAND = `#!/bin/sh
 name=\${0##*/}
 printf '%s %s\\n' "$name" "$*" >>"$LOCKSTEP_ROOT/calls"
 key="$LOCKSTEP_ROOT/answers/$name"
@@ -233,6 +233,12 @@ export function createOnlineMember(binaries: { readonly current: Binary; readonl
     'systemctl.show',
     'LoadState=loaded\nActiveState=active\nSubState=running\nUnitFileState=enabled\nResult=success\nMainPID=4200\nNRestarts=0\n',
   );
+  answerAsOnline(root);
+  return root;
+}
+
+/** Makes the daemon's API answer as on an online member. */
+export function answerAsOnline(root: FakeMemberRoot): void {
   const sql = (results: readonly unknown[]): string =>
     JSON.stringify({ type: 'sync', status_code: 200, metadata: { Results: results } });
   root.answer('curl.ready', '{"type":"sync","status":"Success","status_code":200}');
@@ -280,7 +286,6 @@ export function createOnlineMember(binaries: { readonly current: Binary; readonl
       metadata: [{ server_name: 'm1', url: 'https://10.0.0.1:8443', status: 'Online', message: 'Fully operational' }],
     }),
   );
-  return root;
 }
 
 /** Makes snapd's REST API answer for an online member. `results` replaces the result of a request, by part name. */
