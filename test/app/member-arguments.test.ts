@@ -42,6 +42,10 @@ describe('a member argument', () => {
     ['snap logs lxd n2', { cluster: 'lab', member: 'n2' }],
     ['restart prod', { cluster: 'prod', members: null }],
     ['restart prod m1 m2', { cluster: 'prod', members: ['m1', 'm2'] }],
+    ['restart prod m1, m2', { cluster: 'prod', members: ['m1', 'm2'] }],
+    ['restart prod: m2', { cluster: 'prod', members: ['m2'] }],
+    ['restart prod --members m2', { cluster: 'prod', members: ['m2'] }],
+    ['logs prod m2,', { cluster: 'prod', member: 'm2' }],
     ['restart lxd on m1,m2 and m2', { cluster: 'prod', members: ['m1', 'm2'] }],
   ])('%j is accepted', (line, values) => {
     expect(parseLine(line, commands, clusters, hints)).toMatchObject({ ok: true, value: { values } });
@@ -57,6 +61,30 @@ describe('a member argument', () => {
     ['reload m2 --reason "it hangs"', 'restart prod m2 --reason "it hangs"'],
   ])('%j is refused with %j', (line, next) => {
     expect(parseLine(line, commands, clusters, hints)).toMatchObject({ error: { next: unprefixedCommand(next) } });
+  });
+
+  test.each([',', ',,', 'm1,', ',m2', 'm1,,m2', 'm1 ,m2', '/', ':', '""', '" "', '"m1 "', '", "', ', --reason x'])(
+    'restart prod %s is refused, and no restart is suggested',
+    (list) => {
+      expect(parseLine(`restart prod ${list}`, commands, clusters, hints)).toMatchObject({
+        error: { code: 'empty', next: unprefixedCommand('help restart') },
+      });
+    },
+  );
+
+  test.each([
+    'restart prod/',
+    'restart prod,',
+    'restart prod --members',
+    'restart prod --members=',
+    'restart prod --members --reason x',
+    'reload prod ,',
+  ])('%j does not select all members', (line) => {
+    expect(parseLine(line, commands, clusters, hints).ok).toBe(false);
+  });
+
+  test.each([',', 'm1,', ',m2', 'm1, ,m2', 'and'])('%j is refused as a field', (list) => {
+    expect(parseFields('restart', { cluster: 'prod', members: list }, commands, clusters, hints).ok).toBe(false);
   });
 
   test('is accepted as a field, without its cluster', () => {

@@ -25,7 +25,14 @@ import {
 } from './command-definition.ts';
 import { extractFreeText } from './free-text.ts';
 import { isCompleteId, isIdPrefix, matchId, matchName, trimPunctuation, type NameMatch } from './match-name.ts';
-import { isMemberParam, isName, resolveMembers, separateCluster, splitNames } from './member-arguments.ts';
+import {
+  checkNameList,
+  isMemberParam,
+  isName,
+  resolveMembers,
+  separateCluster,
+  splitNames,
+} from './member-arguments.ts';
 import { isLoneDash } from './option-token.ts';
 import { badArgument, findEnumValue, parseValue, type Vocabulary } from './parse-value.ts';
 import { suggest } from './suggest.ts';
@@ -75,6 +82,8 @@ export function assignArguments(
       const words = dropOptionTerminator(rest).map(({ text }) => text);
       if (words.length > 1 && words.some((word) => /[;|&]/.test(word)))
         return err(extraArgumentsProblem(command, input, rest.slice(1)));
+      const gap = checkNameList(command, words);
+      if (gap !== null) return err(gap);
       const { cluster, members } = separateCluster(splitNames(words, vocabulary), member, vocabulary);
       const value = cluster === null ? ok(null) : parseValue(name, param.type, cluster, vocabulary);
       if (!value.ok) return value;

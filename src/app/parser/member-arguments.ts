@@ -8,11 +8,19 @@ import { err, ok, type Result } from '../../domain/common/result.ts';
 import { unprefixedCommand } from '../../domain/common/rich-text.ts';
 import {
   formatAmbiguousMember,
+  formatEmptyName,
   formatTooManyMembers,
   formatUnknownMember,
 } from '../../messages/answers/parse-errors.ts';
 import { NAME_FILLERS } from '../../messages/input-words.ts';
-import { formatCommandLine, type Command, type ConfiguredNames, type Param, type Value } from './command-definition.ts';
+import {
+  formatCommandLine,
+  isReadOnlyCommand,
+  type Command,
+  type ConfiguredNames,
+  type Param,
+  type Value,
+} from './command-definition.ts';
 import { matchName, trimPunctuation } from './match-name.ts';
 import { suggest } from './suggest.ts';
 
@@ -34,6 +42,16 @@ export function findClustersOf(word: string, { clusters, listMembers }: Configur
 
 export function isName(word: string, configured: ConfiguredNames): boolean {
   return findName(configured.clusters, word) !== null || findClustersOf(word, configured).length > 0;
+}
+
+/**
+ * Returns a problem if a list of names has an empty element, as `"$a,$b"` has with an unset variable. Without it, the
+ * command would change fewer members than intended or, if none is left, all of them. `m1, m2` is complete.
+ */
+export function checkNameList(command: Command, words: readonly string[]): Problem | null {
+  const hasGap = words.some((word) => /^(?:[\s,/:]|$)|[,/:]\s*[,/:]|\s$/.test(word));
+  if (isReadOnlyCommand(command, {}) || !(hasGap || /[,/:]$/.test(words.at(-1) ?? ''))) return null;
+  return { code: 'empty', text: formatEmptyName(words.join(' ')), next: unprefixedCommand(`help ${command.name}`) };
 }
 
 /** Splits lists such as `m1,m2` and `prod/m2` into names, and drops filler words. */
@@ -77,9 +95,15 @@ export function resolveMembers(
   const [key, param] = Object.entries(command.params).find(([, each]) => isMemberParam(each)) ?? [];
   const value = key === undefined ? null : (values[key] ?? null);
   if (key === undefined || param === undefined || value === null) return ok(values);
-  const typed = splitNames(typeof value === 'object' ? value : [String(value)], configured);
-  if (typed.length === 0) return ok({ ...values, [key]: null });
+  const words = typeof value === 'object' ? value : [String(value)];
+  const gap = checkNameList(command, words);
+  if (gap !== null) return err(gap);
+  const typed = splitNames(words, configured);
   const candidates = typeof values['cluster'] === 'string' ? [values['cluster']] : configured.clusters;
+  if (typed.length === 0) {
+    const isOmitted = words.length === 0 || isReadOnlyCommand(command, {});
+    return isOmitted ? ok({ ...values, [key]: null }) : err(unknownMemberProblem(words, candidates, configured));
+  }
   const hasMember = (cluster: string, word: string): boolean =>
     findName(configured.listMembers(cluster), word) !== null;
   const owners = candidates.filter((cluster) => typed.every((word) => hasMember(cluster, word)));

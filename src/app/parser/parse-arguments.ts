@@ -15,7 +15,7 @@ import {
 import { extractFreeText } from './free-text.ts';
 import { takeImpliedOptions } from './implied-options.ts';
 import { isCompleteId, matchId, matchName, trimPunctuation } from './match-name.ts';
-import { isName } from './member-arguments.ts';
+import { isMemberParam, isName } from './member-arguments.ts';
 import { hasQuestionMark } from './question.ts';
 import { findOption, parseOptionToken, type OptionToken } from './option-token.ts';
 import { badArgument, findEnumValue, parseValue, type Vocabulary } from './parse-value.ts';
@@ -80,6 +80,11 @@ function parseTokens(input: ArgumentsInput, tokens: readonly Token[]): Result<Pa
     if (option === null) {
       const argument = readAsArgument(input, token, positionals);
       if (!argument.ok) return argument;
+      // A label without its names must not select all members.
+      const label = parseOptionToken(token.text)?.name ?? '';
+      const param = argument.value.length === 0 ? command.params[label] : undefined;
+      if (param !== undefined && isMemberParam(param) && takeUntilOption(command, list.slice(at + 1)).length === 0)
+        return err(usageProblem(command, formatOptionMisuse(label, 'without-value')));
       positionals.push(...argument.value.map((each) => ({ ...each, literal: false, endsOptions: false })));
       continue;
     }

@@ -75,6 +75,8 @@ export function parseLine(
   const vocabulary = buildVocabulary(commands, clusters, hints);
   const words = tokens.value.map(({ start, end }) => text.slice(start, end));
   const typed = parseCommand(text, commands, vocabulary);
+  // Another reading would drop the stray comma, and suggest the command for all members.
+  if (typed?.ok === false && typed.error.code === 'empty') return typed;
   if (typed?.ok !== true) return interpretLine(words, typed?.error ?? null, commands, vocabulary);
   const problem = validateLine(typed.value, vocabulary) ?? findQuestion(text, typed.value, vocabulary);
   if (problem === null) return typed;

@@ -197,6 +197,10 @@ export function formatUnknownMember(typed: string, cluster: string | null, membe
   return `Unknown member ${quoteInput(typed)}.${known}${formatShellSyntaxNotice(typed)}`;
 }
 
+export function formatEmptyName(typed: string): string {
+  return `A name is missing in ${quoteInput(typed)}. Name each member, or remove the extra separator.`;
+}
+
 export function formatAmbiguousMember(members: readonly string[], clusters: readonly string[]): string {
   return `More than one cluster has ${formatNameList(members)}: ${formatNameList(clusters)}. Name the cluster too.`;
 }
