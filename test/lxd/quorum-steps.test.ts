@@ -140,7 +140,7 @@ echo configuration >${formatSegmentName(10, 10)}`;
         .map((row) => row.join(' '));
     }
 
-    const TRUST_STORES = {
+    const TRUST_STORES: Record<string, [number, string, string[]][]> = {
       LXD: [
         [60, 'fingerprint FROM certificates', [OWN, 'client']],
         [73, 'identifier FROM identities', [OWN, 'client']],
@@ -211,7 +211,7 @@ echo configuration >${formatSegmentName(10, 10)}`;
     });
   });
 
-  describe('copying the log', () => {
+  describe('copying the log', { tags: longOnIncus }, () => {
     test('publishes only a log that the run has rewritten', () => {
       const root = createSurvivor();
       expect(runStep(root, PUBLISH)).toMatchObject({ status: 'refused', values: { reason: 'not-rewritten' } });
@@ -238,7 +238,6 @@ echo configuration >${formatSegmentName(10, 10)}`;
 
     test.each([1, 2, 3, 4, 5, 6, 7, 8, 9])(
       'keeps a raft term if it is cut off at move %i, and completes the next time',
-      { tags: longOnIncus },
       (move) => {
         const { root, source } = createReceiver();
         const count = 'echo >>"$LOCKSTEP_ROOT/moves"; [ "$(wc -l <"$LOCKSTEP_ROOT/moves")" -ne';
@@ -256,7 +255,7 @@ echo configuration >${formatSegmentName(10, 10)}`;
       ['another name', 'echo x >metadata1; echo x >local.db'],
       ['a directory', 'echo x >metadata1; mkdir metadata2'],
       ['a symbolic link', 'ln -s elsewhere metadata1'],
-    ])('refuses an archive with %s', { tags: longOnIncus }, (_name, script) => {
+    ])('refuses an archive with %s', (_name, script) => {
       const root = createSurvivor();
       receive(root, root.run(`mkdir "$HOME/archive" && cd "$HOME/archive" && { ${script}; } && tar -czf - *`).stdout);
       const before = readGlobal(root);

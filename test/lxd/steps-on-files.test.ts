@@ -20,7 +20,7 @@ import {
 const PATCH_STATEMENT =
   "UPDATE nodes SET api_extensions=387 WHERE schema=73 AND id IN (1,2,3) AND api_extensions IN (402,433) AND CAST(strftime('%s','now') AS INTEGER) <";
 
-describeEachPackaging(({ members, commonDir, databaseDir }) => {
+describeEachPackaging(({ members, commonDir, databaseDir, longOnIncus }) => {
   /** Creates an online member that has a backup from this run. */
   function createBackedUpMember(): FakeMemberRoot {
     const root = members.serving();
@@ -38,7 +38,7 @@ describeEachPackaging(({ members, commonDir, databaseDir }) => {
     return file;
   }
 
-  describe('guarded patch file', () => {
+  describe('guarded patch file', { tags: longOnIncus }, () => {
     test('restricts the UPDATE by schema version, row IDs, old counts and a deadline', () => {
       expect(writePatchFile(PATCH)).toBe(`-- lockstep r123abc\n${PATCH_STATEMENT} 1000600;\n`);
     });
