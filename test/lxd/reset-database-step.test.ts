@@ -74,7 +74,31 @@ describeEachPackaging(({ members, commonDir, databaseDir }) => {
     expect(root.has(SEGMENT)).toBe(true);
   });
 
-  test('refuses while LXD runs', () => {
-    expect(runStep(members.serving(), RESET)).toMatchObject({ status: 'refused', values: { reason: 'running' } });
+  test.each([
+    ['active', 'running'],
+    ['activating', 'running'],
+    ['deactivating', 'running'],
+    ['inactive', 'process'],
+    ['failed', 'process'],
+  ])('removes nothing if a daemon has started since the backup and its unit is %s', (state, reason) => {
+    const root = createMember({ metadata1: VALID });
+    expect(runStep(root, BACKUP_STEP).status).toBe('done');
+    members.addDaemonProcess(root);
+    members.setUnits(root, state);
+    const before = readGlobal(root);
+    expect(runStep(root, RESET)).toMatchObject({ status: 'refused', values: { reason } });
+    expect([readGlobal(root), runPostconditionCheck(root, RESET)]).toEqual([before, 'not-done']);
+  });
+
+  test.each([
+    ['grep', 'processes'],
+    ['systemctl', 'systemctl'],
+  ])('removes nothing if %s times out, so that a daemon may be running', (program, reason) => {
+    const root = createMember({ metadata1: VALID });
+    expect(runStep(root, BACKUP_STEP).status).toBe('done');
+    root.standIn(program, '#!/bin/sh\nexit 124\n');
+    const before = readGlobal(root);
+    expect(runStep(root, RESET)).toMatchObject({ status: 'failed', values: { reason } });
+    expect(readGlobal(root)).toEqual(before);
   });
 });

@@ -1,4 +1,5 @@
 /** Runs a step or its postcondition check against a `FakeMemberRoot` directory and parses the result. */
+import { renameSync } from 'node:fs';
 import { afterEach, describe } from 'vitest';
 import type { PatchParams, StepParams } from '../../src/domain/enums/step-kinds.ts';
 import { requireRunId } from '../../src/domain/common/ids.ts';
@@ -35,6 +36,8 @@ export interface StepMembers {
   serving(): FakeMemberRoot;
   /** Creates a member whose service and sockets are inactive and whose daemon is not running. */
   stopped(): FakeMemberRoot;
+  /** Gives a stopped member a daemon process, without changing its units. */
+  addDaemonProcess(root: FakeMemberRoot): void;
   /** Sets the state of the service and of its sockets, without starting or ending a process. */
   setUnits(root: FakeMemberRoot, service: string, sockets?: string): void;
   dispose(): void;
@@ -67,8 +70,11 @@ export function createStepMembers(pkg: Packaging = SNAP_LXD): StepMembers {
     stopped() {
       const root = serving();
       setUnits(root, 'inactive');
-      root.remove('proc/4242');
+      renameSync(root.at('proc/4242'), root.at('stopped-daemon'));
       return root;
+    },
+    addDaemonProcess(root) {
+      renameSync(root.at('stopped-daemon'), root.at('proc/4242'));
     },
     setUnits,
     dispose() {
