@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { err, ok } from '../../../src/domain/common/result.ts';
 import { canClear } from '../../../src/domain/maintenance/stop-gate.ts';
 import type { MemberInstance, RunningOperation, Workload } from '../../../src/domain/observation/maintenance-facts.ts';
+import { withDeclared } from '../../support/dead-members.ts';
 import {
   assessM1,
   buildDevice,
@@ -55,6 +56,21 @@ describe('quorum', () => {
 
   test('counts an evacuated voter with a current heartbeat', () => {
     expect(assessM1({}, { members: HEALTHY, row: { m3: { state: 'evacuated' } } }).blockers).toEqual([]);
+  });
+
+  test('does not count an online voter that a run has declared dead', () => {
+    const observation = withDeclared(buildObservation({ members: HEALTHY }), ['m3'], { isQuorumRecovery: false });
+    expect(assessM1({ observation }).blockers).toEqual(WITHOUT_M3);
+  });
+
+  test('does not count an online voter that still has the history from before a quorum recovery', () => {
+    const recovered = { facts: { raft: buildRaft('voter', 'voter', 'voter', 'spare') } };
+    const assess = (m3: typeof recovered) => {
+      const members = [...threeMemberSpecs(recovered, { m3 }), { name: 'm4', reach: UNREACHABLE }];
+      return assessM1({ observation: withDeclared(buildObservation({ members }), ['m4']) }).blockers;
+    };
+    expect(assess(recovered)).toEqual([]);
+    expect(assess({ facts: { raft: buildRaft('voter', 'spare', 'voter', 'voter') } })).toEqual(WITHOUT_M3);
   });
 
   test('does not count a voter that is missing from the configuration', () => {
