@@ -1,9 +1,11 @@
-/** Approval rules per operation: they apply to that kind of run only, on the card, at approval and at admission. */
+/** Approval rules per operation: they apply to that kind of run on the card, at approval and at admission. */
 import { afterEach, expect, test } from 'vitest';
 import { checkApprovals } from '../../src/app/run/approvers.ts';
 import type { ApprovalPolicy, ClusterConfig } from '../../src/domain/observation/cluster-config.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
+import { getApprovalTerms } from '../../src/domain/policy/policy.ts';
 import type { Run } from '../../src/domain/run/run.ts';
+import { PLAN_CARD } from '../../src/messages/cards/plan.ts';
 import { aCluster } from '../support/cluster.ts';
 import { buildObservation } from '../support/observation.ts';
 import { downgradedAll } from '../support/planning.ts';
@@ -12,6 +14,7 @@ import { createWorld, type World } from './world.ts';
 const M2_STOPPED = buildObservation({ members: [{ name: 'm1' }, { name: 'm2', daemon: 'stopped' }, { name: 'm3' }] });
 const RESTART_ALONE = { required: 2, operations: { restart: { required: 1, allowRequester: true } } };
 
+let cluster: ClusterConfig;
 let world: World;
 afterEach(() => world.close());
 
@@ -21,16 +24,25 @@ function buildCluster(approvals: Partial<ApprovalPolicy>): ClusterConfig {
 }
 
 function begin(approvals: Partial<ApprovalPolicy>, observation: ClusterObservation = M2_STOPPED): void {
-  world = createWorld({ observation, clusters: [buildCluster(approvals)] });
+  cluster = buildCluster(approvals);
+  world = createWorld({ observation, clusters: [cluster] });
 }
 
 async function latestRun(): Promise<Run> {
   return (await world.store.listRuns({ limit: 1 }))[0];
 }
 
+/** Makes Alice request a run. Returns whether she may approve it, by the policy and by its card. */
+async function request(line: string) {
+  const card = JSON.stringify(await world.type('alice', line));
+  const { allowRequester } = getApprovalTerms(cluster, (await latestRun()).plan);
+  return { allowRequester, cardExcludesRequester: card.includes(PLAN_CARD.notRequester()) };
+}
+
 test('by default, a restart needs a second person', async () => {
   begin({});
-  const lines = await world.type('alice', 'restart prod m2', 'approve');
+  expect(await request('restart prod m2')).toEqual({ allowRequester: false, cardExcludesRequester: true });
+  const lines = await world.type('alice', 'approve');
   expect(lines.at(-1)?.data).toMatchObject({ kind: 'refusal', reasons: [{ code: 'own-approval' }] });
   expect(world.started).toEqual([]);
 });
@@ -39,8 +51,8 @@ test.for(['restart prod m2', 'recover prod'])(
   'a rule for restart lets the requester approve "%s" alone',
   async (line) => {
     begin(RESTART_ALONE);
-    const lines = await world.type('alice', line, 'approve');
-    expect(JSON.stringify(lines)).not.toContain('cannot self-approve');
+    expect(await request(line)).toEqual({ allowRequester: true, cardExcludesRequester: false });
+    await world.type('alice', 'approve');
     expect(await latestRun()).toMatchObject({ strategy: 'restart', state: 'approved' });
   },
 );

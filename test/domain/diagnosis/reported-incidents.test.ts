@@ -26,6 +26,7 @@ function diagnoseAndPlan(spec) {
   const planned = planAndFormat(observation);
   return {
     kinds: findings.map(({ severity, kind, members }) => `${severity} ${kind} ${members.join(',')}`),
+    says: findings.map(({ says }) => says),
     titles: findings.map(({ title }) => title),
     ways: findings.map(({ next }) => next),
     all: findings.map(({ title, cause, next }) => `${title} ${cause} ${next}`).join('\n'),
@@ -433,26 +434,28 @@ describe('no leader although voters are running', () => {
   test.each([
     [
       'tls: failed to verify certificate: x509: certificate has expired or is not yet valid',
+      'expired',
       "reject each other's certificates",
       /timedatectl/,
     ],
     [
       'tls: failed to verify certificate: x509: certificate signed by unknown authority',
+      'certificate',
       "reject each other's certificates",
       /same cluster certificate: sha256sum/,
     ],
-    ['dial tcp: lookup m2: no such host', 'cannot resolve', /\/etc\/hosts/],
-    ['dial tcp 10.0.0.2:8443: i/o timeout', 'cannot reach each other', /port 8443/],
-    ['dial tcp 10.0.0.2:8443: connect: connection refused', 'find nothing listening', /ss -ltnp/],
-  ])('reports "%s" as the reason that running voters cannot connect', (reason, expectedTitle, expectedNextStep) => {
-    const { kinds, titles, ways, all } = diagnoseAndPlan({
+    ['dial tcp: lookup m2: no such host', 'names', 'cannot resolve', /\/etc\/hosts/],
+    ['dial tcp 10.0.0.2:8443: i/o timeout', 'network', 'cannot reach each other', /port 8443/],
+    ['dial tcp 10.0.0.2:8443: connect: connection refused', 'nobody', 'find nothing listening', /ss -ltnp/],
+  ])('reports "%s" as the reason that running voters cannot connect', (reason, trouble, title, nextStep) => {
+    const { kinds, says, titles, ways } = diagnoseAndPlan({
       members: threeMemberSpecs({ build: '5.21.4', daemon: 'waiting', facts: { log: dialFailureLog(reason) } }),
       rows: null,
     });
     expect(kinds).toEqual(['critical quorum-lost m1,m2,m3']);
-    expect(titles[0]).toContain(`m1, m2 and m3 are running but ${expectedTitle}`);
-    expect(ways[0]).toMatch(expectedNextStep);
-    expect(all).not.toContain('voters are back');
+    expect(titles[0]).toContain(`m1, m2 and m3 are running but ${title}`);
+    expect(ways[0]).toMatch(nextStep);
+    expect(says).toMatchObject([{ of: 'apart', running: ['m1', 'm2', 'm3'], trouble }]);
   });
 
   test('suggests a quorum recovery only if the unreachable member of two is gone for good', () => {
