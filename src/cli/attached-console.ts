@@ -15,6 +15,7 @@ import { getConsoleSocketPaths } from '../adapters/console/socket.ts';
 import { findDirectoryOwner } from '../adapters/sqlite/directory-lock.ts';
 import { createClock } from '../adapters/system/clock.ts';
 import { createIds } from '../adapters/system/ids.ts';
+import { findSudoUser } from '../config/sudo-user.ts';
 import type { RunState } from '../domain/run/run.ts';
 import {
   formatExitEffect,
@@ -44,7 +45,7 @@ export async function attachToService(options: ConsoleOptions): Promise<number |
   if ((config === undefined && data === undefined) || scenario !== undefined || fresh) return null;
   const dataDir = findDataDir(data);
   if (dataDir === null) return null;
-  const connection = await connectToService({ dataDir, version: readVersion() });
+  const connection = await connectToService({ dataDir, version: readVersion(), sudoUser: findSudoUser() });
   if (connection.kind === 'none') {
     // Do not fall back to the simulator here. It would write to the timeline of real clusters and cancel their runs.
     const isServiceDirectory = config === undefined && existsSync(getConsoleSocketPaths(dataDir).directory);
@@ -72,8 +73,16 @@ async function runAttachedSession(service: AttachedService, { json, as }: Consol
   const chat = createConsoleChat({ output, clock: createClock(), json, layout: outputLayout });
   service.forwardTo(chat);
   const { osUser, backend } = service;
-  const name = as ?? osUser;
-  const session = createSession({ backend, chat, ids: createIds(), name, osUser, waitsForRuns: !interactive });
+  const name = as ?? service.defaultName;
+  const session = createSession({
+    backend,
+    chat,
+    ids: createIds(),
+    name,
+    hasDefaultName: as === undefined,
+    osUser,
+    waitsForRuns: !interactive,
+  });
   const greeting = formatAttachedGreeting({ version: readVersion(), clusters: service.clusters, name }, service.pid);
   if (interactive) output.print(wrap(`${greeting} ${formatConsoleHelpHint()}`, outputLayout().width).join('\n'));
   else if (!json) printStderr(greeting);

@@ -7,7 +7,7 @@ import { wrap } from '../adapters/console/word-wrap.ts';
 import { runInteractive } from '../adapters/console/interactive.ts';
 import { createOutput, type TerminalOutput } from '../adapters/console/output.ts';
 import { runPiped } from '../adapters/console/piped.ts';
-import { createSession, isPersonName, type ConsoleSession } from '../adapters/console/session.ts';
+import { chooseDefaultName, createSession, isPersonName, type ConsoleSession } from '../adapters/console/session.ts';
 import { createClock } from '../adapters/system/clock.ts';
 import { createLog } from '../adapters/system/log.ts';
 import { getOsUser } from '../adapters/system/process-identity.ts';
@@ -15,6 +15,7 @@ import { createTimers } from '../adapters/system/timers.ts';
 import type { DoctorCheck } from '../app/context/deps.ts';
 import { startWatch } from '../app/watch/start-watch.ts';
 import { createLockstep, type Lockstep } from '../bootstrap.ts';
+import { findSudoUser } from '../config/sudo-user.ts';
 import { hasChat } from '../config/tokens.ts';
 import { isScheduled, type Run } from '../domain/run/run.ts';
 import { createFailpoints, type Failpoints } from '../engine/failpoints.ts';
@@ -77,12 +78,12 @@ export async function consoleCommand(args: readonly string[], failpoints = creat
   if (!opened.ok) return opened.exitCode;
   if (values.data === undefined && opened.setup.rehearsal !== null) printServiceHint();
   if (values.scenario === undefined && opened.setup.rehearsal !== null) printConfigurationHint();
-  return runConsole(opened.setup, { json: values.json, name: values.as ?? getOsUser(), failpoints });
+  return runConsole(opened.setup, { json: values.json, as: values.as, failpoints });
 }
 
 interface ConsoleOptions {
   readonly json: boolean;
-  readonly name: string;
+  readonly as: string | undefined;
   readonly failpoints: Failpoints;
 }
 
@@ -100,12 +101,15 @@ async function runConsole(setup: Setup, options: ConsoleOptions): Promise<number
   if (!started.ok) return reportUsageError(started.error);
   const lockstep = started.value;
   if (setup.rehearsal?.isFresh === true) await abortOpenRuns(lockstep);
+  const [osUser, sudoUser] = [getOsUser(), findSudoUser()];
   const session = createSession({
     backend: lockstep,
     chat,
     ids: lockstep.deps.ids,
-    name: options.name,
-    osUser: getOsUser(),
+    name: options.as ?? chooseDefaultName(osUser, sudoUser, setup.config.clusters),
+    hasDefaultName: options.as === undefined,
+    osUser,
+    sudoUser,
     waitsForRuns: !interactive,
   });
   printGreeting(setup, session, { output: interactive ? output : null, json: options.json });

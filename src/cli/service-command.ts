@@ -9,6 +9,7 @@ import { createOutput, type TerminalOutput } from '../adapters/console/output.ts
 import { createSession } from '../adapters/console/session.ts';
 import { createClock } from '../adapters/system/clock.ts';
 import { createIds } from '../adapters/system/ids.ts';
+import { findSudoUser } from '../config/sudo-user.ts';
 import type { Problem } from '../domain/common/problem.ts';
 import { err, ok, type Result } from '../domain/common/result.ts';
 import type { JsonOutput } from '../domain/json-output.ts';
@@ -66,10 +67,13 @@ function fail(exitCode: number, problem: Problem, paths?: HintPaths): Outcome {
 async function execute(command: ServiceCommand, args: readonly string[], isJson: boolean): Promise<Outcome> {
   const request = parseServiceRequest(command, args);
   if (!request.ok) return fail(USAGE_EXIT, request.error);
-  const { config, data, followsRun } = request.value;
-  const paths = { config, data, clustersPath: findConfiguration() ?? 'clusters.yaml', hasService: true };
-  const service = await connect(request.value, paths);
+  const { config, data, as, followsRun } = request.value;
+  const given = { config, data, as, clustersPath: findConfiguration() ?? 'clusters.yaml', hasService: true };
+  const service = await connect(request.value, given);
   if (!service.ok) return fail(USAGE_EXIT, service.error);
+  // A name from SUDO_USER is repeated too: a second sudo, as in a root shell, would replace it with root.
+  const { defaultName, osUser } = service.value;
+  const paths = { ...given, as: as ?? (defaultName === osUser ? undefined : defaultName) };
   // With --json, standard output is reserved for the document, so progress goes to standard error.
   const output = isJson ? createOutput(process.stderr, false) : createOutput(process.stdout, isScreen());
   const cards = createCardTracker(isJson && !followsRun ? null : output, paths);
@@ -87,7 +91,7 @@ async function connect({ config, data }: ServiceRequest, paths: HintPaths): Prom
   const dataDir = findDataDir(data);
   if (dataDir === null)
     return err({ code: 'config-invalid', ...SERVICE_COMMAND_ERRORS.environment(formatCliCommand('config validate')) });
-  const connection = await connectToService({ dataDir, version: readVersion() });
+  const connection = await connectToService({ dataDir, version: readVersion(), sudoUser: findSudoUser() });
   if (connection.kind === 'problem') return err({ code: 'no-service', ...connection.problem });
   if (connection.kind === 'none') {
     const start = formatCliCommand(['start', ...formatPathOptions(paths)].join(' '));
@@ -125,7 +129,8 @@ async function converse(
     backend,
     chat,
     ids: createIds(),
-    name: request.as ?? osUser,
+    name: request.as ?? service.defaultName,
+    hasDefaultName: request.as === undefined,
     osUser,
     waitsForRuns: false,
   });

@@ -8,7 +8,7 @@ import { tokenize } from '../app/parser/tokenize.ts';
 import type { Problem } from '../domain/common/problem.ts';
 import { err, ok, type Result } from '../domain/common/result.ts';
 import { ARGUMENT_ERRORS } from '../messages/cli/arguments.ts';
-import { isCliCommandName, SERVICE_COMMAND_HELP, toShellName } from '../messages/cli/manual.ts';
+import { needsService, SERVICE_COMMAND_HELP, toShellName } from '../messages/cli/manual.ts';
 import { isPersonName } from '../adapters/console/session.ts';
 import { CLI_COMMANDS, parseSyntax, type CommandSyntax } from './command-syntax.ts';
 import { parseOptions, type OptionTypes, type PathOptions } from './options.ts';
@@ -17,12 +17,9 @@ export interface ServiceCommand extends CommandSyntax {
   readonly definition: Command;
 }
 
-/** These exist at the shell in their own form, which needs no service. */
-const BUILT_IN: ReadonlySet<string> = new Set(['help', 'version']);
-
-export const SERVICE_COMMANDS: readonly ServiceCommand[] = COMMANDS.filter(
-  ({ name }) => !isCliCommandName(toShellName(name)) && !BUILT_IN.has(name),
-).map(toServiceCommand);
+export const SERVICE_COMMANDS: readonly ServiceCommand[] = COMMANDS.filter(({ name }) => needsService(name)).map(
+  toServiceCommand,
+);
 
 export const ALL_COMMANDS: readonly CommandSyntax[] = [...CLI_COMMANDS, ...SERVICE_COMMANDS];
 

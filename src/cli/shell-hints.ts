@@ -1,12 +1,12 @@
 /**
  * Rewrites the commands that a card suggests, which are written for chat, for a user at a shell. `/lxd explain prod`
- * becomes `lockstep explain prod` with the paths that the user passed. While no service is running, a command that
+ * becomes `lockstep explain prod` with the paths and name that the user passed. While no service is running, a command that
  * needs one, such as `recover`, comes with the command that opens the console.
  */
 import { mono, text } from '../chat/build.ts';
 import type { Block, Inline, Message } from '../chat/message.ts';
 import { formatConsoleRoute } from '../messages/cli/arguments.ts';
-import { isCliCommandName, toShellName } from '../messages/cli/manual.ts';
+import { isCliCommandName, needsService, toShellName } from '../messages/cli/manual.ts';
 import { SHELL_HINTS } from '../messages/cli/query.ts';
 import { formatCliCommand } from './installation.ts';
 
@@ -17,6 +17,8 @@ export interface HintPaths {
   /** The configuration in use. The console needs it even if it is the default, or it would start the simulator. */
   readonly clustersPath: string;
   readonly hasService?: boolean;
+  /** The value for `--as`. Without it, a requester who pastes `approve` would count as a second person. */
+  readonly as?: string | undefined;
 }
 
 const CHAT_PREFIX = '/lxd ';
@@ -35,8 +37,15 @@ export function formatPathOptions({ config, data }: Pick<HintPaths, 'config' | '
   ];
 }
 
-export function formatConsoleCommand({ config, data, clustersPath }: HintPaths): string {
-  return formatCliCommand(['console', ...formatPathOptions({ config: config ?? clustersPath, data })].join(' '));
+function formatNameOption(command: string, { as }: Pick<HintPaths, 'as'>): readonly string[] {
+  return as !== undefined && needsService(command) ? [`--as ${quoteForShell(as)}`] : [];
+}
+
+export function formatConsoleCommand({ config, data, as, clustersPath }: HintPaths): string {
+  const options = formatPathOptions({ config: config ?? clustersPath, data });
+  return formatCliCommand(
+    ['console', ...options, ...(as === undefined ? [] : [`--as ${quoteForShell(as)}`])].join(' '),
+  );
 }
 
 function isShellCommand(line: string, { hasService }: HintPaths): boolean {
@@ -50,7 +59,8 @@ export function formatShellHint(line: string, paths: HintPaths): string {
   const [name = '', ...words] = line.split(' ');
   // A line can end with an option whose value the user must add.
   const at = /^--(?:break-glass|confirm-dead)$/.test(words.at(-1) ?? '') ? words.length - 1 : words.length;
-  return formatCliCommand([toShellName(name), ...words.toSpliced(at, 0, ...formatPathOptions(paths))].join(' '));
+  const options = [...formatPathOptions(paths), ...formatNameOption(name, paths)];
+  return formatCliCommand([toShellName(name), ...words.toSpliced(at, 0, ...options)].join(' '));
 }
 
 /** Returns the card with its commands rewritten, and with a `Next:` line in place of its buttons. */
@@ -105,7 +115,7 @@ function rewriteInline(part: Inline, paths: HintPaths): readonly Inline[] {
 function rewriteSentence(sentence: string, paths: HintPaths): string {
   return sentence.replaceAll(COMMAND_IN_SENTENCE, (_match, name: string) =>
     isShellCommand(name, paths)
-      ? formatCliCommand([...formatPathOptions(paths), toShellName(name)].join(' '))
+      ? formatCliCommand([...formatPathOptions(paths), toShellName(name), ...formatNameOption(name, paths)].join(' '))
       : `${SHELL_HINTS.inConsole()} ${name}`,
   );
 }

@@ -5,7 +5,13 @@ import { renderMessage } from '../../src/adapters/console/render.ts';
 import { PLAIN } from '../../src/adapters/console/style.ts';
 import { code, fields, message, nextCommand, note } from '../../src/chat/build.ts';
 import type { Block } from '../../src/chat/message.ts';
-import { quoteForShell, toShellMessage, toShellNext } from '../../src/cli/shell-hints.ts';
+import {
+  formatConsoleCommand,
+  formatShellHint,
+  quoteForShell,
+  toShellMessage,
+  toShellNext,
+} from '../../src/cli/shell-hints.ts';
 
 const PATHS = { config: undefined, data: '/my data', clustersPath: '/etc/lockstep/clusters.yaml' };
 const CONSOLE = "console -- --config /etc/lockstep/clusters.yaml --data '/my data'";
@@ -54,4 +60,13 @@ test('in JSON, only a command that the card suggests is rewritten', () => {
 test('the restore of a member is not shown as the shell command that restores a backup', () => {
   const card = toShellMessage(message('', 'neutral', [nextCommand('restore prod m2')]), PATHS);
   expect(renderMessage(card, { width: 200, style: PLAIN }).join('\n')).toMatch(/Next: restore prod m2 .*console/);
+});
+
+test('the name is repeated for the commands that accept --as', () => {
+  const paths = { ...PATHS, data: undefined, hasService: true, as: 'dana' };
+  expect(formatShellHint('approve r4k2x9a --break-glass', paths)).toMatch(/ approve r4k2x9a --as dana --break-glass$/);
+  expect(toShellNext('Or /lxd abort r4k2x9a', message('', 'neutral', []), paths)).toMatch(/ abort --as dana r4k2x9a$/);
+  expect(formatConsoleCommand(paths)).toMatch(/ --as dana$/);
+  for (const line of ['status prod', 'runs', 'help recover'])
+    expect(formatShellHint(line, paths)).not.toContain('--as');
 });

@@ -23,8 +23,10 @@ export function launch(
   args: readonly string[],
   input: string | null,
   program: readonly string[] = [CLI],
+  variables: NodeJS.ProcessEnv = {},
 ): RunningProcess {
-  const child = spawn(process.execPath, [...program, ...args], { stdio: 'pipe', cwd: ROOT, env: buildEnvironment() });
+  const env = { ...buildEnvironment(), ...variables };
+  const child = spawn(process.execPath, [...program, ...args], { stdio: 'pipe', cwd: ROOT, env });
   let stdout = '';
   let stderr = '';
   const watchers = new Set<() => void>();
@@ -56,6 +58,15 @@ export function launch(
 
 export function run(args: readonly string[], ...lines: readonly string[]): Promise<ProcessResult> {
   return launch(args, lines.map((line) => `${line}\n`).join('')).ended;
+}
+
+/** Like `run`, with additional environment variables. */
+export function runWith(
+  variables: NodeJS.ProcessEnv,
+  args: readonly string[],
+  ...lines: readonly string[]
+): Promise<ProcessResult> {
+  return launch(args, lines.map((line) => `${line}\n`).join(''), [CLI], variables).ended;
 }
 
 /** Returns a minimal environment, so that the developer's own variables cannot affect a test. */

@@ -1,7 +1,9 @@
 /** Runs the shell commands that go through the service, as separate processes of the built CLI. */
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { userInfo } from 'node:os';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { launch, run, type RunningProcess } from './cli.ts';
+import { only } from '../app/world.ts';
+import { launch, parseOutputLines, run, runWith, type RunningProcess } from './cli.ts';
 import { openSimulatedConsole, type SimulatedConsole } from './support/simulated-console.ts';
 
 async function startService({ config, dataDir }: SimulatedConsole): Promise<RunningProcess> {
@@ -98,6 +100,63 @@ describe.skipIf(process.platform !== 'linux')('commands at the shell', () => {
     },
     300_000,
   );
+
+  test(
+    'under sudo, the requester does not become a second person',
+    { tags: 'long' },
+    async () => {
+      const cluster = await openSimulatedConsole('restricted', 'healthy');
+      const osUser = userInfo().username;
+      const approvers = `[console:alice, console:bob, console:${osUser}]`;
+      writeFileSync(cluster.config, readFileSync(cluster.config, 'utf8').replace('[console:bob]', approvers));
+      await startService(cluster);
+      const sudo = (user: string, line: string) =>
+        runWith({ SUDO_USER: user, LOCKSTEP_DATA: cluster.dataDir }, line.split(' '));
+      const ask = async (user: string, line: string) =>
+        JSON.parse((await sudo(user, `${line} --json`)).stdout).results[0];
+
+      // `dsmith` has no role, so the default name is the OS user.
+      const approve = findSuggested((await sudo('dsmith', 'unhold rehearsal --as alice')).stdout, 'approve');
+      expect(approve.slice(2)).toEqual(['--as', 'alice']);
+      expect((await ask('dsmith', approve.join(' '))).reasons[0].code).toBe('own-approval');
+      expect((await ask('dsmith', 'approve')).reasons[0].code).toBe('own-approval');
+      expect((await sudo('bob', 'approve --wait')).code).toBe(0);
+      const { stdout } = await run([
+        'timeline',
+        'rehearsal',
+        '--format',
+        'json',
+        '--config',
+        cluster.config,
+        '--data',
+        cluster.dataDir,
+      ]);
+      expect(stdout).toContain(`"console:alice (OS user ${osUser}, sudo by dsmith)"`);
+      expect(stdout).toContain(`"console:bob (OS user ${osUser}, sudo by bob)"`);
+
+      // In a root shell, a second sudo sets SUDO_USER to root.
+      const pasted = findSuggested((await sudo('alice', 'hold rehearsal')).stdout, 'approve');
+      expect((await ask(osUser, pasted.join(' '))).reasons[0].code).toBe('own-approval');
+    },
+    120_000,
+  );
+
+  test('the console takes its default name from SUDO_USER, with or without a service', async () => {
+    const cluster = await openSimulatedConsole('restricted', 'healthy');
+    const osUser = userInfo().username;
+    const args = ['console', '--json', '--config', cluster.config, '--data', cluster.dataDir];
+    const recordedAs = async (SUDO_USER: string) => {
+      const result = await runWith({ SUDO_USER }, args, 'watch off rehearsal', 'watch list');
+      return JSON.stringify(parseOutputLines(result)).match(/console:\w+ \(OS user[^)]*\)/)?.[0];
+    };
+    expect(await recordedAs('alice')).toBe(`console:alice (OS user ${osUser}, sudo by alice)`);
+    await startService(cluster);
+    expect(await recordedAs('alice')).toBe(`console:alice (OS user ${osUser}, sudo by alice)`);
+    expect(await recordedAs('dana@example.com')).toBe(
+      `console:${osUser} (OS user ${osUser}, sudo by dana@example.com)`,
+    );
+    expect(await recordedAs('alice)\n<!here>')).toBe(`console:${osUser} (OS user ${osUser})`);
+  });
 
   test('status uses the connections of a service with the same configuration, and otherwise its own', async () => {
     const cluster = await openSimulatedConsole('restricted', 'healthy');

@@ -29,6 +29,8 @@ export interface AttachedService {
   readonly backend: ConsoleBackend;
   /** The OS user that the service identified this process as. */
   readonly osUser: string;
+  /** The user's name unless they give one. */
+  readonly defaultName: string;
   readonly pid: number;
   readonly clusters: readonly string[];
   readonly members: MemberNames | undefined;
@@ -63,6 +65,7 @@ interface AttachOptions {
   readonly handshakeTimeoutMs?: number;
   /** A query can only probe. It does not identify its user, and so writes nothing to the data directory. */
   readonly isQuery?: boolean;
+  readonly sudoUser?: string | undefined;
 }
 
 const HANDSHAKE_TIMEOUT_MS = 10_000;
@@ -74,6 +77,7 @@ export async function connectToService({
   version,
   handshakeTimeoutMs = HANDSHAKE_TIMEOUT_MS,
   isQuery = false,
+  sudoUser,
 }: AttachOptions): Promise<AttachResult> {
   const paths = getConsoleSocketPaths(dataDir);
   const socket = await connectSocket(dataDir);
@@ -90,13 +94,20 @@ export async function connectToService({
     return { kind: 'problem', problem: ATTACH_ERRORS.version(dataDir, hello.lockstep, version) };
   }
   if (!isQuery) writeProofFile(join(paths.directory, basename(hello.proof)));
-  sendFrame(socket, { kind: 'here', isQuery });
+  sendFrame(socket, { kind: 'here', isQuery, sudoUser });
   const welcome = await reader.next('welcome', handshakeTimeoutMs);
   if (welcome !== null) {
-    const { osUser, clusters, members, clustersPath } = welcome;
+    const { osUser, defaultName, clusters, members, clustersPath } = welcome;
     return {
       kind: 'attached',
-      service: createAttachedService(socket, reader, { osUser, clusters, members, clustersPath, pid: hello.pid }),
+      service: createAttachedService(socket, reader, {
+        osUser,
+        defaultName,
+        clusters,
+        members,
+        clustersPath,
+        pid: hello.pid,
+      }),
     };
   }
   socket.destroy();
@@ -166,7 +177,7 @@ type RequestFrame = WithoutId<Extract<ConsoleFrame, { kind: 'typed' | 'settle' |
 
 const CONNECTION_LOST: CommandOutcome = { kind: 'threw', runs: [], background: false };
 
-type ServiceInfo = Pick<AttachedService, 'osUser' | 'pid' | 'clusters' | 'members' | 'clustersPath'>;
+type ServiceInfo = Pick<AttachedService, 'osUser' | 'defaultName' | 'pid' | 'clusters' | 'members' | 'clustersPath'>;
 
 function createAttachedService(socket: Socket, reader: FrameReader, info: ServiceInfo): AttachedService {
   const pending = new Map<number, (answer: ResponseFrame | null) => void>();
@@ -231,7 +242,10 @@ function createAttachedService(socket: Socket, reader: FrameReader, info: Servic
           body.kind === 'line'
             ? body
             : { kind: 'press', token: body.token, ...(typeof body.text === 'string' ? { text: body.text } : {}) };
-        const answer = await sendRequest({ kind: 'typed', name: person.id, body: input }, detached);
+        const answer = await sendRequest(
+          { kind: 'typed', name: person.id, hasDefaultName: person.hasDefaultName, body: input },
+          detached,
+        );
         return answer?.kind === 'handled' ? answer.outcome : CONNECTION_LOST;
       },
       runsIdle: async () => void (await fetchRunStates('runs')),

@@ -9,6 +9,7 @@ import type { Message } from '../../chat/message.ts';
 import type { JsonOutput } from '../../domain/json-output.ts';
 import type { RunId } from '../../domain/common/ids.ts';
 import type { RunState } from '../../domain/run/run.ts';
+import { isLoginName } from '../../domain/common/person.ts';
 import { isPersonName } from './session.ts';
 import { parseJson } from '../../domain/common/json.ts';
 import { canonicalJson, sha256 } from '../../domain/common/canonical-json.ts';
@@ -48,6 +49,7 @@ export type ServiceFrame =
   | {
       readonly kind: 'welcome';
       readonly osUser: string;
+      readonly defaultName: string;
       readonly clusters: readonly string[];
       readonly members?: MemberNames | undefined;
       readonly clustersPath?: string | undefined;
@@ -68,7 +70,11 @@ export type ServiceFrame =
 
 export const CONSOLE_FRAME = z.discriminatedUnion('kind', [
   // A query only probes, so its visits are not logged.
-  z.object({ kind: z.literal('here'), isQuery: z.boolean().optional() }),
+  z.object({
+    kind: z.literal('here'),
+    isQuery: z.boolean().optional(),
+    sudoUser: z.string().refine(isLoginName).optional(),
+  }),
   z.object({
     kind: z.literal('probe'),
     ask: z.number(),
@@ -77,7 +83,13 @@ export const CONSOLE_FRAME = z.discriminatedUnion('kind', [
   }),
   // Asks for the card of a run, which the service then keeps up to date.
   z.object({ kind: z.literal('follow'), ask: z.number(), run: z.string() }),
-  z.object({ kind: z.literal('typed'), ask: z.number(), name: z.string().refine(isPersonName), body: CONSOLE_INPUT }),
+  z.object({
+    kind: z.literal('typed'),
+    ask: z.number(),
+    name: z.string().refine(isPersonName),
+    hasDefaultName: z.boolean().optional(),
+    body: CONSOLE_INPUT,
+  }),
   // Tells the service that the user has stopped waiting for the response to the request whose ID is `ask`.
   z.object({ kind: z.literal('detached'), ask: z.number() }),
   // Asks the service to reply at the point that `what` selects: `runs`, with the states of this console's runs once

@@ -24,6 +24,7 @@ import {
   type ProbeRequest,
   CONSOLE_FRAME,
 } from './protocol.ts';
+import { toPerson } from './session.ts';
 import { getConsoleSocketPaths } from './socket.ts';
 import type { ClusterObservation } from '../../domain/observation/observation.ts';
 import type { MemberNames } from './complete.ts';
@@ -37,6 +38,8 @@ export interface ConsoleHost {
   /** Resolves when all pending console cards have been delivered. */
   outboxIdle(): Promise<void>;
   memberNames(): MemberNames;
+  /** Returns the name of a console user who gives none, according to the current roles. */
+  defaultName(osUser: string, sudoUser: string | undefined): string;
   readonly clustersPath?: string | undefined;
   /** Probes the cluster with this key (`computeProbeKey`). Resolves to null if there is none. */
   probe(key: string, options: ProbeRequest): Promise<ClusterObservation | null>;
@@ -70,6 +73,7 @@ interface ConsoleClient {
   readonly channel: string;
   /** Null for a query, which can only probe. */
   readonly osUser: string | null;
+  readonly sudoUser: string | undefined;
   readonly runs: Set<RunId>;
   /** Commands in progress, by request ID. A controller is aborted when the user stops waiting. */
   readonly waiting: Map<number, AbortController>;
@@ -121,11 +125,11 @@ export function createConsoleServer(options: ConsoleServerOptions): ConsoleServe
     sendFrame(socket, { kind: 'hello', lockstep: options.version, pid: process.pid, proof });
     readFrames(socket, MAX_FRAME_CHARS, (value) => {
       const frame = CONSOLE_FRAME.safeParse(value).data ?? null;
-      if (frame === null || (frame.kind === 'here') !== (client === null)) {
+      if (frame === null || (frame.kind === 'here' && client !== null)) {
         socket.destroy();
-      } else if (client === null) {
-        client = registerClient(host, socket, proof, frame.kind === 'here' && frame.isQuery === true);
-      } else if (client.osUser === null && frame.kind !== 'probe') {
+      } else if (frame.kind === 'here') {
+        client = registerClient(host, socket, proof, frame);
+      } else if (client === null || (client.osUser === null && frame.kind !== 'probe')) {
         socket.destroy();
       } else {
         void handleFrame(host, client, frame);
@@ -133,17 +137,30 @@ export function createConsoleServer(options: ConsoleServerOptions): ConsoleServe
     });
   }
 
-  function registerClient(host: ConsoleHost, socket: Socket, proof: string, isQuery: boolean): ConsoleClient {
+  function registerClient(
+    host: ConsoleHost,
+    socket: Socket,
+    proof: string,
+    { isQuery = false, sudoUser }: Extract<ConsoleFrame, { kind: 'here' }>,
+  ): ConsoleClient {
     const osUser = isQuery
       ? null
       : consumeProofFile(join(getConsoleSocketPaths(dataDir).directory, proof), options.osUser);
-    const client = { socket, channel: `console-${proof}`, osUser, runs: new Set<RunId>(), waiting: new Map() };
+    const client = {
+      socket,
+      channel: `console-${proof}`,
+      osUser,
+      sudoUser,
+      runs: new Set<RunId>(),
+      waiting: new Map(),
+    };
     clients.set(client.channel, client);
-    if (osUser !== null) log.info('console attached', { osUser });
+    if (osUser !== null) log.info('console attached', { osUser, sudoUser: sudoUser ?? null });
     const members = host.memberNames();
     sendFrame(socket, {
       kind: 'welcome',
       osUser: osUser ?? '',
+      defaultName: host.defaultName(osUser ?? '', sudoUser),
       clusters: Object.keys(members),
       members,
       clustersPath: host.clustersPath,
@@ -186,7 +203,7 @@ export function createConsoleServer(options: ConsoleServerOptions): ConsoleServe
   async function handleInput(
     host: ConsoleHost,
     client: ConsoleClient,
-    { ask, name, body }: Extract<ConsoleFrame, { kind: 'typed' }>,
+    { ask, name, hasDefaultName, body }: Extract<ConsoleFrame, { kind: 'typed' }>,
   ): Promise<CommandOutcome> {
     const address = toAddress(client);
     if (isShuttingDown) {
@@ -198,7 +215,7 @@ export function createConsoleServer(options: ConsoleServerOptions): ConsoleServe
     client.waiting.set(ask, detached);
     const outcome = await host.handle({
       deliveryId: ids.messageId(),
-      person: { platform: 'console', id: name, displayName: name, groups: [], osUser: client.osUser },
+      person: toPerson(name, { osUser: client.osUser, sudoUser: client.sudoUser, hasDefaultName }),
       address,
       body,
       detached: detached.signal,

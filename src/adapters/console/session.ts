@@ -8,6 +8,8 @@ import { problemData, problemMessage } from '../../chat/views/answers.ts';
 import type { RunId } from '../../domain/common/ids.ts';
 import type { Problem } from '../../domain/common/problem.ts';
 import type { Person } from '../../domain/common/person.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
+import { hasNamedRole } from '../../domain/policy/policy.ts';
 import { CONSOLE_INPUT_ERRORS } from '../../messages/cli/console.ts';
 import { raceWithAbort } from '../../ports/abortable.ts';
 import type { Address } from '../../ports/chat.ts';
@@ -29,7 +31,10 @@ export interface SessionOptions {
   readonly ids: Ids;
   /** The initial user name, which `/as` can change. */
   readonly name: string;
+  /** The user did not choose `name`. */
+  readonly hasDefaultName?: boolean;
   readonly osUser: string;
+  readonly sudoUser?: string | undefined;
   /**
    * Whether a line completes only once no run is executing. Set for piped input; an interactive user can keep typing
    * during a run.
@@ -64,9 +69,9 @@ const BUTTON_WITH_TEXT = /^([1-9][0-9]{0,2})\s+(\S.*)$/s;
 const QUOTED = /^["'\u201c\u2018]([^"\u201c\u201d]*)["'\u201d\u2019]$/;
 
 export function createSession(options: SessionOptions): ConsoleSession {
-  const { backend, chat, ids } = options;
+  const { backend, chat, ids, osUser, sudoUser } = options;
   const runs = new Set<RunId>();
-  let name = options.name;
+  let { name, hasDefaultName } = options;
   let threw = false;
 
   const settle = async (detached: AbortSignal): Promise<void> => {
@@ -80,14 +85,14 @@ export function createSession(options: SessionOptions): ConsoleSession {
   };
 
   const switchUser = async (newName: string): Promise<void> => {
-    if (isPersonName(newName)) name = newName;
+    if (isPersonName(newName)) [name, hasDefaultName] = [newName, false];
     else await postProblem(invalidNameProblem());
   };
 
   const send = async (body: Inbound['body'], detached: AbortSignal): Promise<void> => {
     const outcome = await backend.handle({
       deliveryId: ids.messageId(),
-      person: toPerson(name, options.osUser),
+      person: toPerson(name, { osUser, sudoUser, hasDefaultName }),
       address: CONSOLE_ADDRESS,
       body,
       detached,
@@ -136,8 +141,19 @@ export function isPersonName(name: string): boolean {
   return NAME.test(name);
 }
 
-function toPerson(name: string, osUser: string): Person {
-  return { platform: 'console', id: name, displayName: name, groups: [], osUser };
+/** Returns the name of a user who gives none. Under sudo, roles that were granted to the OS user remain usable. */
+export function chooseDefaultName(
+  osUser: string,
+  sudoUser: string | undefined,
+  clusters: readonly ClusterConfig[],
+): string {
+  return sudoUser !== undefined && isPersonName(sudoUser) && hasNamedRole(clusters, `console:${sudoUser}`)
+    ? sudoUser
+    : osUser;
+}
+
+export function toPerson(name: string, login: Pick<Person, 'osUser' | 'sudoUser' | 'hasDefaultName'>): Person {
+  return { platform: 'console', id: name, displayName: name, groups: [], ...login };
 }
 
 function invalidNameProblem(): Problem {

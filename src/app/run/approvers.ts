@@ -14,8 +14,8 @@ import {
   type GivenApproval,
   type ApprovalValidity,
 } from '../../domain/policy/approval-validity.ts';
-import { type Person, toPrincipal } from '../../domain/common/person.ts';
-import { getCanonicalPrincipal, withApprovalRule } from '../../domain/policy/policy.ts';
+import { isSameLogin, type Person, toPrincipal } from '../../domain/common/person.ts';
+import { getCanonicalPrincipal, isSamePerson, withApprovalRule } from '../../domain/policy/policy.ts';
 import type { ApprovalScope, ApprovalStatus } from '../../domain/run/admission.ts';
 import type { ApprovalRecord, Run } from '../../domain/run/run.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
@@ -148,6 +148,15 @@ async function loadApprover(
   return { record, person: { ...person, groups: [] }, isUnconfirmed: true };
 }
 
+/** Finds the approval that this person has already given, from any of their accounts. */
+export function findOwnApproval(
+  cluster: ClusterConfig,
+  person: Person,
+  approvals: readonly ApprovalRecord[],
+): ApprovalRecord | undefined {
+  return approvals.find(({ by, describedAs }) => isSamePerson(cluster, by, person) || isSameLogin(describedAs, person));
+}
+
 /**
  * Returns the identity under which to record an approval. It is the same for all linked accounts, so that a person
  * cannot approve twice. An approval recorded before the accounts were linked keeps its identity, and an invalidated
@@ -160,7 +169,7 @@ export function getApproverIdentity(
   invalidated: ApprovalValidity['lapsed'],
 ): string {
   const identity = getCanonicalPrincipal(cluster, toPrincipal(person));
-  const existing = valid.find(({ by }) => getCanonicalPrincipal(cluster, by) === identity);
+  const existing = findOwnApproval(cluster, person, valid);
   if (existing !== undefined) return existing.by;
   return invalidated.some(({ record }) => record.by === identity) ? toPrincipal(person) : identity;
 }

@@ -7,6 +7,7 @@ import { listDeadMembers, requiresBreakGlass } from '../../domain/plan/plan.ts';
 import type { RefusalReason } from '../../domain/plan/refusal.ts';
 import {
   getApprovalAction,
+  getRequester,
   authorize,
   checkChangeWindow,
   isSamePerson,
@@ -46,7 +47,7 @@ export function findApprovalBlockers(
   const notPending = renewal === undefined ? checkPending(run) : null;
   if (notPending !== null) return [notPending];
   const action = getApprovalAction(run.plan, request.breakGlass);
-  const verdict = authorize({ person: ctx.person, action, cluster, requestedBy: run.requestedBy });
+  const verdict = authorize({ person: ctx.person, action, cluster, requestedBy: getRequester(run, ctx.person) });
   if (!verdict.allowed) {
     const denial = toAccessRefusalReason(verdict.reason);
     return action === 'break-glass' ? [denial] : [...findSelfApprovalReason(ctx, cluster, run, denial), denial];

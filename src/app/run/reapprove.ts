@@ -16,7 +16,13 @@ import {
 import type { CommandContext } from '../context/command-context.ts';
 import { ensureConsoleCard } from '../routing/card-link.ts';
 import { buildUserEntry } from '../context/user-entry.ts';
-import { checkApprovals, describeApproval, loadApprovalValidity, saveRenewalApprover } from './approvers.ts';
+import {
+  checkApprovals,
+  describeApproval,
+  findOwnApproval,
+  loadApprovalValidity,
+  saveRenewalApprover,
+} from './approvers.ts';
 import { announceLatestEntry } from '../routing/announce.ts';
 import { refuseDecision } from './refuse-decision.ts';
 import { resumeRun } from './resume.ts';
@@ -41,7 +47,7 @@ export async function reapprove(
   const by = getCanonicalPrincipal(cluster, toPrincipal(ctx.person));
   const { counting } = await loadApprovalValidity(deps, run, scope);
   const needsMore = counting.length < cluster.approvals.required;
-  if (breakGlass === null && needsMore && counting.some((one) => getCanonicalPrincipal(cluster, one.by) === by)) {
+  if (breakGlass === null && needsMore && findOwnApproval(cluster, ctx.person, counting) !== undefined) {
     const reason = { code: 'already-decided', text: formatAlreadyApproved(run.id) } as const;
     return refuseDecision(ctx, cluster, run, [reason], 'approve');
   }

@@ -17,6 +17,10 @@ export interface Person {
   readonly groups: readonly string[];
   /** The OS user behind a self-declared console identity. Null on chat platforms. */
   readonly osUser: string | null;
+  /** The login that started the console through sudo, as the console reports it. */
+  readonly sudoUser?: string | undefined;
+  /** The console user gave no name, so `id` may be a shared account such as root. */
+  readonly hasDefaultName?: boolean | undefined;
   /**
    * The user belongs to another organization and joins through a shared channel. The wildcard `*` matches such users
    * only if the cluster allows guests.
@@ -34,7 +38,26 @@ export function toPrincipal(person: Person): string {
  */
 export function formatPerson(person: Person): string {
   if (person.platform !== 'console') return person.displayName;
-  return `console:${person.id} (OS user ${person.osUser ?? 'unknown'})`;
+  return `console:${person.id} (OS user ${person.osUser ?? 'unknown'}${formatSudoUser(person)})`;
+}
+
+/** Accepts the login names of directory services too, such as `dana@example.com` and `CORP\dana`. */
+export function isLoginName(name: string): boolean {
+  return /^\w[\w.@\\-]{0,63}$/.test(name);
+}
+
+/** This format is stored with runs and approvals, and `isSameLogin` reads it back. */
+function formatSudoUser({ sudoUser }: Person): string {
+  return sudoUser === undefined ? '' : `, sudo by ${sudoUser}`;
+}
+
+/**
+ * Whether a user who gave no name has the sudo login that is recorded in `describedAs`, a result of `formatPerson`. A
+ * user who gives a name is taken at their word, because several people can share one login.
+ */
+export function isSameLogin(describedAs: string, person: Person): boolean {
+  if (person.hasDefaultName !== true || person.sudoUser === undefined) return false;
+  return describedAs.startsWith('console:') && describedAs.endsWith(`${formatSudoUser(person)})`);
 }
 
 export function isChatPrincipal(principal: string): boolean {

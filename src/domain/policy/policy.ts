@@ -8,7 +8,7 @@
  */
 import type { RefusalCode } from '../enums/refusal-codes.ts';
 import { assertNever } from '../common/assert-never.ts';
-import { toPrincipal, type Person } from '../common/person.ts';
+import { isSameLogin, toPrincipal, type Person } from '../common/person.ts';
 import type { AccessDenialParams } from '../message-params/access.ts';
 import type { ClusterConfig } from '../observation/cluster-config.ts';
 import { listDeadMembers, requiresBreakGlass, type Plan } from '../plan/plan.ts';
@@ -46,6 +46,13 @@ const ALLOWED: AuthorizationResult = { allowed: true };
 export function mayView(person: Person, cluster: ClusterConfig): boolean {
   const { viewers, operators, approvers } = cluster.roles;
   return isListed(cluster, person, [...viewers, ...operators, ...approvers, ...cluster.approvals.breakGlass]);
+}
+
+/** Whether a role lists this principal. The wildcard does not count, because every cluster has it by default. */
+export function hasNamedRole(clusters: readonly ClusterConfig[], principal: string): boolean {
+  return clusters.some(({ roles, approvals }) =>
+    [roles.viewers, roles.operators, roles.approvers, approvals.breakGlass].some((list) => list.includes(principal)),
+  );
 }
 
 function mayOperate(person: Person, cluster: ClusterConfig): boolean {
@@ -168,6 +175,11 @@ export function authorizeManualOverride(request: Omit<AuthorizationRequest, 'act
  */
 export function getCanonicalPrincipal(cluster: ClusterConfig, principal: string): string {
   return cluster.people?.find((linked) => linked.includes(principal))?.[0] ?? principal;
+}
+
+/** Returns the requester to check a person against: the person themselves, if they requested the run under another name. */
+export function getRequester(run: Pick<Run, 'requestedBy' | 'requesterDescribedAs'>, person: Person): string {
+  return isSameLogin(run.requesterDescribedAs, person) ? toPrincipal(person) : run.requestedBy;
 }
 
 export function isSamePerson(cluster: ClusterConfig, principal: string | null, person: Person): boolean {

@@ -118,7 +118,7 @@ export const MANUAL = {
     more: 'If a service is using the data directory, the console attaches to it. With no service and no --config, it starts a simulated cluster on this machine. The simulator refuses a data directory that contains real clusters.',
     options: {
       '--config': 'Cluster configuration. Without this option, the console uses the simulator.',
-      '--as': 'User name in the console. Default: your login name.',
+      '--as': 'User name in the console. Default: SUDO_USER if a role names that user, and otherwise the OS user.',
       '--json': 'Print replies as JSON lines.',
     },
   },
@@ -226,6 +226,11 @@ export function toShellName(name: string): string {
   return name === 'restore' ? 'restore-member' : name;
 }
 
+/** Whether a chat command goes through the service at the shell. `help` and `version` have their own form there. */
+export function needsService(name: string): boolean {
+  return !isCliCommandName(toShellName(name)) && name !== 'help' && name !== 'version';
+}
+
 /** What the help adds for the chat commands that go through the running service. */
 export const SERVICE_COMMAND_HELP = {
   heading: 'Through the running service, with its roles and approvals:',
@@ -233,7 +238,8 @@ export const SERVICE_COMMAND_HELP = {
   options: {
     '--wait':
       'Follow the run until it ends or pauses. The exit code is 0 if it succeeds, 3 if it pauses, and otherwise 1.',
-    '--as': 'The user name for roles and approvals. Default: your login name.',
+    '--as':
+      'User name for roles and approvals. Default: SUDO_USER if a role names that user, and otherwise the OS user.',
     '--config': 'Refuse unless the service uses this configuration.',
   },
 } as const;
@@ -295,6 +301,7 @@ export const MAN_PAGE = {
     ['LOCKSTEP_DATA', 'Path of the data directory.'],
     ['LOCKSTEP_LOG_LEVEL', 'One of debug, info, warn, error and silent.'],
     ['LOCKSTEP_METRICS_PORT', 'Port on which the service serves metrics and health checks.'],
+    ['SUDO_USER', 'Recorded beside the user name. It is the default for --as if a role names that user.'],
     ['NO_COLOR', 'Disables colors.'],
   ],
   files: [

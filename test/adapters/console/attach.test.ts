@@ -52,6 +52,7 @@ async function startConsoleServer(
     findRun: () => Promise.resolve(null),
     outboxIdle: () => Promise.resolve(),
     memberNames: () => ({ prod: ['m1'] }),
+    defaultName: (osUser) => osUser,
   };
   consoleServer.open(host);
   onTestFinished(() => {
@@ -173,6 +174,8 @@ test.each([
     'an event type that the console does not support',
     '{"kind":"here"}\n{"kind":"typed","ask":1,"name":"a","body":{"kind":"note"}}\n',
   ],
+  ['an invalid sudo user', '{"kind":"here","sudoUser":"a) b"}\n'],
+  ['a second handshake', '{"kind":"here"}\n{"kind":"here"}\n'],
   ['an oversized line without a newline', 'x'.repeat(600_000)],
 ])('closes only the offending connection when it receives %s', async (_what, payload) => {
   let count = 0;
