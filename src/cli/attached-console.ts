@@ -1,6 +1,6 @@
 /**
  * `lockstep console` when the service holds the data directory: the console attaches to the service and otherwise
- * behaves as usual. This requires `--data` or `--config`. Without them the console always uses the simulator.
+ * behaves as usual. `--scenario` and `--fresh` ask for the simulator, so they never attach.
  */
 import { existsSync } from 'node:fs';
 import { COMMANDS } from '../../commands/index.ts';
@@ -16,6 +16,7 @@ import { findDirectoryOwner } from '../adapters/sqlite/directory-lock.ts';
 import { createClock } from '../adapters/system/clock.ts';
 import { createIds } from '../adapters/system/ids.ts';
 import { findSudoUser } from '../config/sudo-user.ts';
+import { isDefaultDataDir } from '../config/load.ts';
 import type { RunState } from '../domain/run/run.ts';
 import {
   formatExitEffect,
@@ -28,7 +29,8 @@ import {
 import { formatServiceNotRunning, formatAttachHint } from '../messages/cli/service.ts';
 import { reportUsageError, printStderr } from './usage-error.ts';
 import { formatCliCommand, readVersion } from './installation.ts';
-import { findDataDir, type SetupOptions } from './setup.ts';
+import { findConfiguration, findDataDir, type SetupOptions } from './setup.ts';
+import { formatConsoleCommand } from './shell-hints.ts';
 import { createShutdownSignal } from './signals.ts';
 import { isScreen, outputLayout } from './terminal.ts';
 
@@ -42,18 +44,17 @@ interface ConsoleOptions extends SetupOptions {
 /** Runs an attached session and returns its exit code, or null if there is no service to attach to. */
 export async function attachToService(options: ConsoleOptions): Promise<number | null> {
   const { config, data, scenario, fresh } = options;
-  if ((config === undefined && data === undefined) || scenario !== undefined || fresh) return null;
+  if (scenario !== undefined || fresh) return null;
   const dataDir = findDataDir(data);
   if (dataDir === null) return null;
   const connection = await connectToService({ dataDir, version: readVersion(), sudoUser: findSudoUser() });
   if (connection.kind === 'none') {
     // Do not fall back to the simulator here. It would write to the timeline of real clusters and cancel their runs.
-    const isServiceDirectory = config === undefined && existsSync(getConsoleSocketPaths(dataDir).directory);
-    return isServiceDirectory
-      ? reportUsageError(
-          formatServiceNotRunning(dataDir, formatCliCommand(`console --config clusters.yaml --data ${dataDir}`)),
-        )
-      : null;
+    // The default directory is the exception, because the simulator's own data is in a folder below it.
+    const isNamed = data !== undefined || !isDefaultDataDir(dataDir);
+    if (config !== undefined || !isNamed || !existsSync(getConsoleSocketPaths(dataDir).directory)) return null;
+    const paths = { config, data: dataDir, as: options.as, clustersPath: findConfiguration() ?? 'clusters.yaml' };
+    return reportUsageError(formatServiceNotRunning(dataDir, formatConsoleCommand(paths)));
   }
   if (connection.kind === 'problem') return reportUsageError(connection.problem);
   return runAttachedSession(connection.service, options);

@@ -242,6 +242,10 @@ interface DataDirSources {
   readonly xdg: string | undefined;
 }
 
+export function isDefaultDataDir(path: string): boolean {
+  return path === getDefaultDataDir(process.env['XDG_STATE_HOME'], valueOrDefault(process.env['HOME'], homedir()));
+}
+
 function resolveDataDir({ options, variables, home, xdg }: DataDirSources, problems: ConfigProblem[]): string {
   if (options.dataDir !== undefined) return resolve(options.cwd, options.dataDir);
   const variable = variables.get('LOCKSTEP_DATA');
