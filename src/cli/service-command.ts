@@ -12,7 +12,7 @@ import { createIds } from '../adapters/system/ids.ts';
 import { findSudoUser } from '../config/sudo-user.ts';
 import type { Problem } from '../domain/common/problem.ts';
 import { err, ok, type Result } from '../domain/common/result.ts';
-import type { JsonOutput } from '../domain/json-output.ts';
+import type { JsonOutput, RefusalData } from '../domain/json-output.ts';
 import { isEnded, type RunState } from '../domain/run/run.ts';
 import { SERVICE_COMMAND_ERRORS, formatRunContinues } from '../messages/cli/service.ts';
 import { raceWithAbort } from '../ports/abortable.ts';
@@ -168,18 +168,29 @@ function findRun(cards: readonly RenderedMessage[]): { readonly id: string; read
   return data?.kind === 'plan' && data.run !== null ? { id: data.run, state: 'awaiting-approval' } : undefined;
 }
 
-function findRefusal(cards: readonly RenderedMessage[]): Extract<JsonOutput, { kind: 'refusal' }> | undefined {
+function findRefusal(cards: readonly RenderedMessage[]): RefusalData | undefined {
   return cards.flatMap(({ data }) => (data?.kind === 'refusal' ? [data] : []))[0];
 }
 
 function getExitCode({ name }: ServiceCommand, cards: readonly RenderedMessage[], followsRun: boolean): number {
   const refusal = findRefusal(cards);
-  // `reboot --needed` from cron has done its job if no host needs one.
-  if (refusal !== undefined) return refusal.reasons.every(({ code }) => code === 'nothing-to-do') ? 0 : 1;
+  if (refusal !== undefined) return isNothingToDo(refusal) ? 0 : 1;
+  if (!followsRun) return 0;
   const state = findRun(cards)?.state;
-  if (!followsRun || state === undefined) return 0;
+  // Only a dry run and `abort --staging` succeed without a run.
+  const isDryRun = cards.some(({ data }) => data?.kind === 'plan' || data?.kind === 'upgrade-preview');
+  if (state === undefined) return isDryRun || name === 'abort' ? 0 : 1;
   if (state === 'paused') return UNFINISHED_EXIT;
   return state === (name === 'abort' ? 'aborted' : 'succeeded') ? 0 : 1;
+}
+
+/**
+ * A job such as `reboot --needed` from cron has succeeded if the cluster is already as requested. `in-step` only says
+ * that the versions are right: `recover` also gives it for a fault that it cannot repair, with a required step.
+ */
+function isNothingToDo({ reasons, remediation = [] }: RefusalData): boolean {
+  const needsNoStep = remediation.every(({ optional }) => optional);
+  return reasons.every(({ code }) => code === 'nothing-to-do' || (code === 'in-step' && needsNoStep));
 }
 
 /** The only button of such a run aborts it, which must not be offered as the next command. */

@@ -224,6 +224,16 @@ test('a dry run shows the target and channel without downloading or storing anyt
   expect([staged, removed, await world.store.listRuns({})]).toEqual([[], 0, []]);
 });
 
+test.each([
+  ['5.21/stable', ['in-step']],
+  ['5.21/candidate', ['in-step', 'strategy-not-available']],
+])('if %s has the installed revision, the refusal is %j', async (channel, codes) => {
+  const { version, revision } = BUILDS['5.21.2'];
+  heads = [{ channel, version, revision }];
+  const { reasons } = only(await world.type('alice', `upgrade prod --to ${channel}`), 'refusal');
+  expect(reasons.map(({ code }) => code)).toEqual(codes);
+});
+
 test('holds refreshes if the target is not the head of the channel, and says so on the card', async () => {
   updates = { m1: anAvailableUpdate('5.21.4'), m2: anAvailableUpdate('5.21.4'), m3: anAvailableUpdate('5.21.4') };
   const lines = await world.type('alice', 'upgrade prod --to 32455');

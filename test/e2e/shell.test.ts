@@ -1,8 +1,10 @@
 /** Runs the shell commands that go through the service, as separate processes of the built CLI. */
-import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
+import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { only } from '../app/world.ts';
+import { CLI } from '../support/build.ts';
 import { launch, parseOutputLines, run, runWith, type RunningProcess } from './cli.ts';
 import { openSimulatedConsole, type SimulatedConsole } from './support/simulated-console.ts';
 
@@ -156,6 +158,49 @@ describe.skipIf(process.platform !== 'linux')('commands at the shell', () => {
       `console:${osUser} (OS user ${osUser}, sudo by dana@example.com)`,
     );
     expect(await recordedAs('alice)\n<!here>')).toBe(`console:${osUser} (OS user ${osUser})`);
+  });
+
+  test('the console uses the service that LOCKSTEP_DATA names, and never the simulator in its place', async () => {
+    const cluster = await openSimulatedConsole('restricted', 'healthy');
+    const service = await startService(cluster);
+    const openConsole = () => runWith({ LOCKSTEP_DATA: cluster.dataDir }, ['console', '--as', 'alice'], 'whoami');
+    expect(await openConsole()).toMatchObject({ code: 0, stderr: expect.stringContaining(`PID ${service.child.pid}`) });
+    service.child.kill('SIGKILL');
+    await service.ended;
+    expect(await openConsole()).toMatchObject({ code: 2, stdout: '' });
+    expect(existsSync(join(cluster.dataDir, 'rehearsal'))).toBe(false);
+  });
+
+  test.each([
+    ['healthy', { recover: 0, upgrade: 0, hold: 0, 'upgrade --to 5.21.3': 0, 'unhold --dry-run': 0 }],
+    ['certificate-expiring', { recover: 1, upgrade: 0 }],
+  ])(
+    'in %s, --wait exits with 0 exactly if there is nothing to do',
+    { tags: 'long', timeout: 120_000 },
+    async (scenario, expected) => {
+      const cluster = await openSimulatedConsole('restricted', scenario);
+      await startService(cluster);
+      const codes: Record<string, number | null> = {};
+      for (const line of Object.keys(expected))
+        codes[line] = (
+          await run([...line.split(' '), 'rehearsal', '--wait', '--as', 'alice', '--data', cluster.dataDir])
+        ).code;
+      expect(codes).toEqual(expected);
+    },
+  );
+
+  test('an upgrade that is aborted during the download exits with 1', { tags: 'long', timeout: 120_000 }, async () => {
+    const cluster = await openSimulatedConsole('restricted', 'upgrade-due');
+    await startService(cluster);
+    const options = ['--wait', '--json', '--as', 'alice', '--data', cluster.dataDir];
+    // The members run in this process, so the download cannot proceed until the abort has returned.
+    let abortCode: number | null | undefined;
+    cluster.onReceived('m1', 'lockstep-member stage', () => {
+      abortCode ??= spawnSync(process.execPath, [CLI, 'abort', '--staging', 'rehearsal', ...options]).status;
+    });
+    const { code, stdout } = await run(['upgrade', 'rehearsal', ...options]);
+    expect([abortCode, code]).toEqual([0, 1]);
+    expect(JSON.parse(stdout).results).toMatchObject([{ kind: 'refusal', reasons: [{ code: 'not-staged' }] }]);
   });
 
   test('status uses the connections of a service with the same configuration, and otherwise its own', async () => {

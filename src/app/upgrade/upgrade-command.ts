@@ -20,6 +20,7 @@ import { withoutMembers, withoutStaleEntries } from '../../procedures/shared/sta
 import { STEP_TYPES } from '../../lxd/steps.ts';
 import { compilePlan } from '../../lxd/compile.ts';
 import {
+  formatChannelNotSwitched,
   formatFixAndRetryHint,
   type UpgradeTargetError,
   formatUpgradeTargetHint,
@@ -202,9 +203,13 @@ function omitStaleEntries(inspection: ClusterInspection): ClusterInspection {
 
 function noTargetRefusal(cluster: ClusterConfig, reason: UpgradeTargetError): Refusal {
   const code = reason.of === 'there-already' ? 'in-step' : 'unknown-version';
+  // `in-step` alone would tell a script that the request is fulfilled.
+  const switchTo = reason.of === 'there-already' ? reason.switchTo : null;
+  const channel: readonly RefusalReason[] =
+    switchTo === null ? [] : [{ code: 'strategy-not-available', text: formatChannelNotSwitched(switchTo) }];
   return buildClusterRefusal(
     cluster,
-    [{ code, text: formatUpgradeTargetError(reason) }],
+    [{ code, text: formatUpgradeTargetError(reason) }, ...channel],
     formatUpgradeTargetHint(cluster.name, reason),
   );
 }
@@ -258,8 +263,7 @@ async function stageAndPlan(
   const { cluster } = inspection;
   const { startsAt, reason, aborted } = request;
   const card = createProgressCard(ctx, inspection, (id) => saveStagingCard(deps.store, cluster.name, { address, id }));
-  const endAborted = (): Promise<void> =>
-    card.end({ message: abortedMessage(cluster.name, String(aborted.reason)), data: null });
+  const endAborted = (): Promise<void> => card.end(renderAborted(cluster, String(aborted.reason)));
   const targetLabel = formatTarget(target);
   const buildView = (progress: ReadonlyMap<MemberName, StagingStatus>) => ({
     cluster: cluster.name,
@@ -300,6 +304,14 @@ async function stageAndPlan(
     upgrade: { sessions, lastGapMs: predictDowntime(plan, earlier) },
     refusalTitle: formatRefusalTitle(cluster),
   });
+}
+
+/** The data is a refusal, so that a script can tell that no plan was made. */
+function renderAborted(cluster: ClusterConfig, by: string): RenderedMessage {
+  const message = abortedMessage(cluster.name, by);
+  const reason = { code: 'not-staged', text: message.summary } as const;
+  const refusal = buildClusterRefusal(cluster, [reason], lxdCommand(`upgrade ${cluster.name}`));
+  return { ...renderRefusal(formatRefusalTitle(cluster), refusal), message };
 }
 
 async function planStaged(

@@ -76,6 +76,10 @@ export function formatUpgradeTargetHint(cluster: ClusterName, error: UpgradeTarg
   }
 }
 
+export function formatChannelNotSwitched(channel: string): string {
+  return `Not every member tracks ${channel}, and an upgrade changes the channel only together with the revision.`;
+}
+
 export function formatSnapFileMismatch(member: MemberName): string {
   return `${member} received a snap file that differs from the other members' file for the same revision. The download will not be used.`;
 }

@@ -117,7 +117,7 @@ export const MANUAL = {
     brief: 'Open an interactive console.',
     more: 'If a service is using the data directory, the console attaches to it. With no service and no --config, it starts a simulated cluster on this machine. The simulator refuses a data directory that contains real clusters.',
     options: {
-      '--config': 'Cluster configuration. Without this option, the console uses the simulator.',
+      '--config': 'Cluster configuration. Without this option and without a service, the console uses the simulator.',
       '--as': 'User name in the console. Default: SUDO_USER if a role names that user, and otherwise the OS user.',
       '--json': 'Print replies as JSON lines.',
     },
@@ -237,7 +237,7 @@ export const SERVICE_COMMAND_HELP = {
   more: 'It needs a running service.',
   options: {
     '--wait':
-      'Follow the run until it ends or pauses. The exit code is 0 if it succeeds, 3 if it pauses, and otherwise 1.',
+      'Follow the run until it ends or pauses. The exit code is 0 if it succeeds or there is nothing to do, 3 if it pauses, and otherwise 1.',
     '--as':
       'User name for roles and approvals. Default: SUDO_USER if a role names that user, and otherwise the OS user.',
     '--config': 'Refuse unless the service uses this configuration.',
