@@ -61,7 +61,7 @@ function listObjects(value: unknown): readonly object[] {
   return typeof value === 'object' && value !== null ? [value, ...Object.values(value).flatMap(listObjects)] : [];
 }
 
-const SLOWNESS: readonly (string | null)[] = ['heartbeat-stale', 'member-unresponsive', 'database-slow'];
+const SLOWNESS: readonly (string | null)[] = ['member-unresponsive', 'database-slow'];
 
 /**
  * Asserts that monitoring has not mistaken a reboot for an outage. While instances are being copied, a busy machine can
