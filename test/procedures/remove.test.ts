@@ -365,9 +365,10 @@ describe('a rescue', () => {
   const refusing: readonly State[] = [
     { port: 'refused' },
     { observation: observe({ reach: { ...SILENT.reach, sign: 'refused' } }) },
+    { observation: observe({ reach: { ...SILENT.reach, sign: 'accepted' } }) },
   ];
 
-  test.for(refusing)('starts nothing while the host refuses connections (%#)', (state) => {
+  test.for(refusing)('starts nothing while the host reacts to connections (%#)', (state) => {
     expect(findCalls(plan({ ...state, entries }), 'rescue-instances')).toMatchObject([
       { instances: [7], start: [], host: 'rejecting' },
     ]);

@@ -59,12 +59,9 @@ export function createConnector(options: ClientOptions): Connector {
         const failure = isExpired
           ? unreachable(SSH_CONNECT_ERRORS.withTimeout(formatTimeoutCause(stream, endpoint), ssh.timeoutMs))
           : result.error;
-        // While a host boots, sshd proves its key and then closes the connection.
-        return err(
-          failure.kind === 'unreachable' && login.value.check.hasAccepted()
-            ? { ...failure, sign: 'host-key' }
-            : failure,
-        );
+        if (failure.kind !== 'unreachable' || !stream.ok) return err(failure);
+        // While a host boots, its socket unit accepts the connection, or sshd proves its key and then closes it.
+        return err({ ...failure, sign: login.value.check.hasAccepted() ? 'host-key' : 'accepted' });
       },
     );
   }

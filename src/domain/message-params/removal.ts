@@ -30,7 +30,7 @@ export interface RemoveTypes {
     readonly abandoned: readonly AbandonedInstance[];
     /** The name of every record that is deleted. A kind without records is left out. */
     readonly lost: readonly { readonly kind: RecordKind; readonly names: readonly string[] }[];
-    /** What is known about the host. `rejecting`: it refuses connections, so it may be powered on. */
+    /** What is known about the host. `rejecting`: it refuses connections, or accepts SSH without a login, so it may be powered on. */
     readonly host: 'fenced' | 'silent' | 'rejecting' | 'unconfigured';
     readonly isConfigured: boolean;
     /** The run only dumps and rescues. MicroCloud has to remove the member, because its other services list it too. */

@@ -30,8 +30,8 @@ export type Reachability =
   | { readonly kind: 'busy'; readonly text: string }
   | { readonly kind: 'garbled'; readonly text: string };
 
-/** What a failed connection shows of the host: it refused the connection, or got as far as its host key. */
-export type SshSign = 'refused' | 'host-key';
+/** What a failed connection shows of the host: it refused the connection, accepted it, or got as far as its host key. */
+export type SshSign = 'refused' | 'accepted' | 'host-key';
 
 export interface MemberObservation {
   readonly member: MemberName;
@@ -103,6 +103,8 @@ export interface UnitFacts {
   readonly activeState: string;
   readonly subState: string;
   readonly unitFileState: string | null;
+  /** Whether the packaging's `bootUnit` is enabled. An older member program does not report it. */
+  readonly startsAtBoot?: boolean;
   readonly result: string | null;
   readonly mainPid: number | null;
   readonly restarts: number | null;
@@ -512,6 +514,8 @@ export type PackagingId = (typeof PACKAGING_IDS)[number];
 export interface PackageFacts {
   /** Such as `6.0.4-2+deb13u1`. */
   readonly version: string;
+  /** The installed packages that are built from the same source. An older member program does not report them. */
+  readonly names?: readonly string[];
   /** False while apt is still working on it, which includes the wait for the new daemon. */
   readonly isConfigured: boolean;
   /** Whether the shutdown unit is active. Null if systemd did not answer. */

@@ -151,7 +151,7 @@ function formatHostCheck(member: string, { host, rescued }: Details): string {
   const checks: Readonly<Record<Details['host'], string>> = {
     fenced: `${member} is fenced. Keep it so.`,
     silent: `Make sure that ${member} is off, not just cut off.${risk}`,
-    rejecting: `Make sure that ${member} is off. It rejects connections, so it may be on.${risk}`,
+    rejecting: `Make sure that ${member} is off. It reacts to connections, so it may be on.${risk}`,
     unconfigured: `Make sure that ${member} is off. It is not in clusters.yaml, so SSH was not tried.${risk}`,
   };
   return checks[host];
@@ -265,7 +265,7 @@ export const REMOVAL_REFUSALS: RefusalMessages<keyof RemovalRefusals> = {
   'removal-pending': ({ member }, pkg) =>
     `${member} never finished joining, and ${pkg.product}'s API cannot remove a pending member. Delete its row from the nodes table with ${pkg.admin} sql global.`,
   'removal-host-answers': ({ member }) =>
-    `${member} now rejects connections, so its host may be on. Power it off and retry, or abort and plan again to move its instances without starting them.`,
+    `${member} now reacts to connections, so its host may be on. Power it off and retry, or abort and plan again to move its instances without starting them.`,
   'too-many-records': ({ member, limit }, pkg) =>
     `${member} has more than ${limit} records, which a plan cannot list. Run this on an online member: ${pkg.client} cluster remove ${member} --force`,
   'too-many-rescues': ({ member, target, limit }, pkg) =>

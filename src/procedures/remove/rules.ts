@@ -216,8 +216,8 @@ function describeRemoval(context: PlannerContext, request: RemoveRequest): Remov
 
 function classifyHost(context: PlannerContext, subject: RemovalSubject): RemoveTypes['details']['host'] {
   if (subject.hosts.some(({ facts }) => facts !== null)) return 'fenced';
-  const refusesSsh = subject.hosts.some(({ reach }) => reach.kind === 'unreachable' && reach.sign === 'refused');
-  if (refusesSsh || listPortReaders(context, subject, 'refused').length > 0) return 'rejecting';
+  const reactsToSsh = subject.hosts.some(({ reach }) => reach.kind === 'unreachable' && reach.sign !== undefined);
+  if (reactsToSsh || listPortReaders(context, subject, 'refused').length > 0) return 'rejecting';
   return subject.hosts.length > 0 ? 'silent' : 'unconfigured';
 }
 

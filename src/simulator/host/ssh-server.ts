@@ -4,11 +4,10 @@
  * running if its client disconnects.
  */
 import type { ChildProcess } from 'node:child_process';
-import { createServer } from 'node:net';
-import type { Server, Socket } from 'node:net';
 import ssh2 from 'ssh2';
 import type { AuthContext, Connection, ServerChannel } from 'ssh2';
 import { parseEnvelopeLength } from '../../lxd/envelope.ts';
+import { openListener } from './listener.ts';
 
 export interface MemberServer {
   readonly port: number;
@@ -32,25 +31,8 @@ export interface MemberServerOptions {
   readonly onActivity: () => void;
   /** While the host is off, the server drops each connection on its next use. */
   readonly isOff?: () => boolean;
-  /** While the host is silent, the server accepts new connections and never responds. */
+  /** While the host is silent, new connections time out. */
   readonly isSilent?: () => boolean;
-}
-
-function listen(server: Server, host: string, port: number): Promise<number> {
-  return new Promise((resolve, reject) => {
-    const onError = (error: Error & { code?: string }): void => {
-      if (error.code === 'EADDRINUSE' && port !== 0) server.listen(0, host);
-      else reject(error);
-    };
-    server.on('error', onError);
-    server.once('listening', () => {
-      server.off('error', onError);
-      server.on('error', () => undefined);
-      const address = server.address();
-      resolve(typeof address === 'object' && address !== null ? address.port : 0);
-    });
-    server.listen(port, host);
-  });
 }
 
 function isAuthorized(context: AuthContext, clientKey: string): boolean {
@@ -87,9 +69,7 @@ export async function openMemberServer(options: MemberServerOptions): Promise<Me
       });
     });
   });
-  const listener = await openListener(options.host, options.port, (socket) => {
-    if (options.isSilent?.() !== true) server.injectSocket(socket);
-  });
+  const listener = await openListener(options, (socket) => server.injectSocket(socket));
   return {
     port: listener.port,
     running: () => children.size,
@@ -168,30 +148,4 @@ function startExec(
     else channel.exit(signal.replace(/^SIG/, ''), false, '');
     channel.end();
   });
-}
-
-/** Simulates a network partition: the server accepts connections and never responds. */
-export function openBlackHole(host: string, port: number): Promise<MemberServer> {
-  return openListener(host, port, () => undefined);
-}
-
-async function openListener(host: string, port: number, serve: (socket: Socket) => void): Promise<MemberServer> {
-  const sockets = new Set<Socket>();
-  const server = createServer((socket) => {
-    sockets.add(socket);
-    socket.on('error', () => undefined);
-    socket.on('close', () => sockets.delete(socket));
-    serve(socket);
-  });
-  const boundPort = await listen(server, host, port);
-  return {
-    port: boundPort,
-    running: () => 0,
-    async close() {
-      for (const socket of sockets) socket.destroy();
-      await new Promise<void>((resolve) => {
-        server.close(() => resolve());
-      });
-    },
-  };
 }

@@ -1,6 +1,8 @@
+import { once } from 'node:events';
 import { createServer } from 'node:net';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { openSocket } from '../../../src/adapters/ssh/socket.ts';
+import { openListener } from '../../../src/simulator/host/listener.ts';
 import { describeEachClient, failNameResolution } from '../../support/ssh/harness.ts';
 import { closeServer, listenOnLoopback } from '../../support/ssh/listen.ts';
 import { createManualTimers } from '../../support/ssh/system.ts';
@@ -27,14 +29,23 @@ describeEachClient((harness) => {
 
     test('reports a member as unreachable after the connect timeout when it accepts the connection but never responds', async () => {
       const timers = createManualTimers();
-      const server = await harness.serve({ onSocket: () => false });
+      const sockets = [];
+      const server = await harness.serve({ onSocket: (socket) => sockets.push(socket) < 0 });
       const target = harness.world().target(server, { timeoutMs: 3000 });
       const pending = harness.transport({ timers }).exec(target, request);
       await server.until(() => server.acceptedSockets() === 1);
+      await once(sockets[0], 'data');
       timers.elapse(3000);
       const outcome = await pending;
       expect(outcome.kind === 'unreachable' && outcome.reason).toMatch(/no response.*m1 .* within 3000 ms/);
-      expect(outcome.sign).toBeUndefined();
+      expect(outcome.sign).toBe('accepted');
+    });
+
+    test('finds no sign of life in a host that ignores the connection', async () => {
+      const host = await openListener({ host: '127.0.0.1', port: 0, isSilent: () => true }, () => undefined);
+      onTestFinished(() => host.close());
+      const outcome = await harness.transport().exec(harness.world().target(host, { timeoutMs: 500 }), request);
+      expect([outcome.kind, outcome.sign]).toEqual(['unreachable', undefined]);
     });
 
     test('notes the host key of a member that closes the connection during the login, as one does that is booting', async () => {

@@ -6,7 +6,7 @@
 import { join } from 'node:path';
 import { requireClusterName, requireMemberName } from '../../../src/domain/common/ids.ts';
 import type { ClusterConfig } from '../../../src/domain/observation/cluster-config.ts';
-import { openBlackHole } from '../../../src/simulator/host/ssh-server.ts';
+import { openListener } from '../../../src/simulator/host/listener.ts';
 import { runSimulator } from '../../../src/simulator/run.ts';
 import { loadChatClusters, openDiscord, openSlack, type Cleanup } from '../../e2e/support/chat-world.ts';
 import type { DiscordServer } from '../../support/discord/server.ts';
@@ -80,7 +80,7 @@ export async function openChatFixture(cleanup: Cleanup, { deliveries = 2 } = {})
 async function createUnresponsiveCluster(cleanup: Cleanup, real: ClusterConfig): Promise<ClusterConfig> {
   const holes = [];
   for (let n = 1; n <= BLACK_HOLES; n += 1) {
-    const hole = await openBlackHole('127.0.0.1', 0);
+    const hole = await openListener({ host: '127.0.0.1', port: 0 }, () => undefined);
     cleanup.push(() => hole.close());
     holes.push({ name: requireMemberName(`dark${n}`), host: '127.0.0.1', port: hole.port });
   }

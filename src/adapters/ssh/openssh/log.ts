@@ -69,10 +69,11 @@ export function explainFailure({ log, exitCode, label }: FailedAttempt): Connect
   return failure ?? unreachable(OPENSSH_ERRORS.failed(label, listErrors(host?.log ?? log)), findSign(log, host));
 }
 
-/** While a host boots, sshd proves its key and then closes the connection. */
+/** While a host boots, its socket unit accepts the connection, or sshd proves its key and then closes it. */
 function findSign(log: readonly string[], host: LastHost | null): SshSign | null {
-  if (host?.isJumpHost === false) return host.isVerified ? 'host-key' : null;
+  if (host?.isJumpHost === false) return host.isVerified ? 'host-key' : 'accepted';
   const isDirect = findMatch(log, STARTING_JUMP) === null;
+  if (isDirect && log.includes('debug1: Connection established.')) return 'accepted';
   const refusal = isDirect ? /^ssh: connect to host .*: Connection refused/ : /open failed: .*Connection refused/;
   return findMatch(log, refusal) === null ? null : 'refused';
 }
@@ -118,7 +119,10 @@ export function explainTimeout(log: readonly string[], label: string, timeoutMs:
   const hasJumpHost = findMatch(log, STARTING_JUMP) !== null;
   const isAtJumpHost = hasJumpHost && (host === null || (host.isJumpHost && !host.isLoggedIn));
   const message = SSH_CONNECT_ERRORS.noAnswer(isAtJumpHost ? OPENSSH_ERRORS.jumpHostOf(label) : label);
-  return unreachable(SSH_CONNECT_ERRORS.withTimeout(message, timeoutMs), findSign(log, host));
+  // ssh does not log whether a proxy has connected, so the host may have accepted.
+  const mayHaveAccepted = !isAtJumpHost && findMatch(log, /^debug1: Executing proxy command/) !== null;
+  const sign = findSign(log, host) ?? (mayHaveAccepted ? 'accepted' : null);
+  return unreachable(SSH_CONNECT_ERRORS.withTimeout(message, timeoutMs), sign);
 }
 
 /** Returns why an established connection has ended. */
