@@ -51,30 +51,33 @@ function splitCells(line: string): readonly string[] {
     .map((cell) => cell.trim());
 }
 
+const BORDER = /^\+[-+]+\+$/;
+
 /**
- * Parses ASCII tables with `+----+` borders, one header row and one row per line. Returns null rather than guessing if
- * a cell contains a `|` or a newline.
+ * Parses ASCII tables with `+----+` borders, one header row and one row per line. Incus and newer LXD also draw a border
+ * between rows, and print `api_extensions` as `API EXTENSIONS`. Returns null rather than guessing if a cell contains a
+ * `|` or a newline.
  */
 export function parseAsciiTables(text: string, maxRows: number = MAX_ROWS): readonly ResultTable[] | null {
-  const lines = text.split('\n').map((line) => line.trim());
   const boxes: string[][] = [];
-  let borders = 0;
-  for (const line of lines) {
-    if (/^\+[-+]+\+$/.test(line)) {
-      if (borders % 3 === 0) boxes.push([]);
-      borders += 1;
-    } else if (borders % 3 !== 0) {
-      if (!line.startsWith('|') || !line.endsWith('|') || line.length < 2) return null;
-      boxes.at(-1)?.push(line);
-    }
+  let previous = '';
+  for (const line of `${text}\n`.split('\n').map((one) => one.trim())) {
+    const isRow = /^\|.*\|$/.test(line);
+    const followsRow = previous.startsWith('|') && boxes.length > 0;
+    if (followsRow && !isRow && !BORDER.test(line)) return null;
+    if (BORDER.test(line) && !followsRow) boxes.push([]);
+    if (isRow) boxes.at(-1)?.push(line);
+    else if (line.startsWith('|')) return null;
+    previous = line;
   }
-  if (borders % 3 !== 0) return null;
   return allTables(
-    boxes.map(([header = '', ...body]) => {
-      const columns = splitCells(header);
-      const rows = body.map((line) => splitCells(line).map((cell) => (cell === '<nil>' ? null : cell)));
-      return rows.length <= maxRows && rows.every((row) => row.length === columns.length) ? { columns, rows } : null;
-    }),
+    boxes
+      .filter((lines) => lines.length > 0)
+      .map(([header = '', ...body]) => {
+        const columns = splitCells(header).map((name) => name.toLowerCase().replaceAll(' ', '_'));
+        const rows = body.map((line) => splitCells(line).map((cell) => (cell === '<nil>' ? null : cell)));
+        return rows.length <= maxRows && rows.every((row) => row.length === columns.length) ? { columns, rows } : null;
+      }),
   );
 }
 

@@ -204,6 +204,23 @@ describe('tables', () => {
     },
   );
 
+  test("reads Incus's tables, which have a border after each row and capitalized headers", () => {
+    const border = '+----+----------------+\n';
+    const header = `${border}| ID | API EXTENSIONS |\n${border}`;
+    const text = `=> Query 0:\n\n${header}| 1  | 402            |\n${border}| 2  | 387            |\n${border}\n=> Query 1:\n\n${header}`;
+    const columns = ['id', 'api_extensions'];
+    expect(parseAsciiTables(text)).toEqual([
+      {
+        columns,
+        rows: [
+          ['1', '402'],
+          ['2', '387'],
+        ],
+      },
+      { columns, rows: [] },
+    ]);
+  });
+
   test('rejects a truncated or malformed table or CSV', () => {
     expect(parseAsciiTables('+---+\n| v |\n+---+\n| 1 |\n')).toBeNull();
     expect(parseAsciiTables('+---+\n| v |\n+---+\n| a | b |\n+---+\n')).toBeNull();
