@@ -3,6 +3,8 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { richTextParts } from '../../src/chat/build.ts';
 import { problemData, problemMessage } from '../../src/chat/views/answers.ts';
+import { progressBlocks } from '../../src/chat/views/run.ts';
+import { aRun } from '../contract/store-fixtures.ts';
 import { entryMessage } from '../../src/chat/views/timeline.ts';
 import {
   unprefixedCommand,
@@ -86,4 +88,13 @@ test('a timeline entry that ends with next steps shows their commands on a separ
   const says = [{ code: 'nothing-changed' }, { code: 'decide', run: 'r1', canBeDone: false }];
   const { blocks } = entryMessage({ kind: 'run-paused', happenedAt: 0, evidence: null, text: '', says }, SNAP_LXD);
   expect(commandsIn(blocks.at(-1).parts)).toEqual(['/lxd resume r1 retry', '/lxd abort r1']);
+});
+
+test("a long error does not push what a step has left stopped off the run's card", () => {
+  const values = { reason: 'restore-failed', error: 'a~b~'.repeat(50), 'error-2': 'c~d~'.repeat(50), stopped: 'c2' };
+  const note = { code: 'answer', status: 'failed', values };
+  const explanation = [
+    { code: 'step-open', id: '2-restore', title: 'Restore m2', state: 'failed', member: 'm2', note },
+  ];
+  expect(JSON.stringify(progressBlocks(aRun({ state: 'paused', explanation }), 0))).toContain('Left stopped: c2');
 });

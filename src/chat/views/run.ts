@@ -32,7 +32,7 @@ import { listTruncated, splitSentences } from '../../text/grammar.ts';
 import { formatHostProgress, HOST_PROGRESS_COLUMNS } from '../../procedures/reboot/messages.ts';
 import { formatStageTitle } from '../../messages/plans/stages.ts';
 import { formatRunEventsForCard } from '../../messages/runs/run.ts';
-import { formatStepNote } from '../../messages/runs/step.ts';
+import { formatStepNote, listsLeftovers } from '../../messages/runs/step.ts';
 import { formatScheduledTime, formatDuration, formatElapsed } from '../../text/time.ts';
 import { takeFitting } from '../budget.ts';
 import {
@@ -138,6 +138,10 @@ const LEFTOVERS: ReadonlySet<RunEvent['code']> = new Set([
   'settings-left',
   'patch-unsure',
 ]);
+
+function isLeftover(event: RunEvent): boolean {
+  return LEFTOVERS.has(event.code) || (event.code === 'step-open' && listsLeftovers(event.note));
+}
 
 /** Shows where each member of a rolling reboot stands. Members at the same point share a row. */
 function hostProgressBlocks(run: Run): readonly Block[] {
@@ -377,12 +381,9 @@ function explanationBlocks({ explanation, state }: Run, pkg: Packaging, lines: n
   const events = (explanation ?? []).filter(
     (event) => event.code !== 'reason' && !(state === 'failed' && event.code === 'nothing-changed'),
   );
-  const leftovers = formatRunEventsForCard(
-    events.filter((event) => LEFTOVERS.has(event.code)),
-    pkg,
-  );
+  const leftovers = formatRunEventsForCard(events.filter(isLeftover), pkg);
   const fullText = formatRunEventsForCard(
-    events.filter((event) => !LEFTOVERS.has(event.code)),
+    events.filter((event) => !isLeftover(event)),
     pkg,
   );
   const sentences = splitSentences(richTextToString(fullText));

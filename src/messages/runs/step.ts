@@ -139,6 +139,11 @@ const LIST_LABELS: ReadonlyMap<string, string> = new Map([
   ['resources', 'Unavailable'],
 ]);
 
+/** Whether the result names instances or resources that the step has left in a wrong state. */
+export function listsLeftovers(note: StepNote | null): boolean {
+  return note?.code === 'answer' && [...LIST_LABELS.keys()].some((key) => key in note.values);
+}
+
 /** A result value has no spaces and a limited length, so a step splits an error in two and writes `~` for a space. */
 function formatMemberError({ error, 'error-2': rest = '' }: ScriptAnswer['values']): string {
   return error === undefined || error === '' ? '' : `: “${`${error}${rest}`.replaceAll('~', ' ').trim()}”`;
