@@ -141,7 +141,7 @@ export function formatShellCommand(command: ShellCommand, pkg: Packaging): strin
     case 'dump':
       return formatDumpCommand(pkg);
     case 'apt-install':
-      return formatAptCommand(command.version, pkg);
+      return formatAptCommand(command, pkg);
     case 'enable-sockets':
       return formatEnableCommand(pkg);
     case 'enable-snap':

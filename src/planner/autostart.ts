@@ -2,6 +2,7 @@
  * Predicts which instances LXD will start automatically when it becomes ready, so that operators are not surprised. The
  * lists are limited in length. An unknown result is null, never an empty list.
  */
+import { groupCopies, toProcessName } from '../domain/cluster/instances.ts';
 import type { AutostartFacts } from '../domain/observation/observation.ts';
 import type { MemberAutostart } from '../domain/plan/effects.ts';
 import type { PlannerContext, ReachedMember } from '../procedures/shared/planner-context.ts';
@@ -17,19 +18,18 @@ export function predictAutostarts(
   const table = findAutostartTable(context);
   if (affected.length === 0) return [];
   if (table === null || affected.some(({ facts }) => facts.instances === null)) return null;
-  return affected.flatMap(({ member, row, facts }) => {
+  const isFromDump = context.rows?.source !== 'live';
+  const running = groupCopies(context.reached);
+  return affected.flatMap(({ member, row }) => {
     // LXD starts nothing on an evacuated member.
-    if (row?.state === 'evacuated') return [];
-    const running = new Set(facts.instances?.running.map(({ name }) => name));
+    if (row?.state === 'evacuated' && !isFromDump) return [];
     const names = table.rows
       .filter((one) => one.member === member)
-      .map(({ project, name }) => ({ project, name, process: project === 'default' ? name : `${project}_${name}` }))
-      .filter((one) => !running.has(one.process))
+      .filter((one) => !running.has(toProcessName(one)))
       .map(({ project, name }) => (project === 'default' ? name : `${project}/${name}`));
     if (names.length === 0 && !table.more) return [];
-    return [
-      { member, instances: names.slice(0, MAX_NAMES), more: Math.max(0, names.length - MAX_NAMES), cut: table.more },
-    ];
+    const more = Math.max(0, names.length - MAX_NAMES);
+    return [{ member, instances: names.slice(0, MAX_NAMES), more, cut: table.more, ...(isFromDump && { isFromDump }) }];
   });
 }
 

@@ -1,4 +1,5 @@
 /** The registry of all procedures, with their rules and their text. */
+import { listInstalledPackages } from '../domain/observation/packaging.ts';
 import type { UnmetCondition, VerificationInput } from '../domain/verification/index.ts';
 import { renewCertificate } from './renew-certificate/rules.ts';
 import { evacuate, restore } from './evacuate/rules.ts';
@@ -105,7 +106,12 @@ export function findBlockers<N extends RunType>(
   const trait = rules.requires?.(request).find((one) => !context.pkg[one]);
   return trait === undefined
     ? rules.findBlockers(context, request)
-    : [{ code: 'not-a-snap', says: { of: 'packaging-lacks', trait } }];
+    : [
+        {
+          code: 'not-a-snap',
+          says: { of: 'packaging-lacks', trait, packages: listInstalledPackages(context.members) },
+        },
+      ];
 }
 
 /** A run from a newer Lockstep must still be readable. Only an operation has details. */

@@ -1,5 +1,5 @@
 /** Shell commands that findings tell the operator to run on a member. */
-import type { Fence, MemberFence, CountUpdateParams } from '../domain/message-params/actions.ts';
+import type { AptInstall, Fence, MemberFence, CountUpdateParams } from '../domain/message-params/actions.ts';
 import { listTruncated } from './grammar.ts';
 import type { Packaging } from '../domain/observation/packaging.ts';
 function listUnits(...units: readonly (string | null)[]): string {
@@ -15,8 +15,8 @@ export function formatResetAndStartCommand(pkg: Packaging): string {
   return `sudo systemctl ${pkg.crashLoops ? 'reset-failed' : 'stop'} ${pkg.service} && ${formatStartCommand(pkg)}`;
 }
 
-export function formatEnableCommand({ socket, userSocket, shutdownUnit }: Packaging): string {
-  return `sudo systemctl enable ${listUnits(socket, userSocket, shutdownUnit)}`;
+export function formatEnableCommand({ socket, userSocket, bootUnit }: Packaging): string {
+  return `sudo systemctl enable ${listUnits(socket, userSocket, bootUnit)}`;
 }
 
 /** The name of the service as `systemctl` and `journalctl` take it. */
@@ -30,7 +30,7 @@ export function formatReloadCommand(pkg: Packaging): string {
 
 /** Shows which daemon is running, and whether the product is also installed from apt. */
 export function formatFindOtherCommand(pkg: Packaging): string {
-  return `ps -C ${pkg.process} -o pid,lstart,args; dpkg -l ${pkg.package}`;
+  return `ps -C ${pkg.process} -o pid,lstart,args; dpkg -l ${pkg.product.toLowerCase()}`;
 }
 
 /** Ends a daemon that does not react to a reload. systemd restarts it, and instances keep running. */
@@ -71,21 +71,25 @@ export function formatFenceCommand({ kills, reboots }: Fence, pkg: Packaging): s
   return `${(kills ? formatKillAndDisableCommand : formatDisableCommand)(pkg)}${reboots ? ' && sudo systemctl reboot' : ''}`;
 }
 
-/** Without a version, it installs the newest one. */
-export function formatAptCommand(version: string | null, pkg: Packaging): string {
-  const names = [pkg.package, `${pkg.product.toLowerCase()}-client`];
-  return `sudo apt-get install -y ${names.map((name) => (version === null ? name : `${name}=${version}`)).join(' ')}`;
+/**
+ * Without a version, it installs the newest one. The product's packages depend on each other's exact version, and apt
+ * would remove one that is not named. `--only-upgrade` skips those that only other members have.
+ */
+export function formatAptCommand({ version, packages = [] }: AptInstall, pkg: Packaging): string {
+  const names = packages.length > 0 ? packages : [pkg.package, `${pkg.product.toLowerCase()}-client`];
+  return `sudo apt-get install -y --no-remove --only-upgrade ${names.map((name) => (version === null ? name : `${name}=${version}`)).join(' ')}`;
 }
 
 export function formatDumpCommand({ admin }: Packaging): string {
   return `sudo sh -c 'umask 077; ${admin} sql global .dump >/root/cluster.sql'`;
 }
 
-/** Erases the product with its local instances. */
+/** Erases the product with its local instances. The package that has Incus's daemon differs between distributions. */
 export function formatPurgeCommand(pkg: Packaging): string {
+  const owner = pkg.daemon.startsWith('/') ? `$(dpkg -S ${pkg.daemon} | cut -d: -f1)` : pkg.package;
   return pkg.hasSnapd
     ? 'sudo snap remove --purge lxd'
-    : `sudo apt-get purge -y ${pkg.package} && sudo rm -rf --one-file-system ${pkg.dataDir}`;
+    : `sudo apt-get purge -y ${owner} && sudo rm -rf --one-file-system ${pkg.dataDir}`;
 }
 
 /** sudo does not have the snaps in its PATH everywhere. */

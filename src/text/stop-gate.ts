@@ -3,6 +3,7 @@ import { assertNever } from '../domain/common/assert-never.ts';
 import type { Fate, InstanceFate, StopBlocker, StopCheck, StopNote } from '../domain/message-params/stop-gate.ts';
 import type { InstanceRef, RunningOperation } from '../domain/observation/maintenance-facts.ts';
 import { inflect, listTruncated, plural, quoteOutput } from './grammar.ts';
+import { formatEnableCommand } from './shell-commands.ts';
 import type { Packaging } from '../domain/observation/packaging.ts';
 
 export const MAINTENANCE_READ_ERRORS = {
@@ -67,6 +68,20 @@ export function formatStopBlocker(member: string, blocker: StopBlocker, pkg: Pac
       );
     case 'not-live':
       return `${listInstances(blocker.instances)} ${inflect(blocker.instances.length, 'has', 'have')} cluster.evacuate=live-migrate, but ${pkg.product} can move only a virtual machine with migration.stateful=true live, so the evacuation would fail. Set cluster.evacuate to migrate or auto.`;
+    case 'has-backups':
+      return (
+        `${listInstances(blocker.instances)} ${inflect(blocker.instances.length, 'has', 'have')} stored backups (${listTruncated(blocker.backups)}), which ${pkg.product} cannot move: ` +
+        `it loses them, or fails and leaves the instance stopped. Export and delete them first (${pkg.client} query -X DELETE /1.0/instances/NAME/backups/BACKUP)${formatStayOption(blocker)}.`
+      );
+    case 'delete-protected':
+      return (
+        `${listInstances(blocker.instances)} ${inflect(blocker.instances.length, 'has', 'have')} security.protection.delete, so this version of LXD would fail halfway through the move and leave a second copy. ` +
+        `Unset the key until the restore has finished${formatStayOption(blocker)}.`
+      );
+    case 'unknown-mode':
+      return `Lockstep cannot predict what an evacuation does to ${listInstances(blocker.instances)}, because cluster.evacuate is ${listTruncated(blocker.modes.map((mode) => quoteOutput(mode)))}. Set it to auto, migrate, live-migrate or stop.`;
+    case 'disabled-at-boot':
+      return `${pkg.product} and the instances on ${member} would not start after a reboot, because a unit is disabled. Run there: ${formatEnableCommand(pkg)}`;
     case 'left-running':
       return `No evacuation would move or stop ${listInstances(blocker.instances)}, so ${inflect(blocker.instances.length, 'it', 'they')} would go down with ${member}. Move or stop ${inflect(blocker.instances.length, 'it', 'them')} first.`;
     case 'target-unavailable':
@@ -84,6 +99,10 @@ export function formatStopBlocker(member: string, blocker: StopBlocker, pkg: Pac
     default:
       return assertNever(blocker);
   }
+}
+
+function formatStayOption({ isRestore }: { readonly isRestore?: true }): string {
+  return isRestore === true ? '' : ', or set cluster.evacuate=stop so that the instance stays on its member';
 }
 
 export function formatStopNote(member: string, note: StopNote, pkg: Packaging): string {

@@ -1,11 +1,13 @@
 /** The table of packagings, its twin in the member program, and what Lockstep says about apt's packages. */
 import { readdirSync, readFileSync } from 'node:fs';
-import { afterEach, describe, expect, test } from 'vitest';
+import { afterEach, describe, expect, onTestFinished, test } from 'vitest';
 import { withRunHistory } from '../../src/app/status/run-history.ts';
 import { explanationMessage, FULL_DEPTH } from '../../src/chat/views/explanation.ts';
 import { statusData, statusMessage } from '../../src/chat/views/status.ts';
 import { type ClusterObservation, PACKAGING_IDS, type PackagingId } from '../../src/domain/observation/observation.ts';
 import { getPackaging } from '../../src/domain/observation/packaging.ts';
+import { parsePackageFacts } from '../../src/lxd/parse/packaging.ts';
+import { formatAptCommand } from '../../src/text/shell-commands.ts';
 import { diagnose } from '../../src/planner/triage.ts';
 import { createWorld, only, type World } from '../app/world.ts';
 import { aCluster } from '../support/cluster.ts';
@@ -13,7 +15,7 @@ import { listForeignWords } from '../support/foreign-words.ts';
 import { FakeMemberRoot } from '../support/member-root.ts';
 import { buildObservation, NOW, threeMemberSpecs, UNREACHABLE } from '../support/observation.ts';
 import { downgradedAll, planAndFormat } from '../support/planning.ts';
-import { evaluateShell, PROBE_CALL } from '../support/probe.ts';
+import { evaluateShell, probe as probeRoot, PROBE_CALL } from '../support/probe.ts';
 import { RELEASES } from '../support/releases.ts';
 import { SCENARIOS } from './goldens/scenarios/index.ts';
 
@@ -80,7 +82,7 @@ describe('the member program', () => {
     [[SNAP], null],
     [[INCUS], 'id deb-incus\nclustered deb-incus \n'],
     [[SNAP, INCUS], 'id snap-lxd\nclustered snap-lxd deb-incus \n'],
-  ])('takes the snap or Incus by which of them is clustered: %j', ([clustered, part], { onTestFinished }) => {
+  ])('takes the snap or Incus by which of them is clustered: %j', ([clustered, part]) => {
     const root = new FakeMemberRoot();
     onTestFinished(() => root.dispose());
     root.put(`${SNAP}/server.crt`, '');
@@ -89,6 +91,49 @@ describe('the member program', () => {
     expect(/id \S+\nclustered .*\n/.exec(root.call(PROBE_CALL).stdout.toString())?.[0] ?? null).toBe(part);
     const { stdout } = root.call({ command: 'start', args: {} });
     expect(stdout.toString().includes('reason=several-clusters')).toBe(clustered.length > 1);
+  });
+});
+
+describe("the product's packages", () => {
+  function readPackages(owner: string, lines: readonly string[]) {
+    const root = new FakeMemberRoot();
+    onTestFinished(() => root.dispose());
+    root.put('usr/libexec/incus/incusd', '', 0o755);
+    const listing = lines.map((line) => `echo 'package ${line}'`).join('; ');
+    root.standIn('dpkg-query', `if [ "$1" = -S ]; then echo "${owner}: $2"; else ${listing}; fi`);
+    return probeRoot(root).package;
+  }
+
+  test('are all named in the apt command, which may remove none', () => {
+    const { names, version } = readPackages('incus-base', [
+      'incus incus 6.0.4-2 ii ',
+      'incus-base incus 6.0.4-2 ii ',
+      'incus-extra incus 6.0.3-1 rc ',
+      'incus-tools   un ',
+      'incus-other other 1.0 ii ',
+    ]);
+    expect([names, version]).toEqual([['incus', 'incus-base'], '6.0.4-2']);
+    expect(formatAptCommand({ version: '7.0', packages: names }, getPackaging({ packaging: 'deb-incus' }))).toBe(
+      'sudo apt-get install -y --no-remove --only-upgrade incus=7.0 incus-base=7.0',
+    );
+  });
+
+  test("have the version of the daemon's package, which is incus in Ubuntu 24.04", () => {
+    expect(readPackages('incus', ['incus incus 6.0.0-1ubuntu0.3 ii ', 'incus-client incus 6.0.0-1 ii '])).toMatchObject(
+      {
+        version: '6.0.0-1ubuntu0.3',
+        isConfigured: true,
+      },
+    );
+  });
+
+  test('are known by their version alone from an older member program', () => {
+    const bytes = Buffer.from('id deb-incus\nversion 6.0.4-2\nstatus iF \nshutdown-unit active\n');
+    expect(parsePackageFacts(new Map([['packaging', { code: 0, bytes }]])).package).toEqual({
+      version: '6.0.4-2',
+      isConfigured: false,
+      shutsDownInstances: true,
+    });
   });
 });
 

@@ -302,6 +302,13 @@ describe('Incus 6.0', () => {
     await onEach(`cd /opt/lab/newer && for file in *.deb; do dpkg-deb -f $file; echo "Filename: ./$file"
       echo "Size: $(stat -c %s $file)"; echo "SHA256: $(sha256sum <$file | cut -c 1-64)"; echo; done >Packages
       rm /etc/apt/sources.list.d/*; echo 'deb [trusted=yes] file:/opt/lab/newer ./' >/etc/apt/sources.list; apt-get update -qq`);
+    // Only m2 has the package `incus`, and its index offers a version after the one that m1 installs.
+    await lab.must(
+      'm2',
+      `set -e; v=$(dpkg-query -W -f '\${Version}' incus-base); apt-get install -qy --no-install-recommends incus=$v incus-agent=$v
+      cd /opt/lab/newer; awk -v RS= -v ORS='\\n\\n' '/^Package: incus/ && /Version: 7/ { gsub(/7[.]0[.][0-9]+/, "7.0.99"); print }' Packages >Later
+      cat Later >>Packages; apt-get update -qq; apt-cache policy incus | grep -q 'Candidate: 7.0.99'`,
+    );
     await lab.must('m1', 'systemd-run -q apt-get install -y --no-install-recommends incus-base');
     await lab.waitUntil('m1 has recorded its version', async () =>
       /\b77\b/.test(await sql('m2', 'SELECT MAX(schema) FROM nodes').catch(() => '')),
@@ -320,6 +327,12 @@ describe('Incus 6.0', () => {
     expect(await onEach("dpkg-query -W -f '${db:Status-Abbrev}${Version}' incus-base")).toEqual(
       ALL.map(() => expect.stringMatching(/^ii 7\.0/)),
     );
+    const listPackages = "dpkg-query -W -f '${db:Status-Abbrev}${Package} ${Version}\\n' 'incus*' | grep ^i";
+    const [, full, minimal] = await onEach(listPackages);
+    const [version] = /7\.0\S+/.exec(minimal);
+    const formatInstalled = (...names) => names.map((name) => `ii ${name} ${version}`).join('\n');
+    expect(full).toBe(formatInstalled('incus', 'incus-agent', 'incus-base', 'incus-client'));
+    expect(minimal).toBe(formatInstalled('incus-base', 'incus-client'));
     await expectUntouched();
   });
 

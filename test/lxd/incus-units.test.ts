@@ -103,7 +103,11 @@ describe('a failed start', () => {
 
   test('ends the wait for readiness', () => {
     const root = createStalledMember();
-    expect(runStep(root, AWAIT_READY)).toMatchObject({ status: 'failed', values: { reason: 'unit-failed' } });
+    root.answer('journalctl', 'Error: database is locked\n');
+    expect(runStep(root, AWAIT_READY)).toMatchObject({
+      status: 'failed',
+      values: { reason: 'start-failed', error: 'database~is~locked' },
+    });
   });
 
   test.each([START, RELOAD, { ...RELOAD, kills: true }])('is replaced by a new daemon: %o', (step) => {

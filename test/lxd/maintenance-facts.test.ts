@@ -159,13 +159,14 @@ const DATABASE: WorkloadRows = {
     ...settings('instance_id', 2, { 'cluster.evacuate': 'auto', 'migration.stateful': 'True' }),
     ...settings('instance_id', 3, { 'volatile.evacuate.origin': 'm1', 'volatile.last_state.power': 'RUNNING' }),
   ],
+  instances_backups: ['web1/daily', 'web1/weekly'].map((name) => ({ instance_id: 1, name })),
   instances_profiles: [
     { instance_id: 1, profile_id: 1, apply_order: 10 },
     { instance_id: 1, profile_id: 2, apply_order: 9 },
     { instance_id: 2, profile_id: 1, apply_order: 1 },
   ],
   profiles_config: [
-    ...settings('profile_id', 1, { 'cluster.evacuate': 'stop' }),
+    ...settings('profile_id', 1, { 'cluster.evacuate': 'stop', 'security.protection.delete': 'true' }),
     ...settings('profile_id', 2, { 'cluster.evacuate': 'migrate', 'boot.host_shutdown_timeout': '90' }),
   ],
   profiles_devices: [
@@ -204,6 +205,8 @@ test('reads the instances with their profiles applied, and only the settings tha
           isEphemeral: false,
           evacuateMode: 'stop',
           startsAutomatically: true,
+          backups: ['web1/daily', 'web1/weekly'],
+          isDeleteProtected: true,
           shutdownTimeoutS: 90,
           allowedGroups: null,
           devices: [

@@ -2,7 +2,16 @@ import { describe, expect, test } from 'vitest';
 import type { Strategy } from '../../src/domain/enums/strategy-names.ts';
 import type { ClusterObservation, MemberFacts } from '../../src/domain/observation/observation.ts';
 import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
-import { downgradedAll, planAndFormat, revertedWhileOnline, requirePlan, stoppedAll } from '../support/planning.ts';
+import { predictAutostarts } from '../../src/planner/autostart.ts';
+import { buildPlannerContext } from '../../src/procedures/shared/planner-context.ts';
+import {
+  aPlanInput,
+  downgradedAll,
+  planAndFormat,
+  revertedWhileOnline,
+  requirePlan,
+  stoppedAll,
+} from '../support/planning.ts';
 
 const rows = [
   { member: 'm1', project: 'default', name: 'web1' },
@@ -20,8 +29,8 @@ describe('instances that LXD will autostart', () => {
     const running = [{ pid: 5, name: 'shop_db' }];
     const m1 = { facts: { ...WITH_AUTOSTART.facts, instances: { running } } };
     expect(listAutostarts(stoppedAll({ m1, m2: WITH_AUTOSTART, m3: WITH_AUTOSTART }))).toEqual([
-      { member: 'm1', instances: ['web1'], more: 0, cut: false },
-      { member: 'm2', instances: ['web2'], more: 0, cut: false },
+      { member: 'm1', instances: ['web1'], more: 0, cut: false, isFromDump: true },
+      { member: 'm2', instances: ['web2'], more: 0, cut: false, isFromDump: true },
     ]);
     const recoveryPlan = requirePlan(
       planAndFormat(stoppedAll({ m1: WITH_AUTOSTART, m2: WITH_AUTOSTART, m3: WITH_AUTOSTART })),
@@ -57,10 +66,20 @@ describe('instances that LXD will autostart', () => {
     expect(starts?.[0]?.instances).toHaveLength(20);
   });
 
-  test('are not listed for an evacuated member', () => {
+  test('exclude one that runs on another member than the dump says', () => {
+    const m3 = { facts: { ...WITH_AUTOSTART.facts, instances: { running: [{ pid: 5, name: 'web2' }] } } };
+    expect(listAutostarts(stoppedAll({ m1: WITH_AUTOSTART, m2: WITH_AUTOSTART, m3 }))).toMatchObject([
+      { member: 'm1' },
+    ]);
+  });
+
+  test('are not listed for an evacuated member, unless only a dump says that it is', () => {
     const row = { row: { m2: { state: 'evacuated' as const } } };
     const members = { m1: WITH_AUTOSTART, m2: WITH_AUTOSTART, m3: WITH_AUTOSTART };
-    expect(listAutostarts(stoppedAll(members, row))).toMatchObject([{ member: 'm1', instances: ['web1', 'shop/db'] }]);
+    expect(listAutostarts(stoppedAll(members, row))).toMatchObject([{ member: 'm1' }, { member: 'm2' }]);
+    const live = buildObservation({ members: threeMemberSpecs(WITH_AUTOSTART), ...row });
+    const context = buildPlannerContext(aPlanInput(live));
+    expect(predictAutostarts(context, context.reached)).toMatchObject([{ member: 'm1' }]);
   });
 
   test('are matched to processes by project and name, not by name alone', () => {
@@ -86,7 +105,7 @@ describe('instances that LXD will autostart', () => {
     };
     const names = many(20).map(({ name }) => name);
     expect(findWarning({ rows: [], more: false })).toContain('will not auto-start any');
-    const lists = (text: string) => `stopped instances: ${text}.`;
+    const lists = (text: string) => `: ${text}.`;
     expect(findWarning({ rows: many(20), more: false })).toContain(lists(`m1: ${names.join(', ')}`));
     expect(findWarning({ rows: many(21), more: false })).toContain(lists(`m1: ${names.join(', ')}, 1 more`));
     expect(findWarning({ rows: many(1), more: true })).toContain(

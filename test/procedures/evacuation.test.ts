@@ -113,10 +113,29 @@ describe.each(['evacuate m2', 'reboot m2'])('%s', (line) => {
       withInstances({ type: 'virtual-machine', evacuateMode: 'live-migrate' }),
       'not-live',
     ],
+    ['an instance with a stored backup', withInstances({ backups: ['web1/daily'] }), 'has-backups'],
+    [
+      'a stopped instance with a stored backup',
+      withInstances({ isRunning: false, backups: ['web1/daily'] }),
+      'has-backups',
+    ],
+    ['a protected instance on LXD 5.0.2', withInstances({ isDeleteProtected: true }), 'delete-protected'],
+    ...['force-stop', 'stateful-stop', 'refresh-migrate'].map((evacuateMode) => [
+      `the mode ${evacuateMode}`,
+      withInstances({ type: 'virtual-machine', isStateful: true, evacuateMode }),
+      'unknown-mode',
+    ]),
     ['a running operation', BUSY, 'operations'],
     ['instances that could not be read', { workload: err('no answer') }, 'unknown'],
   ])('refuses %s', (_, m2, reason) => {
     expect(listReasons(plan(line, { hosts: { m2 } }))).toEqual([reason]);
+  });
+
+  test('accepts backups and protection on an instance that stays, and protection in a later LXD', () => {
+    const staying = withInstances({ evacuateMode: 'stop', backups: ['web1/daily'], isDeleteProtected: true });
+    expect(plan(line, { hosts: { m2: staying } }).kind).toBe('plan');
+    const members = Object.fromEntries(['m1', 'm2', 'm3'].map((name) => [name, { build: '5.21.3' }]));
+    expect(plan(line, { members, hosts: { m2: withInstances({ isDeleteProtected: true }) } }).kind).toBe('plan');
   });
 
   test("refuses if a possible target lacks an instance's pool", () => {
@@ -344,4 +363,24 @@ test.each(['reboot m2', 'hold'])("%s warns that MicroCloud's other snaps can sti
   const snap = { ...buildInput({}).observation.members[2].facts.snap, held: false };
   const result = plan(line, { members: { m3: { facts: { snap, unheldCompanions: ['microceph'] } } } });
   expect(describeImpact(result).warnings).toEqual([expect.stringContaining('snap refresh --hold microceph')]);
+});
+
+test.each([
+  [{ backups: ['web1/daily'] }, 'has-backups'],
+  [{ isDeleteProtected: true }, 'delete-protected'],
+])('restore refuses to move an instance with %j, even with cluster.evacuate=stop', (change, reason) => {
+  const hosts = { m2: DISPLACED, m3: withInstances({ evacuateMode: 'stop', origin: 'm2', ...change }) };
+  expect(listReasons(plan('restore m2', { evacuated: 'm2', hosts }))).toEqual([reason]);
+});
+
+test('only reboot is refused for a member whose LXD would not start at boot', () => {
+  const { unit } = buildInput({}).observation.members[1].facts;
+  const members = { m2: { facts: { unit: { ...unit, startsAtBoot: false } } } };
+  expect(listReasons(plan('reboot m2', { members }))).toEqual(['disabled-at-boot']);
+  expect(plan('evacuate m2', { members }).kind).toBe('plan');
+});
+
+test("reboot is refused if a package's version could not be read", () => {
+  const facts = { install: 'package', packaging: 'deb-incus', snap: null };
+  expect(listRefusalCodes(plan('reboot m2', { facts }))).toContain('probe-incomplete');
 });

@@ -31,6 +31,8 @@ export function buildInstance(instance: Partial<MemberInstance> = {}): MemberIns
     isEphemeral: false,
     architecture: 2,
     evacuateMode: 'auto',
+    backups: [],
+    isDeleteProtected: false,
     isStateful: false,
     startsAutomatically: false,
     wasRunning: true,

@@ -22,7 +22,7 @@ import { ANSWER_CARD } from '../../messages/cards/answers.ts';
 import { formatOutageHeadline, listMemberStates } from '../../messages/cards/headline.ts';
 import { formatPlainFindingTitle } from '../../messages/findings/index.ts';
 import { findActiveRun } from './active-run.ts';
-import { getPackaging } from '../../domain/observation/packaging.ts';
+import { getPackaging, listInstalledPackages } from '../../domain/observation/packaging.ts';
 import { formatRefusalReason } from '../../messages/refusals/index.ts';
 import { buildClusterRefusal } from '../context/role-checks.ts';
 import { lxdCommand } from '../../domain/common/rich-text.ts';
@@ -35,7 +35,10 @@ export async function handleCheck(ctx: CommandContext, name: string, to: string)
   if (!pkg.hasSnapd) {
     const reason = {
       code: 'not-a-snap',
-      text: formatRefusalReason({ of: 'packaging-lacks', trait: 'hasSnapd' }, pkg),
+      text: formatRefusalReason(
+        { of: 'packaging-lacks', trait: 'hasSnapd', packages: listInstalledPackages(inspection.observation.members) },
+        pkg,
+      ),
     } as const;
     const refusal = buildClusterRefusal(cluster, [reason], lxdCommand(`status ${cluster.name}`));
     await inspection.answer(renderRefusal(ANSWER_CARD.cannotCheck(cluster.name), refusal));

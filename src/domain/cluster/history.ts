@@ -23,7 +23,10 @@ export interface PlacedMember extends ClusterMember {
 /** Lists the members that a run has declared dead, and those that a working database has locked out. */
 export function listDeadMembers({ members, declaredDead = [] }: ClusterObservation): readonly MemberName[] {
   const lockedOut = new Set(members.flatMap(({ facts }) => listLockedOutRows(facts)));
-  const names = members.map(({ member }) => member).filter((member) => lockedOut.has(member));
+  // A host that has joined again under another name reads the database in which its old row is locked out.
+  const hasRejoined = ({ member, facts }: MemberObservation): boolean =>
+    listLockedOutRows(facts).includes(member) && (facts?.api?.serverName ?? member) !== member;
+  const names = members.filter((one) => lockedOut.has(one.member) && !hasRejoined(one)).map(({ member }) => member);
   return [...new Set([...declaredDead.map(({ member }) => member), ...names])];
 }
 

@@ -177,14 +177,14 @@ function getDisabledComponent(disabled: readonly ReachableMember[]): 'snap' | 's
   return areSocketsDisabled ? 'sockets' : null;
 }
 
-/**
- * Reports online members whose LXD will not start after a reboot. A snap service that has sockets is enabled and
- * disabled together with them.
- */
+/** A snap service that has sockets is enabled and disabled together with them. */
+export function isDisabledAtBoot({ facts: { unit } }: ReachableMember): boolean {
+  return unit?.unitFileState === 'disabled' || unit?.startsAtBoot === false;
+}
+
+/** Reports online members whose LXD will not start after a reboot. */
 function checkDisabledAtBoot(context: DiagnosisContext): readonly Finding[] {
-  const affected = context.reached.filter(
-    (node) => isMemberOnline(node) && node.facts.unit?.unitFileState === 'disabled',
-  );
+  const affected = context.reached.filter((node) => isMemberOnline(node) && isDisabledAtBoot(node));
   if (affected.length === 0) return [];
   return [
     createFinding(

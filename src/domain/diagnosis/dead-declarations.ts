@@ -11,6 +11,7 @@ import {
   type DiagnosisContext,
   type ReachableMember,
 } from './diagnosis-context.ts';
+import { getReportedName } from './inventory.ts';
 import { hasLiveDatabase, isMemberOnline } from './version-skew.ts';
 import { assignHistories, readsDatabase } from '../cluster/history.ts';
 
@@ -24,6 +25,7 @@ export function reviewDeclarations(
   const { rows } = context;
   if (rows?.source !== 'live') return declaredDead;
   return declaredDead.flatMap((declaration): readonly DeadDeclaration[] => {
+    if (hasJoinedUnderOtherName(context, declaration)) return [];
     const row = rows.rows.find(({ name }) => name === declaration.member);
     if (row === undefined) return [{ ...declaration, isRemoved: true }];
     const { rowId } = declaration;
@@ -31,6 +33,15 @@ export function reviewDeclarations(
     const hasJoinedAnew = rowId === null ? declaration.isRemoved : row.id !== rowId;
     return hasJoinedAnew || isTakenBack(context, declaration) ? [] : [{ ...declaration, rowId: row.id }];
   });
+}
+
+/** Whether the name and address that the host reports are those of another row in the survivors' table. */
+function hasJoinedUnderOtherName({ reached, rows }: DiagnosisContext, { member, rowId }: DeadDeclaration): boolean {
+  const node = reached.find((one) => one.member === member);
+  if (node === undefined || isStandalone(node)) return false;
+  const name = getReportedName(node);
+  const row = rows?.rows.find((one) => one.name === name && one.address === node.facts.clusterAddress);
+  return row !== undefined && name !== member && row.id !== rowId;
 }
 
 /**

@@ -164,8 +164,8 @@ function report(
 }
 
 /**
- * A host that was not read may run the instance. Those on an evacuated member wait for its restore, which is a fault only
- * while the run that would restore it is paused.
+ * A host that was not read may run the instance. A move or a restore may be about to start it, which is no excuse
+ * while the run is paused.
  */
 function checkLeftStopped({
   context,
@@ -177,11 +177,11 @@ function checkLeftStopped({
   cutOff,
 }: Survey): readonly Finding[] {
   const areAllRead = hosts.filter(({ facts }) => facts.instances !== null).length === context.members.length;
-  if (!areAllRead || !isComplete || moving.size > 0) return [];
+  if (!areAllRead || !isComplete) return [];
   const stopped = (context.observation.interrupted ?? []).flatMap(({ name, run, isPaused }) => {
     const node = hosts.find(({ member }) => member === locations.get(name));
     if (node === undefined || copies.has(name)) return [];
-    const canStart = node.row?.state === 'created' && !cutOff.has(node.member);
+    const canStart = node.row?.state === 'created' && !cutOff.has(node.member) && moving.size === 0;
     return canStart || isPaused === true ? [{ name, run, isPaused, canStart, member: node.member }] : [];
   });
   return groupBy(stopped, ({ isPaused, canStart }) => `${isPaused} ${canStart}`).flatMap((group) => {

@@ -7,7 +7,7 @@
 import { type Evidence, type Finding, createFinding } from '../finding/finding.ts';
 import { buildNextCommand } from '../finding/remediation.ts';
 import type { InventoryMismatch, UnconfiguredMember } from '../message-params/finding-params.ts';
-import type { NodeRow } from '../observation/observation.ts';
+import type { DeadDeclaration, NodeRow } from '../observation/observation.ts';
 import { listForeignMembers, listRemovedMembers } from './cluster-identity.ts';
 import { listConflictingReads } from './nodes-table.ts';
 import { usesOldName } from './contradictions.ts';
@@ -60,8 +60,8 @@ function checkInventory(context: DiagnosisContext): readonly Finding[] {
 }
 
 /**
- * Returns whether the cluster agrees on its members: no live read lists others than the chosen table, and no member's
- * raft configuration shows that a dump on disk is outdated.
+ * Returns whether the cluster agrees on its members: no live read lists others than the chosen table, and neither a
+ * member's raft configuration nor a member that is yet to be removed shows that a dump on disk is outdated.
  */
 export function isTableUndisputed(context: DiagnosisContext): boolean {
   const { rows, observation, reached } = context;
@@ -72,6 +72,10 @@ export function isTableUndisputed(context: DiagnosisContext): boolean {
       .toSorted()
       .join(' ');
   if (rows.source === 'disk') {
+    // A quorum recovery leaves one raft entry, which matches any dump from before the second member joined.
+    const isMissing = ({ member, isRemoved }: DeadDeclaration): boolean =>
+      !isRemoved && !rows.rows.some(({ name }) => name === member);
+    if (observation.declaredDead?.some(isMissing) === true) return false;
     const joined = rows.rows.filter(({ state }) => state !== 'pending');
     const lists = reached.flatMap(({ facts }) => (facts.raft === null || facts.raft.length === 0 ? [] : [facts.raft]));
     return lists.length === 0 || lists.some((raft) => toKey(raft) === toKey(joined));
@@ -111,7 +115,7 @@ function findDuplicateAddresses(context: DiagnosisContext): readonly MismatchWit
 function findNameMismatches(context: DiagnosisContext): readonly MismatchWithEvidence[] {
   return context.reached.flatMap((memberContext) => {
     const reported = getReportedName(memberContext);
-    if (reported === null || reported === memberContext.member || usesOldName(context, memberContext)) return [];
+    if (reported === null || !hasOtherName(context, memberContext)) return [];
     return [
       {
         mismatch: { of: 'other-name', members: [memberContext.member], name: toSingleLine(reported) },
@@ -124,7 +128,12 @@ function findNameMismatches(context: DiagnosisContext): readonly MismatchWithEvi
   });
 }
 
-function getReportedName(memberContext: ReachableMember): string | null {
+/** The row with the configured name is then not the host's, so the name is the only mismatch to report. */
+function hasOtherName(context: DiagnosisContext, node: ReachableMember): boolean {
+  return (getReportedName(node) ?? node.member) !== node.member && !usesOldName(context, node);
+}
+
+export function getReportedName(memberContext: ReachableMember): string | null {
   const { api, clusterAddress, raft } = memberContext.facts;
   if (api?.clustered === true && api.serverName !== null && api.serverName !== '') return api.serverName;
   const name = raft?.find(({ address }) => address === clusterAddress)?.name ?? null;
@@ -139,7 +148,8 @@ function findAddressMismatches(context: DiagnosisContext): readonly MismatchWith
   return context.reached.flatMap((memberContext) => {
     const reported = memberContext.facts.clusterAddress;
     const { row } = memberContext;
-    if (reported === null || row === null || row.address === reported) return [];
+    if (reported === null || row === null || row.address === reported || hasOtherName(context, memberContext))
+      return [];
     const addressRow = context.rows?.rows.find((one) => one.address === reported);
     // An address that is in no row of the nodes table is reported as `own-row-missing`.
     if (addressRow === undefined) return [];
@@ -175,7 +185,10 @@ function listOutsiders(context: DiagnosisContext): readonly ReachableMember[] {
 function findMissingRows(context: DiagnosisContext): readonly MismatchWithEvidence[] {
   const rows = context.rows;
   if (rows === null) return [];
-  const outsiders = memberNames(listOutsiders(context));
+  const outsiders = memberNames([
+    ...listOutsiders(context),
+    ...context.reached.filter((node) => hasOtherName(context, node)),
+  ]);
   const affected = context.members.filter(({ member, row }) => row === null && !outsiders.includes(member));
   if (affected.length === 0) return [];
   return [

@@ -109,9 +109,11 @@ function reportNotJoined(context: DiagnosisContext, affected: readonly Reachable
 
 /**
  * Reports evacuated members and lists those that are offline. LXD skips evacuated rows in its version check and does
- * not show these members as blocked, so their problems would otherwise stay hidden.
+ * not show these members as blocked, so their problems would otherwise stay hidden. A dump on disk may have been written
+ * during an evacuation that ended long ago.
  */
 function checkEvacuated(context: DiagnosisContext): readonly Finding[] {
+  if (context.rows?.source !== 'live') return [];
   const affected = context.members.filter(
     (node) => node.row?.state === 'evacuated' && !context.declaredDead.includes(node.member),
   );

@@ -1,6 +1,6 @@
 /** Rules for members that differ in their packaging, and for the faults that only apt's packages have. */
 import { createFinding, type Finding } from '../finding/finding.ts';
-import { getPackaging } from '../observation/packaging.ts';
+import { getPackaging, listInstalledPackages } from '../observation/packaging.ts';
 import { fatalEvidence } from './daemon.ts';
 import { type DiagnosisContext, hasNotJoined } from './diagnosis-context.ts';
 import { binaryEvidence, memberNames, rowEvidence, snapEvidence, unitEvidence } from './rule-helpers.ts';
@@ -68,6 +68,7 @@ export function reportUnfinishedUpgrade(context: DiagnosisContext): Finding {
       says: {
         newer: memberNames(newer),
         version: newest?.version ?? null,
+        packages: listInstalledPackages(older),
         isBlocking: context.pkg.comparesExtensionCount || schemas.size > 1,
         dumpOn: schemas.size > 1 ? (memberNames(older.filter(isMemberOnline))[0] ?? null) : null,
         unconfigured: memberNames(nodes.filter(({ facts }) => facts.package?.isConfigured === false)),

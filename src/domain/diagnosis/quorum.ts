@@ -162,18 +162,22 @@ function reportMissingVoters({
   const intact = reachable.filter(({ member }) => !memberNames(damaged).includes(member));
   const isMissingOne = voters.members.some((node) => !node.reachable && !dead.includes(node.member));
   const needsDamaged = isMissingOne && reachable.length >= needed && intact.length < needed;
-  const [survivor] = [...running, ...voters.standBys.filter(isRunning), ...stopped];
+  // A package's unit stays down after a failed start, but starting it again would fail in the same way.
+  const startable = stopped.filter((node) => !damaged.includes(node));
+  const [survivor] = [...running, ...voters.standBys.filter(isRunning), ...startable];
   return createFinding(
     {
       kind: 'quorum-lost',
       members: memberNames(alive),
       says: {
         of: 'missing',
-        stopped: memberNames(stopped),
+        stopped: memberNames(startable),
         unseen: memberNames(voters.members.filter((node) => !node.reachable)),
         ...(dead.length === 0 ? {} : { dead }),
         erased,
-        failing: memberNames(reachable.filter((node) => !isRunning(node) && node.phase !== 'stopped')),
+        failing: memberNames(
+          reachable.filter((node) => !isRunning(node) && !memberNames(startable).includes(node.member)),
+        ),
         running: running.length,
         needed,
         voters: voters.total,

@@ -65,6 +65,22 @@ export function crashesEvacuation(instance: MemberInstance, { version, isFork }:
   );
 }
 
+/** Incus has further modes, which stop an instance in other ways. */
+export function hasKnownMode({ evacuateMode }: MemberInstance): boolean {
+  return ['auto', 'stop', 'migrate', 'live-migrate'].includes(evacuateMode);
+}
+
+/**
+ * Before LXD 5.0.3 and 5.13, a move from a local pool ends with an API request to delete the original. An unknown version
+ * counts as affected.
+ */
+export function failsOnProtection(instance: MemberInstance, context: EvacuationContext): boolean {
+  const { version } = context;
+  const isFixed = isAtLeast(version, '5.13') || (isAtLeast(version, '5.0.3') && !isAtLeast(version, '5.1'));
+  const root = instance.devices.find(({ isRootDisk }) => isRootDisk);
+  return instance.isDeleteProtected && !isFixed && !isRemotePool(root?.pool ?? null, context);
+}
+
 function isDecidedByDevices({ evacuateMode }: MemberInstance): boolean {
   return !['stop', 'migrate', 'live-migrate'].includes(evacuateMode);
 }

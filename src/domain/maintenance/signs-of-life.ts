@@ -26,5 +26,6 @@ function findLxdLife({ install, program, process, unit, snap, instances }: Membe
   // `snap disable` removes the units.
   if (snap?.disabled === true) return null;
   if (unit === null || unit.unitFileState === null) return { kind: 'unread' };
+  if (unit.startsAtBoot === true) return { kind: 'lxd-enabled' };
   return unit.unitFileState === 'disabled' || unit.unitFileState === 'masked' ? null : { kind: 'lxd-enabled' };
 }

@@ -25,7 +25,16 @@ import type {
 } from '../observation/maintenance-facts.ts';
 import type { ClusterObservation, MemberFacts, RaftNode } from '../observation/observation.ts';
 import type { ReleaseTable } from '../observation/release.ts';
-import { canHost, crashesEvacuation, isStatefulVm, predictFate, type EvacuationContext } from './instance-fate.ts';
+import { isDisabledAtBoot } from '../diagnosis/daemon.ts';
+import {
+  canHost,
+  crashesEvacuation,
+  failsOnProtection,
+  hasKnownMode,
+  isStatefulVm,
+  predictFate,
+  type EvacuationContext,
+} from './instance-fate.ts';
 import { countMajority, isRaftEntryOf, isVoter } from '../cluster/raft.ts';
 import { memberNames } from '../diagnosis/rule-helpers.ts';
 
@@ -61,7 +70,8 @@ export function assessStop(input: StopGateInput): StopAssessment {
 /** Whether the blocker can end without anyone changing the cluster, so that asking again is useful. */
 export function canClear(blocker: StopBlocker): boolean {
   if (blocker.kind === 'ovn') return blocker.servers > blocker.needed;
-  return !['only-voter', 'ephemeral', 'evacuation-crash', 'not-live', 'left-running'].includes(blocker.kind);
+  if (blocker.kind === 'only-voter' || blocker.kind === 'disabled-at-boot') return false;
+  return !('instances' in blocker);
 }
 
 const BLOCKER_CHECKS: Readonly<Record<Exclude<StopBlocker['kind'], 'unknown'>, StopCheck>> = {
@@ -71,6 +81,10 @@ const BLOCKER_CHECKS: Readonly<Record<Exclude<StopBlocker['kind'], 'unknown'>, S
   ephemeral: 'instances',
   'evacuation-crash': 'instances',
   'not-live': 'instances',
+  'has-backups': 'instances',
+  'delete-protected': 'instances',
+  'unknown-mode': 'instances',
+  'disabled-at-boot': 'host',
   'left-running': 'instances',
   'target-unavailable': 'instances',
   ceph: 'ceph',
@@ -168,7 +182,6 @@ function checkInstances(context: DiagnosisContext, input: StopGateInput): CheckR
   const reading = readOwn(input, ({ workload }) => workload);
   if (!reading.ok) return { blockers: [{ kind: 'unknown', check: 'instances', text: reading.error }] };
   const own = context.members.find(({ member }) => member === input.member);
-  const { instances } = reading.value;
   const evacuation = {
     workload: reading.value,
     targets: context.members
@@ -179,6 +192,8 @@ function checkInstances(context: DiagnosisContext, input: StopGateInput): CheckR
   };
   // An evacuated member is not evacuated again, so whatever still runs there stops with the host.
   const isEvacuated = own?.row?.state === 'evacuated';
+  const unknown = isEvacuated ? [] : reading.value.instances.filter((instance) => !hasKnownMode(instance));
+  const instances = reading.value.instances.filter((instance) => isEvacuated || hasKnownMode(instance));
   const fates = instances.map((instance): InstanceFate => {
     const fate = predictFate(isEvacuated ? { ...instance, evacuateMode: 'stop' } : instance, evacuation);
     const staysRunning = isEvacuated && fate.kind === 'stopped';
@@ -199,10 +214,29 @@ function checkInstances(context: DiagnosisContext, input: StopGateInput): CheckR
   const blockers = affected.flatMap(([kind, list]): readonly StopBlocker[] =>
     list.length === 0 ? [] : [{ kind, instances: list.map(toRef) }],
   );
+  const moved = withFate('migrated', 'live-migrated', 'moved');
+  const modes = [...new Set(unknown.map(({ evacuateMode }) => evacuateMode))];
   return {
     fates,
-    blockers: [...blockers, ...checkTargets(context, evacuation, withFate('migrated', 'live-migrated', 'moved'))],
+    blockers: [
+      ...blockers,
+      ...(unknown.length === 0 ? [] : [{ kind: 'unknown-mode', instances: unknown.map(toRef), modes } as const]),
+      ...checkMoves(moved, evacuation),
+      ...checkTargets(context, evacuation, moved),
+    ],
   };
+}
+
+type MoveBlocker = Extract<StopBlocker, { readonly kind: 'has-backups' | 'delete-protected' }>;
+
+/** Lists what would go wrong if these instances moved to another member, in an evacuation or a restore. */
+export function checkMoves(moved: readonly MemberInstance[], evacuation: EvacuationContext): readonly MoveBlocker[] {
+  const backedUp = moved.filter(({ backups }) => backups.length > 0);
+  const blockers: readonly MoveBlocker[] = [
+    { kind: 'has-backups', instances: backedUp.map(toRef), backups: backedUp.flatMap(({ backups }) => backups) },
+    { kind: 'delete-protected', instances: moved.filter((one) => failsOnProtection(one, evacuation)).map(toRef) },
+  ];
+  return blockers.filter(({ instances }) => instances.length > 0);
 }
 
 /** LXD chooses a target by its number of instances alone. */
@@ -228,8 +262,12 @@ function checkTargets(
 function checkHost({ reached }: DiagnosisContext, { maintenance, member }: StopGateInput): CheckResult {
   const holders = findMaintenanceFacts(maintenance, member)?.inhibitors ?? [];
   const snaps = listUnheldCompanions(reached);
+  const isDisabled = reached.some((one) => one.member === member && one.phase === 'serving' && isDisabledAtBoot(one));
   return {
-    blockers: holders.length === 0 ? [] : [{ kind: 'inhibitor', holders }],
+    blockers: [
+      ...(holders.length === 0 ? [] : [{ kind: 'inhibitor', holders } as const]),
+      ...(isDisabled ? [{ kind: 'disabled-at-boot' } as const] : []),
+    ],
     notes: snaps.length === 0 ? [] : [{ kind: 'companions-not-held', snaps }],
   };
 }

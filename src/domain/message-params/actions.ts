@@ -80,7 +80,7 @@ export type ShellCommand =
   | { readonly of: 'hold-refreshes' | 'unblock-store' | 'stop-activation' }
   | { readonly of: 'start-shutdown-unit' }
   | { readonly of: 'dump' }
-  | { readonly of: 'apt-install'; readonly version: string | null }
+  | ({ readonly of: 'apt-install' } & AptInstall)
   | { readonly of: 'remount'; readonly revision: string }
   | { readonly of: 'abort-change'; readonly change: string }
   | { readonly of: 'switch-channel'; readonly channel: string }
@@ -186,4 +186,10 @@ export interface NextCommand {
   readonly members?: readonly MemberName[];
   /** For example `{ strategy: 'sql-live', 'dry-run': true }`. */
   readonly options: Readonly<Record<string, string | true>>;
+}
+
+export interface AptInstall {
+  readonly version: string | null;
+  /** Absent or empty if the member program did not report them. */
+  readonly packages?: readonly string[] | undefined;
 }

@@ -72,6 +72,7 @@ export interface EvacuationRefusals {
   /** Lockstep runs on the member's host, or in this instance on it. */
   'runs-lockstep': { readonly member: MemberName; readonly instance: string | null };
   'more-interrupted': { readonly approved: number; readonly now: number };
+  'version-unread': { readonly members: Members };
   'boot-unread': { readonly members: Members };
   'no-reboot-needed': { readonly members: Members };
   /** The final state: the member is not in the state that the plan leaves it in. */

@@ -198,7 +198,7 @@ interface InstanceFindingParams {
   };
   'instance-left-stopped': {
     readonly run: string;
-    /** Set while the run is paused. An instance cannot be started on a member that is evacuated or offline. */
+    /** Set while the run is paused. An instance cannot be started during a move, or on a member that is evacuated or offline. */
     readonly paused?: { readonly canStart: boolean };
     readonly instances: readonly Pick<MisplacedCopy, 'name' | 'member'>[];
     readonly count: number;
@@ -381,6 +381,7 @@ interface MembershipFindingParams {
   'package-upgrade-unfinished': {
     readonly newer: readonly MemberName[];
     readonly version: string | null;
+    readonly packages?: readonly string[];
     /** The newer members wait, and an older one cannot start. */
     readonly isBlocking: boolean;
     /** An older member that can still dump the database before it is migrated. */

@@ -24,6 +24,19 @@ export type StopBlocker =
   | { readonly kind: 'evacuation-crash'; readonly instances: readonly InstanceRef[] }
   /** These instances have `cluster.evacuate=live-migrate`, which LXD cannot do for them. The evacuation would fail. */
   | { readonly kind: 'not-live'; readonly instances: readonly InstanceRef[] }
+  /** A move deletes or strands the stored backups of these instances. A restore moves them whatever their settings. */
+  | {
+      readonly kind: 'has-backups';
+      readonly instances: readonly InstanceRef[];
+      readonly backups: readonly string[];
+      readonly isRestore?: true;
+    }
+  /** This version of LXD copies these instances and then fails to delete the protected original. */
+  | { readonly kind: 'delete-protected'; readonly instances: readonly InstanceRef[]; readonly isRestore?: true }
+  /** These instances have values of `cluster.evacuate` whose effect Lockstep cannot predict. They have no fate. */
+  | { readonly kind: 'unknown-mode'; readonly instances: readonly InstanceRef[]; readonly modes: readonly string[] }
+  /** The daemon would not start after a reboot. */
+  | { readonly kind: 'disabled-at-boot' }
   /** No evacuation moves or stops these instances, so they would stop with the host. */
   | { readonly kind: 'left-running'; readonly instances: readonly InstanceRef[] }
   /** LXD may move instances to these members, which lack a pool or network that they use. The evacuation would fail. */

@@ -45,6 +45,10 @@ export interface MemberInstance extends InstanceRef {
   readonly architecture: number;
   /** `cluster.evacuate`, which defaults to `auto`. */
   readonly evacuateMode: string;
+  /** The names of its stored backups, each as `INSTANCE/BACKUP`. */
+  readonly backups: readonly string[];
+  /** `security.protection.delete` */
+  readonly isDeleteProtected: boolean;
   /** `migration.stateful` */
   readonly isStateful: boolean;
   /** Whether LXD starts the instance by itself: it has `boot.autostart`, or it was last recorded as running. */

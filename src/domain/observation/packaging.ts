@@ -2,7 +2,7 @@
  * The ways in which a cluster's software can be installed: a product from a package manager. Members detect their own
  * packaging (`src/lxd/member/core/packaging.sh`). Code branches on the fields of this table, never on an ID.
  */
-import { type ClusterObservation, isSupported, type PackagingId } from './observation.ts';
+import { type ClusterObservation, isSupported, type MemberFacts, type PackagingId } from './observation.ts';
 import { isAtLeast } from './release.ts';
 
 /** What a procedure can require of a packaging. */
@@ -41,6 +41,8 @@ export interface Packaging extends PackagingTraits {
   readonly service: string;
   readonly socket: string;
   readonly userSocket: string | null;
+  /** Starts the daemon when the host boots. The socket alone starts it only for a client. */
+  readonly bootUnit: string;
   /** Shuts the instances down when it is stopped, and requires the socket. */
   readonly shutdownUnit: string | null;
 }
@@ -66,6 +68,7 @@ export const SNAP_LXD: Packaging = {
   service: 'snap.lxd.daemon.service',
   socket: 'snap.lxd.daemon.unix.socket',
   userSocket: 'snap.lxd.user-daemon.unix.socket',
+  bootUnit: 'snap.lxd.activate.service',
   shutdownUnit: null,
 };
 
@@ -80,6 +83,7 @@ const DEB_LXD: Packaging = {
   service: 'lxd.service',
   socket: 'lxd.socket',
   userSocket: null,
+  bootUnit: 'lxd-containers.service',
   shutdownUnit: 'lxd-containers.service',
 };
 
@@ -101,6 +105,7 @@ const DEB_INCUS: Packaging = {
   service: 'incus.service',
   socket: 'incus.socket',
   userSocket: 'incus-user.socket',
+  bootUnit: 'incus-startup.service',
   shutdownUnit: 'incus-startup.service',
 };
 
@@ -139,6 +144,11 @@ export function findClusterPackaging(observation: ClusterObservation): Packaging
   const used = (clustered.length > 0 ? clustered : installed).map(getPackaging);
   const count = (pkg: Packaging): number => used.filter((one) => one === pkg).length;
   return [...new Set(used)].toSorted((a, b) => count(b) - count(a))[0] ?? getPackaging(observation);
+}
+
+/** Lists the product's packages that are installed on any of the members. */
+export function listInstalledPackages(members: readonly { readonly facts: MemberFacts | null }[]): readonly string[] {
+  return [...new Set(members.flatMap(({ facts }) => facts?.package?.names ?? []))];
 }
 
 /** Whether this version of the product behaves like the LXD release `minimum` or a later one. */

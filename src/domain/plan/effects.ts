@@ -45,6 +45,8 @@ export interface MemberAutostart {
   readonly more: number;
   /** The probe truncated the cluster's instance list, so there may be more. */
   readonly cut: boolean;
+  /** The list is from a dump on disk, so locations and settings may have changed since. */
+  readonly isFromDump?: true;
 }
 
 /** The target of an upgrade, as read from the staged snap files. */

@@ -4,9 +4,31 @@ import { getPackaging, type Packaging, SNAP_LXD } from '../../domain/observation
 import { findLineValue, parseCount, splitLines } from './bytes.ts';
 import { getPartText, type ProbeParts } from './part.ts';
 
-function readValue(parts: ProbeParts, key: string): string {
+function readLines(parts: ProbeParts): readonly string[] {
   const text = getPartText(parts, 'packaging');
-  return (text.ok ? findLineValue(splitLines(text.value), key) : null)?.trim() ?? '';
+  return text.ok ? splitLines(text.value) : [];
+}
+
+function readValue(parts: ProbeParts, key: string): string {
+  return findLineValue(readLines(parts), key)?.trim() ?? '';
+}
+
+/** `package NAME SOURCE VERSION STATUS`, unless the status is "not installed" or "configuration files only". */
+const INSTALLED_PACKAGE = /^package ([a-z\d][a-z\d.+-]{0,99}) (\S+) (\S+) (.[^nc])/;
+
+/** An older member program reports only the version and status of one package. */
+function parseInstalled(parts: ProbeParts): Omit<PackageFacts, 'shutsDownInstances'> {
+  const packages = readLines(parts).flatMap((line) => {
+    const [, name, source, version = '', status = ''] = INSTALLED_PACKAGE.exec(line) ?? [];
+    return name === undefined ? [] : [{ name, source, version, status }];
+  });
+  const owner = readValue(parts, 'owner');
+  const own = packages.find(({ name }) => name === owner);
+  return {
+    version: own?.version ?? readValue(parts, 'version'),
+    isConfigured: (own?.status ?? readValue(parts, 'status'))[1] === 'i',
+    ...(own !== undefined && { names: packages.filter(({ source }) => source === own.source).map(({ name }) => name) }),
+  };
 }
 
 export function parsePackaging(parts: ProbeParts): Packaging {
@@ -18,16 +40,14 @@ export function parsePackaging(parts: ProbeParts): Packaging {
 export function parsePackageFacts(parts: ProbeParts): Pick<MemberFacts, 'package' | 'clusteredPackagings'> {
   const clustered = readValue(parts, 'clustered').split(' ');
   const clusteredPackagings = PACKAGING_IDS.filter((id) => clustered.includes(id));
-  const version = readValue(parts, 'version');
   const shutdownUnit = readValue(parts, 'shutdown-unit');
   const facts: PackageFacts = {
-    version,
-    isConfigured: readValue(parts, 'status')[1] === 'i',
+    ...parseInstalled(parts),
     shutsDownInstances: shutdownUnit === '' ? null : shutdownUnit !== 'inactive' && shutdownUnit !== 'failed',
   };
   return {
     // The version goes into commands.
-    ...(/^\d[\w.+:~-]{0,99}$/.test(version) && { package: facts }),
+    ...(/^\d[\w.+:~-]{0,99}$/.test(facts.version) && { package: facts }),
     ...(clusteredPackagings.length > 1 && { clusteredPackagings }),
   };
 }

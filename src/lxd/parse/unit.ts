@@ -26,7 +26,7 @@ function orNull(text: string | undefined): string | null {
 export function parseUnit(parts: ProbeParts): Parsed<UnitFacts | null> {
   const text = getPartText(parts, 'unit');
   if (!text.ok) return text;
-  const [service = '', socket = ''] = text.value.split(/\r?\n\s*\n/);
+  const [service = '', socket = '', boot = ''] = text.value.split(/\r?\n\s*\n/);
   const first = parseProperties(service);
   const activeState = first.get('ActiveState');
   if (activeState === undefined || !/^[a-z-]{1,20}$/.test(activeState)) return unparsable('unit', text.value);
@@ -38,10 +38,12 @@ export function parseUnit(parts: ProbeParts): Parsed<UnitFacts | null> {
   const stateAgeMs = changedUs === 0 ? null : computeAgeMs(parts, changedUs / 1000);
   // A package's unit is activating until its daemon is ready, and stays so for ten minutes if the daemon exits first.
   const isStarting = !parsePackaging(parts).crashLoops && first.get('SubState') === 'start-post';
+  const bootState = orNull(parseProperties(boot).get('UnitFileState'));
   return ok({
     activeState: isStarting ? (pid === 0 ? 'failed' : 'active') : activeState,
     subState: clipText(first.get('SubState') ?? ''),
     unitFileState: orNull(parseProperties(socket).get('UnitFileState')) ?? orNull(first.get('UnitFileState')),
+    ...(bootState === null ? {} : { startsAtBoot: !/^(?:disabled|masked)/.test(bootState) }),
     result: orNull(first.get('Result')),
     mainPid: pid === 0 ? null : pid,
     restarts: parseCount(first.get('NRestarts')),

@@ -120,6 +120,8 @@ function parseInstance(row: Row, devices: readonly InstanceDevice[], running: Re
     isEphemeral: isTrue(row('ephemeral')),
     architecture: Number(row('architecture')),
     evacuateMode: row('evacuate') || 'auto',
+    backups: splitList(row('backups')),
+    isDeleteProtected: isTrue(row('delete_protected')),
     isStateful: isTrue(row('stateful')),
     startsAutomatically: !isTrue(row('protected')) && (followsLastState ? wasRunning : isTrue(row('autostart'))),
     wasRunning,

@@ -94,9 +94,9 @@ export const DAEMON_FINDING_MESSAGES: FindingMessages<DaemonFindingKind> = {
         return {
           title: `${pkg.product} on ${names} is running but will not start after a reboot`,
           cause:
-            `The socket units that start ${pkg.product} are disabled on ${names}, for example by "${pkg.hasSnapd ? 'snap stop --disable' : 'systemctl disable'}". ` +
+            `A unit that starts ${pkg.product} at boot is disabled on ${names}, for example by "${pkg.hasSnapd ? 'snap stop --disable' : 'systemctl disable'}". ` +
             `There is no impact until the next reboot, after which ${pkg.product} and the instances on ${inflect(count, 'that member', 'those members')} will stay down.`,
-          act: `Enable the sockets on ${names}: ${formatEnableCommand(pkg)}. Then run`,
+          act: `Enable the units on ${names}: ${formatEnableCommand(pkg)}. Then run`,
         };
       case 'broken':
         return {

@@ -67,7 +67,7 @@ export const INSTANCE_FINDING_MESSAGES: FindingMessages<
         `This warning ends once an instance has been seen running or is deleted${paused === undefined ? ', and otherwise after 7 days' : ''}.`,
       act:
         paused?.canStart === false
-          ? `Resume run ${run}, or abort it and bring ${listTruncated(members)} back into service. ${pkg.product} starts no instance on an evacuated or offline member. Then run`
+          ? `Do not start ${them} while a move is in progress, or while ${listTruncated(members)} ${inflect(members.length, 'is', 'are')} evacuated or offline. Resume or abort run ${run}. Then run`
           : `Start ${them}: ${formatShown(starts, ' && ')}. Then run`,
     };
   },

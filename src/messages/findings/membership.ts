@@ -212,6 +212,9 @@ function formatInventoryMismatch({ members, says }: FindingData<'inventory-misma
       act: `Add ${inflect(count, 'it', 'them')} to the cluster's members in clusters.yaml. Then run`,
     };
   }
+  const renames = says.misfits.flatMap((one) =>
+    one.of === 'other-name' ? [`${listTruncated(one.members)} to ${formatReported(one.name)}`] : [],
+  );
   return {
     title: `The configured members do not match the cluster's member list${members.length > 0 ? `: check ${listTruncated(members)}` : ''}`,
     cause: joinSentences(
@@ -219,7 +222,10 @@ function formatInventoryMismatch({ members, says }: FindingData<'inventory-misma
       formatMismatches(says),
       noChanges,
     ),
-    act: 'Correct the member list in the configuration. Then run',
+    act:
+      renames.length === says.misfits.length
+        ? `Unless the entry points to the wrong host, rename ${listTruncated(renames)} in clusters.yaml, and reload a running service (lockstep config reload). Then run`
+        : 'Correct the member list in the configuration. Then run',
   };
 }
 

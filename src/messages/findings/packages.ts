@@ -20,7 +20,10 @@ export const PACKAGE_FINDING_MESSAGES: FindingMessages<
     ),
     act: 'Check that the configuration points to the right hosts, and remove any installation that is no longer used. Then run',
   }),
-  'package-upgrade-unfinished': ({ members, says: { newer, version, isBlocking, dumpOn, unconfigured } }, pkg) => {
+  'package-upgrade-unfinished': (
+    { members, says: { newer, version, packages, isBlocking, dumpOn, unconfigured } },
+    pkg,
+  ) => {
     const [ahead, behind] = [listTruncated(newer), listTruncated(members)];
     return {
       title: `The upgrade of ${pkg.product}${version === null ? '' : ` to ${version}`} has reached ${ahead}, but not ${behind}`,
@@ -34,7 +37,7 @@ export const PACKAGE_FINDING_MESSAGES: FindingMessages<
           : `apt on ${listTruncated(unconfigured)} waits too and holds its lock. It finishes by itself after the last member.`,
         isBlocking ? `The database is migrated without a backup, and there is no way back afterward.` : null,
       ),
-      act: `${dumpOn === null ? '' : `Save a dump on ${dumpOn} (${formatDumpCommand(pkg)}). `}Upgrade ${behind}${members.length > 1 ? ' at the same time, because apt does not return before the last one' : ''}: ${formatAptCommand(version, pkg)}. Then run`,
+      act: `${dumpOn === null ? '' : `Save a dump on ${dumpOn} (${formatDumpCommand(pkg)}). `}Upgrade ${behind}${members.length > 1 ? ' at the same time, because apt does not return before the last one' : ''}: ${formatAptCommand({ version, packages }, pkg)}. Then run`,
     };
   },
   'shutdown-unit-inactive': ({ members }, pkg) => ({

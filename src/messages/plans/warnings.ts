@@ -71,5 +71,7 @@ function formatAutoStarts(starts: readonly MemberAutostart[] | null, pkg: Packag
     const names = [...instances, ...(more > 0 ? [`${more} more`] : []), ...(cut ? ['possibly others'] : [])];
     return `${member}: ${names.join(', ')}`;
   });
+  if (starts.some(({ isFromDump }) => isFromDump))
+    return `When ${pkg.product} becomes ready, it may auto-start these stopped instances, going by its last database dump: ${lists.join('; ')}.`;
   return `When ${pkg.product} becomes ready, it will auto-start these stopped instances: ${lists.join('; ')}.`;
 }

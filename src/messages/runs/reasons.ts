@@ -125,6 +125,7 @@ function getReasonMessages(pkg: Packaging): Readonly<Record<string, string>> {
     'transfer-read': 'the file to copy could not be read',
     'transfer-too-large': 'the file to copy is larger than 4 GiB',
     unit: `the ${pkg.product} service is not in the state that this step requires`,
+    'start-failed': `${pkg.product} has failed to start, and a retry only waits (start it first as status advises, or abort and plan again)`,
     'unit-failed': `the ${pkg.product} service has failed`,
     unkillable: `${pkg.product} survived SIGKILL, so it is blocked in the kernel, usually on storage; check "dmesg" there`,
     unreadable: 'the lock file is invalid',

@@ -88,12 +88,12 @@ const STEP_RULES: { readonly [K in FindingKind]: StepRule<K> } = {
   'not-a-snap': manual('investigate'),
   'packaging-differs': manual('investigate'),
   'shutdown-unit-inactive': fix('enable-service', { of: 'start-shutdown-unit' }),
-  'package-upgrade-unfinished': ({ members, says: { version, dumpOn } }) => [
+  'package-upgrade-unfinished': ({ members, says: { version, packages, dumpOn } }) => [
     {
       ...draftManual('change-version', members),
       commands: [
         ...runOn(dumpOn === null ? [] : [dumpOn], { of: 'dump' }),
-        ...runOn(members, { of: 'apt-install', version }),
+        ...runOn(members, { of: 'apt-install', version, packages }),
       ],
     },
   ],

@@ -25,7 +25,7 @@ import {
 } from '../shared/evacuation.ts';
 import type { ProcedureRules } from '../procedure.ts';
 import { toStopReason } from '../shared/stop-reasons.ts';
-import { findMaintenanceFacts, getBlockerCheck } from '../../domain/maintenance/stop-gate.ts';
+import { checkMoves, findMaintenanceFacts, getBlockerCheck } from '../../domain/maintenance/stop-gate.ts';
 import type { RestoreTypes, ReturningInstance } from '../../domain/message-params/evacuation.ts';
 import type { InstanceRef, Workload } from '../../domain/observation/maintenance-facts.ts';
 
@@ -129,6 +129,7 @@ function findRestoreBlockers(context: PlannerContext, member: MemberName): reado
   return [
     ...refuseIf(offline.length > 0, 'recover-first', { of: 'instances-stranded', member, locations: offline }),
     ...sources.flatMap((source) => guardInstances(context, source.member, workload.displaced)),
+    ...sources.flatMap((source) => guardMoves(context, source, workload.displaced)),
     ...refuseIf(own !== undefined, 'runs-lockstep', { of: 'runs-lockstep', member, instance: own?.name ?? null }),
   ];
 }
@@ -151,6 +152,17 @@ function guardInstances(context: PlannerContext, source: MemberName, moved: read
     const instances = blocker.instances.filter((one) => moved.some((other) => isSameInstance(one, other)));
     return instances.length === 0 ? [] : [toStopReason(source, { ...blocker, instances })];
   });
+}
+
+/** A restore moves every instance that came from the member, even one that an evacuation of `source` would leave. */
+function guardMoves(context: PlannerContext, source: ReachedMember, moved: readonly InstanceRef[]): readonly Reason[] {
+  const workload = findWorkload(context, source.member);
+  if (workload === null) return [];
+  const instances = workload.instances.filter((one) => moved.some((other) => isSameInstance(one, other)));
+  const version = context.pkg.forkedFrom ?? source.facts.api?.version ?? source.version;
+  return checkMoves(instances, { workload, targets: [], version }).map((blocker) =>
+    toStopReason(source.member, { ...blocker, isRestore: true }),
+  );
 }
 
 function describeRestore(context: PlannerContext, member: MemberName): RestoreTypes['details'] {

@@ -74,6 +74,7 @@ function findBlockers(context: PlannerContext, request: RebootRequest): readonly
   return [
     ...refuseIf(hosts.length === 0, 'nothing-to-do', { of: 'no-reboot-needed', members: memberNames(candidates) }),
     ...refuseMembersIf(hosts, (one) => findFacts(context, one)?.bootId === null, 'probe-incomplete', 'boot-unread'),
+    ...refuseMembersIf(hosts, (one) => findRevision(one) === null, 'probe-incomplete', 'version-unread'),
     ...hosts.flatMap(({ member }) => guardHost(context, member, { allowsOutage })),
     ...guardConfirmedCount(context, countInstances(context, request)),
   ];
@@ -112,6 +113,10 @@ function guardHost(
 
 function findFacts({ input }: PlannerContext, { member }: { readonly member: MemberName }): MaintenanceFacts | null {
   return findMaintenanceFacts(input.maintenance ?? [], member);
+}
+
+function findRevision({ facts, revision }: ReachedMember): string | null {
+  return facts.package?.version ?? revision;
 }
 
 function listCandidates(context: PlannerContext, { members }: RebootRequest): readonly ReachedMember[] {
@@ -189,7 +194,7 @@ function buildStages(context: PlannerContext, request: RebootRequest): readonly 
 
 function buildHostStages(context: PlannerContext, host: ReachedMember): readonly StageDraft[] {
   const { member } = host;
-  const revision = host.facts.package?.version ?? host.revision;
+  const revision = findRevision(host);
   const facts = findFacts(context, host);
   const bootId = facts?.bootId ?? null;
   if (facts === null || bootId === null || revision === null) throw new Error(`the host of ${member} is unknown`);

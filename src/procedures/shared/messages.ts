@@ -66,6 +66,8 @@ export const EVACUATION_REFUSALS: RefusalMessages<keyof EvacuationRefusals> = {
       : `Lockstep's host name is that of the instance ${instance}, which the plan for ${member} would stop. Move that instance, or run Lockstep elsewhere.`,
   'more-interrupted': ({ approved, now }) =>
     `The run would now interrupt ${plural(now, 'instance')}, but the approval covers ${approved}.`,
+  'version-unread': ({ members }, pkg) =>
+    `The installed version of ${pkg.product} on ${listTruncated(members)} could not be read, so Lockstep could not verify that it is the same after a reboot.`,
   'boot-unread': ({ members }) =>
     `The boot ID of ${listTruncated(members)} could not be read, so a reboot could not be confirmed.`,
   'no-reboot-needed': ({ members }) =>

@@ -76,5 +76,5 @@ export function powerOn(world: World, member: SimulatedMember): void {
   world.disk(member).remove(REBOOT_REQUIRED_FILE);
   if (!member.socket.enabled) return;
   startSockets(member);
-  startUnit(world, member);
+  if (member.isActivationDisabled !== true) startUnit(world, member);
 }

@@ -285,6 +285,8 @@ export interface SimulatedMember {
   socket: SocketUnit;
   userSocket: SocketUnit;
   userDaemonActive: boolean;
+  /** `snap.lxd.activate.service`, which starts LXD at boot, is disabled. */
+  isActivationDisabled?: boolean;
   daemon: Daemon | null;
   /** The PID of the newest LXCFS, which is the one in the PID file. */
   lxcfsPid: number | null;

@@ -76,7 +76,7 @@ function services(member: SimulatedMember): ToolResult {
   return toolOutput(
     formatSnapTable([
       ['Service', 'Startup', 'Current', 'Notes'],
-      ['lxd.activate', formatStartup({ enabled: member.socket.enabled || member.userSocket.enabled }), 'inactive', '-'],
+      ['lxd.activate', formatStartup({ enabled: member.isActivationDisabled !== true }), 'inactive', '-'],
       ['lxd.daemon', formatStartup(member.socket), running, 'socket-activated'],
       [
         'lxd.user-daemon',

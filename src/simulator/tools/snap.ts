@@ -76,6 +76,7 @@ function runSnapCommand(context: ToolContext, args: SnapArgs): ToolReply {
   const { member } = context;
   if (args.flags.has('--enable') || args.flags.has('--disable')) {
     for (const socket of [member.socket, member.userSocket]) socket.enabled = args.flags.has('--enable');
+    member.isActivationDisabled = args.flags.has('--disable');
   }
   switch (args.verb) {
     case 'logs':

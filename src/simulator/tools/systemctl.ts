@@ -136,7 +136,7 @@ function subState(member: SimulatedMember, unit: string): string {
 function fileState(member: SimulatedMember, unit: string): string {
   if (isTimerActive(member, unit)) return 'enabled';
   if (!UNITS.includes(unit)) return 'not-found';
-  if (unit === ACTIVATION) return member.socket.enabled || member.userSocket.enabled ? 'enabled' : 'disabled';
+  if (unit === ACTIVATION) return member.isActivationDisabled === true ? 'disabled' : 'enabled';
   if (!unit.endsWith('.socket')) return 'static';
   return (unit === SOCKET ? member.socket : member.userSocket).enabled ? 'enabled' : 'disabled';
 }
@@ -229,6 +229,7 @@ function applyToUnit(world: World, member: SimulatedMember, args: SystemctlArgs,
   }
   if (unit === ACTIVATION) {
     if (verb === 'stop') stopActivation(member);
+    if (verb === 'enable' || verb === 'disable') member.isActivationDisabled = verb === 'disable';
     return;
   }
   if (unit === USER_DAEMON) {

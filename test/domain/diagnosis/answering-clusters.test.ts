@@ -151,20 +151,23 @@ test('a unit that failed when it was stopped and disabled by hand is reported as
   expect(requireSingleFinding(spec, 'unit-failed-or-disabled').says.of).toBe('switched-off');
 });
 
-test('with one voter unreachable and one damaged, the first step names the way out if the first is gone', () => {
-  const damaged = crashLooping(
-    ...failedStart(
-      5,
-      'Failed to start dqlite server: raft_start(): io: closed segment 0000000000000001-0000000000000009 is past last snapshot',
-    ),
-  );
-  const m1 = {
-    daemon: 'waiting',
-    facts: { ...THREE_VOTERS.facts, log: failedDials('i/o timeout', memberAddressAt(2)) },
-  };
-  const m2 = { ...damaged, facts: { ...THREE_VOTERS.facts, ...damaged.facts } };
-  const [first] = diagnoseSpec({ members: threeMemberSpecs({}, { m1, m2, m3: { reach: UNREACHABLE } }) }).remediation;
-  expect(formatRemediationText(first, SNAP_LXD)).toMatch(
-    /^Bring m3 back.*Only if m3 is gone for good.*recover-quorum m3/,
-  );
-});
+test.for(['crash-looping', 'failed'])(
+  'with one voter unreachable and one damaged and %s, the first step names the way out',
+  (daemon) => {
+    const damaged = crashLooping(
+      ...failedStart(
+        5,
+        'Failed to start dqlite server: raft_start(): io: closed segment 0000000000000001-0000000000000009 is past last snapshot',
+      ),
+    );
+    const m1 = {
+      daemon: 'waiting',
+      facts: { ...THREE_VOTERS.facts, log: failedDials('i/o timeout', memberAddressAt(2)) },
+    };
+    const m2 = { daemon, facts: { ...THREE_VOTERS.facts, ...damaged.facts } };
+    const [first] = diagnoseSpec({ members: threeMemberSpecs({}, { m1, m2, m3: { reach: UNREACHABLE } }) }).remediation;
+    expect(formatRemediationText(first, SNAP_LXD)).toMatch(
+      /^Bring m3 back.*Only if m3 is gone for good.*recover-quorum m3/,
+    );
+  },
+);

@@ -376,3 +376,51 @@ describe('a declaration', () => {
     expect(listDeclared(withDeclared(buildRejoined('spare', 4), ['m3'], { rowId: 3 }))).toEqual([]);
   });
 });
+
+describe('a host that has joined again under another name', () => {
+  /** The cluster's table has m2's host as `m2-new`, and `old` is what is left of m2's own row. */
+  function buildRejoined(old: readonly object[]): ClusterObservation {
+    const observation = buildObservation({ members: [{ name: 'm1' }, { name: 'm2-new' }, { name: 'm3' }] });
+    const members = observation.members.map(({ member, facts, ...rest }) => {
+      const rows = facts.nodes.rows.map((row) => (row.name === 'm2-new' ? { ...row, id: 4 } : row));
+      const left = old.map((change) => ({ ...rows[1], id: 2, name: 'm2', ...LONG_SILENT, ...change }));
+      const nodes = { ...facts.nodes, rows: [...rows, ...left] };
+      const raft = rows.map(({ id, name, address }) => ({ id, name, address, role: 'voter' }));
+      return { ...rest, member: member.replace('-new', ''), facts: { ...facts, nodes, raft } };
+    });
+    return { ...observation, members };
+  }
+
+  test.each([
+    ['after its removal', [], { isQuorumRecovery: false, isRemoved: true }],
+    ['while its old row is locked out', [{ address: '10.0.0.2:1' }], {}],
+  ])('%s is no longer dead, and only its entry is corrected', (_, old, declaration) => {
+    const observation = buildRejoined(old);
+    expect(listDeclared(withDeclared(observation, ['m2'], { rowId: 2, ...declaration }))).toEqual([]);
+    const { findings, remediation } = diagnoseWithText(observation);
+    expect(findings[0]).toMatchObject({
+      kind: 'inventory-mismatch',
+      says: { misfits: [{ of: 'other-name', name: 'm2-new' }] },
+    });
+    expect(remediation[0].action).toBe('edit-configuration');
+    expect(remediation.flatMap(({ commands }) => commands)).toEqual([]);
+  });
+
+  test('stays dead if its old row was only renamed', () => {
+    expect(listDeclared(withDeclared(buildRejoined([]), ['m2'], { rowId: 4 }))).toEqual(['m2']);
+  });
+});
+
+test("the founder's first dump does not make the dead members look misconfigured", () => {
+  const m1 = { name: 'm1', daemon: 'stopped', facts: { raft: buildRaft('voter') } } as const;
+  const members = [m1, { name: 'm2', ...SILENT }, { name: 'm3', ...SILENT }];
+  const observation = withDeclared(buildObservation({ members, row: REMOVED, source: 'disk' }), DEAD);
+  expect(summarize(observation)).toEqual(['critical daemon-down m1', 'warning declared-dead m2,m3']);
+});
+
+test('a dump does not show that a member is evacuated', () => {
+  const members = ['m1', 'm2', 'm3'].map((name) => ({ name, daemon: 'stopped' }));
+  expect(summarize(buildObservation({ members, row: { m1: { state: 'evacuated' } } }))).toEqual([
+    'critical daemon-down m1,m2,m3',
+  ]);
+});

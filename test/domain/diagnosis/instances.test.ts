@@ -199,6 +199,7 @@ describe('an instance that a run has stopped', () => {
 
   test('is reported while the run is paused, and is not started on an evacuated member', () => {
     expect(listSteps({ ...STOPPED, isPaused: true })).toEqual(['start-instance m2']);
+    expect(listSteps({ ...STOPPED, isPaused: true, moving: 'm1' })).toEqual(['follow-run m2']);
     const evacuated = { ...STOPPED, isPaused: true, row: { m2: { state: 'evacuated' } } };
     expect(summarize(evacuated)).toEqual(['warning instance-left-stopped m2']);
     expect(diagnoseState(evacuated).remediation[0]).toMatchObject({ action: 'follow-run', commands: [] });

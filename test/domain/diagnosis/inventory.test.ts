@@ -269,14 +269,17 @@ describe('multiple mismatches', () => {
       api: api({ serverName: 'm1' }),
       clusterCertificate: 'b'.repeat(64),
     };
-    const members = threeMemberSpecs({}, { m2: { facts } });
-    const finding = findMismatch(buildObservation({ members, row: { m3: { name: 'x' } } }));
+    const members = [
+      ...threeMemberSpecs({}, { m2: { facts } }),
+      { name: 'm4', facts: { api: api({ serverName: 'y' }) } },
+    ];
+    const finding = findMismatch(buildObservation({ members, row: { m3: { name: 'x' }, m4: { name: 'y' } } }));
     expect(splitSentences(mismatchText(finding))).toEqual([
       expect.stringMatching(/^m1 and m2 .* same cluster address/),
       expect.stringContaining('m2 is named m1'),
-      expect.stringMatching(/m2 has a cluster address .* another member/),
+      expect.stringContaining('m4 is named y'),
       expect.stringMatching(/^m3 .* no row/),
     ]);
-    expect(finding?.members).toEqual(['m1', 'm2', 'm3']);
+    expect(finding?.members).toEqual(['m1', 'm2', 'm3', 'm4']);
   });
 });

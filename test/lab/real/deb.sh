@@ -16,11 +16,12 @@ build_layer() (
   mkdir -p "$1/opt/lab" "$work"/{work,root}
   trap 'rm -rf --one-file-system "$work"' EXIT
   source_of trixie-backports > "$1/opt/lab/backports.list"
-  # A member of Incus 6.0 gets the packages of 7.0 in /opt/lab/newer, for upgrades without a network.
+  # A member of Incus 6.0 gets the package `incus` and the packages of 7.0 in /opt/lab/newer, for upgrades without a network.
   case $PACKAGING in
     lxd) script='get lxd lxd-client' ;;
     incus-7) script='get -t trixie-backports incus-base' ;;
-    *) script='get incus-base; mkdir /opt/lab/newer; get -d -o Dir::Cache::Archives=/opt/lab/newer -t trixie-backports incus-base' ;;
+    *) script='get incus-base; mkdir /opt/lab/newer; offer() { get -d -o Dir::Cache::Archives=/opt/lab/newer "$@"; }
+offer incus; offer -t trixie-backports incus' ;;
   esac
   unshare --mount --propagation private --pid --fork --kill-child bash -ec '
     mount -t overlay -o "lowerdir=$1,upperdir=$2,workdir=$3/work" disk "$3/root"

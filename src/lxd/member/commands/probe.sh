@@ -62,7 +62,9 @@ collect_packaging() {
   {
     printf 'id %s\nclustered %s\ndaemons %s\n' "$PACKAGING" "$CLUSTERED_PACKAGINGS" "$package_daemons"
     if ! is_snap; then
-      timeout -k 1 5 dpkg-query -W -f 'version ${Version}\nstatus ${db:Status-Abbrev}\n' "$PACKAGE"
+      find_package
+      printf 'owner %s\n' "$PACKAGE"
+      timeout -k 1 5 dpkg-query -W -f 'package ${Package} ${source:Package} ${Version} ${db:Status-Abbrev}\n' "${PACKAGE%%-*}*"
       printf 'shutdown-unit %s\n' "$(timeout -k 1 3 systemctl is-active "$SHUTDOWN_UNIT")"
     fi
   } >"$parts_dir/packaging" 2>/dev/null </dev/null

@@ -53,6 +53,15 @@ detect_packaging() {
   select_packaging "${candidate:-${1:-snap-lxd}}"
 }
 
+# Sets $PACKAGE to the package that owns the daemon, which is `incus` in Ubuntu 24.04. The search reads the file lists of
+# all packages, so it is skipped if the usual one is installed.
+find_package() {
+  [ ! -e "$ROOT/var/lib/dpkg/info/$PACKAGE.md5sums" ] || return 0
+  package_owner=$(timeout -k 1 3 dpkg-query -S "$DAEMON_BINARY" 2>/dev/null)
+  package_owner=${package_owner%%:*}
+  case $package_owner in '' | *[!a-z0-9.+-]*) ;; *) PACKAGE=$package_owner ;; esac
+}
+
 is_snap() { [ "$PACKAGING" = snap-lxd ]; }
 
 has_several_clusters() { [ -n "${CLUSTERED_PACKAGINGS#* }" ]; }

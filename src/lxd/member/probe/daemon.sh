@@ -106,9 +106,10 @@ filter_api_response() {
   : >"$parts_dir/api"
 }
 
-# collect_units PART: the service has no install section, so only the socket unit shows whether LXD is disabled.
+# collect_units PART: the service has no install section, so only the socket and the unit that starts LXD at boot show
+# whether it is disabled.
 collect_units() {
-  capture_part "$1" 3 systemctl show "$SERVICE_UNIT" "$SOCKET_UNIT" \
+  capture_part "$1" 3 systemctl show "$SERVICE_UNIT" "$SOCKET_UNIT" "${SHUTDOWN_UNIT:-snap.lxd.activate.service}" \
     --property=LoadState,ActiveState,SubState,UnitFileState,Result,MainPID,NRestarts,StateChangeTimestampMonotonic
 }
 

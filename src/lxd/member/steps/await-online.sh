@@ -29,7 +29,7 @@ has_heartbeat_since_start() {
 
 # A package has its version instead, with `%` for each `~`.
 print_current_revision() {
-  is_snap || { dpkg-query -W -f '${Version}' "$PACKAGE" | tr '~' %; return; }
+  is_snap || { find_package; dpkg-query -W -f '${Version}' "$PACKAGE" | tr '~' %; return; }
   current_revision=$(readlink "$SNAP_DIR/current")
   echo "${current_revision##*/}"
 }

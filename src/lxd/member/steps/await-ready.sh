@@ -21,7 +21,7 @@ run_await_ready() {
     else
       is_ready && finish_done
     fi
-    case $state in failed | stalled) failed reason=unit-failed ;; esac
+    case $state in failed | stalled) fail_start ;; esac
     rounds=$((rounds + 1))
     if [ $((rounds % 12)) = 0 ]; then
       [ "$(count_version_behind_errors)" -lt 2 ] || waiting reason=still-behind "state=$state"
@@ -35,6 +35,13 @@ check_await_ready() {
   read_unit_state || cannot_tell reason=systemctl
   [ "$state" = active ] && query_readiness && finish_done
   not_done "state=$state"
+}
+
+# Quotes the error with which the daemon has exited, which may have been before this attempt.
+fail_start() {
+  start_error=$(timeout -k 1 5 journalctl -u "$SERVICE_UNIT" -n 100 -o cat --no-pager -q | grep -a '^Error: ' | tail -n 1)
+  # shellcheck disable=SC2046 # The values have no spaces, and `set -f` prevents wildcard expansion.
+  set -f && failed reason=start-failed $([ -z "$start_error" ] || print_error_values "${start_error#Error: }")
 }
 
 count_version_behind_errors() {

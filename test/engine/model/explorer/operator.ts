@@ -212,7 +212,10 @@ export class Operator {
 
   #retire(members: readonly SimulatedMember[]): void {
     this.#simulation.cutPower(members.map(({ name }) => name));
-    for (const { socket } of members) socket.enabled = false;
+    for (const member of members) {
+      member.socket.enabled = false;
+      member.isActivationDisabled = true;
+    }
     this.#service.unconfigure(members.map(({ name }) => name));
   }
 

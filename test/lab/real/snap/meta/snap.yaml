@@ -22,6 +22,14 @@ apps:
       unix:
         listen-stream: $SNAP_COMMON/lxd/unix.socket
         socket-mode: 0660
+  user-daemon:
+    command: commands/user-daemon
+    daemon: simple
+    plugs: [network-bind]
+    sockets:
+      unix:
+        listen-stream: $SNAP_COMMON/lxd-user/unix.socket
+        socket-mode: 0660
   lxc:
     command: commands/lxc
   lxd:
