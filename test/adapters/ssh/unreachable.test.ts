@@ -41,6 +41,24 @@ describeEachClient((harness) => {
       expect(outcome.sign).toBe('accepted');
     });
 
+    test.for(['member', 'jump host'])(
+      'behind a jump host, notes a silent %s only if it is the member',
+      async (silent) => {
+        const timers = createManualTimers();
+        const sockets = [];
+        const server = await harness.serve({ onSocket: (socket) => sockets.push(socket) < 0 });
+        const other = await harness.serve({ allowForwarding: true });
+        const [member, bastion] = silent === 'member' ? [server, other] : [other, server];
+        const target = harness.world().target(member, { jump: `127.0.0.1:${bastion.port}`, timeoutMs: 3000 });
+        const pending = harness.transport({ timers }).exec(target, request);
+        await server.until(() => server.acceptedSockets() === 1);
+        await once(sockets[0], 'data');
+        timers.elapse(3000);
+        const { kind, sign } = await pending;
+        expect([kind, sign]).toEqual(['unreachable', silent === 'member' ? 'accepted' : undefined]);
+      },
+    );
+
     test('finds no sign of life in a host that ignores the connection', async () => {
       const host = await openListener({ host: '127.0.0.1', port: 0, isSilent: () => true }, () => undefined);
       onTestFinished(() => host.close());
