@@ -197,6 +197,8 @@ export interface PlanData {
         readonly more: number;
         /** Whether the probe's list of autostart instances was truncated, so that more instances may exist. */
         readonly cut: boolean;
+        /** Present if the list is from a database dump on disk, which may be outdated. */
+        readonly isFromDump?: true;
       }[]
     | null;
 }

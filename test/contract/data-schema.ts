@@ -193,6 +193,7 @@ const plan = z.strictObject({
         instances: z.array(text),
         more: z.int().nonnegative(),
         cut: z.boolean(),
+        isFromDump: z.literal(true).optional(),
       }),
     )
     .nullable(),
