@@ -149,7 +149,7 @@ describe.skipIf(process.platform !== 'linux')('commands at the shell', () => {
     const args = ['console', '--json', '--config', cluster.config, '--data', cluster.dataDir];
     const recordedAs = async (SUDO_USER: string) => {
       const result = await runWith({ SUDO_USER }, args, 'watch off rehearsal', 'watch list');
-      return JSON.stringify(parseOutputLines(result)).match(/console:\w+ \(OS user[^)]*\)/)?.[0];
+      return JSON.stringify(parseOutputLines(result)).match(/console:[\w.-]+ \(OS user[^)]*\)/)?.[0];
     };
     expect(await recordedAs('alice')).toBe(`console:alice (OS user ${osUser}, sudo by alice)`);
     await startService(cluster);
