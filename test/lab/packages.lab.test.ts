@@ -14,7 +14,7 @@ import { listForeignWords } from '../support/foreign-words.ts';
 import { COLD_BUILD_MS, type Lab, preparePackaging, startLab } from './lab.ts';
 import type { LabPackaging } from './shell.ts';
 import { setUpAccess } from './support/access.ts';
-import { expectNoFalseAlarm } from './support/assertions.ts';
+import { expectNoFalseAlarm, hasRecordedFinding } from './support/assertions.ts';
 import { cleanUpTest, newDirectory, readMemberPids, type WorkloadPids, writeConfig } from './support/cluster.ts';
 import {
   type ConsoleResult,
@@ -147,7 +147,14 @@ async function evacuateAndRestore(): Promise<void> {
 
 async function rebootOne(): Promise<void> {
   await type('watch on lab');
-  await run('reboot lab m3', 1);
+  // The member can be back before the next probe, so the run is held until monitoring has seen it evacuated.
+  const commands = ['reboot lab m3', '/as bob', 'approve --confirm-stop 1'];
+  const held = await holdConsole(
+    { config, data, as: 'alice', commands },
+    { failpoint: 'after-outcome', step: 'evacuate' },
+  );
+  await lab.waitUntil('monitoring has probed', async () => hasRecordedFinding(data, 'member-evacuated'));
+  expectSuccess(checkWords(await held.release()));
   const { entries } = requireLastData(await type('timeline lab'), 'timeline');
   expectNoFalseAlarm(entries);
   const boots = await onEach('journalctl -q -o cat -u systemd-user-sessions.service | grep -c ^Finished');

@@ -41,6 +41,14 @@ function readNewestRun(data: string, column: 'plan' | 'says') {
   return JSON.parse(text);
 }
 
+/** Reads the timeline of a Lockstep that is still running. */
+export function hasRecordedFinding(data: string, kind: string): boolean {
+  const database = openDatabase(join(data, 'lockstep.db'), { timeout: 5000 });
+  const entry = database.prepare("SELECT 1 FROM timeline WHERE kind = 'finding-appeared' AND finding = ?").get(kind);
+  database.close();
+  return entry !== undefined;
+}
+
 /** Returns the stored plan from which the newest run's approval card is rendered. */
 export function readPlan(data: string) {
   return readNewestRun(data, 'plan');
