@@ -8,7 +8,7 @@ import { launch, runWith } from '../e2e/cli.ts';
 import { COLD_BUILD_MS, type Lab, preparePackaging, startLab } from './lab.ts';
 import { reachScenario } from './scenarios.ts';
 import { setUpAccess } from './support/access.ts';
-import { expectClusterRecovered } from './support/assertions.ts';
+import { expectClusterRecovered, waitForFinding } from './support/assertions.ts';
 import { cleanUpTest, newDirectory, readMemberPids, writeConfig } from './support/cluster.ts';
 import { formatConsoleResult, getRunCardJson, listData, requireLastData, runConsole } from './support/console.ts';
 import { enableProfiler, formatDaemonPid, sampleDaemon } from './support/footprint.ts';
@@ -48,13 +48,8 @@ describe.each(['snap', 'incus'] as const)('%s', (packaging) => {
     return getRunCardJson(end);
   }
 
-  async function awaitFinding(kind: string) {
-    let status = await readStatus();
-    await lab.waitUntil(`status reports ${kind}`, async () => {
-      status = status.findings.some((one) => one.kind === kind) ? status : await readStatus();
-      return status.findings.some((one) => one.kind === kind);
-    });
-    return status;
+  function awaitFinding(kind: string) {
+    return waitForFinding(lab, readStatus, kind);
   }
 
   async function followAdvice(kind: string): Promise<void> {

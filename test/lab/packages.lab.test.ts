@@ -14,7 +14,7 @@ import { listForeignWords } from '../support/foreign-words.ts';
 import { COLD_BUILD_MS, type Lab, preparePackaging, startLab } from './lab.ts';
 import type { LabPackaging } from './shell.ts';
 import { setUpAccess } from './support/access.ts';
-import { expectNoFalseAlarm, hasRecordedFinding } from './support/assertions.ts';
+import { expectNoFalseAlarm, hasRecordedFinding, waitForFinding } from './support/assertions.ts';
 import { cleanUpTest, newDirectory, readMemberPids, type WorkloadPids, writeConfig } from './support/cluster.ts';
 import {
   type ConsoleResult,
@@ -109,13 +109,8 @@ async function expectUntouched(members: readonly string[] = ALL): Promise<void> 
   expect(await readMemberPids(lab, members)).toEqual(workloads.filter(({ member }) => members.includes(member)));
 }
 
-async function awaitFinding(kind: string) {
-  let status = await readStatus();
-  await lab.waitUntil(`status reports ${kind}`, async () => {
-    status = status.findings.some((one) => one.kind === kind) ? status : await readStatus();
-    return status.findings.some((one) => one.kind === kind);
-  });
-  return status;
+function awaitFinding(kind: string) {
+  return waitForFinding(lab, readStatus, kind);
 }
 
 function awaitFailedStart(members: readonly string[]): Promise<void> {

@@ -6,7 +6,7 @@ import type { TimelineData } from '../../../src/domain/json-output.ts';
 import type { Lab } from '../lab.ts';
 import { allDaemonsReady, readNodeRows } from '../state.ts';
 import { listLockstepFiles } from './cluster.ts';
-import { type ConsoleResult, formatConsoleResult, requireLastData } from './console.ts';
+import { type ConsoleResult, type DataOf, formatConsoleResult, requireLastData } from './console.ts';
 
 /**
  * Asserts that the recorded API extension counts match, every member is online, and Lockstep left only its own
@@ -39,6 +39,16 @@ function readNewestRun(data: string, column: 'plan' | 'says') {
   const text = database.prepare(`SELECT ${column} FROM run ORDER BY ordinal DESC LIMIT 1`).pluck().get() as string;
   database.close();
   return JSON.parse(text);
+}
+
+/** Repeats `status` until it has a finding of this kind, and returns that status. */
+export async function waitForFinding(lab: Lab, readStatus: () => Promise<DataOf<'status'>>, kind: string) {
+  let status;
+  await lab.waitUntil(`status reports ${kind}`, async () => {
+    status = await readStatus();
+    return status.findings.some((one) => one.kind === kind);
+  });
+  return status;
 }
 
 /** Reads the timeline of a Lockstep that is still running. */
