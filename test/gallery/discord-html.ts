@@ -16,7 +16,10 @@ const MARKUP =
 const STYLES: Readonly<Record<number, string>> = { 1: 'primary', 2: 'secondary', 4: 'danger' };
 
 export function discordBody(sample: CardSample): string {
-  const payload = renderPayload(withRegisteredCommands(sample.rendered, COMMANDS));
+  return discordPayloadHtml(renderPayload(withRegisteredCommands(sample.rendered, COMMANDS)));
+}
+
+export function discordPayloadHtml(payload: Pick<DiscordPayload, 'content' | 'embeds' | 'components'>): string {
   const content = element('div', 'content', markdownHtml(payload.content));
   return content + payload.embeds.map(embedHtml).join('') + payload.components.map(rowHtml).join('');
 }

@@ -12,7 +12,10 @@ const MARKUP = /```\n?([\s\S]*?)\n?```|`([^`\n]+)`|<([^<>]+)>|\*([^*\n]+)\*/g;
 
 export function slackBody(sample: CardSample): string {
   const { message, data } = sample.rendered;
-  const { blocks } = renderMessage(message, data);
+  return slackBlocksHtml(renderMessage(message, data).blocks);
+}
+
+export function slackBlocksHtml(blocks: readonly unknown[]): string {
   return blocks.map((block) => blockHtml(asJson(block))).join('');
 }
 

@@ -7,7 +7,7 @@ import type { RunId } from '../../domain/common/ids.ts';
 import { unprefixedCommand } from '../../domain/common/rich-text.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
 import { formatTimelineSubject } from '../../messages/cards/timeline.ts';
-import { runNoun } from '../../messages/cards/values.ts';
+import type { Run } from '../../domain/run/run.ts';
 import { formatAmbiguousMember, formatUnknownTimelineSubject } from '../../messages/answers/parse-errors.ts';
 import {
   formatFilteredTimeline,
@@ -199,7 +199,7 @@ async function postCard(ctx: CommandContext, target: TimelineTarget): Promise<vo
     about: formatSubject(target),
     entries: shown.entries,
     isPartial: shown.all > shown.entries.length,
-    nouns: await loadRunNouns(ctx, shown.entries),
+    runs: await loadRuns(ctx, shown.entries),
     next: target.next,
     chartFile: chart?.name ?? null,
   });
@@ -207,13 +207,10 @@ async function postCard(ctx: CommandContext, target: TimelineTarget): Promise<vo
   await ctx.post(chart === null ? { message, data } : { message, data, files: [chart] });
 }
 
-async function loadRunNouns(
-  { deps }: CommandContext,
-  entries: readonly TimelineEntry[],
-): Promise<ReadonlyMap<string, string>> {
+async function loadRuns({ deps }: CommandContext, entries: readonly TimelineEntry[]): Promise<readonly Run[]> {
   const ids = [...new Set(entries.flatMap(({ run }) => run ?? []))];
   const runs = await Promise.all(ids.map((id) => deps.store.findRun(id)));
-  return new Map(runs.flatMap((run) => (run === null ? [] : [[run.id, runNoun(run)] as const])));
+  return runs.filter((run) => run !== null);
 }
 
 /**

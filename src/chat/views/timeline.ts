@@ -1,12 +1,12 @@
 /** The timeline card, the message that accompanies an export, and single entries posted to a thread. */
 import { toIsoDate } from '../../domain/time/parse-time.ts';
-import { formatEventLine, formatStateChange } from '../../messages/cards/timeline-events.ts';
+import { formatQuote, listStoryEvents } from '../../messages/story/events.ts';
+import type { Run } from '../../domain/run/run.ts';
 import type { TimelineData } from '../../domain/json-output.ts';
 import { getEntryPayloads } from '../../domain/run/legacy-timeline-text.ts';
-import { orderTimeline, type OrderedEntry } from '../../domain/timeline/timeline-order.ts';
+import { orderTimeline } from '../../domain/timeline/timeline-order.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
 import { formatTimelineEntry } from '../../messages/runs/run.ts';
-import { formatEntryNumbers } from '../../messages/entries.ts';
 import { truncateSentences, plural } from '../../text/grammar.ts';
 import {
   code,
@@ -23,7 +23,6 @@ import {
   richTextParts,
 } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
-import { formatDuration } from '../../text/time.ts';
 import { isoTime } from '../../messages/cards/values.ts';
 import { TIMELINE_CARD } from '../../messages/cards/timeline.ts';
 import { joinRichText, richTextToString } from '../../domain/common/rich-text.ts';
@@ -64,8 +63,8 @@ export interface TimelineView {
   readonly entries: readonly TimelineEntry[];
   /** Whether there are earlier entries than these. */
   readonly isPartial: boolean;
-  /** What each run did, such as `recovery`, by run ID. */
-  readonly nouns: ReadonlyMap<string, string>;
+  /** The runs that the entries refer to. */
+  readonly runs: readonly Run[];
   readonly next: string;
   /** File name of the timeline chart, or null if there is no chart. */
   readonly chartFile?: string | null;
@@ -75,7 +74,7 @@ const MAX_EVENTS = 30;
 
 export function timelineMessage(view: TimelineView): Message {
   const title = TIMELINE_CARD.title(view.about);
-  const events = listEvents(view);
+  const events = listStoryEvents(view.entries, view.runs);
   if (events.length === 0) {
     return message(title, 'neutral', [text(TIMELINE_CARD.empty(view.about)), nextCommand(view.next)]);
   }
@@ -129,69 +128,6 @@ export function fileMessage(view: FileView): Message {
     ...chain,
     nextCommand(next),
   ]);
-}
-
-/** The entries that the start, pause or end of their run stands for. */
-const FOLDED_KINDS: ReadonlySet<TimelineEntry['kind']> = new Set([
-  'plan-drafted',
-  'step-started',
-  'step-done',
-  'step-failed',
-  'step-unknown',
-  'verified',
-]);
-
-function isFolded(entry: TimelineEntry): boolean {
-  return FOLDED_KINDS.has(entry.kind) || getEntryPayloads(entry).some((payload) => payload.code === 'still-waits');
-}
-
-/** Returns one line per event. Members that one probe found in the same state share a line. */
-function listEvents({ entries, nouns }: TimelineView): readonly { readonly at: number; readonly line: string }[] {
-  const groups = new Map<string, readonly [OrderedEntry, ...OrderedEntry[]]>();
-  for (const each of orderTimeline(entries).filter(({ entry }) => !isFolded(entry))) {
-    const { kind, cluster, state, happenedAt, sequence } = each.entry;
-    const isShared = kind === 'member-state' && each.correctedBy.length === 0;
-    const key = isShared ? [cluster, state, happenedAt].join() : String(sequence);
-    const before = groups.get(key);
-    groups.set(key, before === undefined ? [each] : [...before, each]);
-  }
-  const hasSeveralClusters = new Set(entries.flatMap(({ cluster }) => cluster ?? [])).size > 1;
-  const events = [...groups.values()].map((group) => {
-    const [{ entry }] = group;
-    const line =
-      entry.kind === 'member-state' && entry.state !== undefined
-        ? formatStateChange(
-            group.flatMap((each) => each.entry.member ?? []),
-            entry.state,
-          )
-        : formatEventLine(entry, nouns.get(entry.run ?? '')) + formatQuote(entry);
-    const cluster = hasSeveralClusters && entry.cluster !== null ? `${entry.cluster}: ` : '';
-    return { at: entry.happenedAt, line: cluster + line + formatAnnotations(group[0]) };
-  });
-  // A finding and the alert about it have the same first words.
-  return events.filter(({ at, line }, index) => line !== events[index - 1]?.line || at !== events[index - 1]?.at);
-}
-
-/** A user's note has its number, which a correction needs. */
-function formatAnnotations({ entry, lateMs, correctedBy }: OrderedEntry): string {
-  const isUserNote = entry.kind === 'note' && entry.actor !== 'lockstep';
-  const annotations = [
-    ...(isUserNote || correctedBy.length > 0 ? [formatEntryNumbers([entry.sequence])] : []),
-    ...(isUserNote && lateMs !== null ? [TIMELINE_CARD.recordedLater(formatDuration(lateMs))] : []),
-    ...(entry.corrects === undefined ? [] : [TIMELINE_CARD.corrects(entry.corrects)]),
-    ...(correctedBy.length === 0 ? [] : [TIMELINE_CARD.correctedBy(formatEntryNumbers(correctedBy))]),
-  ];
-  return annotations.length === 0 ? '' : ` (${annotations.join('; ')})`;
-}
-
-/** Quotes the first line of the chat message that a note refers to. */
-function formatQuote({ author, evidence }: TimelineEntry): string {
-  return author === undefined || evidence === null ? '' : ` “${firstLine(evidence)}”`;
-}
-
-function firstLine(evidence: string): string {
-  const line = evidence.split('\n', 1)[0] ?? '';
-  return line.length > 120 ? `${line.slice(0, 119)}…` : line;
 }
 
 /** Builds a one-line update for a card's thread. The timeline has the full entry. */

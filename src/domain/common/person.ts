@@ -41,6 +41,11 @@ export function formatPerson(person: Person): string {
   return `console:${person.id} (OS user ${person.osUser ?? 'unknown'}${formatSudoUser(person)})`;
 }
 
+/** Shortens a result of `formatPerson` to the name that cards show. The timeline's exports keep the rest. */
+export function toDisplayName(describedAs: string): string {
+  return describedAs.replace(/^console:(\S+) \(OS user .*\)$/, '$1');
+}
+
 /** Accepts the login names of directory services too, such as `dana@example.com` and `CORP\dana`. */
 export function isLoginName(name: string): boolean {
   return /^\w[\w.@\\-]{0,63}$/.test(name);

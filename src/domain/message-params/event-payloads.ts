@@ -19,6 +19,7 @@ import type {
   StepMismatchParams,
   StepNote,
 } from './run-details.ts';
+import type { InstanceImpact } from './impact.ts';
 import type { OperationRequest } from './operations.ts';
 
 /** An event that has no fields besides its code. */
@@ -337,7 +338,12 @@ export interface WatchEvent {
   readonly advises?: string;
 }
 
-export type EntryPayload = RunEvent | IncidentEvent | WatchEvent;
+/** A probe found that other instances are affected than at the previous probe. */
+export interface ImpactEvent extends InstanceImpact {
+  readonly code: 'impact';
+}
+
+export type EntryPayload = RunEvent | IncidentEvent | WatchEvent | ImpactEvent;
 
 /** A copy of `IncidentSeverity`, which avoids an import cycle. */
 type IncidentEventSeverity = 'critical' | 'major' | 'minor';

@@ -4,7 +4,7 @@
  */
 import type { ClusterName, IncidentId, MemberName, RunId } from '../common/ids.ts';
 import type { FindingKind } from '../finding/finding-kinds.ts';
-import type { EntryPayload, WatchEvent } from '../message-params/event-payloads.ts';
+import type { EntryPayload, IncidentEvent, RunEvent } from '../message-params/event-payloads.ts';
 
 export const TIMELINE_KINDS = [
   'finding-appeared',
@@ -119,7 +119,7 @@ export interface NewTimelineEntry extends TimelineExtras {
  * store's transaction.
  */
 export interface UnrenderedEntry extends Omit<NewTimelineEntry, 'text' | 'says'> {
-  readonly says: Exclude<EntryPayload, WatchEvent>;
+  readonly says: RunEvent | IncidentEvent;
 }
 
 export interface TimelineEntry extends NewTimelineEntry {

@@ -130,6 +130,7 @@ const NON_RUN_CODES: Readonly<Record<Exclude<EntryPayload, RunEvent>['code'], tr
   warning: true,
   offer: true,
   over: true,
+  impact: true,
 };
 
 function isRunEvent(payload: EntryPayload): payload is RunEvent {

@@ -4,6 +4,9 @@ import type { EntryPayload } from '../../domain/message-params/event-payloads.ts
 import { getEntryPayloads } from '../../domain/run/legacy-timeline-text.ts';
 import { BREAK_GLASS_PREFIX, type MemberState, type TimelineEntry } from '../../domain/timeline/timeline.ts';
 import { inflect, listTruncated, splitSentences } from '../../text/grammar.ts';
+import type { Run } from '../../domain/run/run.ts';
+import { runNoun } from '../cards/values.ts';
+import { toDisplayName } from '../../domain/common/person.ts';
 import { formatDuration } from '../../text/time.ts';
 
 /** About two lines on a phone. What a user wrote may be longer. */
@@ -24,8 +27,9 @@ export function formatStateChange(members: readonly string[], state: MemberState
   return `${listTruncated(members)} ${inflect(members.length, 'is', 'are')} ${STATE_WORDS[state]}`;
 }
 
-/** `noun` names the entry's run, as in `removal of m3`. It is undefined if the run is unknown. */
-export function formatEventLine(entry: TimelineEntry, noun: string | undefined): string {
+/** `ownRun` is the entry's run, if it has one that is still stored. */
+export function formatEventLine(entry: TimelineEntry, ownRun: Run | undefined): string {
+  const noun = ownRun === undefined ? undefined : runNoun(ownRun);
   const run = noun === undefined ? `run ${entry.run ?? ''}` : `the ${noun}`;
   const who = formatActor(entry.actor);
   const payloads = getEntryPayloads(entry);
@@ -40,7 +44,7 @@ export function formatEventLine(entry: TimelineEntry, noun: string | undefined):
 
 /** A console user is recorded with the OS user, which the exports show. */
 function formatActor(actor: string): string {
-  return actor === 'lockstep' ? 'Lockstep' : actor.replace(/^console:(\S+) \(OS user .*\)$/, '$1');
+  return actor === 'lockstep' ? 'Lockstep' : toDisplayName(actor);
 }
 
 function capitalize(text: string): string {

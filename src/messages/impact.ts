@@ -1,0 +1,34 @@
+/** Says which instances a problem affects: the first few by name, then a count. */
+import { IMPACT_GROUPS, type InstanceGroup, type InstanceImpact } from '../domain/message-params/impact.ts';
+import { inflect, listAll } from '../text/grammar.ts';
+
+const MAX_NAMES = 4;
+
+type Tense = 'present' | 'past';
+
+const PREDICATES: Readonly<Record<keyof InstanceImpact, Readonly<Record<Tense, readonly [string, string]>>>> = {
+  down: { present: ['is down', 'are down'], past: ['was down', 'were down'] },
+  unknown: { present: ['may be down', 'may be down'], past: ['may have been down', 'may have been down'] },
+  duplicated: {
+    present: ['runs on more than one member', 'run on more than one member'],
+    past: ['ran on more than one member', 'ran on more than one member'],
+  },
+  unmanaged: {
+    present: ['still runs but cannot be managed', 'still run but cannot be managed'],
+    past: ['kept running but could not be managed', 'kept running but could not be managed'],
+  },
+};
+
+/** Returns one sentence, such as `db3 and web3 are down.`, or null if no instance is affected. */
+export function formatImpact(impact: InstanceImpact, tense: Tense = 'present'): string | null {
+  const clauses = IMPACT_GROUPS.filter((group) => impact[group].count > 0).map(
+    (group) => `${formatNames(impact[group])} ${inflect(impact[group].count, ...PREDICATES[group][tense])}`,
+  );
+  return clauses.length === 0 ? null : `${clauses.join('; ')}.`;
+}
+
+function formatNames({ names, count }: InstanceGroup): string {
+  if (count <= MAX_NAMES) return listAll(names);
+  const shown = names.slice(0, MAX_NAMES - 1);
+  return listAll([...shown, `${count - shown.length} more instances`]);
+}
