@@ -1,6 +1,7 @@
 /** Says which instances a problem affects: the first few by name, then a count. */
 import { IMPACT_GROUPS, type InstanceGroup, type InstanceImpact } from '../domain/message-params/impact.ts';
 import { inflect, listAll } from '../text/grammar.ts';
+import { formatReported } from './findings/member-output.ts';
 
 const MAX_NAMES = 4;
 
@@ -28,7 +29,8 @@ export function formatImpact(impact: InstanceImpact, tense: Tense = 'present'): 
 }
 
 function formatNames({ names, count }: InstanceGroup): string {
-  if (count <= MAX_NAMES) return listAll(names);
-  const shown = names.slice(0, MAX_NAMES - 1);
-  return listAll([...shown, `${count - shown.length} more instances`]);
+  const shown = names
+    .slice(0, count <= MAX_NAMES ? count : MAX_NAMES - 1)
+    .map((name) => (/^[\w.-]{1,63}\/[\w.-]{1,63}$/.test(name) ? name : formatReported(name)));
+  return listAll(count <= MAX_NAMES ? shown : [...shown, `${count - shown.length} more instances`]);
 }

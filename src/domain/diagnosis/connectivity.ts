@@ -1,7 +1,7 @@
 /**
- * Rules for members that Lockstep could not reach. This implies nothing about LXD on them, because a network partition
- * looks the same as a dead host. If another member supplied a live nodes table, the finding includes the unreachable
- * member's last heartbeat.
+ * Rules for members that Lockstep could not reach. If another member supplied a live nodes table, the finding includes
+ * the unreachable member's last heartbeat. A host that the cluster has lost too is reported as down, although a network
+ * partition looks the same, so no procedure may take that for proof that it is off.
  */
 import { type Evidence, type Finding, createFinding, type Severity } from '../finding/finding.ts';
 import type { Reachability } from '../observation/observation.ts';
@@ -54,6 +54,9 @@ function checkUnreachable(context: DiagnosisContext): readonly Finding[] {
     : affected.map((node) => findLastHeartbeat(context, node)).filter((one) => one !== null);
   const answering = affected.filter((node) => findSilenceMs(context, node) !== null && answersPeers(context, node));
   const isStopping = answering.some((node) => rejectsHeartbeats(context, node));
+  const down = affected.filter(
+    (node) => findSilenceMs(context, node) !== null && !answering.includes(node) && !reactsToSsh(node),
+  );
   const gone = affected.filter(
     (node) => !answering.includes(node) && (findSilenceMs(context, node) ?? 0) >= LONG_GONE_MS,
   );
@@ -70,6 +73,7 @@ function checkUnreachable(context: DiagnosisContext): readonly Finding[] {
         says: {
           isEverybody: areAllUnreachable,
           heard: heartbeats.map(({ says }) => says),
+          ...(down.length > 0 && { down: memberNames(down) }),
           longGone,
           ...(answering.length > 0 && { answering: { members: memberNames(answering), isStopping } }),
         },
@@ -81,6 +85,11 @@ function checkUnreachable(context: DiagnosisContext): readonly Finding[] {
       },
     ),
   ];
+}
+
+/** A host that refuses the connection, or that accepts it and then stalls, may well be running its instances. */
+function reactsToSsh({ observation: { reach } }: MemberContext): boolean {
+  return reach.kind !== 'unreachable' || reach.sign !== undefined;
 }
 
 function answersPeers({ reached }: DiagnosisContext, { row }: MemberContext): boolean {

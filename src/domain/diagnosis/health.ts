@@ -36,6 +36,11 @@ export function listStaleEntries({ findings }: Pick<Diagnosis, 'findings'>): rea
   return findings.flatMap(({ kind, members }) => (kind === 'stale-entry' ? members : []));
 }
 
+/** Lists the members whose host neither Lockstep nor the cluster gets any answer from. */
+export function listDownHosts({ findings }: Pick<Diagnosis, 'findings'>): readonly MemberName[] {
+  return findings.flatMap((finding) => (finding.kind === 'member-unreachable' ? (finding.says.down ?? []) : []));
+}
+
 /** Returns `unknown` for an empty list, because nothing was checked. */
 export function selectWorstHealth(states: readonly Health[]): Health {
   return HEALTH_STATES.findLast((state) => states.includes(state)) ?? 'unknown';

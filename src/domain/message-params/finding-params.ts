@@ -489,6 +489,8 @@ interface ConnectivityFindingParams {
      * Each member's last heartbeat, in seconds before the probe. `isLost`: the cluster considers the member offline.
      */
     readonly heard: readonly { readonly member: MemberName; readonly agoS: number; readonly isLost: boolean }[];
+    /** The members whose host shows no sign of life over SSH or to its peers, and that the cluster considers offline. */
+    readonly down?: readonly MemberName[];
     /** Set if the cluster works, and has had no heartbeat from `members` either for an hour or more. */
     readonly longGone: { readonly members: readonly MemberName[]; readonly target: MemberName } | null;
     /** The members without a heartbeat whose LXD still answers its peers. `isStopping`: it answers with status 503. */
