@@ -107,7 +107,7 @@ export async function createLockstep(options: LockstepOptions): Promise<Result<L
   const prober = withRunHistory(createProber({ transport, clock, ids, log, ...probeOptions }), deadDeps);
   const chats = new Map<Platform, ChatPort>(options.chats.map((chat) => [chat.platform, chat]));
   const { clusters } = options;
-  const cardRenderer = createCardRenderer({ store, clock, clusters, tokenKey });
+  const cardRenderer = createCardRenderer({ store, clock, clusters, tokenKey, codeVersion });
   const outbox = createOutbox({
     store,
     chats,

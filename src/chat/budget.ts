@@ -12,7 +12,6 @@ export const MAX_CARD_LINES = {
   incident: 10,
   plan: 17,
   run: 10,
-  milestone: 2,
   refusal: 7,
   doctor: 12,
 } as const;

@@ -13,7 +13,7 @@ import { createSession } from '../adapters/console/session.ts';
 import type { Style } from '../adapters/console/style.ts';
 import { createClock } from '../adapters/system/clock.ts';
 import { getOsUser } from '../adapters/system/process-identity.ts';
-import { renderExportFile, loadReportSubject } from '../app/timeline/timeline-export.ts';
+import { renderExportFile, loadReportSubject } from '../app/incident/timeline-export.ts';
 import type { Lockstep } from '../bootstrap.ts';
 import { requireClusterName } from '../domain/common/ids.ts';
 import type { JsonOutput } from '../domain/json-output.ts';

@@ -1,33 +1,18 @@
 /**
- * Writes one run's state changes and timeline entries to the database, and publishes milestones in the threads of its
- * cards. The journal makes no decisions about the run.
+ * Writes one run's state changes and timeline entries to the database, and wakes the outbox. The journal makes no
+ * decisions about the run.
  */
 import type { MemberName } from '../domain/common/ids.ts';
 import type { StateObservation } from '../domain/run/state-observation.ts';
 import type { Run, RunState } from '../domain/run/run.ts';
 import type { RunEvent } from '../domain/message-params/event-payloads.ts';
-import type { NewTimelineEntry, TimelineEntry, TimelineKind } from '../domain/timeline/timeline.ts';
+import type { NewTimelineEntry, TimelineKind } from '../domain/timeline/timeline.ts';
 import type { StateChange, RolledBackRun } from '../ports/store.ts';
 import { formatRunEvents } from '../messages/runs/run.ts';
-import { announceEntry } from '../ports/thread-replies.ts';
 import type { RunnerDeps } from './deps.ts';
 import { getPackaging } from '../domain/observation/packaging.ts';
 
 const ACTOR = 'lockstep';
-
-/**
- * Kinds of timeline entries that are posted in the run's chat thread, in addition to the entry that completes each
- * stage.
- */
-const MILESTONES: ReadonlySet<TimelineKind> = new Set([
-  'run-started',
-  'run-stale',
-  'expired',
-  'step-unknown',
-  'run-paused',
-  'run-resumed',
-  'run-ended',
-]);
 
 interface EntryDetails {
   readonly member?: MemberName;
@@ -71,26 +56,14 @@ export interface Journal {
   }): Promise<TransitionResult>;
   /** Appends timeline entries without changing the run. */
   note(entries: readonly NewTimelineEntry[]): Promise<void>;
-  /** Creates cards for milestones that have none yet, and wakes the outbox. Idempotent. */
-  publish(): Promise<void>;
 }
 
 export function createJournal(deps: RunnerDeps, run: Run): Journal {
   const { store, clock } = deps;
-  let published = 0;
-
-  async function publish(): Promise<void> {
-    for (const entry of await store.listTimeline({ run: run.id, after: published })) {
-      if (entry.sequence <= published) continue;
-      published = entry.sequence;
-      if (isMilestone(entry)) await announceEntry(deps, { kind: 'run', run: run.id }, entry);
-    }
-    deps.onChange();
-  }
 
   async function commit(change: Omit<StateChange, 'run' | 'at'>): Promise<TransitionResult> {
     const changed = await store.changeState({ ...change, run: run.id, at: clock.nowMs() });
-    await publish();
+    deps.onChange();
     return { hasChanged: changed.ok, run: changed.ok ? changed.value : changed.error };
   }
 
@@ -129,14 +102,7 @@ export function createJournal(deps: RunnerDeps, run: Run): Journal {
       commit({ from: [from], to: 'running', explanation: null, entries, countResume: from === 'running' }),
     async note(entries) {
       await store.appendTimeline(entries, clock.nowMs());
-      await publish();
+      deps.onChange();
     },
-    publish,
   };
-}
-
-function isMilestone(entry: TimelineEntry): boolean {
-  if (entry.actor !== ACTOR && entry.kind !== 'run-resumed') return false;
-  if (entry.says?.some(({ code }) => code === 'starts-soon')) return true;
-  return MILESTONES.has(entry.kind) || (entry.kind === 'step-done' && entry.member === null);
 }

@@ -166,7 +166,7 @@ export function createRunner(deps: RunnerDeps): Runner {
   async function recoverOne(found: Run, options: CrashRecoveryOptions): Promise<Run> {
     const context = await loadRunContext(found.id);
     if ('state' in context) return context;
-    await context.journal.publish();
+    deps.onChange();
     if (found.state === 'approved') return recoverApprovedRun(context, found, options, () => startOne(found.id));
     return recoverRunningRun(context, found, options);
   }

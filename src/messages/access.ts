@@ -1,4 +1,5 @@
 /** Messages and next steps for denied actions, and messages for approvals that are no longer valid. */
+import { toDisplayName } from '../domain/common/person.ts';
 import { assertNever } from '../domain/common/assert-never.ts';
 import { type RichText, lxdCommand, richText } from '../domain/common/rich-text.ts';
 import type {
@@ -49,7 +50,10 @@ function formatMaintenanceWindow({ days, from, to, timezone }: ChangeWindow): st
 
 export function formatInvalidatedApprovals(lapsed: readonly InvalidApprovalParams[]): string {
   return lapsed
-    .map((approval) => `${approval.by} ${formatInvalidationReason(approval)}, so that approval does not count.`)
+    .map(
+      (approval) =>
+        `${toDisplayName(approval.by)} ${formatInvalidationReason(approval)}, so that approval does not count.`,
+    )
     .join(' ');
 }
 

@@ -1,4 +1,6 @@
 /** Timeline entries for what changed between one probe and the next. */
+import type { InstanceImpact } from '../domain/message-params/impact.ts';
+import { formatImpact } from './impact.ts';
 import { formatDuration } from '../text/time.ts';
 import type { MemberState } from '../domain/timeline/timeline.ts';
 
@@ -12,8 +14,11 @@ const MEMBER_STATE_MESSAGES: Readonly<Record<MemberState, string>> = {
   unknown: 'is in an unknown state',
 };
 
-export function formatMemberStateChange(member: string, state: MemberState): string {
-  return `${member} ${MEMBER_STATE_MESSAGES[state]}.`;
+export function formatMemberStateChange(
+  member: string,
+  { state, finding }: { readonly state: MemberState; readonly finding?: 'quorum-lost' },
+): string {
+  return `${member} ${finding === undefined ? MEMBER_STATE_MESSAGES[state] : 'has no quorum'}.`;
 }
 
 interface InstalledRevision {
@@ -36,4 +41,8 @@ export function formatProbeGap(cluster: string, forMs: number): string {
 /** `title` is the title that the finding had when it was recorded. */
 export function formatFindingCleared(title: string): string {
   return `Cleared: ${title}`;
+}
+
+export function formatImpactChange(impact: InstanceImpact): string {
+  return formatImpact(impact) ?? 'No instance is known to be affected.';
 }

@@ -142,7 +142,7 @@ export function createDeliverer(deps: Omit<OutboxDeps, 'minEditMs'>, minEditMs: 
   /** Renders the card, then posts or edits it. Returns null if there is nothing left to show. */
   async function send(card: Card, chat: ChatPort, address: Address): Promise<DeliveryResult | null> {
     try {
-      const rendered = await deps.present.render(card.subject);
+      const rendered = await deps.present.render(card.subject, address.platform);
       if (rendered === null) return null;
       if (card.externalId === null) return await chat.post(address, rendered, card.id);
       const edited = await chat.edit(address, card.externalId, rendered);

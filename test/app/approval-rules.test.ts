@@ -5,7 +5,6 @@ import type { ApprovalPolicy, ClusterConfig } from '../../src/domain/observation
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import { getApprovalTerms } from '../../src/domain/policy/policy.ts';
 import type { Run } from '../../src/domain/run/run.ts';
-import { PLAN_CARD } from '../../src/messages/cards/plan.ts';
 import { aCluster } from '../support/cluster.ts';
 import { buildObservation } from '../support/observation.ts';
 import { downgradedAll } from '../support/planning.ts';
@@ -36,7 +35,7 @@ async function latestRun(): Promise<Run> {
 async function request(line: string) {
   const card = JSON.stringify(await world.type('alice', line));
   const { allowRequester } = getApprovalTerms(cluster, (await latestRun()).plan);
-  return { allowRequester, cardExcludesRequester: card.includes(PLAN_CARD.notRequester()) };
+  return { allowRequester, cardExcludesRequester: !card.includes('"principal":"console:alice"') };
 }
 
 test('by default, a restart needs a second person', async () => {

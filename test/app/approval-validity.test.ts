@@ -42,8 +42,8 @@ test('an approval stops counting if its approver loses the role, and the card as
   const lines = await world.type('carol', 'approve');
   expect((await latestRun()).state).toBe('awaiting-approval');
   const card = JSON.stringify(lines.map(({ message }) => message));
-  expect(card).toContain('console:bob (OS user root) is no longer an approver of cluster prod');
-  expect(card).toContain('Approved by console:carol');
+  expect(card).toContain('bob is no longer an approver of cluster prod');
+  expect(card).toContain('Approved by carol');
   expect(world.started).toEqual([]);
   await world.type('dora', 'approve');
   expect(world.started).toEqual([(await latestRun()).id]);

@@ -86,8 +86,8 @@ describe('a plan that requires break-glass', () => {
     await world.type('alice', DEAD_MEMBER_RECOVERY);
     expect(printed).toContain('prod: BREAK-GLASS: recovery needs approval');
     expect(printed).toContain('excludes m3 as dead');
-    expect(printed).toContain('console:carol');
-    expect(printed).not.toContain('console:bob');
+    expect(printed).toContain('with a reason, from carol.');
+    expect(printed).not.toContain('bob');
     await world.type('alice', 'runs');
     expect(printed).toContain('use the remove command');
   });

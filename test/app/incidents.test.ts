@@ -98,7 +98,7 @@ describe('a recovery', () => {
     const incident = await world.store.findOpenIncident(aCluster().name);
     expect(incident).toMatchObject({ origin: 'recover', severity: 'critical', runs: [only(lines, 'plan').run] });
     const later = await world.type('bob', 'approve');
-    expect(later.find((line) => line.message.summary.includes('Approved'))?.thread).toBe(card?.id);
+    expect(later.find((line) => line.message.summary.includes('bob approved the recovery'))?.thread).toBe(card?.id);
   });
 
   test('joins the open incident', async () => {

@@ -194,7 +194,7 @@ describe('approve', () => {
     const lines = await world.type('bob', 'approve');
     expect(world.started).toEqual([run]);
     expect(listData(lines)).toEqual([expect.objectContaining({ kind: 'run', run, state: 'approved' })]);
-    expect(lines.some((line) => line.thread !== null && line.message.summary.includes(`Approved run ${run}`))).toBe(
+    expect(lines.some((line) => line.thread !== null && line.message.summary === 'bob approved the recovery')).toBe(
       true,
     );
     expect(await world.store.findRun(run)).toMatchObject({

@@ -145,7 +145,7 @@ describe('what to do next', () => {
   test('is the waiting plan, until it expires', async () => {
     world = createWorld({ observation: downgradedAll(), text });
     await world.type('alice', 'recover prod');
-    expect(await read('alice', 'status prod')).toMatch(/awaits approval from console:bob.*\[1\] Show run/);
+    expect(await read('alice', 'status prod')).toMatch(/awaits approval from bob.*\[1\] Show run/);
     for (const line of ['status prod', 'explain prod', 'check prod --to 5.21.4']) {
       expect(await read('alice', line)).not.toMatch(/\/lxd (?:recover|upgrade)|Plan recovery/);
     }

@@ -5,7 +5,7 @@ import { richTextParts } from '../../src/chat/build.ts';
 import { problemData, problemMessage } from '../../src/chat/views/answers.ts';
 import { progressBlocks } from '../../src/chat/views/run.ts';
 import { aRun } from '../contract/store-fixtures.ts';
-import { entryMessage } from '../../src/chat/views/timeline.ts';
+import { alertMessage, eventMessage } from '../../src/chat/views/thread.ts';
 import {
   unprefixedCommand,
   lxdCommand,
@@ -18,8 +18,12 @@ import { formatRunEventsForCard } from '../../src/messages/runs/run.ts';
 import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 const commandsIn = (parts) => parts.filter(({ kind }) => kind === 'mono').map(({ text }) => text);
-const entry = (overrides) =>
-  entryMessage({ run: null, happenedAt: 0, evidence: null, ...overrides }, SNAP_LXD).blocks[0].parts;
+const post = (entry) =>
+  (entry.kind === 'watch-said' ? alertMessage : eventMessage)(
+    { entry: { run: null, actor: 'lockstep', evidence: null, ...entry }, impact: null, actions: [] },
+    SNAP_LXD,
+  );
+const entry = (overrides) => post(overrides).blocks[0].parts;
 
 test('a card adds the /lxd prefix to every command, and the JSON output keeps unprefixed commands as they are', () => {
   const problem = {
@@ -86,7 +90,7 @@ test('a card reports identical step failures on several members once, using the 
 
 test('a timeline entry that ends with next steps shows their commands on a separate line', () => {
   const says = [{ code: 'nothing-changed' }, { code: 'decide', run: 'r1', canBeDone: false }];
-  const { blocks } = entryMessage({ kind: 'run-paused', happenedAt: 0, evidence: null, text: '', says }, SNAP_LXD);
+  const { blocks } = post({ kind: 'run-paused', text: '', says });
   expect(commandsIn(blocks.at(-1).parts)).toEqual(['/lxd resume r1 retry', '/lxd abort r1']);
 });
 

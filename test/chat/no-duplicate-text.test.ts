@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { renderPayload } from '../../src/adapters/discord/render.ts';
 import { problemMessage, refusalMessage } from '../../src/chat/views/answers.ts';
-import { entryMessage } from '../../src/chat/views/timeline.ts';
+import { eventMessage } from '../../src/chat/views/thread.ts';
 import { runMessage } from '../../src/chat/views/run.ts';
 import type { Message } from '../../src/chat/message.ts';
 import type { TimelineEntry } from '../../src/domain/timeline/timeline.ts';
@@ -51,26 +51,14 @@ test('the reason for a rejection is shown once', () => {
   expect(countOccurrences(runMessage({ run: other, now: T0, actions: [] }), 'something else')).toBe(1);
 });
 
-test('a long entry from an older Lockstep version is summarized by its first sentences, with the next command shown separately', () => {
+test('a long entry from an older Lockstep version is posted as its first sentence, with the next command shown separately', () => {
   const details = `Writing failed on m1: exit code 7. ${'Nobody knows more about it. '.repeat(6)}`;
-  const rendered = entryMessage(
-    buildEntry(`r1 is paused. ${details}Next: /lxd resume r1 retry`, 'run-paused'),
-    SNAP_LXD,
-  );
-  expect(rendered.summary).toBe(
-    'r1 is paused. Writing failed on m1: exit code 7. Nobody knows more about it. Nobody knows more about it. Nobody knows more about it.',
-  );
+  const entry = buildEntry(`r1 is paused. ${details}Next: /lxd resume r1 retry`, 'run-paused');
+  const rendered = eventMessage({ entry, impact: null, actions: [] }, SNAP_LXD);
+  expect(rendered.summary).toBe('r1 is paused');
   expect(rendered.tone).toBe('danger');
-  expect(countOccurrences(rendered, 'exit code 7')).toBe(1);
   expect(rendered.blocks.at(-1)).toMatchObject({
     parts: [{ text: 'Next: ' }, { kind: 'plain', text: '/lxd resume r1 retry' }],
-  });
-});
-
-test('a short entry is used as its own summary', () => {
-  expect(entryMessage(buildEntry('r1 succeeded.'), SNAP_LXD)).toMatchObject({
-    summary: 'r1 succeeded.',
-    tone: 'neutral',
   });
 });
 

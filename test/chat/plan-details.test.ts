@@ -16,7 +16,19 @@ const VIEWS = [
     'the Details view',
     (compiled) =>
       planDetailMessage(
-        { run: RUN, plan, compiled, digest: 'd', expiresAt: null, alternatives: [], actions: [] },
+        {
+          run: RUN,
+          plan,
+          compiled,
+          digest: 'd',
+          expiresAt: null,
+          alternatives: [],
+          actions: [],
+          requestedBy: 'Ada',
+          reason: null,
+          approvals: [],
+          approvers: [],
+        },
         listStepSql,
       ),
   ],

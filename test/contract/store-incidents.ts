@@ -103,7 +103,7 @@ export function incidentContract(get: () => Store): void {
     ).rejects.toThrow(INCIDENT_B);
   });
 
-  test('reopens a mitigated incident on a new failure and updates its title unless a user opened it', async () => {
+  test('reopens a mitigated incident on a new failure and keeps the title of its outage', async () => {
     const origin = 'recover' as const;
     await get().openIncident(anOpenRequest({ origin }));
     const mitigate = { kind: 'mitigate', why: null } as const;
@@ -112,19 +112,26 @@ export function incidentContract(get: () => Store): void {
       anOpenRequest({ id: INCIDENT_B, origin, severity: 'minor', title: 'in step' }),
     );
     expect(planned).toMatchObject({ kind: 'joined', incident: { state: 'mitigated', title: 'no member responds' } });
+    const removal = await get().openIncident(
+      anOpenRequest({ id: INCIDENT_B, origin, severity: 'major', title: 'm2 is dead' }),
+    );
+    expect(removal).toMatchObject({ kind: 'joined', incident: { state: 'mitigated', title: 'no member responds' } });
     const down = await get().openIncident(
       anOpenRequest({ id: INCIDENT_B, origin, title: 'all members are crash-looping' }),
     );
     const expected = {
       id: INCIDENT_A,
       state: 'open',
-      title: 'all members are crash-looping',
+      title: 'no member responds',
       mitigated: null,
       reopens: 1,
     };
     expect(down).toMatchObject({ kind: 'reopened', incident: expected });
     expect(await get().findIncident(INCIDENT_A)).toEqual(down.incident);
-    expect((await get().listTimeline({})).at(-1)?.text).toContain('all members are crash-looping');
+    expect((await get().listTimeline({})).at(-1)).toMatchObject({
+      actor: 'lockstep',
+      says: [{ code: 'incident-reopened', why: 'all members are crash-looping' }],
+    });
 
     await get().changeIncident({
       incident: INCIDENT_A,
@@ -137,6 +144,16 @@ export function incidentContract(get: () => Store): void {
       anOpenRequest({ id: INCIDENT_A, origin, title: 'all members are crash-looping' }),
     );
     expect(userOpened).toMatchObject({ kind: 'reopened', incident: { id: INCIDENT_B, title: 'no member responds' } });
+  });
+
+  test.each([
+    ['watch', 'm3 is down'],
+    ['person', 'no member responds'],
+  ])('an incident that %s opened has the title "%s" after a more severe problem', async (origin, title) => {
+    await get().openIncident(anOpenRequest({ origin, severity: 'minor' }));
+    const change = { kind: 'worsen', severity: 'major', why: 'm3 is down' } as const;
+    await get().changeIncident({ incident: INCIDENT_A, change, attribution: BY_BOB });
+    expect(await get().findIncident(INCIDENT_A)).toMatchObject({ severity: 'major', title });
   });
 
   test('reopens the last incident within the grace period and opens a new one after it', async () => {

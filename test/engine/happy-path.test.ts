@@ -31,7 +31,7 @@ describe('a run on crash-looping members', () => {
     expect(verifyChain(await store.listTimeline({})).kind).toBe('intact');
   });
 
-  test('records each event in the timeline and posts milestones to the thread of the run card', async () => {
+  test("records each event in the timeline and posts each step to the run's console", async () => {
     const { runner, store } = await createEngineFixture();
     await runner.start(RUN);
     const entries = await store.listTimeline({ run: RUN });
@@ -43,7 +43,7 @@ describe('a run on crash-looping members', () => {
       const cards = await store.listCards({ kind: 'timeline-entry', sequence: entry.sequence });
       if (cards.length > 0) posted.push(`${entry.kind}: ${cards.map(({ parent }) => parent).join()}`);
     }
-    expect(posted).toEqual(['run-started: card', ...Array<string>(5).fill('step-done: card'), 'run-ended: card']);
+    expect(posted).toEqual(Array<string>(5).fill('step-done: card'));
   });
 
   test('does not succeed until a heartbeat has arrived after all members became ready', async () => {

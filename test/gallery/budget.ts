@@ -15,12 +15,13 @@ const GRID_WIDTH = 36;
 /** A header, and one row each for the members that are done, the current one, and those that wait. */
 const PROGRESS_TABLE_LINES = 4;
 
+const PROBLEM_LINES = 6;
+
 const LINE_BUDGETS: Readonly<Record<string, number>> = {
   statusMessage: MAX_CARD_LINES.status,
   incidentMessage: MAX_CARD_LINES.incident,
   planMessage: MAX_CARD_LINES.plan,
   runMessage: MAX_CARD_LINES.run,
-  milestoneMessage: MAX_CARD_LINES.milestone,
   refusalMessage: MAX_CARD_LINES.refusal,
   doctorMessage: MAX_CARD_LINES.doctor,
 };
@@ -29,9 +30,9 @@ const LINE_BUDGETS: Readonly<Record<string, number>> = {
 export function getLineBudget({ id, views, rendered }: Pick<CardSample, 'id' | 'views' | 'rendered'>): number | null {
   // These say in full what a run has changed or what must follow it, which can take as long as its plan.
   if (/^procedure-.*-(?:paused|succeeded)$/.test(id ?? '')) return MAX_CARD_LINES.plan;
-  // An incident card with an Approve button also states what is approved.
+  // An incident card with an Approve button is the whole approval card, below the problem and its impact.
   const asksForApproval = rendered.message.actions.some(({ command }) => command?.startsWith('approve '));
-  if (views[0] === 'incidentMessage' && asksForApproval) return MAX_CARD_LINES.plan;
+  if (views[0] === 'incidentMessage' && asksForApproval) return MAX_CARD_LINES.plan + PROBLEM_LINES;
   const budget = LINE_BUDGETS[views[0] ?? ''] ?? null;
   // The progress table of a rolling reboot comes on top of the run card's budget.
   const hasProgressTable = views[0] === 'runMessage' && rendered.message.blocks.some(({ kind }) => kind === 'table');

@@ -80,7 +80,7 @@ export async function buildListingSamples(platform: ChatPlatform): Promise<reado
         id: 'incident-log',
         group: GROUP,
         title: "The last log lines in an incident's thread",
-        views: ['entryMessage'],
+        views: ['eventMessage'],
       },
       await say('incident open prod LXD is down', allDown()),
       ({ rendered }) => rendered.message.blocks.some(({ kind }) => kind === 'code'),

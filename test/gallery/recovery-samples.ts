@@ -1,6 +1,6 @@
 /** Card samples for recoveries: plans, refusals, and the run card in each state. */
 import { runMessage } from '../../src/chat/views/run.ts';
-import { entryMessage, milestoneMessage } from '../../src/chat/views/timeline.ts';
+import { alertMessage, eventMessage } from '../../src/chat/views/thread.ts';
 import { requireRunId } from '../../src/domain/common/ids.ts';
 import type { Run } from '../../src/domain/run/run.ts';
 import { UNREACHABLE } from '../support/observation.ts';
@@ -174,14 +174,17 @@ async function entrySamples(stage: Stage, sequence: number): Promise<readonly Ca
   const entry = await stage.store.findTimelineEntry(sequence);
   if (entry === null) throw new Error('timeline entry not found');
   const base = { group: RUNS, place: 'thread' } as const;
+  const view = { entry, run: await stage.newestRun(), impact: null, actions: [] };
+  const text = 'm3 is down. It does not respond over SSH, and has sent no heartbeat for 2 min.';
+  const alert = { ...entry, kind: 'watch-said', run: null, text, says: [{ code: 'trouble' }] };
   return [
     toSample(
-      { ...base, id: 'milestone', title: 'A milestone in the thread', views: ['milestoneMessage'] },
-      milestoneMessage(entry, SNAP_LXD),
+      { ...base, id: 'event', title: 'An event in the thread', views: ['eventMessage'] },
+      eventMessage(view, SNAP_LXD),
     ),
     toSample(
-      { ...base, id: 'entry', title: 'The same milestone without a card', views: ['entryMessage'] },
-      entryMessage(entry, SNAP_LXD),
+      { ...base, id: 'alert', title: 'An alert in the thread', views: ['alertMessage'] },
+      alertMessage({ ...view, entry: alert, impact: 'db3 and web3 are down.' }, SNAP_LXD),
     ),
   ];
 }

@@ -200,13 +200,14 @@ export function createStage(options: StageOptions): Stage {
     },
     async runCard() {
       const { id } = await newestRun();
-      const rendered = await present.render({ kind: 'run', run: id });
+      const rendered = await present.render({ kind: 'run', run: id }, options.platform);
       if (rendered === null) throw new Error('the run has no card');
       return rendered;
     },
     async incidentCard() {
       const { incident } = await newestRun();
-      const rendered = incident === null ? null : await present.render({ kind: 'incident', incident });
+      const rendered =
+        incident === null ? null : await present.render({ kind: 'incident', incident }, options.platform);
       if (rendered === null) throw new Error('the incident has no card');
       return rendered;
     },

@@ -10,7 +10,7 @@ export async function deliverCards(
   now: number,
 ): Promise<void> {
   for (const card of await store.dueCards(now)) {
-    const rendered = await present.render(card.subject);
+    const rendered = await present.render(card.subject, card.address.platform);
     if (rendered === null) continue;
     const address = { ...card.address, thread: await resolveThread(store, card) };
     const delivery =

@@ -1,16 +1,14 @@
 /**
  * The console's chat adapter, which prints posts and edits as text or JSON lines and remembers the buttons of the last
  * card. An edit of an active run does not reprint the whole card: an interactive terminal redraws it in place, and
- * other outputs get one line per change.
+ * other outputs get one line per step from its thread.
  */
 import type { Action } from '../../chat/message.ts';
-import type { JsonOutput, RunData } from '../../domain/json-output.ts';
+import type { JsonOutput } from '../../domain/json-output.ts';
 import { isEnded } from '../../domain/run/run.ts';
-import { RUN_STATE_LABELS, STEP_LABELS } from '../../messages/cards/values.ts';
 import type { Address, ChatPort, DeliveryResult, RenderedMessage } from '../../ports/chat.ts';
 import type { Clock } from '../../ports/system.ts';
 import { toVisibleLine } from '../../chat/visible.ts';
-import { padTo } from '../../chat/columns.ts';
 import { saveAttachments } from './attachments.ts';
 import { formatJsonLine } from './json-lines.ts';
 import { createLiveCards, type LiveScreen } from './live-cards.ts';
@@ -134,41 +132,18 @@ function printText(
     if (summary !== before?.rendered.message.summary && !isRepeated) printSummary(summary);
     return false;
   }
-  const changes = before === null ? null : formatRunChanges(before.rendered.data, rendered.data);
-  if (changes !== null) {
-    if (changes.length > 0) output.print(changes.join('\n'));
+  if (before !== null && isProgress(before.rendered.data, rendered.data)) {
     const { isMilestone, summary } = rendered.message;
-    if (isMilestone === true && summary !== before?.rendered.message.summary) printSummary(summary);
+    if (isMilestone === true && summary !== before.rendered.message.summary) printSummary(summary);
     return false;
   }
   output.print(renderCard(rendered.message, thread, layout));
   return true;
 }
 
-/**
- * Returns one line per change between two versions of an active run's card. Returns null if the whole card should be
- * printed: the card does not show a run, or the run has just ended, paused or been scheduled.
- */
-function formatRunChanges(before: JsonOutput | null, after: JsonOutput | null): readonly string[] | null {
-  if (after === null || after.kind !== 'run') return null;
-  const earlier = before !== null && before.kind === 'run' ? before : null;
-  const hasStateChanged = earlier?.state !== after.state;
-  const isScheduled = after.state === 'approved' && after.startsAt !== null;
-  if (hasStateChanged && (isEnded(after.state) || after.state === 'paused' || isScheduled)) return null;
-  return [
-    ...(hasStateChanged ? [`  ${after.run}: ${RUN_STATE_LABELS[after.state]}`] : []),
-    ...formatStepChanges(earlier, after),
-  ];
-}
-
-function formatStepChanges(before: RunData | null, after: RunData): readonly string[] {
-  const previousStates = new Map(before?.steps.map((step) => [`${step.id}@${step.member}`, step.state] as const));
-  const changed = after.steps.filter(
-    (step) => step.state !== (previousStates.get(`${step.id}@${step.member}`) ?? 'pending'),
-  );
-  const width = Math.max(0, ...after.steps.map((step) => step.id.length));
-  const members = Math.max(0, ...after.steps.map((step) => step.member.length));
-  return changed.map(
-    (step) => `  ${after.run}  ${padTo(step.id, width)}  ${padTo(step.member, members)}  ${STEP_LABELS[step.state]}`,
-  );
+/** Whether an edit only shows the progress of a run, and not that it has just ended, paused or been scheduled. */
+function isProgress(before: JsonOutput | null, after: JsonOutput | null): boolean {
+  if (after?.kind !== 'run') return false;
+  if (before?.kind === 'run' && before.state === after.state) return true;
+  return !isEnded(after.state) && after.state !== 'paused' && !(after.state === 'approved' && after.startsAt !== null);
 }

@@ -110,7 +110,7 @@ function toPlainText(part: Inline): string {
     case 'time':
       return shortTime(part.at);
     case 'user':
-      return toVisibleLine(part.name);
+      return toVisibleLine(part.name.replace(/^console:/, ''));
     case 'link':
       return `${toVisibleLine(part.text)} (${toVisibleLine(part.url)})`;
     default:

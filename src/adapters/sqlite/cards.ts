@@ -3,7 +3,9 @@
  * delivered. Rows hold references only, never rendered text.
  */
 import type { IncidentId, RunId } from '../../domain/common/ids.ts';
-import type { Platform } from '../../domain/common/person.ts';
+import { PLATFORMS, type Platform } from '../../domain/common/person.ts';
+import { getThreadKey, isPostedInThread } from '../../domain/timeline/thread.ts';
+import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
 import type { Card, CardSubject, NewCard, Store } from '../../ports/store.ts';
 import type { Connection } from './connection.ts';
 
@@ -45,6 +47,28 @@ export function insertCard(connection: Connection, card: NewCard): Card {
     card.parent,
   );
   return requireCard(connection, card.id);
+}
+
+/**
+ * Queues a timeline entry in the thread of each public card of `parent`, if it is an event for that platform. By
+ * default the parent is the entry's run, or else its incident.
+ */
+export function insertThreadReplies(
+  connection: Connection,
+  entry: TimelineEntry,
+  parent: CardSubject | null = findParentSubject(entry),
+): void {
+  if (parent === null || !PLATFORMS.some((platform) => isPostedInThread(entry, platform))) return;
+  const subject = { kind: 'timeline-entry', sequence: entry.sequence } as const;
+  for (const { id, address } of listCardsBySubject(connection, parent)) {
+    if (address.user === null && isPostedInThread(entry, address.platform))
+      insertCard(connection, { id: `${id}-${getThreadKey(entry)}`, subject, address, parent: id });
+  }
+}
+
+function findParentSubject({ run, incident }: TimelineEntry): CardSubject | null {
+  if (run !== null) return { kind: 'run', run };
+  return incident === null ? null : { kind: 'incident', incident };
 }
 
 export function findCardRow(connection: Connection, id: string): Card | null {

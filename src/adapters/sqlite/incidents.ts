@@ -72,31 +72,28 @@ export function listIncidentRows(
   return selectIncidents(connection, `${filter} ORDER BY opened_at DESC, ordinal DESC LIMIT ?`, ...values);
 }
 
-export function openOrJoinIncident(connection: Connection, open: OpenIncidentRequest): OpenIncidentResult {
-  const opened = openRow(connection, open);
-  for (const card of [open.card, ...(open.mirrors ?? [])]) addIncidentCard(connection, opened.incident.id, card);
-  return opened;
-}
-
-function openRow(
-  connection: Connection,
-  { incident: wanted, graceMs, because }: OpenIncidentRequest,
-): OpenIncidentResult {
+export function openOrJoinIncident(connection: Connection, request: OpenIncidentRequest): OpenIncidentResult {
+  const { incident: wanted, graceMs, because } = request;
+  // The cards come before the timeline entry, which is posted in their threads.
+  const addCards = ({ id }: Incident): void => {
+    for (const card of [request.card, ...(request.mirrors ?? [])]) addIncidentCard(connection, id, card);
+  };
   const newest = 'WHERE cluster = ? ORDER BY resolved_at DESC, ordinal DESC LIMIT 1';
   const last = selectIncidents(connection, newest, wanted.cluster)[0] ?? null;
   const assignment = matchIncident(wanted, { open: findOpenIncidentRow(connection, wanted.cluster), last }, graceMs);
+  if (assignment.kind !== 'new') addCards(assignment.incident);
   if (assignment.kind === 'joins') return { kind: 'joined', incident: assignment.incident };
   if (assignment.kind === 'reopens') {
-    const { incident, ...change } = { ...assignment, kind: 'reopen' as const };
+    const { incident, attribution, ...change } = { ...assignment, kind: 'reopen' as const };
     return {
       kind: 'reopened',
-      incident: storeIncidentChange(connection, { incident: incident.id, change, attribution: wanted.opened }, because)
-        .incident,
+      incident: storeIncidentChange(connection, { incident: incident.id, change, attribution }, because).incident,
     };
   }
   const created = createIncident(wanted);
   const leadUpSequences = findLeadUpEntries(connection, created, { at: created.opened.at, because: because ?? null });
   insertIncident(connection, created);
+  addCards(created);
   insertEntries(connection, [addEntryText(buildOpenedEntry(created, leadUpSequences))], created.opened.at);
   return { kind: 'opened', incident: created };
 }

@@ -12,7 +12,7 @@ import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { ActionRecord, DraftRun, StateChange, Store, RolledBackRun } from '../../ports/store.ts';
 import { addEntryText } from '../../messages/entries.ts';
-import { bumpIncidentCards, bumpRunCards, insertCard } from './cards.ts';
+import { bumpIncidentCards, bumpRunCards, insertCard, insertThreadReplies } from './cards.ts';
 import type { Connection } from './connection.ts';
 import { storeIncidentChange, openOrJoinIncident, threadUnderIncident } from './incidents.ts';
 import { writeMeta } from './meta.ts';
@@ -85,7 +85,9 @@ export function insertDraftRun(
   const opened = incident === undefined ? null : openOrJoinIncident(connection, incident).incident;
   insertRun(connection, opened === null ? run : { ...run, incident: opened.id });
   insertActions(connection, actions);
-  insertEntries(connection, entries, run.createdAt);
+  // The request comes before the run's card in the incident's thread.
+  for (const entry of insertEntries(connection, entries, run.createdAt))
+    if (opened !== null) insertThreadReplies(connection, entry, { kind: 'incident', incident: opened.id });
   for (const card of cards)
     insertCard(connection, opened === null ? card : threadUnderIncident(connection, opened.id, card));
   if (opened !== null) bumpIncidentCards(connection, opened.id);

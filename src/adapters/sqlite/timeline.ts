@@ -17,6 +17,7 @@ import {
 } from '../../domain/timeline/timeline.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { TimelineQuery } from '../../ports/store.ts';
+import { insertThreadReplies } from './cards.ts';
 import type { Connection } from './connection.ts';
 import { writeMeta } from './meta.ts';
 
@@ -61,8 +62,8 @@ export function findHead(connection: Connection): ChainHead | null {
 }
 
 /**
- * Appends entries. Must be called inside a transaction, because each entry's sequence number and hash depend on the
- * previous entry.
+ * Appends entries and queues their thread replies. Must be called inside a transaction, because each entry's sequence
+ * number and hash depend on the previous entry.
  */
 export function insertEntries(
   connection: Connection,
@@ -78,6 +79,7 @@ export function insertEntries(
       recordedAt,
     );
     insertEntry(connection, added);
+    insertThreadReplies(connection, added);
     head = added;
     return added;
   });

@@ -13,7 +13,6 @@ import type { DaemonPhase } from '../../domain/observation/observation.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
 import { LOG_CARD } from '../../messages/cards/listings.ts';
 import { raceWithAbort } from '../../ports/abortable.ts';
-import { announceEntry } from '../../ports/thread-replies.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import type { AppDeps } from '../context/deps.ts';
 import { probeCluster, REPORT_POLICY } from '../status/probe-cluster.ts';
@@ -56,11 +55,10 @@ export async function postIncidentLog(
   if (evidence === '' || (await hasLogEntry(deps, incident.id))) return;
   const now = deps.clock.nowMs();
   const about = { cluster: cluster.name, run: null, incident: incident.id, member: member.name };
-  const entries = await store.appendTimeline(
+  await store.appendTimeline(
     [{ happenedAt: now, kind: 'note', ...about, actor: ACTOR, text: LOG_CARD.excerpt(member.name), evidence }],
     now,
   );
-  for (const entry of entries) await announceEntry(deps, { kind: 'incident', incident: incident.id }, entry);
   deps.outbox.kick();
 }
 

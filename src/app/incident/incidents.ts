@@ -11,7 +11,6 @@ import { truncate } from '../../domain/common/truncate.ts';
 import type { Diagnosis } from '../../domain/diagnosis/types.ts';
 import type { IncidentChange } from '../../domain/incident/incident-machine.ts';
 import {
-  isIncidentResolved,
   isMoreSevere,
   REOPEN_GRACE_MS,
   type Incident,
@@ -39,7 +38,6 @@ import { formatRefusedActionTitle } from '../../messages/answers/refusal-titles.
 import { formatFindingTitle } from '../../messages/findings/index.ts';
 import { formatRecoveryIncidentTitle } from '../../messages/incidents/lifecycle.ts';
 import type { OpenIncidentRequest } from '../../ports/store.ts';
-import { announceEntry } from '../../ports/thread-replies.ts';
 import { canChange, requireCluster } from '../context/cluster-lookup.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import { replyWithProblem, refuse } from '../context/error-replies.ts';
@@ -136,7 +134,6 @@ export async function changeSeverity(
   await replyWithIncident(ctx, formatSeverityChanged(changed, incident.severity), changed);
 }
 
-/** Stores the severity and posts its entry in the incident's thread. An escalation there mentions `notify` again. */
 async function storeSeverity(
   { deps, person }: CommandContext,
   before: Incident,
@@ -150,10 +147,6 @@ async function storeSeverity(
     change: { kind: 'severity', severity, why },
     attribution,
   });
-  const kind = isMoreSevere(severity, before.severity) ? 'incident-worsened' : 'incident-deescalated';
-  const [entry] = await deps.store.listTimeline({ incident: id, kind, limit: 1 });
-  if (entry !== undefined && !isIncidentResolved(incident))
-    await announceEntry(deps, { kind: 'incident', incident: id }, entry);
   deps.outbox.kick();
   return incident;
 }
@@ -262,7 +255,6 @@ async function confirmNote(
   entry: TimelineEntry | undefined,
   severity: IncidentSeverity | null,
 ): Promise<void> {
-  if (entry !== undefined) await announceEntry(ctx.deps, { kind: 'incident', incident: incident.id }, entry);
   ctx.deps.outbox.kick();
   await setSeverityAndReply(
     ctx,
@@ -294,7 +286,12 @@ async function replyWithIncident(
   incident: Incident,
   location: readonly Part[] = [],
 ): Promise<void> {
-  const message = incidentAnswer(summary, incident, { location, canRecover: canChange(ctx.deps, incident.cluster) });
+  const run = await ctx.deps.store.findActiveRun(incident.cluster);
+  const message = incidentAnswer(summary, incident, {
+    location,
+    run,
+    canRecover: canChange(ctx.deps, incident.cluster),
+  });
   await ctx.replyPrivately({ message, data: incidentData(incident) });
 }
 

@@ -29,7 +29,6 @@ import { type CommandContext, waitForRun } from '../context/command-context.ts';
 import { refuse } from '../context/error-replies.ts';
 import { buildClusterRefusal, findRoleRefusal } from '../context/role-checks.ts';
 import { buildUserEntry } from '../context/user-entry.ts';
-import { announceLatestEntry } from '../routing/announce.ts';
 import { ensureConsoleCard } from '../routing/card-link.ts';
 import { cleanUpStagedFiles } from '../staged-snaps/cleanup.ts';
 import { recordRefusal } from './refuse-decision.ts';
@@ -54,7 +53,6 @@ export async function abort(ctx: CommandContext, run: Run): Promise<void> {
     ],
   });
   await ensureConsoleCard(ctx, run.id);
-  await announceLatestEntry(ctx.deps, requested, 'abort-asked');
   // The worker that executes the run sees the abort request in Lockstep's database. If the run has no worker, starting
   // one ends the run.
   if (requested.state === 'running') ctx.deps.runs.begin(run.id);
@@ -80,7 +78,6 @@ async function abortIdleRun(ctx: CommandContext, run: Run, by: string): Promise<
   });
   // If the state change failed, the run has started in the meantime, and the abort takes effect before its next step.
   if (!ended.ok) return;
-  await announceLatestEntry(ctx.deps, ended.value, 'run-ended');
   if (ended.value.startedAt !== null) ctx.deps.runs.release(run.id);
   await cleanUpStagedFiles(ctx.deps);
 }

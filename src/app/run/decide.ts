@@ -16,7 +16,6 @@ import type { DecisionResult } from '../../ports/store.ts';
 import { confirmDecision, ensureConsoleCard } from '../routing/card-link.ts';
 import { type CommandContext, waitForRun } from '../context/command-context.ts';
 import { buildUserEntry } from '../context/user-entry.ts';
-import { announceLatestEntry } from '../routing/announce.ts';
 import { recordDeadMembers } from '../status/declared-dead.ts';
 import { cleanUpStagedFiles } from '../staged-snaps/cleanup.ts';
 import {
@@ -77,7 +76,6 @@ async function handleApprovalResult(
     return refuseLateDecision(ctx, cluster, decided, 'approve');
   }
   await ensureConsoleCard(ctx, run.id);
-  await announceLatestEntry(ctx.deps, run, 'approval-given');
   ctx.deps.outbox.kick();
   const isTyped = tokenHash === null;
   if (decided.kind === 'recorded') {
@@ -119,7 +117,6 @@ export async function reject(
     return refuseLateDecision(ctx, cluster, decided, 'reject');
   }
   await ensureConsoleCard(ctx, run.id);
-  await announceLatestEntry(ctx.deps, decided.run, 'rejected');
   ctx.deps.outbox.kick();
   if (tokenHash === null) await confirmDecision(ctx, run.id, formatRunRejected(run.id));
   await cleanUpStagedFiles(ctx.deps);

@@ -2,10 +2,9 @@
  * Handles pending approval requests: posts one reminder halfway to the deadline, and a notice when the request expires.
  */
 import type { Run } from '../../domain/run/run.ts';
+import { isByLockstep } from '../../domain/timeline/timeline.ts';
 import { formatRunEvents } from '../../messages/runs/run.ts';
-import { announceEntry } from '../../ports/thread-replies.ts';
 import type { AppDeps } from '../context/deps.ts';
-import { announceLatestEntry } from '../routing/announce.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
 
 type Deps = Pick<AppDeps, 'store' | 'clock' | 'outbox'>;
@@ -13,7 +12,6 @@ type Deps = Pick<AppDeps, 'store' | 'clock' | 'outbox'>;
 /** Expires overdue plans and announces the expiry in their threads. */
 export async function expirePlans(deps: Deps): Promise<void> {
   const expired = await deps.store.expireRuns(deps.clock.nowMs());
-  for (const run of expired) await announceLatestEntry(deps, run, 'expired');
   if (expired.length > 0) deps.outbox.kick();
 }
 
@@ -31,20 +29,16 @@ export async function processPendingApprovals(deps: Deps): Promise<void> {
  */
 async function remind({ store }: Deps, run: Run, now: number): Promise<boolean> {
   const requests = (await store.listTimeline({ run: run.id })).filter(({ kind }) => kind === 'approval-asked');
-  if (requests.some(({ actor }) => actor === REMINDER_ACTOR)) return false;
+  if (requests.some(isByLockstep)) return false;
   const events = [{ code: 'still-waits', run: run.id, leftMs: run.expiresAt - now }] as const;
   const about = { cluster: run.cluster, run: run.id, incident: run.incident, member: null };
   const content = {
-    actor: REMINDER_ACTOR,
+    actor: 'lockstep',
     text: formatRunEvents(events, getPackaging(run.plan)),
     evidence: null,
     says: events,
   };
   const entry = { ...about, ...content, happenedAt: now, kind: 'approval-asked' } as const;
-  for (const appended of await store.appendTimeline([entry], now)) {
-    await announceEntry({ store }, { kind: 'run', run: run.id }, appended);
-  }
+  await store.appendTimeline([entry], now);
   return true;
 }
-
-export const REMINDER_ACTOR = 'lockstep';

@@ -23,7 +23,6 @@ import {
   loadApprovalValidity,
   saveRenewalApprover,
 } from './approvers.ts';
-import { announceLatestEntry } from '../routing/announce.ts';
 import { refuseDecision } from './refuse-decision.ts';
 import { resumeRun } from './resume.ts';
 import { message, nextCommand, text } from '../../chat/build.ts';
@@ -81,7 +80,6 @@ async function recordApproval(
   );
   await deps.store.appendTimeline([entry], at);
   await ensureConsoleCard(ctx, run.id);
-  await announceLatestEntry(deps, run, 'approval-given');
 }
 
 /**

@@ -1,5 +1,4 @@
 /** Replies to denied decisions on a run, and records the attempts in the timeline and the run's thread. */
-import { canonicalJson } from '../../domain/common/canonical-json.ts';
 import { type RichText, lxdCommand } from '../../domain/common/rich-text.ts';
 import type { RunEventFields } from '../../domain/message-params/event-payloads.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
@@ -15,7 +14,6 @@ import { formatRefusedActionTitle } from '../../messages/answers/refusal-titles.
 import { formatApproveCommand } from '../../messages/cards/plan.ts';
 import { buildReplanCommand } from '../../messages/cards/values.ts';
 import type { DecisionResult } from '../../ports/store.ts';
-import { announceEntry } from '../../ports/thread-replies.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import { refuse } from '../context/error-replies.ts';
 import { buildClusterRefusal } from '../context/role-checks.ts';
@@ -87,14 +85,6 @@ export async function recordRefusal(
   const reasons = refused.map(({ code }) => code);
   const about = { cluster: run.cluster, run: run.id };
   const entry = buildUserEntry(ctx, 'approval-refused', about, { code: 'refused', run: run.id, act: action, reasons });
-  const earlierEntries = await ctx.deps.store.listTimeline({ run: run.id });
-  const [added] = await ctx.deps.store.appendTimeline([entry], ctx.deps.clock.nowMs());
-  const isNew = !earlierEntries.some(
-    ({ kind, actor, says }) =>
-      kind === entry.kind && actor === entry.actor && canonicalJson(says ?? null) === canonicalJson(entry.says ?? null),
-  );
-  if (added === undefined || !isNew || ctx.address.platform === 'console') return;
-  // A private reply is ephemeral, so also post the denial in the run's thread, where it stays visible.
-  await announceEntry(ctx.deps, { kind: 'run', run: run.id }, added);
+  await ctx.deps.store.appendTimeline([entry], ctx.deps.clock.nowMs());
   ctx.deps.outbox.kick();
 }

@@ -6,62 +6,46 @@ import type { Action } from '../../chat/message.ts';
 import { incidentMessage, type IncidentView } from '../../chat/views/incident.ts';
 import { planData, planMessage, type PlanView } from '../../chat/views/plan.ts';
 import { runData, runMessage } from '../../chat/views/run.ts';
-import { entryMessage, milestoneMessage } from '../../chat/views/timeline.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
+import type { Platform } from '../../domain/common/person.ts';
+import { findImpact } from '../../domain/incident/incident-impact.ts';
 import type { Incident } from '../../domain/incident/incident.ts';
-import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
-import { isChatPrincipal, limitMentions } from '../../domain/common/person.ts';
-import { getApprovalTerms, getCanonicalPrincipal } from '../../domain/policy/policy.ts';
+import { getApprovalTerms, listRemainingApprovers } from '../../domain/policy/policy.ts';
 import { findApprovalRequest } from '../../domain/run/admission.ts';
 import { isEnded, isPending, type Run } from '../../domain/run/run.ts';
-import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
-import type { RenderedMessage } from '../../ports/chat.ts';
 import type { CardPresenter } from '../../ports/card-presenter.ts';
-import { canChange, findCluster } from '../context/cluster-lookup.ts';
-import type { AppDeps } from '../context/deps.ts';
+import type { RenderedMessage } from '../../ports/chat.ts';
 import { buildCommandActions } from '../button-tokens/command-button.ts';
+import { canChange, findCluster } from '../context/cluster-lookup.ts';
 import { buildIncidentActions } from '../incident/incident-actions.ts';
 import { loadMemberStates } from '../status/member-states.ts';
-import { loadApprovalValidity } from './approvers.ts';
-import { findRecommendation } from './recommendation.ts';
-import { buildRunActions } from './run-actions.ts';
-import { REMINDER_ACTOR } from './pending-approvals.ts';
+import { findLastTitles } from '../status/record-probe.ts';
 import { loadPackaging } from '../status/run-history.ts';
-
-/** Marks a message as progress information, which the run or incident card will also show. */
-const INTERIM = { interim: true } as const;
-
-type RenderDeps = Pick<AppDeps, 'store' | 'clock' | 'clusters' | 'tokenKey'>;
+import { loadApprovalValidity } from './approvers.ts';
+import { getApproverMentions, getIncidentMentions } from './mentions.ts';
+import { findRecommendation } from './recommendation.ts';
+import { renderEntry, type RenderDeps } from './render-entry.ts';
+import { buildRunActions } from './run-actions.ts';
 
 export function createCardRenderer(deps: RenderDeps): CardPresenter {
   return {
-    async render(subject) {
+    async render(subject, platform) {
       switch (subject.kind) {
         case 'run': {
           const run = await deps.store.findRun(subject.run);
-          return run === null ? null : renderRun(deps, run);
+          return run === null ? null : renderRun(deps, run, platform);
         }
         case 'incident': {
           const incident = await deps.store.findIncident(subject.incident);
           if (incident === null) return null;
           const pkg = await loadPackaging(deps.store, incident.cluster);
-          const message = incidentMessage(await loadIncidentView(deps, incident), pkg);
+          const message = incidentMessage(await loadIncidentView(deps, incident, platform), pkg);
           const mentioned = incident.state === 'open' ? getIncidentMentions(findCluster(deps, incident.cluster)) : [];
           return { message, data: null, calls: mentioned };
         }
         case 'timeline-entry': {
           const entry = await deps.store.findTimelineEntry(subject.sequence);
-          if (entry === null) return null;
-          const pkg = await loadPackaging(deps.store, entry.cluster);
-          const hasCard = entry.run !== null || entry.incident !== null;
-          const mentioned = await loadEntryMentions(deps, entry);
-          // A run's timeline entry is shown as a short milestone, because the run card has the details. Monitoring
-          // findings and notes have no other card, so they are rendered in full.
-          const message =
-            entry.run === null
-              ? entryMessage(entry, pkg, buildUpdateActions(deps, entry))
-              : milestoneMessage(entry, pkg);
-          return { message, data: null, calls: mentioned, ...(hasCard ? INTERIM : {}) };
+          return entry === null ? null : renderEntry(deps, entry);
         }
         default:
           return assertNever(subject);
@@ -70,15 +54,15 @@ export function createCardRenderer(deps: RenderDeps): CardPresenter {
   };
 }
 
-/** Adds a "Plan upgrade" button to an entry that announces an available update, unless the cluster is read-only. */
-function buildUpdateActions(deps: RenderDeps, { cluster, says }: TimelineEntry): readonly Action[] {
-  if (cluster === null || says?.some(({ code }) => code === 'offer') !== true || !canChange(deps, cluster)) return [];
-  return buildCommandActions(deps.tokenKey, [{ label: 'Plan upgrade', line: `upgrade ${cluster}`, style: 'primary' }]);
-}
-
 /** On a read-only cluster, "Explain" replaces "Plan recovery", which could only be refused. */
 function buildIncidentCardActions(deps: RenderDeps, incident: Incident): readonly Action[] {
-  const { cluster } = incident;
+  const { cluster, id, state } = incident;
+  if (state === 'resolved') {
+    return buildCommandActions(deps.tokenKey, [
+      { label: 'Report', line: `timeline ${id} --format html`, style: 'primary' },
+      { label: 'Timeline', line: `timeline ${id}` },
+    ]);
+  }
   return buildIncidentActions(deps.tokenKey, incident).flatMap((action) =>
     action.command === `recover ${cluster}` && !canChange(deps, cluster)
       ? buildCommandActions(deps.tokenKey, [{ label: 'Explain', line: `explain ${cluster}`, style: 'primary' }])
@@ -86,34 +70,16 @@ function buildIncidentCardActions(deps: RenderDeps, incident: Incident): readonl
   );
 }
 
-/**
- * Returns the mentions for a timeline entry. A reminder mentions the approvers while approval is still pending, and an
- * escalated incident mentions the cluster's `notify` list again.
- */
-async function loadEntryMentions(deps: RenderDeps, entry: TimelineEntry): Promise<readonly string[]> {
-  if (entry.kind === 'incident-worsened' && entry.cluster !== null) {
-    return getIncidentMentions(findCluster(deps, entry.cluster));
+async function renderRun(deps: RenderDeps, run: Run, platform: Platform): Promise<RenderedMessage> {
+  const plan = await findPlanView(deps, run, platform);
+  if (plan === null || !isPending(run)) {
+    const message = runMessage({ run, plan, now: deps.clock.nowMs(), actions: buildRunActions(deps.tokenKey, run) });
+    return { message, data: runData(run), ...(run.state === 'running' ? { interim: true } : {}) };
   }
-  const isReminder = entry.kind === 'approval-asked' && entry.actor === REMINDER_ACTOR;
-  const asksAgain = entry.says?.some(({ code }) => code === 'approve-again') === true;
-  if (!(isReminder || asksAgain) || entry.run === null) return [];
-  const run = await deps.store.findRun(entry.run);
-  const cluster = run === null ? undefined : findCluster(deps, run.cluster);
-  if (run === null || (run.state !== 'awaiting-approval' && findApprovalRequest(run) === undefined)) return [];
-  return getApproverMentions(cluster, run, getApprovalTerms(cluster, run.plan));
-}
-
-async function renderRun(deps: RenderDeps, run: Run): Promise<RenderedMessage> {
-  if (!isPending(run)) {
-    const message = runMessage({ run, now: deps.clock.nowMs(), actions: buildRunActions(deps.tokenKey, run) });
-    return { message, data: runData(run), ...(run.state === 'running' ? INTERIM : {}) };
-  }
-  const view = await loadPlanView(deps, run);
-  const mentioned = getApproverMentions(findCluster(deps, run.cluster), run, view);
   return {
-    message: planMessage(view),
-    data: run.approvals.length === 0 ? planData(view) : runData(run),
-    calls: mentioned,
+    message: planMessage(plan),
+    data: run.approvals.length === 0 ? planData(plan) : runData(run),
+    calls: getApproverMentions(findCluster(deps, run.cluster), run),
   };
 }
 
@@ -121,40 +87,54 @@ async function renderRun(deps: RenderDeps, run: Run): Promise<RenderedMessage> {
  * While a recovery is active, the incident card shows that run's buttons, so that the next action is always on one
  * card.
  */
-async function loadIncidentView(deps: RenderDeps, incident: Incident): Promise<IncidentView> {
+async function loadIncidentView(deps: RenderDeps, incident: Incident, platform: Platform): Promise<IncidentView> {
+  const { store } = deps;
   const newest = incident.runs.at(-1);
-  const newestRun = newest === undefined ? null : await deps.store.findRun(newest);
+  const newestRun = newest === undefined ? null : await store.findRun(newest);
   const run = newestRun === null || isEnded(newestRun.state) ? null : newestRun;
-  const snapshot = await loadMemberStates(deps.store, incident.cluster);
-  // Hide member states that were probed before a successful run ended, because that run verified that every member is
-  // online.
+  const snapshot = await loadMemberStates(store, incident.cluster);
+  // A run that succeeded after the last probe has changed what that probe found.
   const isOutdated = newestRun?.state === 'succeeded' && (newestRun.endedAt ?? 0) > (snapshot?.at ?? 0);
+  const probe = isOutdated || incident.state === 'resolved' ? null : snapshot;
+  const notes = await store.listTimeline({ incident: incident.id, kind: 'note' });
+  // A console prints the run's own approval card directly below.
+  const isRepeated = platform === 'console' && run !== null && isPending(run);
+  const actions = run === null ? buildIncidentCardActions(deps, incident) : buildRunActions(deps.tokenKey, run);
   return {
     incident,
-    memberStates: isOutdated
-      ? []
-      : Object.entries(snapshot?.states ?? {}).map(([member, state]) => ({ member, state })),
+    memberStates: Object.entries(probe?.states ?? {}).map(([member, state]) => ({ member, state })),
+    problem: probe === null ? null : ((await findLastTitles(store, incident.cluster, 'problems'))?.[0] ?? null),
+    impact: probe?.impact ?? null,
+    impacts: notes.flatMap((entry) => findImpact(entry) ?? []),
     run,
-    plan: run !== null && isPending(run) ? await loadPlanView(deps, run) : null,
+    plan: run === null || isRepeated ? null : await findPlanView(deps, run, platform),
     now: deps.clock.nowMs(),
-    actions: run === null ? buildIncidentCardActions(deps, incident) : buildRunActions(deps.tokenKey, run),
+    actions: isRepeated ? [] : actions,
   };
+}
+
+/** Returns null unless the run's card has an Approve button. */
+function findPlanView(deps: RenderDeps, run: Run, platform: Platform): Promise<PlanView | null> {
+  const needsApproval = isPending(run) || findApprovalRequest(run) !== undefined;
+  return needsApproval ? loadPlanView(deps, run, platform) : Promise.resolve(null);
 }
 
 /**
  * Builds the view for the approval card. It includes invalidated approvals, so that approvers can see why another one
  * is needed.
  */
-export async function loadPlanView(deps: RenderDeps, run: Run): Promise<PlanView> {
+export async function loadPlanView(deps: RenderDeps, run: Run, platform: Platform): Promise<PlanView> {
   const recommendation = await findRecommendation(deps.store, run.id);
   const cluster = findCluster(deps, run.cluster);
-  const { counting, lapsed } = await loadApprovalValidity(deps, run);
+  const renewal = findApprovalRequest(run);
+  const scope = renewal?.isLeaseLost === true ? 'renewed' : 'all';
+  const { counting, lapsed } = await loadApprovalValidity(deps, run, scope);
   return {
     run: run.id,
     plan: run.plan,
     compiled: run.compiled,
     digest: run.digest,
-    expiresAt: run.expiresAt,
+    expiresAt: renewal === undefined ? run.expiresAt : null,
     recommended: recommendation.recommended,
     alternatives: recommendation.alternatives,
     ...(recommendation.upgrade === undefined ? {} : { upgrade: recommendation.upgrade }),
@@ -163,26 +143,8 @@ export async function loadPlanView(deps: RenderDeps, run: Run): Promise<PlanView
     approvals: counting,
     lapsed,
     ...getApprovalTerms(cluster, run.plan),
+    approvers: cluster === undefined ? [] : listRemainingApprovers(cluster, run, counting, platform),
     now: deps.clock.nowMs(),
     actions: buildRunActions(deps.tokenKey, run),
   };
-}
-
-export function getIncidentMentions(cluster: ClusterConfig | undefined): readonly string[] {
-  return limitMentions(cluster?.notify ?? []);
-}
-
-/**
- * Returns the approvers to mention, excluding the requester. Mentions come only from the configuration, never from free
- * text.
- */
-export function getApproverMentions(
-  cluster: ClusterConfig | undefined,
-  run: Pick<Run, 'requestedBy'>,
-  { approvers }: Pick<PlanView, 'approvers'>,
-): readonly string[] {
-  if (cluster === undefined) return [];
-  const requester = getCanonicalPrincipal(cluster, run.requestedBy);
-  const mentions = approvers.filter((one) => isChatPrincipal(one) && getCanonicalPrincipal(cluster, one) !== requester);
-  return limitMentions(mentions);
 }

@@ -43,7 +43,7 @@ async function showOne(ctx: CommandContext, id: string | null, render: Render): 
 
 async function renderRunDetail(ctx: CommandContext, run: Run): Promise<RenderedMessage> {
   if (isPending(run)) {
-    const message = planDetailMessage(await loadPlanView(ctx.deps, run), listStepSql);
+    const message = planDetailMessage(await loadPlanView(ctx.deps, run, ctx.address.platform), listStepSql);
     return { message, data: runDetailData(run), ...buildPlanFiles(run.plan) };
   }
   const pruned = await ctx.deps.store.getMeta(META_KEYS.backupsPruned(run.id));

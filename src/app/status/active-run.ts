@@ -1,23 +1,21 @@
 /** Finds the run that the advice of `status`, `explain` and `check` has to take into account. */
 import type { ActiveRun } from '../../domain/message-params/actions.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
-import { isExpired, getApprovalTerms, getCanonicalPrincipal } from '../../domain/policy/policy.ts';
+import { isExpired, listRemainingApprovers } from '../../domain/policy/policy.ts';
 import { findApprovalRequest } from '../../domain/run/admission.ts';
 import { isPending, isScheduled } from '../../domain/run/run.ts';
 import type { CommandContext } from '../context/command-context.ts';
 
-export async function findActiveRun({ deps }: CommandContext, cluster: ClusterConfig): Promise<ActiveRun | null> {
+export async function findActiveRun(
+  { deps, address }: CommandContext,
+  cluster: ClusterConfig,
+): Promise<ActiveRun | null> {
   const run = await deps.store.findActiveRun(cluster.name);
   // The expiry of a request may not have been recorded yet.
   if (run === null || isExpired(run, deps.clock.nowMs())) return null;
   const active = { id: run.id, strategy: run.strategy, isPaused: run.state === 'paused' };
   if (isScheduled(run)) return { ...active, waitsFor: { kind: 'start', at: run.plan.startsAt ?? 0 } };
   if (!isPending(run) && findApprovalRequest(run) === undefined) return active;
-  const terms = getApprovalTerms(cluster, run.plan);
-  const excluded = [
-    ...(terms.allowRequester ? [] : [run.requestedBy]),
-    ...(isPending(run) ? run.approvals.map(({ by }) => by) : []),
-  ].map((principal) => getCanonicalPrincipal(cluster, principal));
-  const approvers = terms.approvers.filter((one) => !excluded.includes(getCanonicalPrincipal(cluster, one)));
+  const approvers = listRemainingApprovers(cluster, run, isPending(run) ? run.approvals : [], address.platform);
   return { ...active, waitsFor: { kind: 'approval', approvers } };
 }

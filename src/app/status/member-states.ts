@@ -5,6 +5,8 @@
  * A probe without changes only advances the last probe time, which is kept in memory and written every few minutes. A
  * restart can therefore widen a recorded interval, but cannot make it wrong.
  */
+import { assessImpact } from '../../domain/diagnosis/impact.ts';
+import { IMPACT_GROUPS, NO_IMPACT, type InstanceImpact } from '../../domain/message-params/impact.ts';
 import * as z from 'zod';
 import type { ClusterName, MemberName } from '../../domain/common/ids.ts';
 import type { ClusterObservation } from '../../domain/observation/observation.ts';
@@ -24,6 +26,9 @@ export interface MemberStateSnapshot {
   readonly states: Readonly<Record<string, MemberState>>;
   /** The LXD revision and version that each member had installed when it last responded, by member name. */
   readonly revisions: Readonly<Record<string, Installed>>;
+  /** The members whose daemon runs but has no quorum. Their state is `waiting`. */
+  readonly withoutQuorum: readonly string[];
+  readonly impact: InstanceImpact;
 }
 
 interface Installed {
@@ -33,11 +38,24 @@ interface Installed {
 
 export function computeMemberStates(observation: ClusterObservation, diagnosis: Diagnosis): MemberStateSnapshot {
   const patched = new Set(observation.members.filter(({ facts }) => hasPatch(facts)).map(({ member }) => member));
-  const states = diagnosis.members.map((each) => [each.member, getMemberState(each, patched)] as const);
+  const withoutQuorum = diagnosis.findings
+    .flatMap(({ kind, members }) => (kind === 'quorum-lost' ? members : []))
+    .filter((name) =>
+      diagnosis.members.some(({ member, phase }) => member === name && (phase === 'serving' || phase === 'waiting')),
+    );
+  const states = diagnosis.members.map(
+    (each) => [each.member, withoutQuorum.includes(each.member) ? 'waiting' : getMemberState(each, patched)] as const,
+  );
   const revisions = diagnosis.members.flatMap(({ member, revision, version }) =>
     revision === null ? [] : [[member, { revision, version }] as const],
   );
-  return { at: observation.endedAt, states: Object.fromEntries(states), revisions: Object.fromEntries(revisions) };
+  return {
+    at: observation.endedAt,
+    states: Object.fromEntries(states),
+    revisions: Object.fromEntries(revisions),
+    withoutQuorum,
+    impact: assessImpact(observation, diagnosis),
+  };
 }
 
 function hasPatch(facts: ClusterObservation['members'][number]['facts']): boolean {
@@ -88,6 +106,8 @@ export function memberStateEntries(
     const step = observations.findLast((one) => one.member === member);
     if (state === undefined || (before?.states[member] === state && (step === undefined || step.state === state)))
       return [];
+    const cause =
+      state === 'waiting' && now.withoutQuorum.includes(member) ? ({ finding: 'quorum-lost' } as const) : {};
     return [
       {
         happenedAt: step?.state === state ? step.at : now.at,
@@ -97,9 +117,10 @@ export function memberStateEntries(
         incident: null,
         member,
         actor: 'lockstep',
-        text: formatMemberStateChange(member, state),
+        text: formatMemberStateChange(member, { state, ...cause }),
         evidence: null,
         state,
+        ...cause,
         ...sinceField(step, state, before?.states[member] === undefined ? null : before.at),
       },
     ];
@@ -198,7 +219,11 @@ function parseSnapshot(text: string | null): MemberStateSnapshot | null {
   return SNAPSHOT.safeParse(parseJson(text)).data ?? null;
 }
 
+const INSTANCE_GROUP = z.object({ names: z.array(z.string()).readonly(), count: z.number() });
+
 const SNAPSHOT = z.object({
+  withoutQuorum: z.array(z.string()).catch([]),
+  impact: z.record(z.enum(IMPACT_GROUPS), INSTANCE_GROUP).catch(NO_IMPACT),
   at: z.number(),
   states: lenientRecord(z.enum(MEMBER_STATES)),
   revisions: lenientRecord(z.object({ revision: z.string(), version: z.string().nullable().catch(null) })).catch({}),

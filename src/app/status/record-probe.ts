@@ -1,11 +1,23 @@
 /**
- * Stores each cluster's findings from the last probe, so that the timeline gets an entry only when a finding appears or
+ * Stores each cluster's open findings, so that the timeline gets an entry only when a finding appears or
  * clears.
  */
 import * as z from 'zod';
+import { canonicalJson } from '../../domain/common/canonical-json.ts';
+import { listStaleEntries } from '../../domain/diagnosis/health.ts';
+import { CHECK_IDS } from '../../domain/enums/check-ids.ts';
+import { listAffectedChecks } from '../../domain/finding/checks.ts';
+import { isWorseImpact } from '../../domain/incident/incident-impact.ts';
+import { NO_IMPACT, type InstanceImpact } from '../../domain/message-params/impact.ts';
+import {
+  getFindingOutcome,
+  isSameFinding,
+  type FindingOutcome,
+  type OpenFinding,
+} from '../../domain/timeline/finding-history.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { Diagnosis } from '../../domain/diagnosis/types.ts';
-import { FINDING_KINDS, type FindingKind } from '../../domain/finding/finding-kinds.ts';
+import { FINDING_KINDS } from '../../domain/finding/finding-kinds.ts';
 import type { Finding } from '../../domain/finding/finding.ts';
 import type { ClusterName, MemberName } from '../../domain/common/ids.ts';
 import type { ClusterObservation } from '../../domain/observation/observation.ts';
@@ -14,7 +26,7 @@ import { STEP_TYPES } from '../../lxd/steps.ts';
 import { listStateObservations, type StateObservation } from '../../domain/run/state-observation.ts';
 import type { NewTimelineEntry } from '../../domain/timeline/timeline.ts';
 import { formatFindingTitle } from '../../messages/findings/index.ts';
-import { formatFindingCleared, formatProbeGap } from '../../messages/probe-changes.ts';
+import { formatFindingCleared, formatImpactChange, formatProbeGap } from '../../messages/probe-changes.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { AppDeps } from '../context/deps.ts';
 import { toProbeSample } from './metric-samples.ts';
@@ -30,15 +42,6 @@ import {
 import { parseJson } from '../../domain/common/json.ts';
 import { STORED_MEMBER, lenientArray, lenientRecord } from '../context/stored-schemas.ts';
 import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
-
-/** A finding from the last probe. */
-interface StoredFinding {
-  /** Null if this Lockstep version does not know the stored finding's kind. */
-  readonly kind: FindingKind | null;
-  readonly members: readonly MemberName[];
-  /** The finding's title at the time of the last probe. */
-  readonly title: string;
-}
 
 /**
  * Records how the findings and member states differ from the previous probe. A finding with log evidence gets the log
@@ -82,34 +85,58 @@ async function recordChanges(
     stepObservations,
     observation.startedAt,
   );
-  const current = diagnosis.findings.map((finding): StoredFinding => {
+  const current = diagnosis.findings.map((finding): OpenFinding => {
     return {
       kind: finding.kind,
       members: finding.members,
       title: formatFindingTitle(finding, getPackaging(diagnosis)),
+      checks: listAffectedChecks(finding),
+      isProblem: finding.severity !== 'info',
     };
   });
+  const checks = diagnosis.checks.filter(({ member }) => !listStaleEntries(diagnosis).includes(member));
+  const select = (outcome: FindingOutcome): readonly OpenFinding[] =>
+    previous.filter((one) => getFindingOutcome(one, { findings: current, checks }) === outcome);
+  const hidden = select('hidden').map((one) => ({ ...one, lastSeenAt: one.lastSeenAt ?? members?.at ?? states.at }));
   const interval = { cluster: cluster.name, at: observation.endedAt, since: members?.at ?? null };
   const entries = [
     ...buildGapEntries(cluster, members, states.at),
-    ...previous
-      .filter((one) => one.kind !== 'in-step' && !containsFinding(current, one))
-      .map((one) => buildClearedEntry(interval, one)),
+    ...select('cleared').map((one) => buildClearedEntry(interval, one)),
     ...diagnosis.findings
-      .filter((finding) => !containsFinding(previous, finding))
+      .filter((finding) => !previous.some((one) => isSameFinding(finding, one)))
       .map((finding) => buildAppearedEntry(interval, finding, getPackaging(diagnosis))),
     ...memberStateEntries(cluster.name, { before: members, now: states, observations: stepObservations }, names),
     ...revisionEntries(cluster.name, members, states, names),
+    ...buildImpactEntries(interval, members?.impact ?? NO_IMPACT, states.impact),
   ];
   if (entries.length > 0) await store.appendTimeline(entries, deps.clock.nowMs());
   // Save the current findings after appending the timeline entries, so that a crash in between duplicates an entry
   // instead of losing it.
-  if (entries.length > 0) await store.setMeta(key, JSON.stringify(current));
+  const open = [...current, ...hidden];
+  const hasChanged = entries.length > 0 || toStateKey(open) !== toStateKey(previous);
+  if (hasChanged) await store.setMeta(key, JSON.stringify(open));
   await saveMemberStates(store, cluster.name, states);
-  if (entries.some(({ kind }) => kind === 'member-state')) await refreshIncidentCards(store, cluster.name);
+  if (hasChanged) await refreshIncidentCards(store, cluster.name);
 }
 
-/** Refreshes the cards of the open incident, which show the member states. */
+/** Leaves out the titles, whose numbers can change with every probe. */
+function toStateKey(findings: readonly OpenFinding[]): string {
+  return JSON.stringify(
+    findings.map(({ kind, members, checks, isProblem, lastSeenAt }) => [kind, members, checks, isProblem, lastSeenAt]),
+  );
+}
+
+function buildImpactEntries(
+  interval: ProbeInterval,
+  before: InstanceImpact,
+  now: InstanceImpact,
+): readonly NewTimelineEntry[] {
+  if (canonicalJson(before) === canonicalJson(now)) return [];
+  const says = [{ code: 'impact', ...now, isWorse: isWorseImpact(before, now) }] as const;
+  return [{ ...buildEntry(interval, 'note', formatImpactChange(now)), ...sinceField(interval), says }];
+}
+
+/** Refreshes the cards of the open incident, which show the state of the cluster. */
 async function refreshIncidentCards(store: AppDeps['store'], cluster: ClusterName): Promise<void> {
   const incident = await store.findOpenIncident(cluster);
   if (incident === null) return;
@@ -146,26 +173,20 @@ function buildGapEntries(
   return [{ ...buildEntry({ cluster: name, at, since: null }, 'not-seen', text), since: members.at }];
 }
 
-/** Returns the titles of the findings from the last probe, or null if none has been recorded. */
+/**
+ * Returns the titles of the findings from the last probe, or null if none has been recorded. `problems` leaves out the
+ * informational ones.
+ */
 export async function findLastTitles(
   store: Pick<AppDeps['store'], 'getMeta'>,
   cluster: ClusterName,
+  which: 'all' | 'problems' = 'all',
 ): Promise<readonly string[] | null> {
   const text = await store.getMeta(META_KEYS.findings(cluster));
-  return text === null ? null : parseStoredFindings(text, []).map(({ title }) => title);
-}
-
-/** Findings are equal if they have the same kind and members, even if the numbers in their titles differ. */
-function containsFinding(
-  findings: readonly Pick<StoredFinding, 'kind' | 'members'>[],
-  { kind, members }: Pick<StoredFinding, 'kind' | 'members'>,
-): boolean {
-  return findings.some(
-    (one) =>
-      one.kind === kind &&
-      one.members.length === members.length &&
-      one.members.every((member, index) => member === members[index]),
-  );
+  if (text === null) return null;
+  return parseStoredFindings(text, [])
+    .filter(({ lastSeenAt, isProblem }) => lastSeenAt === undefined && (which === 'all' || isProblem === true))
+    .map(({ title }) => title);
 }
 
 interface ProbeInterval {
@@ -204,10 +225,13 @@ export function dateFinding(
   return { happenedAt: interval.at, ...sinceField(interval) };
 }
 
-function buildClearedEntry(interval: ProbeInterval, { kind, members, title }: StoredFinding): NewTimelineEntry {
+function buildClearedEntry(
+  interval: ProbeInterval,
+  { kind, members, title, lastSeenAt }: OpenFinding,
+): NewTimelineEntry {
   return {
     ...buildEntry(interval, 'finding-cleared', formatFindingCleared(title)),
-    ...sinceField(interval),
+    ...sinceField({ since: lastSeenAt ?? interval.since }),
     ...(kind === null ? {} : { finding: kind, members }),
   };
 }
@@ -218,7 +242,7 @@ function sinceField({ since }: Pick<ProbeInterval, 'since'>): { readonly since?:
 
 function buildEntry(
   interval: ProbeInterval,
-  kind: 'finding-appeared' | 'finding-cleared' | 'not-seen',
+  kind: 'finding-appeared' | 'finding-cleared' | 'not-seen' | 'note',
   text: string,
 ): NewTimelineEntry {
   return {
@@ -237,7 +261,7 @@ function buildEntry(
 /**
  * Parses the stored findings. An unreadable value counts as empty, which at worst causes a duplicate timeline entry.
  */
-function parseStoredFindings(text: string | null, names: readonly MemberName[]): readonly StoredFinding[] {
+function parseStoredFindings(text: string | null, names: readonly MemberName[]): readonly OpenFinding[] {
   const value = parseJson(text);
   const legacy = Object.entries(LEGACY_TITLES.safeParse(value).data ?? {});
   return (
@@ -251,6 +275,9 @@ const STORED_FINDINGS = lenientArray(
     kind: z.enum(FINDING_KINDS).nullable().catch(null),
     members: lenientArray(STORED_MEMBER),
     title: z.string(),
+    checks: lenientArray(z.enum(CHECK_IDS)).optional(),
+    isProblem: z.boolean().optional(),
+    lastSeenAt: z.number().optional(),
   }),
 );
 const LEGACY_TITLES = lenientRecord(z.string());

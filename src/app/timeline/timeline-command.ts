@@ -27,17 +27,17 @@ import { chooseIncident, findThreadCard, listVisibleIncidents } from '../inciden
 import { isIdPrefix, matchName, trimPunctuation } from '../parser/match-name.ts';
 import { suggest } from '../parser/suggest.ts';
 import { chooseRun } from '../run/choose-run.ts';
-import { renderExportFile, loadReportSubject, type ExportScope } from './timeline-export.ts';
+import {
+  renderExportFile,
+  loadReportSubject,
+  MAX_FILE_ENTRIES,
+  type ExportScope,
+} from '../incident/timeline-export.ts';
 
 /** The number of entries in the JSON data. */
 const MAX_DATA_ENTRIES = 100;
 /** Most entries are steps, which the card folds into their run. */
 const MAX_CARD_ENTRIES = 1_000;
-/**
- * Maximum number of entries in a file exported to a chat. Rendering blocks all other commands, so it must finish before
- * users notice.
- */
-const MAX_FILE_ENTRIES = 2_000;
 
 /** The incident, run or cluster that `timeline` shows (or everything), and the next command to suggest. */
 interface TimelineTarget extends Omit<ExportScope, 'entries'> {

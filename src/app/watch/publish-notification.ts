@@ -22,7 +22,6 @@ import type { WatchNotification } from '../../domain/watch/decide.ts';
 import { formatEvidence, formatEvidenceSource } from '../../messages/evidence.ts';
 import { formatAlertResolved, formatAlertTitle, formatAlert, formatEarlyWarning } from '../../messages/watch.ts';
 import type { Address } from '../../ports/chat.ts';
-import { announceEntry } from '../../ports/thread-replies.ts';
 import { dateFinding } from '../status/record-probe.ts';
 import type { WatchDeps } from './watch-deps.ts';
 import { loadPackaging } from '../status/run-history.ts';
@@ -90,9 +89,7 @@ async function publishAlert(
       evidence: formatEvidenceLines(finding, pkg),
     };
   });
-  for (const entry of await appendOnce(deps, entries, notification.badSince)) {
-    await announceEntry(deps, { kind: 'incident', incident: incident.id }, entry);
-  }
+  await appendOnce(deps, entries, notification.badSince);
 }
 
 /** Opens, joins or reopens an incident. Returns null if the cluster has no channel to post it in. */
@@ -126,7 +123,7 @@ async function openIncident(
     card: cardIn(primary),
     mirrors: others.map(cardIn),
   });
-  return opened.kind === 'joined' ? escalateIncident(deps, opened.incident, notification) : opened.incident;
+  return escalateIncident(deps, opened.incident, notification);
 }
 
 /**
@@ -141,12 +138,13 @@ async function escalateIncident(
   const pkg = await loadPackaging(deps.store, incident.cluster);
   const severity = getIncidentSeverity(notification);
   if (INCIDENT_SEVERITIES.indexOf(severity) >= INCIDENT_SEVERITIES.indexOf(incident.severity)) return incident;
-  const change = { kind: 'worsen', severity, why: formatAlertTitle(notification, pkg) } as const;
+  const change = {
+    kind: 'worsen',
+    severity,
+    why: truncate(formatAlertTitle(notification, pkg), MAX_TITLE_LENGTH),
+  } as const;
   const moment = { at: deps.clock.nowMs(), by: ACTOR };
   const changed = await deps.store.changeIncident({ incident: incident.id, change, attribution: moment });
-  if (changed.kind !== 'changed') return incident;
-  const entry = (await deps.store.listTimeline({ incident: incident.id, kind: 'incident-worsened' })).at(-1);
-  if (entry !== undefined) await announceEntry(deps, { kind: 'incident', incident: incident.id }, entry);
   return changed.incident;
 }
 
@@ -173,8 +171,7 @@ async function publishWarnings(
     };
   });
   for (const entry of await appendOnce(deps, entries, now - REOPEN_GRACE_MS)) {
-    if (open !== null) await announceEntry(deps, { kind: 'incident', incident: open.id }, entry);
-    else await postEntry(deps, cluster, entry);
+    if (entry.incident === null) await postEntry(deps, cluster, entry);
   }
 }
 
@@ -211,9 +208,7 @@ async function publishAllClear(
     ...buildEntry(cluster, incident, { code: 'over' }, summary),
     happenedAt: notification.goodSince,
   };
-  for (const entry of await appendOnce(deps, [note], notification.goodSince)) {
-    await announceEntry(deps, { kind: 'incident', incident: incident.id }, entry);
-  }
+  await appendOnce(deps, [note], notification.goodSince);
 }
 
 function buildPayload(code: WatchEvent['code'], { way }: Finding): WatchEvent {

@@ -2,6 +2,7 @@
  * The app home page: pending approvals, open incidents and the last known state of each cluster. It uses stored data
  * and never probes.
  */
+import { toDisplayName } from '../../domain/common/person.ts';
 import type { Incident } from '../../domain/incident/incident.ts';
 import type { Run } from '../../domain/run/run.ts';
 import type { MemberState } from '../../domain/timeline/timeline.ts';
@@ -83,7 +84,7 @@ function incidentBlock(incident: Incident): Block {
     mono(id),
     ` on ${cluster}: `,
     strong(title),
-    HOME_PAGE.incident(state, lead),
+    HOME_PAGE.incident(state, lead === null ? null : toDisplayName(lead)),
     time(opened.at),
   );
 }

@@ -1,4 +1,8 @@
 /** The incident card, the reply to an incident command, the incident list, and their JSON data. */
+import { toDisplayName } from '../../domain/common/person.ts';
+import { mergeImpacts } from '../../domain/incident/incident-impact.ts';
+import type { InstanceImpact } from '../../domain/message-params/impact.ts';
+import { formatImpact } from '../../messages/impact.ts';
 import type { IncidentData, IncidentsData } from '../../domain/json-output.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { Incident, Attribution } from '../../domain/incident/incident.ts';
@@ -7,9 +11,8 @@ import { truncateSentences } from '../../text/grammar.ts';
 import { heading, message, nextCommand, note, table, text, type Part } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
 import { clockTime, isoTime, shortTime } from '../../messages/cards/values.ts';
-import { formatOutageHeadline, type MemberStateEntry } from '../../messages/cards/headline.ts';
-import { consequenceBlocks, approvalBlocks, type PlanView } from './plan.ts';
-import { summarizeLosses } from '../../messages/cards/plan-summary.ts';
+import { formatOutageHeadline, isOffline, type MemberStateEntry } from '../../messages/cards/headline.ts';
+import { approvalCardBlocks, type PlanView } from './plan.ts';
 import { formatRunHeadline } from '../../messages/cards/run.ts';
 import { progressBlocks, getRunTone } from './run.ts';
 import { formatIncidentsTitle, INCIDENT_CARD } from '../../messages/cards/incident.ts';
@@ -55,9 +58,15 @@ export interface IncidentView {
   readonly incident: Incident;
   /** The state of each member at the last probe. Empty before the first probe. */
   readonly memberStates: readonly MemberStateEntry[];
+  /** The title of the most severe problem at the last probe. Null if there was none, or if that probe is outdated. */
+  readonly problem: string | null;
+  /** The affected instances at the last probe, or null if that is outdated. */
+  readonly impact: InstanceImpact | null;
+  /** Every impact that was recorded during the incident. */
+  readonly impacts: readonly InstanceImpact[];
   /** The recovery run that is in progress or is waiting for an approval or an operator decision. */
   readonly run: Run | null;
-  /** The run's approval details while it is awaiting approval, otherwise null. */
+  /** The run's approval details while it needs an approval, otherwise null. */
   readonly plan: PlanView | null;
   readonly now: number;
   /** Buttons for the current next steps. */
@@ -70,76 +79,78 @@ export interface IncidentView {
  */
 export function incidentMessage(view: IncidentView, pkg: Packaging): Message {
   const { incident, run, actions } = view;
-  const title = `${incident.cluster}: ${formatIncidentHeadline(view, pkg)}`;
+  const headline = formatIncidentHeadline(view, pkg);
+  const title = `${incident.cluster}: ${headline}`;
   return message(
     title,
     run === null ? getTone(incident) : getRunTone(run),
     [
       heading(title),
-      ...descriptionBlocks(view, pkg),
-      ...(run === null ? [] : runBlocks(view, run)),
+      ...descriptionBlocks(view, headline, pkg),
+      ...(run === null || isPending(run) ? [] : progressBlocks(run, view.now, MAX_EXPLANATION_LINES)),
+      ...(view.plan === null ? [] : approvalCardBlocks(view.plan)),
       ...footerBlocks(view),
     ],
     actions,
   );
 }
 
-function formatIncidentHeadline({ incident, run, memberStates }: IncidentView, pkg: Packaging): string {
+function formatIncidentHeadline(view: IncidentView, pkg: Packaging): string {
+  const { incident, run } = view;
   if (run !== null) return formatRunHeadline(run);
   if (incident.state === 'resolved') return INCIDENT_CARD.resolved(incident);
-  const down = formatOutageHeadline(memberStates, pkg);
-  if (incident.state === 'mitigated') return down ?? INCIDENT_CARD.mitigated(incident);
-  const headline = down ?? truncateSentences(incident.title, MAX_HEADLINE_LENGTH);
+  if (incident.state === 'mitigated') return INCIDENT_CARD.mitigated(incident);
+  const problem = incident.origin === 'person' ? incident.title : (view.problem ?? incident.title);
+  const headline = formatOutage(view, pkg) ?? truncateSentences(problem, MAX_HEADLINE_LENGTH);
   return incident.lead === null ? INCIDENT_CARD.unassigned(headline) : headline;
+}
+
+/** If members only fail to respond, the findings know more than their states do, such as that a host is down. */
+function formatOutage({ memberStates }: IncidentView, pkg: Packaging): string | null {
+  return memberStates.some(isOffline) ? formatOutageHeadline(memberStates, pkg) : null;
 }
 
 /** Maximum length of the incident title in the headline, in characters. A longer title is repeated in the body. */
 const MAX_HEADLINE_LENGTH = 90;
-
-/**
- * Describes the problem, omitting what the headline already says. Once a run has started, the title is omitted to leave
- * room for its progress.
- */
-function descriptionBlocks({ incident, run, memberStates }: IncidentView, pkg: Packaging): readonly Block[] {
-  const down = formatOutageHeadline(memberStates, pkg);
-  if (run !== null && !isPending(run)) return down === null ? [] : [text(`${down}.`)];
-  // What the plan would destroy matters more than the problem that it solves.
-  if (run !== null && summarizeLosses(run.plan).length > 0) return [];
-  const isInHeadline = run === null && down === null && incident.state !== 'mitigated' && incident.state !== 'resolved';
-  if (isInHeadline && incident.title.length <= MAX_HEADLINE_LENGTH) return [];
-  return [
-    text(
-      truncateSentences(
-        run === null || down === null ? incident.title : `${down}. ${incident.title}`,
-        MAX_DESCRIPTION_LENGTH,
-      ),
-    ),
-  ];
-}
-
 /** Maximum length of the problem description, in characters: about four lines on a phone. */
 const MAX_DESCRIPTION_LENGTH = 170;
-
 /** Maximum lines of a run's explanation on the incident card. The run's own card in the thread shows more. */
 const MAX_EXPLANATION_LINES = 3;
 
-function runBlocks({ plan, now }: IncidentView, run: Run): readonly Block[] {
-  if (plan === null) return progressBlocks(run, now, MAX_EXPLANATION_LINES);
-  return consequenceBlocks(plan.plan, plan.upgrade, approvalBlocks(plan));
+/**
+ * Describes the current problem, the one that the incident began with if that differs, and the affected instances. It
+ * omits what the headline says. Once a run has started, the problems make room for its progress.
+ */
+function descriptionBlocks(view: IncidentView, headline: string, pkg: Packaging): readonly Block[] {
+  const { incident, run, problem, impact, impacts } = view;
+  const hasStarted = run !== null && !isPending(run);
+  const current = [formatOutage(view, pkg), hasStarted ? null : problem]
+    .flatMap((one) => (one === null || headline.includes(one) ? [] : [`${one.replace(/\.$/, '')}.`]))
+    .join(' ');
+  const isTitleShown = run !== null || incident.title === problem || headline.includes(incident.title);
+  const instances =
+    incident.state === 'resolved' ? formatImpact(mergeImpacts(impacts), 'past') : impact && formatImpact(impact);
+  return [
+    truncateSentences(current, MAX_DESCRIPTION_LENGTH),
+    isTitleShown ? '' : truncateSentences(INCIDENT_CARD.openedFor(incident.title), MAX_DESCRIPTION_LENGTH),
+    instances ?? '',
+  ].flatMap((line) => (line === '' ? [] : [text(line)]));
 }
 
-/** Builds the resolution summary, if there is one, and the footer: incident ID, severity, opening time and lead. */
-function footerBlocks({ incident, now }: IncidentView): readonly Block[] {
-  const { opened, summary } = incident;
+/** Builds the resolution summary, if there is one, and the footer: the IDs, severity, opening time and lead. */
+function footerBlocks({ incident, run, now }: IncidentView): readonly Block[] {
+  const { opened, summary, state } = incident;
   return [
-    ...(summary === null ? [] : [text(INCIDENT_CARD.resolution(summary))]),
-    note(INCIDENT_CARD.footnote(incident, clockTime(opened.at, now))),
+    ...(summary === null || state !== 'resolved' ? [] : [text(INCIDENT_CARD.resolution(summary))]),
+    note(INCIDENT_CARD.footnote(incident, run?.id ?? null, clockTime(opened.at, now))),
   ];
 }
 
 interface IncidentAnswerOptions {
   /** Points to the incident card if it is in another channel. */
   readonly location: readonly Part[];
+  /** The cluster's active run, which comes before any other next step. */
+  readonly run?: Run | null;
   /** False for a read-only cluster. */
   readonly canRecover: boolean;
 }
@@ -148,13 +159,17 @@ interface IncidentAnswerOptions {
 export function incidentAnswer(
   reply: string,
   incident: Incident,
-  { location, canRecover }: IncidentAnswerOptions,
+  { location, run = null, canRecover }: IncidentAnswerOptions,
 ): Message {
   const where = location.length === 0 ? [] : [text(...location)];
   return message(reply, getTone(incident), [
     text(reply),
     ...where,
-    nextCommand(...commandsAfterIncident(incident, canRecover ? 'recover' : 'explain')),
+    nextCommand(
+      ...(run === null || incident.state === 'resolved'
+        ? commandsAfterIncident(incident, canRecover ? 'recover' : 'explain')
+        : [`runs ${run.id}`, `timeline ${incident.id}`]),
+    ),
   ]);
 }
 
@@ -180,7 +195,7 @@ export function incidentsMessage(
         each.state,
         each.severity,
         shortTime(each.opened.at),
-        each.lead ?? '',
+        toDisplayName(each.lead ?? ''),
         each.title,
       ]),
     ),

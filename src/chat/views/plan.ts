@@ -2,6 +2,7 @@
  * The approval card, its Details view and its JSON data. The card shows the action, downtime, effect on instances,
  * rollback, approvers and expiry time.
  */
+import { toDisplayName } from '../../domain/common/person.ts';
 import type { StepParams } from '../../domain/enums/step-kinds.ts';
 import { isBreakGlass } from '../../domain/enums/strategy-names.ts';
 import type { PlanData } from '../../domain/json-output.ts';
@@ -16,12 +17,7 @@ import { splitCodeHash, type CompiledStep, type PlanStep } from '../../domain/pl
 import type { InvalidatedApproval } from '../../domain/policy/approval-validity.ts';
 import type { ApprovalRecord } from '../../domain/run/run.ts';
 import { formatInvalidatedApprovals } from '../../messages/access.ts';
-import {
-  summarizeConsequences,
-  summarizeLosses,
-  type SummaryLine,
-  summarizePlan,
-} from '../../messages/cards/plan-summary.ts';
+import { summarizeLosses, type SummaryLine, summarizePlan } from '../../messages/cards/plan-summary.ts';
 import {
   formatApprovalHeadline,
   formatApproveCommand,
@@ -64,7 +60,7 @@ export interface PlanView {
   readonly plan: Plan;
   readonly compiled: readonly CompiledStep[];
   readonly digest: string;
-  /** When the approval request expires, in ms since the epoch. Null for a dry run. */
+  /** When the approval request expires, in ms since the epoch. Null for a dry run and a paused run. */
   readonly expiresAt: number | null;
   readonly recommended: boolean;
   readonly alternatives: readonly Alternative[];
@@ -75,6 +71,7 @@ export interface PlanView {
   /** Approvals that were given but are no longer valid. */
   readonly lapsed?: readonly InvalidatedApproval[];
   readonly required: number;
+  /** Who can still approve, starting with those on the card's platform. */
   readonly approvers: readonly string[];
   readonly allowRequester: boolean;
   /** The time of rendering, in ms since the epoch. */
@@ -121,11 +118,8 @@ export function planMessage(view: PlanView): Message {
     requiresBreakGlass(plan) || listDeadMembers(plan).length > 0 ? 'danger' : run === null ? 'info' : 'warning',
     [
       heading(title),
-      ...criticalWarningBlocks(plan),
-      ...approvalBlocks(view),
-      ...(run === null ? [] : [text(formatRequester(view.requestedBy, view.reason))]),
-      summaryBlock([...startFields(plan), ...summarizePlan(plan, view.upgrade)]),
-      ...(run === null ? [nextCommand(buildRequestCommand(plan))] : [note(PLAN_CARD.footnote(run, plan.strategy))]),
+      ...approvalCardBlocks(view),
+      run === null ? nextCommand(buildRequestCommand(plan)) : note(PLAN_CARD.footnote(run, plan.strategy)),
     ],
     view.actions,
   );
@@ -148,7 +142,7 @@ export function planDetailMessage(view: PlanView, listSql: ListStepSql): Message
       strong(plan.strategy),
       PLAN_CARD.strategy(formatStrategySummary(plan.strategy), view.recommended),
     ),
-    ...approvalBlocks(view),
+    ...requestBlocks(view),
     summaryBlock([
       ...startFields(plan),
       ...summarizeLosses(plan),
@@ -169,16 +163,16 @@ export function planDetailMessage(view: PlanView, listSql: ListStepSql): Message
   return message(title, 'neutral', blocks, actions);
 }
 
-/** States what an approval covers, for the other cards that have its button. `between` follows the warnings. */
-export function consequenceBlocks(
-  plan: Plan,
-  upgrade?: UpgradeCardContext,
-  between: readonly Block[] = [],
-): readonly Block[] {
+/**
+ * Builds what an approver must read: what is lost, who asks and why, who may approve, and what the run does. Every card
+ * with an Approve button has these blocks.
+ */
+export function approvalCardBlocks(view: PlanView): readonly Block[] {
+  const { plan, upgrade } = view;
   return [
     ...criticalWarningBlocks(plan),
-    ...between,
-    summaryBlock([...startFields(plan), ...summarizeConsequences(plan, upgrade)]),
+    ...requestBlocks(view),
+    summaryBlock([...startFields(plan), ...summarizePlan(plan, upgrade)]),
   ];
 }
 
@@ -306,20 +300,20 @@ function alternativeBlocks({ alternatives, run, plan }: PlanView): readonly Bloc
   ];
 }
 
-/** Says how many approvals are still needed, who can give them and when the request expires. */
-export function approvalBlocks(view: PlanView): readonly Block[] {
-  if (view.expiresAt === null) return [];
+/** Says who requested the run and why, how many approvals are still needed, from whom and until when. */
+function requestBlocks(view: PlanView): readonly Block[] {
+  const { expiresAt, now, lapsed = [] } = view;
+  if (view.run === null) return [];
   const given = view.approvals.filter((record) => record.decision === 'approve');
   const left = Math.max(1, view.required - given.length);
-  const needs = formatApprovalsNeeded(view.plan, left, given.length > 0);
-  const soFar = given.length === 0 ? '' : PLAN_CARD.approvedBy(listAll(given.map((record) => record.describedAs)));
-  const lapsed = view.lapsed ?? [];
+  const names = given.map(({ describedAs }) => toDisplayName(describedAs));
   return [
+    text(formatRequester(toDisplayName(view.requestedBy), view.reason)),
     text(
-      soFar,
-      needs,
+      given.length === 0 ? '' : PLAN_CARD.approvedBy(listAll(names)),
+      formatApprovalsNeeded(view.plan, left, given.length > 0),
       ...approverParts(view),
-      PLAN_CARD.expires(formatMinutesLeft(view.expiresAt - view.now), clockTime(view.expiresAt, view.now)),
+      expiresAt === null ? '.' : PLAN_CARD.expires(formatMinutesLeft(expiresAt - now), clockTime(expiresAt, now)),
     ),
     ...(lapsed.length === 0 ? [] : [text(formatInvalidatedApprovals(lapsed.map(({ says }) => says)))]),
     ...approveCommandBlocks(view),
@@ -339,18 +333,19 @@ function formatMinutesLeft(ms: number): string {
 }
 
 /** Maximum number of approvers named on the card. The rest are shown as a count. */
-export const MAX_APPROVERS = 3;
+const MAX_APPROVERS = 3;
 
-/** Names who can still approve. An approver who has already approved cannot count twice, and is left out. */
-function approverParts({ approvers, approvals, plan, allowRequester }: PlanView): readonly Part[] {
-  if (approvers.length === 0) {
-    return [formatNoApprovers(plan)];
-  }
-  const remaining = approvers.filter((approver) => !approvals.some(({ by }) => by === approver));
-  return [
-    ...people(remaining.length === 0 ? approvers : remaining, MAX_APPROVERS, 'or'),
-    ...(allowRequester ? [] : [PLAN_CARD.notRequester()]),
-  ];
+/** Names the approvers of the first platform in the list. An account elsewhere would be shown as a meaningless ID. */
+export function approverNames(approvers: readonly string[]): readonly Part[] {
+  const [platform] = approvers[0]?.split(':') ?? [];
+  const named = approvers.filter((one) => one.split(':')[0] === platform);
+  return people(approvers, Math.min(named.length, MAX_APPROVERS), 'or');
+}
+
+function approverParts({ approvers, plan, allowRequester }: PlanView): readonly Part[] {
+  if (approvers.length === 0) return [formatNoApprovers(plan)];
+  const mayIncludeRequester = !allowRequester && approvers.some((one) => one === '*' || one.split(':').length > 2);
+  return [...approverNames(approvers), ...(mayIncludeRequester ? [PLAN_CARD.notRequester()] : [])];
 }
 
 /**

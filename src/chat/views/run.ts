@@ -1,6 +1,7 @@
 /**
  * The run card, its Details view, the run list and their JSON data. The card is edited in place as the run progresses.
  */
+import { toDisplayName } from '../../domain/common/person.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { joinRichText, richTextToString, truncateRichText } from '../../domain/common/rich-text.ts';
 import type { RunData, RunsData } from '../../domain/json-output.ts';
@@ -50,7 +51,7 @@ import {
 } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
 import { backupBlocks, listBackups } from './backups.ts';
-import { consequenceBlocks, commandBlocks, type ListStepSql } from './plan.ts';
+import { approvalCardBlocks, commandBlocks, type ListStepSql, type PlanView } from './plan.ts';
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import { formatExcludedFollowUp } from '../../procedures/shared/effect-messages.ts';
 import type { FollowUp } from '../../procedures/procedure.ts';
@@ -92,15 +93,19 @@ export function runsData(runs: readonly Run[]): RunsData {
 
 export interface RunView {
   readonly run: Run;
+  /** Set if the run is paused and needs another approval. */
+  readonly plan?: PlanView | null;
   /** The time of rendering, in ms since the epoch. */
   readonly now: number;
   readonly actions: readonly Action[];
 }
 
 /** Builds the run card: the run's state and any action required. `runDetailMessage` has the rest. */
-export function runMessage({ run, now, actions }: RunView): Message {
+export function runMessage({ run, plan = null, now, actions }: RunView): Message {
   const title = `${run.cluster}: ${formatRunHeadline(run)}`;
-  const card = message(title, getRunTone(run), [heading(title), ...progressBlocks(run, now), footerNote(run)], actions);
+  const approval = plan === null ? [] : approvalCardBlocks(plan);
+  const blocks = [heading(title), ...progressBlocks(run, now), ...approval, footerNote(run)];
+  const card = message(title, getRunTone(run), blocks, actions);
   return isDaemonBack(run) ? { ...card, isMilestone: true } : card;
 }
 
@@ -115,7 +120,6 @@ export function progressBlocks(run: Run, now: number, lines: number = MAX_EXPLAN
     ...excludedMemberBlocks(run),
     ...resultBlocks(run),
     ...abortBlocks(run),
-    ...(findApprovalRequest(run) === undefined ? [] : consequenceBlocks(run.plan)),
     ...outcomeBlocks(run, now),
   ];
 }
@@ -239,7 +243,7 @@ export function runDetailMessage(run: Run, now: number, prunedAt: number | null 
     ...abortBlocks(run),
     stepsTable(run),
     fields([
-      [RUN_CARD.requestedBy(), run.requesterDescribedAs],
+      [RUN_CARD.requestedBy(), toDisplayName(run.requesterDescribedAs)],
       [RUN_CARD.decision(), run.approvals.length === 0 ? null : formatRunDecision(run, '')],
       [RUN_CARD.duration(), formatRunDuration(run, now)],
       [RUN_CARD.databaseChange(), formatRecordedCountChange(run)],
@@ -276,7 +280,7 @@ export function runsMessage(runs: readonly Run[]): Message {
         run.strategy,
         isScheduled(run) ? RUN_CARD.scheduledFor(formatScheduledTime(run.plan.startsAt ?? 0)) : run.state,
         shortTime(run.createdAt),
-        run.requesterDescribedAs,
+        toDisplayName(run.requesterDescribedAs),
       ]),
     ),
     nextCommand(`runs ${runs[0]?.id ?? ''}`),
@@ -328,7 +332,7 @@ export function getRunTone(run: Run): Tone {
   return tone === 'good' ? 'warning' : tone === 'info' ? 'danger' : tone;
 }
 
-function findFollowUp({ cluster, state, plan }: Run): FollowUp | undefined {
+export function findFollowUp({ cluster, state, plan }: Run): FollowUp | undefined {
   if (state !== 'succeeded' && state !== 'accepted') return undefined;
   const procedure = readProcedure(plan);
   return getMessages(procedure).followUp?.(cluster, procedure, getPackaging(plan));

@@ -12,7 +12,7 @@ import { formatPlainFindingTitle, formatFindingTitle } from '../../messages/find
 import { formatMissingMembersYaml } from '../../messages/findings/membership.ts';
 import { takeFitting, countPhoneLines, PHONE_WIDTH } from '../budget.ts';
 import { truncateSentences } from '../../text/grammar.ts';
-import { mono, people, verbatim, heading, message, note, richTextParts, table, text } from '../build.ts';
+import { mono, verbatim, heading, message, note, richTextParts, table, text } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
 import { clockTime, isoTime } from '../../messages/cards/values.ts';
 import { formatDuration } from '../../text/time.ts';
@@ -23,7 +23,7 @@ import { memberRows } from './members.ts';
 import { formatProbeProgress, MEMBER_TABLE, STATUS_CARD, type ProbeAttempt } from '../../messages/cards/status.ts';
 import type { ActiveRun } from '../../domain/message-params/actions.ts';
 import { formatRunName, formatActiveRun } from '../../messages/actions.ts';
-import { MAX_APPROVERS } from './plan.ts';
+import { approverNames } from './plan.ts';
 import { getUrgency } from '../../domain/finding/checks.ts';
 import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
 
@@ -236,7 +236,7 @@ function activeRunBlock(run: ActiveRun): Block {
   const approvers = run.waitsFor?.kind === 'approval' ? run.waitsFor.approvers : [];
   if (approvers.length === 0) return text(...richTextParts(formatActiveRun(run)));
   const lead = STATUS_CARD.awaitsApproval(formatRunName(run));
-  return text(lead, ...people(approvers, MAX_APPROVERS, 'or'), ': ', mono(`/lxd runs ${run.id}`));
+  return text(lead, ...approverNames(approvers), ': ', mono(`/lxd runs ${run.id}`));
 }
 
 /** Maximum number of missing members whose YAML is shown on the card. The explanation always has all of them. */

@@ -1,32 +1,15 @@
-/** The timeline card, the message that accompanies an export, and single entries posted to a thread. */
+/** The timeline card, and the message that accompanies an export. */
 import { toIsoDate } from '../../domain/time/parse-time.ts';
-import { formatQuote, listStoryEvents } from '../../messages/story/events.ts';
+import { listStoryEvents } from '../../messages/story/events.ts';
 import type { Run } from '../../domain/run/run.ts';
 import type { TimelineData } from '../../domain/json-output.ts';
-import { getEntryPayloads } from '../../domain/run/legacy-timeline-text.ts';
 import { orderTimeline } from '../../domain/timeline/timeline-order.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
-import { formatTimelineEntry } from '../../messages/runs/run.ts';
-import { truncateSentences, plural } from '../../text/grammar.ts';
-import {
-  code,
-  heading,
-  message,
-  mono,
-  nextCommand,
-  nextStepBlock,
-  note,
-  strong,
-  fields,
-  text,
-  time,
-  richTextParts,
-} from '../build.ts';
-import type { Action, Block, Message, Tone } from '../message.ts';
+import { plural } from '../../text/grammar.ts';
+import { heading, message, mono, nextCommand, note, strong, fields, text, time } from '../build.ts';
+import type { Block, Message } from '../message.ts';
 import { isoTime } from '../../messages/cards/values.ts';
 import { TIMELINE_CARD } from '../../messages/cards/timeline.ts';
-import { joinRichText, richTextToString } from '../../domain/common/rich-text.ts';
-import type { Packaging } from '../../domain/observation/packaging.ts';
 
 export function timelineData(entries: readonly TimelineEntry[]): TimelineData {
   return {
@@ -128,41 +111,4 @@ export function fileMessage(view: FileView): Message {
     ...chain,
     nextCommand(next),
   ]);
-}
-
-/** Builds a one-line update for a card's thread. The timeline has the full entry. */
-export function milestoneMessage(entry: TimelineEntry, pkg: Packaging): Message {
-  const line = truncateSentences(
-    `${richTextToString(formatTimelineEntry(entry, pkg).sentences)}${formatQuote(entry)}`,
-    MAX_MILESTONE_LENGTH,
-  );
-  return message(line, getTone(entry), [isBreakGlassApproval(entry) ? text(strong(line)) : text(line)]);
-}
-
-/** Maximum length of a thread update, in characters: about two lines on a phone. */
-const MAX_MILESTONE_LENGTH = 80;
-
-/** Builds the message for an entry that has no card: its full text, evidence and next step. */
-export function entryMessage(entry: TimelineEntry, pkg: Packaging, actions: readonly Action[] = []): Message {
-  const { sentences: first, next } = formatTimelineEntry(entry, pkg);
-  const content = joinRichText([first, formatQuote(entry)]);
-  const plainText = richTextToString(content);
-  const blocks = [
-    text(time(entry.happenedAt), '  ', ...(isBreakGlassApproval(entry) ? [strong(plainText)] : richTextParts(content))),
-    ...(entry.evidence === null || entry.evidence.trim() === '' ? [] : [code(entry.evidence)]),
-    ...(next === null ? [] : [nextStepBlock(next)]),
-  ];
-  return message(truncateSentences(plainText, MAX_SUMMARY_LENGTH), getTone(entry), blocks, actions);
-}
-
-/** Maximum length of the notification summary, in characters. Longer text is cut at a sentence boundary. */
-const MAX_SUMMARY_LENGTH = 140;
-
-/** Returns true for a break-glass approval, which is highlighted. */
-function isBreakGlassApproval(entry: TimelineEntry): boolean {
-  return getEntryPayloads(entry).some((payload) => payload.code === 'approved' && payload.glass !== null);
-}
-
-function getTone(entry: TimelineEntry): Tone {
-  return isBreakGlassApproval(entry) || entry.kind === 'run-paused' ? 'danger' : 'neutral';
 }

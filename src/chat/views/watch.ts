@@ -1,4 +1,5 @@
 /** The monitoring table and its JSON data: which clusters are monitored, how often, and their alert state. */
+import { toDisplayName } from '../../domain/common/person.ts';
 import type { WatchData } from '../../domain/json-output.ts';
 import { heading, message, nextCommand, note, table } from '../build.ts';
 import type { Message } from '../message.ts';
@@ -60,7 +61,7 @@ export function watchMessage(confirmation: string | null, clusters: readonly Wat
       clusters.map((watched) => [
         watched.cluster,
         formatSchedule(watched),
-        watched.by ?? WATCH_CARD.setByConfiguration(),
+        toDisplayName(watched.by ?? WATCH_CARD.setByConfiguration()),
         watched.lastProbeAt === null ? WATCH_CARD.neverChecked() : shortTime(watched.lastProbeAt),
         WATCH_CARD.alert(watched.incident, watched.inTrouble),
         String(watched.flaps),

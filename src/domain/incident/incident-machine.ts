@@ -12,6 +12,7 @@ import type { UnrenderedEntry } from '../timeline/timeline.ts';
 import {
   buildIncidentEntry,
   isMoreSevere,
+  isRenamedBy,
   type Incident,
   type IncidentSeverity,
   type IncidentState,
@@ -23,10 +24,10 @@ export type IncidentChange =
   | { readonly kind: 'acknowledge'; readonly why?: string | null }
   | { readonly kind: 'mitigate'; readonly why: string | null }
   | { readonly kind: 'resolve'; readonly summary: string | null }
-  /** `title` renames the incident if it is reopened for a different problem. */
+  /** `title` renames the incident if it is reopened for a more severe problem. */
   | { readonly kind: 'reopen'; readonly why: string | null; readonly title?: string }
   | { readonly kind: 'lead'; readonly who: string }
-  /** Raises the severity. Users who are notified of incidents are mentioned again. */
+  /** Raises the severity for a new problem, whose title is `why`. Users who are notified of incidents are mentioned again. */
   | { readonly kind: 'worsen'; readonly severity: IncidentSeverity; readonly why: string }
   /** A user raises or lowers the severity. It can also be corrected after the incident was resolved. */
   | { readonly kind: 'severity'; readonly severity: IncidentSeverity; readonly why: string | null };
@@ -108,7 +109,8 @@ function buildTransition(incident: Incident, change: IncidentChange, attribution
     case 'severity': {
       const { severity, why } = change;
       const code = isMoreSevere(incident.severity, severity) ? 'incident-deescalated' : 'incident-worsened';
-      return { incident: { ...incident, severity }, entry: entry({ code, incident: id, severity, why }) };
+      const title = change.kind === 'worsen' && isRenamedBy(incident, severity) ? change.why : incident.title;
+      return { incident: { ...incident, severity, title }, entry: entry({ code, incident: id, severity, why }) };
     }
     default:
       return assertNever(change);

@@ -91,9 +91,17 @@ export function isIncidentResolved(incident: Pick<Incident, 'state'>): boolean {
   return incident.state === 'resolved';
 }
 
-/** Returns whether a mitigated incident has new impact. It must not stay "mitigated" while the cluster is down. */
-function isRelapse(incident: Pick<Incident, 'state'>, { severity }: Pick<NewIncident, 'severity'>): boolean {
-  return incident.state === 'mitigated' && severity !== 'minor';
+/**
+ * Returns whether a mitigated incident has new impact. It must not stay "mitigated" while the cluster is down. A run
+ * that is requested without a critical finding, such as the removal of a dead member, only finishes the repair.
+ */
+function isRelapse(incident: Pick<Incident, 'state'>, { severity, origin }: NewIncident): boolean {
+  return incident.state === 'mitigated' && (origin === 'recover' ? severity === 'critical' : severity !== 'minor');
+}
+
+/** An incident keeps the title of its outage. Only a more severe problem replaces a generated title. */
+export function isRenamedBy({ origin, severity }: Incident, problem: IncidentSeverity): boolean {
+  return origin !== 'person' && isMoreSevere(problem, severity);
 }
 
 /** Returns whether a problem at `now` should reopen this resolved incident instead of creating a new one. */
@@ -103,7 +111,13 @@ export function isWithinReopenGrace(incident: Incident, now: number, graceMs: nu
 
 export type IncidentMatch =
   | { readonly kind: 'joins'; readonly incident: Incident }
-  | { readonly kind: 'reopens'; readonly incident: Incident; readonly why: string; readonly title?: string }
+  | {
+      readonly kind: 'reopens';
+      readonly incident: Incident;
+      readonly attribution: Attribution;
+      readonly why: string;
+      readonly title?: string;
+    }
   | { readonly kind: 'new' };
 
 /**
@@ -119,9 +133,10 @@ export function matchIncident(
   const previous = open ?? last;
   if (previous === null || (previous !== open && !isWithinReopenGrace(previous, requested.opened.at, graceMs)))
     return { kind: 'new' };
-  // Keep a title that a user chose. Replace a generated title, because it describes the earlier problem.
-  const title = previous.origin === 'person' ? {} : { title: requested.title };
-  return { kind: 'reopens', incident: previous, why: requested.title, ...title };
+  const title = isRenamedBy(previous, requested.severity) ? { title: requested.title } : {};
+  // A user who requests a run has not asked to reopen the incident.
+  const attribution = requested.origin === 'person' ? requested.opened : { ...requested.opened, by: 'lockstep' };
+  return { kind: 'reopens', incident: previous, attribution, why: requested.title, ...title };
 }
 
 /**

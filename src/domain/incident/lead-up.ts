@@ -10,6 +10,8 @@ import type { FindingKind } from '../finding/finding-kinds.ts';
 import type { IncidentId } from '../common/ids.ts';
 import { DAY_MS } from '../time/units.ts';
 import { getReportedState, type MemberState, type TimelineEntry } from '../timeline/timeline.ts';
+import { hasImpact, NO_IMPACT } from '../message-params/impact.ts';
+import { findImpact } from './incident-impact.ts';
 import { isAdvisory } from '../watch/assessment.ts';
 
 /** What the caller that opens an incident knows about its cause. */
@@ -55,9 +57,13 @@ export function findLeadUp(entries: readonly TimelineEntry[], opening: IncidentO
   const isSinceOnset = ({ sequence, recordedAt }: TimelineEntry): boolean =>
     (began !== null && sequence >= began) || (because?.since != null && recordedAt >= because.since);
   const isKnownCause = ({ kind }: TimelineEntry): boolean => because !== null && kind === 'finding-appeared';
+  const impact = entries.findLast((entry) => findImpact(entry) !== undefined);
+  const isOngoingImpact = (entry: TimelineEntry): boolean =>
+    entry === impact && hasImpact(findImpact(entry) ?? NO_IMPACT);
   return entries
     .filter((entry) => {
       if (entry.incident === opening.incident) return false;
+      if (isOngoingImpact(entry)) return true;
       if (active.has(entry)) return isRecent(entry) || isKnownCause(entry);
       return entry.incident === null && isRecent(entry) && isSinceOnset(entry);
     })
@@ -114,6 +120,8 @@ function applyEntry(
     if (DOWN_STATES.has(state)) active.set(`member ${member}`, entry);
     else active.delete(`member ${member}`);
   }
+  // A finding about a member that was removed never clears.
+  if (finding === 'in-step') for (const [key, one] of active) if (one.kind === 'finding-appeared') active.delete(key);
   if (finding === undefined || finding === 'in-step') return;
   const key = `${finding}@${members.join(',')}`;
   if (kind === 'finding-cleared') active.delete(key);

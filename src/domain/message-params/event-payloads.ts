@@ -84,7 +84,7 @@ interface LifecycleEvents {
     readonly version: string;
     readonly run: { readonly id: RunId; readonly state: string } | null;
   };
-  starts: { readonly run: RunId; readonly strategy: RunType; readonly stages: number };
+  starts: { readonly run: RunId; readonly strategy: RunType; readonly stages: number; readonly isScheduled?: true };
   'taken-up': { readonly run: RunId; readonly open: number };
   /**
    * A user resumed a paused run. `steps` lists the failed or unknown steps that the decision covers, and may be empty.
@@ -341,6 +341,8 @@ export interface WatchEvent {
 /** A probe found that other instances are affected than at the previous probe. */
 export interface ImpactEvent extends InstanceImpact {
   readonly code: 'impact';
+  /** An instance is affected that was not before, or in another way. */
+  readonly isWorse: boolean;
 }
 
 export type EntryPayload = RunEvent | IncidentEvent | WatchEvent | ImpactEvent;

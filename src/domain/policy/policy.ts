@@ -8,11 +8,11 @@
  */
 import type { RefusalCode } from '../enums/refusal-codes.ts';
 import { assertNever } from '../common/assert-never.ts';
-import { isSameLogin, toPrincipal, type Person } from '../common/person.ts';
+import { isSameLogin, toPrincipal, type Person, type Platform } from '../common/person.ts';
 import type { AccessDenialParams } from '../message-params/access.ts';
 import type { ClusterConfig } from '../observation/cluster-config.ts';
 import { listDeadMembers, requiresBreakGlass, type Plan } from '../plan/plan.ts';
-import type { Run } from '../run/run.ts';
+import type { ApprovalRecord, Run } from '../run/run.ts';
 import { isWithinWindow } from './change-window.ts';
 import { declaresDead } from '../enums/operation-names.ts';
 import { isRecovery } from '../enums/strategy-names.ts';
@@ -238,4 +238,24 @@ export function getApprovalTerms(cluster: ClusterConfig | undefined, plan: Plan)
   const { approvals, roles } = withApprovalRule(cluster, plan);
   if (requiresBreakGlass(plan)) return { required: 1, approvers: approvals.breakGlass, allowRequester: true };
   return { required: approvals.required, approvers: roles.approvers, allowRequester: approvals.allowRequester };
+}
+
+/**
+ * Lists who can still approve the run, with one account per person. Those who can do so on `platform` come first.
+ * `given` are the approvals that count so far.
+ */
+export function listRemainingApprovers(
+  cluster: ClusterConfig,
+  run: Pick<Run, 'plan' | 'requestedBy'>,
+  given: readonly Pick<ApprovalRecord, 'by'>[],
+  platform: Platform,
+): readonly string[] {
+  const { approvers, allowRequester } = getApprovalTerms(cluster, run.plan);
+  const identify = (principal: string): string => getCanonicalPrincipal(cluster, principal);
+  const excluded = [...(allowRequester ? [] : [run.requestedBy]), ...given.map(({ by }) => by)].map(identify);
+  const isElsewhere = (principal: string): boolean => principal !== '*' && !principal.startsWith(`${platform}:`);
+  const accounts = approvers
+    .filter((one) => !excluded.includes(identify(one)) && (cluster.approvals.console || !one.startsWith('console:')))
+    .toSorted((a, b) => Number(isElsewhere(a)) - Number(isElsewhere(b)));
+  return accounts.filter((one) => accounts.find((other) => identify(other) === identify(one)) === one);
 }

@@ -79,7 +79,10 @@ export interface TimelineExtras {
    * state.
    */
   readonly state?: MemberState;
-  /** Set on `finding-appeared` and `finding-cleared` entries, together with `members`. */
+  /**
+   * Set on `finding-appeared` and `finding-cleared` entries, together with `members`. It is `quorum-lost` on the
+   * `member-state` entry of a member that is waiting for a quorum.
+   */
   readonly finding?: FindingKind;
   readonly members?: readonly MemberName[];
   /**
@@ -129,6 +132,10 @@ export interface TimelineEntry extends NewTimelineEntry {
   /** Hex SHA-256 of the previous hash and the canonical JSON of this entry. */
   readonly hash: string;
   readonly previousHash: string;
+}
+
+export function isByLockstep({ actor }: Pick<NewTimelineEntry, 'actor'>): boolean {
+  return actor === 'lockstep';
 }
 
 /** Returns the member state that the entry reports, as observed by a probe or a step. Null if it reports none. */

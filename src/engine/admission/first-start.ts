@@ -17,7 +17,14 @@ export interface StartResult {
 export async function startApprovedRun(context: RunContext, run: Run): Promise<StartResult> {
   if (run.state !== 'approved') return { isOwner: false, run };
   if (run.abortRequestedBy !== null) return abortBeforeStart(context, run);
-  const starts = { code: 'starts', run: run.id, strategy: run.strategy, stages: run.plan.stages.length } as const;
+  const scheduled = run.plan.startsAt === undefined ? {} : ({ isScheduled: true } as const);
+  const starts = {
+    code: 'starts',
+    run: run.id,
+    strategy: run.strategy,
+    stages: run.plan.stages.length,
+    ...scheduled,
+  } as const;
   const admission = await admit(context, run, { entry: () => context.journal.entry('run-started', starts) });
   if (admission.kind === 'denied') return { isOwner: false, run: await endAsStale(context, run, admission.why) };
   return { isOwner: admission.kind === 'admitted', run: admission.run };

@@ -64,7 +64,6 @@ export async function completeVerifiedRun(
       journal.entry('run-ended', [{ code: 'ended', run: id, as: state, seconds }, ...summary, ...overrides]),
     ],
   });
-  if (undone !== null) await createJournal(deps, undone).publish();
   return transition.run;
 }
 

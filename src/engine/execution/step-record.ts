@@ -71,6 +71,6 @@ export async function recordOutcome(
     output,
     entries: [entry],
   });
-  await journal.publish();
+  deps.onChange();
   return recorded;
 }

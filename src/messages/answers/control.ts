@@ -1,4 +1,5 @@
 /** Replies to `abort`, `resume` and `wait`, and reasons why a new run or a rollback is refused. */
+import { toDisplayName } from '../../domain/common/person.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { ClusterName, RunId } from '../../domain/common/ids.ts';
 import { type RichText, lxdCommand, richText } from '../../domain/common/rich-text.ts';
@@ -41,7 +42,7 @@ export function formatRunAlreadyActive(
     paused: 'is paused',
     appointed: `is scheduled for ${formatScheduledTime(blockingRun.plan.startsAt ?? 0)}`,
   }[blockingState];
-  return `Run ${blockingRun.id}, requested by ${blockingRun.requesterDescribedAs}, ${status}. Cluster ${cluster} allows only one run at a time.`;
+  return `Run ${blockingRun.id}, requested by ${toDisplayName(blockingRun.requesterDescribedAs)}, ${status}. Cluster ${cluster} allows only one run at a time.`;
 }
 
 /** Suggests the commands that continue or end the blocking run. */

@@ -1,4 +1,5 @@
 /** Replies to `incident` commands and to adding a chat message as a note, and the text of the resolve dialog. */
+import { toDisplayName } from '../../domain/common/person.ts';
 import type { ClusterName, IncidentId } from '../../domain/common/ids.ts';
 import type { Problem } from '../../domain/common/problem.ts';
 import { unprefixedCommand } from '../../domain/common/rich-text.ts';
@@ -32,7 +33,7 @@ export function formatIncidentChanged(incident: IncidentId, change: IncidentChan
 }
 
 export function formatIncidentState({ id, cluster, state, severity, lead, title }: Incident): string {
-  return `Incident ${id} on ${cluster} is ${state} (severity ${severity}, ${lead === null ? 'unassigned' : `led by ${lead}`}): ${title}`;
+  return `Incident ${id} on ${cluster} is ${state} (severity ${severity}, ${lead === null ? 'unassigned' : `led by ${toDisplayName(lead)}`}): ${title}`;
 }
 
 export function formatSeverityChanged({ id, severity }: Incident, before: IncidentSeverity): string {

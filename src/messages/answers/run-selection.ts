@@ -1,4 +1,5 @@
 /** Replies for a command that does not identify exactly one run. */
+import { toDisplayName } from '../../domain/common/person.ts';
 import type { RunId } from '../../domain/common/ids.ts';
 import type { Run, RunState } from '../../domain/run/run.ts';
 import { formatStageTitle } from '../plans/stages.ts';
@@ -58,7 +59,7 @@ export function formatPlanIdentification(run: Run): readonly string[] {
   const pkg = getPackaging(run.plan);
   const { id, state, strategy, cluster, requesterDescribedAs, plan } = run;
   return [
-    `Run ${id} (${formatState(state)}): ${formatStrategyName(strategy)} on ${cluster}, requested by ${requesterDescribedAs}.`,
+    `Run ${id} (${formatState(state)}): ${formatStrategyName(strategy)} on ${cluster}, requested by ${toDisplayName(requesterDescribedAs)}.`,
     `Steps of run ${id}: ${plan.stages.map((stage) => formatStageTitle(plan, stage, pkg)).join('; ')}.`,
   ];
 }

@@ -1,4 +1,5 @@
 /** Text of the incident card and the incident list. */
+import { toDisplayName } from '../../domain/common/person.ts';
 import type { Incident } from '../../domain/incident/incident.ts';
 import { formatDuration } from '../../text/time.ts';
 
@@ -11,8 +12,9 @@ export const INCIDENT_CARD = {
   resolved: (incident: Incident) => `incident resolved ${formatIncidentDuration(incident)}`,
   unassigned: (headline: string) => `${headline} (unassigned)`,
   resolution: (summary: string) => `Resolution: ${summary}`,
-  footnote: ({ id, severity, lead }: Incident, openedAt: string) =>
-    `Incident ${id} · severity ${severity} · opened ${openedAt}${lead === null ? '' : ` · led by ${lead}`}`,
+  openedFor: (title: string) => `Opened for: ${title}`,
+  footnote: ({ id, severity, lead }: Incident, run: string | null, openedAt: string) =>
+    `${run === null ? '' : `Run ${run} · `}Incident ${id} · severity ${severity} · opened ${openedAt}${lead === null ? '' : ` · led by ${toDisplayName(lead)}`}`,
   none: (severity: string | null) => `No ${severity === null ? '' : `${severity} `}incidents have been recorded.`,
   columns: () => ['incident', 'cluster', 'state', 'severity', 'opened', 'lead', 'title'],
 } as const;

@@ -39,8 +39,3 @@ export function summarizePlan(plan: Plan, context?: UpgradeCardContext): readonl
   ];
   return lines.filter(([, text]) => text !== '');
 }
-
-/** The lines that every card with an approval button has: what the run does, and what it stops. */
-export function summarizeConsequences(plan: Plan, context?: UpgradeCardContext): readonly SummaryLine[] {
-  return summarizePlan(plan, context).filter(([label]) => label !== 'Rollback');
-}

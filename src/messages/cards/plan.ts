@@ -4,7 +4,7 @@ import { listDeadMembers, requiresBreakGlass, type Plan, readProcedure } from '.
 import { inflect, listAll } from '../../text/grammar.ts';
 import { isOperation, type RunType } from '../../domain/enums/operation-names.ts';
 import { getMessages } from '../../procedures/index.ts';
-import { formatStrategyName, runNoun } from './values.ts';
+import { formatStrategyLabel, runNoun } from './values.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 
 /**
@@ -49,7 +49,7 @@ export function formatApproveCommand(run: string, plan: Plan): string {
 }
 
 export function formatNoApprovers(plan: Plan): string {
-  return `an approver, but ${requiresBreakGlass(plan) ? 'approvals.breakGlass is empty' : 'none is configured'}`;
+  return `an approver, but ${requiresBreakGlass(plan) ? 'approvals.breakGlass' : 'roles.approvers'} lists no one who can give it`;
 }
 
 export function formatRequester(requestedBy: string, reason: string | null): string {
@@ -61,7 +61,7 @@ export const PLAN_CARD = {
   detailsTitle: (run: string) => `Run ${run}: plan details`,
   strategy: (description: string, isRecommended: boolean) => `: ${description}.${isRecommended ? ' Recommended.' : ''}`,
   strategyLabel: (strategy: string) => (isOperation(strategy) ? 'Run type ' : 'Strategy '),
-  footnote: (run: string, strategy: RunType) => `Run ${run} · ${formatStrategyName(strategy)}`,
+  footnote: (run: string, strategy: RunType) => `Run ${run} · ${formatStrategyLabel(strategy)}`,
   fullScripts: () => 'Long scripts are not shown in full here. To read them, run ',
   starts: () => 'Starts',
   downtime: () => 'Downtime',

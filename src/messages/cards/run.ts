@@ -1,4 +1,5 @@
 /** Text of the run card, its Details view and the run list. */
+import { toDisplayName } from '../../domain/common/person.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { MemberName } from '../../domain/common/ids.ts';
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
@@ -15,7 +16,7 @@ import { lowercaseFirst, listAll } from '../../text/grammar.ts';
 import { formatStageTitle } from '../plans/stages.ts';
 import { formatScheduledTime, formatDuration, formatDowntime } from '../../text/time.ts';
 import { formatApprovalHeadline } from './plan.ts';
-import { runNoun, formatStrategyName } from './values.ts';
+import { runNoun, formatStrategyLabel } from './values.ts';
 import { isOperation, type RunType } from '../../domain/enums/operation-names.ts';
 import { getMessages } from '../../procedures/index.ts';
 import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
@@ -150,11 +151,18 @@ const STEP_STATE_LABELS: Readonly<Record<StepState, string>> = {
 export function formatRunDecision({ approvals }: Run, before: string): string {
   const rejected = approvals.find(({ decision }) => decision === 'reject');
   if (rejected !== undefined) {
-    return `${before}Rejected by ${rejected.describedAs}${rejected.reason === null ? '' : `: ${rejected.reason}`}`;
+    return `${before}Rejected by ${toDisplayName(rejected.describedAs)}${rejected.reason === null ? '' : `: ${rejected.reason}`}`;
   }
-  if (approvals.length === 0) return '';
-  const reasons = approvals.flatMap(({ reason }) => (reason === null ? [] : [reason]));
-  return `${before}Approved by ${listAll(approvals.map(({ describedAs }) => describedAs))}${reasons.length === 0 ? '' : `: ${reasons.join('; ')}`}`;
+  const regular = approvals
+    .filter(({ reason }) => reason === null)
+    .map(({ describedAs }) => toDisplayName(describedAs));
+  const decisions = [
+    ...approvals.flatMap(({ describedAs, reason }) =>
+      reason === null ? [] : [`Break-glass approval by ${toDisplayName(describedAs)}: “${reason}”`],
+    ),
+    ...(regular.length === 0 ? [] : [`Approved by ${listAll(regular)}`]),
+  ];
+  return decisions.length === 0 ? '' : `${before}${decisions.join('. ')}`;
 }
 
 export function formatRunDuration(run: Run, now: number): string | null {
@@ -191,7 +199,7 @@ export const RUN_CARD = {
   originalRun: () => 'Original run: ',
   took: (duration: string) => `Took ${duration}.`,
   footnote: (run: string, strategy: RunType, requester: string) =>
-    `Run ${run} · ${formatStrategyName(strategy)} · requested by ${requester}`,
+    `Run ${run} · ${formatStrategyLabel(strategy)} · requested by ${toDisplayName(requester)}`,
   title: (run: string, cluster: string, state: string, took: string | null = null) =>
     `Run ${run} on ${cluster}: ${state}${took === null ? '' : ` after ${took}`}`,
   output: (step: string, member: string) => `Last output lines of step ${step} on ${member}`,
@@ -210,7 +218,8 @@ export const RUN_CARD = {
   noneTitle: () => 'No runs yet',
   none: () => 'No runs have been recorded.',
   followUp: () => 'Follow-up required: ',
-  abortRequested: (person: string) => `${person} requested an abort. The run stops after the current step.`,
+  abortRequested: (person: string) =>
+    `${toDisplayName(person)} requested an abort. The run stops after the current step.`,
 } as const;
 
 export const BACKUP_TABLE = {

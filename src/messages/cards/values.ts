@@ -74,6 +74,10 @@ export function formatStrategySummary(name: RunType): string {
   return getMessages({ name }).summary;
 }
 
+export function formatStrategyLabel(name: RunType): string {
+  return getMessages({ name }).label ?? name;
+}
+
 /** Names a procedure where there is no room for its summary, as in `database patch (patch-in-place)`. */
 export function formatStrategyName(name: RunType): string {
   const { label } = getMessages({ name });

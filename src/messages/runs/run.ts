@@ -7,6 +7,7 @@ import {
   richTextToString,
   richText,
 } from '../../domain/common/rich-text.ts';
+import { toDisplayName } from '../../domain/common/person.ts';
 import { formatNextCommand } from '../../domain/finding/remediation.ts';
 import type {
   EntryPayload,
@@ -68,7 +69,7 @@ export function formatRunEventsForCard(payload: readonly RunEvent[], pkg: Packag
   const open = payload.filter((one) => one.code === 'step-open');
   const sentences = payload.flatMap((one): readonly RichText[] => {
     if (isNextStep(one)) return [];
-    if (one.code !== 'step-open') return [formatSentence(one, pkg)];
+    if (one.code !== 'step-open') return [formatSentence(withDisplayName(one), pkg)];
     const sameResult = open.filter((other) => buildResultKey(other, pkg) === buildResultKey(one, pkg));
     return sameResult[0] === one
       ? [
@@ -77,6 +78,10 @@ export function formatRunEventsForCard(payload: readonly RunEvent[], pkg: Packag
       : [];
   });
   return joinRichText(sentences, ' ');
+}
+
+function withDisplayName<Event extends RunEvent>(event: Event): Event {
+  return 'by' in event && typeof event.by === 'string' ? { ...event, by: toDisplayName(event.by) } : event;
 }
 
 function buildResultKey(step: RunEventFields['step-open'], pkg: Packaging): string {
@@ -133,7 +138,7 @@ const NON_RUN_CODES: Readonly<Record<Exclude<EntryPayload, RunEvent>['code'], tr
   impact: true,
 };
 
-function isRunEvent(payload: EntryPayload): payload is RunEvent {
+export function isRunEvent(payload: EntryPayload): payload is RunEvent {
   return !Object.hasOwn(NON_RUN_CODES, payload.code);
 }
 

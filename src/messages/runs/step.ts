@@ -1,4 +1,5 @@
 /** Formats the result of a step as one line. */
+import { toDisplayName } from '../../domain/common/person.ts';
 import type { Rejection, StepNote } from '../../domain/message-params/run-details.ts';
 import { formatSetupCommand, POLICY_PATH } from '../member-access.ts';
 import { formatDuration } from '../../text/time.ts';
@@ -105,7 +106,7 @@ function formatResult(note: StepNote, formatAnswer: (answer: ScriptAnswer) => st
     case 'attempts':
       return `not done after ${note.attempts} attempts`;
     case 'word':
-      return `marked as done by ${note.by}`;
+      return `marked as done by ${toDisplayName(note.by)}`;
     case 'text':
       return note.text;
     default:

@@ -29,37 +29,44 @@ function isFolded(entry: TimelineEntry): boolean {
   return FOLDED_KINDS.has(entry.kind) || getEntryPayloads(entry).some((payload) => payload.code === 'still-waits');
 }
 
+/** An alert has the time of the finding that it is about. */
+function toFindingKey({ cluster, finding, members, happenedAt }: TimelineEntry): string {
+  return JSON.stringify([cluster, finding, members, happenedAt]);
+}
+
 /** Returns one line per event. Members that one probe found in the same state share a line. */
 export function listStoryEvents(entries: readonly TimelineEntry[], runs: readonly Run[]): readonly StoryEvent[] {
   const runsById = new Map(runs.map((run) => [run.id, run]));
   const groups = new Map<string, readonly [OrderedEntry, ...OrderedEntry[]]>();
-  for (const each of orderTimeline(entries).filter(({ entry }) => !isFolded(entry))) {
-    const { kind, cluster, state, happenedAt, sequence } = each.entry;
+  const alerts = new Set(entries.filter(({ kind }) => kind === 'watch-said').map(toFindingKey));
+  const hasAlert = (entry: TimelineEntry): boolean =>
+    entry.kind === 'finding-appeared' && alerts.has(toFindingKey(entry));
+  for (const each of orderTimeline(entries).filter(({ entry }) => !isFolded(entry) && !hasAlert(entry))) {
+    const { kind, cluster, state, finding, happenedAt, sequence } = each.entry;
     const isShared = kind === 'member-state' && each.correctedBy.length === 0;
-    const key = isShared ? [cluster, state, happenedAt].join() : String(sequence);
+    const key = isShared ? [cluster, state, finding, happenedAt].join() : String(sequence);
     const before = groups.get(key);
     groups.set(key, before === undefined ? [each] : [...before, each]);
   }
   const hasSeveralClusters = new Set(entries.flatMap(({ cluster }) => cluster ?? [])).size > 1;
-  const events = [...groups.values()].map((group) => {
+  return [...groups.values()].map((group) => {
     const [{ entry }] = group;
     const line =
       entry.kind === 'member-state' && entry.state !== undefined
         ? formatStateChange(
             group.flatMap((each) => each.entry.member ?? []),
-            entry.state,
+            entry,
           )
         : formatEventLine(entry, entry.run === null ? undefined : runsById.get(entry.run)) + formatQuote(entry);
     const cluster = hasSeveralClusters && entry.cluster !== null ? `${entry.cluster}: ` : '';
-    return { entry, at: entry.happenedAt, line: cluster + line + formatAnnotations(group[0]) };
+    return { entry, at: entry.happenedAt, line: cluster + line + formatAnnotations(entry, group[0]) };
   });
-  // A finding and the alert about it have the same first words.
-  return events.filter(({ at, line }, index) => line !== events[index - 1]?.line || at !== events[index - 1]?.at);
 }
 
-/** A user's note has its number, which a correction needs. */
-function formatAnnotations({ entry, lateMs, correctedBy }: OrderedEntry): string {
-  const isUserNote = entry.kind === 'note' && entry.actor !== 'lockstep';
+/** `listed` is given in a list, where a user's note has its number, which a correction needs. */
+export function formatAnnotations(entry: TimelineEntry, listed?: OrderedEntry): string {
+  const { lateMs = null, correctedBy = [] } = listed ?? {};
+  const isUserNote = listed !== undefined && entry.kind === 'note' && entry.actor !== 'lockstep';
   const annotations = [
     ...(isUserNote || correctedBy.length > 0 ? [formatEntryNumbers([entry.sequence])] : []),
     ...(isUserNote && lateMs !== null ? [TIMELINE_CARD.recordedLater(formatDuration(lateMs))] : []),
@@ -70,7 +77,7 @@ function formatAnnotations({ entry, lateMs, correctedBy }: OrderedEntry): string
 }
 
 /** Quotes the first line of the chat message that a note refers to. */
-export function formatQuote({ author, evidence }: TimelineEntry): string {
+function formatQuote({ author, evidence }: TimelineEntry): string {
   return author === undefined || evidence === null ? '' : ` “${firstLine(evidence)}”`;
 }
 

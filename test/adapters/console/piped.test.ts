@@ -89,8 +89,16 @@ describe('a console session', () => {
     await world.type('alice', 'recover prod');
     const before = printed.length;
     await world.type('bob', 'approve');
-    expect(printed.slice(before).join('\n')).toMatch(/^ {2}r[0-9a-z]{6}: approved, about to start$/m);
-    expect(printed.slice(0, before).join('\n')).toContain('Downtime');
+    expect(printed.slice(before)).toEqual([
+      '  prod: recovery approved, about to start',
+      '┊   bob approved the recovery',
+    ]);
+    expect(
+      printed
+        .slice(0, before)
+        .join('\n')
+        .match(/Downtime/g),
+    ).toHaveLength(1);
     expect(printed.slice(before).join('\n')).not.toContain('Downtime');
   });
 });

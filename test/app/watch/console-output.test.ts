@@ -64,7 +64,7 @@ describe('watch list', () => {
     await probe(HEALTHY);
     const second = await runCommand('watch list');
     expect(second).toContain('Monitoring is on for 1 of 2 clusters');
-    expect(second).toMatch(/prod every 1 min console:alice .*2026-11-23 04:40:15Z none 0/);
+    expect(second).toMatch(/prod every 1 min alice 2026-11-23 04:40:15Z none 0/);
     expect(second).toContain('edge off config file never none 0');
     expect(await runCommand('watch list edge')).toContain('Monitoring is off for edge');
     expect(await runCommand('watch off prod')).toContain('● Monitoring is off for prod');
@@ -178,14 +178,14 @@ describe('an incident opened by monitoring', () => {
     const output = await readNotifications();
     const id = (await world.store.findOpenIncident(PROD.name))?.id ?? '?';
     expect(output).toContain(
-      `● prod: LXD is down on all 3 members (unassigned) ${TITLE} Incident ${id} · severity critical · opened 04:40 UTC`,
+      `● prod: LXD is down on all 3 members (unassigned) ${TITLE}. Incident ${id} · severity critical · opened 04:40 UTC`,
     );
     expect(output).toContain('[4] Plan recovery');
     expect(output).toContain(`${TITLE}. All members were downgraded`);
     expect(output).toContain('│ m1 [row] m1: schema 73, api_extensions 402');
     const timeline = await runCommand(`timeline ${id}`);
     expect(timeline).toContain(
-      'times in UTC 04:39 Version skew after a downgrade 04:40 m1, m2 and m3 are crash-looping',
+      'times in UTC 04:39 Detected: Version skew after a downgrade 04:40 m1, m2 and m3 are crash-looping',
     );
     expect(timeline).not.toContain('recover prod');
   });
@@ -217,7 +217,7 @@ describe('an incident opened by monitoring', () => {
     await probe(HEALTHY);
     const id = (await world.store.listIncidents({}))[0]?.id ?? '?';
     expect(await readNotifications()).toContain('prod: incident resolved after 30 s');
-    expect(await runCommand(`timeline ${id}`)).toContain('The incident was resolved');
+    expect(await runCommand(`timeline ${id}`)).toContain('The incident is resolved');
     expect((await world.store.listTimeline({ incident: id })).map(({ text }) => text).join()).toContain(
       `${id} was resolved: All members are online and healthy again after 30 s, confirmed by two probes. Original alert: ${TITLE}.`,
     );

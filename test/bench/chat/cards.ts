@@ -27,7 +27,7 @@ export async function checkCards(stage: ChatFixture): Promise<CardCheckResult> {
     const cards = await allCards(store);
     const wrong: string[] = [];
     for (const card of cards) {
-      const rendered = await present.render(card.subject);
+      const rendered = await present.render(card.subject, card.address.platform);
       const mismatch = rendered === null ? 'can no longer be rendered' : findMismatch(stage, card, rendered);
       if (mismatch !== null) wrong.push(`a ${card.subject.kind} card on ${card.address.platform} ${mismatch}`);
     }

@@ -22,6 +22,7 @@ import { SILENT_LOG } from '../../../support/silent-log.ts';
 import { createManualTimers, flushEventLoop } from '../gates.ts';
 import { composeProcess } from '../process.ts';
 import { hasSsh } from './hosts.ts';
+import { TimelineTruth } from './timeline-truth.ts';
 import type { Truth } from './truth.ts';
 import { watchOnce } from '../../../../src/app/watch/watch-once.ts';
 import { INITIAL_WATCH_STATE } from '../../../../src/domain/watch/watch-state.ts';
@@ -116,11 +117,17 @@ export function startService(simulation: Simulation, truth: Truth, { watchEveryS
     edit: (_to, id, card) => deliver(card, id),
   };
 
+  const timeline = new TimelineTruth(simulation);
+  async function probe(cluster) {
+    const observation = probeModel(simulation, cluster, hasSsh);
+    timeline.noteProbe(observation.endedAt);
+    return observation;
+  }
+
   function startProcess() {
     const life = { isOver: false };
     const own = makeKillable(store, life);
     const timers = makeKillable({ sleep: (ms, signal) => sleep(Math.max(ms, MIN_PAUSE_MS), signal) }, life);
-    const probe = async (cluster) => probeModel(simulation, cluster, hasSsh);
     const prober = withRunHistory(makeKillable({ probe }, life), { store: own, releases, log: SILENT_LOG });
     const transport = makeKillable(
       { exec: ({ member }, request) => exec(simulation.member(member.name), request) },
@@ -149,10 +156,7 @@ export function startService(simulation: Simulation, truth: Truth, { watchEveryS
     releases,
     log: SILENT_LOG,
     ids: { incidentId: () => `iw${nextId().padStart(5, '0')}`, messageId: nextId },
-    prober: withRunHistory(
-      { probe: async (cluster) => probeModel(simulation, cluster, hasSsh) },
-      { store, releases, log: SILENT_LOG },
-    ),
+    prober: withRunHistory({ probe }, { store, releases, log: SILENT_LOG }),
     outbox: { kick: () => undefined },
     chats: new Map(),
   };
@@ -180,6 +184,7 @@ export function startService(simulation: Simulation, truth: Truth, { watchEveryS
       if (errors.length > 0) throw errors[0];
       truth.check();
       await monitor();
+      await timeline.check(store);
       if (isOver() || sleepers.size === 0) return;
       if (world.state.now > deadline) throw new Error('Lockstep never comes to rest');
       const stepMs = Math.min(MIN_PAUSE_MS, (watchEveryS ?? Infinity) * 1000);

@@ -19,6 +19,12 @@ import { renderSvgReport } from '../../report/svg/chart.ts';
 import type { AppDeps } from '../context/deps.ts';
 import { loadMemberStates } from '../status/member-states.ts';
 
+/**
+ * Maximum number of entries in a file exported to a chat. Rendering blocks all other commands, so it must finish before
+ * users notice.
+ */
+export const MAX_FILE_ENTRIES = 2_000;
+
 export interface ExportScope {
   readonly kind: ReportSubjectKind;
   /** The export's subject: an incident ID, a run ID, a cluster name or `everything`. */

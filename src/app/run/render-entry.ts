@@ -1,0 +1,73 @@
+/** Renders the message that posts a timeline entry, and chooses whom it mentions. */
+import type { Action } from '../../chat/message.ts';
+import { alertMessage, eventMessage } from '../../chat/views/thread.ts';
+import { findImpact, findUnreportedImpact, mergeImpacts } from '../../domain/incident/incident-impact.ts';
+import { findApprovalRequest } from '../../domain/run/admission.ts';
+import type { Run } from '../../domain/run/run.ts';
+import { isByLockstep, type TimelineEntry } from '../../domain/timeline/timeline.ts';
+import { formatImpact } from '../../messages/impact.ts';
+import type { FileAttachment, RenderedMessage } from '../../ports/chat.ts';
+import { buildCommandActions } from '../button-tokens/command-button.ts';
+import { canChange, findCluster } from '../context/cluster-lookup.ts';
+import type { AppDeps } from '../context/deps.ts';
+import { loadReportSubject, MAX_FILE_ENTRIES, renderExportFile } from '../incident/timeline-export.ts';
+import { loadPackaging } from '../status/run-history.ts';
+import { getApproverMentions, getIncidentMentions } from './mentions.ts';
+
+export type RenderDeps = Pick<AppDeps, 'store' | 'clock' | 'clusters' | 'tokenKey' | 'codeVersion'>;
+
+export async function renderEntry(deps: RenderDeps, entry: TimelineEntry): Promise<RenderedMessage> {
+  const pkg = await loadPackaging(deps.store, entry.cluster);
+  const run = (entry.run === null ? null : await deps.store.findRun(entry.run)) ?? undefined;
+  const view = { entry, run, impact: await loadImpact(deps, entry), actions: buildUpdateActions(deps, entry) };
+  const files = entry.kind === 'incident-resolved' ? await renderReportFiles(deps, entry) : [];
+  return {
+    message: entry.kind === 'watch-said' ? alertMessage(view, pkg) : eventMessage(view, pkg),
+    data: null,
+    calls: getMentions(deps, entry, run),
+    ...(files.length === 0 ? {} : { files }),
+    // The card of the run or the incident also shows the event.
+    ...(entry.run === null && entry.incident === null ? {} : { interim: true }),
+  };
+}
+
+/** The first message about a problem names the affected instances, and the last one sums them up. */
+async function loadImpact({ store }: RenderDeps, entry: TimelineEntry): Promise<string | null> {
+  const { incident, kind, sequence } = entry;
+  if (incident === null || !['watch-said', 'incident-opened', 'incident-resolved'].includes(kind)) return null;
+  const entries = await store.listTimeline({ incident, until: sequence, limit: MAX_FILE_ENTRIES });
+  if (kind === 'incident-resolved')
+    return formatImpact(mergeImpacts(entries.flatMap((one) => findImpact(one) ?? [])), 'past');
+  const impact = findUnreportedImpact(entries, entry);
+  return impact === null ? null : formatImpact(impact);
+}
+
+async function renderReportFiles(deps: RenderDeps, entry: TimelineEntry): Promise<readonly FileAttachment[]> {
+  const incident = entry.incident === null ? null : await deps.store.findIncident(entry.incident);
+  if (incident === null) return [];
+  const { id, cluster } = incident;
+  const entries = await deps.store.listTimeline({ incident: id, limit: MAX_FILE_ENTRIES });
+  const subject = await loadReportSubject(deps, { kind: 'incident', name: id, cluster, incident, entries });
+  const file = await renderExportFile({}, subject, 'html');
+  return file.ok ? [file.value] : [];
+}
+
+/** Adds a "Plan upgrade" button to an entry that announces an available update, unless the cluster is read-only. */
+function buildUpdateActions(deps: RenderDeps, { cluster, says }: TimelineEntry): readonly Action[] {
+  if (cluster === null || says?.some(({ code }) => code === 'offer') !== true || !canChange(deps, cluster)) return [];
+  return buildCommandActions(deps.tokenKey, [{ label: 'Plan upgrade', line: `upgrade ${cluster}`, style: 'primary' }]);
+}
+
+/**
+ * A reminder mentions the approvers while approval is still pending. An incident that is escalated or reopened mentions
+ * the cluster's `notify` list again.
+ */
+function getMentions(deps: RenderDeps, entry: TimelineEntry, run: Run | undefined): readonly string[] {
+  const cluster = entry.cluster === null ? undefined : findCluster(deps, entry.cluster);
+  if (entry.kind === 'incident-worsened' || entry.kind === 'incident-reopened') return getIncidentMentions(cluster);
+  const isReminder = entry.kind === 'approval-asked' && isByLockstep(entry);
+  const asksAgain = entry.says?.some(({ code }) => code === 'approve-again') === true;
+  if (!(isReminder || asksAgain) || run === undefined) return [];
+  const isWaiting = run.state === 'awaiting-approval' || findApprovalRequest(run) !== undefined;
+  return isWaiting ? getApproverMentions(cluster, run) : [];
+}

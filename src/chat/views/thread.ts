@@ -1,0 +1,63 @@
+/** The messages that post a timeline entry: an event in a thread, or a warning in the channel. */
+import { joinRichText, richTextToString } from '../../domain/common/rich-text.ts';
+import type { Packaging } from '../../domain/observation/packaging.ts';
+import { getEntryPayloads } from '../../domain/run/legacy-timeline-text.ts';
+import type { Run } from '../../domain/run/run.ts';
+import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
+import { formatTimelineEntry } from '../../messages/runs/run.ts';
+import { formatAnnotations } from '../../messages/story/events.ts';
+import { formatDetected, formatEventLine } from '../../messages/story/lines.ts';
+import { truncateSentences } from '../../text/grammar.ts';
+import { code, message, nextCommand, nextStepBlock, richTextParts, strong, text } from '../build.ts';
+import type { Action, Block, Message, Tone } from '../message.ts';
+import { findFollowUp } from './run.ts';
+
+export interface EventView {
+  readonly entry: TimelineEntry;
+  readonly run: Run | undefined;
+  /** The sentence about the affected instances, if this message is the one to say it. */
+  readonly impact: string | null;
+  readonly actions: readonly Action[];
+}
+
+/** Maximum length of the notification text, in characters. Longer text is cut at a sentence boundary. */
+const MAX_SUMMARY_LENGTH = 140;
+
+/** Builds the line for one event, followed by its evidence and the next step if it has any. */
+export function eventMessage({ entry, run, impact, actions }: EventView, pkg: Packaging): Message {
+  const event = formatEventLine(entry, run, Infinity) + formatAnnotations(entry);
+  const line = impact === null ? event : `${event.replace(/\.$/, '')}. ${impact}`;
+  const isBreakGlass = getEntryPayloads(entry).some((payload) => 'glass' in payload && payload.glass !== null);
+  const blocks = [text(isBreakGlass ? strong(line) : line), ...evidenceBlocks(entry), ...nextBlocks(entry, run, pkg)];
+  const tone = isBreakGlass ? 'danger' : getTone(entry);
+  return message(blocks.length === 1 ? line : truncateSentences(line, MAX_SUMMARY_LENGTH), tone, blocks, actions);
+}
+
+/** Builds a message of monitoring in full, because no card explains it. */
+export function alertMessage({ entry, impact, actions }: EventView, pkg: Packaging): Message {
+  const { sentences } = formatTimelineEntry(entry, pkg);
+  const isAlert = entry.says?.some((payload) => payload.code === 'trouble') === true;
+  const content = joinRichText([isAlert ? formatDetected('') : '', sentences]);
+  const blocks = [
+    text(...richTextParts(content)),
+    ...(impact === null ? [] : [text(impact)]),
+    ...evidenceBlocks(entry),
+  ];
+  return message(truncateSentences(richTextToString(content), MAX_SUMMARY_LENGTH), 'neutral', blocks, actions);
+}
+
+function evidenceBlocks({ evidence }: TimelineEntry): readonly Block[] {
+  return evidence === null || evidence.trim() === '' ? [] : [code(evidence)];
+}
+
+function nextBlocks(entry: TimelineEntry, run: Run | undefined, pkg: Packaging): readonly Block[] {
+  const [followUp] = (entry.kind === 'run-ended' && run !== undefined ? findFollowUp(run)?.commands : undefined) ?? [];
+  if (followUp !== undefined) return [nextCommand(followUp)];
+  const { next } = formatTimelineEntry(entry, pkg);
+  return next === null ? [] : [nextStepBlock(next)];
+}
+
+function getTone({ kind }: TimelineEntry): Tone {
+  if (kind === 'run-paused' || kind === 'incident-reopened') return 'danger';
+  return kind === 'incident-resolved' ? 'good' : 'neutral';
+}

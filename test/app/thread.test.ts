@@ -1,0 +1,66 @@
+/** What the thread of an incident says in a chat, and what the cards with an Approve button show. */
+import { expect, test } from 'vitest';
+import { createStage } from '../gallery/stage.ts';
+
+const readLines = (sent) =>
+  sent
+    .filter(({ address, rendered }) => address.thread !== null && address.user === null && rendered.data === null)
+    .map(({ rendered }) => rendered.message.summary);
+const readText = ({ message }) => JSON.stringify(message.blocks);
+
+test('the thread has one line per event, with names, and ends with the report', async () => {
+  const stage = createStage({ platform: 'slack' });
+  const say = async (role, line) => readLines(await stage.say(role, line));
+  expect(await say('ada', 'recover prod --reason "rolled back"')).toEqual([
+    expect.stringMatching(/^Ada opened a critical incident: Version skew/),
+    'Ada requested the recovery: “rolled back”',
+  ]);
+  expect(await say('ada', 'incident ack')).toEqual(['Ada acknowledged the incident']);
+  expect(await say('ada', 'incident note customers report errors')).toEqual(['Ada: customers report errors']);
+  expect(await say('ada', 'approve')).toEqual(['Ada tried to approve the recovery, but is not allowed to']);
+  expect(await say('ada', 'approve')).toEqual([]);
+  expect(await say('ben', 'approve')).toEqual(['Ben approved the recovery']);
+
+  const run = await stage.work();
+  const posted = [];
+  for (const entry of await stage.store.listTimeline({ run: run.id })) {
+    const cards = await stage.store.listCards({ kind: 'timeline-entry', sequence: entry.sequence });
+    posted.push(...cards.map(() => entry.kind));
+  }
+  expect(posted).toEqual(['approval-asked', 'approval-refused', 'approval-given', 'run-ended']);
+
+  const sent = await stage.say('ada', 'incident resolve');
+  expect(readLines(sent)).toEqual([expect.stringMatching(/^Ada resolved the incident/)]);
+  expect(sent.flatMap(({ rendered }) => rendered.files ?? [])).toMatchObject([{ mime: 'text/html' }]);
+  const { actions } = (await stage.incidentCard()).message;
+  expect(actions[0]).toMatchObject({ label: 'Report', command: `timeline ${run.incident} --format html` });
+});
+
+test('both cards with an Approve button show the requester, the reason, the rollback and the run', async () => {
+  const stage = createStage({ platform: 'discord' });
+  await stage.say('ben', 'recover prod --reason "rolled back"');
+  const { id } = await stage.newestRun();
+  for (const card of [await stage.incidentCard(), await stage.runCard()]) {
+    expect(card.message.actions[0].label).toMatch(/^Approve/);
+    for (const text of ['Requested by Ben: “rolled back”', '"Rollback"', `Run ${id}`, stage.person('cleo').id])
+      expect(readText(card)).toContain(text);
+    expect(readText(card)).not.toContain(stage.person('ben').id);
+  }
+});
+
+test('a break-glass approval is marked in the thread and on the card', async () => {
+  const stage = createStage({ platform: 'slack' });
+  await stage.say('ada', 'recover prod');
+  const lines = readLines(await stage.say('cleo', 'approve --break-glass "Ben is asleep"'));
+  expect(lines).toEqual(['BREAK-GLASS: Cleo approved the recovery: “Ben is asleep”']);
+  await stage.work();
+  expect(readText(await stage.runCard())).toContain('Break-glass approval by Cleo: “Ben is asleep”');
+});
+
+test('a note that is added while a plan waits points to that plan', async () => {
+  const stage = createStage({ platform: 'slack' });
+  await stage.say('ada', 'recover prod');
+  const reply = (await stage.say('ada', 'incident note x')).find(({ address }) => address.user !== null);
+  expect(readText(reply.rendered)).toContain(`/lxd runs ${(await stage.newestRun()).id}`);
+  expect(readText(reply.rendered)).not.toContain('/lxd recover');
+});
