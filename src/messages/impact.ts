@@ -1,13 +1,18 @@
 /** Says which instances a problem affects: the first few by name, then a count. */
-import { IMPACT_GROUPS, type InstanceGroup, type InstanceImpact } from '../domain/message-params/impact.ts';
-import { inflect, listAll } from '../text/grammar.ts';
+import {
+  IMPACT_GROUPS,
+  type ImpactGroup,
+  type InstanceGroup,
+  type InstanceImpact,
+} from '../domain/message-params/impact.ts';
+import { inflect, listAll, listTruncated } from '../text/grammar.ts';
 import { formatReported } from './findings/member-output.ts';
 
 const MAX_NAMES = 4;
 
 type Tense = 'present' | 'past';
 
-const PREDICATES: Readonly<Record<keyof InstanceImpact, Readonly<Record<Tense, readonly [string, string]>>>> = {
+const PREDICATES: Readonly<Record<ImpactGroup, Readonly<Record<Tense, readonly [string, string]>>>> = {
   down: { present: ['is down', 'are down'], past: ['was down', 'were down'] },
   unknown: { present: ['may be down', 'may be down'], past: ['may have been down', 'may have been down'] },
   duplicated: {
@@ -25,6 +30,10 @@ export function formatImpact(impact: InstanceImpact, tense: Tense = 'present'): 
   const clauses = IMPACT_GROUPS.filter((group) => impact[group].count > 0).map(
     (group) => `${formatNames(impact[group])} ${inflect(impact[group].count, ...PREDICATES[group][tense])}`,
   );
+  if (impact.unlisted !== undefined) {
+    const subject = `${clauses.length === 0 ? 'The' : 'the'} instances on ${listTruncated(impact.unlisted)}`;
+    clauses.push(`${subject} ${PREDICATES.unknown[tense][1]}`);
+  }
   return clauses.length === 0 ? null : `${clauses.join('; ')}.`;
 }
 

@@ -1,7 +1,12 @@
 /** Decides which instances a diagnosis affects, in time linear in their number. */
 import { fromProcessName, groupCopies, readPlacement, toProcessName } from '../cluster/instances.ts';
 import type { FindingKind } from '../finding/finding-kinds.ts';
-import { toInstanceGroup, type InstanceGroup, type InstanceImpact } from '../message-params/impact.ts';
+import {
+  toInstanceGroup,
+  type ImpactGroup,
+  type InstanceGroup,
+  type InstanceImpact,
+} from '../message-params/impact.ts';
 import type { ClusterObservation } from '../observation/observation.ts';
 import { listDownHosts } from './health.ts';
 import { memberNames, toSingleLine } from './rule-helpers.ts';
@@ -23,7 +28,7 @@ export function assessImpact(observation: ClusterObservation, diagnosis: Diagnos
   const copies = groupCopies(observation.members.filter(({ reach }) => reach.kind === 'answered'));
   const { locations } = readPlacement(observation.members.filter(({ member }) => member === diagnosis.rows?.member));
   const fates = new Map<string, Fate>(diagnosis.members.map((one) => [one.member, getFate(one, diagnosis)]));
-  const groups = new Map<string, keyof InstanceImpact>();
+  const groups = new Map<string, ImpactGroup>();
 
   for (const { name, member, isCertain } of listExpected(observation, diagnosis, locations)) {
     const fate = fates.get(member) ?? null;
@@ -42,13 +47,17 @@ export function assessImpact(observation: ClusterObservation, diagnosis: Diagnos
   }
   for (const name of listDuplicated(copies, diagnosis)) groups.set(name, 'duplicated');
 
-  const collect = (wanted: keyof InstanceImpact): InstanceGroup =>
+  // If no member responds, the problem is more likely Lockstep's own connection.
+  const lacksRecords = diagnosis.rows === null && diagnosis.members.some(({ reachable }) => reachable);
+  const unlisted = lacksRecords ? [...listMembers(diagnosis, 'member-unreachable', 'declared-dead')] : [];
+  const collect = (wanted: ImpactGroup): InstanceGroup =>
     toInstanceGroup([...groups].flatMap(([name, group]) => (group === wanted ? [toDisplayName(name)] : [])));
   return {
     down: collect('down'),
     unknown: collect('unknown'),
     duplicated: collect('duplicated'),
     unmanaged: collect('unmanaged'),
+    ...(unlisted.length > 0 && { unlisted }),
   };
 }
 
@@ -61,8 +70,8 @@ function getFate(assessment: MemberAssessment, diagnosis: Diagnosis): Fate {
   if (listDownHosts(diagnosis).includes(member) || listMembers(diagnosis, 'declared-dead').has(member)) return 'down';
   if (reachable) {
     if (!isOffline(assessment) || instances === null || row?.state === 'evacuated') return null;
-    // A database dump on disk can list instances that have since been stopped on purpose or deleted.
-    return isLive ? 'down' : 'unknown';
+    // A database dump on disk can list instances that have since been stopped on purpose or deleted, unless none runs.
+    return isLive || instances === 0 ? 'down' : 'unknown';
   }
   const hasUnknownHeartbeat = diagnosis.findings.some(
     (one) =>

@@ -19,9 +19,12 @@ export interface InstanceImpact {
   readonly duplicated: InstanceGroup;
   /** Still run, but cannot be managed, because the daemon of their member is not online. */
   readonly unmanaged: InstanceGroup;
+  /** The hosts that do not respond and whose instances cannot be named, because no copy of the database was read. */
+  readonly unlisted?: readonly string[];
 }
 
 export const IMPACT_GROUPS = ['down', 'unknown', 'duplicated', 'unmanaged'] as const;
+export type ImpactGroup = (typeof IMPACT_GROUPS)[number];
 
 export function toInstanceGroup(names: Iterable<string>): InstanceGroup {
   const sorted = [...new Set(names)].toSorted();
@@ -38,5 +41,5 @@ export const NO_IMPACT: InstanceImpact = {
 };
 
 export function hasImpact(impact: InstanceImpact): boolean {
-  return IMPACT_GROUPS.some((group) => impact[group].count > 0);
+  return impact.unlisted !== undefined || IMPACT_GROUPS.some((group) => impact[group].count > 0);
 }

@@ -18,7 +18,7 @@ const EXPECTED: ByMember = { m1: ['web1'], m2: ['web2'], m3: ['shop_db', 'web3']
 const SILENT = { m3: { heartbeatMs: NOW - 120_000 } };
 const DEAD = { members: { m3: { reach: UNREACHABLE } }, row: SILENT };
 
-interface State extends Pick<ObservationSpec, 'row' | 'source'> {
+interface State extends Pick<ObservationSpec, 'row' | 'rows'> {
   /** The instances that LXD would start. Each member also has a record of one that was stopped on purpose. */
   readonly expected?: ByMember;
   /** Overrides `expected` as the instances that run on a member. */
@@ -55,6 +55,7 @@ function silentWith(reach: Reachability): State {
 }
 
 const LOOPING = { daemon: 'crash-looping' } as const;
+const STOPPED = { daemon: 'stopped' } as const;
 const ON_M3 = ['shop/db', 'web3'];
 
 test.each<[string, State, ByMember]>([
@@ -87,6 +88,11 @@ test.each<[string, State, ByMember]>([
     { down: ['shop/db'], unmanaged: ['web3'] },
   ],
   ['a member that is cut off', { members: { m3: { facts: { nodes: null } } }, row: SILENT }, { unmanaged: ON_M3 }],
+  [
+    'stopped daemons and only a database dump',
+    { members: { m1: STOPPED, m2: STOPPED, m3: STOPPED }, running: { m1: [], m2: [], m3: ['web3'] } },
+    { down: ['web1', 'web2'], unknown: ['shop/db'], unmanaged: ['web3'] },
+  ],
   ['an instance that is stopped on an online member', { running: { m2: [] } }, {}],
   ['an instance that a run left stopped', { running: { m2: [] }, interrupted: ['web2', 'web1'] }, { down: ['web2'] }],
   [
@@ -98,6 +104,13 @@ test.each<[string, State, ByMember]>([
   expect(assess(state)).toEqual(
     Object.fromEntries(IMPACT_GROUPS.map((group) => [group, toInstanceGroup(groups[group] ?? [])])),
   );
+});
+
+test('names the silent hosts if no database says which instances ran there', () => {
+  const silent = { reach: UNREACHABLE };
+  const impact = assess({ members: { m1: { daemon: 'waiting' }, m2: silent, m3: silent }, rows: null });
+  expect(formatImpact(impact)).toBe('web1 still runs but cannot be managed; the instances on m2 and m3 may be down.');
+  expect(assess({ members: { m1: silent, m2: silent, m3: silent } })).toEqual(NO_IMPACT);
 });
 
 function listNames(prefix: string, count: number): readonly string[] {
