@@ -72,7 +72,7 @@ const ANSWERS: Readonly<Record<string, Answer>> = {
       /Check the networks on m1.*restart LXD/,
       /^(?!.*for maintenance)/,
     ],
-    next: /^Check the SSH error/,
+    next: /^Check the power and network of m3/,
   },
   'microceph341-shutdown-hangs': {
     findings: ['warning member-unreachable m2'],

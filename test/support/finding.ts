@@ -1,6 +1,6 @@
 /**
- * Builds a minimal finding for code that reads only its kind, severity and members. It has no message params and cannot
- * be formatted.
+ * Builds a minimal finding for code that reads only its kind, severity and members. Its message params are empty, so it
+ * cannot be formatted.
  */
 import type { Finding, Severity } from '../../src/domain/finding/finding.ts';
 import type { FindingKind } from '../../src/domain/finding/finding-kinds.ts';
@@ -8,5 +8,13 @@ import { requireMemberName } from '../../src/domain/common/ids.ts';
 
 export function aFinding(kind: FindingKind, severity: Severity, ...names: readonly string[]): Finding {
   const members = names.map(requireMemberName);
-  return { kind, severity, members, evidence: [], extensionsMissing: [], way: { act: '', command: null } } as Finding;
+  return {
+    kind,
+    severity,
+    members,
+    says: {},
+    evidence: [],
+    extensionsMissing: [],
+    way: { act: '', command: null },
+  } as Finding;
 }

@@ -2,7 +2,7 @@
  * Assesses one probe for monitoring: which findings warrant an incident, which warrant only a warning, and whether a
  * rolling refresh is in progress. The assessment is stateless and depends only on the diagnosis.
  */
-import { listStaleEntries } from '../diagnosis/health.ts';
+import { listDownHosts, listStaleEntries } from '../diagnosis/health.ts';
 import type { MemberAssessment, Triage } from '../diagnosis/types.ts';
 import { getFindingTraits, type FindingKind } from '../finding/finding-kinds.ts';
 import type { Finding, Severity } from '../finding/finding.ts';
@@ -94,7 +94,9 @@ const CLUSTER_WIDE_KINDS: ReadonlySet<FindingKind> = new Set(['auto-refresh-not-
 function toAlert(finding: Finding): Alert {
   const { kind, members } = finding;
   const key = CLUSTER_WIDE_KINDS.has(kind) ? kind : `${kind}@${members.join(',')}`;
-  return { key, kind, severity: getUrgency(finding), members, finding };
+  // A host that was only unreachable is reported again once it is down.
+  const suffix = listDownHosts({ findings: [finding] }).length > 0 ? ':down' : '';
+  return { key: `${key}${suffix}`, kind, severity: getUrgency(finding), members, finding };
 }
 
 function isDown({ phase, isSilent }: MemberAssessment): boolean {

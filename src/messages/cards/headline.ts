@@ -1,16 +1,24 @@
 /** Summarizes the state of a cluster's members in a headline that is short enough for a push notification. */
+import { listDownHosts } from '../../domain/diagnosis/health.ts';
 import type { Diagnosis } from '../../domain/diagnosis/types.ts';
 import type { MemberState } from '../../domain/timeline/timeline.ts';
-import { listAll } from '../../text/grammar.ts';
+import { inflect, listAll } from '../../text/grammar.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 
 export interface MemberStateEntry {
   readonly member: string;
   readonly state: MemberState;
+  /** Whether the host of an unreachable member is down. */
+  readonly isDown?: boolean;
 }
 
-export function listMemberStates({ members }: Diagnosis): readonly MemberStateEntry[] {
-  return members.map(({ member, reachable, phase }) => ({ member, state: reachable ? phase : 'unreachable' }));
+export function listMemberStates(diagnosis: Diagnosis): readonly MemberStateEntry[] {
+  const down = listDownHosts(diagnosis);
+  return diagnosis.members.map(({ member, reachable, phase }) => ({
+    member,
+    state: reachable ? phase : 'unreachable',
+    isDown: down.includes(member),
+  }));
 }
 
 /** Maximum number of members named in the headline. Longer lists are shown as a count. */
@@ -18,10 +26,12 @@ const MAX_NAMES = 3;
 
 /** Returns a headline such as `LXD is down on all 3 members`, or null if all members are online. */
 export function formatOutageHeadline(states: readonly MemberStateEntry[], pkg: Packaging): string | null {
-  const unresponsive = states.filter(({ state }) => state === 'unreachable');
+  const down = states.filter(({ isDown }) => isDown === true);
+  const unresponsive = states.filter(({ state, isDown }) => state === 'unreachable' && isDown !== true);
   const unknown = states.filter(({ state }) => state === 'unknown');
   const offline = states.filter(isOffline);
   const parts = [
+    ...(down.length === 0 ? [] : [`${formatMembers(down, states)} ${inflect(down.length, 'is', 'are')} down`]),
     ...(offline.length === 0 ? [] : [formatOffline(offline, states, pkg)]),
     ...(unknown.length === 0 ? [] : [`${pkg.product}'s state is unknown on ${formatMembers(unknown, states)}`]),
     ...(unresponsive.length === 0 ? [] : [formatUnresponsive(unresponsive, states)]),

@@ -1,5 +1,6 @@
 /** Messages for findings about members that Lockstep cannot reach or log in to. */
 import { assertNever } from '../../domain/common/assert-never.ts';
+import type { FindingData } from '../../domain/message-params/finding-params.ts';
 import { listTruncated, joinSentences, inflect } from '../../text/grammar.ts';
 import { formatSeconds } from '../../text/time.ts';
 import type { FindingMessages, FindingText } from './types.ts';
@@ -8,25 +9,32 @@ import type { Packaging } from '../../domain/observation/packaging.ts';
 export const CONNECTIVITY_FINDING_MESSAGES: FindingMessages<
   'member-unreachable' | 'auth-failed' | 'sudo-refused' | 'host-key-changed'
 > = {
-  'member-unreachable': ({ members, says: { isEverybody, heard, longGone, answering } }, pkg) => {
+  'member-unreachable': ({ members, says }, pkg) => {
+    const { isEverybody, heard, down = [], longGone, answering } = says;
     if (answering?.members.length === members.length) return formatAnsweringHosts(members, answering, pkg);
     const names = listTruncated(members);
-    const unreachableTitle = `${names} ${inflect(members.length, 'is', 'are')} unreachable over SSH`;
-    const silentS = Math.min(...heard.map(({ agoS }) => agoS));
-    const areAllGone = longGone?.members.length === members.length;
+    const others = members.filter((member) => !down.includes(member));
+    const describe = (group: readonly string[], state: string): readonly string[] =>
+      group.length === 0 ? [] : [`${listTruncated(group)} ${inflect(group.length, 'is', 'are')} ${state}`];
     return {
       title: isEverybody
         ? `No member is reachable over SSH (${names})`
-        : `${unreachableTitle}${areAllGone ? ` and ${inflect(members.length, 'has', 'have')} sent no heartbeat for ${formatSeconds(silentS)}` : ''}`,
+        : [...describe(down, 'down'), ...describe(others, 'unreachable over SSH')].join(', and '),
       cause: joinSentences(
-        areAllGone
-          ? `Neither Lockstep nor the cluster can reach ${names}, so ${inflect(members.length, 'the host is', 'the hosts are')} probably off or disconnected.`
-          : `Lockstep could not probe ${names}, so ${pkg.product} there may or may not be running. The problem may be the host, the network or the SSH settings.`,
-        ...heard.map(({ member, agoS, isLost }) =>
-          isLost
-            ? `The cluster has had no heartbeat from ${member} for ${formatSeconds(agoS)} either.`
-            : `The cluster had a heartbeat from ${member} ${formatSeconds(agoS)} before this check, so ${pkg.product} is running there and only the route from the Lockstep host is broken.`,
-        ),
+        formatSilence({ members, says }),
+        down.length === 0
+          ? null
+          : `Neither Lockstep nor the cluster can reach ${listTruncated(down)}, so ${inflect(down.length, 'the host is', 'the hosts are')} probably off or disconnected. A network partition looks the same, and would leave the instances running.`,
+        others.length === 0
+          ? null
+          : `Lockstep could not probe ${listTruncated(others)}, so ${pkg.product} there may or may not be running. The problem may be the host, the network or the SSH settings.`,
+        ...heard
+          .filter(({ member }) => down.length > 1 || others.includes(member))
+          .map(({ member, agoS, isLost }) =>
+            isLost
+              ? `The cluster has had no heartbeat from ${member} for ${formatSeconds(agoS)} either.`
+              : `The cluster had a heartbeat from ${member} ${formatSeconds(agoS)} before this check, so ${pkg.product} is running there and only the route from the Lockstep host is broken.`,
+          ),
         answering === undefined
           ? null
           : `The other members can still connect to ${pkg.product} on ${listTruncated(answering.members)}, so that host is up.`,
@@ -35,7 +43,7 @@ export const CONNECTIVITY_FINDING_MESSAGES: FindingMessages<
       ),
       act:
         longGone === null
-          ? 'Check the SSH error in the evidence, the hosts and the network. Then run'
+          ? `Check the ${others.length === 0 ? 'power and network' : 'power, network and SSH service'} of ${names}. Then run`
           : `Check the power and network of ${names}. Once ${listTruncated(longGone.members)} ${inflect(longGone.members.length, 'is', 'are')} known to be off, instances on shared storage can be moved: ${pkg.client} move NAME --target ${longGone.target}. Then run`,
     };
   },
@@ -97,6 +105,17 @@ export const CONNECTIVITY_FINDING_MESSAGES: FindingMessages<
     }
   },
 };
+
+/** Says why hosts count as down, and names them only if the finding has other members too. Null if none is down. */
+export function formatSilence({
+  members,
+  says: { heard, down },
+}: Omit<FindingData<'member-unreachable'>, 'kind'>): string | null {
+  if (down === undefined) return null;
+  const silentS = Math.min(...heard.filter(({ member }) => down.includes(member)).map(({ agoS }) => agoS));
+  const lead = down.length === members.length ? 'No' : `${listTruncated(down)}: no`;
+  return `${lead} SSH, and no heartbeat for ${formatSeconds(silentS)}.`;
+}
 
 function formatAnsweringHosts(
   members: readonly string[],

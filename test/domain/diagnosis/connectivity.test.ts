@@ -41,11 +41,38 @@ describe('unreachable member', () => {
 
   test.each([
     [20_000, 'had a heartbeat from m3 20 s'],
-    [20_001, 'no heartbeat from m3 for 20 s either'],
-    [61_400, 'no heartbeat from m3 for 1 min 1 s either'],
+    [20_001, 'No SSH, and no heartbeat for 20 s.'],
+    [61_400, 'No SSH, and no heartbeat for 1 min 1 s.'],
     [-2_000, 'had a heartbeat from m3 0 s'],
   ])('describes a last heartbeat that is %i ms old', (ago, expected) => {
     expect(findingForUnreachableM3(ago).cause).toContain(expected);
+  });
+
+  test('is down once the cluster has lost it too, which may still be a partition', () => {
+    expect(findingForUnreachableM3(120_000)).toMatchObject({
+      severity: 'warning',
+      title: 'm3 is down',
+      cause: expect.stringMatching(/^No SSH, and no heartbeat for 2 min\..*network partition looks the same/),
+    });
+  });
+
+  test.each<Reachability>([
+    { kind: 'unreachable', text: '', sign: 'refused' },
+    { kind: 'unreachable', text: '', sign: 'host-key' },
+    { kind: 'timed-out', text: '' },
+  ])('is not down while its host reacts to SSH: %o', (reach) => {
+    expect(findingForUnreachableM3(120_000, { members: threeMemberSpecs({}, { m3: { reach } }) })).toMatchObject({
+      title: 'm3 is unreachable over SSH',
+      cause: expect.stringContaining('no heartbeat from m3 for 2 min either'),
+    });
+  });
+
+  test('is told apart from a member that is down', () => {
+    const members = threeMemberSpecs({}, { m2: { reach: UNREACHABLE }, m3: { reach: UNREACHABLE } });
+    expect(findingForUnreachableM3(120_000, { members })).toMatchObject({
+      title: 'm3 is down, and m2 is unreachable over SSH',
+      cause: expect.stringMatching(/^m3: no SSH.*could not probe m2, .*had a heartbeat from m2/),
+    });
   });
 
   test('uses the offline threshold from any member that reports one', () => {
@@ -58,7 +85,7 @@ describe('unreachable member', () => {
       },
     );
     expect(findingForUnreachableM3(50_000, { members }).cause).toContain('had a heartbeat from m3 50 s');
-    expect(findingForUnreachableM3(61_000, { members }).cause).toContain('no heartbeat from m3 for 1 min 1 s');
+    expect(findingForUnreachableM3(61_000, { members }).cause).toContain('no heartbeat for 1 min 1 s');
   });
 
   test('omits the heartbeat if it is unknown or comes from a dump on disk', () => {
@@ -67,10 +94,10 @@ describe('unreachable member', () => {
   });
 
   test('measures heartbeat age against the median of the known member clocks', () => {
-    expect(findingForUnreachableM3(30_000, { members: withClocks(-3_000, -3_000) }).cause).toContain('for 27 s either');
-    expect(findingForUnreachableM3(30_000, { members: withClocks(null, 3_000) }).cause).toContain('for 33 s either');
-    expect(findingForUnreachableM3(30_000, { members: withClocks(4_000, -1_000) }).cause).toContain('for 34 s either');
-    expect(findingForUnreachableM3(30_000, { members: withClocks(null, null) }).cause).toContain('for 30 s either');
+    expect(findingForUnreachableM3(30_000, { members: withClocks(-3_000, -3_000) }).cause).toContain('for 27 s.');
+    expect(findingForUnreachableM3(30_000, { members: withClocks(null, 3_000) }).cause).toContain('for 33 s.');
+    expect(findingForUnreachableM3(30_000, { members: withClocks(4_000, -1_000) }).cause).toContain('for 34 s.');
+    expect(findingForUnreachableM3(30_000, { members: withClocks(null, null) }).cause).toContain('for 30 s.');
   });
 
   test.each([

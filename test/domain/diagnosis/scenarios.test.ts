@@ -81,7 +81,7 @@ describe('scenarios', () => {
       row: { m3: { heartbeatMs: NOW - 61_000 } },
     } as const;
     expect(summarizeSpecFindings(spec)).toEqual(['warning member-unreachable m3']);
-    expect(requireSingleFinding(spec, 'member-unreachable').cause).toContain('no heartbeat from m3 for 1 min 1 s');
+    expect(requireSingleFinding(spec, 'member-unreachable').cause).toContain('no heartbeat for 1 min 1 s');
   });
 
   test('reports a single critical finding and no rows when no member is reachable', () => {
