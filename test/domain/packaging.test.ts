@@ -1,6 +1,7 @@
 /** The table of packagings, its twin in the member program, and what Lockstep says about apt's packages. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { afterEach, describe, expect, onTestFinished, test } from 'vitest';
+import { NO_IMPACT } from '../../src/domain/message-params/impact.ts';
 import { withRunHistory } from '../../src/app/status/run-history.ts';
 import { explanationMessage, FULL_DEPTH } from '../../src/chat/views/explanation.ts';
 import { statusData, statusMessage } from '../../src/chat/views/status.ts';
@@ -153,7 +154,15 @@ test.for(['deb-incus', 'deb-lxd'] as const)(
     const foreign = observations.flatMap((original) => {
       const observation = repackage(original, id);
       const diagnosis = diagnose(observation, RELEASES);
-      const status = statusMessage({ cluster: 'prod', description: null, diagnosis, at: NOW, tookMs: 1, actions: [] });
+      const status = statusMessage({
+        cluster: 'prod',
+        description: null,
+        diagnosis,
+        impact: NO_IMPACT,
+        at: NOW,
+        tookMs: 1,
+        actions: [],
+      });
       const steps = statusData('prod', diagnosis).remediation.map(({ instructions, commands }) => [
         instructions,
         commands,

@@ -7,6 +7,7 @@ import { explanationData, explanationMessage, THREAD_DEPTH, FULL_DEPTH } from '.
 import { commandsAfterExplanation, commandsAfterStatus } from '../../chat/views/next-commands.ts';
 import { historyMessage } from '../../chat/views/status-history.ts';
 import { statusData, statusMessage } from '../../chat/views/status.ts';
+import { assessImpact } from '../../domain/diagnosis/impact.ts';
 import type { Diagnosis, Triage } from '../../domain/diagnosis/types.ts';
 import { adaptAdvice } from '../../planner/remediation/adapt-advice.ts';
 import { computeHistory } from '../../domain/watch/availability.ts';
@@ -34,6 +35,7 @@ async function postStatus(ctx: CommandContext, inspection: ClusterInspection, si
       cluster: cluster.name,
       description: cluster.description,
       diagnosis,
+      impact: assessImpact(inspection.observation, diagnosis),
       at: inspection.observation.endedAt,
       tookMs: inspection.tookMs,
       run,

@@ -3,15 +3,18 @@
  * and as null in the data.
  */
 import type { StatusData } from '../../domain/json-output.ts';
-import { isHealthy, listStaleEntries } from '../../domain/diagnosis/health.ts';
+import { isHealthy, listDownHosts, listStaleEntries } from '../../domain/diagnosis/health.ts';
 import type { Diagnosis, MemberAssessment, Triage } from '../../domain/diagnosis/types.ts';
 import type { FindingKind } from '../../domain/finding/finding-kinds.ts';
 import type { Finding } from '../../domain/finding/finding.ts';
 import { parseReleaseVersion } from '../../domain/observation/release.ts';
 import { formatPlainFindingTitle, formatFindingTitle } from '../../messages/findings/index.ts';
+import { hasImpact, NO_IMPACT, type InstanceImpact } from '../../domain/message-params/impact.ts';
+import { formatImpact } from '../../messages/impact.ts';
+import { formatSilence } from '../../messages/findings/connectivity.ts';
 import { formatMissingMembersYaml } from '../../messages/findings/membership.ts';
 import { takeFitting, countPhoneLines, PHONE_WIDTH } from '../budget.ts';
-import { truncateSentences } from '../../text/grammar.ts';
+import { joinSentences, truncateSentences } from '../../text/grammar.ts';
 import { mono, verbatim, heading, message, note, richTextParts, table, text } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
 import { clockTime, isoTime } from '../../messages/cards/values.ts';
@@ -31,6 +34,7 @@ export interface StatusView {
   readonly cluster: string;
   readonly description: string | null;
   readonly diagnosis: Triage;
+  readonly impact: InstanceImpact;
   /** When the probe ended, in ms since the epoch. */
   readonly at: number;
   readonly tookMs: number;
@@ -82,7 +86,8 @@ export function statusMessage(view: StatusView): Message {
     [
       heading(title),
       ...(isAllClear(diagnosis) ? [formatHealthySummary(diagnosis)] : findingList.shown).map((each) => text(each)),
-      ...memberTableBlocks(diagnosis),
+      ...impactBlocks(view, findingList),
+      ...memberTableBlocks(diagnosis, findingList),
       ...adviceBlocks(diagnosis, run, pkg),
       footerNote(view, findingList),
     ],
@@ -180,6 +185,8 @@ const MAX_FINDING_LINES = 3;
 
 interface FindingList {
   readonly shown: readonly string[];
+  /** The findings whose titles are on the card, including the headline. */
+  readonly stated: readonly Finding[];
   /** Number of findings that did not fit. */
   readonly more: number;
 }
@@ -189,11 +196,30 @@ function selectFindings(diagnosis: Diagnosis): FindingList {
   const pkg = getPackaging(diagnosis);
   const isDown = findOutageHeadline(diagnosis) !== null;
   const inHeadline = isDown ? null : findHeadlineFinding(diagnosis, pkg);
-  const titles = diagnosis.findings
-    .filter((finding) => finding !== inHeadline && !(isDown && repeatsMemberState(finding)))
-    .map((finding) => truncateSentences(formatPlainFindingTitle(finding, pkg), MAX_FINDING_LINES * (PHONE_WIDTH - 3)));
+  const listed = diagnosis.findings.filter((one) => one !== inHeadline && !(isDown && repeatsMemberState(one)));
+  const titles = listed.map((finding) =>
+    truncateSentences(formatPlainFindingTitle(finding, pkg), MAX_FINDING_LINES * (PHONE_WIDTH - 3)),
+  );
   const shown = takeFitting(titles, MAX_FINDING_LINES);
-  return { shown, more: titles.length - shown.length };
+  const stated = [...(inHeadline === null ? [] : [inHeadline]), ...listed.slice(0, shown.length)];
+  return { shown, stated, more: titles.length - shown.length };
+}
+
+/** Says why a host counts as down, and names the affected instances, unless a finding's title already does. */
+function impactBlocks({ diagnosis, impact }: StatusView, { stated }: FindingList): readonly Block[] {
+  const omitIfStated = (group: 'down' | 'duplicated', kind: 'instance-left-stopped' | 'instance-duplicated') =>
+    stated.some((one) => one.kind === kind && one.says.count === impact[group].count)
+      ? NO_IMPACT[group]
+      : impact[group];
+  const sentences = joinSentences(
+    ...diagnosis.findings.map((one) => (one.kind === 'member-unreachable' ? formatSilence(one) : null)),
+    formatImpact({
+      ...impact,
+      down: omitIfStated('down', 'instance-left-stopped'),
+      duplicated: omitIfStated('duplicated', 'instance-duplicated'),
+    }),
+  );
+  return sentences === '' ? [] : [text(sentences)];
 }
 
 function repeatsMemberState(finding: Finding): boolean {
@@ -201,16 +227,21 @@ function repeatsMemberState(finding: Finding): boolean {
 }
 
 /** Builds the member table. It is omitted if all members are online and would share a single row. */
-function memberTableBlocks({ members, findings }: Diagnosis): readonly Block[] {
+function memberTableBlocks({ members, findings }: Diagnosis, { stated }: FindingList): readonly Block[] {
+  const down = listDownHosts({ findings });
   const notSetUp = findings.flatMap((finding) => (SETUP_KINDS.has(finding.kind) ? finding.members : []));
   const leaderless = findings.flatMap((finding) => (finding.kind === 'quorum-lost' ? finding.members : []));
   const frozen = findings.flatMap((finding) => (finding.kind === 'daemon-hung' ? finding.members : []));
   const labels = members.flatMap(({ member, reachable, phase }): readonly [string, string][] => {
     if (!reachable && notSetUp.includes(member)) return [[member, MEMBER_TABLE.notProbed()]];
+    if (down.includes(member)) return [[member, MEMBER_TABLE.down()]];
     if (frozen.includes(member)) return [[member, MEMBER_TABLE.frozen()]];
     return phase === 'serving' && leaderless.includes(member) ? [[member, MEMBER_TABLE.noQuorum()]] : [];
   });
-  const rows = memberRows(members, new Map(labels));
+  const grouped = memberRows(members, new Map(labels));
+  // That finding's title has the API extension counts, which a single row would only repeat.
+  const areCountsStated = grouped.length === 1 && stated.some(({ kind }) => kind === 'stale-counter');
+  const rows = areCountsStated ? grouped.map((row) => row.slice(0, 2)) : grouped;
   const isPlain = rows.length === 1 && members.every(({ reachable, phase }) => reachable && phase === 'serving');
   return isPlain ? [] : [table(rows[0]?.map(() => '') ?? [], rows)];
 }
@@ -248,12 +279,13 @@ function configurationFixBlocks(finding: Finding): readonly Block[] {
   return yaml === null || yaml.split('\n').length > MAX_YAML_LINES ? [] : [verbatim(yaml, STATUS_CARD.membersYaml())];
 }
 
-/** Builds the footer: the common LXD version, the instance count, and the time and source of the data. */
-function footerNote({ description, diagnosis, at, tookMs }: StatusView, { more }: FindingList): Block {
+/** Builds the footer: the common LXD version, the instance count if none is affected, and the data's time and source. */
+function footerNote({ description, diagnosis, impact, at, tookMs }: StatusView, { more }: FindingList): Block {
   const pkg = getPackaging(diagnosis);
   const parts = [
     more === 0 ? null : STATUS_CARD.moreFindings(more),
-    ...(isAllClear(diagnosis) ? [] : [formatCommonBuild(diagnosis, pkg), formatRunningInstances(diagnosis)]),
+    isAllClear(diagnosis) ? null : formatCommonBuild(diagnosis, pkg),
+    isAllClear(diagnosis) || hasImpact(impact) ? null : formatRunningInstances(diagnosis),
     STATUS_CARD.checked(clockTime(at, at), formatDuration(tookMs)),
     formatDataSource(diagnosis, at),
     isHealthy(diagnosis) ? description : null,

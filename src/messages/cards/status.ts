@@ -48,6 +48,7 @@ export const STATUS_CARD = {
 
 export const MEMBER_TABLE = {
   noResponse: () => '? not responding',
+  down: () => '✗ down',
   notProbed: () => '? not probed',
   frozen: () => '✗ hung',
   noQuorum: () => '✗ no quorum',

@@ -1,6 +1,7 @@
 /** The remediation list and the check matrix on the status card, the explanation, a refusal and an alert. */
 import { expect, test } from 'vitest';
 import type { Block, Message } from '../../../src/chat/message.ts';
+import { NO_IMPACT } from '../../../src/domain/message-params/impact.ts';
 import { refusalData } from '../../../src/chat/views/answers.ts';
 import { checkMatrixBlocks } from '../../../src/chat/views/checks.ts';
 import { explanationData, explanationMessage, FULL_DEPTH } from '../../../src/chat/views/explanation.ts';
@@ -33,7 +34,15 @@ function listLines({ blocks }: Message): readonly string[] {
 }
 
 test('the status card has the commands of the first step only, and no recovery button before its time', () => {
-  const view = { cluster: 'prod', description: null, diagnosis: triage, at: NOW, tookMs: 1, actions: [] };
+  const view = {
+    cluster: 'prod',
+    description: null,
+    diagnosis: triage,
+    impact: NO_IMPACT,
+    at: NOW,
+    tookMs: 1,
+    actions: [],
+  };
   expect(listLines(statusMessage(view)).filter((line) => /^(?:Now|Then|\$)/.test(line))).toEqual([
     'Now: Free up disk space on m2',
     '$ df -h /var/snap/lxd/common',
@@ -101,6 +110,14 @@ test('with many different members, each group gets a row', () => {
 test('a daemon without a quorum is not shown as online', () => {
   const observation = buildObservation(cluster(['voter', 'spare'], STOPPED, READY_NO_DATABASE));
   const diagnosis = diagnose(observation, RELEASES);
-  const { blocks } = statusMessage({ cluster: 'prod', description: null, diagnosis, at: NOW, tookMs: 1, actions: [] });
+  const { blocks } = statusMessage({
+    cluster: 'prod',
+    description: null,
+    diagnosis,
+    impact: NO_IMPACT,
+    at: NOW,
+    tookMs: 1,
+    actions: [],
+  });
   expect(blocks.find(({ kind }) => kind === 'table').rows[1].join(' ')).toMatch(/^m2 ✗ no quorum/);
 });
