@@ -7,6 +7,7 @@ import { canonicalJson } from '../../domain/common/canonical-json.ts';
 import { requireIncidentId } from '../../domain/common/ids.ts';
 import { CHATS } from '../../domain/common/person.ts';
 import { truncate } from '../../domain/common/truncate.ts';
+import { listDownHosts } from '../../domain/diagnosis/health.ts';
 import type { Finding } from '../../domain/finding/finding.ts';
 import { findLastCommand, formatNextCommand } from '../../domain/finding/remediation.ts';
 import {
@@ -150,7 +151,8 @@ async function escalateIncident(
 
 function getIncidentSeverity({ alerts, anyServes }: NotificationOfKind<'trouble'>): IncidentSeverity {
   if (!anyServes) return 'critical';
-  return alerts.some(({ severity }) => severity === 'critical') ? 'major' : 'minor';
+  const isHostDown = listDownHosts({ findings: alerts.map(({ finding }) => finding) }).length > 0;
+  return isHostDown || alerts.some(({ severity }) => severity === 'critical') ? 'major' : 'minor';
 }
 
 async function publishWarnings(

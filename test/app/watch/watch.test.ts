@@ -468,3 +468,32 @@ test.each(['mitigate', 'resolve'])(
     expect(await store.findIncident(id)).toMatchObject({ state: 'open', reopens: 1 });
   },
 );
+
+test('a host that dies opens no incident while its heartbeat is fresh, and then a major one', async () => {
+  const fixture = createFixture();
+  await fixture.probe();
+  fixture.observation = buildObservation({ members: threeMemberSpecs({}, { m3: { reach: UNREACHABLE } }) });
+  await fixture.probe();
+  await fixture.probe();
+  expect(await fixture.store.findOpenIncident(CLUSTER.name)).toBeNull();
+  fixture.observation = off('m3');
+  await fixture.probe();
+  await fixture.probe();
+  expect(await fixture.store.findOpenIncident(CLUSTER.name)).toMatchObject({ severity: 'major', title: 'm3 is down' });
+});
+
+test('the incident of a host that refuses SSH becomes major when the host goes down', async () => {
+  const fixture = createFixture();
+  const members = threeMemberSpecs({}, { m3: { reach: { kind: 'unreachable', text: '', sign: 'refused' } } });
+  fixture.observation = buildObservation({ members, row: { m3: silent } });
+  await fixture.probe();
+  await fixture.probe();
+  expect(await fixture.store.findOpenIncident(CLUSTER.name)).toMatchObject({ severity: 'minor' });
+  fixture.observation = off('m3');
+  await fixture.probe();
+  await fixture.probe();
+  expect(await fixture.store.findOpenIncident(CLUSTER.name)).toMatchObject({ severity: 'major' });
+  expect(await fixture.store.listTimeline({ kind: 'incident-worsened' })).toMatchObject([
+    { text: expect.stringContaining('m3 is down') },
+  ]);
+});
