@@ -62,12 +62,18 @@ export function foldedCode(content: string, title: string): Block {
   return { kind: 'code', text: content, title, fold: true };
 }
 
-export function table(columns: readonly string[], rows: readonly (readonly string[])[]): Block {
-  return { kind: 'table', columns, rows };
+export function table(
+  columns: readonly string[],
+  rows: readonly (readonly string[])[],
+  chatColumns?: readonly number[],
+): Block {
+  return { kind: 'table', columns, rows, ...(chatColumns === undefined ? {} : { chatColumns }) };
 }
 
+type LabeledValue = readonly [label: string, value: readonly Part[] | string | null];
+
 /** Builds a list of labeled values, omitting those whose value is null. */
-export function fields(pairs: readonly (readonly [string, readonly Part[] | string | null])[]): Block {
+export function fields(pairs: readonly LabeledValue[]): Extract<Block, { kind: 'fields' }> {
   return {
     kind: 'fields',
     fields: pairs.flatMap(([label, value]) => {
@@ -75,6 +81,11 @@ export function fields(pairs: readonly (readonly [string, readonly Part[] | stri
       return [{ label, value: typeof value === 'string' ? parts(value) : parts(...value) }];
     }),
   };
+}
+
+/** Builds a long list of labeled values, each on one line. */
+export function compactFields(pairs: readonly LabeledValue[]): Block {
+  return { ...fields(pairs), isCompact: true };
 }
 
 export const divider: Block = { kind: 'divider' };

@@ -23,11 +23,15 @@ export type Block =
   | {
       readonly kind: 'fields';
       readonly fields: readonly { readonly label: string; readonly value: readonly Inline[] }[];
+      /** Each label stays on the line of its value, as in a list of events. Otherwise chat shows it above the value. */
+      readonly isCompact?: true;
     }
   | {
       readonly kind: 'table';
       readonly columns: readonly string[];
       readonly rows: readonly (readonly string[])[];
+      /** If set, chat shows one table of the columns with these indexes, in this order. The console shows all. */
+      readonly chatColumns?: readonly number[];
     }
   | {
       readonly kind: 'code';
@@ -65,6 +69,11 @@ export interface InputPrompt {
 export interface Message {
   /** One-line summary for push notifications, screen readers and logs. */
   readonly summary: string;
+  /**
+   * Names the thread that the message starts or is posted in, on platforms where threads have names. The name is never
+   * changed, so it must not describe a passing state. Defaults to the summary of the thread's root message.
+   */
+  readonly topic?: string;
   readonly tone: Tone;
   readonly blocks: readonly Block[];
   readonly actions: readonly Action[];

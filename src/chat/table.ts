@@ -3,14 +3,44 @@
  * otherwise as a list with one wrappable line per row. Cells must already have their control characters escaped.
  */
 import { padTo, displayWidth } from './columns.ts';
+import type { Block } from './message.ts';
 
 const GAP = 2;
 const LETTER = /\p{L}/u;
 
 type Row = readonly string[];
+type Table = Pick<Extract<Block, { kind: 'table' }>, 'columns' | 'rows' | 'chatColumns'>;
 
 /** The most lines that a table may take when it is split into several grids. */
 const MAX_SPLIT_LINES = 32;
+/** Width in characters of a code block that fits on a desktop without wrapping. */
+const DESKTOP_WIDTH = 56;
+const LEADING_SYMBOL = /^\p{So} /u;
+const TRAILING_REMARK = / (?=\([^()]*\)$)/;
+
+/** Reduces a table to the columns that chat shows, and passes each cell through `formatCell`. */
+export function toChatTable({ columns, rows, chatColumns }: Table, formatCell: (text: string) => string): Table {
+  const select = (row: Row): Row => (chatColumns?.map((at) => row[at] ?? '') ?? row).map(formatCell);
+  return { columns: select(columns), rows: rows.map(select) };
+}
+
+/**
+ * Returns the lines of a grid that is never split. If it is wider than `width`, the gaps shrink, status symbols are
+ * dropped and each remark in parentheses moves below its row. Returns null if that is too wide even for a desktop.
+ */
+export function singleGridLines(columns: Row, rows: readonly Row[], width: number): readonly string[] | null {
+  const whole = layOutGrid(columns, rows, width);
+  if (whole !== null) return whole;
+  const split = rows.map((row) => row.map((cell) => cell.split(TRAILING_REMARK)));
+  const bare = split.map((row) => row.map(([value = '']) => value.replace(LEADING_SYMBOL, '')));
+  const lines = layOutGrid(columns, bare, width) ?? layOutGrid(columns, bare, DESKTOP_WIDTH, 1);
+  if (lines === null) return null;
+  const headerLines = lines.length - rows.length;
+  return lines.flatMap((line, at) => [
+    line,
+    ...(split[at - headerLines] ?? []).flatMap(([, remark]) => (remark === undefined ? [] : [`  ${remark}`])),
+  ]);
+}
 
 /**
  * Returns the lines of the grid, or null if it would be wider than `width`. A table whose first column has a name is
@@ -34,19 +64,19 @@ export function gridLines(columns: Row, rows: readonly Row[], width: number): re
   return lines.length > 0 && lines.length <= MAX_SPLIT_LINES ? lines : null;
 }
 
-function layOutGrid(columns: Row, rows: readonly Row[], width: number): readonly string[] | null {
+function layOutGrid(columns: Row, rows: readonly Row[], width: number, gap: number = GAP): readonly string[] | null {
   const grid = columns.some((column) => column.trim() !== '') ? [columns, ...rows] : rows;
   const count = Math.max(0, ...grid.map((row) => row.length));
   const widths = Array.from({ length: count }, (_, at) =>
     Math.max(0, ...grid.map((row) => displayWidth(row[at] ?? ''))),
   );
-  let needed = GAP * Math.max(0, count - 1);
+  let needed = gap * Math.max(0, count - 1);
   for (const columnWidth of widths) needed += columnWidth;
   if (needed > width) return null;
   return grid.map((row) =>
     widths
       .map((columnWidth, at) => padTo(row[at] ?? '', columnWidth))
-      .join(' '.repeat(GAP))
+      .join(' '.repeat(gap))
       .trimEnd(),
   );
 }

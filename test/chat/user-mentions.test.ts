@@ -21,7 +21,7 @@ function renderForSlack(principals: readonly string[], max?: number): string {
 
 function renderForDiscord(principals: readonly string[]): string {
   const shown = message('x', 'info', [text('From ', ...people(principals), '.')]);
-  return JSON.stringify(renderPayload({ message: shown, data: null }).embeds);
+  return renderPayload({ message: shown, data: null }).content;
 }
 
 test('Slack renders Slack users and groups as mentions, and others as plain text', () => {

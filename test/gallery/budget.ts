@@ -4,7 +4,7 @@
 import { assertNever } from '../../src/domain/common/assert-never.ts';
 import { countPhoneLines, MAX_CARD_LINES } from '../../src/chat/budget.ts';
 import type { Block, Inline, Message } from '../../src/chat/message.ts';
-import { gridLines, listItem } from '../../src/chat/table.ts';
+import { gridLines, listItem, singleGridLines, toChatTable } from '../../src/chat/table.ts';
 import { shortTime } from '../../src/messages/cards/values.ts';
 import { findDisplayName } from './people.ts';
 import type { CardSample } from './card-sample.ts';
@@ -51,13 +51,14 @@ function countBlockLines(block: Block, isFirst: boolean): number {
     case 'text':
     case 'note':
       return countPhoneLines(block.parts.map(toPlainText).join(''));
+    // The budget limits text, so a label counts as part of its value even where it is shown above it.
     case 'fields':
       return block.fields.reduce(
         (sum, { label, value }) => sum + countPhoneLines(`${label} ${value.map(toPlainText).join('')}`),
         0,
       );
     case 'table':
-      return countTableLines(block.columns, block.rows);
+      return countTableLines(block);
     case 'code':
       return block.text.split('\n').length;
     case 'divider':
@@ -68,8 +69,9 @@ function countBlockLines(block: Block, isFirst: boolean): number {
   }
 }
 
-function countTableLines(columns: readonly string[], rows: readonly (readonly string[])[]): number {
-  const grid = gridLines(columns, rows, GRID_WIDTH);
+function countTableLines(block: Extract<Block, { kind: 'table' }>): number {
+  const { columns, rows } = toChatTable(block, (cell) => cell);
+  const grid = (block.chatColumns === undefined ? gridLines : singleGridLines)(columns, rows, GRID_WIDTH);
   if (grid !== null) return grid.length;
   const lines = rows.map((row) => listItem(columns, row)).map(({ head, rest }) => countPhoneLines(`${head} ${rest}`));
   return lines.reduce((sum, each) => sum + each, columns.some((name) => name !== '') ? 1 : 0);

@@ -40,11 +40,19 @@ function listButtons(payload: DiscordPayload): readonly { readonly id: string }[
   );
 }
 
-function embedHtml({ color, title, description }: DiscordPayload['embeds'][number]): string {
+function embedHtml({ color, title, description, fields = [] }: DiscordPayload['embeds'][number]): string {
   const edge = `#${(color ?? 0).toString(16).padStart(6, '0')}`;
   const head = title === undefined ? '' : element('div', 'title', markdownHtml(title));
   const body = description === undefined ? '' : element('div', 'description', linesHtml(description));
-  return `<div class="embed" style="border-left-color:${edge}">${head}${body}</div>`;
+  const cells = fields.map(({ name, value, inline }) =>
+    element(
+      'div',
+      inline === true ? 'field inline' : 'field',
+      element('div', 'name', markdownHtml(name)) + linesHtml(value),
+    ),
+  );
+  const grid = cells.length === 0 ? '' : element('div', 'description fields', cells.join(''));
+  return `<div class="embed" style="border-left-color:${edge}">${head}${body}${grid}</div>`;
 }
 
 function rowHtml({ components }: DiscordPayload['components'][number]): string {
@@ -61,7 +69,7 @@ function linesHtml(text: string): string {
     text,
     /```\n?([\s\S]*?)\n?```\n?/g,
     ([, fence]) => element('pre', '', escapeHtml(fence ?? '')),
-    (plain) => plain.replace(/\n$/, '').split('\n').map(lineHtml).join(''),
+    (plain) => (plain === '' ? '' : plain.replace(/\n$/, '').split('\n').map(lineHtml).join('')),
   );
 }
 

@@ -66,6 +66,8 @@ function blockHtml(block: Json): string {
               .map((field) => element('div', '', textHtml(field)))
               .join(''),
           );
+    case 'table':
+      return element('div', 'table', element('table', '', asList(block['rows']).map(tableRowHtml).join('')));
     case 'context':
       return element('div', 'context', asList(block['elements']).map(textHtml).join(' '));
     case 'divider':
@@ -81,6 +83,11 @@ function blockHtml(block: Json): string {
     default:
       throw new Error(`cannot render a block of type ${String(block['type'])}`);
   }
+}
+
+function tableRowHtml(row: unknown, at: number): string {
+  const cells = asList(row).map((cell) => element(at === 0 ? 'th' : 'td', '', plainTextHtml(cell)));
+  return element('tr', '', cells.join(''));
 }
 
 function buttonHtml(button: Json): string {

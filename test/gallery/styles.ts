@@ -41,6 +41,12 @@ const SLACK = `
 .section{margin:6px 0;overflow-wrap:anywhere}
 .fields{display:grid;grid-template-columns:1fr 1fr;gap:8px 16px;margin:8px 0}
 .phone .fields{grid-template-columns:1fr}
+.table{border:1px solid var(--line);border-radius:8px;margin:8px 0;overflow-x:auto;width:fit-content;max-width:100%}
+.table table{border-collapse:collapse;font-size:14px}
+.table th,.table td{padding:5px 12px;text-align:left;vertical-align:top}
+.phone .table th,.phone .table td{padding:5px 7px}
+.table td{border-top:1px solid var(--line)}
+.table th{background:var(--codebg)}
 .context{font-size:13px;line-height:1.4;color:var(--soft);margin:4px 0;overflow-wrap:anywhere}
 hr{border:0;border-top:1px solid var(--line);margin:12px 0}
 pre{font-size:12px;line-height:1.5;background:var(--codebg);border:1px solid var(--line);border-radius:4px;padding:8px;margin:4px 0;white-space:pre-wrap;overflow-wrap:anywhere;color:inherit}
@@ -66,6 +72,11 @@ const DISCORD = `
 .embed{background:#2b2d31;border-left:4px solid;border-radius:4px;padding:10px 16px 14px 12px;margin-top:4px;max-width:516px}
 .title{font-weight:600;color:#f2f3f5;margin-bottom:6px;overflow-wrap:anywhere}
 .description{font-size:14px;line-height:18px}
+.fields{display:grid;grid-template-columns:repeat(3,minmax(0,1fr));gap:8px}
+.description+.fields{margin-top:8px}
+.field,.phone .field.inline{grid-column:1/-1}
+.field.inline{grid-column:auto}
+.name{font-weight:600;color:#f2f3f5;margin-bottom:2px}
 .line{overflow-wrap:anywhere;min-height:18px}
 .small{font-size:12px;color:#949ba4;line-height:16px;min-height:16px}
 pre{font-size:12px;line-height:17px;background:#1e1f22;border:1px solid #1e1f22;border-radius:4px;padding:7px;margin:6px 0;white-space:pre-wrap;overflow-wrap:anywhere}

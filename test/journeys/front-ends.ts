@@ -19,7 +19,7 @@ import {
   SLACK,
 } from '../e2e/support/chat-world.ts';
 import { buttonLabels } from '../e2e/support/platform-drivers.ts';
-import { discordVisible, slackVisible } from '../e2e/support/visible-text.ts';
+import { discordVisible, listDiscordMarkdown, slackVisible } from '../e2e/support/visible-text.ts';
 import { asJson, asList, asText, type Json } from '../support/chat-http.ts';
 import { findCommand } from '../support/discord/options.ts';
 import { readMrkdwn } from '../support/slack/mrkdwn.ts';
@@ -193,7 +193,7 @@ async function openDiscordServer(cleanup: Cleanup, cluster: ClusterConfig): Prom
       .map((message) => ({
         id: message.id,
         text: discordVisible(message),
-        commands: message.embeds.flatMap((embed) => findCommands(asText(embed['description']))),
+        commands: listDiscordMarkdown(message).flatMap((text) => findCommands(text)),
         buttons: buttonLabels(message.components),
         press: (label, fillIn) =>
           perform(running, async () => {

@@ -11,6 +11,8 @@ export interface FencedPart {
   readonly name: string;
   /** Whether the lines are rendered without a code fence. */
   readonly isUnfenced: boolean;
+  /** Set on long command output, which the platform may hide behind "see more". */
+  readonly isCollapsible?: boolean;
 }
 
 export function wrapInFence(lines: readonly string[]): string {

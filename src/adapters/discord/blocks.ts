@@ -7,10 +7,11 @@ import { shortTime } from '../../messages/cards/values.ts';
 import { toVisibleLine } from '../../chat/visible.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { truncate } from '../../domain/common/truncate.ts';
-import type { Atom, MessagePart } from './clamp.ts';
+import { fitSideBySide } from '../chat-common/fields.ts';
+import { formatPart, type Atom, type MessagePart } from './clamp.ts';
 import { formatBold, escapeLine, escapeText, toFenceLines, escapeLineStart, formatInlineCode } from './escape.ts';
-import { MAX_TABLE_WIDTH } from './limits.ts';
-import { gridLines, listItem } from '../../chat/table.ts';
+import { MAX_TABLE_WIDTH, MESSAGE_LIMITS } from './limits.ts';
+import { gridLines, listItem, singleGridLines, toChatTable } from '../../chat/table.ts';
 import { DISCORD_DELIVERY } from '../../messages/discord/delivery.ts';
 
 const USER_PRINCIPAL = /^discord:(\d{5,20})$/;
@@ -24,6 +25,8 @@ const MAX_CELL_LENGTH = 300;
  * lines alone are of no use on a phone.
  */
 const MAX_UNFOLDED_LINES = 6;
+
+type Field = Extract<Block, { kind: 'fields' }>['fields'][number];
 
 export interface BlockParts {
   readonly parts: readonly MessagePart[];
@@ -45,14 +48,7 @@ export function renderBlock(block: Exclude<Block, { kind: 'image' }>): BlockPart
     case 'divider':
       return { parts: [{ kind: 'text', atoms: [{ text: '──────────', plain: true }] }], folded: [] };
     case 'fields':
-      return renderLines(
-        block.fields.map(({ label, value }) => [
-          { kind: 'strong', text: label },
-          { kind: 'plain', text: ' ' },
-          ...value,
-        ]),
-        '',
-      );
+      return block.isCompact === true ? renderLines(block.fields.map(toLabeledLine), '') : renderFields(block.fields);
     case 'table':
       return renderTable(block);
     case 'code':
@@ -60,6 +56,31 @@ export function renderBlock(block: Exclude<Block, { kind: 'image' }>): BlockPart
     default:
       return assertNever(block);
   }
+}
+
+function toLabeledLine({ label, value }: Field): readonly Inline[] {
+  return [{ kind: 'strong', text: label }, { kind: 'plain', text: ' ' }, ...value];
+}
+
+/** Renders labeled values as embed fields. One that Discord would reject as empty or too long becomes a paragraph. */
+function renderFields(fields: readonly Field[]): BlockParts {
+  const all = fields.map((field) => {
+    const { parts, folded } = renderLines([field.value], '');
+    return {
+      field,
+      name: escapeLine(field.label).trim(),
+      value: parts.map(formatPart).join(''),
+      part: parts[0],
+      folded,
+    };
+  });
+  const inline = fitSideBySide(all.flatMap(({ name, value }) => [name, value]));
+  const parts = all.flatMap(({ field, name, value, part }) => {
+    const fits = name.length <= MESSAGE_LIMITS.embedFieldName && value.length <= MESSAGE_LIMITS.embedFieldValue;
+    if (fits && name !== '' && part?.kind === 'text') return [{ ...part, field: { name, inline } }];
+    return renderLines([[{ kind: 'strong', text: field.label }], field.value], '').parts;
+  });
+  return { parts, folded: [...new Set(all.flatMap(({ folded }) => folded))] };
 }
 
 /** Renders lines of inline elements as one text part, starting each line with `prefix`. */
@@ -178,9 +199,8 @@ function toLinkAtom(label: string, address: string): Atom {
  */
 function renderTable(block: Extract<Block, { kind: 'table' }>): BlockParts {
   const cell = (text: string): string => truncate(toVisibleLine(truncate(text, MAX_CELL_LENGTH)), MAX_CELL_LENGTH);
-  const columns = block.columns.map(cell);
-  const rows = block.rows.map((row) => row.map(cell));
-  const grid = gridLines(columns, rows, MAX_TABLE_WIDTH);
+  const { columns, rows } = toChatTable(block, cell);
+  const grid = (block.chatColumns === undefined ? gridLines : singleGridLines)(columns, rows, MAX_TABLE_WIDTH);
   const content =
     grid?.flatMap((line) => toFenceLines(line)) ??
     [formatHeaderLine(columns), ...rows.map((row) => formatListItem(columns, row))].filter((line) => line !== '');

@@ -7,7 +7,19 @@ import { FENCE_OVERHEAD, formatFencedPart, keepLeadingLines, type FencedPart } f
 import { truncateEscaped, escapeLine, escapeLineStart } from './escape.ts';
 import { DISCORD_DELIVERY } from '../../messages/discord/delivery.ts';
 
-export type MessagePart = { readonly kind: 'text'; readonly atoms: readonly Atom[] } | FencedPart;
+export type MessagePart =
+  /** If `field` is set, the text is the value of an embed field. */
+  { readonly kind: 'text'; readonly atoms: readonly Atom[]; readonly field?: FieldLabel } | FencedPart;
+
+interface FieldLabel {
+  readonly name: string;
+  readonly inline: boolean;
+}
+
+export interface FormattedPart {
+  readonly text: string;
+  readonly field?: FieldLabel | undefined;
+}
 
 /**
  * A fragment of rendered text. A formatted atom is kept or dropped as a whole, because unclosed markup would affect the
@@ -20,7 +32,7 @@ export interface Atom {
 }
 
 export interface ClampResult {
-  readonly texts: readonly string[];
+  readonly texts: readonly FormattedPart[];
   /** Descriptions of the omitted content. Empty if nothing was omitted. */
   readonly omitted: readonly string[];
 }
@@ -31,7 +43,7 @@ const MIN_FENCE_LENGTH = 120;
 const MIN_TEXT_LENGTH = 160;
 const MAX_LINE_LENGTH = 1000;
 
-function formatPart(part: MessagePart): string {
+export function formatPart(part: MessagePart): string {
   return part.kind === 'text' ? part.atoms.map(({ text }) => text).join('') : formatFencedPart(part);
 }
 
@@ -44,7 +56,8 @@ export function clampParts(parts: readonly MessagePart[], budget: number): Clamp
   const dropped = fitParts(items, { size: budget, parts: Infinity }, SIZER);
   const [only] = items;
   if (only !== undefined && items.length === 1 && sizeOf(only.part) + SIZER.gap > budget) forceShrink(only, budget);
-  return { texts: items.map(({ part }) => formatPart(part)), omitted: describeOmissions(items, dropped) };
+  const texts = items.map(({ part }) => ({ text: formatPart(part), field: getField(part) }));
+  return { texts, omitted: describeOmissions(items, dropped) };
 }
 
 const SIZER: PartSizer<MessagePart> = {
@@ -59,7 +72,7 @@ function shrink(item: FitItem<MessagePart>, targetSize: number): void {
   const { part } = item;
   if (sizeOf(part) <= targetSize) return;
   if (part.kind === 'text') {
-    item.part = { kind: 'text', atoms: truncateAtoms(part.atoms, Math.max(MIN_TEXT_LENGTH, targetSize)) };
+    item.part = { ...part, atoms: truncateAtoms(part.atoms, Math.max(MIN_TEXT_LENGTH, targetSize)) };
     item.isTruncated = true;
     return;
   }
@@ -128,5 +141,9 @@ function describeOmissions(items: readonly FitItem<MessagePart>[], dropped: numb
 }
 
 function sizeOf(part: MessagePart): number {
-  return formatPart(part).length;
+  return formatPart(part).length + (getField(part)?.name.length ?? 0);
+}
+
+export function getField(part: MessagePart | undefined): FieldLabel | undefined {
+  return part?.kind === 'text' ? part.field : undefined;
 }

@@ -14,7 +14,7 @@ import { sendWithSizeFallback } from './size-fallback.ts';
 import { ERROR_CODES } from './error-codes.ts';
 import { renderPayload } from './render.ts';
 import type { Replies } from './replies.ts';
-import { createThreads, type PostedMessage, type Threads } from './threads.ts';
+import { createThreads, toPostedMessage, type PostedMessage, type Threads } from './threads.ts';
 import { createFallbacks, type Fallbacks } from './fallback.ts';
 import type { CommandShape } from '../../app/inbound/chat-api.ts';
 import { withRegisteredCommands } from './slash-commands.ts';
@@ -108,7 +108,7 @@ async function postPublicly(
   const attempt = { what: 'post', channel: address.channel, thread: address.thread } as const;
   try {
     const id = await sendWithSizeFallback({ log: state.log, attempt }, rendered, (reduced) =>
-      state.threads.sendTo(address, reduced.message.summary, (channel, replyTo) =>
+      state.threads.sendTo(address, reduced.message, (channel, replyTo) =>
         send(state, reduced, { channel, replyTo, postOptions }),
       ),
     );
@@ -137,7 +137,7 @@ async function send(
     { ...body, ...buildNonceFields(postOptions.nonce), ...buildReplyReference(replyTo) },
     payload.files,
   );
-  state.postedMessages.set(sent.id, { channel, summary: rendered.message.summary });
+  state.postedMessages.set(sent.id, toPostedMessage(channel, rendered.message));
   // Discord returned an existing message with other content: an earlier post with the same nonce succeeded but its
   // response was lost, and the card has changed since. Update that message.
   if (!hasSameContent(sent, { ...body, embeds: payload.embeds })) {
@@ -169,7 +169,7 @@ async function edit(
       await sendWithSizeFallback({ log: state.log, attempt }, rendered, (reduced) =>
         editInChannel(state, channel, id, reduced),
       );
-      state.postedMessages.set(id, { channel, summary: rendered.message.summary });
+      state.postedMessages.set(id, toPostedMessage(channel, rendered.message));
       return { kind: 'delivered', externalId: id };
     } catch (error) {
       lastError = error;

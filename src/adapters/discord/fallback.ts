@@ -3,7 +3,7 @@
  * of the user's command or, failing that, as a direct message. Slash commands work regardless of the bot's channel
  * permissions (https://github.com/discord/discord-api-docs/discussions/2330).
  */
-import { message, text } from '../../chat/build.ts';
+import { heading, message, text } from '../../chat/build.ts';
 import type { Address, DeliveryResult, RenderedMessage } from '../../ports/chat.ts';
 import type { Log } from '../../ports/system.ts';
 import { createBoundedMap, type BoundedMap } from '../chat-common/bounded-map.ts';
@@ -86,7 +86,8 @@ export function createFallbacks({ api, replies, log, postedMessages }: FallbackD
       if (reply === null) return null;
       if (reply.isLive()) {
         try {
-          const reason = message(DISCORD_DELIVERY.mayNotWrite(), 'warning', [text(failureReason)]);
+          const title = DISCORD_DELIVERY.mayNotWrite();
+          const reason = message(title, 'warning', [heading(title), text(failureReason)]);
           const id = await reply.sendPublicly(renderPayload(rendered), renderPayload({ message: reason, data: null }));
           sentReplies.set(id, { reply, isPrivate: false });
           log.warn('bot cannot post in the channel; replied through the command', { channel: address.channel });

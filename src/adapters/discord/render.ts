@@ -10,9 +10,9 @@ import type { JsonOutput } from '../../domain/json-output.ts';
 import type { FileAttachment, RenderedMessage } from '../../ports/chat.ts';
 import { truncate } from '../../domain/common/truncate.ts';
 import { withToneIcon } from '../chat-common/tone-icon.ts';
-import { renderBlock } from './blocks.ts';
+import { renderBlock, type BlockParts } from './blocks.ts';
 import { renderButtons } from './buttons.ts';
-import { clampParts, type MessagePart } from './clamp.ts';
+import { clampParts, formatPart, getField, type FormattedPart, type MessagePart } from './clamp.ts';
 import { truncateEscaped, escapeLine, formatInlineCode } from './escape.ts';
 import { MAX_FILE_BYTES, MESSAGE_LIMITS } from './limits.ts';
 import { DISCORD_DELIVERY } from '../../messages/discord/delivery.ts';
@@ -35,6 +35,16 @@ const TONE_COLORS: Readonly<Record<Tone, number>> = {
 };
 /** Maximum summary length. Using Discord's full 2000 characters would push the card off a phone screen. */
 const MAX_SUMMARY_LENGTH = 400;
+/** Maximum length of a first paragraph that is shown in place of the summary. */
+const MAX_FIRST_LINE_LENGTH = 800;
+/** Maximum length of a one-line message that is shown without an embed. The rest of the content is for mentions. */
+const MAX_SOLE_LINE_LENGTH = 1200;
+/** Labeled values beyond this number are shown as lines, which keeps the number of embeds within Discord's limit. */
+const MAX_LABELED_FIELDS = 20;
+/** Each image after the first needs an embed, and the text can take seven. */
+const MAX_IMAGES = MESSAGE_LIMITS.embeds - 6;
+/** A zero-width space, because Discord requires a field to have a name. */
+const NO_FIELD_NAME = '\u200b';
 /** An empty line. */
 const BLANK_LINE: MessagePart = { kind: 'text', atoms: [] };
 /** Characters reserved for the line that lists omitted content. */
@@ -44,7 +54,8 @@ export function renderPayload({ message, data, files = [] }: RenderedMessage): D
   const attachments = selectFiles(files);
   const buttons = renderButtons(message.actions);
   const images = findAttachedImages(message.blocks, attachments.files);
-  const { title, parts, folded } = renderBody(message, images);
+  const { content, title, blocks } = splitFirstLine(message);
+  const { parts, folded } = renderBody(blocks, images);
   const budget = MESSAGE_LIMITS.embedsTotal - title.length - OMISSION_NOTICE_LENGTH;
   const clamped = clampParts(parts, budget);
   const omitted = [
@@ -53,9 +64,10 @@ export function renderPayload({ message, data, files = [] }: RenderedMessage): D
     ...buttons.omitted,
     ...attachments.omitted,
   ];
-  const texts = omitted.length === 0 ? clamped.texts : [...clamped.texts, formatOmissionNotice(omitted, data)];
+  const texts =
+    omitted.length === 0 ? clamped.texts : [...clamped.texts, { text: formatOmissionNotice(omitted, data) }];
   return {
-    content: formatSummary(message),
+    content: withToneIcon(message.tone, content),
     embeds: packEmbeds(title, texts, images, TONE_COLORS[message.tone]),
     components: buttons.rows,
     files: attachments.files,
@@ -63,40 +75,60 @@ export function renderPayload({ message, data, files = [] }: RenderedMessage): D
   };
 }
 
-/** Formats the summary with a tone icon, because a push notification does not show the embed color. */
-function formatSummary({ summary, tone }: Pick<Message, 'summary' | 'tone'>): string {
-  const line = escapeLine(truncate(summary, MAX_SUMMARY_LENGTH));
-  return withToneIcon(tone, line.trim() === '' ? 'Lockstep' : line);
-}
-
-interface RenderedBody {
+interface SplitMessage {
+  readonly content: string;
   readonly title: string;
-  readonly parts: readonly MessagePart[];
-  readonly folded: readonly string[];
+  /** The blocks that neither the content nor the title shows. */
+  readonly blocks: readonly Block[];
 }
 
 /**
- * Renders a message's blocks and takes the embed title from a leading heading. A leading heading or text that only
- * repeats the message's one-line summary is skipped.
+ * Chooses the content and the embed title, so that nothing is shown twice. A leading paragraph replaces the summary if
+ * it repeats it or is the whole message. A leading heading becomes the title, unless the summary includes it.
  */
-function renderBody(message: Message, images: readonly string[]): RenderedBody {
-  const [first, ...rest] = message.blocks;
-  const hasHeading = first?.kind === 'heading';
-  const isInSummary = hasHeading && repeatsSummary(rest, message, `${first.text}: `);
-  const heading = hasHeading && !isInSummary && first.text !== message.summary ? first.text : '';
+function splitFirstLine({ summary, blocks }: Message): SplitMessage {
+  const shown = truncate(summary, MAX_SUMMARY_LENGTH);
+  const content = escapeLine(shown).trim() === '' ? 'Lockstep' : escapeLine(shown);
+  const [first, ...rest] = blocks;
+  if (first?.kind === 'heading') {
+    const [second, ...others] = rest;
+    const isPlain = second?.kind === 'text' && second.parts.every(({ kind }) => kind === 'plain');
+    if (isPlain && shown === `${first.text}: ${toPlainText(second)}`) return { content, title: '', blocks: others };
+    const heading = shown.includes(first.text.replace(/^[^\p{L}\p{N}]+/u, '')) ? '' : first.text;
+    // Truncate again after escaping, which can double the length.
+    const title = truncateEscaped(escapeLine(truncate(heading, MESSAGE_LIMITS.embedTitle)), MESSAGE_LIMITS.embedTitle);
+    return { content, title, blocks: rest };
+  }
+  if (first?.kind === 'text' && (rest.length === 0 || toPlainText(first).includes(summary))) {
+    const { parts, folded } = renderBlock(first);
+    const line = parts.map(formatPart).join('');
+    const fits = line.length <= (rest.length === 0 ? MAX_SOLE_LINE_LENGTH : MAX_FIRST_LINE_LENGTH);
+    if (fits && line !== '' && folded.length === 0) return { content: line, title: '', blocks: rest };
+  }
+  return { content, title: '', blocks };
+}
+
+function toPlainText({ parts }: Extract<Block, { kind: 'text' }>): string {
+  return parts.map((part) => (part.kind === 'user' ? part.name : part.kind === 'time' ? '' : part.text)).join('');
+}
+
+function renderBody(blocks: readonly Block[], images: readonly string[]): BlockParts {
   const parts: MessagePart[] = [];
   const folded: string[] = [];
-  const blocks = message.blocks.slice(isInSummary ? 2 : Number(hasHeading || repeatsSummary(message.blocks, message)));
+  let fieldCount = 0;
   for (const [at, block] of blocks.entries()) {
     if (block.kind === 'image') {
       if (!images.includes(block.file))
         parts.push({ kind: 'text', atoms: [{ text: formatMissingImage(block), plain: true }] });
       continue;
     }
-    const rendered = renderBlock(block);
+    if (block.kind === 'fields' && block.isCompact !== true) fieldCount += block.fields.length;
+    const isOverLimit = block.kind === 'fields' && fieldCount > MAX_LABELED_FIELDS;
+    const rendered = renderBlock(isOverLimit ? { ...block, isCompact: true } : block);
     const before = parts.at(-1);
     const needsBlankLine =
       isText(before) &&
+      getField(rendered.parts[0]) === undefined &&
       (block.kind === 'heading' ||
         needsBlankLineBefore(blocks[at - 1], at === blocks.length - 1) ||
         isList(before) ||
@@ -104,34 +136,16 @@ function renderBody(message: Message, images: readonly string[]): RenderedBody {
     parts.push(...(needsBlankLine ? [BLANK_LINE, ...rendered.parts] : rendered.parts));
     folded.push(...rendered.folded);
   }
-  // Truncate again after escaping, which can double the length.
-  const title = truncateEscaped(escapeLine(truncate(heading, MESSAGE_LIMITS.embedTitle)), MESSAGE_LIMITS.embedTitle);
-  return { title, parts, folded };
-}
-
-/**
- * Whether the first block, prefixed with `before`, repeats the message's one-line summary and can be skipped without
- * leaving the message empty.
- */
-function repeatsSummary(
-  [block, ...others]: readonly Block[],
-  { summary, tone, actions }: Message,
-  before = '',
-): boolean {
-  if (block?.kind !== 'text' || (others.length === 0 && (before === '' || actions.length === 0))) return false;
-  const plain = block.parts.every(({ kind }) => kind === 'plain');
-  const fullText = before + block.parts.map((part) => (part.kind === 'plain' ? part.text : '')).join('');
-  // If the summary line is truncated, keep the block that repeats it, so that the message body shows the full text.
-  return plain && fullText === summary && formatSummary({ summary, tone }).endsWith(escapeLine(fullText));
+  return { parts, folded };
 }
 
 function isList(part: MessagePart | undefined): boolean {
   return part?.kind === 'fenced' && part.isUnfenced;
 }
 
-/** Whether a message part is rendered without a code fence. A fence has its own margins and needs no blank line. */
+/** Whether a message part is running text. A code fence and a field have their own margins and need no blank line. */
 function isText(part: MessagePart | undefined): boolean {
-  return part?.kind === 'text' || isList(part);
+  return (part?.kind === 'text' && part.field === undefined) || isList(part);
 }
 
 /**
@@ -148,9 +162,7 @@ function formatMissingImage(block: Extract<Block, { kind: 'image' }>): string {
 
 function findAttachedImages(blocks: readonly Block[], files: readonly FileAttachment[]): readonly string[] {
   const names = blocks.flatMap((block) => (block.kind === 'image' ? [block.file] : []));
-  return [...new Set(names)]
-    .filter((name) => files.some((file) => file.name === name))
-    .slice(0, MESSAGE_LIMITS.embeds - 4);
+  return [...new Set(names)].filter((name) => files.some((file) => file.name === name)).slice(0, MAX_IMAGES);
 }
 
 /**
@@ -159,20 +171,17 @@ function findAttachedImages(blocks: readonly Block[], files: readonly FileAttach
  */
 function packEmbeds(
   title: string,
-  texts: readonly string[],
+  texts: readonly FormattedPart[],
   images: readonly string[],
   color: number,
 ): readonly APIEmbed[] {
-  const descriptions: string[] = [];
-  for (const text of texts) {
-    const last = descriptions.at(-1);
-    if (last !== undefined && last.length + 1 + text.length <= MESSAGE_LIMITS.embedDescription) {
-      descriptions[descriptions.length - 1] = `${last}\n${text}`;
-    } else {
-      descriptions.push(text);
-    }
+  const embeds: APIEmbed[] = [];
+  for (const part of texts) {
+    if (appendToEmbed(embeds.at(-1), part)) continue;
+    const { text, field } = part;
+    if (field !== undefined) embeds.push({ color, fields: [{ ...field, value: text }] });
+    else if (text !== '') embeds.push({ color, description: text });
   }
-  const embeds: APIEmbed[] = descriptions.map((description) => ({ color, description }));
   if (title !== '') {
     const [first] = embeds;
     if (first === undefined) embeds.push({ color, title });
@@ -185,6 +194,30 @@ function packEmbeds(
     else embeds.push({ color, image });
   }
   return embeds;
+}
+
+/**
+ * Adds a part to the end of an embed, and returns false if it does not fit. Discord shows fields below the description,
+ * so text that follows a field becomes a field without a name.
+ */
+function appendToEmbed(embed: APIEmbed | undefined, { text, field }: FormattedPart): boolean {
+  if (embed === undefined) return false;
+  const { description = '', fields = [] } = embed;
+  const last = fields.at(-1);
+  if (field === undefined && last === undefined) {
+    if (description.length + 1 + text.length > MESSAGE_LIMITS.embedDescription) return false;
+    embed.description = `${description}\n${text}`;
+  } else if (
+    field === undefined &&
+    last?.name === NO_FIELD_NAME &&
+    last.value.length + text.length < MESSAGE_LIMITS.embedFieldValue
+  ) {
+    last.value += `\n${text}`;
+  } else if (text !== '') {
+    if (fields.length === MESSAGE_LIMITS.embedFields || text.length > MESSAGE_LIMITS.embedFieldValue) return false;
+    embed.fields = [...fields, { name: NO_FIELD_NAME, ...field, value: text }];
+  }
+  return true;
 }
 
 function formatOmissionNotice(omitted: readonly string[], data: JsonOutput | null): string {

@@ -1,6 +1,6 @@
 /** Builds request bodies for Discord's message routes, and compares a returned message with the one that was sent. */
 import { createHash } from 'node:crypto';
-import type { RESTPostAPIChannelMessageJSONBody } from 'discord.js';
+import type { APIEmbed, RESTPostAPIChannelMessageJSONBody } from 'discord.js';
 import { MESSAGE_LIMITS } from './limits.ts';
 import type { DiscordPayload } from './render.ts';
 
@@ -46,7 +46,7 @@ function extractIds(principals: readonly string[], pattern: RegExp): string[] {
 
 interface MessageContent {
   readonly content: string;
-  readonly embeds: readonly { readonly title?: string; readonly description?: string }[];
+  readonly embeds: readonly APIEmbed[];
   readonly components?: unknown;
 }
 
@@ -59,7 +59,11 @@ export function hasSameContent(existing: MessageContent, sent: MessageContent): 
 }
 
 function toComparableText({ content, embeds, components }: MessageContent): string {
-  const texts = embeds.flatMap(({ title, description }) => [title ?? '', description ?? '']);
+  const texts = embeds.flatMap(({ title = '', description = '', fields = [] }) => [
+    title,
+    description,
+    ...fields.map(({ name, value }) => name + value),
+  ]);
   const ids = JSON.stringify(components ?? []).match(/"custom_id":"[^"]*"/g) ?? [];
   return [content, ...texts, ...ids].join('').replace(/\s+/g, '');
 }

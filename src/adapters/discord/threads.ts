@@ -3,6 +3,7 @@
  * the channel as a reply to the root message. A thread has the same ID as its root message, so an address needs only
  * that ID.
  */
+import type { Message } from '../../chat/message.ts';
 import { toVisibleLine } from '../../chat/visible.ts';
 import type { Address } from '../../ports/chat.ts';
 import type { Log } from '../../ports/system.ts';
@@ -14,17 +15,22 @@ import { unescapeMarkdown } from './escape.ts';
 import { THREAD_LIMITS } from './limits.ts';
 import { ERROR_CODES } from './error-codes.ts';
 
-/** The channel and summary of a message that Lockstep posted. */
-export interface PostedMessage {
+/** A message that Lockstep posted, and its channel. */
+export interface PostedMessage extends ThreadNames {
   readonly channel: string;
-  readonly summary: string;
+}
+
+type ThreadNames = Pick<Message, 'summary' | 'topic'>;
+
+export function toPostedMessage(channel: string, { summary, topic }: Message): PostedMessage {
+  return { channel, summary, ...(topic === undefined ? {} : { topic }) };
 }
 
 /** Posts to a channel or thread. `replyTo` is the message to reply to when a thread cannot be used. */
 type Send<T> = (channel: string, replyTo: string | null) => Promise<T>;
 
 export interface Threads {
-  sendTo<T>(address: Address, summary: string, send: Send<T>): Promise<T>;
+  sendTo<T>(address: Address, reply: ThreadNames, send: Send<T>): Promise<T>;
   /** Runs `work`. If the thread is archived, unarchives it and runs `work` again. */
   withUnarchive<T>(channel: string, work: () => Promise<T>): Promise<T>;
 }
@@ -48,8 +54,8 @@ export function createThreads({ api, log, postedMessages }: ThreadsDeps): Thread
     }
   }
 
-  async function createThread(address: Address, root: string, summary: string): Promise<void> {
-    const name = await resolveThreadName(address.channel, root, summary);
+  async function createThread(address: Address, root: string, reply: ThreadNames): Promise<void> {
+    const name = await resolveThreadName(address.channel, root, reply);
     try {
       await api.startThread(address.channel, root, name);
     } catch (error) {
@@ -58,8 +64,9 @@ export function createThreads({ api, log, postedMessages }: ThreadsDeps): Thread
     existingThreads.set(root, true);
   }
 
-  async function resolveThreadName(channel: string, root: string, summary: string): Promise<string> {
-    const title = postedMessages.get(root)?.summary ?? (await fetchSummary(channel, root)) ?? summary;
+  async function resolveThreadName(channel: string, root: string, reply: ThreadNames): Promise<string> {
+    const known = postedMessages.get(root);
+    const title = known?.topic ?? reply.topic ?? known?.summary ?? (await fetchSummary(channel, root)) ?? reply.summary;
     const name = truncate(toVisibleLine(title).trim(), THREAD_LIMITS.name);
     return name === '' ? 'Lockstep' : name;
   }
@@ -77,22 +84,22 @@ export function createThreads({ api, log, postedMessages }: ThreadsDeps): Thread
     }
   }
 
-  async function sendInThread<T>(address: Address, root: string, summary: string, send: Send<T>): Promise<T> {
-    if (!existingThreads.has(root) && postedMessages.has(root)) await createThread(address, root, summary);
+  async function sendInThread<T>(address: Address, root: string, reply: ThreadNames, send: Send<T>): Promise<T> {
+    if (!existingThreads.has(root) && postedMessages.has(root)) await createThread(address, root, reply);
     try {
       const sent = await withUnarchive(root, () => send(root, null));
       existingThreads.set(root, true);
       return sent;
     } catch (error) {
       if (getErrorCode(error) !== ERROR_CODES.unknownChannel) throw error;
-      await createThread(address, root, summary);
+      await createThread(address, root, reply);
       return send(root, null);
     }
   }
 
   return {
     withUnarchive,
-    async sendTo(address, summary, send) {
+    async sendTo(address, reply, send) {
       const root = address.thread;
       if (root === null) return send(address.channel, null);
       const rootChannel = postedMessages.get(root)?.channel;
@@ -100,7 +107,7 @@ export function createThreads({ api, log, postedMessages }: ThreadsDeps): Thread
       // instead.
       if (rootChannel !== undefined && rootChannel !== address.channel) return send(rootChannel, root);
       try {
-        return await sendInThread(address, root, summary, send);
+        return await sendInThread(address, root, reply, send);
       } catch (error) {
         // Fall back to the channel if the thread is deleted or locked, the thread limit is reached, or the bot cannot
         // post in threads.

@@ -9,8 +9,10 @@ import { assertNever } from '../../domain/common/assert-never.ts';
 import { truncate } from '../../domain/common/truncate.ts';
 import type { MessagePart } from './clamp.ts';
 import { formatBold, escapeText, toFenceLines, escapeLineStart, toLinkTarget, formatInlineCode } from './escape.ts';
-import { MAX_TABLE_WIDTH } from './limits.ts';
-import { gridLines, listItem } from '../../chat/table.ts';
+import type { Json } from './json.ts';
+import { MAX_TABLE_WIDTH, MESSAGE_LIMITS, TABLE_LIMITS } from './limits.ts';
+import { fitSideBySide } from '../chat-common/fields.ts';
+import { gridLines, listItem, singleGridLines, toChatTable } from '../../chat/table.ts';
 import { SLACK_DELIVERY } from '../../messages/slack/delivery.ts';
 
 const USER_PRINCIPAL = /^slack:([UW][A-Z0-9]{1,20})$/;
@@ -21,6 +23,8 @@ const MAX_TITLE_LENGTH = 200;
  * lines alone are of no use.
  */
 const MAX_UNFOLDED_LINES = 6;
+/** Slack may hide the end of command output that has more lines than this. */
+const MAX_EXPANDED_OUTPUT_LINES = 20;
 
 export interface BlockParts {
   readonly parts: readonly MessagePart[];
@@ -39,7 +43,7 @@ export function renderBlock(block: Block): BlockParts {
     case 'divider':
       return { parts: [{ kind: 'divider' }], folded: [] };
     case 'fields':
-      return renderFields(block.fields);
+      return renderFields(block);
     case 'table':
       return renderTable(block);
     case 'code':
@@ -88,10 +92,40 @@ function formatInline(part: Inline): string {
   }
 }
 
-/** Renders one field per line, because Slack's two-column layout takes two lines per field on a phone. */
-function renderFields(fields: Extract<Block, { kind: 'fields' }>['fields']): BlockParts {
-  const lines = fields.map(({ label, value }) => `${formatBold(label)}  ${formatLine(value)}`.trim());
-  return toSinglePart('text', lines.filter((line) => line !== '').join('\n'));
+/** Builds a `mrkdwn` text object. `verbatim` stops Slack from automatically creating links and mentions. */
+export function mrkdwn(text: string): Json {
+  return { type: 'mrkdwn', text, verbatim: true };
+}
+
+/**
+ * Renders each label above its value. Short values share the two columns of a section's fields. Sentences get a section
+ * each, because they need the full width and `expand` is documented only for a section's text.
+ */
+function renderFields({ fields, isCompact }: Extract<Block, { kind: 'fields' }>): BlockParts {
+  const pairs = fields.map(({ label, value }) => [formatBold(label), formatLine(value)]);
+  const texts = pairs.map((pair) => pair.join(isCompact === true ? '  ' : '\n').trim()).filter((text) => text !== '');
+  if (isCompact === true) return toSinglePart('text', texts.join('\n'));
+  if (texts.length < 2 || texts.length > MESSAGE_LIMITS.sectionFields || !fitSideBySide(pairs.flat())) {
+    return { parts: texts.map((text) => ({ kind: 'text', text })), folded: [] };
+  }
+  return {
+    parts: [{ kind: 'block', block: { type: 'section', fields: texts.map(mrkdwn), expand: true } }],
+    folded: [],
+  };
+}
+
+/** Renders a table as Slack's table block. Returns null if that exceeds Slack's limits or `budget` characters of JSON. */
+export function renderTableBlock(table: Extract<Block, { kind: 'table' }>, budget: number): BlockParts | null {
+  // Slack rejects an empty cell. It does not parse `raw_text`, which therefore needs no escaping.
+  const { columns, rows } = toChatTable(table, (cell) => toVisibleLine(cell).trim() || '-');
+  if (rows.length >= TABLE_LIMITS.rows || columns.length === 0 || columns.length > TABLE_LIMITS.columns) return null;
+  const block = {
+    type: 'table',
+    column_settings: columns.map(() => ({ is_wrapped: true })),
+    rows: [columns, ...rows].map((row) => row.map((text) => ({ type: 'raw_text', text }))),
+  };
+  const fits = JSON.stringify(block).length <= Math.min(budget, TABLE_LIMITS.characters);
+  return fits ? { parts: [{ kind: 'block', block }], folded: [] } : null;
 }
 
 /**
@@ -99,10 +133,9 @@ function renderFields(fields: Extract<Block, { kind: 'fields' }>['fields']): Blo
  * arbitrary points.
  */
 function renderTable(block: Extract<Block, { kind: 'table' }>): BlockParts {
-  const columns = block.columns.map(toVisibleLine);
-  const rows = block.rows.map((row) => row.map(toVisibleLine));
+  const { columns, rows } = toChatTable(block, toVisibleLine);
   if (rows.length === 0) return { parts: [], folded: [] };
-  const grid = gridLines(columns, rows, MAX_TABLE_WIDTH);
+  const grid = (block.chatColumns === undefined ? gridLines : singleGridLines)(columns, rows, MAX_TABLE_WIDTH);
   const isUnfenced = grid === null;
   const lines =
     grid?.flatMap((line) => toFenceLines(line)) ??
@@ -128,5 +161,6 @@ function renderCode(block: Extract<Block, { kind: 'code' }>): BlockParts {
     const note = `${title === '' ? escapeText(name) : title} ${SLACK_DELIVERY.tooLongToShow(lines.length)}`;
     return { parts: [{ kind: 'note', text: note }], folded: [`${lines.length} lines of ${name}`] };
   }
-  return { parts: [{ kind: 'fenced', title, lines, name, isUnfenced: false }], folded: [] };
+  const isCollapsible = block.isVerbatim !== true && lines.length > MAX_EXPANDED_OUTPUT_LINES;
+  return { parts: [{ kind: 'fenced', title, lines, name, isUnfenced: false, isCollapsible }], folded: [] };
 }

@@ -7,6 +7,7 @@ import { assertNever } from '../../domain/common/assert-never.ts';
 import { fitParts, type PartSizer, type FitItem } from '../chat-common/size-budget.ts';
 import { FENCE_OVERHEAD, formatFencedPart, keepLeadingLines, type FencedPart } from '../chat-common/fenced.ts';
 import { truncateEscaped } from './escape.ts';
+import type { Json } from './json.ts';
 import { MESSAGE_LIMITS } from './limits.ts';
 import { SLACK_DELIVERY } from '../../messages/slack/delivery.ts';
 
@@ -16,6 +17,8 @@ export type MessagePart =
   | { readonly kind: 'text'; readonly text: string }
   | { readonly kind: 'note'; readonly text: string }
   | FencedPart
+  /** A finished block, which is kept or dropped as a whole. */
+  | { readonly kind: 'block'; readonly block: Json }
   | { readonly kind: 'divider' };
 
 export interface ClampResult {
@@ -64,6 +67,7 @@ function formatPart(part: MessagePart): string {
   switch (part.kind) {
     case 'fenced':
       return formatFencedPart(part);
+    case 'block':
     case 'divider':
       return '';
     case 'header':
@@ -76,7 +80,7 @@ function formatPart(part: MessagePart): string {
 }
 
 function sizeOf(part: MessagePart): number {
-  return JSON.stringify(formatPart(part)).length + BLOCK_OVERHEAD;
+  return JSON.stringify(part.kind === 'block' ? part.block : formatPart(part)).length + BLOCK_OVERHEAD;
 }
 
 function getMaxLength(part: MessagePart): number {

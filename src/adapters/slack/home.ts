@@ -16,7 +16,7 @@ import type { Message } from '../../chat/message.ts';
 function buildHomeView(message: Message): Json {
   return {
     type: 'home',
-    blocks: renderMessage(withMentionCommands(message), null, HOME_LIMITS.totalJson, HOME_LIMITS.blocks).blocks,
+    blocks: renderMessage(withMentionCommands(message), null, { ...HOME_LIMITS, allowsTableBlock: false }).blocks,
   };
 }
 

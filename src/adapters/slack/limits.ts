@@ -9,11 +9,15 @@ export const MESSAGE_LIMITS = {
   blocks: 50,
   header: 150,
   sectionText: 3000,
+  sectionFields: 10,
   contextText: 2000,
   /** Total length of a message's blocks as JSON. `msg_blocks_too_long` has been observed at about 13,200 characters. */
   totalJson: 12_800,
   files: 10,
 } as const;
+
+/** https://docs.slack.dev/reference/block-kit/blocks/table-block. A message can have only one table block. */
+export const TABLE_LIMITS = { rows: 100, columns: 20, characters: 10_000 } as const;
 
 /** https://docs.slack.dev/reference/block-kit/block-elements/button-element, …/blocks/actions-block, …/confirmation-dialog-object */
 export const BUTTON_LIMITS = {

@@ -7,7 +7,7 @@ import type { Message, Tone } from '../../chat/message.ts';
 import type { JsonOutput } from '../../domain/json-output.ts';
 import { formatFencedPart } from '../chat-common/fenced.ts';
 import { withToneIcon } from '../chat-common/tone-icon.ts';
-import { renderBlock } from './blocks.ts';
+import { mrkdwn, renderBlock, renderTableBlock } from './blocks.ts';
 import { renderButtons } from './buttons.ts';
 import { clampParts, type MessagePart } from './clamp.ts';
 import { truncateEscaped, escapeText, formatInlineCode, toPlainText } from './escape.ts';
@@ -24,23 +24,34 @@ export interface SlackPayload {
 /** JSON characters reserved for the note that lists omitted content. */
 const OMISSION_NOTICE_LENGTH = 500;
 
-/**
- * Renders a message within `budget` characters of JSON and `maxBlocks` blocks. The defaults are Slack's limits for a
- * message; the App Home tab allows more.
- */
+/** The defaults are Slack's limits for a message. The App Home tab allows more. */
+export interface RenderLimits {
+  /** Characters of JSON. */
+  readonly totalJson?: number;
+  readonly blocks?: number;
+  readonly allowsTableBlock?: boolean;
+}
+
 export function renderMessage(
   message: Message,
   data: JsonOutput | null = null,
-  budget: number = MESSAGE_LIMITS.totalJson,
-  maxBlocks: number = MESSAGE_LIMITS.blocks,
+  {
+    totalJson = MESSAGE_LIMITS.totalJson,
+    blocks: maxBlocks = MESSAGE_LIMITS.blocks,
+    allowsTableBlock = true,
+  }: RenderLimits = {},
 ): SlackPayload {
   const buttons = renderButtons(message.actions);
-  const rendered = message.blocks.map((block, index) =>
-    index === 0 && block.kind === 'heading' ? renderHeader(message.tone, block.text) : renderBlock(block),
-  );
+  const available = totalJson - JSON.stringify(buttons.blocks).length - OMISSION_NOTICE_LENGTH;
+  // Only a listing becomes a table block, because Slack may move that block to the end of the message.
+  const listingAt = message.blocks.findIndex((block) => block.kind === 'table' && block.chatColumns !== undefined);
+  const rendered = message.blocks.map((block, index) => {
+    if (index === 0 && block.kind === 'heading') return renderHeader(message.tone, block.text);
+    const isTableBlock = allowsTableBlock && index === listingAt && block.kind === 'table';
+    return (isTableBlock ? renderTableBlock(block, available / 2) : null) ?? renderBlock(block);
+  });
   const parts = rendered.flatMap((each) => each.parts);
   const all: readonly MessagePart[] = parts.length > 0 ? parts : [{ kind: 'text', text: formatSummary(message) }];
-  const available = budget - JSON.stringify(buttons.blocks).length - OMISSION_NOTICE_LENGTH;
   const { parts: kept, omitted } = clampParts(all, available, maxBlocks - 1 - buttons.blocks.length);
   const folded = rendered.flatMap((each) => each.folded);
   const hidden = folded.length > 2 ? [SLACK_DELIVERY.longScripts(folded.length)] : folded;
@@ -106,7 +117,9 @@ function toBlock(part: MessagePart): Json {
     case 'note':
       return buildContextBlock(part.text);
     case 'fenced':
-      return buildSectionBlock(formatFencedPart(part));
+      return { ...buildSectionBlock(formatFencedPart(part)), expand: part.isCollapsible !== true };
+    case 'block':
+      return part.block;
     case 'divider':
       return { type: 'divider' };
     default:
@@ -114,15 +127,12 @@ function toBlock(part: MessagePart): Json {
   }
 }
 
-function buildSectionBlock(text: string): Json {
-  return { type: 'section', text: mrkdwn(text) };
+/** Without `expand`, Slack may hide the end of a section behind "see more", while the buttons stay visible. */
+export function buildSectionBlock(text: string): Json {
+  return { type: 'section', text: mrkdwn(text), expand: true };
 }
 
-function buildContextBlock(text: string): Json {
+/** Builds a context block, which Slack shows as small print, from `mrkdwn` text. */
+export function buildContextBlock(text: string): Json {
   return { type: 'context', elements: [mrkdwn(text)] };
-}
-
-/** Builds a `mrkdwn` text object. `verbatim` stops Slack from automatically creating links and mentions. */
-function mrkdwn(text: string): Json {
-  return { type: 'mrkdwn', text, verbatim: true };
 }

@@ -1,6 +1,6 @@
 /**
- * Sends a card and retries with less content if Slack rejects its blocks: first at half the size, then as the summary
- * line with its buttons.
+ * Sends a card and retries with less content if Slack rejects its blocks: first at half the size and with its table
+ * as text, then as the summary line with its buttons.
  */
 import type { RenderedMessage } from '../../ports/chat.ts';
 import type { Log } from '../../ports/system.ts';
@@ -8,7 +8,7 @@ import { sendWithFallback } from '../chat-common/send-with-fallback.ts';
 import { getErrorCode, getFallbackKind } from './errors.ts';
 import type { Json } from './json.ts';
 import { MESSAGE_LIMITS } from './limits.ts';
-import { renderSummaryOnly, renderMessage, type SlackPayload } from './render.ts';
+import { buildSectionBlock, renderSummaryOnly, renderMessage, type SlackPayload } from './render.ts';
 
 export interface OutgoingCard extends Pick<RenderedMessage, 'message' | 'data'> {
   /** Blocks that are appended to the card regardless of how much of the card is cut. */
@@ -30,7 +30,9 @@ export function sendWithSizeFallback<T>(
   });
   // A size budget of 0 renders only the summary line and the buttons.
   const renderWithin = (budget: number): SlackPayload =>
-    budget === 0 ? renderSummaryOnly(message, data) : renderMessage(message, data, budget);
+    budget === 0
+      ? renderSummaryOnly(message, data)
+      : renderMessage(message, data, { totalJson: budget, allowsTableBlock: budget === fullBudget });
   return sendWithFallback(
     fullBudget,
     (budget) => send(appendTail(renderWithin(budget))),
@@ -40,11 +42,6 @@ export function sendWithSizeFallback<T>(
       return budget === fullBudget ? fullBudget / 2 : 0;
     },
   );
-}
-
-/** Builds a context block, which Slack shows as small print, from `mrkdwn` text. */
-export function buildContextBlock(text: string): Json {
-  return { type: 'context', elements: [{ type: 'mrkdwn', text, verbatim: true }] };
 }
 
 /**
@@ -58,5 +55,5 @@ export function buildMentionBlocks(principals: readonly string[]): readonly Json
     return person === undefined ? [] : `<@${person}>`;
   });
   if (mentions.length === 0) return [];
-  return [{ type: 'section', text: { type: 'mrkdwn', text: mentions.join(' ') } }];
+  return [buildSectionBlock(mentions.join(' '))];
 }

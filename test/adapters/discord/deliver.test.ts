@@ -81,6 +81,22 @@ describe('posting', () => {
     expect(asked[2]?.[3]).toBe('what the root said');
   });
 
+  const withTopic = (topic: string): RenderedMessage => ({ ...CARD, message: { ...CARD.message, topic } });
+
+  test("names a thread after its card's topic, not after the topic of a reply", async () => {
+    const { chat, asked } = setUp();
+    await chat.post(CHANNEL_ADDRESS, withTopic('prod: LXD is down'), 'a');
+    await chat.post(THREAD_ADDRESS, withTopic('prod: recovery'), 'b');
+    expect(asked[1]).toEqual(['startThread', '42', '1001', 'prod: LXD is down']);
+  });
+
+  test.each(['card', 'reply'])('names a thread after a restart with the topic of the %s', async (source) => {
+    const { chat, asked } = setUp({ createMessage: source === 'reply' ? [apiError(404, 10_003)] : [] });
+    if (source === 'card') await chat.edit(CHANNEL_ADDRESS, '1001', withTopic('prod: LXD is down'));
+    await chat.post(THREAD_ADDRESS, source === 'reply' ? withTopic('prod: LXD is down') : CARD, 'b');
+    expect(asked[1]).toEqual(['startThread', '42', '1001', 'prod: LXD is down']);
+  });
+
   test('uses a thread that someone else created in the meantime', async () => {
     const { chat } = setUp({ createMessage: [apiError(404, 10_003)], startThread: [apiError(400, 160_004)] });
     expect(await chat.post(THREAD_ADDRESS, CARD, 'b')).toMatchObject({ kind: 'delivered' });

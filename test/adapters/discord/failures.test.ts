@@ -230,3 +230,26 @@ describe('with several users or commands at once', () => {
     expect(server.violations).toEqual([]);
   });
 });
+
+test.each([
+  ['succeeds', null],
+  ['fails', { kind: 'status', status: 503 }],
+  ['loses its response', { kind: 'lost-answer' }],
+] as const)('posts a line with a file in a thread once if the first upload %s', async (_, fault) => {
+  const { server, chat } = await startDiscordFixture();
+  const root = await chat.post(CHANNEL_ADDRESS, CARD, 'm1');
+  const thread = root.kind === 'delivered' ? root.externalId : '';
+  const files = [{ name: 'report.html', mime: 'text/html', bytes: new TextEncoder().encode('<html></html>') }];
+  const line = { message: message('Resolved', 'good', [text('Resolved')]), data: null, files };
+  if (fault !== null) {
+    server.fail(POST, fault, 2);
+    await chat.post({ ...CHANNEL_ADDRESS, thread }, line, 'm2');
+  }
+  await vi.waitFor(async () =>
+    expect(await chat.post({ ...CHANNEL_ADDRESS, thread }, line, 'm2')).toMatchObject({ kind: 'delivered' }),
+  );
+  expect(server.messages(thread)).toMatchObject([
+    { content: '🟢 Resolved', embeds: [], files: [{ name: 'report.html' }] },
+  ]);
+  expect(server.violations).toEqual([]);
+});

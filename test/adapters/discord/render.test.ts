@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { renderPayload } from '../../../src/adapters/discord/render.ts';
 import {
   code,
+  compactFields,
   fields,
   foldedCode,
   heading,
@@ -32,7 +33,7 @@ describe('rendering for Discord', () => {
       fc.property(anyRendered, (rendered) => {
         const payload = renderPayload(rendered);
         expect(findViolations(payload)).toEqual([]);
-        const shown = payload.embeds.map(({ description }) => description ?? '').join('\n');
+        const shown = JSON.stringify(payload.embeds);
         expect(shown.includes('-# Not shown here: ')).toBe(payload.omitted.length > 0);
       }),
       { numRuns: 150 },
@@ -45,7 +46,11 @@ describe('rendering for Discord', () => {
         const payload = renderPayload(rendered);
         for (const fieldText of [
           payload.content,
-          ...payload.embeds.flatMap(({ title, description }) => [title, description]),
+          ...payload.embeds.flatMap(({ title, description, fields: all = [] }) => [
+            title,
+            description,
+            ...all.flatMap(({ name, value }) => (name === '\u200b' ? [value] : [name, value])),
+          ]),
         ]) {
           if (fieldText === undefined) continue;
           const { outsideCode } = readMarkdown(fieldText);
@@ -156,6 +161,93 @@ describe('rendering for Discord', () => {
   });
 });
 
+describe('text is shown once', () => {
+  const ben = { kind: 'user', principal: 'discord:123456', name: 'discord:123456' } as const;
+
+  test.each([
+    ['equals the summary', text('Ben approved'), 'Ben approved'],
+    ['has markup', text(ben, ' approved ', mono('r1')), '<@123456> approved `r1`'],
+    ['is longer than a summary', text('word '.repeat(150)), 'word '.repeat(150)],
+  ])('a message of one line that %s has no embed', (_, line, shown) => {
+    expect(toPayload(message('Ben approved', 'good', [line]))).toMatchObject({ content: `🟢 ${shown}`, embeds: [] });
+  });
+
+  test('a first line that includes the summary replaces it', () => {
+    const card = message('Last log lines', 'info', [text(strong('04:40'), ' Last log lines'), code('failed')]);
+    expect(toPayload(card)).toMatchObject({
+      content: '🔵 **04:40** Last log lines',
+      embeds: [{ description: '```\nfailed\n```' }],
+    });
+  });
+
+  test('a heading that only adds a mark to the summary is no title', () => {
+    const { embeds } = toPayload(message('prod: down', 'info', [heading('✗ prod: down'), text('Why')]));
+    expect(embeds).toEqual([{ color: 0x3b82f6, description: 'Why' }]);
+  });
+});
+
+describe('labeled values', () => {
+  const render = (...blocks: Message['blocks']) =>
+    toPayload(message('Plan', 'info', [heading('Plan'), ...blocks])).embeds;
+
+  test('are fields, and the text after them stays after them in the same embed', () => {
+    const action = 'Lower nodes.api extensions from 402 to 387 on all members.';
+    expect(
+      render(
+        text('Before'),
+        fields([
+          ['Action', action],
+          ['Downtime', 'None'],
+        ]),
+        text('After'),
+        note('Run r1'),
+      ),
+    ).toEqual([
+      {
+        color: 0x3b82f6,
+        description: 'Before',
+        fields: [
+          { name: 'Action', value: action, inline: false },
+          { name: 'Downtime', value: 'None', inline: false },
+          { name: '\u200b', value: 'After\n\n-# Run r1' },
+        ],
+      },
+    ]);
+  });
+
+  test('are complete if a value is too long for a field', () => {
+    const lost = 'x'.repeat(1500);
+    expect(
+      render(
+        fields([
+          ['Check', 'Power'],
+          ['Lost', lost],
+        ]),
+      ),
+    ).toMatchObject([{ fields: [{ name: 'Check' }] }, { description: `**Lost**\n${lost}` }]);
+  });
+
+  test('take one line each in a compact list', () => {
+    const rows = Array.from({ length: 30 }, (_, at) => [`04:${10 + at}`, 'event'] as const);
+    const description = rows.map(([label]) => `**${label}** event`).join('\n');
+    expect(render(compactFields(rows))).toEqual([{ color: 0x3b82f6, description }]);
+  });
+});
+
+test('a listing that is too wide stays one table, with remarks below their rows', () => {
+  const rows = [
+    ['m3', '10.0.0.3', '? unreachable (offline)', 'voter', '?'],
+    ['m1', '10.0.0.1', 'online', 'leader', '5.21.2'],
+  ];
+  const card = message('Members', 'info', [table(['Name', 'Address', 'State', 'Role', 'LXD'], rows, [0, 2, 3, 4])]);
+  expect(renderBodyText(card).split('\n').slice(1, -1)).toEqual([
+    'Name State         Role   LXD',
+    'm3   ? unreachable voter  ?',
+    '  (offline)',
+    'm1   online        leader 5.21.2',
+  ]);
+});
+
 describe('Discord payloads', () => {
   test('renders a status card', () => {
     const card = message('prod: needs attention (1 critical)', 'danger', [
@@ -188,11 +280,21 @@ describe('Discord payloads', () => {
         "embeds": [
           {
             "color": 14232864,
-            "description": "✗ Every member runs **5.21.2**, the database records 402
-      **Health** critical
-      **Read at** 2025-11-23 07:57:36Z (<t:1763884656:R>)
-
-      \`\`\`
+            "description": "✗ Every member runs **5.21.2**, the database records 402",
+            "fields": [
+              {
+                "inline": true,
+                "name": "Health",
+                "value": "critical",
+              },
+              {
+                "inline": true,
+                "name": "Read at",
+                "value": "2025-11-23 07:57:36Z (<t:1763884656:R>)",
+              },
+              {
+                "name": "​",
+                "value": "\`\`\`
       member  version         rev
       m1      5.21.2-2f4ba6b  30131
       m2      5.21.2-2f4ba6b  30131
@@ -216,6 +318,8 @@ describe('Discord payloads', () => {
       -# Records from a copy on the disk of \`m2\`
 
       Next: \`/lxd explain prod\`",
+              },
+            ],
           },
         ],
         "files": [],

@@ -3,6 +3,7 @@ import { webApi } from '@slack/bolt';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { toDeliveryFailure } from '../../../src/adapters/slack/errors.ts';
 import { ERROR_RULES } from '../../../src/adapters/slack/error-codes.ts';
+import { heading, message as buildMessage, table, text as textBlock } from '../../../src/chat/build.ts';
 import type { Address, RenderedMessage } from '../../../src/ports/chat.ts';
 import { SLACK_CODES } from '../../support/slack/codes.ts';
 import { headingMessage, startSlackFixture, type SlackFixture, type SlackFixtureOptions } from './support.ts';
@@ -354,5 +355,58 @@ describe('files', () => {
     await post(fixture, { ...CHANNEL, user: 'U1' }, { ...CARD, files: [file] });
     expect(listUploads(fixture)).toMatchObject([{ shared: { channel: direct(fixture), thread: expect.any(String) } }]);
     expect(visibleText(fixture, 'U1', direct(fixture))).toContain('prod: healthy');
+  });
+});
+
+test('sends a listing as a table block, and as one text table if Slack rejects that', async () => {
+  const fixture = await start();
+  const blocks = [heading('Members'), table(['Name', 'Address', 'State'], [['m1', '10.0.0.1', 'online']], [0, 2])];
+  const listing = { message: buildMessage('Members', 'good', blocks), data: null };
+  await post(fixture, CHANNEL, listing, 'n1');
+  fixture.server.fail('chat.postMessage', { kind: 'error', error: 'invalid_blocks' });
+  await post(fixture, CHANNEL, listing, 'n2');
+  expect(fixture.server.messages('C1').map((each) => each.blocks[1])).toMatchObject([
+    {
+      type: 'table',
+      rows: [
+        [{ text: 'Name' }, { text: 'State' }],
+        [{ text: 'm1' }, { text: 'online' }],
+      ],
+    },
+    { type: 'section', text: { text: '```\nName  State\nm1    online\n```' } },
+  ]);
+  expect(fixture.server.violations).toEqual([]);
+});
+
+describe('a line with a file in a thread', () => {
+  const files = [{ name: 'report.html', mime: 'text/html', bytes: new TextEncoder().encode('<html></html>') }];
+  const line = { message: buildMessage('Resolved', 'good', [textBlock('Resolved')]), data: null, files };
+  const listTexts = ({ server }: SlackFixture, thread: string): readonly string[] =>
+    server.messages('C1', { thread }).map((each) => each.text);
+
+  test('is posted and uploaded once, even if the first response is lost', async () => {
+    const fixture = await start();
+    const thread = await post(fixture);
+    fixture.server.fail('chat.postMessage', { kind: 'lost-answer' });
+    expect(await fixture.chat.post({ ...CHANNEL, thread }, line, 'n2')).toMatchObject({ kind: 'retry' });
+    await post(fixture, { ...CHANNEL, thread }, line, 'n2');
+    await post(fixture, { ...CHANNEL, thread }, line, 'n2');
+    expect(listTexts(fixture, thread).filter((each) => each.includes('Resolved'))).toHaveLength(1);
+    expect([...fixture.server.world.files.values()]).toMatchObject([
+      { name: 'report.html', shared: { channel: 'C1', thread } },
+    ]);
+    expect(fixture.server.violations).toEqual([]);
+  });
+
+  test('is not posted again after a failed upload, which the thread reports', async () => {
+    const fixture = await start();
+    const thread = await post(fixture);
+    fixture.server.fail('upload', { kind: 'status', status: 503 });
+    await post(fixture, { ...CHANNEL, thread }, line, 'n2');
+    await post(fixture, { ...CHANNEL, thread }, line, 'n2');
+    expect(listTexts(fixture, thread)).toEqual([
+      '🟢 Resolved',
+      expect.stringContaining('Could not send `report.html`'),
+    ]);
   });
 });

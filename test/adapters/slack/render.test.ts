@@ -7,6 +7,14 @@ import { describe, expect, test } from 'vitest';
 import { wrapInFence } from '../../../src/adapters/chat-common/fenced.ts';
 import { escapeText, toFenceLines, LOOKALIKES, unescapeInput } from '../../../src/adapters/slack/escape.ts';
 import { renderMessage } from '../../../src/adapters/slack/render.ts';
+import {
+  code as codeBlock,
+  compactFields,
+  fields,
+  table,
+  text as textBlock,
+  verbatim,
+} from '../../../src/chat/build.ts';
 import type { Action, Block, Inline, Message } from '../../../src/chat/message.ts';
 import { toVisibleLine, toVisibleLines } from '../../../src/chat/visible.ts';
 import { checkMessage } from '../../support/slack/check-message.ts';
@@ -55,6 +63,7 @@ const block: fc.Arbitrary<Block> = fc.oneof(
     kind: fc.constant('table'),
     columns: fc.array(anyText, { maxLength: 9 }),
     rows: fc.array(fc.array(anyText, { maxLength: 9 }), { maxLength: 30 }),
+    chatColumns: fc.constantFrom(undefined, [0, 2]),
   }),
   fc.record({ kind: fc.constant('code'), text: anyText, title: fc.option(anyText) }),
   fc.record({ kind: fc.constant('code'), text: anyText, title: fc.option(anyText), fold: fc.constant(true) }),
@@ -128,6 +137,61 @@ describe('rendering for Slack', () => {
     expect(shown.length).toBeLessThanOrEqual(50);
     expect(JSON.stringify(shown)).toContain('Next: this');
     expect(JSON.stringify(shown)).toMatch(/\d+ parts/);
+  });
+});
+
+describe('layout', () => {
+  const render = (...blocks: readonly Block[]) =>
+    renderMessage({ summary: 'x', tone: 'info', blocks, actions: [] }).blocks;
+
+  test('shows short labeled values as fields, and sentences below their labels', () => {
+    const sentence = 'Lower the count from 402 to 387 on all three members.';
+    expect(
+      render(
+        fields([
+          ['Schema', '73'],
+          ['Count', '402'],
+        ]),
+        fields([
+          ['Action', sentence],
+          ['Downtime', 'None'],
+        ]),
+        textBlock('After'),
+      ),
+    ).toMatchObject([
+      { fields: [{ text: '*Schema*\n73' }, { text: '*Count*\n402' }] },
+      { text: { text: `*Action*\n${sentence}` } },
+      { text: { text: '*Downtime*\nNone' } },
+      { text: { text: 'After' } },
+    ]);
+  });
+
+  test('shows a compact list with one line per row', () => {
+    expect(
+      render(
+        compactFields([
+          ['04:40', 'Opened'],
+          ['04:41', 'Resolved'],
+        ]),
+      ),
+    ).toMatchObject([{ text: { text: '*04:40*  Opened\n*04:41*  Resolved' } }]);
+  });
+
+  test('lets Slack fold only long command output', () => {
+    const long = 'line\n'.repeat(30);
+    const blocks = render(textBlock('word '.repeat(200)), codeBlock('line'), verbatim(long), codeBlock(long));
+    expect(blocks.map(({ expand }) => expand)).toEqual([true, true, true, false]);
+  });
+
+  test("uses one table block at most, and only within Slack's row limit", () => {
+    const listing = (rows: number): Block =>
+      table(
+        ['Name'],
+        Array.from({ length: rows }, () => ['m']),
+        [0],
+      );
+    expect(render(listing(99), listing(1)).map(({ type }) => type)).toEqual(['table', 'section']);
+    expect(render(listing(100)).map(({ type }) => type)).toEqual(['section']);
   });
 });
 

@@ -18,7 +18,12 @@ const TONE_ICON = /^\p{Extended_Pictographic}\s*/u;
 export function slackVisible({ text, blocks }: Pick<SlackMessage, 'text' | 'blocks'>): string {
   const lines = blocks.flatMap((block) => {
     const parts = [block['text'], ...asList(block['fields']), ...asList(block['elements'])].map(asJson);
-    return parts.filter(({ type }) => type === 'mrkdwn' || type === 'plain_text').map(slackText);
+    const rows = asList(block['rows']).map((row) =>
+      asList(row)
+        .map((cell) => asText(asJson(cell)['text']))
+        .join('  '),
+    );
+    return [...parts.filter(({ type }) => type === 'mrkdwn' || type === 'plain_text').map(slackText), ...rows];
   });
   return (lines.length === 0 ? [readMrkdwn(text)] : lines).join('\n');
 }
@@ -33,9 +38,23 @@ function slackText(part: Readonly<Record<string, unknown>>): string {
   return plain.replace(/[∗∼ˋˍ∶›]/g, (char) => LOOK_ALIKES[char] ?? char);
 }
 
-export function discordVisible({ content, embeds }: Pick<DiscordMessage, 'content' | 'embeds'>): string {
-  const parts = embeds.flatMap((embed) => [asText(embed['title']), asText(embed['description'])]);
-  return [content.replace(TONE_ICON, ''), ...parts].map(discordText).join('\n');
+export function discordVisible(message: Pick<DiscordMessage, 'content' | 'embeds'>): string {
+  return listDiscordMarkdown(message).map(discordText).join('\n');
+}
+
+/** Lists the texts of a message from top to bottom, with their markup. */
+export function listDiscordMarkdown({
+  content,
+  embeds,
+}: Pick<DiscordMessage, 'content' | 'embeds'>): readonly string[] {
+  const parts = embeds.flatMap((embed) => [
+    asText(embed['title']),
+    asText(embed['description']),
+    ...asList(embed['fields'])
+      .map(asJson)
+      .flatMap(({ name, value }) => [asText(name), asText(value)]),
+  ]);
+  return [content.replace(TONE_ICON, ''), ...parts].filter((text) => text !== '\u200b');
 }
 
 function discordText(text: string): string {

@@ -50,6 +50,7 @@ function checkSection(block: Json, at: string, report: ReportProblem): void {
       checkText({ value: field, at: `${at}.fields[${index}]`, max: LIMITS.sectionField, types: 'any' }, report),
     );
   }
+  if (typeof (block['expand'] ?? false) !== 'boolean') report(at, 'expand is no boolean');
   if (isJson(block['accessory'])) checkElement(block['accessory'], `${at}.accessory`, report);
 }
 
@@ -96,6 +97,7 @@ function checkTable(block: Json, at: string, report: ReportProblem): void {
   const rows = asList(block['rows']);
   if (rows.length === 0) report(at, 'table without rows');
   if (rows.length > LIMITS.tableRows) report(at, `more than ${LIMITS.tableRows} rows`);
+  if (asList(block['column_settings']).length > LIMITS.tableColumns) report(at, 'too many column settings');
   let characters = 0;
   for (const row of rows) {
     const cells = asList(row);
@@ -194,6 +196,7 @@ export function findBlockProblems(value: unknown, surface: Surface): readonly st
     else check(block, at, report);
   });
   if (blocks.filter((block) => block['type'] === 'table').length > 1) report('blocks', 'only_one_table_allowed');
+  if (surface !== 'message' && blocks.some(({ type }) => type === 'table')) report('blocks', 'table outside a message');
   checkUnique(blocks, report);
   return problems;
 }

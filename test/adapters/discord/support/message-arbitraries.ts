@@ -75,6 +75,12 @@ const anyBlock: fc.Arbitrary<Block> = fc.oneof(
     )
     .map(([columns, rows]): Block => ({ kind: 'table', columns, rows })),
   fc
+    .array(fc.record({ label: fc.string(), value: fc.tuple(anyInline) }), { maxLength: 8 })
+    .map((fields): Block => ({ kind: 'fields', fields })),
+  fc
+    .array(fc.array(anyText(12), { maxLength: 4 }), { maxLength: 4 })
+    .map(([columns = [], ...rows]): Block => ({ kind: 'table', columns, rows, chatColumns: [0, 2] })),
+  fc
     .tuple(fc.oneof(anyText(), anyBytes), fc.option(anyText(80)), fc.boolean())
     .map(([text, title, fold]): Block => ({ kind: 'code', text, title, ...(fold ? { fold: true as const } : {}) })),
   fc.constant<Block>({ kind: 'divider' }),

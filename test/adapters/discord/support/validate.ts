@@ -18,13 +18,24 @@ export function findViolations(payload: DiscordPayload): readonly string[] {
     checkLength('title', embed.title ?? '', 256);
     checkLength('description', embed.description ?? '', 4096);
     totalLength += (embed.title ?? '').length + (embed.description ?? '').length;
-    if (embed.title === undefined && embed.description === undefined && embed.image === undefined)
+    if (
+      embed.title === undefined &&
+      embed.description === undefined &&
+      embed.fields === undefined &&
+      embed.image === undefined
+    )
       violations.push('an empty embed');
     if (embed.title === '' || embed.description?.trim() === '') violations.push('an empty text');
     const file = embed.image?.url.replace('attachment://', '');
     if (file !== undefined && !payload.files.some(({ name }) => name === file)) violations.push(`no file ${file}`);
-    if (embed.fields !== undefined || embed.footer !== undefined)
-      violations.push('embed fields or footer, which this validator does not check');
+    if ((embed.fields ?? []).length > 25) violations.push('more than 25 fields');
+    for (const { name, value } of embed.fields ?? []) {
+      checkLength('field name', name, 256);
+      checkLength('field value', value, 1024);
+      if (name.trim() === '' || value.trim() === '') violations.push('an empty field');
+      totalLength += name.length + value.length;
+    }
+    if (embed.footer !== undefined) violations.push('a footer, which this validator does not check');
   }
   if (totalLength > 6000) violations.push(`total embed length: ${totalLength}`);
   if (payload.components.length > 5) violations.push(`${payload.components.length} rows`);
