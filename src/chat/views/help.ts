@@ -1,6 +1,6 @@
 /** Help cards generated from the command definitions: the command list, and the help for one command. */
 import type { HelpData } from '../../domain/json-output.ts';
-import { fields, strong, verbatim, heading, message, nextCommand, note, table, text } from '../build.ts';
+import { compactFields, strong, verbatim, heading, message, nextCommand, note, table, text } from '../build.ts';
 import type { Message } from '../message.ts';
 import { HELP_CARD, HELP_GROUPS, type HelpGroup } from '../../messages/cards/answers.ts';
 
@@ -28,7 +28,7 @@ export function helpMessage(docs: readonly CommandDoc[], notes: readonly string[
     text(HELP_CARD.lead()),
     ...Object.entries(HELP_GROUPS).flatMap(([group, title]) => [
       text(strong(title.toUpperCase())),
-      fields(docs.filter((doc) => doc.group === group).map(({ name, brief }) => [name, brief])),
+      compactFields(docs.filter((doc) => doc.group === group).map(({ name, brief }) => [name, brief])),
     ]),
     ...notes.map((line) => note(line)),
     nextCommand('status', 'help recover'),

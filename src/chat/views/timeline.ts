@@ -6,7 +6,7 @@ import type { TimelineData } from '../../domain/json-output.ts';
 import { orderTimeline } from '../../domain/timeline/timeline-order.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
 import { plural } from '../../text/grammar.ts';
-import { heading, message, mono, nextCommand, note, strong, fields, text, time } from '../build.ts';
+import { compactFields, heading, message, mono, nextCommand, note, strong, text, time } from '../build.ts';
 import type { Block, Message } from '../message.ts';
 import { isoTime } from '../../messages/cards/values.ts';
 import { TIMELINE_CARD } from '../../messages/cards/timeline.ts';
@@ -68,7 +68,9 @@ export function timelineMessage(view: TimelineView): Message {
     ...chartBlocks(view),
     ...days.flatMap((day) => [
       text(strong(TIMELINE_CARD.day(day))),
-      fields(shown.filter(({ at }) => toIsoDate(at) === day).map(({ at, line }) => [isoTime(at).slice(11, 16), line])),
+      compactFields(
+        shown.filter(({ at }) => toIsoDate(at) === day).map(({ at, line }) => [isoTime(at).slice(11, 16), line]),
+      ),
     ]),
     note(TIMELINE_CARD.more(view.isPartial || shown.length < events.length)),
     nextCommand(view.next),
