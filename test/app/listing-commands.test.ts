@@ -160,7 +160,7 @@ describe('a large cluster', () => {
     const { message, data } = sent.rendered;
     for (const payload of [renderMessage(message, data).blocks, renderPayload(sent.rendered).embeds]) {
       expect(JSON.stringify(payload)).toContain(`Showing ${rows.length} of ${count} rows`);
-      expect(JSON.stringify(payload)).toContain(rows.at(-1)?.[1]);
+      expect(JSON.stringify(payload)).toContain(rows.at(-1)?.[kind === 'members' ? 0 : 1]);
     }
   });
 });

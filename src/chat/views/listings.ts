@@ -69,10 +69,14 @@ export interface OperationsView extends ListingView, OperationList {
   readonly unknownMembers: readonly string[];
 }
 
+/** Name, state, role and version. Late heartbeats are named below the table. */
+const MEMBER_CHAT_COLUMNS = [0, 3, 2, 5];
+
 export function membersMessage({ cluster, at, source, members, actions }: MembersView, pkg: Packaging): Message {
   const down = members.filter(isMemberDown).length;
   const online = members.filter((each) => !isMemberDown(each) && (each.reachable || each.status === 'online')).length;
   const title = getMembersCard(pkg).title(cluster, online, members.length, members.length - online - down);
+  const late = members.filter(({ isHeartbeatLate }) => isHeartbeatLate);
   const sorted = members.toSorted((a, b) => getAttentionRank(b) - getAttentionRank(a));
   return message(
     title,
@@ -82,7 +86,9 @@ export function membersMessage({ cluster, at, source, members, actions }: Member
       table(
         getMembersCard(pkg).columns,
         sorted.map((one) => toMemberRow(one, pkg)),
+        MEMBER_CHAT_COLUMNS,
       ),
+      ...(late.length === 0 ? [] : [text(getMembersCard(pkg).lateHeartbeats(late))]),
       ...(source?.kind === 'live' ? [] : [text(getMembersCard(pkg).noDatabase())]),
       note(LISTING_CARD.checked(clockTime(at, at), source?.member ?? null)),
     ],
@@ -151,6 +157,8 @@ export function instancesMessage(view: InstancesView, pkg: Packaging): Message {
       tone: instances.some(isAffected) ? 'warning' : 'neutral',
       columns: dropProject(INSTANCES_CARD.columns),
       rows: instances.map((instance) => dropProject(toInstanceRow(instance))),
+      // Name, state, member and project.
+      chatColumns: hasProjects ? [0, 4, 2, 1] : [0, 3, 1],
       remarks: [
         source === null && instances.length > 0 ? INSTANCES_CARD.onlyRunning() : null,
         source?.kind === 'disk' ? INSTANCES_CARD.statesAreCurrent() : null,
@@ -269,12 +277,13 @@ interface CardContent {
   readonly tone: Tone;
   readonly columns: readonly string[];
   readonly rows: readonly (readonly string[])[];
+  readonly chatColumns?: readonly number[];
   readonly remarks: readonly (string | null)[];
 }
 
 function buildCard(view: ListingView, subject: ListingSubject, content: CardContent, pkg: Packaging): Message {
   const { cluster, source, failure, isTruncated, at } = view;
-  const { columns, rows } = content;
+  const { columns, rows, chatColumns } = content;
   const error = failure === null ? null : formatReadFailure(cluster, subject, failure, pkg);
   const title = error !== null && rows.length === 0 ? LISTING_CARD.unknown(formatScope(view), subject) : content.title;
   const remarks = [
@@ -285,7 +294,7 @@ function buildCard(view: ListingView, subject: ListingSubject, content: CardCont
   ];
   const blocks = [
     heading(title),
-    ...(rows.length === 0 ? [] : [table(columns, rows)]),
+    ...(rows.length === 0 ? [] : [table(columns, rows, chatColumns)]),
     ...remarks.flatMap((remark) => (remark === null ? [] : [text(remark)])),
     note(LISTING_CARD.checked(clockTime(at, at), source?.member ?? null)),
   ];
@@ -341,10 +350,7 @@ export function fitToChat(card: Message): { readonly card: Message; readonly fil
   if (rows.length === full.rows.length && full.rows.flat().every((cell) => cell.length <= MAX_CHAT_CELL_LENGTH)) {
     return { card, file: null };
   }
-  const shortened: readonly Block[] = [
-    table(full.columns, rows),
-    text(LISTING_CARD.moreRows(rows.length, full.rows.length)),
-  ];
+  const shortened: readonly Block[] = [{ ...full, rows }, text(LISTING_CARD.moreRows(rows.length, full.rows.length))];
   const visibleRows = full.rows.map((row) => row.map(toVisibleLine));
   return {
     card: { ...card, blocks: card.blocks.flatMap((block) => (block === full ? shortened : [block])) },

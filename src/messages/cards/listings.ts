@@ -1,6 +1,7 @@
 /** Text of `members`, `instances`, `warnings`, `operations` and `logs`. */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { lxdCommand, richText, type RichText } from '../../domain/common/rich-text.ts';
+import type { ListedMember } from '../../domain/listings/members.ts';
 import type { ReadFailure } from '../../domain/listings/records.ts';
 import { inflect, listTruncated, plural } from '../../text/grammar.ts';
 import { formatSetupCommand } from '../member-access.ts';
@@ -75,10 +76,12 @@ export const LISTING_CARD = {
 
 export function getMembersCard(pkg: Packaging) {
   return {
-    columns: ['Member', 'Address', 'Role', 'State', 'Heartbeat', pkg.product, 'Instances'],
+    columns: ['Name', 'Address', 'Role', 'State', 'Heartbeat', pkg.product, 'Instances'],
     running: (count: number) => `${count} running`,
     title: (cluster: string, online: number, total: number, unknown: number) =>
       `${cluster}: ${online} of ${plural(total, 'member')} online${unknown === 0 ? '' : `, ${unknown} unknown`}`,
+    lateHeartbeats: (members: readonly ListedMember[]) =>
+      `No heartbeat from ${listTruncated(members.map(({ name, heartbeatAgeMs }) => `${name} for ${formatElapsed(heartbeatAgeMs ?? 0)}`))}.`,
     unreachable: () => '? unreachable',
     notConfigured: () => '? not in clusters.yaml',
     noDatabase: () =>
