@@ -12,6 +12,7 @@ import { checkMessage as checkSlack, checkView } from '../support/slack/check-me
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
 import { getLineBudget, countCardLines } from './budget.ts';
 import { writeIncident } from './incident-page.ts';
+import { EXPECTED_FINDINGS, getExpectedTone } from './expected-samples.ts';
 import { renderGalleryPage } from './page.ts';
 import { findDisplayName } from './people.ts';
 import type { CardSample } from './card-sample.ts';
@@ -96,6 +97,60 @@ describe('the gallery', () => {
       new Set(JSON.stringify(slack.find((sample) => sample.id === id)?.rendered.message.blocks).match(/slack:U\w+/g));
     expect(listMentions('plan')).toEqual(new Set(['slack:U02BEN4M8', 'slack:U02CLEO3P']));
     expect(listMentions('plan-two')).toEqual(new Set(['slack:U02CLEO3P']));
+  });
+
+  test('gives every sample the tone that its name implies', () => {
+    const tones = [...slack, ...discord].map(({ id, rendered }) => [id, rendered.message.tone]);
+    expect(tones.filter(([id, tone]) => tone !== getExpectedTone(id))).toEqual([]);
+  });
+
+  test('shows on each status card exactly the findings that its name implies', () => {
+    const found = slack
+      .filter(({ rendered }) => rendered.data?.kind === 'status')
+      .map(({ id, rendered }) => [id, rendered.data.findings.map(({ kind }) => kind)]);
+    expect(Object.fromEntries(found)).toEqual(EXPECTED_FINDINGS);
+  });
+
+  test('lets Slack fold no part of a card that has an Approve button', () => {
+    const cards = slack.filter(({ rendered }) =>
+      rendered.message.actions.some(({ command }) => command?.startsWith('approve ')),
+    );
+    expect(cards.length).toBeGreaterThan(15);
+    const foldable = cards.filter(({ rendered }) =>
+      renderMessage(rendered.message, rendered.data).blocks.some(
+        ({ type, expand }) => type === 'section' && expand !== true,
+      ),
+    );
+    expect(foldable.map(({ id }) => id)).toEqual([]);
+  });
+
+  test('repeats no first line in a Discord embed', () => {
+    const repeating = discord.filter(({ rendered }) => {
+      const { content, embeds } = renderPayload(rendered);
+      const [, line] = /^\S+ (.*)$/.exec(content);
+      return embeds.some(({ title = '', description = '' }) =>
+        `${title}\n${description.split('\n')[0]}`.includes(line),
+      );
+    });
+    expect(repeating.map(({ id }) => id)).toEqual([]);
+  });
+
+  test.each(['members', 'members-down', 'instances', 'instances-down', 'instances-many'])(
+    'shows %s as one table that fits a phone, with the state in its second column',
+    (id) => {
+      const { message, data } = slack.find((sample) => sample.id === id).rendered;
+      const tables = renderMessage(message, data).blocks.filter(({ type }) => type === 'table');
+      expect(tables.map(({ rows }) => rows[0][1].text)).toEqual(['State']);
+      const [{ description }] = renderPayload(discord.find((sample) => sample.id === id).rendered).embeds;
+      const lines = description.split('```')[1].trim().split('\n');
+      expect(lines[0].split(/ +/)[1]).toBe('State');
+      expect(lines.filter((line) => line === '' || line.length > 32)).toEqual([]);
+    },
+  );
+
+  test('names a late heartbeat below the members, because chat omits its column', () => {
+    const { message, data } = slack.find(({ id }) => id === 'members').rendered;
+    expect(JSON.stringify(renderMessage(message, data).blocks)).toContain('No heartbeat from m3 for 5 min');
   });
 
   test('gives every sample a unique ID', () => {

@@ -36,8 +36,9 @@ export async function buildStatusSamples(platform: ChatPlatform): Promise<readon
 }
 
 function healthy(): ClusterObservation {
-  const facts = { instances: { running: [{ pid: 7, name: 'web1' }] } };
-  return buildObservation({ members: threeMemberSpecs({ build: '5.21.2', kept: ['5.21.3'], facts }) });
+  const runs = (name: string) => ({ facts: { instances: { running: [{ pid: 7, name }] } } });
+  const running = { m1: runs('web1'), m2: runs('web2'), m3: runs('web3') };
+  return buildObservation({ members: threeMemberSpecs({ build: '5.21.2', kept: ['5.21.3'] }, running) });
 }
 
 function skewedSixteen(): ClusterObservation {
