@@ -21,8 +21,8 @@ export const FIRST_RUN = requireRunId('r4k2x9a');
 export const SECOND_RUN = requireRunId('r9m3p1q');
 export const MEMBERS = ['m1', 'm2', 'm3', 'm4', 'm5'].map(requireMemberName);
 
-export const ALICE = 'slack:U01ALICE (Alice Example)';
-export const BOB = 'slack:U02BOB (Bob Example)';
+export const ALICE = 'Alice Example';
+export const BOB = 'Bob Example';
 
 export const STEPS = [
   'hold-refreshes',
