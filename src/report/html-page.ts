@@ -7,13 +7,16 @@ export const PAGE_STYLE = `
 :root{color-scheme:light dark;--page:#fff;--ink:#1b1f24;--faint:#57606a;--line:#d5dbe1;--soft:#f4f6f8;--link:#0b5394;--bad:#b03a00;--good:#00694a}
 @media (prefers-color-scheme:dark){:root{--page:#0f141a;--ink:#e8edf2;--faint:#9aa5b1;--line:#2a333d;--soft:#182029;--link:#79b8ff;--bad:#ff8f52;--good:#5fd6ac}}
 *{box-sizing:border-box}
-body{margin:0 auto;max-width:84rem;padding:1rem 1.5rem 3rem;background:var(--page);color:var(--ink);font:15px/1.5 system-ui,'Segoe UI','DejaVu Sans',sans-serif}
-h1{font-size:1.5rem;line-height:1.25;margin:.5rem 0;overflow-wrap:anywhere}h2{font-size:1.15rem;margin:2rem 0 .5rem;padding-bottom:.2rem;border-bottom:1px solid var(--line)}h3{font-size:1rem;margin:1.2rem 0 .3rem}
+body{margin:0 auto;max-width:84rem;padding:1rem 1.5rem 3rem;background:var(--page);color:var(--ink);font:15px/1.45 system-ui,'Segoe UI','DejaVu Sans',sans-serif;overflow-wrap:break-word}
+h1{font-size:1.35rem;line-height:1.25;margin:.5rem 0;overflow-wrap:anywhere}h2{font-size:1.15rem;margin:.8rem 0 .4rem;padding-bottom:.2rem;border-bottom:1px solid var(--line)}h3{font-size:1rem;margin:1.2rem 0 .3rem}
 header p,footer p,#count{color:var(--faint);margin:.2rem 0}
 a{color:var(--link)}:focus-visible{outline:3px solid var(--link);outline-offset:2px}
 .skip{position:absolute;left:-99rem}.skip:focus{left:1rem;top:.5rem;background:var(--page);padding:.4rem .8rem}
-figure{margin:1rem 0;overflow-x:auto;border:1px solid var(--line);border-radius:6px}figure svg{display:block;width:100%;min-width:60rem;height:auto}
-dl{display:grid;grid-template-columns:repeat(auto-fill,minmax(22rem,1fr));gap:.4rem 1.5rem;margin:0}dt{color:var(--faint);font-size:.85em}dd{margin:0;overflow-wrap:anywhere}
+figure{margin:.7rem 0;overflow-x:auto;border:1px solid var(--line);border-radius:6px}figure svg{display:block;width:100%;min-width:60rem;height:auto}figure svg+svg{display:none}
+.opening dl{display:block}.opening dl div{display:grid;grid-template-columns:9.2em 1fr;gap:0 .6rem;margin-bottom:.35rem}.opening dt{font-size:1em;font-weight:600}.opening p{margin:.2rem 0}
+#events{list-style:none;margin:0;padding:0}#events li{display:flex;gap:.7rem}#events a{flex:none;max-width:6.5rem;font-variant-numeric:tabular-nums}#events span{overflow-wrap:anywhere}
+.fold{margin:.8rem 0}.fold>summary h2{display:inline;border:0}
+dl{display:grid;grid-template-columns:repeat(auto-fill,minmax(min(22rem,100%),1fr));gap:.4rem 1.5rem;margin:0}dt{color:var(--faint);font-size:.85em}dd{margin:0;overflow-wrap:anywhere}
 table{border-collapse:collapse;width:100%}th,td{text-align:left;vertical-align:top;padding:.3rem .6rem;border-bottom:1px solid var(--line)}
 thead th{position:sticky;top:0;background:var(--page);font-size:.85em;color:var(--faint)}
 .wide{overflow:auto;max-height:80vh;border:1px solid var(--line);border-radius:6px}
@@ -25,9 +28,13 @@ small{display:block;color:var(--faint)}
 pre{margin:.4rem 0;padding:.5rem .7rem;background:var(--soft);border-radius:4px;white-space:pre-wrap;overflow-wrap:anywhere;font:12.5px/1.45 'DejaVu Sans Mono',ui-monospace,monospace}
 code{overflow-wrap:anywhere}
 details{margin:.3rem 0}summary{cursor:pointer}
-fieldset{border:1px solid var(--line);border-radius:6px;display:flex;flex-wrap:wrap;gap:.4rem 1.1rem;align-items:center}
+fieldset{min-width:0;border:1px solid var(--line);border-radius:6px;display:flex;flex-wrap:wrap;gap:.4rem 1.1rem;align-items:center}
 select,input,button{font:inherit;color:inherit;background:var(--page);border:1px solid var(--line);border-radius:4px;padding:.15rem .4rem}
 [hidden]{display:none!important}
+@media screen and (min-width:70rem){.opening{display:grid;grid-template-columns:1fr 1fr;gap:0 2rem;font-size:14px}.opening figure{grid-area:2/1/3/3}}
+@media screen and (max-width:44rem){body{padding:.5rem 1rem 2rem;font-size:14px}h1{font-size:1.1rem}.opening dl div{display:block}.opening dt,.opening dd{display:inline}.opening dt::after{content:': '}tbody th{overflow-wrap:anywhere}
+figure svg:first-child{position:absolute;visibility:hidden;width:0;min-width:0;height:0}figure svg+svg{display:block;min-width:0;max-width:30rem;margin:auto}
+#timeline thead{display:none}#timeline tr{display:flex;flex-wrap:wrap;border-bottom:1px solid var(--line)}#timeline td{border:0;padding:.1rem .4rem;overflow-wrap:anywhere}#timeline td:last-child{min-width:0;width:100%}}
 @media print{:root{--page:#fff;--ink:#000;--faint:#444;--line:#bbb;--soft:#f4f6f8;--link:#000;--bad:#803000;--good:#004d36}
 html{font-size:11px}body{max-width:none;padding:0;font-size:8.5pt;line-height:1.35}.skip,form{display:none!important}
 h1{font-size:15pt;margin:0}h2{font-size:11pt;margin:4mm 0 1mm}h3{font-size:9.5pt;margin:3mm 0 1mm}h2,h3,summary{break-after:avoid}ul{margin:.5mm 0;padding-left:5mm}
@@ -71,11 +78,23 @@ export const PAGE_SCRIPT = `
   document.addEventListener('keydown', (event) => {
     if (event.key !== '/' || event.target.closest('input,select')) return;
     event.preventDefault();
+    reveal('words');
     words.focus();
   });
+  const reveal = (id) => {
+    const target = document.getElementById(id);
+    const fold = target && target.closest('details');
+    if (!fold) return;
+    fold.open = true;
+    if (target.hidden) { form.reset(); show(); }
+    target.scrollIntoView({ block: 'center' });
+  };
+  addEventListener('hashchange', () => reveal(location.hash.slice(1)));
+  reveal(location.hash.slice(1));
+  document.querySelectorAll('a[href^="#"]').forEach((link) => link.addEventListener('click', () => reveal(link.hash.slice(1))));
   document.querySelectorAll('figure [data-entry]').forEach((mark) => {
     mark.style.cursor = 'pointer';
-    mark.addEventListener('click', () => { location.hash = 'e' + mark.dataset.entry; });
+    mark.addEventListener('click', () => { location.hash = 'e' + mark.dataset.entry; reveal('e' + mark.dataset.entry); });
   });
   let closed = [];
   addEventListener('beforeprint', () => {

@@ -8,18 +8,20 @@ import type { OrderedEntry } from '../domain/timeline/timeline-order.ts';
 import { formatRunExplanation } from '../messages/runs/run.ts';
 import { escapeXml as escape, escapeXmlLines } from './escape-xml.ts';
 import {
-  buildReportDetection,
-  buildReportResolution,
   buildReportImpact,
   listOpenItems,
   buildReportSummary,
+  type LabeledValue,
 } from '../messages/report/sections.ts';
+import { buildPostMortem, selectKeyEvents } from '../messages/report/opening.ts';
 import { PAGE_SCRIPT, PAGE_STYLE, buildContentSecurityPolicy } from './html-page.ts';
 import type { ReportSubject } from '../domain/incident/report-subject.ts';
 import { renderSvgReport } from './svg/chart.ts';
 import { listExecutedScripts } from './executed-scripts.ts';
 import {
   formatEntryKind,
+  formatTimestamp,
+  getDisplayKind,
   getKindGroup,
   isOneDay,
   KIND_GROUPS,
@@ -34,6 +36,9 @@ import { getPackaging } from '../domain/observation/packaging.ts';
 
 export function renderHtmlReport(subject: ReportSubject): string {
   const title = escape(formatReportTitle(subject));
+  const story = buildPostMortem(subject);
+  const openItems = listOpenItems(subject);
+  const charts = [renderSvgReport(subject, 'auto', 'embedded'), renderSvgReport(subject, 'auto', 'phone')];
   return [
     '<!doctype html>',
     '<html lang="en">',
@@ -51,14 +56,18 @@ export function renderHtmlReport(subject: ReportSubject): string {
     `<header><h1>${title}</h1>`,
     `<p>${REPORT_PAGE.generated(renderTime(subject.madeAt), escape(subject.generator))}</p></header>`,
     '<main>',
-    `<figure tabindex="0" role="region" aria-label="${REPORT_PAGE.chart()}">${renderSvgReport(subject, 'auto', 'embedded').trim()}</figure>`,
-    ...renderSection('summary', 'Summary', [renderSummary(subject)]),
-    ...renderSection('impact', 'Impact', renderImpact(subject)),
-    ...renderSection('detection', 'Detection', renderList(buildReportDetection(subject))),
-    ...renderSection('timeline', 'Timeline', renderTimeline(subject)),
-    ...renderSection('commands', 'Commands run', renderCommands(subject.runs)),
-    ...renderSection('helped', 'Resolution', renderList(buildReportResolution(subject), REPORT_PAGE.noResolution())),
-    ...renderSection('left', REPORT_PAGE.openItems(), renderList(listOpenItems(subject), REPORT_PAGE.noOpenItems())),
+    '<div class="opening">',
+    ...renderSection('summary', 'Summary', [renderFacts(story.length > 0 ? story : buildReportSummary(subject))]),
+    `<figure tabindex="0" role="region" aria-label="${REPORT_PAGE.chart()}">${charts.join('')}</figure>`,
+    ...renderSection('events', REPORT_PAGE.keyEvents(), renderKeyEvents(subject)),
+    '</div>',
+    ...(openItems.length === 0 ? [] : renderSection('left', REPORT_PAGE.openItems(), renderList(openItems))),
+    ...renderFold(REPORT_PAGE.fullLog(), renderTimeline(subject)),
+    ...renderFold('Commands run', renderCommands(subject.runs)),
+    ...renderFold(REPORT_PAGE.details(), [
+      story.length > 0 ? renderFacts(buildReportSummary(subject)) : '',
+      ...renderImpact(subject),
+    ]),
     '</main>',
     `<footer><p>${formatChainHeadFooter(subject, (text) => `<code>${text}</code>`)}</p></footer>`,
     `<script>${PAGE_SCRIPT}</script>`,
@@ -72,16 +81,27 @@ function renderSection(id: string, title: string, lines: readonly string[]): rea
   return [`<section aria-labelledby="h-${id}"><h2 id="h-${id}">${title}</h2>`, ...lines, '</section>'];
 }
 
-function renderList(lines: readonly string[], none = 'None.'): readonly string[] {
-  if (lines.length === 0) return [`<p>${none}</p>`];
+function renderFold(title: string, lines: readonly string[]): readonly string[] {
+  return [`<details class="fold"><summary><h2>${title}</h2></summary>`, ...lines, '</details>'];
+}
+
+function renderList(lines: readonly string[]): readonly string[] {
   return ['<ul>', ...lines.map((line) => `<li>${escape(line)}</li>`), '</ul>'];
 }
 
-function renderSummary(subject: ReportSubject): string {
-  const items = buildReportSummary(subject).map(
-    ([label, value]) => `<div><dt>${escape(label)}</dt><dd>${escape(value)}</dd></div>`,
-  );
+function renderFacts(facts: readonly LabeledValue[]): string {
+  const items = facts.map(([label, value]) => `<div><dt>${escape(label)}</dt><dd>${escape(value)}</dd></div>`);
   return `<dl>${items.join('')}</dl>`;
+}
+
+function renderKeyEvents(subject: ReportSubject): readonly string[] {
+  const { events, omitted } = selectKeyEvents(subject);
+  const items = events.map(
+    ({ entry, at, line }) =>
+      `<li><a href="#e${entry.sequence}">${formatTimestamp(at, subject)}</a><span>${escape(line)}</span></li>`,
+  );
+  const more = omitted === 0 ? [] : [`<p><a href="#timeline">${REPORT_PAGE.omittedEvents(omitted)}</a></p>`];
+  return ['<ol id="events">', ...items, '</ol>', ...more];
 }
 
 function renderImpact(subject: ReportSubject): readonly string[] {
@@ -99,7 +119,7 @@ function renderImpact(subject: ReportSubject): readonly string[] {
 }
 
 function renderTimeline({ entries, members, range }: ReportSubject): readonly string[] {
-  const kinds = new Set(entries.map(({ entry }) => getKindGroup(entry.kind)));
+  const kinds = new Set(entries.map(({ entry }) => getKindGroup(getDisplayKind(entry))));
   const shown = KIND_GROUPS.filter((kind) => kinds.has(kind));
   return [
     '<form id="filter" hidden><fieldset><legend>Filter</legend>',
@@ -125,7 +145,7 @@ function renderColumnHeader(name: string): string {
 
 function renderRow(ordered: OrderedEntry): string {
   const { entry } = ordered;
-  const group = getKindGroup(entry.kind);
+  const group = getKindGroup(getDisplayKind(entry));
   const { author, link } = entry;
   const annotations = [
     ...listEntryAnnotations(ordered),
@@ -137,7 +157,7 @@ function renderRow(ordered: OrderedEntry): string {
   return [
     `<tr id="e${entry.sequence}" data-kind="${group}" data-member="${escape(entry.member ?? '-')}" class="g-${group}${entry.kind === 'finding-cleared' ? ' gone' : ''}">`,
     `<td class="n"><a href="#e${entry.sequence}">${entry.sequence}</a></td>`,
-    `<td class="t">${renderRowTime(entry.happenedAt)}</td><td>${escape(formatEntryKind(entry.kind))}</td><td>${escape(entry.actor)}</td><td>${escape(entry.member ?? '')}</td>`,
+    `<td class="t">${renderRowTime(entry.happenedAt)}</td><td>${escape(formatEntryKind(getDisplayKind(entry)))}</td><td>${escape(entry.actor)}</td><td>${escape(entry.member ?? '')}</td>`,
     `<td><span class="x">${escape(entry.text)}</span>${annotations.join(' ')}${quoted}</td></tr>`,
   ].join('');
 }

@@ -13,7 +13,9 @@ import {
   buildReportImpact,
   listOpenItems,
   buildReportSummary,
+  type LabeledValue,
 } from '../messages/report/sections.ts';
+import { buildPostMortem, selectKeyEvents } from '../messages/report/opening.ts';
 import type { ReportSubject } from '../domain/incident/report-subject.ts';
 import { listExecutedScripts } from './executed-scripts.ts';
 import {
@@ -21,6 +23,7 @@ import {
   formatReportRunSummary,
   formatStepResult,
   formatReportTitle,
+  formatTimestamp,
 } from '../messages/report/common.ts';
 import { shortTime } from '../messages/cards/values.ts';
 import { REPORT_PAGE, formatChainHeadFooter } from '../messages/report/page.ts';
@@ -58,7 +61,15 @@ function renderList(lines: readonly string[]): readonly string[] {
 }
 
 function renderSummary(subject: ReportSubject): readonly string[] {
-  return buildReportSummary(subject).map(([label, value]) => `- **${escape(label)}:** ${escape(value)}`);
+  const renderFact = ([label, value]: LabeledValue): string => `- **${escape(label)}:** ${escape(value)}`;
+  const { events, omitted } = selectKeyEvents(subject);
+  const lines = events.map(({ at, line }) => `- ${formatTimestamp(at, subject)} ${escape(line)}`);
+  const opening = [
+    buildPostMortem(subject).map(renderFact),
+    lines.length === 0 ? [] : [`**${REPORT_PAGE.keyEvents()}**`, '', ...lines],
+    omitted === 0 ? [] : [REPORT_PAGE.omittedEvents(omitted)],
+  ].flatMap((block) => (block.length === 0 ? [] : [...block, '']));
+  return [...opening, '**Details**', '', ...buildReportSummary(subject).map(renderFact)];
 }
 
 function renderImpact(subject: ReportSubject): readonly string[] {

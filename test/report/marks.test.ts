@@ -20,6 +20,14 @@ test.each(TIMELINE_KINDS.filter((kind) => kind !== 'member-state'))(
   },
 );
 
+test('a healthy cluster is not drawn as a finding', () => {
+  const render = (finding: 'in-step' | 'quorum-lost'): string =>
+    renderSvgReport(aSubject([anEntry({ kind: 'finding-appeared', finding })]), 'light');
+  expect(render('quorum-lost')).toContain('class="lt-bad"');
+  expect(render('in-step')).not.toContain('class="lt-bad"');
+  expect(render('in-step')).not.toContain('finding appeared');
+});
+
 test('symbols and legend labels correspond one to one', () => {
   const symbols = TIMELINE_KINDS.flatMap((kind) => listLegendSymbols(new Set([kind])));
   const pairs = new Set(symbols.map(({ shape, label }) => `${shape} ${label}`));

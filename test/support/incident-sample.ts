@@ -5,6 +5,8 @@
 import { createImageRenderer } from '../../src/adapters/image/resvg.ts';
 import { computeEntryHash, GENESIS_HASH } from '../../src/domain/timeline/timeline-chain.ts';
 import type { TimelineEntry } from '../../src/domain/timeline/timeline.ts';
+import { NO_IMPACT, toInstanceGroup } from '../../src/domain/message-params/impact.ts';
+import { formatImpact } from '../../src/messages/impact.ts';
 import { renderHtmlReport } from '../../src/report/html.ts';
 import { createReportSubject, type ReportSubject } from '../../src/domain/incident/report-subject.ts';
 import { renderSvgReport } from '../../src/report/svg/chart.ts';
@@ -31,6 +33,9 @@ export function sampleSubject(steps = 17): ReportSubject {
     ...buildStepEvents(FIRST_RUN, 47, 16, steps),
     ...buildStepEvents(SECOND_RUN, 96, 34, steps),
     ...buildStatusEvents(),
+    buildImpactEvent(4.9, ['db2', 'web2']),
+    buildImpactEvent(26, ['db1', 'db2', 'db3', 'web1', 'web2', 'web3', 'web4']),
+    buildImpactEvent(126, []),
   ]);
   const last = entries.at(-1);
   return createReportSubject({
@@ -46,6 +51,16 @@ export function sampleSubject(steps = 17): ReportSubject {
     head: last === undefined ? null : { sequence: last.sequence, hash: last.hash },
     states: [],
   });
+}
+
+function buildImpactEvent(min: number, unmanaged: readonly string[]): SampleEvent {
+  const impact = { ...NO_IMPACT, unmanaged: toInstanceGroup(unmanaged) };
+  return {
+    min,
+    kind: 'note',
+    text: formatImpact(impact) ?? 'No instance is affected.',
+    says: [{ code: 'impact', ...impact }],
+  };
 }
 
 interface SampleFiles {

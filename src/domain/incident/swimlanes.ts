@@ -46,7 +46,7 @@ const DOWN_STATES: ReadonlySet<MemberState> = new Set([
   'unreachable',
 ]);
 
-function isDownState(state: MemberState): boolean {
+export function isDownState(state: MemberState): boolean {
   return DOWN_STATES.has(state);
 }
 

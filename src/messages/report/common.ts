@@ -3,6 +3,7 @@
  * functions are pure and return unescaped text, because each format has its own escaping.
  */
 import { assertNever } from '../../domain/common/assert-never.ts';
+import { toDisplayName } from '../../domain/common/person.ts';
 import { formatDuration } from '../../text/time.ts';
 import type { Incident, Attribution } from '../../domain/incident/incident.ts';
 import type { Run } from '../../domain/run/run.ts';
@@ -75,6 +76,11 @@ export function getKindGroup(kind: TimelineKind): KindGroup {
   return groups[kind] ?? 'other';
 }
 
+/** Returns the kind to show an entry as. "Healthy" is stored as a finding, but reports no problem. */
+export function getDisplayKind({ kind, finding }: TimelineEntry): TimelineKind {
+  return finding === 'in-step' ? 'status-read' : kind;
+}
+
 /** Names for the entry kinds whose stored name would not be understood. */
 const KIND_LABELS: Readonly<Partial<Record<TimelineKind, string>>> = {
   'watch-said': 'monitoring',
@@ -91,6 +97,11 @@ export function formatEntryKind(kind: TimelineKind): string {
 /** Returns true if the range is within a single UTC day. */
 export function isOneDay(range: TimeRange | null): boolean {
   return range !== null && isSameDay(range.from, range.to);
+}
+
+/** Formats a timestamp, omitting the date if the report covers a single day. */
+export function formatTimestamp(at: number, { range }: ReportSubject): string {
+  return isOneDay(range) ? shortTime(at).slice(11) : shortTime(at);
 }
 
 function isSameDay(first: number, second: number): boolean {
@@ -155,9 +166,11 @@ export function formatReportRunSummary(run: Run): string {
   const took = startedAt === null || endedAt === null ? '' : ` after ${formatDuration(endedAt - startedAt)}`;
   const decided = approvals.map(
     ({ decision, describedAs, at }) =>
-      `${decision === 'approve' ? 'approved' : 'rejected'} by ${toVisibleLine(describedAs)} at ${shortTime(at)}`,
+      `${decision === 'approve' ? 'approved' : 'rejected'} by ${toVisibleLine(toDisplayName(describedAs))} at ${shortTime(at)}`,
   );
-  return [`${state}${took}`, `requested by ${toVisibleLine(requesterDescribedAs)}`, ...decided].join(', ');
+  return [`${state}${took}`, `requested by ${toVisibleLine(toDisplayName(requesterDescribedAs))}`, ...decided].join(
+    ', ',
+  );
 }
 
 /** Returns the milestones of an incident as label and value pairs. */

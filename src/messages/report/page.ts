@@ -3,11 +3,13 @@ import type { ReportSubject } from '../../domain/incident/report-subject.ts';
 
 export const REPORT_PAGE = {
   generated: (at: string, generator: string) => `Generated ${at} by ${generator}. All times are UTC.`,
-  skip: () => 'Skip to the timeline',
+  skip: () => 'Skip to the full log',
   chart: () => 'Timeline chart',
-  noResolution: () => 'Nothing was recorded.',
+  keyEvents: () => 'Key events',
+  omittedEvents: (count: number) => `${count} more ${count === 1 ? 'event is' : 'events are'} in the full log.`,
+  fullLog: () => 'Full log',
+  details: () => 'Milestones and downtime',
   openItems: () => 'Open items',
-  noOpenItems: () => 'No open items were recorded.',
   noRun: () => 'This report includes no runs.',
   nothingSent: () => 'No commands were sent to any member.',
   toFillIn: () => 'To be filled in.',

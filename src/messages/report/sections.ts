@@ -1,9 +1,8 @@
 /**
- * Builds the report sections other than the timeline: summary, impact, detection, resolution and open items. Markdown
- * and HTML share these sentences. The functions are pure and return plain text that the caller must escape.
+ * Builds the report sections other than the timeline: summary, impact, detection, resolution and open items. The
+ * functions are pure and return plain text that the caller must escape.
  */
 import { formatDuration } from '../../text/time.ts';
-import type { OrderedEntry } from '../../domain/timeline/timeline-order.ts';
 import { toVisibleLine } from '../../domain/common/escape-text.ts';
 import { formatPlan } from '../plans/index.ts';
 import {
@@ -16,12 +15,12 @@ import {
 } from '../../domain/incident/swimlanes.ts';
 import type { ReportSubject } from '../../domain/incident/report-subject.ts';
 import {
-  isOneDay,
+  formatTimestamp,
   formatDurationRange,
   listIncidentMilestones,
   formatReportRange,
   formatReportRunSummary,
-  formatReportEntryText,
+  getDisplayKind,
   STATE_LABELS,
 } from './common.ts';
 import { shortTime } from '../cards/values.ts';
@@ -109,45 +108,25 @@ function listUnobserved(subject: ReportSubject, outages: readonly Outage[]): rea
   ];
 }
 
-/** Formats a timestamp, omitting the date if the report covers a single day. */
-function formatTimestamp(at: number, { range }: ReportSubject): string {
-  return isOneDay(range) ? shortTime(at).slice(11) : shortTime(at);
-}
-
 export function buildReportDetection({ entries, incident }: ReportSubject): readonly string[] {
   const opened = incident === null ? [] : [`Opened by ${ORIGIN_LABELS[incident.origin]}.`];
-  const first = entries.find(({ entry }) => entry.kind === 'finding-appeared' && entry.finding !== 'in-step');
-  if (first === undefined) return [...opened, 'No findings were recorded.'];
-  const { entry } = first;
+  const entry = entries.find((each) => getDisplayKind(each.entry) === 'finding-appeared')?.entry;
+  if (entry === undefined) return [...opened, 'No findings were recorded.'];
   const between = entry.since === undefined ? '' : `, began after ${shortTime(entry.since)}`;
-  const late =
-    incident === null || incident.opened.at < entry.happenedAt
-      ? ''
-      : ` (the incident was opened ${formatDuration(incident.opened.at - entry.happenedAt)} later)`;
   return [
     ...opened,
-    `First finding at ${shortTime(entry.happenedAt)}${between} (entry ${entry.sequence}): ${formatReportEntryText(entry)}${late}`,
+    `First finding at ${shortTime(entry.happenedAt)}${between} (entry ${entry.sequence}): ${entry.text}`,
   ];
 }
 
 const ORIGIN_LABELS = { person: 'a user', recover: 'a recovery request', watch: 'monitoring' } as const;
 
-export function buildReportResolution({ runs, entries }: ReportSubject): readonly string[] {
-  const succeeded = runs.filter(({ state }) => state === 'succeeded');
-  const cleared = entries.filter(({ entry }) => entry.kind === 'finding-cleared');
-  return [
-    ...succeeded.map(
-      (run) =>
-        `Run ${run.id} (${run.strategy}) completed and was verified${run.endedAt === null ? '' : ` at ${shortTime(run.endedAt)}`}.`,
-    ),
-    ...(cleared.length === 0 ? [] : [formatClearedFindings(cleared)]),
-  ];
-}
-
-function formatClearedFindings(cleared: readonly OrderedEntry[]): string {
-  const last = cleared.at(-1)?.entry;
-  const when = last === undefined ? '' : `, most recently at ${shortTime(last.happenedAt)} (entry ${last.sequence})`;
-  return `${cleared.length === 1 ? 'One finding' : `${cleared.length} findings`} cleared${when}.`;
+export function buildReportResolution({ runs }: ReportSubject): readonly string[] {
+  return runs.flatMap(({ id, strategy, state, endedAt }) =>
+    state === 'succeeded' && endedAt !== null
+      ? `Run ${id} (${strategy}) completed and was verified at ${shortTime(endedAt)}.`
+      : [],
+  );
 }
 
 /** Lists the open items that can be derived from the recorded data. Readers add their own follow-ups. */
@@ -160,7 +139,13 @@ export function listOpenItems(subject: ReportSubject): readonly string[] {
       ? [toVisibleLine(formatExcludedFollowUp(plan.givenUp))]
       : [],
   );
+  const removed = runs.flatMap(({ state, strategy, cluster, plan }) =>
+    state === 'succeeded' && strategy === 'remove'
+      ? (plan.operation?.members ?? []).map((name) => `${cluster}/${name}`)
+      : [],
+  );
   const membersDown = buildSwimlanes(subject).flatMap((lane) => {
+    if (removed.includes(`${lane.cluster ?? ''}/${lane.member}`)) return [];
     const last = lane.segments.at(-1);
     return last === undefined || last.state === 'serving' ? [] : [`${lane.member} was last seen ${last.state}.`];
   });

@@ -19,6 +19,7 @@ import {
   truncateToWidth,
   buildFrame,
   computePlotRange,
+  PHONE_WIDTH,
   RIGHT,
   round,
   padRange,
@@ -53,9 +54,10 @@ const ROWS = ['incident', 'finding', 'run', 'approval', 'note'] as const;
 
 /**
  * `bare` omits the entry tooltips and is meant for rasterizing. `embedded` omits the chart title, because the
- * surrounding page has its own.
+ * surrounding page has its own. `phone` is a narrow chart without either. It must follow an `embedded` one, whose
+ * styles and gradients it uses.
  */
-export type Detail = 'whole' | 'bare' | 'embedded';
+export type Detail = 'whole' | 'bare' | 'embedded' | 'phone';
 const TITLE_HEIGHT = 32;
 
 export function renderSvgReport(subject: ReportSubject, theme: Theme = 'auto', detail: Detail = 'whole'): string {
@@ -64,13 +66,25 @@ export function renderSvgReport(subject: ReportSubject, theme: Theme = 'auto', d
   const all = buildSwimlanes({ ...subject, range: shown });
   const lanes = all.slice(0, MAX_LANES);
   const names = lanes.map((lane) => nameOf(lane, subject));
-  const frame = buildFrame(shown, Math.max(0, ...names.map((name) => name.length)));
+  const width = detail === 'phone' ? PHONE_WIDTH : WIDTH;
+  const frame = buildFrame(shown, Math.max(0, ...names.map((name) => name.length)), width);
   const rows = renderRows(subject, lanes, frame, detail);
   const left = all.length - lanes.length;
-  const key = renderLegend({ lanes, entries: subject.entries, y: rows.bottom + 58 });
+  const key = renderLegend({
+    lanes,
+    entries: subject.entries,
+    y: rows.bottom + 58,
+    right: Math.max(PHONE_WIDTH + 12, width - RIGHT),
+  });
   const height = key.bottom + 14;
   const above = detail === 'embedded' ? TITLE_HEIGHT : 0;
   const more = `${formatOlderEntriesNotice(subject, plotRange)}${left > 0 ? CHART_MESSAGES.notDrawn(left) : ''}`;
+  const body = [...renderGrid(frame, rows), ...rows.parts, key.text, '</svg>\n'];
+  if (detail === 'phone') {
+    const box = `0 ${TOP - 6} ${width} ${height - TOP}`;
+    const label = escapeXml(CHART_MESSAGES.description(formatReportRange(subject), more));
+    return [`<svg class="lt" viewBox="${box}" role="img" aria-label="${label}">`, ...body].join('\n');
+  }
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" class="lt" viewBox="0 ${above} ${WIDTH} ${height - above}" width="${WIDTH}" height="${height - above}" role="img" aria-labelledby="lt-title lt-desc">`,
     `<title id="lt-title">${escapeXml(formatReportTitle(subject))}</title>`,
@@ -82,10 +96,7 @@ export function renderSvgReport(subject: ReportSubject, theme: Theme = 'auto', d
       ? ''
       : `<text x="20" y="30" class="lt-head lt-ink">${escapeXml(truncateToWidth(formatReportTitle(subject), WIDTH - 60, 18))}</text>`,
     `<text x="20" y="50" class="lt-faint">${escapeXml(`${formatReportRange(subject)} Times are UTC.${more}`)}</text>`,
-    ...renderGrid(frame, rows),
-    ...rows.parts,
-    key.text,
-    '</svg>\n',
+    ...body,
   ].join('\n');
 }
 
@@ -138,7 +149,7 @@ function renderRows(subject: ReportSubject, lanes: readonly Swimlane[], frame: F
     const name = nameOf(lane, subject);
     bars.push(renderRowLabel(frame, truncateToWidth(name, frame.left - 24), y + laneHeight / 2, 'lt-ink lt-strong'));
     bars.push(
-      `<rect x="${frame.left}" y="${y}" width="${WIDTH - frame.left - RIGHT}" height="${laneHeight}" class="lt-lane"/>`,
+      `<rect x="${frame.left}" y="${y}" width="${frame.width - frame.left - RIGHT}" height="${laneHeight}" class="lt-lane"/>`,
       renderLaneBars(lane, frame, box),
     );
     y += laneHeight + gap;
@@ -149,7 +160,10 @@ function renderRows(subject: ReportSubject, lanes: readonly Swimlane[], frame: F
     const place = middle.get(key) ?? { y: TOP, height: 20 };
     return { ...each, place: { x: frame.x(each.entry.happenedAt), ...place, isLane: laneKey.has(key) } };
   });
-  const marks = detail === 'bare' ? renderRasterMarks(placed) : placed.map((each) => renderMark(each, each.place));
+  const marks =
+    detail === 'bare' || detail === 'phone'
+      ? renderRasterMarks(placed)
+      : placed.map((each) => renderMark(each, each.place));
   const incident = middle.get('incident');
   if (incident !== undefined) parts.push(renderMilestoneLabels(subject, frame, incident.y));
   return { parts: [...shades, ...parts, ...bars, ...marks], top: TOP, bottom: y };
@@ -210,12 +224,14 @@ function renderOutageLabel(duration: string, { x, width }: PixelRange, y: number
 }
 
 function renderGrid(frame: Frame, { top, bottom }: Rows): readonly string[] {
-  return computeTicks(frame.range, Math.floor((WIDTH - frame.left) / 88)).map(({ at, label, date }) => {
-    const x = frame.x(at);
-    const under =
-      date === null
-        ? ''
-        : `<text x="${x}" y="${bottom + 32}" text-anchor="middle" class="lt-small lt-faint">${date}</text>`;
-    return `<path d="M${x} ${top}V${bottom + 4}" class="lt-s-grid"/><text x="${x}" y="${bottom + 18}" text-anchor="middle" class="lt-small lt-ink">${label}</text>${under}`;
-  });
+  return computeTicks(frame.range, Math.max(4, Math.floor((frame.width - frame.left) / 88))).map(
+    ({ at, label, date }) => {
+      const x = frame.x(at);
+      const under =
+        date === null
+          ? ''
+          : `<text x="${x}" y="${bottom + 32}" text-anchor="middle" class="lt-small lt-faint">${date}</text>`;
+      return `<path d="M${x} ${top}V${bottom + 4}" class="lt-s-grid"/><text x="${x}" y="${bottom + 18}" text-anchor="middle" class="lt-small lt-ink">${label}</text>${under}`;
+    },
+  );
 }

@@ -3,12 +3,14 @@ import type { ReportSubject, TimeRange } from '../../domain/incident/report-subj
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from '../../domain/time/units.ts';
 
 export const WIDTH = 1280;
+export const PHONE_WIDTH = 360;
 export const RIGHT = 24;
 export const TOP = 66;
 
 export interface Frame {
   /** The displayed time range, which is the report's range with some padding on both sides. */
   readonly range: TimeRange;
+  readonly width: number;
   /** The x coordinate of the left edge of the plot area. */
   readonly left: number;
   /** Maps a timestamp to an x coordinate, clamped to the plot area. */
@@ -44,11 +46,12 @@ export function padRange({ from, to }: TimeRange, madeAt: number): TimeRange {
   };
 }
 
-export function buildFrame(range: TimeRange, longestName: number): Frame {
-  const left = Math.round(Math.min(220, Math.max(104, longestName * 7.6 + 32)));
-  const scale = (WIDTH - left - RIGHT) / (range.to - range.from);
+export function buildFrame(range: TimeRange, longestName: number, width: number): Frame {
+  const left = Math.round(Math.min(220, width / 3, Math.max(width < WIDTH ? 80 : 104, longestName * 7.6 + 32)));
+  const scale = (width - left - RIGHT) / (range.to - range.from);
   return {
     range,
+    width,
     left,
     x: (at) => round(left + (Math.min(range.to, Math.max(range.from, at)) - range.from) * scale),
   };

@@ -2,8 +2,8 @@
 import type { OrderedEntry } from '../../domain/timeline/timeline-order.ts';
 import { MEMBER_STATES, type MemberState } from '../../domain/timeline/timeline.ts';
 import type { Swimlane } from '../../domain/incident/swimlanes.ts';
-import { STATE_LABELS } from '../../messages/report/common.ts';
-import { RIGHT, round, WIDTH, estimateTextWidth } from './frame.ts';
+import { getDisplayKind, STATE_LABELS } from '../../messages/report/common.ts';
+import { round, estimateTextWidth } from './frame.ts';
 import { listLegendSymbols } from './marks.ts';
 import { renderHatch } from './hatch.ts';
 import { STATE_LETTER } from './palette.ts';
@@ -19,9 +19,10 @@ interface LegendInput {
   readonly lanes: readonly Swimlane[];
   readonly entries: readonly OrderedEntry[];
   readonly y: number;
+  readonly right: number;
 }
 
-export function renderLegend({ lanes, entries, y }: LegendInput): Legend {
+export function renderLegend({ lanes, entries, y, right }: LegendInput): Legend {
   const usedStates = new Set(lanes.flatMap(({ segments }) => segments.map(({ state }) => state)));
   const states = MEMBER_STATES.filter((state) => usedStates.has(state));
   const items = [
@@ -30,7 +31,7 @@ export function renderLegend({ lanes, entries, y }: LegendInput): Legend {
       sign: (x: number, at: number) => renderSwatch(state, x, at),
     })),
     ...buildTransitionItem(lanes),
-    ...listLegendSymbols(new Set(entries.map(({ entry }) => entry.kind))).map(({ shape, label }) => ({
+    ...listLegendSymbols(new Set(entries.map(({ entry }) => getDisplayKind(entry)))).map(({ shape, label }) => ({
       label: label,
       sign: (x: number, at: number) => renderShape(shape, { x: x + 11, y: at, height: 16 }),
     })),
@@ -38,7 +39,7 @@ export function renderLegend({ lanes, entries, y }: LegendInput): Legend {
   let [x, line] = [20, y];
   const parts = items.map(({ label, sign }) => {
     const width = 28 + estimateTextWidth(label, 11) + 18;
-    if (x + width > WIDTH - RIGHT) [x, line] = [20, line + 24];
+    if (x + width > right) [x, line] = [20, line + 24];
     const part = `${sign(x, line)}<text x="${round(x + 28)}" y="${line + 4}" class="lt-small lt-ink">${label}</text>`;
     x += width;
     return part;

@@ -6,7 +6,7 @@ import { assertNever } from '../../domain/common/assert-never.ts';
 import type { OrderedEntry } from '../../domain/timeline/timeline-order.ts';
 import type { TimelineEntry, TimelineKind } from '../../domain/timeline/timeline.ts';
 import { escapeXml } from '../escape-xml.ts';
-import { getKindGroup, formatReportEntryText } from '../../messages/report/common.ts';
+import { getDisplayKind, getKindGroup, formatReportEntryText } from '../../messages/report/common.ts';
 import { renderShape, type MarkPosition, type Shape } from './shapes.ts';
 import { isoTime } from '../../messages/cards/values.ts';
 import { CHART_MESSAGES } from '../../messages/report/page.ts';
@@ -113,7 +113,7 @@ export function listLegendSymbols(
 
 export function renderMark({ entry }: OrderedEntry, place: MarkPosition): string {
   const title = `#${entry.sequence} ${isoTime(entry.happenedAt)} ${formatReportEntryText(entry)}`;
-  return `<g data-entry="${entry.sequence}" data-at="${isoTime(entry.happenedAt)}"><title>${escapeXml(title)}</title>${renderShape(getShape(entry.kind), place)}</g>`;
+  return `<g data-entry="${entry.sequence}" data-at="${isoTime(entry.happenedAt)}"><title>${escapeXml(title)}</title>${renderShape(getShape(getDisplayKind(entry)), place)}</g>`;
 }
 
 /** Draws marks for raster output: omits tooltips and skips marks that would cover the same pixels. */
@@ -122,7 +122,7 @@ export function renderRasterMarks(
 ): readonly string[] {
   const drawnKeys = new Set<string>();
   return marks.flatMap(({ entry, place }) => {
-    const shape = getShape(entry.kind);
+    const shape = getShape(getDisplayKind(entry));
     const key = `${shape} ${Math.round(place.x)} ${place.y}`;
     if (drawnKeys.has(key)) return [];
     drawnKeys.add(key);

@@ -3,7 +3,7 @@ import type { Run } from '../../domain/run/run.ts';
 import { escapeXml } from '../escape-xml.ts';
 import type { ReportSubject } from '../../domain/incident/report-subject.ts';
 import { formatReportRunSummary } from '../../messages/report/common.ts';
-import { round, estimateTextWidth, WIDTH, type Frame } from './frame.ts';
+import { round, estimateTextWidth, type Frame } from './frame.ts';
 import { getShape } from './marks.ts';
 
 interface RowBox {
@@ -12,10 +12,14 @@ interface RowBox {
 }
 
 /** Draws one bar per run from its start to its end. The bar of a run that never started begins at its creation time. */
-export function renderRunBars({ runs, range }: ReportSubject, { x, range: shown }: Frame, row: RowBox): string {
+export function renderRunBars(
+  { runs, range }: ReportSubject,
+  { x, range: shown, width: edge }: Frame,
+  row: RowBox,
+): string {
   if (range === null) return '';
   return runs
-    .map((run) => {
+    .map((run, index) => {
       const from = run.startedAt ?? run.createdAt;
       const to = run.endedAt ?? shown.to;
       if (to < shown.from || from > shown.to) return '';
@@ -27,8 +31,10 @@ export function renderRunBars({ runs, range }: ReportSubject, { x, range: shown 
       const inside = [fullLabel, run.id].find((text) => estimateTextWidth(text, 11) + 14 < width);
       const rest = getOverflowLabel(fullLabel, run, inside);
       const label = inside === undefined ? '' : renderLabel(inside, left + 7, row, 'lt-run-ink');
+      const next = runs[index + 1];
+      const limit = next === undefined ? edge : x(next.createdAt);
       const beside =
-        rest === '' || left + width + 12 + estimateTextWidth(rest, 11) > WIDTH
+        rest === '' || left + width + 12 + estimateTextWidth(rest, 11) > limit
           ? ''
           : renderLabel(rest, round(left + width + 12), row, 'lt-ink');
       const rect = `x="${left}" y="${row.y + 4}" width="${width}" height="${row.height - 8}" rx="3"`;
@@ -55,17 +61,21 @@ function isGood({ state }: Run): boolean {
  * Labels the flags that mark incident events. Adjacent flags share one label, and a label that would overlap another is
  * omitted. The flags themselves are always drawn.
  */
-export function renderMilestoneLabels({ entries }: ReportSubject, { x }: Frame, y: number): string {
+export function renderMilestoneLabels(
+  { entries }: ReportSubject,
+  { x, left: start, width: edge }: Frame,
+  y: number,
+): string {
   const groups = groupFlags(entries, x);
-  let free = -Infinity;
+  let free = start;
   return groups
     .flatMap(({ first, last, labels }, index) => {
       const text = labels.join(', ');
       const width = estimateTextWidth(text, 11);
-      const isRight = last + 12 + width < Math.min(WIDTH, groups[index + 1]?.first ?? WIDTH);
+      const isRight = last + 12 + width < (groups[index + 1]?.first ?? edge);
       // Put the label to the left of the flag if there is no room on the right, as at the end of the chart.
       const left = isRight ? last + 12 : first - 6 - width;
-      if (left < free) return [];
+      if (left < Math.max(free, (groups[index - 1]?.last ?? 0) + 10)) return [];
       free = (isRight ? left + width : last) + 8;
       return [`<text x="${round(left)}" y="${y}" class="lt-small lt-ink">${escapeXml(text)}</text>`];
     })

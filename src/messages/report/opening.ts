@@ -1,0 +1,224 @@
+/** The opening of a report: five sentences about its incident, and the key events. The caller escapes the text. */
+import { toDisplayName } from '../../domain/common/person.ts';
+import type { Incident } from '../../domain/incident/incident.ts';
+import { getDetectionTime, isFault, listCauses, mergeImpacts } from '../../domain/incident/post-mortem.ts';
+import type { ReportSubject } from '../../domain/incident/report-subject.ts';
+import { buildSwimlanes, findOutages, getOutageDuration, isDownState } from '../../domain/incident/swimlanes.ts';
+import { hasImpact } from '../../domain/message-params/impact.ts';
+import { getEntryPayloads } from '../../domain/run/legacy-timeline-text.ts';
+import type { Run, RunState } from '../../domain/run/run.ts';
+import { MEMBER_STATES, type TimelineEntry, type TimelineKind } from '../../domain/timeline/timeline.ts';
+import { getMessages } from '../../procedures/index.ts';
+import { inflect, listAll, listTruncated, plural, quoteOutput } from '../../text/grammar.ts';
+import { formatDuration } from '../../text/time.ts';
+import { clockTime, runNoun, shortTime } from '../cards/values.ts';
+import { formatImpact } from '../impact.ts';
+import { listStoryEvents, type StoryEvent } from '../story/events.ts';
+import { formatDurationRange, STATE_LABELS } from './common.ts';
+import type { LabeledValue } from './sections.ts';
+
+/** Returns nothing for a report that is not about an incident. */
+export function buildPostMortem(subject: ReportSubject): readonly LabeledValue[] {
+  const { incident } = subject;
+  if (incident === null) return [];
+  const sentence = (...clauses: readonly (string | false)[]): string => `${clauses.filter(Boolean).join('; ')}.`;
+  return [
+    ['What happened', sentence(formatOpening(subject, incident), formatState(incident))],
+    ['Impact', sentence(formatDowntime(subject), ...listInstanceClauses(subject, incident))],
+    ['Cause', sentence(...listCauseClauses(subject))],
+    ['Fix', sentence(...listFixClauses(subject, incident)).replace(/^t/, 'T')],
+    ['Duration', sentence(...listDurationClauses(subject, incident))],
+  ];
+}
+
+function formatName(actor: string): string {
+  return actor === 'lockstep' ? 'Lockstep' : toDisplayName(actor);
+}
+
+function formatOpening(subject: ReportSubject, { opened, severity, cluster }: Incident): string {
+  const lanes = buildSwimlanes(subject);
+  const found = MEMBER_STATES.filter(isDownState).flatMap((state) => {
+    const members = lanes
+      .filter(({ segments }) => segments.findLast(({ from }) => from <= opened.at)?.state === state)
+      .map(({ member }) => member);
+    const verb = inflect(members.length, 'was', 'were');
+    return members.length === 0 ? [] : [`${listTruncated(members)} ${verb} found ${STATE_LABELS[state]}`];
+  });
+  const time = `${shortTime(opened.at).slice(0, 10)} at ${clockTime(opened.at, opened.at)}`;
+  const after = found.length === 0 ? '' : `, after ${listAll(found)}`;
+  return `On ${time}, ${formatName(opened.by)} opened this ${severity} incident on ${cluster}${after}`;
+}
+
+function formatState({ opened, mitigated, resolved, reopens }: Incident): string {
+  const reopened = reopens === 0 ? '' : `was reopened ${reopens === 1 ? 'once' : `${reopens} times`} and `;
+  if (resolved === null) return `it ${reopened}is ${mitigated === null ? '' : 'mitigated but '}not resolved yet`;
+  return `it ${reopened}was resolved by ${formatName(resolved.by)} at ${clockTime(resolved.at, opened.at)}`;
+}
+
+function formatDowntime(subject: ReportSubject): string {
+  const lanes = buildSwimlanes(subject);
+  const states = new Set(lanes.flatMap(({ segments }) => segments.map(({ state }) => state)));
+  if ([...states].every((state) => state === 'unknown')) return 'Downtime is unknown, because no member was observed';
+  const outages = findOutages(lanes);
+  if (outages.length === 0) return 'No probe found the API down';
+  const total = outages.filter(({ whole }) => whole);
+  const counted = total.length > 0 ? total : outages;
+  const isAllKnown = !states.has('unknown') && lanes.every(({ segments }) => segments.length > 0);
+  const down = lanes.filter(({ segments }) => segments.some(({ state }) => isDownState(state)));
+  const some = `${down.length > 1 ? 'one or more of ' : ''}${listTruncated(down.map(({ member }) => member))}`;
+  const where = total.length > 0 ? `all ${isAllKnown ? '' : 'observed '}members` : `only ${some}`;
+  const duration = formatDurationRange(getOutageDuration(counted, subject.gaps));
+  const end = counted.at(-1)?.isEndObserved === false ? ' and was not seen to return' : '';
+  return `The API was down${states.has('unreachable') ? ' or unreachable' : ''} on ${where} for ${duration}${end}`;
+}
+
+function listInstanceClauses({ entries }: ReportSubject, { resolved }: Incident): readonly (string | false)[] {
+  const impacts = entries.flatMap(({ entry }) => entry.says ?? []).filter((payload) => payload.code === 'impact');
+  const last = impacts.at(-1);
+  if (last === undefined) return ['the effect on instances was not recorded'];
+  const { impact, isExact } = mergeImpacts(impacts);
+  return [
+    formatImpact(impact, 'past')?.slice(0, -1) ?? 'no instance was found to be affected',
+    !isExact && 'these counts are lower bounds',
+    resolved === null && hasImpact(last) && 'instances were still affected at the last probe',
+  ];
+}
+
+const MAX_CAUSES = 2;
+
+function listCauseClauses(subject: ReportSubject): readonly (string | false)[] {
+  const causes = listCauses(subject);
+  const faults = [...new Set(causes.filter(isFault).map(({ text }) => quoteOutput(text)))];
+  const more = faults.length > MAX_CAUSES ? [plural(faults.length - MAX_CAUSES, 'more problem')] : [];
+  const later = subject.entries.find(({ entry }) => isFault(entry))?.entry;
+  const none =
+    later === undefined
+      ? 'no recorded finding explains the incident'
+      : `a later probe found ${quoteOutput(later.text)}`;
+  const [change, ...changes] = causes.filter(({ kind }) => kind === 'revision-changed');
+  const others = [...new Set(changes.flatMap(({ member }) => (member === change?.member ? [] : (member ?? []))))];
+  return [
+    faults.length > 0
+      ? `Lockstep found ${listAll([...faults.slice(0, MAX_CAUSES), ...more])}`
+      : `Not established: ${none}`,
+    change !== undefined && change.text.replace(/\.$/, ''),
+    others.length > 0 && `the revision also changed on ${listTruncated(others)}`,
+  ];
+}
+
+const MAX_RUNS = 3;
+const RUN_OUTCOMES: Readonly<Partial<Record<RunState, string>>> = {
+  'awaiting-approval': 'is awaiting approval',
+  running: 'is still running',
+  paused: 'is paused',
+  succeeded: 'succeeded',
+  accepted: 'was marked as complete without verification',
+  failed: 'failed',
+  'rolled-back': 'was rolled back',
+  aborted: 'was aborted',
+};
+
+function listFixClauses(
+  subject: ReportSubject,
+  { opened, mitigated, resolved }: Incident,
+): readonly (string | false)[] {
+  const runs = subject.runs.filter(
+    ({ startedAt, endedAt }) => endedAt === null || (startedAt !== null && endedAt >= opened.at),
+  );
+  const outcomes = [
+    runs
+      .slice(-MAX_RUNS)
+      .map((run) => formatRunOutcome(subject, run))
+      .join('; then '),
+    runs.length > MAX_RUNS && `the log has ${plural(runs.length - MAX_RUNS, 'earlier run')}`,
+  ];
+  const end = mitigated ?? resolved;
+  if (end === null) return ['Not fixed yet', ...outcomes];
+  const since = subject.entries.findLast(({ entry }) => entry.kind === 'incident-reopened')?.entry.happenedAt ?? 0;
+  if (runs.some(({ state, endedAt }) => (state === 'succeeded' || state === 'accepted') && (endedAt ?? 0) >= since))
+    return outcomes;
+  const code = mitigated === null ? 'incident-resolved' : 'incident-mitigated';
+  const said = subject.entries.flatMap(({ entry }) => entry.says ?? []).findLast((payload) => payload.code === code);
+  const why =
+    said !== undefined && 'incident' in said && 'why' in said && said.why !== null ? `: ${quoteOutput(said.why)}` : '';
+  const how =
+    end.by === 'lockstep'
+      ? 'monitoring saw the problem end'
+      : `${formatName(end.by)} marked it as ${mitigated === null ? 'resolved' : 'mitigated'}${why}`;
+  return [...outcomes, `the incident ended without a successful run${since > 0 ? ' after it was reopened' : ''}`, how];
+}
+
+function formatRunOutcome({ entries }: ReportSubject, run: Run): string {
+  const own = entries.map(({ entry }) => entry).filter((entry) => entry.run === run.id);
+  const approvals = [
+    ...run.approvals.filter(({ decision }) => decision === 'approve'),
+    ...own.flatMap((entry) =>
+      getEntryPayloads(entry).flatMap((said) =>
+        'glass' in said ? [{ describedAs: entry.actor, reason: said.glass }] : [],
+      ),
+    ),
+  ];
+  const names = approvals.map(
+    ({ describedAs, reason }) => formatName(describedAs) + (reason === null ? '' : ' (break-glass)'),
+  );
+  const approved = names.length === 0 ? '' : `, approved by ${listAll([...new Set(names)])},`;
+  const method = run.plan.operation === undefined ? getMessages({ name: run.strategy }).label : undefined;
+  const pauses = run.state === 'paused' ? 0 : own.filter(({ kind }) => kind === 'run-paused').length;
+  const outcome = `${RUN_OUTCOMES[run.state] ?? 'has not started'}${pauses === 0 ? '' : ` after ${plural(pauses, 'pause')}`}`;
+  return `the ${runNoun(run)} (${method === undefined ? '' : `${method}, `}run ${run.id})${approved} ${outcome}`;
+}
+
+function listDurationClauses(
+  subject: ReportSubject,
+  { opened, mitigated, resolved, reopens }: Incident,
+): readonly string[] {
+  const fault = listCauses(subject).find((entry) => isFault(entry) && entry.happenedAt <= opened.at);
+  const detection = fault === undefined ? null : getDetectionTime(subject, fault);
+  const unknown = fault === undefined ? 'no finding preceded the incident' : 'the cluster was not monitored beforehand';
+  const start = fault === undefined ? 'opening' : 'detection';
+  const end = mitigated ?? resolved;
+  const took = formatDuration((end?.at ?? subject.madeAt) - Math.min(fault?.recordedAt ?? opened.at, opened.at));
+  const until = `${reopens === 0 ? '' : 'the last '}${mitigated === null ? 'resolution' : 'mitigation'}`;
+  return [
+    detection === null
+      ? `Detection time is unknown, because ${unknown}`
+      : `Detection took ${formatDurationRange(detection)}`,
+    end === null ? `repair is not finished ${took} after ${start}` : `repair took ${took}, from ${start} to ${until}`,
+  ];
+}
+
+const MAX_KEY_EVENTS = 12;
+/** Most important first. Any other kind ranks last. */
+const KEY_KINDS: readonly (readonly TimelineKind[])[] = [
+  ['incident-opened', 'incident-reopened', 'incident-resolved', 'approval-given', 'run-ended'],
+  ['incident-acknowledged', 'approval-asked', 'run-paused', 'run-resumed'],
+  ['note'],
+  ['incident-mitigated', 'incident-worsened', 'rejected', 'expired', 'run-stale', 'revision-changed'],
+  ['finding-appeared', 'member-state'],
+];
+
+/** Keeps the first event, the last, the first fault and the most important others. Ties go to those nearest to an end. */
+export function selectKeyEvents({ entries, runs }: ReportSubject): { events: readonly StoryEvent[]; omitted: number } {
+  const all = listStoryEvents(
+    entries.map(({ entry }) => entry),
+    runs,
+  );
+  const events = all.filter(({ entry }) => entry.finding !== 'in-step' && !isOwnNote(entry));
+  const detected = events.find(({ entry }) => isFault(entry));
+  const ranked = events.map((event, index) => {
+    const distance = Math.min(index, events.length - 1 - index);
+    const tier = KEY_KINDS.findIndex((kinds) => kinds.includes(event.entry.kind));
+    const rank = tier === -1 ? KEY_KINDS.length : tier;
+    return { event, distance, rank: distance === 0 || event === detected ? -1 : rank };
+  });
+  const kept = ranked.toSorted((a, b) => a.rank - b.rank || a.distance - b.distance).slice(0, MAX_KEY_EVENTS);
+  return {
+    events: ranked.filter((one) => kept.includes(one)).map(({ event }) => event),
+    omitted: all.length - kept.length,
+  };
+}
+
+/** Lockstep's own notes hold log excerpts, housekeeping, and the impact, which has its own sentence. */
+function isOwnNote({ kind, actor }: TimelineEntry): boolean {
+  return kind === 'note' && actor === 'lockstep';
+}
