@@ -11,11 +11,14 @@ export const abort = defineCommand({
   summary: 'Stop a run after its current step. Completed steps are not rolled back.',
   params: {
     run: argument({ kind: 'run', or: ['cluster'] }, 'Run ID or cluster. Optional if only one run is active.'),
-    staging: option({ kind: 'cluster' }, 'Cancel the upgrade download on this cluster instead of a run.'),
+    staging: option(
+      { kind: 'cluster' },
+      'Cancel the upgrade download on this cluster instead of a run (operators only).',
+    ),
   },
   help: { group: 'decide', brief: 'Stop a run' },
   discordCommand: 'lxd',
-  role: 'operate',
+  role: 'intervene',
   examples: ['abort', 'abort r4k2x9a', 'abort --staging prod'],
   synonyms: ['stop', 'cancel', 'halt'],
   isDecision: () => true,

@@ -45,7 +45,7 @@ const SEVERITY_ALIASES = {
 
 export const incident = defineCommand({
   name: 'incident',
-  summary: 'Open, update, resolve or list incidents. A viewer can only list and show them.',
+  summary: 'Open, update, resolve or list incidents. Viewers can read them, and approvers can acknowledge.',
   params: {
     act: requiredArgument(
       { kind: 'enum', values: INCIDENT_ACTIONS, aliases: ACTION_ALIASES, fallback: 'show' },

@@ -25,7 +25,7 @@ export const ALL_COMMANDS: readonly CommandSyntax[] = [...CLI_COMMANDS, ...SERVI
 
 /** Whether the command creates a run or lets one proceed, so that there is something to wait for. */
 function canWait({ name, role }: Command): boolean {
-  return role === 'operate' || name === 'approve';
+  return role === 'operate' || name === 'abort' || name === 'approve';
 }
 
 /** At the shell, returning at once is the default, and `--wait` is the exception. */

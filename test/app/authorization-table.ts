@@ -124,6 +124,16 @@ const OPERATE_HIDDEN: Pick<Row, 'asks' | 'defaults' | 'policies'> = {
   defaults: 'nynyyhhyny',
   policies: { rolesOmitted: ALL_REFUSED, breakGlass: 'nynyynhyny', breakGlassAtNight: 'nynyynhyny' },
 };
+const INTERVENE: Pick<Row, 'asks' | 'defaults' | 'policies'> = {
+  asks: 'intervene',
+  defaults: 'nyyyynnyyy',
+  policies: { rolesOmitted: ALL_REFUSED },
+};
+const INTERVENE_HIDDEN: Pick<Row, 'asks' | 'defaults' | 'policies'> = {
+  asks: 'intervene',
+  defaults: 'nyyyyhhyyy',
+  policies: { rolesOmitted: ALL_REFUSED, breakGlass: 'nyyyynhyyy', breakGlassAtNight: 'nyyyynhyyy' },
+};
 const APPROVE: Omit<Row, 'effect'> = {
   stage: 'pending',
   asks: 'approve',
@@ -242,7 +252,8 @@ export const LINES: Readonly<Record<string, Row>> = {
   'incident list': { stage: 'incident', effect: 'answer', ...viewOutcomes(VIEW_UNNAMED) },
   'incident list prod': { stage: 'incident', effect: 'answer', ...viewOutcomes(VIEW_UNNAMED) },
   'incident open prod "no answer"': { stage: 'none', effect: 'incident', ...OPERATE },
-  'incident ack': { stage: 'incident', effect: 'incident', ...OPERATE },
+  'incident ack': { stage: 'incident', effect: 'incident', ...INTERVENE },
+  'incident ack --severity minor': { stage: 'incident', effect: 'incident', ...OPERATE },
   'incident mitigate': { stage: 'incident', effect: 'incident', ...OPERATE },
   'incident resolve INCIDENT': { stage: 'incident', effect: 'incident', ...OPERATE },
   'incident severity minor': { stage: 'incident', effect: 'incident', ...OPERATE },
@@ -288,11 +299,11 @@ export const LINES: Readonly<Record<string, Row>> = {
   abort: {
     stage: 'pending',
     effect: 'aborted',
-    ...OPERATE,
-    policies: { ...OPERATE.policies, expired: 'hhhhhnnhhh' },
+    ...INTERVENE,
+    policies: { ...INTERVENE.policies, expired: 'hhhhhnnhhh' },
   },
-  'abort RUN': { stage: 'running', effect: 'abort-asked', ...OPERATE },
-  'abort r0': { stage: 'paused', effect: 'aborted', ...OPERATE },
+  'abort RUN': { stage: 'running', effect: 'abort-asked', ...INTERVENE },
+  'abort r0': { stage: 'paused', effect: 'aborted', ...INTERVENE },
   'resume retry': { stage: 'paused', effect: 'resumed', ...OPERATE },
   'resume done': MARK_DONE_TYPED,
 };
@@ -301,7 +312,7 @@ export const LINES: Readonly<Record<string, Row>> = {
 export const BUTTONS: Readonly<Record<ActionRecord['kind'], Row>> = {
   approve: { effect: 'approved', ...APPROVE, policies: { ...APPROVE.policies, expired: EXPIRED } },
   reject: { effect: 'rejected', ...REJECT, policies: { ...REJECT.policies, expired: EXPIRED } },
-  abort: { stage: 'running', effect: 'abort-asked', ...OPERATE_HIDDEN },
+  abort: { stage: 'running', effect: 'abort-asked', ...INTERVENE_HIDDEN },
   'resume-retry': { stage: 'paused', effect: 'resumed', ...OPERATE_HIDDEN },
   'resume-done': MARK_DONE,
 };
@@ -321,7 +332,7 @@ export const BREAK_GLASS_BUTTONS: readonly (readonly [
 
 /** Expected outcomes by the action of a button on an incident card. */
 export const INCIDENT_ROWS: Readonly<Record<IncidentButton, Row>> = {
-  acknowledge: { stage: 'incident', effect: 'incident', ...OPERATE_HIDDEN },
+  acknowledge: { stage: 'incident', effect: 'incident', ...INTERVENE_HIDDEN },
   mitigate: { stage: 'incident', effect: 'incident', ...OPERATE_HIDDEN },
   resolve: { stage: 'incident', effect: 'incident', ...OPERATE_HIDDEN },
   recover: { stage: 'incident', effect: 'draft', ...OPERATE_HIDDEN },

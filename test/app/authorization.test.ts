@@ -108,7 +108,7 @@ describe('the authorization matrix', () => {
     const varied = new Set(Object.values(POLICIES_BY_SETTING).flat());
     expect(new Set([...varied, 'defaults'])).toEqual(new Set(policies));
     expect(new Set(rows.map(([, { asks }]) => asks))).toEqual(
-      new Set<PolicyAction | null>(['view', 'operate', 'approve', 'break-glass', null]),
+      new Set<PolicyAction | null>(['view', 'operate', 'intervene', 'approve', 'break-glass', null]),
     );
   });
 });

@@ -163,7 +163,8 @@ export async function changeIncident(
   change: IncidentChange,
   severity: IncidentSeverity | null = null,
 ): Promise<void> {
-  const refusal = findRoleRefusal(ctx.person, 'operate', requireCluster(ctx.deps, incident.cluster));
+  const action = change.kind === 'acknowledge' && severity === null ? 'intervene' : 'operate';
+  const refusal = findRoleRefusal(ctx.person, action, requireCluster(ctx.deps, incident.cluster));
   if (refusal !== null) return refuse(ctx, formatRefusedActionTitle('change', incident.id), refusal);
   const moment = { at: ctx.deps.clock.nowMs(), by: formatPerson(ctx.person) };
   const changed = await ctx.deps.store.changeIncident({ incident: incident.id, change, attribution: moment });

@@ -20,7 +20,12 @@ export async function help(ctx: CommandContext, name: string | null): Promise<vo
   await ctx.post({ message: commandHelpMessage({ ...doc, examples }), data: helpData([doc]) });
 }
 
-const ROLE_LABELS = { view: 'viewer', operate: 'operator', approve: 'approver' } as const;
+const ROLE_LABELS = {
+  view: 'viewer',
+  operate: 'operator',
+  intervene: 'operator or approver',
+  approve: 'approver',
+} as const;
 
 export function buildCommandDocs(commands: readonly Command[]): readonly CommandDoc[] {
   return commands.map((command) => ({

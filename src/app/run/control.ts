@@ -39,7 +39,7 @@ const IDLE_STATES = ['awaiting-approval', 'approved', 'paused'] as const;
 
 export async function abort(ctx: CommandContext, run: Run): Promise<void> {
   const title = formatRefusedActionTitle('abort', run.id);
-  const blocker = checkRunRole(ctx, run) ?? (isEnded(run.state) ? alreadyEndedRefusal(run) : null);
+  const blocker = checkRunRole(ctx, run, 'intervene') ?? (isEnded(run.state) ? alreadyEndedRefusal(run) : null);
   if (blocker !== null) return refuse(ctx, title, blocker);
   const { store, clock, outbox } = ctx.deps;
   const by = formatPerson(ctx.person);
@@ -149,12 +149,16 @@ async function checkManualOverride(ctx: CommandContext, run: Run): Promise<Refus
   return buildClusterRefusal(cluster, [reason], formatBlockingRunCommands(run.id, 'paused'));
 }
 
-function checkRunRole(ctx: CommandContext, run: Run, roleRefusal: 'view' | 'operate' = 'operate'): Refusal | null {
+function checkRunRole(
+  ctx: CommandContext,
+  run: Run,
+  action: 'view' | 'operate' | 'intervene' = 'operate',
+): Refusal | null {
   const cluster: ClusterConfig | undefined = findCluster(ctx.deps, run.cluster);
   if (cluster === undefined) {
     return buildRefusal(run, 'not-allowed', formatClusterNotConfigured(run.cluster), 'runs');
   }
-  return findRoleRefusal(ctx.person, roleRefusal, cluster);
+  return findRoleRefusal(ctx.person, action, cluster);
 }
 
 function alreadyEndedRefusal(run: Run): Refusal {

@@ -10,6 +10,7 @@ export function identityMessage({ principal, name, groups, clusters }: IdentityD
   return message(title, 'neutral', [
     heading(title),
     rows.length === 0 ? text(ABOUT_CARD.noRoles(principal)) : table(ABOUT_CARD.columns(), rows),
+    ...ABOUT_CARD.describeRoles(clusters.flatMap(({ roles }) => roles)).map((line) => note(line)),
     ...(groups.length === 0 ? [] : [note(ABOUT_CARD.groups(groups))]),
     nextCommand('help'),
   ]);

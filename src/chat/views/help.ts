@@ -11,7 +11,7 @@ export interface CommandDoc {
   readonly summary: string;
   readonly group: HelpGroup;
   readonly brief: string;
-  /** The required role: `viewer`, `operator`, `approver` or `anyone`. */
+  /** The required role, such as `operator`, or `anyone`. */
   readonly who: string;
   readonly params: readonly { readonly shown: string; readonly help: string }[];
   readonly examples: readonly string[];

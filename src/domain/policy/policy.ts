@@ -17,7 +17,8 @@ import { isWithinWindow } from './change-window.ts';
 import { declaresDead } from '../enums/operation-names.ts';
 import { isRecovery } from '../enums/strategy-names.ts';
 
-export type PolicyAction = 'view' | 'operate' | 'approve' | 'break-glass';
+/** To `intervene` is to abort a run or acknowledge an incident, which both operators and approvers may do. */
+export type PolicyAction = 'view' | 'operate' | 'intervene' | 'approve' | 'break-glass';
 
 export interface AuthorizationRequest {
   readonly person: Person;
@@ -74,6 +75,10 @@ export function authorize(request: AuthorizationRequest): AuthorizationResult {
       return mayView(person, cluster) ? ALLOWED : denyMissingRole(cluster, 'viewer');
     case 'operate':
       return mayOperate(person, cluster) ? ALLOWED : denyMissingRole(cluster, 'operator', cluster.roles.operators);
+    case 'intervene': {
+      const named = [...new Set([...cluster.roles.operators, ...cluster.roles.approvers])];
+      return isListed(cluster, person, named) ? ALLOWED : denyMissingRole(cluster, 'operator or approver', named);
+    }
     case 'approve':
       return authorizeApproval(request);
     case 'break-glass':
