@@ -58,8 +58,9 @@ function formatUnlock(
   return richText`On ${installation}, run ${lxdCommand(`wait ${run}`)} or ${lxdCommand(`abort ${run}`)}, or wait until the lock (${formatLockPath(pkg)}) expires at ${shortTime(until)}. If that host is permanently gone, run: ${lxdCommand(`recover ${cluster} --take-over`)}`;
 }
 
-export function formatRunName({ id, strategy }: ActiveRun): string {
+export function formatRunName({ id, strategy, isDowngrade }: ActiveRun): string {
   if (isOperation(strategy)) return `Run ${id} (${strategy})`;
+  if (isDowngrade === true) return `Downgrade run ${id}`;
   return `${strategy === 'upgrade' ? 'Upgrade' : 'Recovery'} run ${id}`;
 }
 

@@ -11,7 +11,7 @@ import { formatFindingCause, formatRemediationText, formatFindingTitle } from '.
 import { listAll, lowercaseFirst } from '../text/grammar.ts';
 import { formatStepOrder } from './remediation-steps.ts';
 import { formatDuration, formatScheduledTime, formatTimeError } from '../text/time.ts';
-import type { Run } from '../domain/run/run.ts';
+import { type Run, toActiveRun } from '../domain/run/run.ts';
 import { formatRunName } from './actions.ts';
 import type { Packaging } from '../domain/observation/packaging.ts';
 
@@ -67,7 +67,7 @@ export function formatMuteScheduled(cluster: string, from: number, until: number
 }
 
 export function formatPauseReminder(cluster: string, run: Run, pausedMs: number): string {
-  const name = lowercaseFirst(formatRunName({ id: run.id, strategy: run.strategy, isPaused: true }));
+  const name = lowercaseFirst(formatRunName(toActiveRun(run)));
   const minutes = formatDuration(Math.floor(pausedMs / 60_000) * 60_000);
   return `${cluster}: ${name} has been paused for ${minutes}. What it has changed stays so, and no other run can start until it is resumed or aborted. See why it paused: runs ${run.id}`;
 }

@@ -132,11 +132,11 @@ export interface ProcedureMessages<N extends RunType> {
   /** Such as `Cannot hold refreshes on prod`. */
   readonly refusalTitle: (cluster: string) => string;
   /** The subject of a headline such as `refresh hold needs approval`. */
-  readonly noun: (operation: PlannedProcedure<N>, pkg: Packaging) => string;
+  readonly noun: (operation: PlannedProcedure<N>, pkg: Packaging, plan: Plan) => string;
   /** Replaces the noun in the request for approval. */
   readonly subject?: (plan: Plan) => string;
   /** The headline while the run is in progress, such as `holding refreshes`. */
-  readonly progress: (operation: PlannedProcedure<N>, pkg: Packaging) => string;
+  readonly progress: (operation: PlannedProcedure<N>, pkg: Packaging, plan: Plan) => string;
   /** The headline of a successful run, such as `refreshes held`. */
   readonly success: (operation: PlannedProcedure<N>, plan: Plan) => string;
   readonly describe: (plan: Plan, operation: PlannedProcedure<N>, context?: UpgradeCardContext) => Impact;

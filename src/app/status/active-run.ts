@@ -3,7 +3,7 @@ import type { ActiveRun } from '../../domain/message-params/actions.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { isExpired, listRemainingApprovers } from '../../domain/policy/policy.ts';
 import { findApprovalRequest } from '../../domain/run/admission.ts';
-import { isPending, isScheduled } from '../../domain/run/run.ts';
+import { isPending, isScheduled, toActiveRun } from '../../domain/run/run.ts';
 import type { CommandContext } from '../context/command-context.ts';
 
 export async function findActiveRun(
@@ -13,7 +13,7 @@ export async function findActiveRun(
   const run = await deps.store.findActiveRun(cluster.name);
   // The expiry of a request may not have been recorded yet.
   if (run === null || isExpired(run, deps.clock.nowMs())) return null;
-  const active = { id: run.id, strategy: run.strategy, isPaused: run.state === 'paused' };
+  const active = toActiveRun(run);
   if (isScheduled(run)) return { ...active, waitsFor: { kind: 'start', at: run.plan.startsAt ?? 0 } };
   if (!isPending(run) && findApprovalRequest(run) === undefined) return active;
   const approvers = listRemainingApprovers(cluster, run, isPending(run) ? run.approvals : [], address.platform);

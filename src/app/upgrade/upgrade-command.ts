@@ -52,7 +52,8 @@ import { fetchUpgradeCandidates } from './fetch-candidates.ts';
 import { beginPreparation, endPreparation } from './preparations.ts';
 import { createProgressCard } from './progress-card.ts';
 import { shortVersion } from '../../text/grammar.ts';
-import { formatRefusedCommandTitle } from '../../messages/answers/refusal-titles.ts';
+import { isOlderRelease } from '../../domain/observation/release.ts';
+import { type Direction, formatUpgradeRefusalTitle } from '../../procedures/upgrade/messages.ts';
 
 export interface UpgradeRequest {
   /** A version, revision or channel. Null selects the latest release in the tracked channel. */
@@ -121,10 +122,11 @@ export async function previewUpgrade(
   const chosen = await chooseUpgrade(ctx, cluster, to);
   if (chosen === null) return;
   const { inspection, candidates, target } = chosen;
+  const direction = findDirection(inspection, target.version);
   const tracking =
     target.version === null ? null : chooseTracking(candidates, target, target.version, ctx.deps.releases);
   if (tracking?.ok === false)
-    return refusePlan(ctx, cluster, noTargetRefusal(cluster, tracking.error), inspection.answer);
+    return refusePlan(ctx, cluster, noTargetRefusal(cluster, tracking.error), inspection.answer, direction);
   const data: UpgradePreviewData = {
     kind: 'upgrade-preview',
     cluster: cluster.name,
@@ -142,7 +144,7 @@ export async function previewUpgrade(
     ...(startsAt.value === null ? [] : [`--at "${formatScheduledTime(startsAt.value)}"`]),
     ...(reason === null ? [] : [`--reason ${quoteIfNeeded(reason)}`]),
   ].join(' ');
-  await inspection.answer({ message: previewMessage(data, formatTarget(target), line), data });
+  await inspection.answer({ message: previewMessage(data, direction, formatTarget(target), line), data });
 }
 
 /** Repeats a run's original upgrade request, without its start time, which may have passed. */
@@ -183,15 +185,26 @@ async function chooseUpgrade(
   );
   const refusal = refusalFrom(inspection);
   if (refusal !== null) {
-    await refusePlan(ctx, cluster, refusal, inspection.answer);
+    await refusePlan(ctx, cluster, refusal, inspection.answer, findDirection(inspection, to));
     return null;
   }
   const current = omitStaleEntries(inspection);
   const candidates = await fetchUpgradeCandidates(ctx.deps, current, to);
   const target = chooseTarget(candidates);
   if (target.ok) return { inspection: current, candidates, target: target.value };
-  await refusePlan(ctx, cluster, noTargetRefusal(cluster, target.error), inspection.answer);
+  await refusePlan(
+    ctx,
+    cluster,
+    noTargetRefusal(cluster, target.error),
+    inspection.answer,
+    findDirection(inspection, to),
+  );
   return null;
+}
+
+function findDirection({ diagnosis }: ClusterInspection, version: string | null): Direction {
+  const installed = diagnosis.members.map((member) => member.version);
+  return isOlderRelease(version, installed) ? 'downgrade' : 'upgrade';
 }
 
 /** Nothing is staged on a member that is no longer in the cluster. */
@@ -281,14 +294,16 @@ async function stageAndPlan(
   const failed = findStagingRefusal(inspection, staged);
   if (failed !== null) {
     await retainStagedFiles(deps.store, cluster.name, deps.clock.nowMs() + STAGED_RETENTION_MS);
-    return refusePlan(ctx, cluster, failed, card.end);
+    return refusePlan(ctx, cluster, failed, card.end, findDirection(inspection, target.version));
   }
   const [version = ''] = [...staged.values()].flatMap((one) => (one.kind === 'ready' ? [one.version] : []));
+  const direction = findDirection(inspection, version);
   const tracking = chooseTracking(candidates, target, version, deps.releases);
-  if (!tracking.ok) return refusePlan(ctx, cluster, noTargetRefusal(cluster, tracking.error), card.end);
+  if (!tracking.ok) return refusePlan(ctx, cluster, noTargetRefusal(cluster, tracking.error), card.end, direction);
   const run = requireRunId(deps.ids.runId());
   const planned = await planStaged(ctx, configured, { to: target.to, ...tracking.value, run });
-  if (planned.kind === 'refusal') return refusePlan(ctx, cluster, withFixHint(cluster, planned.refusal), card.end);
+  if (planned.kind === 'refusal')
+    return refusePlan(ctx, cluster, withFixHint(cluster, planned.refusal), card.end, direction);
   const plan = startsAt === null ? planned.plan : { ...planned.plan, startsAt };
   const sessions = (await deps.stager?.sessions(cluster)) ?? [];
   const earlier = await deps.store.listRuns({ cluster: cluster.name, states: ['succeeded'], limit: MAX_HISTORY_RUNS });
@@ -302,7 +317,7 @@ async function stageAndPlan(
     reason,
     incident: null,
     upgrade: { sessions, lastGapMs: predictDowntime(plan, earlier) },
-    refusalTitle: formatRefusalTitle(cluster),
+    refusalTitle: formatRefusalTitle(cluster, direction),
   });
 }
 
@@ -379,6 +394,7 @@ async function refusePlan(
   cluster: ClusterConfig,
   refusal: Refusal,
   answer: (rendered: RenderedMessage) => Promise<unknown>,
+  direction: Direction,
 ): Promise<void> {
   const reason = {
     code: 'plan-refused',
@@ -387,9 +403,10 @@ async function refusePlan(
   } as const;
   const entry = buildUserEntry(ctx, 'plan-refused', { cluster: cluster.name, run: null }, reason);
   await ctx.deps.store.appendTimeline([entry], ctx.deps.clock.nowMs());
-  await answer(renderRefusal(formatRefusalTitle(cluster), refusal));
+  await answer(renderRefusal(formatRefusalTitle(cluster, direction), refusal));
 }
 
-function formatRefusalTitle({ name }: ClusterConfig): string {
-  return formatRefusedCommandTitle('upgrade', name);
+/** The direction is not known before the cluster has been probed. */
+function formatRefusalTitle({ name }: ClusterConfig, direction: Direction = 'upgrade'): string {
+  return formatUpgradeRefusalTitle(name, direction);
 }

@@ -8,7 +8,7 @@ import type { Finding } from '../../domain/finding/finding.ts';
 import { withReadOnlyAdvice } from '../../planner/access.ts';
 import { adaptAdvice, dropRefusedOperation } from '../../planner/remediation/adapt-advice.ts';
 import { diagnose } from '../../planner/triage.ts';
-import { isRunInProgress, type Run } from '../../domain/run/run.ts';
+import { isRunInProgress, type Run, toActiveRun } from '../../domain/run/run.ts';
 import { type Assessment, assessDiagnosis, type Alert } from '../../domain/watch/assessment.ts';
 import { decideNotifications, type WatchConditions, resetAfterRecovery } from '../../domain/watch/decide.ts';
 import { type UpdateFinding, listUpdateFindings } from '../../domain/watch/update-findings.ts';
@@ -72,10 +72,7 @@ export async function watchOnce(
   const advised =
     run === null
       ? { ...diagnosis, findings: diagnosis.findings.map(advise) }
-      : adaptAdvice(
-          { cluster, observation, diagnosis, releases },
-          { id: run.id, strategy: run.strategy, isPaused: run.state === 'paused' },
-        );
+      : adaptAdvice({ cluster, observation, diagnosis, releases }, toActiveRun(run));
   const assessment = withUpdateWarnings(
     assessDiagnosis(advised, observation.endedAt, getRunScope(runs)),
     conditions.awaitsRun ? [] : updates.map((update) => ({ ...update, finding: advise(update.finding) })),

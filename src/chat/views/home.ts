@@ -9,7 +9,7 @@ import type { MemberState } from '../../domain/timeline/timeline.ts';
 import { divider, heading, message, mono, note, strong, text, time } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
 import { formatDuration } from '../../text/time.ts';
-import { formatRunState, formatStrategyName } from '../../messages/cards/values.ts';
+import { formatRunState, formatRunType } from '../../messages/cards/values.ts';
 import { listAll } from '../../text/grammar.ts';
 import { HOME_PAGE } from '../../messages/cards/status.ts';
 
@@ -71,7 +71,7 @@ function runBlocks(run: Run, now: number): readonly Block[] {
       HOME_PAGE.runLabel(),
       mono(run.id),
       HOME_PAGE.runCluster(run.cluster),
-      strong(formatStrategyName(run.strategy)),
+      strong(formatRunType(run.plan)),
       `, ${formatRunState(run)}${left}`,
     ),
   ];

@@ -67,10 +67,11 @@ export function abortedMessage(cluster: string, by: string): Message {
 /** Builds the card for `upgrade --dry-run`. `line` is the command that starts the real upgrade. */
 export function previewMessage(
   { cluster, members, channel, hold }: UpgradePreviewData,
+  direction: string,
   what: string,
   line: string,
 ): Message {
-  const title = PREVIEW_CARD.title(cluster, what);
+  const title = PREVIEW_CARD.title(cluster, direction, what);
   const downloading = members.filter(({ download }) => download).map(({ name }) => name);
   return message(title, 'neutral', [
     heading(title),

@@ -45,6 +45,7 @@ export interface ActiveRun {
   readonly id: RunId;
   readonly strategy: RunType;
   readonly isPaused: boolean;
+  readonly isDowngrade?: true;
   /** What the run needs before it starts or continues. `approvers` are those who can still approve. */
   readonly waitsFor?:
     | { readonly kind: 'approval'; readonly approvers: readonly string[] }

@@ -112,6 +112,12 @@ export function compareVersions(a: string, b: string): number {
   return differences.find((difference) => difference !== 0) ?? 0;
 }
 
+/** Whether `to` is older than any of the installed versions. A version without a release number is never older or newer. */
+export function isOlderRelease(to: string | null, installed: readonly (string | null)[]): boolean {
+  const target = parseReleaseVersion(to ?? '');
+  return target !== null && installed.some((version) => compareVersions(target, version ?? '') < 0);
+}
+
 function parseVersionNumbers(version: string): readonly number[] {
   return (/^\d+(?:\.\d+)*/.exec(version)?.[0] ?? '').split('.').map(Number);
 }

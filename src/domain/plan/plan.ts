@@ -3,6 +3,7 @@
  * and the steps within a stage run in parallel. `lxd/compile` turns each step into a shell script, which the plan's
  * digest also covers.
  */
+import { isOlderRelease } from '../observation/release.ts';
 import { type Strategy, isBreakGlass } from '../enums/strategy-names.ts';
 import type { ClusterName, MemberName, RunId } from '../common/ids.ts';
 import type { Baseline } from './baseline.ts';
@@ -55,6 +56,11 @@ export interface Plan extends PlanEffects, HasPackaging {
 /** Reads both stored shapes of a plan as one: an operation has its request in the plan, and a strategy only its name. */
 export function readProcedure({ strategy, operation }: Pick<Plan, 'strategy' | 'operation'>): PlannedProcedure {
   return operation ?? { ...buildRequest(strategy), details: null };
+}
+
+/** Whether the plan is an `upgrade` to an older release. */
+export function isDowngrade({ upgrade }: Pick<Plan, 'upgrade'>): boolean {
+  return upgrade !== undefined && isOlderRelease(upgrade.version, upgrade.from);
 }
 
 export interface Alternative {

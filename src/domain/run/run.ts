@@ -6,7 +6,8 @@ import type { RunType } from '../enums/operation-names.ts';
 import type { ClusterName, IncidentId, MemberName, RunId } from '../common/ids.ts';
 import type { RunEvent } from '../message-params/event-payloads.ts';
 import type { StepNote } from '../message-params/run-details.ts';
-import type { Plan } from '../plan/plan.ts';
+import type { ActiveRun } from '../message-params/actions.ts';
+import { isDowngrade, type Plan } from '../plan/plan.ts';
 import type { CompiledStep } from '../plan/step.ts';
 
 /** `drafted` and `superseded` are legacy states that occur only in runs stored by older Lockstep versions. */
@@ -162,4 +163,8 @@ export function buildReplanAdvice({ cluster, strategy, plan }: Run): RunEvent<'d
   if (plan.operation === undefined) return { code: 'draft-again', cluster, strategy };
   const { name, members, options } = plan.operation;
   return { code: 'draft-again', cluster, strategy, request: { name, members, options } };
+}
+
+export function toActiveRun({ id, strategy, state, plan }: Run): ActiveRun {
+  return { id, strategy, isPaused: state === 'paused', ...(isDowngrade(plan) ? { isDowngrade: true } : {}) };
 }

@@ -4,7 +4,7 @@ import type { RunId } from '../../domain/common/ids.ts';
 import type { Run, RunState } from '../../domain/run/run.ts';
 import { formatStageTitle } from '../plans/stages.ts';
 import { didYouMean } from './parse-errors.ts';
-import { formatStrategyName } from '../cards/values.ts';
+import { formatRunType } from '../cards/values.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
 
 type RunRef = Pick<Run, 'id' | 'cluster' | 'state'>;
@@ -57,9 +57,9 @@ export function formatNoMatchingRun(matching: readonly RunState[], newest: RunRe
 /** Returns two sentences that help an approver identify a plan: its origin and its steps. */
 export function formatPlanIdentification(run: Run): readonly string[] {
   const pkg = getPackaging(run.plan);
-  const { id, state, strategy, cluster, requesterDescribedAs, plan } = run;
+  const { id, state, cluster, requesterDescribedAs, plan } = run;
   return [
-    `Run ${id} (${formatState(state)}): ${formatStrategyName(strategy)} on ${cluster}, requested by ${toDisplayName(requesterDescribedAs)}.`,
+    `Run ${id} (${formatState(state)}): ${formatRunType(plan)} on ${cluster}, requested by ${toDisplayName(requesterDescribedAs)}.`,
     `Steps of run ${id}: ${plan.stages.map((stage) => formatStageTitle(plan, stage, pkg)).join('; ')}.`,
   ];
 }

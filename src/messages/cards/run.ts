@@ -86,7 +86,7 @@ function formatStaleReason({ explanation }: Run): string {
 
 function formatActivity(plan: Plan): string {
   const procedure = readProcedure(plan);
-  return getMessages(procedure).progress(procedure, getPackaging(plan));
+  return getMessages(procedure).progress(procedure, getPackaging(plan), plan);
 }
 
 function formatSuccess(plan: Plan): string {

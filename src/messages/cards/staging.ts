@@ -6,20 +6,19 @@ export const STAGING_CARD = {
   downloaded: (doneMb: number, totalMb: number) => `${doneMb} of about ${totalMb} MB downloaded`,
   harmless: () => 'Staging downloads the snap to each member. It does not affect the running LXD.',
   ready: (cluster: string, target: string, members: string) =>
-    `${cluster}: ${target} is staged on ${members}. The next card shows the upgrade plan.`,
-  interrupted: (cluster: string) =>
-    `${cluster}: the upgrade download was interrupted. The running LXD was not changed.`,
+    `${cluster}: ${target} is staged on ${members}. The next card shows the plan.`,
+  interrupted: (cluster: string) => `${cluster}: the snap download was interrupted. The running LXD was not changed.`,
   already: (cluster: string) => `An upgrade of ${cluster} is already being staged. Its card shows the progress.`,
   none: (cluster: string) => `No upgrade of ${cluster} is being staged.`,
   several: (clusters: string) =>
     `An upgrade is being staged on ${clusters}, and another operation is also in progress.`,
-  aborting: (cluster: string) => `${cluster}: stopping the upgrade download.`,
+  aborting: (cluster: string) => `${cluster}: stopping the snap download.`,
   aborted: (cluster: string, by: string) =>
-    `${cluster}: the upgrade download was aborted by ${by}. LXD was not changed, and the downloaded files are being removed.`,
+    `${cluster}: the snap download was aborted by ${by}. LXD was not changed, and the downloaded files are being removed.`,
 } as const;
 
 export const PREVIEW_CARD = {
-  title: (cluster: string, target: string) => `${cluster}: dry run of the upgrade to ${target}`,
+  title: (cluster: string, direction: string, target: string) => `${cluster}: dry run of the ${direction} to ${target}`,
   revision: () => 'Revision',
   channel: () => 'Channel',
   download: () => 'Download',

@@ -67,7 +67,7 @@ export const RUN_STATE_LABELS: Readonly<Record<RunState, string>> = {
 
 export function runNoun({ plan }: Pick<Run, 'plan'>): string {
   const procedure = readProcedure(plan);
-  return getMessages(procedure).noun(procedure, getPackaging(plan));
+  return getMessages(procedure).noun(procedure, getPackaging(plan), plan);
 }
 
 export function formatStrategySummary(name: RunType): string {
@@ -82,6 +82,11 @@ export function formatStrategyLabel(name: RunType): string {
 export function formatStrategyName(name: RunType): string {
   const { label } = getMessages({ name });
   return label === undefined ? name : `${label} (${name})`;
+}
+
+/** Like `formatStrategyName`, but tells a downgrade from an upgrade. */
+export function formatRunType(plan: Run['plan']): string {
+  return plan.strategy === 'upgrade' ? runNoun({ plan }) : formatStrategyName(plan.strategy);
 }
 
 /** Returns the command that creates a new plan of the same kind as this run. */

@@ -5,7 +5,7 @@ import type { RefusalMessages } from '../../text/refusal-messages.ts';
 import type { IrreversibleParams, PlanWarningParams } from '../../domain/message-params/plan.ts';
 import type { ClientSession } from '../../domain/observation/snap-updates.ts';
 import type { UpgradeFacts } from '../../domain/plan/effects.ts';
-import type { Plan } from '../../domain/plan/plan.ts';
+import { isDowngrade, type Plan } from '../../domain/plan/plan.ts';
 import { expectedDowntime } from '../../domain/run/downtime.ts';
 import { groupBy } from '../shared/builds.ts';
 import { PATCHED_DOWNTIME, USUAL_DOWNTIME, formatStoredEffects } from '../shared/effect-messages.ts';
@@ -16,11 +16,11 @@ import { getPackaging } from '../../domain/observation/packaging.ts';
 
 export const UPGRADE_MESSAGES: ProcedureMessages<'upgrade'> = {
   summary: 'move all members to another LXD version together',
-  refusalTitle: (cluster) => `Cannot upgrade ${cluster}`,
-  noun: () => 'upgrade',
-  subject: (plan) => `upgrade to LXD ${shortVersion(requireUpgrade(plan).version)}`,
-  progress: () => 'upgrading',
-  success: (_, plan) => `upgraded to LXD ${shortVersion(requireUpgrade(plan).version)}`,
+  refusalTitle: (cluster) => formatUpgradeRefusalTitle(cluster, 'upgrade'),
+  noun: (_operation, _pkg, plan) => getDirection(plan),
+  subject: (plan) => `${getDirection(plan)} to LXD ${shortVersion(requireUpgrade(plan).version)}`,
+  progress: (_operation, _pkg, plan) => (isDowngrade(plan) ? 'downgrading' : 'upgrading'),
+  success: (_, plan) => `${getDirection(plan)}d to LXD ${shortVersion(requireUpgrade(plan).version)}`,
   describe(plan, _, { sessions, lastGapMs } = { sessions: [], lastGapMs: null }) {
     const pkg = getPackaging(plan);
     const upgrade = requireUpgrade(plan);
@@ -40,6 +40,16 @@ export const UPGRADE_MESSAGES: ProcedureMessages<'upgrade'> = {
   },
   formatEffects: formatStoredEffects,
 };
+
+export type Direction = 'upgrade' | 'downgrade';
+
+function getDirection(plan: Plan): Direction {
+  return isDowngrade(plan) ? 'downgrade' : 'upgrade';
+}
+
+export function formatUpgradeRefusalTitle(cluster: string, direction: Direction): string {
+  return `Cannot ${direction} ${cluster}`;
+}
 
 function requireUpgrade({ upgrade }: Plan): UpgradeFacts {
   if (upgrade === undefined) throw new Error('the plan of an upgrade has no target');
