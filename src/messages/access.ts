@@ -22,7 +22,7 @@ export function formatAccessDenied(params: AccessDenialParams): string {
       return joinSentences(
         params.role === 'viewer'
           ? `You do not have permission to view cluster ${params.cluster}.`
-          : `You are not an ${params.role} of cluster ${params.cluster}.`,
+          : `You are not an ${params.role.replaceAll('-', ' ')} of cluster ${params.cluster}.`,
         params.nobody ? 'The configuration does not assign this role to anyone.' : null,
       );
     case 'not-for-glass':

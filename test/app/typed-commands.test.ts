@@ -206,5 +206,6 @@ test('whoami lists the roles of the user, and version that of Lockstep', async (
     principal: 'console:bob',
     clusters: ['prod', 'lab'].map((cluster) => ({ cluster, roles: ['viewer', 'approver'] })),
   });
+  expect(JSON.stringify(await world.type('bob', 'whoami'))).toContain('abort runs, and acknowledge incidents');
   expect(only(await world.type('bob', 'version'), 'version').version).toBe('0.0.0');
 });

@@ -19,6 +19,7 @@ function formatAuthorization(principal: string, action: PolicyAction, options: C
 
 test.each<[string, PolicyAction, ClusterOptions, RegExp]>([
   ['slack:U1', 'view', { roles: { viewers: [] } }, /permission to view cluster prod\.$/],
+  ['slack:U1', 'intervene', {}, /not an operator or approver of cluster prod\. \[console:alice.*console:bob/],
   ['slack:U1', 'operate', {}, /not an operator of cluster prod\. \[console:alice\]$/],
   ['slack:U1', 'operate', { roles: { operators: [] } }, /not an operator of cluster prod\. .* role to anyone\.$/],
   [

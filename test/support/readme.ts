@@ -47,7 +47,7 @@ const AUDIENCE_NOTES: Readonly<Record<string, string>> = {
   anyone: 'Available to everyone.',
   viewer: 'Requires the viewer role.',
   operator: 'Requires the operator role.',
-  'operator or approver': 'Requires the operator or approver role.',
+  'operator-or-approver': 'Requires the operator or approver role.',
   approver: 'Requires the approver role.',
 };
 

@@ -23,7 +23,7 @@ export async function help(ctx: CommandContext, name: string | null): Promise<vo
 const ROLE_LABELS = {
   view: 'viewer',
   operate: 'operator',
-  intervene: 'operator or approver',
+  intervene: 'operator-or-approver',
   approve: 'approver',
 } as const;
 

@@ -7,7 +7,7 @@ export type AccessDenialParams =
   /** The user lacks the role. `nobody`: the configuration assigns the role to no one. */
   | {
       readonly of: 'no-role';
-      readonly role: 'viewer' | 'operator' | 'approver' | 'operator or approver';
+      readonly role: 'viewer' | 'operator' | 'approver' | 'operator-or-approver';
       readonly cluster: ClusterName;
       readonly nobody: boolean;
     }

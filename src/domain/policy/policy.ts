@@ -77,7 +77,7 @@ export function authorize(request: AuthorizationRequest): AuthorizationResult {
       return mayOperate(person, cluster) ? ALLOWED : denyMissingRole(cluster, 'operator', cluster.roles.operators);
     case 'intervene': {
       const named = [...new Set([...cluster.roles.operators, ...cluster.roles.approvers])];
-      return isListed(cluster, person, named) ? ALLOWED : denyMissingRole(cluster, 'operator or approver', named);
+      return isListed(cluster, person, named) ? ALLOWED : denyMissingRole(cluster, 'operator-or-approver', named);
     }
     case 'approve':
       return authorizeApproval(request);
