@@ -4,6 +4,7 @@
  * inconclusive probe never permits a change.
  */
 import type { RefusalCode } from '../domain/enums/refusal-codes.ts';
+import { APPLICATION_ERRORS } from '../domain/diagnosis/dial-errors.ts';
 import { isWrapperError, findNewestFatal, WAITING_FOR_LEADER } from '../domain/diagnosis/log-analysis.ts';
 import type { Diagnosis } from '../domain/diagnosis/types.ts';
 import type { Finding } from '../domain/finding/finding.ts';
@@ -56,7 +57,7 @@ export function isRefusalInconclusive(codes: readonly RefusalCode[], result: Pro
   if (codes.includes('member-unreachable') && observation.members.some(isInaccessible)) return false;
   const facts = observation.members.flatMap((member) => member.facts ?? []);
   return (
-    codes.includes('probe-incomplete') ||
+    (codes.includes('probe-incomplete') && !diagnosis.findings.some(isRejectedByPeers)) ||
     hasGaps(result) ||
     diagnosis.findings.some(isSettling) ||
     (codes.includes('crash-loop-other-cause') && hasCrashWithoutCause(result)) ||
@@ -89,6 +90,12 @@ function isSettling(finding: Finding): boolean {
     return finding.says.of === 'starting' && (finding.says.forMs ?? 0) < JUST_STARTED_MS;
   }
   return finding.kind === 'quorum-lost' && finding.says.of === 'apart' && finding.says.trouble === null;
+}
+
+/** The members reject each other, so no further probe can read the cluster database. */
+function isRejectedByPeers(finding: Finding): boolean {
+  if (finding.kind !== 'quorum-lost' || finding.says.of !== 'apart') return false;
+  return finding.says.trouble !== null && APPLICATION_ERRORS.has(finding.says.trouble);
 }
 
 function hasCrashWithoutCause({ observation, diagnosis }: ProbeResult): boolean {

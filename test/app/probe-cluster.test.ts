@@ -4,7 +4,8 @@
  */
 import { afterEach, describe, expect, test } from 'vitest';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
-import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
+import { buildRaft } from '../support/dead-members.ts';
+import { buildObservation, logLine, threeMemberSpecs } from '../support/observation.ts';
 import { downgradedAll } from '../support/planning.ts';
 import { createWorld, only, type World } from './world.ts';
 
@@ -61,6 +62,16 @@ describe('recover', () => {
     observe(observation, downgradedAll());
     const { reasons } = only(await world.type('alice', 'recover prod'), 'refusal');
     expect(reasons.map((reason) => reason.code)).toContain(code);
+    expect(probes).toBe(1);
+  });
+
+  test('refuses after one probe if the members reject the expired certificate', async () => {
+    const said = 'attempt 1: server 10.0.0.2:8443: dial: x509: certificate has expired';
+    const log = [{ ...logLine('dqlite_attempt', 'warning', said), captures: ['1', '10.0.0.2:8443'] }];
+    const raft = buildRaft('voter', 'voter', 'voter');
+    observe(buildObservation({ members: threeMemberSpecs({ daemon: 'waiting', facts: { log, raft } }), rows: null }));
+    const { reasons } = only(await world.type('alice', 'recover prod'), 'refusal');
+    expect(reasons).toMatchObject([{ code: 'probe-incomplete', text: expect.stringContaining('has expired') }]);
     expect(probes).toBe(1);
   });
 

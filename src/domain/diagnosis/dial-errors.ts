@@ -22,7 +22,7 @@ const DIAL_ERROR_PATTERNS: readonly (readonly [DialErrorKind, RegExp])[] = [
   ['nobody', /connection refused/i],
 ];
 
-const APPLICATION_ERRORS: ReadonlySet<DialErrorKind> = new Set(['expired', 'certificate', 'forbidden']);
+export const APPLICATION_ERRORS: ReadonlySet<DialErrorKind> = new Set(['expired', 'certificate', 'forbidden']);
 
 const MEASURED_ERRORS: Readonly<Record<ConnectionResult, DialErrorKind | null>> = {
   connected: null,
