@@ -4,7 +4,7 @@
  */
 import type { MemberName } from '../domain/common/ids.ts';
 import type { FindingRemediation } from '../domain/finding/finding.ts';
-import type { StageGate, PlanStage } from '../domain/plan/step.ts';
+import type { StageGate, PlanStage, PlanStep } from '../domain/plan/step.ts';
 import type { Run, StepRecord } from '../domain/run/run.ts';
 import type { PlannerContext, ReachedMember } from './shared/planner-context.ts';
 import type { Reason } from './shared/reasons.ts';
@@ -155,6 +155,8 @@ export interface ProcedureMessages<N extends RunType> {
   readonly result?: (operation: PlannedProcedure<N>, steps: readonly StepRecord[], pkg: Packaging) => string;
   /** The Lockstep commands that must follow a verified run. */
   readonly followUp?: (cluster: string, operation: PlannedProcedure<N>, pkg: Packaging) => FollowUp;
+  /** Explains the arguments of a step's command that an approver could misread, or returns null. */
+  readonly argumentNote?: (operation: PlannedProcedure<N>, step: PlanStep) => string | null;
   /** Returns the title of a stage, or null for the title of its step type. */
   readonly stageTitle?: (operation: PlannedProcedure<N>, stage: PlanStage, pkg: Packaging) => string | null;
 }

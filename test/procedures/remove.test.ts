@@ -10,6 +10,7 @@ import { checkStageGate, planOperation } from '../../src/planner/plan-operation.
 import type { PlannerResult } from '../../src/planner/planner-result.ts';
 import { revalidatePlan } from '../../src/planner/revalidate.ts';
 import { STEP_TYPES } from '../../src/lxd/steps.ts';
+import { formatCommandNote } from '../../src/messages/plans/stages.ts';
 import { formatRefusalReason } from '../../src/messages/refusals/index.ts';
 import {
   buildRaft,
@@ -124,6 +125,15 @@ describe('the plan', () => {
       { member: 'm1', rowId: 3, instances: [2, 4], start: [2], withBackups: [2] },
       { member: 'm2', rowId: 3, instances: [3], start: [], withBackups: [] },
     ]);
+  });
+
+  test('explains the IDs and the time limit in the command of a rescue', () => {
+    const planned = requirePlan(plan({ entries: MIXED }));
+    const [ofM1, ofM2] = planned.stages[1].steps;
+    expect(formatCommandNote(planned, ofM1, 3_600_000)).toMatch(
+      /m3 is node 3, \S+ is instance 2 and files is instance 4\. The timeout limits only this call.* 3600 s\.$/,
+    );
+    expect(formatCommandNote(planned, ofM2, ofM2.timeoutMs)).toMatch(/m3 is node 3 and \S+ is instance 3\.$/);
   });
 
   test('lists what is lost, which includes the backups of a rescued instance but not its snapshots', () => {

@@ -1,8 +1,9 @@
-/** Titles of the stages of a plan. Cards present each stage as a numbered step. */
+/** Titles of the stages of a plan, and notes on their commands. Cards present each stage as a numbered step. */
 import { type Plan, readProcedure } from '../../domain/plan/plan.ts';
-import type { PlanStage } from '../../domain/plan/step.ts';
+import type { PlanStage, PlanStep } from '../../domain/plan/step.ts';
 import { getMessages } from '../../procedures/index.ts';
 import { formatDefaultStageTitle } from '../../procedures/shared/step-messages.ts';
+import { joinSentences } from '../../text/grammar.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 
 export function formatStageTitle(plan: Pick<Plan, 'strategy' | 'operation'>, stage: PlanStage, pkg: Packaging): string {
@@ -20,4 +21,15 @@ export function formatStepTitle(
 ): string {
   const stage = plan.stages.find(({ steps }) => steps.some((step) => step.id === id));
   return stage === undefined ? id : formatStageTitle(plan, stage, pkg);
+}
+
+/** Explains a step's command, or returns an empty string. `limitMs` is the time limit of the whole step. */
+export function formatCommandNote(plan: Plan, step: PlanStep, limitMs: number): string {
+  const procedure = readProcedure(plan);
+  return joinSentences(
+    getMessages(procedure).argumentNote?.(procedure, step) ?? null,
+    limitMs > step.timeoutMs
+      ? `The timeout limits only this call. Lockstep then checks on the step for up to ${Math.ceil(limitMs / 1000)} s.`
+      : null,
+  );
 }

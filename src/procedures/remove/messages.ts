@@ -51,6 +51,15 @@ export const REMOVE_MESSAGES: ProcedureMessages<'remove'> = {
   result: ({ members, details }) => formatResult(members.join(), details),
   stageTitle: ({ members }, { steps: [step] }) =>
     step?.call.kind === 'remove-member' ? `Remove ${members.join()} by force` : null,
+  argumentNote({ members, details }, { member, call }) {
+    if (call.kind !== 'rescue-instances' && call.kind !== 'remove-member') return null;
+    const node = `${members.join()} is node ${call.rowId}`;
+    if (call.kind === 'remove-member') return `In LXD's database, ${node}.`;
+    // The plan lists a member's instances in the same order as the call.
+    const own = details.rescued.filter(({ to }) => to === member);
+    const instances = own.map((one, index) => `${formatInstance(one)} is instance ${call.instances[index] ?? '?'}`);
+    return `The numbers are IDs in LXD's database: ${listTruncated([node, ...instances])}.`;
+  },
   attachment: (plan, operation) =>
     operation.details.lost.length + operation.details.rescued.length === 0
       ? null
