@@ -30,7 +30,7 @@ import {
 import { clockTime, isoTime, formatStrategySummary } from '../../messages/cards/values.ts';
 import { listAll } from '../../text/grammar.ts';
 import { formatPlan } from '../../messages/plans/index.ts';
-import { formatStageTitle } from '../../messages/plans/stages.ts';
+import { formatCommandNote, formatStageTitle } from '../../messages/plans/stages.ts';
 import { formatTakeover } from '../../messages/plans/take-over.ts';
 import { formatScheduledTime, formatDuration } from '../../text/time.ts';
 import {
@@ -241,10 +241,12 @@ export function commandBlocks(steps: ApprovedSteps, listSql: ListStepSql): reado
   }
   const planned = steps.plan.stages.flatMap((stage) => stage.steps);
   const blocks = groupByText(steps.compiled).flatMap(({ step, members }) => {
-    const params = planned.find(({ id, member }) => id === step.id && member === step.member)?.call;
-    const sql = params === undefined ? [] : listSql(params);
+    const own = planned.find(({ id, member }) => id === step.id && member === step.member);
+    const sql = own === undefined ? [] : listSql(own.call);
+    const remark = own === undefined ? '' : formatCommandNote(steps.plan, own, getTimeLimitMs(own));
     return [
       code(splitCodeHash(step)?.call ?? step.text, PLAN_CARD.command(step.id, members)),
+      ...(remark === '' ? [] : [note(remark)]),
       ...(sql.length === 0 ? [] : [code(sql.join('\n'), PLAN_CARD.sql(step.id))]),
     ];
   });
