@@ -1,35 +1,52 @@
 /** Formats `lockstep help`: the overview, the help for one command and the full reference for the manual. */
+import { COMMANDS } from '../../commands/index.ts';
+import { HELP_GROUPS } from '../messages/cards/answers.ts';
 import { keepTogether, wrap } from '../adapters/console/word-wrap.ts';
 import { SCENARIOS } from '../simulator/scenarios.ts';
 import {
   GLOBAL_USAGE,
   HELP_ENTRY,
   SERVICE_COMMAND_HELP,
+  SETUP_GROUP,
   formatMoreHelpHint,
   formatOtherCommands,
   formatScenarioList,
+  toShellName,
 } from '../messages/cli/manual.ts';
 import { CLI_COMMANDS, formatOption, type CommandSyntax } from './command-syntax.ts';
-import { ALL_COMMANDS, SERVICE_COMMANDS } from './service-syntax.ts';
+import { ALL_COMMANDS } from './service-syntax.ts';
 
 const INDENT = 6;
 /** Maximum line width in the manual. */
 const MANUAL_WIDTH = 120;
 const SYNOPSIS = `lockstep ${GLOBAL_USAGE} COMMAND`;
 
-/** Formats the command overview, with one line per command. */
+/** Formats the command overview, in the groups of the console's help. */
 export function formatCliOverview(width: number): string {
-  const list = (commands: readonly CommandSyntax[]): readonly string[] =>
-    formatList(
-      commands.map(({ title, brief }) => [title, brief] as const),
+  const chat = COMMANDS.flatMap(({ name, help }) =>
+    ALL_COMMANDS.filter((each) => each.name === toShellName(name)).map((command) => ({ command, group: help.group })),
+  );
+  const list = (title: string, commands: readonly CommandSyntax[]): readonly string[] => [
+    `${title}:`,
+    ...formatList(
+      commands.map((command) => [command.title, command.brief] as const),
       width,
-    );
+    ),
+  ];
   return [
     ...wrap(SYNOPSIS, width),
     '',
-    ...list(CLI_COMMANDS),
-    ...wrap(SERVICE_COMMAND_HELP.heading, width),
-    ...list(SERVICE_COMMANDS),
+    ...Object.entries(HELP_GROUPS).flatMap(([key, title]) =>
+      list(
+        title,
+        chat.filter(({ group }) => group === key).map(({ command }) => command),
+      ),
+    ),
+    ...list(
+      SETUP_GROUP,
+      CLI_COMMANDS.filter((each) => !chat.some(({ command }) => command === each)),
+    ),
+    ...wrap(SERVICE_COMMAND_HELP.overview, width),
     ...wrap(formatMoreHelpHint(), width),
     '',
   ].join('\n');

@@ -20,6 +20,14 @@ describe('the help text', () => {
     for (const { spelling } of ALL_COMMANDS) expect(formatCliOverview(80)).toMatch(new RegExp(`^  ${spelling} `, 'm'));
   });
 
+  test("groups the commands as the console's help does, and lists each once", () => {
+    const text = formatCliOverview(200);
+    const headings = ['Look:', 'Fix:', 'Maintain:', 'Decide:', 'Incidents:', 'Set up and run Lockstep:'];
+    expect(text.match(/^\S.*:$/gm)).toEqual(headings);
+    expect(text).toMatch(/^Fix:\n {2}recover /m);
+    expect(text.match(/^ {2}\S/gm)).toHaveLength(ALL_COMMANDS.length);
+  });
+
   test.each(['console', 'rehearsal'])('for %s lists every scenario', (name) => {
     for (const scenario of SCENARIOS) expect(formatCliCommandHelp(name, 80)).toContain(scenario.name);
   });

@@ -231,9 +231,12 @@ export function needsService(name: string): boolean {
   return !isCliCommandName(toShellName(name)) && name !== 'help' && name !== 'version';
 }
 
+/** The heading of the commands that exist only at the shell. */
+export const SETUP_GROUP = 'Set up and run Lockstep';
+
 /** What the help adds for the chat commands that go through the running service. */
 export const SERVICE_COMMAND_HELP = {
-  heading: 'Through the running service, with its roles and approvals:',
+  overview: 'Changes, decisions and incidents go through the running service, with its roles and approvals.',
   more: 'It needs a running service.',
   options: {
     '--wait':
