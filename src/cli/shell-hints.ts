@@ -67,8 +67,9 @@ export function formatShellHint(line: string, paths: HintPaths): string {
 export function toShellMessage(message: Message, paths: HintPaths): Message {
   const blocks = message.blocks.map((block) => mapInlines(block, (part) => rewriteInline(part, paths)));
   const buttons = message.actions.flatMap(({ command }) => command ?? []);
-  const inShell = buttons.filter((line) => isShellCommand(line, paths));
   const inConsole = buttons.filter((line) => !isShellCommand(line, paths));
+  // The first button is the card's next step. If that needs the console, a shell command must not take its place.
+  const inShell = buttons[0] === inConsole[0] ? [] : buttons.filter((line) => isShellCommand(line, paths));
   const needsConsole = !listSuggestedCommands(message).every((line) => isShellCommand(line, paths));
   const next = [
     ...inShell.map((line) => [mono(formatShellHint(line, paths))]),

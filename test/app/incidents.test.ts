@@ -21,6 +21,14 @@ async function openIncident(line = 'incident open prod "no member answers" --sev
 }
 
 describe('an incident', () => {
+  test('that is resolved takes no note unless it is named', async () => {
+    setUp();
+    const id = await openIncident();
+    await world.type('alice', 'incident resolve');
+    const { reasons } = only(await world.type('alice', 'incident note the rack was moved'), 'refusal');
+    expect(reasons[0].text).toBe(`No unresolved incident. The latest incident, ${id} on prod, is resolved.`);
+  });
+
   test('gets a public card and a private reply when a user opens it', async () => {
     setUp();
     const lines = await world.type('alice', 'incident open prod "no member answers" --severity critical');

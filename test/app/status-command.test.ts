@@ -162,6 +162,37 @@ describe('what to do next', () => {
     expect(await read('alice', 'check prod --to 5.21.4')).toMatch(/is safe.*Next: \/lxd upgrade prod --to 5.21.4 $/);
   });
 
+  test('after check is no upgrade if every member already has the version or revision', async () => {
+    world = createWorld({ observation: healthy, text });
+    for (const to of ['5.21.2', '30131']) {
+      expect(await read('alice', `check prod --to ${to}`)).toMatch(
+        new RegExp(`prod: already on ${to} .*Next: /lxd status prod $`),
+      );
+    }
+  });
+
+  test('is nothing, and not a failure, if the cluster is already as requested', async () => {
+    world = createWorld({ observation: healthy, text });
+    expect(await read('alice', 'hold prod')).toMatch(/^ ● Refreshes of LXD are already held on all members Next/);
+  });
+
+  test('after explain is the paused run, and the cluster is not called healthy', async () => {
+    world = createWorld({ observation: downgradedAll(), text });
+    await world.type('alice', 'recover prod');
+    const [{ id: run }] = await world.store.listRuns({});
+    await world.type('bob', 'approve');
+    for (const [from, to] of [
+      ['approved', 'running'],
+      ['running', 'paused'],
+    ] as const) {
+      await world.store.changeState({ run, from: [from], to, at: world.clock.now, explanation: null, entries: [] });
+    }
+    world.observation = healthy;
+    const card = await read('alice', 'explain prod');
+    expect(card).toMatch(new RegExp(`prod: online, but a run is paused .*/lxd resume ${run} retry.*Show run`));
+    expect(card).not.toMatch(/healthy/i);
+  });
+
   test.each([
     ['a healthy cluster', healthy, /^ ● prod: lockstep-member is outdated/, 'warning'],
     ['an outage', downgradedAll(), /LXD is down.*Then: plan the recovery/, 'critical'],

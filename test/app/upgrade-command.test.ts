@@ -11,6 +11,7 @@ import type {
   ChannelHead,
   StagingStatus,
 } from '../../src/domain/observation/snap-updates.ts';
+import { formatRunHeadline } from '../../src/messages/cards/run.ts';
 import { BUILDS } from '../support/builds.ts';
 import { aCluster } from '../support/cluster.ts';
 import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
@@ -239,6 +240,21 @@ test('holds refreshes if the target is not the head of the channel, and says so 
   const lines = await world.type('alice', 'upgrade prod --to 32455');
   expect((await world.store.findRun(only(lines, 'plan').run)).plan.upgrade).toMatchObject({ hold: true });
   expect(JSON.stringify(lines)).toMatch(/5\.21\/stable(, in cohort)?, refreshes held/);
+});
+
+test('a change to an older release is called a downgrade', async () => {
+  world.observation = buildObservation({ members: threeMemberSpecs({ build: '5.21.4', kept: ['5.21.3'] }) });
+  const read = async (line: string) => summaries(await world.type('alice', line)).join('\n');
+  expect(await read('upgrade prod --to 5.0.2')).toContain('Cannot downgrade prod');
+  expect(await read('upgrade prod --to 5.21.3 --dry-run')).toContain('dry run of the downgrade to LXD 5.21.3');
+  expect(await read('upgrade prod --to 5.21.3')).toContain('downgrade to LXD 5.21.3 needs approval');
+  expect(JSON.stringify(await world.type('alice', 'status prod'))).toContain('Downgrade run');
+  const [run] = await world.store.listRuns({});
+  expect((['running', 'succeeded', 'aborted'] as const).map((state) => formatRunHeadline({ ...run, state }))).toEqual([
+    expect.stringMatching(/^downgrading, /),
+    'downgraded to LXD 5.21.3',
+    'downgrade aborted',
+  ]);
 });
 
 describe('aborting staging', () => {

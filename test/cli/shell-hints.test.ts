@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { expect, test } from 'vitest';
 import { renderMessage } from '../../src/adapters/console/render.ts';
 import { PLAIN } from '../../src/adapters/console/style.ts';
+import { buildCommandActions } from '../../src/app/button-tokens/command-button.ts';
 import { code, fields, message, nextCommand, note } from '../../src/chat/build.ts';
 import type { Block } from '../../src/chat/message.ts';
 import {
@@ -33,6 +34,17 @@ test('a console command comes with the command that opens the console on the rea
   const text = render(nextCommand('approve r4k2x9a'));
   expect(text).toContain('approve r4k2x9a (in the console)');
   expect(text).toContain(CONSOLE);
+});
+
+test('a next step that needs the console is the only one that is offered', () => {
+  const actions = buildCommandActions('key', [
+    { label: 'Plan recovery', line: 'recover prod' },
+    { label: 'Explain', line: 'explain prod' },
+  ]);
+  const lines = renderMessage(toShellMessage(message('', 'neutral', [], actions), PATHS), { width: 200, style: PLAIN });
+  expect(lines.filter((line) => /Next: |Or: /.test(line))).toEqual([
+    expect.stringMatching(/Next: .*console.*, then type: recover prod$/),
+  ]);
 });
 
 test('commands inside a sentence are rewritten, and output from members is not', () => {

@@ -126,10 +126,10 @@ describe('file locations', () => {
     expect(resolveWith({})).toBe('/etc/lockstep/clusters.yaml');
   });
 
-  test('the error for a missing clusters.yaml names the example file to copy', () => {
+  test('the error for a missing clusters.yaml names the command that creates it', () => {
     const result = load({ options: { clusters: 'required', clustersPath: 'mine.yaml' } });
     expect(result.ok ? '' : formatConfigProblems(result.error)).toMatch(
-      /^mine\.yaml: error: File not found\. Copy deploy\/clusters\.example\.yaml .*--config or LOCKSTEP_CONFIG\.\n$/,
+      /^mine\.yaml: error: File not found\. Create it with "lockstep init USER@MEMBER", .*--config or LOCKSTEP_CONFIG\.\n$/,
     );
   });
 

@@ -176,9 +176,10 @@ describe.skipIf(process.platform !== 'linux')('with several clusters', { tags: '
 
   test('the suggested commands work in the shell', async () => {
     const { stdout } = await shell(`lockstep status down ${ALL} --data hints`);
-    const [, explain] = /Next: (.*)/.exec(stdout) ?? [];
+    expect(stdout).not.toContain('Or: ');
+    const [, explain] = /Next: (.*)/.exec((await shell(`lockstep status odd ${ALL} --data hints`)).stdout) ?? [];
     expect(await shell(explain)).toMatchObject({ code: 0, stdout: expect.stringContaining('Evidence') });
-    const [, console, line] = /Or: (.*), then type: (.*)/.exec(stdout) ?? [];
+    const [, console, line] = /Next: (.*), then type: (.*)/.exec(stdout) ?? [];
     const planned = await shell(`echo '${line}' | ${console} --as alice --json`);
     expect(planned.stdout).toContain('"kind":"plan"');
 

@@ -46,7 +46,7 @@ export async function handleCheck(ctx: CommandContext, name: string, to: string)
   }
   const tracking = inspection.observation.members.flatMap(({ facts }) => facts?.snap?.tracking ?? []);
   const channel = parseChannel(to, tracking[0] ?? null);
-  const { result, notes } =
+  const { result, notes, revision } =
     channel === null ? await checkVersion(ctx, inspection, to) : await checkChannel(ctx, inspection, channel);
   const run = await findActiveRun(ctx, cluster);
   const advice = adaptAdvice({ ...inspection, releases: ctx.deps.releases }, run);
@@ -66,13 +66,14 @@ export async function handleCheck(ctx: CommandContext, name: string, to: string)
       ...result.reasons.map((one) => formatCheckReason(one, pkg)),
     ],
   };
-  const change = findChangeCommand(cluster.name, to.trim(), result);
+  const isInstalled = result.verdict === 'safe' && isInstalledEverywhere(advice, revision ?? to.trim());
+  const change = isInstalled ? null : findChangeCommand(cluster.name, to.trim(), result);
   const afterward = change === null || run !== null ? [] : [text(ANSWER_CARD.whenHealthy(), mono(`/lxd ${change}`))];
   const next =
     health === 'ok' && run === null
       ? [nextCommand(change ?? `status ${cluster.name}`)]
       : [...adviceBlocks(advice, run, pkg), ...afterward];
-  await inspection.answer({ message: checkMessage(data, health, next), data });
+  await inspection.answer({ message: checkMessage(data, { health, isInstalled }, next), data });
 }
 
 /** Says what is wrong with the cluster, as far as the reasons for the verdict do not. */
@@ -88,6 +89,13 @@ function describeState(diagnosis: Diagnosis, { reasons }: VersionCheckResult): r
   return problems.length === 0 ? [] : [ANSWER_CARD.clusterState(problems)];
 }
 
+/** `target` is a snap revision or a version. */
+function isInstalledEverywhere({ members }: Diagnosis, target: string): boolean {
+  return members.every(({ revision, version }) =>
+    [revision, version, parseReleaseVersion(version ?? '')].includes(target),
+  );
+}
+
 /** Returns the command that makes the change safely, or null if there is none. */
 function findChangeCommand(cluster: string, to: string, { verdict, reasons }: VersionCheckResult): string | null {
   if (verdict === 'safe') return `upgrade ${cluster} --to ${to}`;
@@ -99,6 +107,8 @@ interface CheckOutcome {
   readonly result: VersionCheckResult;
   /** Sentences about the target, which precede the reasons for the verdict. */
   readonly notes: readonly string[];
+  /** The revision that the requested channel has now. */
+  readonly revision?: string;
 }
 
 async function checkVersion(ctx: CommandContext, inspection: ClusterInspection, to: string): Promise<CheckOutcome> {
@@ -135,6 +145,7 @@ async function checkChannel(
   return {
     result: checkVersionChange(observation, diagnosis, ctx.deps.releases, version, [head.version]),
     notes: [formatChannelRelease(channel, head)],
+    revision: head.revision,
   };
 }
 

@@ -64,9 +64,9 @@ export async function explain(ctx: CommandContext, name: string | null): Promise
     const { name: cluster } = inspection.cluster;
     const run = await findActiveRun(ctx, inspection.cluster);
     const diagnosis = adaptAdvice({ ...inspection, releases: ctx.deps.releases }, run);
-    const actions = buildButtons(ctx.deps.tokenKey, commandsAfterExplanation(cluster, diagnosis), diagnosis);
+    const actions = buildButtons(ctx.deps.tokenKey, commandsAfterExplanation(cluster, diagnosis, run), diagnosis);
     await inspection.answer({
-      message: explanationMessage(cluster, diagnosis, FULL_DEPTH, actions),
+      message: explanationMessage(cluster, diagnosis, FULL_DEPTH, { actions, run }),
       data: explanationData(cluster, diagnosis),
     });
   }

@@ -9,6 +9,7 @@ import { orUnknown } from '../../messages/cards/values.ts';
 import { ANSWER_CARD } from '../../messages/cards/answers.ts';
 import { richTextToString } from '../../domain/common/rich-text.ts';
 import { commandAlternativeBlocks, laterStepsBlocks, remediationData } from './remediation.ts';
+import { splitSentences } from '../../text/grammar.ts';
 import type { Health } from '../../domain/diagnosis/health.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 
@@ -37,6 +38,13 @@ export function refusalMessage(
     authorized.length === 0
       ? nextStepBlock(refusal.next)
       : text(ANSWER_CARD.nextAsk(), ...people(authorized, MAX_NAMED_USERS, 'or'), '.');
+  const [only] = refusal.reasons;
+  if (refusal.reasons.length === 1 && only?.code === 'nothing-to-do') {
+    // The cluster is already as requested, which is not a failure.
+    const [state = '', ...rest] = splitSentences(only.text);
+    const blocks = [heading(state.replace(/\.$/, '')), ...rest.map((each) => text(each)), next];
+    return message(only.text, 'neutral', blocks, actions);
+  }
   return message(
     `${title}: ${texts[0] ?? ANSWER_CARD.noReason()}`,
     'warning',
@@ -67,8 +75,12 @@ export function problemMessage(problem: Problem): Message {
 }
 
 /** `next` says what to do. No change is called safe on a cluster that is not healthy. */
-export function checkMessage(data: CheckData, health: Health, next: readonly Block[]): Message {
-  const title = ANSWER_CARD.checkTitle(data, health);
+export function checkMessage(
+  data: CheckData,
+  { health, isInstalled }: { readonly health: Health; readonly isInstalled: boolean },
+  next: readonly Block[],
+): Message {
+  const title = ANSWER_CARD.checkTitle(data, { health, isInstalled });
   const isSafe = data.verdict === 'safe' && health === 'ok';
   const tone = isSafe ? 'good' : data.verdict === 'unsafe' || health === 'critical' ? 'danger' : 'warning';
   return message(title, tone, [

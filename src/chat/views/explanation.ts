@@ -20,7 +20,9 @@ import { isoTime, SEVERITY_SYMBOLS, shortTime } from '../../messages/cards/value
 import { checkMatrixBlocks, checksData } from './checks.ts';
 import { remediationData, manualAlternativeBlocks, nextStepBlocks, remainingStepsBlocks } from './remediation.ts';
 import { getDiagnosisTone } from './status.ts';
-import { EXPLANATION_CARD } from '../../messages/cards/status.ts';
+import type { ActiveRun } from '../../domain/message-params/actions.ts';
+import { formatActiveRun } from '../../messages/actions.ts';
+import { EXPLANATION_CARD, STATUS_CARD } from '../../messages/cards/status.ts';
 import { REMEDIATION_CARD } from '../../messages/remediation-steps.ts';
 import { getUrgency } from '../../domain/finding/checks.ts';
 import type { Triage } from '../../domain/diagnosis/types.ts';
@@ -66,20 +68,28 @@ export function explanationMessage(
   cluster: string,
   diagnosis: Triage,
   depth: ExplanationDepth,
-  actions: readonly Action[] = [],
+  { actions = [], run = null }: { readonly actions?: readonly Action[]; readonly run?: ActiveRun | null } = {},
 ): Message {
   const pkg = getPackaging(diagnosis);
-  const [first, ...others] = diagnosis.findings;
+  const tone = getDiagnosisTone(diagnosis);
+  // A paused run may have left instances stopped, so the cluster is not called healthy.
+  const isOnlyPaused = run?.isPaused === true && tone === 'good';
+  const findings = diagnosis.findings.filter(({ kind }) => !isOnlyPaused || kind !== 'in-step');
+  const first = isOnlyPaused ? undefined : findings[0];
+  const others = findings.filter((finding) => finding !== first);
+  const headline = isOnlyPaused ? STATUS_CARD.runPaused() : EXPLANATION_CARD.nothing();
   const { remediation } = diagnosis;
   const next = [
     ...nextStepBlocks(remediation, pkg),
     ...(depth.isFull ? manualAlternativeBlocks(remediation, pkg) : []),
   ];
-  const later = remainingStepsBlocks(remediation, pkg);
+  const later = isOnlyPaused ? [] : remainingStepsBlocks(remediation, pkg);
   // A platform cuts a long message off at the end, so the checks precede the less severe findings.
   const sections = [
     first === undefined
-      ? []
+      ? isOnlyPaused
+        ? [heading(`${cluster}: ${headline}`), text(...richTextParts(formatActiveRun(run)))]
+        : []
       : [
           findingHeading(first, pkg, `${cluster}: `),
           ...findingBlocks(cluster, first, depth, [...next, ...adviceBlocks(first, diagnosis, pkg)], pkg),
@@ -92,8 +102,8 @@ export function explanationMessage(
     ]),
   ];
   return message(
-    `${cluster}: ${first === undefined ? EXPLANATION_CARD.nothing() : formatFindingTitle(first, pkg)}`,
-    getDiagnosisTone(diagnosis),
+    `${cluster}: ${first === undefined ? headline : formatFindingTitle(first, pkg)}`,
+    isOnlyPaused ? 'warning' : tone,
     sections.flatMap((blocks, index) => (index === 0 ? blocks : [divider, ...blocks])),
     actions,
   );

@@ -15,7 +15,12 @@ export function commandsAfterStatus(cluster: string, advice: Advice, run: Active
   return advice.remediation[0]?.isOptional === false ? [explain, `status ${cluster}`] : [explain];
 }
 
-export function commandsAfterExplanation(cluster: string, advice: Advice): readonly string[] {
+export function commandsAfterExplanation(
+  cluster: string,
+  advice: Advice,
+  run: ActiveRun | null = null,
+): readonly string[] {
+  if (run?.isPaused === true) return [findStepCommand(cluster, advice) ?? `runs ${run.id}`];
   return [isAllClear(advice) ? `timeline ${cluster}` : (findStepCommand(cluster, advice) ?? `status ${cluster}`)];
 }
 

@@ -124,7 +124,9 @@ export function formatNoMatchingIncident(
 ): string {
   const scope = group === undefined ? '' : ` for ${group}`;
   if (newest === undefined) return `No incidents have been recorded${scope} yet.`;
-  return `No incident${scope} is ${states.join(' or ')}. The latest incident, ${newest.id} on ${newest.cluster}, is ${newest.state}.`;
+  const isAnyUnresolved = states.includes('open') && states.includes('mitigated');
+  const missing = isAnyUnresolved ? `No unresolved incident${scope}` : `No incident${scope} is ${states.join(' or ')}`;
+  return `${missing}. The latest incident, ${newest.id} on ${newest.cluster}, is ${newest.state}.`;
 }
 
 const MAX_LISTED = 8;

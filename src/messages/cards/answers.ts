@@ -24,10 +24,14 @@ export const ANSWER_CARD = {
   noReason: () => 'no reason was recorded.',
   moreReasons: (count: number) => `${plural(count, 'more reason')} not shown.`,
   nextAsk: () => 'Next: Ask ',
-  checkTitle: ({ cluster, to, verdict }: CheckData, health: Health) => {
-    const change = `the version change to ${to} ${VERDICT_MESSAGES[verdict]}`;
+  checkTitle: (
+    { cluster, to, verdict }: CheckData,
+    { health, isInstalled }: { health: Health; isInstalled: boolean },
+  ) => {
+    const change = isInstalled ? `already on ${to}` : `the version change to ${to} ${VERDICT_MESSAGES[verdict]}`;
     if (health === 'ok' || health === 'unknown') return `${cluster}: ${change}`;
     const state = health === 'critical' ? 'is not healthy' : 'needs attention';
+    if (isInstalled) return `${cluster}: ${change}, but the cluster ${state}`;
     return verdict === 'safe'
       ? `${cluster}: the cluster ${state}; fix that before the version change to ${to}`
       : `${cluster}: the cluster ${state}, and ${change}`;
@@ -59,7 +63,7 @@ export const HELP_CARD = {
   parameterColumns: () => ['parameter', 'description'],
   usage: () => 'Usage',
   examples: () => 'Examples',
-  role: (role: string) => `Required role: ${role}.`,
+  role: (role: string) => `Required role: ${role.replaceAll('-', ' ')}.`,
 } as const;
 
 export const DOCTOR_CARD = {

@@ -43,7 +43,7 @@ export const CONFIG_FILE_ERRORS = {
     text: formatMissingFile(reason),
     next:
       similar === null
-        ? 'Copy deploy/clusters.example.yaml to this path and edit it, or select your file with --config or LOCKSTEP_CONFIG.'
+        ? `${reason === null ? 'Create it with "lockstep init USER@MEMBER"' : 'Make it readable'}, or select another file with --config or LOCKSTEP_CONFIG.`
         : formatRenameHint(similar.path, similar.name),
   }),
   tokensExposed: (path: string): Hint => ({

@@ -124,8 +124,9 @@ export const QUORUM_FINDING_MESSAGES: FindingMessages<
 
   'cluster-split': ({ says: { groups, removed, dead } }, pkg) => {
     const stale = removed.length === 0 ? null : listTruncated(removed);
+    const sizes = groups.map(({ members, instances }) => `${listTruncated(members)}: ${plural(instances, 'instance')}`);
     return {
-      title: `Split cluster: ${groups.length} groups of members each have their own leader (${groups.map(({ members }) => listTruncated(members)).join('; ')})`,
+      title: `Split cluster: ${groups.length} groups each have a leader (${sizes.join('; ')})`,
       cause: joinSentences(
         `Each group accepts changes that the other never sees, and both can run the same instance, which corrupts it on shared storage.`,
         ...groups.map(

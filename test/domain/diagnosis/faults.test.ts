@@ -301,7 +301,7 @@ testFaults('membership', [
       }),
     },
     ['critical cluster-split m1,m2,m3'],
-    /^(?!.*Correct the).*\(m1; m2 and m3\).*normally on m2 and m3/s,
+    /^(?!.*Correct the).*\(m1: \d+ instances?; m2 and m3: \d+ instances\).*normally on m2 and m3/s,
   ],
   [
     'lost members return before they are removed',
