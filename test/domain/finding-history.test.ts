@@ -53,12 +53,20 @@ describe('the impact of an incident', () => {
 
   test('counts each instance once, under the worst that happened to it', () => {
     const impacts = [impact({ unknown: ['db2', 'db3'], unmanaged: ['db1'] }), impact({ down: ['db2'] }), NO_IMPACT];
-    expect(mergeImpacts(impacts)).toEqual(impact({ down: ['db2'], unknown: ['db3'], unmanaged: ['db1'] }));
+    expect(mergeImpacts(impacts).impact).toEqual(impact({ down: ['db2'], unknown: ['db3'], unmanaged: ['db1'] }));
   });
 
   test('keeps the count of instances whose names were cut', () => {
     const names = Array.from({ length: 500 }, (_, at) => `web${at}`);
-    expect(mergeImpacts([impact({ down: names }), impact({ down: names.slice(0, 2) })]).down.count).toBe(500);
+    expect(mergeImpacts([impact({ down: names }), impact({ down: names.slice(0, 2) })]).impact.down.count).toBe(500);
+  });
+
+  test('names a host instead of its instances only until a probe has named those', () => {
+    const unlisted = { ...impact({ unmanaged: ['db1'] }), unlisted: ['m2'] };
+    expect(mergeImpacts([unlisted, NO_IMPACT]).impact).toEqual(unlisted);
+    expect(mergeImpacts([unlisted, impact({ down: ['db2'] })]).impact).toEqual(
+      impact({ down: ['db2'], unmanaged: ['db1'] }),
+    );
   });
 
   test('is worse only if an instance is newly affected', () => {

@@ -2,7 +2,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Incident } from '../../src/domain/incident/incident.ts';
-import { mergeImpacts } from '../../src/domain/incident/post-mortem.ts';
+import { mergeImpacts } from '../../src/domain/incident/incident-impact.ts';
 import type { ReportSubject } from '../../src/domain/incident/report-subject.ts';
 import { IMPACT_GROUPS, toInstanceGroup, type InstanceImpact } from '../../src/domain/message-params/impact.ts';
 import type { Run } from '../../src/domain/run/run.ts';

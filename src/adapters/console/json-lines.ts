@@ -42,7 +42,7 @@ export function toTerminalSafeJson(value: unknown): string {
   );
 }
 
-function withoutButtonTokens({ isMilestone: _isMilestone, ...message }: Message): unknown {
+function withoutButtonTokens({ isMilestone: _isMilestone, topic: _topic, ...message }: Message): unknown {
   return {
     ...message,
     actions: message.actions.map(({ label, style, confirm, ask }, index) => ({

@@ -2,6 +2,9 @@
  * Renders a stored card at delivery time and chooses whom it mentions. A card shows an incident, a plan that awaits
  * approval, a run or a timeline entry.
  */
+import type { IncidentId, RunId } from '../../domain/common/ids.ts';
+import { formatIncidentTopic } from '../../messages/cards/incident.ts';
+import { formatRunTopic } from '../../messages/cards/run.ts';
 import type { Action } from '../../chat/message.ts';
 import { incidentMessage, type IncidentView } from '../../chat/views/incident.ts';
 import { planData, planMessage, type PlanView } from '../../chat/views/plan.ts';
@@ -33,7 +36,7 @@ export function createCardRenderer(deps: RenderDeps): CardPresenter {
       switch (subject.kind) {
         case 'run': {
           const run = await deps.store.findRun(subject.run);
-          return run === null ? null : renderRun(deps, run, platform);
+          return run === null ? null : withTopic(deps, await renderRun(deps, run, platform), run.id, run.incident);
         }
         case 'incident': {
           const incident = await deps.store.findIncident(subject.incident);
@@ -41,17 +44,31 @@ export function createCardRenderer(deps: RenderDeps): CardPresenter {
           const pkg = await loadPackaging(deps.store, incident.cluster);
           const message = incidentMessage(await loadIncidentView(deps, incident, platform), pkg);
           const mentioned = incident.state === 'open' ? getIncidentMentions(findCluster(deps, incident.cluster)) : [];
-          return { message, data: null, calls: mentioned };
+          return withTopic(deps, { message, data: null, calls: mentioned }, null, incident.id);
         }
         case 'timeline-entry': {
           const entry = await deps.store.findTimelineEntry(subject.sequence);
-          return entry === null ? null : renderEntry(deps, entry);
+          return entry === null ? null : withTopic(deps, await renderEntry(deps, entry), entry.run, entry.incident);
         }
         default:
           return assertNever(subject);
       }
     },
   };
+}
+
+/** Names the message's thread after its incident or, for a run outside any incident, after the run. */
+async function withTopic(
+  { store }: RenderDeps,
+  rendered: RenderedMessage,
+  runId: RunId | null,
+  incidentId: IncidentId | null,
+): Promise<RenderedMessage> {
+  const run = runId === null ? null : await store.findRun(runId);
+  const id = run === null ? incidentId : run.incident;
+  const incident = id === null ? null : await store.findIncident(id);
+  const topic = incident === null ? run && formatRunTopic(run) : formatIncidentTopic(incident);
+  return topic === null ? rendered : { ...rendered, message: { ...rendered.message, topic } };
 }
 
 /** On a read-only cluster, "Explain" replaces "Plan recovery", which could only be refused. */

@@ -37,7 +37,7 @@ async function loadImpact({ store }: RenderDeps, entry: TimelineEntry): Promise<
   if (incident === null || !['watch-said', 'incident-opened', 'incident-resolved'].includes(kind)) return null;
   const entries = await store.listTimeline({ incident, until: sequence, limit: MAX_FILE_ENTRIES });
   if (kind === 'incident-resolved')
-    return formatImpact(mergeImpacts(entries.flatMap((one) => findImpact(one) ?? [])), 'past');
+    return formatImpact(mergeImpacts(entries.flatMap((one) => findImpact(one) ?? [])).impact, 'past');
   const impact = findUnreportedImpact(entries, entry);
   return impact === null ? null : formatImpact(impact);
 }

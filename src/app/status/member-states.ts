@@ -6,7 +6,7 @@
  * restart can therefore widen a recorded interval, but cannot make it wrong.
  */
 import { assessImpact } from '../../domain/diagnosis/impact.ts';
-import { IMPACT_GROUPS, NO_IMPACT, type InstanceImpact } from '../../domain/message-params/impact.ts';
+import { NO_IMPACT, type InstanceImpact } from '../../domain/message-params/impact.ts';
 import * as z from 'zod';
 import type { ClusterName, MemberName } from '../../domain/common/ids.ts';
 import type { ClusterObservation } from '../../domain/observation/observation.ts';
@@ -223,7 +223,15 @@ const INSTANCE_GROUP = z.object({ names: z.array(z.string()).readonly(), count: 
 
 const SNAPSHOT = z.object({
   withoutQuorum: z.array(z.string()).catch([]),
-  impact: z.record(z.enum(IMPACT_GROUPS), INSTANCE_GROUP).catch(NO_IMPACT),
+  impact: z
+    .object({
+      down: INSTANCE_GROUP,
+      unknown: INSTANCE_GROUP,
+      duplicated: INSTANCE_GROUP,
+      unmanaged: INSTANCE_GROUP,
+      unlisted: z.array(z.string()).readonly().exactOptional(),
+    })
+    .catch(NO_IMPACT),
   at: z.number(),
   states: lenientRecord(z.enum(MEMBER_STATES)),
   revisions: lenientRecord(z.object({ revision: z.string(), version: z.string().nullable().catch(null) })).catch({}),

@@ -119,11 +119,9 @@ async function recordChanges(
   if (hasChanged) await refreshIncidentCards(store, cluster.name);
 }
 
-/** Leaves out the titles, whose numbers can change with every probe. */
+/** Leaves out the numbers in the titles, which can change with every probe. */
 function toStateKey(findings: readonly OpenFinding[]): string {
-  return JSON.stringify(
-    findings.map(({ kind, members, checks, isProblem, lastSeenAt }) => [kind, members, checks, isProblem, lastSeenAt]),
-  );
+  return canonicalJson(findings.map((one) => ({ ...one, title: one.title.replaceAll(/\d+/g, '') })));
 }
 
 function buildImpactEntries(

@@ -129,7 +129,7 @@ function descriptionBlocks(view: IncidentView, headline: string, pkg: Packaging)
     .join(' ');
   const isTitleShown = run !== null || incident.title === problem || headline.includes(incident.title);
   const instances =
-    incident.state === 'resolved' ? formatImpact(mergeImpacts(impacts), 'past') : impact && formatImpact(impact);
+    incident.state === 'resolved' ? formatImpact(mergeImpacts(impacts).impact, 'past') : impact && formatImpact(impact);
   return [
     truncateSentences(current, MAX_DESCRIPTION_LENGTH),
     isTitleShown ? '' : truncateSentences(INCIDENT_CARD.openedFor(incident.title), MAX_DESCRIPTION_LENGTH),

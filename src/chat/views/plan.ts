@@ -119,7 +119,7 @@ export function planMessage(view: PlanView): Message {
     [
       heading(title),
       ...approvalCardBlocks(view),
-      run === null ? nextCommand(buildRequestCommand(plan)) : note(PLAN_CARD.footnote(run, plan.strategy)),
+      run === null ? nextCommand(buildRequestCommand(plan)) : note(PLAN_CARD.footnote(run, plan)),
     ],
     view.actions,
   );

@@ -203,7 +203,7 @@ function outcomeBlocks(run: Run, now: number): readonly Block[] {
 }
 
 function footerNote(run: Run): Block {
-  return note(RUN_CARD.footnote(run.id, run.strategy, run.requesterDescribedAs));
+  return note(RUN_CARD.footnote(run.id, run.plan, run.requesterDescribedAs));
 }
 
 /** Builds a short reply with the state of a run. The run card has the rest. */

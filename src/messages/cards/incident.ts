@@ -27,3 +27,7 @@ function formatIncidentDuration({ opened, mitigated, resolved, reopens }: Incide
   const duration = formatDuration((mitigated ?? resolved ?? opened).at - opened.at);
   return reopens === 0 ? `after ${duration}` : `${duration} after it was first opened`;
 }
+
+export function formatIncidentTopic({ cluster, id, title }: Incident): string {
+  return `${cluster} incident ${id}: ${title}`;
+}

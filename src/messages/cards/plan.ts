@@ -2,9 +2,9 @@
 import type { PatchParams } from '../../domain/enums/step-kinds.ts';
 import { listDeadMembers, requiresBreakGlass, type Plan, readProcedure } from '../../domain/plan/plan.ts';
 import { inflect, listAll } from '../../text/grammar.ts';
-import { isOperation, type RunType } from '../../domain/enums/operation-names.ts';
+import { isOperation } from '../../domain/enums/operation-names.ts';
 import { getMessages } from '../../procedures/index.ts';
-import { formatStrategyLabel, runNoun } from './values.ts';
+import { formatPlanLabel, runNoun } from './values.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 
 /**
@@ -61,7 +61,7 @@ export const PLAN_CARD = {
   detailsTitle: (run: string) => `Run ${run}: plan details`,
   strategy: (description: string, isRecommended: boolean) => `: ${description}.${isRecommended ? ' Recommended.' : ''}`,
   strategyLabel: (strategy: string) => (isOperation(strategy) ? 'Run type ' : 'Strategy '),
-  footnote: (run: string, strategy: RunType) => `Run ${run} · ${formatStrategyLabel(strategy)}`,
+  footnote: (run: string, plan: Plan) => `Run ${run} · ${formatPlanLabel(plan)}`,
   fullScripts: () => 'Long scripts are not shown in full here. To read them, run ',
   starts: () => 'Starts',
   downtime: () => 'Downtime',

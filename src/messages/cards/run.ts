@@ -16,8 +16,8 @@ import { lowercaseFirst, listAll } from '../../text/grammar.ts';
 import { formatStageTitle } from '../plans/stages.ts';
 import { formatScheduledTime, formatDuration, formatDowntime } from '../../text/time.ts';
 import { formatApprovalHeadline } from './plan.ts';
-import { runNoun, formatStrategyLabel } from './values.ts';
-import { isOperation, type RunType } from '../../domain/enums/operation-names.ts';
+import { runNoun, formatPlanLabel } from './values.ts';
+import { isOperation } from '../../domain/enums/operation-names.ts';
 import { getMessages } from '../../procedures/index.ts';
 import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
 
@@ -198,8 +198,8 @@ export const RUN_CARD = {
   untouched: () => 'No instance was restarted.',
   originalRun: () => 'Original run: ',
   took: (duration: string) => `Took ${duration}.`,
-  footnote: (run: string, strategy: RunType, requester: string) =>
-    `Run ${run} · ${formatStrategyLabel(strategy)} · requested by ${toDisplayName(requester)}`,
+  footnote: (run: string, plan: Plan, requester: string) =>
+    `Run ${run} · ${formatPlanLabel(plan)} · requested by ${toDisplayName(requester)}`,
   title: (run: string, cluster: string, state: string, took: string | null = null) =>
     `Run ${run} on ${cluster}: ${state}${took === null ? '' : ` after ${took}`}`,
   output: (step: string, member: string) => `Last output lines of step ${step} on ${member}`,
@@ -229,3 +229,7 @@ export const BACKUP_TABLE = {
   pruned: () => 'removed by the retention policy',
   paths: () => 'Backup paths and checksums',
 } as const;
+
+export function formatRunTopic(run: Run): string {
+  return `${run.cluster} run ${run.id}: ${runNoun(run)}`;
+}

@@ -74,8 +74,10 @@ export function formatStrategySummary(name: RunType): string {
   return getMessages({ name }).summary;
 }
 
-export function formatStrategyLabel(name: RunType): string {
-  return getMessages({ name }).label ?? name;
+/** Names a plan's procedure in a card's footer, as in `database patch`. */
+export function formatPlanLabel(plan: Run['plan']): string {
+  const { strategy: name } = plan;
+  return name === 'upgrade' ? runNoun({ plan }) : (getMessages({ name }).label ?? name);
 }
 
 /** Names a procedure where there is no room for its summary, as in `database patch (patch-in-place)`. */

@@ -1,7 +1,8 @@
 /** The opening of a report: five sentences about its incident, and the key events. The caller escapes the text. */
+import { mergeImpacts } from '../../domain/incident/incident-impact.ts';
 import { toDisplayName } from '../../domain/common/person.ts';
 import type { Incident } from '../../domain/incident/incident.ts';
-import { getDetectionTime, isFault, listCauses, mergeImpacts } from '../../domain/incident/post-mortem.ts';
+import { getDetectionTime, isFault, listCauses } from '../../domain/incident/post-mortem.ts';
 import type { ReportSubject } from '../../domain/incident/report-subject.ts';
 import { buildSwimlanes, findOutages, getOutageDuration, isDownState } from '../../domain/incident/swimlanes.ts';
 import { hasImpact } from '../../domain/message-params/impact.ts';
