@@ -20,3 +20,8 @@ export function readTerminal({ isTTY }: { readonly isTTY: boolean }, environment
     hasCursor: isTTY && env['TERM'] !== 'dumb',
   };
 }
+
+/** Whether a person can answer a prompt. CI systems can provide a terminal that has no user. */
+export function isAttended(): boolean {
+  return process.stdin.isTTY && process.stdout.isTTY && (process.env['CI'] ?? '') === '';
+}
