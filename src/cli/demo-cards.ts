@@ -1,7 +1,8 @@
 /**
- * Trims the replies in the demo so that each step fits on one screen. Only the main card is shown, without details or
- * buttons, and its wording is unchanged.
+ * Trims the replies in the demo so that each step fits on one screen. Only the main card is shown, without details,
+ * files or buttons, and its wording is unchanged.
  */
+import type { JsonOutput } from '../domain/json-output.ts';
 import type { RenderedMessage } from '../ports/chat.ts';
 import type { Block } from '../chat/message.ts';
 
@@ -19,16 +20,20 @@ export function trimForDemo(
 ): RenderedMessage | null {
   const { message, data, interim } = rendered;
   if (message.blocks.length === 0) return isScreen ? rendered : null;
-  const isIncident = data === null && thread === null;
+  // The incident's card and the lines of its thread have no data. The timeline shows their content at the end.
+  const isIncident = data === null;
   const isThreadExplanation = thread !== null && data?.kind === 'explanation';
   if (isIncident || isThreadExplanation || (interim === true && !isEdit)) return null;
   const isInProgress =
-    data?.kind === 'run' && (data.state === 'running' || (data.state === 'approved' && data.startsAt === null));
-  const blocks =
-    data?.kind === 'explanation'
-      ? trimExplanation(message.blocks)
-      : message.blocks.filter(({ kind }) => kind !== 'code');
-  return { ...rendered, message: { ...message, blocks, actions: [] }, data: isInProgress && !isScreen ? null : data };
+    data.kind === 'run' && (data.state === 'running' || (data.state === 'approved' && data.startsAt === null));
+  const shown = { ...message, blocks: trimBlocks(message.blocks, data), actions: [] };
+  return { ...rendered, message: shown, files: [], data: isInProgress && !isScreen ? null : data };
+}
+
+function trimBlocks(blocks: readonly Block[], data: JsonOutput): readonly Block[] {
+  if (data.kind === 'explanation') return trimExplanation(blocks);
+  const end = data.kind === 'timeline' ? blocks.findLastIndex(({ kind }) => kind === 'fields') + 1 : blocks.length;
+  return blocks.slice(0, end).filter(({ kind }) => kind !== 'code' && kind !== 'image');
 }
 
 const EVIDENCE_LINES = 2;

@@ -1,33 +1,38 @@
 /**
- * `lockstep demo`: an unattended walkthrough. It explains a cluster whose members were all downgraded, then plans a
- * recovery, has a second user approve it, runs and verifies it, and exports the timeline. Only the members are
+ * `lockstep demo`: a guided walkthrough. It explains a cluster whose members were all downgraded, then plans a
+ * recovery, has a second user approve it, runs and verifies it, and shows the incident's timeline. Only the members are
  * simulated. It exits with 0 only if the cluster is healthy at the end.
  */
+import { once } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { createConsoleChat } from '../adapters/console/chat.ts';
 import { wrap } from '../adapters/console/word-wrap.ts';
 import { createOutput, type TerminalOutput } from '../adapters/console/output.ts';
-import { createSession } from '../adapters/console/session.ts';
+import { type ConsoleSession, createSession } from '../adapters/console/session.ts';
 import type { Style } from '../adapters/console/style.ts';
 import { createClock } from '../adapters/system/clock.ts';
 import { getOsUser } from '../adapters/system/process-identity.ts';
+import { createTimers } from '../adapters/system/timers.ts';
 import { renderExportFile, loadReportSubject } from '../app/incident/timeline-export.ts';
 import type { Lockstep } from '../bootstrap.ts';
+import { isAttended } from '../config/terminal.ts';
 import { requireClusterName } from '../domain/common/ids.ts';
 import type { JsonOutput } from '../domain/json-output.ts';
 import type { ClusterConfig } from '../domain/observation/cluster-config.ts';
 import {
   DEMO_CHAPTERS,
   type DemoChapter,
+  DEMO_CLUSTER,
   DEMO_INTRODUCTION,
-  formatDemoExportsIntro,
+  DEMO_KEY_PROMPT,
+  DEMO_RESULTS,
   formatDemoInterrupted,
   formatDemoFailed,
-  formatDemoResult,
   formatTryItHint,
 } from '../messages/cli/demo.ts';
+import { withTimeout } from '../ports/abortable.ts';
 import type { ChatPort, RenderedMessage } from '../ports/chat.ts';
 import { REPORT_FORMATS } from '../report/formats.ts';
 import { formatShellUsage } from '../messages/cli/manual.ts';
@@ -79,7 +84,6 @@ interface Display {
 
 async function runDemo(setup: Setup, stop: AbortSignal): Promise<number> {
   const clock = createClock();
-  const startedAt = clock.monotonicMs();
   const { style, width } = outputLayout();
   const display: Display = { output: createOutput(process.stdout, isScreen()), style, width: Math.min(width, 100) };
   const chat = createConsoleChat({ output: display.output, clock, json: false, layout: outputLayout });
@@ -95,19 +99,20 @@ async function runDemo(setup: Setup, stop: AbortSignal): Promise<number> {
     osUser: getOsUser(),
     waitsForRuns: true,
   });
-  const keys = muteKeys();
+  const keys = muteKeys(stop);
   try {
     narrate(display, DEMO_INTRODUCTION);
     await lockstep.reconcile();
     await waitUntilReadable(lockstep, setup.config.clusters);
     for (const [index, chapter] of DEMO_CHAPTERS.entries()) {
-      printChapter(display, chapter, index);
-      await session.line(`/as ${chapter.person}`, stop);
-      await session.line(chapter.line, stop);
-      if (stop.aborted) return reportInterrupted();
+      if (index > 0 && isAttended()) await waitForKey(display, stop);
+      if (stop.aborted) break;
+      await playChapter(display, session, chapter, index, stop);
     }
+    if (stop.aborted) return reportInterrupted();
     const recovered = isRecovered(outputs);
-    await printSummary(display, lockstep, setup, { recovered, tookMs: clock.monotonicMs() - startedAt });
+    const report = await exportTimeline(lockstep, DEMO_CLUSTER, join(setup.dataDir, 'exports'));
+    printSummary(display, recovered ? DEMO_RESULTS.recovered : DEMO_RESULTS.failed, report);
     return recovered ? 0 : 1;
   } finally {
     keys.close();
@@ -135,12 +140,26 @@ function reportInterrupted(): number {
   return 130;
 }
 
-/** Swallows keystrokes so that they do not garble the cards. Ctrl-C still ends the demo. */
-function muteKeys(): { close(): void } {
+/** Swallows keystrokes so that they do not garble the cards. Ctrl-C and q end the demo. */
+function muteKeys(stop: AbortSignal): { close(): void } {
   if (!process.stdin.isTTY) return { close: () => undefined };
   const keys = createInterface({ input: process.stdin, terminal: true });
-  keys.on('SIGINT', () => process.kill(process.pid, 'SIGINT'));
+  keys.on('SIGINT', () => process.emit('SIGINT'));
+  process.stdin.on('keypress', (text: string | undefined) => {
+    // A second signal would end the process before it has stopped the simulator.
+    if (text === 'q' && !stop.aborted) process.emit('SIGINT');
+  });
   return keys;
+}
+
+/** The demo then continues by itself, so that its plan is approved before the request expires. */
+const KEY_TIMEOUT_MS = 5 * 60_000;
+
+async function waitForKey({ output, style }: Display, stop: AbortSignal): Promise<void> {
+  output.progress(style.faint(DEMO_KEY_PROMPT));
+  const key = once(process.stdin, 'keypress', { signal: stop }).catch(() => null);
+  await withTimeout(createTimers(), KEY_TIMEOUT_MS, key);
+  if (stop.aborted) output.print('');
 }
 
 /** Wraps the chat to trim each message for the demo and to collect its data in `outputs`. */
@@ -182,56 +201,52 @@ export function isRecovered(outputs: readonly JsonOutput[]): boolean {
   );
 }
 
-function printChapter(display: Display, { title, narration, person, line }: DemoChapter, index: number): void {
+async function playChapter(
+  display: Display,
+  session: ConsoleSession,
+  { title, narration, person, lines }: DemoChapter,
+  index: number,
+  stop: AbortSignal,
+): Promise<void> {
   const { output, style, width } = display;
   const rule = `── ${index + 1} of ${DEMO_CHAPTERS.length}: ${title} `.padEnd(Math.min(width, RULE_WIDTH), '─');
   output.print(`\n${style.strong(rule)}`);
-  narrate(display, narration);
-  output.print(wrap(`${person}> ${line}`, width).map(style.strong).join('\n'));
+  if (narration !== undefined) narrate(display, narration);
+  await session.line(`/as ${person}`, stop);
+  for (const line of lines) {
+    if (stop.aborted) return;
+    output.print(wrap(`${person}> ${line}`, width).map(style.strong).join('\n'));
+    await session.line(line, stop);
+  }
 }
 
 function narrate({ output, style, width }: Display, narration: string): void {
   output.print(wrap(narration, width).map(style.faint).join('\n'));
 }
 
-interface DemoResult {
-  readonly recovered: boolean;
-  readonly tookMs: number;
-}
-
-async function printSummary(
-  display: Display,
-  lockstep: Lockstep,
-  setup: Setup,
-  { recovered, tookMs }: DemoResult,
-): Promise<void> {
-  const { output, style } = display;
-  const cluster = setup.config.clusters[0]?.name ?? '';
-  const files = await exportTimeline(lockstep, cluster, join(setup.dataDir, 'exports'));
-  output.print(`\n${style.strong(formatDemoResult(recovered ? tookMs : null))}`);
-  const chart = files.find((path) => path.endsWith('.png')) ?? files.find((path) => path.endsWith('.svg'));
-  narrate(display, formatDemoExportsIntro());
-  output.print(chart ?? files.join('\n'));
+function printSummary(display: Display, result: string, report: string): void {
+  const { output, style, width } = display;
+  output.print(`\n${wrap(result, width).map(style.strong).join('\n')}\n${report}`);
   narrate(display, formatTryItHint(formatCliCommand('console')));
 }
 
 /**
- * Writes the same files as `timeline --format` to `dir`, in every format, and returns their paths. An image that cannot
- * be rendered is skipped.
+ * Writes the same files as `timeline --format` to `dir`, in every format, and returns the path of the HTML report. That
+ * one is the incident's, and the others are the cluster's. An image that cannot be rendered is skipped.
  */
-export async function exportTimeline(lockstep: Lockstep, name: string, dir: string): Promise<readonly string[]> {
-  const { store, deps } = lockstep;
+async function exportTimeline({ store, deps }: Lockstep, name: string, dir: string): Promise<string> {
   const cluster = requireClusterName(name);
   const entries = await store.listTimeline({ cluster });
-  const subject = await loadReportSubject(deps, { kind: 'cluster', name, cluster, incident: null, entries });
+  const [incident] = await store.listIncidents({ cluster, limit: 1 });
+  const whole = { kind: 'cluster', name, cluster, incident: null, entries } as const;
+  const ofIncident =
+    incident === undefined ? whole : ({ ...whole, kind: 'incident', name: incident.id, incident } as const);
   mkdirSync(dir, { recursive: true, mode: 0o700 });
-  const paths: string[] = [];
+  const pathOf = (format: string): string => join(dir, `timeline-${name}.${format}`);
   for (const format of REPORT_FORMATS) {
+    const subject = await loadReportSubject(deps, format === 'html' ? ofIncident : whole);
     const file = await renderExportFile(deps, subject, format);
-    if (!file.ok) continue;
-    const path = join(dir, `timeline-${name}.${format}`);
-    writeFileSync(path, file.value.bytes, { mode: 0o600 });
-    paths.push(path);
+    if (file.ok) writeFileSync(pathOf(format), file.value.bytes, { mode: 0o600 });
   }
-  return paths;
+  return pathOf('html');
 }

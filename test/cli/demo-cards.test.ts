@@ -1,6 +1,6 @@
 /** Which parts of each reply the guided demo shows. */
 import { expect, test } from 'vitest';
-import { code, heading, message, text } from '../../src/chat/build.ts';
+import { code, fields, heading, message, text } from '../../src/chat/build.ts';
 import { trimForDemo } from '../../src/cli/demo-cards.ts';
 import type { JsonOutput } from '../../src/domain/json-output.ts';
 import type { RenderedMessage } from '../../src/ports/chat.ts';
@@ -37,8 +37,18 @@ test('the explanation shows the cause, its effect, one next step and evidence, i
   expect(shown.match(/\/lxd \w+/g)).toEqual(['/lxd recover']);
 });
 
+test('the timeline is shown without its chart and its next steps', () => {
+  const [title, events] = [heading('Timeline'), fields([['04:40', 'bob approved the recovery']])];
+  const blocks = [title, { kind: 'image', alt: 'Chart', file: 'chart.png' } as const, events, text('Next')];
+  const files = [{ name: 'chart.png', mime: 'image/png', bytes: new Uint8Array() }];
+  const data: JsonOutput = { kind: 'timeline', entries: [] };
+  const shown = trimForDemo({ message: message('Timeline', 'neutral', blocks), data, files }, ANSWER);
+  expect([shown.message.blocks, shown.files]).toEqual([[title, events], []]);
+});
+
 test('messages that repeat another card are omitted', () => {
   expect(trimForDemo(card(null), ANSWER)).toBeNull();
+  expect(trimForDemo(card(null), { ...ANSWER, thread: 'incident' })).toBeNull();
   expect(trimForDemo(card(explanation), { ...ANSWER, thread: 'status' })).toBeNull();
   expect(trimForDemo({ ...card(null), interim: true }, { ...ANSWER, thread: 'incident' })).toBeNull();
 });

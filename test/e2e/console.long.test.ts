@@ -42,20 +42,25 @@ describe.skipIf(process.platform !== 'linux')('the console with a simulated clus
     expect(result.code).toBe(0);
   });
 
-  consoleTest('the demo ends with a healthy cluster and exports the timeline', async ({ home }) => {
+  consoleTest('the demo ends with a healthy cluster, the timeline and the path of the report', async ({ home }) => {
     const result = await run(['demo', '--data', home.path]);
     expect(result.code, result.stdout.slice(-2000) + result.stderr).toBe(0);
     expect(result.stdout).toContain('is healthy again');
     const [answer] = result.stdout.split('> explain rehearsal')[1].replace(/\s+/g, ' ').split('──');
     expect(answer).toMatch(/Version skew .* 402 .* were downgraded .* API is down .* Now: .* Evidence/);
-    const [path = ''] = /\S+timeline-rehearsal\.png/.exec(result.stdout) ?? [];
-    const report: unknown = JSON.parse(readFileSync(path.replace(/png$/, 'json'), 'utf8'));
+    expect(result.stdout).not.toMatch(/Press any key|\.png/);
+    expect(result.stdout.split('> timeline')[1].replace(/\s+/g, ' ')).toMatch(
+      /alice requested the recovery.*rolled back after the upgrade.* bob approved the recovery.* alice resolved/,
+    );
+    const [path = ''] = /\S+timeline-rehearsal\.html/.exec(result.stdout) ?? [];
+    expect(readFileSync(path, 'utf8')).toMatch(/<title>[^<]*incident/i);
+    const report: unknown = JSON.parse(readFileSync(path.replace(/html$/, 'json'), 'utf8'));
     expect(report).toMatchObject({
       about: { kind: 'cluster', name: 'rehearsal' },
       head: { hash: expect.any(String) },
     });
-    expect(readFileSync(path).subarray(1, 4).toString()).toBe('PNG');
-    expect(readFileSync(path.replace(/png$/, 'md'), 'utf8')).toContain('# Report for cluster rehearsal');
+    expect(readFileSync(path.replace(/html$/, 'png')).subarray(1, 4).toString()).toBe('PNG');
+    expect(readFileSync(path.replace(/html$/, 'md'), 'utf8')).toContain('# Report for cluster rehearsal');
     // Each demo step must fit on one screen.
     const steps = result.stdout.split(/\n(?=── \d of \d)/).map((step) => step.trim().split('\n').length);
     expect(steps.length).toBeGreaterThan(6);

@@ -2,7 +2,10 @@
  * Tests the screen contents of the built console in a real terminal during a recovery, while the user types and resizes
  * the window.
  */
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect } from 'vitest';
+import { stopSimulator } from '../../src/simulator/ensure.ts';
 import { consoleTest } from './support/console-fixtures.ts';
 import { openWindow } from './support/window.ts';
 
@@ -61,5 +64,52 @@ describe.skipIf(process.platform !== 'linux')('a recovery in a terminal', () => 
     expect(window.terminal.everything).not.toMatch(IN_PROGRESS);
     window.type('exit\r');
     expect(await window.ended).toBe(0);
+  });
+});
+
+describe.skipIf(process.platform !== 'linux')('the demo in a terminal', () => {
+  const SIZE = { columns: 80, rows: 24 };
+  const PROMPT = /Press any key to continue, or q to quit\.$/;
+
+  consoleTest(
+    'waits for a key after each step, with the command and its whole reply on the screen',
+    async ({ home }) => {
+      const window = openWindow(['demo', '--data', home.path], SIZE);
+      const screens: string[] = [];
+      for (const [index, command] of ['status', 'explain', 'recover', 'approve', 'approve', 'status'].entries()) {
+        const step = new RegExp(`── ${index + 1} of 7[^]*${PROMPT.source}`);
+        await expect.poll(() => window.terminal.everything.trimEnd(), { timeout: 240_000 }).toMatch(step);
+        expect(window.terminal.everything).not.toContain(`── ${index + 2} of 7`);
+        expect(window.terminal.screen).toContain(`> ${command}`);
+        screens.push(window.terminal.screen);
+        window.type(index % 2 === 0 ? '\r' : 'x');
+      }
+      expect(await window.ended).toBe(0);
+      expect(screens[2]).toMatch(/needs approval[^]*rolled back after the upgrade[^]*Rollback/);
+      expect(window.terminal.screen).toMatch(/bob approved the recovery[^]*healthy again[^]*\.html/);
+      expect(window.terminal.everything).not.toContain('Press any key');
+    },
+  );
+
+  consoleTest.for([
+    ['q', 'q'],
+    ['Ctrl-C', '\x03'],
+  ] as const)('%s ends the wait and stops the simulator', async ([, key], { home }) => {
+    const window = openWindow(['demo', '--data', home.path], SIZE);
+    await window.shows(PROMPT);
+    window.type(key);
+    expect(await window.ended).toBe(130);
+    expect(window.terminal.everything).toMatch(/^lockstep: the demo was interrupted/m);
+    expect(window.terminal.everything).not.toContain('── 2 of');
+    const [stamp = ''] = readdirSync(join(home.path, 'demo'));
+    expect(await stopSimulator(join(home.path, 'demo', stamp, 'rehearsal'))).toBe(false);
+  });
+
+  consoleTest('does not wait if CI is set', async ({ home }) => {
+    const window = openWindow(['demo', '--data', home.path], { ...SIZE, environment: { CI: 'true' } });
+    await window.shows(/── [2-7] of 7/);
+    window.type('q');
+    expect(await window.ended).toBe(130);
+    expect(window.written()).not.toContain('Press any key');
   });
 });

@@ -1,15 +1,14 @@
 /** Narration and commands of `lockstep demo`. The text assumes no knowledge of LXD internals. */
 import type { Hint } from '../hint.ts';
-import { formatDuration } from '../../text/time.ts';
 
 export interface DemoChapter {
   readonly title: string;
-  readonly narration: string;
+  readonly narration?: string;
   readonly person: string;
-  readonly line: string;
+  readonly lines: readonly string[];
 }
 
-const CLUSTER = 'rehearsal';
+export const DEMO_CLUSTER = 'rehearsal';
 
 export const DEMO_INTRODUCTION =
   'This demo runs the real Lockstep against three simulated LXD members on this machine. No real cluster is touched.';
@@ -20,40 +19,47 @@ export const DEMO_CHAPTERS: readonly DemoChapter[] = [
     narration:
       'LXD was upgraded on all three members and then downgraded again. Alice is on call. The containers are still running, but the LXD API is down.',
     person: 'alice',
-    line: `status ${CLUSTER}`,
+    lines: [`status ${DEMO_CLUSTER}`],
   },
   {
     title: 'Find the cause',
     narration: 'Alice asks what happened and what to do about it.',
     person: 'alice',
-    line: `explain ${CLUSTER}`,
+    lines: [`explain ${DEMO_CLUSTER}`],
   },
   {
     title: 'Plan the recovery',
     narration: 'Lockstep probes the cluster again and proposes the least disruptive fix. Nothing is changed yet.',
     person: 'alice',
-    line: `recover ${CLUSTER} --reason "rolled back after the upgrade"`,
+    lines: [`recover ${DEMO_CLUSTER} --reason "rolled back after the upgrade"`],
   },
   {
     title: 'Alice tries to approve',
     narration: 'Alice is in a hurry, but a requester cannot approve their own plan.',
     person: 'alice',
-    line: 'approve',
+    lines: ['approve'],
   },
   {
     title: 'Bob approves and the plan runs',
     narration:
       'Bob reviews the plan first. Lockstep confirms that the cluster has not changed since planning, then verifies each step.',
     person: 'bob',
-    line: 'approve',
+    lines: ['approve'],
   },
   {
     title: 'Confirm the recovery',
-    narration: 'Lockstep probes every member again. The result does not come from a cache.',
+    narration: 'Lockstep probes every member again, and Alice resolves the incident that her request opened.',
     person: 'alice',
-    line: `status ${CLUSTER}`,
+    lines: [`status ${DEMO_CLUSTER}`, 'incident resolve "the API is back"'],
+  },
+  {
+    title: 'Read who did what',
+    person: 'alice',
+    lines: ['timeline incident'],
   },
 ];
+
+export const DEMO_KEY_PROMPT = 'Press any key to continue, or q to quit.';
 
 export function formatDemoFailed(reason: string): Hint {
   return {
@@ -66,17 +72,11 @@ export function formatDemoInterrupted(): string {
   return 'the demo was interrupted, and its simulated cluster was stopped.';
 }
 
-/** `tookMs` is the duration of the demo, or null if the cluster did not recover. */
-export function formatDemoResult(tookMs: number | null): string {
-  return tookMs === null
-    ? 'The cluster did NOT recover, which is unexpected. The cards above show where the recovery stopped.'
-    : `The cluster is healthy again. The demo took ${formatDuration(tookMs)}.`;
-}
-
-/** Introduces the paths of the exported timeline files. */
-export function formatDemoExportsIntro(): string {
-  return 'The timeline of who did what and when is saved as this image. A report and a machine-readable export are in the same directory:';
-}
+/** Each result introduces the path of the report. */
+export const DEMO_RESULTS = {
+  recovered: 'The cluster is healthy again. Open the incident report in a browser:',
+  failed: 'The cluster did NOT recover, which is unexpected. The report shows where the recovery stopped:',
+};
 
 export function formatTryItHint(command: string): string {
   return `Next: run "${command}" to try a simulated cluster yourself.`;
