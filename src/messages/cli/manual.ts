@@ -125,7 +125,7 @@ export const MANUAL = {
   demo: {
     usage: '[--data DIR]',
     brief: 'Run a guided demo in under a minute.',
-    more: 'The demo needs no input. It diagnoses and recovers a simulated cluster that is down after a downgrade.',
+    more: 'It diagnoses and recovers a simulated cluster that is down after a downgrade. In a terminal, it waits for a key between its steps, unless CI is set.',
     options: { '--data': "Directory for the demo's data." },
   },
   start: {
