@@ -1,19 +1,21 @@
 /**
  * `npm run gallery` writes one HTML file per chat platform with every card, plus the chart and report page of a long
- * incident. If Chromium is installed, it also takes screenshots. `--readme` writes only the README image, to docs/.
+ * incident, and one folder per conversation. If Chromium is installed, it also takes screenshots. `--only PREFIX`
+ * selects by ID. `--readme` writes only the README image, to docs/.
  */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
+import { writeConversation } from './conversation-page.ts';
+import { PLATFORMS } from './conversation-team.ts';
+import { CONVERSATIONS, playConversation } from './conversations.ts';
 import { captureIncident, writeIncident } from './incident-page.ts';
 import { formatLineCount, renderGalleryPage } from './page.ts';
 import { buildCardSamples } from './card-samples.ts';
 import { renderReadmePage } from './readme-image.ts';
 import { findChromium, takeScreenshots } from './screenshots.ts';
-
-const PLATFORMS = ['slack', 'discord'] as const;
 
 async function main(): Promise<void> {
   const { values } = parseArgs({
@@ -27,8 +29,16 @@ async function main(): Promise<void> {
   if (values.readme === true) return writeReadmeImage();
   const out = values.out === undefined ? mkdtempSync(join(tmpdir(), 'lockstep-gallery-')) : resolve(values.out);
   const pages: { readonly page: string; readonly folder: string }[] = [];
+  // The conversations mostly wait, so they are played at the same time.
+  const conversations = CONVERSATIONS.filter(({ id }) => id.startsWith(values.only ?? ''));
+  const played = await Promise.all(conversations.map((conversation) => playConversation(conversation)));
+  for (const [index, conversation] of conversations.entries()) {
+    pages.push(...writeConversation(out, conversation, played[index]));
+    process.stdout.write(`${join(out, conversation.id)}: ${conversation.title}\n`);
+  }
   for (const platform of PLATFORMS) {
     const samples = (await buildCardSamples(platform)).filter(({ id }) => id.startsWith(values.only ?? ''));
+    if (samples.length === 0) continue;
     const folder = join(out, platform);
     const page = join(out, `${platform}.html`);
     mkdirSync(folder, { recursive: true });
@@ -46,7 +56,7 @@ async function main(): Promise<void> {
     process.stdout.write('No screenshots: install chromium, chromium-browser or google-chrome, or set CHROME.\n');
     return;
   }
-  process.stdout.write(`${await takeScreenshots({ chromium, pages })} screenshots in slack/ and discord/\n`);
+  process.stdout.write(`${await takeScreenshots({ chromium, pages })} screenshots in ${out}\n`);
   if (incident === null) return;
   process.stdout.write(`${(await captureIncident(chromium, incident)).join(', ')} in incident/\n`);
 }

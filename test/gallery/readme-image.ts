@@ -1,28 +1,27 @@
-/**
- * The page for the README image: a Slack channel that shows a cluster that is down after a downgrade, and the run that
- * recovered it.
- */
+/** The page for the README image: the approval card of a recovery in Slack, beside the incident's finished thread. */
+import { renderPage, renderPane, renderShownMessage } from './conversation-page.ts';
+import { findIncidentThread } from './conversation-screens.ts';
+import { APPROVE_BUTTON } from './conversation-team.ts';
+import { DOWNGRADE, playConversation } from './conversations.ts';
 import { element } from './html.ts';
-import { renderChatMessage } from './page.ts';
-import { hasData, pickSample } from './card-sample.ts';
-import { buildOutcomeSamples, openScenario } from './procedure-samples.ts';
-import { slackBody } from './slack-html.ts';
-import { getStyles } from './styles.ts';
 
-const STYLE = `main{padding:0}article{margin:0;padding:10px;background:#e9eaed}.frames{flex-direction:column}.desktop{width:590px}`;
+const STYLE = `main{padding:0}article{margin:0;padding:10px;background:#e9eaed}.desktop,.thread.desktop{width:500px}`;
 
 export async function renderReadmePage(): Promise<string> {
-  // The simulation starts about 40 minutes before the time that the gallery shows.
-  const stage = openScenario('slack', 'downgraded-all', 39 * 60);
-  const meta = { id: 'readme', group: '', title: '', views: [] };
-  const status = pickSample(meta, await stage.say('ada', 'status prod'), hasData('status'));
-  await stage.say('ada', 'recover prod');
-  const [, result] = buildOutcomeSamples(await stage.newestRun());
-  const frames = [status, { ...status, rendered: await stage.incidentCard() }, result].map((sample) =>
-    element('div', 'frame desktop', renderChatMessage(sample, slackBody(sample))),
+  const { requests, end } = await playConversation(DOWNGRADE);
+  const approval = requests[0].screens.slack.find(({ buttons }) => buttons.some((one) => APPROVE_BUTTON.test(one)));
+  // Replies with buttons are cards, whose details would make the image too tall to read.
+  const lines = findIncidentThread(end.slack).replies.filter(
+    ({ buttons, files }) => buttons.length === 0 || files.length > 0,
   );
-  return `<!doctype html>
-<html lang="en"><head><meta charset="utf-8"><title>A recovery</title><style>${getStyles('slack')}${STYLE}</style></head>
-<body><main><article id="recovery">${element('div', 'frames', frames.join(''))}</article></main></body></html>
-`;
+  const panes = [
+    renderPane('desktop', '# ops, before the approval', [renderShownMessage(approval)]),
+    renderPane(
+      'thread desktop',
+      'The thread, afterward',
+      lines.map((message) => renderShownMessage(message)),
+    ),
+  ];
+  const article = `<article id="recovery">${element('div', 'frames', panes.join(''))}</article>`;
+  return renderPage('slack', 'A recovery', article, STYLE);
 }

@@ -1,0 +1,184 @@
+/**
+ * Plays the gallery's three incidents, and checks what a reader of the channel and its thread sees on each platform.
+ *
+ * @module-tag chained
+ */
+import { beforeAll, describe, expect, test } from 'vitest';
+import { findIncidentThread, formatTranscript, type Screen, type ShownFile } from './conversation-screens.ts';
+import { APPROVE_BUTTON, PLATFORMS, type Team } from './conversation-team.ts';
+import {
+  type Conversation,
+  DEAD_HOST,
+  DOWNGRADE,
+  LOST_QUORUM,
+  NOTE,
+  type PlayedConversation,
+  playConversation,
+} from './conversations.ts';
+import type { ChatPlatform } from './stage.ts';
+
+interface Case {
+  readonly conversation: Conversation;
+  readonly runs: readonly string[];
+  /** Each must be said exactly once in the thread. */
+  readonly lines: readonly string[];
+  readonly instances: readonly string[];
+}
+
+const ACKNOWLEDGED = 'Ada acknowledged the incident';
+const REPORT_BUTTON = /^Report$/;
+
+const CASES: readonly Case[] = [
+  {
+    conversation: DOWNGRADE,
+    runs: ['patch-in-place'],
+    lines: [ACKNOWLEDGED, `Ada: ${NOTE}`, 'Ada requested the recovery', 'Ben approved the recovery'],
+    // All six are affected, and a card names only the first few.
+    instances: [],
+  },
+  {
+    conversation: DEAD_HOST,
+    runs: ['remove'],
+    lines: [ACKNOWLEDGED, 'Ada requested the removal of m3', 'Ben approved the removal of m3'],
+    instances: ['web3', 'db3'],
+  },
+  {
+    conversation: LOST_QUORUM,
+    runs: ['recover-quorum', 'remove', 'remove'],
+    lines: [
+      ACKNOWLEDGED,
+      'Ada requested the quorum recovery',
+      'Ben approved the quorum recovery',
+      'Ada resumed',
+      ...['m2', 'm3'].flatMap((name) => [
+        `Ada requested the removal of ${name}`,
+        `Ben approved the removal of ${name}`,
+      ]),
+    ],
+    instances: ['db2', 'db3'],
+  },
+];
+
+interface Result extends PlayedConversation {
+  /** The files that the resolved card's Report button returned. */
+  readonly reports: Partial<Record<ChatPlatform, readonly ShownFile[]>>;
+}
+
+const listFiles = (screen: Screen): readonly ShownFile[] => screen.flatMap(({ files }) => files);
+
+async function play(conversation: Conversation): Promise<Result> {
+  const reports: Result['reports'] = {};
+  const pressReport = async (team: Team): Promise<void> => {
+    for (const platform of PLATFORMS) {
+      const before = team.read()[platform];
+      if (!findIncidentThread(before).card.buttons.some((label) => REPORT_BUTTON.test(label))) continue;
+      await team.getUser('ben', platform).press(REPORT_BUTTON);
+      reports[platform] = listFiles(team.read()[platform].filter(({ id }) => !before.some((one) => one.id === id)));
+    }
+  };
+  return { ...(await playConversation(conversation, pressReport)), reports };
+}
+
+function expectReport(files: readonly ShownFile[]): void {
+  const reports = files.filter(({ name }) => name.endsWith('.html'));
+  expect(reports.map(({ bytes }) => Buffer.from(bytes).toString())).toEqual([
+    expect.stringMatching(/^<!doctype html>.*\bAda\b.*\bBen\b/is),
+  ]);
+}
+
+describe.skipIf(process.platform !== 'linux')('an incident in chat', () => {
+  const results = new Map<Conversation, Result>();
+  beforeAll(async () => {
+    // The conversations mostly wait, so they are played at the same time. Each cleans up before a failure is reported.
+    const played = await Promise.allSettled(CASES.map(({ conversation }) => play(conversation)));
+    for (const [index, result] of played.entries()) {
+      if (result.status === 'rejected') throw result.reason;
+      results.set(CASES[index].conversation, result.value);
+    }
+  }, 900_000);
+  const readThread = (conversation: Conversation, platform: ChatPlatform) =>
+    findIncidentThread(results.get(conversation).end[platform]);
+
+  describe.for(CASES)('$conversation.id', ({ conversation, runs, lines, instances }) => {
+    test('is repaired by the runs that the cards advise, and the platforms reject nothing', () => {
+      const result = results.get(conversation);
+      expect(result.runs).toEqual(runs.map((strategy) => `${strategy} succeeded`));
+      expect(result.violations).toEqual([]);
+    });
+
+    describe.for(PLATFORMS)('on %s', (platform) => {
+      test('has one thread, whose card ends as resolved, and leaves no Approve button', () => {
+        const screen = results.get(conversation).end[platform];
+        expect(new Set(screen.flatMap(({ thread }) => thread ?? [])).size).toBe(1);
+        expect(findIncidentThread(screen).card.text).toContain('resolved');
+        expect(screen.flatMap(({ buttons }) => buttons).filter((label) => APPROVE_BUTTON.test(label))).toEqual([]);
+      });
+
+      test('says once who did what', () => {
+        const { replies } = readThread(conversation, platform);
+        const text = formatTranscript(replies.filter(({ author }) => author === null));
+        const counts = lines.map((line) => [line, text.split(line).length - 1]);
+        expect(counts, text).toEqual(lines.map((line) => [line, 1]));
+      });
+
+      test('shows no step lines, digests, hashes or OS users', () => {
+        const { requests, end } = results.get(conversation);
+        for (const screens of [...requests.map((request) => request.screens), end]) {
+          expect(formatTranscript(screens[platform])).not.toMatch(
+            /Step \d+ of \d+ done|digest|\bhash\b|\b[0-9a-f]{12,}\b|OS user/i,
+          );
+        }
+      });
+
+      test('says which instances are affected', () => {
+        const { card, replies } = readThread(conversation, platform);
+        const text = formatTranscript([card, ...replies].filter(({ author }) => author === null));
+        expect(text).toMatch(/\b(?:web|db)\d\b/);
+        for (const name of instances) expect(text).toContain(name);
+      });
+
+      test('shows the requester, the reason and the run with every Approve button, and asks only Ben', () => {
+        for (const { run, reason, screens } of results.get(conversation).requests) {
+          const cards = screens[platform].filter(({ buttons }) => buttons.some((label) => APPROVE_BUTTON.test(label)));
+          expect(cards).not.toEqual([]);
+          for (const { text } of cards) {
+            expect(text).toMatch(/Requested by\s+@?Ada/i);
+            expect(text).toContain(reason);
+            expect(text).toContain(run);
+            const asked = text.match(/(?<=approvals? from )[^.\n]*/g)?.join();
+            expect(asked, text).toContain('Ben');
+            expect(asked, text).not.toMatch(/Ada/i);
+          }
+        }
+      });
+
+      test('ends with the resolution and the report', () => {
+        const last = readThread(conversation, platform).replies.at(-1);
+        expect(last.text).toMatch(/resolved/i);
+        expectReport(last.files);
+      });
+
+      test('returns the report from a button on the resolved card', () => {
+        expect(readThread(conversation, platform).card.buttons).toContain('Report');
+        expectReport(results.get(conversation).reports[platform]);
+      });
+    });
+  });
+
+  describe.for(PLATFORMS)('on %s', (platform) => {
+    test('the thread of a downgrade has at most 10 messages', () => {
+      const { replies } = readThread(DOWNGRADE, platform);
+      expect(replies.length, formatTranscript(replies)).toBeLessThanOrEqual(10);
+    });
+
+    test('a dead host is a major incident that says that it is down', () => {
+      const { text } = readThread(DEAD_HOST, platform).card;
+      expect(text).toContain('m3 is down');
+      expect(text).toContain('major');
+    });
+
+    test('the thread of a lost quorum has the pause', () => {
+      expect(formatTranscript(readThread(LOST_QUORUM, platform).replies)).toContain('paused');
+    });
+  });
+});
