@@ -161,7 +161,7 @@ export async function openTeam(cleanup: Cleanup) {
       note: (text) =>
         perform(() =>
           platform === 'slack'
-            ? slack.mention(id, SLACK.channel, `incident note ${text}`, findIncidentThread(look()).card.id)
+            ? slack.command(id, SLACK.channel, `incident note ${text}`)
             : discord.slash(id, findIncidentThread(look()).card.id, 'incident', { act: 'note', text }).response,
         ),
       async request(command, reason) {

@@ -5,20 +5,21 @@ import { APPROVE_BUTTON } from './conversation-team.ts';
 import { DOWNGRADE, playConversation } from './conversations.ts';
 import { element } from './html.ts';
 
-const STYLE = `main{padding:0}article{margin:0;padding:10px;background:#e9eaed}.desktop,.thread.desktop{width:500px}`;
+const STYLE = `main{padding:0}article{margin:0;padding:10px;background:#e9eaed}.desktop,.thread.desktop{width:500px}.thread pre{display:none}`;
 
 export async function renderReadmePage(): Promise<string> {
   const { requests, end } = await playConversation(DOWNGRADE);
   const approval = requests[0].screens.slack.find(({ buttons }) => buttons.some((one) => APPROVE_BUTTON.test(one)));
-  // Replies with buttons are cards, whose details would make the image too tall to read.
+  // The run's card and the logs would make the image too tall to read. The first reply says what was detected.
   const lines = findIncidentThread(end.slack).replies.filter(
-    ({ buttons, files }) => buttons.length === 0 || files.length > 0,
+    ({ buttons, files, html }, index) =>
+      index === 0 || files.length > 0 || (buttons.length === 0 && !html.includes('<pre')),
   );
   const panes = [
     renderPane('desktop', '# ops, before the approval', [renderShownMessage(approval)]),
     renderPane(
       'thread desktop',
-      'The thread, afterward',
+      'The thread, afterward (without logs and cards)',
       lines.map((message) => renderShownMessage(message)),
     ),
   ];
