@@ -62,7 +62,7 @@ export function formatLineCount(sample: CardSample): string {
 }
 
 /** Wraps a message body with the avatar, sender and time that a channel shows. */
-export function renderChatMessage({ place }: CardSample, body: string): string {
+function renderChatMessage({ place }: CardSample, body: string): string {
   if (place === 'home') return element('div', 'home message', element('div', 'body', body));
   const mark = LOCATION_LABELS[place] === '' ? '' : element('div', 'mark', LOCATION_LABELS[place]);
   const time = new Date(SAMPLE_TIME).toISOString().slice(11, 16);
