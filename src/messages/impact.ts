@@ -1,11 +1,15 @@
 /** Says which instances a problem affects: the first few by name, then a count. */
+import { mergeImpacts } from '../domain/incident/incident-impact.ts';
+import { readProcedure } from '../domain/plan/plan.ts';
+import type { Run } from '../domain/run/run.ts';
+import { getMessages } from '../procedures/index.ts';
 import {
   IMPACT_GROUPS,
   type ImpactGroup,
   type InstanceGroup,
   type InstanceImpact,
 } from '../domain/message-params/impact.ts';
-import { inflect, listAll, listTruncated } from '../text/grammar.ts';
+import { inflect, joinSentences, listAll, listTruncated } from '../text/grammar.ts';
 import { formatReported } from './findings/member-output.ts';
 
 const MAX_NAMES = 4;
@@ -35,6 +39,18 @@ export function formatImpact(impact: InstanceImpact, tense: Tense = 'present'): 
     clauses.push(`${subject} ${PREDICATES.unknown[tense][1]}`);
   }
   return clauses.length === 0 ? null : `${clauses.join('; ')}.`;
+}
+
+/** Says what became of the instances of a run that has ended, or returns null if it changed none for good. */
+export function formatInstanceFate({ plan, state }: Run): string | null {
+  const procedure = readProcedure(plan);
+  const hasCompleted = state === 'succeeded' || state === 'accepted';
+  return hasCompleted ? (getMessages(procedure).instanceFate?.(procedure) ?? null) : null;
+}
+
+/** Sums up the impacts that were recorded during an incident, and what its runs did to the instances. */
+export function formatPastImpact(impacts: readonly InstanceImpact[], runs: readonly Run[]): string | null {
+  return joinSentences(formatImpact(mergeImpacts(impacts).impact, 'past'), ...runs.map(formatInstanceFate)) || null;
 }
 
 function formatNames({ names, count }: InstanceGroup): string {

@@ -2,13 +2,13 @@
 import { assertNever } from '../domain/common/assert-never.ts';
 import type { Problem } from '../domain/common/problem.ts';
 import { unprefixedCommand, richText } from '../domain/common/rich-text.ts';
-import type { Incident } from '../domain/incident/incident.ts';
+import type { WatchEvent } from '../domain/message-params/event-payloads.ts';
 import type { TimeError } from '../domain/time/duration.ts';
 import type { Alert } from '../domain/watch/assessment.ts';
 import type { StuckRefresh, WatchNotification } from '../domain/watch/decide.ts';
 import { quoteInput } from './answers/parse-errors.ts';
 import { formatFindingCause, formatRemediationText, formatFindingTitle } from './findings/index.ts';
-import { listAll, lowercaseFirst } from '../text/grammar.ts';
+import { joinSentences, listAll, lowercaseFirst, splitSentences } from '../text/grammar.ts';
 import { formatStepOrder } from './remediation-steps.ts';
 import { formatDuration, formatScheduledTime, formatTimeError } from '../text/time.ts';
 import { type Run, toActiveRun } from '../domain/run/run.ts';
@@ -30,10 +30,29 @@ function formatStalledUpgrade({ waiting, waitingFor, forMs }: StuckRefresh): str
   return `${listAll(waiting)} ${waiting.length === 1 ? 'has' : 'have'} been waiting for ${others} for ${minutes}`;
 }
 
-export function formatAlert({ kind, finding, steps }: Alert, stuck: StuckRefresh | null, pkg: Packaging): string {
+function formatAlertParts({ kind, finding, steps }: Alert, stuck: StuckRefresh | null, pkg: Packaging) {
   const first = stuck === null || kind !== 'upgrade-waiting' ? '' : `${formatStalledUpgrade(stuck)}. `;
-  const order = steps === undefined ? '' : `${formatStepOrder(steps, pkg)} `;
-  return `${first}${formatFindingTitle(finding, pkg)}. ${order}${formatFindingCause(finding, pkg)} ${formatRemediationText(finding, pkg)}`;
+  return {
+    title: `${first}${formatFindingTitle(finding, pkg)}.`,
+    order: steps === undefined ? '' : `${formatStepOrder(steps, pkg)} `,
+    cause: formatFindingCause(finding, pkg),
+    action: formatRemediationText(finding, pkg),
+  };
+}
+
+export function formatAlert(alert: Alert, stuck: StuckRefresh | null, pkg: Packaging): string {
+  const { title, order, cause, action } = formatAlertParts(alert, stuck, pkg);
+  return `${title} ${order}${cause} ${action}`;
+}
+
+/** Cuts the cause to its first sentence. `explain` has the rest. */
+export function formatBriefAlert(
+  alert: Alert,
+  stuck: StuckRefresh | null,
+  pkg: Packaging,
+): NonNullable<WatchEvent['brief']> {
+  const { title, order, cause, action } = formatAlertParts(alert, stuck, pkg);
+  return { problem: joinSentences(title, splitSentences(cause)[0] ?? null), next: `${order}${action}` };
 }
 
 /**
@@ -44,13 +63,8 @@ export function formatEarlyWarning(cluster: string, warning: Alert, pkg: Packagi
   return `${cluster}${isAvailableUpdate ? '' : ' (early warning)'}: ${formatAlert(warning, null, pkg)}`;
 }
 
-export function formatAlertResolved(
-  { runs, title }: Incident,
-  { badSince, goodSince }: NotificationOfKind<'over'>,
-): string {
-  const duration = badSince === null ? '' : ` after ${formatDuration(goodSince - badSince)}`;
-  const runsNote = runs.length === 0 ? '' : ` Runs during the incident: ${runs.join(', ')}.`;
-  return `All members are online and healthy again${duration}, confirmed by two probes. Original alert: ${title}.${runsNote}`;
+export function formatAlertResolved(): string {
+  return 'The cluster is healthy again, as two probes have confirmed.';
 }
 
 export function formatMonitoringState(cluster: string, isOn: boolean): string {

@@ -153,6 +153,8 @@ export interface ProcedureMessages<N extends RunType> {
   readonly verified?: (operation: PlannedProcedure<N>, pkg: Packaging) => string;
   /** What the user needs to know or do after a verified run, which may depend on what the steps reported. */
   readonly result?: (operation: PlannedProcedure<N>, steps: readonly StepRecord[], pkg: Packaging) => string;
+  /** One sentence on the instances that a successful run has deleted or moved for good, or null if there are none. */
+  readonly instanceFate?: (operation: PlannedProcedure<N>) => string | null;
   /** The Lockstep commands that must follow a verified run. */
   readonly followUp?: (cluster: string, operation: PlannedProcedure<N>, pkg: Packaging) => FollowUp;
   /** Explains the arguments of a step's command that an approver could misread, or returns null. */

@@ -153,9 +153,10 @@ describe.skipIf(process.platform !== 'linux')('an incident in chat', () => {
       });
 
       test('ends with the resolution and the report', () => {
-        const last = readThread(conversation, platform).replies.at(-1);
-        expect(last.text).toMatch(/resolved/i);
-        expectReport(last.files);
+        // Slack shows an upload as a message of its own.
+        const last = readThread(conversation, platform).replies.slice(platform === 'slack' ? -2 : -1);
+        expect(last[0].text).toContain('The incident is resolved');
+        expectReport(listFiles(last));
       });
 
       test('returns the report from a button on the resolved card', () => {
@@ -175,9 +176,12 @@ describe.skipIf(process.platform !== 'linux')('an incident in chat', () => {
       const { text } = readThread(DEAD_HOST, platform).card;
       expect(text).toContain('m3 is down');
       expect(text).toContain('major');
+      expect(text).toContain('db3 and web3 were lost with m3');
     });
 
-    test('the thread of a lost quorum has the pause', () => {
+    test('a lost quorum is a critical incident that keeps its title, and its thread has the pause', () => {
+      expect(readThread(LOST_QUORUM, platform).card.text).toMatch(/No quorum on m1.*critical/s);
+      expect(formatTranscript(readThread(LOST_QUORUM, platform).replies)).not.toContain('reopened');
       expect(formatTranscript(readThread(LOST_QUORUM, platform).replies)).toContain('paused');
     });
   });

@@ -12,7 +12,7 @@ const TONES: readonly (readonly [RegExp, Tone])[] = [
   [/^(?:plan-dry|evacuate-plan|upgrade-(?:staging|approved)|incident-recovering)$|-running$/, 'info'],
   [/^(?:plan|plan-two|incident-asked|incidents)$|-(?:plan|incident)$/, 'warning'],
   [/^status-(?:unreachable|partial|not-root|outdated)$/, 'warning'],
-  [/^(?:status-|doctor)|^(?:explanation|cut|hostile|hostile-title|home|members-down|event)$/, 'danger'],
+  [/^(?:status-|doctor)|^(?:explanation|cut|hostile|hostile-title|home|members-down|event|alert)$/, 'danger'],
   [/^incident-(?:open|acked|answer)$/, 'danger'],
   [
     /^(?:refusal|instances|operations)|^(?:problem|absent|members|warnings|logs-outdated|ok-to-stop-unknown)$/,

@@ -102,9 +102,14 @@ export function createMessageSender({ api, replies, threads, log }: MessageSende
     nonce: string,
   ): Promise<DeliveryResult> {
     const destination = { channel: address.channel, ...buildThreadParams(thread) };
+    // A mention in the card itself already notifies.
+    const parts = rendered.message.blocks.flatMap((block) => (block.kind === 'text' ? block.parts : []));
+    const others = rendered.calls?.filter(
+      (one) => !parts.some((part) => part.kind === 'user' && part.principal === one),
+    );
     const response = await sendWithSizeFallback(
       log,
-      { ...rendered, tail: buildMentionBlocks(rendered.calls ?? []) },
+      { ...rendered, tail: buildMentionBlocks(others ?? []) },
       (payload) => postOnce(api, destination, payload, nonce),
     );
     const ts = getString(response, 'ts');

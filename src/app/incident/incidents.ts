@@ -38,7 +38,7 @@ import { formatRefusedActionTitle } from '../../messages/answers/refusal-titles.
 import { formatFindingTitle } from '../../messages/findings/index.ts';
 import { formatRecoveryIncidentTitle } from '../../messages/incidents/lifecycle.ts';
 import type { OpenIncidentRequest } from '../../ports/store.ts';
-import { canChange, requireCluster } from '../context/cluster-lookup.ts';
+import { requireCluster } from '../context/cluster-lookup.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import { replyWithProblem, refuse } from '../context/error-replies.ts';
 import { findRoleRefusal, visibleClusters } from '../context/role-checks.ts';
@@ -291,7 +291,6 @@ async function replyWithIncident(
   const message = incidentAnswer(summary, incident, {
     location,
     run,
-    canRecover: canChange(ctx.deps, incident.cluster),
   });
   await ctx.replyPrivately({ message, data: incidentData(incident) });
 }

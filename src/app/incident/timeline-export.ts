@@ -50,9 +50,7 @@ const LATE_ENTRIES = 100;
 
 export async function loadReportSubject(deps: ExportDeps, scope: ExportScope): Promise<ReportSubject> {
   const { kind, name, cluster, incident, entries } = scope;
-  const ids = new Set<RunId>([...(incident?.runs ?? []), ...entries.flatMap(({ run }) => (run === null ? [] : [run]))]);
-  const runs = await Promise.all([...ids].map((id) => deps.store.findRun(id)));
-  const found = runs.filter((run) => run !== null);
+  const found = await loadRuns(deps.store, entries, incident?.runs);
   return createReportSubject({
     kind,
     name,
@@ -67,6 +65,16 @@ export async function loadReportSubject(deps: ExportDeps, scope: ExportScope): P
     madeAt: deps.clock.nowMs(),
     generator: `Lockstep ${deps.codeVersion}`,
   });
+}
+
+/** Loads the runs that the entries refer to, and those with the `other` IDs. */
+export async function loadRuns(
+  store: AppDeps['store'],
+  entries: readonly TimelineEntry[],
+  other: readonly RunId[] = [],
+): Promise<readonly Run[]> {
+  const ids = new Set([...other, ...entries.flatMap(({ run }) => run ?? [])]);
+  return (await Promise.all([...ids].map((id) => store.findRun(id)))).filter((run) => run !== null);
 }
 
 async function loadStateEntries(

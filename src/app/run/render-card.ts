@@ -2,6 +2,7 @@
  * Renders a stored card at delivery time and chooses whom it mentions. A card shows an incident, a plan that awaits
  * approval, a run or a timeline entry.
  */
+import { loadRuns } from '../incident/timeline-export.ts';
 import type { IncidentId, RunId } from '../../domain/common/ids.ts';
 import { formatIncidentTopic } from '../../messages/cards/incident.ts';
 import { formatRunTopic } from '../../messages/cards/run.ts';
@@ -48,7 +49,9 @@ export function createCardRenderer(deps: RenderDeps): CardPresenter {
         }
         case 'timeline-entry': {
           const entry = await deps.store.findTimelineEntry(subject.sequence);
-          return entry === null ? null : withTopic(deps, await renderEntry(deps, entry), entry.run, entry.incident);
+          return entry === null
+            ? null
+            : withTopic(deps, await renderEntry(deps, entry, platform), entry.run, entry.incident);
         }
         default:
           return assertNever(subject);
@@ -123,6 +126,7 @@ async function loadIncidentView(deps: RenderDeps, incident: Incident, platform: 
     problem: probe === null ? null : ((await findLastTitles(store, incident.cluster, 'problems'))?.[0] ?? null),
     impact: probe?.impact ?? null,
     impacts: notes.flatMap((entry) => findImpact(entry) ?? []),
+    runs: incident.state === 'resolved' ? await loadRuns(store, [], incident.runs) : [],
     run,
     plan: run === null || isRepeated ? null : await findPlanView(deps, run, platform),
     now: deps.clock.nowMs(),

@@ -1,25 +1,30 @@
 /** Renders the message that posts a timeline entry, and chooses whom it mentions. */
+import type { Platform } from '../../domain/common/person.ts';
 import type { Action } from '../../chat/message.ts';
 import { alertMessage, eventMessage } from '../../chat/views/thread.ts';
-import { findImpact, findUnreportedImpact, mergeImpacts } from '../../domain/incident/incident-impact.ts';
+import { findImpact, findUnreportedImpact } from '../../domain/incident/incident-impact.ts';
 import { findApprovalRequest } from '../../domain/run/admission.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { isByLockstep, type TimelineEntry } from '../../domain/timeline/timeline.ts';
-import { formatImpact } from '../../messages/impact.ts';
+import { formatImpact, formatPastImpact } from '../../messages/impact.ts';
 import type { FileAttachment, RenderedMessage } from '../../ports/chat.ts';
 import { buildCommandActions } from '../button-tokens/command-button.ts';
 import { canChange, findCluster } from '../context/cluster-lookup.ts';
 import type { AppDeps } from '../context/deps.ts';
-import { loadReportSubject, MAX_FILE_ENTRIES, renderExportFile } from '../incident/timeline-export.ts';
+import { loadReportSubject, loadRuns, MAX_FILE_ENTRIES, renderExportFile } from '../incident/timeline-export.ts';
 import { loadPackaging } from '../status/run-history.ts';
 import { getApproverMentions, getIncidentMentions } from './mentions.ts';
 
 export type RenderDeps = Pick<AppDeps, 'store' | 'clock' | 'clusters' | 'tokenKey' | 'codeVersion'>;
 
-export async function renderEntry(deps: RenderDeps, entry: TimelineEntry): Promise<RenderedMessage> {
+export async function renderEntry(
+  deps: RenderDeps,
+  entry: TimelineEntry,
+  platform: Platform,
+): Promise<RenderedMessage> {
   const pkg = await loadPackaging(deps.store, entry.cluster);
   const run = (entry.run === null ? null : await deps.store.findRun(entry.run)) ?? undefined;
-  const view = { entry, run, impact: await loadImpact(deps, entry), actions: buildUpdateActions(deps, entry) };
+  const view = { entry, run, impact: await loadImpact(deps, entry), actions: buildActions(deps, entry, platform) };
   const files = entry.kind === 'incident-resolved' ? await renderReportFiles(deps, entry) : [];
   return {
     message: entry.kind === 'watch-said' ? alertMessage(view, pkg) : eventMessage(view, pkg),
@@ -36,8 +41,10 @@ async function loadImpact({ store }: RenderDeps, entry: TimelineEntry): Promise<
   const { incident, kind, sequence } = entry;
   if (incident === null || !['watch-said', 'incident-opened', 'incident-resolved'].includes(kind)) return null;
   const entries = await store.listTimeline({ incident, until: sequence, limit: MAX_FILE_ENTRIES });
-  if (kind === 'incident-resolved')
-    return formatImpact(mergeImpacts(entries.flatMap((one) => findImpact(one) ?? [])).impact, 'past');
+  if (kind === 'incident-resolved') {
+    const impacts = entries.flatMap((one) => findImpact(one) ?? []);
+    return formatPastImpact(impacts, await loadRuns(store, entries));
+  }
   const impact = findUnreportedImpact(entries, entry);
   return impact === null ? null : formatImpact(impact);
 }
@@ -52,9 +59,14 @@ async function renderReportFiles(deps: RenderDeps, entry: TimelineEntry): Promis
   return file.ok ? [file.value] : [];
 }
 
-/** Adds a "Plan upgrade" button to an entry that announces an available update, unless the cluster is read-only. */
-function buildUpdateActions(deps: RenderDeps, { cluster, says }: TimelineEntry): readonly Action[] {
-  if (cluster === null || says?.some(({ code }) => code === 'offer') !== true || !canChange(deps, cluster)) return [];
+/** An alert offers its explanation, and an available update its plan, unless the cluster is read-only. */
+function buildActions(deps: RenderDeps, { cluster, says = [] }: TimelineEntry, platform: Platform): readonly Action[] {
+  const [payload] = says;
+  if (cluster === null) return [];
+  // In a console, the numbers belong to the last card with buttons, which must stay the incident's.
+  if (payload?.code === 'trouble' && platform !== 'console')
+    return buildCommandActions(deps.tokenKey, [{ label: 'Explain', line: `explain ${cluster}` }]);
+  if (payload?.code !== 'offer' || !canChange(deps, cluster)) return [];
   return buildCommandActions(deps.tokenKey, [{ label: 'Plan upgrade', line: `upgrade ${cluster}`, style: 'primary' }]);
 }
 

@@ -5,6 +5,7 @@
  * A probe without changes only advances the last probe time, which is kept in memory and written every few minutes. A
  * restart can therefore widen a recorded interval, but cannot make it wrong.
  */
+import { listMembersWithoutQuorum } from '../../domain/diagnosis/health.ts';
 import { assessImpact } from '../../domain/diagnosis/impact.ts';
 import { NO_IMPACT, type InstanceImpact } from '../../domain/message-params/impact.ts';
 import * as z from 'zod';
@@ -38,11 +39,7 @@ interface Installed {
 
 export function computeMemberStates(observation: ClusterObservation, diagnosis: Diagnosis): MemberStateSnapshot {
   const patched = new Set(observation.members.filter(({ facts }) => hasPatch(facts)).map(({ member }) => member));
-  const withoutQuorum = diagnosis.findings
-    .flatMap(({ kind, members }) => (kind === 'quorum-lost' ? members : []))
-    .filter((name) =>
-      diagnosis.members.some(({ member, phase }) => member === name && (phase === 'serving' || phase === 'waiting')),
-    );
+  const withoutQuorum = listMembersWithoutQuorum(diagnosis);
   const states = diagnosis.members.map(
     (each) => [each.member, withoutQuorum.includes(each.member) ? 'waiting' : getMemberState(each, patched)] as const,
   );

@@ -7,7 +7,6 @@ import type { RunId } from '../../domain/common/ids.ts';
 import { unprefixedCommand } from '../../domain/common/rich-text.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
 import { formatTimelineSubject } from '../../messages/cards/timeline.ts';
-import type { Run } from '../../domain/run/run.ts';
 import { formatAmbiguousMember, formatUnknownTimelineSubject } from '../../messages/answers/parse-errors.ts';
 import {
   formatFilteredTimeline,
@@ -30,6 +29,7 @@ import { chooseRun } from '../run/choose-run.ts';
 import {
   renderExportFile,
   loadReportSubject,
+  loadRuns,
   MAX_FILE_ENTRIES,
   type ExportScope,
 } from '../incident/timeline-export.ts';
@@ -199,18 +199,12 @@ async function postCard(ctx: CommandContext, target: TimelineTarget): Promise<vo
     about: formatSubject(target),
     entries: shown.entries,
     isPartial: shown.all > shown.entries.length,
-    runs: await loadRuns(ctx, shown.entries),
+    runs: await loadRuns(ctx.deps.store, shown.entries),
     next: target.next,
     chartFile: chart?.name ?? null,
   });
   const data = timelineData(shown.entries.slice(-MAX_DATA_ENTRIES));
   await ctx.post(chart === null ? { message, data } : { message, data, files: [chart] });
-}
-
-async function loadRuns({ deps }: CommandContext, entries: readonly TimelineEntry[]): Promise<readonly Run[]> {
-  const ids = [...new Set(entries.flatMap(({ run }) => run ?? []))];
-  const runs = await Promise.all(ids.map((id) => deps.store.findRun(id)));
-  return runs.filter((run) => run !== null);
 }
 
 /**

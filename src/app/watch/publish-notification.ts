@@ -2,6 +2,7 @@
  * Publishes monitoring notifications: opens an incident with its explanation, posts a warning or ends an incident.
  * Everything goes through Lockstep's database and the outbox, and repeating a notification has no effect.
  */
+import { getFindingTraits } from '../../domain/finding/finding-kinds.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { canonicalJson } from '../../domain/common/canonical-json.ts';
 import { requireIncidentId } from '../../domain/common/ids.ts';
@@ -21,7 +22,13 @@ import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { NewTimelineEntry, TimelineEntry } from '../../domain/timeline/timeline.ts';
 import type { WatchNotification } from '../../domain/watch/decide.ts';
 import { formatEvidence, formatEvidenceSource } from '../../messages/evidence.ts';
-import { formatAlertResolved, formatAlertTitle, formatAlert, formatEarlyWarning } from '../../messages/watch.ts';
+import {
+  formatAlertResolved,
+  formatAlertTitle,
+  formatAlert,
+  formatBriefAlert,
+  formatEarlyWarning,
+} from '../../messages/watch.ts';
 import type { Address } from '../../ports/chat.ts';
 import { dateFinding } from '../status/record-probe.ts';
 import type { WatchDeps } from './watch-deps.ts';
@@ -82,8 +89,11 @@ async function publishAlert(
   const interval = { at: notification.badSince, since: notification.lastGood };
   const entries = notification.alerts.map((alert): NewTimelineEntry => {
     const { finding } = alert;
+    const isUrgent = getFindingTraits(alert.kind).watch === 'urgent';
+    const brief = isUrgent ? {} : { brief: formatBriefAlert(alert, notification.stuck, pkg) };
+    const payload = { ...buildPayload('trouble', finding), ...brief };
     return {
-      ...buildEntry(cluster, incident, buildPayload('trouble', finding), formatAlert(alert, notification.stuck, pkg)),
+      ...buildEntry(cluster, incident, payload, formatAlert(alert, notification.stuck, pkg)),
       ...dateFinding(finding, interval),
       finding: alert.kind,
       members: alert.members,
@@ -196,7 +206,7 @@ async function publishAllClear(
 ): Promise<void> {
   const incident = await deps.store.findOpenIncident(cluster.name);
   if (incident === null) return;
-  const summary = formatAlertResolved(incident, notification);
+  const summary = formatAlertResolved();
   if (incident.origin === 'watch' || incident.state === 'mitigated') {
     const moment = { at: deps.clock.nowMs(), by: ACTOR };
     await deps.store.changeIncident({

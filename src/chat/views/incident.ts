@@ -1,8 +1,7 @@
 /** The incident card, the reply to an incident command, the incident list, and their JSON data. */
 import { toDisplayName } from '../../domain/common/person.ts';
-import { mergeImpacts } from '../../domain/incident/incident-impact.ts';
 import type { InstanceImpact } from '../../domain/message-params/impact.ts';
-import { formatImpact } from '../../messages/impact.ts';
+import { formatImpact, formatPastImpact } from '../../messages/impact.ts';
 import type { IncidentData, IncidentsData } from '../../domain/json-output.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { Incident, Attribution } from '../../domain/incident/incident.ts';
@@ -64,6 +63,8 @@ export interface IncidentView {
   readonly impact: InstanceImpact | null;
   /** Every impact that was recorded during the incident. */
   readonly impacts: readonly InstanceImpact[];
+  /** The runs of a resolved incident. */
+  readonly runs: readonly Run[];
   /** The recovery run that is in progress or is waiting for an approval or an operator decision. */
   readonly run: Run | null;
   /** The run's approval details while it needs an approval, otherwise null. */
@@ -129,7 +130,7 @@ function descriptionBlocks(view: IncidentView, headline: string, pkg: Packaging)
     .join(' ');
   const isTitleShown = run !== null || incident.title === problem || headline.includes(incident.title);
   const instances =
-    incident.state === 'resolved' ? formatImpact(mergeImpacts(impacts).impact, 'past') : impact && formatImpact(impact);
+    incident.state === 'resolved' ? formatPastImpact(impacts, view.runs) : impact && formatImpact(impact);
   return [
     truncateSentences(current, MAX_DESCRIPTION_LENGTH),
     isTitleShown ? '' : truncateSentences(INCIDENT_CARD.openedFor(incident.title), MAX_DESCRIPTION_LENGTH),
@@ -151,15 +152,13 @@ interface IncidentAnswerOptions {
   readonly location: readonly Part[];
   /** The cluster's active run, which comes before any other next step. */
   readonly run?: Run | null;
-  /** False for a read-only cluster. */
-  readonly canRecover: boolean;
 }
 
 /** Builds the reply to a user who changed an incident. */
 export function incidentAnswer(
   reply: string,
   incident: Incident,
-  { location, run = null, canRecover }: IncidentAnswerOptions,
+  { location, run = null }: IncidentAnswerOptions,
 ): Message {
   const where = location.length === 0 ? [] : [text(...location)];
   return message(reply, getTone(incident), [
@@ -167,7 +166,7 @@ export function incidentAnswer(
     ...where,
     nextCommand(
       ...(run === null || incident.state === 'resolved'
-        ? commandsAfterIncident(incident, canRecover ? 'recover' : 'explain')
+        ? commandsAfterIncident(incident)
         : [`runs ${run.id}`, `timeline ${incident.id}`]),
     ),
   ]);
@@ -208,12 +207,12 @@ function getTone({ state, severity }: Incident): Tone {
   return severity === 'minor' ? 'warning' : 'danger';
 }
 
-function commandsAfterIncident({ state, id, cluster }: Incident, remedy: 'recover' | 'explain'): readonly string[] {
+function commandsAfterIncident({ state, id, cluster }: Incident): readonly string[] {
   switch (state) {
     case 'open':
-      return [`incident ack ${id}`, `${remedy} ${cluster}`];
+      return [`incident ack ${id}`, `status ${cluster}`];
     case 'acknowledged':
-      return [`${remedy} ${cluster}`, `timeline ${id}`];
+      return [`status ${cluster}`, `timeline ${id}`];
     case 'mitigated':
       return [`incident resolve ${id}`, `timeline ${id}`];
     case 'resolved':

@@ -23,31 +23,45 @@ export interface EventView {
 /** Maximum length of the notification text, in characters. Longer text is cut at a sentence boundary. */
 const MAX_SUMMARY_LENGTH = 140;
 
-/** Builds the line for one event, followed by its evidence and the next step if it has any. */
+/** Builds the line for one event, followed by its log lines and the next step if it has any. */
 export function eventMessage({ entry, run, impact, actions }: EventView, pkg: Packaging): Message {
   const event = formatEventLine(entry, run, Infinity) + formatAnnotations(entry);
   const line = impact === null ? event : `${event.replace(/\.$/, '')}. ${impact}`;
   const isBreakGlass = getEntryPayloads(entry).some((payload) => 'glass' in payload && payload.glass !== null);
-  const blocks = [text(isBreakGlass ? strong(line) : line), ...evidenceBlocks(entry), ...nextBlocks(entry, run, pkg)];
+  const blocks = [
+    text(isBreakGlass ? strong(line) : line),
+    ...evidenceBlocks(selectLogLines(entry)),
+    ...nextBlocks(entry, run, pkg),
+  ];
   const tone = isBreakGlass ? 'danger' : getTone(entry);
   return message(blocks.length === 1 ? line : truncateSentences(line, MAX_SUMMARY_LENGTH), tone, blocks, actions);
 }
 
-/** Builds a message of monitoring in full, because no card explains it. */
+/** Builds a message of monitoring. An alert in its short form leaves the evidence to `explain` and the report. */
 export function alertMessage({ entry, impact, actions }: EventView, pkg: Packaging): Message {
-  const { sentences } = formatTimelineEntry(entry, pkg);
+  const { sentences, next } = formatTimelineEntry(entry, pkg);
   const isAlert = entry.says?.some((payload) => payload.code === 'trouble') === true;
   const content = joinRichText([isAlert ? formatDetected('') : '', sentences]);
   const blocks = [
     text(...richTextParts(content)),
     ...(impact === null ? [] : [text(impact)]),
-    ...evidenceBlocks(entry),
+    ...(next === null ? evidenceBlocks(entry.evidence) : [nextStepBlock(next)]),
   ];
-  return message(truncateSentences(richTextToString(content), MAX_SUMMARY_LENGTH), 'neutral', blocks, actions);
+  const summary = truncateSentences(richTextToString(content), MAX_SUMMARY_LENGTH);
+  return message(summary, isAlert ? 'danger' : 'neutral', blocks, actions);
 }
 
-function evidenceBlocks({ evidence }: TimelineEntry): readonly Block[] {
+function evidenceBlocks(evidence: string | null): readonly Block[] {
   return evidence === null || evidence.trim() === '' ? [] : [code(evidence)];
+}
+
+const MAX_LOG_LINES = 2;
+
+/** Returns the last errors of a log excerpt or, if it has none, its last lines. The report has the whole excerpt. */
+function selectLogLines({ evidence }: TimelineEntry): string {
+  const lines = evidence?.split('\n') ?? [];
+  const errors = lines.filter((line) => /\berror\b/i.test(line));
+  return (errors.length > 0 ? errors : lines).slice(-MAX_LOG_LINES).join('\n');
 }
 
 function nextBlocks(entry: TimelineEntry, run: Run | undefined, pkg: Packaging): readonly Block[] {

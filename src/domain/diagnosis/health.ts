@@ -41,6 +41,17 @@ export function listDownHosts({ findings }: Pick<Diagnosis, 'findings'>): readon
   return findings.flatMap((finding) => (finding.kind === 'member-unreachable' ? (finding.says.down ?? []) : []));
 }
 
+/** Lists the members whose daemon runs but cannot reach a majority. Such a daemon may still report that it is ready. */
+export function listMembersWithoutQuorum({
+  findings,
+  members,
+}: Pick<Diagnosis, 'findings' | 'members'>): readonly MemberName[] {
+  const named = findings.flatMap((finding) => (finding.kind === 'quorum-lost' ? finding.members : []));
+  return members.flatMap(({ member, phase }) =>
+    named.includes(member) && (phase === 'serving' || phase === 'waiting') ? [member] : [],
+  );
+}
+
 /** Returns `unknown` for an empty list, because nothing was checked. */
 export function selectWorstHealth(states: readonly Health[]): Health {
   return HEALTH_STATES.findLast((state) => states.includes(state)) ?? 'unknown';

@@ -336,6 +336,8 @@ export interface WatchEvent {
   readonly code: 'trouble' | 'warning' | 'offer' | 'over';
   /** The suggested command at the end of the entry's text. */
   readonly advises?: string;
+  /** The short form of an alert, for its thread. `next` also ends with `advises`. Absent if nothing may be left out. */
+  readonly brief?: { readonly problem: string; readonly next: string };
 }
 
 /** A probe found that other instances are affected than at the previous probe. */

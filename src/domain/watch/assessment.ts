@@ -2,7 +2,7 @@
  * Assesses one probe for monitoring: which findings warrant an incident, which warrant only a warning, and whether a
  * rolling refresh is in progress. The assessment is stateless and depends only on the diagnosis.
  */
-import { listDownHosts, listStaleEntries } from '../diagnosis/health.ts';
+import { listDownHosts, listMembersWithoutQuorum, listStaleEntries } from '../diagnosis/health.ts';
 import type { MemberAssessment, Triage } from '../diagnosis/types.ts';
 import { getFindingTraits, type FindingKind } from '../finding/finding-kinds.ts';
 import type { Finding, Severity } from '../finding/finding.ts';
@@ -80,7 +80,9 @@ export function assessDiagnosis(triage: Triage, at: number, scope: RunScope | nu
     rolling: scope === null ? detectRollingRefresh(findings, alerts, members) : null,
     remediation,
     complete: members.every(({ reachable }) => reachable) && findings.length === triage.findings.length,
-    anyServes: members.some(({ phase }) => phase === 'serving'),
+    anyServes: members.some(
+      ({ member, phase }) => phase === 'serving' && !listMembersWithoutQuorum(triage).includes(member),
+    ),
     ...(scope !== null || findings.some(({ kind }) => kind === 'declared-dead') ? { keepsPace: true } : {}),
   };
 }

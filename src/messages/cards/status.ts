@@ -27,7 +27,7 @@ export function formatEarlierEntries(entries: number, cluster: string): string {
 
 export const STATUS_CARD = {
   awaitsApproval: (run: string) => `${run} awaits approval from `,
-  probed: (cluster: string) => `${cluster}: probe finished. The next card shows the result.`,
+  probed: (cluster: string) => `${cluster}: probe finished.`,
   healthy: () => 'healthy',
   runPaused: () => 'online, but a run is paused',
   apiDown: (outage: string) => `the API is down; ${outage}`,

@@ -13,7 +13,7 @@ import { getMessages } from '../../procedures/index.ts';
 import { inflect, listAll, listTruncated, plural, quoteOutput } from '../../text/grammar.ts';
 import { formatDuration } from '../../text/time.ts';
 import { clockTime, runNoun, shortTime } from '../cards/values.ts';
-import { formatImpact } from '../impact.ts';
+import { formatImpact, formatInstanceFate } from '../impact.ts';
 import { listStoryEvents, type StoryEvent } from '../story/events.ts';
 import { formatDurationRange, STATE_LABELS } from './common.ts';
 import type { LabeledValue } from './sections.ts';
@@ -73,14 +73,16 @@ function formatDowntime(subject: ReportSubject): string {
   return `The API was down${states.has('unreachable') ? ' or unreachable' : ''} on ${where} for ${duration}${end}`;
 }
 
-function listInstanceClauses({ entries }: ReportSubject, { resolved }: Incident): readonly (string | false)[] {
+function listInstanceClauses({ entries, runs }: ReportSubject, { resolved }: Incident): readonly (string | false)[] {
   const impacts = entries.flatMap(({ entry }) => entry.says ?? []).filter((payload) => payload.code === 'impact');
   const last = impacts.at(-1);
-  if (last === undefined) return ['the effect on instances was not recorded'];
+  const fates = runs.flatMap((run) => formatInstanceFate(run)?.slice(0, -1) ?? []);
+  if (last === undefined) return fates.length > 0 ? fates : ['the effect on instances was not recorded'];
   const { impact, isExact } = mergeImpacts(impacts);
   return [
     formatImpact(impact, 'past')?.slice(0, -1) ?? 'no instance was found to be affected',
     !isExact && 'these counts are lower bounds',
+    ...fates,
     resolved === null && hasImpact(last) && 'instances were still affected at the last probe',
   ];
 }

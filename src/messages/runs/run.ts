@@ -14,6 +14,7 @@ import type {
   RunEventFields,
   RunEvent,
   RemediationCode,
+  WatchEvent,
 } from '../../domain/message-params/event-payloads.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { getEntryPayloads } from '../../domain/run/legacy-timeline-text.ts';
@@ -101,7 +102,7 @@ function formatNote({ note }: RunEventFields['step-open'], pkg: Packaging, forma
 
 /**
  * Returns the text of a timeline entry and, separately, its next steps. An entry without next steps keeps its stored
- * text.
+ * text, and an alert has its short form.
  */
 export function formatTimelineEntry(entry: TimelineEntry, pkg: Packaging): EntryText {
   const payload = getEntryPayloads(entry).filter(isRunEvent);
@@ -114,12 +115,13 @@ export function formatTimelineEntry(entry: TimelineEntry, pkg: Packaging): Entry
       ),
       next: joinRichText(nextSteps, ' '),
     };
-  const [suggestedCommand] = getEntryPayloads(entry).flatMap((one) => ('advises' in one ? [one.advises] : []));
-  const sentences =
-    suggestedCommand === undefined
-      ? entry.text
-      : joinRichText([entry.text.slice(0, -suggestedCommand.length), unprefixedCommand(suggestedCommand)]);
-  return { sentences, next: null };
+  const { advises, brief } =
+    getEntryPayloads(entry).find((one): one is WatchEvent => 'advises' in one || 'brief' in one) ?? {};
+  const withCommand = (text: string): RichText =>
+    advises === undefined ? text : joinRichText([text.slice(0, -advises.length), unprefixedCommand(advises)]);
+  return brief === undefined
+    ? { sentences: withCommand(entry.text), next: null }
+    : { sentences: brief.problem, next: withCommand(brief.next) };
 }
 
 const NON_RUN_CODES: Readonly<Record<Exclude<EntryPayload, RunEvent>['code'], true>> = {

@@ -2,6 +2,7 @@
  * Words a timeline entry as one line, such as "Ben approved the recovery". The thread, `timeline` and the report all
  * use these lines. The exports have the stored text, with digests and full identities.
  */
+import { formatInstanceFate } from '../impact.ts';
 import { toDisplayName } from '../../domain/common/person.ts';
 import { richTextToString } from '../../domain/common/rich-text.ts';
 import { truncate } from '../../domain/common/truncate.ts';
@@ -12,7 +13,7 @@ import type { Run } from '../../domain/run/run.ts';
 import { listAffectedMembers } from '../../domain/run/steps.ts';
 import { lacksOnlyConfirmation } from '../../domain/timeline/thread.ts';
 import { BREAK_GLASS_PREFIX, isByLockstep, type TimelineEntry } from '../../domain/timeline/timeline.ts';
-import { inflect, listTruncated, splitSentences } from '../../text/grammar.ts';
+import { inflect, listTruncated, lowercaseFirst, splitSentences } from '../../text/grammar.ts';
 import { formatDuration } from '../../text/time.ts';
 import { runNoun } from '../cards/values.ts';
 import { formatRunEventsForCard, isRunEvent } from '../runs/run.ts';
@@ -120,15 +121,19 @@ function formatProgress(event: RunEvent, details: readonly RunEvent[], subjects:
     case 'stands': {
       const by = details.find((one) => one.code === 'aborted')?.by ?? null;
       if (by !== null) return `${toDisplayName(by)} aborted ${what}`;
-      return `${capitalize(what)} ${RUN_STATES[event.as]}${formatCause(details, run)}`;
+      return joinLine(`${capitalize(what)} ${RUN_STATES[event.as]}`, formatCause(details, run));
     }
     case 'about':
-      return `${capitalize(what)} is still paused${formatCause(details, run)}`;
+      return joinLine(`${capitalize(what)} is still paused`, formatCause(details, run));
     case 'ended': {
       const result = `${capitalize(what)} ${event.as === 'succeeded' ? 'succeeded' : 'was marked as complete'}`;
       const open = details.find((one) => one.code === 'not-in-step');
-      const rest = open === undefined ? '' : `. Still open: ${shorten(open.title)}`;
-      return `${formatReturn(run)}${result} after ${formatDuration(event.seconds * 1000)}${rest}`;
+      return joinLine(
+        formatReturn(run),
+        `${result} after ${formatDuration(event.seconds * 1000)}`,
+        run === undefined ? null : formatInstanceFate(run),
+        open === undefined ? null : `Still open: ${shorten(open.title)}`,
+      );
     }
     default:
       return null;
@@ -136,17 +141,17 @@ function formatProgress(event: RunEvent, details: readonly RunEvent[], subjects:
 }
 
 /** Returns the first reason for a run's state. Its card has the rest. */
-function formatCause(details: readonly RunEvent[], run: Run | undefined): string {
+function formatCause(details: readonly RunEvent[], run: Run | undefined): string | null {
   const text = richTextToString(formatRunEventsForCard(details, getPackaging(run?.plan ?? {})));
   const [first] = splitSentences(text);
-  return first === undefined ? '' : `. ${truncate(first.replace(/\.$/, ''), MAX_QUOTE_LENGTH)}`;
+  return first === undefined ? null : truncate(first, MAX_QUOTE_LENGTH);
 }
 
 /** A run that ends during an incident has verified the members that it waited for. */
-function formatReturn(run: Run | undefined): string {
+function formatReturn(run: Run | undefined): string | null {
   const members = run?.incident == null ? [] : [...new Set(listAffectedMembers(run, 'await-ready'))];
-  if (run === undefined || members.length === 0) return '';
-  return `${getPackaging(run.plan).product} is back on ${listTruncated(members)}. `;
+  if (run === undefined || members.length === 0) return null;
+  return `${getPackaging(run.plan).product} is back on ${listTruncated(members)}`;
 }
 
 function formatIncidentEvent(entry: TimelineEntry, event: IncidentEvent, who: string): string {
@@ -158,7 +163,8 @@ function formatIncidentEvent(entry: TimelineEntry, event: IncidentEvent, who: st
     return `${who} ${action}${quote(event.why)}`;
   }
   // The end of the run, just before, is the reason for a mitigation.
-  const why = event.why === null || event.code === 'incident-mitigated' ? '' : `: ${shorten(event.why)}`;
+  const why =
+    event.why === null || event.code === 'incident-mitigated' ? '' : `: ${lowercaseFirst(shorten(event.why))}`;
   return `The incident is ${'severity' in event ? `now ${event.severity}` : verb}${why}`;
 }
 
@@ -178,6 +184,12 @@ export function formatStateChange(members: readonly string[], { state = 'unknown
       ? inflect(members.length, 'has no quorum', 'have no quorum')
       : `${inflect(members.length, 'is', 'are')} ${STATE_WORDS[state]}`;
   return `${listTruncated(members)} ${predicate}`;
+}
+
+/** A line of one sentence has no period. */
+function joinLine(...all: readonly (string | null)[]): string {
+  const sentences = all.flatMap((one) => one?.replace(/\.$/, '') ?? []);
+  return sentences.join('. ') + (sentences.length > 1 ? '.' : '');
 }
 
 function capitalize(text: string): string {

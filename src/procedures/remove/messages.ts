@@ -49,6 +49,15 @@ export const REMOVE_MESSAGES: ProcedureMessages<'remove'> = {
       formatResult(members.join(), details),
     ),
   result: ({ members, details }) => formatResult(members.join(), details),
+  instanceFate({ members, details: { lost, rescued, isHandedOver } }) {
+    const deleted = isHandedOver ? [] : lost.flatMap(({ kind, names }) => (kind === 'instance' ? names : []));
+    const describe = (names: readonly string[], fate: string): readonly string[] =>
+      names.length === 0
+        ? []
+        : [`${listTruncated(names)} ${inflect(names.length, 'was', 'were')} ${fate} ${members.join()}`];
+    const fates = [...describe(deleted, 'lost with'), ...describe(rescued.map(formatInstance), 'moved off')];
+    return fates.length === 0 ? null : `${fates.join('; ')}.`;
+  },
   stageTitle: ({ members }, { steps: [step] }) =>
     step?.call.kind === 'remove-member' ? `Remove ${members.join()} by force` : null,
   argumentNote({ members, details }, { member, call }) {

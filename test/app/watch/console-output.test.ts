@@ -182,7 +182,9 @@ describe('an incident opened by monitoring', () => {
     );
     expect(output).toContain('[4] Plan recovery');
     expect(output).toContain(`${TITLE}. All members were downgraded`);
-    expect(output).toContain('│ m1 [row] m1: schema 73, api_extensions 402');
+    expect(output).toMatch(/Next: Lower the recorded API extension count .*recover prod/);
+    const [alert] = await world.store.listTimeline({ kind: 'watch-said' });
+    expect(alert.evidence).toContain('m1 [row] m1: schema 73, api_extensions 402');
     const timeline = await runCommand(`timeline ${id}`);
     expect(timeline).toContain(
       'times in UTC 04:39 Detected: Version skew after a downgrade 04:40 m1, m2 and m3 are crash-looping',
@@ -219,7 +221,7 @@ describe('an incident opened by monitoring', () => {
     expect(await readNotifications()).toContain('prod: incident resolved after 30 s');
     expect(await runCommand(`timeline ${id}`)).toContain('The incident is resolved');
     expect((await world.store.listTimeline({ incident: id })).map(({ text }) => text).join()).toContain(
-      `${id} was resolved: All members are online and healthy again after 30 s, confirmed by two probes. Original alert: ${TITLE}.`,
+      `${id} was resolved: The cluster is healthy again`,
     );
   });
 
