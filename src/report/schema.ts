@@ -64,7 +64,7 @@ const ENTRY = strictObject(
     ),
     finding: withDescription(
       oneOf(FINDING_KINDS),
-      'Type of the finding. Set on finding-appeared and finding-cleared entries.',
+      'Type of the finding. Set on finding-appeared and finding-cleared entries, and on the member-state entry of a member without a quorum.',
     ),
     members: withDescription(list(TEXT), 'Members affected by the finding.'),
     includes: withDescription(

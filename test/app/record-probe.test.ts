@@ -15,7 +15,7 @@ async function findingEntries(): Promise<readonly string[]> {
   return entries.filter(({ kind }) => kind.startsWith('finding-')).map(({ kind, finding }) => `${kind} ${finding}`);
 }
 
-test('a finding whose title changed is not recorded again, and is recorded as cleared when it ends', async () => {
+test('a finding whose title changed is not recorded again, and is cleared under its last title', async () => {
   world = createWorld({ observation: downgradedAll(), clusters: [aCluster()] });
   await world.type('alice', 'status');
   const first = await findingEntries();
@@ -30,7 +30,7 @@ test('a finding whose title changed is not recorded again, and is recorded as cl
   const cleared = (await world.store.listTimeline({ kind: 'finding-cleared' })).find(
     (item) => item.finding === 'stale-counter',
   );
-  expect(cleared).toMatchObject({ text: 'Cleared: It had another name', members: ['m1', 'm2', 'm3'] });
+  expect(cleared).toMatchObject({ text: expect.stringMatching(/^Cleared: Version skew/), members: ['m1', 'm2', 'm3'] });
 });
 
 test('findings stored in the format of an older Lockstep version are recognized', async () => {

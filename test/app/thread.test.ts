@@ -1,4 +1,5 @@
 /** What the thread of an incident says in a chat, and what the cards with an Approve button show. */
+import { formatEventLine } from '../../src/messages/story/lines.ts';
 import { expect, test } from 'vitest';
 import { createStage } from '../gallery/stage.ts';
 
@@ -63,4 +64,29 @@ test('a note that is added while a plan waits points to that plan', async () => 
   const reply = (await stage.say('ada', 'incident note x')).find(({ address }) => address.user !== null);
   expect(readText(reply.rendered)).toContain(`/lxd runs ${(await stage.newestRun()).id}`);
   expect(readText(reply.rendered)).not.toContain('/lxd recover');
+});
+
+test('a paused run that needs another approval has the whole approval card again', async () => {
+  const stage = createStage({ platform: 'slack' });
+  await stage.say('ada', 'recover prod --reason "rolled back"');
+  await stage.say('ben', 'approve');
+  const { id } = await stage.newestRun();
+  const explanation = [{ code: 'needs-approval' }, { code: 'approve-again', run: id, isLeaseLost: true, retry: null }];
+  const at = stage.time.clock.nowMs();
+  await stage.store.changeState({ run: id, from: ['approved'], to: 'running', at, explanation: null, entries: [] });
+  await stage.store.changeState({ run: id, from: ['running'], to: 'paused', at, explanation, entries: [] });
+  for (const card of [await stage.incidentCard(), await stage.runCard()]) {
+    expect(card.message.actions[0].command).toBe(`approve ${id}`);
+    for (const text of ['Requested by Ada: “rolled back”', '"Rollback"', `Run ${id}`, stage.person('ben').id])
+      expect(readText(card)).toContain(text);
+  }
+});
+
+test('a mistyped member name is not called a missing permission, and a note stays on one line', () => {
+  const entry = { kind: 'approval-refused', actor: 'console:bob (OS user root)', run: 'r1', text: '' };
+  const says = [{ code: 'refused', run: 'r1', act: 'approve', reasons: ['confirm-dead'] }];
+  expect(formatEventLine({ ...entry, says }, undefined)).toBe(
+    'bob tried to approve run r1, but did not type the right member names',
+  );
+  expect(formatEventLine({ ...entry, kind: 'note', text: 'ok\nBen approved' }, undefined)).toBe('bob: ok Ben approved');
 });

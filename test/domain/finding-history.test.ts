@@ -13,7 +13,7 @@ const checks = (failing: Record<string, string | null>) =>
       state: first === null || at < CHECK_IDS.indexOf(first) ? 'passed' : 'blocked',
     })),
   }));
-const finding = (kind, members, own = undefined) => ({ kind, members, title: kind, checks: own });
+const finding = (kind, members, own?) => ({ kind, members, title: kind, checks: own });
 
 describe('a finding that a probe no longer reports', () => {
   const unreachable = finding('member-unreachable', ['m2', 'm3']);

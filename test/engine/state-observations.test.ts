@@ -76,3 +76,16 @@ test('a probe that began before the run saw the member ready does not override t
   await recordProbe({ store: fixture.store, clock: fixture.time.clock }, CLUSTER, diagnose(late, RELEASES), late);
   expect(await listStateChanges(fixture, 'm2', startMs)).toEqual(['crash-looping 0', 'serving 12']);
 });
+
+test('nor does it if an overlapping probe has been recorded in between', async () => {
+  const fixture = await createEngineFixture();
+  const startMs = fixture.time.clock.nowMs();
+  await probeAndRecord(fixture);
+  const early = await fixture.world.prober.probe(CLUSTER);
+  fixture.time.advance(12_000);
+  await fixture.runner.start(RUN);
+  await probeAndRecord(fixture);
+  const late = { ...early, endedAt: fixture.time.clock.nowMs() };
+  await recordProbe({ store: fixture.store, clock: fixture.time.clock }, CLUSTER, diagnose(late, RELEASES), late);
+  expect(await listStateChanges(fixture, 'm2', startMs)).toEqual(['crash-looping 0', 'serving 12']);
+});

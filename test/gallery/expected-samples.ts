@@ -8,7 +8,7 @@ const TONES: readonly (readonly [RegExp, Tone])[] = [
   [/^procedure-unblock-dead-row-succeeded$/, 'warning'],
   [/-succeeded$/, 'good'],
   [/-(?:paused|paused-detail|failed|unsafe)$/, 'danger'],
-  [/^(?:plan-break-glass|procedure-(?:unblock-dead-row|remove|recover-quorum)-plan)$/, 'danger'],
+  [/^(?:plan-break-glass|procedure-(?:unblock-dead-row|remove|recover-quorum)-(?:plan|incident))$/, 'danger'],
   [/^(?:plan-dry|evacuate-plan|upgrade-(?:staging|approved)|incident-recovering)$|-running$/, 'info'],
   [/^(?:plan|plan-two|incident-asked|incidents)$|-(?:plan|incident)$/, 'warning'],
   [/^status-(?:unreachable|partial|not-root|outdated)$/, 'warning'],

@@ -203,11 +203,11 @@ describe('the key events', () => {
     expect(events.map(({ entry }) => entry.kind)).toMatchInlineSnapshot(`
       [
         "member-state",
-        "finding-appeared",
+        "watch-said",
         "incident-opened",
         "incident-acknowledged",
-        "approval-asked",
         "approval-given",
+        "run-paused",
         "run-ended",
         "approval-asked",
         "approval-given",

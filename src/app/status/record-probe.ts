@@ -79,12 +79,10 @@ async function recordChanges(
   const names = cluster.members.map(({ name }) => name);
   const previous = parseStoredFindings(await store.getMeta(key), names);
   const members = await loadMemberStates(store, cluster.name);
-  const stepObservations = members === null ? [] : await loadStepObservations(store, cluster.name, members.at);
-  const states = withStepObservations(
-    computeMemberStates(observation, diagnosis),
-    stepObservations,
-    observation.startedAt,
-  );
+  const observed = members === null ? [] : await loadStepObservations(store, cluster.name);
+  // An overlapping probe may have recorded a step's observation already. It is still newer than what this one read.
+  const states = withStepObservations(computeMemberStates(observation, diagnosis), observed, observation.startedAt);
+  const stepObservations = observed.filter(({ at }) => at > (members?.at ?? 0));
   const current = diagnosis.findings.map((finding): OpenFinding => {
     return {
       kind: finding.kind,
@@ -141,17 +139,13 @@ async function refreshIncidentCards(store: AppDeps['store'], cluster: ClusterNam
   for (const { id } of await store.listCards({ kind: 'incident', incident: incident.id })) await store.touchCard(id);
 }
 
-/**
- * Returns the member states that steps have observed since the last probe. Every run starts with a probe, so only the
- * newest run can have any.
- */
+/** Every run starts with a probe, so only the newest run can have observed anything since the last one. */
 async function loadStepObservations(
   store: Pick<AppDeps['store'], 'listRuns'>,
   cluster: ClusterName,
-  at: number,
 ): Promise<readonly StateObservation[]> {
   const runs = await store.listRuns({ cluster, limit: 1 });
-  return runs.flatMap((run) => listStateObservations(STEP_TYPES, run)).filter((observed) => observed.at > at);
+  return runs.flatMap((run) => listStateObservations(STEP_TYPES, run));
 }
 
 /**

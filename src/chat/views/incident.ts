@@ -1,4 +1,5 @@
 /** The incident card, the reply to an incident command, the incident list, and their JSON data. */
+import { declaresDead } from '../../domain/enums/operation-names.ts';
 import { toDisplayName } from '../../domain/common/person.ts';
 import type { InstanceImpact } from '../../domain/message-params/impact.ts';
 import { formatImpact, formatPastImpact } from '../../messages/impact.ts';
@@ -11,7 +12,7 @@ import { heading, message, nextCommand, note, table, text, type Part } from '../
 import type { Action, Block, Message, Tone } from '../message.ts';
 import { clockTime, isoTime, shortTime } from '../../messages/cards/values.ts';
 import { formatOutageHeadline, isOffline, type MemberStateEntry } from '../../messages/cards/headline.ts';
-import { approvalCardBlocks, type PlanView } from './plan.ts';
+import { approvalCardBlocks, getPlanTone, type PlanView } from './plan.ts';
 import { formatRunHeadline } from '../../messages/cards/run.ts';
 import { progressBlocks, getRunTone } from './run.ts';
 import { formatIncidentsTitle, INCIDENT_CARD } from '../../messages/cards/incident.ts';
@@ -84,7 +85,7 @@ export function incidentMessage(view: IncidentView, pkg: Packaging): Message {
   const title = `${incident.cluster}: ${headline}`;
   return message(
     title,
-    run === null ? getTone(incident) : getRunTone(run),
+    run === null ? getTone(incident) : view.plan !== null && isPending(run) ? getPlanTone(view.plan) : getRunTone(run),
     [
       heading(title),
       ...descriptionBlocks(view, headline, pkg),
@@ -125,7 +126,10 @@ const MAX_EXPLANATION_LINES = 3;
 function descriptionBlocks(view: IncidentView, headline: string, pkg: Packaging): readonly Block[] {
   const { incident, run, problem, impact, impacts } = view;
   const hasStarted = run !== null && !isPending(run);
-  const current = [formatOutage(view, pkg), hasStarted ? null : problem]
+  // A plan that gives members up is long, and its problem says more than the members' states.
+  const outage =
+    view.plan !== null && problem !== null && declaresDead(view.plan.plan.strategy) ? null : formatOutage(view, pkg);
+  const current = [outage, hasStarted ? null : problem]
     .flatMap((one) => (one === null || headline.includes(one) ? [] : [`${one.replace(/\.$/, '')}.`]))
     .join(' ');
   const isTitleShown = run !== null || incident.title === problem || headline.includes(incident.title);

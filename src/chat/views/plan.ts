@@ -49,7 +49,7 @@ import {
   text,
   type Part,
 } from '../build.ts';
-import type { Action, Block, Message } from '../message.ts';
+import type { Action, Block, Message, Tone } from '../message.ts';
 import { formatRequestCommand } from '../../domain/message-params/operations.ts';
 import type { UpgradeCardContext } from '../../procedures/procedure.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
@@ -115,7 +115,7 @@ export function planMessage(view: PlanView): Message {
   const title = formatTitle(view);
   return message(
     title,
-    requiresBreakGlass(plan) || listDeadMembers(plan).length > 0 ? 'danger' : run === null ? 'info' : 'warning',
+    getPlanTone(view),
     [
       heading(title),
       ...approvalCardBlocks(view),
@@ -123,6 +123,11 @@ export function planMessage(view: PlanView): Message {
     ],
     view.actions,
   );
+}
+
+export function getPlanTone({ plan, run }: PlanView): Tone {
+  if (requiresBreakGlass(plan) || listDeadMembers(plan).length > 0) return 'danger';
+  return run === null ? 'info' : 'warning';
 }
 
 /** Builds the Details view of a plan, with every command, every warning and the alternative strategies. */

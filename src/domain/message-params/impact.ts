@@ -1,7 +1,7 @@
 /** Which instances a problem affects. It is stored with timeline entries, so fields may only be added. */
 
 /** The most names that a group holds. */
-export const MAX_IMPACT_NAMES = 20;
+const MAX_IMPACT_NAMES = 20;
 
 export interface InstanceGroup {
   /** The first names in alphabetical order. An instance outside the default project is named `project/name`. */

@@ -6,7 +6,7 @@ import { canonicalJson, sha256 } from '../common/canonical-json.ts';
 import type { Platform } from '../common/person.ts';
 import type { RefusalCode } from '../enums/refusal-codes.ts';
 import type { EntryPayload } from '../message-params/event-payloads.ts';
-import { isByLockstep, type TimelineEntry } from './timeline.ts';
+import { isByLockstep, type TimelineEntry, type TimelineKind } from './timeline.ts';
 
 /**
  * A console already prints the reply to each command and each change of a card, so it gets fewer events than a chat. It
@@ -15,7 +15,8 @@ import { isByLockstep, type TimelineEntry } from './timeline.ts';
 type Audience = 'chat' | 'console' | 'all' | 'none';
 
 export function isPostedInThread(entry: TimelineEntry, platform: Platform): boolean {
-  const audience = getAudience(entry);
+  const rule = AUDIENCES[entry.kind] ?? 'none';
+  const audience = typeof rule === 'string' ? rule : rule(entry, entry.says?.[0]);
   return audience === 'all' || audience === (platform === 'console' ? 'console' : 'chat');
 }
 
@@ -31,45 +32,36 @@ export function lacksOnlyConfirmation(reasons: readonly RefusalCode[]): boolean 
   return reasons.every((reason) => CONFIRMATIONS.has(reason));
 }
 
-function getAudience(entry: TimelineEntry): Audience {
-  const [payload] = entry.says ?? [];
-  switch (entry.kind) {
-    case 'approval-given':
-    case 'rejected':
-    case 'expired':
-    case 'run-stale':
-    case 'run-paused':
-    case 'run-resumed':
-    case 'incident-worsened':
-    case 'incident-deescalated':
-      return 'all';
-    case 'run-ended':
-    case 'incident-acknowledged':
-    case 'incident-lead':
-    case 'incident-reopened':
-    case 'incident-resolved':
-      return 'chat';
-    // The alert, or the end of the run, already says so.
-    case 'incident-opened':
-    case 'incident-mitigated':
-      return isByLockstep(entry) ? 'none' : 'chat';
-    case 'approval-asked':
-      return isByLockstep(entry) ? 'all' : 'chat';
-    case 'approval-refused':
-      return payload?.code === 'refused' && lacksOnlyConfirmation(payload.reasons) ? 'none' : 'chat';
-    case 'run-started':
-      return payload?.code === 'starts' && payload.isScheduled === true ? 'all' : 'none';
-    case 'step-done':
-      return entry.member === null ? 'console' : 'none';
-    // The reminder of a paused run is posted in the channel itself.
-    case 'watch-said':
-      return entry.run === null ? 'all' : 'none';
-    case 'note':
-      return getNoteAudience(entry, payload);
-    default:
-      return 'none';
-  }
-}
+type AudienceRule = Audience | ((entry: TimelineEntry, payload: EntryPayload | undefined) => Audience);
+
+/** The alert, or the end of the run, already says what Lockstep did. */
+const IF_BY_USER: AudienceRule = (entry) => (isByLockstep(entry) ? 'none' : 'chat');
+
+const AUDIENCES: Readonly<Partial<Record<TimelineKind, AudienceRule>>> = {
+  'incident-opened': IF_BY_USER,
+  'incident-acknowledged': 'chat',
+  'incident-lead': 'chat',
+  'incident-worsened': 'all',
+  'incident-deescalated': 'all',
+  'incident-mitigated': IF_BY_USER,
+  'incident-resolved': 'chat',
+  'incident-reopened': 'chat',
+  'approval-asked': (entry) => (isByLockstep(entry) ? 'all' : 'chat'),
+  'approval-given': 'all',
+  'approval-refused': (_, payload) =>
+    payload?.code === 'refused' && lacksOnlyConfirmation(payload.reasons) ? 'none' : 'chat',
+  rejected: 'all',
+  expired: 'all',
+  'run-started': (_, payload) => (payload?.code === 'starts' && payload.isScheduled === true ? 'all' : 'none'),
+  'step-done': ({ member }) => (member === null ? 'console' : 'none'),
+  'run-stale': 'all',
+  'run-paused': 'all',
+  'run-resumed': 'all',
+  'run-ended': 'chat',
+  // The reminder of a paused run is posted in the channel itself.
+  'watch-said': ({ run }) => (run === null ? 'all' : 'none'),
+  note: getNoteAudience,
+};
 
 function getNoteAudience({ run, author }: TimelineEntry, payload: EntryPayload | undefined): Audience {
   if (payload?.code === 'starts-soon') return 'all';

@@ -48,7 +48,7 @@ export const STEP_LABELS: Readonly<Record<StepState, string>> = {
   unknown: '? unknown',
 };
 
-export const RUN_STATE_LABELS: Readonly<Record<RunState, string>> = {
+const RUN_STATE_LABELS: Readonly<Record<RunState, string>> = {
   drafted: 'drafted',
   'awaiting-approval': 'awaiting approval',
   approved: 'approved, about to start',

@@ -43,7 +43,9 @@ function formatOpening(subject: ReportSubject, { opened, severity, cluster }: In
       .filter(({ segments }) => segments.findLast(({ from }) => from <= opened.at)?.state === state)
       .map(({ member }) => member);
     const verb = inflect(members.length, 'was', 'were');
-    return members.length === 0 ? [] : [`${listTruncated(members)} ${verb} found ${STATE_LABELS[state]}`];
+    const last = subject.states.findLast(({ member, happenedAt }) => member === members[0] && happenedAt <= opened.at);
+    const label = last?.finding === 'quorum-lost' ? 'without a quorum' : STATE_LABELS[state];
+    return members.length === 0 ? [] : [`${listTruncated(members)} ${verb} found ${label}`];
   });
   const time = `${shortTime(opened.at).slice(0, 10)} at ${clockTime(opened.at, opened.at)}`;
   const after = found.length === 0 ? '' : `, after ${listAll(found)}`;
@@ -193,8 +195,8 @@ function listDurationClauses(
 const MAX_KEY_EVENTS = 12;
 /** Most important first. Any other kind ranks last. */
 const KEY_KINDS: readonly (readonly TimelineKind[])[] = [
-  ['incident-opened', 'incident-reopened', 'incident-resolved', 'approval-given', 'run-ended'],
-  ['incident-acknowledged', 'approval-asked', 'run-paused', 'run-resumed'],
+  ['incident-opened', 'incident-reopened', 'incident-resolved', 'approval-given', 'run-paused', 'run-ended'],
+  ['incident-acknowledged', 'approval-asked', 'run-resumed'],
   ['note'],
   ['incident-mitigated', 'incident-worsened', 'rejected', 'expired', 'run-stale', 'revision-changed'],
   ['finding-appeared', 'member-state'],
@@ -207,7 +209,9 @@ export function selectKeyEvents({ entries, runs }: ReportSubject): { events: rea
     runs,
   );
   const events = all.filter(({ entry }) => entry.finding !== 'in-step' && !isOwnNote(entry));
-  const detected = events.find(({ entry }) => isFault(entry));
+  const detected = events.find(({ entry }) =>
+    isFault(entry.kind === 'watch-said' ? { ...entry, kind: 'finding-appeared' } : entry),
+  );
   const ranked = events.map((event, index) => {
     const distance = Math.min(index, events.length - 1 - index);
     const tier = KEY_KINDS.findIndex((kinds) => kinds.includes(event.entry.kind));

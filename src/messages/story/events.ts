@@ -6,7 +6,7 @@ import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
 import { formatDuration } from '../../text/time.ts';
 import { TIMELINE_CARD } from '../cards/timeline.ts';
 import { formatEntryNumbers } from '../entries.ts';
-import { formatEventLine, formatStateChange } from './lines.ts';
+import { formatEventLine, formatMemberChange } from './lines.ts';
 
 export interface StoryEvent {
   /** The entry that the line is about, or the first of them. */
@@ -29,35 +29,40 @@ function isFolded(entry: TimelineEntry): boolean {
   return FOLDED_KINDS.has(entry.kind) || getEntryPayloads(entry).some((payload) => payload.code === 'still-waits');
 }
 
-/** An alert has the time of the finding that it is about. */
-function toFindingKey({ cluster, finding, members, happenedAt }: TimelineEntry): string {
-  return JSON.stringify([cluster, finding, members, happenedAt]);
+/** An alert is dated like its finding, but by a later probe. They are matched in adjacent time slots of this length. */
+const ALERT_DELAY_MS = 60_000;
+
+function toFindingKey({ cluster, finding, members }: TimelineEntry): string {
+  return JSON.stringify([cluster, finding, members]);
 }
 
-/** Returns one line per event. Members that one probe found in the same state share a line. */
+/** Members that one probe found in the same state, or with the same change of revision, have the same key. */
+function toGroupKey({ entry, correctedBy }: OrderedEntry): string {
+  const { kind, cluster, member, text, happenedAt, sequence } = entry;
+  const isShared = (kind === 'member-state' || kind === 'revision-changed') && correctedBy.length === 0;
+  return isShared ? [cluster, happenedAt, text.slice(member?.length)].join() : String(sequence);
+}
+
+/** Returns one line per event. A finding that monitoring announced is shown as that alert. */
 export function listStoryEvents(entries: readonly TimelineEntry[], runs: readonly Run[]): readonly StoryEvent[] {
   const runsById = new Map(runs.map((run) => [run.id, run]));
-  const groups = new Map<string, readonly [OrderedEntry, ...OrderedEntry[]]>();
-  const alerts = new Set(entries.filter(({ kind }) => kind === 'watch-said').map(toFindingKey));
+  const toSlot = (entry: TimelineEntry, offset: number): string =>
+    `${toFindingKey(entry)} ${Math.floor(entry.happenedAt / ALERT_DELAY_MS) + offset}`;
+  const alerts = new Set(entries.flatMap((entry) => (entry.kind === 'watch-said' ? [toSlot(entry, 0)] : [])));
   const hasAlert = (entry: TimelineEntry): boolean =>
-    entry.kind === 'finding-appeared' && alerts.has(toFindingKey(entry));
+    entry.kind === 'finding-appeared' && [-1, 0, 1].some((offset) => alerts.has(toSlot(entry, offset)));
+  const groups = new Map<string, readonly [OrderedEntry, ...OrderedEntry[]]>();
   for (const each of orderTimeline(entries).filter(({ entry }) => !isFolded(entry) && !hasAlert(entry))) {
-    const { kind, cluster, state, finding, happenedAt, sequence } = each.entry;
-    const isShared = kind === 'member-state' && each.correctedBy.length === 0;
-    const key = isShared ? [cluster, state, finding, happenedAt].join() : String(sequence);
-    const before = groups.get(key);
-    groups.set(key, before === undefined ? [each] : [...before, each]);
+    const before = groups.get(toGroupKey(each));
+    groups.set(toGroupKey(each), before === undefined ? [each] : [...before, each]);
   }
   const hasSeveralClusters = new Set(entries.flatMap(({ cluster }) => cluster ?? [])).size > 1;
   return [...groups.values()].map((group) => {
     const [{ entry }] = group;
+    const members = group.flatMap((each) => each.entry.member ?? []);
     const line =
-      entry.kind === 'member-state' && entry.state !== undefined
-        ? formatStateChange(
-            group.flatMap((each) => each.entry.member ?? []),
-            entry,
-          )
-        : formatEventLine(entry, entry.run === null ? undefined : runsById.get(entry.run)) + formatQuote(entry);
+      formatMemberChange(members, entry) ??
+      formatEventLine(entry, entry.run === null ? undefined : runsById.get(entry.run)) + formatQuote(entry);
     const cluster = hasSeveralClusters && entry.cluster !== null ? `${entry.cluster}: ` : '';
     return { entry, at: entry.happenedAt, line: cluster + line + formatAnnotations(entry, group[0]) };
   });

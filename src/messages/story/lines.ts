@@ -42,7 +42,7 @@ export function formatEventLine(
   const line =
     payload === undefined ? null : formatPayload(entry, payload, rest.filter(isRunEvent), { who, what, run });
   if (line !== null) return line;
-  if (entry.kind === 'note' && !isByLockstep(entry)) return `${who}: ${truncate(entry.text, maxNoteLength)}`;
+  if (entry.kind === 'note' && !isByLockstep(entry)) return `${who}: ${toOneLine(entry.text, maxNoteLength)}`;
   const summary = shorten(entry.text.replace(`Run ${entry.run ?? ''}`, capitalize(what)));
   return isByLockstep(entry) ? summary : `${who}: ${summary}`;
 }
@@ -56,45 +56,68 @@ function formatPayload(
   if ('incident' in payload) return formatIncidentEvent(entry, payload, subjects.who);
   if (payload.code === 'trouble') return formatDetected(shorten(entry.text));
   if (payload.code === 'impact') return entry.text.replace(/\.$/, '');
-  if (!isRunEvent(payload)) return null;
-  return formatDecision(payload, subjects) ?? formatProgress(payload, details, subjects);
+  return isRunEvent(payload) ? formatRunLine(payload, subjects, details) : null;
 }
 
 export function formatDetected(problem: string): string {
   return `Detected: ${problem}`;
 }
 
-function formatDecision(event: RunEvent, { who, what }: Subjects): string | null {
-  switch (event.code) {
-    case 'approval-asked':
-      return `${who} requested ${what}${quote(event.why)}`;
-    case 'approved':
-    case 'reapproved': {
-      const dead = event.dead === undefined ? '' : ` and confirmed ${listTruncated(event.dead)} as dead`;
-      const line = `${who} approved ${what}${event.code === 'reapproved' ? ' again' : ''}${dead}`;
-      return event.glass === null ? line : `${BREAK_GLASS_PREFIX}: ${line}${quote(event.glass)}`;
-    }
-    case 'rejected':
-      return `${who} rejected ${what}${quote(event.why)}`;
-    case 'refused':
-      if (event.reasons.includes('confirm-dead') && lacksOnlyConfirmation(event.reasons))
-        return `${who} tried to approve ${what}, but did not type the right member names`;
-      return `${who} tried to ${event.act === 'vouch' ? 'mark a step as done in' : event.act} ${what}, but ${formatDenial(event)}`;
-    case 'plan-refused':
-      return `Lockstep refused ${who}'s request for "${event.strategy ?? 'recover'}"`;
-    case 'abort-asked':
-      return `${who} asked to abort ${what}`;
-    case 'ended-at-rest':
-      return `${who} aborted ${what}`;
-    case 'resumed':
-      return `${toDisplayName(event.by)} ${event.verdict === 'retry' ? `resumed ${what}` : `marked a step of ${what} as done`}`;
-    default:
-      return null;
-  }
+type LineFormatter<C extends RunEvent['code']> = (
+  event: RunEvent<C>,
+  subjects: Subjects,
+  details: readonly RunEvent[],
+) => string;
+
+/** An entry with any other code is shown as the first sentence of its stored text. */
+const RUN_LINES: { readonly [C in RunEvent['code']]?: LineFormatter<C> } = {
+  'plan-refused': ({ strategy = 'recover' }, { who }) => `Lockstep refused ${who}'s request for "${strategy}"`,
+  'approval-asked': ({ why }, { who, what }) => `${who} requested ${what}${quote(why)}`,
+  approved: formatApproval,
+  reapproved: formatApproval,
+  rejected: ({ why }, { who, what }) => `${who} rejected ${what}${quote(why)}`,
+  refused: (event, { who, what }) =>
+    `${who} tried to ${event.act === 'vouch' ? 'mark a step as done in' : event.act} ${what}, but ${formatDenial(event)}`,
+  starts: (_, { what }) => `${capitalize(what)} started`,
+  'taken-up': (_, { what }) => `Lockstep restarted and continues ${what}`,
+  resumed: ({ by, verdict }, { what }) =>
+    `${toDisplayName(by)} ${verdict === 'retry' ? `resumed ${what}` : `marked a step of ${what} as done`}`,
+  about: (_, { what, run }, details) => joinLine(`${capitalize(what)} is still paused`, formatCause(details, run)),
+  'abort-asked': (_, { who, what }) => `${who} asked to abort ${what}`,
+  'ended-at-rest': (_, { who, what }) => `${who} aborted ${what}`,
+  stands({ as }, { what, run }, details) {
+    const by = details.find((one) => one.code === 'aborted')?.by ?? null;
+    if (by !== null) return `${toDisplayName(by)} aborted ${what}`;
+    return joinLine(`${capitalize(what)} ${RUN_STATES[as]}`, formatCause(details, run));
+  },
+  ended({ as, seconds }, { what, run }, details) {
+    const open = details.find((one) => one.code === 'not-in-step');
+    return joinLine(
+      formatReturn(run),
+      `${capitalize(what)} ${as === 'succeeded' ? as : 'was marked as complete'} after ${formatDuration(seconds * 1000)}`,
+      run === undefined ? null : formatInstanceFate(run),
+      open === undefined ? null : `Still open: ${shorten(open.title)}`,
+    );
+  },
+};
+
+function formatRunLine<C extends RunEvent['code']>(
+  event: RunEvent<C>,
+  subjects: Subjects,
+  details: readonly RunEvent[],
+): string | null {
+  return Object.hasOwn(RUN_LINES, event.code) ? (RUN_LINES[event.code]?.(event, subjects, details) ?? null) : null;
+}
+
+function formatApproval({ code, dead, glass }: RunEvent<'approved' | 'reapproved'>, { who, what }: Subjects): string {
+  const confirmed = dead === undefined ? '' : ` and confirmed ${listTruncated(dead)} as dead`;
+  const line = `${who} approved ${what}${code === 'reapproved' ? ' again' : ''}${confirmed}`;
+  return glass === null ? line : `${BREAK_GLASS_PREFIX}: ${line}${quote(glass)}`;
 }
 
 function formatDenial({ reasons }: RunEvent<'refused'>): string {
-  if (lacksOnlyConfirmation(reasons)) return 'did not give the required confirmation';
+  if (lacksOnlyConfirmation(reasons))
+    return `did not ${reasons.includes('confirm-dead') ? 'type the right member names' : 'give the required confirmation'}`;
   if (reasons.includes('not-allowed')) return 'is not allowed to';
   if (reasons.includes('own-approval')) return 'is its requester';
   return reasons.includes('outside-change-window') ? 'the maintenance window is closed' : 'was refused';
@@ -110,35 +133,6 @@ const RUN_STATES: Readonly<Record<RunEvent<'stands'>['as'], string>> = {
   accepted: 'was marked as complete (not verified)',
   'rolled-back': 'was rolled back',
 };
-
-function formatProgress(event: RunEvent, details: readonly RunEvent[], subjects: Subjects): string | null {
-  const { what, run } = subjects;
-  switch (event.code) {
-    case 'starts':
-      return `${capitalize(what)} started`;
-    case 'taken-up':
-      return `Lockstep restarted and continues ${what}`;
-    case 'stands': {
-      const by = details.find((one) => one.code === 'aborted')?.by ?? null;
-      if (by !== null) return `${toDisplayName(by)} aborted ${what}`;
-      return joinLine(`${capitalize(what)} ${RUN_STATES[event.as]}`, formatCause(details, run));
-    }
-    case 'about':
-      return joinLine(`${capitalize(what)} is still paused`, formatCause(details, run));
-    case 'ended': {
-      const result = `${capitalize(what)} ${event.as === 'succeeded' ? 'succeeded' : 'was marked as complete'}`;
-      const open = details.find((one) => one.code === 'not-in-step');
-      return joinLine(
-        formatReturn(run),
-        `${result} after ${formatDuration(event.seconds * 1000)}`,
-        run === undefined ? null : formatInstanceFate(run),
-        open === undefined ? null : `Still open: ${shorten(open.title)}`,
-      );
-    }
-    default:
-      return null;
-  }
-}
 
 /** Returns the first reason for a run's state. Its card has the rest. */
 function formatCause(details: readonly RunEvent[], run: Run | undefined): string | null {
@@ -178,7 +172,11 @@ const STATE_WORDS: Readonly<Record<NonNullable<TimelineEntry['state']>, string>>
   unknown: 'in an unknown state',
 };
 
-export function formatStateChange(members: readonly string[], { state = 'unknown', finding }: TimelineEntry): string {
+/** Words a change that `members` share with the entry's member. Returns null for any other kind of entry. */
+export function formatMemberChange(members: readonly string[], entry: TimelineEntry): string | null {
+  const { kind, member, text, state, finding } = entry;
+  if (kind === 'revision-changed') return listTruncated(members) + text.slice(member?.length).replace(/\.$/, '');
+  if (kind !== 'member-state' || state === undefined) return null;
   const predicate =
     finding === 'quorum-lost'
       ? inflect(members.length, 'has no quorum', 'have no quorum')
@@ -196,8 +194,13 @@ function capitalize(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
 }
 
+/** A line break in a user's text could pass for the start of another event. */
+function toOneLine(text: string, maxLength: number): string {
+  return truncate(text.replaceAll(/\s+/g, ' '), maxLength);
+}
+
 function quote(text: string | null): string {
-  return text === null ? '' : `: “${truncate(text, MAX_QUOTE_LENGTH)}”`;
+  return text === null ? '' : `: “${toOneLine(text, MAX_QUOTE_LENGTH)}”`;
 }
 
 /** Returns the first sentence, or only its lead if the rest follows a colon and is too long. */

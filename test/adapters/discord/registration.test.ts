@@ -80,7 +80,7 @@ describe('command registration', () => {
     ]);
     expect(ops).toMatchObject({ name: OPS_COMMAND_NAME, options: [{ name: 'reboot' }] });
     const card = message('', 'info', [nextCommand('reboot prod m2', 'status prod')]);
-    const text = JSON.stringify(renderPayload(withRegisteredCommands({ message: card, data: null }, COMMANDS)).embeds);
+    const text = JSON.stringify(renderPayload(withRegisteredCommands({ message: card, data: null }, COMMANDS)).content);
     expect(text).toMatch(/\/lxd-ops reboot prod m2.*\/lxd status prod/);
   });
 

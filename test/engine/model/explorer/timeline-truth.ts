@@ -31,7 +31,7 @@ export class TimelineTruth {
 
   noteProbe(endedAt: number): void {
     const { state } = this.#simulation.world;
-    const select = (isTrue) => state.members.filter(isTrue).map(({ name }) => name);
+    const select = (matches) => state.members.filter(matches).map(({ name }) => name);
     const snapshot = {
       reachable: select(hasSsh),
       withDaemon: select(({ daemon }) => daemon !== null),
