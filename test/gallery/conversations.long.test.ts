@@ -176,7 +176,7 @@ describe.skipIf(process.platform !== 'linux')('an incident in chat', () => {
       const { text } = readThread(DEAD_HOST, platform).card;
       expect(text).toContain('m3 is down');
       expect(text).toContain('major');
-      expect(text).toContain('db3 and web3 were lost with m3');
+      expect(text).toContain('db3 and web3 were removed from the cluster with m3');
     });
 
     test('a lost quorum is a critical incident that keeps its title, and its thread has the pause', () => {

@@ -63,7 +63,7 @@ describe('the five sentences', () => {
   test('describe a monitored incident with an aborted and a successful run', () => {
     expect(buildPostMortem(sampleSubject()).map((pair) => pair.join(': '))).toMatchInlineSnapshot(`
       [
-        "What happened: On 2026-11-23 at 01:17 UTC, Lockstep opened this major incident on prod, after m2 was found crash-looping; it was resolved by Alice Example at 04:10 UTC.",
+        "What happened: On 2026-11-23 at 01:17 UTC, Lockstep opened this major incident on prod, after m2 was found crash-looping; it was resolved at 04:10 UTC by Alice Example.",
         "Impact: The API was down or unreachable on all members for 1 h 16 min to 1 h 36 min; db1, db2, db3 and 4 more instances kept running but could not be managed.",
         "Cause: Lockstep found “Version skew: m2 has 387 API extensions, but the database records 402”; m2 changed from 5.21.3 (revision 503) to 5.21.2 (revision 502).",
         "Fix: The recovery (database patch with LXD restart, run r4k2x9a), approved by Bob Example, was aborted after 1 pause; then the recovery (database patch with LXD restart, run r9m3p1q), approved by Bob Example, succeeded.",

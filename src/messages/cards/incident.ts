@@ -1,4 +1,5 @@
 /** Text of the incident card and the incident list. */
+import { shorten } from '../story/lines.ts';
 import { toDisplayName } from '../../domain/common/person.ts';
 import type { Incident } from '../../domain/incident/incident.ts';
 import { formatDuration } from '../../text/time.ts';
@@ -29,5 +30,5 @@ function formatIncidentDuration({ opened, mitigated, resolved, reopens }: Incide
 }
 
 export function formatIncidentTopic({ cluster, id, title }: Incident): string {
-  return `${cluster} incident ${id}: ${title}`;
+  return `${cluster} incident ${id}: ${shorten(title)}`;
 }

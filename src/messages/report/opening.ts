@@ -55,7 +55,8 @@ function formatOpening(subject: ReportSubject, { opened, severity, cluster }: In
 function formatState({ opened, mitigated, resolved, reopens }: Incident): string {
   const reopened = reopens === 0 ? '' : `was reopened ${reopens === 1 ? 'once' : `${reopens} times`} and `;
   if (resolved === null) return `it ${reopened}is ${mitigated === null ? '' : 'mitigated but '}not resolved yet`;
-  return `it ${reopened}was resolved by ${formatName(resolved.by)} at ${clockTime(resolved.at, opened.at)}`;
+  const by = resolved.by === 'lockstep' ? 'when monitoring found the cluster healthy' : `by ${formatName(resolved.by)}`;
+  return `it ${reopened}was resolved at ${clockTime(resolved.at, opened.at)} ${by}`;
 }
 
 function formatDowntime(subject: ReportSubject): string {

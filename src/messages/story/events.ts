@@ -2,7 +2,7 @@
 import { getEntryPayloads } from '../../domain/run/legacy-timeline-text.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { orderTimeline, type OrderedEntry } from '../../domain/timeline/timeline-order.ts';
-import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
+import { MEMBER_STATES, type TimelineEntry } from '../../domain/timeline/timeline.ts';
 import { formatDuration } from '../../text/time.ts';
 import { TIMELINE_CARD } from '../cards/timeline.ts';
 import { formatEntryNumbers } from '../entries.ts';
@@ -36,11 +36,38 @@ function toFindingKey({ cluster, finding, members }: TimelineEntry): string {
   return JSON.stringify([cluster, finding, members]);
 }
 
-/** Members that one probe found in the same state, or with the same change of revision, have the same key. */
-function toGroupKey({ entry, correctedBy }: OrderedEntry): string {
-  const { kind, cluster, member, text, happenedAt, sequence } = entry;
-  const isShared = (kind === 'member-state' || kind === 'revision-changed') && correctedBy.length === 0;
-  return isShared ? [cluster, happenedAt, text.slice(member?.length)].join() : String(sequence);
+/** The steps of one stage see their members change within this time. */
+const SAME_CHANGE_MS = 10_000;
+
+type Group = [OrderedEntry, ...OrderedEntry[]];
+
+/** Whether two members reached the same state, or had the same change of revision. */
+function isSameChange(one: OrderedEntry, other: OrderedEntry): boolean {
+  const toKey = ({ entry: { kind, cluster, member, text, sequence }, correctedBy }: OrderedEntry): string =>
+    (kind === 'member-state' || kind === 'revision-changed') && correctedBy.length === 0
+      ? [cluster, text.slice(member?.length)].join()
+      : String(sequence);
+  return toKey(one) === toKey(other);
+}
+
+/** Groups the same change of several members, if one probe found it or nothing else happened in between. */
+function groupEntries(ordered: readonly OrderedEntry[]): readonly Group[] {
+  const groups: Group[] = [];
+  let simultaneous: Group[] = [];
+  for (const each of ordered) {
+    const { happenedAt } = each.entry;
+    simultaneous = simultaneous.filter(([first]) => first.entry.happenedAt === happenedAt).slice(-MEMBER_STATES.length);
+    const recent = groups.slice(-1).filter(([first]) => happenedAt - first.entry.happenedAt <= SAME_CHANGE_MS);
+    const group = [...simultaneous, ...recent].find(([first]) => isSameChange(first, each));
+    if (group !== undefined) {
+      group.push(each);
+      continue;
+    }
+    const added: Group = [each];
+    groups.push(added);
+    simultaneous.push(added);
+  }
+  return groups;
 }
 
 /** Returns one line per event. A finding that monitoring announced is shown as that alert. */
@@ -51,15 +78,13 @@ export function listStoryEvents(entries: readonly TimelineEntry[], runs: readonl
   const alerts = new Set(entries.flatMap((entry) => (entry.kind === 'watch-said' ? [toSlot(entry, 0)] : [])));
   const hasAlert = (entry: TimelineEntry): boolean =>
     entry.kind === 'finding-appeared' && [-1, 0, 1].some((offset) => alerts.has(toSlot(entry, offset)));
-  const groups = new Map<string, readonly [OrderedEntry, ...OrderedEntry[]]>();
-  for (const each of orderTimeline(entries).filter(({ entry }) => !isFolded(entry) && !hasAlert(entry))) {
-    const before = groups.get(toGroupKey(each));
-    groups.set(toGroupKey(each), before === undefined ? [each] : [...before, each]);
-  }
+  const groups = groupEntries(orderTimeline(entries).filter(({ entry }) => !isFolded(entry) && !hasAlert(entry)));
   const hasSeveralClusters = new Set(entries.flatMap(({ cluster }) => cluster ?? [])).size > 1;
-  return [...groups.values()].map((group) => {
+  return groups.map((group) => {
     const [{ entry }] = group;
-    const members = group.flatMap((each) => each.entry.member ?? []);
+    const members = [...new Set(group.flatMap((each) => each.entry.member ?? []))].toSorted((a, b) =>
+      a.localeCompare(b, 'en', { numeric: true }),
+    );
     const line =
       formatMemberChange(members, entry) ??
       formatEventLine(entry, entry.run === null ? undefined : runsById.get(entry.run)) + formatQuote(entry);

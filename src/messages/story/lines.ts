@@ -80,8 +80,8 @@ const RUN_LINES: { readonly [C in RunEvent['code']]?: LineFormatter<C> } = {
     `${who} tried to ${event.act === 'vouch' ? 'mark a step as done in' : event.act} ${what}, but ${formatDenial(event)}`,
   starts: (_, { what }) => `${capitalize(what)} started`,
   'taken-up': (_, { what }) => `Lockstep restarted and continues ${what}`,
-  resumed: ({ by, verdict }, { what }) =>
-    `${toDisplayName(by)} ${verdict === 'retry' ? `resumed ${what}` : `marked a step of ${what} as done`}`,
+  resumed: ({ by, verdict, steps }, { what }) =>
+    `${toDisplayName(by)} ${verdict === 'retry' ? `resumed ${what}${steps.length === 0 ? '' : ' with a retry'}` : `marked a step of ${what} as done`}`,
   about: (_, { what, run }, details) => joinLine(`${capitalize(what)} is still paused`, formatCause(details, run)),
   'abort-asked': (_, { who, what }) => `${who} asked to abort ${what}`,
   'ended-at-rest': (_, { who, what }) => `${who} aborted ${what}`,
@@ -204,7 +204,7 @@ function quote(text: string | null): string {
 }
 
 /** Returns the first sentence, or only its lead if the rest follows a colon and is too long. */
-function shorten(text: string): string {
+export function shorten(text: string): string {
   const sentence = (splitSentences(text)[0] ?? text).replace(/\.$/, '');
   const lead = /^(.{20,}?): /.exec(sentence)?.[1] ?? sentence;
   return truncate(sentence.length <= MAX_EVENT_LENGTH ? sentence : lead, 2 * MAX_EVENT_LENGTH);

@@ -55,7 +55,10 @@ export const REMOVE_MESSAGES: ProcedureMessages<'remove'> = {
       names.length === 0
         ? []
         : [`${listTruncated(names)} ${inflect(names.length, 'was', 'were')} ${fate} ${members.join()}`];
-    const fates = [...describe(deleted, 'lost with'), ...describe(rescued.map(formatInstance), 'moved off')];
+    const fates = [
+      ...describe(deleted, 'removed from the cluster with'),
+      ...describe(rescued.map(formatInstance), 'moved off'),
+    ];
     return fates.length === 0 ? null : `${fates.join('; ')}.`;
   },
   stageTitle: ({ members }, { steps: [step] }) =>
@@ -210,7 +213,7 @@ function formatResult(member: string, { rescued, lost, via, isConfigured, isHand
     lost.length === 0
       ? null
       : `The records of ${listAll(lost.map(countRecords))} were deleted; ${via} has the dump from before.`,
-    `Keep ${member} off${isConfigured ? ' and delete it from clusters.yaml' : ''}, or see "Add the host again" in docs/disaster-recovery.md. That erases its local instances.`,
+    `Keep ${member} off${isConfigured ? ' and delete it from clusters.yaml' : ''}, or see "Add the host again" in docs/disaster-recovery.md. Adding it erases its local instances.`,
   );
 }
 

@@ -54,12 +54,9 @@ async function playAll(story: ParityStory, cleanup: Cleanup): Promise<readonly P
   return drivers;
 }
 
-/**
- * In chat, a refused decision is also posted to the thread because an ephemeral reply may go unseen. The console has no
- * such message.
- */
-function isChatOnly({ summary }: NormalizedMessage): boolean {
-  return /^Request to \w+ run \S+ was refused/.test(summary);
+/** Chat and the console get different events in their threads, so these are compared only between the chats. */
+function isEventLine({ location, data }: NormalizedMessage): boolean {
+  return location === 'thread' && data.length === 0;
 }
 
 export function testParity(name: string, story: ParityStory): void {
@@ -72,7 +69,7 @@ export function testParity(name: string, story: ParityStory): void {
       drivers = await playAll(story, cleanup);
       transcripts = drivers.map((driver) => ({
         side: driver,
-        story: normalizeMessages(driver).filter((one) => !isChatOnly(one)),
+        story: normalizeMessages(driver).filter((one) => !isEventLine(one)),
       }));
     }, 1_200_000);
 
@@ -89,6 +86,13 @@ export function testParity(name: string, story: ParityStory): void {
         transcript.story.map(({ location, summary }) => `${location}  ${summary}`),
       );
       for (const order of orders) expect(order).toEqual(orders[0]);
+    });
+
+    test('every chat has the same events, in the same places', () => {
+      const [first, ...others] = drivers
+        .slice(1)
+        .map((driver) => normalizeMessages(driver).map(({ location, message }) => [location, message]));
+      for (const other of others) expect(other).toEqual(first);
     });
 
     test('the data matches, except for IDs and timestamps', () => {
@@ -114,7 +118,7 @@ export function testParity(name: string, story: ParityStory): void {
 
     test('the visible text matches', () => {
       for (const transcript of transcripts) {
-        for (const { recorded } of transcript.story) {
+        for (const { recorded } of normalizeMessages(transcript.side)) {
           const { name: platform } = transcript.side;
           const visibleText = transcript.side.visible(recorded);
           const missing = findMissingWords(platform, recorded, visibleText);

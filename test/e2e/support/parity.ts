@@ -54,6 +54,10 @@ const DIFFERENCES: readonly Difference[] = [
     what: 'the log lines in an incident that `recover` opens',
     why: 'in the console they would push the approval prompt off the screen; the chat drivers switch them off',
   },
+  {
+    what: 'the events in a thread',
+    why: 'the console prints each reply and each change of a card, and has one line per step instead',
+  },
   { what: 'the progress card of a probe', why: 'it is posted only if the probe takes more than 2 s' },
   {
     what: 'how often a card was edited',
