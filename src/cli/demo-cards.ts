@@ -27,7 +27,7 @@ export function trimForDemo(
   const isInProgress =
     data.kind === 'run' && (data.state === 'running' || (data.state === 'approved' && data.startsAt === null));
   const shown = { ...message, blocks: trimBlocks(message.blocks, data), actions: [] };
-  return { ...rendered, message: shown, files: [], data: isInProgress && !isScreen ? null : data };
+  return { message: shown, data: isInProgress && !isScreen ? null : data };
 }
 
 function trimBlocks(blocks: readonly Block[], data: JsonOutput): readonly Block[] {

@@ -43,7 +43,7 @@ test('the timeline is shown without its chart and its next steps', () => {
   const files = [{ name: 'chart.png', mime: 'image/png', bytes: new Uint8Array() }];
   const data: JsonOutput = { kind: 'timeline', entries: [] };
   const shown = trimForDemo({ message: message('Timeline', 'neutral', blocks), data, files }, ANSWER);
-  expect([shown.message.blocks, shown.files]).toEqual([[title, events], []]);
+  expect([shown.message.blocks, shown.files]).toEqual([[title, events], undefined]);
 });
 
 test('messages that repeat another card are omitted', () => {

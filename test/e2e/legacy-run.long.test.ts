@@ -63,7 +63,10 @@ describe.skipIf(process.platform !== 'linux')('a paused run of Lockstep 0.1.1', 
 
   test.each(['shell', 'restricted'])('shows its scripts and is aborted in %s mode', async (access) => {
     const { type, compiled, readJournal } = await openWithPausedRun(access, 'as-stored');
-    const [shown] = await type('alice', `runs ${RUN} --text`);
+    // The run has been paused for days, so a reminder may come first.
+    const shown = (await type('alice', `runs ${RUN} --text`)).find(({ message }) =>
+      message.summary.startsWith(`Run ${RUN}`),
+    );
     const scripts = shown.message.blocks.filter(({ kind }) => kind === 'code').map(({ text }) => text);
     expect(scripts).toEqual([...new Set(compiled.map(({ text }) => text))]);
     await type('alice', `abort ${RUN}`);

@@ -125,6 +125,7 @@ function printText(
     return false;
   }
   if (isEdit && rendered.data === null) {
+    if (rendered.interim === true) return false;
     const { summary } = rendered.message;
     // An incident's card returns to its all-clear after every later fault, where that would read as news.
     const isRepeated = rendered.message.tone === 'good' && goodNews.has(summary);

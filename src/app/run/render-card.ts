@@ -43,9 +43,22 @@ export function createCardRenderer(deps: RenderDeps): CardPresenter {
           const incident = await deps.store.findIncident(subject.incident);
           if (incident === null) return null;
           const pkg = await loadPackaging(deps.store, incident.cluster);
-          const message = incidentMessage(await loadIncidentView(deps, incident, platform), pkg);
+          const view = await loadIncidentView(deps, incident, platform);
+          // A console follows a run through the run's own card.
+          const isFollowed =
+            platform === 'console' && (view.run?.state === 'approved' || view.run?.state === 'running');
           const mentioned = incident.state === 'open' ? getIncidentMentions(findCluster(deps, incident.cluster)) : [];
-          return withTopic(deps, { message, data: null, calls: mentioned }, null, incident.id);
+          return withTopic(
+            deps,
+            {
+              message: incidentMessage(view, pkg),
+              data: null,
+              calls: mentioned,
+              ...(isFollowed ? { interim: true } : {}),
+            },
+            null,
+            incident.id,
+          );
         }
         case 'timeline-entry': {
           const entry = await deps.store.findTimelineEntry(subject.sequence);

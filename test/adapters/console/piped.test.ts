@@ -89,10 +89,7 @@ describe('a console session', () => {
     await world.type('alice', 'recover prod');
     const before = printed.length;
     await world.type('bob', 'approve');
-    expect(printed.slice(before)).toEqual([
-      '  prod: recovery approved, about to start',
-      '┊   bob approved the recovery',
-    ]);
+    expect(printed.slice(before)).toEqual(['┊   bob approved the recovery']);
     expect(
       printed
         .slice(0, before)
