@@ -59,7 +59,8 @@ export function sendApiRequest(context: ToolContext, apiRequest: ApiRequest): Pe
   if (!member.socket.file) refusal = { kind: 'no-socket' };
   else if (!apiRequest.root) refusal = { kind: 'permission' };
   else if (!member.socket.active && member.daemon === null) refusal = { kind: 'refused' };
-  else startUnit(world, member);
+  // A stopped socket unit starts nothing, even if the daemon still answers on its file.
+  else if (member.socket.active) startUnit(world, member);
   return () => {
     if (refusal !== null) return refusal;
     const { daemon } = member;
