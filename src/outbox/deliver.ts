@@ -4,7 +4,7 @@
  */
 import { assertNever } from '../domain/common/assert-never.ts';
 import type { Platform } from '../domain/common/person.ts';
-import { isEnded } from '../domain/run/run.ts';
+import { isEnded, type Run } from '../domain/run/run.ts';
 import { isDaemonBack } from '../domain/run/steps.ts';
 import { computeBackoffMs } from '../domain/time/backoff.ts';
 import { DAY_MS } from '../domain/time/units.ts';
@@ -32,7 +32,7 @@ export interface OutboxDeps {
   readonly timers: Timers;
   readonly log: Log;
   /**
-   * The minimum interval between edits of a running run's card. Other states are shown immediately. Defaults to 2000
+   * The minimum interval between edits of a card that shows a running run. Other states are shown immediately. Defaults to 2000
    * ms.
    */
   readonly minEditMs?: number;
@@ -111,12 +111,12 @@ export function createDeliverer(deps: Omit<OutboxDeps, 'minEditMs'>, minEditMs: 
   }
 
   /**
-   * Returns the remaining edit throttle in ms. Only the card of a running run changes often enough to be throttled, and
-   * the edit that says that LXD is back is not held up.
+   * Returns the remaining edit throttle in ms. Only a card that shows a running run changes often enough to be
+   * throttled, and the edit that says that LXD is back is not held up.
    */
   async function loadEditDelay(card: Card, chat: ChatPort): Promise<number> {
     const wait = card.externalId === null || chat.hasFreeEdits === true ? 0 : throttle.getDelayMs(card, clock.nowMs());
-    const run = wait > 0 && card.subject.kind === 'run' ? await store.findRun(card.subject.run) : null;
+    const run = wait > 0 ? await findShownRun(store, card.subject) : null;
     if (run?.state !== 'running') return 0;
     return isDaemonBack(run) && throttle.skipOnce(card) ? 0 : wait;
   }
@@ -203,6 +203,13 @@ export function createDeliverer(deps: Omit<OutboxDeps, 'minEditMs'>, minEditMs: 
   }
 
   return { deliver };
+}
+
+/** An incident's card shows its newest run. */
+async function findShownRun(store: Store, subject: CardSubject): Promise<Run | null> {
+  if (subject.kind === 'timeline-entry') return null;
+  const id = subject.kind === 'run' ? subject.run : (await store.findIncident(subject.incident))?.runs.at(-1);
+  return id === undefined ? null : store.findRun(id);
 }
 
 /**

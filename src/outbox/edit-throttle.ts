@@ -49,7 +49,7 @@ export function createEditThrottle(minEditMs: number): EditThrottle {
     recordDelivery({ id, address, externalId, subject }, now) {
       for (const [cardId, { at }] of deliveries) if (now - at > ACTIVE_WINDOW_MS) deliveries.delete(cardId);
       for (const cardId of skipped) if (!deliveries.has(cardId)) skipped.delete(cardId);
-      if (subject.kind === 'run')
+      if (subject.kind !== 'timeline-entry')
         deliveries.set(id, { platform: address.platform, at: now, wasEdit: externalId !== null });
     },
   };

@@ -14,7 +14,7 @@ const INCIDENT_A = requireIncidentId('iaaaaaa');
 const INCIDENT_B = requireIncidentId('ibbbbbb');
 const BY_BOB = { at: T0 + 5_000, by: 'bob' };
 
-function anOpenRequest(changes: Partial<OpenIncidentRequest['incident']> = {}): OpenIncidentRequest {
+export function anOpenRequest(changes: Partial<OpenIncidentRequest['incident']> = {}): OpenIncidentRequest {
   const id = changes.id ?? INCIDENT_A;
   return {
     incident: {

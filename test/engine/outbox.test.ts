@@ -1,3 +1,4 @@
+import { anOpenRequest } from '../contract/store-incidents.ts';
 import { describe, expect, test, vi } from 'vitest';
 import { formatRunHeadline } from '../../src/messages/cards/run.ts';
 import { createOutbox } from '../../src/outbox/outbox.ts';
@@ -29,6 +30,7 @@ interface OutboxFixture {
 
 async function createOutboxFixture(
   render?: (subject: CardSubject) => Promise<RenderedMessage | null>,
+  draft = aDraft(),
 ): Promise<OutboxFixture> {
   const store = createMemoryStore();
   const time = createFakeTime(0);
@@ -71,7 +73,7 @@ async function createOutboxFixture(
     minEditMs: 2_000,
   });
   const fixture: OutboxFixture = { store, time, calls, answers, during: null, outbox };
-  await store.draftRun(aDraft());
+  await store.draftRun(draft);
   return fixture;
 }
 
@@ -252,6 +254,22 @@ describe('the outbox', () => {
     const edits = fixture.calls.filter(({ verb }) => verb === 'edit').map(({ at }) => at);
     const busiest = Math.max(...edits.map((from) => edits.filter((at) => at >= from && at < from + 60_000).length));
     expect(busiest).toBeLessThanOrEqual(34);
+  });
+
+  test("counts the card of the run's incident toward that limit", async () => {
+    const fixture = await createOutboxFixture(
+      undefined,
+      aDraft(aRun(), { incident: anOpenRequest({ id: 'iaaaaaa' }) }),
+    );
+    await startRun(fixture);
+    await fixture.outbox.idle();
+    for (let at = 0; at < 40; at += 1) {
+      for (const id of ['iaaaaaa', RUN_A]) await fixture.store.touchCard(`card-of-${id}`);
+      await fixture.outbox.idle();
+    }
+    const edits = fixture.calls.filter(({ verb }) => verb === 'edit').map(({ at }) => at);
+    expect(edits).toHaveLength(80);
+    expect(edits.filter((at) => at < edits[0] + 60_000).length).toBeLessThanOrEqual(34);
   });
 
   test('drops a card and its replies when the channel no longer exists', async () => {

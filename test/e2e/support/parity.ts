@@ -230,6 +230,10 @@ export function findMissingWords(
 ): readonly string[] {
   const visibleWords = new Set(splitWords(visibleText));
   if (driverName.startsWith('slack') && visibleWords.has('@lockstep')) visibleWords.add('/lxd');
+  // Discord shows the status indicator in place of the severity symbol of a title.
+  const [title] = getLatestRevision(recorded).message.blocks;
+  if (driverName === 'discord' && title?.kind === 'heading' && /^[✗!] /.test(title.text))
+    visibleWords.add(title.text[0]);
   const { summary, blocks } = getLatestRevision(recorded).message;
   const isInSummary =
     driverName === 'discord' && blocks[0]?.kind === 'heading' && summary.startsWith(`${blocks[0].text}: `);
