@@ -58,6 +58,10 @@ const DIFFERENCES: readonly Difference[] = [
     what: 'the events in a thread',
     why: 'the console prints each reply and each change of a card, and has one line per step instead',
   },
+  {
+    what: 'which log has the newest fatal error',
+    why: 'each crash writes it to two logs, and a probe can come in between',
+  },
   { what: 'the progress card of a probe', why: 'it is posted only if the probe takes more than 2 s' },
   {
     what: 'how often a card was edited',
@@ -149,6 +153,8 @@ function maskVariableText(text: string): string {
     .replace(/: done [a-z]+=.*$/, ': done')
     .replace(/\b[0-9a-f]{12,64}\b/g, 'HASH')
     .replace(/\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?( ?UTC|Z)?/g, 'TIME')
+    .replace(/time="TIME" level=error msg="Failed to start the daemon" err="([^"]*)"/g, 'FATAL $1')
+    .replace(/TIME\+0000 m\d lxd\.daemon\[PID\]: Error: /g, 'FATAL ')
     .replace(/\b\d\d:\d\d(:\d\d\b|Z| UTC)/g, 'TIME')
     .replace(/\b\d+(\.\d+)? ?(ms|s|min|h)\b( \d+ ?(s|min)\b)?/g, 'SPAN');
 }
