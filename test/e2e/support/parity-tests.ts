@@ -89,9 +89,12 @@ export function testParity(name: string, story: ParityStory): void {
     });
 
     test('every chat has the same events, in the same places', () => {
-      const [first, ...others] = drivers
-        .slice(1)
-        .map((driver) => normalizeMessages(driver).map(({ location, message }) => [location, message]));
+      // A private reply is sent directly and an event through the outbox, so the two have no fixed order.
+      const [first, ...others] = drivers.slice(1).map((driver) =>
+        normalizeMessages(driver)
+          .filter(({ location }) => location !== 'private')
+          .map(({ location, message }) => [location, message]),
+      );
       for (const other of others) expect(other).toEqual(first);
     });
 
