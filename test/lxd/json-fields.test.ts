@@ -203,7 +203,8 @@ const READERS: [string, string, Record<string, unknown>, string][] = [
     'find_unavailable_resources m1 && echo $unavailable',
     {
       'storage-pools': sync(['/1.0/storage-pools/local']),
-      networks: sync(['/1.0/networks/br0']),
+      networks: sync(['/1.0/networks/br0', '/1.0/networks/eth0']),
+      eth0: sync({ status: '', managed: false }),
       local: sync({ status: 'Created' }),
       br0: sync({ status: 'Unavailable' }),
     },

@@ -25,7 +25,12 @@ find_unavailable_resources() {
     fetch_api_resource "/1.0/$collection" && resource_urls=$(select_json_in "$answer" 'metadata/*') || return 1
     for resource_url in $(printf '%s' "$resource_urls" | grep -oE "/1[.]0/$collection/[A-Za-z0-9%._:@+~-]+"); do
       if fetch_api_resource "$resource_url?target=$1"; then
-        case $(select_json_in "$answer" metadata/status) in Unavailable | '') ;; *) continue ;; esac
+        case $(select_json_in "$answer" metadata/status) in
+          Unavailable) ;;
+          # A host interface that LXD does not manage has no status.
+          '') [ "$(select_json_in "$answer" metadata/managed)" != false ] || continue ;;
+          *) continue ;;
+        esac
       else
         case $answer in *'error: 404'* | *' not found'*) continue ;; esac
       fi
