@@ -84,6 +84,9 @@ export const INJECTORS: Readonly<Record<Fault, Injector>> = {
     const { lab, member } = site;
     // LXD discards a damaged last segment by itself, so damage the first of several.
     const damage = `set -- ${DATABASE}/global/0*-0* && [ $# -gt 1 ] && printf damaged | dd of="$1" bs=1 seek=24 conv=notrunc`;
+    // Each stop closes a segment, and a new member has none yet.
+    await whileStopped(site, () => Promise.resolve());
+    await lab.must(member, 'lxd waitready --timeout 60');
     await whileStopped(site, () => lab.must(member, damage));
     await lab.waitUntil(`${member} is crash-looping`, () => areCrashLooping(lab, [member], 'checksum mismatch'));
     await waitUntilOffline(site);
