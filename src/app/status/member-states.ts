@@ -5,6 +5,7 @@
  * A probe without changes only advances the last probe time, which is kept in memory and written every few minutes. A
  * restart can therefore widen a recorded interval, but cannot make it wrong.
  */
+import type { CheckId } from '../../domain/enums/check-ids.ts';
 import { listMembersWithoutQuorum } from '../../domain/diagnosis/health.ts';
 import { assessImpact } from '../../domain/diagnosis/impact.ts';
 import { NO_IMPACT, type InstanceImpact } from '../../domain/message-params/impact.ts';
@@ -40,9 +41,11 @@ interface Installed {
 export function computeMemberStates(observation: ClusterObservation, diagnosis: Diagnosis): MemberStateSnapshot {
   const patched = new Set(observation.members.filter(({ facts }) => hasPatch(facts)).map(({ member }) => member));
   const withoutQuorum = listMembersWithoutQuorum(diagnosis);
-  const states = diagnosis.members.map(
-    (each) => [each.member, withoutQuorum.includes(each.member) ? 'waiting' : getMemberState(each, patched)] as const,
-  );
+  const outside = listMembersOutsideCluster(diagnosis);
+  const states = diagnosis.members.map((each) => {
+    const state = withoutQuorum.includes(each.member) ? 'waiting' : getMemberState(each, patched);
+    return [each.member, state === 'serving' && outside.includes(each.member) ? 'unknown' : state] as const;
+  });
   const revisions = diagnosis.members.flatMap(({ member, revision, version }) =>
     revision === null ? [] : [[member, { revision, version }] as const],
   );
@@ -53,6 +56,14 @@ export function computeMemberStates(observation: ClusterObservation, diagnosis: 
     withoutQuorum,
     impact: assessImpact(observation, diagnosis),
   };
+}
+
+/** The daemon of a removed member can report that it is ready, although it has reached no leader. */
+function listMembersOutsideCluster({ checks }: Diagnosis): readonly MemberName[] {
+  return checks.flatMap(({ member, results }) => {
+    const getState = (id: CheckId): string | undefined => results.find(({ check }) => check === id)?.state;
+    return getState('membership') === 'failed' && getState('quorum') !== 'passed' ? [member] : [];
+  });
 }
 
 function hasPatch(facts: ClusterObservation['members'][number]['facts']): boolean {

@@ -7,6 +7,7 @@ const FIRST_STORIES = Array.from({ length: 30 }, (_, index) => createStory(index
 /** Each of these has found a fault. A change to `createStory` gives the seeds other stories. */
 const REGRESSIONS = [
   ...[79, 96, 153, 349, 1033, 1241, 2152, 2153, 2497, 3037, 4048].map((seed) => createStory(seed, 'mixed')),
+  createStory(600012),
   ...[399, 582, 1917, 4365, 4569, 5082, 5967, 6171, 6690, 8070].map((seed) => createStory(seed, 'aftermath')),
 ];
 
