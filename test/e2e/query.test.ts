@@ -177,8 +177,8 @@ describe.skipIf(process.platform !== 'linux')('with several clusters', { tags: '
   test('the suggested commands work in the shell', async () => {
     const { stdout } = await shell(`lockstep status down ${ALL} --data hints`);
     expect(stdout).not.toContain('Or: ');
-    const [, explain] = /Next: (.*)/.exec((await shell(`lockstep status odd ${ALL} --data hints`)).stdout) ?? [];
-    expect(await shell(explain)).toMatchObject({ code: 0, stdout: expect.stringContaining('Evidence') });
+    const [, doctor] = /Next: (.*)/.exec((await shell(`lockstep status odd ${ALL} --data hints`)).stdout) ?? [];
+    expect(await shell(doctor)).toMatchObject({ code: 1, stdout: expect.stringMatching(/checks failed[^]*sudo/) });
     const [, console, line] = /Next: (.*), then type: (.*)/.exec(stdout) ?? [];
     const planned = await shell(`echo '${line}' | ${console} --as alice --json`);
     expect(planned.stdout).toContain('"kind":"plan"');

@@ -51,8 +51,11 @@ describe.skipIf(process.platform !== 'linux')('commands at the shell', () => {
         results: [{ state: 'succeeded' }],
         error: null,
       });
-      expect(approved.stderr).toMatch(/reboot +m3 +✓ done/);
-      expect(await requester.ended).toMatchObject({ code: 0, stdout: expect.stringMatching(/reboot +m3 +✓ done/) });
+      expect(approved.stderr).toMatch(/Step \d+ of \d+ done: Reboot m3/);
+      expect(await requester.ended).toMatchObject({
+        code: 0,
+        stdout: expect.stringMatching(/Step \d+ of \d+ done: Reboot m3/),
+      });
       expect(
         cluster.world.state.members.map(({ impact }) => impact.some(({ event }) => event === 'reboot-requested')),
       ).toEqual([true, false, true]);

@@ -54,9 +54,9 @@ async function playAll(story: ParityStory, cleanup: Cleanup): Promise<readonly P
   return drivers;
 }
 
-/** Chat and the console get different events in their threads, so these are compared only between the chats. */
-function isEventLine({ location, data }: NormalizedMessage): boolean {
-  return location === 'thread' && data.length === 0;
+/** The events in a thread, and the incident's card while a plan waits, are compared only between the chats. */
+function differsInConsole({ location, data, summary }: NormalizedMessage): boolean {
+  return data.length === 0 && (location === 'thread' || summary.endsWith('needs approval'));
 }
 
 export function testParity(name: string, story: ParityStory): void {
@@ -69,7 +69,7 @@ export function testParity(name: string, story: ParityStory): void {
       drivers = await playAll(story, cleanup);
       transcripts = drivers.map((driver) => ({
         side: driver,
-        story: normalizeMessages(driver).filter((one) => !isEventLine(one)),
+        story: normalizeMessages(driver).filter((one) => !differsInConsole(one)),
       }));
     }, 1_200_000);
 

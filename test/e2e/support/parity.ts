@@ -62,6 +62,7 @@ const DIFFERENCES: readonly Difference[] = [
     what: 'which log has the newest fatal error',
     why: 'each crash writes it to two logs, and a probe can come in between',
   },
+  { what: "the incident's card while a plan waits", why: 'the console prints the approval card directly below it' },
   { what: 'the progress card of a probe', why: 'it is posted only if the probe takes more than 2 s' },
   {
     what: 'how often a card was edited',
@@ -99,9 +100,8 @@ export interface NormalizedMessage {
 export function normalizeMessages({ messages }: PlatformDriver): readonly NormalizedMessage[] {
   const ids = new Set(
     messages.flatMap((each) => [
-      // The footer of the incident card starts with the incident ID.
-      ...(/"text":"Incident (i[0-9a-z]{6}) · /.exec(JSON.stringify(getLatestRevision(each).message.blocks))?.slice(1) ??
-        []),
+      // The footer of the incident card has the incident ID.
+      ...(/Incident (i[0-9a-z]{6}) · /.exec(JSON.stringify(getLatestRevision(each).message.blocks))?.slice(1) ?? []),
       ...listRecordedData(each).flatMap((data) => (data.kind === 'plan' && data.run !== null ? [data.run] : [])),
     ]),
   );
@@ -225,7 +225,11 @@ function plainInline(part: Inline): string {
 function splitWords(text: string): readonly string[] {
   return text
     .split('\n')
-    .flatMap((line) => toVisibleLine(line).split(/\s+/))
+    .flatMap((line) =>
+      toVisibleLine(line)
+        .replaceAll(/\bconsole:(?=\w)/g, '')
+        .split(/\s+/),
+    )
     .filter((word) => word !== '' && !/^[│─·|]+$/.test(word));
 }
 
