@@ -5,7 +5,7 @@ import type { AccessProblem } from '../domain/message-params/member-access.ts';
 import type { Packaging } from '../domain/observation/packaging.ts';
 import { inflect, listAll, listTruncated } from '../text/grammar.ts';
 import { formatReloadCommand } from '../text/shell-commands.ts';
-import type { HostAddress } from '../domain/message-params/actions.ts';
+import type { HostAddress } from '../domain/message-params/shell-command.ts';
 
 export const PROGRAM_PATH = '/usr/local/bin/lockstep-member';
 export const POLICY_PATH = '/etc/lockstep/member.conf';

@@ -1,35 +1,12 @@
 /** The titles and shell commands of remediation steps. */
-import { assertNever } from '../domain/common/assert-never.ts';
 import { type RichText, richText } from '../domain/common/rich-text.ts';
 import type { Need, RemediationAction } from '../domain/enums/remediation-actions.ts';
 import type { NeedResult } from '../domain/finding/remediation-step.ts';
 import type { NamedOperation } from '../domain/finding/remediation.ts';
-import type {
-  HostAddress,
-  Inspection,
-  MemberCommand,
-  RemediationStepParams,
-  ShellCommand,
-  VersionMove,
-} from '../domain/message-params/actions.ts';
-import {
-  buildRefreshCommand,
-  buildSqlCommand,
-  formatAptCommand,
-  formatDeferHealingCommand,
-  formatDumpCommand,
-  formatEnableCommand,
-  formatFenceCommand,
-  formatKillCommand,
-  formatReloadCommand,
-  formatResetAndStartCommand,
-  formatRestoreBackupCommand,
-  formatStartCommand,
-  formatStopCommand,
-  formatUnit,
-} from '../text/shell-commands.ts';
+import type { RemediationStepParams, VersionMove } from '../domain/message-params/actions.ts';
+import type { MemberCommand } from '../domain/message-params/shell-command.ts';
+import { buildRefreshCommand, formatShellCommand } from '../text/shell-commands.ts';
 import { inflect, listAll, listTruncated, lowercaseFirst, plural } from '../text/grammar.ts';
-import { fromProcessName } from '../domain/cluster/instances.ts';
 import type { Packaging } from '../domain/observation/packaging.ts';
 
 /** `on` is ` on m1 and m2`, or empty for a step without members. */
@@ -107,108 +84,6 @@ export function formatOperationLead({ kind, command, members }: NamedOperation):
   return command.name === 'resync'
     ? `Set the damaged files aside and copy the database from the leader${members.length === 1 ? '' : ', one member at a time'}`
     : 'Put one valid cluster certificate on all members';
-}
-
-function getInspections(pkg: Packaging): Readonly<Record<Inspection, string>> {
-  return {
-    disk: `df -h ${pkg.commonDir}`,
-    clock: 'timedatectl',
-    addresses: 'ip -br address',
-    firewall: 'sudo nft list ruleset',
-    'snap-changes': 'snap changes lxd',
-    log: `sudo journalctl -u ${formatUnit(pkg)} -n 100 --no-pager`,
-    processes: `ps -C ${pkg.process} -o pid,lstart,args`,
-    storage: 'df -h',
-    networks: 'ip -br link',
-  };
-}
-
-/** Returns a line for `sh` that asks no questions and has no placeholders. */
-export function formatShellCommand(command: ShellCommand, pkg: Packaging): string {
-  switch (command.of) {
-    case 'inspect':
-      return getInspections(pkg)[command.what];
-    case 'start':
-      return command.isReset ? formatResetAndStartCommand(pkg) : formatStartCommand(pkg);
-    case 'reload':
-      return formatReloadCommand(pkg);
-    case 'kill':
-      return formatKillCommand(pkg);
-    case 'stop':
-      return formatStopCommand(pkg);
-    case 'start-shutdown-unit':
-      return `sudo systemctl start ${pkg.shutdownUnit}`;
-    case 'dump':
-      return formatDumpCommand(pkg);
-    case 'apt-install':
-      return formatAptCommand(command, pkg);
-    case 'enable-sockets':
-      return formatEnableCommand(pkg);
-    case 'enable-snap':
-      return 'sudo snap enable lxd';
-    case 'rewrite-units':
-      return 'sudo snap disable lxd && sudo snap enable lxd';
-    case 'hold-refreshes':
-      return 'sudo snap refresh --hold lxd';
-    case 'unblock-store':
-      return 'sudo snap unset system store.access';
-    case 'stop-activation':
-      return 'sudo systemctl stop snap.lxd.activate.service';
-    case 'remount':
-      return `sudo systemctl restart ${quote(`snap-lxd-${command.revision}.mount`)}`;
-    case 'abort-change':
-      return `sudo snap abort ${quote(command.change)}`;
-    case 'switch-channel':
-      return `sudo snap switch lxd --channel=${quote(command.channel)}`;
-    case 'refresh':
-      return buildRefreshCommand(quote(command.revision), command.isDevmode);
-    case 'sql':
-      return buildSqlCommand(command.statement, pkg);
-    case 'move-database':
-      return `sudo mv -T --backup=numbered ${pkg.dataDir}/database/global ${pkg.dataDir}/database/global.damaged`;
-    case 'fence':
-      return formatFenceCommand(command, pkg);
-    case 'restore-backup':
-      return formatRestoreBackupCommand(command.run, pkg);
-    case 'defer-healing':
-      return formatDeferHealingCommand(pkg);
-    case 'resume':
-      return `sudo kill -CONT ${command.pid}`;
-    case 'copy-certificate':
-      return `${formatSsh(command.from)} sudo tar -C ${pkg.dataDir} -cf - cluster.crt cluster.key | ${formatSsh(command.to)} sudo tar -C ${pkg.dataDir} -xf -`;
-    case 'restore':
-      return `sudo ${pkg.client} cluster restore ${quote(command.member)} --force`;
-    case 'kill-instance':
-      return formatInstanceKill(command);
-    case 'start-instance': {
-      const { project, name } = fromProcessName(command.name);
-      return `sudo ${pkg.client} start ${quote(name)} --project ${quote(project)}`;
-    }
-    case 'delete-pending-row':
-      return `sudo ${pkg.admin} sql global "DELETE FROM nodes WHERE id=${command.id} AND state=1"`;
-    case 'remove-raft-node':
-      return `echo yes | sudo ${pkg.daemon} cluster remove-raft-node ${quote(command.address)}`;
-    default:
-      return assertNever(command);
-  }
-}
-
-/**
- * LXD cannot stop an instance that it records elsewhere. A container ends with its init, which is the monitor's child.
- * The command may be pasted late, so it checks that the PID still belongs to the instance.
- */
-function formatInstanceKill({ name, pid, isVm }: Extract<ShellCommand, { readonly of: 'kill-instance' }>): string {
-  const check = `sudo grep -qaF ${quote(isVm ? `/${name}/qemu.pid` : `containers ${name}`)} /proc/${pid}/cmdline`;
-  return `${check} && sudo kill -9 ${isVm ? pid : `$(sudo cat /proc/${pid}/task/${pid}/children)`}`;
-}
-
-function formatSsh({ host, port }: HostAddress): string {
-  return `ssh ${port === 22 ? '' : `-p ${port} `}${quote(host)}`;
-}
-
-/** Values can come from a member, and the operator pastes the command into a root shell. */
-function quote(word: string): string {
-  return /^\w[\w.:/-]*$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
 }
 
 export interface CommandGroup {

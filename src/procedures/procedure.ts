@@ -2,6 +2,7 @@
  * The interface that every procedure implements: the strategies of `recover`, `upgrade`, and the operations. All are
  * approved, executed and recorded in the same way.
  */
+import type { ManualStep } from '../domain/message-params/shell-command.ts';
 import type { MemberName } from '../domain/common/ids.ts';
 import type { FindingRemediation } from '../domain/finding/finding.ts';
 import type { StageGate, PlanStage, PlanStep } from '../domain/plan/step.ts';
@@ -82,6 +83,8 @@ export interface ProcedureRules<N extends RunType> {
   readonly acceptsTarget?: true;
   /** Returns the equivalent in shell commands, or null if there is none. Requires that there are no blockers. */
   readonly manualStep?: (context: PlannerContext) => RemediationStepParams | null;
+  /** Returns the same repair for a person to do, from a status probe. Requires that there are no blockers. */
+  readonly byHand?: PlanPart<N, readonly ManualStep[]>;
   /** Returns steps that the members must allow even while the request has blockers. */
   readonly preliminaryStages?: (context: PlannerContext) => readonly StageDraft[];
 }

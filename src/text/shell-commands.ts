@@ -1,7 +1,161 @@
-/** Shell commands that findings tell the operator to run on a member. */
-import type { AptInstall, Fence, MemberFence, CountUpdateParams } from '../domain/message-params/actions.ts';
-import { listTruncated } from './grammar.ts';
+/** The line of every shell command that Lockstep prints for a person to run. */
+import { fromProcessName } from '../domain/cluster/instances.ts';
+import { assertNever } from '../domain/common/assert-never.ts';
+import type {
+  AptInstall,
+  CountUpdateParams,
+  Fence,
+  HostAddress,
+  Inspection,
+  MemberFence,
+  ShellCommand,
+} from '../domain/message-params/shell-command.ts';
 import type { Packaging } from '../domain/observation/packaging.ts';
+import { listTruncated } from './grammar.ts';
+
+function getInspections(pkg: Packaging): Readonly<Record<Inspection, string>> {
+  return {
+    disk: `df -h ${pkg.commonDir}`,
+    clock: 'timedatectl',
+    addresses: 'ip -br address',
+    firewall: 'sudo nft list ruleset',
+    listeners: 'sudo ss -ltnup',
+    'snap-changes': 'snap changes lxd',
+    log: `sudo journalctl -u ${formatUnit(pkg)} -n 100 --no-pager`,
+    processes: `ps -C ${pkg.process} -o pid,lstart,args`,
+    'blocked-processes': "ps axo stat,pid,args | awk '/^(D|STAT)/'",
+    memory: 'free -h',
+    storage: 'df -h',
+    networks: 'ip -br link',
+    certificate: `sudo openssl x509 -noout -dates -fingerprint -sha256 -in ${pkg.dataDir}/cluster.crt`,
+    'trust-store': `sudo ${pkg.admin} sql local "SELECT name, fingerprint FROM certificates"`,
+    warnings: `sudo ${pkg.client} warning list`,
+    zfs: 'sudo zpool status; zfs version',
+    ceph: 'sudo ceph -s',
+    lvm: 'sudo vgs',
+    ovn: 'sudo ovs-vsctl show',
+  };
+}
+
+/** Returns a line for `sh` that asks no questions and has no placeholders. */
+export function formatShellCommand(command: ShellCommand, pkg: Packaging): string {
+  switch (command.of) {
+    case 'inspect':
+      return getInspections(pkg)[command.what];
+    case 'start':
+      return command.isReset ? formatResetAndStartCommand(pkg) : formatStartCommand(pkg);
+    case 'reload':
+      return formatReloadCommand(pkg);
+    case 'kill':
+      return formatKillCommand(pkg);
+    case 'stop':
+      return formatStopCommand(pkg);
+    case 'start-shutdown-unit':
+      return `sudo systemctl start ${pkg.shutdownUnit}`;
+    case 'dump':
+      return formatDumpCommand(pkg);
+    case 'apt-install':
+      return formatAptCommand(command, pkg);
+    case 'enable-sockets':
+      return formatEnableCommand(pkg);
+    case 'enable-snap':
+      return 'sudo snap enable lxd';
+    case 'rewrite-units':
+      return 'sudo snap disable lxd && sudo snap enable lxd';
+    case 'hold-refreshes':
+      return 'sudo snap refresh --hold lxd';
+    case 'unblock-store':
+      return 'sudo snap unset system store.access';
+    case 'stop-activation':
+      return 'sudo systemctl stop snap.lxd.activate.service';
+    case 'remount':
+      return `sudo systemctl restart ${quote(`snap-lxd-${command.revision}.mount`)}`;
+    case 'abort-change':
+      return `sudo snap abort ${quote(command.change)}`;
+    case 'switch-channel':
+      return `sudo snap switch lxd --channel=${quote(command.channel)}`;
+    case 'refresh':
+      return buildRefreshCommand(quote(command.revision), command.isDevmode);
+    case 'sql':
+      return buildSqlCommand(command.statement, pkg);
+    case 'move-database':
+      return `sudo mv -T --backup=numbered ${pkg.dataDir}/database/global ${pkg.dataDir}/database/global.damaged`;
+    case 'fence':
+      return formatFenceCommand(command, pkg);
+    case 'restore-backup':
+      return formatRestoreBackupCommand(command.run, pkg);
+    case 'defer-healing':
+      return formatDeferHealingCommand(pkg);
+    case 'resume':
+      return `sudo kill -CONT ${command.pid}`;
+    case 'copy-certificate':
+      return `${formatSsh(command.from)} sudo tar -C ${pkg.dataDir} -cf - cluster.crt cluster.key | ${formatSsh(command.to)} sudo tar -C ${pkg.dataDir} -xf -`;
+    case 'restore':
+      return `sudo ${pkg.client} cluster restore ${quote(command.member)} --force`;
+    case 'kill-instance':
+      return formatInstanceKill(command);
+    case 'start-instance': {
+      const { project, name } = fromProcessName(command.name);
+      return `sudo ${pkg.client} start ${quote(name)} --project ${quote(project)}`;
+    }
+    case 'delete-pending-row':
+      return `sudo ${pkg.admin} sql global "DELETE FROM nodes WHERE id=${command.id} AND state=1"`;
+    case 'remove-raft-node':
+      return `echo yes | sudo ${pkg.daemon} cluster remove-raft-node ${quote(command.address)}`;
+    case 'restart-snapd':
+      return 'sudo systemctl restart snapd';
+    case 'back-up-database':
+      return `sudo cp -aT ${pkg.dataDir}/database ${pkg.dataDir}/database.saved-$(date +%s)`;
+    case 'remove-lock':
+      return `sudo rm ${formatLockPath(pkg)}`;
+    case 'purge':
+      return formatPurgeCommand(pkg);
+    case 'join':
+      return `${formatAdmin(pkg)} init`;
+    case 'import-instances':
+      return `${formatAdmin(pkg)} recover`;
+    case 'configure-packages':
+      return 'sudo dpkg --configure -a';
+    case 'install-snap':
+      return `sudo snap install lxd --revision=${quote(command.revision)}`;
+    case 'show-change':
+      return `snap change ${quote(command.change)}`;
+    case 'create-token':
+      return `sudo ${pkg.client} cluster add ${quote(command.member)}`;
+    case 'force-remove':
+      return `sudo ${pkg.client} cluster remove ${quote(command.member)} --force`;
+    case 'set-up-member':
+      return `lockstep member-setup ${command.cluster} | ${formatSsh(command.host)} sudo sh`;
+    case 'update-members':
+      return `lockstep init ${formatDestination(command.host)} --name ${command.cluster}`;
+    default:
+      return assertNever(command);
+  }
+}
+
+/**
+ * LXD cannot stop an instance that it records elsewhere. A container ends with its init, which is the monitor's child.
+ * The command may be pasted late, so it checks that the PID still belongs to the instance.
+ */
+function formatInstanceKill({ name, pid, isVm }: Extract<ShellCommand, { readonly of: 'kill-instance' }>): string {
+  const check = `sudo grep -qaF ${quote(isVm ? `/${name}/qemu.pid` : `containers ${name}`)} /proc/${pid}/cmdline`;
+  return `${check} && sudo kill -9 ${isVm ? pid : `$(sudo cat /proc/${pid}/task/${pid}/children)`}`;
+}
+
+function formatSsh({ host, port }: HostAddress): string {
+  return `ssh ${port === 22 ? '' : `-p ${port} `}${quote(host)}`;
+}
+
+/** Values can come from a member, and the operator pastes the command into a root shell. */
+function quote(word: string): string {
+  return /^\w[\w.:/-]*$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
+}
+
+function formatDestination({ host, port }: HostAddress): string {
+  if (port === 22) return host;
+  return host.includes(':') ? `'[${host}]:${port}'` : `${host}:${port}`;
+}
+
 function listUnits(...units: readonly (string | null)[]): string {
   return units.filter((unit) => unit !== null).join(' ');
 }

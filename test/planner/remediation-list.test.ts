@@ -4,7 +4,7 @@ import type { ClusterObservation } from '../../src/domain/observation/observatio
 import { formatNextCommand } from '../../src/domain/finding/remediation.ts';
 import { diagnose } from '../../src/planner/triage.ts';
 import { formatRemediationText } from '../../src/messages/findings/index.ts';
-import { formatShellCommand } from '../../src/messages/remediation-steps.ts';
+import { formatShellCommand } from '../../src/text/shell-commands.ts';
 import {
   BUSY_SNAPD,
   combineFaults,

@@ -7,12 +7,13 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { RemediationStep } from '../../src/domain/finding/remediation-step.ts';
-import type { MemberCommand } from '../../src/domain/message-params/actions.ts';
+import type { MemberCommand } from '../../src/domain/message-params/shell-command.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import { STRATEGIES } from '../../src/domain/enums/strategy-names.ts';
 import { diagnose } from '../../src/planner/triage.ts';
 import { formatRemediationText } from '../../src/messages/findings/index.ts';
-import { formatShellCommand, formatStepTitle } from '../../src/messages/remediation-steps.ts';
+import { formatStepTitle } from '../../src/messages/remediation-steps.ts';
+import { formatShellCommand } from '../../src/text/shell-commands.ts';
 import { arbitraryObservationSpec } from '../support/arbitrary-observation.ts';
 import { faultyObservationSpec } from '../support/faulty-observation.ts';
 import { propertyRuns } from '../support/long.ts';

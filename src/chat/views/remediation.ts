@@ -8,13 +8,13 @@ import { formatRemediation } from '../../messages/findings/index.ts';
 import { lowercaseFirst } from '../../text/grammar.ts';
 import {
   formatOperationLead,
-  formatShellCommand,
   formatShortStepTitle,
   formatStepTitle,
   formatUnmetNeeds,
   groupCommands,
   REMEDIATION_CARD,
 } from '../../messages/remediation-steps.ts';
+import { formatShellCommand } from '../../text/shell-commands.ts';
 import { countPhoneLines } from '../budget.ts';
 import { verbatim, mono, note, type Part, richTextParts, strong, text } from '../build.ts';
 import type { Block } from '../message.ts';

@@ -6,6 +6,7 @@ import type { MemberName, RunId, ClusterName } from '../common/ids.ts';
 import type { Operation, RunType } from '../enums/operation-names.ts';
 import type { RemediationAction } from '../enums/remediation-actions.ts';
 import type { AccessProblem } from './member-access.ts';
+import type { MemberCommand } from './shell-command.ts';
 
 /** A task that the user performs outside Lockstep before probing the cluster again. */
 export type ManualTask =
@@ -52,72 +53,6 @@ export interface ActiveRun {
     | { readonly kind: 'start'; readonly at: number };
 }
 
-/** An SSH destination as the configuration has it. */
-export interface HostAddress {
-  readonly host: string;
-  readonly port: number;
-}
-
-/** Read-only commands that show a problem which only a person can fix. */
-export type Inspection =
-  | 'disk'
-  | 'clock'
-  | 'addresses'
-  | 'firewall'
-  | 'snap-changes'
-  | 'log'
-  | 'processes'
-  | 'storage'
-  | 'networks';
-
-/** A shell command in a remediation step. `src/messages/remediation-steps.ts` has the command lines. */
-export type ShellCommand =
-  | { readonly of: 'inspect'; readonly what: Inspection }
-  /** `isReset`: the unit has failed, and systemd will not start it until its failure count is reset. */
-  | { readonly of: 'start'; readonly isReset: boolean }
-  /** `kill` replaces a daemon that is not ready, which would defer a reload. `stop` is only for such a daemon too. */
-  | { readonly of: 'reload' | 'kill' | 'stop' }
-  | { readonly of: 'enable-sockets' | 'enable-snap' | 'rewrite-units' }
-  | { readonly of: 'hold-refreshes' | 'unblock-store' | 'stop-activation' }
-  | { readonly of: 'start-shutdown-unit' }
-  | { readonly of: 'dump' }
-  | ({ readonly of: 'apt-install' } & AptInstall)
-  | { readonly of: 'remount'; readonly revision: string }
-  | { readonly of: 'abort-change'; readonly change: string }
-  | { readonly of: 'switch-channel'; readonly channel: string }
-  | { readonly of: 'refresh'; readonly revision: string; readonly isDevmode: boolean }
-  | { readonly of: 'sql'; readonly statement: CountUpdateParams }
-  | { readonly of: 'move-database' | 'defer-healing' }
-  /** `fence` stops and disables LXD, and shuts down its instances. */
-  | ({ readonly of: 'fence' } & Fence)
-  | { readonly of: 'restore-backup'; readonly run: string }
-  | { readonly of: 'resume'; readonly pid: number }
-  | { readonly of: 'copy-certificate'; readonly from: HostAddress; readonly to: HostAddress }
-  | { readonly of: 'restore'; readonly member: MemberName }
-  /** `name` is the instance's name in the process table. */
-  | { readonly of: 'kill-instance'; readonly name: string; readonly pid: number; readonly isVm: boolean }
-  | { readonly of: 'start-instance'; readonly name: string }
-  | { readonly of: 'delete-pending-row'; readonly id: number }
-  | { readonly of: 'remove-raft-node'; readonly address: string };
-
-export interface Fence {
-  /** The daemon would not exit by itself. */
-  readonly kills: boolean;
-  /** Only a reboot of the host stops its instances. */
-  readonly reboots: boolean;
-}
-
-export interface MemberFence {
-  readonly member: MemberName;
-  readonly fence: Fence | null;
-}
-
-export interface MemberCommand {
-  /** Where to run the command. Null means on a machine from which the operator can log in to the members. */
-  readonly member: MemberName | null;
-  readonly run: ShellCommand;
-}
-
 /** What the text of a remediation step is built from. */
 export interface RemediationStepParams {
   readonly action: RemediationAction;
@@ -150,14 +85,6 @@ export type ActionParams =
   | { readonly of: 'grant-access'; readonly problems: readonly AccessProblem[] }
   | { readonly of: 'chore'; readonly chore: ManualTask };
 
-/** An SQL update of the recorded API extension counts: the new count, the affected rows and their old counts. */
-export interface CountUpdateParams {
-  readonly target: number;
-  readonly schema: number;
-  readonly rowIds: readonly number[];
-  readonly oldCounts: readonly number[];
-}
-
 export interface ManualRefreshParams {
   readonly members: readonly MemberName[];
   /** Null if no revision is known for this architecture. */
@@ -187,10 +114,4 @@ export interface NextCommand {
   readonly members?: readonly MemberName[];
   /** For example `{ strategy: 'sql-live', 'dry-run': true }`. */
   readonly options: Readonly<Record<string, string | true>>;
-}
-
-export interface AptInstall {
-  readonly version: string | null;
-  /** Absent or empty if the member program did not report them. */
-  readonly packages?: readonly string[] | undefined;
 }

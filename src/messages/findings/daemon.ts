@@ -1,12 +1,7 @@
 /** Messages for findings about one member's LXD daemon: stopped, disabled, hung or crash-looping. */
 import { assertNever } from '../../domain/common/assert-never.ts';
-import { formatShellCommand } from '../remediation-steps.ts';
-import { formatDuration } from '../../text/time.ts';
-import { listTruncated, quoteOutput, joinSentences, inflect } from '../../text/grammar.ts';
-import { explainStartupError } from './startup-errors.ts';
-import type { FindingText, FindingMessages } from './types.ts';
-import type { FindingData } from '../../domain/message-params/finding-params.ts';
 import {
+  formatShellCommand,
   formatEnableCommand,
   formatFindOtherCommand,
   formatKillCommand,
@@ -15,6 +10,11 @@ import {
   formatStartCommand,
   formatUnit,
 } from '../../text/shell-commands.ts';
+import { formatDuration } from '../../text/time.ts';
+import { listTruncated, quoteOutput, joinSentences, inflect } from '../../text/grammar.ts';
+import { explainStartupError } from './startup-errors.ts';
+import type { FindingText, FindingMessages } from './types.ts';
+import type { FindingData } from '../../domain/message-params/finding-params.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 
 type DaemonFindingKind =

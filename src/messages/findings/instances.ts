@@ -1,7 +1,7 @@
 /** Messages for findings about instances that run twice, in the wrong place, or not at all. */
 import type { FindingMessages } from './types.ts';
 import { inflect, listTruncated } from '../../text/grammar.ts';
-import { formatShellCommand } from '../remediation-steps.ts';
+import { formatShellCommand } from '../../text/shell-commands.ts';
 import { formatReported } from './member-output.ts';
 import { formatInstance } from '../../text/stop-gate.ts';
 import { fromProcessName } from '../../domain/cluster/instances.ts';

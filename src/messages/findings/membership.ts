@@ -7,9 +7,14 @@ import type { FindingData, InventoryMismatch, UnconfiguredMember } from '../../d
 import { formatCounts, listTruncated, joinSentences, inflect } from '../../text/grammar.ts';
 import { formatDuration } from '../../text/time.ts';
 import { formatReported } from './member-output.ts';
-import { formatAdmin, formatFences, formatPurgeCommand, formatReloadCommand } from '../../text/shell-commands.ts';
+import {
+  formatAdmin,
+  formatFences,
+  formatPurgeCommand,
+  formatReloadCommand,
+  formatShellCommand,
+} from '../../text/shell-commands.ts';
 import type { FindingMessages, FindingText } from './types.ts';
-import { formatShellCommand } from '../remediation-steps.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 
 type MembershipFindingKind =

@@ -2,8 +2,7 @@
 import { getPackaging } from '../../domain/observation/packaging.ts';
 import type { FindingMessages } from './types.ts';
 import { inflect, joinSentences, listAll, listTruncated } from '../../text/grammar.ts';
-import { formatAptCommand, formatDumpCommand } from '../../text/shell-commands.ts';
-import { formatShellCommand } from '../remediation-steps.ts';
+import { formatAptCommand, formatDumpCommand, formatShellCommand } from '../../text/shell-commands.ts';
 import { formatPackaging } from '../../text/packaging.ts';
 
 export const PACKAGE_FINDING_MESSAGES: FindingMessages<

@@ -2,7 +2,7 @@
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { MemberName } from '../../domain/common/ids.ts';
 import type { FindingKind } from '../../domain/finding/finding-kinds.ts';
-import type { MemberCommand } from '../../domain/message-params/actions.ts';
+import type { MemberCommand } from '../../domain/message-params/shell-command.ts';
 import type { DialErrorKind, FindingData } from '../../domain/message-params/finding-params.ts';
 import { inPhase, type PlannerContext } from '../../procedures/shared/planner-context.ts';
 import {

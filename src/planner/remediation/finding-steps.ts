@@ -5,7 +5,7 @@
 import type { RemediationAction } from '../../domain/enums/remediation-actions.ts';
 import type { FindingKind } from '../../domain/finding/finding-kinds.ts';
 import type { Finding } from '../../domain/finding/finding.ts';
-import type { MemberFence, Inspection, ShellCommand } from '../../domain/message-params/actions.ts';
+import type { MemberFence, Inspection, ShellCommand } from '../../domain/message-params/shell-command.ts';
 import type { FindingData, MisplacedCopy } from '../../domain/message-params/finding-params.ts';
 import { type PlannerContext } from '../../procedures/shared/planner-context.ts';
 import { draftCertificateCopy, draftLinkRepair, draftQuorumRepair, withoutUnsafeStart } from './connection-steps.ts';

@@ -3,13 +3,8 @@ import type { MemberName } from '../../domain/common/ids.ts';
 import type { RemediationAction } from '../../domain/enums/remediation-actions.ts';
 import type { Finding, FindingRemediation } from '../../domain/finding/finding.ts';
 import { buildNextCommand } from '../../domain/finding/remediation.ts';
-import type {
-  Inspection,
-  MemberCommand,
-  NextCommand,
-  RemediationStepParams,
-  ActionParams,
-} from '../../domain/message-params/actions.ts';
+import type { NextCommand, RemediationStepParams, ActionParams } from '../../domain/message-params/actions.ts';
+import type { Inspection, MemberCommand } from '../../domain/message-params/shell-command.ts';
 import type { PlannerContext } from '../../procedures/shared/planner-context.ts';
 import { listActiveChanges } from './step-needs.ts';
 import { isNewChange } from '../../domain/diagnosis/snap-changes.ts';

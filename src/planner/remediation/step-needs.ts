@@ -7,7 +7,7 @@ import type { MemberFacts, SnapChange } from '../../domain/observation/observati
 import { inPhase, type PlannerContext } from '../../procedures/shared/planner-context.ts';
 import { formMajority } from '../../domain/cluster/raft.ts';
 import { listLiving } from '../../domain/cluster/history.ts';
-import type { MemberCommand } from '../../domain/message-params/actions.ts';
+import type { MemberCommand } from '../../domain/message-params/shell-command.ts';
 
 /** Without these, a daemon that is started or restarted does not come up, or does harm. */
 const TO_START: readonly Need[] = [

@@ -3,13 +3,8 @@
  * they apply.
  */
 import { memberNames } from '../../domain/diagnosis/rule-helpers.ts';
-import type {
-  ManualRefreshParams,
-  MemberCommand,
-  RemediationStepParams,
-  ShellCommand,
-  VersionMove,
-} from '../../domain/message-params/actions.ts';
+import type { ManualRefreshParams, RemediationStepParams, VersionMove } from '../../domain/message-params/actions.ts';
+import type { MemberCommand, ShellCommand } from '../../domain/message-params/shell-command.ts';
 import { groupBy, findNewestBuild, findClusterTrack, isOffTrack, type Build } from './builds.ts';
 import { buildLiveStatements, requireLiveWriter } from './live-rows.ts';
 import type { PlannerContext, ReachedMember } from './planner-context.ts';

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { diagnoseWithText } from '../../support/diagnosis.ts';
 import { buildObservation, NOW, UNREACHABLE } from '../../support/observation.ts';
 import { memberAddressAt, type MemberSpec, type ObservationSpec } from '../../support/observation-spec.ts';
-import { formatShellCommand } from '../../../src/messages/remediation-steps.ts';
+import { formatShellCommand } from '../../../src/text/shell-commands.ts';
 import { assessHealth } from '../../../src/domain/diagnosis/health.ts';
 import { guardCopies } from '../../../src/procedures/shared/evacuation.ts';
 import { execFileSync } from 'node:child_process';

@@ -1,0 +1,101 @@
+/** The shell commands that Lockstep can print for a person to run. `src/text/shell-commands.ts` has their lines. */
+import type { MemberName } from '../common/ids.ts';
+
+/** Read-only commands that show a problem which only a person can fix. */
+export type Inspection =
+  | 'disk'
+  | 'clock'
+  | 'addresses'
+  | 'firewall'
+  | 'listeners'
+  | 'snap-changes'
+  | 'log'
+  | 'processes'
+  | 'blocked-processes'
+  | 'memory'
+  | 'storage'
+  | 'networks'
+  | 'certificate'
+  | 'trust-store'
+  | 'warnings'
+  | 'zfs'
+  | 'ceph'
+  | 'lvm'
+  | 'ovn';
+
+export type ShellCommand =
+  | { readonly of: 'inspect'; readonly what: Inspection }
+  /** `isReset`: the unit has failed, and systemd will not start it until its failure count is reset. */
+  | { readonly of: 'start'; readonly isReset: boolean }
+  /** `kill` replaces a daemon that is not ready, which would defer a reload. `stop` is only for such a daemon too. */
+  | { readonly of: 'reload' | 'kill' | 'stop' }
+  | { readonly of: 'enable-sockets' | 'enable-snap' | 'rewrite-units' | 'start-shutdown-unit' }
+  | { readonly of: 'hold-refreshes' | 'unblock-store' | 'stop-activation' | 'restart-snapd' }
+  | { readonly of: 'dump' | 'back-up-database' | 'move-database' | 'defer-healing' | 'remove-lock' }
+  /** `join` and `import-instances` ask questions. */
+  | { readonly of: 'purge' | 'join' | 'import-instances' | 'configure-packages' }
+  | ({ readonly of: 'apt-install' } & AptInstall)
+  | { readonly of: 'remount' | 'install-snap'; readonly revision: string }
+  | { readonly of: 'abort-change' | 'show-change'; readonly change: string }
+  | { readonly of: 'switch-channel'; readonly channel: string }
+  | { readonly of: 'refresh'; readonly revision: string; readonly isDevmode: boolean }
+  | { readonly of: 'sql'; readonly statement: CountUpdateParams }
+  /** `fence` stops and disables LXD, and shuts down its instances. */
+  | ({ readonly of: 'fence' } & Fence)
+  | { readonly of: 'restore-backup'; readonly run: string }
+  | { readonly of: 'resume'; readonly pid: number }
+  | { readonly of: 'copy-certificate'; readonly from: HostAddress; readonly to: HostAddress }
+  | { readonly of: 'restore' | 'create-token' | 'force-remove'; readonly member: MemberName }
+  /** `name` is the instance's name in the process table. */
+  | { readonly of: 'kill-instance'; readonly name: string; readonly pid: number; readonly isVm: boolean }
+  | { readonly of: 'start-instance'; readonly name: string }
+  | { readonly of: 'delete-pending-row'; readonly id: number }
+  | { readonly of: 'remove-raft-node'; readonly address: string }
+  /** Both run in the directory of clusters.yaml, with the operator's own SSH login to `host`. */
+  | { readonly of: 'set-up-member' | 'update-members'; readonly cluster: string; readonly host: HostAddress };
+
+/** An SSH destination as the configuration has it. */
+export interface HostAddress {
+  readonly host: string;
+  readonly port: number;
+}
+
+export interface Fence {
+  /** The daemon would not exit by itself. */
+  readonly kills: boolean;
+  /** Only a reboot of the host stops its instances. */
+  readonly reboots: boolean;
+}
+
+export interface MemberFence {
+  readonly member: MemberName;
+  readonly fence: Fence | null;
+}
+
+export interface MemberCommand {
+  /** Where to run the command. Null means on a machine from which the operator can log in to the members. */
+  readonly member: MemberName | null;
+  readonly run: ShellCommand;
+}
+
+/** One part of a repair by hand. */
+export interface ManualStep {
+  /** One sentence, without commands and without a final period. */
+  readonly text: string;
+  /** In the order in which to run them. */
+  readonly commands: readonly MemberCommand[];
+}
+
+/** An SQL update of the recorded API extension counts: the new count, the affected rows and their old counts. */
+export interface CountUpdateParams {
+  readonly target: number;
+  readonly schema: number;
+  readonly rowIds: readonly number[];
+  readonly oldCounts: readonly number[];
+}
+
+export interface AptInstall {
+  readonly version: string | null;
+  /** Absent or empty if the member program did not report them. */
+  readonly packages?: readonly string[] | undefined;
+}
