@@ -68,7 +68,7 @@ const ALLOWED_IMPORTS: Readonly<Record<string, readonly string[]>> = {
   domain: ['domain'],
   text: ['text', 'domain'],
   procedures: ['procedures', 'domain', 'text'],
-  planner: ['planner', 'domain', 'procedures'],
+  planner: ['planner', 'domain', 'procedures', 'text'],
   lxd: ['lxd', 'domain', 'messages', 'text'],
   ports: ['ports', 'domain', 'chat'],
   messages: ['messages', 'domain', 'planner', 'procedures', 'text'],
@@ -168,12 +168,13 @@ const NONDETERMINISM =
   /\bDate\.now\b|\bnew Date\(\s*\)|\bperformance\.now\b|\bsetTimeout\b|\bsetInterval\b|\bsetImmediate\b|\bAbortSignal\.timeout\b|\brandomUUID\b|\brandomBytes\b|\bMath\.random\b|\bprocess\.hrtime\b/;
 
 /**
- * User-facing text belongs in `src/messages`, or in a procedure's `*messages.ts`. These files and folders may contain
- * strings that look like prose, for the reason given.
+ * User-facing text belongs in `src/messages`, or in a procedure's `*messages.ts` or `by-hand.ts`. These files and folders
+ * may contain strings that look like prose, for the reason given.
  */
 const PROSE_EXCEPTIONS: Readonly<Record<string, string>> = {
   'src/messages/': 'the message catalog',
   'src/text/': 'phrases that the catalog and the procedures share',
+  'src/planner/remediation/': 'the advice, in which a step has its sentence next to its commands',
   'src/lxd/legacy-script.ts': 'a shell script that runs on members',
   'src/lxd/step-sql.ts': 'SQL statements',
   'src/lxd/member-commands.ts': 'command names',
@@ -306,7 +307,7 @@ describe('architecture rules', () => {
       prefixes.some((prefix) => path.startsWith(prefix));
     const exceptions = Object.keys(PROSE_EXCEPTIONS);
     const violations = files.filter(
-      ({ path }) => !isIn(path, exceptions) && !/^src\/procedures\/.*messages\.ts$/.test(path),
+      ({ path }) => !isIn(path, exceptions) && !/^src\/procedures\/.*(?:messages|\/by-hand)\.ts$/.test(path),
     );
     expect(violations.flatMap(({ path, prose }) => prose.map((text) => `${path}: ${text}`))).toEqual([]);
     // Fail on exceptions that no file needs, so that they are removed.

@@ -1,5 +1,5 @@
 /** Probes and diagnoses the cluster for the engine, and builds the planner input from the result. */
-import type { Diagnosis } from '../domain/diagnosis/index.ts';
+import type { Triage } from '../domain/diagnosis/types.ts';
 import type { ClusterObservation } from '../domain/observation/observation.ts';
 import type { PlanInput } from '../planner/index.ts';
 import { diagnose } from '../planner/triage.ts';
@@ -19,7 +19,7 @@ export const RUN_PROBE_TIMEOUT_MS = 120_000;
 
 export interface RunSnapshot {
   readonly observation: ClusterObservation;
-  readonly diagnosis: Diagnosis;
+  readonly diagnosis: Triage;
   readonly maintenance?: MaintenanceObservation;
   readonly raftLogs?: RaftLogObservation;
 }

@@ -1,10 +1,10 @@
 /** Formats the reasons that `check` gives for its verdict on an upgrade or downgrade. */
 import { assertNever } from '../domain/common/assert-never.ts';
-import { SELF_REFRESH_S } from '../domain/diagnosis/snap.ts';
 import type { VersionCheckReason } from '../domain/diagnosis/version-check-reasons.ts';
 import { formatFindingTitle } from './findings/index.ts';
 import { formatChannels, listTruncated, inflect } from '../text/grammar.ts';
 import type { Packaging } from '../domain/observation/packaging.ts';
+import { SELF_REFRESH_S } from '../domain/observation/release.ts';
 
 export function formatCheckReason(reason: VersionCheckReason, pkg: Packaging): string {
   switch (reason.of) {

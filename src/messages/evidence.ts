@@ -1,6 +1,5 @@
 /** Formats the evidence lines of a finding: what the probe read, and from which source. */
 import { formatLockHolders } from './lock-holders.ts';
-import { toSingleLine } from '../domain/diagnosis/rule-helpers.ts';
 import type { Evidence } from '../domain/finding/finding.ts';
 import type { EvidenceParams, EvidenceParamsByKind } from '../domain/message-params/evidence.ts';
 import { formatClockDistance } from './findings/host.ts';
@@ -8,6 +7,7 @@ import { formatSeconds } from '../text/time.ts';
 import { formatMebibytes, inflect } from '../text/grammar.ts';
 import type { Packaging } from '../domain/observation/packaging.ts';
 import { formatLockPath } from '../text/shell-commands.ts';
+import { toSingleLine } from '../domain/common/truncate.ts';
 
 export function formatEvidence({ says }: Pick<Evidence, 'says'>, pkg: Packaging): string {
   return toSingleLine(formatEvidenceLine(says, pkg));

@@ -9,8 +9,7 @@ import {
   type InstanceGroup,
   type InstanceImpact,
 } from '../domain/message-params/impact.ts';
-import { inflect, joinSentences, listAll, listTruncated } from '../text/grammar.ts';
-import { formatReported } from './findings/member-output.ts';
+import { inflect, joinSentences, listAll, listTruncated, formatReported } from '../text/grammar.ts';
 
 const MAX_NAMES = 4;
 

@@ -1,13 +1,15 @@
-/** The titles and shell commands of remediation steps. */
-import { type RichText, richText } from '../domain/common/rich-text.ts';
+/** Formats remediation steps: their titles, their commands, and a whole step as running text. */
+import { type RichText, richText, unprefixedCommand } from '../domain/common/rich-text.ts';
 import type { Need, RemediationAction } from '../domain/enums/remediation-actions.ts';
-import type { NeedResult } from '../domain/finding/remediation-step.ts';
-import type { NamedOperation } from '../domain/finding/remediation.ts';
-import type { RemediationStepParams, VersionMove } from '../domain/message-params/actions.ts';
-import type { MemberCommand } from '../domain/message-params/shell-command.ts';
-import { buildRefreshCommand, formatShellCommand } from '../text/shell-commands.ts';
-import { inflect, listAll, listTruncated, lowercaseFirst, plural } from '../text/grammar.ts';
+import type { Advice, NeedResult, RemediationStep } from '../domain/finding/remediation-step.ts';
+import { formatNextCommand } from '../domain/finding/remediation.ts';
+import type { ManualStep, MemberCommand } from '../domain/message-params/shell-command.ts';
 import type { Packaging } from '../domain/observation/packaging.ts';
+import { inflect, joinSentences, listAll, listTruncated, lowercaseFirst, plural } from '../text/grammar.ts';
+import { formatShellCommand } from '../text/shell-commands.ts';
+import { formatActiveRun } from './actions.ts';
+import { formatAccessFixes, formatAccessProblem } from './member-access.ts';
+import { formatRefusalReason } from './refusals/index.ts';
 
 /** `on` is ` on m1 and m2`, or empty for a step without members. */
 const STEP_TITLES: Readonly<Record<RemediationAction, (on: string, names: string, pkg: Packaging) => string>> = {
@@ -38,7 +40,7 @@ const STEP_TITLES: Readonly<Record<RemediationAction, (on: string, names: string
   'replace-certificate': (on) => `Replace the certificate files${on}`,
   'open-cluster-port': (on) => `Restore the cluster network${on}`,
   'resolve-split': (_, __, pkg) => `Stop ${pkg.product} on one side of the split`,
-  'fence-member': (on, _, pkg) => `Stop and disable ${pkg.product}${on}`,
+  'fence-member': (on, _, pkg) => `Disable ${pkg.product} and shut down its instances${on}`,
   'restore-backup': (on) => `Undo the quorum recovery${on}`,
   'stop-instance-copy': (on) => `Stop the stray instances${on}`,
   'start-instance': (on) => `Start the stopped instances${on}`,
@@ -60,30 +62,13 @@ const STEP_TITLES: Readonly<Record<RemediationAction, (on: string, names: string
   wait: () => 'Check again in a minute',
 };
 
-export function formatStepTitle(step: RemediationStepParams, pkg: Packaging): string {
-  const title = formatShortStepTitle(step, pkg);
-  if (step.action === 'reload-daemon' || step.action === 'restart-daemon') return `${title} (instances keep running)`;
-  if (step.action === 'remove-member' && step.members.length > 1) return `${title}, one at a time`;
-  if (step.commands.some(({ run }) => run.of === 'fence' && run.reboots))
-    return `${title} (reboots the host, which shuts down the instances there)`;
-  if (step.action === 'fence-member') return `${title} (shuts down the instances there)`;
-  if (step.commands.some(({ run }) => run.of === 'rewrite-units')) return `${title} (can shut down its instances)`;
-  const isJoint = step.action === 'start-daemon' || step.commands.some(({ run }) => run.of === 'apt-install');
-  return isJoint && step.members.length > 1 ? `${title}, all at the same time` : title;
-}
-
-export function formatShortStepTitle({ action, members }: RemediationStepParams, pkg: Packaging): string {
+/** A few words for a step that is only named. */
+export function formatStepTitle(
+  { action, members }: Pick<RemediationStep, 'action' | 'members'>,
+  pkg: Packaging,
+): string {
   const names = members.length === 0 ? 'the members' : listTruncated(members);
   return STEP_TITLES[action](members.length === 0 ? '' : ` on ${names}`, names, pkg);
-}
-
-/** Returns the words that introduce the command of an operation. */
-export function formatOperationLead({ kind, command, members }: NamedOperation): string {
-  const names = listTruncated(members);
-  if (kind !== 'repair') return `Only if ${names} ${inflect(members.length, 'is', 'are')} gone for good`;
-  return command.name === 'resync'
-    ? `Set the damaged files aside and copy the database from the leader${members.length === 1 ? '' : ', one member at a time'}`
-    : 'Put one valid cluster certificate on all members';
 }
 
 export interface CommandGroup {
@@ -112,35 +97,79 @@ export function groupCommands(commands: readonly MemberCommand[], pkg: Packaging
   return groups;
 }
 
-/** Formats a step as running text without a final period, such as `Start LXD on m2: sudo systemctl start …`. */
-export function formatStepWithCommands(step: RemediationStepParams, pkg: Packaging): string {
-  if (step.move !== undefined) return formatVersionMove(step.move);
-  const title = formatStepTitle(step, pkg);
-  const groups = groupCommands(step.commands, pkg);
-  const [only] = groups;
-  if (only === undefined) return title;
-  if (groups.length > 1 || only.where !== listTruncated(step.members)) {
-    return [title, ...groups.map(({ where, lines }) => `On ${where}: ${lines.join(' && ')}`)].join('. ');
-  }
-  const lines = only.lines.join(' && ');
-  return step.commands.every(({ run }) => run.of === 'inspect') ? `${title} (${lines})` : `${title}: ${lines}`;
+type RenderCommand = (line: string) => RichText;
+
+/** Formats a step as running text that ends with its Lockstep command. The steps by hand are left out if Lockstep does it. */
+export function formatAdvice(
+  advice: Advice | null,
+  pkg: Packaging,
+  render: RenderCommand = unprefixedCommand,
+  length: 'short' | 'full' = 'short',
+): RichText {
+  if (advice === null) return 'Nothing to do';
+  if (advice.lockstep.role === 'performs') return withLockstepCommand(formatLead(advice, pkg), advice, render);
+  const { byHand, commands, choices = [] } = advice;
+  const lead = formatLead(advice, pkg);
+  const parts = [{ text: lead, commands: byHand === undefined ? commands : [] }, ...(byHand ?? []), ...choices];
+  const sentences =
+    length === 'full' || isShort(advice, choices, pkg)
+      ? parts.map((part) => formatPart(part, pkg))
+      : [lead, REMEDIATION_CARD.seeExplain()];
+  return withLockstepCommand(sentences.filter(Boolean).join('. '), advice, render);
 }
 
-/** Puts the steps that must come first before a finding's own action. */
-export function withPrerequisites(
-  action: RichText,
-  pkg: Packaging,
-  [first, ...rest]: readonly RemediationStepParams[] = [],
-): RichText {
-  if (first === undefined) return action;
-  const then = rest.map((step) => `Then ${lowercaseFirst(formatStepTitle(step, pkg))}. `).join('');
-  const own = typeof action === 'string' ? lowercaseFirst(action) : action;
-  return richText`First ${lowercaseFirst(formatStepWithCommands(first, pkg))}. ${then}Only after that, ${own}`;
+const MAX_INLINE_LINES = 4;
+const MAX_INLINE_PARTS = 2;
+
+/** Whether the step's commands and these choices fit a summary. Showing only some of them would be unsafe. */
+export function isShort({ commands, byHand = [] }: Advice, choices: readonly ManualStep[], pkg: Packaging): boolean {
+  const groups = [commands, ...choices.map((choice) => choice.commands)].flatMap((one) => groupCommands(one, pkg));
+  return byHand.length <= MAX_INLINE_PARTS && groups.flatMap(({ lines }) => lines).length <= MAX_INLINE_LINES;
+}
+
+/** Finds the lists of names that follow "on", such as `m1 and m2` in "Start LXD on m1 and m2". */
+function findPlaces(text: string): readonly string[] {
+  return [...text.matchAll(/\b[Oo]n ((?:[\w.-]+, )*[\w.-]+ and [\w.-]+|[\w.-]+)/g)].map(([, names = '']) => names);
+}
+
+function formatPart({ text, commands }: ManualStep, pkg: Packaging): string {
+  const groups = groupCommands(commands, pkg).map(({ where, lines }) => ({ where, line: lines.join(' && ') }));
+  const [only] = groups;
+  if (groups.length === 1 && only !== undefined && findPlaces(text).join() === only.where) {
+    return commands.every(({ run }) => run.of === 'inspect') ? `${text} (${only.line})` : `${text}: ${only.line}`;
+  }
+  return [text, ...groups.map(({ where, line }) => `On ${where}: ${line}`)].filter(Boolean).join('. ');
+}
+
+/** The step's sentence without a final period, and why Lockstep cannot do it. */
+export function formatLead({ text, commands, denied = [], refused = [] }: Advice, pkg: Packaging): string {
+  const access = text === '' ? [] : denied.map(formatAccessProblem);
+  const reasons = refused.slice(0, 1).map((one) => formatRefusalReason(one, pkg));
+  return joinSentences(
+    ...access,
+    denied.length === 0 ? null : formatAccessFixes(denied),
+    text === ''
+      ? null
+      : `${denied.length > 0 && commands.length > 0 ? `Or do it by hand: ${lowercaseFirst(text)}` : text}.`,
+    ...reasons.map((reason) => `Lockstep cannot do that yet: ${reason}`),
+  ).replace(/\.$/, '');
+}
+
+/** Ends the text with the step's one Lockstep command. */
+export function withLockstepCommand(text: string, { lockstep }: Advice, render: RenderCommand): RichText {
+  if (lockstep.role === 'open-run') return formatActiveRun(lockstep.run);
+  const command = render(formatNextCommand(lockstep.command));
+  if (lockstep.role === 'performs' || lockstep.role === 'typed')
+    return text === '' ? command : richText`${text}: ${command}`;
+  const lead = text === '' ? '' : `${text}. `;
+  if (lockstep.role === 'follows') return richText`${lead}Then run: ${command}`;
+  const { members } = lockstep.request;
+  return richText`${lead}Only if ${listTruncated(members)} ${inflect(members.length, 'is', 'are')} gone for good: ${command}`;
 }
 
 /** Formats the order of the required steps as one sentence. */
-export function formatStepOrder(steps: readonly RemediationStepParams[], pkg: Packaging): string {
-  return `Do this in order: ${steps.map((step, index) => `(${index + 1}) ${lowercaseFirst(formatShortStepTitle(step, pkg))}`).join(', ')}.`;
+export function formatStepOrder(steps: readonly RemediationStep[], pkg: Packaging): string {
+  return `Do this in order: ${steps.map((step, index) => `(${index + 1}) ${lowercaseFirst(formatStepTitle(step, pkg))}`).join(', ')}.`;
 }
 
 function getNeedLabels(pkg: Packaging): Readonly<Record<Need, string>> {
@@ -163,6 +192,7 @@ function getNeedLabels(pkg: Packaging): Readonly<Record<Need, string>> {
     'one-history': 'members that agree on one database',
     'recovery-checks': 'the steps above',
     resources: 'its storage pools and networks',
+    'current-program': 'an updated lockstep-member',
     'one-copy': 'each instance running only where it is recorded',
   };
 }
@@ -184,29 +214,7 @@ export const REMEDIATION_CARD = {
   optional: () => 'Optional: ',
   more: (count: number) => `${count} more`,
   moreSteps: (count: number) => `${plural(count, 'more step')} not shown. The list moves up as steps are done.`,
-  orRequest: () => 'Or have Lockstep do it: ',
+  seeExplain: () => 'The explain command lists the shell commands',
+  byHand: () => 'To do that without Lockstep:',
   runOn: (where: string) => `On ${where}`,
-  orRunOn: (where: string) => `To do this step without Lockstep, run on ${where}`,
 } as const;
-
-export function formatVersionMove(move: VersionMove): string {
-  const names = listAll(move.members);
-  const what =
-    move.of === 'roll-back'
-      ? `Return ${names} to ${move.version}, on the same track as the other members`
-      : `Upgrade ${names} to ${move.version}${move.members.length > 1 ? ', all at the same time' : ''}`;
-  return `${what}. ${formatRefreshCommands(move)}`;
-}
-
-/**
- * Lists the refresh commands. Revisions differ per architecture, so an unknown revision is shown as N with the version
- * to look up.
- */
-function formatRefreshCommands({ version, refreshes }: VersionMove): string {
-  return refreshes
-    .map(({ members, revision, architecture, isDevmode }) => {
-      const revisionNote = `, where N is the revision of ${version} for ${architecture ?? 'that architecture'}`;
-      return `On ${listAll(members)}: ${buildRefreshCommand(revision, isDevmode)}${revision === null ? revisionNote : ''}`;
-    })
-    .join('. ');
-}

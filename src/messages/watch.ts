@@ -1,15 +1,16 @@
 /** Monitoring alerts, and replies to the `watch` commands that enable, disable and mute monitoring. */
+import { findLastCommand } from '../domain/finding/remediation-step.ts';
 import { assertNever } from '../domain/common/assert-never.ts';
 import type { Problem } from '../domain/common/problem.ts';
-import { unprefixedCommand, richText } from '../domain/common/rich-text.ts';
+import { unprefixedCommand, richText, richTextToString } from '../domain/common/rich-text.ts';
 import type { WatchEvent } from '../domain/message-params/event-payloads.ts';
 import type { TimeError } from '../domain/time/duration.ts';
 import type { Alert } from '../domain/watch/assessment.ts';
 import type { StuckRefresh, WatchNotification } from '../domain/watch/decide.ts';
 import { quoteInput } from './answers/parse-errors.ts';
-import { formatFindingCause, formatRemediationText, formatFindingTitle } from './findings/index.ts';
+import { formatFindingCause, formatFindingTitle } from './findings/index.ts';
 import { joinSentences, listAll, lowercaseFirst, splitSentences } from '../text/grammar.ts';
-import { formatStepOrder } from './remediation-steps.ts';
+import { formatAdvice, formatStepOrder } from './remediation-steps.ts';
 import { formatDuration, formatScheduledTime, formatTimeError } from '../text/time.ts';
 import { type Run, toActiveRun } from '../domain/run/run.ts';
 import { formatRunName } from './actions.ts';
@@ -30,13 +31,13 @@ function formatStalledUpgrade({ waiting, waitingFor, forMs }: StuckRefresh): str
   return `${listAll(waiting)} ${waiting.length === 1 ? 'has' : 'have'} been waiting for ${others} for ${minutes}`;
 }
 
-function formatAlertParts({ kind, finding, steps }: Alert, stuck: StuckRefresh | null, pkg: Packaging) {
+function formatAlertParts({ kind, finding, next, steps }: Alert, stuck: StuckRefresh | null, pkg: Packaging) {
   const first = stuck === null || kind !== 'upgrade-waiting' ? '' : `${formatStalledUpgrade(stuck)}. `;
   return {
     title: `${first}${formatFindingTitle(finding, pkg)}.`,
     order: steps === undefined ? '' : `${formatStepOrder(steps, pkg)} `,
     cause: formatFindingCause(finding, pkg),
-    action: formatRemediationText(finding, pkg),
+    action: richTextToString(formatAdvice(next, pkg)),
   };
 }
 
@@ -59,7 +60,7 @@ export function formatBriefAlert(
  * Formats an early warning. An available update that no member would install automatically is not labeled as a warning.
  */
 export function formatEarlyWarning(cluster: string, warning: Alert, pkg: Packaging): string {
-  const isAvailableUpdate = warning.severity === 'info' && warning.finding.way.command?.name === 'upgrade';
+  const isAvailableUpdate = warning.severity === 'info' && findLastCommand(warning.next)?.name === 'upgrade';
   return `${cluster}${isAvailableUpdate ? '' : ' (early warning)'}: ${formatAlert(warning, null, pkg)}`;
 }
 

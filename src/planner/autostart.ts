@@ -20,9 +20,9 @@ export function predictAutostarts(
   if (table === null || affected.some(({ facts }) => facts.instances === null)) return null;
   const isFromDump = context.rows?.source !== 'live';
   const running = groupCopies(context.reached);
-  return affected.flatMap(({ member, row }) => {
+  return affected.flatMap(({ member, liveRow }) => {
     // LXD starts nothing on an evacuated member.
-    if (row?.state === 'evacuated' && !isFromDump) return [];
+    if (liveRow?.state === 'evacuated') return [];
     const names = table.rows
       .filter((one) => one.member === member)
       .filter((one) => !running.has(toProcessName(one)))

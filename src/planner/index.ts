@@ -12,10 +12,10 @@ import type { StepTraitsByKind } from '../domain/plan/step-type.ts';
 import type { ClusterAccess } from '../domain/policy/member-access.ts';
 import { buildPlannerContext, type PlannerContext, type StrategyInput } from '../procedures/shared/planner-context.ts';
 import { notApplicable, type Reason } from '../procedures/shared/reasons.ts';
-import { findStrategyAccessProblems, toAccessReason } from './access.ts';
+import { adviseAccess, findRequestAccessProblems, toAccessReason } from './access.ts';
 import type { PlannerResult, StrategyOption } from './planner-result.ts';
 import { withFindingMessages } from './remediation/refusal-findings.ts';
-import { selectRefusalRemediation } from './remediation/refusal-remediation.ts';
+import { selectRefusalAdvice } from './remediation/refusal-remediation.ts';
 import {
   findDefaultBlockers,
   findRecommendedStrategy,
@@ -39,7 +39,7 @@ export function planRecovery(input: PlanInput, stepTypes: StepTraitsByKind): Pla
   const selected = input.strategy ?? recommended;
   const decided = decide(context, input, recommended, stepTypes);
   const alternatives = decided.alternatives.map((option) => withAccessBlocker(context, input, option));
-  const problems = findStrategyAccessProblems(context, input.cluster, selected);
+  const problems = findRequestAccessProblems(context, input.cluster, selected && buildRequest(selected));
   return problems.length === 0
     ? { ...decided, alternatives }
     : refuseAccess(input, { ...decided, alternatives }, problems);
@@ -54,11 +54,11 @@ function decide(
 ): PlannerResult {
   const selected = input.strategy ?? recommended;
   if (typeof input.to === 'string' && (input.strategy === null || !getRules({ name: input.strategy }).acceptsTarget)) {
-    return refuse(context, [notApplicable({ of: 'target-not-taken' })], recommended);
+    return refuse(context, input, [notApplicable({ of: 'target-not-taken' })], recommended);
   }
-  if (selected === null) return refuse(context, findDefaultBlockers(context), null);
+  if (selected === null) return refuse(context, input, findDefaultBlockers(context), null);
   const reasons = findStrategyBlockers(context, selected);
-  if (reasons.length > 0) return refuse(context, reasons, recommended);
+  if (reasons.length > 0) return refuse(context, input, reasons, recommended);
   return {
     kind: 'plan',
     plan: buildPlan(context, buildRequest(selected), stepTypes),
@@ -69,7 +69,7 @@ function decide(
 
 function withAccessBlocker(context: PlannerContext, { cluster }: PlanInput, option: StrategyOption): StrategyOption {
   if (option.blocker !== null) return option;
-  return { ...option, blocker: findStrategyAccessProblems(context, cluster, option.strategy)[0] ?? null };
+  return { ...option, blocker: findRequestAccessProblems(context, cluster, buildRequest(option.strategy))[0] ?? null };
 }
 
 /** Refusals that describe no problem with the cluster. */
@@ -85,13 +85,12 @@ function refuseAccess(input: PlanInput, decided: PlannerResult, problems: readon
   if (decided.kind === 'refusal' && decided.reasons.some(({ code }) => !HARMLESS_REFUSALS.has(code))) {
     return { ...decided, reasons: [...reasons, ...decided.reasons] };
   }
-  const way = { act: { of: 'grant-access', problems }, command: repeatRequest(input) } as const;
   return {
     kind: 'refusal',
     ...storePackaging(getPackaging(input.diagnosis)),
     cluster,
     reasons: [...reasons, ...(decided.kind === 'refusal' ? decided.reasons : [])],
-    next: { way, isFromFinding: false },
+    next: adviseAccess(problems, repeatRequest(input)),
     alternatives: decided.alternatives,
   };
 }
@@ -107,21 +106,18 @@ function repeatRequest({ cluster, strategy, to, undo, instances }: PlanInput): N
   });
 }
 
-function refuse(context: PlannerContext, reasons: readonly Reason[], instead: Strategy | null): PlannerResult {
-  const remediation = selectRefusalRemediation(context, {
-    reasons,
-    possible: instead,
-    defaultBlockers: findDefaultBlockers(context),
-  });
+function refuse(
+  context: PlannerContext,
+  { cluster }: PlanInput,
+  reasons: readonly Reason[],
+  possible: Strategy | null,
+): PlannerResult {
   return {
     kind: 'refusal',
     ...storePackaging(context.pkg),
-    cluster: context.input.cluster.name,
+    cluster: cluster.name,
     reasons: withFindingMessages(context, reasons),
-    next: {
-      way: remediation,
-      isFromFinding: context.input.diagnosis.findings.some((finding) => finding.way === remediation),
-    },
+    ...selectRefusalAdvice(context, cluster, { reasons, possible, defaultBlockers: findDefaultBlockers(context) }),
     alternatives: listAlternatives(context, null),
   };
 }

@@ -1,7 +1,6 @@
 /** Turns the request for an operation into a plan or a refusal. The rules are defined by each operation. */
 import type { MemberName } from '../domain/common/ids.ts';
 import { buildNextCommand } from '../domain/finding/remediation.ts';
-import type { FindingRemediation } from '../domain/finding/finding.ts';
 import type { AccessProblem } from '../domain/message-params/member-access.ts';
 import type { OperationRequest, PlannedProcedure } from '../domain/message-params/operations.ts';
 import { findBlockers, getRules } from '../procedures/index.ts';
@@ -10,9 +9,9 @@ import type { StageGate } from '../domain/plan/step.ts';
 import { type ClusterAccess, findAccessProblems } from '../domain/policy/member-access.ts';
 import { buildPlannerContext, type PlannerContext, type StrategyInput } from '../procedures/shared/planner-context.ts';
 import type { Reason } from '../procedures/shared/reasons.ts';
-import { listSteps, toAccessReason } from './access.ts';
-import type { PlannerResult } from './planner-result.ts';
-import { selectRefusalRemediation } from './remediation/refusal-remediation.ts';
+import { adviseAccess, listSteps, toAccessReason } from './access.ts';
+import type { PlannerResult, RefusalAdvice } from './planner-result.ts';
+import { selectRefusalAdvice, toAdvice } from './remediation/refusal-remediation.ts';
 import { buildPlan } from './build-plan.ts';
 import { declaresDead } from '../domain/enums/operation-names.ts';
 import { storePackaging } from '../domain/observation/packaging.ts';
@@ -38,13 +37,12 @@ export function planOperation(
   if (blockers.length + problems.length === 0) {
     return { kind: 'plan', plan: buildPlan(context, request, stepTypes), recommended: false, alternatives: [] };
   }
-  const way = suggestNextStep(context, request, blockers, problems);
   return {
     kind: 'refusal',
     ...storePackaging(context.pkg),
     cluster: input.cluster.name,
     reasons: [...problems.map(toAccessReason), ...blockers],
-    next: { way, isFromFinding: input.diagnosis.findings.some((finding) => finding.way === way) },
+    ...suggestNextStep(context, input.cluster, request, blockers, problems),
     alternatives: [],
   };
 }
@@ -60,20 +58,18 @@ function guardRemovedMembers({ input }: PlannerContext, { name, members }: Opera
 /** The cluster's state comes first, so that no one grants access for a plan that would still be refused. */
 function suggestNextStep(
   context: PlannerContext,
+  cluster: ClusterAccess,
   request: OperationRequest,
   reasons: readonly Reason[],
   problems: readonly AccessProblem[],
-): FindingRemediation {
-  const cluster = context.input.cluster.name;
-  if (reasons.length === 0) {
-    return { act: { of: 'grant-access', problems }, command: buildNextCommand('doctor', cluster) };
-  }
+): RefusalAdvice {
+  if (reasons.length === 0) return { next: adviseAccess(problems, buildNextCommand('doctor', cluster.name)) };
   const suggested = getRules(request).suggest?.(context, request, reasons) ?? null;
-  if (suggested !== null) return suggested;
+  if (suggested !== null) return { next: toAdvice(suggested) };
   if (reasons.every(({ code }) => code === 'nothing-to-do')) {
-    return { act: { of: 'nothing' }, command: buildNextCommand('status', cluster) };
+    return { next: toAdvice({ hint: 'nothing', command: buildNextCommand('status', cluster.name) }) };
   }
-  return selectRefusalRemediation(context, { reasons, possible: null, defaultBlockers: [] });
+  return selectRefusalAdvice(context, cluster, { reasons, possible: null, defaultBlockers: [] }, request);
 }
 
 /** Returns why the gate is closed, or an empty list if the step may be sent. */

@@ -1,23 +1,17 @@
 /** The planner's result as structured values. `src/messages/planner-result.ts` formats it for users. */
+import type { Advice, RemediationStep } from '../domain/finding/remediation-step.ts';
 import type { RefusalCode } from '../domain/enums/refusal-codes.ts';
 import type { ClusterName } from '../domain/common/ids.ts';
-import type { FindingRemediation } from '../domain/finding/finding.ts';
-import type { RemediationStep } from '../domain/finding/remediation-step.ts';
 import type { RefusalParams } from '../domain/message-params/refusal-params.ts';
 import type { Plan } from '../domain/plan/plan.ts';
 import type { Reason } from '../procedures/shared/reasons.ts';
 import type { Recovery } from '../domain/enums/strategy-names.ts';
 import type { PackagingId } from '../domain/observation/observation.ts';
 
-export interface RefusalRemediation extends FindingRemediation {
+export interface RefusalAdvice {
+  readonly next: Advice;
   /** The remediation list that `status` shows for the same snapshot. Absent if only the request is at fault. */
-  readonly list?: readonly RemediationStep[];
-}
-
-export interface RefusalNextStep {
-  readonly way: RefusalRemediation;
-  /** The remediation comes from a finding and is displayed with the same wording. */
-  readonly isFromFinding: boolean;
+  readonly remediation?: readonly RemediationStep[];
 }
 
 export interface StrategyOption {
@@ -33,14 +27,13 @@ export type PlannerResult =
       readonly recommended: boolean;
       readonly alternatives: readonly StrategyOption[];
     }
-  | {
+  | (RefusalAdvice & {
       readonly kind: 'refusal';
       readonly packaging?: PackagingId;
       readonly cluster: ClusterName;
       readonly reasons: readonly Reason[];
-      readonly next: RefusalNextStep;
       readonly alternatives: readonly StrategyOption[];
-    };
+    });
 
 /** Returns the codes of a refusal, or an empty list for a plan. */
 export function listRefusalCodes(result: PlannerResult): readonly RefusalCode[] {

@@ -13,9 +13,10 @@ import type { PlannerResult } from './planner-result.ts';
 import { planRecovery, type PlanInput } from './index.ts';
 import { planOperation } from './plan-operation.ts';
 import { isRefusalInconclusive } from './inconclusive.ts';
-import { readsDatabase, listLiving } from '../domain/cluster/history.ts';
+import { listLiving } from '../domain/cluster/history.ts';
 import { buildPlannerContext, inPhase } from '../procedures/shared/planner-context.ts';
 import { formMajority } from '../domain/cluster/raft.ts';
+import { isOnline } from '../domain/cluster/liveness.ts';
 
 export type RevalidationResult =
   | { readonly kind: 'holds' }
@@ -69,7 +70,7 @@ export function revalidatePlan(approved: Plan, input: PlanInput, stepTypes: Step
 /** Whether a ready daemon gets no answer from the database, although a majority of the voters is running. */
 function isElectionDue(input: PlanInput): boolean {
   const ready = listLiving(inPhase(buildPlannerContext(input), 'serving'));
-  return !ready.every(readsDatabase) && formMajority(ready);
+  return !ready.every(isOnline) && formMajority(ready);
 }
 
 function findPlanDifference(approved: Plan, result: PlannerResult): PlanChangeParams | null {

@@ -5,18 +5,31 @@ import { sortByCause } from '../domain/finding/checks.ts';
 import type { Finding } from '../domain/finding/finding.ts';
 import type { ClusterObservation } from '../domain/observation/observation.ts';
 import type { ReleaseTable } from '../domain/observation/release.ts';
-import { buildPlannerContext } from '../procedures/shared/planner-context.ts';
-import { offerOperations } from './remediation/offer-operations.ts';
+import { buildPlannerContext, type PlannerContext } from '../procedures/shared/planner-context.ts';
 import { buildRemediationList } from './remediation/remediation-list.ts';
-import type { Triage } from '../domain/diagnosis/types.ts';
+import type { Diagnosis, Triage } from '../domain/diagnosis/types.ts';
 
 /** Placeholder retention policy. Only blockers are computed here, and none of them depends on backup retention. */
 const NO_PRUNING = { keep: 0, olderThanMs: 0 };
 
 /** Diagnoses a cluster and orders the remediation. Deterministic, and never throws. */
 export function diagnose(observation: ClusterObservation, releases: ReleaseTable): Triage {
-  const diagnosis = runDiagnosisRules(observation, releases);
-  const context = buildPlannerContext({
+  const found = runDiagnosisRules(observation, releases);
+  const diagnosis = isHealthy(found) ? { ...found, findings: found.findings.map(markOtherwiseHealthy) } : found;
+  const context = buildAdviceContext(observation, diagnosis, releases);
+  return {
+    ...diagnosis,
+    findings: isHealthy(found) ? diagnosis.findings : sortByCause(diagnosis.findings),
+    remediation: buildRemediationList(context, diagnosis.findings),
+  };
+}
+
+export function buildAdviceContext(
+  observation: ClusterObservation,
+  diagnosis: Diagnosis,
+  releases: ReleaseTable,
+): PlannerContext {
+  return buildPlannerContext({
     observation,
     diagnosis,
     releases,
@@ -26,12 +39,6 @@ export function diagnose(observation: ClusterObservation, releases: ReleaseTable
     confirmStop: 'at-approval',
     run: null,
   });
-  const { steps, findings } = offerOperations(context, buildRemediationList(context));
-  return {
-    ...diagnosis,
-    findings: isHealthy(diagnosis) ? findings.map(markOtherwiseHealthy) : sortByCause(findings),
-    remediation: steps,
-  };
 }
 
 /** Makes the title of an advisory also state that the cluster is healthy. */

@@ -4,7 +4,6 @@
  */
 import type { ManualStep } from '../domain/message-params/shell-command.ts';
 import type { MemberName } from '../domain/common/ids.ts';
-import type { FindingRemediation } from '../domain/finding/finding.ts';
 import type { StageGate, PlanStage, PlanStep } from '../domain/plan/step.ts';
 import type { Run, StepRecord } from '../domain/run/run.ts';
 import type { PlannerContext, ReachedMember } from './shared/planner-context.ts';
@@ -18,10 +17,16 @@ import type { RichText } from '../domain/common/rich-text.ts';
 import type { PlanEffects } from '../domain/plan/effects.ts';
 import type { PlannedProcedure, ProcedureRequest } from '../domain/message-params/operations.ts';
 import type { RunType } from '../domain/enums/operation-names.ts';
-import type { RemediationStepParams } from '../domain/message-params/actions.ts';
+import type { NextCommand } from '../domain/message-params/actions.ts';
 import type { Packaging, PackagingTrait } from '../domain/observation/packaging.ts';
 
 type PlanPart<N extends RunType, Part> = (context: PlannerContext, request: ProcedureRequest<N>) => Part;
+
+/** The command to run after a refusal, and what comes before it. The planner has a sentence for each hint. */
+export interface Suggestion {
+  readonly hint: 'none' | 'nothing' | 'missing' | 'wait' | 'fence' | 'fix';
+  readonly command: NextCommand;
+}
 
 export interface ProcedureRules<N extends RunType> {
   /** Lists what the cluster's packaging must have. Without it, the request is refused before any other rule runs. */
@@ -35,12 +40,12 @@ export interface ProcedureRules<N extends RunType> {
    * require an empty list.
    */
   readonly findBlockers: PlanPart<N, readonly Reason[]>;
-  /** Returns the next step after a refusal, or null to derive it from the first reason. */
+  /** Returns the next step after a refusal, or null for the step that `status` gives. */
   readonly suggest?: (
     context: PlannerContext,
     request: ProcedureRequest<N>,
     reasons: readonly Reason[],
-  ) => FindingRemediation | null;
+  ) => Suggestion | null;
   /**
    * The run starts only if planning again gives the same steps. Anything that depends on a volatile fact, such as the
    * leader, must therefore be taken from `context.input.approved` if that is set.
@@ -81,8 +86,6 @@ export interface ProcedureRules<N extends RunType> {
   readonly canAutoSelect?: (context: PlannerContext) => boolean;
   /** The request may have `--to`. */
   readonly acceptsTarget?: true;
-  /** Returns the equivalent in shell commands, or null if there is none. Requires that there are no blockers. */
-  readonly manualStep?: (context: PlannerContext) => RemediationStepParams | null;
   /** Returns the same repair for a person to do, from a status probe. Requires that there are no blockers. */
   readonly byHand?: PlanPart<N, readonly ManualStep[]>;
   /** Returns steps that the members must allow even while the request has blockers. */

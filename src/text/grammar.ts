@@ -1,4 +1,5 @@
 /** Formatting helpers that messages share: lists, plurals, quotations and truncation. */
+import type { VersionMove } from '../domain/message-params/actions.ts';
 import type { InstalledBuild } from '../domain/message-params/version-findings.ts';
 import { parseReleaseVersion } from '../domain/observation/release.ts';
 
@@ -104,4 +105,15 @@ export function splitSentences(text: string): readonly string[] {
 /** Shortens `5.21.3-75def3c` to `5.21.3`. A version without a release number is returned unchanged. */
 export function shortVersion(version: string): string {
   return parseReleaseVersion(version) ?? version;
+}
+
+/** Quotes a name or an address from a member unless it is one plain word, so that it cannot pass for our own text. */
+export function formatReported(text: string): string {
+  return /^[\w.:[\]-]{1,63}$/.test(text) ? text : quoteOutput(text);
+}
+
+export function formatVersionMove({ of, members, version }: VersionMove): string {
+  return of === 'roll-back'
+    ? `Return ${listAll(members)} to ${version}, on the same track as the other members`
+    : `Upgrade ${listAll(members)} to ${version}${members.length > 1 ? ', all at the same time' : ''}`;
 }

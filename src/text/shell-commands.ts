@@ -8,6 +8,8 @@ import type {
   HostAddress,
   Inspection,
   MemberFence,
+  NewCertificate,
+  PatchFileParams,
   ShellCommand,
 } from '../domain/message-params/shell-command.ts';
 import type { Packaging } from '../domain/observation/packaging.ts';
@@ -128,9 +130,64 @@ export function formatShellCommand(command: ShellCommand, pkg: Packaging): strin
       return `lockstep member-setup ${command.cluster} | ${formatSsh(command.host)} sudo sh`;
     case 'update-members':
       return `lockstep init ${formatDestination(command.host)} --name ${command.cluster}`;
+    case 'expiring':
+      return `if [ $(date +%s) -lt ${command.deadlineS} ]; then ${command.commands.map((one) => formatShellCommand(one, pkg)).join(' && ')}; else echo 'Expired. Run explain again.'; false; fi`;
+    case 'await-ready':
+      return `${formatAdmin(pkg)} waitready --timeout 180`;
+    case 'write-patch':
+      return formatWritePatch(command.patch, command.retryS, pkg);
+    case 'remove-patch':
+      return `sudo sh -c 'f=${pkg.dataDir}/database/patch.global.sql; if grep -qsxe "-- lockstep manual" $f; then rm $f; fi'`;
+    case 'set-healing':
+      return `sudo ${pkg.hasSnapd ? '/snap/bin/' : ''}${buildHealingCommand(command.thresholdS, pkg)}`;
+    case 'end-daemon':
+      return formatEndDaemon(command.waitS, pkg);
+    case 'discard-database':
+      return formatDiscardDatabase(pkg);
+    case 'back-up-certificate':
+      return `sudo sh -c 'umask 077; cd ${pkg.dataDir} && tar --ignore-failed-read -cf certificate.saved-$(date +%s).tar cluster.crt cluster.key'`;
+    case 'new-certificate':
+      return formatNewCertificate(command, pkg);
     default:
       return assertNever(command);
   }
+}
+
+/** Writes the same statements as the step `write-patch`. LXD deletes the file before it commits, so it can be lost. */
+function formatWritePatch(patch: PatchFileParams, retryS: number | null, pkg: Packaging): string {
+  const healing = `UPDATE config SET value='0' WHERE key='cluster.healing_threshold' AND value='${patch.healingS}'`;
+  const statements = [buildUpdateStatement(patch), ...(patch.healingS === undefined ? [] : [healing])].map(
+    (update) => `"${update} AND CAST(strftime('%s','now') AS INTEGER) < $(($(date +%s) + 900));"`,
+  );
+  const write = `printf '%s\\n' '-- lockstep manual' ${statements.join(' ')} | sudo dd status=none conv=excl of=${pkg.dataDir}/database/patch.global.sql`;
+  const wait = `${formatAdmin(pkg)} waitready --timeout ${retryS}`;
+  return retryS === null ? write : `for try in 1 2 3 4 5; do ${write}; ${wait} && break; done`;
+}
+
+function formatEndDaemon(waitS: number, { hasSnapd, service, commonDir }: Packaging): string {
+  const ask = hasSnapd
+    ? `p=$(cat ${commonDir}/lxd.pid); grep -qsx lxd /proc/$p/comm || exit 0; systemctl -q is-active $u && systemctl reload $u;`
+    : 'p=$(systemctl show --value -p MainPID $u); systemctl restart --no-block $u || exit; [ $p = 0 ] ||';
+  return `sudo sh -c 'u=${service}; ${ask} timeout ${waitS} tail -s 0.1 --pid=$p -f /dev/null || kill -9 $p'`;
+}
+
+/** Like the step `reset-database`, it keeps or writes a raft term. Without one, raft ID 1 would found an empty database. */
+function formatDiscardDatabase({ service, dataDir }: Packaging): string {
+  const isStopped = `systemctl show --value -p ActiveState ${service} | grep -qxE "inactive|failed" || { echo "Stop the daemon first."; exit 1; }`;
+  const newest = `m=$(for f in metadata1 metadata2; do echo $(od -An -v -tu8 --endian=little $f 2>/dev/null) $f; done | grep -E "^1( [1-9][0-9]{0,9}){2} [0-9]+ m" | sort -nk2 | tail -n1 | cut -d" " -f5)`;
+  const orFirst = String.raw`[ "$m" ] || { m=metadata1; printf "\1\0\0\0\0\0\0\0%.0s" 1 2 3 >$m; truncate -s 32 $m; sync $m; }`;
+  return `sudo sh -ec '${isStopped}; mkdir -p ${dataDir}/database/global; cd ${dataDir}/database/global; ${newest}; ${orFirst}; find . -mindepth 1 ! -name $m -delete'`;
+}
+
+/** OpenSSL gets an empty configuration, because the host's would add extensions of its own. */
+function formatNewCertificate({ isSupplied, usesApi, waitS }: NewCertificate, pkg: Packaging): string {
+  const create = isSupplied
+    ? `cp ../lockstep/new-cluster.crt cluster.crt; cp ../lockstep/new-cluster.key cluster.key; [ "$(openssl x509 -in cluster.crt -noout -pubkey)" = "$(openssl pkey -in cluster.key -passin pass: -pubout)" ] || { echo "The key does not match."; exit 1; }`
+    : `printf "[req]\\ndistinguished_name=req\\n" >config; openssl req -config config -x509 -newkey ec -pkeyopt ec_paramgen_curve:secp384r1 -sha384 -nodes -days 3650 -subj /O=${pkg.product}/CN=cluster -addext subjectAltName=DNS:$(uname -n),IP:127.0.0.1,IP:::1 -addext extendedKeyUsage=serverAuth -addext basicConstraints=critical,CA:FALSE -keyout cluster.key -out cluster.crt; sleep ${waitS}`;
+  const install = usesApi
+    ? `${pkg.hasSnapd ? '/snap/bin/' : ''}${pkg.client} cluster update-certificate local: $d/cluster.crt $d/cluster.key`
+    : `chmod 644 cluster.crt; mv cluster.key cluster.crt ${pkg.dataDir}`;
+  return `sudo sh -ec 'umask 077; d=$(mktemp -dp ${pkg.commonDir}); trap "rm -r $d" EXIT; cd $d; ${create}; ${install}'`;
 }
 
 /**

@@ -1,8 +1,9 @@
 /** The text of the stop gate: why a member may not stop, and what an evacuation does to its instances. */
+import { fromProcessName } from '../domain/cluster/instances.ts';
+import { formatReported, inflect, listTruncated, plural, quoteOutput } from './grammar.ts';
 import { assertNever } from '../domain/common/assert-never.ts';
 import type { Fate, InstanceFate, StopBlocker, StopCheck, StopNote } from '../domain/message-params/stop-gate.ts';
 import type { InstanceRef, RunningOperation } from '../domain/observation/maintenance-facts.ts';
-import { inflect, listTruncated, plural, quoteOutput } from './grammar.ts';
 import { formatEnableCommand } from './shell-commands.ts';
 import type { Packaging } from '../domain/observation/packaging.ts';
 
@@ -184,4 +185,10 @@ export function listInstances(instances: readonly InstanceRef[]): string {
 
 function listOperations(operations: readonly RunningOperation[]): string {
   return listTruncated([...new Set(operations.map(({ description }) => quoteOutput(description)))]);
+}
+
+/** Names instances by their process names, or counts them if the list has only the first of `count`. */
+export function formatInstances(instances: readonly { readonly name: string }[], count: number): string {
+  const names = [...new Set(instances.map(({ name }) => formatReported(formatInstance(fromProcessName(name)))))];
+  return count > names.length ? `${count} instances` : listTruncated(names);
 }

@@ -92,9 +92,11 @@ describe('a read-only cluster', () => {
     const lines = await world.type('alice', 'status prod');
     expect(only(lines, 'status')).toEqual({
       ...expected,
-      remediation: [expect.objectContaining({ action: 'recover', lockstep: null, manual: true })],
+      remediation: [expect.objectContaining({ action: 'recover', lockstep: null, manual: false })],
     });
-    expect(only(lines, 'explanation').findings[0].next).toMatch(/^prod is read-only,.*"allow database".*restricted/);
+    expect(only(lines, 'explanation').findings[0].next).toMatch(
+      /^prod has ssh.access: read-only.*"allow database".*restricted.*by hand.*patch\.global\.sql/,
+    );
     expect(listLabels(lines)).toEqual(['Explain', 'Refresh']);
     expect(listLabels(await world.type('alice', 'explain prod'))).toEqual(['Refresh']);
   });
@@ -102,13 +104,15 @@ describe('a read-only cluster', () => {
   test('is given the manual commands where there are any', async () => {
     open('read-only', withProgram(revertedWhileOnline(), { groups: [] }));
     const [{ next }] = only(await world.type('alice', 'explain prod'), 'explanation').findings;
-    expect(next).toContain('on m1: sudo lxd sql global "UPDATE nodes SET api_extensions=387');
+    expect(next).toMatch(/[Oo]n m1.*lxd sql global "UPDATE nodes SET api_extensions=387/);
   });
 
   test('has an incident card that offers an explanation instead of a recovery', async () => {
     const observation = withProgram(downgradedAll(), { groups: [] });
     open('read-only', observation);
-    expect(await watch(observation)).toMatchObject([{ text: expect.stringContaining('prod is read-only,') }]);
+    expect(await watch(observation)).toMatchObject([
+      { text: expect.stringContaining('prod has ssh.access: read-only') },
+    ]);
     const labels = listLabels(await world.type('alice', 'runs'));
     expect(labels).toEqual(['Acknowledge', 'Mark mitigated', 'Resolve', 'Explain']);
     expect(only(await world.type('alice', '4'), 'explanation').cluster).toBe('prod');
@@ -132,7 +136,7 @@ describe('an outdated lockstep-member', () => {
     ]);
     expect(diagnose(outdated, RELEASES).findings[0].says).not.toHaveProperty('harmful');
     open('restricted', observation);
-    const advice = /lockstep init \S+ --name prod.*lockstep restart prod.*sudo systemctl reload snap.lxd.daemon/;
+    const advice = /lockstep init \S+ --name prod.*the restart command.*sudo systemctl reload snap.lxd.daemon/;
     expect((await world.type('alice', 'status prod'))[0].message.summary).toContain('overload');
     expect(only(await world.type('alice', 'explain prod'), 'explanation').findings[0].next).toMatch(advice);
     expect(await watch(observation)).toMatchObject([{ text: expect.stringMatching(advice) }]);
@@ -157,7 +161,7 @@ describe('status on a cluster that is not set up', () => {
     const lines = await world.type('alice', 'status prod');
     expect(lines[0].message.summary).toBe('prod: The probe did not run as root on m1, m2 and m3');
     expect(only(lines, 'explanation').findings).toMatchObject([
-      { kind: 'not-root', severity: 'warning', next: expect.stringContaining('Set sudo: true') },
+      { kind: 'not-root', severity: 'warning', next: expect.stringContaining('Set "sudo: true"') },
     ]);
     expect(JSON.stringify(lines[0].message)).toContain('Set sudo: true');
     expect(probes).toBe(1);

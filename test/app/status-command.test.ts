@@ -202,7 +202,7 @@ describe('what to do next', () => {
     world = createWorld({ observation, text });
     const [status] = (await read('alice', 'status prod')).split('┊');
     expect(status).toMatch(card);
-    expect(status).toMatch(/Now: Update .*: lockstep init \S+ --name prod/);
+    expect(status).toMatch(/Now: .*update lockstep-member.* lockstep init \S+ --name prod/);
     const diagnosis = diagnose(observation, world.deps.releases);
     expect(assessHealth(diagnosis)).toBe(health);
     expect(assessDiagnosis(diagnosis, 0).warnings).toMatchObject([{ kind: 'program-outdated', severity: 'warning' }]);

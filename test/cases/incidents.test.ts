@@ -20,15 +20,11 @@ const ANSWERS: Readonly<Record<string, Answer>> = {
   '15035-one-member-finds-no-leader': {
     findings: ['warning member-unresponsive m2'],
     says: [/lxc cluster list/, /m1 and m3 respond/],
-    next: /^Restart LXD on m2 .*sudo systemctl reload snap\.lxd\.daemon/,
+    next: /^Restart LXD on m2 .*: recover prod$/,
   },
   '15115-evacuated-and-down': {
     findings: ['warning daemon-down m2', 'warning member-evacuated m2'],
-    says: [
-      /offline for 1 d/,
-      /changes that need every member fail/,
-      /start LXD on m2.*lxc cluster restore m2.*the remove command/,
-    ],
+    says: [/offline for 1 d/, /changes that need every member fail/, /Start LXD on m2: recover prod$/],
     next: /^(?!.*restore).*start/i,
   },
   '18330-patch-needs-an-unavailable-pool': {
@@ -38,17 +34,17 @@ const ANSWERS: Readonly<Record<string, Answer>> = {
   },
   '15644-restore-while-pool-is-down': {
     findings: ['warning pool-unavailable m3', 'info member-evacuated m3'],
-    says: [/First bring the storage pool back on m3.*Only after that.*restore/],
+    says: [/On m3, restore the pool's source/],
     next: /^On m3, restore the pool's source/,
   },
   '17170-evacuated-but-running': {
     findings: ['warning instance-stray m2', 'info member-evacuated m1,m2'],
     says: [/web1 and db1 run on m2, which is evacuated/, /stops with its host/],
-    next: /^Move them .* or restore m2 and evacuate again/,
+    next: /^Move .* or else restore m2 and evacuate again/,
   },
   '18617-join-fails-again': {
     findings: ['warning not-clustered m4'],
-    says: [/leave a server certificate/],
+    says: [/leave the host's server certificate/],
     next: /lxc cluster add m4.*lxc config trust list/,
   },
   'incus1032-instance-runs-twice': {
@@ -58,7 +54,7 @@ const ANSWERS: Readonly<Record<string, Answer>> = {
       /Automatic healing probably evacuated m3/,
       /^(?!.*for maintenance)/,
     ],
-    next: /^Kill the copy on m3 now, or power m3 off.*\/proc\/5000009\//,
+    next: /^Kill the copy of web3 on m3 now or power m3 off.*\/proc\/5000009\//,
   },
   'incus2063-pending-for-days': {
     findings: ['warning member-pending '],
@@ -69,7 +65,7 @@ const ANSWERS: Readonly<Record<string, Answer>> = {
     findings: ['warning member-unreachable m3', 'warning member-evacuated m3', 'warning healing-stopped-networks m1'],
     says: [
       /Automatic healing probably evacuated m3/,
-      /Check the networks on m1.*restart LXD/,
+      /the networks on m1 are up.*restart LXD/,
       /^(?!.*for maintenance)/,
     ],
     next: /^Check the power and network of m3/,
@@ -107,7 +103,7 @@ const ANSWERS: Readonly<Record<string, Answer>> = {
   'microcloud272-host-dead': {
     findings: ['warning member-unreachable m2'],
     says: [/no heartbeat for 3 h/, /next upgrade would wait for m2/],
-    next: /known to be off.*lxc move NAME --target m1.*Only if m2 is gone for good: remove prod m2$/,
+    next: /^Check the power and network of m2\. Only if m2 is gone for good: remove prod m2$/,
   },
 };
 

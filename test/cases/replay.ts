@@ -3,9 +3,10 @@
  * things: a cluster observation (with raw member logs in the optional `logText`), the captured probe response of one
  * member, or a list of typed commands.
  */
+import { findNextStep } from '../../src/domain/finding/remediation-step.ts';
+import { formatInstructions, remediationData } from '../../src/chat/views/remediation.ts';
 import { COMMANDS } from '../../commands/index.ts';
 import { parseLine } from '../../src/app/parser/parse.ts';
-import { remediationData } from '../../src/chat/views/remediation.ts';
 import { requireRunId } from '../../src/domain/common/ids.ts';
 import { richTextToString } from '../../src/domain/common/rich-text.ts';
 import { findFirstStepOperation } from '../../src/planner/remediation/first-step.ts';
@@ -18,7 +19,7 @@ import { mergeLogs, parseLog } from '../../src/lxd/parse/log.ts';
 import { parseMember } from '../../src/lxd/parse/member.ts';
 import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { formatEvidence } from '../../src/messages/evidence.ts';
-import { formatFindingCause, formatRemediationText, formatFindingTitle } from '../../src/messages/findings/index.ts';
+import { formatFindingCause, formatFindingTitle } from '../../src/messages/findings/index.ts';
 import { formatPlannerResult } from '../../src/messages/planner-result.ts';
 import { formatPlan } from '../../src/messages/plans/index.ts';
 import { formatStageTitle } from '../../src/messages/plans/stages.ts';
@@ -94,7 +95,7 @@ function replayObservation(observation) {
       members: finding.members,
       title: formatFindingTitle(finding, SNAP_LXD),
       cause: formatFindingCause(finding, SNAP_LXD),
-      next: formatRemediationText(finding, SNAP_LXD),
+      next: formatInstructions(findNextStep(diagnosis.remediation, finding), SNAP_LXD),
       evidence: finding.evidence.map((one) => `${one.member}: ${formatEvidence(one, SNAP_LXD)}`),
     })),
     planned:

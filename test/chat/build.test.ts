@@ -1,4 +1,6 @@
 /** Cards format the commands that Lockstep suggests as code, and no other text. */
+import { buildNextCommand } from '../../src/domain/finding/remediation.ts';
+import { formatAdvice } from '../../src/messages/remediation-steps.ts';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { richTextParts } from '../../src/chat/build.ts';
@@ -13,7 +15,6 @@ import {
   richTextToString,
   truncateRichText,
 } from '../../src/domain/common/rich-text.ts';
-import { formatRefusalNextStep } from '../../src/messages/actions.ts';
 import { formatRunEventsForCard } from '../../src/messages/runs/run.ts';
 import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
@@ -35,14 +36,11 @@ test('a card adds the /lxd prefix to every command, and the JSON output keeps un
   expect(problemData(problem).next).toBe('help, or /lxd status prod.');
 });
 
-test.each(['see-measurement', 'keep-running', 'see-why', 'see-member', 'nothing'])(
-  'the remediation %s formats only its command as code',
-  (of) => {
-    expect(commandsIn(richTextParts(formatRefusalNextStep({ of }, lxdCommand('explain prod'), SNAP_LXD)))).toEqual([
-      '/lxd explain prod',
-    ]);
-  },
-);
+test.each(['performs', 'typed', 'follows'])('advice whose command %s formats only that command as code', (role) => {
+  const lockstep = { role, command: buildNextCommand('explain', 'prod') };
+  const advice = formatAdvice({ text: 'See status prod', commands: [], lockstep }, SNAP_LXD, lxdCommand);
+  expect(commandsIn(richTextParts(advice))).toEqual(['/lxd explain prod']);
+});
 
 test('text from a member or a user is never formatted as a command', () => {
   const fragments = fc.constantFrom('/lxd ', 'approve r1', 'status prod', ': ', '“', '”', '. ', 'Next: ');

@@ -21,7 +21,7 @@ test.each([
 
 test('a refusal names the command that does its next step', async () => {
   const card = await reply(openScenario('slack', 'daemon-hung'), 'restart prod m2', 'refusal');
-  expect(JSON.stringify(card.blocks)).toMatch(/have Lockstep do it.*(?:recover|restart) prod/);
+  expect(JSON.stringify(card.blocks)).toMatch(/Next: .*(?:recover|restart) prod/);
 });
 
 test('the timeline has the date once and one short line per event, without steps or hashes', async () => {

@@ -123,7 +123,7 @@ describe('read-only access', () => {
 });
 
 test.each([
-  ['not-root', withProgram(downgradedAll(), {}, { m2: { uid: 1000, groups: null } }), 'Set sudo: true'],
+  ['not-root', withProgram(downgradedAll(), {}, { m2: { uid: 1000, groups: null } }), 'Set "sudo: true"'],
   ['program-missing', downgradedAll({ m2: { reach: { kind: 'program-missing', text: '' } } }), 'member-setup prod'],
   ['program-refused', downgradedAll({ m2: { reach: { kind: 'program-refused', text: '' } } }), 'ssh.access'],
 ])('refuses with %s and the fix of that finding', (code, observation, fix) => {

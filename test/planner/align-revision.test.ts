@@ -166,7 +166,5 @@ test.each<[RefusalCode, string, ClusterObservation, Partial<PlanInput>]>([
 test('refuses patch-in-place for mixed binaries and suggests align-revision', () => {
   const planned = planAndFormat(downgradedOne(), { strategy: 'patch-in-place' });
   expect(getPlannedRefusalCodes(planned)).toEqual(expect.arrayContaining(['mixed-binaries', 'roll-forward']));
-  expect(planned.kind === 'refusal' && planned.refusal.next).toMatch(
-    /--strategy align-revision\. .*manually\. Upgrade m3 /,
-  );
+  expect(planned.kind === 'refusal' && planned.refusal.next).toMatch(/--strategy align-revision$/);
 });

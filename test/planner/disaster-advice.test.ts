@@ -23,8 +23,8 @@ const ONE_DEAD = buildObservation({ members: threeMemberSpecs({}, { m3: SILENT }
 const TWO_DEAD = buildObservation({ members: threeMemberSpecs(SILENT, { m1: { ...LEADERLESS, reach: undefined } }) });
 
 function listNamed({ remediation }: Triage): readonly string[] {
-  return remediation.flatMap(({ way: { operation } }) =>
-    operation === undefined ? [] : [`${operation.kind}: ${formatNextCommand(operation.command)}`],
+  return remediation.flatMap(({ lockstep: { role, command, request } }) =>
+    request === undefined || request.name === 'restart' ? [] : [`${role}: ${formatNextCommand(command)}`],
   );
 }
 
@@ -61,8 +61,8 @@ describe('an operation that gives members up', () => {
   });
 
   test('is the next step for members that were already declared dead', () => {
-    expect(nameOperations(withDeclared(buildRecovered(), ['m2', 'm3']))).toEqual(['next: remove prod m2']);
-    expect(nameOperations(withDeclared(TWO_DEAD, ['m2', 'm3']))).toEqual(['next: recover-quorum prod m2 m3']);
+    expect(nameOperations(withDeclared(buildRecovered(), ['m2', 'm3']))).toEqual(['typed: remove prod m2']);
+    expect(nameOperations(withDeclared(TWO_DEAD, ['m2', 'm3']))).toEqual(['typed: recover-quorum prod m2 m3']);
   });
 
   test.for(['stopped', 'failed'] as const)(
@@ -77,7 +77,7 @@ describe('an operation that gives members up', () => {
       const members = [SILENT, SILENT, source, other, SILENT].map((one, index) => ({ ...one, name: `m${index + 1}` }));
       const triage = diagnose(withDeclared(buildObservation({ members }), ['m1', 'm2', 'm5']), RELEASES);
       expect(triage.remediation.map(({ action }) => action)).toEqual(['recover-quorum', 'remove-member']);
-      expect(listNamed(triage)).toEqual(['next: recover-quorum prod m1 m2 m5']);
+      expect(listNamed(triage)).toEqual(['typed: recover-quorum prod m1 m2 m5']);
       expect(findFirstStepOperation(triage.remediation)).toBeNull();
     },
   );
@@ -157,6 +157,6 @@ describe('a repair', () => {
     const cluster = { ...aCluster(), ssh: { ...aCluster().ssh, access: 'read-only' } } as const;
     const snapshot = { observation, diagnosis: diagnose(observation, RELEASES), releases: RELEASES, cluster };
     const [first] = remediationData(adaptAdvice(snapshot, null).remediation, SNAP_LXD);
-    expect(first).toMatchObject({ lockstep: null, instructions: expect.stringContaining('global.damaged') });
+    expect(first).toMatchObject({ lockstep: null, instructions: expect.stringMatching(/by hand.*sudo /) });
   });
 });

@@ -1,3 +1,4 @@
+import { findLastCommand, findNextStep } from '../../src/domain/finding/remediation-step.ts';
 import { describe, expect, test } from 'vitest';
 import { commandsAfterExplanation, commandsAfterStatus } from '../../src/chat/views/next-commands.ts';
 import type { Reachability } from '../../src/domain/observation/observation.ts';
@@ -58,7 +59,8 @@ test('does not suggest a recovery that would be refused because a member is miss
   const triage = diagnose(missing, RELEASES);
   const { findings } = triage;
   expect(findings.map(({ kind }) => kind)).toEqual(expect.arrayContaining(['stale-counter', 'inventory-mismatch']));
-  for (const { way } of findings) expect(way.command?.name).not.toBe('recover');
+  for (const finding of findings)
+    expect(findLastCommand(findNextStep(triage.remediation, finding))?.name).not.toBe('recover');
   const commands = [...commandsAfterStatus('lab', triage), ...commandsAfterExplanation('lab', triage)];
   expect(commands.join()).not.toContain('recover');
 });

@@ -63,7 +63,7 @@ test.each<[string, ClusterObservation, string]>([
   [
     'another installation holds the lock',
     revertedWhileOnline({ m2: { facts: { marker: FOREIGN_LOCK } } }),
-    'On ops2-bb, run /lxd wait r999zzz',
+    'Finish or abort run r999zzz on ops2-bb',
   ],
   [
     'a member has not finished joining',
@@ -73,7 +73,7 @@ test.each<[string, ClusterObservation, string]>([
   [
     'a running daemon is older than the installed binary',
     buildObservation({ members: threeMemberSpecs({ build: '5.21.3' }, { m2: { runs: '5.21.2' } }), ...LATENT }),
-    'Compare the running and installed versions',
+    'Decide between the running and the installed version',
   ],
   [
     'the API extension count is artificially bumped',

@@ -1,3 +1,5 @@
+import { formatShellCommand } from '../../src/text/shell-commands.ts';
+import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 import { describe, expect, test } from 'vitest';
 import type { RefusalCode } from '../../src/domain/enums/refusal-codes.ts';
 import type { Strategy } from '../../src/domain/enums/strategy-names.ts';
@@ -222,10 +224,14 @@ describe('the next step of a refusal', () => {
     return planned.kind === 'refusal' ? planned.refusal.next : requirePlan(planned).outage;
   }
 
-  test('is the command that rolls a downgraded member forward', () => {
-    const next = getNextStep(downgradedOne(), { strategy: 'patch-in-place' });
-    expect(next).toContain('Upgrade m3 to 5.21.3-75def3c');
-    expect(next).toContain('snap refresh lxd --no-wait --revision=32455');
+  function listCommandsByHand(observation: ClusterObservation): string {
+    const [{ commands }] = planAndFormat(observation, { strategy: 'patch-in-place' }).raw.remediation;
+    return commands.map(({ member, run }) => `${member}$ ${formatShellCommand(run, SNAP_LXD)}`).join('\n');
+  }
+
+  test('is the recovery that rolls a downgraded member forward, which the list also has by hand', () => {
+    expect(getNextStep(downgradedOne(), { strategy: 'patch-in-place' })).toMatch(/--strategy align-revision$/);
+    expect(listCommandsByHand(downgradedOne())).toMatch(/^m3\$ .*snap refresh lxd --no-wait --revision=32455/m);
   });
 
   test('does not name a revision of the wrong architecture', () => {
@@ -250,8 +256,10 @@ describe('the next step of a refusal', () => {
       'Free up disk space',
     );
     const next = getNextStep(revertedWhileOnline(), { strategy: 'patch-in-place' });
-    expect(next).toMatch(/--strategy sql-live\. .*manually.* on m1: sudo lxd sql global/);
-    expect(next).toContain('api_extensions=387 WHERE schema=73 AND id IN (2,3) AND api_extensions IN (402)');
+    expect(next).toMatch(/--strategy sql-live$/);
+    expect(listCommandsByHand(revertedWhileOnline())).toContain(
+      'api_extensions=387 WHERE schema=73 AND id IN (2,3) AND api_extensions IN (402)',
+    );
   });
 
   test('is to correct the recorded counts before any restart if there is latent skew', () => {
@@ -261,7 +269,9 @@ describe('the next step of a refusal', () => {
     });
     const next = getNextStep(patchedDown, { strategy: 'patch-in-place' });
     expect(next).toContain('--strategy sql-live');
-    expect(next).toContain('api_extensions=402 WHERE schema=73 AND id IN (1,2) AND api_extensions IN (387)');
+    expect(listCommandsByHand(patchedDown)).toContain(
+      'api_extensions=402 WHERE schema=73 AND id IN (1,2) AND api_extensions IN (387)',
+    );
   });
 
   test('is to start the stopped members together if quorum is lost', () => {

@@ -1,9 +1,10 @@
 /** The order of the remediation list where several faults meet, and the commands of its steps. */
+import { findPerformingCommand } from '../../src/domain/finding/remediation-step.ts';
+import { diagnoseWithText } from '../support/diagnosis.ts';
 import { describe, expect, test } from 'vitest';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import { formatNextCommand } from '../../src/domain/finding/remediation.ts';
 import { diagnose } from '../../src/planner/triage.ts';
-import { formatRemediationText } from '../../src/messages/findings/index.ts';
 import { formatShellCommand } from '../../src/text/shell-commands.ts';
 import {
   BUSY_SNAPD,
@@ -85,10 +86,10 @@ describe('a step follows the steps that establish its needs', () => {
   test('no finding and no refusal starts with the reload while a disk is full', () => {
     const planned = planAndFormat(silentAndFull);
     const texts = [
-      ...diagnose(silentAndFull, RELEASES).findings.map((one) => formatRemediationText(one, SNAP_LXD)),
+      ...diagnoseWithText(silentAndFull).findings.map(({ next }) => next),
       planned.kind === 'refusal' ? planned.refusal.next : '',
     ];
-    for (const text of texts) expect(text).toMatch(/^(?:First free|Free) up disk space/);
+    for (const text of texts) expect(text).toMatch(/^Free up disk space/);
   });
 });
 
@@ -101,7 +102,7 @@ test('two findings that call for the same start share one step', () => {
   expect(step).toMatchObject({
     action: 'start-daemon',
     members: ['m2', 'm3'],
-    findings: ['quorum-lost', 'daemon-down'],
+    findings: [{ kind: 'quorum-lost' }, { kind: 'daemon-down' }],
   });
   expect(rest).toEqual([]);
 });
@@ -134,22 +135,26 @@ test.each([
 });
 
 describe('a damaged database copy', () => {
-  test('is moved aside between a stop and a start while a majority is online', () => {
-    expect(listFirstCommands(observe({ m2: DAMAGED_DATABASE }))).toEqual([
-      expect.stringMatching(/^m2\$ .*echo crashed .*systemctl stop snap.lxd.daemon.service$/),
-      expect.stringMatching(/^m2\$ sudo mv .*database\/global .*global.damaged$/),
-      expect.stringMatching(/^m2\$ .*systemctl start /),
-    ]);
-  });
+  test.each(['m1', 'm2'])(
+    'on %s is backed up and discarded between a stop and a start while a majority is online',
+    (name) => {
+      const [{ commands }] = diagnose(observe({ [name]: DAMAGED_DATABASE }), RELEASES).remediation;
+      const own = commands.filter(({ member }) => member === name).flatMap(({ run }) => run.commands ?? [run]);
+      expect(own.map(({ of }) => of)).toEqual([
+        'stop',
+        'end-daemon',
+        'back-up-database',
+        'discard-database',
+        'start',
+        'await-ready',
+      ]);
+    },
+  );
 
   test('is left alone until the majority is back', () => {
     const steps = listSteps(observe({ m2: DAMAGED_DATABASE, m3: STOPPED }, { source: 'disk' }));
     expect(steps[0]).toBe('start-daemon m3');
     expect(steps.join()).not.toContain('reset-database-copy');
-  });
-
-  test('gets no commands on the first member, which would found a new cluster', () => {
-    expect(listFirstCommands(observe({ m1: DAMAGED_DATABASE }))).toEqual([]);
   });
 });
 
@@ -181,7 +186,9 @@ test.each<[string, Faults, readonly (string | null)[]]>([
   ['nothing for a step that is not ready', { m2: combineFaults(STOPPED, FULL_DISK) }, [null, null]],
 ])('Lockstep offers %s', (_name, faults, expected) => {
   const { remediation } = diagnose(observe(faults), RELEASES);
-  expect(remediation.map(({ lockstep }) => (lockstep === null ? null : formatNextCommand(lockstep)))).toEqual(expected);
+  expect(remediation.map(findPerformingCommand).map((command) => command && formatNextCommand(command))).toEqual(
+    expected,
+  );
 });
 
 test('output from a member cannot add to a shell command', () => {

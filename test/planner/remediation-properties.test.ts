@@ -4,14 +4,14 @@
  *
  * @module-tag sampled
  */
+import { findNextStep, type RemediationStep } from '../../src/domain/finding/remediation-step.ts';
+import { formatInstructions } from '../../src/chat/views/remediation.ts';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { RemediationStep } from '../../src/domain/finding/remediation-step.ts';
 import type { MemberCommand } from '../../src/domain/message-params/shell-command.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import { STRATEGIES } from '../../src/domain/enums/strategy-names.ts';
 import { diagnose } from '../../src/planner/triage.ts';
-import { formatRemediationText } from '../../src/messages/findings/index.ts';
 import { formatStepTitle } from '../../src/messages/remediation-steps.ts';
 import { formatShellCommand } from '../../src/text/shell-commands.ts';
 import { arbitraryObservationSpec } from '../support/arbitrary-observation.ts';
@@ -91,7 +91,7 @@ test('a warning or critical finding always leads to a required step, and optiona
 test('a recovery is ready exactly if the planner accepts it', () => {
   forAnySnapshot(({ remediation }, observation) => {
     for (const { lockstep, isReady } of remediation.filter(({ action }) => action === 'recover')) {
-      const strategy = STRATEGIES.find((one) => one === lockstep?.options['strategy']) ?? null;
+      const strategy = STRATEGIES.find((one) => one === lockstep.command.options['strategy']) ?? null;
       expect(planAndFormat(observation, { strategy }).kind).toBe(isReady ? 'plan' : 'refusal');
     }
   });
@@ -105,27 +105,26 @@ test.each([null, 'upgrade'] as const)(
       const { raw } = planAndFormat(observation, { strategy });
       if (raw.kind !== 'refusal' || first === undefined || first.isOptional) return;
       if (raw.reasons.every(({ code }) => code === 'not-staged')) return;
-      const { list = [], ...way } = raw.next.way;
-      expect(list.map(summarize)).toEqual(remediation.map(summarize));
-      if (first.action === 'recover') expect(way.command?.name).toBe('recover');
-      else expect(formatRemediationText({ way }, SNAP_LXD)).toBe(formatRemediationText(first, SNAP_LXD));
+      expect(raw.remediation.map(summarize)).toEqual(remediation.map(summarize));
+      if (first.action === 'recover') expect(raw.next.lockstep.command.name).toBe('recover');
+      else expect(formatInstructions(raw.next, SNAP_LXD)).toBe(formatInstructions(first, SNAP_LXD));
     });
   },
 );
 
-test('a finding names the command of a step that is not ready only after the step to do first', () => {
+test('the next step of a finding is always one that is ready', () => {
   forAnySnapshot(({ findings, remediation }) => {
-    const lines = (steps: readonly RemediationStep[]) =>
-      steps
-        .flatMap(({ commands }) => commands.filter(({ run }) => run.of !== 'inspect'))
-        .map(({ run }) => formatShellCommand(run, SNAP_LXD));
-    const allowed = lines(remediation.filter(({ isReady }) => isReady));
-    const premature = lines(remediation).filter((line) => !allowed.includes(line));
-    for (const finding of findings) {
-      const next = formatRemediationText(finding, SNAP_LXD);
-      const hasReadyStep = remediation.some((step) => step.isReady && step.findings.includes(finding.kind));
-      if (!hasReadyStep && premature.some((line) => next.includes(line))) expect(next).toMatch(/^First /);
-    }
+    expect(findings.filter((finding) => findNextStep(remediation, finding)?.isReady === false)).toEqual([]);
+  });
+});
+
+test('no sentence of a step has a shell command or a Lockstep command in it', () => {
+  forAnySnapshot(({ remediation }) => {
+    const parts = remediation.flatMap((step) => [step, ...(step.byHand ?? []), ...(step.choices ?? [])]);
+    const commandLike = /\bsudo [a-z]|\b(?:systemctl|journalctl|apt-get|lxc|lxd) [a-z-]+|\/lxd |\b[a-z-]+ prod\b/;
+    expect(parts.map(({ text }) => text).filter((text) => commandLike.test(text.replaceAll(/\S*\/\S+/g, '')))).toEqual(
+      [],
+    );
   });
 });
 
@@ -134,10 +133,13 @@ test('titles and commands are complete', () => {
     for (const step of remediation) {
       const texts = [
         formatStepTitle(step, SNAP_LXD),
+        step.text,
         ...step.commands.map(({ run }) => formatShellCommand(run, SNAP_LXD)),
       ];
-      expect(texts.join(' ')).not.toMatch(/undefined|NaN|null|\bnone\b|\n|=N\b/);
-      expect(step.isManual || step.action === 'wait' || step.lockstep !== null || step.commands.length > 0).toBe(true);
+      expect(texts.join(' ')).not.toMatch(/undefined|NaN|(?<!\/dev\/)null|(?<!status=)\bnone\b|\n|=N\b/);
+      expect(
+        step.isManual || step.action === 'wait' || step.lockstep.role === 'performs' || step.commands.length > 0,
+      ).toBe(true);
     }
   });
 });

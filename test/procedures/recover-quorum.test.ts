@@ -209,7 +209,7 @@ describe('refusals', () => {
   test('names restart if a member that was named as dead would complete the majority', () => {
     const result = plan([ALIVE, STOPPED, DEAD], 'm2,m3');
     expect(listReasons(result)).toEqual(['quorum-restart-suffices', 'quorum-host-answers']);
-    const command = result.kind === 'refusal' ? result.next.way.command : null;
+    const command = result.kind === 'refusal' ? result.next.lockstep.command : null;
     expect(command && formatNextCommand(command)).toMatch(/^restart \S+ m2$/);
   });
 

@@ -1,16 +1,14 @@
 /** Helpers that diagnose the cluster described by a spec and select findings from the result. */
-import { richTextToString } from '../../src/domain/common/rich-text.ts';
+import { formatShellCommand } from '../../src/text/shell-commands.ts';
+import { buildAdviceContext, diagnose } from '../../src/planner/triage.ts';
+import { buildRemediationList } from '../../src/planner/remediation/remediation-list.ts';
+import { formatInstructions } from '../../src/chat/views/remediation.ts';
+import { findNextStep, type RemediationStep } from '../../src/domain/finding/remediation-step.ts';
 import type { FindingKind } from '../../src/domain/finding/finding-kinds.ts';
 import type { Evidence, Finding } from '../../src/domain/finding/finding.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
-import { diagnose } from '../../src/planner/triage.ts';
 import { formatEvidence } from '../../src/messages/evidence.ts';
-import {
-  formatFindingAction,
-  formatFindingCause,
-  formatRemediationText,
-  formatFindingTitle,
-} from '../../src/messages/findings/index.ts';
+import { formatFindingCause, formatFindingTitle } from '../../src/messages/findings/index.ts';
 import type { ObservationSpec } from './observation-spec.ts';
 import { buildObservation } from './observation.ts';
 import { RELEASES } from './releases.ts';
@@ -21,22 +19,28 @@ export function withEvidenceText({ says, ...one }: Evidence) {
 }
 
 /** Adds the user-facing text (title, cause, evidence and next step) to a finding. */
-export function withFindingText(finding: Finding) {
-  const way = { ...finding.way, act: richTextToString(formatFindingAction(finding, SNAP_LXD)) };
-  const evidence = finding.evidence.map(withEvidenceText);
+function withFindingText(finding: Finding, step: RemediationStep | null) {
   return {
     ...finding,
-    evidence,
+    evidence: finding.evidence.map(withEvidenceText),
     title: formatFindingTitle(finding, SNAP_LXD),
     cause: formatFindingCause(finding, SNAP_LXD),
-    way,
-    next: formatRemediationText(finding, SNAP_LXD),
+    step,
+    commands: step?.commands.map(({ member, run }) => `${member}$ ${formatShellCommand(run, SNAP_LXD)}`) ?? [],
+    next: formatInstructions(step, SNAP_LXD),
   };
+}
+
+/** Adds the text and the first step to a finding that did not come from a whole diagnosis. */
+export function withOwnStep(finding: Finding, observation: ClusterObservation) {
+  const context = buildAdviceContext(observation, diagnose(observation, RELEASES), RELEASES);
+  return withFindingText(finding, buildRemediationList(context, [finding])[0] ?? null);
 }
 
 export function diagnoseWithText(observation: ClusterObservation) {
   const diagnosis = diagnose(observation, RELEASES);
-  return { ...diagnosis, findings: diagnosis.findings.map(withFindingText) };
+  const findings = diagnosis.findings.map((one) => withFindingText(one, findNextStep(diagnosis.remediation, one)));
+  return { ...diagnosis, findings };
 }
 
 export function diagnoseSpec(spec: ObservationSpec) {

@@ -13,7 +13,9 @@ export function testFaults(topic: string, faults: readonly Fault[]): void {
   describe(topic, () => {
     test.each(faults)('%s', (_name, spec, expected, says = /./) => {
       const { findings } = diagnoseSpec(spec);
-      const text = findings.map(({ title, cause, next }) => `${title}\n${cause}\n${next}`).join('\n');
+      const text = findings
+        .map(({ title, cause, next, commands }) => [title, cause, next, ...commands].join('\n'))
+        .join('\n');
       expect(findings.map(({ severity, kind, members }) => `${severity} ${kind} ${members.join(',')}`)).toEqual(
         expected,
       );

@@ -15,6 +15,5 @@ export function aFinding(kind: FindingKind, severity: Severity, ...names: readon
     says: {},
     evidence: [],
     extensionsMissing: [],
-    way: { act: '', command: null },
   } as Finding;
 }

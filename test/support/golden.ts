@@ -5,8 +5,13 @@
  */
 import { richTextToString } from '../../src/domain/common/rich-text.ts';
 import { checkVersionChange, type VersionCheckResult } from '../../src/domain/diagnosis/check-version-change.ts';
-import type { Finding, FindingRemediation } from '../../src/domain/finding/finding.ts';
-import type { RemediationStep } from '../../src/domain/finding/remediation-step.ts';
+import type { Finding } from '../../src/domain/finding/finding.ts';
+import {
+  type Advice,
+  findNextStep,
+  findPerformingCommand,
+  type RemediationStep,
+} from '../../src/domain/finding/remediation-step.ts';
 import { formatNextCommand } from '../../src/domain/finding/remediation.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import type { Plan } from '../../src/domain/plan/plan.ts';
@@ -15,11 +20,12 @@ import type { PlannerResult } from '../../src/planner/planner-result.ts';
 import { diagnose } from '../../src/planner/triage.ts';
 import { formatCheckReason } from '../../src/messages/check-reasons.ts';
 import { formatEvidence } from '../../src/messages/evidence.ts';
-import { formatFindingCause, formatRemediationText, formatFindingTitle } from '../../src/messages/findings/index.ts';
+import { formatFindingCause, formatFindingTitle } from '../../src/messages/findings/index.ts';
 import { formatPlannerResult } from '../../src/messages/planner-result.ts';
 import { formatPlan } from '../../src/messages/plans/index.ts';
 import { formatStageTitle } from '../../src/messages/plans/stages.ts';
-import { formatStepWithCommands } from '../../src/messages/remediation-steps.ts';
+import { formatInstructions } from '../../src/chat/views/remediation.ts';
+import { formatStepTitle } from '../../src/messages/remediation-steps.ts';
 import { planAndFormat } from './planning.ts';
 import { RELEASES } from './releases.ts';
 import type { Triage } from '../../src/domain/diagnosis/types.ts';
@@ -100,42 +106,58 @@ function diagnosisGolden({ findings, rows, members, remediation }: Triage): Gold
           ...rows.rows.map((row) => `  ${json(row)}`),
         ];
   const facts = { decisions: [...memberLines, ...table], messages: [] };
-  return withHeading('> status', joinGoldens([facts, ...findings.map(findingGolden), ...remediation.map(stepGolden)]));
+  return withHeading(
+    '> status',
+    joinGoldens([
+      facts,
+      ...findings.map((finding) => findingGolden(finding, findNextStep(remediation, finding))),
+      ...remediation.map(stepGolden),
+    ]),
+  );
 }
 
 function stepGolden(step: RemediationStep): Golden {
-  const { action, members, needs, commands, lockstep, isReady, isOptional } = step;
+  const { action, members, needs, commands, choices = [], refused = [], isReady, isOptional } = step;
+  const lockstep = findPerformingCommand(step);
   const unmet = needs.filter(({ isMet }) => !isMet).map(({ need }) => need);
   const when = isReady ? 'ready' : `needs ${unmet.join(', ')}`;
   return {
     decisions: [
       `${isOptional ? 'optional step' : 'step'} ${action} (${members.join(', ')}) ${when}${lockstep === null ? '' : ` → ${formatNextCommand(lockstep)}`}`,
       ...commands.map(({ member, run }) => `  $ ${member}: ${json(run)}`),
+      ...choices.flatMap((choice) => choice.commands).map(({ member, run }) => `  ? ${member}: ${json(run)}`),
+      ...refused.map((reason) => `  refused: ${json(reason)}`),
     ],
-    messages: [[`step ${action}`, formatStepWithCommands(step, SNAP_LXD)]],
+    messages: [
+      [`step ${action}`, `title: ${formatStepTitle(step, SNAP_LXD)}`],
+      [`step ${action}`, formatInstructions(step, SNAP_LXD)],
+      ...(step.byHand ?? []).map(({ text }): Message => [`step ${action}`, `by hand: ${text}`]),
+    ],
   };
 }
 
-function findingGolden(finding: Finding): Golden {
-  const { severity, kind, members, says, evidence, extensionsMissing, besides, way } = finding;
+function findingGolden(finding: Finding, next: RemediationStep | null): Golden {
+  const { severity, kind, members, says, evidence, extensionsMissing, besides } = finding;
   return {
     decisions: [
       `${severity} ${kind} (${members.join(', ')})${besides === undefined ? '' : ` ${besides}`} ${json(says)}`,
       ...evidence.map((item) => `  - ${item.member} ${item.source} ${item.at}: ${json(item.says)}`),
       ...(extensionsMissing.length === 0 ? [] : [`  extensions missing: ${extensionsMissing.join(', ')}`]),
-      `  ${formatNext(way)}`,
+      `  ${formatNext(next)}`,
     ],
     messages: [
       [`finding ${kind}`, `title: ${formatFindingTitle(finding, SNAP_LXD)}`],
       [`finding ${kind}`, `cause: ${formatFindingCause(finding, SNAP_LXD)}`],
-      [`finding ${kind}`, `next: ${formatRemediationText(finding, SNAP_LXD)}`],
       ...evidence.map((item): Message => [`evidence ${item.source}`, formatEvidence(item, SNAP_LXD)]),
     ],
   };
 }
 
-function formatNext({ act, command }: FindingRemediation): string {
-  return `next: ${'kind' in act ? act.kind : json(act)}${command === null ? '' : ` → ${formatNextCommand(command)}`}`;
+function formatNext(advice: (Advice & Partial<RemediationStep>) | null): string {
+  if (advice === null) return 'next: nothing';
+  const { action, members = [], lockstep } = advice;
+  const command = lockstep.role === 'open-run' ? lockstep.run.id : formatNextCommand(lockstep.command);
+  return `next: ${action === undefined ? '' : `${action} (${members.join(', ')}) `}${lockstep.role} → ${command}`;
 }
 
 export function answerGolden(answer: PlannerResult): Golden {
@@ -152,7 +174,7 @@ export function answerGolden(answer: PlannerResult): Golden {
     decisions: [
       `refused ${answer.cluster}`,
       ...answer.reasons.map(({ code, says }) => `  ${code} ${json(says)}`),
-      `  ${formatNext(answer.next.way)}`,
+      `  ${formatNext(answer.next)}`,
     ],
     messages: [
       ...formatted.refusal.reasons.map(({ code, text }): Message => [`refusal ${code}`, text]),

@@ -10,10 +10,11 @@ import type {
   MemberInstance,
   Workload,
 } from '../../src/domain/observation/maintenance-facts.ts';
-import type { RaftNode } from '../../src/domain/observation/observation.ts';
+import type { RaftNode, ClusterObservation } from '../../src/domain/observation/observation.ts';
 import { releaseTable } from '../../src/lxd/data/index.ts';
 import { memberAddressAt, type ObservationSpec } from './observation-spec.ts';
 import { buildObservation, threeMemberSpecs } from './observation.ts';
+import { buildDiagnosisContext } from '../../src/domain/diagnosis/diagnosis-context.ts';
 
 const MEMBERS = ['m1', 'm2', 'm3'];
 
@@ -75,12 +76,10 @@ export const THREE_VOTERS = { facts: { raft: buildRaft('voter', 'voter', 'voter'
 
 /** Asks the gate about m1 in scope `host`, by default in a healthy cluster of three voters. */
 export function assessM1(
-  input: Partial<StopGateInput> = {},
+  { observation, ...input }: Partial<StopGateInput> & { readonly observation?: ClusterObservation } = {},
   spec: ObservationSpec = { members: threeMemberSpecs(THREE_VOTERS) },
 ): StopAssessment {
-  return assessStop({
-    observation: buildObservation(spec),
-    releases: releaseTable,
+  return assessStop(buildDiagnosisContext(observation ?? buildObservation(spec), releaseTable), {
     maintenance: buildMaintenance(),
     member: requireMemberName('m1'),
     scope: 'host',

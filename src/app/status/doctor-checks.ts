@@ -1,5 +1,4 @@
 /** Implements `doctor`: checks each of Lockstep's prerequisites, and gives a next step for every failed check. */
-import { findForeignLock } from '../../domain/diagnosis/lock-files.ts';
 import { type Diagnosis, runDiagnosisRules } from '../../domain/diagnosis/index.ts';
 import { doctorData, doctorDetailMessage, doctorMessage } from '../../chat/views/doctor.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
@@ -24,6 +23,7 @@ import type { AppDeps, DoctorCheck } from '../context/deps.ts';
 import { checkAccess } from './doctor-access.ts';
 import { findClusterPackaging, getPackaging } from '../../domain/observation/packaging.ts';
 import { formatUntested } from '../../text/packaging.ts';
+import { findForeignLock } from '../../domain/cluster/host-state.ts';
 
 /** `doctor` warns if a member's clock is off by this much, because log timestamps become hard to compare. */
 const CLOCK_WARN_MS = 5_000;

@@ -8,6 +8,7 @@ import { inspectCluster } from './inspect-cluster.ts';
 import { planOperation } from '../../planner/plan-operation.ts';
 import { STEP_TYPES } from '../../lxd/steps.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
+import { getDiagnosisContext } from '../../domain/diagnosis/diagnosis-context.ts';
 
 export async function showOkToStop(
   ctx: CommandContext,
@@ -35,7 +36,7 @@ export async function showOkToStop(
     cluster: cluster.name,
     scope,
     canPlan: planOperation(input, request, STEP_TYPES).kind === 'plan',
-    assessment: assessStop({ observation, releases: deps.releases, maintenance, member, scope }),
+    assessment: assessStop(getDiagnosisContext(observation, deps.releases), { maintenance, member, scope }),
     facts: findMaintenanceFacts(maintenance, member),
   };
   await answer({

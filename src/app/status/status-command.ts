@@ -2,6 +2,7 @@
  * Implements `status` and `explain`, which probe clusters and report their health, and builds the buttons on their
  * cards.
  */
+import { findPerformingCommand } from '../../domain/finding/remediation-step.ts';
 import type { Message, Action } from '../../chat/message.ts';
 import { explanationData, explanationMessage, THREAD_DEPTH, FULL_DEPTH } from '../../chat/views/explanation.ts';
 import { commandsAfterExplanation, commandsAfterStatus } from '../../chat/views/next-commands.ts';
@@ -111,7 +112,11 @@ const BUTTON_LABELS: Readonly<Record<string, string>> = {
 function buildButtons(key: string, lines: readonly string[], { remediation: [first] }: Triage): readonly Action[] {
   const buttons = lines.map((line): CommandButton => {
     const [name = ''] = line.split(' ');
-    return { label: BUTTON_LABELS[name] ?? line, line, style: name === first?.lockstep?.name ? 'primary' : 'plain' };
+    return {
+      label: BUTTON_LABELS[name] ?? line,
+      line,
+      style: name === (first && findPerformingCommand(first)?.name) ? 'primary' : 'plain',
+    };
   });
   return buildCommandActions(key, buttons);
 }

@@ -2,6 +2,7 @@
  * Publishes monitoring notifications: opens an incident with its explanation, posts a warning or ends an incident.
  * Everything goes through Lockstep's database and the outbox, and repeating a notification has no effect.
  */
+import type { Alert } from '../../domain/watch/assessment.ts';
 import { getFindingTraits } from '../../domain/finding/finding-kinds.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { canonicalJson } from '../../domain/common/canonical-json.ts';
@@ -10,7 +11,8 @@ import { CHATS } from '../../domain/common/person.ts';
 import { truncate } from '../../domain/common/truncate.ts';
 import { listDownHosts } from '../../domain/diagnosis/health.ts';
 import type { Finding } from '../../domain/finding/finding.ts';
-import { findLastCommand, formatNextCommand } from '../../domain/finding/remediation.ts';
+import { formatNextCommand } from '../../domain/finding/remediation.ts';
+import { findLastCommand } from '../../domain/finding/remediation-step.ts';
 import {
   INCIDENT_SEVERITIES,
   REOPEN_GRACE_MS,
@@ -91,7 +93,7 @@ async function publishAlert(
     const { finding } = alert;
     const isUrgent = getFindingTraits(alert.kind).watch === 'urgent';
     const brief = isUrgent ? {} : { brief: formatBriefAlert(alert, notification.stuck, pkg) };
-    const payload = { ...buildPayload('trouble', finding), ...brief };
+    const payload = { ...buildPayload('trouble', alert), ...brief };
     return {
       ...buildEntry(cluster, incident, payload, formatAlert(alert, notification.stuck, pkg)),
       ...dateFinding(finding, interval),
@@ -174,9 +176,9 @@ async function publishWarnings(
   const open = await deps.store.findOpenIncident(cluster.name);
   const now = deps.clock.nowMs();
   const entries = warnings.map((warning): NewTimelineEntry => {
-    const code = warning.finding.way.command?.name === 'upgrade' ? 'offer' : 'warning';
+    const code = findLastCommand(warning.next)?.name === 'upgrade' ? 'offer' : 'warning';
     return {
-      ...buildEntry(cluster, open, buildPayload(code, warning.finding), formatEarlyWarning(cluster.name, warning, pkg)),
+      ...buildEntry(cluster, open, buildPayload(code, warning), formatEarlyWarning(cluster.name, warning, pkg)),
       happenedAt: now,
       finding: warning.kind,
       members: warning.members,
@@ -223,8 +225,8 @@ async function publishAllClear(
   await appendOnce(deps, [note], notification.goodSince);
 }
 
-function buildPayload(code: WatchEvent['code'], { way }: Finding): WatchEvent {
-  const command = findLastCommand(way);
+function buildPayload(code: WatchEvent['code'], { next }: Alert): WatchEvent {
+  const command = findLastCommand(next);
   return command === null ? { code } : { code, advises: formatNextCommand(command) };
 }
 

@@ -4,14 +4,13 @@
  */
 import type { ClusterName } from '../../domain/common/ids.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
-import type { Finding } from '../../domain/finding/finding.ts';
-import { withReadOnlyAdvice } from '../../planner/access.ts';
-import { adaptAdvice, dropRefusedOperation } from '../../planner/remediation/adapt-advice.ts';
-import { diagnose } from '../../planner/triage.ts';
+import { adaptAdvice } from '../../planner/remediation/adapt-advice.ts';
+import { buildRemediationList } from '../../planner/remediation/remediation-list.ts';
+import { buildAdviceContext, diagnose } from '../../planner/triage.ts';
 import { isRunInProgress, type Run, toActiveRun } from '../../domain/run/run.ts';
-import { type Assessment, assessDiagnosis, type Alert } from '../../domain/watch/assessment.ts';
+import { assessDiagnosis, type Alert } from '../../domain/watch/assessment.ts';
 import { decideNotifications, type WatchConditions, resetAfterRecovery } from '../../domain/watch/decide.ts';
-import { type UpdateFinding, listUpdateFindings } from '../../domain/watch/update-findings.ts';
+import { listUpdateFindings } from '../../domain/watch/update-findings.ts';
 import { shouldPersistState, type WatchState } from '../../domain/watch/watch-state.ts';
 import { raceWithAbort } from '../../ports/abortable.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
@@ -67,16 +66,18 @@ export async function watchOnce(
   };
   const updateState = updateChecker === null ? {} : await updateChecker.loadState(cluster.name);
   const updates = listUpdateFindings({ observation, diagnosis, updateChecks: updateState, releases });
-  const advise = (finding: Finding): Finding =>
-    withReadOnlyAdvice(dropRefusedOperation(finding, cluster, null), { cluster, observation, diagnosis, releases });
-  const advised =
-    run === null
-      ? { ...diagnosis, findings: diagnosis.findings.map(advise) }
-      : adaptAdvice({ cluster, observation, diagnosis, releases }, toActiveRun(run));
-  const assessment = withUpdateWarnings(
-    assessDiagnosis(advised, observation.endedAt, getRunScope(runs)),
-    conditions.awaitsRun ? [] : updates.map((update) => ({ ...update, finding: advise(update.finding) })),
+  const snapshot = { cluster, observation, diagnosis, releases };
+  const assessed = assessDiagnosis(
+    adaptAdvice(snapshot, run && toActiveRun(run)),
+    observation.endedAt,
+    getRunScope(runs),
   );
+  const updateWarnings = (conditions.awaitsRun ? [] : updates).map(({ finding, key }): Alert => {
+    const remediation = buildRemediationList(buildAdviceContext(observation, diagnosis, releases), [finding]);
+    const [next = null] = adaptAdvice({ ...snapshot, diagnosis: { ...diagnosis, remediation } }, null).remediation;
+    return { key, kind: finding.kind, severity: finding.severity, members: finding.members, finding, next };
+  });
+  const assessment = { ...assessed, warnings: [...assessed.warnings, ...updateWarnings] };
   const verifiedAt =
     assessment.out.length === 0 || conditions.awaitsRun ? null : await findVerifiedAt(store, cluster.name);
   const { state, notifications, again } = decideNotifications(
@@ -93,14 +94,6 @@ export async function watchOnce(
   if (!isOld && !shouldPersistState(before.state, state)) return { state, writtenAt: before.writtenAt, again };
   await store.setMeta(META_KEYS.watchState(cluster.name), JSON.stringify(state));
   return { state, writtenAt: now, again };
-}
-
-function withUpdateWarnings(assessment: Assessment, updates: readonly UpdateFinding[]): Assessment {
-  const warnings = updates.map(({ finding, key }): Alert => {
-    const { kind, severity, members } = finding;
-    return { key, kind, severity, members, finding };
-  });
-  return { ...assessment, warnings: [...assessment.warnings, ...warnings] };
 }
 
 /** Resolves to null, discarding the result of `work`, if monitoring stops first. */

@@ -8,7 +8,7 @@ import type { Action, Block, Message } from '../message.ts';
 import { orUnknown } from '../../messages/cards/values.ts';
 import { ANSWER_CARD } from '../../messages/cards/answers.ts';
 import { richTextToString } from '../../domain/common/rich-text.ts';
-import { commandAlternativeBlocks, laterStepsBlocks, remediationData } from './remediation.ts';
+import { laterStepsBlocks, remediationData } from './remediation.ts';
 import { splitSentences } from '../../text/grammar.ts';
 import type { Health } from '../../domain/diagnosis/health.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
@@ -52,7 +52,7 @@ export function refusalMessage(
       heading(title),
       ...shown.map((each) => text(each)),
       ...(more === 0 ? [] : [text(ANSWER_CARD.moreReasons(more))]),
-      ...(actions.length === 0 || authorized.length > 0 ? [next, ...commandAlternativeBlocks(refusal, pkg)] : []),
+      ...(actions.length === 0 || authorized.length > 0 ? [next] : []),
       ...laterStepsBlocks(refusal.remediation ?? [], pkg),
     ],
     actions,

@@ -1,11 +1,11 @@
 /** The `doctor` card, which shows failed checks and their fixes, the full check list, and its JSON data. */
-import { groupBy } from '../../domain/diagnosis/rule-helpers.ts';
 import type { DoctorData } from '../../domain/json-output.ts';
 import { takeFitting, MAX_CARD_LINES, PHONE_WIDTH } from '../budget.ts';
 import { verbatim, heading, message, nextCommand, note, table, text } from '../build.ts';
 import type { Block, Message, Tone } from '../message.ts';
 import { DOCTOR_CARD } from '../../messages/cards/answers.ts';
 import { truncateSentences } from '../../text/grammar.ts';
+import { groupBy } from '../../domain/common/group-by.ts';
 
 export interface DoctorCheck {
   readonly id: string;

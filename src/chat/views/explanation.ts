@@ -1,29 +1,25 @@
 /**
- * Explains a cluster's state in this order: the cause, its effect, one next step and the evidence. Later steps, the
- * checks and other findings follow. `status` posts a short version in its thread, and `explain` replies with the full
+ * Explains each finding: the cause, its effect, its steps and the evidence. The findings with steps come first, in the
+ * order of those steps. `status` posts a short version in its thread, and `explain` replies with the full
  * version. Evidence from members is shown only in code blocks.
  */
+import { findNextStep, type RemediationStep } from '../../domain/finding/remediation-step.ts';
 import type { ExplanationData } from '../../domain/json-output.ts';
 import type { Evidence, Finding } from '../../domain/finding/finding.ts';
-import {
-  formatRemediation,
-  formatFindingCause,
-  formatRemediationText,
-  formatFindingTitle,
-} from '../../messages/findings/index.ts';
+import { formatFindingCause, formatFindingTitle } from '../../messages/findings/index.ts';
 import { formatMissingMembersYaml } from '../../messages/findings/membership.ts';
 import { formatEvidence, formatEvidenceSource } from '../../messages/evidence.ts';
 import { splitSentences, listAll } from '../../text/grammar.ts';
-import { verbatim, code, divider, heading, message, note, strong, text, richTextParts } from '../build.ts';
+import { verbatim, code, divider, heading, message, note, text, richTextParts } from '../build.ts';
 import type { Action, Block, Message } from '../message.ts';
 import { isoTime, SEVERITY_SYMBOLS, shortTime } from '../../messages/cards/values.ts';
 import { checkMatrixBlocks, checksData } from './checks.ts';
-import { remediationData, manualAlternativeBlocks, nextStepBlocks, remainingStepsBlocks } from './remediation.ts';
+import { formatInstructions, remediationData, stepBlocks } from './remediation.ts';
 import { getDiagnosisTone } from './status.ts';
 import type { ActiveRun } from '../../domain/message-params/actions.ts';
 import { formatActiveRun } from '../../messages/actions.ts';
 import { EXPLANATION_CARD, STATUS_CARD } from '../../messages/cards/status.ts';
-import { REMEDIATION_CARD } from '../../messages/remediation-steps.ts';
+import { formatStepOrder, REMEDIATION_CARD } from '../../messages/remediation-steps.ts';
 import { getUrgency } from '../../domain/finding/checks.ts';
 import type { Triage } from '../../domain/diagnosis/types.ts';
 import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
@@ -57,7 +53,7 @@ export function explanationData(cluster: string, diagnosis: Triage): Explanation
         text: formatEvidence(one, pkg),
       })),
       extensionsMissing: finding.extensionsMissing,
-      next: formatRemediationText(finding, pkg),
+      next: formatInstructions(findNextStep(diagnosis.remediation, finding), pkg),
     })),
     checks: checksData(diagnosis.checks),
     remediation: remediationData(diagnosis.remediation, pkg),
@@ -75,44 +71,57 @@ export function explanationMessage(
   // A paused run may have left instances stopped, so the cluster is not called healthy.
   const isOnlyPaused = run?.isPaused === true && tone === 'good';
   const findings = diagnosis.findings.filter(({ kind }) => !isOnlyPaused || kind !== 'in-step');
-  const first = isOnlyPaused ? undefined : findings[0];
-  const others = findings.filter((finding) => finding !== first);
-  const headline = isOnlyPaused ? STATUS_CARD.runPaused() : EXPLANATION_CARD.nothing();
-  const { remediation } = diagnosis;
-  const next = [
-    ...nextStepBlocks(remediation, pkg),
-    ...(depth.isFull ? manualAlternativeBlocks(remediation, pkg) : []),
-  ];
-  const later = isOnlyPaused ? [] : remainingStepsBlocks(remediation, pkg);
-  // A platform cuts a long message off at the end, so the checks precede the less severe findings.
+  const [worst] = findings;
+  const steps = diagnosis.remediation.slice(0, MAX_LISTED_STEPS);
+  const owners = steps.map((_, index) => findOwner(steps.slice(index)) ?? worst);
+  const withSteps = [...new Set(owners)].filter((owner) => owner !== undefined);
+  const leading = withSteps.length > 0 || isOnlyPaused ? withSteps : findings.slice(0, 1);
+  const paused = isOnlyPaused ? STATUS_CARD.runPaused() : null;
+  const title = `${cluster}: ${paused ?? (worst === undefined ? EXPLANATION_CARD.nothing() : formatFindingTitle(worst, pkg))}`;
+  const leadsItself = !isOnlyPaused && leading[0] === worst;
+  const order = orderBlocks(diagnosis.remediation, pkg);
+  const buildSection = (finding: Finding): readonly Block[] => {
+    const own = steps.flatMap((step, index) =>
+      owners[index] === finding ? stepBlocks(step, { isFirst: index === 0, withAlternative: depth.isFull }, pkg) : [],
+    );
+    const isLead = leadsItself && finding === worst;
+    return [
+      findingHeading(finding, pkg, isLead ? `${cluster}: ` : ''),
+      ...findingBlocks(cluster, finding, depth, [...(isLead ? order : []), ...own], pkg),
+    ];
+  };
+  const opening = isOnlyPaused
+    ? [heading(title), text(...richTextParts(formatActiveRun(run)))]
+    : worst === undefined || leadsItself
+      ? []
+      : [findingHeading(worst, pkg, `${cluster}: `), ...order];
+  // A platform cuts a long message off at the end, so the checks precede the findings without a step.
   const sections = [
-    first === undefined
-      ? isOnlyPaused
-        ? [heading(`${cluster}: ${headline}`), text(...richTextParts(formatActiveRun(run)))]
-        : []
-      : [
-          findingHeading(first, pkg, `${cluster}: `),
-          ...findingBlocks(cluster, first, depth, [...next, ...adviceBlocks(first, diagnosis, pkg)], pkg),
-        ],
-    ...(later.length === 0 ? [] : [[heading(EXPLANATION_CARD.laterSteps()), ...later]]),
+    ...(opening.length === 0 ? [] : [opening]),
+    ...leading.map(buildSection),
     ...(depth.isFull ? [[heading(EXPLANATION_CARD.checks()), ...checkMatrixBlocks(diagnosis.checks, pkg)]] : []),
-    ...others.map((finding) => [
-      findingHeading(finding, pkg),
-      ...findingBlocks(cluster, finding, depth, adviceBlocks(finding, diagnosis, pkg), pkg),
-    ]),
+    ...findings.filter((finding) => !leading.includes(finding)).map(buildSection),
   ];
-  return message(
-    `${cluster}: ${first === undefined ? headline : formatFindingTitle(first, pkg)}`,
-    isOnlyPaused ? 'warning' : tone,
-    sections.flatMap((blocks, index) => (index === 0 ? blocks : [divider, ...blocks])),
-    actions,
-  );
+  const blocks = sections.flatMap((section, index) => (index === 0 ? section : [divider, ...section]));
+  return message(title, isOnlyPaused ? 'warning' : tone, blocks, actions);
 }
 
-/** Shows the advice of a finding that needs no step, such as an available update, unless a step is required. */
-function adviceBlocks(finding: Finding, { remediation }: Triage, pkg: Packaging): readonly Block[] {
-  if (remediation.some(({ isOptional, findings }) => !isOptional || findings.includes(finding.kind))) return [];
-  return [text(strong(REMEDIATION_CARD.optional()), ...richTextParts(formatRemediation(finding, pkg)))];
+/** A full list stays within the platforms' limits on blocks per message. */
+const MAX_LISTED_STEPS = 6;
+
+/** A step that resolves no finding stands under that of the next step, which needs it. */
+function findOwner(steps: readonly RemediationStep[]): Finding | undefined {
+  return steps.flatMap(({ findings }) => findings)[0];
+}
+
+/** Gives the order of the steps, which stand under different findings. */
+function orderBlocks(steps: readonly RemediationStep[], pkg: Packaging): readonly Block[] {
+  const required = steps.slice(0, MAX_LISTED_STEPS).filter(({ isOptional }) => !isOptional);
+  const more = steps.length - MAX_LISTED_STEPS;
+  return [
+    ...(required.length > 1 ? [text(formatStepOrder(required, pkg))] : []),
+    ...(more > 0 ? [note(REMEDIATION_CARD.moreSteps(more))] : []),
+  ];
 }
 
 function findingHeading(finding: Finding, pkg: Packaging, prefix = ''): Block {

@@ -98,11 +98,17 @@ function formatGroupNames(group: readonly MemberAssessment[], all: readonly Memb
   for (const member of names) {
     const before = ranges.at(-1);
     const at = all.findIndex((one) => one.member === member);
-    if (before !== undefined && before.at(-1) === all[at - 1]?.member) before.push(member);
+    if (before !== undefined && before.at(-1) === all[at - 1]?.member && isNumberedAfter(before.at(-1) ?? '', member))
+      before.push(member);
     else ranges.push([member]);
   }
   const collapsed = ranges
     .flatMap((range) => (range.length > 2 ? [MEMBER_TABLE.range(range[0] ?? '', range.at(-1) ?? '')] : range))
     .join(' ');
   return collapsed.length <= 2 * MAX_NAMES_LENGTH ? collapsed : plural(names.length, 'member');
+}
+
+/** A range such as "m1 to m9" makes sense only for names that differ in a final number. */
+function isNumberedAfter(earlier: string, name: string): boolean {
+  return /\d$/.test(name) && earlier.replace(/\d+$/, '') === name.replace(/\d+$/, '');
 }

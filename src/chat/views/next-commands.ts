@@ -31,10 +31,10 @@ function isAllClear({ findings: [worst] }: Advice): boolean {
 /** Returns the command that performs the first step or, if that takes a person, shows its cause. */
 function findStepCommand(cluster: string, { remediation: [first] }: Advice): string | null {
   if (first === undefined || first.isOptional) return null;
-  const { act, readOnly } = first.way;
-  if ('of' in act && act.of === 'follow-run') return `runs ${act.run.id}`;
+  const { lockstep } = first;
+  if (lockstep.role === 'open-run') return `runs ${lockstep.run.id}`;
   if (first.action === 'fix-access' || first.action === 'reach-host') return 'doctor';
   if (first.action === 'fix-startup-failure' && first.members[0] !== undefined)
     return `logs ${cluster} ${first.members[0]}`;
-  return first.lockstep === null || readOnly !== undefined ? null : formatNextCommand(first.lockstep);
+  return lockstep.role === 'performs' ? formatNextCommand(lockstep.command) : null;
 }

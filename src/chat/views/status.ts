@@ -257,7 +257,7 @@ export function adviceBlocks(
   const hasStarted = run.isPaused || run.waitsFor === undefined;
   const steps = remediation.filter((step) =>
     hasStarted
-      ? step.findings.some((kind) => kind === 'dead-member-running' || kind === 'instance-duplicated')
+      ? step.findings.some(({ kind }) => kind === 'dead-member-running' || kind === 'instance-duplicated')
       : !step.isOptional,
   );
   return [activeRunBlock(run), ...(steps[0]?.action === 'follow-run' ? [] : remediationSummaryBlocks(steps, pkg))];

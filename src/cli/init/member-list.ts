@@ -2,6 +2,7 @@
 import { MEMBER_NAME_PATTERN } from '../../domain/common/ids.ts';
 import type { MemberFacts } from '../../domain/observation/observation.ts';
 import { parseHop } from '../../domain/observation/ssh-route.ts';
+import { isPending, isLive } from '../../domain/cluster/freshness.ts';
 
 export interface ListedMember {
   readonly name: string;
@@ -14,7 +15,7 @@ type IdentityFacts = Pick<MemberFacts, 'clusterAddress' | 'clusterCertificate' |
 
 /** Whether the member list comes from a running cluster. */
 export function isListCurrent({ nodes, clusterList }: ListFacts): boolean {
-  return nodes?.source === 'live' || clusterList !== null;
+  return isLive(nodes) || clusterList !== null;
 }
 
 /** Returns an empty list if it cannot name every member. */
@@ -25,11 +26,11 @@ export function listMembers(facts: ListFacts): readonly ListedMember[] {
 }
 
 function listRows({ nodes }: ListFacts): readonly ListedMember[] {
-  return nodes?.rows.filter(({ state }) => state !== 'pending') ?? [];
+  return nodes?.rows.filter((row) => !isPending(row)) ?? [];
 }
 
 function listCurrentMembers(facts: ListFacts): readonly ListedMember[] {
-  if (facts.nodes?.source === 'live') return listRows(facts);
+  if (isLive(facts.nodes)) return listRows(facts);
   return facts.clusterList?.map(({ name, url }) => ({ name, address: url?.replace(/^https:\/\//, '') ?? '' })) ?? [];
 }
 

@@ -7,6 +7,7 @@ import type { MemberName } from '../common/ids.ts';
 import type { ClusterObservation, MemberFacts, MemberObservation } from '../observation/observation.ts';
 import { findVoters, type Voters, type ClusterMember, findRaftEntry, isLockedOut } from './raft.ts';
 import { findUnusedRewrite } from './start-patch.ts';
+import { isLive } from './freshness.ts';
 
 /**
  * - `current`: the member shares the cluster's history, as far as the probe shows.
@@ -31,7 +32,7 @@ export function listDeadMembers({ members, declaredDead = [] }: ClusterObservati
 }
 
 function listLockedOutRows(facts: MemberFacts | null): readonly string[] {
-  return facts?.nodes?.source === 'live' ? facts.nodes.rows.filter(isLockedOut).map(({ name }) => name) : [];
+  return isLive(facts?.nodes) ? facts.nodes.rows.filter(isLockedOut).map(({ name }) => name) : [];
 }
 
 /** Returns the history of every configured member. */
@@ -54,22 +55,7 @@ function countsOn(facts: MemberFacts | null, dead: MemberObservation, { declared
   // A host that was wiped and has joined again has a new ID.
   const rowId = declaredDead?.find(({ member }) => member === dead.member)?.rowId ?? null;
   if (entry?.role !== 'voter' || (rowId !== null && entry.id > rowId)) return false;
-  return facts?.nodes?.source !== 'live' || facts.nodes.rows.some(({ address }) => address === entry.address);
-}
-
-/** Whether the member's daemon is ready and a database answers it, of whichever history. */
-export function readsAnyDatabase({ phase, facts }: ClusterMember): boolean {
-  return phase === 'serving' && facts?.nodes?.source === 'live';
-}
-
-/** Whether the member is online in the cluster. */
-export function readsDatabase(member: PlacedMember): boolean {
-  return member.history === 'current' && readsAnyDatabase(member);
-}
-
-/** Whether the cluster's database responds on any member. */
-export function hasDatabase({ members }: { readonly members: readonly PlacedMember[] }): boolean {
-  return members.some(readsDatabase);
+  return !isLive(facts?.nodes) || facts.nodes.rows.some(({ address }) => address === entry.address);
 }
 
 export function isDeclaredDead({ history }: PlacedMember): boolean {

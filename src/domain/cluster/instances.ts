@@ -2,6 +2,7 @@
 import type { MemberName } from '../common/ids.ts';
 import type { MemberFacts, RunningInstance } from '../observation/observation.ts';
 import type { InstanceRef } from '../observation/maintenance-facts.ts';
+import { isLive } from './freshness.ts';
 
 interface Host {
   readonly member: MemberName;
@@ -51,7 +52,7 @@ export interface Placement {
 
 /** Reads the live database. An older member program reports only the instances that LXD would start. */
 export function readPlacement(hosts: readonly Host[]): Placement {
-  const readers = hosts.flatMap(({ facts }) => (facts?.nodes?.source === 'live' ? [facts] : []));
+  const readers = hosts.flatMap(({ facts }) => (isLive(facts?.nodes) ? [facts] : []));
   const records = readers.find((facts) => facts.records !== undefined)?.records;
   const autostart = readers.find((facts) => facts.autostart !== null)?.autostart?.rows ?? [];
   // The members are read at slightly different times, so an operation that any of them saw counts.

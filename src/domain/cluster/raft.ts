@@ -1,6 +1,7 @@
 /** The raft configuration: which entry is a member's, who votes, and what a majority is. */
 import type { MemberName } from '../common/ids.ts';
-import type { DaemonPhase, MemberFacts, NodeRow, RaftNode } from '../observation/observation.ts';
+import type { DaemonPhase, MemberFacts, RaftNode, MemberRow } from '../observation/observation.ts';
+import { hasLiveRead } from './freshness.ts';
 
 /** A configured member, as the diagnosis and the planner both know it. */
 export interface ClusterMember {
@@ -9,7 +10,7 @@ export interface ClusterMember {
   readonly host: string;
   /** Null if the member did not respond to the probe. */
   readonly facts: MemberFacts | null;
-  readonly row: NodeRow | null;
+  readonly row: MemberRow | null;
   readonly phase: DaemonPhase;
 }
 
@@ -63,7 +64,7 @@ export interface Voters {
 export function findVoters(readers: readonly ClusterMember[], memberCount: number = readers.length): Voters {
   const informed = readers.filter(({ facts }) => facts?.raft?.some(isVoter) === true);
   const inPhase = (wanted: DaemonPhase): ClusterMember | undefined => informed.find(({ phase }) => phase === wanted);
-  const online = informed.find(({ phase, facts }) => phase === 'serving' && facts?.nodes?.source === 'live');
+  const online = informed.find((one) => one.phase === 'serving' && hasLiveRead(one));
   const raft = (online ?? inPhase('serving') ?? inPhase('waiting') ?? informed[0])?.facts?.raft ?? null;
   const total = raft?.filter(isVoter).length ?? memberCount;
   return { raft, total, needed: countMajority(total) };
@@ -77,4 +78,9 @@ export function selectVoters<T extends ClusterMember>({ raft }: Voters, members:
 export function formMajority(members: readonly ClusterMember[]): boolean {
   const voters = findVoters(members);
   return voters.raft !== null && selectVoters(voters, members).length >= voters.needed;
+}
+
+/** Returns the leader according to the first of these members whose cluster list names one. */
+export function findLeaderName(...readers: readonly Pick<ClusterMember, 'facts'>[]): string | null {
+  return readers.flatMap(({ facts }) => facts?.clusterList ?? []).find(({ isLeader }) => isLeader)?.name ?? null;
 }

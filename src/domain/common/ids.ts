@@ -50,3 +50,7 @@ export function requireIncidentId(text: string): IncidentId {
 export function buildPatchHeader(run: RunId): string {
   return `-- lockstep ${requireRunId(run)}`;
 }
+
+export function memberNames(members: readonly { readonly member: MemberName }[]): readonly MemberName[] {
+  return members.map((one) => one.member);
+}

@@ -3,14 +3,16 @@
  * authenticates to the others. LXD gives no warning before either expires.
  */
 import { type Finding, createFinding } from '../finding/finding.ts';
-import { buildNextCommand } from '../finding/remediation.ts';
 import type { CertificateName } from '../message-params/finding-params.ts';
 import { DAY_MS } from '../time/units.ts';
 import { listForeignMembers } from './cluster-identity.ts';
-import { getMemberTime, isStandalone, type DiagnosisContext, type ReachableMember } from './diagnosis-context.ts';
+import { isStandalone, type DiagnosisContext, type ReachableMember } from './diagnosis-context.ts';
 import { listFailedDials } from './dial-errors.ts';
-import { apiEvidence, groupBy, logEvidence, memberNames } from './rule-helpers.ts';
-import { getOutageSeverity, hasLiveDatabase } from './version-skew.ts';
+import { apiEvidence, logEvidence } from './rule-helpers.ts';
+import { getOutageSeverity } from './version-skew.ts';
+import { getMemberTime, hasLiveRead } from '../cluster/freshness.ts';
+import { memberNames } from '../common/ids.ts';
+import { groupBy } from '../common/group-by.ts';
 
 const EXPIRY_WARNING_MS = 30 * DAY_MS;
 
@@ -52,7 +54,7 @@ function compareGroups(a: Group, b: Group): number {
   const countExpired = (group: Group): number => Number(group.some((node) => isExpired(node, 'cluster')));
   return (
     countExpired(a) - countExpired(b) ||
-    b.filter(hasLiveDatabase).length - a.filter(hasLiveDatabase).length ||
+    b.filter(hasLiveRead).length - a.filter(hasLiveRead).length ||
     b.length - a.length
   );
 }
@@ -65,7 +67,7 @@ function isExpired(node: ReachableMember, name: CertificateName): boolean {
 
 function reportDiffering(context: DiagnosisContext, affected: Group, reference: Group): readonly Finding[] {
   if (affected.length === 0) return [];
-  const source = reference.find(hasLiveDatabase) ?? reference[0];
+  const source = reference.find(hasLiveRead) ?? reference[0];
   return [
     createFinding(
       {
@@ -90,7 +92,6 @@ function reportDiffering(context: DiagnosisContext, affected: Group, reference: 
               .map(({ line }) => logEvidence(node.member, line)),
           ),
         ],
-        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];
@@ -112,7 +113,6 @@ function checkLoadedCertificate(context: DiagnosisContext, nodes: Group): readon
           apiEvidence(node, { shows: 'certificate', hash: node.facts.clusterCertificate ?? '' }),
           apiEvidence(node, { shows: 'loaded-certificate', hash: node.facts.api?.certificate ?? '' }),
         ]),
-        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];
@@ -135,7 +135,6 @@ function checkExpiry(context: DiagnosisContext, nodes: Group, certificate: Certi
         evidence: group.map((node) =>
           apiEvidence(node, { shows: 'certificate-expiry', certificate, notAfter: node.notAfter }),
         ),
-        command: buildNextCommand('status', context.cluster),
       },
     );
   });

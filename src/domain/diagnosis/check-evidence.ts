@@ -4,10 +4,11 @@
  */
 import type { CheckId } from '../enums/check-ids.ts';
 import { isSupported, type ResourceFacts } from '../observation/observation.ts';
-import { getHeartbeatAgeMs, getOfflineThresholdMs } from './connectivity.ts';
 import type { DiagnosisContext, ReachableMember } from './diagnosis-context.ts';
-import { isUnprivileged } from './member-program.ts';
-import { getEffectiveCount, hasLiveDatabase, hasReachedLeader, isMemberOnline } from './version-skew.ts';
+import { getEffectiveCount, hasReachedLeader } from './version-skew.ts';
+import { isRunning, servesDatabase, isReady } from '../cluster/liveness.ts';
+import { isPending } from '../cluster/freshness.ts';
+import { isUnprivileged } from '../cluster/host-state.ts';
 
 interface CheckDefinition {
   /** The member's own earlier checks without which this one may be impossible to decide. */
@@ -31,7 +32,7 @@ export const CHECK_DEFINITIONS: Readonly<Record<CheckId, CheckDefinition>> = {
       (facts.snap !== null || facts.package !== undefined) && facts.unit !== null && facts.changes !== null,
   },
   // A waiting daemon runs and responds. What it waits for fails a later check.
-  daemon: { needs: ['ssh', 'host', 'snap'], isProven: ({ phase }) => phase === 'serving' || phase === 'waiting' },
+  daemon: { needs: ['ssh', 'host', 'snap'], isProven: isRunning },
   membership: { needs: RUNNING, isProven: isJoined },
   certificates: {
     needs: JOINED,
@@ -63,14 +64,14 @@ function isHostMeasured(node: ReachableMember): boolean {
   const { clockOffsetMs, disk, install } = node.facts;
   // Without LXD, the probe measures nothing.
   if (install === 'absent') return true;
-  const isDiskExpected = isMemberOnline(node) || hasFailedPart(node, ['size', 'free']);
+  const isDiskExpected = isReady(node) || hasFailedPart(node, ['size', 'free']);
   return clockOffsetMs !== null && (disk !== null || !isSupported(install) || !isDiskExpected);
 }
 
 /** Without a nodes table, the member's own list of raft nodes shows that it has joined. */
 function isJoined({ facts, row }: ReachableMember, { rows }: DiagnosisContext): boolean {
   if (facts.clustered === false) return false;
-  if (rows !== null) return row !== null && row.state !== 'pending';
+  if (rows !== null) return row !== null && !isPending(row);
   return facts.raft?.some(({ address }) => address === facts.clusterAddress) ?? false;
 }
 
@@ -93,8 +94,7 @@ function isConnected(node: ReachableMember): boolean {
 function doesDatabaseAnswer(node: ReachableMember, { reached }: DiagnosisContext): boolean {
   return (
     (!hasFailedPart(node, ['records', 'records-text']) || reached.some(({ facts }) => facts.records !== undefined)) &&
-    isMemberOnline(node) &&
-    hasLiveDatabase(node) &&
+    servesDatabase(node) &&
     !hasFailedPart(node, ['api', 'members']) &&
     node.facts.warnings !== null
   );
@@ -105,7 +105,7 @@ function doesDatabaseAnswer(node: ReachableMember, { reached }: DiagnosisContext
  * online member its log is then the evidence.
  */
 function areStarted(node: ReachableMember, resources: readonly ResourceFacts[] | null | undefined): boolean {
-  if (resources === undefined) return isMemberOnline(node) && hasLiveDatabase(node);
+  if (resources === undefined) return servesDatabase(node);
   return resources?.every(({ state }) => state === 'created' || state === 'pending') ?? false;
 }
 
@@ -116,8 +116,7 @@ function matchesOwnRow(node: ReachableMember, { pkg }: DiagnosisContext): boolea
   return getEffectiveCount({ ...node, installed }) === row.apiExtensions;
 }
 
-function hasFreshHeartbeat(node: ReachableMember, context: DiagnosisContext): boolean {
-  const ageMs = getHeartbeatAgeMs(context, node);
-  if (ageMs !== null) return ageMs <= getOfflineThresholdMs(context);
+function hasFreshHeartbeat(node: ReachableMember): boolean {
+  if (node.heartbeat !== null) return !node.heartbeat.isLate;
   return node.facts.clusterList?.some(({ name, status }) => name === node.member && status === 'Online') ?? false;
 }

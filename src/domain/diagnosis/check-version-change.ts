@@ -5,7 +5,7 @@
  * `safe`. `unsafe` takes precedence over `unknown`.
  */
 import { getFindingTraits } from '../finding/finding-kinds.ts';
-import type { MemberName } from '../common/ids.ts';
+import { memberNames, type MemberName } from '../common/ids.ts';
 import type { ClusterObservation } from '../observation/observation.ts';
 import {
   compareVersions,
@@ -19,8 +19,8 @@ import { listTrackedChannels } from './snap.ts';
 import { type DiagnosisContext, buildDiagnosisContext } from './diagnosis-context.ts';
 import { getHighestSchema, listMeasuredMembers } from './version-skew.ts';
 import { findFirstFixedRelease, type VersionTarget, resolveVersionTarget } from './version-target.ts';
-import { memberNames } from './rule-helpers.ts';
 import type { Diagnosis } from './types.ts';
+import { isPending } from '../cluster/freshness.ts';
 
 export interface VersionCheckResult {
   /** The requested version or revision, as the user typed it. */
@@ -124,7 +124,7 @@ function checkUnmeasuredTarget(context: DiagnosisContext, diagnosis: Diagnosis, 
  * rows.
  */
 function getHighestRecordedCount(context: DiagnosisContext): number | null {
-  const rows = (context.rows?.rows ?? []).filter((row) => row.state !== 'pending').map((row) => row.apiExtensions);
+  const rows = (context.rows?.rows ?? []).filter((row) => !isPending(row)).map((row) => row.apiExtensions);
   return rows.length === 0 ? null : Math.max(...rows);
 }
 

@@ -4,14 +4,15 @@
  * have a leader, which happens when members return after a quorum loss recovery.
  */
 import { type Finding, createFinding } from '../finding/finding.ts';
-import { buildNextCommand } from '../finding/remediation.ts';
-import type { NodeRow } from '../observation/observation.ts';
-import { getOfflineThresholdMs } from './connectivity.ts';
 import type { DiagnosisContext, ReachableMember } from './diagnosis-context.ts';
 import { listFailedDials } from './dial-errors.ts';
-import { apiEvidence, logEvidence, memberNames, rowEvidence, toSingleLine } from './rule-helpers.ts';
-import { getOutageSeverity, hasLiveDatabase } from './version-skew.ts';
+import { apiEvidence, logEvidence, rowEvidence } from './rule-helpers.ts';
+import { getOutageSeverity } from './version-skew.ts';
 import { listFences } from './fence.ts';
+import { findLiveRow, hasLiveRead, isLive } from '../cluster/freshness.ts';
+import { memberNames } from '../common/ids.ts';
+import { toSingleLine } from '../common/truncate.ts';
+import { findLeaderName } from '../cluster/raft.ts';
 
 /** Returns the addresses of the members that this member knows, from its raft configuration. */
 function listKnownAddresses({ facts }: ReachableMember): readonly (string | null)[] {
@@ -40,19 +41,15 @@ export function listForeignMembers(context: DiagnosisContext): readonly Reachabl
   });
 }
 
-function findLeader({ facts }: ReachableMember): string | null {
-  return facts.clusterList?.find(({ isLeader }) => isLeader === true)?.name ?? null;
-}
-
-function findRowOf(reader: ReachableMember, node: ReachableMember): NodeRow | undefined {
-  return reader.facts.nodes?.rows.find(({ name }) => name === node.member);
-}
-
 /** Returns whether the leader behind `reader` exchanges heartbeats with `node`. No clock is involved. */
 export function isInContact(context: DiagnosisContext, reader: ReachableMember, node: ReachableMember): boolean {
-  const heartbeats = (reader.facts.nodes?.rows ?? []).map(({ heartbeatMs }) => heartbeatMs ?? 0);
-  const row = findRowOf(reader, node);
-  return row !== undefined && Math.max(...heartbeats) - (row.heartbeatMs ?? 0) <= getOfflineThresholdMs(context);
+  const { nodes } = reader.facts;
+  const row = findLiveRow(nodes, node.member);
+  if (!isLive(nodes) || row === null) return false;
+  return (
+    Math.max(...nodes.rows.map(({ heartbeatMs }) => heartbeatMs ?? 0)) - (row.heartbeatMs ?? 0) <=
+    context.offlineThresholdMs
+  );
 }
 
 /**
@@ -60,18 +57,18 @@ export function isInContact(context: DiagnosisContext, reader: ReachableMember, 
  * in contact. Different leader names alone can come from an election between the two reads.
  */
 export function haveSeparateLeaders(context: DiagnosisContext, a: ReachableMember, b: ReachableMember): boolean {
-  if (!hasLiveDatabase(a) || !hasLiveDatabase(b)) return false;
+  if (!hasLiveRead(a) || !hasLiveRead(b)) return false;
   const disowns = (reader: ReachableMember, node: ReachableMember): boolean =>
     isInContact(context, node, node) && !isInContact(context, reader, node);
   if (disowns(a, b) && disowns(b, a)) return true;
-  const [leaderOfA, leaderOfB] = [findLeader(a), findLeader(b)];
+  const [leaderOfA, leaderOfB] = [findLeaderName(a), findLeaderName(b)];
   return leaderOfA !== null && leaderOfB !== null && leaderOfA !== leaderOfB && (disowns(a, b) || disowns(b, a));
 }
 
 export function checkSplit(context: DiagnosisContext): readonly Finding[] {
   const foreign = listForeignMembers(context);
   const readers = context.reached.filter(
-    (node) => hasLiveDatabase(node) && node.facts.clustered !== false && !foreign.includes(node),
+    (node) => hasLiveRead(node) && node.facts.clustered !== false && !foreign.includes(node),
   );
   const groups: ReachableMember[][] = [];
   for (const node of readers) {
@@ -81,7 +78,7 @@ export function checkSplit(context: DiagnosisContext): readonly Finding[] {
   }
   if (groups.length < 2) return [];
   const dead = memberNames(readers).filter((member) => context.declaredDead.includes(member));
-  const removed = readers.filter((node) => readers.some((reader) => findRowOf(reader, node) === undefined));
+  const removed = readers.filter((node) => readers.some((reader) => !findLiveRow(reader.facts.nodes, node.member)));
   return [
     createFinding(
       {
@@ -90,7 +87,7 @@ export function checkSplit(context: DiagnosisContext): readonly Finding[] {
         says: {
           groups: groups.map((group) => ({
             members: memberNames(group),
-            leader: group.flatMap((node) => findLeader(node) ?? []).map(toSingleLine)[0] ?? null,
+            leader: group.flatMap((node) => findLeaderName(node) ?? []).map(toSingleLine)[0] ?? null,
             instances: group.reduce((sum, { instances }) => sum + (instances ?? 0), 0),
           })),
           removed: removed.length === readers.length ? [] : memberNames(removed),
@@ -102,11 +99,10 @@ export function checkSplit(context: DiagnosisContext): readonly Finding[] {
         evidence: readers.map((node) =>
           apiEvidence(node, {
             shows: 'cluster-view',
-            leader: findLeader(node),
+            leader: findLeaderName(node),
             members: (node.facts.nodes?.rows ?? []).map(({ name }) => name),
           }),
         ),
-        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];
@@ -117,7 +113,7 @@ export function checkSplit(context: DiagnosisContext): readonly Finding[] {
  * their name nor their address.
  */
 export function listRemovedMembers(context: DiagnosisContext): readonly ReachableMember[] {
-  if (context.rows?.source !== 'live') return [];
+  if (!isLive(context.rows)) return [];
   const recorded: readonly (string | null)[] = context.rows.rows.map(({ address }) => address);
   const foreign = listForeignMembers(context);
   return context.reached.filter(
@@ -134,7 +130,7 @@ export function checkRemoved(context: DiagnosisContext): readonly Finding[] {
   const affected = listRemovedMembers(context);
   if (affected.length === 0) return [];
   const running = affected.filter(({ phase }) => phase !== 'stopped');
-  const serving = context.reached.filter((node) => hasLiveDatabase(node) && node.row !== null);
+  const serving = context.reached.filter((node) => hasLiveRead(node) && node.row !== null);
   return [
     createFinding(
       {
@@ -153,7 +149,6 @@ export function checkRemoved(context: DiagnosisContext): readonly Finding[] {
           ]),
           ...rowEvidence(context),
         ],
-        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];

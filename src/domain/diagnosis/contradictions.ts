@@ -2,16 +2,16 @@
  * Rules for contradictory facts: every daemon reports ready but none can query the cluster database, or a daemon uses a
  * name that differs from its row in the nodes table.
  */
-import type { MemberName } from '../common/ids.ts';
+import { memberNames, type MemberName } from '../common/ids.ts';
 import { type Finding, createFinding } from '../finding/finding.ts';
-import { buildNextCommand } from '../finding/remediation.ts';
 import type { LogFact } from '../observation/observation.ts';
 import { isRecentLine, pickNewestLine } from './log-analysis.ts';
 import { isDiskFull } from './host.ts';
 import { lacksQuorum } from './quorum.ts';
-import { getMemberTime, hasJustStarted, type ReachableMember, type DiagnosisContext } from './diagnosis-context.ts';
-import { isMemberOnline } from './version-skew.ts';
-import { getErrorText, apiEvidence, logEvidence, memberNames, rowEvidence, snapEvidence } from './rule-helpers.ts';
+import { hasJustStarted, type ReachableMember, type DiagnosisContext } from './diagnosis-context.ts';
+import { ownRowEvidence, getErrorText, apiEvidence, logEvidence, snapEvidence } from './rule-helpers.ts';
+import { isReady } from '../cluster/liveness.ts';
+import { getMemberTime, isLive } from '../cluster/freshness.ts';
 
 export function contradictionRules(context: DiagnosisContext): readonly Finding[] {
   return [...checkDatabaseUnresponsive(context), ...checkOutdatedName(context)];
@@ -25,12 +25,12 @@ export function isDatabaseUnresponsive(context: DiagnosisContext): boolean {
 function listMembersWithoutDatabase(context: DiagnosisContext): readonly ReachableMember[] {
   const { rows, reached } = context;
   // Without quorum no query can succeed, and `quorum-lost` already reports that.
-  if (rows?.source === 'live' || lacksQuorum(context)) return [];
+  if (isLive(rows) || lacksQuorum(context)) return [];
   const clustered = reached.filter((node) => node.facts.clustered !== false && !isOutOfService(node));
   // While some members are starting or failing to start, a single timed-out database query proves nothing. A later
   // probe will decide.
   const failing = clustered.filter(
-    (node) => isMemberOnline(node) && node.facts.failedParts.some(({ part }) => part === 'global'),
+    (node) => isReady(node) && node.facts.failedParts.some(({ part }) => part === 'global'),
   );
   return failing.length === clustered.length ? failing : [];
 }
@@ -78,7 +78,6 @@ function checkDatabaseUnresponsive(context: DiagnosisContext): readonly Finding[
               .map((part) => snapEvidence(node, { shows: 'part', ...part })),
           ),
         ],
-        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];
@@ -124,16 +123,12 @@ function checkOutdatedName(context: DiagnosisContext): readonly Finding[] {
         severity: 'warning',
         evidence: [
           ...affected.map((node) => apiEvidence(node, { shows: 'own-name', name: node.facts.api?.serverName ?? '' })),
-          ...rowEvidence(
-            context,
-            context.rows?.rows.filter((row) => affected.some((node) => node.member === row.name)) ?? [],
-          ),
+          ...ownRowEvidence(context, affected),
           ...affected.flatMap((node) => {
             const line = pickNewestLine(node.facts.log.filter(({ text }) => text.includes('Missing event connection')));
             return line === null ? [] : [logEvidence(node.member, line)];
           }),
         ],
-        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];

@@ -4,33 +4,20 @@
  * skew rules.
  */
 import { type Evidence, type Finding, createFinding } from '../finding/finding.ts';
-import { buildNextCommand } from '../finding/remediation.ts';
 import type { FailureLine, UnavailableResource } from '../message-params/finding-params.ts';
 import type { LogFact } from '../observation/observation.ts';
 import { findFailedRefresh, hasActiveChange, isStoppedByRefresh } from './snap-changes.ts';
 import { isWrapperError, pickNewestLine, RAFT_ERROR_PATTERNS } from './log-analysis.ts';
-import { findSilenceMs, getHeartbeatAgeMs, getOfflineThresholdMs, MAX_CLOCK_SKEW_MS } from './connectivity.ts';
 import { countRunningVoters } from './quorum.ts';
-import { findCurrentFatal, getMemberTime, type ReachableMember, type DiagnosisContext } from './diagnosis-context.ts';
-import {
-  findCommonCount,
-  getOutageSeverity,
-  hasLiveDatabase,
-  isClusterOperational,
-  isMemberOnline,
-  listMeasuredMembers,
-} from './version-skew.ts';
-import {
-  getErrorKey,
-  toSingleLine,
-  unitEvidence,
-  getErrorText,
-  groupBy,
-  logEvidence,
-  memberNames,
-  rowEvidence,
-  snapEvidence,
-} from './rule-helpers.ts';
+import { findCurrentFatal, type ReachableMember, type DiagnosisContext } from './diagnosis-context.ts';
+import { findCommonCount, getOutageSeverity, isClusterOperational, listMeasuredMembers } from './version-skew.ts';
+import { ownRowEvidence, getErrorKey, unitEvidence, getErrorText, logEvidence, snapEvidence } from './rule-helpers.ts';
+import { servesDatabase, isReady } from '../cluster/liveness.ts';
+import { getMemberTime, findSilenceMs, MAX_CLOCK_SKEW_MS } from '../cluster/freshness.ts';
+import { memberNames } from '../common/ids.ts';
+import { toSingleLine } from '../common/truncate.ts';
+import { groupBy } from '../common/group-by.ts';
+import { isDisabledAtBoot } from '../cluster/host-state.ts';
 
 export function daemonRules(context: DiagnosisContext): readonly Finding[] {
   return [
@@ -50,14 +37,9 @@ export function isDisabled(node: ReachableMember): boolean {
   return node.facts.snap?.disabled === true || file === 'disabled' || (file?.startsWith('masked') ?? false);
 }
 
-/**
- * Returns whether the cluster has a recent heartbeat from the member. If the LXD snap's service is down, this means
- * that it has only just stopped, or that another LXD (for example one installed with apt next to the snap) uses its
- * address.
- */
-function hasRecentHeartbeat(context: DiagnosisContext, node: ReachableMember): boolean {
-  const age = getHeartbeatAgeMs(context, node);
-  return age !== null && age <= getOfflineThresholdMs(context);
+/** If the daemon is down, it has only just stopped, or another LXD uses its address. */
+function hasRecentHeartbeat({ heartbeat }: ReachableMember): boolean {
+  return heartbeat?.isLate === false;
 }
 
 /**
@@ -65,11 +47,11 @@ function hasRecentHeartbeat(context: DiagnosisContext, node: ReachableMember): b
  * for three times `cluster.offline_threshold`. A heartbeat in the future was written to defer healing.
  */
 function hasForeignHeartbeat(context: DiagnosisContext, node: ReachableMember): boolean {
-  if (!hasRecentHeartbeat(context, node) || (getHeartbeatAgeMs(context, node) ?? 0) < -MAX_CLOCK_SKEW_MS) return false;
+  if (!hasRecentHeartbeat(node) || (node.heartbeat?.ageMs ?? 0) < -MAX_CLOCK_SKEW_MS) return false;
   const { log, raft, nodes } = node.facts;
   const last = pickNewestLine(log)?.at ?? null;
   if (last === null) return (raft ?? []).length === 0 && nodes === null;
-  return getMemberTime(node.observation) - last > 3 * getOfflineThresholdMs(context);
+  return getMemberTime(node.observation) - last > 3 * context.offlineThresholdMs;
 }
 
 /**
@@ -83,14 +65,7 @@ function reportSecondLxd(context: DiagnosisContext, affected: readonly Reachable
       { kind: 'running-differs-from-installed', members: memberNames(affected), says: { of: 'another-package' } },
       {
         severity: 'critical',
-        evidence: [
-          ...affected.map(unitEvidence),
-          ...rowEvidence(
-            context,
-            affected.flatMap((node) => node.row ?? []),
-          ),
-        ],
-        command: buildNextCommand('status', context.cluster),
+        evidence: [...affected.map(unitEvidence), ...ownRowEvidence(context, affected)],
       },
     ),
   ];
@@ -117,8 +92,8 @@ function checkStoppedDaemons(context: DiagnosisContext): readonly Finding[] {
 
 function reportStopped(context: DiagnosisContext, affected: readonly ReachableMember[]): readonly Finding[] {
   if (affected.length === 0) return [];
-  const silences = affected.flatMap((node) => findSilenceMs(context, node) ?? []);
-  const withHeartbeat = affected.filter((node) => hasRecentHeartbeat(context, node));
+  const silences = affected.flatMap((node) => findSilenceMs(node) ?? []);
+  const withHeartbeat = affected.filter(hasRecentHeartbeat);
   return [
     createFinding(
       {
@@ -134,7 +109,6 @@ function reportStopped(context: DiagnosisContext, affected: readonly ReachableMe
       {
         severity: getOutageSeverity(context),
         evidence: affected.map(unitEvidence),
-        command: buildNextCommand('recover', context.cluster, { 'dry-run': true }),
       },
     ),
   ];
@@ -143,9 +117,7 @@ function reportStopped(context: DiagnosisContext, affected: readonly ReachableMe
 function checkUnitState(context: DiagnosisContext): readonly Finding[] {
   // A stop by hand can leave the unit failed.
   const failed = context.reached.filter((node) => hasUnitFailed(node) && !isDisabled(node));
-  const disabled = context.reached.filter(
-    (node) => !isMemberOnline(node) && isDisabled(node) && !isStoppedByRefresh(node),
-  );
+  const disabled = context.reached.filter((node) => !isReady(node) && isDisabled(node) && !isStoppedByRefresh(node));
   const severity = getOutageSeverity(context);
   const findings: Finding[] = [];
   for (const group of groupBy(failed, getFailureKey)) findings.push(reportFailedUnit(context, group));
@@ -158,7 +130,7 @@ function checkUnitState(context: DiagnosisContext): readonly Finding[] {
           members: memberNames(disabled),
           says: { of: 'switched-off', by: getDisabledComponent(disabled) },
         },
-        { severity, evidence: disabled.map(unitEvidence), command: buildNextCommand('status', context.cluster) },
+        { severity, evidence: disabled.map(unitEvidence) },
       ),
     );
   }
@@ -177,19 +149,14 @@ function getDisabledComponent(disabled: readonly ReachableMember[]): 'snap' | 's
   return areSocketsDisabled ? 'sockets' : null;
 }
 
-/** A snap service that has sockets is enabled and disabled together with them. */
-export function isDisabledAtBoot({ facts: { unit } }: ReachableMember): boolean {
-  return unit?.unitFileState === 'disabled' || unit?.startsAtBoot === false;
-}
-
 /** Reports online members whose LXD will not start after a reboot. */
 function checkDisabledAtBoot(context: DiagnosisContext): readonly Finding[] {
-  const affected = context.reached.filter((node) => isMemberOnline(node) && isDisabledAtBoot(node));
+  const affected = context.reached.filter((node) => isReady(node) && isDisabledAtBoot(node));
   if (affected.length === 0) return [];
   return [
     createFinding(
       { kind: 'unit-failed-or-disabled', members: memberNames(affected), says: { of: 'not-after-reboot' } },
-      { severity: 'info', evidence: affected.map(unitEvidence), command: buildNextCommand('status', context.cluster) },
+      { severity: 'info', evidence: affected.map(unitEvidence) },
     ),
   ];
 }
@@ -229,7 +196,6 @@ function checkUnitsMissing(context: DiagnosisContext): readonly Finding[] {
           ...affected.map((node) => snapEvidence(node, { shows: 'no-unit' })),
           ...(failed === undefined ? [] : [snapEvidence(failed.node, { shows: 'quote', text: failed.text })]),
         ],
-        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];
@@ -290,12 +256,6 @@ function reportFailedUnit(context: DiagnosisContext, group: readonly ReachableMe
     {
       severity: getOutageSeverity(context),
       evidence: group.flatMap((node) => [unitEvidence(node), ...fatalEvidence(node)]),
-      // If version skew is the cause, a recovery corrects the recorded API extension counts and starts the service
-      // again.
-      command: buildNextCommand(
-        why === 'versions' ? 'recover' : why === 'elsewhere' ? 'explain' : 'status',
-        context.cluster,
-      ),
     },
   );
 }
@@ -328,9 +288,7 @@ function hasDamagedFiles(
   { line, version }: ReachableMember & { readonly line: LogFact },
 ): boolean {
   if (RAFT_ERROR_PATTERNS.has(line.pattern)) return true;
-  const worksElsewhere = context.reached.some(
-    (other) => isMemberOnline(other) && hasLiveDatabase(other) && other.version === version,
-  );
+  const worksElsewhere = context.reached.some((other) => servesDatabase(other) && other.version === version);
   return worksElsewhere && ENGINE_DAMAGE.test(line.text) && !NOT_DAMAGE.test(line.text);
 }
 
@@ -357,7 +315,7 @@ function reportRaftDamage(context: DiagnosisContext, affected: readonly Reachabl
   if (affected.length === 0) return [];
   const errors = new Set(affected.flatMap((node) => findCurrentFatal(node) ?? []).map(getErrorText));
   const isDamage = ![...errors].some((said) => NOT_DAMAGE.test(said));
-  const online = context.reached.filter((node) => isMemberOnline(node) && hasLiveDatabase(node));
+  const online = context.reached.filter(servesDatabase);
   return [
     createFinding(
       {
@@ -373,7 +331,6 @@ function reportRaftDamage(context: DiagnosisContext, affected: readonly Reachabl
       {
         severity: 'critical',
         evidence: affected.flatMap(fatalEvidence),
-        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];
@@ -397,7 +354,6 @@ function reportOtherFailure(
       {
         severity: 'critical',
         evidence: group.flatMap((node) => [...fatalEvidence(node), unitEvidence(node)]),
-        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];

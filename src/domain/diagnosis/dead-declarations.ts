@@ -5,25 +5,21 @@
 import type { ClusterObservation, DeadDeclaration } from '../observation/observation.ts';
 import type { ReleaseTable } from '../observation/release.ts';
 import { haveSeparateLeaders, isInContact } from './cluster-identity.ts';
-import {
-  buildDiagnosisContext,
-  isStandalone,
-  type DiagnosisContext,
-  type ReachableMember,
-} from './diagnosis-context.ts';
+import { getDiagnosisContext, isStandalone, type DiagnosisContext, type ReachableMember } from './diagnosis-context.ts';
 import { getReportedName } from './inventory.ts';
-import { hasLiveDatabase, isMemberOnline } from './version-skew.ts';
-import { assignHistories, readsDatabase } from '../cluster/history.ts';
+import { assignHistories } from '../cluster/history.ts';
+import { isOnline, servesDatabase } from '../cluster/liveness.ts';
+import { isLive } from '../cluster/freshness.ts';
 
 /** Returns the observation's declarations that still hold, with what the probe has shown about their rows. */
 export function reviewDeclarations(
   observation: ClusterObservation,
   releases: ReleaseTable,
 ): readonly DeadDeclaration[] {
-  const context = buildDiagnosisContext(observation, releases);
+  const context = getDiagnosisContext(observation, releases);
   const declaredDead = (observation.declaredDead ?? []).filter((one) => !isUndone(observation, one));
   const { rows } = context;
-  if (rows?.source !== 'live') return declaredDead;
+  if (!isLive(rows)) return declaredDead;
   return declaredDead.flatMap((declaration): readonly DeadDeclaration[] => {
     if (hasJoinedUnderOtherName(context, declaration)) return [];
     const row = rows.rows.find(({ name }) => name === declaration.member);
@@ -65,7 +61,7 @@ function isUndone(
 function isTakenBack(context: DiagnosisContext, declaration: DeadDeclaration): boolean {
   const node = findOnline(context, declaration.member);
   if (declaration.isQuorumRecovery || declaration.isRunOpen || node === undefined) return false;
-  const survivors = context.reached.filter(readsDatabase);
+  const survivors = context.reached.filter(isOnline);
   return (
     survivors.length > 0 &&
     survivors.every(
@@ -78,7 +74,5 @@ function isTakenBack(context: DiagnosisContext, declaration: DeadDeclaration): b
 }
 
 function findOnline({ reached }: DiagnosisContext, member: string): ReachableMember | undefined {
-  return reached.find(
-    (node) => node.member === member && isMemberOnline(node) && hasLiveDatabase(node) && !isStandalone(node),
-  );
+  return reached.find((node) => node.member === member && servesDatabase(node) && !isStandalone(node));
 }

@@ -3,19 +3,20 @@
  * longer lists. The other rules see only the survivors, because whatever such a host reports describes the cluster as it
  * was before, and their usual advice is to start it.
  */
-import type { MemberName } from '../common/ids.ts';
+import { memberNames, type MemberName } from '../common/ids.ts';
 import { type Evidence, type Finding, createFinding } from '../finding/finding.ts';
-import { buildNextCommand } from '../finding/remediation.ts';
 import type { DeadHostState } from '../message-params/finding-params.ts';
 import type { DeadDeclaration, Reachability } from '../observation/observation.ts';
-import { findSilenceMs, getHeartbeatAgeMs } from './connectivity.ts';
 import { isDisabled } from './daemon.ts';
 import { isStandalone, type DiagnosisContext, type MemberContext, type ReachableMember } from './diagnosis-context.ts';
 import { isTableUndisputed } from './inventory.ts';
-import { groupBy, memberNames, rowEvidence, sshEvidence, unitEvidence } from './rule-helpers.ts';
+import { ownRowEvidence, sshEvidence, unitEvidence } from './rule-helpers.ts';
 import { checkAbandonedCopies, findUndoableRecovery } from './unfinished-recovery.ts';
 import { listFences } from './fence.ts';
-import { listLiving, readsDatabase, readsAnyDatabase } from '../cluster/history.ts';
+import { isDeclaredDead, listLiving } from '../cluster/history.ts';
+import { isOnline, servesDatabase } from '../cluster/liveness.ts';
+import { isLive } from '../cluster/freshness.ts';
+import { groupBy } from '../common/group-by.ts';
 
 const SILENT: ReadonlySet<Reachability['kind']> = new Set(['unreachable', 'timed-out', 'lost']);
 
@@ -26,7 +27,7 @@ const SILENT: ReadonlySet<Reachability['kind']> = new Set(['unreachable', 'timed
 export function narrowToSurvivors(context: DiagnosisContext): DiagnosisContext {
   const members = context.members
     .filter((node) => !hasLeft(context, node))
-    .map((node) => (context.declaredDead.includes(node.member) ? toUnreachable(node) : node));
+    .map((node) => (isDeclaredDead(node) ? toUnreachable(node) : node));
   const reachable = memberNames(members.filter((node) => node.reachable));
   return {
     ...context,
@@ -50,7 +51,7 @@ function findDeclaration({ observation }: DiagnosisContext, member: MemberName):
 function hasLeft(context: DiagnosisContext, node: MemberContext): boolean {
   const declaration = findDeclaration(context, node.member);
   if (declaration === undefined) return SILENT.has(node.observation.reach.kind) && isUnlisted(context, node);
-  return context.rows?.source === 'live' ? node.row === null : declaration.isRemoved;
+  return isLive(context.rows) ? node.row === null : declaration.isRemoved;
 }
 
 /** If the cluster has a member that is not configured, the entry may be that member under a wrong name. */
@@ -68,10 +69,8 @@ function listRaftNames({ facts: { raft } }: ReachableMember): readonly (string |
 }
 
 export function deadMemberRules(context: DiagnosisContext): readonly Finding[] {
-  const givenUp = context.members.filter(
-    (node) => context.declaredDead.includes(node.member) || hasLeft(context, node),
-  );
-  const running = givenUp.filter((node) => context.declaredDead.includes(node.member) && isAlive(context, node));
+  const givenUp = context.members.filter((node) => isDeclaredDead(node) || hasLeft(context, node));
+  const running = givenUp.filter((node) => isDeclaredDead(node) && isAlive(context, node));
   const groups = groupBy(
     givenUp.filter((node) => !running.includes(node)),
     (node) => [hasLeft(context, node), getHostState(context, node), findDeclaration(context, node.member)?.run].join(),
@@ -101,9 +100,8 @@ function isAlive(context: DiagnosisContext, node: MemberContext): boolean {
 
 /** A host can be back on the cluster network while Lockstep cannot log in. */
 function isHeardBySurvivors(context: DiagnosisContext, node: MemberContext): boolean {
-  const ageMs = getHeartbeatAgeMs(context, node);
   const declaredAt = findDeclaration(context, node.member)?.at ?? 0;
-  if (ageMs !== null && findSilenceMs(context, node) === null && node.observation.at - ageMs > declaredAt) return true;
+  if (node.heartbeat?.isLate === false && node.observation.at - node.heartbeat.ageMs > declaredAt) return true;
   const address = node.row?.address ?? null;
   return context.reached
     .flatMap(({ facts }) => facts.connectivity?.peers ?? [])
@@ -132,10 +130,7 @@ function hasNeverStarted({ facts }: ReachableMember): boolean {
 function listEvidence(context: DiagnosisContext, nodes: readonly MemberContext[]): readonly Evidence[] {
   return nodes.flatMap((node) => {
     const reached = findReached(context, node);
-    return [
-      reached === undefined ? sshEvidence(node) : unitEvidence(reached),
-      ...rowEvidence(context, node.row === null ? [] : [node.row]),
-    ];
+    return [reached === undefined ? sshEvidence(node) : unitEvidence(reached), ...ownRowEvidence(context, [node])];
   });
 }
 
@@ -145,12 +140,12 @@ function listPossiblyOverwritten(context: DiagnosisContext, returned: readonly M
     ({ member, phase }) => phase !== 'stopped' && findDeclaration(context, member)?.isQuorumRecovery !== false,
   );
   const running = listLiving(context.reached).filter(({ phase }) => phase !== 'stopped');
-  return canLead ? memberNames(running.filter((node) => !readsAnyDatabase(node))) : [];
+  return canLead ? memberNames(running.filter((node) => !servesDatabase(node))) : [];
 }
 
 function reportRunning(context: DiagnosisContext, affected: readonly MemberContext[]): readonly Finding[] {
   if (affected.length === 0) return [];
-  const members = memberNames(context.reached.filter((node) => node.history === 'old' && readsAnyDatabase(node)));
+  const members = memberNames(context.reached.filter((node) => node.history === 'old' && servesDatabase(node)));
   const unconfirmed = listPossiblyOverwritten(context, affected);
   return [
     createFinding(
@@ -171,7 +166,6 @@ function reportRunning(context: DiagnosisContext, affected: readonly MemberConte
       {
         severity: 'critical',
         evidence: listEvidence(context, affected),
-        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];
@@ -180,7 +174,7 @@ function reportRunning(context: DiagnosisContext, affected: readonly MemberConte
 function reportGivenUp(context: DiagnosisContext, group: readonly MemberContext[]): readonly Finding[] {
   const [first] = group;
   if (first === undefined) return [];
-  const via = context.reached.find(readsDatabase);
+  const via = context.reached.find(isOnline);
   const join = typeof via?.revision === 'string' ? { join: { via: via.member, revision: via.revision } } : {};
   return [
     createFinding(
@@ -192,7 +186,6 @@ function reportGivenUp(context: DiagnosisContext, group: readonly MemberContext[
       {
         severity: 'warning',
         evidence: listEvidence(context, group),
-        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];

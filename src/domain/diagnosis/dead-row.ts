@@ -4,18 +4,12 @@
  * an unreachable member. The finding is about the row and does not claim that the member is dead.
  */
 import { type Finding, createFinding } from '../finding/finding.ts';
-import type { NodeRow } from '../observation/observation.ts';
-import { buildNextCommand } from '../finding/remediation.ts';
+import type { MemberRow } from '../observation/observation.ts';
 import { findCurrentFatal, type DiagnosisContext } from './diagnosis-context.ts';
-import {
-  isAnyMemberOnline,
-  findCommonCount,
-  listComparedRows,
-  getEffectiveCount,
-  isMemberDown,
-  listMeasuredMembers,
-} from './version-skew.ts';
-import { binaryEvidence, logEvidence, memberNames, rowEvidence } from './rule-helpers.ts';
+import { findCommonCount, listComparedRows, getEffectiveCount, listMeasuredMembers } from './version-skew.ts';
+import { binaryEvidence, logEvidence, rowEvidence } from './rule-helpers.ts';
+import { isDown, isReady } from '../cluster/liveness.ts';
+import { memberNames } from '../common/ids.ts';
 
 export function deadRowRules(context: DiagnosisContext): readonly Finding[] {
   const nodes = listMeasuredMembers(context);
@@ -26,8 +20,8 @@ export function deadRowRules(context: DiagnosisContext): readonly Finding[] {
   const owners = unreachable.filter((node) => differingRows.some((row) => row.name === node.member));
   if (owners.length === 0 || differingRows.some((row) => !belongsToAny(row, unreachable))) return [];
   if (nodes.some((node) => getEffectiveCount(node) !== common.extensions)) return [];
-  const isAnyOnline = isAnyMemberOnline(context);
-  const blocked = nodes.filter(isMemberDown);
+  const isAnyOnline = context.members.some(isReady);
+  const blocked = nodes.filter(isDown);
   const isHigher = differingRows.some((row) => row.apiExtensions > common.extensions);
   const canExclude = !isAnyOnline && owners.length === 1;
   return [
@@ -55,14 +49,11 @@ export function deadRowRules(context: DiagnosisContext): readonly Finding[] {
             return line === null ? [] : [logEvidence(node.member, line)];
           }),
         ],
-        command: canExclude
-          ? buildNextCommand('recover', context.cluster, { strategy: 'unblock-dead-row' })
-          : buildNextCommand('status', context.cluster),
       },
     ),
   ];
 }
 
-function belongsToAny(row: NodeRow, members: readonly { readonly member: string }[]): boolean {
+function belongsToAny(row: MemberRow, members: readonly { readonly member: string }[]): boolean {
   return members.some((one) => one.member === row.name);
 }

@@ -20,10 +20,22 @@ import { chooseNodesTable } from './nodes-table.ts';
 import type { ChosenNodesTable, MemberAssessment } from './types.ts';
 import { assignHistories, listDeadMembers, type PlacedMember } from '../cluster/history.ts';
 import { findClusterPackaging, type Packaging } from '../observation/packaging.ts';
+import {
+  getMemberTime,
+  getOfflineThresholdMs,
+  type Heartbeat,
+  readHeartbeats,
+  findLiveRow,
+  isLive,
+} from '../cluster/freshness.ts';
 
 /** A configured member's assessment together with its raw observation. */
 export interface MemberContext extends MemberAssessment, PlacedMember {
   readonly observation: MemberObservation;
+  /** Null unless the nodes table was read live. */
+  readonly liveRow: NodeRow | null;
+  /** Null if its age is unknown. */
+  readonly heartbeat: Heartbeat | null;
 }
 
 /** A member whose probe returned facts. */
@@ -38,12 +50,25 @@ export interface DiagnosisContext {
   /** Empty unless the members have the snap, whose builds it describes. */
   readonly releases: ReleaseTable;
   readonly rows: ChosenNodesTable | null;
+  /** By row name, also for the rows of members that are not configured. */
+  readonly heartbeats: ReadonlyMap<string, Heartbeat>;
+  readonly offlineThresholdMs: number;
   /** All configured members, in configuration order. */
   readonly members: readonly MemberContext[];
   /** The members whose probe returned facts. */
   readonly reached: readonly ReachableMember[];
   /** The members that a run has declared dead. Only `dead-members.ts` reports on them. */
   readonly declaredDead: readonly MemberName[];
+}
+
+const CONTEXTS = new WeakMap<ClusterObservation, readonly [ReleaseTable, DiagnosisContext]>();
+
+/** Builds the context once per observation. The rules, the planner and the stop gate share it. */
+export function getDiagnosisContext(observation: ClusterObservation, releases: ReleaseTable): DiagnosisContext {
+  const [builtWith, built] = CONTEXTS.get(observation) ?? [];
+  const context = built !== undefined && builtWith === releases ? built : buildDiagnosisContext(observation, releases);
+  CONTEXTS.set(observation, [releases, context]);
+  return context;
 }
 
 export function buildDiagnosisContext(rawObservation: ClusterObservation, releases: ReleaseTable): DiagnosisContext {
@@ -53,29 +78,30 @@ export function buildDiagnosisContext(rawObservation: ClusterObservation, releas
   });
   const rows = chooseNodesTable(observation);
   const histories = assignHistories(observation);
+  const declaredDead = listDeadMembers(observation);
+  const living = observation.members.filter(({ member }) => !declaredDead.includes(member));
+  const heartbeats = readHeartbeats(living, rows);
   const assessed = observation.members.map((member) => ({
     ...assessMember(member, observation.members, rows, releases),
     observation: member,
     host: member.host,
     facts: member.facts,
+    liveRow: findLiveRow(rows, member.member),
+    heartbeat: heartbeats.get(member.member) ?? null,
     history: histories.get(member.member) ?? 'current',
   }));
   const members = assessed.map((node) => ({ ...node, hasFix: node.hasFix ?? getFixFromSameBuild(node, assessed) }));
-  const reached = members.flatMap((member) => {
-    const facts = member.observation.facts;
-    return facts === null ? [] : [{ ...member, facts }];
-  });
-  const declaredDead = listDeadMembers(observation);
   const pkg = findClusterPackaging(observation);
-  const ownReleases = pkg.hasSnapd ? releases : { releases: [], extensionNames: () => [] };
   return {
     cluster: observation.cluster,
     observation,
     pkg,
-    releases: ownReleases,
+    releases: pkg.hasSnapd ? releases : { releases: [], extensionNames: () => [] },
     rows,
+    heartbeats,
+    offlineThresholdMs: getOfflineThresholdMs(living),
     members,
-    reached,
+    reached: members.filter((member): member is ReachableMember => member.facts !== null),
     declaredDead,
   };
 }
@@ -95,11 +121,6 @@ function getFixFromSameBuild(own: MemberAssessment, all: readonly MemberAssessme
   return same[0]?.hasFix ?? null;
 }
 
-/** Returns the time of the probe response on the member's clock, which is also the clock of its log lines. */
-export function getMemberTime(observation: MemberObservation): number {
-  return observation.at + (observation.facts?.clockOffsetMs ?? 0);
-}
-
 /** Discards a member's facts unless its probe succeeded. */
 function dropFactsIfUnreachable(member: MemberObservation): MemberObservation {
   return member.reach.kind === 'answered' ? member : { ...member, facts: null };
@@ -111,40 +132,21 @@ function assessMember(
   rows: ChosenNodesTable | null,
   releases: ReleaseTable,
 ): MemberAssessment {
-  const facts = own.facts;
-  const row = rows?.rows.find((one) => one.name === own.member) ?? null;
-  if (facts === null) return assessUnreachable(own, row);
-  const installed = getInstalledCount(own, all, releases);
+  const { member, facts } = own;
+  const installed = facts === null ? null : getInstalledCount(own, all, releases);
+  const snapVersion = facts?.snap?.version === UNREADABLE_VERSION ? null : facts?.snap?.version;
   return {
-    member: own.member,
-    reachable: true,
-    phase: getDaemonPhase(facts, getMemberTime(own)),
+    member,
+    reachable: facts !== null,
+    phase: facts === null ? 'unknown' : getDaemonPhase(facts, getMemberTime(own)),
     installed,
-    running: getRunningCount(facts),
-    row,
-    version:
-      facts.package?.version ??
-      (facts.snap === null || facts.snap.version === UNREADABLE_VERSION ? null : facts.snap.version),
-    revision: facts.snap?.revision ?? null,
-    architecture: facts.architecture,
-    hasFix: hasDowngradeFix(facts, installed, releases),
-    instances: facts.instances?.running.length ?? null,
-  };
-}
-
-function assessUnreachable(own: MemberObservation, row: NodeRow | null): MemberAssessment {
-  return {
-    member: own.member,
-    reachable: false,
-    phase: 'unknown',
-    installed: null,
-    running: null,
-    row,
-    version: null,
-    revision: null,
-    architecture: null,
-    hasFix: null,
-    instances: null,
+    running: facts === null ? null : getRunningCount(facts),
+    row: rows?.rows.find(({ name }) => name === member) ?? null,
+    version: facts?.package?.version ?? snapVersion ?? null,
+    revision: facts?.snap?.revision ?? null,
+    architecture: facts?.architecture ?? null,
+    hasFix: facts === null ? null : hasDowngradeFix(facts, installed, releases),
+    instances: facts?.instances?.running.length ?? null,
   };
 }
 
@@ -180,5 +182,5 @@ export function isStandalone(node: ReachableMember): boolean {
 
 /** A join that fails early leaves the cluster address set, but no raft configuration. */
 export function hasNotJoined({ rows }: DiagnosisContext, node: ReachableMember): boolean {
-  return node.row === null && (isStandalone(node) || (rows?.source === 'live' && node.facts.raft?.length === 0));
+  return node.row === null && (isStandalone(node) || (isLive(rows) && node.facts.raft?.length === 0));
 }

@@ -5,11 +5,13 @@
 import type { Evidence } from '../finding/finding.ts';
 import type { DialErrorKind } from '../message-params/finding-params.ts';
 import type { ConnectionResult, LogFact } from '../observation/observation.ts';
-import { getMemberTime, type DiagnosisContext, type ReachableMember } from './diagnosis-context.ts';
+import type { DiagnosisContext, ReachableMember } from './diagnosis-context.ts';
 import { isRecentLine, pickNewestLine } from './log-analysis.ts';
-import { apiEvidence, logEvidence, toSingleLine } from './rule-helpers.ts';
-import { hasLiveDatabase, isMemberOnline } from './version-skew.ts';
+import { apiEvidence, logEvidence } from './rule-helpers.ts';
 import { normalizeAddress } from '../observation/cluster-address.ts';
+import { isRunning, isReady } from '../cluster/liveness.ts';
+import { getMemberTime, hasLiveRead } from '../cluster/freshness.ts';
+import { toSingleLine } from '../common/truncate.ts';
 
 /** Dial error categories in order of precedence: the first match wins. */
 const DIAL_ERROR_PATTERNS: readonly (readonly [DialErrorKind, RegExp])[] = [
@@ -87,7 +89,7 @@ export interface BrokenLink {
  * for that reason alone.
  */
 export function listBrokenLinks(context: DiagnosisContext): readonly BrokenLink[] {
-  const running = context.reached.filter(({ phase }) => phase === 'serving' || phase === 'waiting');
+  const running = context.reached.filter(isRunning);
   return running.flatMap((from) => running.flatMap((to) => findBrokenLink(from, to) ?? []));
 }
 
@@ -99,7 +101,7 @@ function findBrokenLink(from: ReachableMember, to: ReachableMember): BrokenLink 
   if (peer === undefined || peer.result === 'unknown') return logged;
   const trouble = MEASURED_ERRORS[peer.result];
   // A daemon that is still starting may not listen yet.
-  const isStarting = !isMemberOnline(to) && (peer.result === 'refused' || peer.result === 'no-handshake');
+  const isStarting = !isReady(to) && (peer.result === 'refused' || peer.result === 'no-handshake');
   if (trouble === null) return logged?.trouble != null && APPLICATION_ERRORS.has(logged.trouble) ? logged : null;
   if (isStarting) return logged;
   const evidence = apiEvidence(from, { shows: 'connection', address: peer.address, result: peer.result });
@@ -108,7 +110,7 @@ function findBrokenLink(from: ReachableMember, to: ReachableMember): BrokenLink 
 
 function findLoggedFailure(from: ReachableMember, to: ReachableMember, address: string): BrokenLink | null {
   // A member that reads the database has got past its failed dials.
-  const failures = hasLiveDatabase(from) ? listFailedHeartbeats(from) : listFailedDials(from);
+  const failures = hasLiveRead(from) ? listFailedHeartbeats(from) : listFailedDials(from);
   const line = failures.find(({ server }) => server === address)?.line;
   if (line === undefined) return null;
   const trouble = DIAL_ERROR_PATTERNS.find(([, pattern]) => pattern.test(line.said ?? line.text))?.[0] ?? null;

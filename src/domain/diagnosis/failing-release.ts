@@ -1,21 +1,14 @@
 /** Rule for a release that fails to start with the same error on every member that was refreshed to it. */
 import { type Finding, createFinding } from '../finding/finding.ts';
-import { buildNextCommand } from '../finding/remediation.ts';
 import type { PreviousRevision } from '../message-params/finding-params.ts';
 import type { BinaryFacts, LogFact } from '../observation/observation.ts';
 import { findRelease, parseReleaseVersion } from '../observation/release.ts';
 import { findCurrentFatal, type DiagnosisContext, type ReachableMember } from './diagnosis-context.ts';
 import { isWrapperError } from './log-analysis.ts';
-import {
-  getErrorKey,
-  getErrorText,
-  getInstalledRelease,
-  logEvidence,
-  memberNames,
-  snapEvidence,
-} from './rule-helpers.ts';
+import { getErrorKey, getErrorText, getInstalledRelease, logEvidence, snapEvidence } from './rule-helpers.ts';
 import { findLastRefresh } from './snap-changes.ts';
 import { listComparedRows } from './version-skew.ts';
+import { memberNames } from '../common/ids.ts';
 
 /** The startup errors that a release can cause by itself. All other known errors point to the host or the cluster. */
 const RELEASE_ERRORS: ReadonlySet<string> = new Set([
@@ -69,7 +62,6 @@ export function failingReleaseRules(context: DiagnosisContext): readonly Finding
               : [snapEvidence(node, { shows: 'change', id: change.id, status: change.status, text: change.summary })]),
           ];
         }),
-        command: buildNextCommand(canGoBack ? 'status' : 'upgrade', context.cluster),
       },
     ),
   ];

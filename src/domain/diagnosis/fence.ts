@@ -2,7 +2,8 @@
 import type { MemberFence, Fence } from '../message-params/shell-command.ts';
 import type { MemberObservation } from '../observation/observation.ts';
 import { getDaemonPhase } from './daemon-phase.ts';
-import { type MemberContext, getMemberTime } from './diagnosis-context.ts';
+import type { MemberContext } from './diagnosis-context.ts';
+import { getMemberTime } from '../cluster/freshness.ts';
 
 /**
  * Only a ready daemon shuts its instances down. Any other one ignores the signal, and the snap's stop script waits nine

@@ -2,6 +2,7 @@
 import type { MemberName } from '../common/ids.ts';
 import type { Diagnosis } from './types.ts';
 import { getUrgency } from '../finding/checks.ts';
+import { isRunning } from '../cluster/liveness.ts';
 
 /** From best to worst. `unknown` outranks `warning`, because a cluster that cannot be probed may be down. */
 const HEALTH_STATES = ['ok', 'warning', 'unknown', 'critical'] as const;
@@ -47,9 +48,7 @@ export function listMembersWithoutQuorum({
   members,
 }: Pick<Diagnosis, 'findings' | 'members'>): readonly MemberName[] {
   const named = findings.flatMap((finding) => (finding.kind === 'quorum-lost' ? finding.members : []));
-  return members.flatMap(({ member, phase }) =>
-    named.includes(member) && (phase === 'serving' || phase === 'waiting') ? [member] : [],
-  );
+  return members.flatMap((one) => (named.includes(one.member) && isRunning(one) ? [one.member] : []));
 }
 
 /** Returns `unknown` for an empty list, because nothing was checked. */

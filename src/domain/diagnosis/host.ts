@@ -2,17 +2,24 @@
  * Rules for host conditions: clock skew, disk space, the cluster address and LXCFS.
  */
 import { type Finding, createFinding } from '../finding/finding.ts';
-import { buildNextCommand } from '../finding/remediation.ts';
 import { isSupported, type DiskFacts, type LogFact } from '../observation/observation.ts';
 import { DAY_MS } from '../time/units.ts';
 import { listBrokenLinks, listFailedDials } from './dial-errors.ts';
 import { findDaemonStartTime, findNewestLine, isRecentLine, pickNewestLine } from './log-analysis.ts';
-import { findSilenceMs, MAX_CLOCK_SKEW_MS } from './connectivity.ts';
-import { getMemberTime, type ReachableMember, type DiagnosisContext } from './diagnosis-context.ts';
-import { getOutageSeverity, hasLiveDatabase } from './version-skew.ts';
-import { apiEvidence, logEvidence, memberNames, toSingleLine } from './rule-helpers.ts';
+import type { ReachableMember, DiagnosisContext } from './diagnosis-context.ts';
+import { getOutageSeverity } from './version-skew.ts';
+import { apiEvidence, logEvidence } from './rule-helpers.ts';
 import { normalizeAddress } from '../observation/cluster-address.ts';
 import { usesLxcfs } from '../cluster/instances.ts';
+import {
+  getClockSpreadMs,
+  getMemberTime,
+  findSilenceMs,
+  MAX_CLOCK_SKEW_MS,
+  hasLiveRead,
+} from '../cluster/freshness.ts';
+import { memberNames } from '../common/ids.ts';
+import { toSingleLine } from '../common/truncate.ts';
 
 /** Required free space as a multiple of the database size: room for the backup, the database and one more copy. */
 const DISK_FACTOR = 3;
@@ -50,9 +57,8 @@ function checkClockSkew(context: DiagnosisContext): readonly Finding[] {
  * is no clear median.
  */
 function findClockOutliers(measured: readonly MemberWithOffset[]): readonly MemberWithOffset[] {
+  if (getClockSpreadMs(measured) <= MAX_CLOCK_SKEW_MS) return [];
   const offsets = measured.map((node) => node.offsetMs).toSorted((a, b) => a - b);
-  const spread = (offsets.at(-1) ?? 0) - (offsets[0] ?? 0);
-  if (spread <= MAX_CLOCK_SKEW_MS) return [];
   const median = offsets[Math.floor((offsets.length - 1) / 2)] ?? 0;
   const far = measured.filter((node) => Math.abs(node.offsetMs - median) > MAX_CLOCK_SKEW_MS);
   return measured.length === 2 || far.length === 0 ? measured : far;
@@ -85,7 +91,6 @@ function reportClockSkew(
         at: node.observation.at,
         says: { shows: 'clock', offsetMs: node.offsetMs },
       })),
-      command: buildNextCommand('status', context.cluster),
     },
   );
 }
@@ -103,7 +108,6 @@ function checkLoggedClockSkew(context: DiagnosisContext): readonly Finding[] {
       {
         severity: 'warning',
         evidence: affected.map(({ member, line }) => logEvidence(member, line)),
-        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];
@@ -147,7 +151,6 @@ function checkDiskSpace(context: DiagnosisContext): readonly Finding[] {
             neededBytes: node.needed,
           },
         })),
-        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];
@@ -155,7 +158,7 @@ function checkDiskSpace(context: DiagnosisContext): readonly Finding[] {
 
 /** A member whose address is translated by NAT does not have it either, but its heartbeats show that it works. */
 function checkOwnAddress(context: DiagnosisContext): readonly Finding[] {
-  const suspects = context.reached.filter((node) => !hasLiveDatabase(node) || findSilenceMs(context, node) !== null);
+  const suspects = context.reached.filter((node) => !hasLiveRead(node) || findSilenceMs(node) !== null);
   return suspects.flatMap((node) => {
     const address = toSingleLine(node.facts.clusterAddress ?? '');
     const measured = node.facts.connectivity?.ownAddress ?? 'unknown';
@@ -171,7 +174,6 @@ function checkOwnAddress(context: DiagnosisContext): readonly Finding[] {
             ? apiEvidence(node, { shows: 'address-state', address, state })
             : logEvidence(node.member, line),
         ],
-        command: buildNextCommand('status', context.cluster),
       },
     );
   });
@@ -215,7 +217,6 @@ function checkLxcfs(context: DiagnosisContext): readonly Finding[] {
       {
         severity: 'warning',
         evidence: affected.map((node) => apiEvidence(node, { shows: 'no-lxcfs', instances: node.count })),
-        command: buildNextCommand('explain', context.cluster),
       },
     ),
   ];

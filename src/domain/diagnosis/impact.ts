@@ -9,8 +9,11 @@ import {
 } from '../message-params/impact.ts';
 import type { ClusterObservation } from '../observation/observation.ts';
 import { listDownHosts } from './health.ts';
-import { memberNames, toSingleLine } from './rule-helpers.ts';
 import type { Diagnosis, MemberAssessment } from './types.ts';
+import { isDown } from '../cluster/liveness.ts';
+import { getLastKnown, hasLiveRead, isLive } from '../cluster/freshness.ts';
+import { memberNames } from '../common/ids.ts';
+import { toSingleLine } from '../common/truncate.ts';
 
 /** The daemons of these findings' members cannot serve requests, even if they report that they are ready. */
 const UNUSABLE_KINDS: readonly FindingKind[] = [
@@ -39,9 +42,9 @@ export function assessImpact(observation: ClusterObservation, diagnosis: Diagnos
     if (!copies.has(name) && leftStoppedOn.has(locations.get(name) ?? '')) groups.set(name, 'down');
   }
   const unusable = listMembers(diagnosis, ...UNUSABLE_KINDS);
-  const reading = memberNames(observation.members.filter(({ facts }) => facts?.nodes?.source === 'live'));
+  const reading = memberNames(observation.members.filter(hasLiveRead));
   const isCutOff = ({ member, isSilent }: MemberAssessment): boolean => isSilent === true && !reading.includes(member);
-  const offline = new Set(memberNames(diagnosis.members.filter((one) => isOffline(one) || isCutOff(one))));
+  const offline = new Set(memberNames(diagnosis.members.filter((one) => isDown(one) || isCutOff(one))));
   for (const [name, all] of copies) {
     if (all.some(({ member }) => offline.has(member) || unusable.has(member))) groups.set(name, 'unmanaged');
   }
@@ -66,12 +69,12 @@ type Fate = 'down' | 'unknown' | null;
 
 function getFate(assessment: MemberAssessment, diagnosis: Diagnosis): Fate {
   const { member, reachable, instances, isSilent, row } = assessment;
-  const isLive = diagnosis.rows?.source === 'live';
   if (listDownHosts(diagnosis).includes(member) || listMembers(diagnosis, 'declared-dead').has(member)) return 'down';
   if (reachable) {
-    if (!isOffline(assessment) || instances === null || row?.state === 'evacuated') return null;
+    if (!isDown(assessment) || instances === null) return null;
+    if (row !== null && getLastKnown(row).state === 'evacuated') return isLive(diagnosis.rows) ? null : 'unknown';
     // A database dump on disk can list instances that have since been stopped on purpose or deleted, unless none runs.
-    return isLive || instances === 0 ? 'down' : 'unknown';
+    return isLive(diagnosis.rows) || instances === 0 ? 'down' : 'unknown';
   }
   const hasUnknownHeartbeat = diagnosis.findings.some(
     (one) =>
@@ -79,11 +82,7 @@ function getFate(assessment: MemberAssessment, diagnosis: Diagnosis): Fate {
       one.members.includes(member) &&
       !one.says.heard.some((heartbeat) => heartbeat.member === member),
   );
-  return isLive && isSilent !== true && !hasUnknownHeartbeat ? null : 'unknown';
-}
-
-function isOffline({ phase }: MemberAssessment): boolean {
-  return phase !== 'serving' && phase !== 'unknown';
+  return isLive(diagnosis.rows) && isSilent !== true && !hasUnknownHeartbeat ? null : 'unknown';
 }
 
 interface ExpectedInstance {

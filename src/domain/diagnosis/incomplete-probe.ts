@@ -3,17 +3,19 @@
  * expected to fail in a member's state, such as the API of a waiting daemon, are not reported.
  */
 import { type Evidence, type Finding, createFinding, type Severity } from '../finding/finding.ts';
-import { buildNextCommand } from '../finding/remediation.ts';
 import type { EssentialPart, FindingData } from '../message-params/finding-params.ts';
 import { isDatabaseUnresponsive } from './contradictions.ts';
 import { fatalEvidence, lacksUnits } from './daemon.ts';
-import { isUnprivileged } from './member-program.ts';
 import { lacksQuorum } from './quorum.ts';
 import { listConflictingReads } from './nodes-table.ts';
 import { isStandalone, type DiagnosisContext, type MemberContext, type ReachableMember } from './diagnosis-context.ts';
-import { isAnyMemberOnline, isClusterOperational, isMemberOnline } from './version-skew.ts';
-import { apiEvidence, binaryEvidence, memberNames, rowEvidence, snapEvidence, sshEvidence } from './rule-helpers.ts';
+import { apiEvidence, binaryEvidence, rowEvidence, snapEvidence, sshEvidence } from './rule-helpers.ts';
 import { isSupported } from '../observation/observation.ts';
+import { isReady } from '../cluster/liveness.ts';
+import { isLive } from '../cluster/freshness.ts';
+import { getOutageSeverity } from './version-skew.ts';
+import { memberNames } from '../common/ids.ts';
+import { isUnprivileged } from '../cluster/host-state.ts';
 
 export function incompleteRules(context: DiagnosisContext): readonly Finding[] {
   return [
@@ -31,7 +33,7 @@ function checkGarbledOutput(context: DiagnosisContext): readonly Finding[] {
     ({ observation }) =>
       observation.reach.kind === 'garbled' || (observation.reach.kind === 'answered' && observation.facts === null),
   );
-  const severity = isClusterOperational(context) ? 'warning' : 'critical';
+  const severity = getOutageSeverity(context);
   return reportIncomplete(context, affected, { of: 'garbled' }, { severity, evidence: affected.map(sshEvidence) });
 }
 
@@ -74,8 +76,8 @@ function failedPartEvidence(node: ReachableMember): readonly Evidence[] {
  */
 function checkNodesTableRead(context: DiagnosisContext): readonly Finding[] {
   const clustered = listFullyProbed(context).filter((node) => !isStandalone(node));
-  if (context.rows?.source === 'live') return [];
-  const online = clustered.filter(isMemberOnline);
+  if (isLive(context.rows)) return [];
+  const online = clustered.filter(isReady);
   if (lacksQuorum(context) || isDatabaseUnresponsive(context)) return [];
   if (context.rows !== null && online.length === 0) return [];
   const affected = online.length > 0 ? online : clustered;
@@ -84,7 +86,7 @@ function checkNodesTableRead(context: DiagnosisContext): readonly Finding[] {
     affected,
     { of: 'table', hasCopy: context.rows !== null },
     {
-      severity: isAnyMemberOnline(context) ? 'warning' : 'critical',
+      severity: context.members.some(isReady) ? 'warning' : 'critical',
       evidence: affected.flatMap((node) => [...failedPartEvidence(node), ...fatalEvidence(node)]),
     },
   );
@@ -117,7 +119,6 @@ function checkUnknownVersion(context: DiagnosisContext): readonly Finding[] {
       {
         severity: 'warning',
         evidence: affected.flatMap((node) => [binaryEvidence(node), ...runningVersionEvidence(node)]),
-        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];
@@ -138,9 +139,6 @@ function reportIncomplete(
 ): readonly Finding[] {
   if (affected.length === 0) return [];
   return [
-    createFinding(
-      { kind: 'probe-incomplete', members: memberNames(affected), says: params },
-      { severity, evidence, command: buildNextCommand('status', context.cluster) },
-    ),
+    createFinding({ kind: 'probe-incomplete', members: memberNames(affected), says: params }, { severity, evidence }),
   ];
 }

@@ -7,13 +7,13 @@ import type { CheckId } from '../enums/check-ids.ts';
 import { getFindingCheck, sortByCause } from '../finding/checks.ts';
 import { getFindingTraits } from '../finding/finding-kinds.ts';
 import { type Finding, createFinding } from '../finding/finding.ts';
-import { buildNextCommand } from '../finding/remediation.ts';
-import { connectivityRules, findSilenceMs } from './connectivity.ts';
+import { connectivityRules } from './connectivity.ts';
 import { contradictionRules } from './contradictions.ts';
 import { daemonRules } from './daemon.ts';
 import { deadMemberRules, narrowToSurvivors } from './dead-members.ts';
 import { deadRowRules } from './dead-row.ts';
 import {
+  getDiagnosisContext,
   findCurrentFatal,
   type MemberContext,
   type DiagnosisContext,
@@ -37,7 +37,7 @@ import { isolationRules } from './isolation.ts';
 import { resourceRules } from './resources.ts';
 import { stuckDaemonRules } from './stuck-daemon.ts';
 import { heartbeatRules, quorumRules } from './quorum.ts';
-import { memberNames, binaryEvidence, getInstalledBuild, rowEvidence } from './rule-helpers.ts';
+import { binaryEvidence, getInstalledBuild, rowEvidence } from './rule-helpers.ts';
 import { schemaRules } from './schema.ts';
 import { snapChangeRules } from './snap-changes.ts';
 import { snapRules } from './snap.ts';
@@ -46,13 +46,13 @@ import type { ClusterObservation } from '../observation/observation.ts';
 import type { ReleaseTable } from '../observation/release.ts';
 import type { Diagnosis, MemberAssessment } from './types.ts';
 import { checkUnexplainedOffline } from './unexplained.ts';
-import { suggestCheckCommand } from './version-target.ts';
-import { readsAnyDatabase } from '../cluster/history.ts';
 import { healingRules } from './healing.ts';
 import { checkSlowDatabase } from './slow-database.ts';
 import { instanceRules } from './instances.ts';
 import { packageRules } from './packages.ts';
 import { storePackaging } from '../observation/packaging.ts';
+import { servesDatabase } from '../cluster/liveness.ts';
+import { memberNames } from '../common/ids.ts';
 
 export type { Diagnosis } from './types.ts';
 
@@ -92,7 +92,7 @@ const RULES: readonly Rule[] = [
 
 /** Applies every rule to the observation. Deterministic, and never throws. */
 export function runDiagnosisRules(observation: ClusterObservation, releases: ReleaseTable): Diagnosis {
-  const context = buildDiagnosisContext(observation, releases);
+  const context = getDiagnosisContext(observation, releases);
   const ruled = [...deadMemberRules(context), ...collectFindings(narrowToSurvivors(context), checkSplit(context))];
   const found = addDuplicatesOnReturned(observation, releases, ruled);
   const { checks, incomplete } = evaluateChecks(context, found);
@@ -103,7 +103,7 @@ export function runDiagnosisRules(observation: ClusterObservation, releases: Rel
     findings: all.length === 0 ? [reportHealthy(context)] : sortByCause(all),
     checks,
     rows: context.rows,
-    members: context.members.map((node) => toAssessment(context, node)),
+    members: context.members.map(toAssessment),
   };
 }
 
@@ -131,7 +131,7 @@ function collectFindings(context: DiagnosisContext, split: readonly Finding[]): 
   findings.push(...checkUnexplainedOffline(context, getExplainedMembers(context, findings)));
   findings.push(...checkSlowDatabase(context, findings), ...instanceRules(context, findings));
   // After a split there is no single nodes table to compare the members with.
-  return split.length > 0 || context.reached.some((node) => node.history === 'old' && readsAnyDatabase(node))
+  return split.length > 0 || context.reached.some((node) => node.history === 'old' && servesDatabase(node))
     ? findings.filter((finding) => !belongsTo(finding, ['membership', 'versions', 'database', 'heartbeat']))
     : findings;
 }
@@ -168,9 +168,17 @@ function getExplainedMembers(context: DiagnosisContext, ruleFindings: readonly F
   );
 }
 
-function toAssessment(context: DiagnosisContext, node: MemberContext): MemberAssessment {
-  const { observation: _, host: _host, facts: _facts, history: _history, ...assessment } = node;
-  return findSilenceMs(context, node) === null ? assessment : { ...assessment, isSilent: true };
+function toAssessment(node: MemberContext): MemberAssessment {
+  const {
+    observation: _,
+    host: _host,
+    facts: _facts,
+    history: _history,
+    liveRow: _row,
+    heartbeat,
+    ...assessment
+  } = node;
+  return heartbeat?.isLate === true ? { ...assessment, isSilent: true } : assessment;
 }
 
 function reportHealthy(context: DiagnosisContext): Finding {
@@ -182,7 +190,6 @@ function reportHealthy(context: DiagnosisContext): Finding {
     {
       severity: 'info',
       evidence: [...context.members.map(binaryEvidence), ...rowEvidence(context)],
-      command: suggestCheckCommand(context),
     },
   );
 }
@@ -194,6 +201,6 @@ function reportHealthy(context: DiagnosisContext): Finding {
 function reportNoMembers(context: DiagnosisContext): Finding {
   return createFinding(
     { kind: 'probe-incomplete', members: [], says: { of: 'nobody' } },
-    { severity: 'warning', evidence: [], command: buildNextCommand('status', context.cluster) },
+    { severity: 'warning', evidence: [] },
   );
 }

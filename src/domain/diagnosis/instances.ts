@@ -4,12 +4,13 @@ import { groupCopies, readPlacement, type InstanceCopy, type Placement } from '.
 import { listLiving } from '../cluster/history.ts';
 import { isStandalone, type DiagnosisContext, type ReachableMember } from './diagnosis-context.ts';
 import { createFinding, type Finding } from '../finding/finding.ts';
-import { hasLiveDatabase, isMemberOnline } from './version-skew.ts';
-import { findSilenceMs } from './connectivity.ts';
-import { groupBy, memberNames, rowEvidence, toSingleLine } from './rule-helpers.ts';
-import type { MemberName } from '../common/ids.ts';
+import { memberNames, type MemberName } from '../common/ids.ts';
 import type { FindingData } from '../message-params/finding-params.ts';
-import { buildNextCommand } from '../finding/remediation.ts';
+import { isOnline } from '../cluster/liveness.ts';
+import { findSilenceMs } from '../cluster/freshness.ts';
+import { toSingleLine } from '../common/truncate.ts';
+import { groupBy } from '../common/group-by.ts';
+import { ownRowEvidence } from './rule-helpers.ts';
 
 /** A finding names at most this many instances. The others follow once these are resolved. */
 const MAX_LISTED = 50;
@@ -34,9 +35,7 @@ export function instanceRules(context: DiagnosisContext, earlier: readonly Findi
   const doubted = new Set(earlier.flatMap(({ kind, members }) => (DOUBTS_IDENTITY.has(kind) ? members : [])));
   const living = listLiving(context.reached).filter((node) => !doubted.has(node.member) && !isStandalone(node));
   const hosts = living.filter((node) => node.history === 'current');
-  const heard = hosts.filter(
-    (node) => isMemberOnline(node) && findSilenceMs(context, node) === null && hasLiveDatabase(node),
-  );
+  const heard = hosts.filter((node) => isOnline(node) && findSilenceMs(node) === null);
   const cutOff = new Set(memberNames(living.filter((node) => !heard.includes(node))));
   const placement = readPlacement(hosts);
   // The operations of a member that has died stay in the database.
@@ -63,7 +62,8 @@ function mayBeMoving({ moving, cutOff, isComplete, locations }: Survey, copies: 
 function findRightfulMember({ locations, cutOff, hosts }: Survey, copies: readonly InstanceCopy[]): MemberName | null {
   const recorded = copies.find(({ name, member }) => locations.get(name) === member);
   const working = copies.filter(
-    ({ member }) => !cutOff.has(member) && hosts.some((one) => one.member === member && one.row?.state === 'created'),
+    ({ member }) =>
+      !cutOff.has(member) && hosts.some((one) => one.member === member && one.liveRow?.state === 'created'),
   );
   return (recorded ?? (working.length === 1 ? working[0] : undefined))?.member ?? null;
 }
@@ -106,7 +106,7 @@ function checkUnverified(survey: Survey): readonly Finding[] {
         members: memberNames(survey.hosts.filter(({ member }) => members.has(member))),
         says: { of: isComplete ? 'moving' : 'unread', instances, count: excused.length },
       },
-      { severity: 'warning', evidence: [], command: buildNextCommand('status', context.cluster) },
+      { severity: 'warning', evidence: [] },
     ),
   ];
 }
@@ -114,7 +114,7 @@ function checkUnverified(survey: Survey): readonly Finding[] {
 function checkStrays(survey: Survey): readonly Finding[] {
   const { copies, locations, isComplete, cutOff, hosts, changing } = survey;
   const evacuated = new Set(
-    memberNames(hosts.filter(({ row, member }) => row?.state === 'evacuated' && !cutOff.has(member))),
+    memberNames(hosts.filter(({ liveRow, member }) => liveRow?.state === 'evacuated' && !cutOff.has(member))),
   );
   const single = [...copies.values()]
     .filter((all) => all.length === 1 && !(isComplete && mayBeMoving(survey, all)))
@@ -154,11 +154,7 @@ function report(
   return [
     createFinding(data, {
       severity: data.kind === 'instance-duplicated' ? 'critical' : 'warning',
-      evidence: rowEvidence(
-        context,
-        affected.flatMap(({ row }) => row ?? []),
-      ),
-      command: buildNextCommand('status', context.cluster),
+      evidence: ownRowEvidence(context, affected),
     }),
   ];
 }
@@ -181,7 +177,7 @@ function checkLeftStopped({
   const stopped = (context.observation.interrupted ?? []).flatMap(({ name, run, isPaused }) => {
     const node = hosts.find(({ member }) => member === locations.get(name));
     if (node === undefined || copies.has(name)) return [];
-    const canStart = node.row?.state === 'created' && !cutOff.has(node.member) && moving.size === 0;
+    const canStart = node.liveRow?.state === 'created' && !cutOff.has(node.member) && moving.size === 0;
     return canStart || isPaused === true ? [{ name, run, isPaused, canStart, member: node.member }] : [];
   });
   return groupBy(stopped, ({ isPaused, canStart }) => `${isPaused} ${canStart}`).flatMap((group) => {
@@ -198,11 +194,7 @@ function checkLeftStopped({
       },
       {
         severity: 'warning',
-        evidence: rowEvidence(
-          context,
-          affected.flatMap(({ row }) => row ?? []),
-        ),
-        command: buildNextCommand('status', context.cluster),
+        evidence: ownRowEvidence(context, affected),
       },
     );
   });

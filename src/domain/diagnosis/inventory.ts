@@ -5,9 +5,8 @@
  * The configuration is compared with the table only if the cluster agrees with itself about that table.
  */
 import { type Evidence, type Finding, createFinding } from '../finding/finding.ts';
-import { buildNextCommand } from '../finding/remediation.ts';
 import type { InventoryMismatch, UnconfiguredMember } from '../message-params/finding-params.ts';
-import type { DeadDeclaration, NodeRow } from '../observation/observation.ts';
+import type { DeadDeclaration, MemberRow } from '../observation/observation.ts';
 import { listForeignMembers, listRemovedMembers } from './cluster-identity.ts';
 import { listConflictingReads } from './nodes-table.ts';
 import { usesOldName } from './contradictions.ts';
@@ -18,7 +17,10 @@ import {
   type MemberContext,
   type ReachableMember,
 } from './diagnosis-context.ts';
-import { apiEvidence, logEvidence, memberNames, rowEvidence, sshEvidence, toSingleLine } from './rule-helpers.ts';
+import { apiEvidence, logEvidence, rowEvidence, sshEvidence } from './rule-helpers.ts';
+import { isPending, isLive } from '../cluster/freshness.ts';
+import { memberNames } from '../common/ids.ts';
+import { toSingleLine } from '../common/truncate.ts';
 
 export function inventoryRules(context: DiagnosisContext): readonly Finding[] {
   return [...checkInventory(context), ...checkOrphanedRaftNodes(context), ...checkOwnRow(context)];
@@ -53,7 +55,6 @@ function checkInventory(context: DiagnosisContext): readonly Finding[] {
       {
         severity: 'critical',
         evidence: mismatches.flatMap(({ evidence }) => evidence),
-        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];
@@ -76,7 +77,7 @@ export function isTableUndisputed(context: DiagnosisContext): boolean {
     const isMissing = ({ member, isRemoved }: DeadDeclaration): boolean =>
       !isRemoved && !rows.rows.some(({ name }) => name === member);
     if (observation.declaredDead?.some(isMissing) === true) return false;
-    const joined = rows.rows.filter(({ state }) => state !== 'pending');
+    const joined = rows.rows.filter((row) => !isPending(row));
     const lists = reached.flatMap(({ facts }) => (facts.raft === null || facts.raft.length === 0 ? [] : [facts.raft]));
     return lists.length === 0 || lists.some((raft) => toKey(raft) === toKey(joined));
   }
@@ -212,7 +213,7 @@ function findUnknownRows(context: DiagnosisContext): readonly MismatchWithEviden
 
 const DEFAULT_SSH_PORT = 22;
 
-function toUnconfiguredMember({ members }: DiagnosisContext, row: NodeRow): UnconfiguredMember {
+function toUnconfiguredMember({ members }: DiagnosisContext, row: MemberRow): UnconfiguredMember {
   const address = toSingleLine(row.address);
   const [port = DEFAULT_SSH_PORT, ...otherPorts] = new Set(members.map(({ observation }) => observation.port));
   return {
@@ -228,10 +229,10 @@ function toUnconfiguredMember({ members }: DiagnosisContext, row: NodeRow): Unco
  * members are still joining. A host that is configured under a wrong name is reported as `other-name` instead, because
  * it must be renamed and not added again.
  */
-function listUnconfiguredRows(context: DiagnosisContext): readonly NodeRow[] {
+function listUnconfiguredRows(context: DiagnosisContext): readonly MemberRow[] {
   const identified = context.reached.filter((memberContext) => !usesOldName(context, memberContext));
   const configured = new Set<string | null>([...memberNames(context.members), ...identified.map(getReportedName)]);
-  return (context.rows?.rows ?? []).filter((row) => row.state !== 'pending' && !configured.has(row.name));
+  return (context.rows?.rows ?? []).filter((row) => !isPending(row) && !configured.has(row.name));
 }
 
 /**
@@ -244,7 +245,7 @@ function checkOrphanedRaftNodes(context: DiagnosisContext): readonly Finding[] {
   const supplier = context.reached.find(({ member }) => member === rows?.member);
   const leader = supplier?.facts.clusterList?.find(({ isLeader }) => isLeader === true)?.name;
   const reader = context.reached.find(({ member, facts }) => member === leader && facts.raft !== null) ?? supplier;
-  if (rows === null || rows.source !== 'live' || reader === undefined) return [];
+  if (!isLive(rows) || reader === undefined) return [];
   const rowAddresses = new Set(rows.rows.map((row) => row.address));
   const orphans = (reader.facts.raft ?? []).filter((raftNode) => !rowAddresses.has(raftNode.address));
   if (orphans.length === 0) return [];
@@ -264,7 +265,6 @@ function checkOrphanedRaftNodes(context: DiagnosisContext): readonly Finding[] {
           at: rows.at,
           says: { shows: 'raft-node', id: raftNode.id, address: raftNode.address, role: raftNode.role },
         })),
-        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];
@@ -307,7 +307,6 @@ function checkOwnRow(context: DiagnosisContext): readonly Finding[] {
           ...ownAddressEvidence(memberContext),
           ...addressFailureEvidence(memberContext),
         ]),
-        command: buildNextCommand('explain', context.cluster),
       },
     ),
   ];
@@ -325,8 +324,7 @@ function addressFailureEvidence(memberContext: ReachableMember): readonly Eviden
 function isAddressUnrecorded(context: DiagnosisContext, memberContext: ReachableMember): boolean {
   const reported = memberContext.facts.clusterAddress;
   const { rows } = context;
-  if (reported === null || rows === null || rows.source !== 'live' || memberContext.facts.clustered === false)
-    return false;
+  if (reported === null || !isLive(rows) || memberContext.facts.clustered === false) return false;
   return isTableUndisputed(context) && rows.rows.every((row) => row.address !== reported);
 }
 

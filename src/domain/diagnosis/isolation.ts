@@ -4,9 +4,7 @@
  * findings explain the same symptoms better.
  */
 import { type Finding, createFinding } from '../finding/finding.ts';
-import { buildNextCommand } from '../finding/remediation.ts';
 import type { FailedPart } from '../observation/observation.ts';
-import { findSilenceMs } from './connectivity.ts';
 import { findRecentDatabaseError, isDiskError } from './contradictions.ts';
 import {
   getDaemonAgeMs,
@@ -17,12 +15,16 @@ import {
 } from './diagnosis-context.ts';
 import { findNewestLine, getWaitReason, WAITING_FOR_LEADER } from './log-analysis.ts';
 import { listBrokenLinks, selectTellingLink } from './dial-errors.ts';
-import { getErrorText, groupBy, logEvidence, memberNames, snapEvidence } from './rule-helpers.ts';
-import { hasLiveDatabase, hasReachedLeader, isClusterOperational, isMemberOnline } from './version-skew.ts';
+import { getErrorText, logEvidence, snapEvidence } from './rule-helpers.ts';
+import { getOutageSeverity, hasReachedLeader, isClusterOperational } from './version-skew.ts';
+import { servesDatabase, isReady } from '../cluster/liveness.ts';
+import { findSilenceMs, hasLiveRead, isLive } from '../cluster/freshness.ts';
+import { memberNames } from '../common/ids.ts';
+import { groupBy } from '../common/group-by.ts';
 
 /** `explained` are the members for which an earlier finding gives the cause. */
 export function isolationRules(context: DiagnosisContext, explained: ReadonlySet<string>): readonly Finding[] {
-  if (context.rows?.source !== 'live') return [];
+  if (!isLive(context.rows)) return [];
   const candidates = context.reached.filter((node) => !explained.has(node.member) && !isStandalone(node));
   const cutOff = checkCutOff(context, candidates);
   const connected = candidates.filter(({ member }) => !cutOff.some(({ members }) => members.includes(member)));
@@ -32,13 +34,10 @@ export function isolationRules(context: DiagnosisContext, explained: ReadonlySet
 function checkCutOff(context: DiagnosisContext, candidates: readonly ReachableMember[]): readonly Finding[] {
   const all = listBrokenLinks(context).filter(({ from, to }) => from !== to);
   const affected = candidates.flatMap((node) => {
-    const outbound = hasReachedLeader(node) ? [] : all.filter(({ from, to }) => from === node && hasLiveDatabase(to));
-    const isSilent = findSilenceMs(context, node) !== null;
-    const inbound = isSilent ? all.filter(({ from, to }) => to === node && hasLiveDatabase(from)) : [];
-    const links = [
-      ...outbound,
-      ...(outbound.length > 0 || (isMemberOnline(node) && !hasJustStarted(node)) ? inbound : []),
-    ];
+    const outbound = hasReachedLeader(node) ? [] : all.filter(({ from, to }) => from === node && hasLiveRead(to));
+    const isSilent = findSilenceMs(node) !== null;
+    const inbound = isSilent ? all.filter(({ from, to }) => to === node && hasLiveRead(from)) : [];
+    const links = [...outbound, ...(outbound.length > 0 || (isReady(node) && !hasJustStarted(node)) ? inbound : [])];
     const telling = selectTellingLink(links);
     return telling === null ? [] : [{ ...node, links, telling, isOutbound: outbound.length > 0 }];
   });
@@ -47,7 +46,7 @@ function checkCutOff(context: DiagnosisContext, candidates: readonly ReachableMe
     if (first?.telling.trouble == null) return [];
     const links = group.flatMap((node) => node.links);
     const peers = context.reached.filter((node) =>
-      links.some(({ from, to }) => (first.isOutbound ? to : from) === node && hasLiveDatabase(node)),
+      links.some(({ from, to }) => (first.isOutbound ? to : from) === node && hasLiveRead(node)),
     );
     return createFinding(
       {
@@ -61,9 +60,8 @@ function checkCutOff(context: DiagnosisContext, candidates: readonly ReachableMe
         },
       },
       {
-        severity: isClusterOperational(context) ? 'warning' : 'critical',
+        severity: getOutageSeverity(context),
         evidence: links.map(({ evidence }) => evidence),
-        command: buildNextCommand('status', context.cluster),
       },
     );
   });
@@ -77,12 +75,10 @@ function listUnanswered({ facts }: ReachableMember): readonly FailedPart[] {
 }
 
 function checkUnresponsive(context: DiagnosisContext, candidates: readonly ReachableMember[]): readonly Finding[] {
-  const affected = candidates.filter((node) => isMemberOnline(node) && listUnanswered(node).length > 0);
-  const responsive = context.reached.filter(
-    (node) => isMemberOnline(node) && hasLiveDatabase(node) && listUnanswered(node).length === 0,
-  );
+  const affected = candidates.filter((node) => isReady(node) && listUnanswered(node).length > 0);
+  const responsive = context.reached.filter((node) => servesDatabase(node) && listUnanswered(node).length === 0);
   // If no member answers while one is offline, they may all be waiting for that one.
-  if (affected.length === 0 || (responsive.length === 0 && !context.members.every(isMemberOnline))) return [];
+  if (affected.length === 0 || (responsive.length === 0 && !context.members.every(isReady))) return [];
   const diskErrors = affected.flatMap((node) => {
     const line = findRecentDatabaseError(node);
     return line !== null && isDiskError(line) ? [{ member: node.member, line }] : [];
@@ -93,7 +89,7 @@ function checkUnresponsive(context: DiagnosisContext, candidates: readonly Reach
         kind: 'member-unresponsive',
         members: memberNames(affected),
         says: {
-          request: affected.every(hasLiveDatabase) ? 'api' : 'database',
+          request: affected.every(hasLiveRead) ? 'api' : 'database',
           responsive: memberNames(responsive),
           diskError: diskErrors[0] === undefined ? null : getErrorText(diskErrors[0].line),
         },
@@ -106,7 +102,6 @@ function checkUnresponsive(context: DiagnosisContext, candidates: readonly Reach
             listUnanswered(node).map((part) => snapEvidence(node, { shows: 'part', ...part })),
           ),
         ],
-        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];
@@ -126,12 +121,12 @@ function checkLeaderless(context: DiagnosisContext, candidates: readonly Reachab
   const affected = candidates.filter(
     (node) =>
       node.phase === 'waiting' &&
-      !hasLiveDatabase(node) &&
+      !hasLiveRead(node) &&
       getWaitReason(node.facts) === 'leader' &&
       hasSearchedTooLong(node),
   );
   if (affected.length === 0 || !isClusterOperational(context)) return [];
-  const responsive = context.reached.filter((node) => isMemberOnline(node) && hasLiveDatabase(node));
+  const responsive = context.reached.filter(servesDatabase);
   return [
     createFinding(
       {
@@ -145,7 +140,6 @@ function checkLeaderless(context: DiagnosisContext, candidates: readonly Reachab
           const line = findNewestLine(node.facts, WAITING_FOR_LEADER);
           return line === null ? [] : [logEvidence(node.member, line)];
         }),
-        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];

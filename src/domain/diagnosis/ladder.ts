@@ -3,15 +3,15 @@
  * evidence that `check-evidence.ts` requires. Any other check is blocked by an earlier one, or unknown. An unknown check
  * that no finding accounts for gets a finding of its own.
  */
-import type { MemberName } from '../common/ids.ts';
+import { memberNames, type MemberName } from '../common/ids.ts';
 import { CHECK_IDS, type CheckId } from '../enums/check-ids.ts';
 import { type CheckResult, type MemberChecks, getFindingCheck, listAffectedChecks } from '../finding/checks.ts';
 import { getFindingTraits } from '../finding/finding-kinds.ts';
 import { type Finding, createFinding } from '../finding/finding.ts';
-import { buildNextCommand } from '../finding/remediation.ts';
 import { CHECK_DEFINITIONS } from './check-evidence.ts';
 import type { DiagnosisContext } from './diagnosis-context.ts';
-import { memberNames, snapEvidence } from './rule-helpers.ts';
+import { snapEvidence } from './rule-helpers.ts';
+import { isLive } from '../cluster/freshness.ts';
 
 interface Cell {
   readonly member: MemberName;
@@ -69,7 +69,7 @@ function evaluateCheck(input: CheckInput): CheckResult {
   if (related.length > 0) return toResult(check, 'unknown', related);
   // A member that finds no leader cannot tell whether the fault is in its connections, so the later finding covers it.
   const later = explanations.filter((finding) => check !== 'host' && check !== 'snap' && isAfter(finding, check));
-  if (later.length > 0 && node?.facts.nodes?.source !== 'live') return toResult(check, 'unknown', later);
+  if (later.length > 0 && !isLive(node?.facts.nodes)) return toResult(check, 'unknown', later);
   return { check, state: 'unknown', findings: ['check-incomplete'] };
 }
 
@@ -121,7 +121,6 @@ function reportIncomplete(context: DiagnosisContext, check: CheckId, cells: read
         evidence: affected.flatMap((node) =>
           node.facts.failedParts.map((part) => snapEvidence(node, { shows: 'part', ...part })),
         ),
-        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];

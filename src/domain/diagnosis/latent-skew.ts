@@ -4,12 +4,14 @@
  * (`running-differs-from-installed`). In both cases the cluster appears healthy until a daemon restarts.
  */
 import { type Finding, createFinding } from '../finding/finding.ts';
-import { buildNextCommand } from '../finding/remediation.ts';
 import { runsInstalledBinary } from './installed-binary.ts';
 import { isSkewFailure } from './log-analysis.ts';
 import { findCurrentFatal, type ReachableMember, type DiagnosisContext } from './diagnosis-context.ts';
-import { listMissingExtensions, isMemberOnline } from './version-skew.ts';
-import { binaryEvidence, memberNames, rowEvidence, runningEvidence, snapEvidence } from './rule-helpers.ts';
+import { listMissingExtensions } from './version-skew.ts';
+import { binaryEvidence, rowEvidence, runningEvidence, snapEvidence } from './rule-helpers.ts';
+import { isReady } from '../cluster/liveness.ts';
+import { isPending, isLive } from '../cluster/freshness.ts';
+import { memberNames } from '../common/ids.ts';
 
 export function latentSkewRules(context: DiagnosisContext): readonly Finding[] {
   return [...checkLatentSkew(context), ...checkRunningBinary(context), ...checkOrphanProcesses(context)];
@@ -20,8 +22,8 @@ export function latentSkewRules(context: DiagnosisContext): readonly Finding[] {
  * dump may predate a daemon's last start.
  */
 function checkLatentSkew(context: DiagnosisContext): readonly Finding[] {
-  if (context.rows?.source !== 'live' || !context.pkg.comparesExtensionCount) return [];
-  const skewed = context.reached.filter((node) => isMemberOnline(node) && getRowCountGap(node) !== 0);
+  if (!isLive(context.rows) || !context.pkg.comparesExtensionCount) return [];
+  const skewed = context.reached.filter((node) => isReady(node) && getRowCountGap(node) !== 0);
   if (skewed.length === 0) return [];
   const skewedRows = skewed.flatMap((node) => (node.row === null ? [] : [node.row]));
   return [
@@ -48,7 +50,6 @@ function checkLatentSkew(context: DiagnosisContext): readonly Finding[] {
           ...skewed.map(binaryEvidence),
         ],
         extensionsMissing: listLatentMissingExtensions(context, skewed),
-        command: buildNextCommand('recover', context.cluster),
       },
     ),
   ];
@@ -75,7 +76,7 @@ function getDaemonCount(node: ReachableMember): number | null {
 function getRowCountGap(node: ReachableMember): number {
   const count = getDaemonCount(node);
   // A pending row in the nodes table is written by the member that accepts the join, not by the joining member.
-  if (count === null || node.row === null || node.row.state === 'pending') return 0;
+  if (count === null || node.row === null || isPending(node.row)) return 0;
   return count - node.row.apiExtensions;
 }
 
@@ -101,7 +102,6 @@ function checkRunningBinary(context: DiagnosisContext): readonly Finding[] {
       {
         severity: 'warning',
         evidence: skewed.flatMap((node) => [...runningEvidence(node), binaryEvidence(node)]),
-        command: buildNextCommand('explain', context.cluster),
       },
     ),
   ];
@@ -140,7 +140,6 @@ function checkOrphanProcesses(context: DiagnosisContext): readonly Finding[] {
             exe: node.facts.process?.exe ?? null,
           }),
         ),
-        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];

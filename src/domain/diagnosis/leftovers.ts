@@ -3,11 +3,12 @@
  * binary and an artificially raised API extension count.
  */
 import { type Evidence, type Finding, createFinding } from '../finding/finding.ts';
-import { buildNextCommand } from '../finding/remediation.ts';
 import { isRecentLine, findNewestLine } from './log-analysis.ts';
-import { getMemberTime, type ReachableMember, type DiagnosisContext } from './diagnosis-context.ts';
-import { logEvidence, memberNames, snapEvidence } from './rule-helpers.ts';
+import type { ReachableMember, DiagnosisContext } from './diagnosis-context.ts';
+import { logEvidence, snapEvidence } from './rule-helpers.ts';
 import { hasUnknownPatch } from '../cluster/start-patch.ts';
+import { getMemberTime } from '../cluster/freshness.ts';
+import { memberNames } from '../common/ids.ts';
 
 export function leftoverRules(context: DiagnosisContext): readonly Finding[] {
   return [
@@ -27,7 +28,6 @@ function checkPatchFiles(context: DiagnosisContext): readonly Finding[] {
       {
         severity: 'warning',
         evidence: affected.flatMap(patchEvidence),
-        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];
@@ -84,7 +84,6 @@ function checkRecoveryTarballs(context: DiagnosisContext): readonly Finding[] {
             ...(line === null ? [] : [line]),
           ];
         }),
-        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];
@@ -101,7 +100,6 @@ function checkDebugBinary(context: DiagnosisContext): readonly Finding[] {
         evidence: affected.map((node) =>
           snapEvidence(node, { shows: 'lxd-debug', exe: node.facts.process?.exe ?? null }),
         ),
-        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];
@@ -116,7 +114,6 @@ function checkExtensionBump(context: DiagnosisContext): readonly Finding[] {
       {
         severity: 'warning',
         evidence: affected.map((node) => snapEvidence(node, { shows: 'bump', count: node.facts.extensionBump ?? 0 })),
-        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];

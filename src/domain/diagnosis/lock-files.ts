@@ -3,17 +3,10 @@
  * This installation's own locks are not reported.
  */
 import { type Finding, createFinding } from '../finding/finding.ts';
-import type { LockFacts } from '../observation/observation.ts';
-import { buildNextCommand } from '../finding/remediation.ts';
 import type { DiagnosisContext } from './diagnosis-context.ts';
-import { memberNames, snapEvidence } from './rule-helpers.ts';
-
-type HeldLock = Extract<LockFacts, { kind: 'held' }>;
-
-/** Returns the lock if it belongs to another installation and has not expired, otherwise null. */
-export function findForeignLock(lock: LockFacts | null): HeldLock | null {
-  return lock?.kind === 'held' && !lock.isOurs && !lock.isOver ? lock : null;
-}
+import { snapEvidence } from './rule-helpers.ts';
+import { memberNames } from '../common/ids.ts';
+import { findForeignLock } from '../cluster/host-state.ts';
 
 export function lockRules(context: DiagnosisContext): readonly Finding[] {
   return [...checkForeignLocks(context), ...checkInvalidLocks(context)];
@@ -35,7 +28,6 @@ function checkForeignLocks(context: DiagnosisContext): readonly Finding[] {
       {
         severity: 'warning',
         evidence: affected.map((node) => snapEvidence(node, { shows: 'marker', marker: node.marker })),
-        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];
@@ -50,7 +42,6 @@ function checkInvalidLocks(context: DiagnosisContext): readonly Finding[] {
       {
         severity: 'warning',
         evidence: affected.map((node) => snapEvidence(node, { shows: 'no-marker' })),
-        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];

@@ -1,19 +1,14 @@
 /** Rules for what the probe reports about itself: the user it ran as, and the version of `lockstep-member`. */
 import { type Evidence, type Finding, createFinding } from '../finding/finding.ts';
-import { buildNextCommand } from '../finding/remediation.ts';
 import type { EvidenceParams } from '../message-params/evidence.ts';
-import type { MemberFacts, ProgramFacts } from '../observation/observation.ts';
+import type { ProgramFacts } from '../observation/observation.ts';
 import type { DiagnosisContext, ReachableMember } from './diagnosis-context.ts';
-import { memberNames } from './rule-helpers.ts';
-import { isAnyMemberOnline } from './version-skew.ts';
+import { isReady } from '../cluster/liveness.ts';
+import { memberNames } from '../common/ids.ts';
+import { isUnprivileged } from '../cluster/host-state.ts';
 
 export function programRules(context: DiagnosisContext): readonly Finding[] {
   return [...checkRoot(context), ...checkOutdated(context)];
-}
-
-/** Whether the probe is known to have run as a user other than root, who cannot read LXD's files and log. */
-export function isUnprivileged({ facts }: { readonly facts: MemberFacts }): boolean {
-  return facts.program !== undefined && facts.program.uid !== 0;
 }
 
 /** The code hash of the program of Lockstep 0.3.0, whose TLS test sends a daemon into an endless loop. */
@@ -32,9 +27,8 @@ function checkRoot(context: DiagnosisContext): readonly Finding[] {
       { kind: 'not-root', members: memberNames(affected), says: { cluster: context.cluster, isInstalled } },
       {
         // Without root, the nodes table may be unreadable although the cluster works.
-        severity: isAnyMemberOnline(context) ? 'warning' : 'critical',
+        severity: context.members.some(isReady) ? 'warning' : 'critical',
         evidence: programEvidence(affected, ({ uid }) => ({ shows: 'uid', uid })),
-        command: buildNextCommand('doctor'),
       },
     ),
   ];
@@ -56,7 +50,6 @@ function checkOutdated(context: DiagnosisContext): readonly Finding[] {
       {
         severity: 'info',
         evidence: programEvidence(affected, ({ code }) => ({ shows: 'program', code })),
-        command: buildNextCommand('doctor'),
       },
     ),
   ];

@@ -3,8 +3,7 @@
  * is still joining. The facts come from the host's probe output or from the state in its row of the nodes table.
  */
 import { type Finding, createFinding } from '../finding/finding.ts';
-import { buildNextCommand } from '../finding/remediation.ts';
-import { findSilenceMs, getHeartbeatAgeMs } from './connectivity.ts';
+import { findSilenceMs, findHealing, isPending } from '../cluster/freshness.ts';
 import {
   hasJustStarted,
   hasNotJoined,
@@ -12,9 +11,13 @@ import {
   type DiagnosisContext,
   type ReachableMember,
 } from './diagnosis-context.ts';
-import { getOutageSeverity, isMemberOnline } from './version-skew.ts';
-import { apiEvidence, memberNames, rowEvidence, snapEvidence, toSingleLine } from './rule-helpers.ts';
-import { findHealedAgoMs, findHealing } from './healing.ts';
+import { getOutageSeverity } from './version-skew.ts';
+import { ownRowEvidence, apiEvidence, rowEvidence, snapEvidence } from './rule-helpers.ts';
+import { findHealedAgoMs } from './healing.ts';
+import { isReady } from '../cluster/liveness.ts';
+import { listLiving } from '../cluster/history.ts';
+import { memberNames } from '../common/ids.ts';
+import { toSingleLine } from '../common/truncate.ts';
 
 export function membershipRules(context: DiagnosisContext): readonly Finding[] {
   return [
@@ -39,7 +42,6 @@ function checkLxdMissing(context: DiagnosisContext): readonly Finding[] {
       {
         severity: 'critical',
         evidence: affected.map((node) => snapEvidence(node, { shows: 'no-lxd' })),
-        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];
@@ -54,22 +56,19 @@ function checkNotSnap(context: DiagnosisContext): readonly Finding[] {
       {
         severity: getOutageSeverity(context),
         evidence: affected.map((node) => snapEvidence(node, { shows: 'not-the-snap' })),
-        command: buildNextCommand('explain', context.cluster),
       },
     ),
   ];
 }
 
 function checkNotClustered(context: DiagnosisContext): readonly Finding[] {
-  const reinstalled = context.reached.filter(
-    (node) => isStandalone(node) && node.row !== null && node.row.state !== 'pending',
-  );
+  const reinstalled = context.reached.filter((node) => isStandalone(node) && node.row !== null && !isPending(node.row));
   const outside = context.reached.filter((node) => hasNotJoined(context, node));
   return [...reinstalled.map((node) => reportReinstalled(context, node)), ...reportNotJoined(context, outside)];
 }
 
 function listServing(context: DiagnosisContext): readonly ReachableMember[] {
-  return context.reached.filter((node) => isMemberOnline(node) && !isStandalone(node) && node.row !== null);
+  return context.reached.filter((node) => isReady(node) && !isStandalone(node) && node.row !== null);
 }
 
 /** Reports a member that still has a row in the nodes table but runs a standalone LXD, as after a reinstall. */
@@ -79,11 +78,7 @@ function reportReinstalled(context: DiagnosisContext, node: ReachableMember): Fi
     { kind: 'not-clustered', members: [node.member], says: { of: 'empty', serving: memberNames(online) } },
     {
       severity: getOutageSeverity(context),
-      evidence: [
-        apiEvidence(node, { shows: 'not-clustered' }),
-        ...rowEvidence(context, node.row === null ? [] : [node.row]),
-      ],
-      command: buildNextCommand('status', context.cluster),
+      evidence: [apiEvidence(node, { shows: 'not-clustered' }), ...ownRowEvidence(context, [node])],
     },
   );
 }
@@ -101,7 +96,6 @@ function reportNotJoined(context: DiagnosisContext, affected: readonly Reachable
       {
         severity: getOutageSeverity(context),
         evidence: affected.map((node) => apiEvidence(node, { shows: 'not-clustered' })),
-        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];
@@ -113,19 +107,14 @@ function reportNotJoined(context: DiagnosisContext, affected: readonly Reachable
  * during an evacuation that ended long ago.
  */
 function checkEvacuated(context: DiagnosisContext): readonly Finding[] {
-  if (context.rows?.source !== 'live') return [];
-  const affected = context.members.filter(
-    (node) => node.row?.state === 'evacuated' && !context.declaredDead.includes(node.member),
-  );
-  const rows = affected.flatMap((node) => node.row ?? []);
+  const affected = listLiving(context.members).filter(({ liveRow }) => liveRow?.state === 'evacuated');
   const justStarted = memberNames(context.reached.filter(hasJustStarted));
   const healed = memberNames(affected.filter((node) => findHealedAgoMs(context, node) !== null));
   const stuck = affected.filter(
     (node) =>
-      (node.reachable && !isMemberOnline(node)) ||
-      (findSilenceMs(context, node) !== null && !justStarted.includes(node.member)),
+      (node.reachable && !isReady(node)) || (findSilenceMs(node) !== null && !justStarted.includes(node.member)),
   );
-  const silences = stuck.flatMap((node) => findSilenceMs(context, node) ?? []);
+  const silences = stuck.flatMap((node) => findSilenceMs(node) ?? []);
   const silentMs = silences.length === 0 ? null : Math.max(...silences);
   if (affected.length === 0) return [];
   return [
@@ -133,12 +122,11 @@ function checkEvacuated(context: DiagnosisContext): readonly Finding[] {
       {
         kind: 'member-evacuated',
         members: memberNames(affected),
-        says: { stuck: memberNames(stuck), silentMs, ...(findHealing(context) !== null && { healed }) },
+        says: { stuck: memberNames(stuck), silentMs, ...(findHealing(context.reached) !== null && { healed }) },
       },
       {
         severity: stuck.length > 0 ? 'warning' : 'info',
-        evidence: rowEvidence(context, rows),
-        command: buildNextCommand('status', context.cluster),
+        evidence: ownRowEvidence(context, affected),
       },
     ),
   ];
@@ -150,11 +138,11 @@ const MAX_STANDALONE_JOIN_MS = 60_000;
 
 /** The leader sends no heartbeats to a pending member, so its row keeps the time at which it was created. */
 function checkPending(context: DiagnosisContext): readonly Finding[] {
-  const rows = (context.rows?.rows ?? []).filter((row) => row.state === 'pending');
+  const rows = (context.rows?.rows ?? []).filter(isPending);
   if (rows.length === 0) return [];
-  const affected = context.members.filter((node) => node.row?.state === 'pending');
+  const affected = context.members.filter((node) => isPending(node.row));
   const failed = rows.flatMap((row) => {
-    const ageMs = getHeartbeatAgeMs(context, { row }) ?? 0;
+    const ageMs = context.heartbeats.get(row.name)?.ageMs ?? 0;
     const isAlone = context.reached.some((node) => node.member === row.name && isStandalone(node));
     return ageMs > (isAlone ? MAX_STANDALONE_JOIN_MS : MAX_JOIN_MS)
       ? [{ id: row.id, name: toSingleLine(row.name), ageMs }]
@@ -171,7 +159,6 @@ function checkPending(context: DiagnosisContext): readonly Finding[] {
       {
         severity: 'warning',
         evidence: rowEvidence(context, rows),
-        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];

@@ -5,7 +5,6 @@
  * only within an architecture, because snapd numbers them per architecture.
  */
 import { type Evidence, type Finding, createFinding } from '../finding/finding.ts';
-import { buildNextCommand } from '../finding/remediation.ts';
 import type { FindingData } from '../message-params/finding-params.ts';
 import type { BuildGroup as BuildGroupParams } from '../message-params/version-findings.ts';
 import { UNREADABLE_VERSION } from '../observation/observation.ts';
@@ -14,13 +13,10 @@ import { isSkewFailure, findNewestLine, getWaitReason, WAITING_FOR_VERSIONS } fr
 import { findCurrentFatal, type ReachableMember, type DiagnosisContext } from './diagnosis-context.ts';
 import {
   listMissingExtensions,
-  isAnyMemberOnline,
   isClusterOperational,
   findCommonCount,
   listComparedRows,
   getEffectiveCount,
-  isMemberDown,
-  isMemberOnline,
   listMeasuredMembers,
   type MeasuredMember,
 } from './version-skew.ts';
@@ -28,14 +24,15 @@ import { listTrackedChannels, isFromSnapStore } from './snap.ts';
 import {
   binaryEvidence,
   getInstalledBuild,
-  groupBy,
   logEvidence,
-  memberNames,
   getInstalledRelease,
   rowEvidence,
   runningEvidence,
 } from './rule-helpers.ts';
 import { reportUnfinishedUpgrade } from './packages.ts';
+import { isDown, isReady } from '../cluster/liveness.ts';
+import { memberNames } from '../common/ids.ts';
+import { groupBy } from '../common/group-by.ts';
 
 export function mixedVersionRules(context: DiagnosisContext): readonly Finding[] {
   const nodes = listMeasuredMembers(context);
@@ -81,7 +78,7 @@ function isUnfinishedUpgrade(nodes: readonly MeasuredMember[], waiting: readonly
   return nodes.every((node) =>
     getEffectiveCount(node) === highest
       ? waiting.includes(node)
-      : isMemberOnline(node) && getEffectiveCount(node) === node.installed.extensions,
+      : isReady(node) && getEffectiveCount(node) === node.installed.extensions,
   );
 }
 
@@ -90,7 +87,7 @@ function reportMixedBinaries(context: DiagnosisContext, nodes: readonly Measured
   const outliers = findOutliers(nodes, groups);
   const highest = Math.max(...nodes.map(getEffectiveCount));
   const older = nodes.filter((node) => getEffectiveCount(node) < highest);
-  const isAnyOffline = nodes.some((node) => !isMemberOnline(node));
+  const isAnyOffline = nodes.some((node) => !isReady(node));
   const newer = nodes.filter((node) => !older.includes(node));
   const recorded = Math.max(0, ...listComparedRows(context).map((row) => row.apiExtensions));
   return createFinding(
@@ -112,7 +109,6 @@ function reportMixedBinaries(context: DiagnosisContext, nodes: readonly Measured
       covers: memberNames(nodes),
       evidence: collectEvidence(context, nodes),
       extensionsMissing: older[0] === undefined ? [] : listMissingExtensions(context, older[0], highest),
-      command: buildNextCommand('recover', context.cluster),
     },
   );
 }
@@ -128,7 +124,7 @@ function findMajorityBuild(
 ): FindingData<'mixed-binaries'>['says']['shortest'] {
   const rest = nodes.filter((node) => !outliers.includes(node));
   const [target] = rest;
-  if (!isAnyMemberOnline(context) || target === undefined || outliers.length >= rest.length) return null;
+  if (!context.members.some(isReady) || target === undefined || outliers.length >= rest.length) return null;
   const isForward = outliers[0] !== undefined && getEffectiveCount(outliers[0]) < getEffectiveCount(target);
   return { build: getInstalledBuild(target), isForward };
 }
@@ -143,13 +139,13 @@ function reportUpgradeWaiting(
   const older = rest.filter((node) => getEffectiveCount(node) < highest);
   // A member that already has the new LXD but does not start is failing for an unrelated reason.
   const failing = rest.filter(
-    (node) => !older.includes(node) && !isMemberOnline(node) && !isSkewFailure(findCurrentFatal(node)),
+    (node) => !older.includes(node) && !isReady(node) && !isSkewFailure(findCurrentFatal(node)),
   );
   if (older.length === 0 && failing.length > 0) return reportWaitingForFailing(context, nodes, waiting, failing);
   if (isOnWrongTrack(context, waiting, older)) return reportWrongTrack(context, nodes, waiting, older);
   const behind = older.length === 0 ? rest : older;
   const refreshing = older.filter(
-    (node) => isMemberOnline(node) && isFromSnapStore(node) && node.facts.storeClosed === undefined,
+    (node) => isReady(node) && isFromSnapStore(node) && node.facts.storeClosed === undefined,
   );
   return createFinding(
     {
@@ -164,11 +160,10 @@ function reportUpgradeWaiting(
       },
     },
     {
-      severity: isClusterOperational(context) && rest.some(isMemberOnline) ? 'warning' : 'critical',
+      severity: isClusterOperational(context) && rest.some(isReady) ? 'warning' : 'critical',
       covers: memberNames([...waiting, ...rest]),
       evidence: collectEvidence(context, nodes),
       extensionsMissing: listExtensionsMissingOnOlder(context, rest, waiting),
-      command: buildNextCommand('recover', context.cluster),
     },
   );
 }
@@ -223,10 +218,9 @@ function reportWrongTrack(
       },
     },
     {
-      severity: isClusterOperational(context) && older.some(isMemberOnline) ? 'warning' : 'critical',
+      severity: isClusterOperational(context) && older.some(isReady) ? 'warning' : 'critical',
       covers: memberNames(nodes),
       evidence: collectEvidence(context, nodes),
-      command: buildNextCommand('recover', context.cluster),
     },
   );
 }
@@ -249,9 +243,8 @@ function reportWaitingForFailing(
       says: { of: 'failing', others: memberNames(failing), areStopped },
     },
     {
-      severity: isClusterOperational(context) && nodes.some(isMemberOnline) ? 'warning' : 'critical',
+      severity: isClusterOperational(context) && nodes.some(isReady) ? 'warning' : 'critical',
       evidence: collectEvidence(context, nodes),
-      command: buildNextCommand(areStopped ? 'status' : 'explain', context.cluster),
     },
   );
 }
@@ -292,7 +285,6 @@ function checkSameCountBuilds(context: DiagnosisContext, all: readonly MeasuredM
       {
         severity: differ ? 'warning' : 'info',
         evidence: nodes.map(binaryEvidence),
-        command: buildNextCommand('explain', context.cluster),
       },
     ),
   ];
@@ -348,7 +340,7 @@ function toBuildGroup(group: MemberGroup): BuildGroupParams {
 
 function collectEvidence(context: DiagnosisContext, nodes: readonly MeasuredMember[]): readonly Evidence[] {
   return [
-    ...nodes.filter(isMemberDown).flatMap(offlineEvidence),
+    ...nodes.filter(isDown).flatMap(offlineEvidence),
     ...nodes.map(binaryEvidence),
     ...nodes.filter((node) => getEffectiveCount(node) !== node.installed.extensions).flatMap(runningEvidence),
     ...rowEvidence(context),

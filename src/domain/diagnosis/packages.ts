@@ -3,10 +3,11 @@ import { createFinding, type Finding } from '../finding/finding.ts';
 import { getPackaging, listInstalledPackages } from '../observation/packaging.ts';
 import { fatalEvidence } from './daemon.ts';
 import { type DiagnosisContext, hasNotJoined } from './diagnosis-context.ts';
-import { binaryEvidence, memberNames, rowEvidence, snapEvidence, unitEvidence } from './rule-helpers.ts';
-import { getOutageSeverity, isMemberOnline, listMeasuredMembers, type MeasuredMember } from './version-skew.ts';
+import { binaryEvidence, rowEvidence, snapEvidence, unitEvidence } from './rule-helpers.ts';
+import { getOutageSeverity, listMeasuredMembers, type MeasuredMember } from './version-skew.ts';
 import { isSupported } from '../observation/observation.ts';
-import { buildNextCommand } from '../finding/remediation.ts';
+import { isReady } from '../cluster/liveness.ts';
+import { memberNames } from '../common/ids.ts';
 
 export function packageRules(context: DiagnosisContext): readonly Finding[] {
   return [...checkPackagings(context), ...checkShutdownUnit(context)];
@@ -30,7 +31,6 @@ function checkPackagings(context: DiagnosisContext): readonly Finding[] {
       {
         severity: getOutageSeverity(context),
         evidence: affected.map((node) => snapEvidence(node, { shows: 'quote', text: node.has.join(', ') })),
-        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];
@@ -39,7 +39,7 @@ function checkPackagings(context: DiagnosisContext): readonly Finding[] {
 /** The unit stays inactive after a stop of the socket, if only the socket and the service are started again. */
 function checkShutdownUnit(context: DiagnosisContext): readonly Finding[] {
   const affected = context.reached.filter(
-    (node) => isMemberOnline(node) && node.facts.package?.shutsDownInstances === false && node.instances !== 0,
+    (node) => isReady(node) && node.facts.package?.shutsDownInstances === false && node.instances !== 0,
   );
   if (affected.length === 0) return [];
   return [
@@ -48,7 +48,6 @@ function checkShutdownUnit(context: DiagnosisContext): readonly Finding[] {
       {
         severity: 'warning',
         evidence: affected.map(unitEvidence),
-        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];
@@ -70,7 +69,7 @@ export function reportUnfinishedUpgrade(context: DiagnosisContext): Finding {
         version: newest?.version ?? null,
         packages: listInstalledPackages(older),
         isBlocking: context.pkg.comparesExtensionCount || schemas.size > 1,
-        dumpOn: schemas.size > 1 ? (memberNames(older.filter(isMemberOnline))[0] ?? null) : null,
+        dumpOn: schemas.size > 1 ? (memberNames(older.filter(isReady))[0] ?? null) : null,
         unconfigured: memberNames(nodes.filter(({ facts }) => facts.package?.isConfigured === false)),
       },
     },
@@ -78,7 +77,6 @@ export function reportUnfinishedUpgrade(context: DiagnosisContext): Finding {
       severity: getOutageSeverity(context),
       covers: memberNames(nodes),
       evidence: [...nodes.map(binaryEvidence), ...nodes.flatMap(fatalEvidence), ...rowEvidence(context)],
-      command: buildNextCommand('status', context.cluster),
     },
   );
 }

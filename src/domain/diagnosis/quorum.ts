@@ -4,7 +4,6 @@
  * are stopped, a daemon reports that it cannot find a leader, or queries fail while too few voters are known to run.
  */
 import { type Evidence, type Finding, createFinding } from '../finding/finding.ts';
-import { buildNextCommand } from '../finding/remediation.ts';
 import {
   findNewestLine,
   getWaitReason,
@@ -12,21 +11,21 @@ import {
   RAFT_ERROR_PATTERNS,
   WAITING_FOR_LEADER,
 } from './log-analysis.ts';
-import { getHeartbeatAgeMs, getOfflineThresholdMs } from './connectivity.ts';
 import { type BrokenLink, listBrokenLinks, selectTellingLink } from './dial-errors.ts';
 import {
   findCurrentFatal,
-  getMemberTime,
   hasJustStarted,
   isStandalone,
   type DiagnosisContext,
   type MemberContext,
   type ReachableMember,
 } from './diagnosis-context.ts';
-import { isMemberOnline } from './version-skew.ts';
-import { logEvidence, memberNames, snapEvidence } from './rule-helpers.ts';
+import { heartbeatEvidence, logEvidence, snapEvidence } from './rule-helpers.ts';
 import { findRaftEntry, selectVoters } from '../cluster/raft.ts';
 import { findClusterVoters } from '../cluster/history.ts';
+import { isRunning, isReady } from '../cluster/liveness.ts';
+import { getMemberTime, isLive } from '../cluster/freshness.ts';
+import { memberNames } from '../common/ids.ts';
 
 /** Returns whether quorum is lost, which already explains why the nodes table cannot be read live. */
 export function lacksQuorum(context: DiagnosisContext): boolean {
@@ -49,7 +48,7 @@ const NO_LEADER_MAX_AGE_MS = 120_000;
 const NO_LEADER_TEXT = /no available dqlite leader|no known leader|Failed to begin transaction/i;
 
 export function quorumRules(context: DiagnosisContext): readonly Finding[] {
-  if (context.rows?.source === 'live') return [];
+  if (isLive(context.rows)) return [];
   const alive = context.reached.filter((node) => isRunning(node) && !isStandalone(node));
   if (alive.length === 0) return [];
   const voters = listVoters(context);
@@ -81,7 +80,7 @@ export function quorumRules(context: DiagnosisContext): readonly Finding[] {
 export function countRunningVoters(context: DiagnosisContext): { running: number; voters: number } | null {
   const { members, total, needed, isKnown } = listVoters(context);
   const running = members.filter(isRunning).length;
-  return context.rows?.source === 'live' && isKnown && running >= needed ? { running, voters: total } : null;
+  return isLive(context.rows) && isKnown && running >= needed ? { running, voters: total } : null;
 }
 
 /** Startup errors that occur before the database engine can take part in an election. */
@@ -96,10 +95,6 @@ const FAILS_BEFORE_VOTING: ReadonlySet<string> = new Set([
 
 function isErased(node: ReachableMember): boolean {
   return isStandalone(node) || node.facts.install === 'absent';
-}
-
-function isRunning({ phase }: MemberContext): boolean {
-  return phase === 'serving' || phase === 'waiting';
 }
 
 interface QuorumState {
@@ -127,7 +122,7 @@ function reportPartitioned(
       says: {
         of: 'apart',
         running: memberNames(running),
-        isReady: running.every(isMemberOnline),
+        isReady: running.every(isReady),
         trouble: telling?.trouble ?? null,
         said: telling?.said ?? null,
       },
@@ -135,7 +130,6 @@ function reportPartitioned(
     {
       severity: 'critical',
       evidence: [...links.map(({ evidence }) => evidence), ...noLeaderEvidence],
-      command: buildNextCommand('status', context.cluster),
     },
   );
 }
@@ -193,7 +187,6 @@ function reportMissingVoters({
         ),
         ...noLeaderEvidence,
       ],
-      command: buildNextCommand('status', context.cluster),
     },
   );
 }
@@ -212,7 +205,7 @@ function findNoLeaderEvidence(memberContext: ReachableMember): readonly Evidence
   // If the daemon is not ready, its newest log line shows what it is waiting for. If it is online, only a fresh line
   // counts, because older lines date from its startup.
   const fresh = line.at !== null && getMemberTime(memberContext.observation) - line.at < NO_LEADER_MAX_AGE_MS;
-  if (isMemberOnline(memberContext) ? !fresh : getWaitReason(memberContext.facts) !== 'leader') return fromParts;
+  if (isReady(memberContext) ? !fresh : getWaitReason(memberContext.facts) !== 'leader') return fromParts;
   return [...fromParts, logEvidence(memberContext.member, line)];
 }
 
@@ -228,18 +221,13 @@ function listVoters({ members }: DiagnosisContext): Voters {
  * start, or while all heartbeats are stale.
  */
 export function heartbeatRules(context: DiagnosisContext, explained: ReadonlySet<string>): readonly Finding[] {
-  const threshold = getOfflineThresholdMs(context);
-  const withHeartbeat = context.reached.flatMap((memberContext) => {
-    const ageMs = getHeartbeatAgeMs(context, memberContext);
-    return isMemberOnline(memberContext) && !isStandalone(memberContext) && ageMs !== null
-      ? [{ ...memberContext, ageMs }]
-      : [];
-  });
-  const stale = withHeartbeat.filter(
-    (memberContext) => memberContext.ageMs > threshold && !explained.has(memberContext.member),
+  const thresholdS = context.offlineThresholdMs / 1000;
+  const withHeartbeat = context.reached.flatMap((node) =>
+    isReady(node) && !isStandalone(node) && node.heartbeat !== null ? [{ ...node, ...node.heartbeat }] : [],
   );
+  const stale = withHeartbeat.filter(({ member, isLate }) => isLate && !explained.has(member));
   if (stale.length === 0) return [];
-  const fresh = withHeartbeat.some(({ ageMs }) => ageMs <= threshold);
+  const fresh = withHeartbeat.some(({ isLate }) => !isLate);
   // A recent LXD start explains missing heartbeats, but only for a limited time.
   const isExplainedByStart = stale.every(
     (memberContext) => hasStartedRecently(memberContext) || (!fresh && memberContext.ageMs < HEARTBEAT_STARTUP_MS),
@@ -251,26 +239,14 @@ export function heartbeatRules(context: DiagnosisContext, explained: ReadonlySet
         members: memberNames(stale),
         says: {
           ages: stale.map(({ member, ageMs }) => ({ member, ageMs })),
-          thresholdS: threshold / 1000,
+          thresholdS,
           areOthersFresh: fresh,
           isStart: isExplainedByStart,
         },
       },
       {
         severity: isExplainedByStart ? 'info' : 'warning',
-        evidence: stale.flatMap((memberContext) => {
-          const rows = context.rows;
-          if (rows === null) return [];
-          const params = {
-            shows: 'heartbeat',
-            of: memberContext.member,
-            agoS: Math.round(memberContext.ageMs / 1000),
-            reader: rows.member,
-            thresholdS: threshold / 1000,
-          } as const;
-          return [{ member: memberContext.member, source: 'row' as const, at: rows.at, says: params }];
-        }),
-        command: buildNextCommand('status', context.cluster),
+        evidence: stale.flatMap((node) => heartbeatEvidence(context, node, thresholdS)),
       },
     ),
   ];

@@ -3,13 +3,16 @@
  * the probe did not measure a pool or network, the log stands in, because LXD logs each failed retry.
  */
 import { type Evidence, type Finding, createFinding } from '../finding/finding.ts';
-import { buildNextCommand } from '../finding/remediation.ts';
 import type { UnavailableResource } from '../message-params/finding-params.ts';
 import type { LogFact, LxdWarning, ResourceFacts } from '../observation/observation.ts';
-import { getMemberTime, type DiagnosisContext, type ReachableMember } from './diagnosis-context.ts';
+import type { DiagnosisContext, ReachableMember } from './diagnosis-context.ts';
 import { findDaemonStartTime, pickNewestLine } from './log-analysis.ts';
-import { apiEvidence, getErrorText, groupBy, logEvidence, memberNames, toSingleLine } from './rule-helpers.ts';
-import { hasLiveDatabase, isMemberOnline } from './version-skew.ts';
+import { apiEvidence, getErrorText, logEvidence } from './rule-helpers.ts';
+import { servesDatabase } from '../cluster/liveness.ts';
+import { getMemberTime } from '../cluster/freshness.ts';
+import { memberNames } from '../common/ids.ts';
+import { toSingleLine } from '../common/truncate.ts';
+import { groupBy } from '../common/group-by.ts';
 
 export function resourceRules(context: DiagnosisContext): readonly Finding[] {
   return [...checkResources(context, POOLS), ...checkResources(context, NETWORKS), ...checkWarnings(context)];
@@ -29,7 +32,7 @@ interface Failure {
 
 function checkResources(context: DiagnosisContext, type: ResourceType): readonly Finding[] {
   // Without its database, LXD fails to load every pool and network.
-  const online = context.reached.filter((node) => isMemberOnline(node) && hasLiveDatabase(node));
+  const online = context.reached.filter(servesDatabase);
   const affected = online.flatMap((node) => {
     const measured = node.facts[type.fact];
     const failures = measured == null ? listLoggedFailures(node, type) : listMeasuredFailures(node, measured);
@@ -46,7 +49,6 @@ function checkResources(context: DiagnosisContext, type: ResourceType): readonly
       {
         severity: 'warning',
         evidence: group.flatMap(({ failures }) => failures.map(({ evidence }) => evidence)),
-        command: buildNextCommand('status', context.cluster),
       },
     ),
   );
@@ -121,7 +123,6 @@ function checkWarnings(context: DiagnosisContext): readonly Finding[] {
       {
         severity: 'warning',
         evidence: raised.map(({ node, warning }) => apiEvidence(node, { shows: 'quote', text: warning.message })),
-        command: buildNextCommand('status', context.cluster),
       },
     );
   });

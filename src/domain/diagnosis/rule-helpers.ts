@@ -6,16 +6,12 @@ import type { MemberName } from '../common/ids.ts';
 import type { Evidence } from '../finding/finding.ts';
 import type { EvidenceParams } from '../message-params/evidence.ts';
 import type { InstalledBuild } from '../message-params/version-findings.ts';
-import type { LogFact, NodeRow } from '../observation/observation.ts';
+import type { LogFact, MemberRow } from '../observation/observation.ts';
 import { parseReleaseVersion } from '../observation/release.ts';
 import type { MemberContext, ReachableMember, DiagnosisContext } from './diagnosis-context.ts';
 import type { MemberAssessment } from './types.ts';
-
-/** Maximum length of an evidence text, in characters. */
-const MAX_TEXT_LENGTH = 500;
-export function memberNames(members: readonly { readonly member: MemberName }[]): readonly MemberName[] {
-  return members.map((one) => one.member);
-}
+import { type Heartbeat, getLastKnown } from '../cluster/freshness.ts';
+import { toSingleLine } from '../common/truncate.ts';
 
 /** Returns a member's installed release and API extension count. Both are null if no member is given. */
 export function getInstalledBuild(assessment: MemberAssessment | undefined): InstalledBuild {
@@ -26,12 +22,6 @@ export function getInstalledBuild(assessment: MemberAssessment | undefined): Ins
 /** Returns the member's release, such as `5.0.1`, or null if the snap's version string contains none. */
 export function getInstalledRelease(assessment: MemberAssessment): string | null {
   return assessment.version === null ? null : parseReleaseVersion(assessment.version);
-}
-
-export function toSingleLine(text: string): string {
-  // Remove control characters, which could break the line, color a terminal or hide text.
-  const flat = text.replace(/[\p{Cc}\p{Cf}\u2028\u2029]+/gu, ' ').trim();
-  return flat.length > MAX_TEXT_LENGTH ? `${flat.slice(0, MAX_TEXT_LENGTH - 1)}…` : flat;
 }
 
 export function logEvidence(member: MemberName, line: LogFact): Evidence {
@@ -82,12 +72,12 @@ export function runningEvidence(node: ReachableMember): readonly Evidence[] {
  * Builds evidence for the given rows of the nodes table, or for all rows by default. Rows from an on-disk database dump
  * name the member that holds the dump. Empty if there is no nodes table.
  */
-export function rowEvidence(context: DiagnosisContext, selected?: readonly NodeRow[]): readonly Evidence[] {
+export function rowEvidence(context: DiagnosisContext, selected?: readonly MemberRow[]): readonly Evidence[] {
   const rows = context.rows;
   if (rows === null) return [];
   const dumpMember = rows.source === 'disk' ? rows.member : null;
   return (selected ?? rows.rows).map((row) => {
-    const { name, schema, apiExtensions, state } = row;
+    const { name, schema, apiExtensions, state } = getLastKnown(row);
     // A row of an unconfigured member is attributed to the member that read the table.
     const member = context.members.find((one) => one.member === name)?.member ?? rows.member;
     return {
@@ -99,11 +89,24 @@ export function rowEvidence(context: DiagnosisContext, selected?: readonly NodeR
   });
 }
 
-/** Groups items by key, in order of first occurrence. */
-export function groupBy<T>(items: readonly T[], key: (item: T) => string): readonly (readonly T[])[] {
-  const groups = new Map<string, T[]>();
-  for (const item of items) groups.set(key(item), [...(groups.get(key(item)) ?? []), item]);
-  return [...groups.values()];
+export function ownRowEvidence(context: DiagnosisContext, members: readonly MemberContext[]): readonly Evidence[] {
+  const rows = members.flatMap(({ row }) => row ?? []);
+  return rowEvidence(context, rows);
+}
+
+/** Empty if the age of the member's heartbeat is unknown. */
+export function heartbeatEvidence(
+  { rows }: DiagnosisContext,
+  { member, heartbeat }: MemberContext,
+  thresholdS: number | null,
+): readonly Evidence[] {
+  if (rows === null || heartbeat === null) return [];
+  const says = { shows: 'heartbeat', of: member, agoS: toAgoS(heartbeat), reader: rows.member, thresholdS } as const;
+  return [{ member, source: 'row', at: rows.at, says }];
+}
+
+export function toAgoS({ ageMs }: Heartbeat): number {
+  return Math.max(0, Math.round(ageMs / 1000));
 }
 
 /**

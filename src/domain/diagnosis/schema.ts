@@ -4,11 +4,10 @@
  * (`schema-inconsistent`), or a local database is newer than its binary (`local-schema-newer`).
  */
 import { type Evidence, type Finding, createFinding } from '../finding/finding.ts';
-import { buildNextCommand } from '../finding/remediation.ts';
 import { findCurrentFatal, type ReachableMember, type DiagnosisContext } from './diagnosis-context.ts';
 import { listComparedRows, listMeasuredMembers, type MeasuredMember } from './version-skew.ts';
-import { suggestCheckCommand } from './version-target.ts';
-import { binaryEvidence, logEvidence, memberNames, rowEvidence } from './rule-helpers.ts';
+import { binaryEvidence, logEvidence, rowEvidence } from './rule-helpers.ts';
+import { memberNames } from '../common/ids.ts';
 
 export function schemaRules(context: DiagnosisContext): readonly Finding[] {
   return [...checkSchemaTooNew(context), ...checkSchemaInconsistent(context), ...checkLocalSchemaTooNew(context)];
@@ -33,7 +32,6 @@ function checkSchemaTooNew(context: DiagnosisContext): readonly Finding[] {
           ...older.map(binaryEvidence),
           ...older.flatMap((node) => failureEvidence(node, 'schema_too_new')),
         ],
-        command: suggestCheckCommand(context, requiredSchema),
       },
     ),
   ];
@@ -101,7 +99,6 @@ function checkSchemaInconsistent(context: DiagnosisContext): readonly Finding[] 
           ...affected.map(binaryEvidence),
           ...affected.flatMap((node) => failureEvidence(node, 'inconsistent')),
         ],
-        command: buildNextCommand('explain', context.cluster),
       },
     ),
   ];
@@ -125,7 +122,6 @@ function checkLocalSchemaTooNew(context: DiagnosisContext): readonly Finding[] {
       {
         severity: 'critical',
         evidence: affected.flatMap((node) => [binaryEvidence(node), ...failureEvidence(node, 'schema_too_new_local')]),
-        command: suggestCheckCommand(context),
       },
     ),
   ];

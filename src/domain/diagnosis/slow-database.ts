@@ -1,10 +1,11 @@
 /** Rule for a database that answers the probe, but keeps timing out for LXD itself. */
-import { getDaemonAgeMs, getMemberTime, type DiagnosisContext } from './diagnosis-context.ts';
+import { getDaemonAgeMs, type DiagnosisContext } from './diagnosis-context.ts';
 import { createFinding, type Finding } from '../finding/finding.ts';
 import { getFindingTraits } from '../finding/finding-kinds.ts';
-import { isMemberOnline } from './version-skew.ts';
-import { logEvidence, memberNames } from './rule-helpers.ts';
-import { buildNextCommand } from '../finding/remediation.ts';
+import { logEvidence } from './rule-helpers.ts';
+import { memberNames } from '../common/ids.ts';
+import { isReady } from '../cluster/liveness.ts';
+import { getMemberTime } from '../cluster/freshness.ts';
 
 const WINDOW_MS = 10 * 60_000;
 const MIN_TIMEOUTS = 3;
@@ -16,7 +17,7 @@ export function checkSlowDatabase(context: DiagnosisContext, earlier: readonly F
   const isExplained = earlier.some(
     ({ kind, severity }) => severity !== 'info' && getFindingTraits(kind).role === 'root-cause',
   );
-  if (isExplained || !context.members.every(isMemberOnline)) return [];
+  if (isExplained || !context.members.every(isReady)) return [];
   const windowMs = Math.min(WINDOW_MS, ...context.reached.flatMap((node) => getDaemonAgeMs(node) ?? []));
   const affected = context.reached.flatMap((node) => {
     const since = getMemberTime(node.observation) - windowMs;
@@ -34,7 +35,6 @@ export function checkSlowDatabase(context: DiagnosisContext, earlier: readonly F
       {
         severity: 'warning',
         evidence: affected.map(({ member, last }) => logEvidence(member, last)),
-        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];

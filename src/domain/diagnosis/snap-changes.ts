@@ -5,10 +5,12 @@
 import { type Evidence, type Finding, createFinding } from '../finding/finding.ts';
 import type { MemberFacts, SnapChange } from '../observation/observation.ts';
 import type { FindingData } from '../message-params/finding-params.ts';
-import { buildNextCommand } from '../finding/remediation.ts';
-import { getMemberTime, type ReachableMember, type DiagnosisContext } from './diagnosis-context.ts';
-import { isMemberOnline } from './version-skew.ts';
-import { memberNames, toSingleLine, snapEvidence } from './rule-helpers.ts';
+import { type ReachableMember, type DiagnosisContext } from './diagnosis-context.ts';
+import { getMemberTime } from '../cluster/freshness.ts';
+import { snapEvidence } from './rule-helpers.ts';
+import { toSingleLine } from '../common/truncate.ts';
+import { memberNames } from '../common/ids.ts';
+import { isReady } from '../cluster/liveness.ts';
 
 /**
  * Statuses of a snapd change that is in progress. `Wait` is excluded: such a change is finished except for a host
@@ -151,11 +153,7 @@ function buildChangeFindings(
 ): readonly Finding[] {
   if (affected.length === 0) return [];
   const evidence = affected.flatMap((node) => listActiveChanges(node).map((change) => changeEvidence(node, change)));
-  const command = buildNextCommand(
-    findingData.kind === 'refresh-blocked-by-lxd' ? 'explain' : 'status',
-    context.cluster,
-  );
-  return [createFinding(findingData, { severity: 'warning', evidence, command })];
+  return [createFinding(findingData, { severity: 'warning', evidence })];
 }
 
 function changeEvidence(node: ReachableMember, { id, status, summary }: SnapChange): Evidence {
@@ -172,7 +170,7 @@ function checkFailedRefresh(context: DiagnosisContext): readonly Finding[] {
     const hasOtherRevision = context.reached.some(
       (other) => other.architecture === node.architecture && other.revision !== node.revision,
     );
-    return change === null || (isMemberOnline(node) && !hasOtherRevision) ? [] : [{ ...node, change }];
+    return change === null || (isReady(node) && !hasOtherRevision) ? [] : [{ ...node, change }];
   });
   return affected.map((node) => {
     const { member, change } = node;
@@ -185,7 +183,6 @@ function checkFailedRefresh(context: DiagnosisContext): readonly Finding[] {
           changeEvidence(node, change),
           ...(change.error == null ? [] : [snapEvidence(node, { shows: 'quote', text: change.error })]),
         ],
-        command: buildNextCommand('status', context.cluster),
       },
     );
   });
@@ -206,7 +203,6 @@ function checkPendingReboot(context: DiagnosisContext): readonly Finding[] {
             .filter(({ status }) => status === 'Wait')
             .map((change) => changeEvidence(node, change)),
         ),
-        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];

@@ -4,12 +4,15 @@
  */
 import { type Finding, createFinding } from '../finding/finding.ts';
 import { matchesChannel, parseReleaseVersion, findSnapTrack, findTrack } from '../observation/release.ts';
-import { buildNextCommand } from '../finding/remediation.ts';
 import { HOUR_MS } from '../time/units.ts';
-import { getMemberTime, type ReachableMember, type DiagnosisContext } from './diagnosis-context.ts';
-import { isMemberOnline, listMeasuredMembers } from './version-skew.ts';
-import { suggestCheckCommand } from './version-target.ts';
-import { groupBy, memberNames, toSingleLine, snapEvidence } from './rule-helpers.ts';
+import { type ReachableMember, type DiagnosisContext } from './diagnosis-context.ts';
+import { getMemberTime } from '../cluster/freshness.ts';
+import { listMeasuredMembers } from './version-skew.ts';
+import { snapEvidence } from './rule-helpers.ts';
+import { groupBy } from '../common/group-by.ts';
+import { toSingleLine } from '../common/truncate.ts';
+import { memberNames } from '../common/ids.ts';
+import { isReady } from '../cluster/liveness.ts';
 
 export function snapRules(context: DiagnosisContext): readonly Finding[] {
   const differing = checkChannelsDiffer(context);
@@ -21,13 +24,6 @@ export function snapRules(context: DiagnosisContext): readonly Finding[] {
     ...checkSnapStoreBlocked(context),
   ];
 }
-
-/**
- * Seconds within which an online member refreshes itself after it sees a newer version in another member's row of the
- * nodes table. LXD's cluster update ignores refresh holds and installs the head of the member's channel, after the next
- * heartbeat plus a random delay of up to 30 s.
- */
-export const SELF_REFRESH_S = 40;
 
 /**
  * Returns false for a locally installed snap (a revision such as `x1`), which the snap store does not know and never
@@ -50,7 +46,7 @@ export function listTrackedChannels(nodes: readonly ReachableMember[]): readonly
  * determined.
  */
 function findClusterTrack(context: DiagnosisContext): string | null {
-  const online = listMeasuredMembers(context).filter(isMemberOnline);
+  const online = listMeasuredMembers(context).filter(isReady);
   const schema = context.rows?.databaseSchema ?? null;
   const reference =
     online.length > 0 ? online : listMeasuredMembers(context).filter(({ installed }) => installed.schema === schema);
@@ -90,7 +86,6 @@ function checkChannelsDiffer(context: DiagnosisContext): readonly Finding[] {
         evidence: tracked.map((node) =>
           snapEvidence(node, { shows: 'tracking', channel: node.channel, held: node.facts.snap?.held === true }),
         ),
-        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];
@@ -108,7 +103,7 @@ function checkChannelMismatch(context: DiagnosisContext): readonly Finding[] {
     return track === null ? [] : [{ ...node, says: { channel: toSingleLine(channel), release, track } }];
   });
   const [first] = affected;
-  if (first === undefined || !context.members.every(isMemberOnline)) return [];
+  if (first === undefined || !context.members.every(isReady)) return [];
   return [
     createFinding(
       { kind: 'channel-mismatch', members: memberNames(affected), says: first.says },
@@ -117,7 +112,6 @@ function checkChannelMismatch(context: DiagnosisContext): readonly Finding[] {
         evidence: affected.map((node) =>
           snapEvidence(node, { shows: 'tracking', channel: node.says.channel, held: node.facts.snap?.held === true }),
         ),
-        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];
@@ -146,7 +140,6 @@ function checkSnapStoreBlocked(context: DiagnosisContext): readonly Finding[] {
       {
         severity: isOverdue ? 'warning' : 'info',
         evidence: group.map((node) => snapEvidence(node, { shows: 'store-closed', access: 'offline' })),
-        command: buildNextCommand('status', context.cluster),
       },
     );
   });
@@ -160,14 +153,13 @@ function checkRefreshNotHeld(context: DiagnosisContext): readonly Finding[] {
       {
         kind: 'auto-refresh-not-held',
         members: memberNames(affected),
-        says: { of: 'free', allServe: context.members.every(isMemberOnline) },
+        says: { of: 'free', allServe: context.members.every(isReady) },
       },
       {
         severity: 'info',
         evidence: affected.map((node) =>
           snapEvidence(node, { shows: 'not-held', channel: node.facts.snap?.tracking ?? null }),
         ),
-        command: suggestCheckCommand(context),
       },
     ),
   ];
@@ -191,7 +183,6 @@ function checkHoldExpiring(context: DiagnosisContext): readonly Finding[] {
       {
         severity: 'info',
         evidence: affected.map((node) => snapEvidence(node, { shows: 'held-until', until: node.until })),
-        command: suggestCheckCommand(context),
       },
     ),
   ];
@@ -206,11 +197,10 @@ function checkBrokenSnap(context: DiagnosisContext): readonly Finding[] {
     createFinding(
       { kind: 'unit-failed-or-disabled', members: memberNames(affected), says: { of: 'broken', revision } },
       {
-        severity: affected.every(isMemberOnline) ? 'warning' : 'critical',
+        severity: affected.every(isReady) ? 'warning' : 'critical',
         evidence: affected.map((node) =>
           snapEvidence(node, { shows: 'broken', text: node.facts.snap?.brokenWhy ?? null }),
         ),
-        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];

@@ -6,39 +6,31 @@
  */
 import { type Evidence, type Finding, createFinding } from '../finding/finding.ts';
 import type { InstalledBuild } from '../message-params/version-findings.ts';
-import type { NodeRow } from '../observation/observation.ts';
 import { isWrapperError } from './log-analysis.ts';
 import { findCurrentFatal, type DiagnosisContext } from './diagnosis-context.ts';
 import {
   listMissingExtensions,
   areAllMeasured,
-  isAnyMemberOnline,
   isClusterOperational,
   type CommonCount,
   findCommonCount,
   listComparedRows,
   getEffectiveCount,
-  isMemberDown,
-  isMemberOnline,
   listMeasuredMembers,
   type MeasuredMember,
   listRowsAbove,
   hasNewerSchema,
 } from './version-skew.ts';
-import {
-  binaryEvidence,
-  getInstalledBuild,
-  logEvidence,
-  memberNames,
-  getInstalledRelease,
-  rowEvidence,
-} from './rule-helpers.ts';
+import { binaryEvidence, getInstalledBuild, logEvidence, getInstalledRelease, rowEvidence } from './rule-helpers.ts';
+import { isDown, isReady } from '../cluster/liveness.ts';
+import type { MemberRow } from '../observation/observation.ts';
+import { memberNames } from '../common/ids.ts';
 
 /** The members, their common API extension count, and the rows of the nodes table that record a higher count. */
 interface StaleRows {
   readonly nodes: readonly MeasuredMember[];
   readonly common: CommonCount;
-  readonly above: readonly NodeRow[];
+  readonly above: readonly MemberRow[];
 }
 
 function findStaleRows(context: DiagnosisContext): StaleRows | null {
@@ -56,10 +48,10 @@ export function staleCountRules(context: DiagnosisContext): readonly Finding[] {
   const stale = findStaleRows(context);
   if (stale === null) return checkSelfHealingWhenMixed(context);
   if (stale.nodes.every((node) => node.hasFix === true)) {
-    return isAnyMemberOnline(context) ? [] : [reportSelfHealing(context, stale)];
+    return context.members.some(isReady) ? [] : [reportSelfHealing(context, stale)];
   }
-  if (isAnyMemberOnline(context)) return checkStaleCountWhileOnline(context, stale);
-  if (!stale.nodes.some(isMemberDown)) return [];
+  if (context.members.some(isReady)) return checkStaleCountWhileOnline(context, stale);
+  if (!stale.nodes.some(isDown)) return [];
   return [reportStaleCount(context, stale, failsForOtherReason(stale))];
 }
 
@@ -94,7 +86,6 @@ function reportStaleCount(context: DiagnosisContext, stale: StaleRows, isSeconda
       severity: isSecondary ? 'warning' : 'critical',
       evidence: isSecondary ? [...rowEvidence(context), ...nodes.map(binaryEvidence)] : collectEvidence(context, stale),
       extensionsMissing: listLostExtensions(context, stale),
-      command: { name: isSecondary ? 'status' : 'recover', cluster, options: {} },
     },
   );
 }
@@ -106,12 +97,12 @@ function reportStaleCount(context: DiagnosisContext, stale: StaleRows, isSeconda
 function checkStaleCountWhileOnline(context: DiagnosisContext, stale: StaleRows): readonly Finding[] {
   if (!isClusterOperational(context)) return [];
   const { nodes, common, above } = stale;
-  const online = nodes.filter(isMemberOnline);
+  const online = nodes.filter(isReady);
   // If a daemon still runs the binary from before the downgrade, its row in the nodes table is correct.
   // `running-differs-from-installed` covers that case.
   if (online.some((node) => getEffectiveCount(node) !== common.extensions)) return [];
-  const blocked = nodes.filter(isMemberDown);
-  const owners = nodes.filter((node) => !isMemberOnline(node) && above.some((row) => row.name === node.member));
+  const blocked = nodes.filter(isDown);
+  const owners = nodes.filter((node) => !isReady(node) && above.some((row) => row.name === node.member));
   if (blocked.length === 0 && owners.length === 0) return [];
   const affected = nodes.filter((node) => blocked.includes(node) || owners.includes(node));
   return [
@@ -130,7 +121,6 @@ function checkStaleCountWhileOnline(context: DiagnosisContext, stale: StaleRows)
         severity: 'critical',
         evidence: collectEvidence(context, stale),
         extensionsMissing: listLostExtensions(context, stale),
-        command: { name: 'recover', cluster: context.cluster, options: {} },
       },
     ),
   ];
@@ -155,7 +145,6 @@ function reportSelfHealing(context: DiagnosisContext, stale: StaleRows): Finding
       severity: 'warning',
       evidence: collectEvidence(context, stale),
       extensionsMissing: [],
-      command: { name: 'status', cluster: context.cluster, options: {} },
     },
   );
 }
@@ -176,14 +165,13 @@ function checkSelfHealingWhenMixed(context: DiagnosisContext): readonly Finding[
         severity: 'info',
         evidence: waiting.map(binaryEvidence),
         extensionsMissing: [],
-        command: { name: 'recover', cluster: context.cluster, options: {} },
       },
     ),
   ];
 }
 
 function collectEvidence(context: DiagnosisContext, stale: StaleRows): readonly Evidence[] {
-  const fatal = stale.nodes.filter(isMemberDown).flatMap((node) => {
+  const fatal = stale.nodes.filter(isDown).flatMap((node) => {
     const line = findCurrentFatal(node);
     return line === null ? [] : [logEvidence(node.member, line)];
   });
@@ -198,7 +186,7 @@ function getCommonBuild(stale: StaleRows): InstalledBuild {
 }
 
 /** Returns the distinct recorded API extension counts in ascending order. */
-function listRecordedCounts(rows: readonly NodeRow[]): readonly number[] {
+function listRecordedCounts(rows: readonly MemberRow[]): readonly number[] {
   return [...new Set(rows.map((row) => row.apiExtensions))].toSorted((a, b) => a - b);
 }
 

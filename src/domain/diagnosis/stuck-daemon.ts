@@ -1,18 +1,12 @@
 /** Rules for a daemon whose process exists but is neither online nor starting: it is stopping, suspended or hung. */
 import { type Finding, createFinding } from '../finding/finding.ts';
-import { buildNextCommand } from '../finding/remediation.ts';
-import { findSilenceMs } from './connectivity.ts';
-import {
-  findCurrentFatal,
-  getDaemonAgeMs,
-  getMemberTime,
-  type DiagnosisContext,
-  type ReachableMember,
-} from './diagnosis-context.ts';
+import { findSilenceMs, getMemberTime } from '../cluster/freshness.ts';
+import { findCurrentFatal, getDaemonAgeMs, type DiagnosisContext, type ReachableMember } from './diagnosis-context.ts';
 import { findStopRequest } from './log-analysis.ts';
-import { isUnprivileged } from './member-program.ts';
-import { logEvidence, memberNames, snapEvidence, unitEvidence } from './rule-helpers.ts';
+import { logEvidence, snapEvidence, unitEvidence } from './rule-helpers.ts';
 import { getOutageSeverity } from './version-skew.ts';
+import { memberNames } from '../common/ids.ts';
+import { isUnprivileged } from '../cluster/host-state.ts';
 
 /** On a busy host, a new daemon can take this long to answer on its socket. */
 const FIRST_RESPONSE_MS = 120_000;
@@ -54,21 +48,20 @@ function isHung(context: DiagnosisContext, node: ReachableMember): boolean {
   const { notReadyReason } = node.facts;
   const ageMs = getDaemonAgeMs(node);
   if (ageMs !== null && ageMs < FIRST_RESPONSE_MS) return false;
-  return notReadyReason === undefined ? findSilenceMs(context, node) !== null : notReadyReason === 'timed-out';
+  return notReadyReason === undefined ? findSilenceMs(node) !== null : notReadyReason === 'timed-out';
 }
 
 function reportHung(context: DiagnosisContext, node: ReachableMember): Finding {
   const { pid = 0, state } = node.facts.process ?? {};
   const of = state === 'suspended' || state === 'uninterruptible' ? state : 'unresponsive';
   return createFinding(
-    { kind: 'daemon-hung', members: [node.member], says: { of, pid, silentMs: findSilenceMs(context, node) } },
+    { kind: 'daemon-hung', members: [node.member], says: { of, pid, silentMs: findSilenceMs(node) } },
     {
       severity: getOutageSeverity(context),
       evidence: [
         unitEvidence(node),
         ...(state === undefined ? [] : [snapEvidence(node, { shows: 'process', pid, state })]),
       ],
-      command: buildNextCommand('status', context.cluster),
     },
   );
 }
@@ -104,7 +97,6 @@ function reportStopping(context: DiagnosisContext, affected: readonly ReachableM
           const line = findStopRequest(node.facts);
           return [unitEvidence(node), ...(line === null ? [] : [logEvidence(node.member, line)])];
         }),
-        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];
@@ -121,7 +113,6 @@ function reportSocket(context: DiagnosisContext, affected: readonly ReachableMem
           unitEvidence(node),
           ...node.facts.failedParts.map((part) => snapEvidence(node, { shows: 'part', ...part })),
         ]),
-        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];

@@ -5,7 +5,7 @@
 import type { MemberName } from '../common/ids.ts';
 import type { MemberChecks } from '../finding/checks.ts';
 import type { Finding } from '../finding/finding.ts';
-import type { NodeRow, NodesTable, DaemonPhase } from '../observation/observation.ts';
+import type { NodesTable, DaemonPhase, MemberRow } from '../observation/observation.ts';
 import type { RemediationStep } from '../finding/remediation-step.ts';
 import type { HasPackaging } from '../observation/packaging.ts';
 
@@ -41,7 +41,7 @@ export interface MemberAssessment {
   readonly installed: InstalledCount | null;
   readonly running: RunningCount | null;
   /** The member's row in the chosen nodes table, which another member may have supplied. */
-  readonly row: NodeRow | null;
+  readonly row: MemberRow | null;
   /** The version string from `snap list` or dpkg. Untrusted member output. */
   readonly version: string | null;
   readonly revision: string | null;

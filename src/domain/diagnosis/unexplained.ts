@@ -1,13 +1,14 @@
 /** Fallback rule that runs after all other diagnosis rules. */
 import { type Finding, createFinding } from '../finding/finding.ts';
-import { buildNextCommand } from '../finding/remediation.ts';
 import type { FindingData } from '../message-params/finding-params.ts';
 import { fatalEvidence } from './daemon.ts';
 import { isSkewFailure, getWaitReason } from './log-analysis.ts';
 import { findCurrentFatal, getDaemonAgeMs, type ReachableMember, type DiagnosisContext } from './diagnosis-context.ts';
-import { getOutageSeverity, isMemberOnline } from './version-skew.ts';
-import { getErrorText, logEvidence, memberNames, unitEvidence } from './rule-helpers.ts';
+import { getOutageSeverity } from './version-skew.ts';
+import { getErrorText, logEvidence, unitEvidence } from './rule-helpers.ts';
 import { isSupported } from '../observation/observation.ts';
+import { isReady } from '../cluster/liveness.ts';
+import { memberNames } from '../common/ids.ts';
 
 /**
  * Reports reachable members that are offline and that no other finding explains. Without this rule, a member could be
@@ -15,7 +16,7 @@ import { isSupported } from '../observation/observation.ts';
  */
 export function checkUnexplainedOffline(context: DiagnosisContext, explained: ReadonlySet<string>): readonly Finding[] {
   const unexplained = context.reached.filter(
-    (node) => !isMemberOnline(node) && node.facts.install !== 'absent' && !explained.has(node.member),
+    (node) => !isReady(node) && node.facts.install !== 'absent' && !explained.has(node.member),
   );
   const hanging = unexplained.filter((node) => node.phase === 'waiting' && isStartHung(node));
   const starting = unexplained.filter((node) => node.phase === 'waiting' && !hanging.includes(node));
@@ -85,7 +86,6 @@ function reportHungStart(context: DiagnosisContext, node: ReachableMember): Find
     {
       severity: getOutageSeverity(context),
       evidence: [...(last === null ? [] : [logEvidence(member, last)]), unitEvidence(node)],
-      command: buildNextCommand('status', context.cluster),
     },
   );
 }
@@ -100,7 +100,6 @@ function reportOffline(
     createFinding(findingData, {
       severity: getOutageSeverity(context),
       evidence: nodes.flatMap((node) => [...fatalEvidence(node), unitEvidence(node)]),
-      command: buildNextCommand('status', context.cluster),
     }),
   ];
 }

@@ -6,8 +6,8 @@ import { findRaftEntry, isLockedOut } from '../cluster/raft.ts';
 import { findUnusedRewrite } from '../cluster/start-patch.ts';
 import { createFinding, type Finding } from '../finding/finding.ts';
 import type { DiagnosisContext, MemberContext, ReachableMember } from './diagnosis-context.ts';
-import { snapEvidence, sshEvidence, memberNames } from './rule-helpers.ts';
-import { buildNextCommand } from '../finding/remediation.ts';
+import { snapEvidence, sshEvidence } from './rule-helpers.ts';
+import { memberNames } from '../common/ids.ts';
 
 /** `returned` are the dead members that are running. Returns null if they have to be fenced. */
 export function findUndoableRecovery(context: DiagnosisContext, returned: readonly MemberContext[]): Finding | null {
@@ -61,7 +61,6 @@ function report(context: DiagnosisContext, run: string, nodes: readonly MemberCo
           ? sshEvidence(node)
           : snapEvidence(node, { shows: 'patch-file', text: node.facts.leftovers?.patchGlobal ?? '' }),
       ),
-      command: buildNextCommand('status', context.cluster),
     },
   );
 }

@@ -3,11 +3,13 @@
  * compares only rows of the nodes table with `state=0`, while its out-of-date check also reads evacuated rows.
  */
 import type { Severity } from '../finding/finding.ts';
-import type { NodeRow } from '../observation/observation.ts';
 import { findTrack } from '../observation/release.ts';
 import { hasNotJoined, type DiagnosisContext, type ReachableMember } from './diagnosis-context.ts';
 import { getWaitReason } from './log-analysis.ts';
 import type { InstalledCount } from './types.ts';
+import { isPending, getLastKnown, hasLiveRead, isLive } from '../cluster/freshness.ts';
+import type { MemberRow } from '../observation/observation.ts';
+import { hasDatabase } from '../cluster/liveness.ts';
 
 export interface MeasuredMember extends ReachableMember {
   readonly installed: InstalledCount;
@@ -58,18 +60,18 @@ export function getEffectiveCount(node: MeasuredMember): number {
 }
 
 /** Returns the rows of the nodes table that a starting daemon compares its own version with. */
-export function listComparedRows(context: DiagnosisContext): readonly NodeRow[] {
-  return (context.rows?.rows ?? []).filter((row) => row.state === 'created' || row.state === 'unknown');
+export function listComparedRows(context: DiagnosisContext): readonly MemberRow[] {
+  return (context.rows?.rows ?? []).filter((row) => ['created', 'unknown'].includes(getLastKnown(row).state));
 }
 
 /**
  * Returns the rows of the nodes table with the same schema version as `common` but a higher API extension count.
  * Includes evacuated rows and excludes pending rows.
  */
-export function listRowsAbove(context: DiagnosisContext, common: CommonCount): readonly NodeRow[] {
+export function listRowsAbove(context: DiagnosisContext, common: CommonCount): readonly MemberRow[] {
   return (context.rows?.rows ?? []).filter(
     (row) =>
-      row.state !== 'pending' &&
+      !isPending(row) &&
       row.apiExtensions > common.extensions &&
       (common.schema === null || row.schema === common.schema),
   );
@@ -87,17 +89,9 @@ export function getHighestSchema(context: DiagnosisContext): number {
   return Math.max(rows.databaseSchema ?? 0, ...rows.rows.map((row) => row.schema));
 }
 
-export function isMemberOnline(node: { readonly phase: string }): boolean {
-  return node.phase === 'serving';
-}
-
-export function isAnyMemberOnline(context: DiagnosisContext): boolean {
-  return context.members.some(isMemberOnline);
-}
-
 /** Returns whether the cluster works at least partially: a member is online and the nodes table was read live. */
 export function isClusterOperational(context: DiagnosisContext): boolean {
-  return isAnyMemberOnline(context) && context.rows?.source === 'live';
+  return hasDatabase(context) && isLive(context.rows);
 }
 
 /** A problem on some members is a warning while the cluster still works, and critical otherwise. */
@@ -105,22 +99,12 @@ export function getOutageSeverity(context: DiagnosisContext): Severity {
   return isClusterOperational(context) ? 'warning' : 'critical';
 }
 
-/** Returns whether the member itself could query the global database. */
-export function hasLiveDatabase({ facts }: ReachableMember): boolean {
-  return facts.nodes?.source === 'live';
-}
-
 /**
  * Every query of the global database goes through the leader. A daemon that waits for the other members' versions has
  * read them there.
  */
 export function hasReachedLeader(node: ReachableMember): boolean {
-  return hasLiveDatabase(node) || (node.phase === 'waiting' && getWaitReason(node.facts) === 'versions');
-}
-
-/** Returns whether a reachable member is known to be offline. */
-export function isMemberDown(node: ReachableMember): boolean {
-  return node.phase === 'waiting' || node.phase === 'crash-looping' || node.phase === 'stopped';
+  return hasLiveRead(node) || (node.phase === 'waiting' && getWaitReason(node.facts) === 'versions');
 }
 
 /**

@@ -3,7 +3,6 @@
  * only if a member still has its binary. A version is looked up in Lockstep's table of LXD releases, but a binary
  * measured on a member takes precedence.
  */
-import type { NextCommand } from '../message-params/actions.ts';
 import type { BinaryFacts } from '../observation/observation.ts';
 import {
   findRelease,
@@ -42,22 +41,15 @@ export function resolveVersionTarget(context: DiagnosisContext, to: string): Ver
   return REVISION.test(text) ? resolveRevision(context, text) : resolveVersion(context, text);
 }
 
-/**
- * Suggests a `check` command for the newest release in the members' series that supports `schema`, or else for the
- * first release that supports it. Falls back to `explain` if there is no such release.
- */
-export function suggestCheckCommand(context: DiagnosisContext, schema = 0): NextCommand {
-  const currentSeries = listInstalledSeries(context.releases, context.reached);
-  const compatible = context.releases.releases.filter(
+/** Finds the newest release in the members' series that supports `schema`, or else the first release that does. */
+export function findCompatibleRelease({ releases: table, reached }: DiagnosisContext, schema: number): string | null {
+  const series = listInstalledSeries(table, reached);
+  const compatible = table.releases.filter(
     (one) => one.schema >= schema && parseReleaseVersion(one.version) === one.version,
   );
-  const version =
-    compatible.findLast((one) => currentSeries.includes(one.series))?.version ??
-    (schema > 0 ? compatible[0]?.version : undefined);
-  const { cluster } = context;
-  return version === undefined
-    ? { name: 'explain', cluster, options: {} }
-    : { name: 'check', cluster, options: { to: version } };
+  return (
+    (compatible.findLast((one) => series.includes(one.series)) ?? (schema > 0 ? compatible[0] : null))?.version ?? null
+  );
 }
 
 /**

@@ -70,5 +70,6 @@ export const NEEDS = [
   'one-history',
   'resources',
   'one-copy',
+  'current-program',
 ] as const;
 export type Need = (typeof NEEDS)[number];

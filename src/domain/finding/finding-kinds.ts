@@ -350,7 +350,7 @@ const FINDING_TRAITS = {
   'name-outdated': {
     check: 'membership',
     role: 'root-cause',
-    startHazard: { on: 'any', refusal: 'inventory-mismatch' },
+    startHazard: null,
     refusal: 'inventory-mismatch',
     blocksVersionChange: true,
   },

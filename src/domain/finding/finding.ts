@@ -1,9 +1,7 @@
-/** A finding is one result of a diagnosis: a kind with its message params, the evidence and a remediation. */
+/** A finding is one result of a diagnosis: a kind with its facts, and the evidence. The planner adds the advice. */
 import type { MemberName } from '../common/ids.ts';
-import type { ActionParams, NextCommand } from '../message-params/actions.ts';
 import type { EvidenceParams } from '../message-params/evidence.ts';
 import type { FindingData } from '../message-params/finding-params.ts';
-import type { Remediation } from './remediation.ts';
 
 export type Severity = 'info' | 'warning' | 'critical';
 
@@ -15,12 +13,6 @@ export interface Evidence {
   readonly says: EvidenceParams;
 }
 
-/**
- * A finding's remediation. The action comes from the finding itself, or from the refusal that the suggested command
- * would run into.
- */
-export type FindingRemediation = Remediation<FindingData | ActionParams>;
-
 interface FindingDetails {
   readonly severity: Severity;
   /**
@@ -31,7 +23,6 @@ interface FindingDetails {
   readonly evidence: readonly Evidence[];
   /** For version skew, the API extensions that the older LXD binary lacks, if their names are known. */
   readonly extensionsMissing: readonly string[];
-  readonly way: FindingRemediation;
   /** Set if the cluster is otherwise healthy, so that an advisory on its own does not read like an alert. */
   readonly besides?: 'in-step';
 }
@@ -39,13 +30,8 @@ interface FindingDetails {
 /** A finding. Its `members` field lists the affected members in configuration order. */
 export type Finding = FindingDetails & FindingData;
 
-/** Creates a finding from its data. The remediation consists of the finding's own action, followed by `command`. */
-export function createFinding(
-  data: FindingData,
-  { command, extensionsMissing = [], ...details }: FindingOptions & { readonly command: NextCommand },
-): Finding {
-  return { ...data, ...details, extensionsMissing, way: { act: data, command } };
+export function createFinding(data: FindingData, { extensionsMissing = [], ...details }: FindingOptions): Finding {
+  return { ...data, ...details, extensionsMissing };
 }
 
-type FindingOptions = Omit<FindingDetails, 'way' | 'extensionsMissing'> &
-  Partial<Pick<FindingDetails, 'extensionsMissing'>>;
+type FindingOptions = Omit<FindingDetails, 'extensionsMissing'> & Partial<Pick<FindingDetails, 'extensionsMissing'>>;

@@ -1,9 +1,43 @@
 /** One step of a cluster's remediation list. `src/planner/remediation` builds and orders the list. */
 import type { MemberName } from '../common/ids.ts';
-import type { Need } from '../enums/remediation-actions.ts';
-import type { NextCommand, RemediationStepParams } from '../message-params/actions.ts';
+import type { Need, RemediationAction } from '../enums/remediation-actions.ts';
+import type { ActiveRun, NextCommand } from '../message-params/actions.ts';
+import type { AccessProblem } from '../message-params/member-access.ts';
+import type { ProcedureRequest } from '../message-params/operations.ts';
+import type { RefusalParams } from '../message-params/refusal-params.ts';
+import type { ManualStep } from '../message-params/shell-command.ts';
 import { getFindingTraits, type FindingKind } from './finding-kinds.ts';
-import type { FindingRemediation } from './finding.ts';
+import type { Finding } from './finding.ts';
+
+/** The one Lockstep command of a step. `request` is the run that it would plan. */
+export type StepCommand =
+  /** Lockstep does the step, and the shell commands are the alternative. Only this role gets a button. */
+  | { readonly role: 'performs'; readonly command: NextCommand; readonly request?: ProcedureRequest }
+  /** The step is to type this command: it only shows something, or it gives up members that are already declared dead. */
+  | { readonly role: 'typed'; readonly command: NextCommand; readonly request?: ProcedureRequest }
+  /** It gives members up, and applies only if the step does not bring them back. */
+  | {
+      readonly role: 'last-resort';
+      readonly command: NextCommand;
+      readonly request: ProcedureRequest;
+      readonly byHand?: readonly ManualStep[];
+    }
+  /** A person does the step, and runs this afterward. */
+  | { readonly role: 'follows'; readonly command: NextCommand }
+  | { readonly role: 'open-run'; readonly run: ActiveRun };
+
+/** What to do next, after a finding or a refusal. */
+export interface Advice extends ManualStep {
+  /** `commands`, divided into parts that each need a sentence of their own. */
+  readonly byHand?: readonly ManualStep[];
+  /** What to do only under the condition in its sentence. These commands are never in `commands`. */
+  readonly choices?: readonly ManualStep[];
+  readonly lockstep: StepCommand;
+  /** Why the members do not allow Lockstep to do the step. */
+  readonly denied?: readonly AccessProblem[];
+  /** Why Lockstep would refuse the only operation that does the step. */
+  readonly refused?: readonly RefusalParams[];
+}
 
 export interface NeedResult {
   readonly need: Need;
@@ -12,9 +46,11 @@ export interface NeedResult {
   readonly isMet: boolean;
 }
 
-export interface RemediationStep extends RemediationStepParams {
-  /** The kinds of the findings that this step resolves. Empty if it only establishes what a later step needs. */
-  readonly findings: readonly FindingKind[];
+export interface RemediationStep extends Advice {
+  readonly action: RemediationAction;
+  readonly members: readonly MemberName[];
+  /** The findings that this step resolves, starting with the one that words it. Empty if only a later step needs it. */
+  readonly findings: readonly Finding[];
   readonly needs: readonly NeedResult[];
   /** Every need is met in this snapshot. Always true for the first step. */
   readonly isReady: boolean;
@@ -22,10 +58,6 @@ export interface RemediationStep extends RemediationStepParams {
   readonly isOptional: boolean;
   /** `commands` alone do not complete the step: a person has to decide or repair something. */
   readonly isManual: boolean;
-  /** The Lockstep command that performs the step. `commands` are then the manual alternative. */
-  readonly lockstep: NextCommand | null;
-  /** The full instructions, which end with the command to run next. */
-  readonly way: FindingRemediation;
 }
 
 /** Returns the step to do now, or null if the list is empty or has only optional steps. */
@@ -33,6 +65,29 @@ export function findRequiredStep([first]: readonly RemediationStep[]): Remediati
   return first === undefined || first.isOptional ? null : first;
 }
 
+/** Returns the finding's own step if it is ready, and otherwise the first one, which that step or its cause waits for. */
+export function findNextStep(steps: readonly RemediationStep[], finding: Finding): RemediationStep | null {
+  const own = steps.find(({ findings }) => findings.includes(finding));
+  return own?.isReady === true ? own : (steps[0] ?? null);
+}
+
+export function findPerformingCommand({ lockstep }: Advice): NextCommand | null {
+  return lockstep.role === 'performs' ? lockstep.command : null;
+}
+
+/** Returns the command with which the step's text ends. */
+export function findLastCommand(advice: Advice | null): NextCommand | null {
+  return advice === null || advice.lockstep.role === 'open-run' ? null : advice.lockstep.command;
+}
+
+export function findRequest({ lockstep }: Advice): ProcedureRequest | null {
+  return 'request' in lockstep ? lockstep.request : null;
+}
+
+export function listResolvedKinds({ findings }: RemediationStep): readonly FindingKind[] {
+  return [...new Set(findings.map(({ kind }) => kind))];
+}
+
 export function unblocksRuns({ findings }: RemediationStep): boolean {
-  return findings.some((kind) => getFindingTraits(kind).blocksRuns === true);
+  return findings.some(({ kind }) => getFindingTraits(kind).blocksRuns === true);
 }

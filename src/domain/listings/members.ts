@@ -1,6 +1,8 @@
 /** Combines what the members report about themselves with what the cluster has recorded about them. */
 import type { Diagnosis, MemberAssessment } from '../diagnosis/types.ts';
-import type { ClusterObservation, DaemonPhase, MemberFacts, NodeRow, RaftNode } from '../observation/observation.ts';
+import type { ClusterObservation, DaemonPhase, MemberFacts, RaftNode, MemberRow } from '../observation/observation.ts';
+import { readHeartbeats, findLiveRow, isLive } from '../cluster/freshness.ts';
+import { listDeadMembers } from '../cluster/history.ts';
 
 export interface ListedMember {
   readonly name: string;
@@ -12,7 +14,7 @@ export interface ListedMember {
   readonly role: 'leader' | 'voter' | 'stand-by' | 'spare' | null;
   /** The cluster's own view of the member. Null unless the database answered. */
   readonly status: 'online' | 'offline' | 'evacuated' | 'pending' | 'blocked' | null;
-  /** The age of the last heartbeat. Null unless the database answered. */
+  /** The age of the last heartbeat. Null unless the database answered and the members' clocks agree. */
   readonly heartbeatAgeMs: number | null;
   /** Whether that age is above `cluster.offline_threshold`. The status does not show this for an evacuated member. */
   readonly isHeartbeatLate: boolean;
@@ -21,7 +23,6 @@ export interface ListedMember {
   readonly instances: number | null;
 }
 
-const DEFAULT_OFFLINE_THRESHOLD_S = 20;
 const LISTED_STATUSES = ['online', 'offline', 'evacuated', 'pending', 'blocked'] as const;
 
 /** Lists the configured members in configuration order, followed by any others in the `nodes` table. */
@@ -30,19 +31,21 @@ export function listMembers(observation: ClusterObservation, diagnosis: Diagnosi
   const findFacts = (name: string | undefined): MemberFacts | null =>
     observation.members.find(({ member }) => member === name)?.facts ?? null;
   const source = findFacts(rows?.member);
-  const live = observation.members.flatMap(({ facts }) => (facts?.nodes?.source === 'live' ? [facts] : []));
+  const live = observation.members.flatMap(({ facts }) => (isLive(facts?.nodes) ? [facts] : []));
   const leaders = new Set(
     live.flatMap(({ clusterList }) => clusterList ?? []).flatMap(({ name, isLeader }) => (isLeader ? [name] : [])),
   );
   const raft = source?.raft ?? observation.members.find(({ facts }) => facts?.raft?.length)?.facts?.raft ?? [];
-  const readAt = rows?.source === 'live' ? rows.at + (source?.clockOffsetMs ?? 0) : null;
-  const thresholdMs = (source?.settings?.offlineThresholdS ?? DEFAULT_OFFLINE_THRESHOLD_S) * 1000;
+  const dead = listDeadMembers(observation);
+  const living = observation.members.filter(({ member }) => !dead.includes(member));
+  const heartbeats = readHeartbeats(living, rows);
 
-  const describe = (name: string, row: NodeRow | null, own: MemberAssessment | null): ListedMember => {
+  const describe = (name: string, row: MemberRow | null, own: MemberAssessment | null): ListedMember => {
     const address = row?.address ?? findFacts(name)?.clusterAddress ?? null;
-    const heartbeatAgeMs = readAt === null || row?.heartbeatMs == null ? null : Math.max(0, readAt - row.heartbeatMs);
+    const heartbeat = heartbeats.get(name);
+    const state = findLiveRow(rows, name)?.state;
     const listed = source?.clusterList?.find((entry) => entry.name === (row?.name ?? name))?.status.toLowerCase();
-    const rowState = row?.state === 'pending' || row?.state === 'evacuated' ? row.state : undefined;
+    const rowState = state === 'pending' || state === 'evacuated' ? state : undefined;
     return {
       name,
       configured: own !== null,
@@ -50,9 +53,9 @@ export function listMembers(observation: ClusterObservation, diagnosis: Diagnosi
       daemon: own?.phase ?? 'unknown',
       address,
       role: leaders.has(row?.name ?? name) ? 'leader' : findRole(raft, address),
-      status: readAt === null ? null : (LISTED_STATUSES.find((each) => each === (rowState ?? listed)) ?? null),
-      heartbeatAgeMs,
-      isHeartbeatLate: heartbeatAgeMs !== null && heartbeatAgeMs > thresholdMs,
+      status: isLive(rows) ? (LISTED_STATUSES.find((each) => each === (rowState ?? listed)) ?? null) : null,
+      heartbeatAgeMs: heartbeat === undefined ? null : Math.max(0, heartbeat.ageMs),
+      isHeartbeatLate: heartbeat?.isLate ?? (isLive(rows) && listed === 'offline'),
       version: own?.version ?? null,
       revision: own?.revision ?? null,
       instances: own?.instances ?? null,

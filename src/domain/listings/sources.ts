@@ -3,6 +3,7 @@ import type { MemberName } from '../common/ids.ts';
 import type { Diagnosis } from '../diagnosis/types.ts';
 import type { ClusterObservation, MemberFacts } from '../observation/observation.ts';
 import type { RecordSource } from './records.ts';
+import { isLive } from '../cluster/freshness.ts';
 
 export interface SourceChoice {
   readonly source: RecordSource;
@@ -30,7 +31,7 @@ export function chooseSources({ members }: ClusterObservation, { rows }: Diagnos
       )
       .slice(0, MAX_ATTEMPTS)
       .map(({ member }) => member);
-  const online = select(({ ready, nodes }) => ready === 'ready' && nodes?.source === 'live');
+  const online = select(({ ready, nodes }) => ready === 'ready' && isLive(nodes));
   if (online.length > 0) return { source: 'live', members: online };
   // The probe does not look for a dump on a waiting member whose database answers.
   return { source: 'disk', members: select(({ nodes }) => nodes !== null) };

@@ -2,10 +2,9 @@
  * The stop gate: decides whether a member may stop now. `ok-to-stop` shows its answer, and operations ask it before
  * each member. A check that lacks a fact blocks.
  */
-import type { MemberName } from '../common/ids.ts';
+import { memberNames, type MemberName } from '../common/ids.ts';
 import { err } from '../common/result.ts';
-import { findSilenceMs, getMaxHeartbeatAgeMs, getOfflineThresholdMs } from '../diagnosis/connectivity.ts';
-import { buildDiagnosisContext, type DiagnosisContext, type MemberContext } from '../diagnosis/diagnosis-context.ts';
+import type { DiagnosisContext, MemberContext } from '../diagnosis/diagnosis-context.ts';
 import type {
   Fate,
   InstanceFate,
@@ -23,9 +22,7 @@ import type {
   OvnDatabase,
   Reading,
 } from '../observation/maintenance-facts.ts';
-import type { ClusterObservation, MemberFacts, RaftNode } from '../observation/observation.ts';
-import type { ReleaseTable } from '../observation/release.ts';
-import { isDisabledAtBoot } from '../diagnosis/daemon.ts';
+import type { MemberFacts, RaftNode } from '../observation/observation.ts';
 import {
   canHost,
   crashesEvacuation,
@@ -35,12 +32,12 @@ import {
   predictFate,
   type EvacuationContext,
 } from './instance-fate.ts';
-import { countMajority, isRaftEntryOf, isVoter } from '../cluster/raft.ts';
-import { memberNames } from '../diagnosis/rule-helpers.ts';
+import { findLeaderName, countMajority, isRaftEntryOf, isVoter } from '../cluster/raft.ts';
+import { isReady } from '../cluster/liveness.ts';
+import { findSilenceMs } from '../cluster/freshness.ts';
+import { isDisabledAtBoot } from '../cluster/host-state.ts';
 
 export interface StopGateInput {
-  readonly observation: ClusterObservation;
-  readonly releases: ReleaseTable;
   /** Scope `daemon` needs only the member's own facts. */
   readonly maintenance: MaintenanceObservation;
   readonly member: MemberName;
@@ -51,8 +48,7 @@ export interface StopGateInput {
 /** One check's share of the assessment. */
 type CheckResult = Partial<Omit<StopAssessment, 'member'>>;
 
-export function assessStop(input: StopGateInput): StopAssessment {
-  const context = buildDiagnosisContext(input.observation, input.releases);
+export function assessStop(context: DiagnosisContext, input: StopGateInput): StopAssessment {
   const hostChecks =
     input.scope === 'host'
       ? [checkInstances(context, input), checkCeph(input), checkOvn(input), checkHost(context, input)]
@@ -117,15 +113,13 @@ function readOwn<T>(
  */
 function checkQuorum(context: DiagnosisContext, member: MemberName): CheckResult {
   const own = context.members.find((one) => one.member === member);
-  if (own?.observation.facts?.clustered === false) {
+  if (own?.facts?.clustered === false) {
     return { blockers: [{ kind: 'only-voter' }], quorum: { voters: 1, remaining: 0, needed: 1, isVoter: true } };
   }
   const online = context.reached.filter(
-    ({ phase, facts, history }) => history === 'current' && phase === 'serving' && facts.raft?.some(isVoter),
+    (one) => one.history === 'current' && isReady(one) && one.facts.raft?.some(isVoter),
   );
-  const leaders = online.filter((one) =>
-    one.facts.clusterList?.some(({ name, isLeader }) => isLeader && name === one.member),
-  );
+  const leaders = online.filter((one) => findLeaderName(one) === one.member);
   const [margin] = (leaders.length > 0 ? leaders : online)
     .map(({ facts }) => measureQuorum(context, member, facts.raft?.filter(isVoter) ?? []))
     .toSorted((a, b) => a.remaining - a.needed - (b.remaining - b.needed));
@@ -144,7 +138,7 @@ function measureQuorum(
 ): QuorumMargin & { readonly offline: readonly string[] } {
   const voters = nodes.map((node) => ({ node, owner: context.members.find((one) => isRaftEntryOf(one, node)) }));
   const others = voters.filter(({ owner }) => owner?.member !== member);
-  const offline = others.filter(({ owner }) => owner === undefined || !isLive(context, owner));
+  const offline = others.filter(({ owner }) => owner === undefined || !isHeard(context, owner));
   return {
     voters: voters.length,
     remaining: others.length - offline.length,
@@ -158,11 +152,10 @@ function measureQuorum(
  * If the clocks differ, or a slow probe leaves the heartbeat's age in doubt, LXD's own verdict counts. `Evacuated` can
  * hide `Offline`.
  */
-function isLive(context: DiagnosisContext, node: MemberContext): boolean {
-  if (node.phase !== 'serving' || node.history !== 'current') return false;
-  if (findSilenceMs(context, node) !== null) return false;
-  if ((getMaxHeartbeatAgeMs(context, node) ?? Infinity) <= getOfflineThresholdMs(context)) return true;
-  const listed = node.observation.facts?.clusterList?.find(({ name }) => name === node.member);
+function isHeard(context: DiagnosisContext, node: MemberContext): boolean {
+  if (!isReady(node) || node.history !== 'current' || findSilenceMs(node) !== null) return false;
+  if ((node.heartbeat?.maxAgeMs ?? Infinity) <= context.offlineThresholdMs) return true;
+  const listed = node.facts?.clusterList?.find(({ name }) => name === node.member);
   return listed?.status === 'Online';
 }
 
@@ -185,13 +178,13 @@ function checkInstances(context: DiagnosisContext, input: StopGateInput): CheckR
   const evacuation = {
     workload: reading.value,
     targets: context.members
-      .filter((one) => one !== own && one.row?.state === 'created' && isLive(context, one))
+      .filter((one) => one !== own && one.liveRow?.state === 'created' && isHeard(context, one))
       .map(({ member }) => member),
     isFork: context.pkg.forkedFrom !== null,
-    version: context.pkg.forkedFrom ?? own?.observation.facts?.api?.version ?? own?.version ?? null,
+    version: context.pkg.forkedFrom ?? own?.facts?.api?.version ?? own?.version ?? null,
   };
   // An evacuated member is not evacuated again, so whatever still runs there stops with the host.
-  const isEvacuated = own?.row?.state === 'evacuated';
+  const isEvacuated = own?.liveRow?.state === 'evacuated';
   const unknown = isEvacuated ? [] : reading.value.instances.filter((instance) => !hasKnownMode(instance));
   const instances = reading.value.instances.filter((instance) => isEvacuated || hasKnownMode(instance));
   const fates = instances.map((instance): InstanceFate => {

@@ -51,6 +51,15 @@ export type ShellCommand =
   | { readonly of: 'start-instance'; readonly name: string }
   | { readonly of: 'delete-pending-row'; readonly id: number }
   | { readonly of: 'remove-raft-node'; readonly address: string }
+  /** Runs the commands until one fails, but none after `deadlineS`, in Unix seconds. */
+  | { readonly of: 'expiring'; readonly deadlineS: number; readonly commands: readonly ShellCommand[] }
+  | { readonly of: 'await-ready' | 'remove-patch' | 'discard-database' | 'back-up-certificate' }
+  /** With `retryS`, it waits that long for the daemon to become ready, and otherwise writes the file again. */
+  | { readonly of: 'write-patch'; readonly patch: PatchFileParams; readonly retryS: number | null }
+  | { readonly of: 'set-healing'; readonly thresholdS: number }
+  /** Asks the daemon to restart, and kills it after `waitS`. It also ends a snap's daemon that has outlived `stop`. */
+  | { readonly of: 'end-daemon'; readonly waitS: number }
+  | ({ readonly of: 'new-certificate' } & NewCertificate)
   /** Both run in the directory of clusters.yaml, with the operator's own SSH login to `host`. */
   | { readonly of: 'set-up-member' | 'update-members'; readonly cluster: string; readonly host: HostAddress };
 
@@ -92,6 +101,17 @@ export interface CountUpdateParams {
   readonly schema: number;
   readonly rowIds: readonly number[];
   readonly oldCounts: readonly number[];
+}
+
+/** `healingS` is the healing threshold that the patch sets to 0. */
+export type PatchFileParams = CountUpdateParams & { readonly healingS?: number };
+
+export interface NewCertificate {
+  readonly isSupplied: boolean;
+  /** The API installs the pair on all members. Otherwise, it replaces only this member's files. */
+  readonly usesApi: boolean;
+  /** How long it takes until a certificate that is created here is valid by every member's clock. */
+  readonly waitS: number;
 }
 
 export interface AptInstall {

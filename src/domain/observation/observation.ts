@@ -226,26 +226,33 @@ export interface ClusterListEntry {
 
 export type RowState = 'created' | 'pending' | 'evacuated' | 'unknown';
 
-export interface NodeRow {
+/** The columns of a row of `nodes` that a dump on disk also supplies. */
+export interface MemberRow {
   readonly id: number;
   readonly name: string;
   readonly address: string;
   readonly schema: number;
   readonly apiExtensions: number;
+}
+
+export interface NodeRow extends MemberRow {
   /** The last heartbeat in epoch ms on the cluster's clock. Null if it could not be parsed. */
   readonly heartbeatMs: number | null;
   readonly state: RowState;
 }
 
-/** The `nodes` table as read from one member. */
-export interface NodesTable {
-  readonly source: 'live' | 'disk';
+/** The `nodes` table as read from one member. A dump's states and heartbeats are reached only by `getLastKnown`. */
+export type NodesTable = LiveTable | Table<'disk', MemberRow>;
+export type LiveTable = Table<'live', NodeRow>;
+
+interface Table<Source, Row> {
+  readonly source: Source;
   /**
    * The start of the probe, so that its duration does not make the heartbeats look older. For `disk`, the time of the
    * on-disk database dump on the member's clock.
    */
   readonly at: number;
-  readonly rows: readonly NodeRow[];
+  readonly rows: readonly Row[];
   /** The highest version in the `schema` table. */
   readonly databaseSchema: number | null;
 }

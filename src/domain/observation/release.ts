@@ -142,3 +142,10 @@ export function isAtLeast(version: string | null, minimum: string): boolean {
   const release = parseReleaseVersion(version ?? '');
   return release !== null && compareVersions(release, minimum) >= 0;
 }
+
+/**
+ * Seconds within which an online member refreshes itself after it sees a newer version in another member's row of the
+ * nodes table. LXD's cluster update ignores refresh holds and installs the head of the member's channel, after the next
+ * heartbeat plus a random delay of up to 30 s.
+ */
+export const SELF_REFRESH_S = 40;

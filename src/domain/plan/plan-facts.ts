@@ -8,6 +8,7 @@ import { canonicalJson, sha256 } from '../common/canonical-json.ts';
 import type { Diagnosis, MemberAssessment } from '../diagnosis/types.ts';
 import type { PlanFact, ChangedFact } from '../message-params/plan.ts';
 import type { ClusterObservation, MemberFacts, MemberObservation } from '../observation/observation.ts';
+import { getLastKnown, isLive } from '../cluster/freshness.ts';
 
 /** Collects the facts from a probe. Facts that could not be read are omitted, so they never count as changed. */
 export function collectPlanFacts(observation: ClusterObservation, diagnosis: Diagnosis): readonly PlanFact[] {
@@ -26,7 +27,7 @@ type PlanShape = { readonly operation?: unknown };
  * database as soon as that stops or starts responding.
  */
 export function collectFactsOf({ operation }: PlanShape, { observation, diagnosis }: Probed): readonly PlanFact[] {
-  const ignoresRows = operation !== undefined && diagnosis.rows?.source !== 'live';
+  const ignoresRows = operation !== undefined && !isLive(diagnosis.rows);
   return collectPlanFacts(observation, ignoresRows ? { ...diagnosis, rows: null } : diagnosis);
 }
 
@@ -116,9 +117,11 @@ function collectRowFacts({ rows }: Diagnosis): readonly PlanFact[] {
   return [
     ...factIfKnown('database-schema', '', rows.databaseSchema),
     ...factIfKnown('rows', '', names),
-    ...rows.rows.flatMap(({ name, id, address, schema, apiExtensions, state }) =>
-      factIfKnown('row', name, { id, address, schema, apiExtensions, state }),
-    ),
+    ...rows.rows
+      .map(getLastKnown)
+      .flatMap(({ name, id, address, schema, apiExtensions, state }) =>
+        factIfKnown('row', name, { id, address, schema, apiExtensions, state }),
+      ),
   ];
 }
 

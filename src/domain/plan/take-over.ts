@@ -3,9 +3,9 @@
  * runs hold locks and what those runs planned, and they remove those locks from the observation so that the planner
  * sees the cluster as it will be after the takeover.
  */
-import { findForeignLock } from '../diagnosis/lock-files.ts';
 import { buildPatchHeader, requireRunId, type MemberName, type RunId } from '../common/ids.ts';
 import type { ClusterObservation, MemberObservation } from '../observation/observation.ts';
+import { findForeignLock } from '../cluster/host-state.ts';
 
 /** Kinds of artifacts that a run can leave on members. */
 export type ArtifactCode = 'backup' | 'patch-unread' | 'patch-taken' | 'hold';

@@ -2,13 +2,13 @@
  * Predicts whether the members would accept a change, so that it is refused before approval and not halfway through a
  * run. The members enforce their own policy regardless. Whatever a member has not reported counts as not allowed.
  */
-import type { MemberName } from '../common/ids.ts';
-import { groupBy, memberNames } from '../diagnosis/rule-helpers.ts';
+import { memberNames, type MemberName } from '../common/ids.ts';
 import { GROUP_BY_STEP, STEP_GROUPS, type StepGroup } from '../enums/step-groups.ts';
 import type { StepKind } from '../enums/step-kinds.ts';
 import type { AccessProblem } from '../message-params/member-access.ts';
 import type { ClusterConfig } from '../observation/cluster-config.ts';
 import type { ClusterObservation, MemberObservation, ProgramFacts } from '../observation/observation.ts';
+import { groupBy } from '../common/group-by.ts';
 
 export type ClusterAccess = Pick<ClusterConfig, 'name' | 'ssh'>;
 

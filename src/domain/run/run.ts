@@ -165,6 +165,14 @@ export function buildReplanAdvice({ cluster, strategy, plan }: Run): RunEvent<'d
   return { code: 'draft-again', cluster, strategy, request: { name, members, options } };
 }
 
-export function toActiveRun({ id, strategy, state, plan }: Run): ActiveRun {
-  return { id, strategy, isPaused: state === 'paused', ...(isDowngrade(plan) ? { isDowngrade: true } : {}) };
+export function toActiveRun({ id, strategy, state, plan, explanation }: Run): ActiveRun {
+  const codes = state === 'paused' ? (explanation ?? []).map(({ code }) => code) : [];
+  const needs = codes.includes('abort-and-plan') ? 'new-plan' : codes.includes('approve-again') ? 'approval' : null;
+  return {
+    id,
+    strategy,
+    isPaused: state === 'paused',
+    ...(isDowngrade(plan) && { isDowngrade: true }),
+    ...(needs && { needs }),
+  };
 }

@@ -7,6 +7,7 @@ import type { MemberName } from '../common/ids.ts';
 import type { MemberTarget } from '../plan/baseline.ts';
 import type { VerificationInput, UnmetCondition } from './types.ts';
 import { restoresHealing } from '../plan/plan.ts';
+import { findLiveRow, isLive } from '../cluster/freshness.ts';
 
 export function checkCluster(input: VerificationInput): readonly UnmetCondition[] {
   return [
@@ -22,7 +23,7 @@ export function checkCluster(input: VerificationInput): readonly UnmetCondition[
 
 function checkSchema({ plan, diagnosis }: VerificationInput): readonly UnmetCondition[] {
   const rows = diagnosis.rows;
-  if (rows === null || rows.source !== 'live') {
+  if (!isLive(rows)) {
     return [{ code: 'no-live-rows', member: null, lasting: false }];
   }
   if (rows.databaseSchema === plan.baseline.databaseSchema) return [];
@@ -45,7 +46,7 @@ function checkHealing({ plan, observation, areSettingsRestored }: VerificationIn
   const wanted = plan.healingS;
   if (wanted === undefined || areSettingsRestored !== true || !restoresHealing(plan)) return [];
   const thresholds = observation.members.flatMap(({ facts }) =>
-    facts?.nodes?.source === 'live' && facts.settings !== null ? [facts.settings.healingThresholdS ?? 0] : [],
+    isLive(facts?.nodes) && facts.settings !== null ? [facts.settings.healingThresholdS ?? 0] : [],
   );
   const other = thresholds.find((value) => value !== wanted);
   if (thresholds.length > 0 && other === undefined) return [];
@@ -74,7 +75,7 @@ function checkStatus(
   target: MemberTarget,
 ): readonly UnmetCondition[] {
   const { member } = target;
-  const evacuated = diagnosis.rows?.rows.find(({ id }) => id === target.rowId)?.state === 'evacuated';
+  const evacuated = findLiveRow(diagnosis.rows, member)?.state === 'evacuated';
   const wanted = evacuated ? 'evacuated' : 'online';
   const lists = observation.members.flatMap(({ facts }) => (facts?.clusterList ? [facts.clusterList] : []));
   const statuses = lists.map((list) => list.find(({ name }) => name === member)?.status.toLowerCase() ?? 'missing');

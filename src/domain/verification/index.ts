@@ -14,6 +14,7 @@ import { checkCluster } from './cluster.ts';
 import { checkHost } from './host.ts';
 import { checkMember } from './member.ts';
 import type { VerificationInput, StartRecord, UnmetCondition, VerifyHistory } from './types.ts';
+import { isLive } from '../cluster/freshness.ts';
 
 export type { VerificationInput, StartRecord, UnmetCondition, VerifyHistory } from './types.ts';
 
@@ -45,7 +46,7 @@ export function updateVerifyHistory(
   diagnosis: Diagnosis,
   targets: readonly MemberTarget[],
 ): VerifyHistory {
-  const observed = diagnosis.rows?.source === 'live' ? getHeartbeats(diagnosis) : {};
+  const observed = getHeartbeats(diagnosis);
   const heartbeats = { ...history.heartbeats };
   const heartbeatsAtReady = { ...history.heartbeatsAtReady };
   for (const [name, value] of Object.entries(observed)) {
@@ -105,7 +106,7 @@ function getPhase({ members }: Diagnosis, name: MemberName): DaemonPhase {
 }
 
 function getHeartbeats({ rows }: Diagnosis): Readonly<Record<string, number | null>> {
-  return Object.fromEntries((rows?.rows ?? []).map(({ name, heartbeatMs }) => [name, heartbeatMs]));
+  return isLive(rows) ? Object.fromEntries(rows.rows.map(({ name, heartbeatMs }) => [name, heartbeatMs])) : {};
 }
 
 function perMember<T>(

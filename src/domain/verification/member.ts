@@ -8,6 +8,7 @@ import type { MemberFacts } from '../observation/observation.ts';
 import type { MemberTarget } from '../plan/baseline.ts';
 import { findStepType } from '../plan/step-type.ts';
 import type { VerificationInput, UnmetCondition } from './types.ts';
+import { isLive } from '../cluster/freshness.ts';
 
 interface MemberCheckInput {
   readonly input: VerificationInput;
@@ -51,7 +52,7 @@ function checkRow({ target, facts }: MemberCheckInput): readonly UnmetCondition[
   const { member, extensions, schema } = target;
   const table = facts.nodes;
   const row = table?.rows.find((one) => one.id === target.rowId) ?? null;
-  if (table?.source !== 'live') return [{ code: 'no-live-read', member, lasting: false }];
+  if (!isLive(table)) return [{ code: 'no-live-read', member, lasting: false }];
   if (row === null) return [{ code: 'no-row', member, lasting: false }];
   if (row.apiExtensions === extensions && row.schema === schema) return [];
   const recorded = { extensions: row.apiExtensions, schema: row.schema };

@@ -6,11 +6,12 @@ import { listDownHosts, listMembersWithoutQuorum, listStaleEntries } from '../di
 import type { MemberAssessment, Triage } from '../diagnosis/types.ts';
 import { getFindingTraits, type FindingKind } from '../finding/finding-kinds.ts';
 import type { Finding, Severity } from '../finding/finding.ts';
-import type { RemediationStep } from '../finding/remediation-step.ts';
-import type { MemberName } from '../common/ids.ts';
+import { findNextStep, type RemediationStep } from '../finding/remediation-step.ts';
+import { type MemberName, memberNames } from '../common/ids.ts';
 import { getUrgency } from '../finding/checks.ts';
 import { isAnnounced, type RunScope } from './run-scope.ts';
-import { memberNames } from '../diagnosis/rule-helpers.ts';
+import { isDown } from '../cluster/liveness.ts';
+import { isPending } from '../cluster/freshness.ts';
 
 export interface Alert {
   /**
@@ -22,6 +23,7 @@ export interface Alert {
   readonly severity: Severity;
   readonly members: readonly MemberName[];
   readonly finding: Finding;
+  readonly next: RemediationStep | null;
   /** The cluster's required steps, in order. Set on the first alert of a notification if there are several steps. */
   readonly steps?: readonly RemediationStep[];
 }
@@ -60,7 +62,7 @@ export function isAdvisory(kind: FindingKind): boolean {
 export function assessDiagnosis(triage: Triage, at: number, scope: RunScope | null = null): Assessment {
   const { remediation } = triage;
   const members = triage.members.filter(({ member }) => !listStaleEntries(triage).includes(member));
-  const down = new Set(members.filter(isDown).map(({ member }) => member));
+  const down = new Set(memberNames(members.filter((one) => isDown(one) || one.isSilent)));
   const absent = new Set([...down, ...memberNames(members.filter(({ phase }) => phase !== 'serving'))]);
   const findings = triage.findings.filter((finding) => scope === null || !isAnnounced(finding, scope, absent));
   const serious = findings.filter(
@@ -75,8 +77,10 @@ export function assessDiagnosis(triage: Triage, at: number, scope: RunScope | nu
   const alerts = serious.filter(warrantsIncident);
   return {
     at,
-    out: alerts.map(toAlert),
-    warnings: [...serious.filter((finding) => !warrantsIncident(finding)), ...advisories].map(toAlert),
+    out: alerts.map((finding) => toAlert(finding, remediation)),
+    warnings: [...serious.filter((finding) => !warrantsIncident(finding)), ...advisories].map((finding) =>
+      toAlert(finding, remediation),
+    ),
     rolling: scope === null ? detectRollingRefresh(findings, alerts, members) : null,
     remediation,
     complete: members.every(({ reachable }) => reachable) && findings.length === triage.findings.length,
@@ -93,16 +97,19 @@ export function assessDiagnosis(triage: Triage, at: number, scope: RunScope | nu
  */
 const CLUSTER_WIDE_KINDS: ReadonlySet<FindingKind> = new Set(['auto-refresh-not-held', 'program-outdated']);
 
-function toAlert(finding: Finding): Alert {
+function toAlert(finding: Finding, steps: readonly RemediationStep[]): Alert {
   const { kind, members } = finding;
   const key = CLUSTER_WIDE_KINDS.has(kind) ? kind : `${kind}@${members.join(',')}`;
   // A host that was only unreachable is reported again once it is down.
   const suffix = listDownHosts({ findings: [finding] }).length > 0 ? ':down' : '';
-  return { key: `${key}${suffix}`, kind, severity: getUrgency(finding), members, finding };
-}
-
-function isDown({ phase, isSilent }: MemberAssessment): boolean {
-  return isSilent === true || phase === 'waiting' || phase === 'crash-looping' || phase === 'stopped';
+  return {
+    key: `${key}${suffix}`,
+    kind,
+    severity: getUrgency(finding),
+    members,
+    finding,
+    next: findNextStep(steps, finding),
+  };
 }
 
 /**
@@ -141,5 +148,5 @@ function detectRollingRefresh(
  * never causes.
  */
 function isBelowRow({ installed, row }: MemberAssessment): boolean {
-  return installed !== null && row !== null && row.state !== 'pending' && installed.extensions < row.apiExtensions;
+  return installed !== null && row !== null && !isPending(row) && installed.extensions < row.apiExtensions;
 }

@@ -9,7 +9,6 @@
 import { getInstalledBuild } from '../diagnosis/rule-helpers.ts';
 import type { Diagnosis, MemberAssessment } from '../diagnosis/types.ts';
 import { type Evidence, type Finding, createFinding } from '../finding/finding.ts';
-import { buildNextCommand } from '../finding/remediation.ts';
 import type { UpdateDirection } from '../message-params/version-findings.ts';
 import type { ClusterObservation } from '../observation/observation.ts';
 import { findRelease, findTrack, parseReleaseVersion, type ReleaseTable } from '../observation/release.ts';
@@ -124,7 +123,6 @@ function buildUpdateFinding(
   updateCounts: UpdateCounts | null,
   outdated: readonly OutdatedMember[],
 ): Finding {
-  const { cluster } = input.observation;
   const direction = getUpdateDirection(updateCounts, outdated);
   return createFinding(
     {
@@ -150,18 +148,9 @@ function buildUpdateFinding(
     {
       severity: outdated.every(({ snap }) => snap.held) ? 'info' : 'warning',
       evidence: collectEvidence(update, outdated),
-      command: UPGRADE_DIRECTIONS.has(direction)
-        ? buildNextCommand('upgrade', cluster)
-        : buildNextCommand('check', cluster, { to: updateCounts?.release ?? update.revision }),
     },
   );
 }
-
-/**
- * Update directions for which `upgrade` is suggested. This includes `unknown`, because an upgrade measures the new
- * binary before approval.
- */
-const UPGRADE_DIRECTIONS: ReadonlySet<UpdateDirection> = new Set(['same', 'more', 'newer-schema', 'unknown']);
 
 function raisesSchema(updateCounts: UpdateCounts | null, outdated: readonly OutdatedMember[]): boolean | null {
   const updateSchema = updateCounts?.schema ?? null;

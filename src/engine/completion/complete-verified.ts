@@ -1,5 +1,7 @@
 /** Completes a verified run: prunes old backups, cleans up on the members, and records the result in one commit. */
-import { richTextToString } from '../../domain/common/rich-text.ts';
+import { findPerformingCommand } from '../../domain/finding/remediation-step.ts';
+import { buildNextCommand } from '../../domain/finding/remediation.ts';
+import { formatStepTitle } from '../../messages/remediation-steps.ts';
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import { listSkippedMembers, type Plan, restoresHealing, readProcedure } from '../../domain/plan/plan.ts';
 import { listUnrevertedChanges } from '../../domain/run/unreverted-changes.ts';
@@ -8,7 +10,7 @@ import type { Run } from '../../domain/run/run.ts';
 import { listStartedInstances } from '../../domain/verification/started-instances.ts';
 import { isAdvisory } from '../../domain/watch/assessment.ts';
 import { STEP_TYPES } from '../../lxd/steps.ts';
-import { formatFindingAction, formatFindingTitle } from '../../messages/findings/index.ts';
+import { formatFindingTitle } from '../../messages/findings/index.ts';
 import { formatMitigationReason } from '../../messages/runs/verification.ts';
 import type { RolledBackRun } from '../../ports/store.ts';
 import { createJournal } from '../journal.ts';
@@ -99,19 +101,14 @@ function buildSideNotes(plan: Plan, { observation, diagnosis }: RunSnapshot): re
  * Reports a problem that remains after the run. For example, the `sql-live` strategy succeeds on members with different
  * LXD versions but leaves version skew, which needs another run.
  */
-function reportRemainingProblem(plan: Plan, { findings }: RunSnapshot['diagnosis']): readonly RunEvent[] {
+function reportRemainingProblem(plan: Plan, { findings, remediation }: RunSnapshot['diagnosis']): readonly RunEvent[] {
   const open = findings.find(({ kind, severity }) => severity !== 'info' && !isAdvisory(kind));
   if (open === undefined || plan.givenUp !== undefined) return [];
   const pkg = getPackaging(plan);
-  const { command } = open.way;
-  return [
-    {
-      code: 'not-in-step',
-      title: formatFindingTitle(open, pkg),
-      next: richTextToString(formatFindingAction(open, pkg)),
-      ...(command === null ? {} : { command }),
-    },
-  ];
+  const [first] = remediation;
+  const next = first === undefined ? '' : formatStepTitle(first, pkg);
+  const command = (first && findPerformingCommand(first)) ?? buildNextCommand('status', plan.cluster);
+  return [{ code: 'not-in-step', title: formatFindingTitle(open, pkg), next, command }];
 }
 
 /** Whether no finding keeps a member offline. Warnings are allowed. */

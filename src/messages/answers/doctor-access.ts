@@ -1,6 +1,5 @@
 /** Text of the `doctor` checks of how Lockstep reaches a cluster: SSH, root, the access mode and the member list. */
 import { assertNever } from '../../domain/common/assert-never.ts';
-import { toSingleLine } from '../../domain/diagnosis/rule-helpers.ts';
 import type { StepGroup } from '../../domain/enums/step-groups.ts';
 import type { FindingData } from '../../domain/message-params/finding-params.ts';
 import type { ClusterConfig, Member } from '../../domain/observation/cluster-config.ts';
@@ -18,6 +17,7 @@ import {
 } from '../member-access.ts';
 import { formatSshCommand } from '../ssh/command.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
+import { toSingleLine } from '../../domain/common/truncate.ts';
 
 /** What a check found, and what to do about it. `next` introduces the command or the YAML, if there is one. */
 export interface CheckText {

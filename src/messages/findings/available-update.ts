@@ -3,10 +3,10 @@
  * first.
  */
 import { assertNever } from '../../domain/common/assert-never.ts';
-import { memberNames } from '../../domain/diagnosis/rule-helpers.ts';
 import type { FindingData } from '../../domain/message-params/finding-params.ts';
 import { formatBuild, listTruncated, joinSentences, inflect } from '../../text/grammar.ts';
 import type { FindingText, FindingMessages } from './types.ts';
+import { memberNames } from '../../domain/common/ids.ts';
 
 type UpdateParams = FindingData<'newer-in-channel'>['says'];
 
@@ -42,7 +42,6 @@ function formatUpdateNotice(params: UpdateParams): FindingText {
       `The update is revision ${revision}${countNote}; ${formatInstalledBuilds(params)}.`,
       ...formatHolds(params),
     ),
-    act: 'Upgrade all members together (requires approval)',
   };
 }
 
@@ -60,7 +59,6 @@ function formatUpdateWarning(params: UpdateParams): FindingText {
         ? null
         : `(The count of ${counted.extensions} is assumed from release ${counted.assumedOf}, because no member has this build to read it from.)`,
     ),
-    act: formatUpdateAction(params),
   };
 }
 
@@ -121,26 +119,4 @@ function formatHolds({ direction, behind }: UpdateParams): readonly string[] {
     ? 'LXD will still refresh itself there once another member is ahead'
     : 'the update will not be installed there automatically';
   return [first, `Refreshes are held on ${listTruncated(memberNames(held))}: ${then}.`];
-}
-
-function formatUpdateAction({ direction, behind }: UpdateParams): string {
-  const unheld = behind.filter(({ isHeld }) => !isHeld);
-  const hold =
-    unheld.length === 0
-      ? ''
-      : `Hold refreshes on ${listTruncated(memberNames(unheld))} before snapd installs the update: sudo snap refresh --hold lxd. `;
-  switch (direction) {
-    case 'same':
-    case 'more':
-    case 'newer-schema':
-      return `${hold}Then upgrade all members together (requires approval)`;
-    case 'unknown':
-      return `${hold}Request an upgrade, which inspects the build before asking for approval`;
-    case 'unread':
-    case 'fewer':
-    case 'older-schema':
-      return `${hold}Check what the update would do before any member installs it`;
-    default:
-      return assertNever(direction);
-  }
 }

@@ -4,15 +4,7 @@ import { inflect, joinSentences, listTruncated } from '../../text/grammar.ts';
 import { formatDuration } from '../../text/time.ts';
 import type { FindingMessages, FindingText } from './types.ts';
 import { toIsoDate } from '../../domain/time/parse-time.ts';
-import { formatKillCommand, formatReloadCommand } from '../../text/shell-commands.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
-
-function formatReplaceServerCertificate(pkg: Packaging): string {
-  return (
-    `create a new key pair, put its certificate into the member's entry in the trust store (${pkg.client} config trust list, ${pkg.client} config trust edit FINGERPRINT), ` +
-    `install the pair as server.crt and server.key in ${pkg.dataDir}, and restart ${pkg.product}: ${formatReloadCommand(pkg)}`
-  );
-}
 
 export const CERTIFICATE_FINDING_MESSAGES: FindingMessages<
   'certificate-mismatch' | 'certificate-expiring' | 'certificate-expired'
@@ -28,22 +20,13 @@ export const CERTIFICATE_FINDING_MESSAGES: FindingMessages<
             `If acme.domain is set, ${pkg.product} should already have renewed it, and the leader's log shows why it has not.`
         : null,
     ),
-    act:
-      says.certificate === 'cluster'
-        ? `While all members are online, install a new certificate from any of them: ${pkg.client} cluster update-certificate NEW.crt NEW.key. Then run`
-        : `On ${listTruncated(members)}, ${formatReplaceServerCertificate(pkg)}. Then run`,
   }),
 
-  'certificate-expired': ({ members, says }, pkg) => ({
+  'certificate-expired': ({ members, says }) => ({
     title: `${nameCertificate(members, says)} expired ${formatDuration(-says.remainingMs)} ago (${toIsoDate(says.notAfter)})`,
     cause:
       `Until it is replaced, ${describeImpact(members, says)}. ` +
       `Existing connections may still work, but a member that restarts does not come back. Instances keep running.`,
-    act:
-      says.certificate === 'cluster'
-        ? `The API cannot renew an expired certificate. Copy the same new cluster.crt and cluster.key over the old files in ${pkg.dataDir} on every member, ` +
-          `and restart ${pkg.product} on all of them together (instances keep running): ${formatReloadCommand(pkg)}. Then run`
-        : `On ${listTruncated(members)}, ${formatReplaceServerCertificate(pkg)}. Then run`,
   }),
 };
 
@@ -67,24 +50,17 @@ function formatMismatch({ members, says }: FindingData<'certificate-mismatch'>, 
       cause:
         `cluster.crt was replaced on ${names} after ${pkg.product} started, and ${pkg.product} reads it only at startup. ` +
         `Members that use different certificates reject each other's connections.`,
-      act: `Restart ${pkg.product} on ${names} (instances keep running): ${formatReloadCommand(pkg)}. Then run`,
     };
   }
   const impact = `Members with different certificates reject each other's connections. The Lockstep configuration is correct.`;
-  const restart =
-    says.notReady.length === 0
-      ? `restart ${pkg.product} there (instances keep running): ${formatReloadCommand(pkg)}`
-      : `make ${pkg.product} there reload them (instances keep running). A daemon that is not ready defers "systemctl reload", so end it, and systemd restarts it: ${formatKillCommand(pkg)}`;
   if (says.source === null) {
     return {
       title: `${names} do not have the same cluster certificate`,
       cause: `A certificate renewal reached only some of the members, and Lockstep cannot tell which certificate is the current one. ${impact}`,
-      act: `Find the newest certificate (openssl x509 -noout -dates -in ${pkg.dataDir}/cluster.crt). Copy that cluster.crt and its cluster.key to the other members, and ${restart}. Then run`,
     };
   }
   return {
     title: `${names} ${inflect(members.length, 'has', 'have')} a different cluster certificate from ${listTruncated(says.others)}`,
     cause: `This happens when a member is offline while the certificate is renewed. ${impact}`,
-    act: `Copy cluster.crt and cluster.key in ${pkg.dataDir} from ${says.source} to ${names}, and ${restart}. Then run`,
   };
 }

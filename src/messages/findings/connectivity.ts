@@ -38,13 +38,11 @@ export const CONNECTIVITY_FINDING_MESSAGES: FindingMessages<
         answering === undefined
           ? null
           : `The other members can still connect to ${pkg.product} on ${listTruncated(answering.members)}, so that host is up.`,
-        longGone === null ? null : `The next upgrade would wait for ${listTruncated(longGone.members)}.`,
+        longGone === null
+          ? null
+          : `The next upgrade would wait for ${listTruncated(longGone.members)}. Once a host is known to be off, its instances on shared storage can be moved to ${longGone.target}.`,
         isEverybody ? null : `The other findings cover only the reachable members.`,
       ),
-      act:
-        longGone === null
-          ? `Check the ${others.length === 0 ? 'power and network' : 'power, network and SSH service'} of ${names}. Then run`
-          : `Check the power and network of ${names}. Once ${listTruncated(longGone.members)} ${inflect(longGone.members.length, 'is', 'are')} known to be off, instances on shared storage can be moved: ${pkg.client} move NAME --target ${longGone.target}. Then run`,
     };
   },
 
@@ -54,7 +52,6 @@ export const CONNECTIVITY_FINDING_MESSAGES: FindingMessages<
       `Lockstep reached ${listTruncated(members)} but could not log in with the configured user and key, so the state of ${pkg.product} there is unknown. ` +
       `Either the key is not in the user's authorized_keys, the configuration has the wrong user or key, ` +
       `or the key or ssh-agent on the Lockstep host is unusable. The evidence shows which.`,
-    act: 'Set up the SSH key. Then run',
   }),
 
   'sudo-refused': ({ members }, pkg) => ({
@@ -62,7 +59,6 @@ export const CONNECTIVITY_FINDING_MESSAGES: FindingMessages<
     cause:
       `The SSH login to ${listTruncated(members)} succeeded but "sudo -n" failed, and only root can read ${pkg.product}'s files and database. ` +
       `The state of ${pkg.product} there is unknown. Either the configured user has no sudoers rule, or sudo is not installed.`,
-    act: 'Install the sudoers rule (or log in as root and set sudo: false). Then run',
   }),
 
   'host-key-changed': ({ members, says: { reason } }, pkg) => {
@@ -74,7 +70,6 @@ export const CONNECTIVITY_FINDING_MESSAGES: FindingMessages<
           cause:
             `${names} presented a host key that does not match known_hosts. Either the host was reinstalled, the address now belongs to another machine, or this is a man-in-the-middle attack. ` +
             `Lockstep did not log in or send anything. Verify the fingerprint on the host's own console before you trust it.`,
-          act: `Verify the fingerprint on the host's console and update known_hosts. Then run`,
         };
       case 'revoked':
         return {
@@ -82,7 +77,6 @@ export const CONNECTIVITY_FINDING_MESSAGES: FindingMessages<
           cause:
             `The key that ${names} presented is marked @revoked in known_hosts, which means that it must never be trusted again. ` +
             `Lockstep did not log in or send anything.`,
-          act: 'Generate a new key on the host and add it to known_hosts. Then run',
         };
       case 'unknown':
         return {
@@ -90,7 +84,6 @@ export const CONNECTIVITY_FINDING_MESSAGES: FindingMessages<
           cause:
             `The configured known_hosts file has no entry for ${names}, and Lockstep never trusts a key on first use. ` +
             `It did not log in, so the state of ${pkg.product} there is unknown.`,
-          act: 'Verify the fingerprint and add the key to known_hosts. Then run',
         };
       case 'known-hosts-unreadable':
         return {
@@ -98,7 +91,6 @@ export const CONNECTIVITY_FINDING_MESSAGES: FindingMessages<
           cause:
             `Lockstep cannot verify host keys without the known_hosts file, and it never logs in to an unverified host. ` +
             `The problem is on the Lockstep host, not on the members.`,
-          act: 'Fix the path or the permissions of known_hosts. Then run',
         };
       default:
         return assertNever(reason);
@@ -128,12 +120,10 @@ function formatAnsweringHosts(
     return {
       title: `${names} ${inflect(members.length, 'is', 'are')} up, but unreachable over SSH and without a heartbeat`,
       cause: `${evidence} The host may be overloaded, or hung on its storage.`,
-      act: `Look at the console of ${names}, and restart the host if it does not respond there. Then run`,
     };
   }
   return {
     title: `${names} ${inflect(members.length, 'is', 'are')} stuck in a shutdown: SSH is gone, but ${pkg.product} still answers`,
     cause: `${evidence} ${pkg.product} rejects heartbeats with status 503, which means that it is shutting down. It usually hangs there because storage or OVN stopped before it did.`,
-    act: `On the console of ${names}, see what the shutdown waits for. If it is ${pkg.product}, reset the host. Then run`,
   };
 }

@@ -1,15 +1,5 @@
 /** Messages for findings about one member's LXD daemon: stopped, disabled, hung or crash-looping. */
 import { assertNever } from '../../domain/common/assert-never.ts';
-import {
-  formatShellCommand,
-  formatEnableCommand,
-  formatFindOtherCommand,
-  formatKillCommand,
-  formatReloadCommand,
-  formatResetAndStartCommand,
-  formatStartCommand,
-  formatUnit,
-} from '../../text/shell-commands.ts';
 import { formatDuration } from '../../text/time.ts';
 import { listTruncated, quoteOutput, joinSentences, inflect } from '../../text/grammar.ts';
 import { explainStartupError } from './startup-errors.ts';
@@ -43,9 +33,8 @@ export const DAEMON_FINDING_MESSAGES: FindingMessages<DaemonFindingKind> = {
             `Even a read-only "${pkg.client}" command can start a stopped daemon, and with it all autostart instances.`,
             says.heard.length === 0
               ? null
-              : `However, the cluster has a recent heartbeat from ${listTruncated(says.heard)}: either ${pkg.product} was only just stopped there, or a second ${pkg.product} is running, such as one from apt (${formatFindOtherCommand(pkg)}).`,
+              : `However, the cluster has a recent heartbeat from ${listTruncated(says.heard)}: either ${pkg.product} was only just stopped there, or a second ${pkg.product} is running, such as one from apt.`,
           ),
-          act: `Check whether it is safe to start ${pkg.product}`,
         };
       case 'starting':
         return {
@@ -56,18 +45,14 @@ export const DAEMON_FINDING_MESSAGES: FindingMessages<DaemonFindingKind> = {
               ? `Its log shows that it is looking for a database leader, so it cannot continue until other members are running.`
               : `Either it has just started, or it has not yet noticed that all versions match, which takes up to a minute.`,
           ),
-          act: 'Check again in a minute',
         };
       case 'hanging':
         return {
           title: `${pkg.product} startup on ${names} has been stuck for ${formatDuration(says.forMs)}${says.said === null ? '' : `, last log line: ${quoteOutput(says.said)}`}`,
           cause:
             `Startup normally takes a few minutes at most and ${pkg.product} is not waiting for another member, so it is hung. All ${pkg.product} commands on ${names} hang too, but instances keep running. ` +
-            `${getHangHints(pkg)[says.at].likelyCause} ` +
+            `${formatHangCause(says.at, pkg)} ` +
             `Until that is fixed, a restart will hang at the same point.`,
-          act:
-            `On ${names}, check ${getHangHints(pkg)[says.at].whatToCheck}. ` +
-            `To find where ${pkg.product} hangs, enable debug logging (${pkg.hasSnapd ? 'sudo snap set lxd daemon.debug=true' : `add --debug to the command line in ${pkg.service}`}), end the daemon so that systemd restarts it (${formatKillCommand(pkg)}), and read the log. Then run`,
         };
       default:
         return assertNever(says);
@@ -87,8 +72,6 @@ export const DAEMON_FINDING_MESSAGES: FindingMessages<DaemonFindingKind> = {
           cause:
             `The ${pkg.hasSnapd ? 'snap or its ' : ''}service is disabled or masked on ${names}, so ${pkg.product} will not come back after a restart or a reboot. ` +
             `This was done deliberately, so find out why before you undo it.`,
-          // No single command applies if a unit is masked, or if the snap and the sockets are both disabled.
-          act: `If ${pkg.product} should be running, enable it on the host${says.by === null ? '' : says.by === 'snap' ? ' (sudo snap enable lxd)' : ` (${formatEnableCommand(pkg)} && ${formatStartCommand(pkg)})`}. Then run`,
         };
       case 'not-after-reboot':
         return {
@@ -96,7 +79,6 @@ export const DAEMON_FINDING_MESSAGES: FindingMessages<DaemonFindingKind> = {
           cause:
             `A unit that starts ${pkg.product} at boot is disabled on ${names}, for example by "${pkg.hasSnapd ? 'snap stop --disable' : 'systemctl disable'}". ` +
             `There is no impact until the next reboot, after which ${pkg.product} and the instances on ${inflect(count, 'that member', 'those members')} will stay down.`,
-          act: `Enable the units on ${names}: ${formatEnableCommand(pkg)}. Then run`,
         };
       case 'broken':
         return {
@@ -104,7 +86,6 @@ export const DAEMON_FINDING_MESSAGES: FindingMessages<DaemonFindingKind> = {
           cause:
             `snapd cannot read the installed revision on ${names}, usually because the snap file is not mounted. ` +
             `Until this is fixed, LXD cannot be restarted or refreshed on ${inflect(count, 'that member', 'those members')}.`,
-          act: `Remount the snap on ${names}: sudo systemctl restart snap-lxd-${says.revision}.mount. Then run`,
         };
       default:
         return assertNever(says);
@@ -117,7 +98,6 @@ export const DAEMON_FINDING_MESSAGES: FindingMessages<DaemonFindingKind> = {
       `The service is active and the process is running, but the unix socket is missing, refuses connections or does not respond. ` +
       `The socket unit may be stopped, the socket file may have been deleted, or the daemon may be hung. ` +
       `Without the socket, neither local tools nor Lockstep can query this daemon.`,
-    act: `Check the socket unit on ${listTruncated(members)} (systemctl status ${pkg.socket}), and restart ${pkg.product} there (instances keep running): ${formatReloadCommand(pkg)}. Then run`,
   }),
 
   'crash-loop-other-cause': ({ members, says: { line } }, pkg) => {
@@ -129,16 +109,14 @@ export const DAEMON_FINDING_MESSAGES: FindingMessages<DaemonFindingKind> = {
         cause:
           `${pkg.product} keeps restarting on ${names}, and Lockstep found no log line that explains why. ` +
           `Lockstep does not offer a recovery without a confirmed cause.`,
-        act: `Read the log on ${names}: sudo journalctl -u ${formatUnit(pkg)} -n 100. Then run`,
       };
     }
-    const { reason, action } = explainStartupError(line, pkg);
+    const reason = explainStartupError(line, pkg);
     return {
       title: `${headline}: ${quoteOutput(line.said)}`,
       cause:
         `${pkg.product} fails to start on ${names}: ${reason}. ` +
         `This is not version skew, so changing the recorded API extension counts would not help and Lockstep does not offer it.`,
-      act: `${action}. Then run`,
     };
   },
 
@@ -155,9 +133,6 @@ export const DAEMON_FINDING_MESSAGES: FindingMessages<DaemonFindingKind> = {
         said === null ? null : `snapd failed on this in change ${change}: ${quoteOutput(said)}.`,
         `snapd writes these units, and an interrupted refresh can leave them deleted. LXD's data is not affected.`,
       ),
-      act:
-        `Have snapd write the units again on ${names}, which can shut down the instances there: sudo snap disable lxd && sudo snap enable lxd. ` +
-        `If snapd fails because a unit is missing, create a placeholder with that name (sudo systemctl edit --force --full UNIT) and repeat. Then run`,
     };
   },
 
@@ -170,9 +145,6 @@ export const DAEMON_FINDING_MESSAGES: FindingMessages<DaemonFindingKind> = {
           ? `The daemon on ${names} has exited, but the snap's stop script is still running. It shuts down LXCFS and unmounts file systems, and LXD cannot start until it ends.`
           : `${pkg.product} on ${names} was asked to stop and takes no new requests, but its process has not exited. ` +
             `It waits for running operations such as "${pkg.client} exec" sessions, by default for 5 min, and at a host shutdown also for its instances.`,
-      act: isStuck
-        ? `This takes too long. On ${names}, see what is still running (systemctl status ${formatUnit(pkg)}) and what is blocked on storage (ps axo stat,pid,args | grep ^D)${hasExited ? '' : `, and end the daemon: ${formatKillCommand(pkg)}`}. Then run`
-        : `Close any "${pkg.client} exec" or console session on ${names}, and wait for ${pkg.product} to stop. Then run`,
     };
   },
 
@@ -185,10 +157,8 @@ export const DAEMON_FINDING_MESSAGES: FindingMessages<DaemonFindingKind> = {
       return {
         title: `${pkg.product} is frozen on ${names}: its process is suspended`,
         cause: joinSentences(`A signal or a debugger has stopped process ${pid}.`, silence, impact),
-        act: `Resume the process on ${names}: sudo kill -CONT ${pid}. Then run`,
       };
     }
-    const restart = `daemon, which systemd then restarts (instances keep running): ${formatKillCommand(pkg)}. Then run`;
     return {
       title: `${pkg.product} is hung on ${names}: it is running but does not respond`,
       cause: joinSentences(
@@ -198,10 +168,6 @@ export const DAEMON_FINDING_MESSAGES: FindingMessages<DaemonFindingKind> = {
         silence,
         impact,
       ),
-      act:
-        of === 'uninterruptible'
-          ? `On ${names}, check dmesg and ${getHangHints(pkg).storage.whatToCheck}. If ${pkg.product} stays hung, end the ${restart}`
-          : `On ${names}, end the ${restart}`,
     };
   },
 };
@@ -211,10 +177,6 @@ function formatRemainingQuorum({ running, voters }: { readonly running: number; 
   return voters === 1
     ? 'The cluster keeps working, because its only database voter is running.'
     : `The cluster keeps its quorum with ${running} of ${voters} voters${isLast ? ', but loses it if one more stops' : ''}.`;
-}
-
-function isSegmentDamaged(said: string | null): boolean {
-  return /segment \d+-\d+/.test(said ?? '');
 }
 
 function formatDamagedDatabase(
@@ -231,10 +193,8 @@ function formatDamagedDatabase(
         `Possible causes are corrupt files, a failing disk or a port that is already in use. ` +
         `Every restart will fail the same way, and editing the nodes table cannot help. Do not modify the files, and back them up before you do anything else. ` +
         `Unless a majority of the other members is online, they may hold the only current copy.`,
-      act: `First back up ${pkg.dataDir}/database on ${names}, and check the disk there (df -h, dmesg). ${isSegmentDamaged(said) ? 'If no other member can supply the database, the last resort is to remove the named segment and all later ones from database/global, which loses the most recent changes. ' : ''}Then run`,
     };
   }
-  const moveAside = `On ${names}, stop ${pkg.product} without stopping its instances (${formatShellCommand({ of: 'stop' }, pkg)}), and move database/global aside, leaving local.db in place: ${formatShellCommand({ of: 'move-database' }, pkg)}.`;
   return {
     title,
     cause:
@@ -242,9 +202,6 @@ function formatDamagedDatabase(
       (isFirstNode
         ? `The member that founded the cluster (raft ID 1) must not start without a database, because it would create a new, empty one.`
         : `A member that starts without its copy gets a new one from the leader. This is safe only while the others keep their quorum.`),
-    act: isFirstNode
-      ? `${moveAside} Do not start it empty: stop ${pkg.product} on ${majority[0]} in the same way, which can interrupt the API, and copy database/global from there to ${names}. Start ${pkg.product} on both: ${formatResetAndStartCommand(pkg)}. Then run`
-      : `${moveAside} Start ${pkg.product}, which gets the database from the leader: ${formatResetAndStartCommand(pkg)}. Then run`,
   };
 }
 
@@ -254,7 +211,6 @@ function formatFailingRelease(
 ): FindingText {
   const everywhere = members.length === 1 ? listTruncated(members) : `all ${members.length} reachable members`;
   const target = previous?.release ?? 'the previous release';
-  const backUp = `Back up ${pkg.dataDir}/database on every member`;
   const isMigrated = previous?.canOpenDatabase === false;
   return {
     title: `LXD ${release === null ? '' : `${release} `}fails to start on ${everywhere} since the refresh: ${quoteOutput(said)}`,
@@ -270,29 +226,14 @@ function formatFailingRelease(
       ...(previous === null ? ['The members do not all keep the same previous revision.'] : []),
       `Instances keep running. Do not use "snap revert", which shuts them down.`,
     ),
-    act:
-      previous === null || isMigrated || previous.isBehind === true
-        ? `Search LXD's issue tracker for the error. If the channel has a release with the fix, upgrade to it`
-        : `${backUp}, and go back to ${target} on all members at the same time: sudo snap refresh lxd --revision=${previous.revision} && sudo snap refresh --hold lxd. Then run`,
   };
 }
 
-/**
- * The likely cause of a hung startup and what to check, by the subsystem that LXD's log says it was about to
- * initialize.
- */
-function getHangHints(pkg: Packaging) {
-  return {
-    storage: {
-      likelyCause: `The usual cause is unresponsive storage: a pool, a network mount or an unkillable process.`,
-      whatToCheck: 'the storage pools and mounts (zpool status, ceph -s, df -h, ps axo stat,pid,args | grep ^D)',
-    },
-    networks: {
-      likelyCause: `${pkg.product} was about to initialize its networks, and is blocked by an unresponsive bridge, OVN or firewall tool.`,
-      whatToCheck:
-        'the networks (ip -br link; for OVN, ovs-vsctl show) and look for hung commands (ps axo stat,etime,pid,args --sort=-etime)',
-    },
-  };
+/** The likely cause of a hung startup, by the subsystem that LXD's log says it was about to initialize. */
+function formatHangCause(at: 'networks' | 'storage', pkg: Packaging): string {
+  return at === 'storage'
+    ? 'The usual cause is unresponsive storage: a pool, a network mount or an unkillable process.'
+    : `${pkg.product} was about to initialize its networks, and is blocked by an unresponsive bridge, OVN or firewall tool.`;
 }
 
 type FailedUnitParams = Extract<FindingData<'unit-failed-or-disabled'>['says'], { readonly of: 'given-up' }>;
@@ -310,7 +251,7 @@ function formatFailedUnit(names: string, { why, line }: FailedUnitParams, pkg: P
           `Until then, systemctl can show the unit as activating, and "systemctl start" does nothing.`,
         ]),
     failure !== null
-      ? `Cause: ${failure.reason}.`
+      ? `Cause: ${failure}.`
       : why === 'unread'
         ? 'The log lines that Lockstep read do not show why it failed.'
         : 'The most recent fatal line in the log shows why it failed.',
@@ -318,27 +259,5 @@ function formatFailedUnit(names: string, { why, line }: FailedUnitParams, pkg: P
   const failed = pkg.crashLoops
     ? `systemd gave up restarting ${pkg.product} on ${names}`
     : `${pkg.product} has failed on ${names} and is not being restarted`;
-  const title = `${failed}${line === null ? '' : `: ${quoteOutput(line.said)}`}`;
-  if (failure !== null) {
-    return {
-      title,
-      cause,
-      act: `${failure.action}. Next, start ${pkg.product} on ${names}: ${formatResetAndStartCommand(pkg)}. Then run`,
-    };
-  }
-  switch (why) {
-    case 'versions':
-      return { title, cause, act: 'Fix the version skew (requires approval)' };
-    case 'unread':
-      return {
-        title,
-        cause,
-        act: `Read the log on ${names}: sudo journalctl -u ${formatUnit(pkg)} -n 100. Once the cause is fixed, start ${pkg.product}: ${formatResetAndStartCommand(pkg)}. Then run`,
-      };
-    case 'elsewhere':
-    case 'line':
-      return { title, cause, act: 'Fix the underlying cause first' };
-    default:
-      return assertNever(why);
-  }
+  return { title: `${failed}${line === null ? '' : `: ${quoteOutput(line.said)}`}`, cause };
 }

@@ -1,16 +1,7 @@
 /** Messages for findings about members that were declared dead or have left the cluster. */
-import type { FindingData, DeadHostState } from '../../domain/message-params/finding-params.ts';
+import type { DeadHostState } from '../../domain/message-params/finding-params.ts';
 import { inflect, joinSentences, listAll, listTruncated, plural } from '../../text/grammar.ts';
-import {
-  formatAdmin,
-  formatDisableCommand,
-  formatFences,
-  formatPurgeCommand,
-  formatRestoreBackupCommand,
-} from '../../text/shell-commands.ts';
 import type { FindingMessages } from './types.ts';
-import { formatJoinTokens } from './membership.ts';
-import { assertNever } from '../../domain/common/assert-never.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 
 function getHostStates(pkg: Packaging): Readonly<Record<DeadHostState, (names: string) => string>> {
@@ -32,10 +23,7 @@ const RETURN_RISK =
 export const DEAD_MEMBER_FINDING_MESSAGES: FindingMessages<
   'dead-member-running' | 'recovery-unfinished' | 'declared-dead' | 'stale-entry'
 > = {
-  'dead-member-running': (
-    { members, says: { runs, instances, unreachable, isOnlyInstances, fences, overwritten } },
-    pkg,
-  ) => {
+  'dead-member-running': ({ members, says: { runs, instances, unreachable, isOnlyInstances, overwritten } }, pkg) => {
     const names = listTruncated(members);
     const { members: confirmed = [], unconfirmed = [] } = overwritten ?? {};
     const survivors = listTruncated(confirmed);
@@ -56,17 +44,10 @@ export const DEAD_MEMBER_FINDING_MESSAGES: FindingMessages<
           ? null
           : `Lockstep cannot probe ${listTruncated(unreachable)}, but the other members reach ${pkg.product} there.`,
       ),
-      act: joinSentences(
-        formatFences(fences ?? members.map((member) => ({ member, fence: null })), pkg),
-        overwritten === undefined
-          ? null
-          : `Do not restart ${pkg.product} on ${listTruncated([...confirmed, ...unconfirmed])}, which can erase the newer changes. ${confirmed.length === 0 ? 'If they are missing' : 'To get them back'}, request "recover-quorum ${overwritten.cluster} ${overwritten.dead.join(' ')}" again.`,
-        'Then run',
-      ),
     };
   },
 
-  'recovery-unfinished': ({ members, says: { run, isReachable, running } }, pkg) => {
+  'recovery-unfinished': ({ members, says: { run, isReachable } }, pkg) => {
     const names = listTruncated(members);
     return {
       title: `A quorum recovery is unfinished on ${names}, and members that it left out are back`,
@@ -78,9 +59,6 @@ export const DEAD_MEMBER_FINDING_MESSAGES: FindingMessages<
           ? `A start of ${pkg.product} there can form a second cluster. The members that are back have the newest data.`
           : `If ${pkg.product} has started there, it is a second cluster and may have newer data than the members that are back.`,
       ),
-      act: isReachable
-        ? `Abort run ${run} if it is paused. ${running.length === 0 ? 'Restore' : `Stop ${pkg.product} on ${listTruncated(running)}, and restore`} the backup on ${names}: ${formatRestoreBackupCommand(run, pkg)}. Then run`
-        : `Restore access to ${names} without starting ${pkg.product}. If the host is gone for good, delete it from clusters.yaml, which ends the recovery and gives up any changes made there. Then run`,
     };
   },
 
@@ -95,11 +73,10 @@ export const DEAD_MEMBER_FINDING_MESSAGES: FindingMessages<
         RETURN_RISK,
         `Lockstep keeps probing ${them}. The remove command takes a dead member out of the cluster.`,
       ),
-      act: `${formatKeepOff(names, host, pkg)} Then run`,
     };
   },
 
-  'stale-entry': ({ members, says: { host, run, join } }, pkg) => {
+  'stale-entry': ({ members, says: { host, run } }, pkg) => {
     const names = listTruncated(members);
     const them = inflect(members.length, 'it', 'them');
     const isWiped = host === 'uninstalled' || host === 'reinstalled';
@@ -115,41 +92,6 @@ export const DEAD_MEMBER_FINDING_MESSAGES: FindingMessages<
           ? null
           : `Lockstep can warn that ${pkg.product} is running there again only while clusters.yaml lists ${them}.`,
       ),
-      act: `${formatWayBack(members, host, join, pkg)} Then run`,
     };
   },
 };
-
-function formatKeepOff(names: string, host: DeadHostState, pkg: Packaging): string {
-  if (host === 'stopped') return `Disable ${pkg.product} on ${names}: ${formatDisableCommand(pkg)}.`;
-  return host === 'uninstalled' || host === 'reinstalled'
-    ? `Do not restore the old ${pkg.product} on ${names}.`
-    : `Keep ${pkg.product} on ${names} off.`;
-}
-
-/** Names the next step from a removed host to a working member. */
-function formatWayBack(
-  members: readonly string[],
-  host: DeadHostState,
-  join: FindingData<'stale-entry'>['says']['join'],
-  pkg: Packaging,
-): string {
-  const names = listTruncated(members);
-  const them = inflect(members.length, 'it', 'them');
-  const lead = `Delete ${names} from clusters.yaml, or add ${them} again.`;
-  switch (host) {
-    case 'stopped':
-      return formatKeepOff(names, host, pkg);
-    case 'silent':
-    case 'unreadable':
-      return `Once the ${inflect(members.length, 'host is', 'hosts are')} disposed of, delete ${names} from clusters.yaml. To use ${them} again, boot one host at a time.`;
-    case 'fenced':
-      return `${lead} For that, save any instance data, and then erase ${pkg.product} and its local instances: ${formatPurgeCommand(pkg)}.`;
-    case 'uninstalled':
-      return `${lead} For that, install the members' ${pkg.product}${join === undefined || !/^\d+$/.test(join.revision) ? '' : `: sudo snap install lxd --revision=${join.revision}`}.`;
-    case 'reinstalled':
-      return `${lead} For that, create a token on ${join?.via ?? 'an online member'} (${formatJoinTokens(members, pkg)}) and enter it in ${formatAdmin(pkg)} init.`;
-    default:
-      return assertNever(host);
-  }
-}

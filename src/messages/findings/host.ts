@@ -1,9 +1,7 @@
 /** Messages for findings about the hosts (clocks, disk space, addresses, LXCFS) and LXD's automatic cluster healing. */
-import { listTruncated, formatMebibytes } from '../../text/grammar.ts';
+import { listTruncated, formatMebibytes, formatReported } from '../../text/grammar.ts';
 import { formatDuration } from '../../text/time.ts';
-import { formatReported } from './member-output.ts';
 import type { FindingMessages } from './types.ts';
-import { formatReloadCommand } from '../../text/shell-commands.ts';
 
 export const HOST_FINDING_MESSAGES: FindingMessages<
   'clock-skew' | 'disk-low' | 'address-missing' | 'lxcfs-dead' | 'healing-on' | 'healing-stopped-networks'
@@ -15,7 +13,6 @@ export const HOST_FINDING_MESSAGES: FindingMessages<
         cause:
           `${pkg.product} logged that its clock differs from the leader's by more than 5 s, and Lockstep could not measure the clock itself. ` +
           `Heartbeat ages are unreliable until the clocks agree.`,
-        act: 'Check time synchronization (NTP). Then run',
       };
     }
     const offsets = says.offsets.map(({ member, offsetMs }) => `${member} ${formatClockOffset(offsetMs)}`);
@@ -29,7 +26,6 @@ export const HOST_FINDING_MESSAGES: FindingMessages<
           : '') +
         `${pkg.product} compares timestamps between members to decide which are alive, so clock skew can make a healthy member appear offline and puts log lines out of order. ` +
         `A recovery with a deadline could also expire immediately, so Lockstep makes no changes until the clocks agree.`,
-      act: 'Synchronize the clocks (NTP). Then run',
     };
   },
 
@@ -48,7 +44,6 @@ export const HOST_FINDING_MESSAGES: FindingMessages<
       cause: isFull
         ? `${pkg.product} cannot write its database on a full disk, which makes queries hang or fail. An ${pkg.product} that restarts on a full disk does not come back. ${required}`
         : `${required} If the disk fills up, ${pkg.product} cannot start its database and will fail on its next restart.`,
-      act: `Free up disk space on ${listTruncated(members)}, but delete nothing in ${pkg.dataDir}/database. Then run`,
     };
   },
 
@@ -64,10 +59,6 @@ export const HOST_FINDING_MESSAGES: FindingMessages<
         (of === 'missing'
           ? `The interface may be down, or DHCP may have assigned another address.`
           : `Its name is neither in DNS nor in /etc/hosts.`),
-      act:
-        of === 'missing'
-          ? `Give ${names} that address back, and make it static (ip -br address shows the current ones). Then run`
-          : `Fix DNS on ${names}, or add the name to /etc/hosts. Then run`,
     };
   },
 
@@ -77,7 +68,6 @@ export const HOST_FINDING_MESSAGES: FindingMessages<
       `LXCFS, which gives containers their own view of memory and load, was terminated while instances were running. This happens when ${pkg.product} is stopped during a failed start. ` +
       `Containers on ${listTruncated(members)} get "Transport endpoint is not connected" when they read /proc/meminfo. ` +
       `The only fix is to restart those containers. Virtual machines are not affected.`,
-    act: 'Schedule a restart of the affected containers. For details, run',
   }),
 
   'healing-on': ({ members, says: { thresholdS } }, pkg) => ({
@@ -86,14 +76,12 @@ export const HOST_FINDING_MESSAGES: FindingMessages<
       `Because cluster.healing_threshold is set, ${pkg.product} evacuates a member after ${thresholdS} s without a heartbeat and starts its instances elsewhere. ` +
       `Containers keep running when their member's daemon is down or cut off, so an instance could run twice on the same volume and corrupt its data. ` +
       `Set the threshold to 0 before any recovery, and restore it afterward.`,
-    act: 'Resolve the other findings. The recovery plan lists this setting',
   }),
   'healing-stopped-networks': ({ members, says: { release, healed } }, pkg) => ({
     title: `Automatic healing may have stopped the networks on ${listTruncated(members)}`,
     cause:
       `When ${pkg.product} ${release} heals a member, here ${listTruncated(healed)}, the leader stops its own networks and still lists them as created. ` +
       `The instances on the leader then lose their connection. This is fixed in 5.21.5 and 6.6.`,
-    act: `Check the networks on ${listTruncated(members)} (ip -br link). If any is down, restart ${pkg.product} there, which starts them again (instances keep running): ${formatReloadCommand(pkg)}. Then run`,
   }),
 };
 

@@ -45,7 +45,6 @@ export const INCOMPLETE_FINDING_MESSAGES: FindingMessages<'probe-incomplete' | '
             title: 'No members are configured for this cluster',
             cause:
               'The configuration lists no members for this cluster. Lockstep has no host to probe, so the state of the cluster is unknown.',
-            act: 'Add members to the configuration. Then run',
           };
         case 'garbled':
           return {
@@ -53,13 +52,11 @@ export const INCOMPLETE_FINDING_MESSAGES: FindingMessages<'probe-incomplete' | '
             cause:
               `The SSH login to ${names} succeeded, but the output could not be parsed. Possible causes are a login banner, a forced command or a dropped connection. ` +
               `The state of ${pkg.product} there is unknown.`,
-            act: 'Check again',
           };
         case 'busy':
           return {
             title: `${names} ${inflect(count, 'was', 'were')} not probed: Lockstep is running a step there`,
             cause: `Lockstep runs one command at a time on each member, and the probe timed out waiting for the current command on ${names}. This says nothing about the state of ${pkg.product} there.`,
-            act: 'Wait for the step to finish. Then run',
           };
         case 'parts':
           return {
@@ -67,7 +64,6 @@ export const INCOMPLETE_FINDING_MESSAGES: FindingMessages<'probe-incomplete' | '
             cause:
               `${names} responded, but parts of the probe output are missing, so the other findings may be incomplete. ` +
               `Possible causes are a slow or overloaded host, or a missing command.`,
-            act: 'Check again',
           };
         case 'table':
           return {
@@ -77,7 +73,6 @@ export const INCOMPLETE_FINDING_MESSAGES: FindingMessages<'probe-incomplete' | '
             cause:
               `The versions recorded in the cluster database are ${says.hasCopy ? 'uncertain, because only an older copy on disk is available' : 'unknown'}. ` +
               `Without them, Lockstep cannot predict what a member would do on restart, so it makes no changes.`,
-            act: 'Check again',
           };
         case 'tables-differ':
           return {
@@ -86,7 +81,6 @@ export const INCOMPLETE_FINDING_MESSAGES: FindingMessages<'probe-incomplete' | '
               `Lockstep read the nodes table through several members within seconds and got different results. ` +
               `Either the table changed between the reads, which is normal while members start, or the members do not share the same database. ` +
               `Check again before you change anything.`,
-            act: 'Check again',
           };
         case 'behind':
           return {
@@ -95,7 +89,6 @@ export const INCOMPLETE_FINDING_MESSAGES: FindingMessages<'probe-incomplete' | '
               `${pkg.product} on ${names} finds a newer version recorded in the cluster database and exits on every start. ` +
               `Lockstep could not read a member or the nodes table, so it cannot tell whether that record is stale or another member really has that version. ` +
               `A change based on a guess could make things worse.`,
-            act: 'Check again in a minute',
           };
         case 'daemon':
           return {
@@ -103,7 +96,6 @@ export const INCOMPLETE_FINDING_MESSAGES: FindingMessages<'probe-incomplete' | '
             cause:
               `${names} responded, but the probe does not show whether ${pkg.product} is online, waiting or failing there. ` +
               `${pkg.product} may be between two states, in which case another check in a minute usually gives a clear result.`,
-            act: 'Check again in a minute',
           };
         default:
           return assertNever(says);
@@ -115,7 +107,6 @@ export const INCOMPLETE_FINDING_MESSAGES: FindingMessages<'probe-incomplete' | '
       cause:
         `The probe of ${listTruncated(members)} did not return the facts that the ${check} check needs, so the cluster is not reported as healthy. ` +
         `No fault was found in this check. The evidence lists any parts of the probe that failed.`,
-      act: 'Check again',
     }),
 
     'unknown-version': ({ members }, pkg) => ({
@@ -124,6 +115,5 @@ export const INCOMPLETE_FINDING_MESSAGES: FindingMessages<'probe-incomplete' | '
         `Lockstep could not get the count from the installed binary, the running daemon, other members with the same revision or its table of releases. ` +
         `The count decides whether a member can start, and it cannot be inferred from the version label. ` +
         `Lockstep does not plan a recovery until the count is known.`,
-      act: `Check that the ${pkg.product} binary is readable there. Then run`,
     }),
   };

@@ -1,13 +1,9 @@
 /**
- * Formats the title, cause and next step of a finding. Findings carry only data, and are turned into text when they are
+ * Formats the title and the cause of a finding. Findings carry only data, and are turned into text when they are
  * displayed.
  */
 import type { Finding } from '../../domain/finding/finding.ts';
-import type { NextCommand } from '../../domain/message-params/actions.ts';
 import type { FindingData, FindingTitleData } from '../../domain/message-params/finding-params.ts';
-import { formatAction } from '../actions.ts';
-import { formatAccessFixes } from '../member-access.ts';
-import { formatOperationLead, withPrerequisites, formatStepWithCommands } from '../remediation-steps.ts';
 import { CERTIFICATE_FINDING_MESSAGES } from './certificates.ts';
 import { RESOURCE_FINDING_MESSAGES } from './resources.ts';
 import { DAEMON_FINDING_MESSAGES } from './daemon.ts';
@@ -25,8 +21,6 @@ import { SNAP_FINDING_MESSAGES } from './snap.ts';
 import { STALE_COUNT_FINDING_MESSAGES } from './stale-count.ts';
 import { VERSION_FINDING_MESSAGES } from './versions.ts';
 import type { FindingText, FindingMessages } from './types.ts';
-import { unprefixedCommand, type RichText, richTextToString, richText } from '../../domain/common/rich-text.ts';
-import { formatNextCommand } from '../../domain/finding/remediation.ts';
 import { INSTANCE_FINDING_MESSAGES } from './instances.ts';
 import { PACKAGE_FINDING_MESSAGES } from './packages.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
@@ -70,36 +64,4 @@ export function formatFindingTitle(finding: FindingTitleData, pkg: Packaging): s
 /** Explains what happened and what each member will do on its next restart. */
 export function formatFindingCause(finding: Finding, pkg: Packaging): string {
   return formatFindingText(finding, pkg).cause;
-}
-
-/**
- * The action that the operator should take next, without the Lockstep command that follows it and without a final
- * period.
- */
-export function formatFindingAction({ way }: Pick<Finding, 'way'>, pkg: Packaging): RichText {
-  const action = 'kind' in way.act ? formatFindingText(way.act, pkg).act : formatAction(way.act, pkg);
-  return withPrerequisites(action, pkg, way.first);
-}
-
-/** The action followed by its command, such as `Check again: status prod`. `renderCommand` formats the command. */
-export function formatRemediation(
-  { way }: Pick<Finding, 'way'>,
-  pkg: Packaging,
-  renderCommand: (line: string) => RichText = unprefixedCommand,
-): RichText {
-  const { operation } = way;
-  const follow = (lead: RichText, command: NextCommand | null): RichText =>
-    command === null ? lead : richText`${lead}: ${renderCommand(formatNextCommand(command))}`;
-  if (operation?.kind === 'repair') return follow(formatOperationLead(operation), operation.command);
-  const step = follow(formatFindingAction({ way }, pkg), operation?.kind === 'next' ? operation.command : way.command);
-  if (operation?.kind === 'last-resort')
-    return richText`${step}. ${follow(formatOperationLead(operation), operation.command)}`;
-  if (way.readOnly === undefined) return step;
-  const { problem, byHand } = way.readOnly;
-  const manual = byHand === null ? '' : richText`. Or do it manually. ${formatStepWithCommands(byHand, pkg)}`;
-  return richText`${problem.cluster} is read-only, so Lockstep cannot change it yet. ${formatAccessFixes([problem])} ${step}${manual}`;
-}
-
-export function formatRemediationText(finding: Pick<Finding, 'way'>, pkg: Packaging): string {
-  return richTextToString(formatRemediation(finding, pkg));
 }

@@ -2,7 +2,6 @@
 import { formatLockHolders } from '../lock-holders.ts';
 import { listTruncated, joinSentences } from '../../text/grammar.ts';
 import type { FindingMessages } from './types.ts';
-import { formatLockPath, formatUnit } from '../../text/shell-commands.ts';
 
 type LeftoverFindingKind =
   | 'patch-left-over'
@@ -19,10 +18,9 @@ export const LEFTOVER_FINDING_MESSAGES: FindingMessages<LeftoverFindingKind> = {
       `${pkg.product} runs the SQL in a patch file once at its next start, whenever that is, and then deletes the file. ` +
       `A patch that was correct when it was written can break the cluster later, and one whose SQL fails prevents ${pkg.product} from starting. ` +
       `Lockstep never overwrites the file and makes no changes while it exists, so find out who created it and remove it.`,
-    act: 'Review the file, and remove it from the host if it is no longer needed. Then run',
   }),
 
-  'recovery-tarball': ({ members, says: { edited, isIdle } }, pkg) => ({
+  'recovery-tarball': ({ members, says: { edited } }, pkg) => ({
     title: `${pkg.product}'s own cluster recovery is pending on ${listTruncated(members)} and applies at the next start`,
     cause: joinSentences(
       `A recovery was started with "${pkg.daemon} cluster edit"${edited.length > 0 ? ` on ${listTruncated(edited)}` : ''}.`,
@@ -30,9 +28,6 @@ export const LEFTOVER_FINDING_MESSAGES: FindingMessages<LeftoverFindingKind> = {
       `These files belong together: if one is removed, the members start with diverging copies of the database.`,
       `Lockstep makes no changes while they exist.`,
     ),
-    act:
-      `Find out who started the recovery. To finish it, make sure that every other member has the tarball${isIdle ? `, then start ${pkg.product} on all members at the same time: sudo systemctl start --no-block ${pkg.socket} ${formatUnit(pkg)}` : ' and restart them'}. ` +
-      `To undo it, stop ${pkg.product} on all members and restore each member's database directory from the db_backup archive that ${pkg.product} created. Never remove just one of the files. Then run`,
   }),
 
   'lxd-debug': ({ members }) => ({
@@ -41,7 +36,6 @@ export const LEFTOVER_FINDING_MESSAGES: FindingMessages<LeftoverFindingKind> = {
       `An executable named "lxd.debug" next to LXD's data directory is started instead of the snap's binary. ` +
       `The snap version on ${listTruncated(members)} therefore does not show what is running, and a refresh has no effect. ` +
       `Lockstep does not plan a recovery while the file exists.`,
-    act: 'Remove lxd.debug if it is no longer needed. Then run',
   }),
 
   'extension-bump-env': ({ members }, pkg) => ({
@@ -50,16 +44,13 @@ export const LEFTOVER_FINDING_MESSAGES: FindingMessages<LeftoverFindingKind> = {
       `LXD_ARTIFICIALLY_BUMP_API_EXTENSIONS is set for the daemon on ${listTruncated(members)}. ` +
       `This variable is meant for ${pkg.product}'s own tests: it changes the count that ${pkg.product} records and compares, but not what the binary supports. ` +
       `The counts are unreliable while it is set, so Lockstep does not plan a recovery.`,
-    act: `Remove the variable from the service's environment. Then run`,
   }),
 
-  'held-elsewhere': ({ members, says: { cluster, markers } }) => ({
+  'held-elsewhere': ({ members, says: { markers } }) => ({
     title: `Another Lockstep has locked ${listTruncated(members)}: ${formatLockHolders(markers)}`,
     cause:
       `Two recoveries at the same time would undo each other, so this Lockstep does not plan or start a run while the other holds an unexpired lock on any member. ` +
-      `The other run may change the state shown here at any time. ` +
-      `If the other Lockstep's host is permanently gone, take over with "recover ${cluster} --take-over".`,
-    act: 'Finish or abort the run on the other installation, or wait for its lock to expire. Then run',
+      `The other run may change the state shown here at any time.`,
   }),
 
   'marker-unreadable': ({ members }, pkg) => ({
@@ -67,6 +58,5 @@ export const LEFTOVER_FINDING_MESSAGES: FindingMessages<LeftoverFindingKind> = {
     cause:
       `Lockstep cannot parse the file at its lock path and never overwrites it, because it may belong to a newer Lockstep version or may have been created by hand. ` +
       `No run can be planned or started while the file exists.`,
-    act: `Find out who created the file, and remove it from the host (sudo rm ${formatLockPath(pkg)}). Then run`,
   }),
 };

@@ -4,16 +4,8 @@
  */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { FindingData, InventoryMismatch, UnconfiguredMember } from '../../domain/message-params/finding-params.ts';
-import { formatCounts, listTruncated, joinSentences, inflect } from '../../text/grammar.ts';
+import { formatCounts, listTruncated, joinSentences, inflect, formatReported } from '../../text/grammar.ts';
 import { formatDuration } from '../../text/time.ts';
-import { formatReported } from './member-output.ts';
-import {
-  formatAdmin,
-  formatFences,
-  formatPurgeCommand,
-  formatReloadCommand,
-  formatShellCommand,
-} from '../../text/shell-commands.ts';
 import type { FindingMessages, FindingText } from './types.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 
@@ -33,14 +25,11 @@ type MembershipFindingKind =
 const MAX_MISMATCHES_SHOWN = 4;
 
 export const MEMBERSHIP_FINDING_MESSAGES: FindingMessages<MembershipFindingKind> = {
-  'lxd-missing': ({ members, says: { isListed } }, pkg) => ({
+  'lxd-missing': ({ members }, pkg) => ({
     title: `${pkg.product} is not installed on ${listTruncated(members)}`,
     cause:
       `${listTruncated(members)} ${inflect(members.length, 'is', 'are')} reachable, but neither LXD nor Incus is installed there. ` +
       `Either it was removed, or the configuration points to the wrong host.`,
-    act: isListed
-      ? `Check that this is the right host. If it was reinstalled, remove the old member, install the same ${pkg.product} version as the others, and join it again (${formatJoinTokens(members, pkg)}). Then run`
-      : 'Check that the configuration points to the right host. Then run',
   }),
 
   'not-a-snap': ({ members }) => ({
@@ -48,7 +37,6 @@ export const MEMBERSHIP_FINDING_MESSAGES: FindingMessages<MembershipFindingKind>
     cause:
       `Lockstep knows only the file paths and services of the snap and of Debian's package, and this LXD was installed another way. ` +
       `Lockstep reports what it can read there but makes no changes.`,
-    act: 'See what Lockstep could read',
   }),
 
   'not-clustered': ({ members, says }, pkg) => {
@@ -60,19 +48,14 @@ export const MEMBERSHIP_FINDING_MESSAGES: FindingMessages<MembershipFindingKind>
           `${names} ${inflect(members.length, 'runs', 'run')} ${pkg.product} in standalone mode. ` +
           `Versions have to match only within a cluster, so there is nothing to compare. ` +
           `Either the member was removed from the cluster, or the configuration points to the wrong host.`,
-        act: 'Check that the configuration points to the right host. Then run',
       };
     }
-    const onlineMembers = says.serving.length === 0 ? 'an online member' : listTruncated(says.serving, 'or');
     if (says.of === 'not-joined') {
       return {
         title: `${names} ${inflect(members.length, 'has', 'have')} not joined the cluster`,
         cause:
           `${pkg.product} on ${names} is not clustered, and the cluster does not list it. ` +
-          `Either it has never joined, its join failed, or it was removed. Joining erases the instances and settings of the ${pkg.product} that joins.`,
-        act:
-          `To join, create a token on ${onlineMembers} (${formatJoinTokens(members, pkg)}) and enter it on ${names}, which must run the same ${pkg.product} version: ${formatAdmin(pkg)} init. ${formatLeftoverCertificates(pkg)} ` +
-          `If ${names} should not be in the cluster, delete ${inflect(members.length, 'it', 'them')} from clusters.yaml. Then run`,
+          `Either it has never joined, its join failed, or it was removed. Joining erases the instances and settings of the ${pkg.product} that joins. ${LEFTOVER_CERTIFICATE}`,
       };
     }
     return {
@@ -81,14 +64,10 @@ export const MEMBERSHIP_FINDING_MESSAGES: FindingMessages<MembershipFindingKind>
         `${pkg.product} was reinstalled on ${names} or lost its database, so it is no longer part of the cluster. ` +
         `The old member's row is still in the nodes table, and other members wait for it when they start. The Lockstep configuration is correct. ` +
         `Anything that only the old ${pkg.product} on ${names} knew about, especially its local instances, is lost to the cluster. Look for those instances before you remove the member.`,
-      act: `On ${onlineMembers}, remove the old member: ${pkg.client} cluster remove ${names} --force. Rejoin ${names} with a new token (${pkg.client} cluster add ${names}) and the same ${pkg.product} version as the others. Then run`,
     };
   },
 
-  'member-removed': (
-    { members, says: { running, serving, fences = running.map((member) => ({ member, fence: null })) } },
-    pkg,
-  ) => {
+  'member-removed': ({ members }, pkg) => {
     const names = listTruncated(members);
     const them = inflect(members.length, 'it', 'them');
     return {
@@ -96,18 +75,12 @@ export const MEMBERSHIP_FINDING_MESSAGES: FindingMessages<MembershipFindingKind>
       cause:
         `The cluster no longer lists ${names} and rejects ${them}, so ${pkg.product} there cannot come back as a member by itself. ` +
         `The cluster has also forgotten the instances there, but their data is still on disk. Removed members that reach each other can form a second cluster.`,
-      act: joinSentences(
-        running.length === 0 ? `Leave ${pkg.product} stopped on ${names}.` : formatFences(fences, pkg),
-        `Delete ${names} from clusters.yaml, or rejoin ${them}: save any instance data, reinstall ${pkg.product} (${formatPurgeCommand(pkg)} erases it),`,
-        `create a token on ${serving.length === 0 ? 'an online member' : listTruncated(serving, 'or')} (${formatJoinTokens(members, pkg)}) and enter it in ${formatAdmin(pkg)} init. Then run`,
-      ),
     };
   },
 
   'member-evacuated': ({ members, says: { stuck, silentMs, healed } }, pkg) => {
     const names = listTruncated(members);
     const count = members.length;
-    const restore = members.map((member) => `${pkg.client} cluster restore ${member}`).join(' && ');
     return {
       title:
         stuck.length > 0
@@ -121,11 +94,6 @@ export const MEMBERSHIP_FINDING_MESSAGES: FindingMessages<MembershipFindingKind>
         (stuck.length === 0
           ? ''
           : ` While it is offline, changes that need every member fail, such as creating a network or a storage pool.`),
-      act:
-        stuck.length === 0
-          ? `Unless work is still pending there, restore ${inflect(count, 'it', 'them')} from any online member: ${restore}. Then run`
-          : `Once the cluster hears ${listTruncated(stuck)} again and no work is pending there, restore ${inflect(count, 'it', 'them')}: ${restore}. ` +
-            `If a member is gone for good, use the remove command instead. Then run`,
     };
   },
 
@@ -138,10 +106,9 @@ export const MEMBERSHIP_FINDING_MESSAGES: FindingMessages<MembershipFindingKind>
       `At startup, a member writes its version to the row that has its cluster address, and no such row exists for ${listTruncated(members)}. ` +
       `Either the address changed, or the row was removed while the member was offline. ` +
       `Every restart fails at this point, before versions are compared, so changing the recorded versions would not help.`,
-    act: `If the address changed, give ${listTruncated(members)} the old address back, or follow ${pkg.product}'s procedure for changing a member's address (${pkg.daemon} cluster edit). To compare the two addresses, run`,
   }),
 
-  'raft-node-left-over': ({ members, says: { addresses, hasVote } }, pkg) => ({
+  'raft-node-left-over': ({ says: { addresses, hasVote } }) => ({
     title: `The database still lists ${inflect(addresses.length, 'a raft node that is no longer a cluster member', `${addresses.length} raft nodes that are no longer cluster members`)}`,
     cause: joinSentences(
       `A member was removed from the cluster, but its entry in the database's raft configuration remains.`,
@@ -150,7 +117,6 @@ export const MEMBERSHIP_FINDING_MESSAGES: FindingMessages<MembershipFindingKind>
         : `The stale node is not a voter, but it could be promoted to one.`,
       `The Lockstep configuration and the nodes table match and are correct. Lockstep makes no changes to this cluster until the entry is removed.`,
     ),
-    act: `Remove the stale ${inflect(addresses.length, 'node', 'nodes')} on ${listTruncated(members)}: ${addresses.map((address) => `sudo ${pkg.daemon} cluster remove-raft-node ${address}`).join(' && ')}. Then run`,
   }),
 
   'name-outdated': ({ members, says: { oldNames } }, pkg) => {
@@ -161,15 +127,11 @@ export const MEMBERSHIP_FINDING_MESSAGES: FindingMessages<MembershipFindingKind>
       cause:
         `The nodes table and the Lockstep configuration both correctly have the new ${inflect(count, 'name', 'names')}. ` +
         `The running ${inflect(count, 'daemon keeps the old name', 'daemons keep the old names')} until restarted, so members look each other up by names that no longer exist. ` +
-        `Creating an instance then fails with "Missing event connection with target cluster member".`,
-      act: `Restart ${pkg.product} on ${names}${count === 1 ? '' : ', one at a time'} (instances keep running): ${formatReloadCommand(pkg)}. Do not change the configuration back to ${listTruncated(oldNames)}. Then run`,
+        `Creating an instance then fails with "Missing event connection with target cluster member". Do not change the configuration back to ${listTruncated(oldNames)}.`,
     };
   },
 
-  'dead-row-blocks': (
-    { members, says: { recorded, extensions, held, isFatal, mayBeGivenUp, isDeclaredDead } },
-    pkg,
-  ) => {
+  'dead-row-blocks': ({ members, says: { recorded, extensions, held, isFatal, isDeclaredDead } }, pkg) => {
     const names = listTruncated(members);
     const outcome = isFatal ? 'considers itself outdated and exits' : 'waits for the unreachable member';
     return {
@@ -183,14 +145,6 @@ export const MEMBERSHIP_FINDING_MESSAGES: FindingMessages<MembershipFindingKind>
           ? `${names} ${inflect(members.length, 'was', 'were')} declared dead, so the row will never be updated.`
           : `The proper fix is to bring ${names} back, or to put all members on the same version. An operator should decide to change that row only if ${names} will never return.`,
       ),
-      act:
-        isDeclaredDead === true
-          ? mayBeGivenUp
-            ? 'Correct the row with break-glass'
-            : `Use the remove command to take ${names} out of the cluster. Then run`
-          : mayBeGivenUp
-            ? `Bring ${names} back and check again. Only if ${inflect(members.length, 'it is', 'they are')} permanently lost, use break-glass`
-            : `Bring ${names} back. Then run`,
     };
   },
 };
@@ -202,10 +156,6 @@ function formatEvacuationCause(members: readonly string[], healed: readonly stri
   return `Automatic healing probably evacuated ${listTruncated(healed)}, because the cluster had no heartbeat for longer than cluster.healing_threshold. Healing starts the instances on shared storage elsewhere, even if they are still running there.`;
 }
 
-export function formatJoinTokens(members: readonly string[], pkg: Packaging): string {
-  return members.map((member) => `${pkg.client} cluster add ${member}`).join(' && ');
-}
-
 function formatInventoryMismatch({ members, says }: FindingData<'inventory-mismatch'>): FindingText {
   const unconfigured = listUnconfigured(says.misfits);
   const noChanges = 'Lockstep makes no changes to this cluster until the mismatch is resolved.';
@@ -214,12 +164,8 @@ function formatInventoryMismatch({ members, says }: FindingData<'inventory-misma
     return {
       title: `${listTruncated(unconfigured.map(({ name }) => formatReported(name)))} ${inflect(count, 'is', 'are')} in the cluster but not in the configuration`,
       cause: joinSentences(formatMismatches(says), noChanges),
-      act: `Add ${inflect(count, 'it', 'them')} to the cluster's members in clusters.yaml. Then run`,
     };
   }
-  const renames = says.misfits.flatMap((one) =>
-    one.of === 'other-name' ? [`${listTruncated(one.members)} to ${formatReported(one.name)}`] : [],
-  );
   return {
     title: `The configured members do not match the cluster's member list${members.length > 0 ? `: check ${listTruncated(members)}` : ''}`,
     cause: joinSentences(
@@ -227,10 +173,6 @@ function formatInventoryMismatch({ members, says }: FindingData<'inventory-misma
       formatMismatches(says),
       noChanges,
     ),
-    act:
-      renames.length === says.misfits.length
-        ? `Unless the entry points to the wrong host, rename ${listTruncated(renames)} in clusters.yaml, and reload a running service (lockstep config reload). Then run`
-        : 'Correct the member list in the configuration. Then run',
   };
 }
 
@@ -291,12 +233,8 @@ function formatMismatch(mismatch: InventoryMismatch, isOldCopy: boolean): string
   }
 }
 
-function formatLeftoverCertificates(pkg: Packaging): string {
-  return (
-    'A failed join can leave a server certificate with the name of the host in the trust store, which makes every later join fail. ' +
-    `Look for one (${pkg.client} config trust list) and remove it (${pkg.client} config trust remove FINGERPRINT).`
-  );
-}
+const LEFTOVER_CERTIFICATE =
+  "A failed join can leave the host's server certificate in the trust store, and every later join fails until it is removed.";
 
 function formatPending({ members, says: { failed } }: FindingData<'member-pending'>, pkg: Packaging): FindingText {
   const effects =
@@ -306,15 +244,12 @@ function formatPending({ members, says: { failed } }: FindingData<'member-pendin
     return {
       title: `${members.length > 0 ? listTruncated(members) : 'A member that is not in the configuration'} ${inflect(Math.max(members.length, 1), 'is', 'are')} still joining the cluster`,
       cause: `A row in the nodes table is marked as pending, which means that a join is in progress or was interrupted. ${effects}`,
-      act: 'Wait for the join to finish, which takes a few minutes at most. Then run',
     };
   }
-  const { rows, via } = failed;
+  const { rows } = failed;
   const names = listTruncated(rows.map(({ name }) => formatReported(name)));
-  const commands = rows.map(({ id }) => formatShellCommand({ of: 'delete-pending-row', id }, pkg)).join(' && ');
   return {
     title: `The join of ${names} has failed: ${inflect(rows.length, 'its row has', 'their rows have')} been pending for ${formatDuration(Math.min(...rows.map(({ ageMs }) => ageMs)))}`,
-    cause: `The nodes table still has a row for ${names}, from a join that never finished. ${effects}`,
-    act: `Delete the pending ${inflect(rows.length, 'row', 'rows')} on ${via}: ${commands}. ${formatLeftoverCertificates(pkg)} To join again, reinstall ${pkg.product} on that host and use a new token (${pkg.client} cluster add NAME). Then run`,
+    cause: `The nodes table still has a row for ${names}, from a join that never finished. ${effects} ${LEFTOVER_CERTIFICATE}`,
   };
 }

@@ -2,7 +2,6 @@
 import { getPackaging } from '../../domain/observation/packaging.ts';
 import type { FindingMessages } from './types.ts';
 import { inflect, joinSentences, listAll, listTruncated } from '../../text/grammar.ts';
-import { formatAptCommand, formatDumpCommand, formatShellCommand } from '../../text/shell-commands.ts';
 import { formatPackaging } from '../../text/packaging.ts';
 
 export const PACKAGE_FINDING_MESSAGES: FindingMessages<
@@ -17,12 +16,8 @@ export const PACKAGE_FINDING_MESSAGES: FindingMessages<
       ),
       `Lockstep changes a cluster only if every member has just one, and all have the same, here from ${formatPackaging(pkg)}.`,
     ),
-    act: 'Check that the configuration points to the right hosts, and remove any installation that is no longer used. Then run',
   }),
-  'package-upgrade-unfinished': (
-    { members, says: { newer, version, packages, isBlocking, dumpOn, unconfigured } },
-    pkg,
-  ) => {
+  'package-upgrade-unfinished': ({ members, says: { newer, version, isBlocking, unconfigured } }, pkg) => {
     const [ahead, behind] = [listTruncated(newer), listTruncated(members)];
     return {
       title: `The upgrade of ${pkg.product}${version === null ? '' : ` to ${version}`} has reached ${ahead}, but not ${behind}`,
@@ -33,15 +28,13 @@ export const PACKAGE_FINDING_MESSAGES: FindingMessages<
         `Do not go by "${pkg.client} cluster list", which shows the upgraded members as operational and the others as blocked.`,
         unconfigured.length === 0
           ? null
-          : `apt on ${listTruncated(unconfigured)} waits too and holds its lock. It finishes by itself after the last member.`,
+          : `apt on ${listTruncated(unconfigured)} has not finished. If it is still running, it holds its lock and finishes by itself after the last member.`,
         isBlocking ? `The database is migrated without a backup, and there is no way back afterward.` : null,
       ),
-      act: `${dumpOn === null ? '' : `Save a dump on ${dumpOn} (${formatDumpCommand(pkg)}). `}Upgrade ${behind}${members.length > 1 ? ' at the same time, because apt does not return before the last one' : ''}: ${formatAptCommand({ version, packages }, pkg)}. Then run`,
     };
   },
   'shutdown-unit-inactive': ({ members }, pkg) => ({
     title: `The next shutdown of ${listTruncated(members)} will not stop the instances cleanly`,
     cause: `${pkg.shutdownUnit} shuts the instances down with the host, but it is not active, as after a stop of ${pkg.socket}. Starting it affects no running instance.`,
-    act: `On ${listTruncated(members)}, start it: ${formatShellCommand({ of: 'start-shutdown-unit' }, pkg)}. Then run`,
   }),
 };

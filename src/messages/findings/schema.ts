@@ -16,7 +16,6 @@ export const SCHEMA_FINDING_MESSAGES: FindingMessages<'schema-newer' | 'schema-i
         `${pkg.product} refuses to start on a schema that it does not support, so ${names} will fail on ${inflect(count, 'its', 'their')} next restart, if ${inflect(count, 'it is', 'they are')} not failing already. ` +
         `Changing the recorded versions would not help and could damage the database. ` +
         `The only fix is to upgrade every member to the ${pkg.product} version that created this schema, or a newer one.`,
-      act: 'Find a version that supports the schema',
     };
   },
 
@@ -26,7 +25,6 @@ export const SCHEMA_FINDING_MESSAGES: FindingMessages<'schema-newer' | 'schema-i
       `One member has the newer database schema while another has more API extensions, which happens when members are on different tracks, such as 5.0 and 5.4. ` +
       `No ${pkg.product} release can tell which member is ahead in this state, so it refuses to start. ` +
       `${listTruncated(members)} will fail on restart. Editing the database cannot fix this: all members must be upgraded to the same version on the same track.`,
-    act: 'See which track each member is on',
   }),
 
   'local-schema-newer': ({ members }, pkg) => ({
@@ -35,6 +33,5 @@ export const SCHEMA_FINDING_MESSAGES: FindingMessages<'schema-newer' | 'schema-i
       `A newer ${pkg.product} has migrated the local database on ${listTruncated(members)}, which each member keeps in addition to the cluster database. ` +
       `The installed ${pkg.product} refuses to open it on every start. ` +
       `The nodes table is not involved, so changing it would not help. The member needs the newer ${pkg.product} again.`,
-    act: 'Find a newer version that is compatible',
   }),
 };

@@ -31,7 +31,6 @@ export const SNAP_FINDING_MESSAGES: FindingMessages<SnapFindingKind> = {
             `snapd has stopped LXD on ${names} to copy its data and has not started the new revision yet. The API is down there, but instances keep running. ` +
             `This normally takes a minute, or longer with a large data directory. If the snap change is stuck, LXD stays down until you abort it. ` +
             `Lockstep makes no changes until the refresh has finished.`,
-          act: `Check whether the refresh is making progress: snap change ${says.change}. If it is not, run sudo snap abort ${says.change} or sudo systemctl restart snapd on ${names}. Then run`,
         };
       }
       case 'stuck':
@@ -40,7 +39,6 @@ export const SNAP_FINDING_MESSAGES: FindingMessages<SnapFindingKind> = {
           cause:
             `A refresh normally takes minutes, so this one is hung. Possible causes are a stalled download, an unresponsive snap store or an unkillable process. ` +
             `Until it ends, snapd accepts no other change to LXD on ${names} and Lockstep makes no changes.`,
-          act: `On ${names}, find the stuck task: snap change ${says.change}. Abort it with sudo snap abort ${says.change}. If it is still stuck, restart snapd with sudo systemctl restart snapd. Then run`,
         };
       case 'moving':
         return {
@@ -48,7 +46,6 @@ export const SNAP_FINDING_MESSAGES: FindingMessages<SnapFindingKind> = {
           cause:
             `A snap change is in progress on ${names}, so the daemon may restart and these results may soon be out of date. ` +
             `Lockstep makes no changes until it has finished.`,
-          act: 'Wait for the snap change to finish. Then run',
         };
       default:
         return assertNever(says);
@@ -61,7 +58,6 @@ export const SNAP_FINDING_MESSAGES: FindingMessages<SnapFindingKind> = {
       `snapd cannot finish its change until LXD is ready, and LXD on ${listTruncated(members)} is not becoming ready. ` +
       `The blocked change is only a symptom, and will finish on its own once the members' versions are consistent. ` +
       `Until then, snapd rejects other changes to LXD there.`,
-    act: 'Resolve the finding that keeps LXD from starting',
   }),
 
   'refresh-failed': ({ members, says: { change, agoMs } }) => ({
@@ -69,7 +65,6 @@ export const SNAP_FINDING_MESSAGES: FindingMessages<SnapFindingKind> = {
     cause:
       `The refresh ended with an error${agoMs === null ? '' : ` ${formatDuration(agoMs)} ago`}, and snapd restored the previous state. ` +
       `It may fail the same way again, so find the cause before you retry.`,
-    act: `On ${listTruncated(members)}, find the task that failed: snap change ${change}. Then run`,
   }),
 
   'reboot-due': ({ members }) => ({
@@ -77,7 +72,6 @@ export const SNAP_FINDING_MESSAGES: FindingMessages<SnapFindingKind> = {
     cause:
       `A snap change on ${listTruncated(members)} takes effect at the next boot, usually because it installed a new kernel. ` +
       `This does not block LXD or a recovery. A reboot stops the instances on ${inflect(members.length, 'that member', 'those members')}.`,
-    act: 'Reboot one host at a time when convenient. After each reboot, run',
   }),
 
   'channel-differs': ({ members, says: { channel, home } }) => ({
@@ -86,7 +80,6 @@ export const SNAP_FINDING_MESSAGES: FindingMessages<SnapFindingKind> = {
       `The next refresh will move ${listTruncated(members)} to another track with a different database schema, which cannot be rolled back. ` +
       `${inflect(members.length, 'It', 'They')} will then wait for members that cannot follow. ` +
       `A hold does not prevent this, because LXD refreshes a member automatically when another member is ahead.`,
-    act: `Before any refresh, switch the channel on ${listTruncated(members)} (this restarts nothing): sudo snap switch lxd --channel=${home}. Then run`,
   }),
 
   'channel-mismatch': ({ members, says: { channel, release, track } }) => ({
@@ -94,26 +87,22 @@ export const SNAP_FINDING_MESSAGES: FindingMessages<SnapFindingKind> = {
     cause:
       `The installed LXD is not from the tracked channel, so the next snap refresh will replace it with a release from another series. ` +
       `An older series cannot open the database, and a newer one cannot be rolled back.`,
-    act: `Switch the channel on ${listTruncated(members)} (this restarts nothing): sudo snap switch lxd --channel=${track}/stable. Then run`,
   }),
 
   'store-closed': ({ members, says: { opensAt, isOverdue } }) => {
     const blockedTitle = `Snap store access is blocked on ${listTruncated(members)}`;
     const effect =
       'While store.access is set to offline, snapd does not refresh any snap on the host, and LXD cannot refresh itself.';
-    const unblockStep = `on ${listTruncated(members)}: sudo snap unset system store.access. Then run`;
     if (opensAt === null) {
       return {
         title: blockedTitle,
         cause: `${effect} No Lockstep timer will unblock it: access was blocked either deliberately or by an interrupted upgrade run with Lockstep 0.1.1.`,
-        act: `If this is not intended, unblock it ${unblockStep}`,
       };
     }
     const time = `${new Date(opensAt).toISOString().slice(11, 16)} UTC`;
     return {
       title: isOverdue ? `${blockedTitle} and should have been unblocked at ${time}` : `${blockedTitle} until ${time}`,
       cause: `${effect} An upgrade blocked access, and lockstep-store.timer ${isOverdue ? 'has failed to unblock it' : 'will unblock it, even after a reboot'}.`,
-      act: isOverdue ? `Unblock it ${unblockStep}` : `Finish or roll back the upgrade before ${time}. Then run`,
     };
   },
 
@@ -126,7 +115,6 @@ export const SNAP_FINDING_MESSAGES: FindingMessages<SnapFindingKind> = {
         cause:
           `Once the hold expires, snapd may refresh LXD on ${names} at any time, ` +
           `causing version skew until all members have the same version. An indefinite hold lets you choose when to upgrade.`,
-        act: `Hold refreshes indefinitely on ${names} (sudo snap refresh --hold lxd). Before the next refresh, check what it would do`,
       };
     }
     const count = members.length;
@@ -139,7 +127,6 @@ export const SNAP_FINDING_MESSAGES: FindingMessages<SnapFindingKind> = {
           ? `Nothing is wrong yet, and a hold on all members lets you choose when to upgrade.`
           : `A refresh during a recovery would change the versions that the recovery relies on.`,
       ),
-      act: `Hold refreshes on ${names} (sudo snap refresh --hold lxd). Before the next refresh, check what it would do`,
     };
   },
 };

@@ -14,7 +14,6 @@ export const STALE_COUNT_FINDING_MESSAGES: FindingMessages<
           `All members were downgraded to an LXD with fewer API extensions, but the cluster database still records the higher count. ` +
           `This is not why LXD is failing now: its log shows a different cause. ` +
           `Once that cause is fixed, the stale count will block startup and can then be corrected.`,
-        act: 'Fix the current startup failure first. Then run',
       };
     }
     return {
@@ -23,8 +22,8 @@ export const STALE_COUNT_FINDING_MESSAGES: FindingMessages<
         `All members were downgraded to an LXD with fewer API extensions, but the cluster database still records the higher count. ` +
         `At startup, each member finds ${inflect(rows, 'a row', 'rows')} with ${recordedCounts} API extensions in the nodes table, considers itself outdated, rolls back the update of its own row and exits. ` +
         `Every restart therefore fails the same way, and no member can correct the table for the others. ` +
-        `No data is lost and running instances are not affected, but the LXD API is down until the recorded count is lowered to ${extensions}.`,
-      act: 'Lower the recorded API extension count with an SQL update (requires approval)',
+        `No data is lost and running instances are not affected, but the LXD API is down until the recorded count is lowered to ${extensions}. ` +
+        'LXD corrects the count by itself from 5.21.4 and 6.4 on.',
     };
   },
 
@@ -35,7 +34,6 @@ export const STALE_COUNT_FINDING_MESSAGES: FindingMessages<
       `${listTruncated(members)} cannot start: ${inflect(members.length, 'it', 'each')} finds the higher count, considers itself outdated and exits. ` +
       `Do not restart anything now, because ${listTruncated(serving)} would fail the same way. ` +
       `As long as a member is online, the rows can be corrected in the live database.`,
-    act: 'Correct the recorded counts through an online member (requires approval)',
   }),
 
   'self-healing-version': ({ members, says }) => {
@@ -45,19 +43,15 @@ export const STALE_COUNT_FINDING_MESSAGES: FindingMessages<
         cause:
           `Since LXD 5.21.4 and 6.4, a member whose version differs from the others waits and rechecks every minute instead of failing. ` +
           `It comes online automatically once all members have the same version. Changing the database is not needed and would not help.`,
-        act: 'Put all members on the same version',
       };
     }
-    const { runs, recorded, stopped, isReset } = says;
-    const reset = isReset ? 'sudo systemctl reset-failed snap.lxd.daemon.service && ' : '';
-    const start = `Start LXD on ${listTruncated(stopped)} (${reset}sudo systemctl start --no-block snap.lxd.daemon.unix.socket snap.lxd.daemon.service) and wait a minute`;
+    const { runs, recorded } = says;
     return {
       title: `Temporary version skew: all members run ${formatBuild(runs)}, which corrects the recorded count of ${formatCounts(recorded)} itself`,
       cause:
         `The cluster database records more API extensions than the installed LXD has, but this version tolerates that: each member updates its own row at startup and waits for the others. ` +
         `All members come online within a minute after the last one has started. ` +
         `The database does not need to be changed, but a member that stays down keeps the others waiting.`,
-      act: `${stopped.length === 0 ? 'Wait a minute' : start}. Then run`,
     };
   },
 };

@@ -10,8 +10,6 @@ export interface FindingText {
    * on its own.
    */
   readonly cause: string;
-  /** What the operator should do next. It has no final period, because ": COMMAND" is appended to it. */
-  readonly act: string;
 }
 
 /** A message catalog with one formatter per finding kind. */

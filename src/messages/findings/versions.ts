@@ -1,11 +1,10 @@
 /** Messages for findings that compare the members' LXD versions with each other and with the cluster database. */
 import { assertNever } from '../../domain/common/assert-never.ts';
-import { SELF_REFRESH_S } from '../../domain/diagnosis/snap.ts';
 import type { BuildGroup } from '../../domain/message-params/version-findings.ts';
 import { formatBuild, formatChannels, inflect, joinSentences, listTruncated } from '../../text/grammar.ts';
 import type { FindingMessages } from './types.ts';
-import { formatFindOtherCommand } from '../../text/shell-commands.ts';
 import { formatPackageKind } from '../../text/packaging.ts';
+import { SELF_REFRESH_S } from '../../domain/observation/release.ts';
 
 /** Maximum number of version groups listed in a title. */
 const MAX_GROUPS_SHOWN = 4;
@@ -29,7 +28,6 @@ export const VERSION_FINDING_MESSAGES: FindingMessages<VersionFindingKind> = {
     cause:
       `All members are online and run the same ${pkg.product} version, which matches the cluster database. ` +
       `Any member can restart without waiting for the others.`,
-    act: pkg.hasSnapd ? 'Before the next refresh, check what it would do' : 'After the next apt upgrade, check again',
   }),
 
   'mixed-binaries': ({ members, says }, pkg) => {
@@ -57,7 +55,6 @@ export const VERSION_FINDING_MESSAGES: FindingMessages<VersionFindingKind> = {
           ? null
           : `The quickest fix is to ${shortest.isForward ? 'upgrade' : 'switch'} ${listTruncated(members)} to ${formatBuild(shortest.build)}, which requires no SQL.`,
       ),
-      act: 'Put all members on the same version (requires approval)',
     };
   },
 
@@ -86,7 +83,6 @@ export const VERSION_FINDING_MESSAGES: FindingMessages<VersionFindingKind> = {
                   `If that revision is not ${ahead}, no member will be online afterward.`,
             `Finishing the upgrade on the remaining members fixes this without changing the database.`,
           ),
-          act: `Finish the upgrade on ${others}`,
         };
       }
       case 'astray': {
@@ -101,7 +97,6 @@ export const VERSION_FINDING_MESSAGES: FindingMessages<VersionFindingKind> = {
             `${names} ${inflect(count, 'is', 'are')} on a different track and waiting until all members have the same ${pkg.product} version. ${inflect(count, 'Its', 'Their')} API hangs until then, but instances keep running. ` +
             `Do not move the other members to that version: that would change their track${migrationNote}, which cannot be undone. ` +
             `Roll ${names} back instead. The database has not been migrated, so only the snap has to change.`,
-          act: `Roll ${names} back to the version of the other members (requires approval)`,
         };
       }
       case 'failing': {
@@ -123,9 +118,6 @@ export const VERSION_FINDING_MESSAGES: FindingMessages<VersionFindingKind> = {
             }`,
             `Once ${otherNames} ${inflect(otherCount, 'is', 'are')} up, ${names} will come online within a minute.`,
           ),
-          act: areStopped
-            ? `Start ${pkg.product} on ${otherNames}. Then run`
-            : `Fix the startup failure on ${otherNames}`,
         };
       }
       default:
@@ -144,7 +136,6 @@ export const VERSION_FINDING_MESSAGES: FindingMessages<VersionFindingKind> = {
         : `The members can start and run together.`,
       `The next refresh of any member could cause real version skew. Running the same revision on all members avoids that.`,
     ),
-    act: 'See the details for each member',
   }),
 
   'latent-skew': ({ members, says: { counts, isRowLow, held } }, pkg) => {
@@ -166,7 +157,6 @@ export const VERSION_FINDING_MESSAGES: FindingMessages<VersionFindingKind> = {
         held.length === 0 ? null : `These rows keep ${listTruncated(held)} from coming online.`,
         `Do not restart anything until the recorded counts match the installed versions.`,
       ),
-      act: 'Correct the recorded counts before anything restarts',
     };
   },
 
@@ -182,7 +172,6 @@ export const VERSION_FINDING_MESSAGES: FindingMessages<VersionFindingKind> = {
             `The next restart of ${names} will start the installed version${says.countsDiffer ? ', which has a different API extension count' : ''}.`,
             says.countsDiffer ? `That restart may cause version skew.` : `There is no impact at the moment.`,
           ),
-          act: 'Compare the running and installed versions on each member',
         };
       case 'orphan':
         return {
@@ -191,7 +180,6 @@ export const VERSION_FINDING_MESSAGES: FindingMessages<VersionFindingKind> = {
             `An ${pkg.product} process is running on ${names} although systemd reports the service as inactive. Either it survived a stop, or it was started by hand. ` +
             `Starting the service now would run two daemons on the same database. ` +
             `Stop the old process before you start anything.`,
-          act: `Inspect the process on ${names}. Then run`,
         };
       case 'another-package':
         return {
@@ -200,7 +188,6 @@ export const VERSION_FINDING_MESSAGES: FindingMessages<VersionFindingKind> = {
             `The ${formatPackageKind(pkg)}'s service has been down for longer than the cluster's offline threshold, but ${names} still ${inflect(count, 'has a recent heartbeat', 'have recent heartbeats')}. ` +
             `Another ${pkg.product} must be running in its place, usually one from apt that was never removed. ` +
             `Starting the ${pkg.hasSnapd ? 'snap' : 'service'} as well would run two daemons on the same address and database.`,
-          act: `Do not start anything on ${names} yet. Find out which ${pkg.product} is running there (${formatFindOtherCommand(pkg)}), and keep only one of the two. Then run`,
         };
       default:
         return assertNever(says);

@@ -1,8 +1,7 @@
 /** Messages for refusals caused by the installed, running or recorded LXD versions. */
 import type { VersionRefusals } from '../../domain/message-params/refusal-params.ts';
-import { listAll, inflect } from '../../text/grammar.ts';
+import { formatVersionMove, listAll, inflect } from '../../text/grammar.ts';
 import type { RefusalMessages } from '../../text/refusal-messages.ts';
-import { formatVersionMove } from '../remediation-steps.ts';
 
 export const VERSION_REFUSALS: RefusalMessages<keyof VersionRefusals> = {
   'count-unmeasured': ({ members }, pkg) =>

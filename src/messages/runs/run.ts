@@ -352,12 +352,8 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
       : `This run may still hold snap refreshes on ${members.join(', ')}. Check with "snap list lxd". To release the hold, run "sudo snap refresh --unhold lxd".`,
   'host-not-back': ({ member, isEnding }) =>
     `${member} has not come back from its reboot. Check the host's console${isEnding ? '' : ', then retry: that only waits again and never repeats the reboot'}.`,
-  'still-evacuated': ({ cluster, member, isPartial, isEnding }) => {
-    const state = `${member} ${isPartial ? 'may be partly evacuated' : 'is still evacuated'}.`;
-    return isEnding
-      ? richText`${state} Return its instances with ${lxdCommand(`restore ${cluster} ${member}`)}.`
-      : state;
-  },
+  'still-evacuated': ({ member, isPartial }) =>
+    `${member} ${isPartial ? 'may be partly evacuated' : 'is still evacuated'}.`,
   'copies-left': ({ run, members }, pkg) => formatTransferLeftovers(run, members, pkg),
   'left-changed': formatLeftChange,
   'quorum-unfinished': formatUnfinishedRecovery,

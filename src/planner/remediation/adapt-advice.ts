@@ -1,96 +1,100 @@
-/** Adapts a cluster's advice to what this installation can do now. */
-import type { Finding, FindingRemediation } from '../../domain/finding/finding.ts';
-import { type FindingKind, getFindingTraits } from '../../domain/finding/finding-kinds.ts';
-import { unblocksRuns, type RemediationStep } from '../../domain/finding/remediation-step.ts';
-import type { ActiveRun } from '../../domain/message-params/actions.ts';
-import { type ClusterAccess, isReadOnly } from '../../domain/policy/member-access.ts';
-import type { StrategyInput } from '../../procedures/shared/planner-context.ts';
-import { withReadOnlyAdvice } from '../access.ts';
-import { suggestsRecovery } from './recovery-steps.ts';
+/** The one pass that adapts the remediation list to what this installation can do now: its access, and the open run. */
 import type { Triage } from '../../domain/diagnosis/types.ts';
+import { getFindingTraits } from '../../domain/finding/finding-kinds.ts';
+import { type Advice, findRequest, type RemediationStep, unblocksRuns } from '../../domain/finding/remediation-step.ts';
+import type { ActiveRun } from '../../domain/message-params/actions.ts';
+import type { ClusterAccess } from '../../domain/policy/member-access.ts';
+import type { PlannerContext, StrategyInput } from '../../procedures/shared/planner-context.ts';
+import { findRequestAccessProblems } from '../access.ts';
+import { buildAdviceContext } from '../triage.ts';
+import { getStepCommand } from './step-drafts.ts';
 
 interface Snapshot extends Pick<StrategyInput, 'observation' | 'releases'> {
-  readonly cluster: StrategyInput['cluster'] & ClusterAccess;
+  readonly cluster: ClusterAccess;
   readonly diagnosis: Triage;
 }
 
-/**
- * A read-only cluster gets the manual procedure instead of a repair. An operation that gives members up has none, so it
- * stays, and its refusal says what to allow.
- */
-export function dropRefusedOperation<T extends Pick<Finding, 'way'>>(
-  advised: T,
-  cluster: ClusterAccess,
-  run: ActiveRun | null,
-): T {
-  const { operation, ...way } = advised.way;
-  if (operation === undefined) return advised;
-  return run !== null || (operation.kind === 'repair' && isReadOnly(cluster)) ? { ...advised, way } : advised;
+export function adaptAdvice({ cluster, observation, releases, diagnosis }: Snapshot, run: ActiveRun | null): Triage {
+  const context = buildAdviceContext(observation, diagnosis, releases);
+  const steps = diagnosis.remediation;
+  const adapted =
+    run === null ? steps.map((step) => applyAccess(context, cluster, step)) : applyRun(context, steps, run);
+  return { ...diagnosis, remediation: withUnblockingFirst(adapted) };
 }
 
-/** A recovery or an operation would be refused while `run` is active, or if the cluster is read-only. */
-export function adaptAdvice(snapshot: Snapshot, run: ActiveRun | null): Triage {
-  const drop = <T extends Pick<Finding, 'way'>>(one: T): T => dropRefusedOperation(one, snapshot.cluster, run);
-  const findings = snapshot.diagnosis.findings.map(drop);
-  const remediation = snapshot.diagnosis.remediation.map(drop);
-  const followRun: FindingRemediation | null = run === null ? null : { act: { of: 'follow-run', run }, command: null };
-  const adaptFinding = (finding: Finding): Finding =>
-    followRun !== null &&
-    (suggestsRecovery(finding) || (isExecuting(run) && finding.severity !== 'info' && !isUrgent(finding.kind)))
-      ? { ...finding, way: followRun }
-      : withReadOnlyAdvice(finding, snapshot);
-  const adaptStep = (step: RemediationStep): RemediationStep => {
-    const finding = findings.find(({ kind }) => step.findings.includes(kind));
-    // Doing the step by hand could make the waiting plan stale.
-    const isPlannable = step.lockstep !== null && step.isReady && !step.isOptional;
-    if (followRun !== null && run?.waitsFor !== undefined && isPlannable)
-      return { ...step, action: 'follow-run', commands: [], lockstep: null, way: followRun };
-    if (step.action !== 'recover')
-      return run !== null || isReadOnly(snapshot.cluster) ? { ...step, lockstep: null } : step;
-    if (finding === undefined || !step.isReady) return step;
-    const { way } = adaptFinding({ ...finding, way: step.way });
-    if (way === followRun) return { ...step, action: 'follow-run', lockstep: null, way };
-    if (way.readOnly === undefined) return step;
-    const commands = way.readOnly.byHand?.commands ?? [];
-    return { ...step, way, commands, lockstep: null, isManual: commands.length === 0 };
-  };
-  const steps = withUnblockingFirst(remediation.map(adaptStep));
-  return {
-    ...snapshot.diagnosis,
-    findings: findings.map(adaptFinding),
-    remediation: followRun !== null && isExecuting(run) ? deferSteps(steps, followRun) : steps,
-  };
+/** These are a few commands, which a person can just as well run. */
+function isRoutine(step: Advice): boolean {
+  return ['restart', 'restore', 'hold'].includes(findRequest(step)?.name ?? '');
 }
 
-/**
- * An executing run counts on the members that it is not working on, so a restart by hand could cost the quorum. A paused
- * run keeps the advice, because it waits for the operator to fix something.
- */
-function isExecuting(run: ActiveRun | null): boolean {
-  return run !== null && !run.isPaused && run.waitsFor === undefined;
+export function toManualStep<T extends Advice>(context: PlannerContext, step: T): T {
+  return { ...step, lockstep: getStepCommand(context, {}) };
 }
 
-function isUrgent(kind: FindingKind): boolean {
-  return getFindingTraits(kind).watch === 'urgent';
+/** If the members do not allow the run, the step is done by hand where possible, and says what to allow. */
+function applyAccess(context: PlannerContext, cluster: ClusterAccess, step: RemediationStep): RemediationStep {
+  const request = findRequest(step);
+  if (request === null) return step;
+  // An outdated program has a step of its own.
+  const denied = findRequestAccessProblems(context, cluster, request).filter(({ of }) => !of.startsWith('program-'));
+  if (denied.length === 0) return step;
+  if (isRoutine(step)) return toManualStep(context, step);
+  if (step.lockstep.role !== 'performs') return { ...step, denied };
+  if (step.commands.length > 0) return { ...toManualStep(context, step), denied };
+  return { ...step, lockstep: { role: 'typed', command: step.lockstep.command }, denied, isManual: true };
 }
 
-/** Replaces all steps that can wait with one that follows the run. */
-function deferSteps(steps: readonly RemediationStep[], way: FindingRemediation): readonly RemediationStep[] {
-  const urgent = steps.filter(({ findings }) => findings.some(isUrgent));
-  const deferred = steps.filter((step) => !urgent.includes(step));
+/** No other run can be planned while one is open, so the steps that wait for it become one step that follows it. */
+function applyRun(
+  context: PlannerContext,
+  steps: readonly RemediationStep[],
+  run: ActiveRun,
+): readonly RemediationStep[] {
+  const deferred = steps.filter((step) => waitsForRun(step, run));
   const first = deferred.find(({ isOptional }) => !isOptional) ?? deferred[0];
-  if (first === undefined) return urgent;
-  const findings = [...new Set(deferred.flatMap((step) => step.findings))];
-  return [...urgent, { ...first, action: 'follow-run', findings, commands: [], lockstep: null, way }];
+  const adapt = (step: RemediationStep): RemediationStep =>
+    findRequest(step) === null ? step : toManualStep(context, step);
+  if (first === undefined) return steps.map(adapt);
+  const follow: RemediationStep = {
+    action: 'follow-run',
+    members: first.members,
+    text: '',
+    commands: [],
+    lockstep: { role: 'open-run', run },
+    findings: [...new Set(deferred.flatMap(({ findings }) => findings))],
+    needs: [],
+    isReady: true,
+    isOptional: first.isOptional,
+    isManual: false,
+  };
+  const rest = steps.flatMap((step) => (step === first ? [follow] : deferred.includes(step) ? [] : [adapt(step)]));
+  return isExecuting(run) ? [...rest.filter((step) => step !== follow), follow] : rest;
 }
 
-/** A step without which every run is refused is required, and precedes the first step that plans a run. */
+function isExecuting({ isPaused, waitsFor }: ActiveRun): boolean {
+  return !isPaused && waitsFor === undefined;
+}
+
+/**
+ * An executing run counts on the members that it is not working on, so a restart by hand could cost the quorum. It
+ * could also make a waiting plan stale. A paused run keeps such advice, because it waits for the operator to fix something.
+ */
+function waitsForRun(step: RemediationStep, run: ActiveRun): boolean {
+  if (isExecuting(run)) return !step.findings.some(({ kind }) => getFindingTraits(kind).watch === 'urgent');
+  if (findRequest(step) === null || step.lockstep.role === 'last-resort' || !step.isReady) return false;
+  return !isRoutine(step) || (run.waitsFor !== undefined && !step.isOptional);
+}
+
+/** A step without which every run is refused is required, and the steps that plan a run wait for it. */
 function withUnblockingFirst(steps: readonly RemediationStep[]): readonly RemediationStep[] {
   const unblocking = steps.find(unblocksRuns);
   if (unblocking === undefined) return steps;
-  const others = steps.filter((step) => step !== unblocking);
-  const at = others.findIndex(
-    ({ isOptional, lockstep, way }) => isOptional || lockstep !== null || way.operation?.kind === 'next',
-  );
+  const plansRun = (step: RemediationStep): boolean =>
+    findRequest(step) !== null && step.lockstep.role !== 'last-resort';
+  const need = { need: 'current-program', members: unblocking.members, isMet: false } as const;
+  const others = steps
+    .filter((step) => step !== unblocking)
+    .map((step) => (plansRun(step) ? { ...step, needs: [...step.needs, need], isReady: false } : step));
+  const at = others.findIndex((step) => step.isOptional || plansRun(step));
   return others.toSpliced(at === -1 ? others.length : at, 0, { ...unblocking, isOptional: false });
 }

@@ -2,6 +2,7 @@
  * Maps refusal codes to the findings that explain them. A guard knows only a code, whereas the diagnosis has read the
  * logs and compared the members. Reusing the finding keeps a refusal consistent with the findings shown next to it.
  */
+import type { FindingData } from '../../domain/message-params/finding-params.ts';
 import type { RefusalCode } from '../../domain/enums/refusal-codes.ts';
 import type { FindingKind } from '../../domain/finding/finding-kinds.ts';
 import type { Finding } from '../../domain/finding/finding.ts';
@@ -16,7 +17,6 @@ const FINDINGS_BY_REFUSAL: Readonly<Partial<Record<RefusalCode, readonly Finding
     'schema-newer',
     'local-schema-newer',
     'schema-inconsistent',
-    'own-row-missing',
     'address-missing',
     'member-removed',
   ],
@@ -57,17 +57,19 @@ const FINDINGS_BY_REFUSAL: Readonly<Partial<Record<RefusalCode, readonly Finding
   'running-differs-from-installed': ['running-differs-from-installed'],
 };
 
-/** Returns the first finding that explains the refusal code and whose remediation is not `recover` or `explain`. */
-export function findExplainingFinding({ input }: PlannerContext, code: RefusalCode): Finding | null {
-  const { findings } = input.diagnosis;
-  if (code === 'in-step') {
-    return findings.find(({ severity, way }) => severity !== 'info' && !isCircularCommand(way.command?.name)) ?? null;
-  }
-  const kinds = FINDINGS_BY_REFUSAL[code] ?? [];
-  return findings.find(({ kind, way }) => kinds.includes(kind) && !isCircularCommand(way.command?.name)) ?? null;
+export function listExplainingFindings({ input }: PlannerContext, code: RefusalCode): readonly Finding[] {
+  return input.diagnosis.findings.filter(({ kind, severity }) =>
+    code === 'in-step' ? severity !== 'info' : FINDINGS_BY_REFUSAL[code]?.includes(kind) === true,
+  );
 }
 
-/** Suggesting `recover` or `explain` after a refused recovery would send the user in a circle. */
-function isCircularCommand(command: string | undefined): boolean {
-  return command === 'recover' || command === 'explain';
+/** Whether the finding is version skew that a recovery corrects, or something that a recovery deals with as it goes. */
+export function suggestsRecovery({ kind, says }: FindingData): boolean {
+  if (kind === 'daemon-down') return says.of === 'stopped';
+  if (kind === 'unit-failed-or-disabled') return says.of === 'given-up' && says.why === 'versions';
+  if (kind === 'dead-row-blocks') return says.mayBeGivenUp;
+  if (kind === 'stale-counter') return !says.isBesides;
+  if (kind === 'upgrade-waiting') return says.of !== 'failing';
+  if (kind === 'self-healing-version') return says.of === 'some';
+  return ['stale-counter-while-serving', 'mixed-binaries', 'latent-skew', 'healing-on'].includes(kind);
 }

@@ -3,34 +3,24 @@
  * the way an operator has to resolve them. The list has this step before a recovery that would be refused, and a
  * refusal has it if the list is empty.
  */
+import { findRollForward, runOn } from '../../procedures/shared/manual-commands.ts';
+import { formatVersionMove, listAll } from '../../text/grammar.ts';
+import { memberNames } from '../../domain/common/ids.ts';
 import type { RefusalCode } from '../../domain/enums/refusal-codes.ts';
+import type { RemediationAction } from '../../domain/enums/remediation-actions.ts';
 import type { Strategy } from '../../domain/enums/strategy-names.ts';
-import { memberNames } from '../../domain/diagnosis/rule-helpers.ts';
 import type { FindingKind } from '../../domain/finding/finding-kinds.ts';
+import type { Finding } from '../../domain/finding/finding.ts';
 import { buildNextCommand } from '../../domain/finding/remediation.ts';
-import type {
-  ActionParams,
-  ManualTask,
-  NextCommand,
-  RemediationStepParams,
-} from '../../domain/message-params/actions.ts';
-import { buildManualRollForward, buildManualSql } from '../../procedures/shared/manual-commands.ts';
+import type { NextCommand } from '../../domain/message-params/actions.ts';
+import { buildRequest } from '../../domain/message-params/operations.ts';
+import { listUnreachable } from '../../procedures/shared/evacuation.ts';
 import { inPhase, type PlannerContext } from '../../procedures/shared/planner-context.ts';
 import type { Reason } from '../../procedures/shared/reasons.ts';
-import { findStrategyBlockers } from '../select-strategy.ts';
-import { getRules } from '../../procedures/index.ts';
-import type { Finding } from '../../domain/finding/finding.ts';
-import {
-  type InstructedStep,
-  draftFix,
-  draftManual,
-  draftStart,
-  draftUnlock,
-  withOwnInstructions,
-} from './step-drafts.ts';
-import type { RemediationAction } from '../../domain/enums/remediation-actions.ts';
-import { findExplainingFinding } from './explaining-findings.ts';
-import { listUnreachable } from '../../procedures/shared/evacuation.ts';
+import { findRecommendedStrategy, findStrategyBlockers } from '../select-strategy.ts';
+import { listExplainingFindings, suggestsRecovery } from './explaining-findings.ts';
+import { draftFix, draftManual, draftStart, draftWait, type StepDraft, withTypedCommand } from './step-drafts.ts';
+import { draftUnlock } from './steps/host.ts';
 
 export interface RefusalDetails {
   readonly reasons: readonly Reason[];
@@ -43,8 +33,8 @@ export interface RefusalDetails {
   readonly defaultBlockers: readonly Reason[];
 }
 
-export interface GuardStep extends InstructedStep {
-  /** The instructions name the exact fix, so they are worth a step even if a finding reports the same problem. */
+export interface GuardStep extends StepDraft {
+  /** The step is the exact fix, so it is worth listing even if a finding reports the same problem. */
   readonly isExact?: true;
 }
 
@@ -54,17 +44,14 @@ export function draftGuardStep(
   context: PlannerContext,
   { reasons, possible, defaultBlockers }: RefusalDetails,
 ): GuardStep {
-  if (possible !== null) {
-    const byHand = getRules({ name: possible }).manualStep?.(context) ?? null;
-    return draftOtherRequest(context, { of: 'safe-now', byHand }, { strategy: possible });
-  }
+  if (possible !== null) return draftRequest(context, 'Use the safe alternative', possible);
   const clusterReason = reasons.find(isAboutCluster);
   // No recovery can be planned now, so a user who must recover first is pointed to whatever blocks the recovery.
   const useDefaultBlockers = clusterReason === undefined || clusterReason.code === 'recover-first';
   const first = useDefaultBlockers ? defaultBlockers.find(isAboutCluster) : clusterReason;
-  if (first === undefined) return draftOtherRequest(context, { of: 'ask-again' }, {});
+  if (first === undefined) return draftRequest(context, '', null);
   const started = useDefaultBlockers && NEEDS_VERSION_CHANGE.has(first.code) ? start(context) : null;
-  return started ?? draftFor(context, first) ?? explain('see-why')(context);
+  return started ?? draftFor(context, first) ?? explain('See what is blocking the recovery')(context);
 }
 
 /** Stopped members must be started before they can be moved to a common build. */
@@ -76,40 +63,39 @@ function isAboutCluster({ code }: Reason): boolean {
 }
 
 function draftFor(context: PlannerContext, { code }: Reason): GuardStep | null {
-  return deferTo(findExplainingFinding(context, code)) ?? STEP_RULES[code]?.(context) ?? null;
+  // A finding that leads to the recovery again would be a circle.
+  const finding = listExplainingFindings(context, code).find((one) => !suggestsRecovery(one));
+  return deferTo(finding) ?? STEP_RULES[code]?.(context) ?? null;
 }
 
 /** A finding says more precisely what is wrong than the guard that it trips, so the recovery waits for its steps. */
 export function deferTo(finding: Finding | null | undefined): GuardStep | null {
-  return finding ? { ...draftFix('recover', [], []), way: finding.way, blockedBy: [finding] } : null;
+  return finding ? { ...draftFix('recover', [], '', []), blockedBy: [finding] } : null;
 }
 
-function draftOtherRequest({ input }: PlannerContext, act: ActionParams, options: NextCommand['options']): GuardStep {
-  return {
-    ...draftFix('recover', [], []),
-    way: { act, command: buildNextCommand('recover', input.cluster.name, options) },
-  };
-}
-
-function draftExact(context: PlannerContext, step: RemediationStepParams | null): GuardStep | null {
-  if (step === null) return null;
-  return { ...withOwnInstructions(context, { ...step, isManual: step.commands.length === 0 }), isExact: true };
-}
-
-function explain(of: 'see-why' | 'see-measurement' | 'see-member' | 'decide-version') {
-  return ({ input }: PlannerContext): GuardStep => ({
-    ...draftManual('investigate', []),
-    way: { act: { of }, command: buildNextCommand('explain', input.cluster.name) },
+/** Drafts the step of requesting a recovery. Without a strategy, the planner selects one. */
+export function draftRequest(
+  context: PlannerContext,
+  text: string,
+  strategy: Strategy | null,
+  options: NextCommand['options'] = {},
+): StepDraft {
+  const command = buildNextCommand('recover', context.input.cluster.name, {
+    ...(strategy && { strategy }),
+    ...options,
   });
+  const name = strategy ?? findRecommendedStrategy(context);
+  const request = name === null ? {} : { request: buildRequest(name) };
+  return { ...draftFix('recover', [], text, []), lockstep: { role: 'performs', command, ...request } };
+}
+
+export function explain(text: string): (context: PlannerContext) => GuardStep {
+  return (context) => withTypedCommand(context, draftManual('investigate', [], text), 'explain');
 }
 
 /** The operator acts outside Lockstep and then runs `status` again. */
-function task(chore: ManualTask, action: RemediationAction = 'investigate'): StepRule {
-  return (context) => {
-    const members = action === 'change-version' ? memberNames(context.reached) : [];
-    const draft = action === 'wait' ? draftFix(action, [], []) : draftManual(action, members);
-    return withOwnInstructions(context, draft, { of: 'chore', chore });
-  };
+function task(text: string, action: RemediationAction = 'investigate'): StepRule {
+  return (context) => draftManual(action, action === 'change-version' ? memberNames(context.reached) : [], text);
 }
 
 function sameAs(...kinds: readonly FindingKind[]): StepRule {
@@ -120,7 +106,7 @@ function firstOf(...rules: readonly StepRule[]): StepRule {
   return (context) => rules.reduce<GuardStep | null>((step, rule) => step ?? rule(context), null);
 }
 
-const waitMinute = task('wait-minute', 'wait');
+const waitMinute: StepRule = () => draftWait([]);
 const unreachable = sameAs(
   'host-key-changed',
   'auth-failed',
@@ -129,17 +115,37 @@ const unreachable = sameAs(
   'program-refused',
   'member-unreachable',
 );
-const rollForward: StepRule = (context) => draftExact(context, buildManualRollForward(context));
-const alignVersions = firstOf(rollForward, task('one-revision', 'change-version'));
+const rollForward: StepRule = (context) => {
+  const move = findRollForward(context);
+  if (move === null) return null;
+  const commands = move.refreshes.flatMap(({ members, revision, isDevmode }) =>
+    revision === null ? [] : runOn(members, { of: 'refresh', revision, isDevmode }),
+  );
+  const unknown = move.refreshes
+    .filter(({ revision }) => revision === null)
+    .map((one) => one.architecture ?? 'its architecture');
+  // Refreshing only the members whose revision is known would leave the versions mixed.
+  const draft =
+    unknown.length === 0
+      ? draftFix('change-version', move.members, formatVersionMove(move), commands)
+      : draftManual(
+          'change-version',
+          move.members,
+          `${formatVersionMove(move)}, with the snap revision for ${listAll(unknown)}`,
+        );
+  return { ...draft, isExact: true };
+};
+const alignVersions = firstOf(rollForward, task('Put all members on the same version', 'change-version'));
 
 const start: StepRule = (context) => {
   const stopped = memberNames(inPhase(context, 'stopped'));
-  return stopped.length === 0 ? null : draftExact(context, draftStart(context, stopped));
+  return stopped.length === 0 ? null : { ...draftStart(context, stopped), isExact: true };
 };
 
-/** SQL that the guards of `sql-live` refuse is no safer when run by hand. */
 const liveSql: StepRule = (context) =>
-  findStrategyBlockers(context, 'sql-live').length > 0 ? null : draftExact(context, buildManualSql(context));
+  findStrategyBlockers(context, 'sql-live').length > 0
+    ? null
+    : draftRequest(context, 'Correct the recorded API extension counts', 'sql-live');
 
 /** Corrects the nodes table, or resolves what blocks that. A waiting member rewrites its own row within a minute. */
 const fixRows: StepRule = (context) => {
@@ -151,80 +157,78 @@ const fixRows: StepRule = (context) => {
 const bringBack: StepRule = (context) => {
   const [member, ...others] = listUnreachable(context);
   if (member === undefined || others.length > 0 || inPhase(context, 'serving').length === 0) return null;
-  return {
-    ...withOwnInstructions(context, draftManual('reach-host', [member]), { of: 'bring-back', member }),
-    isExact: true,
-  };
+  const operations = [buildRequest('remove', [member])];
+  return { ...draftManual('reach-host', [member], `Bring ${member} back`), operations, isExact: true };
 };
 
+const checkHost = task('Check the host in clusters.yaml', 'edit-configuration');
+const installSnap = task('Install the required snap on those members');
+
 const STEP_RULES: Readonly<Partial<Record<RefusalCode, StepRule>>> = {
-  'held-elsewhere': (context) => {
-    const step = draftUnlock(context, []);
-    return step && { ...step, isExact: true };
-  },
-  'not-a-snap': (context) => withOwnInstructions(context, draftManual('investigate', []), { of: 'ask-again' }),
-  'marker-unreadable': task('find-marker', 'release-lock'),
-  'in-step': (context) =>
-    start(context) ?? withOwnInstructions(context, draftManual('investigate', []), { of: 'nothing' }),
+  'held-elsewhere': (context) => ({ ...draftUnlock(context, []), isExact: true }),
+  'not-a-snap': task(''),
+  'marker-unreadable': sameAs('marker-unreadable'),
+  'in-step': firstOf(start, (context) =>
+    withTypedCommand(context, draftManual('investigate', [], 'Nothing to do. To confirm, run'), 'status'),
+  ),
   'host-key-changed': sameAs('host-key-changed'),
   'auth-failed': sameAs('auth-failed'),
   'sudo-refused': sameAs('sudo-refused'),
   'not-root': sameAs('not-root'),
   'program-missing': sameAs('program-missing'),
   'program-refused': sameAs('program-refused'),
-  'member-unreachable': firstOf(unreachable, task('reach-member')),
+  'member-unreachable': firstOf(unreachable, task('Bring that member back online, or check its SSH settings')),
   'mixed-binaries': alignVersions,
   'roll-forward': alignVersions,
   'latent-skew': fixRows,
-  'schema-newer': task('forward-to-database', 'change-version'),
-  'schema-inconsistent': task('one-version', 'change-version'),
-  'local-schema-newer': task('forward-to-before', 'change-version'),
-  'crossing-tracks': task('forward-to-track', 'change-version'),
-  'unknown-version': explain('see-measurement'),
-  'patch-left-over': task('move-patch', 'remove-leftover'),
-  'recovery-tarball': task('move-tarball', 'remove-leftover'),
-  'lxd-debug': task('move-debug', 'remove-leftover'),
-  'healing-on': (context) =>
-    (inPhase(context, 'waiting').length > 0 ? rollForward(context) : null) ?? task('bring-back')(context),
-  'disk-low': task('free-space'),
-  'clock-skew': task('set-clocks', 'sync-clocks'),
-  'refresh-in-progress': task('await-snapd'),
-  'quorum-lost': firstOf(start, task('start-members')),
+  'schema-newer': task('Upgrade all members to the version that wrote the database', 'change-version'),
+  'schema-inconsistent': task('Put all members on the newest installed version', 'change-version'),
+  'local-schema-newer': task('Upgrade that member to the version that it had before', 'change-version'),
+  'crossing-tracks': task(
+    'Upgrade all members to the track that they were on before, and do not patch the database',
+    'change-version',
+  ),
+  'unknown-version': explain('See which data is missing'),
+  'patch-left-over': task('Find out who wrote the patch file, and move it away', 'remove-leftover'),
+  'recovery-tarball': sameAs('recovery-tarball'),
+  'lxd-debug': sameAs('lxd-debug'),
+  'healing-on': firstOf(
+    (context) => (inPhase(context, 'waiting').length > 0 ? rollForward(context) : null),
+    task('Bring all waiting or unreachable members back online'),
+  ),
+  'disk-low': task('Free up disk space on that member'),
+  'clock-skew': task('Synchronize the clocks with NTP', 'sync-clocks'),
+  'refresh-in-progress': task('Wait for snapd to finish'),
+  'quorum-lost': firstOf(start, task('Start the members that are down')),
   'upgrade-waiting': firstOf(rollForward, waitMinute),
   'self-healing-version': firstOf(start, waitMinute),
   'somebody-serves': firstOf(liveSql, bringBack, fixRows),
-  'member-not-dead': firstOf(unreachable, explain('see-member')),
-  'several-odd-rows': task('bring-back-or-follow'),
-  'running-differs-from-installed': explain('decide-version'),
-  'probe-incomplete': task('wait-seconds', 'wait'),
+  'member-not-dead': firstOf(unreachable, explain('Inspect that member directly')),
+  'several-odd-rows': task(
+    'Bring the missing member back, or refresh the others together to the version in the nodes table, which needs no SQL',
+  ),
+  'running-differs-from-installed': explain('Decide which of the two versions you want before that daemon restarts'),
+  'probe-incomplete': () => draftWait([], 'Wait a few seconds'),
   'nobody-crash-loops': firstOf(start, waitMinute),
   'confirm-stop': (context) =>
-    draftOtherRequest(context, { of: 'keep-running' }, { strategy: 'stop-patch-start', instances: 'keep' }),
-  'stop-unsafe': (context) => {
-    const strategy = inPhase(context, 'stopped').length > 0 ? 'stop-patch-start' : 'patch-in-place';
-    return draftOtherRequest(context, { of: 'other-plan' }, { strategy });
-  },
+    draftRequest(context, 'To keep the instances running', 'stop-patch-start', { instances: 'keep' }),
+  'stop-unsafe': (context) =>
+    draftRequest(context, '', inPhase(context, 'stopped').length > 0 ? 'stop-patch-start' : 'patch-in-place'),
   'crash-loop-other-cause': (context) => {
     const members = memberNames(inPhase(context, 'crash-looping', 'waiting'));
-    return withOwnInstructions(context, draftManual('fix-startup-failure', members, 'log'), {
-      of: 'read-log',
-      members,
-    });
+    return draftManual('fix-startup-failure', members, 'Find the cause in the log', 'log');
   },
-  'member-pending': task('end-join'),
-  'own-row-missing': task('check-addresses'),
-  'raft-damaged': task('follow-guide'),
-  'inventory-mismatch': task('name-members', 'edit-configuration'),
-  'extension-bump-env': task('end-bump', 'remove-leftover'),
-  'not-clustered': task('check-host', 'edit-configuration'),
-  'lxd-missing': task('check-host', 'edit-configuration'),
-  'not-staged': ({ input }) => ({
-    ...draftFix('change-version', [], []),
-    way: { act: { of: 'other-plan' }, command: buildNextCommand('upgrade', input.cluster.name) },
-  }),
-  'base-missing': task('bring-snaps'),
-  'snapd-too-old': task('bring-snaps'),
-  'local-buckets': task('move-buckets'),
-  'zfs-unsupported': task('update-zfs'),
-  'certificate-expired': task('renew-certificate'),
+  'member-pending': task('Finish the join, or remove the pending member'),
+  'own-row-missing': task('Check core.https_address and cluster.https_address on that member'),
+  'raft-damaged': task('Repair the damaged database first, and do not patch it'),
+  'inventory-mismatch': task('List exactly the members of this cluster in clusters.yaml', 'edit-configuration'),
+  'extension-bump-env': sameAs('extension-bump-env'),
+  'not-clustered': checkHost,
+  'lxd-missing': checkHost,
+  'not-staged': (context) => withTypedCommand(context, draftFix('change-version', [], '', []), 'upgrade'),
+  'base-missing': installSnap,
+  'snapd-too-old': installSnap,
+  'local-buckets': task('Move the buckets to a storage pool that is not local to any member'),
+  'zfs-unsupported': task('Boot those members into a kernel with a ZFS version that the new LXD supports'),
+  'certificate-expired': task('Renew the cluster certificate with the renew-certificate command'),
 };

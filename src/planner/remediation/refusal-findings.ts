@@ -5,7 +5,7 @@ import type { Finding } from '../../domain/finding/finding.ts';
 import type { FindingTitleData } from '../../domain/message-params/finding-params.ts';
 import type { PlannerContext } from '../../procedures/shared/planner-context.ts';
 import { dedupeReasons, type Reason } from '../../procedures/shared/reasons.ts';
-import { findExplainingFinding } from './explaining-findings.ts';
+import { listExplainingFindings, suggestsRecovery } from './explaining-findings.ts';
 import { diagnose } from '../triage.ts';
 
 /**
@@ -15,8 +15,10 @@ import { diagnose } from '../triage.ts';
 export function withFindingMessages(context: PlannerContext, reasons: readonly Reason[]): readonly Reason[] {
   const worded = reasons.map((reason): Reason => {
     const { code } = reason;
-    const finding = findExplainingFinding(context, code);
-    if (finding === null) return reason;
+    const finding = listExplainingFindings(context, code).find(
+      (one) => !suggestsRecovery(one) || getFindingTraits(one.kind).check === 'daemon',
+    );
+    if (finding === undefined) return reason;
     return { code, says: { of: 'finding', finding, as: code === 'in-step' ? 'what-is-wrong' : 'sentence' } };
   });
   const cause = findLeadingCause(context);
@@ -53,5 +55,5 @@ function findLeadingCause({ input, stale }: PlannerContext): Finding | null {
   const findings = input.diagnosis.findings.filter(({ severity }) => severity !== 'info');
   if (stale.length > 0 || findings.some(({ kind }) => getFindingTraits(kind).check === 'versions')) return null;
   const [leading] = diagnose(input.observation, input.releases).remediation.flatMap((step) => step.findings);
-  return findings.find(({ kind }) => kind === leading) ?? null;
+  return findings.find(({ kind }) => kind === leading?.kind) ?? null;
 }

@@ -1,84 +1,118 @@
-/** Builders for remediation steps before they are ordered: an action, its members and its exact commands. */
+/** Builders for remediation steps before they are ordered: an action, its members, one sentence and exact commands. */
 import type { MemberName } from '../../domain/common/ids.ts';
-import type { RemediationAction } from '../../domain/enums/remediation-actions.ts';
-import type { Finding, FindingRemediation } from '../../domain/finding/finding.ts';
-import { buildNextCommand } from '../../domain/finding/remediation.ts';
-import type { NextCommand, RemediationStepParams, ActionParams } from '../../domain/message-params/actions.ts';
-import type { Inspection, MemberCommand } from '../../domain/message-params/shell-command.ts';
-import type { PlannerContext } from '../../procedures/shared/planner-context.ts';
-import { listActiveChanges } from './step-needs.ts';
 import { isNewChange } from '../../domain/diagnosis/snap-changes.ts';
-import { buildManualUnlock } from '../../procedures/shared/guard-members.ts';
+import type { RemediationAction } from '../../domain/enums/remediation-actions.ts';
+import type { FindingKind } from '../../domain/finding/finding-kinds.ts';
+import type { Finding } from '../../domain/finding/finding.ts';
+import type { RemediationStep, StepCommand } from '../../domain/finding/remediation-step.ts';
+import { buildNextCommand } from '../../domain/finding/remediation.ts';
+import type { CommandName, NextCommand } from '../../domain/message-params/actions.ts';
+import type { FindingData } from '../../domain/message-params/finding-params.ts';
+import type { OperationRequest } from '../../domain/message-params/operations.ts';
+import type { Inspection, ManualStep, MemberCommand, ShellCommand } from '../../domain/message-params/shell-command.ts';
 import { runOn } from '../../procedures/shared/manual-commands.ts';
+import type { PlannerContext } from '../../procedures/shared/planner-context.ts';
+import { listTruncated } from '../../text/grammar.ts';
+import { listActiveChanges } from './step-needs.ts';
 
-export interface StepDraft extends RemediationStepParams {
-  readonly isManual: boolean;
-  readonly lockstep?: NextCommand;
-  /** The step's instructions. If absent, they are those of the finding. */
-  readonly way?: FindingRemediation;
+export interface StepDraft
+  extends Pick<RemediationStep, 'action' | 'members' | 'text' | 'commands' | 'byHand' | 'choices' | 'isManual'> {
+  /** By default, the operator runs `status` after the step. */
+  readonly lockstep?: StepCommand;
+  /** The first of these that Lockstep would plan becomes the step's command. */
+  readonly operations?: readonly OperationRequest[];
   /** Set on a recovery that the planner refuses now: the findings whose steps come first. */
   readonly blockedBy?: readonly Finding[];
   /** The finding is a consequence of another one, so the step is listed only if there is no other. */
   readonly isSymptom?: true;
   /** The cluster works without the step. By default, that is so if the finding is informational. */
   readonly isOptional?: boolean;
-  /** If another finding drafts the same step, these instructions are the more specific ones. */
+  /** If another finding drafts the same step, this sentence is the more specific one. */
   readonly isPreferred?: true;
 }
+
+/** A finding, with the words that its sentences need. `names` lists its members. */
+export type Subject<K extends FindingKind = FindingKind> = FindingData<K> & {
+  readonly names: string;
+  readonly product: string;
+};
+
+export type StepRule<K extends FindingKind> = (
+  finding: Subject<K>,
+  context: PlannerContext,
+) => StepDraft | readonly StepDraft[];
+
+export type StepRules<K extends FindingKind> = { readonly [P in K]: StepRule<P> };
+
+type Members = readonly MemberName[];
 
 /** Drafts a step that its commands complete. */
 export function draftFix(
   action: RemediationAction,
-  members: readonly MemberName[],
+  members: Members,
+  text: string,
   commands: readonly MemberCommand[],
 ): StepDraft {
-  return { action, members, commands, isManual: false };
+  return { action, members, text, commands, isManual: false };
 }
 
-/** Drafts a step that takes a person. `what` selects read-only commands that show the problem. */
-export function draftManual(action: RemediationAction, members: readonly MemberName[], what?: Inspection): StepDraft {
-  const commands = what === undefined ? [] : runOn(members, { of: 'inspect', what });
-  return { action, members, commands, isManual: true };
+/** Drafts a step that takes a person, with read-only commands that show the problem. */
+export function draftManual(
+  action: RemediationAction,
+  members: Members,
+  text: string,
+  ...inspections: readonly Inspection[]
+): StepDraft {
+  return { action, members, text, commands: inspectOn(members, ...inspections), isManual: true };
 }
 
-export function draftSymptom(members: readonly MemberName[]): StepDraft {
-  return { ...draftManual('investigate', members), isSymptom: true };
+export function inspectOn(members: Members, ...inspections: readonly Inspection[]): readonly MemberCommand[] {
+  return runOn(members, ...inspections.map((what) => ({ of: 'inspect', what }) as const));
 }
 
-/** A step with instructions of its own. */
-export interface InstructedStep extends StepDraft {
-  readonly way: FindingRemediation;
+export function buildPart(text: string, members: Members, ...commands: readonly ShellCommand[]): ManualStep {
+  return { text, commands: runOn(members, ...commands) };
 }
 
-/** Gives the step instructions that end with `status`. By default, they are its title and commands. */
-export function withOwnInstructions({ input }: PlannerContext, draft: StepDraft, act?: ActionParams): InstructedStep {
-  const { action, members, commands, move } = draft;
-  const step = { action, members, commands, ...(move && { move }) };
-  return {
-    ...draft,
-    way: { act: act ?? { of: 'step', step }, command: buildNextCommand('status', input.cluster.name) },
-  };
+export function draftSymptom(members: Members, text: string = 'Fix the underlying cause first'): StepDraft {
+  return { ...draftManual('investigate', members, text), isSymptom: true };
 }
 
-export function buildStartCommands(context: PlannerContext, members: readonly MemberName[]): readonly MemberCommand[] {
+export function draftWait(members: Members, text: string = 'Wait a minute'): StepDraft {
+  return draftFix('wait', members, text, []);
+}
+
+/** Makes the step one of typing a command that plans nothing by itself. */
+export function withTypedCommand(
+  { input }: PlannerContext,
+  draft: StepDraft,
+  name: CommandName,
+  options: NextCommand['options'] = {},
+): StepDraft {
+  return { ...draft, lockstep: { role: 'typed', command: buildNextCommand(name, input.cluster.name, options) } };
+}
+
+export function getStepCommand({ input }: PlannerContext, { lockstep }: Pick<StepDraft, 'lockstep'>): StepCommand {
+  return lockstep ?? { role: 'follows', command: buildNextCommand('status', input.cluster.name) };
+}
+
+export function buildStartCommands(context: PlannerContext, members: Members): readonly MemberCommand[] {
   const isReset = context.reached.some(
     ({ member, facts }) => members.includes(member) && facts.unit?.activeState === 'failed',
   );
   return runOn(members, { of: 'start', isReset });
 }
 
-export function draftStart(context: PlannerContext, members: readonly MemberName[]): StepDraft {
-  return draftFix('start-daemon', members, buildStartCommands(context, members));
+export function draftStart(context: PlannerContext, members: Members): StepDraft {
+  const text = `Start ${context.pkg.product} on ${listTruncated(members)}${members.length > 1 ? ', all at the same time' : ''}`;
+  return draftFix('start-daemon', members, text, buildStartCommands(context, members));
 }
 
 /**
  * Builds the commands that give each member a new daemon and leave its instances running. A ready daemon is reloaded.
  * One that is not ready would defer a reload, so it is killed and systemd restarts it. A crash loop needs no command.
  */
-export function buildRestartCommands(
-  context: PlannerContext,
-  members: readonly MemberName[],
-): readonly MemberCommand[] {
+export function buildRestartCommands(context: PlannerContext, members: Members): readonly MemberCommand[] {
   return context.reached
     .filter(({ member }) => members.includes(member))
     .flatMap(({ member, phase, facts }) => {
@@ -88,17 +122,27 @@ export function buildRestartCommands(
     });
 }
 
-export function draftRestart(context: PlannerContext, members: readonly MemberName[]): StepDraft {
-  const commands = buildRestartCommands(context, members);
+export function draftRestart(
+  context: PlannerContext,
+  members: Members,
+  commands: readonly MemberCommand[] = buildRestartCommands(context, members),
+): StepDraft {
   const isReload = commands.some(({ run }) => run.of === 'reload');
-  return draftFix(isReload ? 'reload-daemon' : 'restart-daemon', members, commands);
+  const order = isReload && members.length > 1 ? ', one at a time' : '';
+  const text = `Restart ${context.pkg.product} on ${listTruncated(members)}${order} (instances keep running)`;
+  return draftFix(isReload ? 'reload-daemon' : 'restart-daemon', members, text, commands);
+}
+
+export function draftSnapdWait(members: Members): StepDraft {
+  const text = `Wait for the snap change on ${listTruncated(members)} to finish`;
+  return draftManual('wait-for-snapd', members, text, 'snap-changes');
 }
 
 /**
  * Drafts the end of the snapd changes in progress. An aborted change that waits for LXD to become ready goes on
  * waiting until its activation service is stopped. A change that has just begun gets time to finish.
  */
-export function draftAbortChanges(context: PlannerContext, members: readonly MemberName[]): StepDraft {
+export function draftAbortChanges(context: PlannerContext, members: Members): StepDraft {
   const commands = context.reached
     .filter(({ member }) => members.includes(member))
     .filter(({ facts }) => {
@@ -111,16 +155,17 @@ export function draftAbortChanges(context: PlannerContext, members: readonly Mem
         .flatMap(({ id }) => runOn([member], { of: 'abort-change', change: id })),
       ...(phase === 'waiting' || phase === 'crash-looping' ? runOn([member], { of: 'stop-activation' }) : []),
     ]);
-  return commands.length === 0
-    ? draftManual('wait-for-snapd', members, 'snap-changes')
-    : draftFix('abort-snap-change', members, commands);
+  const abort = draftFix(
+    'abort-snap-change',
+    members,
+    `Abort the stuck snap change on ${listTruncated(members)}`,
+    commands,
+  );
+  return {
+    ...(commands.length === 0 ? draftSnapdWait(members) : abort),
+    choices: [buildPart('If it stays stuck, restart snapd', members, { of: 'restart-snapd' })],
+  };
 }
 
 /** A change in any other status is already being undone. */
 const ABORTABLE: ReadonlySet<string> = new Set(['Do', 'Doing']);
-
-/** Returns null if no other installation has locked the cluster. */
-export function draftUnlock(context: PlannerContext, members: readonly MemberName[]): InstructedStep | null {
-  const act = buildManualUnlock(context);
-  return act === null ? null : withOwnInstructions(context, draftManual('release-lock', members), act);
-}

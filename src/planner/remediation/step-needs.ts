@@ -1,4 +1,6 @@
 /** What each remediation action needs, how to tell that a need holds in a snapshot, and which actions establish it. */
+import { isReady } from '../../domain/cluster/liveness.ts';
+import { isClusterOperational } from '../../domain/diagnosis/version-skew.ts';
 import type { MemberName } from '../../domain/common/ids.ts';
 import type { Need, RemediationAction } from '../../domain/enums/remediation-actions.ts';
 import type { FindingKind } from '../../domain/finding/finding-kinds.ts';
@@ -95,8 +97,8 @@ type NeedRule =
   /** Read from the cluster's facts, and established by whatever repairs any member. */
   | { readonly kind: 'cluster-fact'; readonly holds: (context: PlannerContext, step: StepOutline) => boolean };
 
-/** `recovery-checks` has no rule here, because the planner's guards decide it. */
-const NEED_RULES: Readonly<Record<Exclude<Need, 'recovery-checks'>, NeedRule>> = {
+/** The planner's guards decide `recovery-checks`, and `adapt-advice.ts` decides `current-program`. */
+const NEED_RULES: Readonly<Record<Exclude<Need, 'recovery-checks' | 'current-program'>, NeedRule>> = {
   ssh: { kind: 'member-fact', holds: ({ reachable }) => reachable, establishedBy: ['fix-access', 'reach-host'] },
   'free-disk': { kind: 'on-member', establishedBy: ['free-disk-space'] },
   clock: { kind: 'in-cluster', establishedBy: ['sync-clocks'] },
@@ -126,9 +128,9 @@ const NEED_RULES: Readonly<Record<Exclude<Need, 'recovery-checks'>, NeedRule>> =
   peers: { kind: 'on-member', establishedBy: ['open-cluster-port', 'copy-certificate'] },
   'one-copy': { kind: 'in-cluster', establishedBy: ['stop-instance-copy'], doubtedBy: 'instance-unverified' },
   resources: { kind: 'on-member', establishedBy: ['fix-storage-pool', 'fix-network'] },
-  daemon: { kind: 'member-fact', holds: ({ phase }) => phase === 'serving', establishedBy: null },
+  daemon: { kind: 'member-fact', holds: isReady, establishedBy: null },
   heartbeat: { kind: 'member-fact', holds: isHeard, establishedBy: null },
-  leader: { kind: 'cluster-fact', holds: hasLeader },
+  leader: { kind: 'cluster-fact', holds: isClusterOperational },
   majority: { kind: 'cluster-fact', holds: (context, { members }) => hasMajorityWithout(context, members) },
 };
 
@@ -148,11 +150,6 @@ function isHeard({ member, phase }: PlannerContext['members'][number], { input }
   return phase !== 'serving' || results.some(({ check, state }) => check === 'heartbeat' && state === 'passed');
 }
 
-/** Only a leader can answer a query of the live database. */
-function hasLeader(context: PlannerContext): boolean {
-  return context.rows?.source === 'live' && inPhase(context, 'serving').length > 0;
-}
-
 /** Whether more than half of the voters are online, not counting `members`. False if the voters are unknown. */
 function hasMajorityWithout(context: PlannerContext, members: readonly MemberName[]): boolean {
   return formMajority(listLiving(inPhase(context, 'serving')).filter(({ member }) => !members.includes(member)));
@@ -170,7 +167,7 @@ export function evaluateNeeds<Step extends StepOutline>(
   others: readonly Step[],
 ): readonly EvaluatedNeed<Step>[] {
   return NEEDS_BY_ACTION[step.action].flatMap((need) =>
-    need === 'recovery-checks'
+    need === 'recovery-checks' || need === 'current-program'
       ? []
       : [
           {

@@ -2,8 +2,7 @@
  * The operations `hold` and `unhold` set the refresh hold of the LXD snap on all members. They need only snapd, so they
  * also work while LXD is down. Every member must respond, because a member that refreshes alone causes version skew.
  */
-import type { MemberName } from '../../domain/common/ids.ts';
-import { memberNames } from '../../domain/diagnosis/rule-helpers.ts';
+import { memberNames, type MemberName } from '../../domain/common/ids.ts';
 import { buildNextCommand } from '../../domain/finding/remediation.ts';
 import type { MemberObservation, SnapFacts } from '../../domain/observation/observation.ts';
 import { guardHosts } from '../shared/guard-members.ts';
@@ -29,7 +28,7 @@ function buildRules<N extends HoldOperation>(name: N): ProcedureRules<N> {
     findBlockers: (context) => findHoldBlockers(context, name),
     suggest: ({ input }, _request, [first]) =>
       first?.says.of === 'hold-system-wide'
-        ? { act: { of: 'see-why' }, command: buildNextCommand('status', input.cluster.name) }
+        ? { hint: 'none', command: buildNextCommand('status', input.cluster.name) }
         : null,
     stages: (context) => [
       {

@@ -3,8 +3,7 @@
  * allow the plan are evaluated again before each evacuation and each reboot, so a member that is not back, or any other
  * that has failed, keeps the next one from starting.
  */
-import type { MemberName, RunId } from '../../domain/common/ids.ts';
-import { memberNames } from '../../domain/diagnosis/rule-helpers.ts';
+import { memberNames, type MemberName, type RunId } from '../../domain/common/ids.ts';
 import { findMaintenanceFacts } from '../../domain/maintenance/stop-gate.ts';
 import type { RebootTypes } from '../../domain/message-params/evacuation.ts';
 import type { OperationRequest, PlannedOperation } from '../../domain/message-params/operations.ts';
@@ -39,6 +38,7 @@ import type { ProcedureRules } from '../procedure.ts';
 import { toStopReason } from '../shared/stop-reasons.ts';
 import { guardStart } from '../shared/start.ts';
 import type { StepParams } from '../../domain/enums/step-kinds.ts';
+import { findLeaderName } from '../../domain/cluster/raft.ts';
 
 type RebootRequest = OperationRequest<'reboot'>;
 
@@ -133,7 +133,7 @@ function selectHosts(context: PlannerContext, request: RebootRequest): readonly 
 }
 
 function findLeader({ reached }: PlannerContext): MemberName | null {
-  const leader = reached.flatMap(({ facts }) => facts.clusterList ?? []).find(({ isLeader }) => isLeader)?.name;
+  const leader = findLeaderName(...reached);
   return reached.find(({ member }) => member === leader)?.member ?? null;
 }
 

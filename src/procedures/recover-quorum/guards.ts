@@ -1,6 +1,5 @@
 /** The reasons against a quorum recovery, at planning and again before each of its stages. */
-import type { MemberName } from '../../domain/common/ids.ts';
-import { memberNames, toSingleLine } from '../../domain/diagnosis/rule-helpers.ts';
+import { memberNames, type MemberName } from '../../domain/common/ids.ts';
 import { findHostLife } from '../../domain/maintenance/signs-of-life.ts';
 import type { OperationRequest, PlannedOperation } from '../../domain/message-params/operations.ts';
 import type { ConnectionResult, MemberObservation, RaftNode } from '../../domain/observation/observation.ts';
@@ -10,10 +9,12 @@ import { guardHosts } from '../shared/guard-members.ts';
 import { isSameBinary, type PlannerContext, type ReachedMember } from '../shared/planner-context.ts';
 import { type Reason, refuseIf, refuseMembersIf } from '../shared/reasons.ts';
 import { findRaftLog, findSource, listLogHolders, listNewest, selectSurvivors } from './survivors.ts';
-import { isDeclaredDead, listLiving, readsAnyDatabase, isRewritten } from '../../domain/cluster/history.ts';
+import { isDeclaredDead, listLiving, isRewritten } from '../../domain/cluster/history.ts';
 import { findVoters, getAddressHost, selectVoters, isRaftEntryOf, findRaftEntry } from '../../domain/cluster/raft.ts';
 import { selectFence } from '../../domain/diagnosis/fence.ts';
 import { guardStart } from '../shared/start.ts';
+import { servesDatabase } from '../../domain/cluster/liveness.ts';
+import { toSingleLine } from '../../domain/common/truncate.ts';
 
 type Dead = readonly MemberName[];
 
@@ -69,7 +70,7 @@ function findFirstReasons(...guards: readonly (() => readonly Reason[])[]): read
 }
 
 function guardLeaderless({ reached }: PlannerContext): readonly Reason[] {
-  return refuseMembersIf(reached, readsAnyDatabase, 'quorum-not-lost', 'quorum-has-leader');
+  return refuseMembersIf(reached, servesDatabase, 'quorum-not-lost', 'quorum-has-leader');
 }
 
 function guardSurvivingHosts(survivors: PlannerContext): readonly Reason[] {
@@ -226,16 +227,12 @@ function hasOtherRowId(member: ReachedMember): boolean {
 
 /** A damaged log may be the newest one, so it cannot simply be overwritten. */
 function guardDamage(survivors: PlannerContext): readonly Reason[] {
-  return listLogHolders(survivors).flatMap(({ member }): readonly Reason[] => {
+  return listLogHolders(survivors).flatMap(({ member, observation }): readonly Reason[] => {
     const log = findRaftLog(survivors, member);
-    const observed = survivors.input.observation.members.find((one) => one.member === member);
-    if (log?.kind !== 'damaged' || observed === undefined) return [];
-    return [
-      {
-        code: 'raft-damaged',
-        says: { of: 'quorum-log-damaged', member, file: log.file, damage: log.damage, fence: selectFence(observed) },
-      },
-    ];
+    if (log?.kind !== 'damaged') return [];
+    const { file, damage } = log;
+    const fence = selectFence(observation);
+    return [{ code: 'raft-damaged', says: { of: 'quorum-log-damaged', member, file, damage, fence } }];
   });
 }
 

@@ -87,26 +87,14 @@ function formatStageTitle({ steps }: PlanStage, pkg: Packaging): string | null {
 
 /** Says in which state the survivors are and, once the run has ended, how to finish or undo the recovery. */
 export function formatUnfinishedRecovery(state: UnfinishedQuorumRecovery, pkg: Packaging): RichText {
-  const { cluster, dead, phase, stopped, changed, isEnding } = state;
-  const again = lxdCommand(`recover-quorum ${cluster} ${dead.join(' ')}`);
-  const restart = lxdCommand(`restart ${cluster} ${stopped.join(' ')}`);
+  const { dead, phase, stopped, changed } = state;
   switch (phase) {
-    case 'stop': {
-      const text = `No database was changed, but this run has stopped ${pkg.product} on ${listTruncated(stopped)}, or tried to.`;
-      return isEnding
-        ? richText`${text} Plan again with ${again}, or run ${restart} if the dead members are back.`
-        : text;
-    }
-    case 'rewrite': {
-      const text = `${pkg.product} is stopped on ${listTruncated(stopped)}, and the raft log on ${listTruncated(changed)} may already be rewritten. Do not start ${pkg.product} by hand.`;
-      return isEnding
-        ? richText`${text} Finish with ${again}. If the dead members are back, run ${lxdCommand(`status ${cluster}`)} instead, which shows how to undo it while that is safe.`
-        : text;
-    }
-    case 'start': {
-      const text = `The rewritten database may be in use, so do not restore a backup unless status says so. ${listTruncated(dead)} must stay switched off or fenced.`;
-      return isEnding && stopped.length > 0 ? richText`${text} Start the remaining survivors with ${restart}.` : text;
-    }
+    case 'stop':
+      return `No database was changed, but this run has stopped ${pkg.product} on ${listTruncated(stopped)}, or tried to.`;
+    case 'rewrite':
+      return `${pkg.product} is stopped on ${listTruncated(stopped)}, and the raft log on ${listTruncated(changed)} may already be rewritten. Do not start ${pkg.product} by hand.`;
+    case 'start':
+      return `The rewritten database may be in use, so do not restore a backup unless status says so. ${listTruncated(dead)} must stay switched off or fenced.`;
     default:
       return assertNever(phase);
   }

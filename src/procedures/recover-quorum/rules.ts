@@ -4,8 +4,8 @@
  * the raft configuration again. The dead members are locked out in both directions: see `lib/lockout.sh` of the member
  * program. The procedure is the same for every LXD release and any number of survivors.
  */
-import { memberNames } from '../../domain/diagnosis/rule-helpers.ts';
-import type { FindingRemediation } from '../../domain/finding/finding.ts';
+import { memberNames } from '../../domain/common/ids.ts';
+import type { Suggestion, ProcedureRules } from '../procedure.ts';
 import { buildNextCommand } from '../../domain/finding/remediation.ts';
 import type { OperationRequest, PlannedOperation } from '../../domain/message-params/operations.ts';
 import type { RecoverQuorumDetails } from '../../domain/message-params/recover-quorum.ts';
@@ -22,7 +22,6 @@ import {
   type StageDraft,
 } from '../shared/stage-drafts.ts';
 import type { UnmetCondition, VerificationInput } from '../../domain/verification/index.ts';
-import type { ProcedureRules } from '../procedure.ts';
 import { checkQuorumGate, findQuorumBlockers, guardSilence } from './guards.ts';
 import { findPosition, findSource, selectSurvivors } from './survivors.ts';
 import { isLockedOut, findRaftEntry } from '../../domain/cluster/raft.ts';
@@ -55,17 +54,16 @@ function suggestNextStep(
   { input }: PlannerContext,
   { members: dead }: OperationRequest,
   reasons: readonly Reason[],
-): FindingRemediation | null {
+): Suggestion | null {
   const cluster = input.cluster.name;
   const says = reasons[0]?.says;
   if (says?.of === 'quorum-restart-suffices') {
-    return { act: { of: 'other-plan' }, command: { ...buildNextCommand('restart', cluster), members: says.restart } };
+    return { hint: 'none', command: { ...buildNextCommand('restart', cluster), members: says.restart } };
   }
   if (says?.of === 'quorum-host-answers' || says?.of === 'quorum-address-answers') {
-    return { act: { of: 'ask-again' }, command: buildNextCommand('recover', cluster, { dead: dead.join(',') }) };
+    return { hint: 'none', command: buildNextCommand('recover', cluster, { dead: dead.join(',') }) };
   }
-  // The remediation list would suggest this very request.
-  return { act: { of: 'see-why' }, command: buildNextCommand('explain', cluster) };
+  return null;
 }
 
 function requireSource(survivors: PlannerContext): ReachedMember {

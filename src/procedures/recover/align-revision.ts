@@ -2,7 +2,6 @@
  * The `align-revision` strategy brings members with different LXD binaries to one build. It is refused if the nodes
  * table would also need a patch file, which is the job of other strategies.
  */
-import { buildManualRollForward } from '../shared/manual-commands.ts';
 import { guardMembers } from '../shared/guard-members.ts';
 import { guardVersionChange } from '../shared/guard-version-change.ts';
 import { guardCounts, guardLatentSkew } from '../shared/guard-versions.ts';
@@ -13,6 +12,7 @@ import { notApplicable, refuseIf, dedupeReasons, type Reason } from '../shared/r
 import type { PlannerContext } from '../shared/planner-context.ts';
 import type { ProcedureRules } from '../procedure.ts';
 import { STRATEGY_DEFAULTS } from '../shared/targets.ts';
+import { alignRevisionByHand } from './by-hand.ts';
 
 export const alignRevision: ProcedureRules<'align-revision'> = {
   ...STRATEGY_DEFAULTS,
@@ -20,10 +20,10 @@ export const alignRevision: ProcedureRules<'align-revision'> = {
   findBlockers: findAlignRevisionBlockers,
   canAutoSelect: () => true,
   acceptsTarget: true,
+  byHand: alignRevisionByHand,
   stages: (context) => buildVersionChangeStages(context, requireVersionChange(context)),
   targets: (context) => buildVersionChangeTargets(context, requireVersionChange(context)),
   effects: (context) => buildVersionChangeEffects(context, requireVersionChange(context)),
-  manualStep: buildManualRollForward,
 };
 
 function findAlignRevisionBlockers(context: PlannerContext): readonly Reason[] {

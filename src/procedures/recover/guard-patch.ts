@@ -2,12 +2,12 @@
  * Guards for the strategies that use a patch file. All members must have the same binary, and at least one row of the
  * nodes table must record more API extensions than that binary has.
  */
-import { memberNames } from '../../domain/diagnosis/rule-helpers.ts';
 import { guardFindings, guardHealth, guardLeftovers } from '../shared/guard-health.ts';
 import { guardMembers } from '../shared/guard-members.ts';
 import { guardRollForward, guardLatentSkew, guardVersions } from '../shared/guard-versions.ts';
 import { refuseIf, dedupeReasons, type Reason } from '../shared/reasons.ts';
 import { inPhase, type PlannerContext } from '../shared/planner-context.ts';
+import { memberNames } from '../../domain/common/ids.ts';
 
 /**
  * Returns the blockers that apply to every strategy with a patch file, followed by the strategy's own. `strategyGuard`

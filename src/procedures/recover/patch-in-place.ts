@@ -6,7 +6,6 @@
  * file exit on the version check within the same second, so a single file is often lost together with the quorum. After
  * the first commit, the other copies match no rows.
  */
-import { memberNames } from '../../domain/diagnosis/rule-helpers.ts';
 import type { PlanEffects } from '../../domain/plan/effects.ts';
 import {
   buildAwaitConsumedStage,
@@ -26,6 +25,8 @@ import { refuseMembersIf, refuseIf, type Reason } from '../shared/reasons.ts';
 import { buildCommonBinaryTargets, STRATEGY_DEFAULTS } from '../shared/targets.ts';
 import { type PlannerContext, inPhase, listApprovedMembers, type ReachedMember } from '../shared/planner-context.ts';
 import type { ProcedureRules } from '../procedure.ts';
+import { memberNames } from '../../domain/common/ids.ts';
+import { patchInPlaceByHand } from './by-hand.ts';
 
 export const patchInPlace: ProcedureRules<'patch-in-place'> = {
   ...STRATEGY_DEFAULTS,
@@ -35,6 +36,7 @@ export const patchInPlace: ProcedureRules<'patch-in-place'> = {
   stages: buildPatchInPlaceStages,
   targets: buildCommonBinaryTargets,
   effects: buildPatchInPlaceEffects,
+  byHand: (context) => patchInPlaceByHand(context, listMembersToPatch(context)),
 };
 
 function buildPatchInPlaceEffects(context: PlannerContext): PlanEffects {

@@ -3,11 +3,9 @@
  * quorum, at least one incorrect row, and a measured API extension count for that row. Mixed binaries are allowed,
  * because each row gets the count of its own daemon.
  */
-import { memberNames } from '../../domain/diagnosis/rule-helpers.ts';
 import type { DowntimeParams, PlanWarningParams } from '../../domain/message-params/plan.ts';
 import type { MemberTarget } from '../../domain/plan/baseline.ts';
 import type { PlanEffects } from '../../domain/plan/effects.ts';
-import { buildManualSql } from '../shared/manual-commands.ts';
 import {
   buildAwaitReadyStage,
   buildBackupStage,
@@ -33,6 +31,8 @@ import { notApplicable, refuseMembersIf, dedupeReasons, type Reason } from '../s
 import { withCurrentSchema, type PlannedTargets, STRATEGY_DEFAULTS } from '../shared/targets.ts';
 import { inPhase, type PlannerContext } from '../shared/planner-context.ts';
 import type { ProcedureRules } from '../procedure.ts';
+import { memberNames } from '../../domain/common/ids.ts';
+import { sqlLiveByHand } from './by-hand.ts';
 
 export const sqlLive: ProcedureRules<'sql-live'> = {
   ...STRATEGY_DEFAULTS,
@@ -42,9 +42,9 @@ export const sqlLive: ProcedureRules<'sql-live'> = {
   stages: buildSqlLiveStages,
   targets: buildSqlLiveTargets,
   effects: buildSqlLiveEffects,
+  byHand: sqlLiveByHand,
   // A daemon that stays online starts no instances.
   startedMembers: ({ reached }) => reached.filter(({ phase }) => phase !== 'serving'),
-  manualStep: buildManualSql,
 };
 
 function buildSqlLiveEffects(context: PlannerContext): PlanEffects {

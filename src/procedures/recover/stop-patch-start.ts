@@ -4,7 +4,6 @@
  * `--instances stop`, their instances are shut down too and must be counted first.
  */
 import type { StepParams } from '../../domain/enums/step-kinds.ts';
-import { memberNames } from '../../domain/diagnosis/rule-helpers.ts';
 import type { InstanceImpactParams } from '../../domain/message-params/plan.ts';
 import type { PlanEffects } from '../../domain/plan/effects.ts';
 import { listRunningInstanceCounts, buildCommonWarnings, buildPatchEffects } from '../shared/effects.ts';
@@ -25,6 +24,8 @@ import {
 } from '../shared/stage-drafts.ts';
 import { buildCommonBinaryTargets, STRATEGY_DEFAULTS } from '../shared/targets.ts';
 import type { ProcedureRules } from '../procedure.ts';
+import { memberNames } from '../../domain/common/ids.ts';
+import { stopPatchStartByHand } from './by-hand.ts';
 
 /** LXD's default `core.shutdown_timeout`, in minutes. */
 const DEFAULT_SHUTDOWN_MIN = 5;
@@ -77,6 +78,7 @@ export const stopPatchStart: ProcedureRules<'stop-patch-start'> = {
   stages: buildStopPatchStartStages,
   targets: buildCommonBinaryTargets,
   effects: buildStopPatchStartEffects,
+  byHand: (context) => stopPatchStartByHand(context, listMembersToStop(context)),
 };
 
 function buildStopPatchStartEffects(context: PlannerContext): PlanEffects {

@@ -9,8 +9,7 @@
  */
 import type { PatchParams } from '../../domain/enums/step-kinds.ts';
 import { isSkewFailure, findNewestFatal, getWaitReason } from '../../domain/diagnosis/log-analysis.ts';
-import { memberNames } from '../../domain/diagnosis/rule-helpers.ts';
-import type { NodeRow } from '../../domain/observation/observation.ts';
+import type { NodeRow, MemberRow } from '../../domain/observation/observation.ts';
 import type { ExcludedMember, PlanEffects } from '../../domain/plan/effects.ts';
 import { listRunningInstanceCounts, buildCommonWarnings } from '../shared/effects.ts';
 import { guardFindings, guardHealth } from '../shared/guard-health.ts';
@@ -32,6 +31,10 @@ import {
 } from '../shared/stage-drafts.ts';
 import { buildCommonBinaryTargets, STRATEGY_DEFAULTS } from '../shared/targets.ts';
 import type { ProcedureRules } from '../procedure.ts';
+import { getLastKnown } from '../../domain/cluster/freshness.ts';
+import type { MemberContext } from '../../domain/diagnosis/diagnosis-context.ts';
+import { memberNames } from '../../domain/common/ids.ts';
+import { unblockDeadRowByHand } from './by-hand.ts';
 
 /**
  * A member with an LXD heartbeat within this time is not dead, even if SSH fails. The value is three times LXD's
@@ -63,19 +66,24 @@ function guardDead(context: PlannerContext): readonly Reason[] {
     return [{ code: 'member-unreachable', says: { of: 'several-silent', members: memberNames(unreached) } }];
   }
   return [
-    ...refuseMembersIf(unreached, ({ member }) => !isHostDown(context, member), 'member-not-dead', 'host-answers'),
+    ...refuseMembersIf(unreached, (one) => !isHostDown(one), 'member-not-dead', 'host-answers'),
     ...refuseMembersIf(unreached, ({ row }) => hasRecentHeartbeat(context, row), 'member-not-dead', 'heard-of'),
-    ...refuseMembersIf(unreached, ({ row }) => row?.heartbeatMs === null, 'member-not-dead', 'heartbeat-unread'),
+    ...refuseMembersIf(
+      unreached,
+      ({ row }) => row !== null && getLastKnown(row).heartbeatMs === null,
+      'member-not-dead',
+      'heartbeat-unread',
+    ),
   ];
 }
 
-function isHostDown(context: PlannerContext, member: string): boolean {
-  const reach = context.input.observation.members.find((one) => one.member === member)?.reach.kind;
-  return reach === 'unreachable' || reach === 'timed-out';
+function isHostDown({ observation: { reach } }: MemberContext): boolean {
+  return reach.kind === 'unreachable' || reach.kind === 'timed-out';
 }
 
-function hasRecentHeartbeat(context: PlannerContext, row: NodeRow | null): boolean {
-  const at = row?.heartbeatMs ?? null;
+/** A dump cannot show that a member is silent, but a recent heartbeat in it is a sign of life. */
+function hasRecentHeartbeat(context: PlannerContext, row: MemberRow | null): boolean {
+  const at = row === null ? null : getLastKnown(row).heartbeatMs;
   return at !== null && context.input.observation.endedAt - at < MIN_HEARTBEAT_AGE_MS;
 }
 
@@ -175,6 +183,7 @@ export const unblockDeadRow: ProcedureRules<'unblock-dead-row'> = {
   stages: buildUnblockDeadRowStages,
   targets: (context) => buildCommonBinaryTargets(toSurvivorContext(context)),
   effects: buildUnblockDeadRowEffects,
+  byHand: (context) => unblockDeadRowByHand(toSurvivorContext(context)),
   fields: (context) => ({ givenUp: buildExcludedMember(context) }),
 };
 
@@ -191,7 +200,7 @@ function findDeadMember(context: PlannerContext): DeadMember | null {
   const unreached = context.members.filter(({ facts }) => facts === null);
   const [only, another] = unreached;
   if (only === undefined || another !== undefined || only.row === null) return null;
-  return { member: only.member, row: only.row };
+  return { member: only.member, row: getLastKnown(only.row) };
 }
 
 /** Returns the dead member together with the common binary of the surviving members. */

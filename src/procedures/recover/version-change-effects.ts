@@ -1,6 +1,5 @@
 /** The impact of bringing members to one build, as shown to approvers. */
 import { findFailedRefresh } from '../../domain/diagnosis/snap-changes.ts';
-import { memberNames } from '../../domain/diagnosis/rule-helpers.ts';
 import type { PlanEffects } from '../../domain/plan/effects.ts';
 import { parseReleaseVersion } from '../../domain/observation/release.ts';
 import type {
@@ -14,6 +13,7 @@ import { findClusterTrack, isOffTrack } from '../shared/builds.ts';
 import { buildUntouchedInstances, buildCommonWarnings } from '../shared/effects.ts';
 import { listStuckMembers, type VersionChange, includesDowngrade } from '../shared/version-change.ts';
 import { inPhase, type PlannerContext, type ReachedMember } from '../shared/planner-context.ts';
+import { memberNames } from '../../domain/common/ids.ts';
 
 export function buildVersionChangeEffects(context: PlannerContext, change: VersionChange): PlanEffects {
   const { version, extensions } = change.target;

@@ -1,6 +1,5 @@
 /** The conditions for removing a member. They are checked for the plan, and again before each move and the removal. */
-import type { MemberName } from '../../domain/common/ids.ts';
-import { memberNames } from '../../domain/diagnosis/rule-helpers.ts';
+import { memberNames, type MemberName } from '../../domain/common/ids.ts';
 import { findHostLife } from '../../domain/maintenance/signs-of-life.ts';
 import type { LifeSign } from '../../domain/message-params/removal.ts';
 import type { PortState } from '../../domain/observation/removal-facts.ts';
@@ -8,8 +7,8 @@ import { guardAddresses, guardCertificates, guardHosts } from '../shared/guard-m
 import type { PlannerContext, ReachedMember } from '../shared/planner-context.ts';
 import { type Reason, refuseIf } from '../shared/reasons.ts';
 import { findRemovalFacts, type RemovalSubject } from './subject.ts';
-import { readsDatabase } from '../../domain/cluster/history.ts';
 import { selectFence } from '../../domain/diagnosis/fence.ts';
+import { isOnline } from '../../domain/cluster/liveness.ts';
 
 /** Returns the context in which only the survivors are configured. Other members may be dead as well. */
 export function toSurvivorContext(context: PlannerContext, survivors: readonly ReachedMember[]): PlannerContext {
@@ -31,7 +30,7 @@ export function guardSurvivors(context: PlannerContext, { member, survivors }: R
 export function guardDead(context: PlannerContext, subject: RemovalSubject): readonly Reason[] {
   const { member, row, hosts } = subject;
   const own = context.reached.find((one) => one.member === member);
-  if (row !== null && own !== undefined && readsDatabase(own) && own.facts.clustered === true) {
+  if (row !== null && own !== undefined && isOnline(own) && own.facts.clustered === true) {
     return [toLifeReason(member, { kind: 'online' })];
   }
   const signs = hosts.flatMap((host): readonly Reason[] => {

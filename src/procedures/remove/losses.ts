@@ -54,7 +54,7 @@ function assignTargets(
   survivors: readonly ReachedMember[],
   options: RemoveTypes['options'],
 ): Pick<Losses, 'rescues' | 'abandoned'> {
-  const available = survivors.filter(({ row }) => row?.state === 'created');
+  const available = survivors.filter(({ liveRow }) => liveRow?.state === 'created');
   const counts = new Map(facts.members.map(({ name, instances }) => [name, instances]));
   const approved = listApprovedTargets(context);
   const withBackups = new Set(

@@ -3,10 +3,9 @@
  * storage, removes the member by force, and cleans up its raft entry. Of a member without a row, only that entry is left
  * to remove.
  */
-import type { MemberName } from '../../domain/common/ids.ts';
-import { memberNames } from '../../domain/diagnosis/rule-helpers.ts';
+import { memberNames, type MemberName } from '../../domain/common/ids.ts';
 import { MAX_RESCUED_INSTANCES } from '../../domain/enums/removal-steps.ts';
-import type { FindingRemediation } from '../../domain/finding/finding.ts';
+import type { Suggestion, ProcedureRules } from '../procedure.ts';
 import { buildNextCommand } from '../../domain/finding/remediation.ts';
 import type { OperationRequest, PlannedOperation } from '../../domain/message-params/operations.ts';
 import type { RemoveTypes } from '../../domain/message-params/removal.ts';
@@ -18,11 +17,11 @@ import { type Reason, refuseIf } from '../shared/reasons.ts';
 import { getPlanRunId, type StageDraft } from '../shared/stage-drafts.ts';
 import { buildInstalledTargets } from '../shared/targets.ts';
 import { getRebootSettings, requireOnlyMember } from '../shared/evacuation.ts';
-import type { ProcedureRules } from '../procedure.ts';
 import { guardDead, guardSurvivors, listPortReaders, toSurvivorContext } from './guards.ts';
 import { assessLosses, type Losses } from './losses.ts';
 import { findRemovalFacts, findSubject, listOrphans, nameOrphan, type RemovalSubject } from './subject.ts';
 import { verifyRemoval } from './verify.ts';
+import { isPending } from '../../domain/cluster/freshness.ts';
 
 type RemoveRequest = OperationRequest<'remove'>;
 
@@ -59,7 +58,7 @@ function findBlockers(context: PlannerContext, request: RemoveRequest): readonly
   const unavailable = guardSurvivors(context, subject);
   if (unavailable.length > 0) return unavailable;
   if (address === null) return [refuseUnknownMember(context, subject)];
-  if (row?.state === 'pending') return [{ code: 'member-pending', says: { of: 'removal-pending', member } }];
+  if (isPending(row)) return [{ code: 'member-pending', says: { of: 'removal-pending', member } }];
   const alive = guardDead(context, subject);
   if (alive.length > 0) return alive;
   const { via, facts, losses } = assessRemoval(context, request);
@@ -108,26 +107,21 @@ function listMissing(all: Losses['lost'], others: Losses['lost']): readonly stri
 }
 
 /** Without a leader, the remediation list has the next step. Every other refusal says itself what to do. */
-function suggest(
-  context: PlannerContext,
-  request: RemoveRequest,
-  reasons: readonly Reason[],
-): FindingRemediation | null {
+function suggest(context: PlannerContext, request: RemoveRequest, reasons: readonly Reason[]): Suggestion | null {
   const cluster = context.input.cluster.name;
   const again = { name: 'remove', cluster, members: request.members, options: request.options } as const;
   const says = reasons[0]?.says;
   if (says === undefined) return null;
-  const wait = { act: { of: 'chore', chore: 'wait-minute' }, command: again } as const;
+  const wait = { hint: 'wait', command: again } as const;
   if (says.of === 'member-alive') {
-    if (says.sign.kind === 'online') return { act: { of: 'nothing' }, command: buildNextCommand('status', cluster) };
+    if (says.sign.kind === 'online') return { hint: 'nothing', command: buildNextCommand('status', cluster) };
     if (says.sign.kind === 'heartbeat' && reasons.length === 1) return wait;
-    return { act: { of: 'chore', chore: 'fence-member' }, command: again };
+    return { hint: 'fence', command: again };
   }
   if (says.of === 'removal-unread' || says.of === 'heartbeats-stalled') return wait;
-  if (says.of === 'port-untested')
-    return { act: { of: 'see-measurement' }, command: buildNextCommand('doctor', cluster) };
+  if (says.of === 'port-untested') return { hint: 'missing', command: buildNextCommand('doctor', cluster) };
   return ['removal-pending', 'too-many-records', 'too-many-rescues'].includes(says.of)
-    ? { act: { of: 'chore', chore: 'remove-by-hand' }, command: buildNextCommand('status', cluster) }
+    ? { hint: 'fix', command: buildNextCommand('status', cluster) }
     : null;
 }
 

@@ -1,14 +1,14 @@
 /** Finds what the cluster still knows about the member that is to be removed, and the members that can remove it. */
 import type { MemberName } from '../../domain/common/ids.ts';
-import type { MemberObservation, NodeRow, RaftNode } from '../../domain/observation/observation.ts';
+import type { MemberObservation, RaftNode, MemberRow } from '../../domain/observation/observation.ts';
 import type { RemovalFacts } from '../../domain/observation/removal-facts.ts';
 import type { PlannerContext, ReachedMember } from '../shared/planner-context.ts';
 import { getAddressHost } from '../../domain/cluster/raft.ts';
-import { readsDatabase } from '../../domain/cluster/history.ts';
+import { isOnline } from '../../domain/cluster/liveness.ts';
 
 export interface RemovalSubject {
   readonly member: MemberName;
-  readonly row: NodeRow | null;
+  readonly row: MemberRow | null;
   /** Null if the member has neither a row nor a raft entry. */
   readonly address: string | null;
   /** The configured hosts that have the member's name or report its address. */
@@ -20,7 +20,7 @@ export interface RemovalSubject {
 export function findSubject(context: PlannerContext, member: MemberName): RemovalSubject {
   const configured = [...context.input.observation.members, ...context.staleEntries];
   const named = configured.find((one) => one.member === member);
-  const survivors = context.reached.filter((one) => one.member !== member && readsDatabase(one) && one.row !== null);
+  const survivors = context.reached.filter((one) => one.member !== member && isOnline(one) && one.row !== null);
   const row = survivors[0]?.facts.nodes?.rows.find(({ name }) => name === member) ?? null;
   const address = row?.address ?? listOrphans(survivors).find((one) => isEntryOf(one, member, named))?.address ?? null;
   const hosts = configured.filter(

@@ -1,5 +1,4 @@
 /** The reasons against replacing the cluster certificate, at planning and again before each change. */
-import { memberNames } from '../../domain/diagnosis/rule-helpers.ts';
 import type { SuppliedPairProblem } from '../../domain/message-params/certificate.ts';
 import type { OperationRequest, PlannedOperation } from '../../domain/message-params/operations.ts';
 import type { StageGate } from '../../domain/plan/step.ts';
@@ -9,6 +8,7 @@ import { type Reason, refuseIf, refuseMembersIf } from '../shared/reasons.ts';
 import { guardOnline } from '../shared/evacuation.ts';
 import { isValidNow, listSuppliers, type Renewal, selectRenewal } from './selection.ts';
 import { guardStart } from '../shared/start.ts';
+import { memberNames } from '../../domain/common/ids.ts';
 
 /** With a larger offset from Lockstep's clock, a member may disagree about whether a certificate is valid. */
 const MAX_CLOCK_OFFSET_MS = 300_000;

@@ -2,8 +2,8 @@
  * The operation `renew-certificate` replaces the certificate that all members share. If the members disagree about it,
  * the operation repairs that instead, so requesting it again also resolves a run that was aborted halfway.
  */
-import { memberNames } from '../../domain/diagnosis/rule-helpers.ts';
-import type { FindingRemediation } from '../../domain/finding/finding.ts';
+import { memberNames } from '../../domain/common/ids.ts';
+import type { Suggestion, ProcedureRules } from '../procedure.ts';
 import { buildNextCommand } from '../../domain/finding/remediation.ts';
 import type { CertificateDetails } from '../../domain/message-params/certificate.ts';
 import type { OperationRequest, PlannedOperation } from '../../domain/message-params/operations.ts';
@@ -11,15 +11,15 @@ import { findHealingThreshold } from '../shared/healing.ts';
 import type { PlannerContext, ReachedMember } from '../shared/planner-context.ts';
 import type { Reason } from '../shared/reasons.ts';
 import type { UnmetCondition, VerificationInput } from '../../domain/verification/index.ts';
-import type { ProcedureRules } from '../procedure.ts';
 import { checkCertificateGate, findCertificateBlockers } from './guards.ts';
 import { findNewCertificate, type Renewal, selectRenewal } from './selection.ts';
 import { buildCertificateStages } from './stages.ts';
 import { formMajority } from '../../domain/cluster/raft.ts';
-import { readsDatabase, hasDatabase } from '../../domain/cluster/history.ts';
 import { buildStartTargets, verifyDaemons } from '../shared/start.ts';
 import { findMaintenanceFacts } from '../../domain/maintenance/stop-gate.ts';
 import { isAtLeastLxd } from '../../domain/observation/packaging.ts';
+import { hasDatabase, isOnline } from '../../domain/cluster/liveness.ts';
+import { renewByHand } from './by-hand.ts';
 
 export const renewCertificate: ProcedureRules<'renew-certificate'> = {
   needsMaintenanceFacts: () => true,
@@ -32,6 +32,7 @@ export const renewCertificate: ProcedureRules<'renew-certificate'> = {
   effects: (context, request) =>
     selectRenewal(context, request).method === 'api' ? {} : { warnings: [{ code: 'starts' }] },
   checkGate: checkCertificateGate,
+  byHand: (context, request) => renewByHand(context, selectRenewal(context, request)),
   verify: (input, operation) => [...verifyDaemons(input), ...verifyCertificate(input, operation)],
 };
 
@@ -50,12 +51,12 @@ const FIXED_ELSEWHERE: ReadonlySet<Reason['says']['of']> = new Set([
   'certificate-stranger',
 ]);
 
-function suggest({ input }: PlannerContext, _request: unknown, reasons: readonly Reason[]): FindingRemediation | null {
+function suggest({ input }: PlannerContext, _request: unknown, reasons: readonly Reason[]): Suggestion | null {
   const cluster = input.cluster.name;
   if (reasons.every(({ says }) => FIXED_BY_REQUESTER.has(says.of)))
-    return { act: { of: 'ask-again' }, command: buildNextCommand('renew-certificate', cluster) };
+    return { hint: 'none', command: buildNextCommand('renew-certificate', cluster) };
   return reasons.some(({ says }) => FIXED_ELSEWHERE.has(says.of))
-    ? { act: { of: 'see-why' }, command: buildNextCommand('status', cluster) }
+    ? { hint: 'none', command: buildNextCommand('status', cluster) }
     : null;
 }
 
@@ -90,7 +91,7 @@ function findLinks(
 
 function predictOutage(context: PlannerContext, restarted: readonly ReachedMember[]): CertificateDetails['outage'] {
   if (!hasDatabase(context)) return 'already-down';
-  const remaining = context.reached.filter((one) => readsDatabase(one) && !restarted.includes(one));
+  const remaining = context.reached.filter((one) => isOnline(one) && !restarted.includes(one));
   return formMajority(remaining) ? 'none' : 'brief';
 }
 

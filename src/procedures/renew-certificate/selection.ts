@@ -1,13 +1,12 @@
 /** Decides how the certificate is replaced, on which members, and where the pair comes from. */
 import type { MemberName } from '../../domain/common/ids.ts';
-import { buildDiagnosisContext } from '../../domain/diagnosis/diagnosis-context.ts';
 import { listFailedDials } from '../../domain/diagnosis/dial-errors.ts';
 import type { PairOrigin } from '../../domain/enums/certificate-steps.ts';
 import type { RenewalMethod } from '../../domain/message-params/certificate.ts';
 import type { OperationRequest } from '../../domain/message-params/operations.ts';
 import type { CertificateFacts } from '../../domain/observation/observation.ts';
-import { type PlannerContext, type ReachedMember, selectApprovedOrFirst } from '../shared/planner-context.ts';
-import { readsDatabase, hasDatabase } from '../../domain/cluster/history.ts';
+import { inPhase, type PlannerContext, type ReachedMember, selectApprovedOrFirst } from '../shared/planner-context.ts';
+import { hasDatabase, isOnline } from '../../domain/cluster/liveness.ts';
 
 type Members = readonly ReachedMember[];
 
@@ -25,7 +24,7 @@ export function selectRenewal(context: PlannerContext, request: OperationRequest
   const faulty = holders.length === 0 ? [] : listFaulty(context, request, holders);
   if (faulty.length > 0) {
     const sound = holders.filter((one) => !faulty.includes(one));
-    const candidates = [...sound.filter(readsDatabase), ...sound, ...holders];
+    const candidates = [...sound.filter(isOnline), ...sound, ...holders];
     return { method: 'repair', origin: 'current', source: selectSource(context, candidates), members: faulty };
   }
   const suppliers = listSuppliers(context);
@@ -72,7 +71,7 @@ function selectHolders(context: PlannerContext, request: OperationRequest): Memb
     valid.filter((one) => one.facts.clusterCertificate === facts.clusterCertificate),
   );
   const criteria: readonly ((group: Members) => number)[] = [
-    (group) => group.filter(readsDatabase).length,
+    (group) => group.filter(isOnline).length,
     (group) => group.length,
     (group) => Number(!group.some(({ member }) => request.members.includes(member))),
     (group) => group[0]?.facts.certificates?.cluster?.notBefore ?? 0,
@@ -98,10 +97,8 @@ function listFaulty(context: PlannerContext, request: OperationRequest, holders:
   );
 }
 
-function listLockedOut({ input }: PlannerContext): readonly MemberName[] {
-  return buildDiagnosisContext(input.observation, input.releases)
-    .reached.filter(
-      (node) => node.phase === 'waiting' && listFailedDials(node).some(({ line }) => line.text.includes('x509: ')),
-    )
+function listLockedOut(context: PlannerContext): readonly MemberName[] {
+  return inPhase(context, 'waiting')
+    .filter((node) => listFailedDials(node).some(({ line }) => line.text.includes('x509: ')))
     .map(({ member }) => member);
 }

@@ -1,8 +1,5 @@
 /** The reasons against a restart, at planning and again before each daemon. */
-import type { MemberName } from '../../domain/common/ids.ts';
-import { getMaxHeartbeatAgeMs } from '../../domain/diagnosis/connectivity.ts';
-import { buildDiagnosisContext } from '../../domain/diagnosis/diagnosis-context.ts';
-import { memberNames } from '../../domain/diagnosis/rule-helpers.ts';
+import { memberNames, type MemberName } from '../../domain/common/ids.ts';
 import type { OperationRequest, PlannedOperation } from '../../domain/message-params/operations.ts';
 import type { StopBlocker } from '../../domain/message-params/stop-gate.ts';
 import type { StageGate } from '../../domain/plan/step.ts';
@@ -11,15 +8,10 @@ import { inPhase, type PlannerContext } from '../shared/planner-context.ts';
 import { type Reason, refuseIf, refuseMembersIf } from '../shared/reasons.ts';
 import { assessMemberStop, toStopReason } from '../shared/stop-reasons.ts';
 import { isDeadlocked, listRevived, type RestartSelection, selectDaemons } from './selection.ts';
-import {
-  findClusterVoters,
-  isRewritten,
-  listLiving,
-  readsDatabase,
-  hasDatabase,
-} from '../../domain/cluster/history.ts';
+import { findClusterVoters, isRewritten, listLiving } from '../../domain/cluster/history.ts';
 import { selectVoters } from '../../domain/cluster/raft.ts';
 import { hasFinding, guardRequestedHosts, guardStart } from '../shared/start.ts';
+import { hasDatabase, isOnline } from '../../domain/cluster/liveness.ts';
 
 export function findRestartBlockers(context: PlannerContext, request: OperationRequest): readonly Reason[] {
   const inaccessible = guardRequestedHosts(context, request);
@@ -154,7 +146,7 @@ export function checkRestartGate(
     const reasons = listStopReasons(context, member, ({ kind }) => isAnnounced && kind === 'only-voter');
     return reasons.length > 0 ? reasons : guardHeartbeats(context, member);
   }
-  if (context.reached.some((one) => one.member === member && readsDatabase(one))) {
+  if (context.reached.some((one) => one.member === member && isOnline(one))) {
     return [{ code: 'not-ok-to-stop', says: { of: 'restart-recovered', member } }];
   }
   if (isAnnounced || !hasDatabase(context)) return [];
@@ -163,14 +155,9 @@ export function checkRestartGate(
 
 /** A recent heartbeat does not show that a restarted daemon is back in the cluster, unless it is newer than the daemon. */
 function guardHeartbeats(context: PlannerContext, except: MemberName): readonly Reason[] {
-  const diagnosis = buildDiagnosisContext(context.input.observation, context.input.releases);
   return refuseMembersIf(
     inPhase(context, 'serving').filter(({ member }) => member !== except),
-    ({ member, facts }) => {
-      const node = diagnosis.members.find((one) => one.member === member);
-      const heartbeatAgeMs = node === undefined ? null : getMaxHeartbeatAgeMs(diagnosis, node);
-      return (heartbeatAgeMs ?? 0) > (facts.process?.ageMs ?? Infinity);
-    },
+    ({ heartbeat, facts }) => (heartbeat?.maxAgeMs ?? 0) > (facts.process?.ageMs ?? Infinity),
     'not-ok-to-stop',
     'restart-no-heartbeat',
   );

@@ -2,7 +2,6 @@
  * The operation `restart` gives each selected member a new LXD process without stopping its instances. With `--snapd`,
  * it restarts snapd instead and leaves LXD alone.
  */
-import { memberNames } from '../../domain/diagnosis/rule-helpers.ts';
 import type { OperationRequest, PlannedOperation } from '../../domain/message-params/operations.ts';
 import type { RestartDetails } from '../../domain/message-params/restart.ts';
 import { findHealingThreshold } from '../shared/healing.ts';
@@ -14,7 +13,6 @@ import { assessMemberStop } from '../shared/stop-reasons.ts';
 import { causesOutage, checkRestartGate, findRestartBlockers } from './guards.ts';
 import { selectDaemons } from './selection.ts';
 import { buildRestartStages, listRestartedMembers } from './stages.ts';
-import { hasDatabase } from '../../domain/cluster/history.ts';
 import {
   guardRequestedHosts,
   listSkippedMembers,
@@ -22,6 +20,8 @@ import {
   buildStartTargets,
   verifyDaemons,
 } from '../shared/start.ts';
+import { hasDatabase } from '../../domain/cluster/liveness.ts';
+import { memberNames } from '../../domain/common/ids.ts';
 
 type RestartRequest = OperationRequest<'restart'>;
 

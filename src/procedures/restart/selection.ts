@@ -1,8 +1,10 @@
 /** Decides which daemons a restart covers, and how each of them is restarted. */
 import type { OperationRequest } from '../../domain/message-params/operations.ts';
 import { listApprovedMembers, type PlannerContext, type ReachedMember } from '../shared/planner-context.ts';
-import { hasDatabase, listLiving, readsDatabase } from '../../domain/cluster/history.ts';
+import { listLiving } from '../../domain/cluster/history.ts';
 import { hasFinding, listRequestedMembers } from '../shared/start.ts';
+import { hasDatabase, isOnline } from '../../domain/cluster/liveness.ts';
+import { findLeaderName } from '../../domain/cluster/raft.ts';
 
 /** The last four states cannot be restarted. */
 type DaemonState = 'stopped' | 'online' | 'hung' | 'not-ready' | 'crash-looping' | 'starting' | 'stopping' | 'unclear';
@@ -58,7 +60,7 @@ function classify(context: PlannerContext, member: ReachedMember): DaemonState {
 function isDatabaseHung(context: PlannerContext, member: ReachedMember): boolean {
   if (!hasDatabase(context)) return isDeadlocked(context);
   return (
-    !readsDatabase(member) &&
+    !isOnline(member) &&
     hasFinding(context, member.member, 'database-silent', 'member-unresponsive', 'certificate-mismatch')
   );
 }
@@ -73,7 +75,7 @@ function canStopWhileNotReady({ facts }: ReachedMember): boolean {
 /** The leader goes last, so that leadership moves only once. It may have moved since the approval, whose order is kept. */
 function orderReloads(context: PlannerContext, members: readonly ReachedMember[]): readonly ReachedMember[] {
   const approved = listApprovedMembers(context, 'reload').flat();
-  const leader = context.reached.flatMap(({ facts }) => facts.clusterList ?? []).find(({ isLeader }) => isLeader)?.name;
+  const leader = findLeaderName(...context.reached);
   const getRank = (member: ReachedMember): number =>
     approved.length > 0 ? approved.indexOf(member) : Number(member.member === leader);
   return members.toSorted((a, b) => getRank(a) - getRank(b));

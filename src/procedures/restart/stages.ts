@@ -10,7 +10,7 @@ import {
   type StageDraft,
 } from '../shared/stage-drafts.ts';
 import { listRevived, type RestartSelection } from './selection.ts';
-import { hasDatabase } from '../../domain/cluster/history.ts';
+import { hasDatabase } from '../../domain/cluster/liveness.ts';
 
 /** Long enough for a restarted member's next heartbeat and for LXD's own background tasks. */
 const GATE_WAIT_S = 90;

@@ -2,8 +2,7 @@
  * The operation `resync` discards one member's copy of the cluster database, after which the leader sends it a new one.
  * That loses nothing only while the other members have a quorum, which is checked again before each change.
  */
-import type { MemberName } from '../../domain/common/ids.ts';
-import { memberNames } from '../../domain/diagnosis/rule-helpers.ts';
+import { memberNames, type MemberName } from '../../domain/common/ids.ts';
 import type { StepParams } from '../../domain/enums/step-kinds.ts';
 import { getBlockerCheck } from '../../domain/maintenance/stop-gate.ts';
 import type { OperationRequest, PlannedOperation } from '../../domain/message-params/operations.ts';
@@ -13,7 +12,6 @@ import { type Reason, refuseIf, refuseMembersIf } from '../shared/reasons.ts';
 import { getPlanRunId, READY_AFTER_START_TIMEOUT_S, type StageDraft } from '../shared/stage-drafts.ts';
 import type { ProcedureRules } from '../procedure.ts';
 import { assessMemberStop } from '../shared/stop-reasons.ts';
-import { readsDatabase } from '../../domain/cluster/history.ts';
 import {
   guardRequestedHosts,
   guardStart,
@@ -23,6 +21,8 @@ import {
   buildStartTargets,
   verifyDaemons,
 } from '../shared/start.ts';
+import { isOnline } from '../../domain/cluster/liveness.ts';
+import { resyncByHand } from './by-hand.ts';
 
 const QUORUM_WAIT_S = 60;
 const COPY_WAIT_S = 300;
@@ -47,6 +47,7 @@ export const resync: ProcedureRules<'resync'> = {
     return check === 'ok-to-start' ? guardHazards(context, member) : guardDiscard(context, member);
   },
   verify: verifyDaemons,
+  byHand: resyncByHand,
 };
 
 function findBlockers(context: PlannerContext, request: OperationRequest): readonly Reason[] {
@@ -116,7 +117,7 @@ function isSpare(context: PlannerContext, member: MemberName): boolean {
 }
 
 function listOnline({ reached }: PlannerContext): readonly ReachedMember[] {
-  return reached.filter(readsDatabase);
+  return reached.filter(isOnline);
 }
 
 function readIndex({ input }: PlannerContext, member: MemberName): number | null {

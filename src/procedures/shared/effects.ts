@@ -2,7 +2,6 @@
  * Plan effects that several strategies share: the impact on instances, common warnings, and the row changes and
  * rollback of a patch file. These are structured values, which `effect-messages.ts` formats.
  */
-import { memberNames } from '../../domain/diagnosis/rule-helpers.ts';
 import type {
   InstanceImpactParams,
   PlanWarningParams,
@@ -14,6 +13,7 @@ import type { PlanEffects } from '../../domain/plan/effects.ts';
 import { isDevmode } from './manual-commands.ts';
 import { buildHealingWarnings } from './healing.ts';
 import type { PlannerContext, ReachedMember } from './planner-context.ts';
+import { memberNames } from '../../domain/common/ids.ts';
 
 export function listRunningInstanceCounts(
   context: PlannerContext,

@@ -10,9 +10,10 @@ import { getPlanRunId, type StageDraft } from './stage-drafts.ts';
 import { checkMember } from '../../domain/verification/member.ts';
 import type { UnmetCondition, VerificationInput } from '../../domain/verification/types.ts';
 import { assessMemberStop } from './stop-reasons.ts';
-import { readsDatabase } from '../../domain/cluster/history.ts';
 import { parseReleaseVersion } from '../../domain/observation/release.ts';
 import { getPackaging, isAtLeastLxd } from '../../domain/observation/packaging.ts';
+import { isOnline } from '../../domain/cluster/liveness.ts';
+import { findLiveRow } from '../../domain/cluster/freshness.ts';
 
 /** How long a gate may stay closed, in seconds. Heartbeats lag after a start, and LXD runs short background tasks. */
 export const GATE_WAIT_S = 120;
@@ -65,7 +66,7 @@ export function guardCopies({ input }: PlannerContext): readonly Reason[] {
 }
 
 export function guardOnline(members: readonly ReachedMember[]): readonly Reason[] {
-  return refuseMembersIf(members, (member) => !readsDatabase(member), 'recover-first', 'members-offline');
+  return refuseMembersIf(members, (member) => !isOnline(member), 'recover-first', 'members-offline');
 }
 
 /** Refuses if instances would still run on the member after its evacuation, or if Lockstep would stop itself. */
@@ -91,8 +92,8 @@ export function guardConfirmedCount({ input: { confirmStop } }: PlannerContext, 
   return refuseIf(now > confirmStop, 'confirm-stop', { of: 'more-interrupted', approved: confirmStop, now });
 }
 
-export function isEvacuated({ row }: ReachedMember): boolean {
-  return row?.state === 'evacuated';
+export function isEvacuated({ liveRow }: ReachedMember): boolean {
+  return liveRow?.state === 'evacuated';
 }
 
 /** From LXD 6.9 on, an evacuated member gives up its vote, and the only voter cannot. An unknown version counts. */
@@ -134,7 +135,7 @@ export function verifyMemberState(
   const unmet = input.plan.baseline.targets.flatMap((one) => (one.member === member ? checkMember(input, one) : []));
   if (unmet.length > 0) return unmet;
   const facts = input.observation.members.find((one) => one.member === member)?.facts;
-  const state = facts?.nodes?.rows.find(({ name }) => name === member)?.state;
+  const state = findLiveRow(facts?.nodes, member)?.state;
   if (state !== expected) {
     const says = { of: 'state-differs', member, isEvacuated: state === 'evacuated' } as const;
     return [{ code: 'operation', member, says, lasting: true }];

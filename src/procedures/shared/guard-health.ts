@@ -11,12 +11,8 @@ import { refuseMembersIf, refuseIf, type Reason } from './reasons.ts';
 import { inPhase, type PlannerContext } from './planner-context.ts';
 import { selectVoters } from '../../domain/cluster/raft.ts';
 import { findClusterVoters, listLiving } from '../../domain/cluster/history.ts';
+import { getClockSpreadMs, MAX_CLOCK_SKEW_MS } from '../../domain/cluster/freshness.ts';
 
-/**
- * Maximum clock difference between members, in ms. The expiry of Lockstep's SQL statements and LXD's heartbeats depend
- * on the clocks.
- */
-const MAX_CLOCK_SPREAD_MS = 5_000;
 /** Required free disk space, as a multiple of the size of the database directory. */
 const DISK_FACTOR = 3;
 /** Statuses of snapd changes that are not in progress. A change in `Wait` has finished and is waiting for a reboot. */
@@ -123,14 +119,8 @@ function guardQuorum(context: PlannerContext): readonly Reason[] {
 }
 
 function guardClocks(context: PlannerContext): readonly Reason[] {
-  const offsets = context.reached.map(({ facts }) => facts.clockOffsetMs).filter((offset) => offset !== null);
-  // With no clock offsets the spread is -Infinity, which passes the check.
-  const spread = Math.max(...offsets) - Math.min(...offsets);
-  return refuseIf(spread > MAX_CLOCK_SPREAD_MS, 'clock-skew', {
-    of: 'clocks',
-    spreadMs: spread,
-    limitMs: MAX_CLOCK_SPREAD_MS,
-  });
+  const spreadMs = getClockSpreadMs(context.reached);
+  return refuseIf(spreadMs > MAX_CLOCK_SKEW_MS, 'clock-skew', { of: 'clocks', spreadMs, limitMs: MAX_CLOCK_SKEW_MS });
 }
 
 export function guardDisk(context: PlannerContext): readonly Reason[] {

@@ -3,12 +3,11 @@
  * host is the member that it is configured as, and the configuration, `nodes` and `raft_nodes` describe the same
  * cluster. Patching rows by ID on the wrong cluster is the worst mistake that Lockstep could make.
  */
-import { findForeignLock } from '../../domain/diagnosis/lock-files.ts';
-import { isUnprivileged } from '../../domain/diagnosis/member-program.ts';
-import type { NodeRow } from '../../domain/observation/observation.ts';
 import { refuseMembersIf, refuseIf, type Reason } from './reasons.ts';
 import type { PlannerContext, ReachedMember } from './planner-context.ts';
-import type { ActionParams } from '../../domain/message-params/actions.ts';
+import { getLastKnown, isLive } from '../../domain/cluster/freshness.ts';
+import type { MemberRow } from '../../domain/observation/observation.ts';
+import { isUnprivileged, findForeignLock } from '../../domain/cluster/host-state.ts';
 
 export function guardMembers(context: PlannerContext): readonly Reason[] {
   return [
@@ -75,16 +74,14 @@ function guardRows(context: PlannerContext): readonly Reason[] {
   const missing = context.members.filter(({ member }) => !rows.some(({ name }) => name === member));
   // An online member has the live nodes table, so a row that is missing from an older copy proves nothing until the
   // live table has been read.
-  const outdated = context.rows?.source !== 'live' && context.reached.some(({ phase }) => phase === 'serving');
+  const outdated = !isLive(context.rows) && context.reached.some(({ phase }) => phase === 'serving');
   return [
     ...refuseMembersIf(missing, () => outdated, 'probe-incomplete', 'no-row-in-copy'),
     ...refuseMembersIf(missing, () => !outdated, 'own-row-missing', 'no-row'),
     ...refuseIf(unconfiguredRows.length > 0, 'inventory-mismatch', { of: 'strangers', rows: unconfiguredRows.length }),
     ...refuseMembersIf(
-      rows
-        .map((row) => ({ ...row, member: context.members.find(({ member }) => member === row.name)?.member }))
-        .flatMap(({ member, state }) => (member === undefined ? [] : [{ member, state }])),
-      ({ state }) => state === 'pending' || state === 'unknown',
+      context.members,
+      ({ row }) => row !== null && ['pending', 'unknown'].includes(getLastKnown(row).state),
       'member-pending',
       'rows-pending',
     ),
@@ -127,7 +124,7 @@ export function guardCertificates(context: PlannerContext): readonly Reason[] {
   return refuseIf(new Set(certificates).size > 1, 'inventory-mismatch', { of: 'certificates-differ' });
 }
 
-function isDifferentMember({ facts, member }: ReachedMember, rows: readonly NodeRow[]): boolean {
+function isDifferentMember({ facts, member }: ReachedMember, rows: readonly MemberRow[]): boolean {
   const serverName = facts.api?.serverName ?? null;
   if (serverName !== null && serverName !== member) return true;
   const row = rows.find(({ address }) => address === facts.clusterAddress);
@@ -156,15 +153,6 @@ function guardForeignLocks(context: PlannerContext): readonly Reason[] {
   ];
 }
 
-export function buildManualUnlock(context: PlannerContext): ActionParams | null {
-  const locks = listForeignLocks(context);
-  const [first] = locks;
-  if (first === undefined) return null;
-  const { installation, run } = first;
-  const until = Math.max(...locks.map((one) => one.until));
-  return { of: 'end-other-run', installation, run, until, cluster: context.input.cluster.name };
-}
-
-function listForeignLocks(context: PlannerContext): readonly NonNullable<ReturnType<typeof findForeignLock>>[] {
+export function listForeignLocks(context: PlannerContext): readonly NonNullable<ReturnType<typeof findForeignLock>>[] {
   return context.reached.flatMap(({ facts }) => findForeignLock(facts.marker) ?? []);
 }

@@ -8,19 +8,15 @@ import type { PlanWarningParams } from '../../domain/message-params/plan.ts';
 import type { Reason } from './reasons.ts';
 import { getPlanRunId, type StageDraft } from './stage-drafts.ts';
 import { inPhase, type PlannerContext, type ReachedMember } from './planner-context.ts';
-import { hasDatabase, listLiving } from '../../domain/cluster/history.ts';
+import { listLiving } from '../../domain/cluster/history.ts';
 import { findRaftEntry } from '../../domain/cluster/raft.ts';
 import type { MemberName } from '../../domain/common/ids.ts';
+import { hasDatabase, servesDatabase } from '../../domain/cluster/liveness.ts';
+import { findHealing, listSettingsReaders } from '../../domain/cluster/freshness.ts';
 
-/**
- * Returns `cluster.healing_threshold` in seconds, or null if healing is off. The live database takes precedence over
- * on-disk database dumps.
- */
-export function findHealingThreshold(context: PlannerContext): number | null {
-  const live = context.reached.filter(({ facts }) => facts.nodes?.source === 'live' && facts.settings !== null);
-  const sources = live.length > 0 ? live : context.reached;
-  const values = sources.map(({ facts }) => facts.settings?.healingThresholdS ?? 0);
-  return values.find((value) => value > 0) ?? null;
+/** Returns `cluster.healing_threshold` in seconds, or null if healing is off. */
+export function findHealingThreshold({ reached }: PlannerContext): number | null {
+  return findHealing(reached)?.thresholdS ?? null;
 }
 
 /** Whether no member could report `cluster.healing_threshold`. */
@@ -43,7 +39,7 @@ export function guardHealing(context: PlannerContext): readonly Reason[] {
   const serving = inPhase(context, 'serving');
   const waiting = inPhase(context, 'waiting');
   if (threshold === null || serving.length === 0) return [];
-  if (waiting.length === 0 && serving.some(isLive)) return [];
+  if (waiting.length === 0 && findSettingsWriter(context) !== undefined) return [];
   return [
     {
       code: 'healing-on',
@@ -56,7 +52,7 @@ export function guardHealing(context: PlannerContext): readonly Reason[] {
 export function withHealingDisabled(context: PlannerContext, drafts: readonly StageDraft[]): readonly StageDraft[] {
   const thresholdS = findHealingThreshold(context);
   if (thresholdS === null) return drafts;
-  const writer = inPhase(context, 'serving').find(isLive);
+  const writer = findSettingsWriter(context);
   // Restore `cluster.healing_threshold` through a member that will be online at the end: one that is online now, or
   // else one that the plan recovers.
   const last = writer ?? context.reached.find(({ phase }) => phase !== 'stopped') ?? context.reached[0];
@@ -78,11 +74,11 @@ export function withHealingDisabled(context: PlannerContext, drafts: readonly St
 export function buildHealingWarnings(context: PlannerContext): readonly PlanWarningParams[] {
   const thresholdS = findHealingThreshold(context);
   if (thresholdS === null) return isHealingUnknown(context) ? [{ code: 'healing-unread' }] : [];
-  return [{ code: 'healing', thresholdS, isFirst: inPhase(context, 'serving').some(isLive) }];
+  return [{ code: 'healing', thresholdS, isFirst: findSettingsWriter(context) !== undefined }];
 }
 
-function isLive({ facts }: ReachedMember): boolean {
-  return facts.nodes?.source === 'live' && facts.settings !== null;
+function findSettingsWriter({ reached }: PlannerContext): ReachedMember | undefined {
+  return listSettingsReaders(reached).find(servesDatabase);
 }
 
 /**

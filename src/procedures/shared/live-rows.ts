@@ -4,22 +4,23 @@
  * the count of its installed binary. A waiting member is skipped, because it rewrites its own row within a minute.
  */
 import type { PatchParams } from '../../domain/enums/step-kinds.ts';
-import type { NodeRow } from '../../domain/observation/observation.ts';
 import { groupBy } from './builds.ts';
 import { uniqueAscending } from './patch.ts';
 import { selectApprovedOrFirst, inPhase, type PlannerContext, type ReachedMember } from './planner-context.ts';
+import { servesDatabase } from '../../domain/cluster/liveness.ts';
+import { getLastKnown } from '../../domain/cluster/freshness.ts';
+import type { MemberRow } from '../../domain/observation/observation.ts';
 
 export interface IncorrectRow {
   readonly member: ReachedMember;
-  readonly row: NodeRow;
+  readonly row: MemberRow;
   /** The API extension count that the row should record. */
   readonly count: number;
 }
 
 /** Returns an online member that can read the live database, or null if there is none. */
 export function findLiveWriter(context: PlannerContext): ReachedMember | null {
-  const candidates = inPhase(context, 'serving').filter(({ facts }) => facts.nodes?.source === 'live');
-  return selectApprovedOrFirst(context, 'run-sql', candidates);
+  return selectApprovedOrFirst(context, 'run-sql', context.reached.filter(servesDatabase));
 }
 
 export function requireLiveWriter(context: PlannerContext): ReachedMember {
@@ -47,7 +48,7 @@ export function listIncorrectRows(context: PlannerContext): readonly IncorrectRo
     const { phase, row, running, installed } = member;
     const count = (phase === 'serving' ? running : installed)?.extensions ?? null;
     if (row === null || count === null || row.apiExtensions === count) return [];
-    return row.state === 'created' || row.state === 'evacuated' ? [{ member, row, count }] : [];
+    return ['created', 'evacuated'].includes(getLastKnown(row).state) ? [{ member, row, count }] : [];
   });
 }
 

@@ -1,17 +1,11 @@
-/**
- * The planner's context: the facts and assessment of each configured member, plus values derived from all members
- * (their common LXD binary, the rows of the nodes table that are ahead of it, and each member's phase). This module
- * only joins data and makes no decisions.
- */
+/** The planner's context: the diagnosis's context, the request, and the members' common LXD binary. */
 import type { StepKind } from '../../domain/enums/step-kinds.ts';
 import type { RunId } from '../../domain/common/ids.ts';
-import { relabelLostLeaderErrors } from '../../domain/diagnosis/lost-leader.ts';
-import type { ChosenNodesTable, Diagnosis, InstalledCount, MemberAssessment } from '../../domain/diagnosis/types.ts';
+import type { Diagnosis, InstalledCount, MemberAssessment } from '../../domain/diagnosis/types.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type {
   DaemonPhase,
   ClusterObservation,
-  MemberFacts,
   MemberObservation,
   NodeRow,
 } from '../../domain/observation/observation.ts';
@@ -22,8 +16,13 @@ import type { PlanStage } from '../../domain/plan/step.ts';
 import type { MaintenanceObservation } from '../../domain/observation/maintenance-facts.ts';
 import type { PlannedOperation } from '../../domain/message-params/operations.ts';
 import { withoutStaleEntries } from './stale-entries.ts';
-import { assignHistories, type History, type PlacedMember } from '../../domain/cluster/history.ts';
-import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
+import { getLastKnown } from '../../domain/cluster/freshness.ts';
+import {
+  type ReachableMember,
+  type MemberContext,
+  type DiagnosisContext,
+  getDiagnosisContext,
+} from '../../domain/diagnosis/diagnosis-context.ts';
 
 export interface OwnHost {
   readonly hostname: string;
@@ -67,12 +66,7 @@ export interface StrategyInput {
   readonly approved?: { readonly stages: readonly PlanStage[]; readonly operation?: PlannedOperation };
 }
 
-interface PlannedMember extends MemberAssessment, PlacedMember {}
-
-/** A member that responded to the probe. */
-export interface ReachedMember extends PlannedMember {
-  readonly facts: MemberFacts;
-}
+export type ReachedMember = ReachableMember;
 
 /** The properties of the LXD binary that is installed on every member. */
 interface CommonBinary {
@@ -81,15 +75,11 @@ interface CommonBinary {
   readonly version: string;
 }
 
-export interface PlannerContext {
-  readonly pkg: Packaging;
+export interface PlannerContext extends DiagnosisContext {
   /** Its observation and diagnosis leave out the stale entries. */
   readonly input: StrategyInput;
   /** The configured members that are no longer in the cluster. */
   readonly staleEntries: readonly MemberObservation[];
-  readonly members: readonly PlannedMember[];
-  readonly reached: readonly ReachedMember[];
-  readonly rows: ChosenNodesTable | null;
   readonly binary: CommonBinary | null;
   /**
    * Rows of the nodes table that record more API extensions than the members' common binary has, in states that LXD's
@@ -100,22 +90,20 @@ export interface PlannerContext {
 
 export function buildPlannerContext(probed: StrategyInput): PlannerContext {
   const input = { ...probed, ...withoutStaleEntries(probed) };
-  const staleEntries = probed.observation.members.filter((one) => !input.observation.members.includes(one));
-  const observation = relabelLostLeaderErrors(input.observation);
-  const histories = assignHistories(probed.observation);
-  const members = input.diagnosis.members.map((one) => joinMemberFacts(observation, one, histories.get(one.member)));
-  const reached = members.flatMap((member) => (member.facts === null ? [] : [{ ...member, facts: member.facts }]));
-  const rows = input.diagnosis.rows;
+  const shared = getDiagnosisContext(probed.observation, probed.releases);
+  const isKept = ({ member }: Pick<MemberContext, 'member'>): boolean =>
+    input.diagnosis.members.some((one) => one.member === member);
+  const members = shared.members.filter(isKept);
   const binary = findCommonBinary(members);
   return {
+    ...shared,
     input,
-    pkg: getPackaging(input.diagnosis),
-    staleEntries,
+    observation: { ...shared.observation, members: shared.observation.members.filter(isKept) },
+    staleEntries: probed.observation.members.filter((one) => !input.observation.members.includes(one)),
     members,
-    reached,
-    rows,
+    reached: shared.reached.filter(isKept),
     binary,
-    stale: listStaleRows(rows, binary),
+    stale: binary === null ? [] : listRowsAhead(shared, binary.extensions),
   };
 }
 
@@ -160,7 +148,7 @@ function haveSameNames(a: InstalledCount, b: InstalledCount): boolean {
   return a.names.length === b.names.length && a.names.every((name, index) => name === b.names?.[index]);
 }
 
-export function findCommonBinary(members: readonly PlannedMember[]): CommonBinary | null {
+export function findCommonBinary(members: readonly MemberContext[]): CommonBinary | null {
   const first = members[0];
   if (first === undefined || first.installed === null || first.version === null) return null;
   const { extensions, schema } = first.installed;
@@ -172,23 +160,8 @@ export function findCommonBinary(members: readonly PlannedMember[]): CommonBinar
  * Pending rows of the nodes table are never updated and cause their own refusal. Evacuated rows are included, because
  * LXD's out-of-date check reads them.
  */
-function listStaleRows(rows: ChosenNodesTable | null, binary: CommonBinary | null): readonly NodeRow[] {
-  if (rows === null || binary === null) return [];
-  return rows.rows.filter(
-    (row) => (row.state === 'created' || row.state === 'evacuated') && row.apiExtensions > binary.extensions,
+export function listRowsAhead({ rows }: DiagnosisContext, extensions: number): readonly NodeRow[] {
+  return (rows?.rows.map(getLastKnown) ?? []).filter(
+    (row) => (row.state === 'created' || row.state === 'evacuated') && row.apiExtensions > extensions,
   );
-}
-
-function joinMemberFacts(
-  observation: ClusterObservation,
-  assessment: MemberAssessment,
-  history: History = 'current',
-): PlannedMember {
-  const observed = observation.members.find((one) => one.member === assessment.member);
-  return {
-    ...assessment,
-    history,
-    host: observed?.host ?? '',
-    facts: assessment.reachable ? (observed?.facts ?? null) : null,
-  };
 }

@@ -1,6 +1,5 @@
 /** The guards, targets and verification of the procedures that start daemons. */
-import type { MemberName } from '../../domain/common/ids.ts';
-import { memberNames } from '../../domain/diagnosis/rule-helpers.ts';
+import { memberNames, type MemberName } from '../../domain/common/ids.ts';
 import type { OperationRequest } from '../../domain/message-params/operations.ts';
 import { guardLeftovers } from './guard-health.ts';
 import { guardCertificates, guardHosts } from './guard-members.ts';
@@ -11,6 +10,7 @@ import { getFindingTraits, type FindingKind } from '../../domain/finding/finding
 import { hasUnknownPatch } from '../../domain/cluster/start-patch.ts';
 import { type PlannedTargets, withCurrentSchema } from './targets.ts';
 import { type UnmetCondition, type VerificationInput, verifyFinalState } from '../../domain/verification/index.ts';
+import { isLive } from '../../domain/cluster/freshness.ts';
 
 /**
  * A request that names its members does not need the others to be reachable, so that it can restore the quorum. A member
@@ -72,12 +72,11 @@ export function hasFinding({ input }: PlannerContext, member: MemberName, ...kin
 
 /** A dump can predate a member's rejoining or an upgrade. Without live rows, `verifyDaemons` reads them at the end. */
 export function buildStartTargets(context: PlannerContext, members: readonly ReachedMember[]): PlannedTargets {
-  const isLive = context.rows?.source === 'live';
   return withCurrentSchema(
-    isLive ? context : { ...context, rows: null },
+    isLive(context.rows) ? context : { ...context, rows: null },
     members.map(({ member, row, installed }) => ({
       member,
-      rowId: isLive ? (row?.id ?? 0) : 0,
+      rowId: isLive(context.rows) ? (row?.id ?? 0) : 0,
       extensions: installed?.extensions ?? 0,
       schema: installed?.schema ?? row?.schema ?? 0,
     })),

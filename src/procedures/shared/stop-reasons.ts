@@ -6,11 +6,11 @@ import type { PlannerContext } from './planner-context.ts';
 import type { Reason } from './reasons.ts';
 
 export function assessMemberStop(
-  { input: { observation, releases, maintenance = [] } }: PlannerContext,
+  context: PlannerContext,
   member: MemberName,
   scope: StopGateInput['scope'],
 ): StopAssessment {
-  return assessStop({ observation, releases, maintenance, member, scope });
+  return assessStop(context, { maintenance: context.input.maintenance ?? [], member, scope });
 }
 
 export function toStopReason(member: MemberName, blocker: StopBlocker): Reason {

@@ -7,9 +7,16 @@ import type { PatchParams } from '../../domain/enums/step-kinds.ts';
 import type { TargetRefusalParams } from '../../domain/message-params/refusal-params.ts';
 import type { NodeRow } from '../../domain/observation/observation.ts';
 import { uniqueAscending } from './patch.ts';
-import { selectApprovedOrFirst, inPhase, type PlannerContext, type ReachedMember } from './planner-context.ts';
+import {
+  listRowsAhead,
+  selectApprovedOrFirst,
+  inPhase,
+  type PlannerContext,
+  type ReachedMember,
+} from './planner-context.ts';
 import { resolveNewestTarget, resolveRequestedTarget, type TargetBuild } from './target-build.ts';
 import { withCurrentSchema, type PlannedTargets } from './targets.ts';
+import { servesDatabase } from '../../domain/cluster/liveness.ts';
 
 export interface MemberVersionChange {
   readonly member: ReachedMember;
@@ -58,9 +65,7 @@ export function buildVersionChange(context: PlannerContext, target: TargetBuild)
     const revision = target.revisions.get(member.architecture ?? '');
     return revision === undefined ? [] : [{ member, revision }];
   });
-  const rowsAhead = (context.rows?.rows ?? []).filter(
-    (row) => (row.state === 'created' || row.state === 'evacuated') && row.apiExtensions > target.extensions,
-  );
+  const rowsAhead = listRowsAhead(context, target.extensions);
   return {
     target,
     changing,
@@ -111,8 +116,8 @@ export function findUnchangedWriter(
   context: PlannerContext,
   changing: readonly MemberVersionChange[],
 ): ReachedMember | null {
-  const candidates = inPhase(context, 'serving').filter(
-    (member) => member.facts.nodes?.source === 'live' && !changing.some((one) => one.member === member),
+  const candidates = context.reached.filter(
+    (member) => servesDatabase(member) && !changing.some((one) => one.member === member),
   );
   return selectApprovedOrFirst(context, 'run-sql', candidates);
 }

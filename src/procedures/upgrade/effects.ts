@@ -1,5 +1,4 @@
 /** The impact of an upgrade, as shown to approvers. */
-import { memberNames } from '../../domain/diagnosis/rule-helpers.ts';
 import type { PlanEffects, UpgradeFacts } from '../../domain/plan/effects.ts';
 import type { DowntimeCause, IrreversibleParams, PlanWarningParams } from '../../domain/message-params/plan.ts';
 import { buildCommonWarnings, listRunningInstanceCounts } from '../shared/effects.ts';
@@ -14,6 +13,7 @@ import {
   listRemovedFeatures,
 } from './preflight.ts';
 import { isReleaseBroken, needsHold, requireStaged, requireStagedChange, listMembersToHold } from './target.ts';
+import { memberNames } from '../../domain/common/ids.ts';
 
 export function buildUpgradeEffects(context: PlannerContext): PlanEffects {
   const change = requireStagedChange(context);

@@ -7,7 +7,7 @@ import type { VersionChange } from '../shared/version-change.ts';
 import { listApprovedMembers, type PlannerContext, type ReachedMember } from '../shared/planner-context.ts';
 import type { RaftNode } from '../../domain/observation/observation.ts';
 import { isReleaseBroken } from './target.ts';
-import { findRaftEntry, isVoter, countMajority } from '../../domain/cluster/raft.ts';
+import { findLeaderName, findRaftEntry, isVoter, countMajority } from '../../domain/cluster/raft.ts';
 import { findClusterVoters } from '../../domain/cluster/history.ts';
 
 /** Members that are upgraded at the same time. */
@@ -81,7 +81,5 @@ function getRaftNodes({ members }: PlannerContext): readonly RaftNode[] {
 }
 
 function isLeader({ reached }: PlannerContext, { member }: ReachedMember): boolean {
-  return reached.some(({ facts }) =>
-    facts.clusterList?.some((entry) => entry.name === member && entry.isLeader === true),
-  );
+  return reached.some((one) => findLeaderName(one) === member);
 }

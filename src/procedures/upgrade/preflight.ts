@@ -1,5 +1,4 @@
 /** Compares the staged snap's host requirements and removed features with what the cluster has and uses. */
-import { memberNames } from '../../domain/diagnosis/rule-helpers.ts';
 import { compareVersions } from '../../domain/observation/release.ts';
 import type { IrreversibleParams, PlanWarningParams } from '../../domain/message-params/plan.ts';
 import { groupBy } from '../shared/builds.ts';
@@ -8,6 +7,7 @@ import type { Reason } from '../shared/reasons.ts';
 import type { PlannerContext, ReachedMember } from '../shared/planner-context.ts';
 import type { VersionChange } from '../shared/version-change.ts';
 import { isReleaseBroken, requireStaged } from './target.ts';
+import { memberNames } from '../../domain/common/ids.ts';
 
 /**
  * Refuses if the staged snap has no ZFS tools for a member's loaded kernel module. ZFS pools would be unavailable, and

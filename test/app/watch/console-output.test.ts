@@ -182,7 +182,7 @@ describe('an incident opened by monitoring', () => {
     );
     expect(output).toContain('[4] Plan recovery');
     expect(output).toContain(`${TITLE}. All members were downgraded`);
-    expect(output).toMatch(/Next: Lower the recorded API extension count .*recover prod/);
+    expect(output).toMatch(/Next: Lower the recorded API extension count: .*recover prod/);
     const [alert] = await world.store.listTimeline({ kind: 'watch-said' });
     expect(alert.evidence).toContain('m1 [row] m1: schema 73, api_extensions 402');
     const timeline = await runCommand(`timeline ${id}`);

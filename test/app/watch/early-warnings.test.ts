@@ -99,8 +99,7 @@ test('the warning about automatic refreshes names the members, the risk and the 
   expect(result.incidents).toEqual([]);
   expect(result.warnings).toHaveLength(1);
   expect(result.warnings[0]).toContain('not held on m1 and m2: snapd may update LXD at any time');
-  expect(result.warnings[0]).toContain('on m1 and m2 (sudo snap refresh --hold lxd)');
-  expect(result.warnings[0]).toMatch(/check prod --to 5\.0\.5$/);
+  expect(result.warnings[0]).toContain('Hold LXD refreshes on m1 and m2: hold prod');
 });
 
 test('latent version skew opens an incident while all members are online, and warns against restarts', async () => {

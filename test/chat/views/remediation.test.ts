@@ -44,7 +44,7 @@ test('the status card has the commands of the first step only, and no recovery b
     actions: [],
   };
   expect(listLines(statusMessage(view)).filter((line) => /^(?:Now|Then|\$)/.test(line))).toEqual([
-    'Now: Free up disk space on m2',
+    'Now: Free up disk space on m2, but delete nothing in /var/snap/lxd/common/lxd/database.',
     '$ df -h /var/snap/lxd/common',
     'Then: start LXD on m2',
   ]);
@@ -57,10 +57,22 @@ test('the explanation says what a later step needs', () => {
   );
 });
 
+test('the explanation has each step under its own finding, in the order of the steps', () => {
+  const { blocks } = explanationMessage('prod', triage, FULL_DEPTH);
+  const outline = blocks.map((block) => (block.kind === 'heading' ? `# ${block.text}` : toLine(block)));
+  expect(outline.filter((line) => /^(?:# (?!Checks)|Now: |Then: |Do this in order)/.test(line))).toEqual([
+    expect.stringMatching(/^# .*prod: .*disk/i),
+    expect.stringMatching(/^Do this in order: \(1\) free up disk space on m2, \(2\) start LXD on m2/),
+    expect.stringMatching(/^Now: Free up disk space on m2/),
+    expect.stringMatching(/^# .*LXD is stopped on m2/),
+    expect.stringMatching(/^Then: Start LXD on m2/),
+  ]);
+});
+
 test('status, explain and a refusal have the same list in JSON', () => {
   const { remediation } = statusData('prod', triage);
   const { raw } = planAndFormat(STOPPED_AND_FULL);
-  const list = raw.kind === 'refusal' ? raw.next.way.list : [];
+  const list = raw.kind === 'refusal' ? raw.remediation : [];
   expect(remediation.map(({ action, ready }) => [action, ready])).toEqual([
     ['free-disk-space', true],
     ['start-daemon', false],

@@ -1,4 +1,6 @@
 /** Faults that show in heartbeats, rows and logs while the daemons still answer. */
+import { findRequest } from '../../../src/domain/finding/remediation-step.ts';
+import { formatInstructions } from '../../../src/chat/views/remediation.ts';
 import { describe, expect, test } from 'vitest';
 import {
   diagnoseSpec,
@@ -10,7 +12,6 @@ import { NOW, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts
 import { memberAddressAt } from '../../support/observation-spec.ts';
 import { buildRaft, THREE_VOTERS } from '../../support/maintenance.ts';
 import { crashLooping, failedDials, failedStart, lxdLog } from '../../support/member-logs.ts';
-import { formatRemediationText } from '../../../src/messages/findings/index.ts';
 import { SNAP_LXD } from '../../../src/domain/observation/packaging.ts';
 
 const HEALING = { facts: { settings: { offlineThresholdS: null, healingThresholdS: 60, shutdownTimeoutMin: null } } };
@@ -101,7 +102,7 @@ test.each([
     members: threeMemberSpecs({ facts: { connectivity, ...THREE_VOTERS.facts } }, { m3: { reach: UNREACHABLE } }),
     row: { m3: silentFor(600) },
   };
-  expect(requireSingleFinding(spec, 'member-unreachable').way.operation?.command.name).toBe(name);
+  expect(findRequest(requireSingleFinding(spec, 'member-unreachable').step)?.name).toBe(name);
 });
 
 test.each([
@@ -166,8 +167,8 @@ test.for(['crash-looping', 'failed'])(
     };
     const m2 = { daemon, facts: { ...THREE_VOTERS.facts, ...damaged.facts } };
     const [first] = diagnoseSpec({ members: threeMemberSpecs({}, { m1, m2, m3: { reach: UNREACHABLE } }) }).remediation;
-    expect(formatRemediationText(first, SNAP_LXD)).toMatch(
-      /^Bring m3 back.*Only if m3 is gone for good.*recover-quorum m3/,
+    expect(formatInstructions(first, SNAP_LXD)).toMatch(
+      /^Bring m3 back.*give up the damaged log on m2.*sudo cp .*snap stop --disable.*gone for good: recover-quorum prod m2 m3$/,
     );
   },
 );

@@ -200,7 +200,7 @@ describe('crash loop not caused by version skew', () => {
     expect(otherCauses(spec.members)).toEqual([]);
     expect(requireSingleFinding(spec, 'unit-failed-or-disabled')).toMatchObject({
       title: expect.stringMatching(/gave up .* on m2: “x”$/),
-      next: expect.stringContaining('on m2: sudo systemctl reset-failed snap.lxd.daemon.service'),
+      next: expect.stringContaining('On m2, install LXD 4.0 first'),
     });
     expect(otherCauses(threeMemberSpecs({}, { m2: { daemon: 'waiting', facts: { log } } }))).toEqual([]);
   });

@@ -27,10 +27,12 @@ describe('nodes table row of an unreachable member', () => {
       severity: 'critical',
       members: ['m3'],
       title: expect.stringMatching(/m3 is unreachable .* 318 .* 313$/),
-      next: expect.stringMatching(/^Bring m3 back.*break-glass: recover prod --strategy unblock-dead-row$/),
+      next: expect.stringMatching(
+        /^Bring m3 back\. Only if m3 is gone for good: recover prod --strategy unblock-dead-row$/,
+      ),
     });
     // Break-glass is refused, and so not suggested, if the member sent a heartbeat within the last minute.
-    expect(requireSingleFinding(higher, 'dead-row-blocks').next).toMatch(/network.*: status prod$/);
+    expect(requireSingleFinding(higher, 'dead-row-blocks').next).toMatch(/network.*: doctor$/);
     expect(finding.cause).toMatch(/keeps m1 and m2 from .*: each .* exits\./);
     expect(finding.cause).toContain('only if m3 will never return');
     expect(finding.evidence.map(({ member, source }) => `${member} ${source}`)).toEqual([
@@ -50,7 +52,7 @@ describe('nodes table row of an unreachable member', () => {
     );
     expect(finding).toMatchObject({
       severity: 'warning',
-      next: expect.stringMatching(/^Bring m3 back.*: status prod\. Only if m3 is gone for good: remove prod m3$/),
+      next: expect.stringMatching(/^Bring m3 back\. Only if m3 is gone for good: remove prod m3$/),
     });
     expect(finding.cause).toMatch(/Any member that restarts .* exits\./);
     const oneCrashing = threeMemberSpecs({}, { m2: { daemon: 'crash-looping' }, m3: UNREACHABLE_MEMBER });

@@ -5,7 +5,6 @@
 import { describe, expect, test } from 'vitest';
 import {
   findCurrentFatal,
-  getMemberTime,
   type DiagnosisContext,
   buildDiagnosisContext,
 } from '../../../src/domain/diagnosis/diagnosis-context.ts';
@@ -13,6 +12,7 @@ import type { LogFact, MemberFacts, MemberObservation } from '../../../src/domai
 import type { DaemonState } from '../../support/observation-spec.ts';
 import { logLine, NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
 import { RELEASES } from '../../support/releases.ts';
+import { getMemberTime } from '../../../src/domain/cluster/freshness.ts';
 
 function buildMember(daemon: DaemonState, facts: Partial<MemberFacts> = {}): DiagnosisContext['reached'][number] {
   return buildDiagnosisContext(buildObservation({ members: [{ name: 'm1', daemon, facts }] }), RELEASES).reached[0]!;

@@ -16,7 +16,6 @@ import {
 } from '../../support/diagnosis.ts';
 import { buildBinaryFacts, type ObservationSpec } from '../../support/observation-spec.ts';
 import { logLine, NOW, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
-import { buildNextCommand } from '../../../src/domain/finding/remediation.ts';
 import { aSnap, NO_LEFTOVERS } from '../../support/member-facts.ts';
 
 const ACTIVATING: UnitFacts = {
@@ -155,14 +154,11 @@ describe('version skew finding', () => {
 });
 
 describe('overall diagnosis', () => {
-  test('reports the version of a healthy cluster and suggests a check before the next refresh', () => {
+  test('reports the version of a healthy cluster, and that there is nothing to do', () => {
     expect(requireSingleFinding({ members: threeMemberSpecs({}) }, 'in-step')).toMatchObject({
       severity: 'info',
       title: expect.stringContaining('all 3 members run 5.0.2 (318 API extensions)'),
-      way: {
-        act: expect.stringContaining('next refresh'),
-        command: buildNextCommand('check', 'prod', { to: '5.0.5' }),
-      },
+      next: 'Nothing to do',
     });
     expect(requireSingleFinding({ members: [{ name: 'm1' }] }, 'in-step').title).toContain('only member runs 5.0.2');
   });
@@ -179,7 +175,7 @@ describe('overall diagnosis', () => {
         cause: expect.stringContaining('configuration'),
         evidence: [],
         extensionsMissing: [],
-        way: { act: expect.stringContaining('Add members'), command: buildNextCommand('status', 'prod') },
+        next: 'Add the members to clusters.yaml. Then run: status prod',
       },
     ]);
   });
@@ -207,15 +203,13 @@ describe('overall diagnosis', () => {
     const { findings } = diagnoseSpec({ members, rows: { m1: 318, m2: 318, m3: 313 } });
     const mismatch = findings.find(({ kind }) => kind === 'certificate-mismatch');
     expect(findings.map(({ kind }) => kind)).toContain('stale-counter-while-serving');
-    expect(findings.some(({ way }) => way.command?.name === 'recover')).toBe(false);
-    expect(findings.find(({ kind }) => kind === 'stale-counter-while-serving')?.way).toEqual(mismatch?.way);
+    expect(findings.some(({ step }) => step.lockstep.command.name === 'recover')).toBe(false);
+    expect(findings.find(({ kind }) => kind === 'stale-counter-while-serving')?.step).toBe(mismatch?.step);
     const withEvacuated = diagnoseSpec({
       members,
       rows: { m1: 318, m2: 318, m3: 313 },
       row: { m2: { state: 'evacuated' } },
     });
-    expect(withEvacuated.findings.find(({ kind }) => kind === 'member-evacuated')?.way.act).toContain(
-      'lxc cluster restore m2',
-    );
+    expect(withEvacuated.remediation.at(-1)).toMatchObject({ action: 'restore-member', members: ['m2'] });
   });
 });

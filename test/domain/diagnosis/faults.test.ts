@@ -342,7 +342,7 @@ testFaults('membership', [
     'an evacuated member is off',
     onM2({ reach: UNREACHABLE }, { row: { m2: { ...SILENT, state: 'evacuated' } } }),
     ['warning member-unreachable m2', 'warning member-evacuated m2'],
-    /once the cluster hears m2 again/,
+    /Check the power and network of m2/,
   ],
   [
     'a host has been silent for only ten minutes',
@@ -367,13 +367,13 @@ testFaults('a start that fails', [
     'a corrupt local database',
     onM2(failing('Error creating database: Failed to ensure schema: database disk image is malformed')),
     ['critical crash-loop-other-cause m2'],
-    /^(?!.*aside).*Restore local\.db/s,
+    /^(?!.*aside).*restore local\.db/s,
   ],
   [
     'a certificate without its key',
     onM2(failing('Failed to load TLS certificate: tls: private key does not match public key')),
     ['critical crash-loop-other-cause m2'],
-    /copy both cluster\.crt and cluster\.key/,
+    /copy cluster\.crt and cluster\.key/,
   ],
   [
     'damaged files on the first member',
@@ -528,7 +528,7 @@ testFaults("pools, networks and LXD's warnings", [
       }),
     },
     ['warning network-unavailable m1,m2,m3'],
-    /br1 \(project web\).*lxc network delete/s,
+    /br1 \(project web\).*Delete and recreate the network/s,
   ],
   [
     'a disk without inodes',

@@ -65,7 +65,7 @@ describe('host findings', () => {
       expect(listFindingKinds(unmounted(revision)), revision).not.toContain('same-count-different-version');
       expect(requireSingleFinding(unmounted(revision), 'unit-failed-or-disabled')).toMatchObject({
         title: expect.stringContaining('m2 as broken'),
-        way: { act: expect.stringContaining(`snap-lxd-${revision}.mount`) as string },
+        next: expect.stringContaining(`snap-lxd-${revision}.mount`) as string,
       });
     }
   });

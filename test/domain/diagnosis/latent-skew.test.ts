@@ -137,7 +137,7 @@ describe('LXD process outside the systemd unit', () => {
     );
     expect(requireSingleFinding({ members, source: 'live' }, 'running-differs-from-installed')).toMatchObject({
       title: expect.stringContaining('Orphaned LXD process on m2 and m3:'),
-      next: expect.stringMatching(/process on m2 and m3.*: status prod$/),
+      next: expect.stringMatching(/on m2 and m3, find out which LXD is running.*: status prod$/),
     });
     const failed = threeMemberSpecs({}, { m2: { daemon: 'failed', facts: { process, log: [] } } });
     expect(requireSingleFinding({ members: failed }, 'running-differs-from-installed').evidence[0]?.text).toBe(

@@ -166,7 +166,7 @@ describe('upgrade-waiting', () => {
       members: ['m1'],
       title: expect.stringMatching(/m1 has 5\.0\.2 .* waiting for the other members$/),
       // A recovery would also need facts from the unreachable member.
-      next: expect.stringMatching(/: status prod$/),
+      step: { action: 'reach-host' },
     });
     expect(listFindingKinds(withLog())).not.toContain('upgrade-waiting');
     expect(listFindingKinds(withLog(waits, logLine('no_leader', 'blocked', 'no known leader', 1_000)))).not.toContain(

@@ -3,6 +3,8 @@
  *
  * @module-tag sampled
  */
+import { findFirstStepOperation } from '../../../src/planner/remediation/first-step.ts';
+import { findPerformingCommand } from '../../../src/domain/finding/remediation-step.ts';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { STRATEGIES } from '../../../src/domain/enums/strategy-names.ts';
@@ -87,14 +89,18 @@ describe('diagnosis of any observation', () => {
     fc.assert(
       fc.property(fc.oneof(arbitraryObservationSpec, realisticObservationSpec), (spec) => {
         const observation = buildObservation(spec);
-        for (const { way, next } of diagnoseWithText(observation).findings) {
-          if (way.command?.name !== 'recover') continue;
-          const { strategy } = way.command.options;
+        for (const { step, next } of diagnoseWithText(observation).findings) {
+          const command = step?.action === 'recover' ? findPerformingCommand(step) : null;
+          if (command === null) continue;
+          const { strategy } = command.options;
           const named = STRATEGIES.find((one) => one === strategy) ?? null;
           expect(getPlannedRefusalCodes(planAndFormat(observation, { strategy: named })), next).toEqual([]);
         }
         const planned = planAndFormat(observation);
-        if (planned.kind === 'refusal') expect(planned.refusal.next).not.toMatch(/\/lxd recover prod$/);
+        // Plain `recover` goes on to plan the operation for the first step, if there is one.
+        const plansOperation = findFirstStepOperation(diagnoseWithText(observation).remediation) !== null;
+        if (planned.kind === 'refusal' && !plansOperation)
+          expect(planned.refusal.next).not.toMatch(/\/lxd recover prod$/);
       }),
       runs,
     );
@@ -108,9 +114,9 @@ describe('diagnosis of any observation', () => {
         const criticalFindings = diagnoseWithText(observation).findings.filter(
           ({ severity }) => severity === 'critical',
         );
-        expect(criticalFindings.filter(({ way }) => way.command?.name !== 'recover').map(({ title }) => title)).toEqual(
-          [],
-        );
+        expect(
+          criticalFindings.filter(({ step }) => step.lockstep.command.name !== 'recover').map(({ title }) => title),
+        ).toEqual([]);
       }),
       runs,
     );

@@ -52,7 +52,7 @@ testFaults('public reports', [
     'canonical/lxd#11237: a ready member no longer listens',
     heartbeatFails(`dial tcp ${A2}: connect: connection refused`),
     ['warning peer-unreachable m2'],
-    /ss -ltnp.*restart LXD there/,
+    /ss -ltnup.*restart LXD on m2/,
   ],
   [
     'canonical/lxd#11461: heartbeats to one member time out',
@@ -69,7 +69,7 @@ testFaults('public reports', [
       ),
     ),
     ['critical raft-damaged m1'],
-    /^(?!.*aside).*back up.*last resort/s,
+    /^(?!.*aside).*Back up.*remove the named segment/s,
   ],
   [
     'canonical/lxd#6077: the voter of two has damaged files',
@@ -100,7 +100,7 @@ testFaults('public reports', [
     'canonical/lxd#9102: a member cannot bind to its address',
     silentM2(failing(`Bind network address: listen tcp ${A2}: bind: cannot assign requested address`)),
     ['critical crash-loop-other-cause m2'],
-    /ip address/,
+    /ip -br address/,
   ],
   [
     'canonical/lxd#5086: the name of a member no longer resolves',
@@ -145,7 +145,7 @@ testFaults('public reports', [
       ...VOTERS.map(() => leaderless(failedDials('Dialing failed: expected status code 101 got 403', A1, A2, A3))),
     ),
     ['critical quorum-lost m1,m2,m3'],
-    /^(?!.*lxc cluster list).*server certificates/s,
+    /^(?!.*lxc cluster list).*with the trust store/s,
   ],
   [
     'canonical/lxd#16690: the certificate expired while the cluster was off',
@@ -163,7 +163,7 @@ testFaults('public reports', [
       ),
     ),
     ['critical quorum-lost m1,m2,m3'],
-    /cannot be renewed through the API.*kill -9/s,
+    /same new cluster\.crt.*kill -9/s,
   ],
   [
     'canonical/lxd#12582: the stop script hangs',

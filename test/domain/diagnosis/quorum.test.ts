@@ -34,7 +34,7 @@ describe('quorum loss', () => {
       members: ['m1'],
       title: expect.stringContaining('2 of 3 database voters are stopped'),
       cause: expect.stringMatching(/m2 and m3 are stopped\. m1 cannot read.*not version skew\.$/),
-      next: expect.stringMatching(/^Start LXD on m2 and m3.*: status prod$/),
+      next: expect.stringMatching(/^Start LXD on m2 and m3.*: recover prod$/),
     });
     expect(
       requireSingleFinding({ members, source: 'disk' }, 'quorum-lost').evidence.map(

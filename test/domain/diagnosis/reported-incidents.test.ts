@@ -38,20 +38,17 @@ function diagnoseAndPlan(spec) {
 describe('errors in the log take precedence', () => {
   test.each([
     [ZPOOL, /update or reboot the host/],
-    ['Bind network address: listen tcp 192.168.1.90:8443: bind: cannot assign requested address', /ip address/],
+    ['Bind network address: listen tcp 192.168.1.90:8443: bind: cannot assign requested address', /ip -br address/],
     [
       'failed to apply update 55: UNIQUE constraint failed: storage_volumes.node_id',
-      /back up \/var\/snap\/lxd\/common\/lxd\/database/,
+      /back up the database.*sudo cp -aT \S+\/database /,
     ],
-    ['Failed initializing storage pool "local": Required tool \'lvm\' is missing', /^Install the package/],
-    ['Failed applying patch "storage_rename": database is locked', /^Check again in a minute\./],
-    ['LXD is already running', /^Identify the other process.*do not kill it/],
+    ['Failed initializing storage pool "local": Required tool \'lvm\' is missing', /install the package/],
+    ['Failed applying patch "storage_rename": database is locked', /wait a minute/],
+    ['LXD is already running', /identify the other process before you end it/],
     // The file that an error names is often the missing one, so the advice must never be to remove it.
-    [
-      'Failed to load the cluster certificate: open /x/cluster.key: no such file or directory',
-      /^Fix the problem named/,
-    ],
-    ['a new kind of trouble that nobody has met yet', /^Fix the problem named/],
+    ['Failed to load the cluster certificate: open /x/cluster.key: no such file or directory', /fix the problem named/],
+    ['a new kind of trouble that nobody has met yet', /fix the problem named/],
   ])('quotes "%s" verbatim and suggests a remediation', (error, expectedNextStep) => {
     const { kinds, titles, ways, planned } = diagnoseAndPlan({
       members: threeMemberSpecs({ build: '5.21.2' }, { m2: crashLooping(...failedStart(3, error)) }),
@@ -110,14 +107,22 @@ describe('errors in the log take precedence', () => {
     );
     const { titles, all } = diagnoseAndPlan({ members: threeMemberSpecs({}, { m2 }) });
     expect(titles[0]).toContain('on m2: “cannot change profile for the next exec call: No such file or directory”');
-    expect(all).toMatch(/before it runs LXD.*sudo systemctl restart snapd\.apparmor\.service snapd\.service/);
+    expect(all).toMatch(/before it runs LXD.*AppArmor profiles and restart snapd/);
   });
 
   test.each([
-    ['lxd.daemon[200]', 'cannot locate base snap core22: No such file or directory', /sudo snap install/],
-    ['systemd[9]', 'snap.lxd.daemon.service: Failed at step EXEC spawning /usr/bin/snap: No such file', /snap version/],
+    ['lxd.daemon[200]', 'cannot locate base snap core22: No such file or directory', /install the base snap/],
+    [
+      'systemd[9]',
+      'snap.lxd.daemon.service: Failed at step EXEC spawning /usr/bin/snap: No such file',
+      /snapd is installed/,
+    ],
     ['systemd[1]', 'snap.lxd.daemon.service: A process of this unit has been killed by the OOM killer.', /free -h/],
-    ['lxd.daemon[200]', 'daemon.start: line 700: 99 Illegal instruction (core dumped) lxd --logfile', /lscpu/],
+    [
+      'lxd.daemon[200]',
+      'daemon.start: line 700: 99 Illegal instruction (core dumped) lxd --logfile',
+      /compare the CPU/,
+    ],
   ])('reports a host error logged by %s as the cause: %s', (logSource, line, expectedNextStep) => {
     const m2 = crashLooping(
       [4, 'systemd[1]', 'Started snap.lxd.daemon.service - Service for snap application lxd.daemon.'],
@@ -149,7 +154,7 @@ describe('errors in the log take precedence', () => {
     );
     const { titles, ways } = diagnoseAndPlan({ members: threeMemberSpecs({}, { m2 }) });
     expect(titles[0]).toContain('Assertion `chunk_size <= lz4_max_block_size');
-    expect(ways[0]).toMatch(/back up \/var\/snap\/lxd\/common\/lxd\/database.*Do not install this release/);
+    expect(ways[0]).toMatch(/before any other member gets this release: sudo cp -aT \S+\/database /);
   });
 
   test('ignores a request panic that the daemon survives', () => {
@@ -289,14 +294,14 @@ describe('cross-checks between facts', () => {
     });
     expect(kinds).toEqual(['critical database-silent m1,m2,m3']);
     expect(titles[0]).toContain('“Failed to begin transaction: not an error”');
-    expect(planned).toMatch(/^Restart LXD on m1, m2 and m3.*sudo systemctl reload snap\.lxd\.daemon/);
+    expect(planned).toMatch(/^Restart LXD on m1, m2 and m3, one at a time.*recover prod$/);
   });
 
   test('suggests checking the disk first if the database error points to it', () => {
     const line = 'msg="Failed to get members" err="Failed to begin transaction: database disk image is malformed"';
     const failedParts = [{ part: 'global', reason: 'failed', text: 'its global database does not answer' }];
     const members = threeMemberSpecs({ facts: { log: lxdLog([20, 'warning', line]), failedParts } });
-    expect(diagnoseAndPlan({ members, source: 'disk' }).ways[0]).toMatch(/^First check the disk/);
+    expect(diagnoseAndPlan({ members, source: 'disk' }).ways[0]).toMatch(/^Check every member's disk first/);
   });
 
   test('does not report database-silent for one query timeout while other members are starting', () => {
@@ -314,7 +319,7 @@ describe('cross-checks between facts', () => {
     const { kinds, titles, ways, planned } = diagnoseAndPlan({ members: threeMemberSpecs({}, { m2 }) });
     expect(kinds).toEqual(['critical running-differs-from-installed m2']);
     expect(titles[0]).toMatch(/^Another LXD is running on m2/);
-    expect(ways[0]).toMatch(/^Do not start anything on m2/);
+    expect(ways[0]).toMatch(/^Before you start anything on m2/);
     expect(planned).toBe(ways[0]?.replace(/status prod$/, '/lxd status prod'));
     const withOldHeartbeat = diagnoseAndPlan({
       members: threeMemberSpecs({}, { m2 }),
@@ -335,7 +340,7 @@ describe('cross-checks between facts', () => {
     const { all, planned } = diagnoseAndPlan({ members });
     expect(all).toMatch(/m1, m2 and m3 were renamed.*Do not change the configuration/);
     expect(all).not.toContain('Correct the member list');
-    expect(planned).toContain('sudo systemctl reload snap.lxd.daemon');
+    expect(planned).toMatch(/^Restart LXD on m1, m2 and m3, one at a time.*: \/lxd recover prod$/m);
   });
 
   test('suggests removing the old row of a reinstalled member and joining it again', () => {
@@ -345,7 +350,7 @@ describe('cross-checks between facts', () => {
       row: { m3: { heartbeatMs: NOW - 108_000_000 } },
     });
     expect(kinds).toEqual(['warning not-clustered m3']);
-    expect(ways[0]).toMatch(/^On m1 or m2.*: lxc cluster remove m3 --force\. Rejoin m3/);
+    expect(ways[0]).toMatch(/On m1: sudo \S*lxc cluster remove m3 --force.*cluster add m3.*lxd init/);
   });
 
   test('attributes a daemon stopped during a refresh to snapd', () => {
@@ -355,7 +360,7 @@ describe('cross-checks between facts', () => {
     });
     expect(kinds).toEqual(['warning refresh-in-progress m2']);
     expect(titles[0]).toMatch(/refresh .* stopped on m2 since today at 06:40 CEST/);
-    expect(ways[0]).toMatch(/snap change 311.*snap abort 311/);
+    expect(ways[0]).toMatch(/snap changes lxd.*snap abort 311/);
     expect(all).not.toMatch(/deliberately|will not start on its own/);
   });
 
@@ -373,7 +378,7 @@ describe('cross-checks between facts', () => {
     const { kinds, all, planned } = diagnoseAndPlan({ members });
     expect(kinds).toEqual(['critical daemon-down m1,m2,m3', 'warning recovery-tarball m1,m2,m3']);
     expect(all).not.toMatch(/remove it from the host|recover prod/);
-    expect(planned).toMatch(/To finish it.*start LXD on all members at the same time.*Never remove just one/);
+    expect(planned).toMatch(/never by removing just one.*To finish it.*start LXD on all members at the same time/);
   });
 });
 
@@ -401,7 +406,7 @@ describe('duration of a start', () => {
     const { ways, all } = diagnoseAndPlan({
       members: threeMemberSpecs({}, { m3: { daemon: 'waiting', facts: { log } } }),
     });
-    expect(ways[0]).toMatch(/^On m3, check the networks \(ip -br link/);
+    expect(ways[0]).toMatch(/^Find what hangs in the networks.* on m3 .*ip -br link/);
     expect(all).not.toContain('zpool');
   });
 
@@ -442,11 +447,11 @@ describe('no leader although voters are running', () => {
       'tls: failed to verify certificate: x509: certificate signed by unknown authority',
       'certificate',
       "reject each other's certificates",
-      /same cluster certificate: sha256sum/,
+      /cluster certificates.*-fingerprint/,
     ],
     ['dial tcp: lookup m2: no such host', 'names', 'cannot resolve', /\/etc\/hosts/],
-    ['dial tcp 10.0.0.2:8443: i/o timeout', 'network', 'cannot reach each other', /port 8443/],
-    ['dial tcp 10.0.0.2:8443: connect: connection refused', 'nobody', 'find nothing listening', /ss -ltnp/],
+    ['dial tcp 10.0.0.2:8443: i/o timeout', 'network', 'cannot reach each other', /cluster port \(8443/],
+    ['dial tcp 10.0.0.2:8443: connect: connection refused', 'nobody', 'find nothing listening', /ss -ltnup/],
   ])('reports "%s" as the reason that running voters cannot connect', (reason, trouble, title, nextStep) => {
     const { kinds, says, titles, ways } = diagnoseAndPlan({
       members: threeMemberSpecs({ build: '5.21.4', daemon: 'waiting', facts: { log: dialFailureLog(reason) } }),

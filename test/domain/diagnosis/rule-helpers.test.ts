@@ -4,7 +4,6 @@ import {
   binaryEvidence,
   getInstalledBuild,
   logEvidence,
-  toSingleLine,
   getInstalledRelease,
   rowEvidence,
   runningEvidence,
@@ -19,6 +18,7 @@ import { logLine, NOW, buildObservation, threeMemberSpecs } from '../../support/
 import { RELEASES } from '../../support/releases.ts';
 import { aSnap } from '../../support/member-facts.ts';
 import { withEvidenceText } from '../../support/diagnosis.ts';
+import { toSingleLine } from '../../../src/domain/common/truncate.ts';
 
 function buildContext(spec: ObservationSpec): DiagnosisContext {
   return buildDiagnosisContext(buildObservation(spec), RELEASES);

@@ -170,5 +170,5 @@ test('reports local-schema-newer with the binary and the log line', () => {
     'binary 5.0.2-838e1b2 (rev 502): 318 API extensions, schema 60',
     'log local schema',
   ]);
-  expect(finding.next).toMatch(/newer version.*: check prod --to 5\.0\.5$/);
+  expect(finding.next).toMatch(/version that it had before.*: check prod --to 5\.0\.5$/);
 });

@@ -28,7 +28,7 @@ describe('snapd change in progress', () => {
       'refresh-in-progress',
     );
     expect(old.title).toMatch(/change 12 .* m2 is stuck after 13 h/);
-    expect(old.way.act).toContain('sudo snap abort 12');
+    expect(old.next).toContain('sudo snap abort 12');
   });
 
   test('reports a change that snapd is undoing as a rollback', () => {
@@ -97,7 +97,7 @@ describe('snap hold and health', () => {
     const broken = { ...snap, broken: true, brokenWhy: 'cannot find "snap.yaml"' };
     const finding = requireSingleFinding(withFacts({ snap: broken }), 'unit-failed-or-disabled');
     expect(finding.title).toContain('m2 as broken');
-    expect(finding.way.act).toContain(`snap-lxd-${snap.revision}.mount`);
+    expect(finding.next).toContain(`snap-lxd-${snap.revision}.mount`);
     expect(finding.evidence[0]?.text).toContain('cannot find "snap.yaml"');
   });
 
@@ -105,7 +105,7 @@ describe('snap hold and health', () => {
     const unit = buildObservation({ members: threeMemberSpecs({}) }).members[0]!.facts!.unit!;
     const spec = withFacts({ unit: { ...unit, unitFileState: 'disabled' } });
     expect(summarizeSpecFindings(spec)).toEqual(['info unit-failed-or-disabled m2']);
-    expect(requireSingleFinding(spec, 'unit-failed-or-disabled').way.act).toContain(
+    expect(requireSingleFinding(spec, 'unit-failed-or-disabled').next).toContain(
       'systemctl enable snap.lxd.daemon.unix.socket',
     );
   });

@@ -87,7 +87,7 @@ describe('missing refresh hold', () => {
       severity: 'info',
       title: expect.stringMatching(/not held on m2.*otherwise healthy/),
       evidence: [{ member: 'm2', text: 'not held, tracking 5.0/stable' }],
-      next: expect.stringMatching(/on m2 \(sudo snap refresh --hold lxd\).*: check prod --to 5\.0\.5$/),
+      next: expect.stringMatching(/on m2: hold prod$/),
     });
     expect(one.cause).toMatch(/not held on m2\. That member .*Nothing is wrong yet/);
     const several = requireSingleFinding(

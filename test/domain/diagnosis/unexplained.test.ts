@@ -2,14 +2,14 @@
 import { describe, expect, test } from 'vitest';
 import { buildDiagnosisContext } from '../../../src/domain/diagnosis/diagnosis-context.ts';
 import { checkUnexplainedOffline } from '../../../src/domain/diagnosis/unexplained.ts';
-import { withFindingText } from '../../support/diagnosis.ts';
+import { withOwnStep } from '../../support/diagnosis.ts';
 import type { ObservationSpec } from '../../support/observation-spec.ts';
 import { logLine, buildObservation, threeMemberSpecs } from '../../support/observation.ts';
 import { RELEASES } from '../../support/releases.ts';
 
 function unexplained(spec: ObservationSpec, ...named: readonly string[]) {
   const findings = checkUnexplainedOffline(buildDiagnosisContext(buildObservation(spec), RELEASES), new Set(named));
-  return findings.map(withFindingText);
+  return findings.map((finding) => withOwnStep(finding, buildObservation(spec)));
 }
 
 function titles(spec: ObservationSpec, ...named: readonly string[]): readonly string[] {
@@ -39,7 +39,7 @@ describe('member that is down without an explanation', () => {
         members: ['m2', 'm3'],
         title: 'The state of LXD on m2 and m3 is unknown',
         cause: expect.stringContaining('m2 and m3 responded'),
-        next: expect.stringMatching(/in a minute: status prod$/),
+        next: expect.stringMatching(/a minute\. Then run: status prod$/),
       },
     ]);
     const notASnap = { ...unresponsive, facts: { ...unresponsive.facts, install: 'not-a-snap' } } as const;

@@ -11,7 +11,6 @@ import {
   listComparedRows,
   getEffectiveCount,
   getHighestSchema,
-  isMemberDown,
   listMeasuredMembers,
   listRowsAbove,
   hasNewerSchema,
@@ -20,6 +19,7 @@ import type { MemberFacts } from '../../../src/domain/observation/observation.ts
 import { buildBinaryFacts, type ObservationSpec } from '../../support/observation-spec.ts';
 import { buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
 import { RELEASES } from '../../support/releases.ts';
+import { isDown } from '../../../src/domain/cluster/liveness.ts';
 
 function buildContext(spec: ObservationSpec): DiagnosisContext {
   return buildDiagnosisContext(buildObservation(spec), RELEASES);
@@ -142,6 +142,6 @@ describe('cluster state', () => {
     ['stopped', true],
     ['failed', true],
   ] as const)('decides whether a member that is %s is down: %j', (daemon, down) => {
-    expect(buildContext({ members: [{ name: 'm1', daemon }] }).reached.map(isMemberDown)).toEqual([down]);
+    expect(buildContext({ members: [{ name: 'm1', daemon }] }).reached.map(isDown)).toEqual([down]);
   });
 });

@@ -5,7 +5,7 @@
 import { describe, expect, test } from 'vitest';
 import { type DiagnosisContext, buildDiagnosisContext } from '../../../src/domain/diagnosis/diagnosis-context.ts';
 import {
-  suggestCheckCommand,
+  findCompatibleRelease,
   findFirstFixedRelease,
   type VersionTarget,
   type VersionTargetResult,
@@ -16,7 +16,6 @@ import { listInstalledSeries, type ReleaseTable } from '../../../src/domain/obse
 import { buildBinaryFacts, type MemberSpec, type ObservationSpec } from '../../support/observation-spec.ts';
 import { buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
 import { listFakeExtensionNames, RELEASES } from '../../support/releases.ts';
-import { formatNextCommand } from '../../../src/domain/finding/remediation.ts';
 import { aSnap } from '../../support/member-facts.ts';
 
 function buildContext(members: ObservationSpec['members'], releases: ReleaseTable = RELEASES): DiagnosisContext {
@@ -229,28 +228,18 @@ describe('installed series', () => {
   });
 });
 
-describe('suggested check command', () => {
+describe('a compatible release', () => {
   const unlabeled = (): ObservationSpec['members'] => threeMemberSpecs({ facts: { snap: snap('git-1', 'x1') } });
 
-  test.each<readonly [string, () => ObservationSpec['members'], number, string]>([
-    ['targets the newest release of the installed series', () => threeMemberSpecs({}), 0, 'check prod --to 5.0.5'],
-    [
-      'stays in the installed series if it supports the schema',
-      () => threeMemberSpecs({}),
-      60,
-      'check prod --to 5.0.5',
-    ],
-    [
-      'otherwise targets the first release that supports the schema',
-      () => threeMemberSpecs({}),
-      61,
-      'check prod --to 5.4',
-    ],
-    ['selects by schema version if no series is known', unlabeled, 62, 'check prod --to 5.4'],
-    ['falls back to explain without a series or schema version', unlabeled, 0, 'explain prod'],
-    ['falls back to explain if no release supports the schema', () => threeMemberSpecs({}), 99, 'explain prod'],
-  ])('%s', (_, members, schema, command) => {
-    expect(formatNextCommand(suggestCheckCommand(buildContext(members()), schema))).toBe(command);
+  test.each<readonly [string, () => ObservationSpec['members'], number, string | null]>([
+    ['targets the newest release of the installed series', () => threeMemberSpecs({}), 0, '5.0.5'],
+    ['stays in the installed series if it supports the schema', () => threeMemberSpecs({}), 60, '5.0.5'],
+    ['otherwise targets the first release that supports the schema', () => threeMemberSpecs({}), 61, '5.4'],
+    ['selects by schema version if no series is known', unlabeled, 62, '5.4'],
+    ['is null without a series or schema version', unlabeled, 0, null],
+    ['is null if no release supports the schema', () => threeMemberSpecs({}), 99, null],
+  ])('%s', (_, members, schema, release) => {
+    expect(findCompatibleRelease(buildContext(members()), schema)).toBe(release);
   });
 
   test('does not suggest a release candidate', () => {
@@ -259,8 +248,6 @@ describe('suggested check command', () => {
       ...RELEASES,
       releases: [...RELEASES.releases, { ...stableRelease!, version: '5.0.6~candidate' }],
     };
-    expect(formatNextCommand(suggestCheckCommand(buildContext(threeMemberSpecs({}), releases)))).toBe(
-      'check prod --to 5.0.5',
-    );
+    expect(findCompatibleRelease(buildContext(threeMemberSpecs({}), releases), 0)).toBe('5.0.5');
   });
 });

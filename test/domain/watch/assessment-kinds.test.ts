@@ -129,7 +129,7 @@ describe('a monitoring warning', () => {
     const disk = aFinding('disk-low', 'warning', 'm1', 'm2');
     const notHeld = aFinding('auto-refresh-not-held', 'info', 'm1', 'm2');
     const assessed = assess([disk, notHeld], [member('m1'), member('m2')]);
-    expect(assessed.warnings).toEqual([
+    expect(assessed.warnings).toMatchObject([
       { key: 'disk-low@m1,m2', kind: 'disk-low', severity: 'warning', members: ['m1', 'm2'], finding: disk },
       {
         key: 'auto-refresh-not-held',

@@ -4,7 +4,7 @@ import { diagnose } from '../../../src/planner/triage.ts';
 import { groupByChannel, type UpdateCheckState, withUpdateCheck } from '../../../src/domain/watch/update-checks.ts';
 import { listUpdateFindings, type UpdateFinding } from '../../../src/domain/watch/update-findings.ts';
 import { BUILDS, type BuildName } from '../../support/builds.ts';
-import { withFindingText } from '../../support/diagnosis.ts';
+import { withOwnStep } from '../../support/diagnosis.ts';
 import type { MemberSpec } from '../../support/observation-spec.ts';
 import { NOW, buildObservation, threeMemberSpecs } from '../../support/observation.ts';
 import { RELEASES } from '../../support/releases.ts';
@@ -36,7 +36,7 @@ function requireOnlyFinding(scenario: UpdateScenario) {
   const [first, ...others] = listUpdates(scenario);
   expect(others).toEqual([]);
   if (first === undefined) throw new Error('expected one finding, but got none');
-  return withFindingText(first.finding);
+  return withOwnStep(first.finding, buildObservation({ members: scenario.members }));
 }
 
 const available = (build: BuildName): UpdateScenario['results'] => [
@@ -123,7 +123,7 @@ describe('a newer release in the channel', () => {
     });
     expect(finding.title).toContain('LXD 5.21.9 (revision 41000, API extension count unknown)');
     expect(finding.cause).toMatch(/count is unknown, so assume that it differs/);
-    expect(finding.next).toMatch(/inspects the build before .*approval: upgrade prod$/);
+    expect(finding.next).toMatch(/Then run: upgrade prod$/);
   });
 
   test('with an invalid version string is named by revision, with the count from a retained binary', () => {
@@ -154,7 +154,7 @@ describe('a newer release in the channel', () => {
     expect(below.cause).toMatch(/fewer API extensions.* will crash-loop/);
     expect(below.cause).toContain('are held on m3: the update will not be installed');
     expect(below.next).toMatch(
-      /^Hold refreshes on m1 and m2 .*: sudo snap refresh --hold lxd\. Check .* installs it.* --to 5\.21\.2$/,
+      /^Hold refreshes on m1 and m2 .*: sudo snap refresh --hold lxd\. Then run: check prod --to 5\.21\.2$/,
     );
     const fixed = requireOnlyFinding({ members: threeMemberSpecs({ build: '5.21.5' }), results: available('5.21.4') });
     expect(fixed.cause).toMatch(/fewer API extensions.* will wait/);

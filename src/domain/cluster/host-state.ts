@@ -1,0 +1,19 @@
+/** Questions about one member's host that rules, guards and gates share. */
+import type { LockFacts, MemberFacts } from '../observation/observation.ts';
+
+type HeldLock = Extract<LockFacts, { kind: 'held' }>;
+
+/** Returns the lock if it belongs to another installation and has not expired, otherwise null. */
+export function findForeignLock(lock: LockFacts | null): HeldLock | null {
+  return lock?.kind === 'held' && !lock.isOurs && !lock.isOver ? lock : null;
+}
+
+/** Whether the probe is known to have run as a user other than root, who cannot read LXD's files and log. */
+export function isUnprivileged({ facts }: { readonly facts: MemberFacts }): boolean {
+  return facts.program !== undefined && facts.program.uid !== 0;
+}
+
+/** A snap service that has sockets is enabled and disabled together with them. */
+export function isDisabledAtBoot({ facts: { unit } }: { readonly facts: MemberFacts }): boolean {
+  return unit?.unitFileState === 'disabled' || unit?.startsAtBoot === false;
+}

@@ -1,0 +1,85 @@
+/** The steps for members that Lockstep cannot reach, log in to or read completely. */
+import { type MemberName, memberNames } from '../../../domain/common/ids.ts';
+import { buildNextCommand } from '../../../domain/finding/remediation.ts';
+import type { FindingData } from '../../../domain/message-params/finding-params.ts';
+import { buildRequest } from '../../../domain/message-params/operations.ts';
+import type { MemberCommand } from '../../../domain/message-params/shell-command.ts';
+import type { PlannerContext } from '../../../procedures/shared/planner-context.ts';
+import { buildPart, draftManual, draftWait, type StepDraft, type StepRules, type Subject } from '../step-drafts.ts';
+
+const THEN_DOCTOR = { role: 'follows', command: buildNextCommand('doctor') } as const;
+
+const HOST_KEY_FIXES: Readonly<Record<FindingData<'host-key-changed'>['says']['reason'], (names: string) => string>> = {
+  changed: (names) => `Verify the fingerprint on the console of ${names}, and update known_hosts`,
+  revoked: (names) => `Generate a new host key on ${names}, and add it to known_hosts`,
+  unknown: (names) => `Verify the fingerprint of ${names}, and add the key to known_hosts`,
+  'known-hosts-unreadable': () => 'Fix the path or the permissions of known_hosts',
+};
+
+export const ACCESS_STEPS = {
+  'member-unreachable': draftReach,
+  'auth-failed': ({ members, names }) => draftAccess(members, `Set up the SSH key on ${names}`),
+  'host-key-changed': ({ members, names, says }) => draftAccess(members, HOST_KEY_FIXES[says.reason](names)),
+  'sudo-refused': ({ members, names }) =>
+    draftAccess(members, `Install the sudoers rule on ${names}, or log in as root and set "sudo: false"`),
+  'not-root': ({ members, names, says }, context) =>
+    says.isInstalled
+      ? draftAccess(
+          members,
+          `Repeat the member setup on ${names}, with your own SSH login`,
+          listSetups(context, members),
+        )
+      : draftAccess(members, `Set "sudo: true" in the cluster's ssh section of clusters.yaml`),
+  'program-missing': ({ members, names }, context) =>
+    draftAccess(members, `Install lockstep-member on ${names}, with your own SSH login`, listSetups(context, members)),
+  'program-refused': ({ members }) =>
+    draftAccess(members, 'Check that ssh.access in clusters.yaml is read-only or restricted'),
+  'program-outdated': draftProgramUpdate,
+  'probe-incomplete': ({ members, says }) =>
+    says.of === 'nobody'
+      ? draftManual('edit-configuration', members, 'Add the members to clusters.yaml')
+      : draftWait(members),
+  'check-incomplete': ({ members }) => draftWait(members),
+} satisfies Partial<StepRules<FindingData['kind']>>;
+
+function draftAccess(members: readonly MemberName[], text: string, commands: readonly MemberCommand[] = []): StepDraft {
+  return { ...draftManual('fix-access', members, text), commands, lockstep: THEN_DOCTOR };
+}
+
+function listSetups({ input }: PlannerContext, members: readonly MemberName[]): readonly MemberCommand[] {
+  return input.observation.members
+    .filter(({ member }) => members.includes(member))
+    .map(({ host, port }) => ({
+      member: null,
+      run: { of: 'set-up-member', cluster: input.cluster.name, host: { host, port } },
+    }));
+}
+
+function draftProgramUpdate(
+  { members, product, says: { cluster, via, harmful } }: Subject<'program-outdated'>,
+  context: PlannerContext,
+): StepDraft {
+  const update = draftAccess(
+    members,
+    `From the directory of clusters.yaml, update lockstep-member on all members${harmful === undefined ? ', or every run is refused' : ' now'}`,
+    via === undefined ? [] : [{ member: null, run: { of: 'update-members', cluster, host: via } }],
+  );
+  const restart = `After the update, restart ${product} with the restart command, or by hand on one member at a time, each time once all are online (instances keep running)`;
+  const all = memberNames(context.reached);
+  return harmful === undefined ? update : { ...update, choices: [buildPart(restart, all, { of: 'reload' })] };
+}
+
+function draftReach({ members, names, product, says }: Subject<'member-unreachable'>): StepDraft {
+  const { heard, down = [], answering } = says;
+  const parts = members.every((member) => down.includes(member))
+    ? 'power and network'
+    : 'power, network and SSH service';
+  const atConsole =
+    answering?.isStopping === true
+      ? `On the console of ${names}, see what the shutdown waits for, and reset the host if that is ${product}`
+      : `Look at the console of ${names}, and restart the host if it does not respond there`;
+  const text = answering?.members.length === members.length ? atConsole : `Check the ${parts} of ${names}`;
+  const lost = heard.find(({ member, isLost }) => isLost && answering?.members.includes(member) !== true);
+  const operations = lost === undefined ? [] : [buildRequest('remove', [lost.member])];
+  return { ...draftManual('reach-host', members, text), lockstep: THEN_DOCTOR, operations };
+}

@@ -1,0 +1,281 @@
+/** The steps for a daemon that is stopped, hung or fails to start. */
+import { inflect, formatReported, listTruncated } from '../../../text/grammar.ts';
+import { assertNever } from '../../../domain/common/assert-never.ts';
+import type { MemberName } from '../../../domain/common/ids.ts';
+import type { FailureLine, FindingData } from '../../../domain/message-params/finding-params.ts';
+import { buildRequest } from '../../../domain/message-params/operations.ts';
+import type { Inspection } from '../../../domain/message-params/shell-command.ts';
+import { runOn } from '../../../procedures/shared/manual-commands.ts';
+import { inPhase, type PlannerContext } from '../../../procedures/shared/planner-context.ts';
+import { findRecommendedStrategy } from '../../select-strategy.ts';
+import { suggestsRecovery } from '../explaining-findings.ts';
+import { draftRecovery } from '../recovery-steps.ts';
+import {
+  buildPart,
+  buildStartCommands,
+  draftFix,
+  draftManual,
+  draftRestart,
+  draftStart,
+  draftSymptom,
+  draftWait,
+  inspectOn,
+  type StepDraft,
+  type StepRules,
+  type Subject,
+  withTypedCommand,
+} from '../step-drafts.ts';
+import { advisePool, draftFreeSpace } from './host.ts';
+
+type Members = readonly MemberName[];
+
+export const DAEMON_STEPS = {
+  'daemon-down': draftDaemonDown,
+  'unit-failed-or-disabled': draftUnitRepair,
+  'socket-missing': ({ members }, context) => draftRestart(context, members, runOn(members, { of: 'reload' })),
+  'crash-loop-other-cause': ({ members, says }, context) => draftStartupRepair(context, members, says.line),
+  'raft-damaged': draftDatabaseRepair,
+  'release-fails': draftReleaseChange,
+  'running-differs-from-installed': ({ members, names, product, says }, context) => {
+    if (says.of === 'replaced') {
+      const text = 'Decide between the running and the installed version before that daemon restarts';
+      return withTypedCommand(context, draftManual('investigate', members, text), 'explain');
+    }
+    const text = `Before you start anything on ${names}, find out which ${product} is running there, and keep only one`;
+    return draftManual('stop-other-lxd', members, text, 'processes');
+  },
+  'units-missing': ({ members, names }) =>
+    draftFix(
+      'repair-snap',
+      members,
+      `Have snapd write the units on ${names} again, which can shut down the instances there`,
+      runOn(members, { of: 'rewrite-units' }),
+    ),
+  'daemon-stopping': ({ members, names, product, says }, context) => {
+    if (!says.isStuck)
+      return draftWait(members, `Close any exec or console session on ${names}, and let ${product} stop`);
+    return says.hasExited
+      ? draftManual('investigate', members, `See what is blocked on storage on ${names}`, 'blocked-processes')
+      : draftKill(context, members);
+  },
+  'daemon-hung': ({ members, names, product, says: { of, pid } }, context) => {
+    if (of === 'unresponsive') return draftKill(context, members);
+    if (of === 'suspended') {
+      return draftFix(
+        'resume-daemon',
+        members,
+        `Get ${product} on ${names} running again`,
+        runOn(members, { of: 'resume', pid }),
+      );
+    }
+    const { text, commands } = draftKill(context, members);
+    return {
+      ...draftManual('investigate', members, `Check the storage pools and mounts on ${names}`, 'blocked-processes'),
+      choices: [{ text: `If ${product} stays hung afterward: ${text}`, commands }],
+    };
+  },
+} satisfies Partial<StepRules<FindingData['kind']>>;
+
+function draftKill(context: PlannerContext, members: Members): StepDraft {
+  return draftRestart(context, members, runOn(members, { of: 'kill' }));
+}
+
+function draftDaemonDown(finding: Subject<'daemon-down'>, context: PlannerContext): StepDraft | readonly StepDraft[] {
+  const { members, names, product, says } = finding;
+  switch (says.of) {
+    case 'stopped': {
+      // During version skew, the recovery decides whether and when a stopped daemon is started.
+      if (findRecommendedStrategy(context) !== null)
+        return draftRecovery(context, finding, `Fix the version skew and start ${product}`);
+      const isSkewed = context.input.diagnosis.findings.some(
+        (other) => suggestsRecovery(other) && other.kind !== 'daemon-down' && other.kind !== 'healing-on',
+      );
+      return { ...draftStart(context, members), ...(isSkewed && { isSymptom: true }) };
+    }
+    case 'starting':
+      return { ...draftWait(members), ...(says.isLeaderless && { isSymptom: true }) };
+    case 'hanging': {
+      const [action, what, inspection] =
+        says.at === 'storage'
+          ? (['fix-storage-pool', 'storage pools and mounts', 'storage'] as const)
+          : (['fix-network', 'networks and firewall tools', 'networks'] as const);
+      return {
+        ...draftManual(action, members, `Find what hangs in the ${what} on ${names}`, 'blocked-processes', inspection),
+        choices: [
+          buildPart('If it still hangs once that is fixed, end the daemon so that systemd restarts it', members, {
+            of: 'kill',
+          }),
+        ],
+      };
+    }
+    default:
+      return assertNever(says);
+  }
+}
+
+/** The probe measures the disk, so if no finding reports that it is full, this cause is gone. */
+function isFullDiskError({ pattern, said }: FailureLine): boolean {
+  return pattern === 'no_space' || /disk is full/.test(said);
+}
+
+function draftUnitRepair(
+  finding: Subject<'unit-failed-or-disabled'>,
+  context: PlannerContext,
+): StepDraft | readonly StepDraft[] {
+  const { members, names, product, says } = finding;
+  switch (says.of) {
+    case 'given-up': {
+      if (says.why === 'versions') return draftRecovery(context, finding, 'Fix the version skew');
+      if (says.why === 'elsewhere') return draftSymptom(members);
+      const start = draftStart(context, members);
+      // A start that fails again leaves a log line with the cause.
+      if (says.line === null || isFullDiskError(says.line)) return start;
+      const repair = draftStartupRepair(context, members, says.line);
+      return [repair.isSymptom === true ? repair : { ...repair, action: 'fix-startup-failure' }, start];
+    }
+    case 'switched-off': {
+      const text = `If ${product} should be running on ${names}, enable it`;
+      // No single command applies if a unit is masked, or if the snap and the sockets are both disabled.
+      if (says.by === null) return draftManual('enable-service', members, text);
+      const commands =
+        says.by === 'snap'
+          ? runOn(members, { of: 'enable-snap' })
+          : [...runOn(members, { of: 'enable-sockets' }), ...buildStartCommands(context, members)];
+      return draftFix('enable-service', members, text, commands);
+    }
+    case 'not-after-reboot':
+      return draftFix(
+        'enable-service',
+        members,
+        `Enable the units on ${names}`,
+        runOn(members, { of: 'enable-sockets' }),
+      );
+    case 'broken':
+      return draftFix(
+        'repair-snap',
+        members,
+        `Remount the snap on ${names}`,
+        runOn(members, { of: 'remount', revision: says.revision }),
+      );
+    default:
+      return assertNever(says);
+  }
+}
+
+/** What to do about a startup error, as a clause that follows "On m1,". `saves`: the database is backed up first. */
+type StartupFix = readonly [clause: string, ...shown: readonly (Inspection | 'saves')[]];
+
+const SEARCH_TRACKER = 'back up the database, and search the issue tracker for the error';
+
+const STARTUP_FIXES: Readonly<Record<string, StartupFix>> = {
+  patch_sql_failed: ['fix or move the file named in the error'],
+  patch_apply_failed: ['back up the database, and fix the problem named in the error', 'saves'],
+  local_buckets: ['go back to the previous release and move the buckets'],
+  upgrade_path: ['install LXD 4.0 first and upgrade from there'],
+  recovery_patch_conflict: ['keep only the file that belongs to the most recent recovery'],
+  schema_update_failed: [SEARCH_TRACKER, 'saves'],
+  tool_missing: ['update or reboot the host so that the ZFS tools match the kernel module', 'zfs'],
+  bind_failed: [
+    'check that the host has that address and that no other process listens on it',
+    'addresses',
+    'listeners',
+  ],
+  lookup_failed: ["add that name with the host's cluster address to /etc/hosts, or fix DNS"],
+  local_db_damaged: [
+    'back up the database, and either restore local.db from a backup or remove the member and join it again',
+    'saves',
+  ],
+  key_pair_invalid: [
+    'copy cluster.crt and cluster.key from an online member, or restore server.crt and server.key from a backup',
+  ],
+  aborted: [`${SEARCH_TRACKER} before any other member gets this release`, 'saves'],
+  confined: ["reload snapd's AppArmor profiles and restart snapd, or else reboot the host"],
+  base_missing: ['install the base snap named in the error'],
+  already_running: ['identify the other process before you end it, because it may have running instances', 'processes'],
+  out_of_memory: ['find out what is using the memory and free some', 'memory'],
+  illegal_instruction: ["compare the CPU with the other members', and keep this release off any with the same one"],
+  not_spawned: ['check that snapd is installed and working'],
+  database_locked: [
+    'wait a minute, and if the error persists, find the process that has the database open',
+    'processes',
+  ],
+  engine_error: ['check the disk: a leader restart causes this error once, and a corrupt file every time'],
+};
+
+/** The releases in which a built-in patch no longer needs every storage pool. */
+const POOL_PATCH_FIXES: Readonly<Record<string, string>> = { storage_zfs_remove_local_bucket_datasets: '6.9' };
+
+export function draftStartupRepair(context: PlannerContext, members: Members, line: FailureLine | null): StepDraft {
+  const names = listTruncated(members);
+  if (hasKnownCause(context, members)) return draftSymptom(members);
+  if (line === null) return draftManual('fix-startup-failure', members, `Find the cause in the log on ${names}`, 'log');
+  const { pattern, tool, pools, said } = line;
+  if (pattern === 'no_space') return draftFreeSpace(context, members);
+  if (pools !== undefined && tool === null) {
+    const error = pools.find((pool) => pool.said !== null)?.said ?? said;
+    const [clause, inspection] = advisePool({ driver: null, source: null, said: error });
+    const fix = Object.entries(POOL_PATCH_FIXES).find(([patch]) => said.includes(patch))?.[1];
+    const text = `Bring ${inflect(pools.length, 'pool', 'pools')} ${listTruncated(pools.map(({ name }) => formatReported(name)))} back on ${names}: ${clause}`;
+    const otherwise = `If the pool is gone for good, all members need a release that starts without it${fix === undefined ? '' : ` (${fix} or later)`}`;
+    return { ...draftManual('fix-storage-pool', members, text, inspection), choices: [buildPart(otherwise, [])] };
+  }
+  // Only the ZFS tools must match the kernel.
+  const [clause, ...shown]: StartupFix =
+    tool === null || /^z(?:pool|fs)$/.test(tool)
+      ? (STARTUP_FIXES[pattern] ?? ['fix the problem named in the error', 'log'])
+      : ['install the package that provides the missing tool'];
+  return {
+    ...draftManual(pools === undefined ? 'fix-startup-failure' : 'fix-storage-pool', members, `On ${names}, ${clause}`),
+    commands: shown.flatMap((what) =>
+      runOn(members, what === 'saves' ? { of: 'back-up-database' } : { of: 'inspect', what }),
+    ),
+  };
+}
+
+/** Whether another finding says why LXD fails to start on all of these members. */
+function hasKnownCause({ input }: PlannerContext, members: Members): boolean {
+  const explained = input.diagnosis.findings
+    .filter(({ kind }) => kind === 'release-fails' || kind === 'address-missing')
+    .flatMap((finding) => finding.members);
+  return members.every((member) => explained.includes(member));
+}
+
+function draftDatabaseRepair({ members, names, says }: Subject<'raft-damaged'>, context: PlannerContext): StepDraft {
+  if (says.majority.length > 0) {
+    const text = `Set the damaged files on ${names} aside and copy the database from the leader${members.length > 1 ? ', one member at a time' : ''}`;
+    return {
+      ...draftManual('reset-database-copy', members, text),
+      operations: [buildRequest('resync', members.slice(0, 1))],
+    };
+  }
+  const lastResort =
+    'If no other member can supply the database, remove the named segment and all later ones from database/global, which loses the most recent changes';
+  return {
+    ...draftManual('fix-startup-failure', members, `Back up the database on ${names}, and check the disk there`),
+    commands: [...runOn(members, { of: 'back-up-database' }), ...inspectOn(members, 'disk', 'log')],
+    choices: /segment \d+-\d+/.test(says.said ?? '') ? [buildPart(lastResort, [])] : [],
+    // While a member is still up, repairing the others first may bring back the majority that a resync needs.
+    ...(inPhase(context, 'serving').length > 0 && { isSymptom: true }),
+  };
+}
+
+function draftReleaseChange(
+  { members, says: { previous } }: Subject<'release-fails'>,
+  context: PlannerContext,
+): StepDraft {
+  if (previous === null || previous.canOpenDatabase === false || previous.isBehind === true) {
+    const text = "Search LXD's issue tracker for the error, and upgrade if the channel has a release with the fix";
+    return withTypedCommand(context, draftManual('change-version', members, text), 'upgrade');
+  }
+  const isDevmode = context.reached.some(({ facts }) => facts.snap?.devmode === true);
+  const text = `Back up the database and go back to ${previous.release ?? 'the previous release'}, on all members at the same time`;
+  return {
+    ...draftManual('change-version', members, text),
+    commands: runOn(
+      members,
+      { of: 'back-up-database' },
+      { of: 'hold-refreshes' },
+      { of: 'refresh', revision: previous.revision, isDevmode },
+    ),
+  };
+}

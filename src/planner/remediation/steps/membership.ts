@@ -1,0 +1,215 @@
+/** The steps for members that are missing, left over, removed or declared dead. */
+import { buildNextCommand } from '../../../domain/finding/remediation.ts';
+import { assertNever } from '../../../domain/common/assert-never.ts';
+import { type MemberName, memberNames } from '../../../domain/common/ids.ts';
+import type { FindingData } from '../../../domain/message-params/finding-params.ts';
+import { buildRequest } from '../../../domain/message-params/operations.ts';
+import type { ManualStep, MemberFence } from '../../../domain/message-params/shell-command.ts';
+import { runOn } from '../../../procedures/shared/manual-commands.ts';
+import { inPhase, type PlannerContext } from '../../../procedures/shared/planner-context.ts';
+import { formatReported, inflect, joinSentences, listTruncated } from '../../../text/grammar.ts';
+import {
+  buildPart,
+  draftFix,
+  draftManual,
+  draftRestart,
+  type StepDraft,
+  type StepRules,
+  type Subject,
+} from '../step-drafts.ts';
+
+type Members = readonly MemberName[];
+
+const CHECK_HOST = 'Check that clusters.yaml points to the right host';
+
+export const MEMBERSHIP_STEPS = {
+  'lxd-missing': ({ members, says }) =>
+    says.isListed
+      ? { ...draftManual('fix-membership', members, CHECK_HOST), operations: [buildRemoval(members)] }
+      : draftManual('edit-configuration', members, CHECK_HOST),
+  'not-clustered': ({ members, names, says }, context) => {
+    if (says.of === 'alone') return draftManual('edit-configuration', members, CHECK_HOST);
+    if (says.of === 'not-joined') {
+      const text = `Join ${names} to the cluster, or delete ${inflect(members.length, 'it', 'them')} from clusters.yaml`;
+      return { ...draftManual('fix-membership', members, text), choices: listJoinParts(context, members) };
+    }
+    const removals = members.map((member) => ({ of: 'force-remove', member }) as const);
+    return {
+      ...draftManual(
+        'fix-membership',
+        members,
+        `Look for the instances that ${names} had, and then replace the old member`,
+      ),
+      choices: [
+        buildPart(
+          'Remove the old member, which also deletes the records of its instances',
+          says.serving.slice(0, 1),
+          ...removals,
+        ),
+        ...listJoinParts(context, members),
+      ],
+    };
+  },
+  'member-removed': ({ members, names, product, says: { running, fences } }, context) => {
+    const leave = `Leave ${product} stopped on ${names}, and either delete ${inflect(members.length, 'it', 'them')} from clusters.yaml or rejoin`;
+    return {
+      ...(running.length === 0
+        ? draftManual('edit-configuration', members, leave)
+        : { ...draftFence(context, running, fences), action: 'retire-member', isManual: true }),
+      choices: [buildErasure(context, members), ...listJoinParts(context, members)],
+    };
+  },
+  'member-pending': ({ members, product, says: { failed } }) => {
+    if (failed === undefined) {
+      return draftManual('fix-membership', members, 'Wait for the join to finish, which takes a few minutes at most');
+    }
+    const commands = failed.rows.map(({ id }) => ({ of: 'delete-pending-row', id }) as const);
+    const text = `Delete the pending ${inflect(commands.length, 'row', 'rows')} on ${failed.via}`;
+    return {
+      ...draftFix('fix-membership', members, text, runOn([failed.via], ...commands)),
+      choices: [buildPart(`To join again, reinstall ${product} on that host and use a new token`, [])],
+    };
+  },
+  'inventory-mismatch': ({ members, says: { misfits } }) => {
+    const renames = misfits.flatMap((one) =>
+      one.of === 'other-name' ? [`${listTruncated(one.members)} to ${formatReported(one.name)}`] : [],
+    );
+    const change =
+      members.length === 0
+        ? 'Add what is missing to the members'
+        : renames.length === misfits.length
+          ? `Unless the entry points to the wrong host, rename ${listTruncated(renames)}`
+          : 'Correct the members';
+    const text = `${change} in clusters.yaml, and have a running service read it with "lockstep config reload"`;
+    return draftManual('edit-configuration', members, text);
+  },
+  'own-row-missing': ({ members, names, product }) =>
+    draftManual(
+      'fix-startup-failure',
+      members,
+      `Give ${names} the address in the nodes table back, or follow ${product}'s procedure for changing a member's address`,
+      'addresses',
+    ),
+  'name-outdated': ({ members }, context) => draftRestart(context, members),
+  'raft-node-left-over': ({ members, says: { addresses } }) => {
+    const commands = addresses.map((address) => ({ of: 'remove-raft-node', address }) as const);
+    const text = `Remove the stale raft ${inflect(addresses.length, 'node', 'nodes')}`;
+    return draftFix('fix-membership', members, text, runOn(members.slice(0, 1), ...commands));
+  },
+
+  'dead-member-running': ({ members, product, says: { unreachable, fences, overwritten } }, context) => {
+    const fence = { ...draftFence(context, members, fences), isManual: unreachable.length > 0 };
+    if (overwritten === undefined) return fence;
+    const { members: confirmed, unconfirmed = [], dead } = overwritten;
+    const survivors = listTruncated([...confirmed, ...unconfirmed]);
+    const text = `${fence.text}. Do not restart ${product} on ${survivors}, which can erase the newer changes that a second quorum recovery gets back${confirmed.length === 0 ? ' if they are missing' : ''}`;
+    const command = { ...buildNextCommand('recover-quorum', context.cluster), members: dead };
+    return { ...fence, text, lockstep: { role: 'follows', command } };
+  },
+  'recovery-unfinished': ({ members, names, product, says: { run, isReachable, running } }) => {
+    if (!isReachable) {
+      const giveUp =
+        'If the host is gone for good, delete it from clusters.yaml, which ends the recovery and gives up any changes made there';
+      const reach = draftManual('reach-host', members, `Restore access to ${names} without starting ${product}`);
+      return { ...reach, choices: [buildPart(giveUp, [])], isPreferred: true };
+    }
+    const stop = running.length === 0 ? '' : ` stop ${product} on ${listTruncated(running)},`;
+    const commands = [...runOn(running, { of: 'stop' }), ...runOn(members, { of: 'restore-backup', run })];
+    return draftFix(
+      'restore-backup',
+      members,
+      `Abort run ${run} if it is paused,${stop} and restore the backup on ${names}`,
+      commands,
+    );
+  },
+  'declared-dead': ({ members, says }, context) => [
+    ...(says.host === 'stopped' ? [draftDisable(context, members)] : []),
+    draftRemoval(members),
+  ],
+  'stale-entry': (finding, context) => ({ ...draftWayBack(finding, context), isOptional: true }),
+} satisfies Partial<StepRules<FindingData['kind']>>;
+
+export function buildRemoval(members: Members): NonNullable<StepDraft['operations']>[number] {
+  return buildRequest('remove', members.slice(0, 1));
+}
+
+export function draftRemoval(members: Members): StepDraft {
+  const text = `Remove ${listTruncated(members)} from the cluster${members.length > 1 ? ', one at a time' : ''}`;
+  return { ...draftManual('remove-member', members, text), operations: [buildRemoval(members)] };
+}
+
+/** A member without a fence cannot be reached, so its host has to be powered off. */
+export function draftFence({ pkg }: PlannerContext, members: Members, fences: readonly MemberFence[] = []): StepDraft {
+  const commands = fences.flatMap(({ member, fence }) =>
+    fence === null ? [] : runOn([member], { of: 'fence', ...fence }),
+  );
+  const fenced = members.filter((member) => commands.some((command) => command.member === member));
+  const others = members.filter((member) => !fenced.includes(member));
+  const reboot = fences.some(({ fence }) => fence?.reboots === true) ? ' and reboot' : '';
+  const text = joinSentences(
+    others.length === 0 ? null : `Power off ${listTruncated(others)} now.`,
+    fenced.length === 0
+      ? null
+      : `Stop and disable ${pkg.product} on ${listTruncated(fenced)} now${reboot}, which shuts down the instances there.`,
+  );
+  return draftFix('fence-member', members, text.slice(0, -1), commands);
+}
+
+function draftDisable({ pkg }: PlannerContext, members: Members): StepDraft {
+  const commands = runOn(members, { of: 'fence', kills: false, reboots: false });
+  return draftFix('fence-member', members, `Disable ${pkg.product} on ${listTruncated(members)}`, commands);
+}
+
+function buildErasure({ pkg }: PlannerContext, members: Members): ManualStep {
+  const text = `To rejoin, first save any instance data, then erase ${pkg.product} with its local instances, and install it again`;
+  return buildPart(text, members, { of: 'purge' });
+}
+
+function listJoinParts(context: PlannerContext, members: Members, via?: MemberName): readonly ManualStep[] {
+  const online = memberNames(inPhase(context, 'serving').filter(({ row }) => row !== null));
+  const [issuer] = via === undefined ? online.filter((member) => !members.includes(member)) : [via];
+  const tokens = members.map((member) => ({ of: 'create-token', member }) as const);
+  return [
+    buildPart('To join, create a token on an online member', issuer === undefined ? [] : [issuer], ...tokens),
+    buildPart(`Enter it on the joining host, which must have the members' ${context.pkg.product} version`, members, {
+      of: 'join',
+    }),
+  ];
+}
+
+/** Drafts the next step from a removed host to a working member. */
+function draftWayBack(
+  { members, names, says: { host, join } }: Subject<'stale-entry'>,
+  context: PlannerContext,
+): StepDraft {
+  const them = inflect(members.length, 'it', 'them');
+  const edit = draftManual(
+    'edit-configuration',
+    members,
+    `Delete ${names} from clusters.yaml, or add ${them} to the cluster again`,
+  );
+  switch (host) {
+    case 'stopped':
+      return draftDisable(context, members);
+    case 'silent':
+    case 'unreadable':
+      return {
+        ...edit,
+        text: `Delete ${names} from clusters.yaml once the ${inflect(members.length, 'host is', 'hosts are')} disposed of, or boot one host at a time to use ${them} again`,
+      };
+    case 'fenced':
+      return { ...edit, choices: [buildErasure(context, members)] };
+    case 'uninstalled': {
+      const isKnown = join !== undefined && context.pkg.hasSnapd && /^\d+$/.test(join.revision);
+      const install = isKnown ? [{ of: 'install-snap', revision: join.revision } as const] : [];
+      return {
+        ...edit,
+        choices: [buildPart(`To rejoin, install the members' ${context.pkg.product} version`, members, ...install)],
+      };
+    }
+    case 'reinstalled':
+      return { ...edit, choices: listJoinParts(context, members, join?.via) };
+    default:
+      return assertNever(host);
+  }
+}

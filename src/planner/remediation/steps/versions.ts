@@ -1,0 +1,90 @@
+/** The steps for version skew, and for a database schema that a member does not support. */
+import { findCompatibleRelease } from '../../../domain/diagnosis/version-target.ts';
+import type { FindingData } from '../../../domain/message-params/finding-params.ts';
+import type { PlannerContext } from '../../../procedures/shared/planner-context.ts';
+import { listTruncated } from '../../../text/grammar.ts';
+import { draftRecovery } from '../recovery-steps.ts';
+import {
+  draftManual,
+  draftStart,
+  draftSymptom,
+  draftWait,
+  type StepDraft,
+  type StepRules,
+  type Subject,
+  withTypedCommand,
+} from '../step-drafts.ts';
+import { buildRemoval, draftRemoval } from './membership.ts';
+
+const SAME_VERSION = 'Put all members on the same version';
+
+export const VERSION_STEPS = {
+  'stale-counter': (finding, context) => {
+    if (finding.says.isBesides) return draftSymptom(finding.members, 'Fix the current startup failure first');
+    return draftRecovery(context, finding, 'Lower the recorded API extension count');
+  },
+  'stale-counter-while-serving': (finding, context) =>
+    draftRecovery(context, finding, 'Correct the recorded API extension counts through an online member'),
+  'mixed-binaries': (finding, context) => draftRecovery(context, finding, SAME_VERSION),
+  'latent-skew': (finding, context) =>
+    draftRecovery(context, finding, 'Correct the recorded API extension counts before anything restarts'),
+  'dead-row-blocks': draftDeadRow,
+  'upgrade-waiting': (finding, context) => {
+    const { members, names, product, says } = finding;
+    if (says.of === 'failing') return draftSymptom(members, `Get ${product} running on ${listTruncated(says.others)}`);
+    if (says.of === 'astray')
+      return draftRecovery(context, finding, `Roll ${names} back to the version of the other members`);
+    const behind = says.behind.length === 0 ? 'the other members' : listTruncated(says.behind);
+    return draftRecovery(context, finding, `Finish the upgrade on ${behind}`);
+  },
+  'self-healing-version': (finding, context) => {
+    if (finding.says.of === 'some') return draftRecovery(context, finding, SAME_VERSION);
+    return finding.says.stopped.length > 0 ? draftStart(context, finding.says.stopped) : draftWait(finding.members);
+  },
+  'same-count-different-version': ({ members }) =>
+    draftManual('investigate', members, `${SAME_VERSION} when convenient`),
+  'unknown-version': ({ members, names, product }) =>
+    draftManual('investigate', members, `Check that the ${product} binary on ${names} is readable`),
+  'schema-newer': (finding, context) =>
+    draftUpgrade(
+      context,
+      finding,
+      'Upgrade all members to a version that supports the schema',
+      finding.says.schema ?? 0,
+    ),
+  'schema-inconsistent': ({ members }) =>
+    draftManual('change-version', members, 'Put all members on the newest installed version'),
+  'local-schema-newer': (finding, context) =>
+    draftUpgrade(context, finding, `Upgrade ${finding.names} to the version that it had before`, 0),
+} satisfies Partial<StepRules<FindingData['kind']>>;
+
+function draftUpgrade(context: PlannerContext, { members }: Subject, text: string, schema: number): StepDraft {
+  const to = findCompatibleRelease(context, schema);
+  if (to === null) return draftManual('change-version', members, text);
+  return withTypedCommand(
+    context,
+    draftManual('change-version', members, `${text}. To check a version first, run`),
+    'check',
+    {
+      to,
+    },
+  );
+}
+
+/** The step is to bring the member back, unless it was declared dead. It names a last resort that is available now. */
+function draftDeadRow(finding: Subject<'dead-row-blocks'>, context: PlannerContext): StepDraft | readonly StepDraft[] {
+  const { members, names, says } = finding;
+  const drafts = says.mayBeGivenUp
+    ? draftRecovery(context, finding, `Correct the row of ${names} with break-glass`, 'unblock-dead-row')
+    : [];
+  if (says.isDeclaredDead === true) return says.mayBeGivenUp ? drafts : draftRemoval(members);
+  const bringBack = draftManual('reach-host', members, `Bring ${names} back`);
+  const [recovery] = drafts;
+  if (recovery === undefined) return { ...bringBack, operations: [buildRemoval(members)], isPreferred: true };
+  const { lockstep, blockedBy } = recovery;
+  if (lockstep?.role !== 'performs' || lockstep.request?.name !== 'unblock-dead-row' || blockedBy !== undefined) {
+    return { ...bringBack, isSymptom: true };
+  }
+  const request = { ...lockstep.request, members };
+  return { ...bringBack, lockstep: { role: 'last-resort', command: lockstep.command, request }, isPreferred: true };
+}
