@@ -60,3 +60,16 @@ export function getSeriesBuilds(series: Series, pair: 'plain' | 'fixed'): Series
     older: createBuild('28540', '5.21.1-d46c406', '5.21.1'),
   };
 }
+
+const INCUS_6: Build = {
+  revision: '6.0.4',
+  version: '6.0.4-2',
+  release: '6.0.4',
+  extensions: 450,
+  schema: 73,
+  localSchema: 43,
+  hasFix: false,
+};
+
+/** Debian 13's Incus. The scenarios that change the version need snapd, so the series has one build. */
+export const INCUS_BUILDS: SeriesBuilds = { tracking: '', higher: INCUS_6, lower: INCUS_6, older: INCUS_6 };

@@ -2,7 +2,9 @@
  * The names and command lines of the processes on a simulated member, as its process table shows them. This file starts
  * no processes.
  */
+import { getPackaging, type HasPackaging } from '../domain/observation/packaging.ts';
 import type { Instance, SimulatedMember, Session } from './model/types.ts';
+import { getPaths } from './model/world.ts';
 
 export interface ListedProcess {
   readonly pid: number;
@@ -12,19 +14,18 @@ export interface ListedProcess {
 
 const COMMON_PATH = '/var/snap/lxd/common';
 
-export const DAEMON_CMDLINE: readonly string[] = [
-  'lxd',
-  '--logfile',
-  `${COMMON_PATH}/lxd/logs/lxd.log`,
-  '--group',
-  'lxd',
-];
-export const LXCFS_CMDLINE: readonly string[] = [
-  'lxcfs',
-  `${COMMON_PATH}/var/lib/lxcfs`,
-  '-p',
-  `${COMMON_PATH}/lxcfs.pid`,
-];
+export function daemonCmdline(owner: HasPackaging): readonly string[] {
+  const { hasSnapd, daemon } = getPackaging(owner);
+  const log = `/${getPaths(owner).log}`;
+  return hasSnapd
+    ? [daemon, '--logfile', log, '--group', 'lxd']
+    : [daemon, '--group', 'incus-admin', `--logfile=${log}`];
+}
+
+export function lxcfsCmdline(owner: HasPackaging): readonly string[] {
+  const { hasSnapd, lxcfsDir } = getPackaging(owner);
+  return hasSnapd ? ['lxcfs', lxcfsDir, '-p', `${COMMON_PATH}/lxcfs.pid`] : ['/usr/bin/lxcfs', lxcfsDir];
+}
 
 /** The command lines of open client sessions, which snapd counts as running apps of the snap. */
 export const SESSION_CMDLINE: Readonly<Record<Session['app'], readonly string[]>> = {
@@ -32,8 +33,12 @@ export const SESSION_CMDLINE: Readonly<Record<Session['app'], readonly string[]>
   lxd: ['lxd', 'sql', 'global', '-'],
 };
 
-export function instanceCmdline(instance: Pick<Instance, 'name' | 'kind'>): readonly string[] {
-  if (instance.kind === 'container') return [`[lxc monitor] ${COMMON_PATH}/lxd/containers ${instance.name}`];
+export function instanceCmdline(
+  instance: Pick<Instance, 'name' | 'kind'>,
+  owner: HasPackaging = {},
+): readonly string[] {
+  if (instance.kind === 'container')
+    return [`[lxc monitor] ${getPackaging(owner).dataDir}/containers ${instance.name}`];
   const pidFile = `${COMMON_PATH}/lxd/logs/${instance.name}/qemu.pid`;
   return ['/snap/lxd/current/bin/qemu-system-x86_64', '-name', instance.name, '-pidfile', pidFile];
 }
@@ -45,13 +50,14 @@ export function lxcfsPids({ lxcfsPid, instances }: SimulatedMember): readonly nu
 }
 
 export function listProcesses(member: SimulatedMember): readonly ListedProcess[] {
+  const { process } = getPackaging(member);
   const listed: ListedProcess[] = [];
-  if (member.daemon !== null) listed.push({ pid: member.daemon.pid, comm: 'lxd', cmdline: DAEMON_CMDLINE });
-  for (const pid of lxcfsPids(member)) listed.push({ pid, comm: 'lxcfs', cmdline: LXCFS_CMDLINE });
+  if (member.daemon !== null) listed.push({ pid: member.daemon.pid, comm: process, cmdline: daemonCmdline(member) });
+  for (const pid of lxcfsPids(member)) listed.push({ pid, comm: 'lxcfs', cmdline: lxcfsCmdline(member) });
   for (const instance of member.instances) {
     if (instance.pid === null) continue;
-    const comm = instance.kind === 'container' ? 'lxd' : 'qemu-system-x86';
-    listed.push({ pid: instance.pid, comm, cmdline: instanceCmdline(instance) });
+    const comm = instance.kind === 'container' ? process : 'qemu-system-x86';
+    listed.push({ pid: instance.pid, comm, cmdline: instanceCmdline(instance, member) });
   }
   for (const { pid, app } of member.host.sessions) listed.push({ pid, comm: app, cmdline: SESSION_CMDLINE[app] });
   return listed;

@@ -7,13 +7,13 @@ import { mapNodes } from './model/tables.ts';
 import { advance, killDaemon } from './model/advance.ts';
 import type { SeriesBuilds } from './builds.ts';
 import { evacuateInstances } from './model/daemon.ts';
-import { GLOBAL_DIR, listClosedSegments } from './model/raft-log.ts';
+import { listClosedSegments } from './model/raft-log.ts';
 import { replicateChanges } from './model/raft.ts';
 import { cutPower } from './model/reboot.ts';
 import { addChange, linkRevision, buildRefreshSteps } from './model/snapd.ts';
 import type { SimulatedMember } from './model/types.ts';
-import { runStartScript, startSockets, startUnit, stopUnit } from './model/unit.ts';
-import { allocateRecordPid, PATCH_FILE, requireMember } from './model/world.ts';
+import { runStartScript, startShutdownUnit, startSockets, startUnit, stopUnit } from './model/unit.ts';
+import { allocateRecordPid, getPaths, requireMember } from './model/world.ts';
 import type { World } from './model/world.ts';
 import { SESSION_CMDLINE } from './processes.ts';
 
@@ -100,7 +100,7 @@ export function createScenarioActions(world: World, builds: SeriesBuilds): Scena
     release(revision) {
       state.channelHead = revision;
     },
-    writePatch: (name, text) => world.disk(requireMember(state, name)).write(PATCH_FILE, text),
+    writePatch: (name, text) => world.disk(requireMember(state, name)).write(getPaths(state).patch, text),
     sql(text) {
       state.database = executeSql(state.database, text, state.now).database;
       replicateChanges(world);
@@ -130,7 +130,7 @@ export function createScenarioActions(world: World, builds: SeriesBuilds): Scena
     },
     truncateSegment(name) {
       const disk = world.disk(requireMember(state, name));
-      const path = `${GLOBAL_DIR}/${listClosedSegments(disk).at(-1) ?? ''}`;
+      const path = `${disk.paths.global}/${listClosedSegments(disk).at(-1) ?? ''}`;
       const segment = disk.readBytes(path);
       if (segment === null) throw new Error(`${name} has no closed raft segment`);
       disk.write(path, segment.subarray(0, Math.floor(segment.length / 2)));
@@ -142,6 +142,7 @@ export function createScenarioActions(world: World, builds: SeriesBuilds): Scena
 export function bootCluster(actions: ScenarioActions): void {
   for (const member of actions.world.state.members) {
     startSockets(member);
+    startShutdownUnit(member);
     startUnit(actions.world, member);
   }
   actions.advanceSeconds(20);

@@ -14,7 +14,7 @@ import {
   runOfflineMove,
 } from '../../src/simulator/model/evacuation.ts';
 import { createKeyPair } from '../../src/simulator/model/key-pair.ts';
-import { listRaftNodes, loadLocalDatabase, LOCAL_PATCH_FILE } from '../../src/simulator/model/local-database.ts';
+import { listRaftNodes, loadLocalDatabase } from '../../src/simulator/model/local-database.ts';
 import { removeMember } from '../../src/simulator/model/membership.ts';
 import { GLOBAL_DIR } from '../../src/simulator/model/raft-log.ts';
 import { getBootId, requestReboot } from '../../src/simulator/model/reboot.ts';
@@ -106,7 +106,7 @@ function prepareLockout({ world, member, disk, args }: Call, side: 'source' | 'c
     );
   return () => {
     disk.write(PATCH_FILE, print(`print_global_lockout ${side}`).replace('RUN', args.run));
-    disk.write(LOCAL_PATCH_FILE, print(`echo '${nodes}' | print_local_lockout`));
+    disk.write(`${disk.paths.database}/patch.local.sql`, print(`echo '${nodes}' | print_local_lockout`));
     loadLocalDatabase(world, member);
   };
 }

@@ -2,7 +2,8 @@
  * An in-memory simulated cluster without real files or processes. PIDs are plain numbers, and the test advances the
  * clock.
  */
-import { getSeriesBuilds } from '../../src/simulator/builds.ts';
+import { getPackaging, type HasPackaging } from '../../src/domain/observation/packaging.ts';
+import { getSeriesBuilds, INCUS_BUILDS } from '../../src/simulator/builds.ts';
 import type { Series, SeriesBuilds } from '../../src/simulator/builds.ts';
 import { initializeWorld, createClusterState } from '../../src/simulator/model/create.ts';
 import { createMemoryDisk } from '../../src/simulator/model/memory-disk.ts';
@@ -10,7 +11,7 @@ import { listNodeRows } from '../../src/simulator/model/tables.ts';
 import { TIMING } from '../../src/simulator/model/timing.ts';
 import type { Timing } from '../../src/simulator/model/timing.ts';
 import type { SimulatedMember } from '../../src/simulator/model/types.ts';
-import { PATCH_FILE } from '../../src/simulator/model/world.ts';
+import { getPaths } from '../../src/simulator/model/world.ts';
 import type { MemberDisk, Processes, World } from '../../src/simulator/model/world.ts';
 import { createScenarioActions } from '../../src/simulator/scenario-actions.ts';
 import type { ScenarioActions } from '../../src/simulator/scenario-actions.ts';
@@ -26,7 +27,7 @@ export interface Simulation extends ScenarioActions {
   file(name: string, path: string): string | null;
 }
 
-export interface SimulationOptions {
+export interface SimulationOptions extends HasPackaging {
   readonly from?: 'higher' | 'lower';
   readonly series?: Series;
   readonly pair?: 'plain' | 'fixed';
@@ -47,9 +48,11 @@ function fakeProcesses(): Processes {
 }
 
 export function simulate(options: SimulationOptions = {}): Simulation {
-  const builds = getSeriesBuilds(options.series ?? '5.21', options.pair ?? 'plain');
+  const { id: packaging, hasSnapd } = getPackaging(options);
+  const builds = !hasSnapd ? INCUS_BUILDS : getSeriesBuilds(options.series ?? '5.21', options.pair ?? 'plain');
   const first = options.from === 'lower' ? builds.lower : builds.higher;
   const state = createClusterState({
+    packaging,
     builds: [builds.higher, builds.lower],
     revision: first.revision,
     tracking: builds.tracking,
@@ -58,8 +61,8 @@ export function simulate(options: SimulationOptions = {}): Simulation {
     seed: options.seed ?? 7,
     addressOf: (index) => `10.0.0.${String(index + 1)}:8443`,
   });
-  const disks = new Map(state.members.map((member) => [member.name, createMemoryDisk(() => state.now)]));
-  const getDisk = (name: string): MemberDisk => disks.get(name) ?? createMemoryDisk(() => state.now);
+  const disks = new Map(state.members.map((member) => [member.name, createMemoryDisk(() => state.now, state)]));
+  const getDisk = (name: string): MemberDisk => disks.get(name) ?? createMemoryDisk(() => state.now, state);
   const world: World = {
     state,
     timing: { ...TIMING, ...options.timing },
@@ -73,7 +76,7 @@ export function simulate(options: SimulationOptions = {}): Simulation {
     builds,
     phases: () => state.members.map((member) => member.daemon?.phase ?? member.unit.active),
     counts: () => listNodeRows(state.database).map((row) => row.extensions),
-    hasPatch: (name) => getDisk(name).read(PATCH_FILE) !== null,
+    hasPatch: (name) => getDisk(name).read(getPaths(state).patch) !== null,
     file: (name, path) => getDisk(name).read(path),
   };
 }

@@ -9,7 +9,7 @@ import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { DaemonSignal, SimulatedMember } from '../model/types.ts';
 import type { Processes } from '../model/world.ts';
-import { DAEMON_CMDLINE } from '../processes.ts';
+import { daemonCmdline } from '../processes.ts';
 import { shellQuote } from './shell-quote.ts';
 import { binaryPath } from './disk.ts';
 import type { SimulatorLayout } from './layout.ts';
@@ -63,7 +63,7 @@ export function createProcesses(layout: SimulatorLayout, events: ProcessEvents):
     const [program = ''] = cmdline;
     const comm = ['lxc', 'lxcfs'].includes(program) ? program : 'lxd';
     writeFileSync(join(entry, 'comm'), `${comm}\n`);
-    writeStat(member, pid, comm, cmdline === DAEMON_CMDLINE && member.daemon?.frozen === true ? 'T' : 'S');
+    writeStat(member, pid, comm, pid === member.daemon?.pid && member.daemon.frozen === true ? 'T' : 'S');
     if (comm === 'lxc') writeFileSync(join(entry, 'cgroup'), `0::${SESSION_SCOPE}-${String(pid)}.scope\n`);
     return entry;
   }
@@ -86,7 +86,7 @@ export function createProcesses(layout: SimulatorLayout, events: ProcessEvents):
         removeProcEntry(member, pid);
         if (running.delete(pid)) events.onDeath(member.name, pid);
       });
-      const entry = writeProcEntry(member, pid, DAEMON_CMDLINE);
+      const entry = writeProcEntry(member, pid, daemonCmdline(member));
       symlinkSync(join(layout.rootOf(member.name), binaryPath(build)), join(entry, 'exe'));
       return pid;
     },

@@ -17,7 +17,7 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Build, SimulatedMember } from '../model/types.ts';
-import type { MemberDisk } from '../model/world.ts';
+import { getPaths, type MemberDisk } from '../model/world.ts';
 import { readBytes, readText } from './files.ts';
 import type { SimulatorLayout } from './layout.ts';
 
@@ -85,6 +85,7 @@ export function createHostDisk(layout: SimulatorLayout, member: SimulatedMember)
     return full;
   };
   return {
+    paths: getPaths(member),
     read: (path) => readText(join(root, path)),
     readBytes: (path) => readBytes(join(root, path)),
     list: (directory) => (existsSync(join(root, directory)) ? readdirSync(join(root, directory)).sort() : []),

@@ -20,7 +20,7 @@ import { TIMING } from '../model/timing.ts';
 import type { SimulatedCluster, SimulatedMember } from '../model/types.ts';
 import { COMMON_DIR } from '../model/world.ts';
 import type { MemberDisk, Processes, World } from '../model/world.ts';
-import { instanceCmdline, LXCFS_CMDLINE, lxcfsPids, SESSION_CMDLINE } from '../processes.ts';
+import { instanceCmdline, lxcfsCmdline, lxcfsPids, SESSION_CMDLINE } from '../processes.ts';
 import { bootCluster, createScenarioActions, type Scenario } from '../scenario-actions.ts';
 import { createHostDisk, snapFileName } from './disk.ts';
 import { writeAtomic } from './files.ts';
@@ -172,7 +172,7 @@ export function attachProcesses(layout: SimulatorLayout, world: World, nowMs: nu
       if (instance.kind === 'container' && instance.lxcfs === undefined) instance.lxcfs = member.lxcfsPid;
     }
     for (const { pid, app } of member.host.sessions) world.processes.addRecord(member, pid, SESSION_CMDLINE[app]);
-    for (const pid of lxcfsPids(member)) world.processes.addRecord(member, pid, LXCFS_CMDLINE);
+    for (const pid of lxcfsPids(member)) world.processes.addRecord(member, pid, lxcfsCmdline(member));
     for (const instance of member.instances) {
       if (instance.pid !== null) world.processes.addRecord(member, instance.pid, instanceCmdline(instance));
     }

@@ -5,12 +5,12 @@ import { findConnectionError } from './network.ts';
 import { updateLeader } from './raft.ts';
 import { listNodeRows } from './tables.ts';
 import type { LoadedCertificate, SimulatedMember } from './types.ts';
-import { COMMON_DIR, getGroup, type World } from './world.ts';
+import { getGroup, getPaths, type World } from './world.ts';
 import { getServerCertificate } from './trust.ts';
 
-export const CLUSTER_CERTIFICATE_FILE = `${COMMON_DIR}/lxd/cluster.crt`;
-const CLUSTER_KEY_FILE = `${COMMON_DIR}/lxd/cluster.key`;
-const SERVER_CERTIFICATE_FILE = `${COMMON_DIR}/lxd/server.crt`;
+function getFile(member: SimulatedMember, name: string): string {
+  return `${getPaths(member).data}/${name}`;
+}
 
 const FIRST_KEY_PAIR = createKeyPair({
   serial: 1,
@@ -21,14 +21,18 @@ const FIRST_KEY_PAIR = createKeyPair({
 /** Does nothing if the member has its certificates. A simulation saved by Lockstep 0.1 has only a placeholder. */
 export function installCertificates(world: World, member: SimulatedMember): void {
   const disk = world.disk(member);
-  if (disk.read(SERVER_CERTIFICATE_FILE) !== null && disk.read(CLUSTER_KEY_FILE)?.startsWith('The ') !== true) return;
-  disk.write(SERVER_CERTIFICATE_FILE, getServerCertificate(member.name).pem);
+  if (
+    disk.read(getFile(member, 'server.crt')) !== null &&
+    disk.read(getFile(member, 'cluster.key'))?.startsWith('The ') !== true
+  )
+    return;
+  disk.write(getFile(member, 'server.crt'), getServerCertificate(member.name).pem);
   writeKeyPair(world, member, FIRST_KEY_PAIR);
 }
 
 export function writeKeyPair(world: World, member: SimulatedMember, { certificate, key }: KeyPair): void {
-  world.disk(member).write(CLUSTER_CERTIFICATE_FILE, certificate);
-  world.disk(member).write(CLUSTER_KEY_FILE, key);
+  world.disk(member).write(getFile(member, 'cluster.crt'), certificate);
+  world.disk(member).write(getFile(member, 'cluster.key'), key);
 }
 
 /** Parsing is slow compared with the rest of a start, and a crash loop starts thousands of times. */
@@ -54,8 +58,8 @@ function parseKeyPair({ certificate, key }: KeyPair): LoadedCertificate | string
 /** Has the member's daemon load its cluster certificate from disk. Returns LXD's error, or null on success. */
 export function loadCertificate(world: World, member: SimulatedMember): string | null {
   const disk = world.disk(member);
-  const certificate = disk.read(CLUSTER_CERTIFICATE_FILE) ?? '';
-  const loaded = parseKeyPair({ certificate, key: disk.read(CLUSTER_KEY_FILE) ?? '' });
+  const certificate = disk.read(getFile(member, 'cluster.crt')) ?? '';
+  const loaded = parseKeyPair({ certificate, key: disk.read(getFile(member, 'cluster.key')) ?? '' });
   if (typeof loaded === 'string') return `failed to load TLS certificate: ${loaded}`;
   if (member.daemon !== null) member.daemon.certificate = loaded;
   return null;
@@ -74,12 +78,12 @@ export function updateClusterCertificate(world: World, member: SimulatedMember, 
   for (const other of others) {
     const error = findConnectionError(member, other, state.now);
     if (error === null) continue;
-    world.disk(member).write(`${CLUSTER_CERTIFICATE_FILE}.new`, pair.certificate);
+    world.disk(member).write(getFile(member, 'cluster.crt.new'), pair.certificate);
     return `Put "https://${other.address}/1.0/cluster/certificate": ${error}`;
   }
   for (const one of [...others, member]) {
     writeKeyPair(world, one, pair);
-    world.disk(one).remove(`${CLUSTER_CERTIFICATE_FILE}.new`);
+    world.disk(one).remove(getFile(member, 'cluster.crt.new'));
     loadCertificate(world, one);
   }
   updateLeader(world);

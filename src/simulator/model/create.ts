@@ -2,6 +2,7 @@
  * Creates the initial state of a simulated cluster: the members with their snaps and databases, all on the same build
  * and not yet started. Scenarios then change it with the same actions that an operator has.
  */
+import { getPackaging, type HasPackaging, storePackaging } from '../../domain/observation/packaging.ts';
 import { installCertificates } from './certificates.ts';
 import { MAX_STAND_BYS, MAX_VOTERS } from './heartbeat.ts';
 import { saveLocalDatabase } from './local-database.ts';
@@ -14,7 +15,7 @@ import type { World } from './world.ts';
 import { linkRevision } from './snapd.ts';
 import { createGlobalTrustStore, createLocalTrustStore } from './trust.ts';
 
-export interface ClusterOptions {
+export interface ClusterOptions extends HasPackaging {
   readonly builds: readonly Build[];
   /** The snap revision that every member starts with. */
   readonly revision: string;
@@ -56,6 +57,7 @@ export function createClusterState(options: ClusterOptions): SimulatedCluster {
     state: 0,
   }));
   return {
+    ...storePackaging(getPackaging(options)),
     now: options.nowMs,
     random: options.seed,
     builds: options.builds,
@@ -65,6 +67,7 @@ export function createClusterState(options: ClusterOptions): SimulatedCluster {
       ...createGlobalTrustStore(
         members.map(({ name }) => name),
         build.schema,
+        options,
       ),
     },
     leader: null,
@@ -87,12 +90,13 @@ function createMember(options: ClusterOptions, build: Build, index: number): Sim
     name: `m${String(other + 1)}`,
   }));
   return {
+    ...storePackaging(getPackaging(options)),
     name,
     address,
     revision: build.revision,
     installed: [build.revision],
     tracking: options.tracking,
-    held: true,
+    held: getPackaging(options).hasSnapd,
     cohort: false,
     changes: [],
     activatingPid: null,
@@ -145,10 +149,10 @@ export function initializeWorld(world: World): void {
   for (const member of world.state.members) {
     const disk = world.disk(member);
     linkRevision(world, member, member.revision);
-    disk.write(`${COMMON_DIR}/state`, '');
+    if (getPackaging(member).hasSnapd) disk.write(`${COMMON_DIR}/state`, '');
     installCertificates(world, member);
     saveLocalDatabase(world, member, member.local);
-    disk.write(`${COMMON_DIR}/lxd/logs/lxd.log`, '');
+    disk.write(disk.paths.log, '');
   }
   createLogs(world);
   schedule(world, world.timing.heartbeatMs, { kind: 'heartbeat' });

@@ -3,6 +3,7 @@
  * or becoming ready, signals and exit. It models LXD both with and without its version skew fix (canonical/lxd#15314).
  * How systemd reacts to an exit is modeled in `unit.ts`.
  */
+import { getPackaging } from '../../domain/observation/packaging.ts';
 import { instanceCmdline } from '../processes.ts';
 import { loadCertificate } from './certificates.ts';
 import { runHeartbeat } from './heartbeat.ts';
@@ -20,11 +21,10 @@ import {
   nextRandomInt,
   getGroup,
   COMMON_DIR,
-  DATABASE_DIR,
-  writeJournal,
+  getPaths,
+  logFromDaemon,
   logFromLxd,
   allocateRecordPid,
-  PATCH_FILE,
   recordImpact,
   requireBuild,
   schedule,
@@ -38,7 +38,8 @@ import {
   formatWaitWarning,
 } from './log-messages.ts';
 
-export function startDaemon(world: World, member: SimulatedMember): void {
+/** Returns the daemon's PID. */
+export function startDaemon(world: World, member: SimulatedMember): number {
   const { state, timing } = world;
   const pid = world.processes.startDaemon(member, requireBuild(state, member.revision));
   member.daemon = {
@@ -52,8 +53,9 @@ export function startDaemon(world: World, member: SimulatedMember): void {
     queued: [],
     wasReady: false,
   };
-  world.disk(member).write(`${COMMON_DIR}/lxd.pid`, `${String(pid)}\n`);
+  if (getPackaging(member).hasSnapd) world.disk(member).write(`${COMMON_DIR}/lxd.pid`, `${String(pid)}\n`);
   schedule(world, timing.listenMs, { kind: 'listen', member: member.name, pid });
+  return pid;
 }
 
 /** How long LXD tries to bind its cluster address. It does not answer on its socket in the meantime. */
@@ -107,14 +109,15 @@ export function onConnect(world: World, member: SimulatedMember, daemon: Daemon)
   }
   daemon.phase = 'checking';
   const checked = runStartupCheck({
+    packaging: getPackaging(member).id,
     database: getGroup(state, member).database,
     build: requireBuild(state, daemon.revision),
     address: member.address,
-    patch: world.disk(member).read(PATCH_FILE),
-    patchPath: `/${PATCH_FILE}`,
+    patch: world.disk(member).read(getPaths(member).patch),
+    patchPath: `/${getPaths(member).patch}`,
     nowMs: state.now + member.faults.clockOffsetMs,
   });
-  if (checked.patchConsumed) world.disk(member).remove(PATCH_FILE);
+  if (checked.patchConsumed) world.disk(member).remove(getPaths(member).patch);
   state.transaction = { member: member.name, pid: daemon.pid, outcome: checked.outcome };
   schedule(world, timing.transactionMs, { kind: 'commit', member: member.name, pid: daemon.pid });
 }
@@ -151,7 +154,8 @@ function logNoLeader(world: World, member: SimulatedMember, daemon: Daemon): voi
     logFromLxd(world, member, 'warning', `Dqlite: attempt 1: server ${peer.address}: no known leader`);
   }
   if (daemon.attempts === 7 || (daemon.attempts > 15 && daemon.attempts % 5 === 0)) {
-    const err = 'failed to create dqlite connection: no available dqlite leader server found';
+    const engine = getPackaging(member).product === 'Incus' ? 'cowsql' : 'dqlite';
+    const err = `failed to create ${engine} connection: no available ${engine} leader server found`;
     logFromLxd(world, member, 'error', 'Failed connecting to global database', {
       attempt: String(daemon.attempts),
       err,
@@ -202,7 +206,7 @@ function notifyWaiting(world: World, member: SimulatedMember): void {
 
 function failStart(world: World, member: SimulatedMember, daemon: Daemon, text: string): void {
   logFromLxd(world, member, 'error', formatStartFailedError(requireBuild(world.state, daemon.revision)), { err: text });
-  writeJournal(world, member, 'lxd.daemon', daemon.pid, `Error: ${text}`);
+  logFromDaemon(world, member, `Error: ${text}`);
   beginExit(world, member, daemon, 1, world.timing.failMs);
 }
 
@@ -219,7 +223,7 @@ function dumpDatabase(world: World, member: SimulatedMember, daemon: Daemon): vo
   if (!daemon.dqliteUp || isRejected(world.state, member)) return;
   const { leader, database } = getGroup(world.state, member);
   const rows = leader === null || member.faults.freeBytes === 0 ? '' : JSON.stringify(database);
-  world.disk(member).write(`${DATABASE_DIR}/global/db.bin`, rows);
+  world.disk(member).write(`${getPaths(member).global}/db.bin`, rows);
 }
 
 /** `heal` is the healing task, which runs before the first heartbeat round. */
@@ -232,6 +236,7 @@ export function onReady(
   if (daemon.phase !== 'aligned') return;
   daemon.phase = 'serving';
   daemon.wasReady = true;
+  if (member.unit.sub === 'start-post') Object.assign(member.unit, { active: 'active', sub: 'running' });
   mountPool(world, member);
   const { database, leader } = getGroup(world.state, member);
   for (const instance of isEvacuated(database, member.name) ? [] : member.instances) {
@@ -250,7 +255,7 @@ export function startInstance(world: World, member: SimulatedMember, instance: I
   const pid = allocateRecordPid(world);
   instance.pid = pid;
   if (instance.kind === 'container') instance.lxcfs = member.lxcfsPid;
-  world.processes.addRecord(member, pid, instanceCmdline(instance));
+  world.processes.addRecord(member, pid, instanceCmdline(instance, member));
 }
 
 /** Stops the member's instances and prevents LXD from starting them on this member again. */

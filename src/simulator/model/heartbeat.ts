@@ -2,6 +2,7 @@
  * The leader's heartbeat round. It records which members respond, adjusts their raft roles, and sends them the raft
  * configuration. It requires a leader whose daemon has completed its startup check.
  */
+import { getPackaging } from '../../domain/observation/packaging.ts';
 import { formatHeartbeatTime, formatOutOfDateWarning } from './log-messages.ts';
 import { copyTrustStore, saveRaftNodes } from './local-database.ts';
 import { findConnectionError } from './network.ts';
@@ -129,5 +130,6 @@ function checkOutOfDate(world: World, group: RaftGroup, member: SimulatedMember)
   if (state.now - member.lastOutOfDateAt < world.timing.outOfDateMs * 2) return;
   member.lastOutOfDateAt = state.now;
   logFromLxd(world, member, 'warning', formatOutOfDateWarning(requireBuild(state, member.revision)));
+  if (!getPackaging(member).hasSnapd) return;
   schedule(world, nextRandomInt(world, world.timing.outOfDateMs), { kind: 'auto-refresh', member: member.name });
 }

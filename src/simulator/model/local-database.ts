@@ -3,11 +3,8 @@ import { hasKeys, parseJsonAs } from '../json.ts';
 import { executeSql, type SqlDatabase } from './sql.ts';
 import { SPARE } from './tables.ts';
 import type { RaftRow, SimulatedMember } from './types.ts';
-import { DATABASE_DIR, type World } from './world.ts';
+import { getPaths, type World } from './world.ts';
 import { createLocalTrustStore, listTrusted } from './trust.ts';
-
-const LOCAL_DATABASE_FILE = `${DATABASE_DIR}/local.db`;
-export const LOCAL_PATCH_FILE = `${DATABASE_DIR}/patch.local.sql`;
 
 function isLocalDatabase(value: unknown): value is SqlDatabase {
   return hasKeys(value, ['raft_nodes', 'config', 'schema']);
@@ -19,15 +16,15 @@ function isLocalDatabase(value: unknown): value is SqlDatabase {
  */
 export function loadLocalDatabase(world: World, member: SimulatedMember): void {
   const disk = world.disk(member);
-  member.local = parseJsonAs(disk.read(LOCAL_DATABASE_FILE), isLocalDatabase) ?? member.local;
-  const patch = disk.read(LOCAL_PATCH_FILE);
+  member.local = parseJsonAs(disk.read(`${disk.paths.database}/local.db`), isLocalDatabase) ?? member.local;
+  const patch = disk.read(`${disk.paths.database}/patch.local.sql`);
   if (patch === null) return;
   saveLocalDatabase(
     world,
     member,
     executeSql({ ...createLocalTrustStore([]), ...member.local }, patch, world.state.now).database,
   );
-  disk.remove(LOCAL_PATCH_FILE);
+  disk.remove(`${disk.paths.database}/patch.local.sql`);
 }
 
 export function copyTrustStore(world: World, member: SimulatedMember, global: SqlDatabase): void {
@@ -38,7 +35,7 @@ export function copyTrustStore(world: World, member: SimulatedMember, global: Sq
 
 export function saveLocalDatabase(world: World, member: SimulatedMember, database: SqlDatabase): void {
   member.local = database;
-  world.disk(member).write(LOCAL_DATABASE_FILE, JSON.stringify(database));
+  world.disk(member).write(`${getPaths(member).database}/local.db`, JSON.stringify(database));
 }
 
 export function listRaftNodes({ local }: SimulatedMember): readonly RaftRow[] {

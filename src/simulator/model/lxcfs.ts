@@ -1,8 +1,10 @@
 /**
  * LXCFS on a simulated member. Up to LXD 5.20, the start script reuses a running LXCFS. From 5.21 on, which ships LXCFS
- * 6, each start launches a new one, and an old one keeps running while a container has its files mounted.
+ * 6, each start launches a new one, and an old one keeps running while a container has its files mounted. With a
+ * package, LXCFS is a service of its own that runs until the host stops.
  */
-import { LXCFS_CMDLINE, lxcfsPids } from '../processes.ts';
+import { getPackaging } from '../../domain/observation/packaging.ts';
+import { lxcfsCmdline, lxcfsPids } from '../processes.ts';
 import type { Build, SimulatedMember } from './types.ts';
 import { COMMON_DIR, allocateRecordPid, recordImpact, requireBuild } from './world.ts';
 import type { World } from './world.ts';
@@ -13,11 +15,12 @@ function startsNewLxcfs({ release }: Build): boolean {
 }
 
 export function startLxcfs(world: World, member: SimulatedMember): void {
-  if (member.lxcfsPid !== null && !startsNewLxcfs(requireBuild(world.state, member.revision))) return;
+  const { hasSnapd } = getPackaging(member);
+  if (member.lxcfsPid !== null && !(hasSnapd && startsNewLxcfs(requireBuild(world.state, member.revision)))) return;
   changeLxcfs(world, member, () => {
     member.lxcfsPid = allocateRecordPid(world);
   });
-  world.disk(member).write(`${COMMON_DIR}/lxcfs.pid`, `${String(member.lxcfsPid)}\n`);
+  if (hasSnapd) world.disk(member).write(`${COMMON_DIR}/lxcfs.pid`, `${String(member.lxcfsPid)}\n`);
 }
 
 /** The snap's stop script kills the newest LXCFS, even if containers are using it. */
@@ -38,5 +41,5 @@ export function changeLxcfs(world: World, member: SimulatedMember, change: () =>
   change();
   const after = lxcfsPids(member);
   for (const pid of before) if (!after.includes(pid)) world.processes.removeRecord(member, pid);
-  for (const pid of after) if (!before.includes(pid)) world.processes.addRecord(member, pid, LXCFS_CMDLINE);
+  for (const pid of after) if (!before.includes(pid)) world.processes.addRecord(member, pid, lxcfsCmdline(member));
 }

@@ -3,8 +3,9 @@
  * host.
  */
 import { basename, dirname } from 'node:path';
+import type { HasPackaging } from '../../domain/observation/packaging.ts';
 import type { Build } from './types.ts';
-import type { MemberDisk } from './world.ts';
+import { getPaths, type MemberDisk } from './world.ts';
 
 export interface MemoryDisk extends MemberDisk {
   /**
@@ -14,7 +15,7 @@ export interface MemoryDisk extends MemberDisk {
   copyTo(other: MemberDisk): void;
 }
 
-export function createMemoryDisk(nowMs: () => number): MemoryDisk {
+export function createMemoryDisk(nowMs: () => number, owner: HasPackaging = {}): MemoryDisk {
   const files = new Map<string, string | Buffer>();
   const writtenAt = new Map<string, number>();
   const put = (path: string, content: string | Buffer): void => {
@@ -24,6 +25,7 @@ export function createMemoryDisk(nowMs: () => number): MemoryDisk {
   const links = new Map<string, string>();
   const installed = new Map<string, Build>();
   return {
+    paths: getPaths(owner),
     read: (path) => files.get(path)?.toString() ?? null,
     readBytes: (path) => (files.has(path) ? Buffer.from(files.get(path) ?? '') : null),
     list(directory) {

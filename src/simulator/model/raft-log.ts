@@ -9,10 +9,9 @@ import type { LogHead, RaftLog, RaftRow } from './types.ts';
 import { DATABASE_DIR, type MemberDisk } from './world.ts';
 
 export const GLOBAL_DIR = `${DATABASE_DIR}/global`;
-const OPEN_SEGMENT = `${GLOBAL_DIR}/open-1`;
 const CLOSED_SEGMENT_NAME = /^\d{16}-\d{16}$/;
 const SNAPSHOT_NAME = /^snapshot-\d+-\d+-\d+$/;
-const METADATA_FILES = [`${GLOBAL_DIR}/metadata1`, `${GLOBAL_DIR}/metadata2`];
+const METADATA_FILES = ['metadata1', 'metadata2'];
 const METADATA_BYTES = 32;
 
 export const EMPTY_LOG: RaftLog = { term: 0, index: 0, id: 0, configuration: [], database: {} };
@@ -55,8 +54,12 @@ function isLog(value: unknown): value is RaftLog {
   return hasKeys(value, Object.keys(EMPTY_LOG));
 }
 
+function getOpenSegment(disk: MemberDisk): string {
+  return `${disk.paths.global}/open-1`;
+}
+
 export function listClosedSegments(disk: MemberDisk): readonly string[] {
-  return disk.list(GLOBAL_DIR).filter((name) => CLOSED_SEGMENT_NAME.test(name));
+  return disk.list(disk.paths.global).filter((name) => CLOSED_SEGMENT_NAME.test(name));
 }
 
 /** A daemon in a crash loop reads the same files at every start, and decoding them is most of its work. */
@@ -64,8 +67,10 @@ const lastRead = new WeakMap<MemberDisk, { readonly content: string; readonly lo
 
 /** Reads the snapshot and the closed segments. Returns dqlite's error instead if one of them is damaged. */
 function readClosedLog(disk: MemberDisk): RaftLog | string {
-  const names = disk.list(GLOBAL_DIR).filter((name) => CLOSED_SEGMENT_NAME.test(name) || SNAPSHOT_NAME.test(name));
-  const files = new Map(names.map((name) => [name, disk.readBytes(`${GLOBAL_DIR}/${name}`) ?? Buffer.alloc(0)]));
+  const names = disk
+    .list(disk.paths.global)
+    .filter((name) => CLOSED_SEGMENT_NAME.test(name) || SNAPSHOT_NAME.test(name));
+  const files = new Map(names.map((name) => [name, disk.readBytes(`${disk.paths.global}/${name}`) ?? Buffer.alloc(0)]));
   const content = [...files].map(([name, bytes]) => name + bytes.toString('latin1')).join();
   const last = lastRead.get(disk);
   const log = last?.content === content ? last.log : decodeLog(files);
@@ -104,22 +109,22 @@ function applyEntries(log: RaftLog, entries: readonly RaftEntry[]): RaftLog {
  */
 export function loadLog(disk: MemberDisk): RaftLog | string {
   const log = readClosedLog(disk);
-  const open = disk.readBytes(OPEN_SEGMENT);
+  const open = disk.readBytes(getOpenSegment(disk));
   if (typeof log === 'string' || open === null) return log;
   const { entries } = decodeSegment(open);
   if (entries.length > 0) writeClosedSegment(disk, log.index + 1, entries);
-  disk.remove(OPEN_SEGMENT);
+  disk.remove(getOpenSegment(disk));
   return applyEntries(log, entries);
 }
 
 /** Closes the open segment, as a daemon does that exits without being killed. */
 export function closeLog(disk: MemberDisk): void {
-  if (disk.readBytes(OPEN_SEGMENT) !== null) loadLog(disk);
+  if (disk.readBytes(getOpenSegment(disk)) !== null) loadLog(disk);
 }
 
 function writeClosedSegment(disk: MemberDisk, first: number, entries: readonly RaftEntry[]): void {
   const name = formatSegmentName(first, first + entries.length - 1);
-  disk.write(`${GLOBAL_DIR}/${name}`, encodeSegment(entries.map((entry) => [entry])));
+  disk.write(`${disk.paths.global}/${name}`, encodeSegment(entries.map((entry) => [entry])));
 }
 
 /** Adds entries to a log that has no open segment, as a closed segment of their own. */
@@ -129,31 +134,31 @@ export function appendClosedSegment(disk: MemberDisk, { index }: LogHead, change
 
 export function appendEntry(disk: MemberDisk, change: LogChange): void {
   const batch = [encodeChange(change)];
-  if (disk.list(GLOBAL_DIR).includes('open-1')) disk.append(OPEN_SEGMENT, encodeBatch(batch));
-  else disk.write(OPEN_SEGMENT, encodeSegment([batch]));
+  if (disk.list(disk.paths.global).includes('open-1')) disk.append(getOpenSegment(disk), encodeBatch(batch));
+  else disk.write(getOpenSegment(disk), encodeSegment([batch]));
 }
 
 /** Replaces the segments and the previous snapshot with a snapshot of this log. */
 export function installSnapshot(disk: MemberDisk, log: RaftLog, nowMs: number): void {
-  for (const name of disk.list(GLOBAL_DIR)) {
-    if (/^(?:\d{16}-|open-|snapshot-)/.test(name)) disk.remove(`${GLOBAL_DIR}/${name}`);
+  for (const name of disk.list(disk.paths.global)) {
+    if (/^(?:\d{16}-|open-|snapshot-)/.test(name)) disk.remove(`${disk.paths.global}/${name}`);
   }
-  const path = `${GLOBAL_DIR}/snapshot-${[log.term, log.index, nowMs].join('-')}`;
+  const path = `${disk.paths.global}/snapshot-${[log.term, log.index, nowMs].join('-')}`;
   disk.write(path, JSON.stringify(log));
   disk.write(`${path}.meta`, JSON.stringify(log.configuration));
 }
 
 /** Returns the highest term that the member has seen, or 0 if it has no metadata. */
 export function readCurrentTerm(disk: MemberDisk): number {
-  const files = METADATA_FILES.map((path) => disk.readBytes(path));
+  const files = METADATA_FILES.map((name) => disk.readBytes(`${disk.paths.global}/${name}`));
   return Math.max(...files.map((file) => (file?.length === METADATA_BYTES ? file.readUInt32LE(16) : 0)));
 }
 
 /** Each file holds the format, a version, the term and a vote, in eight bytes each. */
 export function writeCurrentTerm(disk: MemberDisk, term: number): void {
-  for (const [index, path] of METADATA_FILES.entries()) {
+  for (const [index, name] of METADATA_FILES.entries()) {
     const file = Buffer.alloc(METADATA_BYTES);
     for (const [field, value] of [1, 2 * term - 1 + index, term].entries()) file.writeUInt32LE(value, 8 * field);
-    disk.write(path, file);
+    disk.write(`${disk.paths.global}/${name}`, file);
   }
 }

@@ -3,6 +3,7 @@
  * members whose logs disagree can elect two leaders. Quorum requires the dqlite nodes of a majority of voters to be up,
  * whatever the phase of their daemons.
  */
+import { getPackaging } from '../../domain/observation/packaging.ts';
 import { getRole, listRaftNodes } from './local-database.ts';
 import { canReplicate, isConnected } from './network.ts';
 import { appendClosedSegment, appendEntry, applyChange, EMPTY_LOG, getHead, installSnapshot } from './raft-log.ts';
@@ -111,6 +112,10 @@ function updateReplica(world: World, group: RaftGroup, member: SimulatedMember, 
   const disk = world.disk(member);
   if (member.daemon === null) return;
   if (member.daemon.log?.term !== group.term) writeCurrentTerm(disk, group.term);
+  // cowsql's leader does not send a member again what it has already sent, although the member has discarded it.
+  const isOverlooked = member.daemon.log?.index === 0 && member.replicatedTerm === group.term;
+  if (isOverlooked && getPackaging(member).resyncNeedsLeaderChange) return;
+  member.replicatedTerm = group.term;
   if (change === null) installSnapshot(disk, group.log, world.state.now);
   else appendEntry(disk, change);
   member.daemon.log = getHead(group.log);

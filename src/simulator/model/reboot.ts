@@ -1,10 +1,11 @@
 /** The reboot of a simulated host: it shuts down, is off for a moment, and starts with a new boot ID. */
+import { getPackaging } from '../../domain/observation/packaging.ts';
 import { clearDaemon, endInstances } from './daemon.ts';
 import { POWER_KEY } from './evacuation.ts';
 import { killLxcfs } from './lxcfs.ts';
 import { isPoweredOff } from './network.ts';
 import type { SimulatedMember } from './types.ts';
-import { startSockets, startUnit, stopSockets, stopUnit } from './unit.ts';
+import { startSockets, startShutdownUnit, startUnit, stopShutdownUnit, stopSockets, stopUnit } from './unit.ts';
 import { recordImpact, schedule, type World } from './world.ts';
 
 export const REBOOT_REQUIRED_FILE = 'var/run/reboot-required';
@@ -37,6 +38,7 @@ export function requestReboot(world: World, member: SimulatedMember): void {
 export function onPower(world: World, member: SimulatedMember): void {
   if (member.power === 'reboot-requested') {
     member.power = 'stopping';
+    stopShutdownUnit(world, member);
     stopSockets(member);
     stopUnit(world, member, null);
     schedule(world, SHUTDOWN_MS, { kind: 'power', member: member.name });
@@ -59,6 +61,7 @@ export function cutPower(world: World, member: SimulatedMember): void {
 
 function powerOff(world: World, member: SimulatedMember): void {
   member.power = 'off';
+  delete member.isShutdownUnitActive;
   stopSockets(member);
   Object.assign(member.unit, { active: 'inactive', sub: 'dead', mainPid: 0, restarts: 0, stop: null });
   if (member.daemon !== null) world.processes.endDaemon(member, member.daemon.pid, 137);
@@ -74,7 +77,11 @@ export function powerOn(world: World, member: SimulatedMember): void {
   member.boots = (member.boots ?? 0) + 1;
   writeBootId(world, member);
   world.disk(member).remove(REBOOT_REQUIRED_FILE);
-  if (!member.socket.enabled) return;
+  const hasBootUnit = member.isActivationDisabled !== true;
+  // A package's boot unit requires the socket, and so starts it even if it is disabled.
+  if (!member.socket.enabled && !(hasBootUnit && getPackaging(member).shutdownUnit !== null)) return;
   startSockets(member);
-  if (member.isActivationDisabled !== true) startUnit(world, member);
+  if (!hasBootUnit) return;
+  startShutdownUnit(member);
+  startUnit(world, member);
 }

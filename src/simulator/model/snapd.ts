@@ -4,6 +4,7 @@
  * leader.
  */
 import { assertNever } from '../../domain/common/assert-never.ts';
+import { getPackaging } from '../../domain/observation/packaging.ts';
 import type { Change, ChangeStep, SimulatedMember } from './types.ts';
 import { reloadUnit, startSockets, startUnit, stopSockets, stopUnit } from './unit.ts';
 import { requireBuild, schedule } from './world.ts';
@@ -214,7 +215,7 @@ export function linkRevision(world: World, member: SimulatedMember, revision: st
   if (!member.installed.includes(revision)) member.installed.push(revision);
   const disk = world.disk(member);
   disk.install(requireBuild(world.state, revision));
-  disk.link('snap/lxd/current', revision);
+  if (getPackaging(member).hasSnapd) disk.link('snap/lxd/current', revision);
 }
 
 function stepIsDone(world: World, member: SimulatedMember, change: Change, step: ChangeStep): boolean {

@@ -4,13 +4,14 @@
  * decides when the check runs and whether the commit succeeds. It also removes the patch file, which happens during the
  * transaction and is not undone by a rollback.
  */
+import { getPackaging, type HasPackaging } from '../../domain/observation/packaging.ts';
 import { executeSql, SqlError, type SqlDatabase } from './sql.ts';
 import { mapNodes, listNodeRows, getSchemaVersion } from './tables.ts';
 import type { Build, StartupOutcome } from './types.ts';
 import { formatBehindError, formatInconsistentError } from './log-messages.ts';
 import { createGlobalTrustStore } from './trust.ts';
 
-export interface StartupCheckInput {
+export interface StartupCheckInput extends HasPackaging {
   readonly database: SqlDatabase;
   readonly build: Build;
   readonly address: string;
@@ -48,7 +49,7 @@ export function runStartupCheck(input: StartupCheckInput): StartupCheckResult {
   if (input.patch !== null) {
     try {
       database = executeSql(
-        { ...createGlobalTrustStore([], getSchemaVersion(database)), ...database },
+        { ...createGlobalTrustStore([], getSchemaVersion(database), input), ...database },
         input.patch,
         input.nowMs,
       ).database;
@@ -68,9 +69,10 @@ function compareRows(input: StartupCheckInput, patched: SqlDatabase): StartupOut
   const database = mapNodes(patched, (row) =>
     row['address'] === address ? { ...row, schema: build.schema, api_extensions: build.extensions } : row,
   );
+  const { comparesExtensionCount } = getPackaging(input);
   const decisive = listNodeRows(database)
     .filter((row) => row.state === 0)
-    .map((row) => compareVersions(build, row))
+    .map((row) => compareVersions(build, comparesExtensionCount ? row : { ...build, schema: row.schema }))
     .find((comparison) => comparison !== 'equal');
   if (decisive === 'inconsistent') return { kind: 'fatal', cause: formatInconsistentError(build) };
   if (decisive === 'ahead') return { kind: 'wait', database, direction: 'ahead' };

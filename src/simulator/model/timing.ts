@@ -27,6 +27,9 @@ export interface Timing {
   readonly offlineMs: number;
   readonly stopShutdownMs: number;
   readonly stopRefreshMs: number;
+  /** The start and stop timeouts of a package's service. */
+  readonly startTimeoutMs: number;
+  readonly stopTimeoutMs: number;
   /** systemd's start rate limit, or null for none. A real daemon starts slowly enough to stay below the limit. */
   readonly startLimit: { readonly starts: number; readonly withinMs: number } | null;
   readonly outOfDateMs: number;
@@ -53,6 +56,8 @@ export const TIMING: Timing = {
   offlineMs: 20_000,
   stopShutdownMs: 15_000,
   stopRefreshMs: 15_000,
+  startTimeoutMs: 600_000,
+  stopTimeoutMs: 330_000,
   startLimit: null,
   outOfDateMs: 30_000,
   copyMs: 3000,

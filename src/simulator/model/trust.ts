@@ -3,11 +3,12 @@
  * keeps a copy in `local.db`, which applies while it has no leader.
  */
 import { X509Certificate } from 'node:crypto';
+import { getPackaging, type HasPackaging } from '../../domain/observation/packaging.ts';
 import { createKeyPair } from './key-pair.ts';
 import type { SqlDatabase, SqlRow, SqlTable } from './sql.ts';
 import type { SimulatedMember } from './types.ts';
 
-/** The schema version that replaced the table `certificates` with `identities`. */
+/** LXD's schema version that replaced the table `certificates` with `identities`. */
 const IDENTITIES_SCHEMA = 70;
 const FIRST_SERIAL = 64;
 
@@ -37,8 +38,12 @@ export function createLocalTrustStore(names: readonly string[]): SqlDatabase {
   return { certificates: createTable(names, 'fingerprint', 2) };
 }
 
-export function createGlobalTrustStore(names: readonly string[], schema: number): SqlDatabase {
-  return schema < IDENTITIES_SCHEMA
+export function createGlobalTrustStore(
+  names: readonly string[],
+  schema: number,
+  owner: HasPackaging = {},
+): SqlDatabase {
+  return schema < IDENTITIES_SCHEMA || getPackaging(owner).product === 'Incus'
     ? createLocalTrustStore(names)
     : { identities: createTable(names, 'identifier', 3) };
 }

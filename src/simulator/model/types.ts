@@ -2,9 +2,10 @@
  * The state of a simulated cluster, as plain values that can be saved as JSON. The other files in this folder modify
  * it. Times are ms since the epoch on the simulation's clock, without any member's clock offset.
  */
+import type { HasPackaging } from '../../domain/observation/packaging.ts';
 import type { SqlDatabase } from './sql.ts';
 
-/** One build of the LXD snap. */
+/** One build of the LXD snap, or one version of a package. */
 export interface Build {
   readonly revision: string;
   /** The version string that `snap list` prints. */
@@ -100,8 +101,8 @@ export interface RaftGroup {
 }
 
 export interface StopJob {
-  readonly reason: 'host shutdown' | 'snap refresh' | 'reload';
-  /** When the snap's stop script stops waiting and kills the daemon. */
+  readonly reason: 'host shutdown' | 'snap refresh' | 'reload' | 'stop';
+  /** When the snap's stop script, or systemd, stops waiting and kills the daemon. */
   deadline: number;
   startAfter: boolean;
 }
@@ -267,7 +268,7 @@ interface InjectedFaults {
   yieldsToOldLeader?: boolean;
 }
 
-export interface SimulatedMember {
+export interface SimulatedMember extends HasPackaging {
   /** As from LXD 6.9 on, a failed evacuation does not reset the member's state. */
   staysEvacuated?: true;
   readonly name: string;
@@ -285,8 +286,13 @@ export interface SimulatedMember {
   socket: SocketUnit;
   userSocket: SocketUnit;
   userDaemonActive: boolean;
-  /** `snap.lxd.activate.service`, which starts LXD at boot, is disabled. */
+  /** The packaging's `bootUnit` is disabled. */
   isActivationDisabled?: boolean;
+  isShutdownUnitActive?: boolean;
+  /** A package's service can be disabled, unlike the snap's. */
+  isServiceDisabled?: boolean;
+  /** The term of the last leader that sent the member its log. */
+  replicatedTerm?: number;
   daemon: Daemon | null;
   /** The PID of the newest LXCFS, which is the one in the PID file. */
   lxcfsPid: number | null;
@@ -323,7 +329,7 @@ export type SimulationEvent =
   | { readonly kind: 'heartbeat' };
 
 /** The cluster is itself the first raft group, which keeps its last database while it has no leader. */
-export interface SimulatedCluster extends RaftGroup {
+export interface SimulatedCluster extends RaftGroup, HasPackaging {
   now: number;
   /** The state of the pseudo-random generator. The same seed gives the same history. */
   random: number;

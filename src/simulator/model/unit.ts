@@ -1,22 +1,21 @@
 /**
- * A member's simulated systemd, limited to the LXD snap's units: start, restart on failure, socket activation, and the
- * snap's start and stop scripts with their `state` file. The behavior of LXD itself is modeled in `daemon.ts`.
+ * A member's simulated systemd, limited to the daemon's units: start, restart on failure, socket activation, and the
+ * snap's start and stop scripts with their `state` file. A package has no such scripts: its service is `activating`
+ * until the daemon is ready. The behavior of LXD itself is modeled in `daemon.ts`.
  */
+import { getPackaging } from '../../domain/observation/packaging.ts';
 import { clearDaemon, signalDaemon, startDaemon } from './daemon.ts';
 import { killLxcfs, startLxcfs } from './lxcfs.ts';
 import type { SimulatedMember, StopJob } from './types.ts';
-import {
-  COMMON_DIR,
-  DAEMON_UNIT,
-  writeJournal,
-  allocateRecordPid,
-  recordImpact,
-  schedule,
-  logFromSystemd,
-} from './world.ts';
+import { COMMON_DIR, writeJournal, allocateRecordPid, recordImpact, schedule, logFromSystemd } from './world.ts';
 import type { World } from './world.ts';
 
 const STATE_FILE = `${COMMON_DIR}/state`;
+
+function describeUnit(member: SimulatedMember): string {
+  const { hasSnapd, service, product } = getPackaging(member);
+  return `${service} - ${hasSnapd ? 'Service for snap application lxd.daemon' : `${product} - Main daemon`}`;
+}
 
 function setUnitState(
   world: World,
@@ -55,7 +54,7 @@ export function runStartScript(world: World, member: SimulatedMember): void {
   if (recordStartAndCheckLimit(world, member)) {
     unit.result = 'start-limit-hit';
     setUnitState(world, member, 'failed', 'failed');
-    logFromSystemd(world, member, `${DAEMON_UNIT}: Start request repeated too quickly.`);
+    logFromSystemd(world, member, `${getPackaging(member).service}: Start request repeated too quickly.`);
     return;
   }
   // The start script kills any LXD that is still running.
@@ -63,10 +62,18 @@ export function runStartScript(world: World, member: SimulatedMember): void {
     world.processes.endDaemon(member, member.daemon.pid, 137);
     clearDaemon(world, member);
   }
-  unit.mainPid = allocateRecordPid(world);
   unit.result = 'success';
+  if (!getPackaging(member).hasSnapd) {
+    setUnitState(world, member, 'activating', 'start-post');
+    logFromSystemd(world, member, `Starting ${describeUnit(member)}...`);
+    startLxcfs(world, member);
+    unit.mainPid = startDaemon(world, member);
+    schedule(world, world.timing.startTimeoutMs, { kind: 'restart', member: member.name });
+    return;
+  }
+  unit.mainPid = allocateRecordPid(world);
   setUnitState(world, member, 'active', 'running');
-  logFromSystemd(world, member, `Started ${DAEMON_UNIT} - Service for snap application lxd.daemon.`);
+  logFromSystemd(world, member, `Started ${describeUnit(member)}.`);
   world.disk(member).write(STATE_FILE, '');
   startLxcfs(world, member);
   writeJournal(world, member, 'lxd.daemon', unit.mainPid, '=> Starting LXD');
@@ -76,23 +83,23 @@ export function runStartScript(world: World, member: SimulatedMember): void {
 /** Simulates how the start script and then systemd react when the daemon exits. `code` is 137 for SIGKILL. */
 export function onDaemonExit(world: World, member: SimulatedMember, code: number): void {
   const { unit } = member;
-  const logFromScript = (text: string): void => writeJournal(world, member, 'lxd.daemon', unit.mainPid, text);
   clearDaemon(world, member);
   // The start script has already exited, so nothing reacts to the daemon's exit.
   if (unit.mainPid === 0) return;
-  const reloading = world.disk(member).read(STATE_FILE)?.trim() === 'reload';
-  const failed = code !== 0 || reloading;
-  if (reloading) logFromScript('=> LXD is reloading');
-  else if (failed) logFromScript('=> LXD failed to start');
-  else logFromScript('=> LXD exited cleanly');
-  if (!reloading) world.disk(member).write(STATE_FILE, failed ? 'crashed\n' : 'shutdown\n');
+  const failed = getPackaging(member).hasSnapd ? endStartScript(world, member, code) : code !== 0;
   unit.mainPid = 0;
   unit.result = failed ? 'exit-code' : 'success';
   if (failed) {
-    logFromSystemd(world, member, `${DAEMON_UNIT}: Main process exited, code=exited, status=1/FAILURE`);
-    logFromSystemd(world, member, `${DAEMON_UNIT}: Failed with result 'exit-code'.`);
+    logFromSystemd(
+      world,
+      member,
+      `${getPackaging(member).service}: Main process exited, code=exited, status=1/FAILURE`,
+    );
+    // systemd goes on waiting for the daemon to become ready, until the start times out.
+    if (unit.sub === 'start-post') return;
+    logFromSystemd(world, member, `${getPackaging(member).service}: Failed with result 'exit-code'.`);
   } else {
-    logFromSystemd(world, member, `${DAEMON_UNIT}: Deactivated successfully.`);
+    logFromSystemd(world, member, `${getPackaging(member).service}: Deactivated successfully.`);
   }
   if (unit.stop !== null) {
     finishStop(world, member, unit.stop, code);
@@ -106,14 +113,31 @@ export function onDaemonExit(world: World, member: SimulatedMember, code: number
   schedule(world, world.timing.restartMs, { kind: 'restart', member: member.name });
 }
 
+/** Returns whether the snap's start script fails after the daemon has exited with this code. */
+function endStartScript(world: World, member: SimulatedMember, code: number): boolean {
+  const reloading = world.disk(member).read(STATE_FILE)?.trim() === 'reload';
+  const outcome = reloading ? 'is reloading' : code === 0 ? 'exited cleanly' : 'failed to start';
+  writeJournal(world, member, 'lxd.daemon', member.unit.mainPid, `=> LXD ${outcome}`);
+  if (!reloading) world.disk(member).write(STATE_FILE, code === 0 ? 'shutdown\n' : 'crashed\n');
+  return code !== 0 || reloading;
+}
+
+/** Starts a failed daemon again, or one whose start has timed out. */
 export function onRestart(world: World, member: SimulatedMember): void {
   const { unit } = member;
+  if (unit.sub === 'start-post' && world.state.now - unit.changedAt >= world.timing.startTimeoutMs) {
+    unit.restarts += 1;
+    stopUnit(world, member, null);
+    if (unit.stop === null) runStartScript(world, member);
+    else unit.stop.startAfter = true;
+    return;
+  }
   if (unit.sub !== 'auto-restart') return;
   unit.restarts += 1;
   logFromSystemd(
     world,
     member,
-    `${DAEMON_UNIT}: Scheduled restart job, restart counter is at ${String(unit.restarts)}.`,
+    `${getPackaging(member).service}: Scheduled restart job, restart counter is at ${String(unit.restarts)}.`,
   );
   runStartScript(world, member);
 }
@@ -126,6 +150,7 @@ export function stopUnit(world: World, member: SimulatedMember, changeKind: stri
   const { unit, daemon } = member;
   if (unit.stop !== null) return;
   if (daemon === null) {
+    if (unit.sub === 'start-post') setUnitState(world, member, 'failed', 'failed');
     if (unit.active !== 'failed') setUnitState(world, member, 'inactive', 'dead');
     return;
   }
@@ -134,13 +159,14 @@ export function stopUnit(world: World, member: SimulatedMember, changeKind: stri
     return;
   }
   const refresh = ['refresh-snap', 'auto-refresh', 'install-snap'].includes(changeKind ?? '');
-  const reason = refresh ? 'snap refresh' : 'host shutdown';
-  const { stopRefreshMs, stopShutdownMs } = world.timing;
-  const waitMs = refresh ? stopRefreshMs : stopShutdownMs;
+  const { hasSnapd } = getPackaging(member);
+  const reason = hasSnapd ? (refresh ? 'snap refresh' : 'host shutdown') : 'stop';
+  const { stopRefreshMs, stopShutdownMs, stopTimeoutMs } = world.timing;
+  const waitMs = { 'snap refresh': stopRefreshMs, 'host shutdown': stopShutdownMs, stop: stopTimeoutMs }[reason];
   unit.stop = { reason, deadline: world.state.now + waitMs, startAfter: false };
-  setUnitState(world, member, 'deactivating', 'stop');
-  logFromSystemd(world, member, `Stopping ${DAEMON_UNIT} - Service for snap application lxd.daemon...`);
-  writeJournal(world, member, 'lxd.daemon', allocateRecordPid(world), `=> Stop reason is: ${reason}`);
+  setUnitState(world, member, 'deactivating', hasSnapd ? 'stop' : 'stop-sigterm');
+  logFromSystemd(world, member, `Stopping ${describeUnit(member)}...`);
+  if (hasSnapd) writeJournal(world, member, 'lxd.daemon', allocateRecordPid(world), `=> Stop reason is: ${reason}`);
   schedule(world, waitMs, { kind: 'stop-deadline', member: member.name, deadline: unit.stop.deadline });
   signalDaemon(world, member, reason === 'host shutdown' ? 'PWR' : 'TERM');
 }
@@ -150,12 +176,12 @@ export function stopUnit(world: World, member: SimulatedMember, changeKind: stri
  * script. The daemon has left the unit's control group, so it keeps running.
  */
 function stopUnitKeepingDaemon(world: World, member: SimulatedMember): void {
-  logFromSystemd(world, member, `Stopping ${DAEMON_UNIT} - Service for snap application lxd.daemon...`);
+  logFromSystemd(world, member, `Stopping ${describeUnit(member)}...`);
   writeJournal(world, member, 'lxd.daemon', allocateRecordPid(world), '=> Stop reason is: crashed');
   member.unit.mainPid = 0;
   member.unit.result = 'success';
   setUnitState(world, member, 'inactive', 'dead');
-  logFromSystemd(world, member, `Stopped ${DAEMON_UNIT} - Service for snap application lxd.daemon.`);
+  logFromSystemd(world, member, `Stopped ${describeUnit(member)}.`);
 }
 
 /**
@@ -165,13 +191,8 @@ function stopUnitKeepingDaemon(world: World, member: SimulatedMember): void {
 export function onStopDeadline(world: World, member: SimulatedMember, deadline: number): void {
   const { unit, daemon } = member;
   if (unit.stop?.deadline !== deadline || daemon === null) return;
-  writeJournal(
-    world,
-    member,
-    'lxd.daemon',
-    allocateRecordPid(world),
-    '==> Forcefully stopping LXD after 9 minutes wait',
-  );
+  const text = '==> Forcefully stopping LXD after 9 minutes wait';
+  if (getPackaging(member).hasSnapd) writeJournal(world, member, 'lxd.daemon', allocateRecordPid(world), text);
   recordImpact(world, member, 'daemon-killed');
   const { pid } = daemon;
   world.processes.endDaemon(member, pid, 137);
@@ -189,7 +210,7 @@ function finishStop(world: World, member: SimulatedMember, stop: StopJob, code: 
   }
   const failed = code !== 0;
   setUnitState(world, member, failed ? 'failed' : 'inactive', failed ? 'failed' : 'dead');
-  logFromSystemd(world, member, `Stopped ${DAEMON_UNIT} - Service for snap application lxd.daemon.`);
+  logFromSystemd(world, member, `Stopped ${describeUnit(member)}.`);
   if (stop.startAfter) startUnit(world, member);
 }
 
@@ -198,6 +219,24 @@ export function reloadUnit(world: World, member: SimulatedMember): void {
   // On a full disk the script cannot record the reason, so the daemon exits and stays down.
   if (member.faults.freeBytes > 0) world.disk(member).write(STATE_FILE, 'reload\n');
   signalDaemon(world, member, 'TERM');
+}
+
+export function startShutdownUnit(member: SimulatedMember): void {
+  if (getPackaging(member).shutdownUnit !== null) member.isShutdownUnitActive = true;
+}
+
+/** Stopping a package's shutdown unit has a ready daemon shut its instances down and exit. */
+export function stopShutdownUnit(world: World, member: SimulatedMember): void {
+  if (member.isShutdownUnitActive === true && member.unit.active === 'active') signalDaemon(world, member, 'PWR');
+  delete member.isShutdownUnitActive;
+}
+
+/** A package's other units require the socket, so they stop with it unless requirements are ignored. */
+export function stopSocket(world: World, member: SimulatedMember, ignoresRequirements: boolean): void {
+  member.socket.active = false;
+  if (ignoresRequirements || getPackaging(member).shutdownUnit === null) return;
+  stopShutdownUnit(world, member);
+  stopUnit(world, member, null);
 }
 
 export function startSockets(member: SimulatedMember): void {

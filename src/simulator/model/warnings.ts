@@ -1,9 +1,10 @@
 /** LXD's `warnings` table, and the storage pool that raises a warning while its directory is missing. */
+import { getPackaging } from '../../domain/observation/packaging.ts';
 import { formatHeartbeatTime } from './log-messages.ts';
 import type { SqlRow } from './sql.ts';
 import { listNodeRows, POOL_SOURCE } from './tables.ts';
 import type { RaftGroup, SimulatedCluster, SimulatedMember } from './types.ts';
-import { COMMON_DIR, getGroup, logFromLxd, type World } from './world.ts';
+import { getGroup, getPaths, logFromLxd, type World } from './world.ts';
 
 /** Identifies a warning: LXD's type code, and the id of the member or pool that it is about. */
 interface WarningKey {
@@ -30,13 +31,17 @@ function findNodeId(state: SimulatedCluster, member: SimulatedMember): number | 
   return listNodeRows(getGroup(state, member).database).find(({ name }) => name === member.name)?.id ?? null;
 }
 
-function isAbout(row: SqlRow, key: WarningKey): boolean {
-  return row['type_code'] === key.type_code && row['entity_id'] === key.entity_id;
+/** Incus lacks LXD's type 16, so its later types are one lower. */
+function getTypeCode(member: SimulatedMember, key: WarningKey): number {
+  return key.type_code - (getPackaging(member).product === 'Incus' && key.type_code > 16 ? 1 : 0);
 }
 
 function findWarning(state: SimulatedCluster, member: SimulatedMember, key: WarningKey): SqlRow | undefined {
   const nodeId = findNodeId(state, member);
-  return listRows(getGroup(state, member)).find((row) => row['node_id'] === nodeId && isAbout(row, key));
+  return listRows(getGroup(state, member)).find(
+    (row) =>
+      row['node_id'] === nodeId && row['type_code'] === getTypeCode(member, key) && row['entity_id'] === key.entity_id,
+  );
 }
 
 export function raiseWarning(state: SimulatedCluster, member: SimulatedMember, key: WarningKey, message: string): void {
@@ -50,6 +55,7 @@ export function raiseWarning(state: SimulatedCluster, member: SimulatedMember, k
     node_id: findNodeId(state, member),
     first_seen_date: at,
     ...key,
+    type_code: getTypeCode(member, key),
     ...previous,
     status: NEW,
     last_seen_date: at,
@@ -76,7 +82,7 @@ export function mountPool(world: World, member: SimulatedMember): void {
     resolveWarning(world.state, member, POOL_UNAVAILABLE);
     return;
   }
-  const target = `/${COMMON_DIR}/lxd/storage-pools/local`;
+  const target = `/${getPaths(member).data}/storage-pools/local`;
   const err = `Failed to mount "${POOL_SOURCE}" on "${target}" using "none": no such file or directory`;
   logFromLxd(world, member, 'error', 'Failed mounting storage pool', { err, pool: 'local' });
   raiseWarning(world.state, member, POOL_UNAVAILABLE, err);

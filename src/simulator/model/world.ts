@@ -3,6 +3,7 @@
  * scheduled events. This file provides scheduling and small helpers, and models no LXD behavior. It is deterministic:
  * time moves only through `advance`, and random numbers come from the seed in the state.
  */
+import { getPackaging, type HasPackaging } from '../../domain/observation/packaging.ts';
 import type {
   Instance,
   Build,
@@ -17,6 +18,7 @@ import { formatLxdLogLine } from './log-messages.ts';
 
 /** The files of one member, addressed by paths relative to its root, such as `var/snap/lxd/common/state`. */
 export interface MemberDisk {
+  readonly paths: MemberPaths;
   read(path: string): string | null;
   readBytes(path: string): Buffer | null;
   /** Returns the sorted names of the files in a directory. */
@@ -27,7 +29,7 @@ export interface MemberDisk {
   remove(path: string): void;
   /** Creates a symbolic link, replacing any existing one. */
   link(path: string, target: string): void;
-  /** Unpacks a snap revision under `snap/lxd`. Does nothing if the revision is already there. */
+  /** Unpacks a snap revision under `snap/lxd`, or a package. Does nothing if the revision is already there. */
   install(build: Build): void;
   uninstall(build: Build): void;
 }
@@ -56,9 +58,20 @@ export interface World {
   readonly processes: Processes;
 }
 
-export const COMMON_DIR = 'var/snap/lxd/common';
-export const DATABASE_DIR = `${COMMON_DIR}/lxd/database`;
-export const PATCH_FILE = `${DATABASE_DIR}/patch.global.sql`;
+/** Where a packaging keeps its files, relative to the member's root. */
+export type MemberPaths = Readonly<Record<'common' | 'data' | 'database' | 'global' | 'patch' | 'log', string>>;
+
+export function getPaths(owner: HasPackaging): MemberPaths {
+  const { commonDir, dataDir, hasSnapd, client } = getPackaging(owner);
+  const data = dataDir.slice(1);
+  const database = `${data}/database`;
+  const log = hasSnapd ? `${data}/logs/lxd.log` : `var/log/${client}/${client}.log`;
+  const patch = `${database}/patch.global.sql`;
+  return { common: commonDir.slice(1), data, database, global: `${database}/global`, patch, log };
+}
+
+/** The snap's paths and unit. */
+export const { common: COMMON_DIR, database: DATABASE_DIR, patch: PATCH_FILE } = getPaths({});
 export const DAEMON_UNIT = 'snap.lxd.daemon.service';
 
 export function schedule(world: World, afterMs: number, what: SimulationEvent): void {
@@ -140,7 +153,7 @@ export function writeJournal(
   message: string,
 ): void {
   const at = world.state.now + member.faults.clockOffsetMs;
-  member.journal.push({ at, unit: DAEMON_UNIT, identifier, pid, message });
+  member.journal.push({ at, unit: getPackaging(member).service, identifier, pid, message });
   if (member.journal.length > MAX_JOURNAL_ENTRIES)
     member.journal.splice(0, member.journal.length - MAX_JOURNAL_ENTRIES);
 }
@@ -157,8 +170,14 @@ export function logFromLxd(
   fields: Readonly<Record<string, string>> = {},
 ): void {
   const line = formatLxdLogLine(world.state.now + member.faults.clockOffsetMs, level, message, fields);
-  world.disk(member).append(`${COMMON_DIR}/lxd/logs/lxd.log`, `${line}\n`);
-  writeJournal(world, member, 'lxd.daemon', member.daemon?.pid ?? 1, line);
+  world.disk(member).append(getPaths(member).log, `${line}\n`);
+  logFromDaemon(world, member, line);
+}
+
+/** Writes a line of the daemon's standard error to the journal. */
+export function logFromDaemon(world: World, member: SimulatedMember, line: string): void {
+  const { hasSnapd, process } = getPackaging(member);
+  writeJournal(world, member, hasSnapd ? 'lxd.daemon' : process, member.daemon?.pid ?? 1, line);
 }
 
 export function recordImpact(world: World, member: SimulatedMember, event: string): void {

@@ -3,7 +3,6 @@ import { execFileSync } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
 import { expect } from 'vitest';
 import { DAY_MS } from '../../../src/domain/time/units.ts';
-import { CLUSTER_CERTIFICATE_FILE } from '../../../src/simulator/model/certificates.ts';
 import { listRaftNodes } from '../../../src/simulator/model/local-database.ts';
 import { loadLog } from '../../../src/simulator/model/raft-log.ts';
 import { getConfigValue, listNodeRows } from '../../../src/simulator/model/tables.ts';
@@ -118,10 +117,12 @@ export function expectBackups(cluster: SimulatedConsole, run: string, members: r
 }
 
 function expectOneValidCertificate(cluster: SimulatedConsole): void {
-  const certificate = new X509Certificate(readFile(cluster, 'm1', CLUSTER_CERTIFICATE_FILE) ?? '');
+  const certificate = new X509Certificate(readFile(cluster, 'm1', `${COMMON_DIR}/lxd/cluster.crt`) ?? '');
   expect(Date.parse(certificate.validTo) - cluster.world.state.now).toBeGreaterThan(365 * DAY_MS);
   for (const { name, daemon } of cluster.world.state.members) {
-    expect(readFile(cluster, name, CLUSTER_CERTIFICATE_FILE)).toBe(readFile(cluster, 'm1', CLUSTER_CERTIFICATE_FILE));
+    expect(readFile(cluster, name, `${COMMON_DIR}/lxd/cluster.crt`)).toBe(
+      readFile(cluster, 'm1', `${COMMON_DIR}/lxd/cluster.crt`),
+    );
     expect(daemon?.certificate?.fingerprint).toBe(certificate.fingerprint256.replaceAll(':', '').toLowerCase());
   }
 }
