@@ -2,7 +2,7 @@
  * Builds a fake lxd binary that the probe can measure. It is an ELF64 file with one loaded segment that contains the
  * API extension names, their `{pointer, length}` entries, the slice header that points to the entries, and the SQL
  * strings with the schema versions. The layout is that of a Go binary for linux/amd64. The file contains no executable
- * code.
+ * code unless it forwards to a program.
  */
 
 export interface LxdBinarySpec {
@@ -22,6 +22,8 @@ export interface LxdBinarySpec {
   readonly loadAddress?: number;
   /** Whether to mark the file as a position-independent executable. */
   readonly pie?: boolean;
+  /** The program that the binary runs with its own arguments, on an x86-64 host. Incus's daemon is called by its path. */
+  readonly forwardsTo?: string;
 }
 
 const ELF_HEADER_BYTES = 64;
@@ -31,7 +33,12 @@ const EXECUTABLE = 2;
 const POSITION_INDEPENDENT = 3;
 const AMD64 = 62;
 const PT_LOAD = 1;
-const PF_R = 4;
+const PF_R_X = 5;
+/**
+ * Calls execve with the path that follows the code: `lea rdi, [rip+21]`, `mov rax, [rsp]`, `lea rsi, [rsp+8]`,
+ * `lea rdx, [rsi+rax*8+8]`, `mov eax, 59`, `syscall`.
+ */
+const EXECVE = Buffer.from('488d3d15000000488b0424488d742408488d54c608b83b0000000f05', 'hex');
 
 function align(size: number): number {
   return Math.ceil(size / 16) * 16;
@@ -52,13 +59,13 @@ function writeHeaders(file: DataView, loadAddress: number, pie: boolean): void {
   file.setUint16(16, pie ? POSITION_INDEPENDENT : EXECUTABLE, true);
   file.setUint16(18, AMD64, true);
   file.setUint32(20, 1, true);
-  file.setBigUint64(24, BigInt(loadAddress), true);
+  file.setBigUint64(24, BigInt(loadAddress + ELF_HEADER_BYTES + PROGRAM_HEADER_BYTES), true);
   file.setBigUint64(32, BigInt(ELF_HEADER_BYTES), true);
   file.setUint16(52, ELF_HEADER_BYTES, true);
   file.setUint16(54, PROGRAM_HEADER_BYTES, true);
   file.setUint16(56, 1, true);
   file.setUint32(ELF_HEADER_BYTES, PT_LOAD, true);
-  file.setUint32(ELF_HEADER_BYTES + 4, PF_R, true);
+  file.setUint32(ELF_HEADER_BYTES + 4, PF_R_X, true);
   file.setBigUint64(ELF_HEADER_BYTES + 16, BigInt(loadAddress), true);
   file.setBigUint64(ELF_HEADER_BYTES + 24, BigInt(loadAddress), true);
   file.setBigUint64(ELF_HEADER_BYTES + 32, BigInt(file.byteLength), true);
@@ -86,7 +93,8 @@ export function buildLxdBinary(spec: LxdBinarySpec): Uint8Array {
   if (names[0] !== FIRST_NAME || names.length <= 50 || new Set(names).size !== names.length) {
     throw new Error('invalid list of API extensions');
   }
-  const texts = new TextEncoder().encode(`lxd ${spec.version}\n${buildSchemaStatements(spec)}`);
+  const code = spec.forwardsTo === undefined ? [] : [EXECVE, Buffer.from(`${spec.forwardsTo}\0`)];
+  const texts = Buffer.concat([...code, Buffer.from(`lxd ${spec.version}\n${buildSchemaStatements(spec)}`)]);
   const textsAt = ELF_HEADER_BYTES + PROGRAM_HEADER_BYTES;
   const namesAt = textsAt + texts.length;
   const offsets = assignOffsets(names, namesAt);

@@ -3,6 +3,7 @@
  * that supplies its API extensions and schema versions. The revisions and version strings of 5.21.2, 5.21.3 and 5.21.4
  * are the real ones for amd64, and the others are made up.
  */
+import { getPackaging, type HasPackaging } from '../domain/observation/packaging.ts';
 import { findRelease } from '../domain/observation/release.ts';
 import { releaseTable } from '../lxd/data/index.ts';
 import type { Build } from './model/types.ts';
@@ -35,7 +36,8 @@ export function allBuilds({ higher, lower, older, other }: SeriesBuilds): readon
  * `fixed` selects a pair of builds that both have LXD's version skew fix (canonical/lxd#15314). Such a pair exists only
  * in the 5.21 series.
  */
-export function getSeriesBuilds(series: Series, pair: 'plain' | 'fixed'): SeriesBuilds {
+export function getSeriesBuilds(series: Series, pair: 'plain' | 'fixed', owner: HasPackaging = {}): SeriesBuilds {
+  if (!getPackaging(owner).hasSnapd) return INCUS_BUILDS;
   if (pair === 'fixed') {
     return {
       tracking: '5.21/stable',
@@ -73,3 +75,10 @@ const INCUS_6: Build = {
 
 /** Debian 13's Incus. The scenarios that change the version need snapd, so the series has one build. */
 export const INCUS_BUILDS: SeriesBuilds = { tracking: '', higher: INCUS_6, lower: INCUS_6, older: INCUS_6 };
+
+/** Incus has kept the API extensions of LXD 5.0. The names of the later ones are made up. */
+export function listExtensionNames(release: string): readonly string[] {
+  if (release !== INCUS_6.release) return releaseTable.extensionNames(release);
+  const kept = releaseTable.extensionNames('5.0.0');
+  return Array.from({ length: INCUS_6.extensions }, (_, index) => kept[index] ?? `extension_${String(index)}`);
+}

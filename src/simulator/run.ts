@@ -6,6 +6,7 @@
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { AccessMode } from '../domain/observation/cluster-config.ts';
+import { getPackaging } from '../domain/observation/packaging.ts';
 import type { Series } from './builds.ts';
 import { ensureKey, writeClustersConfig, writeKnownHosts } from './host/config-files.ts';
 import type { MemberEndpoint } from './host/config-files.ts';
@@ -37,6 +38,8 @@ export interface SimulatorOptions {
   /** The directory that holds all of the simulator's files. */
   readonly dir: string;
   readonly series?: Series | undefined;
+  /** Defaults to the snap. The scenarios that change the version or use snapd need it. */
+  readonly packaging?: 'snap-lxd' | 'deb-incus' | undefined;
   /**
    * How the members are set up, and the `ssh.access` in the generated configuration. Defaults to `shell`. In the other
    * modes, the client key can only run the installed `lockstep-member`.
@@ -80,17 +83,18 @@ export async function runSimulator(options: SimulatorOptions): Promise<Simulator
     throw new Error('the simulator requires Linux, because it runs the member scripts on this machine');
   const scenario = findScenario(options.scenario);
   if (scenario === undefined) throw new Error(`unknown scenario ${options.scenario}`);
-  const series = options.series ?? '5.21';
+  const { series = '5.21', packaging = 'snap-lxd' } = options;
   const layout = buildLayout(resolve(options.dir));
   mkdirSync(layout.dir, { recursive: true, mode: 0o700 });
   const other = findRunningSimulator(layout);
   if (other !== null) throw new Error(`a simulator is already running in ${layout.dir} (PID ${String(other.pid)})`);
   rmSync(layout.stopFile, { force: true });
   const saved = loadSimulation(layout);
-  const isSame = saved?.scenario === scenario.name && saved.series === series;
+  const isSame =
+    saved?.scenario === scenario.name && saved.series === series && getPackaging(saved.state).id === packaging;
   const resumed = isSame && options.fresh !== true ? saved : null;
   const seed = options.seed ?? DEFAULT_SEED;
-  const state = resumed?.state ?? prepareScenario({ layout, scenario, series, nowMs: Date.now(), seed });
+  const state = resumed?.state ?? prepareScenario({ layout, scenario, series, packaging, nowMs: Date.now(), seed });
   const access = options.access ?? 'shell';
   for (const { name } of state.members) setUpMember(layout, name, access);
   return startSimulator({

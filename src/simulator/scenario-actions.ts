@@ -2,6 +2,7 @@
  * The actions available to a scenario: operator commands, failures, and the passage of time. Each action follows the
  * same path as in a real cluster, so it leaves realistic logs, counters and files.
  */
+import { getPackaging } from '../domain/observation/packaging.ts';
 import { executeSql } from './model/sql.ts';
 import { mapNodes } from './model/tables.ts';
 import { advance, killDaemon } from './model/advance.ts';
@@ -12,7 +13,7 @@ import { replicateChanges } from './model/raft.ts';
 import { cutPower } from './model/reboot.ts';
 import { addChange, linkRevision, buildRefreshSteps } from './model/snapd.ts';
 import type { SimulatedMember } from './model/types.ts';
-import { runStartScript, startShutdownUnit, startSockets, startUnit, stopUnit } from './model/unit.ts';
+import { runStartScript, startShutdownUnit, startSockets, startUnit, stopSocket, stopUnit } from './model/unit.ts';
 import { allocateRecordPid, getPaths, requireMember } from './model/world.ts';
 import type { World } from './model/world.ts';
 import { SESSION_CMDLINE } from './processes.ts';
@@ -42,7 +43,7 @@ export interface ScenarioActions {
   advanceSeconds(seconds: number): void;
   /** Runs `snap refresh lxd --revision=…` on the members in parallel. */
   refresh(names: readonly string[], revision: string): void;
-  /** Runs `snap stop lxd` on the members in parallel, which also stops their instances. */
+  /** Runs `snap stop lxd` on the members in parallel, or stops a package's socket. Both stop the instances. */
   snapStop(names: readonly string[]): void;
   /** Switches the revision of a stopped snap without starting it. */
   swapRevision(names: readonly string[], revision: string): void;
@@ -86,7 +87,8 @@ export function createScenarioActions(world: World, builds: SeriesBuilds): Scena
     snapStop(names) {
       forEachMember(names, (member) => {
         const change = { kind: 'service-control', summary: 'Running service command' };
-        addChange(world, member, { ...change, steps: [{ kind: 'stop' }] });
+        if (getPackaging(member).hasSnapd) addChange(world, member, { ...change, steps: [{ kind: 'stop' }] });
+        else stopSocket(world, member, false);
       });
     },
     swapRevision: (names, revision) => forEachMember(names, (member) => linkRevision(world, member, revision)),

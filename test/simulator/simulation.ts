@@ -2,8 +2,8 @@
  * An in-memory simulated cluster without real files or processes. PIDs are plain numbers, and the test advances the
  * clock.
  */
-import { getPackaging, type HasPackaging } from '../../src/domain/observation/packaging.ts';
-import { getSeriesBuilds, INCUS_BUILDS } from '../../src/simulator/builds.ts';
+import type { HasPackaging } from '../../src/domain/observation/packaging.ts';
+import { getSeriesBuilds } from '../../src/simulator/builds.ts';
 import type { Series, SeriesBuilds } from '../../src/simulator/builds.ts';
 import { initializeWorld, createClusterState } from '../../src/simulator/model/create.ts';
 import { createMemoryDisk } from '../../src/simulator/model/memory-disk.ts';
@@ -48,11 +48,10 @@ function fakeProcesses(): Processes {
 }
 
 export function simulate(options: SimulationOptions = {}): Simulation {
-  const { id: packaging, hasSnapd } = getPackaging(options);
-  const builds = !hasSnapd ? INCUS_BUILDS : getSeriesBuilds(options.series ?? '5.21', options.pair ?? 'plain');
+  const builds = getSeriesBuilds(options.series ?? '5.21', options.pair ?? 'plain', options);
   const first = options.from === 'lower' ? builds.lower : builds.higher;
   const state = createClusterState({
-    packaging,
+    ...options,
     builds: [builds.higher, builds.lower],
     revision: first.revision,
     tracking: builds.tracking,

@@ -6,7 +6,8 @@
 import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
+import { getPackaging } from '../../domain/observation/packaging.ts';
 import type { DaemonSignal, SimulatedMember } from '../model/types.ts';
 import type { Processes } from '../model/world.ts';
 import { daemonCmdline } from '../processes.ts';
@@ -59,9 +60,9 @@ export function createProcesses(layout: SimulatorLayout, events: ProcessEvents):
     const entry = join(procDir(member), String(pid));
     mkdirSync(entry, { recursive: true });
     writeFileSync(join(entry, 'cmdline'), cmdline.map((word) => `${word}\0`).join(''));
-    writeFileSync(join(entry, 'environ'), `LXD_DIR=/var/snap/lxd/common/lxd\0`);
-    const [program = ''] = cmdline;
-    const comm = ['lxc', 'lxcfs'].includes(program) ? program : 'lxd';
+    writeFileSync(join(entry, 'environ'), `LXD_DIR=${getPackaging(member).dataDir}\0`);
+    const program = basename(cmdline[0] ?? '');
+    const comm = ['lxc', 'lxcfs'].includes(program) ? program : getPackaging(member).process;
     writeFileSync(join(entry, 'comm'), `${comm}\n`);
     writeStat(member, pid, comm, pid === member.daemon?.pid && member.daemon.frozen === true ? 'T' : 'S');
     if (comm === 'lxc') writeFileSync(join(entry, 'cgroup'), `0::${SESSION_SCOPE}-${String(pid)}.scope\n`);
@@ -87,7 +88,7 @@ export function createProcesses(layout: SimulatorLayout, events: ProcessEvents):
         if (running.delete(pid)) events.onDeath(member.name, pid);
       });
       const entry = writeProcEntry(member, pid, daemonCmdline(member));
-      symlinkSync(join(layout.rootOf(member.name), binaryPath(build)), join(entry, 'exe'));
+      symlinkSync(join(layout.rootOf(member.name), binaryPath(build, member)), join(entry, 'exe'));
       return pid;
     },
     endDaemon(member, pid, code) {
@@ -97,7 +98,8 @@ export function createProcesses(layout: SimulatorLayout, events: ProcessEvents):
       if (code === 137) child?.kill('SIGKILL');
       else child?.stdin?.write(`${String(code)}\n`);
     },
-    showDaemonState: (member, { pid, frozen }) => writeStat(member, pid, 'lxd', frozen === true ? 'T' : 'S'),
+    showDaemonState: (member, { pid, frozen }) =>
+      writeStat(member, pid, getPackaging(member).process, frozen === true ? 'T' : 'S'),
     addRecord: (member, pid, cmdline) => void writeProcEntry(member, pid, cmdline),
     removeRecord: removeProcEntry,
     run(member, argv) {

@@ -16,6 +16,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { getPackaging, type HasPackaging } from '../../domain/observation/packaging.ts';
 import type { Build, SimulatedMember } from '../model/types.ts';
 import { getPaths, type MemberDisk } from '../model/world.ts';
 import { readBytes, readText } from './files.ts';
@@ -40,8 +41,9 @@ function binaryFolder(release: string): 'bin' | 'sbin' {
   return major === 5 && minor === 21 && patch >= 3 ? 'sbin' : 'bin';
 }
 
-export function binaryPath(build: Build): string {
-  return `snap/lxd/${build.revision}/${binaryPathInSnap(build)}`;
+export function binaryPath(build: Build, owner: HasPackaging = {}): string {
+  const { hasSnapd, daemon } = getPackaging(owner);
+  return hasSnapd ? `snap/lxd/${build.revision}/${binaryPathInSnap(build)}` : daemon.slice(1);
 }
 
 /** Returns the path of the lxd binary inside the snap. */
@@ -106,9 +108,10 @@ export function createHostDisk(layout: SimulatorLayout, member: SimulatedMember)
       renameSync(`${full}.new`, full);
     },
     install(build) {
-      const binary = preparePath(binaryPath(build));
+      const binary = preparePath(binaryPath(build, member));
       if (existsSync(binary)) return;
       linkSync(join(layout.store, build.revision, 'lxd'), binary);
+      if (!getPackaging(member).hasSnapd) return;
       writeFileSync(preparePath(`snap/lxd/${build.revision}/meta/snap.yaml`), buildSnapYaml(build));
       const script = preparePath(`snap/lxd/${build.revision}/commands/daemon.stop`);
       writeFileSync(script, DAEMON_STOP, { mode: 0o755 });

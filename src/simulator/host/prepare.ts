@@ -5,9 +5,9 @@
  */
 import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { releaseTable } from '../../lxd/data/index.ts';
+import { getPackaging, type HasPackaging, type Packaging } from '../../domain/observation/packaging.ts';
 import { buildLxdBinary } from '../binary.ts';
-import { allBuilds, getSeriesBuilds } from '../builds.ts';
+import { allBuilds, getSeriesBuilds, listExtensionNames } from '../builds.ts';
 import type { Series, SeriesBuilds } from '../builds.ts';
 import { advance } from '../model/advance.ts';
 import { installCertificates, loadCertificate } from '../model/certificates.ts';
@@ -18,7 +18,7 @@ import { createLogs, updateLeader } from '../model/raft.ts';
 import { writeBootId } from '../model/reboot.ts';
 import { TIMING } from '../model/timing.ts';
 import type { SimulatedCluster, SimulatedMember } from '../model/types.ts';
-import { COMMON_DIR } from '../model/world.ts';
+import { COMMON_DIR, getPaths } from '../model/world.ts';
 import type { MemberDisk, Processes, World } from '../model/world.ts';
 import { instanceCmdline, lxcfsCmdline, lxcfsPids, SESSION_CMDLINE } from '../processes.ts';
 import { bootCluster, createScenarioActions, type Scenario } from '../scenario-actions.ts';
@@ -40,16 +40,17 @@ export function getMemberHost(index: number): string {
  * Writes the lxd binaries and snap files that all simulated members share. An identical existing binary is not
  * rewritten, so that the probe's cached measurements of it stay valid.
  */
-function writeSharedBuilds(layout: SimulatorLayout, builds: SeriesBuilds): void {
+function writeSharedBuilds(layout: SimulatorLayout, builds: SeriesBuilds, pkg: Packaging): void {
+  const forwarding = pkg.hasSnapd ? {} : { forwardsTo: join(layout.bin, pkg.process) };
   for (const build of allBuilds(builds)) {
     const folder = join(layout.store, build.revision);
     mkdirSync(folder, { recursive: true });
-    const names = releaseTable.extensionNames(build.release).slice(0, build.extensions);
+    const names = listExtensionNames(build.release).slice(0, build.extensions);
     const { schema: globalSchema, localSchema, version } = build;
-    const binary = buildLxdBinary({ names, globalSchema, localSchema, version });
+    const binary = buildLxdBinary({ names, globalSchema, localSchema, version, ...forwarding });
     const path = join(folder, 'lxd');
     if (!existsSync(path) || !readFileSync(path).equals(binary)) writeFileSync(path, binary, { mode: 0o755 });
-    writeSnapFile(join(folder, snapFileName(build)), build, SNAP_BYTES);
+    if (pkg.hasSnapd) writeSnapFile(join(folder, snapFileName(build)), build, SNAP_BYTES);
   }
 }
 
@@ -79,7 +80,7 @@ export function createHostWorld(layout: SimulatorLayout, state: SimulatedCluster
   };
 }
 
-export interface PrepareOptions {
+export interface PrepareOptions extends HasPackaging {
   readonly layout: SimulatorLayout;
   readonly scenario: Scenario;
   readonly series: Series;
@@ -94,11 +95,13 @@ export interface PrepareOptions {
 export function prepareScenario(options: PrepareOptions): SimulatedCluster {
   const { layout, scenario } = options;
   for (const part of ['members', 'bin']) rmSync(join(layout.dir, part), { recursive: true, force: true });
-  const builds = getSeriesBuilds(options.series, scenario.pair ?? 'plain');
-  writeSharedBuilds(layout, builds);
+  const builds = getSeriesBuilds(options.series, scenario.pair ?? 'plain', options);
+  const pkg = getPackaging(options);
+  writeSharedBuilds(layout, builds, pkg);
   writeFakeTools(layout);
   const startMs = options.nowMs - MAX_HISTORY_MS;
   const state = createClusterState({
+    packaging: pkg.id,
     builds: allBuilds(builds),
     revision: scenario.from === 'lower' ? builds.lower.revision : builds.higher.revision,
     tracking: builds.tracking,
@@ -108,7 +111,7 @@ export function prepareScenario(options: PrepareOptions): SimulatedCluster {
     addressOf: (index) => `${getMemberHost(index)}:8443`,
   });
   for (const member of state.members) createMemberDirs(layout, member);
-  const disks = new Map(state.members.map((member) => [member.name, createMemoryDisk(() => state.now)]));
+  const disks = new Map(state.members.map((member) => [member.name, createMemoryDisk(() => state.now, state)]));
   const diskOf = (member: SimulatedMember): MemoryDisk => disks.get(member.name) ?? createMemoryDisk(() => state.now);
   const world: World = { state, timing: TIMING, processes: createHistoryProcesses(), disk: diskOf };
   initializeWorld(world);
@@ -123,19 +126,12 @@ export function prepareScenario(options: PrepareOptions): SimulatedCluster {
 
 function createMemberDirs(layout: SimulatorLayout, member: SimulatedMember): void {
   const root = layout.rootOf(member.name);
-  for (const folder of [
-    'proc',
-    'bin',
-    'snap/bin',
-    'snap/core22/current',
-    'snap/core24/current',
-    'dev/shm',
-    'tmp',
-    `${COMMON_DIR}/lxd/database/global`,
-  ]) {
+  const { hasSnapd } = getPackaging(member);
+  const snapFolders = hasSnapd ? ['snap/bin', 'snap/core22/current', 'snap/core24/current'] : [];
+  for (const folder of ['proc', 'bin', 'dev/shm', 'tmp', getPaths(member).global, ...snapFolders]) {
     mkdirSync(join(root, folder), { recursive: true });
   }
-  for (const name of FORWARDED_TOOLS) symlinkSync(join(layout.bin, name), join(root, 'snap/bin', name));
+  for (const name of hasSnapd ? FORWARDED_TOOLS : []) symlinkSync(join(layout.bin, name), join(root, 'snap/bin', name));
   // The reboot step calls systemctl by this path, so that it cannot find the one of this machine.
   symlinkSync(join(layout.bin, 'systemctl'), join(root, 'bin/systemctl'));
 }
@@ -163,6 +159,7 @@ export function attachProcesses(layout: SimulatorLayout, world: World, nowMs: nu
   state.agenda = state.agenda.map((entry) => ({ ...entry, at: entry.at + shift }));
   state.now = nowMs;
   for (const member of state.members) {
+    member.unit.changedAt += shift;
     if (member.unit.stop !== null) member.unit.stop.deadline += shift;
     rmSync(join(layout.rootOf(member.name), 'proc'), { recursive: true, force: true });
     mkdirSync(join(layout.rootOf(member.name), 'proc'), { recursive: true });
@@ -174,7 +171,7 @@ export function attachProcesses(layout: SimulatorLayout, world: World, nowMs: nu
     for (const { pid, app } of member.host.sessions) world.processes.addRecord(member, pid, SESSION_CMDLINE[app]);
     for (const pid of lxcfsPids(member)) world.processes.addRecord(member, pid, lxcfsCmdline(member));
     for (const instance of member.instances) {
-      if (instance.pid !== null) world.processes.addRecord(member, instance.pid, instanceCmdline(instance));
+      if (instance.pid !== null) world.processes.addRecord(member, instance.pid, instanceCmdline(instance, member));
     }
     installCertificates(world, member);
     attachDaemon(world, member);
@@ -202,5 +199,6 @@ function attachDaemon(world: World, member: SimulatedMember): void {
       ? { ...entry, what: { ...entry.what, pid } }
       : entry,
   );
-  world.disk(member).write(`${COMMON_DIR}/lxd.pid`, `${String(pid)}\n`);
+  if (getPackaging(member).hasSnapd) world.disk(member).write(`${COMMON_DIR}/lxd.pid`, `${String(pid)}\n`);
+  else member.unit.mainPid = pid;
 }

@@ -8,7 +8,7 @@ import type { ChildProcess } from 'node:child_process';
 import type { SimulatorLayout } from './layout.ts';
 import { buildMemberPath } from './fake-tools.ts';
 
-const LXD_PATH = /\/(?:var\/snap|snap\/lxd|var\/lib\/(?:snapd|lockstep))\b/g;
+const LXD_PATH = /\/(?:var\/snap|snap\/lxd|var\/lib\/(?:snapd|lockstep|incus(?!-))|usr\/libexec\/incus)\b/g;
 /**
  * Matches the shell variable, such as `$R`, that must directly precede an LXD path to keep it inside the member's root.
  * A closing quote may come in between.

@@ -8,7 +8,7 @@ import { createServer } from 'node:net';
 import type { Server } from 'node:net';
 import { dirname, join } from 'node:path';
 import type { SimulatedMember } from '../model/types.ts';
-import { COMMON_DIR } from '../model/world.ts';
+import { getPaths } from '../model/world.ts';
 import type { SimulatorLayout } from './layout.ts';
 
 export interface SocketFiles {
@@ -19,13 +19,12 @@ export interface SocketFiles {
 
 export function openSocketFiles(layout: SimulatorLayout): SocketFiles {
   const servers = new Map<string, Server>();
-  const socketPath = (name: string): string => join(layout.rootOf(name), COMMON_DIR, 'lxd/unix.socket');
   return {
     match(members) {
       for (const member of members) {
         const server = servers.get(member.name);
         if (member.socket.file === (server !== undefined)) continue;
-        const path = socketPath(member.name);
+        const path = join(layout.rootOf(member.name), getPaths(member).data, 'unix.socket');
         rmSync(path, { force: true });
         if (server === undefined) servers.set(member.name, listenAt(path));
         else {

@@ -34,6 +34,7 @@ import {
   formatBindError,
   formatDialWarning,
   formatGlobalDatabaseError,
+  formatNoLeaderError,
   formatStartFailedError,
   formatWaitWarning,
 } from './log-messages.ts';
@@ -154,11 +155,9 @@ function logNoLeader(world: World, member: SimulatedMember, daemon: Daemon): voi
     logFromLxd(world, member, 'warning', `Dqlite: attempt 1: server ${peer.address}: no known leader`);
   }
   if (daemon.attempts === 7 || (daemon.attempts > 15 && daemon.attempts % 5 === 0)) {
-    const engine = getPackaging(member).product === 'Incus' ? 'cowsql' : 'dqlite';
-    const err = `failed to create ${engine} connection: no available ${engine} leader server found`;
     logFromLxd(world, member, 'error', 'Failed connecting to global database', {
       attempt: String(daemon.attempts),
-      err,
+      err: formatNoLeaderError(member),
     });
   }
 }

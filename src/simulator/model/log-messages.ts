@@ -2,6 +2,7 @@
  * The messages that each LXD release writes to its log and the journal. For releases other than 5.0.x, the wording
  * comes from LXD's source code and was not observed on a running daemon.
  */
+import { getPackaging, type HasPackaging } from '../../domain/observation/packaging.ts';
 import type { Build } from './types.ts';
 
 /** LXD 4.x, 5.0.0 to 5.0.3 and 5.1 to 5.20 say "node" instead of "member". */
@@ -44,6 +45,21 @@ export function formatGlobalDatabaseError(build: Build, cause: string): string {
 
 export function formatStartFailedError(build: Build): string {
   return build.hasFix ? 'Failed starting daemon' : 'Failed to start the daemon';
+}
+
+const WORDINGS = {
+  LXD: { daemon: 'LXD daemon', running: 'The LXD daemon', waitedFor: 'LXD', engine: 'dqlite' },
+  Incus: { daemon: 'Daemon', running: 'The daemon', waitedFor: 'Daemon', engine: 'cowsql' },
+};
+
+/** Returns the subjects of the messages in which the products differ. */
+export function getWording(owner: HasPackaging): (typeof WORDINGS)['LXD'] {
+  return WORDINGS[getPackaging(owner).product];
+}
+
+export function formatNoLeaderError(owner: HasPackaging): string {
+  const { engine } = getWording(owner);
+  return `failed to create ${engine} connection: no available ${engine} leader server found`;
 }
 
 export function formatExpiredError(nowMs: number, notAfter: number): string {

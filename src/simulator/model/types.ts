@@ -289,8 +289,6 @@ export interface SimulatedMember extends HasPackaging {
   /** The packaging's `bootUnit` is disabled. */
   isActivationDisabled?: boolean;
   isShutdownUnitActive?: boolean;
-  /** A package's service can be disabled, unlike the snap's. */
-  isServiceDisabled?: boolean;
   /** The term of the last leader that sent the member its log. */
   replicatedTerm?: number;
   daemon: Daemon | null;

@@ -3,11 +3,12 @@
  * a request is answered, hangs, or ends with EOF. Connecting to the socket of a stopped service starts the service.
  */
 import { saveLocalDatabase } from '../model/local-database.ts';
+import { formatNoLeaderError, getWording } from '../model/log-messages.ts';
 import { canWrite } from '../model/raft.ts';
 import { executeSql, SqlError, type SqlDatabase, type SqlResult } from '../model/sql.ts';
 import type { Daemon } from '../model/types.ts';
 import { startUnit } from '../model/unit.ts';
-import { getGroup, writeJournal, requireBuild } from '../model/world.ts';
+import { getGroup, logFromDaemon, requireBuild } from '../model/world.ts';
 import { serveDisasterRecovery } from './disaster-api.ts';
 import { serveEvacuation } from './evacuation-api.ts';
 import { findListing } from './listings-api.ts';
@@ -35,7 +36,6 @@ export type PendingApiResult = () => ApiResult | null;
 const NO_LEADER_TIMEOUT_MS = 10_000;
 /** The message that LXD logs, followed by a stack trace, if the global database is queried before LXD has opened it. */
 const PANIC = 'http: panic serving @: runtime error: invalid memory address or nil pointer dereference';
-const NO_LEADER = 'failed to create dqlite connection: no available dqlite leader server found';
 
 function success(metadata: unknown): ApiResult {
   const body = { type: 'sync', status: 'Success', status_code: 200, operation: '', error_code: 0, error: '', metadata };
@@ -75,11 +75,13 @@ export function sendApiRequest(context: ToolContext, apiRequest: ApiRequest): Pe
 function serve(context: ToolContext, apiRequest: ApiRequest, daemon: Daemon, startedAt: number): ApiResult | null {
   const [path = ''] = apiRequest.path.split('?');
   if (path === '/internal/ready') {
-    return daemon.phase === 'serving' ? success({}) : failure(503, 'LXD daemon not ready yet');
+    return daemon.phase === 'serving'
+      ? success({})
+      : failure(503, `${getWording(context.member).daemon} not ready yet`);
   }
   if (path === '/internal/sql') return serveSql(context, apiRequest.body, daemon, startedAt);
   if (daemon.phase !== 'serving')
-    return path.startsWith('/internal') ? failure(503, 'LXD daemon setup in progress') : null;
+    return path.startsWith('/internal') ? failure(503, `${getWording(context.member).daemon} setup in progress`) : null;
   return servePublic(context, apiRequest, path, startedAt);
 }
 
@@ -101,6 +103,10 @@ function servePublic(context: ToolContext, apiRequest: ApiRequest, path: string,
   if (path === '/1.0/cluster/members' && apiRequest.method === 'GET') {
     return success(listClusterMembers(context));
   }
+  const listed = listClusterMembers(context).find(
+    (one) => decodeURI(path) === `/1.0/cluster/members/${one.server_name}`,
+  );
+  if (listed !== undefined) return success(listed);
   if (path === '/1.0/cluster') return success({ server_name: member.name, enabled: true, member_config: [] });
   const listing = findListing(context, path);
   if (listing !== null) return success(listing);
@@ -130,11 +136,11 @@ function serveSql(context: ToolContext, body: string, daemon: Daemon, startedAt:
   const hasHandle =
     daemon.phase === 'serving' || daemon.phase === 'aligned' || (daemon.phase === 'waiting' && !build.hasFix);
   if (!hasHandle) {
-    writeJournal(world, member, 'lxd.daemon', daemon.pid, PANIC);
+    logFromDaemon(world, member, PANIC);
     return { kind: 'eof' };
   }
   if (!canWrite(world.state, member)) {
-    return world.state.now - startedAt < NO_LEADER_TIMEOUT_MS ? null : failure(500, NO_LEADER);
+    return world.state.now - startedAt < NO_LEADER_TIMEOUT_MS ? null : failure(500, formatNoLeaderError(member));
   }
   const group = getGroup(world.state, member);
   if (isWorkloadQuery(sqlRequest.query)) {

@@ -2,13 +2,16 @@
  * How the fake `lxd` and `lxc` reach the daemon. They use the same API as the fake curl, with their own error messages.
  */
 import { assertNever } from '../../domain/common/assert-never.ts';
+import { getPackaging } from '../../domain/observation/packaging.ts';
 import { hasKeys, parseJsonAs } from '../json.ts';
 import { toolOutput, toolError } from './tool.ts';
 import type { ToolResult, ToolCall, ToolReply, ToolContext } from './tool.ts';
 import { sendApiRequest } from './api.ts';
 import type { ApiResult } from './api.ts';
 
-export const LXD_SOCKET_PATH = '/var/snap/lxd/common/lxd/unix.socket';
+export function formatDialError({ member }: ToolContext, cause: string): string {
+  return `dial unix ${getPackaging(member).dataDir}/unix.socket: connect: ${cause}`;
+}
 
 /**
  * Calls the API and returns the response body as tool output, or the error message that `lxc` and `lxd` would print.
@@ -17,20 +20,20 @@ export function callApi(context: ToolContext, call: ToolCall, method: string, pa
   const pending = sendApiRequest(context, { method, path, body, root: call.root });
   return () => {
     const result = pending();
-    return result === null ? null : toToolResult(result, method, path);
+    return result === null ? null : toToolResult(context, result, method, path);
   };
 }
 
-function toToolResult(result: ApiResult, method: string, path: string): ToolResult {
+function toToolResult(context: ToolContext, result: ApiResult, method: string, path: string): ToolResult {
   const verb = method === 'POST' ? 'Post' : 'Get';
   const url = `${verb} "http://unix.socket${path}"`;
   switch (result.kind) {
     case 'no-socket':
-      return toolError(`Error: ${url}: dial unix ${LXD_SOCKET_PATH}: connect: no such file or directory`);
+      return toolError(`Error: ${url}: ${formatDialError(context, 'no such file or directory')}`);
     case 'refused':
-      return toolError(`Error: ${url}: dial unix ${LXD_SOCKET_PATH}: connect: connection refused`);
+      return toolError(`Error: ${url}: ${formatDialError(context, 'connection refused')}`);
     case 'permission':
-      return toolError(`Error: ${url}: dial unix ${LXD_SOCKET_PATH}: connect: permission denied`);
+      return toolError(`Error: ${url}: ${formatDialError(context, 'permission denied')}`);
     case 'eof':
       return toolError(`Error: ${url}: EOF`);
     case 'response':

@@ -3,6 +3,7 @@
  * configuration. As in LXD, a member's status is derived only from the nodes table and does not show whether the member
  * is actually online.
  */
+import { getPackaging } from '../../domain/observation/packaging.ts';
 import { getRole } from '../model/local-database.ts';
 import { executeSql, type SqlDatabase } from '../model/sql.ts';
 import { getConfigValue, listNodeRows, VOTER } from '../model/tables.ts';
@@ -35,7 +36,7 @@ export function buildServerInfo(context: ToolContext): Readonly<Record<string, u
       kernel_architecture: 'x86_64',
       os_name: 'Ubuntu',
       project: 'default',
-      server: 'lxd',
+      server: getPackaging(member).product.toLowerCase(),
       server_clustered: true,
       server_name: member.name,
       server_version: build.release,
@@ -76,10 +77,12 @@ function computeMemberStatus(world: World, row: SimulatedNodeRow, database: SqlD
   const online = { status: 'Online', message: 'Fully operational' };
   const owner = world.state.members.find((member) => member.address === row.address || member.name === row.name);
   const build = requireBuild(world.state, owner?.daemon?.revision ?? owner?.revision ?? '');
-  if (!build.hasFix) return online;
-  if (rows.some((other) => other.schema > row.schema || other.extensions > row.extensions)) {
-    return { status: 'Blocked', message: 'LXD version is older than other members' };
+  const isOlder = rows.some((other) => other.schema > row.schema || other.extensions > row.extensions);
+  if (isOlder && getPackaging(world.state).product === 'Incus') {
+    return { status: 'Blocked', message: 'Needs updating to newer version' };
   }
+  if (!build.hasFix) return online;
+  if (isOlder) return { status: 'Blocked', message: 'LXD version is older than other members' };
   if (rows.some((other) => other.schema < row.schema || other.extensions < row.extensions)) {
     return { status: 'Blocked', message: 'LXD version is newer than other members' };
   }
@@ -89,7 +92,7 @@ function computeMemberStatus(world: World, row: SimulatedNodeRow, database: SqlD
 /** The API's names for the raft roles, by their number. */
 const API_ROLES = [['database'], ['database-standby']];
 
-export function listClusterMembers({ world, member }: ToolContext): readonly object[] {
+export function listClusterMembers({ world, member }: ToolContext): readonly { readonly server_name: string }[] {
   const { database, leader, log } = getGroup(world.state, member);
   return listNodeRows(database).map((row) => {
     const role = getRole(log.configuration, row);

@@ -2,7 +2,7 @@
  * A fake `curl` with the features that Lockstep uses: sequential transfers over a Unix socket, timeouts, `--fail-early`
  * and curl's exit codes. `curl-peer.ts` handles connections to a cluster address, and all other connections fail.
  */
-import { COMMON_DIR } from '../model/world.ts';
+import { getPaths } from '../model/world.ts';
 import { sendApiRequest } from './api.ts';
 import type { ApiResult, PendingApiResult } from './api.ts';
 import { connectToPeer } from './curl-peer.ts';
@@ -137,7 +137,8 @@ export function curl(context: ToolContext, call: ToolCall): ToolReply {
 }
 
 function startTransfer(context: ToolContext, call: ToolCall, transfer: Transfer): PendingApiResult {
-  if (transfer.socket !== `${context.root}/${COMMON_DIR}/lxd/unix.socket`) return () => ({ kind: 'no-socket' });
+  if (transfer.socket !== `${context.root}/${getPaths(context.member).data}/unix.socket`)
+    return () => ({ kind: 'no-socket' });
   const path = (transfer.url ?? '').replace(/^https?:\/\/[^/]*/, '');
   const method = transfer.method ?? (transfer.data === null ? 'GET' : 'POST');
   const { data } = transfer;

@@ -1,7 +1,9 @@
 /** Maps each command name to the fake tool that implements it. */
+import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
 import type { ToolCall, ToolReply, Tool, ToolContext } from './tool.ts';
 import { toolError } from './tool.ts';
 import { curl } from './curl.ts';
+import { dpkgQuery } from './dpkg-query.ts';
 import { journalctl } from './journalctl.ts';
 import { kill } from './kill.ts';
 import { lxc } from './lxc.ts';
@@ -12,20 +14,21 @@ import { sqlite } from './sqlite.ts';
 import { systemctl } from './systemctl.ts';
 import { unsquashfs } from './unsquashfs.ts';
 
-const TOOLS: ReadonlyMap<string, Tool> = new Map<string, Tool>([
-  ['snap', snap],
-  ['systemctl', systemctl],
-  ['unsquashfs', unsquashfs],
-  ['journalctl', journalctl],
-  ['lxd', lxd],
-  ['lxc', lxc],
-  ['curl', curl],
-  ['sqlite3', sqlite],
-  ['pgrep', pgrep],
-  ['kill', kill],
-]);
+/** `incus` has LXD's `lxd` commands under `admin`. */
+function incus(context: ToolContext, call: ToolCall): ToolReply {
+  const [first, ...argv] = call.argv;
+  // `incus admin cluster` swallows `--quiet`.
+  const passed = argv[0] === 'cluster' ? argv.filter((arg) => arg !== '--quiet') : argv;
+  return first === 'admin' ? lxd(context, { ...call, argv: passed }) : lxc(context, call);
+}
+
+const COMMON_TOOLS = { systemctl, journalctl, curl, sqlite3: sqlite, pgrep, kill };
+const TOOLS: Readonly<Record<Packaging['product'], Readonly<Record<string, Tool>>>> = {
+  LXD: { ...COMMON_TOOLS, snap, unsquashfs, lxd, lxc },
+  Incus: { ...COMMON_TOOLS, 'dpkg-query': dpkgQuery, incusd: lxd, incus },
+};
 
 export function handleToolCall(context: ToolContext, call: ToolCall): ToolReply {
-  const tool = TOOLS.get(call.tool);
+  const tool = TOOLS[getPackaging(context.member).product][call.tool];
   return tool === undefined ? toolError(`${call.tool}: not supported by the simulator`, 127) : tool(context, call);
 }

@@ -1,5 +1,6 @@
 /** The fake `lxd cluster`, which shows and repairs the raft configuration. */
 import { listRaftNodes, loadLocalDatabase } from '../model/local-database.ts';
+import { getWording } from '../model/log-messages.ts';
 import { listClosedSegments } from '../model/raft-log.ts';
 import { recoverFromQuorumLoss } from '../model/recovery.ts';
 import { VOTER } from '../model/tables.ts';
@@ -27,7 +28,7 @@ export function lxdCluster(context: ToolContext, call: ToolCall, args: readonly 
       if (!call.root) return toolError('Error: Failed to open local database: permission denied');
       // LXD tests for a running daemon by connecting to its socket, which starts the daemon if the socket is active.
       return mapReply(callApi(context, call, 'GET', '/1.0'), ({ code }) => {
-        if (code === 0) return toolError('Error: The LXD daemon is running, please stop it first.');
+        if (code === 0) return toolError(`Error: ${getWording(member).running} is running, please stop it first.`);
         if (!isQuiet) return toolOutput(PROMPT, 'Error: Recover operation aborted\n', 1);
         const error = recoverFromQuorumLoss(world, member);
         return error === null ? toolOutput() : toolError(`Error: ${error}`);

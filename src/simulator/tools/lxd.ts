@@ -1,9 +1,10 @@
 /** A fake `lxd` that supports `version`, `sql`, `waitready` and `cluster`. */
 import { parseJsonAs } from '../json.ts';
+import { getWording } from '../model/log-messages.ts';
 import { getGroup, requireBuild } from '../model/world.ts';
 import { mapReply, toolOutput, toolError } from './tool.ts';
 import type { ToolCall, ToolReply, ToolContext } from './tool.ts';
-import { callApi, formatClientVersion, LXD_SOCKET_PATH } from './client.ts';
+import { callApi, formatClientVersion, formatDialError } from './client.ts';
 import { isSqlResponse, formatSqlRows } from './format-rows.ts';
 import { lxdCluster } from './lxd-cluster.ts';
 import { addWorkloadTables } from './workload.ts';
@@ -24,9 +25,10 @@ export function lxd(context: ToolContext, call: ToolCall): ToolReply {
   return toolError(`Error: unknown command "${subcommand}" for "lxd"`);
 }
 
+/** Only Incus has a patch number in version 6. */
 function hasFormatFlag(release: string): boolean {
   const [major = 0, minor = 0, patch = 0] = release.split('.').map(Number);
-  return major > 6 || (major === 6 && minor >= 3) || (major === 5 && minor === 21 && patch >= 3);
+  return major > 6 || (major === 6 && (minor >= 3 || patch > 0)) || (major === 5 && minor === 21 && patch >= 3);
 }
 
 function sql(context: ToolContext, call: ToolCall, args: readonly string[]): ToolReply {
@@ -81,8 +83,10 @@ function waitReady(context: ToolContext, call: ToolCall, args: readonly string[]
     if (seconds === 0 || world.state.now - since < seconds * 1000) return null;
     const last =
       member.daemon === null
-        ? `Get "http://unix.socket/internal/ready": dial unix ${LXD_SOCKET_PATH}: connect: no such file or directory`
+        ? `Get "http://unix.socket/internal/ready": ${formatDialError(context, 'no such file or directory')}`
         : '<nil>';
-    return toolError(`Error: LXD still not running after ${String(seconds)}s timeout (${last})`);
+    return toolError(
+      `Error: ${getWording(member).waitedFor} still not running after ${String(seconds)}s timeout (${last})`,
+    );
   };
 }

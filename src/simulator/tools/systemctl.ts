@@ -1,27 +1,22 @@
 /**
- * A fake `systemctl` for the LXD snap's units, with the messages and exit codes of systemd 252. The units are modeled
+ * A fake `systemctl` for the daemon's units, with the messages and exit codes of systemd 252. The units are modeled
  * in `../model/unit.ts`.
  */
+import { getPackaging } from '../../domain/observation/packaging.ts';
 import { killDaemon } from '../model/advance.ts';
 import { requestReboot } from '../model/reboot.ts';
 import { findActivatingChange, stopActivation } from '../model/snapd.ts';
 import type { SimulatedMember } from '../model/types.ts';
-import { reloadUnit, startSockets, startUnit, stopUnit } from '../model/unit.ts';
-import { allocateRecordPid, DAEMON_UNIT } from '../model/world.ts';
+import { reloadUnit, startShutdownUnit, startSockets, startUnit } from '../model/unit.ts';
+import { stopShutdownUnit, stopSocket, stopUnit } from '../model/unit.ts';
+import { allocateRecordPid } from '../model/world.ts';
 import type { World } from '../model/world.ts';
 import { toolOutput, toolError } from './tool.ts';
 import type { ToolResult, ToolCall, ToolReply, ToolContext } from './tool.ts';
 import { changeTimer, isTimerActive } from './timers.ts';
 
-const SOCKET = 'snap.lxd.daemon.unix.socket';
-const USER_SOCKET = 'snap.lxd.user-daemon.unix.socket';
-const USER_DAEMON = 'snap.lxd.user-daemon.service';
-/** A one-shot service that runs on each start of the snap and waits for LXD. */
-const ACTIVATION = 'snap.lxd.activate.service';
-const SNAPD = 'snapd.service';
 const JOB_FAILED = 'Job failed. See "journalctl -xe" for details.';
 const FIRST_SNAPD_PID = 412;
-const UNITS: readonly string[] = [DAEMON_UNIT, SOCKET, USER_SOCKET, USER_DAEMON, ACTIVATION, SNAPD];
 const MUTATING_COMMANDS: readonly string[] = [
   'start',
   'stop',
@@ -32,6 +27,23 @@ const MUTATING_COMMANDS: readonly string[] = [
   'enable',
   'disable',
 ];
+
+/** `activation` is a one-shot service that runs on each start of the snap and waits for LXD. */
+type UnitRole = 'daemon' | 'socket' | 'user-socket' | 'user-daemon' | 'activation' | 'shutdown' | 'snapd' | 'lxcfs';
+
+/** Returns undefined for a unit that the member's packaging does not have. */
+function findRole(member: SimulatedMember, unit: string): UnitRole | undefined {
+  const { service, socket, userSocket, bootUnit, hasSnapd } = getPackaging(member);
+  const userDaemon = userSocket?.replace(/(?:\.unix)?\.socket$/, '.service');
+  return new Map<string | null | undefined, UnitRole>([
+    [service, 'daemon'],
+    [socket, 'socket'],
+    [userSocket, 'user-socket'],
+    [userDaemon, 'user-daemon'],
+    [bootUnit, hasSnapd ? 'activation' : 'shutdown'],
+    hasSnapd ? ['snapd.service', 'snapd'] : ['lxcfs.service', 'lxcfs'],
+  ]).get(unit);
+}
 
 interface SystemctlArgs {
   readonly verb: string;
@@ -54,7 +66,7 @@ function parseSystemctlArgs(argv: readonly string[]): SystemctlArgs {
       const given = value ?? argv[index] ?? '';
       if (name === '-s' || name === '--signal') signal = given.replace(/^SIG/, '');
       else properties.push(...given.split(','));
-    } else if (arg.startsWith('-')) flags.add(name);
+    } else if (arg.startsWith('-')) flags.add(arg);
     else positional.push(arg);
   }
   const units = positional
@@ -66,7 +78,7 @@ function parseSystemctlArgs(argv: readonly string[]): SystemctlArgs {
 export function systemctl(context: ToolContext, call: ToolCall): ToolReply {
   const { world, member } = context;
   const args = parseSystemctlArgs(call.argv);
-  const isLoaded = (unit: string): boolean => UNITS.includes(unit) || isTimerActive(member, unit);
+  const isLoaded = (unit: string): boolean => findRole(member, unit) !== undefined || isTimerActive(member, unit);
   if (call.argv.includes('--version')) return toolOutput('systemd 252 (252.39-1~deb12u1)\n');
   switch (args.verb) {
     case 'is-active':
@@ -90,7 +102,7 @@ export function systemctl(context: ToolContext, call: ToolCall): ToolReply {
   if (!call.root) return toolError(`Failed to ${args.verb} ${args.units.join(' ')}: Access denied`);
   const timer = args.units.length === 1 ? changeTimer(context, args.verb, args.units[0] ?? '') : null;
   if (timer !== null) return timer;
-  const unknown = args.units.find((unit) => !UNITS.includes(unit));
+  const unknown = args.units.find((unit) => findRole(member, unit) === undefined);
   return unknown === undefined ? changeUnits(world, member, args) : unknownUnit(args.verb, unknown);
 }
 
@@ -115,18 +127,21 @@ function unknownUnit(verb: string, unit: string): ToolResult {
 }
 
 function activeState(member: SimulatedMember, unit: string): string {
-  if (isTimerActive(member, unit) || unit === SNAPD) return 'active';
-  if (unit === DAEMON_UNIT) return member.unit.active;
-  if (unit === ACTIVATION) return findActivatingChange(member) === null ? 'inactive' : 'activating';
-  if (unit === SOCKET) return member.socket.active ? 'active' : 'inactive';
-  if (unit === USER_SOCKET) return member.userSocket.active ? 'active' : 'inactive';
-  return unit === USER_DAEMON && member.userDaemonActive ? 'active' : 'inactive';
+  const role = findRole(member, unit);
+  if (isTimerActive(member, unit) || role === 'snapd' || role === 'lxcfs') return 'active';
+  if (role === 'shutdown') return member.isShutdownUnitActive === true ? 'active' : 'inactive';
+  if (role === 'daemon') return member.unit.active;
+  if (role === 'activation') return findActivatingChange(member) === null ? 'inactive' : 'activating';
+  if (role === 'socket') return member.socket.active ? 'active' : 'inactive';
+  if (role === 'user-socket') return member.userSocket.active ? 'active' : 'inactive';
+  return role === 'user-daemon' && member.userDaemonActive ? 'active' : 'inactive';
 }
 
 function subState(member: SimulatedMember, unit: string): string {
+  const role = findRole(member, unit);
   if (isTimerActive(member, unit)) return 'waiting';
-  if (unit === DAEMON_UNIT) return member.unit.sub;
-  if (unit === ACTIVATION) return findActivatingChange(member) === null ? 'dead' : 'start';
+  if (role === 'daemon') return member.unit.sub;
+  if (role === 'activation') return findActivatingChange(member) === null ? 'dead' : 'start';
   const active = activeState(member, unit) === 'active';
   if (unit.endsWith('.socket')) return active ? (member.daemon === null ? 'listening' : 'running') : 'dead';
   return active ? 'running' : 'dead';
@@ -135,10 +150,11 @@ function subState(member: SimulatedMember, unit: string): string {
 /** A socket-activated service is always `static`. Enabling and disabling apply to its socket. */
 function fileState(member: SimulatedMember, unit: string): string {
   if (isTimerActive(member, unit)) return 'enabled';
-  if (!UNITS.includes(unit)) return 'not-found';
-  if (unit === ACTIVATION) return member.isActivationDisabled === true ? 'disabled' : 'enabled';
+  const role = findRole(member, unit);
+  if (role === undefined) return 'not-found';
+  if (unit === getPackaging(member).bootUnit) return member.isActivationDisabled === true ? 'disabled' : 'enabled';
   if (!unit.endsWith('.socket')) return 'static';
-  return (unit === SOCKET ? member.socket : member.userSocket).enabled ? 'enabled' : 'disabled';
+  return (role === 'socket' ? member.socket : member.userSocket).enabled ? 'enabled' : 'disabled';
 }
 
 function checkState(
@@ -170,7 +186,8 @@ function show(member: SimulatedMember, args: SystemctlArgs): ToolResult {
 }
 
 function getUnitProperties(member: SimulatedMember, unit: string): Readonly<Record<string, string>> {
-  const isKnown = UNITS.includes(unit) || isTimerActive(member, unit);
+  const role = findRole(member, unit);
+  const isKnown = role !== undefined || isTimerActive(member, unit);
   const common = {
     Id: unit,
     LoadState: isKnown ? 'loaded' : 'not-found',
@@ -178,66 +195,79 @@ function getUnitProperties(member: SimulatedMember, unit: string): Readonly<Reco
     SubState: subState(member, unit),
     UnitFileState: isKnown ? fileState(member, unit) : '',
   };
-  if (unit === SNAPD) return { ...common, MainPID: String(member.host.snapdPid ?? FIRST_SNAPD_PID) };
-  if (unit !== DAEMON_UNIT) return { ...common, Result: 'success' };
+  if (role === 'snapd') return { ...common, MainPID: String(member.host.snapdPid ?? FIRST_SNAPD_PID) };
+  if (role === 'lxcfs') return { ...common, MainPID: String(member.lxcfsPid ?? 0) };
+  if (role !== 'daemon') return { ...common, Result: 'success' };
   return {
     Type: 'simple',
     Restart: 'on-failure',
     NRestarts: String(member.unit.restarts),
     MainPID: String(member.unit.mainPid),
     Result: member.unit.result,
+    ExecMainStartTimestamp: member.daemon === null ? '' : new Date(member.daemon.startedAt).toUTCString(),
     ...common,
   };
 }
 
 /**
- * Runs a state-changing command. A stop or restart of the daemon blocks until the daemon has stopped, unless
- * `--no-block` is given.
+ * Runs a state-changing command. Unless `--no-block` is given, a stop or restart of the daemon blocks until it has
+ * stopped, and the start of a package's daemon until it is ready.
  */
 function changeUnits(world: World, member: SimulatedMember, args: SystemctlArgs): ToolReply {
-  if (args.verb === 'reload' && args.units.includes(DAEMON_UNIT) && member.unit.active !== 'active') {
-    return toolError(`${DAEMON_UNIT} is not active, cannot reload.`);
+  const { service, socket, hasSnapd } = getPackaging(member);
+  if (args.verb === 'reload' && !hasSnapd)
+    return toolError(`Job type reload is not applicable for unit ${service}.`, 3);
+  if (args.verb === 'reload' && args.units.includes(service) && member.unit.active !== 'active') {
+    return toolError(`${service} is not active, cannot reload.`);
   }
   let warning = '';
-  if (
-    args.verb === 'stop' &&
-    args.units.includes(DAEMON_UNIT) &&
-    !args.units.includes(SOCKET) &&
-    member.socket.active
-  ) {
-    warning = `Warning: Stopping ${DAEMON_UNIT}, but it can still be activated by:\n  ${SOCKET}\n`;
+  if (args.verb === 'stop' && args.units.includes(service) && !args.units.includes(socket) && member.socket.active) {
+    warning = `Warning: Stopping ${service}, but it can still be activated by:\n  ${socket}\n`;
   }
   // systemd does not start a socket whose service is already running.
   const isRefused =
-    args.verb === 'start' && args.units.includes(SOCKET) && !member.socket.active && member.unit.active === 'active';
+    args.verb === 'start' &&
+    args.units.includes(socket) &&
+    !member.socket.active &&
+    (member.unit.active === 'active' || member.unit.sub === 'start-post');
   if (isRefused) return args.flags.has('--no-block') ? toolOutput() : toolError(JOB_FAILED);
-  for (const unit of args.units) applyToUnit(world, member, args, unit);
-  const waits = args.units.includes(DAEMON_UNIT) && (args.verb === 'stop' || args.verb === 'restart');
+  const verb = (args.flags.has('--now') && { enable: 'start', disable: 'stop' }[args.verb]) || args.verb;
+  for (const one of new Set([args.verb, verb])) {
+    for (const unit of args.units) applyToUnit(world, member, { ...args, verb: one }, unit);
+  }
+  const waits =
+    args.units.includes(service) && (verb === 'stop' || verb === 'restart' || (verb === 'start' && !hasSnapd));
   if (!waits || args.flags.has('--no-block')) return toolOutput('', warning);
-  return () => (member.unit.stop === null ? toolOutput('', warning) : null);
+  return () => (member.unit.stop === null && member.unit.sub !== 'start-post' ? toolOutput('', warning) : null);
 }
 
 function applyToUnit(world: World, member: SimulatedMember, args: SystemctlArgs, unit: string): void {
   const { verb } = args;
-  if (unit === DAEMON_UNIT) {
+  const role = findRole(member, unit);
+  if (role === 'daemon') {
     applyToDaemon(world, member, args);
     return;
   }
-  if (unit === SNAPD) {
-    if (verb === 'restart') member.host.snapdPid = allocateRecordPid(world);
+  if (role === 'snapd' || role === 'lxcfs') {
+    if (verb === 'restart' && role === 'snapd') member.host.snapdPid = allocateRecordPid(world);
     return;
   }
-  if (unit === ACTIVATION) {
-    if (verb === 'stop') stopActivation(member);
+  if (role === 'activation' || role === 'shutdown') {
+    if (verb === 'stop' && role === 'activation') stopActivation(member);
+    if (verb === 'stop') stopShutdownUnit(world, member);
+    if (verb === 'start') startShutdownUnit(member);
     if (verb === 'enable' || verb === 'disable') member.isActivationDisabled = verb === 'disable';
     return;
   }
-  if (unit === USER_DAEMON) {
+  if (role === 'user-daemon') {
     if (verb === 'stop') member.userDaemonActive = false;
     return;
   }
-  const socket = unit === SOCKET ? member.socket : member.userSocket;
+  const socket = role === 'socket' ? member.socket : member.userSocket;
   if (verb === 'stop') socket.active = false;
+  if (role === 'socket' && (verb === 'stop' || verb === 'restart')) {
+    stopSocket(world, member, args.flags.has('--job-mode=ignore-requirements'));
+  }
   if (verb === 'start' || verb === 'restart') {
     socket.active = true;
     socket.file = true;
@@ -256,6 +286,7 @@ function applyToDaemon(world: World, member: SimulatedMember, args: SystemctlArg
       stopUnit(world, member, null);
       return;
     case 'restart':
+      if (!member.socket.active && !getPackaging(member).hasSnapd) startSockets(member);
       stopUnit(world, member, null);
       startUnit(world, member);
       return;
