@@ -66,11 +66,11 @@ export const REMOVE_MESSAGES: ProcedureMessages<'remove'> = {
   argumentNote({ members, details }, { member, call }) {
     if (call.kind !== 'rescue-instances' && call.kind !== 'remove-member') return null;
     const node = `${members.join()} is node ${call.rowId}`;
-    if (call.kind === 'remove-member') return `In LXD's database, ${node}.`;
+    if (call.kind === 'remove-member') return `In the cluster database, ${node}.`;
     // The plan lists a member's instances in the same order as the call.
     const own = details.rescued.filter(({ to }) => to === member);
     const instances = own.map((one, index) => `${formatInstance(one)} is instance ${call.instances[index] ?? '?'}`);
-    return `The numbers are IDs in LXD's database: ${listTruncated([node, ...instances])}.`;
+    return `The numbers are IDs in the cluster database: ${listTruncated([node, ...instances])}.`;
   },
   attachment: (plan, operation) =>
     operation.details.lost.length + operation.details.rescued.length === 0
