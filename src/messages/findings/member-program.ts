@@ -9,7 +9,7 @@ export const PROGRAM_FINDING_MESSAGES: FindingMessages<
   'not-root': ({ members }, pkg) => ({
     title: `The probe did not run as root on ${listTruncated(members)}`,
     cause:
-      `Only root can read ${pkg.product}'s database files and log, and membership in the lxd group is not enough. ` +
+      `Only root can read ${pkg.product}'s database files and log, and membership in its group is not enough. ` +
       `Lockstep therefore cannot diagnose an outage on ${listTruncated(members)}, and any other finding about ${inflect(members.length, 'it', 'them')} may be incomplete.`,
   }),
 
