@@ -1,54 +1,19 @@
 /** The table of packagings, its twin in the member program, and what Lockstep says about apt's packages. */
-import { readdirSync, readFileSync } from 'node:fs';
 import { afterEach, describe, expect, onTestFinished, test } from 'vitest';
-import { NO_IMPACT } from '../../src/domain/message-params/impact.ts';
 import { withRunHistory } from '../../src/app/status/run-history.ts';
-import { explanationMessage, FULL_DEPTH } from '../../src/chat/views/explanation.ts';
-import { statusData, statusMessage } from '../../src/chat/views/status.ts';
-import { type ClusterObservation, PACKAGING_IDS, type PackagingId } from '../../src/domain/observation/observation.ts';
+import { type ClusterObservation, PACKAGING_IDS } from '../../src/domain/observation/observation.ts';
 import { getPackaging } from '../../src/domain/observation/packaging.ts';
 import { parsePackageFacts } from '../../src/lxd/parse/packaging.ts';
 import { formatAptCommand } from '../../src/text/shell-commands.ts';
 import { diagnose } from '../../src/planner/triage.ts';
 import { createWorld, only, type World } from '../app/world.ts';
 import { aCluster } from '../support/cluster.ts';
-import { listForeignWords } from '../support/foreign-words.ts';
 import { FakeMemberRoot } from '../support/member-root.ts';
-import { buildObservation, NOW, threeMemberSpecs, UNREACHABLE } from '../support/observation.ts';
+import { buildObservation, threeMemberSpecs, UNREACHABLE } from '../support/observation.ts';
 import { downgradedAll, planAndFormat } from '../support/planning.ts';
 import { evaluateShell, probe as probeRoot, PROBE_CALL } from '../support/probe.ts';
 import { RELEASES } from '../support/releases.ts';
-import { SCENARIOS } from './goldens/scenarios/index.ts';
-
-/** Gives the members a package in place of the snap, and drops what only a snap can show. */
-function repackage(observation: ClusterObservation, packaging: PackagingId, member?: string): ClusterObservation {
-  const members = observation.members.map((one) => {
-    if (one.facts?.install !== 'snap' || (member !== undefined && one.member !== member)) return one;
-    const { snap, storeClosed: _, keptVersions: __, staged: ___, ...facts } = one.facts;
-    const current = facts.binaries.filter(({ revision }) => revision === snap?.revision);
-    const rename = (text: string) => text.replaceAll(/\S*snap\S*/g, 'x').replaceAll(/lxd/gi, 'x');
-    return {
-      ...one,
-      facts: {
-        ...facts,
-        install: 'package',
-        packaging,
-        package: { version: snap?.version ?? '1', isConfigured: true, shutsDownInstances: true },
-        snap: null,
-        changes: [],
-        stateFile: null,
-        stopKnowsCrashed: true,
-        extensionBump: null,
-        binaries: current.map((binary) => ({ ...binary, revision: '0', path: '/daemon' })),
-        process: facts.process && { ...facts.process, exe: '/daemon' },
-        leftovers: facts.leftovers && { ...facts.leftovers, lxdDebug: false, recoveryTarball: false },
-        failedParts: facts.failedParts.filter(({ part, text }) => !/snap|lx[cd]/i.test(part + text)),
-        log: facts.log.map((line) => ({ ...line, text: rename(line.text), said: line.said && rename(line.said) })),
-      },
-    };
-  });
-  return { ...observation, members, packaging };
-}
+import { repackage } from '../support/repackage.ts';
 
 const HEALTHY = buildObservation({ members: threeMemberSpecs({}) });
 const listKinds = (observation: ClusterObservation) => diagnose(observation, RELEASES).findings.map(({ kind }) => kind);
@@ -137,52 +102,6 @@ describe("the product's packages", () => {
     });
   });
 });
-
-test.for(['deb-incus', 'deb-lxd'] as const)(
-  'no diagnosis or refusal on %s has the words of another packaging',
-  (id) => {
-    const cases = readdirSync('test/cases/incidents').flatMap((name) =>
-      name.endsWith('.json')
-        ? (JSON.parse(
-            readFileSync(`test/cases/incidents/${name}`, 'utf8').replaceAll('/var/snap/lxd/common/lxd', '/data'),
-          ).observation ?? [])
-        : [],
-    );
-    const observations = [...SCENARIOS.map(({ observation }) => observation), ...cases].filter(({ members }) =>
-      members.every(({ facts }) => facts?.install !== 'not-a-snap'),
-    );
-    const foreign = observations.flatMap((original) => {
-      const observation = repackage(original, id);
-      const diagnosis = diagnose(observation, RELEASES);
-      const status = statusMessage({
-        cluster: 'prod',
-        description: null,
-        diagnosis,
-        impact: NO_IMPACT,
-        at: NOW,
-        tookMs: 1,
-        actions: [],
-      });
-      const steps = statusData('prod', diagnosis).remediation.map(({ instructions, commands }) => [
-        instructions,
-        commands,
-      ]);
-      const answer = planAndFormat(observation);
-      const planned =
-        answer.kind === 'plan'
-          ? [answer.plan.rollback, answer.plan.warnings]
-          : [answer.refusal.reasons.map(({ text }) => text), answer.refusal.next];
-      return listForeignWords(getPackaging(observation), [
-        status,
-        explanationMessage('prod', diagnosis, FULL_DEPTH),
-        steps,
-        planned,
-      ]);
-    });
-    expect(observations.length).toBeGreaterThan(100);
-    expect([...new Set(foreign)]).toEqual([]);
-  },
-);
 
 test('stale counts are a fault of LXD only, whose package is patched while it is stopped', () => {
   expect(listKinds(repackage(downgradedAll(), 'deb-incus'))).not.toContain('stale-counter');

@@ -23,7 +23,7 @@ import { createStage, type ChatPlatform, type Stage } from './stage.ts';
 const GROUP = 'Procedures';
 
 /** A scenario and the request. An upgrade has its own samples, because it needs a staged snap. */
-const REQUESTS: Readonly<Record<Exclude<RunType, 'upgrade'>, readonly [scenario: string, line: string]>> = {
+export const REQUESTS: Readonly<Record<Exclude<RunType, 'upgrade'>, readonly [scenario: string, line: string]>> = {
   'sql-live': ['stale-while-serving', 'recover prod'],
   'patch-in-place': ['downgraded-all', 'recover prod'],
   'stop-patch-start': ['stopped-all', 'recover prod'],

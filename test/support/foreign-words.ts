@@ -7,6 +7,8 @@ const LXD = String.raw`\blxc |\bLXD\b(?! (?:or|nor) Incus)|/lib/lxd|(?<![/\w])lx
 
 /** Returns each match with some context. */
 export function listForeignWords({ product }: Packaging, shown: unknown): readonly string[] {
-  const pattern = new RegExp(`.{0,60}(?:${SNAP}${product === 'LXD' ? '' : `|${LXD}`}).{0,40}`, 'g');
-  return [...new Set(JSON.stringify(shown).match(pattern))];
+  const words = product === 'LXD' ? SNAP : `${SNAP}|${LXD}`;
+  const text = JSON.stringify(shown);
+  // The search with context is slow on a long text.
+  return new RegExp(words).test(text) ? [...new Set(text.match(new RegExp(`.{0,60}(?:${words}).{0,40}`, 'g')))] : [];
 }
