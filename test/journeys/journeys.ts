@@ -156,3 +156,31 @@ const DECISIONS: readonly Journey[] = [
 ];
 
 export const JOURNEYS: readonly Journey[] = [...FROM_HELP, ...FROM_STATUS, ...DECISIONS];
+
+/** The scenarios that change the version or use snapd. */
+const SNAP_SCENARIOS = [
+  'downgraded-all',
+  'upgraded',
+  'downgraded-one',
+  'downgraded-minority-patched',
+  'upgrade-waiting',
+  'stale-while-serving',
+  'stopped-all',
+  'broken-release',
+  'bad-patch',
+  'mixed-binaries',
+  'auto-refresh-not-held',
+  'newer-in-channel',
+  'upgrade-due',
+  'left-behind',
+  'refresh-in-progress',
+  'dead-row',
+  'dead-row-waiting',
+  'self-healing',
+  'healing-on',
+  'large',
+];
+
+export const INCUS_JOURNEYS = JOURNEYS.filter(
+  ({ scenario, runs }) => !SNAP_SCENARIOS.includes(scenario) && !runs.includes('unhold'),
+);

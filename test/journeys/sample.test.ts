@@ -1,4 +1,4 @@
-/** One journey per front end. The long suite runs all of them on each. */
+/** One journey per front end, and one on Incus. The long suite runs all of them on each. */
 import { test } from 'vitest';
 import { JOURNEYS } from './journeys.ts';
 import { runJourney } from './team.ts';
@@ -11,5 +11,13 @@ test.skipIf(process.platform !== 'linux').for([
   runJourney(
     frontEnd,
     JOURNEYS.find((journey) => journey.name === name),
+  ),
+);
+
+test.skipIf(process.platform !== 'linux')('Incus: status in database-damaged', () =>
+  runJourney(
+    'Slack',
+    JOURNEYS.find((journey) => journey.name === 'status in database-damaged'),
+    'deb-incus',
   ),
 );

@@ -7,8 +7,10 @@ import { appendFileSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { expect } from 'vitest';
 import { COMMANDS } from '../../commands/index.ts';
-import { runSimulator } from '../../src/simulator/run.ts';
+import { getPackaging } from '../../src/domain/observation/packaging.ts';
+import { runSimulator, type SimulatorOptions } from '../../src/simulator/run.ts';
 import { type Cleanup, closeAll, loadChatClusters, type Person } from '../e2e/support/chat-world.ts';
+import { listForeignWords } from '../support/foreign-words.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
 import { type Card, FRONT_ENDS, type FrontEnd } from './front-ends.ts';
 import { isPoweredOff } from '../../src/simulator/model/network.ts';
@@ -38,6 +40,8 @@ function answerFor({ text }: Card): string {
 }
 
 class Team {
+  readonly #seen: Card[] = [];
+  readonly #help = new Set<string>();
   readonly #chat: FrontEnd;
   readonly #runOn: (member: string, command: string) => Promise<unknown>;
 
@@ -51,7 +55,15 @@ class Team {
     const before = new Map(this.#chat.read(person).map(({ id, text }) => [id, text]));
     await action();
     expect(this.#chat.violations()).toEqual([]);
-    return this.#chat.read(person).filter(({ id, text }) => before.get(id) !== text);
+    const changed = this.#chat.read(person).filter(({ id, text }) => before.get(id) !== text);
+    this.#seen.push(...changed);
+    return changed;
+  }
+
+  /** Lists each version of a card that anyone has seen, except for the help, which is the same for every packaging. */
+  listClusterCards(): readonly Card[] {
+    const all = [...this.#seen, ...this.#chat.read('ada'), ...this.#chat.read('ben')];
+    return all.filter(({ text }) => !this.#help.has(text));
   }
 
   status(person: Person = 'ada'): Promise<readonly Card[]> {
@@ -78,6 +90,7 @@ class Team {
   /** Types the first example in the command's help and, if that is a dry run, the request that it ends with. */
   async tryExample(name: string): Promise<readonly Card[]> {
     const help = await this.#observe('ada', () => this.#chat.type('ada', `/lxd help ${name}`));
+    for (const { text } of help) this.#help.add(text);
     const cards = await this.copy('ada', help, name);
     return cards.some(({ text }) => text.includes('dry run')) ? this.copy('ada', cards, name) : cards;
   }
@@ -118,7 +131,7 @@ class Team {
   }
 }
 
-/** Plays the journey on any members, checks the runs that it leaves, and returns all cards that Ada has seen. */
+/** Plays the journey on any members, checks the runs that it leaves, and returns the cards about the cluster. */
 export async function playJourney(
   frontEnd: keyof typeof FRONT_ENDS,
   journey: Journey,
@@ -137,13 +150,14 @@ export async function playJourney(
       const options = ['-F', 'none', '-i', ssh.keyPath, '-o', `UserKnownHostsFile=${ssh.knownHostsPath}`];
       return promisify(execFile)('ssh', ['-n', ...options, '-p', String(port), `${ssh.user}@${host}`, command]);
     };
-    await journey.play(new Team(chat, runOn));
+    const team = new Team(chat, runOn);
+    await journey.play(team);
 
     const runs = (await chat.lockstep.deps.store.listRuns({ limit: 20 })).toReversed();
     expect(runs.map(({ strategy, state }) => (state === 'succeeded' ? strategy : `${strategy} ${state}`))).toEqual(
       journey.runs,
     );
-    return chat.read('ada');
+    return team.listClusterCards();
   } catch (error) {
     const cards = chat?.read('ada').slice(-5) ?? [];
     error.message += cards.map(({ text, buttons }) => `\n---\n${text}\n[${buttons.join('] [')}]`).join('');
@@ -153,15 +167,27 @@ export async function playJourney(
   }
 }
 
-export async function runJourney(frontEnd: keyof typeof FRONT_ENDS, journey: Journey): Promise<void> {
+export async function runJourney(
+  frontEnd: keyof typeof FRONT_ENDS,
+  journey: Journey,
+  packaging: SimulatorOptions['packaging'] = 'snap-lxd',
+): Promise<void> {
   const folder = makeTemporaryDirectory();
   const cleanup: Cleanup = [async () => folder.remove()];
   try {
     const access = journey.needsShell ? 'shell' : 'restricted';
-    const simulator = await runSimulator({ scenario: journey.scenario, access, dir: folder.path, idleMs: 0 });
+    const simulator = await runSimulator({
+      scenario: journey.scenario,
+      packaging,
+      access,
+      dir: folder.path,
+      idleMs: 0,
+    });
     cleanup.push(() => simulator.close());
     appendFileSync(simulator.config, '    reboot: {settleTime: 0s}\n');
-    await playJourney(frontEnd, journey, simulator.config);
+    const cards = await playJourney(frontEnd, journey, simulator.config);
+    const pkg = getPackaging({ packaging });
+    if (!pkg.hasSnapd) expect(listForeignWords(pkg, cards)).toEqual([]);
     if (journey.runs.length === 0) return;
     const alive = simulator.world.state.members.filter((one) => !isPoweredOff(one) && !one.faults.partitioned);
     expect(new Set(alive.map(({ daemon }) => daemon?.phase))).toEqual(new Set(['serving']));

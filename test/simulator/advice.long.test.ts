@@ -32,21 +32,22 @@ import { requireCluster } from '../contract/cluster.ts';
 import { type AdvisedCluster, type CommandResult, followAdvice } from '../contract/follow-advice.ts';
 import { formatConsoleResult, requireLastData, runConsole } from '../lab/support/console.ts';
 import { SILENT_LOG } from '../support/silent-log.ts';
-import { expectWorking, FAULT_CASES, injectFaults, listRepairs, type PlacedFault } from './faults.ts';
-import { OPERATION_CASES } from './faults.ts';
+import { expectWorking, FAULT_CASES, injectFaults, listRepairs, type FaultCase } from './faults.ts';
+import { onEachPackaging, OPERATION_CASES } from './faults.ts';
 import { INSPECTION } from './model-shell.ts';
 
 /** How much simulated time a daemon that can start needs to become ready, including a retry to find a leader. */
 const START_MS = 5000;
 const POLL_MS = 100;
+const PRODUCT_PATH = /\/var\/snap|\/(?:var\/lib|usr\/libexec)\/incus/g;
 
-async function startSimulator(layout: SimulatorLayout, faults: readonly PlacedFault[]): Promise<Simulator> {
+async function startSimulator(layout: SimulatorLayout, [, faults, packaging]: FaultCase): Promise<Simulator> {
   const play = (actions: ScenarioActions): void => injectFaults(actions, faults);
   const [scenario, series] = [{ name: 'healthy', summary: '', play }, '5.21'] as const;
   mkdirSync(layout.dir, { recursive: true });
-  const state = prepareScenario({ layout, scenario, series, nowMs: Date.now(), seed: 7 });
+  const state = prepareScenario({ layout, scenario, series, packaging, nowMs: Date.now(), seed: 7 });
   saveSimulation(layout, { version: 1, scenario: scenario.name, series, places: [], state });
-  return runSimulator({ scenario: scenario.name, series, dir: layout.dir, idleMs: 0 });
+  return runSimulator({ scenario: scenario.name, series, packaging, dir: layout.dir, idleMs: 0 });
 }
 
 type Exit = Extract<ExecOutcome, { kind: 'exited' }>;
@@ -73,7 +74,7 @@ function createLocalTransport(layout: SimulatorLayout): Transport {
   };
 }
 
-/** Runs the command with LXD's paths inside the member's root. On the workstation, `ssh` enters a member's root. */
+/** Runs the command with the product's paths inside the member's root. On the workstation, `ssh` enters a member's root. */
 async function runCommand(
   layout: SimulatorLayout,
   { info }: Simulator,
@@ -85,7 +86,7 @@ async function runCommand(
     ({ name, host, port }) => `'-p ${port} ${host}') root=${shellQuote(layout.rootOf(name))} ;;`,
   );
   const ssh = `ssh() { case "$1 $2 $3" in ${hosts.join(' ')} *) exit 255 ;; esac; shift 3; LOCKSTEP_ROOT=$root sh -c "$*"; }`;
-  const script = command.replaceAll('/var/snap', `${member === null ? '\\' : ''}$LOCKSTEP_ROOT/var/snap`);
+  const script = command.replaceAll(PRODUCT_PATH, (path) => `${member === null ? '\\' : ''}$LOCKSTEP_ROOT${path}`);
   const { code, stdout, stderr } = await runScript(layout, member ?? 'm1', `${ssh}\n${script}`);
   return { code, output: Buffer.concat([stdout, stderr]).toString() };
 }
@@ -118,12 +119,13 @@ function writeRepair(layout: SimulatorLayout, member: SimulatedMember, action: s
 
 /** Runs `body` on a new cluster. The faults are injected in the given order. */
 async function withFaults<T>(
-  faults: readonly PlacedFault[],
+  faultCase: FaultCase,
   body: (cluster: AdvisedCluster, world: World) => Promise<T>,
 ): Promise<T> {
   const dir = mkdtempSync(join(tmpdir(), 'lockstep-advice-'));
   const layout = buildLayout(join(dir, 'cluster'));
-  const simulator = await startSimulator(layout, faults);
+  const [, faults] = faultCase;
+  const simulator = await startSimulator(layout, faultCase);
   const deps = { clock: createClock(), log: SILENT_LOG, transport: createLocalTransport(layout) };
   const prober = createProber({ ...deps, ids: createIds(), releases: releaseTable, patterns: logPatterns });
   const cluster: AdvisedCluster = {
@@ -149,10 +151,10 @@ async function withFaults<T>(
   }
 }
 
-const CASES = [...FAULT_CASES.filter(([, faults]) => faults.length === 1), ...OPERATION_CASES];
+const CASES = onEachPackaging([...FAULT_CASES.filter(([, faults]) => faults.length === 1), ...OPERATION_CASES]);
 
-test.for(CASES)('the advice resolves %s', ([, faults]) =>
-  withFaults(faults, async (cluster, world) => {
+test.for(CASES)('the advice resolves %s', (faultCase) =>
+  withFaults(faultCase, async (cluster, world) => {
     expect(await followAdvice(cluster, 'lockstep')).not.toEqual([]);
     expectWorking(world);
   }),

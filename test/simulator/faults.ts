@@ -3,11 +3,12 @@ import { expect } from 'vitest';
 import { killDaemon } from '../../src/simulator/model/advance.ts';
 import { writeKeyPair } from '../../src/simulator/model/certificates.ts';
 import { createKeyPair } from '../../src/simulator/model/key-pair.ts';
+import { getRole } from '../../src/simulator/model/local-database.ts';
 import { removeMember } from '../../src/simulator/model/membership.ts';
 import { updateLeader } from '../../src/simulator/model/raft.ts';
-import { listNodeRows } from '../../src/simulator/model/tables.ts';
+import { listNodeRows, SPARE } from '../../src/simulator/model/tables.ts';
 import type { SimulatedMember } from '../../src/simulator/model/types.ts';
-import { startSockets, startUnit } from '../../src/simulator/model/unit.ts';
+import { startShutdownUnit, startSockets, startUnit } from '../../src/simulator/model/unit.ts';
 import { requireMember, type World } from '../../src/simulator/model/world.ts';
 import type { ScenarioActions } from '../../src/simulator/scenario-actions.ts';
 import { findScenario } from '../../src/simulator/scenarios.ts';
@@ -28,6 +29,7 @@ function whileStopped(actions: ScenarioActions, member: SimulatedMember, change:
   change();
   if (!wasRunning) return;
   startSockets(member);
+  startShutdownUnit(member);
   startUnit(actions.world, member);
   actions.advanceSeconds(3);
 }
@@ -165,6 +167,17 @@ export const OPERATION_CASES = (
   ] satisfies (readonly PlacedFault[])[]
 ).map(nameCase);
 
+export type FaultCase = readonly [name: string, faults: readonly PlacedFault[], packaging: 'snap-lxd' | 'deb-incus'];
+
+/** Returns each case for each packaging. Only the simulated snap can change its version. */
+export function onEachPackaging(cases: typeof FAULT_CASES): readonly FaultCase[] {
+  const withoutSkew = cases.filter(([, faults]) => faults.every(([fault]) => fault !== 'version skew'));
+  return [
+    ...cases.map(([name, faults]): FaultCase => [name, faults, 'snap-lxd']),
+    ...withoutSkew.map(([name, faults]): FaultCase => [`${name} with Incus`, faults, 'deb-incus']),
+  ];
+}
+
 export function injectFaults(actions: ScenarioActions, faults: readonly PlacedFault[]): void {
   for (const [fault, name] of faults) MODELS[fault].inject(actions, actions.member(name));
 }
@@ -199,6 +212,8 @@ export function expectWorking({ state }: World): void {
   for (const member of members) {
     expect(member.daemon, member.name).toMatchObject({ phase: 'serving' });
     expect(member.daemon?.frozen, member.name).not.toBe(true);
+    const isReplica = getRole(state.log.configuration, member) !== SPARE;
+    if (isReplica) expect(member.daemon?.log?.index, `the raft log of ${member.name}`).toBe(state.log.index);
     const { firewalled, addressLost, poolMissing, freeBytes } = member.faults;
     expect([firewalled, addressLost, poolMissing, freeBytes === 0], member.name).not.toContain(true);
   }
