@@ -19,6 +19,9 @@ type FaultInjector = (actions: ScenarioActions, member: SimulatedMember) => void
 function stopDaemon(actions: ScenarioActions, member: SimulatedMember): void {
   actions.snapStop([member.name]);
   actions.advanceSeconds(1);
+  // systemd waits 330 s for an Incus that is not ready, which is longer than a scenario's history may be.
+  if (member.unit.stop?.reason === 'stop' && member.daemon?.phase !== 'stopping')
+    killDaemon(actions.world, member, 'KILL');
   while (member.unit.stop !== null) actions.advanceSeconds(1);
 }
 
