@@ -74,7 +74,7 @@ const INCUS_6: Build = {
 };
 
 /** Debian 13's Incus. The scenarios that change the version need snapd, so the series has one build. */
-export const INCUS_BUILDS: SeriesBuilds = { tracking: '', higher: INCUS_6, lower: INCUS_6, older: INCUS_6 };
+const INCUS_BUILDS: SeriesBuilds = { tracking: '', higher: INCUS_6, lower: INCUS_6, older: INCUS_6 };
 
 /** Incus has kept the API extensions of LXD 5.0. The names of the later ones are made up. */
 export function listExtensionNames(release: string): readonly string[] {
