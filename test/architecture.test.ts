@@ -179,7 +179,7 @@ const PROSE_EXCEPTIONS: Readonly<Record<string, string>> = {
   'src/lxd/step-sql.ts': 'SQL statements',
   'src/lxd/member-commands.ts': 'command names',
   'src/lxd/parse/sudo.ts': 'patterns for sudo output',
-  'src/domain/diagnosis/contradictions.ts': 'an LXD log line',
+  'src/domain/diagnosis/database/contradictions.ts': 'an LXD log line',
   'src/domain/time/parse-time.ts': 'a regular expression',
   'src/adapters/metrics/registry.ts': 'metric help text, kept next to the metric name',
   'src/adapters/ssh/connection.ts': 'ssh2 error messages',

@@ -4,8 +4,8 @@
  * inconclusive probe never permits a change.
  */
 import type { RefusalCode } from '../domain/enums/refusal-codes.ts';
-import { APPLICATION_ERRORS } from '../domain/diagnosis/dial-errors.ts';
-import { isWrapperError, findNewestFatal, WAITING_FOR_LEADER } from '../domain/diagnosis/log-analysis.ts';
+import { APPLICATION_ERRORS } from '../domain/diagnosis/facts/dial-errors.ts';
+import { isWrapperError, findNewestFatal, WAITING_FOR_LEADER } from '../domain/diagnosis/facts/log-analysis.ts';
 import type { Diagnosis } from '../domain/diagnosis/types.ts';
 import type { Finding } from '../domain/finding/finding.ts';
 import type { ClusterObservation, MemberFacts, MemberObservation } from '../domain/observation/observation.ts';

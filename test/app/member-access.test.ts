@@ -6,7 +6,7 @@ import { watchOnce } from '../../src/app/watch/watch-once.ts';
 import { assessHealth } from '../../src/domain/diagnosis/health.ts';
 import { diagnose } from '../../src/planner/triage.ts';
 import { INITIAL_WATCH_STATE } from '../../src/domain/watch/watch-state.ts';
-import { formatMissingMembersYaml } from '../../src/messages/findings/membership.ts';
+import { formatMissingMembersYaml } from '../../src/messages/findings/inventory.ts';
 import { aCluster } from '../support/cluster.ts';
 import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
 import { downgradedAll, revertedWhileOnline } from '../support/planning.ts';

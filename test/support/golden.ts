@@ -4,7 +4,10 @@
  * message once.
  */
 import { richTextToString } from '../../src/domain/common/rich-text.ts';
-import { checkVersionChange, type VersionCheckResult } from '../../src/domain/diagnosis/check-version-change.ts';
+import {
+  checkVersionChange,
+  type VersionCheckResult,
+} from '../../src/domain/diagnosis/versions/check-version-change.ts';
 import type { Finding } from '../../src/domain/finding/finding.ts';
 import {
   type Advice,

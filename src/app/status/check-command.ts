@@ -4,7 +4,7 @@
  */
 import { checkMessage } from '../../chat/views/answers.ts';
 import type { CheckData } from '../../domain/json-output.ts';
-import { checkVersionChange, type VersionCheckResult } from '../../domain/diagnosis/check-version-change.ts';
+import { checkVersionChange, type VersionCheckResult } from '../../domain/diagnosis/versions/check-version-change.ts';
 import { findChannelHead, parseChannel } from '../../domain/observation/channel.ts';
 import { parseReleaseVersion } from '../../domain/observation/release.ts';
 import type { ChannelHead } from '../../domain/observation/snap-updates.ts';

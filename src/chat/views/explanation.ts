@@ -7,7 +7,7 @@ import { findNextStep, type RemediationStep } from '../../domain/finding/remedia
 import type { ExplanationData } from '../../domain/json-output.ts';
 import type { Evidence, Finding } from '../../domain/finding/finding.ts';
 import { formatFindingCause, formatFindingTitle } from '../../messages/findings/index.ts';
-import { formatMissingMembersYaml } from '../../messages/findings/membership.ts';
+import { formatMissingMembersYaml } from '../../messages/findings/inventory.ts';
 import { formatEvidence, formatEvidenceSource } from '../../messages/evidence.ts';
 import { splitSentences, listAll } from '../../text/grammar.ts';
 import { verbatim, code, divider, heading, message, note, text, richTextParts } from '../build.ts';

@@ -12,7 +12,7 @@ import { formatPlainFindingTitle, formatFindingTitle } from '../../messages/find
 import { hasImpact, NO_IMPACT, type InstanceImpact } from '../../domain/message-params/impact.ts';
 import { formatImpact } from '../../messages/impact.ts';
 import { formatSilence } from '../../messages/findings/connectivity.ts';
-import { formatMissingMembersYaml } from '../../messages/findings/membership.ts';
+import { formatMissingMembersYaml } from '../../messages/findings/inventory.ts';
 import { takeFitting, countPhoneLines, PHONE_WIDTH } from '../budget.ts';
 import { joinSentences, truncateSentences } from '../../text/grammar.ts';
 import { mono, verbatim, heading, message, note, richTextParts, table, text } from '../build.ts';

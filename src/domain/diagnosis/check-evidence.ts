@@ -5,7 +5,7 @@
 import type { CheckId } from '../enums/check-ids.ts';
 import { isSupported, type ResourceFacts } from '../observation/observation.ts';
 import type { DiagnosisContext, ReachableMember } from './diagnosis-context.ts';
-import { getEffectiveCount, hasReachedLeader } from './version-skew.ts';
+import { getEffectiveCount, hasReachedLeader } from './versions/version-skew.ts';
 import { isRunning, servesDatabase, isReady } from '../cluster/liveness.ts';
 import { isPending } from '../cluster/freshness.ts';
 import { isUnprivileged } from '../cluster/host-state.ts';

@@ -12,11 +12,11 @@ import {
   type NodeRow,
 } from '../observation/observation.ts';
 import type { ReleaseTable } from '../observation/release.ts';
-import { hasDowngradeFix, getInstalledCount, getRunningCount } from './installed-binary.ts';
-import { findDaemonStartTime, isRecentLine, findNewestFatal, findUnrecognizedError } from './log-analysis.ts';
-import { relabelLostLeaderErrors } from './lost-leader.ts';
-import { getDaemonPhase } from './daemon-phase.ts';
-import { chooseNodesTable } from './nodes-table.ts';
+import { hasDowngradeFix, getInstalledCount, getRunningCount } from './facts/installed-binary.ts';
+import { findDaemonStartTime, isRecentLine, findNewestFatal, findUnrecognizedError } from './facts/log-analysis.ts';
+import { relabelLostLeaderErrors } from './facts/lost-leader.ts';
+import { getDaemonPhase } from './facts/daemon-phase.ts';
+import { chooseNodesTable } from './facts/nodes-table.ts';
 import type { ChosenNodesTable, MemberAssessment } from './types.ts';
 import { assignHistories, listDeadMembers, type PlacedMember } from '../cluster/history.ts';
 import { findClusterPackaging, type Packaging } from '../observation/packaging.ts';

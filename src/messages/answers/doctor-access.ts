@@ -4,7 +4,7 @@ import type { StepGroup } from '../../domain/enums/step-groups.ts';
 import type { FindingData } from '../../domain/message-params/finding-params.ts';
 import type { ClusterConfig, Member } from '../../domain/observation/cluster-config.ts';
 import type { Reachability } from '../../domain/observation/observation.ts';
-import { formatMismatches, formatMissingMembersYaml } from '../findings/membership.ts';
+import { formatMismatches, formatMissingMembersYaml } from '../findings/inventory.ts';
 import { listAll } from '../../text/grammar.ts';
 import {
   formatUpdateCommand,

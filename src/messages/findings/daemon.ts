@@ -1,4 +1,4 @@
-/** Messages for findings about one member's LXD daemon: stopped, disabled, hung or crash-looping. */
+/** Messages for findings about one member's LXD daemon: stopped, disabled or crash-looping. */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { formatDuration } from '../../text/time.ts';
 import { listTruncated, quoteOutput, joinSentences, inflect } from '../../text/grammar.ts';
@@ -10,13 +10,9 @@ import type { Packaging } from '../../domain/observation/packaging.ts';
 type DaemonFindingKind =
   | 'daemon-down'
   | 'unit-failed-or-disabled'
-  | 'socket-missing'
   | 'crash-loop-other-cause'
   | 'raft-damaged'
-  | 'release-fails'
-  | 'units-missing'
-  | 'daemon-stopping'
-  | 'daemon-hung';
+  | 'units-missing';
 
 export const DAEMON_FINDING_MESSAGES: FindingMessages<DaemonFindingKind> = {
   'daemon-down': ({ members, says }, pkg) => {
@@ -92,14 +88,6 @@ export const DAEMON_FINDING_MESSAGES: FindingMessages<DaemonFindingKind> = {
     }
   },
 
-  'socket-missing': ({ members }, pkg) => ({
-    title: `${pkg.product} is running on ${listTruncated(members)} but its socket is not responding`,
-    cause:
-      `The service is active and the process is running, but the unix socket is missing, refuses connections or does not respond. ` +
-      `The socket unit may be stopped, the socket file may have been deleted, or the daemon may be hung. ` +
-      `Without the socket, neither local tools nor Lockstep can query this daemon.`,
-  }),
-
   'crash-loop-other-cause': ({ members, says: { line } }, pkg) => {
     const names = listTruncated(members);
     const headline = `${pkg.product} is crash-looping on ${names}`;
@@ -122,8 +110,6 @@ export const DAEMON_FINDING_MESSAGES: FindingMessages<DaemonFindingKind> = {
 
   'raft-damaged': formatDamagedDatabase,
 
-  'release-fails': formatFailingRelease,
-
   'units-missing': ({ members, says: { change, said } }, pkg) => {
     const names = listTruncated(members);
     return {
@@ -132,41 +118,6 @@ export const DAEMON_FINDING_MESSAGES: FindingMessages<DaemonFindingKind> = {
         `systemd has no unit to run ${pkg.product} with on ${names}, so ${pkg.product} cannot be started there.`,
         said === null ? null : `snapd failed on this in change ${change}: ${quoteOutput(said)}.`,
         `snapd writes these units, and an interrupted refresh can leave them deleted. LXD's data is not affected.`,
-      ),
-    };
-  },
-
-  'daemon-stopping': ({ members, says: { forMs, isStuck, hasExited } }, pkg) => {
-    const names = listTruncated(members);
-    return {
-      title: `${pkg.product} ${forMs === null ? 'is' : 'has been'} shutting down on ${names}${forMs === null ? '' : ` for ${formatDuration(forMs)}`}`,
-      cause:
-        hasExited && pkg.hasSnapd
-          ? `The daemon on ${names} has exited, but the snap's stop script is still running. It shuts down LXCFS and unmounts file systems, and LXD cannot start until it ends.`
-          : `${pkg.product} on ${names} was asked to stop and takes no new requests, but its process has not exited. ` +
-            `It waits for running operations such as "${pkg.client} exec" sessions, by default for 5 min, and at a host shutdown also for its instances.`,
-    };
-  },
-
-  'daemon-hung': ({ members, says: { of, pid, silentMs } }, pkg) => {
-    const names = listTruncated(members);
-    const silence =
-      silentMs === null ? null : `The cluster has had no heartbeat from it for ${formatDuration(silentMs)}.`;
-    const impact = `All ${pkg.product} commands on ${names} hang, but instances keep running.`;
-    if (of === 'suspended') {
-      return {
-        title: `${pkg.product} is frozen on ${names}: its process is suspended`,
-        cause: joinSentences(`A signal or a debugger has stopped process ${pid}.`, silence, impact),
-      };
-    }
-    return {
-      title: `${pkg.product} is hung on ${names}: it is running but does not respond`,
-      cause: joinSentences(
-        of === 'uninterruptible'
-          ? `Process ${pid} is blocked in the kernel, usually on unresponsive storage, and cannot be ended until that responds.`
-          : `The service is active and process ${pid} exists, but it does not answer on its socket, so it would not react to a request to restart either.`,
-        silence,
-        impact,
       ),
     };
   },
@@ -202,30 +153,6 @@ function formatDamagedDatabase(
       (isFirstNode
         ? `The member that founded the cluster (raft ID 1) must not start without a database, because it would create a new, empty one.`
         : `A member that starts without its copy gets a new one from the leader. This is safe only while the others keep their quorum.`),
-  };
-}
-
-function formatFailingRelease(
-  { members, says: { release, said, previous } }: FindingData<'release-fails'>,
-  pkg: Packaging,
-): FindingText {
-  const everywhere = members.length === 1 ? listTruncated(members) : `all ${members.length} reachable members`;
-  const target = previous?.release ?? 'the previous release';
-  const isMigrated = previous?.canOpenDatabase === false;
-  return {
-    title: `LXD ${release === null ? '' : `${release} `}fails to start on ${everywhere} since the refresh: ${quoteOutput(said)}`,
-    cause: joinSentences(
-      `The same error appeared on ${everywhere} after a refresh, so the cause is the new release rather than one host.`,
-      isMigrated
-        ? `It has already migrated the database, so ${target} can no longer open it.`
-        : previous?.isBehind === true
-          ? `It has already recorded more API extensions than ${target} has, so going back would leave all members crash-looping.`
-          : previous?.canOpenDatabase === true
-            ? `The database schema is unchanged, so ${target} can still open it.`
-            : `Going back works only if the new release has not migrated the database schema.`,
-      ...(previous === null ? ['The members do not all keep the same previous revision.'] : []),
-      `Instances keep running. Do not use "snap revert", which shuts them down.`,
-    ),
   };
 }
 

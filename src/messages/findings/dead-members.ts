@@ -20,9 +20,7 @@ function getHostStates(pkg: Packaging): Readonly<Record<DeadHostState, (names: s
 const RETURN_RISK =
   'A member that returns with its old database can form a second cluster, and start instances that already run elsewhere.';
 
-export const DEAD_MEMBER_FINDING_MESSAGES: FindingMessages<
-  'dead-member-running' | 'recovery-unfinished' | 'declared-dead' | 'stale-entry'
-> = {
+export const DEAD_MEMBER_FINDING_MESSAGES: FindingMessages<'dead-member-running' | 'declared-dead' | 'stale-entry'> = {
   'dead-member-running': ({ members, says: { runs, instances, unreachable, isOnlyInstances, overwritten } }, pkg) => {
     const names = listTruncated(members);
     const { members: confirmed = [], unconfirmed = [] } = overwritten ?? {};
@@ -43,21 +41,6 @@ export const DEAD_MEMBER_FINDING_MESSAGES: FindingMessages<
         unreachable.length === 0
           ? null
           : `Lockstep cannot probe ${listTruncated(unreachable)}, but the other members reach ${pkg.product} there.`,
-      ),
-    };
-  },
-
-  'recovery-unfinished': ({ members, says: { run, isReachable } }, pkg) => {
-    const names = listTruncated(members);
-    return {
-      title: `A quorum recovery is unfinished on ${names}, and members that it left out are back`,
-      cause: joinSentences(
-        isReachable
-          ? `Run ${run} has rewritten the raft log on ${names}, but ${pkg.product} has not used it yet, so undoing that loses nothing.`
-          : `Run ${run} may have rewritten the raft log on ${names}, which Lockstep cannot probe.`,
-        isReachable
-          ? `A start of ${pkg.product} there can form a second cluster. The members that are back have the newest data.`
-          : `If ${pkg.product} has started there, it is a second cluster and may have newer data than the members that are back.`,
       ),
     };
   },

@@ -1,11 +1,9 @@
-/** Messages for findings about the hosts (clocks, disk space, addresses, LXCFS) and LXD's automatic cluster healing. */
+/** Messages for findings about the hosts: clocks, disk space, addresses and LXCFS. */
 import { listTruncated, formatMebibytes, formatReported } from '../../text/grammar.ts';
 import { formatDuration } from '../../text/time.ts';
 import type { FindingMessages } from './types.ts';
 
-export const HOST_FINDING_MESSAGES: FindingMessages<
-  'clock-skew' | 'disk-low' | 'address-missing' | 'lxcfs-dead' | 'healing-on' | 'healing-stopped-networks'
-> = {
+export const HOST_FINDING_MESSAGES: FindingMessages<'clock-skew' | 'disk-low' | 'address-missing' | 'lxcfs-dead'> = {
   'clock-skew': ({ members, says }, pkg) => {
     if (says.of === 'logged') {
       return {
@@ -68,20 +66,6 @@ export const HOST_FINDING_MESSAGES: FindingMessages<
       `LXCFS, which gives containers their own view of memory and load, was terminated while instances were running. This happens when ${pkg.product} is stopped during a failed start. ` +
       `Containers on ${listTruncated(members)} get "Transport endpoint is not connected" when they read /proc/meminfo. ` +
       `The only fix is to restart those containers. Virtual machines are not affected.`,
-  }),
-
-  'healing-on': ({ members, says: { thresholdS } }, pkg) => ({
-    title: `Automatic healing is enabled (${thresholdS} s) while ${listTruncated(members)} may be offline`,
-    cause:
-      `Because cluster.healing_threshold is set, ${pkg.product} evacuates a member after ${thresholdS} s without a heartbeat and starts its instances elsewhere. ` +
-      `Containers keep running when their member's daemon is down or cut off, so an instance could run twice on the same volume and corrupt its data. ` +
-      `Set the threshold to 0 before any recovery, and restore it afterward.`,
-  }),
-  'healing-stopped-networks': ({ members, says: { release, healed } }, pkg) => ({
-    title: `Automatic healing may have stopped the networks on ${listTruncated(members)}`,
-    cause:
-      `When ${pkg.product} ${release} heals a member, here ${listTruncated(healed)}, the leader stops its own networks and still lists them as created. ` +
-      `The instances on the leader then lose their connection. This is fixed in 5.21.5 and 6.6.`,
   }),
 };
 

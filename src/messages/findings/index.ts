@@ -9,17 +9,30 @@ import { RESOURCE_FINDING_MESSAGES } from './resources.ts';
 import { DAEMON_FINDING_MESSAGES } from './daemon.ts';
 import { DEAD_MEMBER_FINDING_MESSAGES } from './dead-members.ts';
 import { HOST_FINDING_MESSAGES } from './host.ts';
-import { INCOMPLETE_FINDING_MESSAGES } from './incomplete.ts';
+import { INCOMPLETE_FINDING_MESSAGES } from './incomplete-probe.ts';
 import { LEFTOVER_FINDING_MESSAGES } from './leftovers.ts';
 import { PROGRAM_FINDING_MESSAGES } from './member-program.ts';
 import { MEMBERSHIP_FINDING_MESSAGES } from './membership.ts';
-import { UPDATE_FINDING_MESSAGES } from './available-update.ts';
+import { UPDATE_FINDING_MESSAGES } from './update-findings.ts';
 import { QUORUM_FINDING_MESSAGES } from './quorum.ts';
 import { CONNECTIVITY_FINDING_MESSAGES } from './connectivity.ts';
 import { SCHEMA_FINDING_MESSAGES } from './schema.ts';
 import { SNAP_FINDING_MESSAGES } from './snap.ts';
 import { STALE_COUNT_FINDING_MESSAGES } from './stale-count.ts';
-import { VERSION_FINDING_MESSAGES } from './versions.ts';
+import { VERSION_FINDING_MESSAGES } from './mixed-versions.ts';
+import { STUCK_DAEMON_MESSAGES } from './stuck-daemon.ts';
+import { FAILING_RELEASE_MESSAGES } from './failing-release.ts';
+import { UNFINISHED_RECOVERY_MESSAGES } from './unfinished-recovery.ts';
+import { HEALING_MESSAGES } from './healing.ts';
+import { LOCK_FILES_MESSAGES } from './lock-files.ts';
+import { INVENTORY_MESSAGES } from './inventory.ts';
+import { DEAD_ROW_MESSAGES } from './dead-row.ts';
+import { CLUSTER_IDENTITY_MESSAGES } from './cluster-identity.ts';
+import { CONTRADICTIONS_MESSAGES } from './contradictions.ts';
+import { ISOLATION_MESSAGES } from './isolation.ts';
+import { SLOW_DATABASE_MESSAGES } from './slow-database.ts';
+import { SNAP_CHANGES_MESSAGES } from './snap-changes.ts';
+import { LATENT_SKEW_MESSAGES } from './latent-skew.ts';
 import type { FindingText, FindingMessages } from './types.ts';
 import { INSTANCE_FINDING_MESSAGES } from './instances.ts';
 import { PACKAGE_FINDING_MESSAGES } from './packages.ts';
@@ -43,6 +56,19 @@ const FINDING_MESSAGES: FindingMessages<FindingData['kind']> = {
   ...RESOURCE_FINDING_MESSAGES,
   ...INSTANCE_FINDING_MESSAGES,
   ...INCOMPLETE_FINDING_MESSAGES,
+  ...STUCK_DAEMON_MESSAGES,
+  ...FAILING_RELEASE_MESSAGES,
+  ...UNFINISHED_RECOVERY_MESSAGES,
+  ...HEALING_MESSAGES,
+  ...LOCK_FILES_MESSAGES,
+  ...INVENTORY_MESSAGES,
+  ...DEAD_ROW_MESSAGES,
+  ...CLUSTER_IDENTITY_MESSAGES,
+  ...CONTRADICTIONS_MESSAGES,
+  ...ISOLATION_MESSAGES,
+  ...SLOW_DATABASE_MESSAGES,
+  ...SNAP_CHANGES_MESSAGES,
+  ...LATENT_SKEW_MESSAGES,
   ...UPDATE_FINDING_MESSAGES,
 };
 

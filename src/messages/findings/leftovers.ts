@@ -1,15 +1,8 @@
-/** Messages for findings about leftover files, overridden binaries and locks held by another Lockstep installation. */
-import { formatLockHolders } from '../lock-holders.ts';
+/** Messages for findings about leftover files and overridden binaries. */
 import { listTruncated, joinSentences } from '../../text/grammar.ts';
 import type { FindingMessages } from './types.ts';
 
-type LeftoverFindingKind =
-  | 'patch-left-over'
-  | 'recovery-tarball'
-  | 'lxd-debug'
-  | 'extension-bump-env'
-  | 'held-elsewhere'
-  | 'marker-unreadable';
+type LeftoverFindingKind = 'patch-left-over' | 'recovery-tarball' | 'lxd-debug' | 'extension-bump-env';
 
 export const LEFTOVER_FINDING_MESSAGES: FindingMessages<LeftoverFindingKind> = {
   'patch-left-over': ({ members }, pkg) => ({
@@ -44,19 +37,5 @@ export const LEFTOVER_FINDING_MESSAGES: FindingMessages<LeftoverFindingKind> = {
       `LXD_ARTIFICIALLY_BUMP_API_EXTENSIONS is set for the daemon on ${listTruncated(members)}. ` +
       `This variable is meant for ${pkg.product}'s own tests: it changes the count that ${pkg.product} records and compares, but not what the binary supports. ` +
       `The counts are unreliable while it is set, so Lockstep does not plan a recovery.`,
-  }),
-
-  'held-elsewhere': ({ members, says: { markers } }) => ({
-    title: `Another Lockstep has locked ${listTruncated(members)}: ${formatLockHolders(markers)}`,
-    cause:
-      `Two recoveries at the same time would undo each other, so this Lockstep does not plan or start a run while the other holds an unexpired lock on any member. ` +
-      `The other run may change the state shown here at any time.`,
-  }),
-
-  'marker-unreadable': ({ members }, pkg) => ({
-    title: `Invalid lock file on ${listTruncated(members)}`,
-    cause:
-      `Lockstep cannot parse the file at its lock path and never overwrites it, because it may belong to a newer Lockstep version or may have been created by hand. ` +
-      `No run can be planned or started while the file exists.`,
   }),
 };

@@ -1,15 +1,12 @@
-/**
- * Messages for findings about the cluster database: lost quorum, a split, members that are cut off, stale heartbeats and
- * unanswered queries.
- */
+/** Messages for findings about a lost quorum and stale heartbeats. */
 import type { DialErrorKind, FindingData } from '../../domain/message-params/finding-params.ts';
-import { listTruncated, quoteOutput, joinSentences, inflect, plural, formatReported } from '../../text/grammar.ts';
+import { listTruncated, quoteOutput, joinSentences, inflect } from '../../text/grammar.ts';
 import { formatDuration } from '../../text/time.ts';
 import type { FindingText, FindingMessages } from './types.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 
 /** Clauses that complete "m1 and m2 are running but", and the same errors where they cut off only some members. */
-const DIAL_ERRORS: Readonly<Record<DialErrorKind, { readonly symptom: string; readonly reason: string }>> = {
+export const DIAL_ERRORS: Readonly<Record<DialErrorKind, { readonly symptom: string; readonly reason: string }>> = {
   expired: { symptom: "reject each other's certificates", reason: 'a certificate is expired or not yet valid' },
   certificate: { symptom: "reject each other's certificates", reason: 'the cluster certificate is rejected' },
   forbidden: {
@@ -28,66 +25,9 @@ const DIAL_ERRORS: Readonly<Record<DialErrorKind, { readonly symptom: string; re
   },
 };
 
-export const QUORUM_FINDING_MESSAGES: FindingMessages<
-  | 'quorum-lost'
-  | 'heartbeat-stale'
-  | 'database-silent'
-  | 'database-slow'
-  | 'peer-unreachable'
-  | 'member-unresponsive'
-  | 'cluster-split'
-> = {
+export const QUORUM_FINDING_MESSAGES: FindingMessages<'quorum-lost' | 'heartbeat-stale'> = {
   'quorum-lost': ({ members, says }, pkg) =>
     says.of === 'apart' ? formatDisconnectedVoters(says, pkg) : formatMissingVoters(members, says),
-
-  'cluster-split': ({ says: { groups } }) => {
-    const sizes = groups.map(({ members, instances }) => `${listTruncated(members)}: ${plural(instances, 'instance')}`);
-    return {
-      title: `Split cluster: ${groups.length} groups each have a leader (${sizes.join('; ')})`,
-      cause: joinSentences(
-        `Each group accepts changes that the other never sees, and both can run the same instance, which corrupts it on shared storage.`,
-        ...groups.map(
-          ({ members, leader, instances }) =>
-            `${listTruncated(members)}: leader ${leader === null ? 'unknown' : formatReported(leader)}, ${plural(instances, 'running instance')}.`,
-        ),
-        `This happens when members return after a quorum loss recovery that gave them up. The databases cannot be merged. The Lockstep configuration is not the cause.`,
-      ),
-    };
-  },
-
-  'peer-unreachable': ({ members, says: { direction, peers, trouble, said } }, pkg) => {
-    const [names, others] = [listTruncated(members), listTruncated(peers)];
-    const [from, to] = direction === 'outbound' ? [names, others] : [others, names];
-    const { reason } = DIAL_ERRORS[trouble];
-    return {
-      title: `${from} cannot connect to ${to}: ${said === null ? reason : quoteOutput(said)}`,
-      cause:
-        `${pkg.product} is running on ${names}, but it is cut off from the rest of the cluster: ${reason}. ` +
-        `The other members have a leader and keep working. Instances keep running.`,
-    };
-  },
-
-  'member-unresponsive': ({ members, says: { request, responsive, diskError } }, pkg) => {
-    const names = listTruncated(members);
-    if (request === 'leader') {
-      return {
-        title: `${pkg.product} on ${names} cannot find the database leader, although the cluster has one`,
-        cause:
-          `${pkg.product} on ${names} has been looking for the leader for more than 5 min, while ${listTruncated(responsive)} can reach it. ` +
-          `No connection error is known, so the daemon is probably stuck, or its list of members is outdated. Instances keep running.`,
-      };
-    }
-    return {
-      title: `${pkg.product} on ${names} reports that it is ready, but ${request === 'api' ? 'its API' : 'its database connection'} does not respond`,
-      cause: joinSentences(
-        `${request === 'api' ? `Commands such as "${pkg.client} cluster list"` : 'All commands that need the cluster database'} hang or fail on ${names}${responsive.length === 0 ? '' : `, while ${listTruncated(responsive)} ${inflect(responsive.length, 'responds', 'respond')}`}.`,
-        diskError === null
-          ? `The cluster has a leader, so the daemon is probably stuck on a dead connection or overloaded.`
-          : `Its log points to the disk: ${quoteOutput(diskError)}.`,
-        'Instances keep running.',
-      ),
-    };
-  },
 
   'heartbeat-stale': ({ members, says: { ages, thresholdS, areOthersFresh, isStart } }, pkg) => {
     const count = members.length;
@@ -106,20 +46,6 @@ export const QUORUM_FINDING_MESSAGES: FindingMessages<
       ),
     };
   },
-
-  'database-slow': ({ members }, pkg) => ({
-    title: `Database transactions keep timing out on ${listTruncated(members)}`,
-    cause:
-      `${pkg.product} on ${listTruncated(members)} has logged repeated timeouts of the cluster database in the last 10 min, so some requests are slow or fail. ` +
-      `The usual causes are a slow disk on a voter, an overloaded leader, and packet loss between the members.`,
-  }),
-  'database-silent': ({ members, says: { said, full } }, pkg) => ({
-    title: `${pkg.product} is running on ${listTruncated(members)}, but the cluster database is not responding${said === null ? '' : `: ${quoteOutput(said)}`}`,
-    cause:
-      `${pkg.product} on ${listTruncated(members)} reports that it is ready, but queries to the cluster database get no response. ` +
-      `Almost every ${pkg.client} command hangs or fails and nothing can be changed, but instances keep running. ` +
-      `${full.length > 0 ? `The full disk on ${listTruncated(full)} is the likely cause.` : 'The daemons are either stuck on a dead database connection or have no leader.'} This is not version skew.`,
-  }),
 };
 
 type DisconnectedVoters = Extract<FindingData<'quorum-lost'>['says'], { readonly of: 'apart' }>;

@@ -1,6 +1,6 @@
 /** Builders for remediation steps before they are ordered: an action, its members, one sentence and exact commands. */
 import type { MemberName } from '../../domain/common/ids.ts';
-import { isNewChange } from '../../domain/diagnosis/snap-changes.ts';
+import { isNewChange } from '../../domain/diagnosis/packaging/snap-changes.ts';
 import type { RemediationAction } from '../../domain/enums/remediation-actions.ts';
 import type { FindingKind } from '../../domain/finding/finding-kinds.ts';
 import type { Finding } from '../../domain/finding/finding.ts';

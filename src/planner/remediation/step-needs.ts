@@ -1,6 +1,6 @@
 /** What each remediation action needs, how to tell that a need holds in a snapshot, and which actions establish it. */
 import { isReady } from '../../domain/cluster/liveness.ts';
-import { isClusterOperational } from '../../domain/diagnosis/version-skew.ts';
+import { isClusterOperational } from '../../domain/diagnosis/versions/version-skew.ts';
 import type { MemberName } from '../../domain/common/ids.ts';
 import type { Need, RemediationAction } from '../../domain/enums/remediation-actions.ts';
 import type { FindingKind } from '../../domain/finding/finding-kinds.ts';

@@ -8,7 +8,7 @@
  * different times, and the SQL statement's `WHERE` condition makes all but the first a no-op.
  */
 import type { PatchParams } from '../../domain/enums/step-kinds.ts';
-import { isSkewFailure, findNewestFatal, getWaitReason } from '../../domain/diagnosis/log-analysis.ts';
+import { isSkewFailure, findNewestFatal, getWaitReason } from '../../domain/diagnosis/facts/log-analysis.ts';
 import type { NodeRow, MemberRow } from '../../domain/observation/observation.ts';
 import type { ExcludedMember, PlanEffects } from '../../domain/plan/effects.ts';
 import { listRunningInstanceCounts, buildCommonWarnings } from '../shared/effects.ts';

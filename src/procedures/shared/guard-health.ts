@@ -3,7 +3,7 @@
  * loop is caused by version skew, the database can reach a quorum, there is disk space for a backup, and no finding
  * blocks the change.
  */
-import { isSkewFailure, findNewestFatal } from '../../domain/diagnosis/log-analysis.ts';
+import { isSkewFailure, findNewestFatal } from '../../domain/diagnosis/facts/log-analysis.ts';
 import { getFindingTraits, type FindingKind } from '../../domain/finding/finding-kinds.ts';
 import { isSupported, type MemberFacts, type SnapChange } from '../../domain/observation/observation.ts';
 import { guardHealing } from './healing.ts';

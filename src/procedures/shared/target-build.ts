@@ -3,7 +3,7 @@
  * Its API extension count must be measured on a member, and its revision must be known for each architecture. Otherwise
  * the result is a refusal reason, never a guess.
  */
-import { getCommonFixStatus } from '../../domain/diagnosis/installed-binary.ts';
+import { getCommonFixStatus } from '../../domain/diagnosis/facts/installed-binary.ts';
 import type { TargetRefusalParams } from '../../domain/message-params/refusal-params.ts';
 import { listInstalledSeries, parseReleaseVersion, type Release, findTrack } from '../../domain/observation/release.ts';
 import { findClusterTrack, isOffTrack } from './builds.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { getDaemonPhase } from '../../../src/domain/diagnosis/daemon-phase.ts';
+import { getDaemonPhase } from '../../../src/domain/diagnosis/facts/daemon-phase.ts';
 import type { LogFact, MemberFacts, UnitFacts } from '../../../src/domain/observation/observation.ts';
 import type { DaemonState } from '../../support/observation-spec.ts';
 import { logLine, NOW, buildObservation } from '../../support/observation.ts';

@@ -8,7 +8,7 @@ import {
   getInstalledCount,
   getRunningCount,
   runsInstalledBinary,
-} from '../../../src/domain/diagnosis/installed-binary.ts';
+} from '../../../src/domain/diagnosis/facts/installed-binary.ts';
 import type { InstalledCount } from '../../../src/domain/diagnosis/types.ts';
 import type { BinaryFacts, MemberFacts, SnapFacts } from '../../../src/domain/observation/observation.ts';
 import type { Release, ReleaseTable } from '../../../src/domain/observation/release.ts';

@@ -4,7 +4,7 @@ import {
   getInstalledCount,
   getRunningCount,
   runsInstalledBinary,
-} from '../../../src/domain/diagnosis/installed-binary.ts';
+} from '../../../src/domain/diagnosis/facts/installed-binary.ts';
 import type { InstalledCount } from '../../../src/domain/diagnosis/types.ts';
 import type { MemberFacts } from '../../../src/domain/observation/observation.ts';
 import type { MemberSpec } from '../../support/observation-spec.ts';

@@ -9,7 +9,7 @@ import {
   WAITING_FOR_LEADER,
   WAITING_FOR_VERSIONS,
   getWaitReason,
-} from '../../../src/domain/diagnosis/log-analysis.ts';
+} from '../../../src/domain/diagnosis/facts/log-analysis.ts';
 import type { LogFact, MemberFacts } from '../../../src/domain/observation/observation.ts';
 import { logLine, NOW, buildObservation } from '../../support/observation.ts';
 

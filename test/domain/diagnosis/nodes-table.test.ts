@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { chooseNodesTable, listConflictingReads } from '../../../src/domain/diagnosis/nodes-table.ts';
+import { chooseNodesTable, listConflictingReads } from '../../../src/domain/diagnosis/facts/nodes-table.ts';
 import type { ClusterObservation, MemberFacts, NodesTable } from '../../../src/domain/observation/observation.ts';
 import { NOW, buildObservation } from '../../support/observation.ts';
 

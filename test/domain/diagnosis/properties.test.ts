@@ -8,7 +8,7 @@ import { findPerformingCommand } from '../../../src/domain/finding/remediation-s
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { STRATEGIES } from '../../../src/domain/enums/strategy-names.ts';
-import { checkVersionChange } from '../../../src/domain/diagnosis/check-version-change.ts';
+import { checkVersionChange } from '../../../src/domain/diagnosis/versions/check-version-change.ts';
 import type { FindingKind } from '../../../src/domain/finding/finding-kinds.ts';
 import { sortByCause } from '../../../src/domain/finding/checks.ts';
 import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';

@@ -5,7 +5,7 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { STRATEGIES } from '../../../src/domain/enums/strategy-names.ts';
-import { checkVersionChange } from '../../../src/domain/diagnosis/check-version-change.ts';
+import { checkVersionChange } from '../../../src/domain/diagnosis/versions/check-version-change.ts';
 import { diagnose } from '../../../src/planner/triage.ts';
 import { arbitraryObservationSpec } from '../../support/arbitrary-observation.ts';
 import type { ObservationSpec } from '../../support/observation-spec.ts';

@@ -1,7 +1,7 @@
 /** The steps for members that cannot reach each other, reject each other's certificates or have no quorum. */
 import { runOn } from '../../../procedures/shared/manual-commands.ts';
 import { lowercaseFirst, listTruncated } from '../../../text/grammar.ts';
-import { selectFence } from '../../../domain/diagnosis/fence.ts';
+import { selectFence } from '../../../domain/diagnosis/facts/fence.ts';
 import { buildNextCommand } from '../../../domain/finding/remediation.ts';
 import { isDeclaredDead, isRewritten, listLiving } from '../../../domain/cluster/history.ts';
 import { assertNever } from '../../../domain/common/assert-never.ts';

@@ -1,5 +1,5 @@
 /** The steps for version skew, and for a database schema that a member does not support. */
-import { findCompatibleRelease } from '../../../domain/diagnosis/version-target.ts';
+import { findCompatibleRelease } from '../../../domain/diagnosis/versions/version-target.ts';
 import type { FindingData } from '../../../domain/message-params/finding-params.ts';
 import type { PlannerContext } from '../../../procedures/shared/planner-context.ts';
 import { listTruncated } from '../../../text/grammar.ts';

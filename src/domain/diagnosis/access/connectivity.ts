@@ -1,0 +1,123 @@
+/**
+ * Rules for members that Lockstep could not reach. If another member supplied a live nodes table, the finding includes
+ * the unreachable member's last heartbeat. A host that the cluster has lost too is reported as down, although a network
+ * partition looks the same, so no procedure may take that for proof that it is off.
+ */
+import { type Finding, createFinding, type Severity } from '../../finding/finding.ts';
+import type { Reachability } from '../../observation/observation.ts';
+import type { FindingData } from '../../message-params/finding-params.ts';
+import { HOUR_MS } from '../../time/units.ts';
+import type { MemberContext, DiagnosisContext } from '../diagnosis-context.ts';
+import { getOutageSeverity } from '../versions/version-skew.ts';
+import { toAgoS, heartbeatEvidence, sshEvidence } from '../rule-helpers.ts';
+import { pickNewestLine } from '../facts/log-analysis.ts';
+import { isOnline } from '../../cluster/liveness.ts';
+import { findSilenceMs } from '../../cluster/freshness.ts';
+import { listLiving } from '../../cluster/history.ts';
+import { memberNames } from '../../common/ids.ts';
+
+export function connectivityRules(context: DiagnosisContext): readonly Finding[] {
+  return [
+    ...checkUnreachable(context),
+    ...checkAccess(context, 'auth-failed'),
+    ...checkHostKeys(context),
+    ...checkAccess(context, 'sudo-refused'),
+    ...checkAccess(context, 'program-missing'),
+    ...checkAccess(context, 'program-refused'),
+  ];
+}
+
+function filterByReachability(
+  context: DiagnosisContext,
+  ...kinds: readonly Reachability['kind'][]
+): readonly MemberContext[] {
+  return listLiving(context.members).filter(({ observation }) => kinds.includes(observation.reach.kind));
+}
+
+/** A host that has been silent for this long is not merely rebooting. */
+const LONG_GONE_MS = HOUR_MS;
+
+function checkUnreachable(context: DiagnosisContext): readonly Finding[] {
+  const affected = filterByReachability(context, 'unreachable', 'timed-out', 'lost');
+  if (affected.length === 0) return [];
+  const heard = affected.flatMap(({ member, heartbeat }) =>
+    heartbeat === null ? [] : [{ member, agoS: toAgoS(heartbeat), isLost: heartbeat.isLate }],
+  );
+  const answering = affected.filter((node) => findSilenceMs(node) !== null && answersPeers(context, node));
+  const isStopping = answering.some((node) => rejectsHeartbeats(context, node));
+  const down = affected.filter(
+    (node) => findSilenceMs(node) !== null && !answering.includes(node) && !reactsToSsh(node),
+  );
+  const gone = affected.filter((node) => !answering.includes(node) && (findSilenceMs(node) ?? 0) >= LONG_GONE_MS);
+  const target = context.reached.find((node) => isOnline(node) && node.liveRow?.state === 'created');
+  const longGone =
+    gone.length === 0 || target === undefined ? null : { members: memberNames(gone), target: target.member };
+  return [
+    createFinding(
+      {
+        kind: 'member-unreachable',
+        members: memberNames(affected),
+        says: {
+          isEverybody: affected.length === context.members.length,
+          heard,
+          ...(down.length > 0 && { down: memberNames(down) }),
+          longGone,
+          ...(answering.length > 0 && { answering: { members: memberNames(answering), isStopping } }),
+        },
+      },
+      {
+        severity: getOutageSeverity(context),
+        evidence: [...affected.map(sshEvidence), ...affected.flatMap((node) => heartbeatEvidence(context, node, null))],
+      },
+    ),
+  ];
+}
+
+/** A host that refuses the connection, or that accepts it and then stalls, may well be running its instances. */
+function reactsToSsh({ observation: { reach } }: MemberContext): boolean {
+  return reach.kind !== 'unreachable' || reach.sign !== undefined;
+}
+
+function answersPeers({ reached }: DiagnosisContext, { row }: MemberContext): boolean {
+  return reached
+    .flatMap(({ facts }) => facts.connectivity?.peers ?? [])
+    .some(({ address, result }) => address === row?.address && (result === 'connected' || result === 'no-handshake'));
+}
+
+/** LXD answers a heartbeat with status 503 while it shuts down. */
+function rejectsHeartbeats({ reached }: DiagnosisContext, { row }: MemberContext): boolean {
+  const failures = reached.flatMap(({ facts }) =>
+    facts.log.filter(({ pattern, text }) => pattern === 'heartbeat_failed' && text.includes(row?.address ?? '')),
+  );
+  return /\b503 Service/.test(pickNewestLine(failures)?.text ?? '');
+}
+
+function checkAccess(
+  context: DiagnosisContext,
+  kind: 'auth-failed' | 'sudo-refused' | 'program-missing' | 'program-refused',
+): readonly Finding[] {
+  const affected = filterByReachability(context, kind);
+  const data = kind === 'program-missing' ? { kind, says: { cluster: context.cluster } } : { kind, says: {} };
+  return reportAccessDenied(affected, { ...data, members: memberNames(affected) }, getOutageSeverity(context));
+}
+
+function checkHostKeys(context: DiagnosisContext): readonly Finding[] {
+  return (['changed', 'revoked', 'unknown', 'known-hosts-unreadable'] as const).flatMap((reason) => {
+    const affected = context.members.filter((node) => {
+      const { reach } = node.observation;
+      return reach.kind === 'host-key-refused' && reach.reason === reason;
+    });
+    const isCritical = reason === 'changed' || reason === 'revoked';
+    const findingData = { kind: 'host-key-changed', members: memberNames(affected), says: { reason } } as const;
+    return reportAccessDenied(affected, findingData, isCritical ? 'critical' : getOutageSeverity(context));
+  });
+}
+
+function reportAccessDenied(
+  affected: readonly MemberContext[],
+  findingData: FindingData,
+  severity: Severity,
+): readonly Finding[] {
+  if (affected.length === 0) return [];
+  return [createFinding(findingData, { severity, evidence: affected.map(sshEvidence) })];
+}

@@ -1,0 +1,144 @@
+/**
+ * Rules for essential facts that the probe could not read (`probe-incomplete`, `unknown-version`). Probe parts that are
+ * expected to fail in a member's state, such as the API of a waiting daemon, are not reported.
+ */
+import { type Evidence, type Finding, createFinding, type Severity } from '../../finding/finding.ts';
+import type { EssentialPart, FindingData } from '../../message-params/finding-params.ts';
+import { isDatabaseUnresponsive } from '../database/contradictions.ts';
+import { fatalEvidence, lacksUnits } from '../daemon/daemon.ts';
+import { lacksQuorum } from '../database/quorum.ts';
+import { listConflictingReads } from '../facts/nodes-table.ts';
+import { isStandalone, type DiagnosisContext, type MemberContext, type ReachableMember } from '../diagnosis-context.ts';
+import { apiEvidence, binaryEvidence, rowEvidence, snapEvidence, sshEvidence } from '../rule-helpers.ts';
+import { isSupported } from '../../observation/observation.ts';
+import { isReady } from '../../cluster/liveness.ts';
+import { isLive } from '../../cluster/freshness.ts';
+import { getOutageSeverity } from '../versions/version-skew.ts';
+import { memberNames } from '../../common/ids.ts';
+import { isUnprivileged } from '../../cluster/host-state.ts';
+
+export function incompleteRules(context: DiagnosisContext): readonly Finding[] {
+  return [
+    ...checkGarbledOutput(context),
+    ...checkBusyMembers(context),
+    ...checkMissingParts(context),
+    ...checkNodesTableRead(context),
+    ...checkConflictingReads(context),
+    ...checkUnknownVersion(context),
+  ];
+}
+
+function checkGarbledOutput(context: DiagnosisContext): readonly Finding[] {
+  const affected = context.members.filter(
+    ({ observation }) =>
+      observation.reach.kind === 'garbled' || (observation.reach.kind === 'answered' && observation.facts === null),
+  );
+  const severity = getOutageSeverity(context);
+  return reportIncomplete(context, affected, { of: 'garbled' }, { severity, evidence: affected.map(sshEvidence) });
+}
+
+function checkBusyMembers(context: DiagnosisContext): readonly Finding[] {
+  const affected = context.members.filter(({ observation }) => observation.reach.kind === 'busy');
+  return reportIncomplete(context, affected, { of: 'busy' }, { evidence: affected.map(sshEvidence) });
+}
+
+/** The essential parts of a probe, each with a test for whether it was read. */
+const ESSENTIALS: readonly (readonly [EssentialPart, (node: ReachableMember) => boolean])[] = [
+  ['snap', (node) => node.facts.snap !== null || node.facts.package !== undefined],
+  ['service', (node) => node.facts.unit !== null || lacksUnits(node)],
+  ['database', (node) => node.facts.leftovers !== null],
+];
+
+/** Returns the members whose facts should be complete. Where the probe was not root, `not-root` explains the gaps. */
+function listFullyProbed(context: DiagnosisContext): readonly ReachableMember[] {
+  return context.reached.filter((node) => isSupported(node.facts.install) && !isUnprivileged(node));
+}
+
+function checkMissingParts(context: DiagnosisContext): readonly Finding[] {
+  const incompleteMembers = listFullyProbed(context)
+    .map((node) => ({ ...node, lacks: ESSENTIALS.filter(([, has]) => !has(node)).map(([part]) => part) }))
+    .filter((node) => node.lacks.length > 0);
+  const parts = [...new Set(incompleteMembers.flatMap((node) => node.lacks))];
+  return reportIncomplete(
+    context,
+    incompleteMembers,
+    { of: 'parts', parts },
+    { evidence: incompleteMembers.flatMap(failedPartEvidence) },
+  );
+}
+
+function failedPartEvidence(node: ReachableMember): readonly Evidence[] {
+  return node.facts.failedParts.map((part) => snapEvidence(node, { shows: 'part', ...part }));
+}
+
+/**
+ * Reports that the nodes table could not be read at all, or only from a dump on disk even though a member is online.
+ */
+function checkNodesTableRead(context: DiagnosisContext): readonly Finding[] {
+  const clustered = listFullyProbed(context).filter((node) => !isStandalone(node));
+  if (isLive(context.rows)) return [];
+  const online = clustered.filter(isReady);
+  if (lacksQuorum(context) || isDatabaseUnresponsive(context)) return [];
+  if (context.rows !== null && online.length === 0) return [];
+  const affected = online.length > 0 ? online : clustered;
+  return reportIncomplete(
+    context,
+    affected,
+    { of: 'table', hasCopy: context.rows !== null },
+    {
+      severity: context.members.some(isReady) ? 'warning' : 'critical',
+      evidence: affected.flatMap((node) => [...failedPartEvidence(node), ...fatalEvidence(node)]),
+    },
+  );
+}
+
+/**
+ * Members read the nodes table within seconds of each other. Different contents mean that the table was changing, or
+ * that there are two separate databases.
+ */
+function checkConflictingReads(context: DiagnosisContext): readonly Finding[] {
+  const others = listConflictingReads(context.observation, context.rows);
+  const affected = context.members.filter(
+    (node) => node.member === context.rows?.member || others.some((one) => one.member === node.member),
+  );
+  const evidence = [
+    ...rowEvidence(context),
+    ...others.flatMap((other) =>
+      rowEvidence({ ...context, rows: other }, other.rows).map((one) => ({ ...one, member: other.member })),
+    ),
+  ];
+  return reportIncomplete(context, others.length === 0 ? [] : affected, { of: 'tables-differ' }, { evidence });
+}
+
+function checkUnknownVersion(context: DiagnosisContext): readonly Finding[] {
+  const affected = listFullyProbed(context).filter((node) => node.installed === null);
+  if (affected.length === 0) return [];
+  return [
+    createFinding(
+      { kind: 'unknown-version', members: memberNames(affected), says: {} },
+      {
+        severity: 'warning',
+        evidence: affected.flatMap((node) => [binaryEvidence(node), ...runningVersionEvidence(node)]),
+      },
+    ),
+  ];
+}
+
+function runningVersionEvidence(node: ReachableMember): readonly Evidence[] {
+  const { api } = node.facts;
+  return api === null
+    ? []
+    : [apiEvidence(node, { shows: 'running-version', extensions: api.extensions.length, version: api.version })];
+}
+
+function reportIncomplete(
+  context: DiagnosisContext,
+  affected: readonly MemberContext[],
+  params: FindingData<'probe-incomplete'>['says'],
+  { severity = 'warning', evidence }: { readonly severity?: Severity; readonly evidence: readonly Evidence[] },
+): readonly Finding[] {
+  if (affected.length === 0) return [];
+  return [
+    createFinding({ kind: 'probe-incomplete', members: memberNames(affected), says: params }, { severity, evidence }),
+  ];
+}

@@ -1,0 +1,119 @@
+/** Rules for a daemon whose process exists but is neither online nor starting: it is stopping, suspended or hung. */
+import { type Finding, createFinding } from '../../finding/finding.ts';
+import { findSilenceMs, getMemberTime } from '../../cluster/freshness.ts';
+import { findCurrentFatal, getDaemonAgeMs, type DiagnosisContext, type ReachableMember } from '../diagnosis-context.ts';
+import { findStopRequest } from '../facts/log-analysis.ts';
+import { logEvidence, snapEvidence, unitEvidence } from '../rule-helpers.ts';
+import { getOutageSeverity } from '../versions/version-skew.ts';
+import { memberNames } from '../../common/ids.ts';
+import { isUnprivileged } from '../../cluster/host-state.ts';
+
+/** On a busy host, a new daemon can take this long to answer on its socket. */
+const FIRST_RESPONSE_MS = 120_000;
+
+export function stuckDaemonRules(context: DiagnosisContext): readonly Finding[] {
+  // A user other than root may simply lack the permission to connect to the socket.
+  const unclear = context.reached.filter((node) => node.phase === 'unknown' && !isUnprivileged(node));
+  const suspended = unclear.filter(({ facts }) => facts.process?.state === 'suspended');
+  const stopping = unclear.filter((node) => !suspended.includes(node) && isStopping(node));
+  const silent = unclear.filter((node) => !suspended.includes(node) && !stopping.includes(node) && isSilent(node));
+  const hung = silent.filter((node) => isHung(context, node));
+  return [
+    ...[...suspended, ...hung].map((node) => reportHung(context, node)),
+    ...reportStopping(context, stopping),
+    ...reportSocket(
+      context,
+      silent.filter((node) => !hung.includes(node)),
+    ),
+  ];
+}
+
+/** Each iteration of a crash loop also ends with a stop. */
+function isStopping(node: ReachableMember): boolean {
+  const { unit, notReadyReason } = node.facts;
+  const isRequested = findStopRequest(node.facts) !== null;
+  if (findCurrentFatal(node) !== null && !isRequested) return false;
+  return unit?.activeState === 'deactivating' || notReadyReason === 'shutting-down';
+}
+
+/** A daemon that lacks its address keeps trying to listen on it, and answers nothing meanwhile. */
+function isSilent({ facts: { unit, process, ready, connectivity } }: ReachableMember): boolean {
+  if (connectivity?.ownAddress === 'missing' || connectivity?.ownAddress === 'unresolved') return false;
+  const isSteady = unit?.activeState === 'active' && unit.restarts === unit.restartsLater;
+  return isSteady && process !== null && ready === 'no-answer';
+}
+
+/** If the daemon still sends heartbeats, or refuses connections rather than ignoring them, only its socket is broken. */
+function isHung(context: DiagnosisContext, node: ReachableMember): boolean {
+  const { notReadyReason } = node.facts;
+  const ageMs = getDaemonAgeMs(node);
+  if (ageMs !== null && ageMs < FIRST_RESPONSE_MS) return false;
+  return notReadyReason === undefined ? findSilenceMs(node) !== null : notReadyReason === 'timed-out';
+}
+
+function reportHung(context: DiagnosisContext, node: ReachableMember): Finding {
+  const { pid = 0, state } = node.facts.process ?? {};
+  const of = state === 'suspended' || state === 'uninterruptible' ? state : 'unresponsive';
+  return createFinding(
+    { kind: 'daemon-hung', members: [node.member], says: { of, pid, silentMs: findSilenceMs(node) } },
+    {
+      severity: getOutageSeverity(context),
+      evidence: [
+        unitEvidence(node),
+        ...(state === undefined ? [] : [snapEvidence(node, { shows: 'process', pid, state })]),
+      ],
+    },
+  );
+}
+
+function getStoppingMs(node: ReachableMember): number | null {
+  const { unit } = node.facts;
+  if (unit?.activeState === 'deactivating' && unit.stateAgeMs !== undefined) return unit.stateAgeMs;
+  const at = findStopRequest(node.facts)?.at ?? null;
+  return at === null ? null : getMemberTime(node.observation) - at;
+}
+
+/** By default, LXD waits five minutes for running operations, and the snap kills it after nine. */
+const MAX_STOP_MS = 10 * 60_000;
+
+function reportStopping(context: DiagnosisContext, affected: readonly ReachableMember[]): readonly Finding[] {
+  if (affected.length === 0) return [];
+  const durations = affected.flatMap((node) => getStoppingMs(node) ?? []);
+  const forMs = durations.length === 0 ? null : Math.max(...durations);
+  return [
+    createFinding(
+      {
+        kind: 'daemon-stopping',
+        members: memberNames(affected),
+        says: {
+          forMs,
+          isStuck: (forMs ?? 0) > MAX_STOP_MS,
+          hasExited: affected.every(({ facts }) => facts.process === null),
+        },
+      },
+      {
+        severity: getOutageSeverity(context),
+        evidence: affected.flatMap((node) => {
+          const line = findStopRequest(node.facts);
+          return [unitEvidence(node), ...(line === null ? [] : [logEvidence(node.member, line)])];
+        }),
+      },
+    ),
+  ];
+}
+
+function reportSocket(context: DiagnosisContext, affected: readonly ReachableMember[]): readonly Finding[] {
+  if (affected.length === 0) return [];
+  return [
+    createFinding(
+      { kind: 'socket-missing', members: memberNames(affected), says: {} },
+      {
+        severity: getOutageSeverity(context),
+        evidence: affected.flatMap((node) => [
+          unitEvidence(node),
+          ...node.facts.failedParts.map((part) => snapEvidence(node, { shows: 'part', ...part })),
+        ]),
+      },
+    ),
+  ];
+}

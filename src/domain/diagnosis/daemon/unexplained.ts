@@ -1,0 +1,105 @@
+/** Fallback rule that runs after all other diagnosis rules. */
+import { type Finding, createFinding } from '../../finding/finding.ts';
+import type { FindingData } from '../../message-params/finding-params.ts';
+import { fatalEvidence } from './daemon.ts';
+import { isSkewFailure, getWaitReason } from '../facts/log-analysis.ts';
+import { findCurrentFatal, getDaemonAgeMs, type ReachableMember, type DiagnosisContext } from '../diagnosis-context.ts';
+import { getOutageSeverity } from '../versions/version-skew.ts';
+import { getErrorText, logEvidence, unitEvidence } from '../rule-helpers.ts';
+import { isSupported } from '../../observation/observation.ts';
+import { isReady } from '../../cluster/liveness.ts';
+import { memberNames } from '../../common/ids.ts';
+
+/**
+ * Reports reachable members that are offline and that no other finding explains. Without this rule, a member could be
+ * down without the card showing it.
+ */
+export function checkUnexplainedOffline(context: DiagnosisContext, explained: ReadonlySet<string>): readonly Finding[] {
+  const unexplained = context.reached.filter(
+    (node) => !isReady(node) && node.facts.install !== 'absent' && !explained.has(node.member),
+  );
+  const hanging = unexplained.filter((node) => node.phase === 'waiting' && isStartHung(node));
+  const starting = unexplained.filter((node) => node.phase === 'waiting' && !hanging.includes(node));
+  const crashing = unexplained.filter((node) => node.phase === 'crash-looping');
+  const behind = crashing.filter((node) => isSkewFailure(findCurrentFatal(node)));
+  const withoutCause = crashing.filter((node) => !behind.includes(node));
+  // The probe does not inspect an LXD that is not the snap, so missing facts are expected there.
+  const unclear = unexplained.filter(
+    (node) => isSupported(node.facts.install) && (node.phase === 'unknown' || node.phase === 'stopped'),
+  );
+  const ages = starting.flatMap((node) => getDaemonAgeMs(node) ?? []);
+  return [
+    ...hanging.map((node) => reportHungStart(context, node)),
+    ...reportOffline(context, starting, {
+      kind: 'daemon-down',
+      members: memberNames(starting),
+      says: {
+        of: 'starting',
+        forMs: ages.length === 0 ? null : Math.max(...ages),
+        isLeaderless: starting.some((node) => getWaitReason(node.facts) === 'leader'),
+      },
+    }),
+    ...reportOffline(context, behind, {
+      kind: 'probe-incomplete',
+      members: memberNames(behind),
+      says: { of: 'behind' },
+    }),
+    ...reportOffline(context, withoutCause, {
+      kind: 'crash-loop-other-cause',
+      members: memberNames(withoutCause),
+      says: { line: null },
+    }),
+    ...reportOffline(context, unclear, {
+      kind: 'probe-incomplete',
+      members: memberNames(unclear),
+      says: { of: 'daemon' },
+    }),
+  ];
+}
+
+/**
+ * A start that takes longer than this is considered hung. Even with many instances and storage pools, a start takes
+ * only minutes.
+ */
+const MAX_START_MS = 10 * 60_000;
+
+function isStartHung(node: ReachableMember): boolean {
+  return getWaitReason(node.facts) === null && (getDaemonAgeMs(node) ?? 0) > MAX_START_MS;
+}
+
+/** Reports a daemon that is running and not waiting for other members, but has taken too long to become ready. */
+function reportHungStart(context: DiagnosisContext, node: ReachableMember): Finding {
+  const { member } = node;
+  const last = node.facts.log.findLast((line) => line.pattern === 'last_line') ?? null;
+  return createFinding(
+    {
+      kind: 'daemon-down',
+      members: [member],
+      says: {
+        of: 'hanging',
+        forMs: getDaemonAgeMs(node) ?? 0,
+        // LXD logs each subsystem before it initializes it, so the last line shows where it hangs.
+        at: /network/i.test(last?.said ?? '') ? 'networks' : 'storage',
+        said: last === null ? null : getErrorText(last),
+      },
+    },
+    {
+      severity: getOutageSeverity(context),
+      evidence: [...(last === null ? [] : [logEvidence(member, last)]), unitEvidence(node)],
+    },
+  );
+}
+
+function reportOffline(
+  context: DiagnosisContext,
+  nodes: readonly ReachableMember[],
+  findingData: FindingData,
+): readonly Finding[] {
+  if (nodes.length === 0) return [];
+  return [
+    createFinding(findingData, {
+      severity: getOutageSeverity(context),
+      evidence: nodes.flatMap((node) => [...fatalEvidence(node), unitEvidence(node)]),
+    }),
+  ];
+}

@@ -1,0 +1,271 @@
+/**
+ * Rules for database quorum (`quorum-lost`) and heartbeats (`heartbeat-stale`). A live read of the nodes table proves
+ * that there is quorum, but a failed read proves nothing. Loss of quorum is therefore reported only if too many voters
+ * are stopped, a daemon reports that it cannot find a leader, or queries fail while too few voters are known to run.
+ */
+import { type Evidence, type Finding, createFinding } from '../../finding/finding.ts';
+import {
+  findNewestLine,
+  getWaitReason,
+  isRecentLine,
+  RAFT_ERROR_PATTERNS,
+  WAITING_FOR_LEADER,
+} from '../facts/log-analysis.ts';
+import { type BrokenLink, listBrokenLinks, selectTellingLink } from '../facts/dial-errors.ts';
+import {
+  findCurrentFatal,
+  hasJustStarted,
+  isStandalone,
+  type DiagnosisContext,
+  type MemberContext,
+  type ReachableMember,
+} from '../diagnosis-context.ts';
+import { heartbeatEvidence, logEvidence, snapEvidence } from '../rule-helpers.ts';
+import { findRaftEntry, selectVoters } from '../../cluster/raft.ts';
+import { findClusterVoters } from '../../cluster/history.ts';
+import { isRunning, isReady } from '../../cluster/liveness.ts';
+import { getMemberTime, isLive } from '../../cluster/freshness.ts';
+import { memberNames } from '../../common/ids.ts';
+
+/** Returns whether quorum is lost, which already explains why the nodes table cannot be read live. */
+export function lacksQuorum(context: DiagnosisContext): boolean {
+  return quorumRules(context).length > 0;
+}
+
+interface Voters {
+  readonly total: number;
+  readonly needed: number;
+  /** The configured members that are voters. */
+  readonly members: readonly MemberContext[];
+  /** The configured members that hold a copy of the database without being voters. */
+  readonly standBys: readonly MemberContext[];
+  readonly isKnown: boolean;
+}
+
+/** How long a "no leader" log line from an online daemon counts as evidence. */
+const NO_LEADER_MAX_AGE_MS = 120_000;
+
+const NO_LEADER_TEXT = /no available dqlite leader|no known leader|Failed to begin transaction/i;
+
+export function quorumRules(context: DiagnosisContext): readonly Finding[] {
+  if (isLive(context.rows)) return [];
+  const alive = context.reached.filter((node) => isRunning(node) && !isStandalone(node));
+  if (alive.length === 0) return [];
+  const voters = listVoters(context);
+  const { needed } = voters;
+  const reachedVoters = context.reached.filter(
+    (node) => memberNames(voters.members).includes(node.member) && !isErased(node),
+  );
+  const running = reachedVoters.filter(isRunning);
+  const stopped = reachedVoters.filter(({ phase }) => phase === 'stopped');
+  const noLeaderEvidence = alive.flatMap(findNoLeaderEvidence);
+  const state = { context, alive, voters, needed, running, stopped, noLeaderEvidence };
+  if (running.length >= needed) {
+    const links = listBrokenLinks(context).filter(({ from, to }) => running.includes(from) && running.includes(to));
+    const isMeasuredApart = links.some(({ from, to }) => from !== to && from.facts.connectivity !== undefined);
+    return noLeaderEvidence.length > 0 || isMeasuredApart ? [reportPartitioned(state, links)] : [];
+  }
+  if (voters.isKnown && voters.total - stopped.length < needed) return [reportMissingVoters(state)];
+  // Crash-looping members are up intermittently and can elect a leader if there are enough of them. The root cause is
+  // then whatever makes them crash.
+  const looping = reachedVoters.filter(
+    (node) => node.phase === 'crash-looping' && !FAILS_BEFORE_VOTING.has(findCurrentFatal(node)?.pattern ?? ''),
+  );
+  if (running.length + looping.length >= needed) return [];
+  const doQueriesFail = alive.every(({ facts }) => facts.failedParts.some(({ part }) => part === 'global'));
+  return noLeaderEvidence.length > 0 || (voters.isKnown && doQueriesFail) ? [reportMissingVoters(state)] : [];
+}
+
+/** Returns null unless a live read proves a quorum and the voters that are known to run account for it. */
+export function countRunningVoters(context: DiagnosisContext): { running: number; voters: number } | null {
+  const { members, total, needed, isKnown } = listVoters(context);
+  const running = members.filter(isRunning).length;
+  return isLive(context.rows) && isKnown && running >= needed ? { running, voters: total } : null;
+}
+
+/** Startup errors that occur before the database engine can take part in an election. */
+const FAILS_BEFORE_VOTING: ReadonlySet<string> = new Set([
+  'dqlite_start_failed',
+  'closed_segment',
+  'bind_failed',
+  'lookup_failed',
+  'local_db_damaged',
+  'key_pair_invalid',
+]);
+
+function isErased(node: ReachableMember): boolean {
+  return isStandalone(node) || node.facts.install === 'absent';
+}
+
+interface QuorumState {
+  readonly context: DiagnosisContext;
+  /** Members whose daemon is online or waiting. */
+  readonly alive: readonly ReachableMember[];
+  readonly voters: Voters;
+  readonly needed: number;
+  /** Voters whose daemon is online or waiting. */
+  readonly running: readonly ReachableMember[];
+  readonly stopped: readonly ReachableMember[];
+  readonly noLeaderEvidence: readonly Evidence[];
+}
+
+/** Reports that enough voters are running but they cannot elect a leader. */
+function reportPartitioned(
+  { context, alive, running, noLeaderEvidence }: QuorumState,
+  links: readonly BrokenLink[],
+): Finding {
+  const telling = selectTellingLink(links);
+  return createFinding(
+    {
+      kind: 'quorum-lost',
+      members: memberNames(alive),
+      says: {
+        of: 'apart',
+        running: memberNames(running),
+        isReady: running.every(isReady),
+        trouble: telling?.trouble ?? null,
+        said: telling?.said ?? null,
+      },
+    },
+    {
+      severity: 'critical',
+      evidence: [...links.map(({ evidence }) => evidence), ...noLeaderEvidence],
+    },
+  );
+}
+
+/**
+ * Reports that too few voters are running. Voters on reachable hosts can be started or repaired, but only an operator
+ * knows whether unreachable voters will return. A spare has no current copy of the database, so it cannot be the survivor.
+ */
+function reportMissingVoters({
+  context,
+  alive,
+  voters,
+  needed,
+  running,
+  stopped,
+  noLeaderEvidence,
+}: QuorumState): Finding {
+  const erased = memberNames(context.reached.filter(isErased)).filter((name) =>
+    memberNames(voters.members).includes(name),
+  );
+  const reachable = voters.members.filter((node) => node.reachable && !erased.includes(node.member));
+  const dead = memberNames(voters.members).filter((member) => context.declaredDead.includes(member));
+  const damaged = context.reached.filter((node) => RAFT_ERROR_PATTERNS.has(findCurrentFatal(node)?.pattern ?? ''));
+  const intact = reachable.filter(({ member }) => !memberNames(damaged).includes(member));
+  const isMissingOne = voters.members.some((node) => !node.reachable && !dead.includes(node.member));
+  const needsDamaged = isMissingOne && reachable.length >= needed && intact.length < needed;
+  // A package's unit stays down after a failed start, but starting it again would fail in the same way.
+  const startable = stopped.filter((node) => !damaged.includes(node));
+  const [survivor] = [...running, ...voters.standBys.filter(isRunning), ...startable];
+  return createFinding(
+    {
+      kind: 'quorum-lost',
+      members: memberNames(alive),
+      says: {
+        of: 'missing',
+        stopped: memberNames(startable),
+        unseen: memberNames(voters.members.filter((node) => !node.reachable)),
+        ...(dead.length === 0 ? {} : { dead }),
+        erased,
+        failing: memberNames(
+          reachable.filter((node) => !isRunning(node) && !memberNames(startable).includes(node.member)),
+        ),
+        running: running.length,
+        needed,
+        voters: voters.total,
+        survivor: reachable.length >= needed ? null : (survivor?.member ?? null),
+        ...(needsDamaged && { needsDamaged }),
+      },
+    },
+    {
+      severity: 'critical',
+      evidence: [
+        ...stopped.map((node) =>
+          snapEvidence(node, { shows: 'stopped-voter', active: node.facts.unit?.activeState ?? null }),
+        ),
+        ...noLeaderEvidence,
+      ],
+    },
+  );
+}
+
+/** Returns current evidence, from a running daemon's API errors and log, that it cannot find a leader. */
+function findNoLeaderEvidence(memberContext: ReachableMember): readonly Evidence[] {
+  const parts = memberContext.facts.failedParts.filter((part) => NO_LEADER_TEXT.test(part.text));
+  const fromParts = parts.map((part) => ({
+    member: memberContext.member,
+    source: 'api' as const,
+    at: memberContext.observation.at,
+    says: { shows: 'quote' as const, text: part.text },
+  }));
+  const line = findNewestLine(memberContext.facts, WAITING_FOR_LEADER);
+  if (line === null || !isRecentLine(line, getMemberTime(memberContext.observation))) return fromParts;
+  // If the daemon is not ready, its newest log line shows what it is waiting for. If it is online, only a fresh line
+  // counts, because older lines date from its startup.
+  const fresh = line.at !== null && getMemberTime(memberContext.observation) - line.at < NO_LEADER_MAX_AGE_MS;
+  if (isReady(memberContext) ? !fresh : getWaitReason(memberContext.facts) !== 'leader') return fromParts;
+  return [...fromParts, logEvidence(memberContext.member, line)];
+}
+
+function listVoters({ members }: DiagnosisContext): Voters {
+  const voters = findClusterVoters(members);
+  const standBys = members.filter((node) => findRaftEntry(node, voters.raft)?.role === 'stand-by');
+  return { ...voters, members: selectVoters(voters, members), standBys, isKnown: voters.raft !== null };
+}
+
+/**
+ * Reports online members whose last heartbeat is older than `cluster.offline_threshold`. Offline members are covered by
+ * other rules, and so are those in `explained`. LXD shows members as OFFLINE just after a start, so the finding is only informational after a recent
+ * start, or while all heartbeats are stale.
+ */
+export function heartbeatRules(context: DiagnosisContext, explained: ReadonlySet<string>): readonly Finding[] {
+  const thresholdS = context.offlineThresholdMs / 1000;
+  const withHeartbeat = context.reached.flatMap((node) =>
+    isReady(node) && !isStandalone(node) && node.heartbeat !== null ? [{ ...node, ...node.heartbeat }] : [],
+  );
+  const stale = withHeartbeat.filter(({ member, isLate }) => isLate && !explained.has(member));
+  if (stale.length === 0) return [];
+  const fresh = withHeartbeat.some(({ isLate }) => !isLate);
+  // A recent LXD start explains missing heartbeats, but only for a limited time.
+  const isExplainedByStart = stale.every(
+    (memberContext) => hasStartedRecently(memberContext) || (!fresh && memberContext.ageMs < HEARTBEAT_STARTUP_MS),
+  );
+  return [
+    createFinding(
+      {
+        kind: 'heartbeat-stale',
+        members: memberNames(stale),
+        says: {
+          ages: stale.map(({ member, ageMs }) => ({ member, ageMs })),
+          thresholdS,
+          areOthersFresh: fresh,
+          isStart: isExplainedByStart,
+        },
+      },
+      {
+        severity: isExplainedByStart ? 'info' : 'warning',
+        evidence: stale.flatMap((node) => heartbeatEvidence(context, node, thresholdS)),
+      },
+    ),
+  ];
+}
+
+/** After a restart of the whole cluster, heartbeats resume within this time. */
+const HEARTBEAT_STARTUP_MS = 5 * 60_000;
+
+/**
+ * Returns whether the daemon started or logged a failed or blocked start within the last minute, or systemd's restart counter changed
+ * during the probe.
+ */
+function hasStartedRecently(memberContext: ReachableMember): boolean {
+  const now = getMemberTime(memberContext.observation);
+  const unit = memberContext.facts.unit;
+  if (hasJustStarted(memberContext)) return true;
+  if (unit !== null && unit.restartsLater !== null && unit.restarts !== unit.restartsLater) return true;
+  return memberContext.facts.log.some(
+    (line) =>
+      line.at !== null && now - line.at < 60_000 && ['fatal', 'blocked', 'fatal_refuse'].includes(line.severity),
+  );
+}

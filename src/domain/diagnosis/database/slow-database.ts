@@ -1,0 +1,41 @@
+/** Rule for a database that answers the probe, but keeps timing out for LXD itself. */
+import { getDaemonAgeMs, type DiagnosisContext } from '../diagnosis-context.ts';
+import { createFinding, type Finding } from '../../finding/finding.ts';
+import { getFindingTraits } from '../../finding/finding-kinds.ts';
+import { logEvidence } from '../rule-helpers.ts';
+import { memberNames } from '../../common/ids.ts';
+import { isReady } from '../../cluster/liveness.ts';
+import { getMemberTime } from '../../cluster/freshness.ts';
+
+const WINDOW_MS = 10 * 60_000;
+const MIN_TIMEOUTS = 3;
+/** A change of leader causes a burst of timeouts that is shorter than this. */
+const MIN_SPAN_MS = 2 * 60_000;
+
+/** An outage explains the timeouts, so the rule needs all members online, and ignores lines from before any start. */
+export function checkSlowDatabase(context: DiagnosisContext, earlier: readonly Finding[]): readonly Finding[] {
+  const isExplained = earlier.some(
+    ({ kind, severity }) => severity !== 'info' && getFindingTraits(kind).role === 'root-cause',
+  );
+  if (isExplained || !context.members.every(isReady)) return [];
+  const windowMs = Math.min(WINDOW_MS, ...context.reached.flatMap((node) => getDaemonAgeMs(node) ?? []));
+  const affected = context.reached.flatMap((node) => {
+    const since = getMemberTime(node.observation) - windowMs;
+    const lines = node.facts.log.filter(
+      ({ pattern, at }) => pattern === 'transaction_timeout' && at !== null && at > since,
+    );
+    const [first, last] = [lines[0], lines.at(-1)];
+    const isRepeated = lines.length >= MIN_TIMEOUTS && (last?.at ?? 0) - (first?.at ?? 0) >= MIN_SPAN_MS;
+    return isRepeated && last !== undefined ? [{ member: node.member, last }] : [];
+  });
+  if (affected.length === 0) return [];
+  return [
+    createFinding(
+      { kind: 'database-slow', members: memberNames(affected), says: {} },
+      {
+        severity: 'warning',
+        evidence: affected.map(({ member, last }) => logEvidence(member, last)),
+      },
+    ),
+  ];
+}

@@ -1,0 +1,223 @@
+/**
+ * Rules for host conditions: clock skew, disk space, the cluster address and LXCFS.
+ */
+import { type Finding, createFinding } from '../../finding/finding.ts';
+import { isSupported, type DiskFacts, type LogFact } from '../../observation/observation.ts';
+import { DAY_MS } from '../../time/units.ts';
+import { listBrokenLinks, listFailedDials } from '../facts/dial-errors.ts';
+import { findDaemonStartTime, findNewestLine, isRecentLine, pickNewestLine } from '../facts/log-analysis.ts';
+import type { ReachableMember, DiagnosisContext } from '../diagnosis-context.ts';
+import { getOutageSeverity } from '../versions/version-skew.ts';
+import { apiEvidence, logEvidence } from '../rule-helpers.ts';
+import { normalizeAddress } from '../../observation/cluster-address.ts';
+import { usesLxcfs } from '../../cluster/instances.ts';
+import {
+  getClockSpreadMs,
+  getMemberTime,
+  findSilenceMs,
+  MAX_CLOCK_SKEW_MS,
+  hasLiveRead,
+} from '../../cluster/freshness.ts';
+import { memberNames } from '../../common/ids.ts';
+import { toSingleLine } from '../../common/truncate.ts';
+
+/** Required free space as a multiple of the database size: room for the backup, the database and one more copy. */
+const DISK_FACTOR = 3;
+/** Minimum free space. A raft segment is 8 MiB, and LXD stops writing when there is no room for a few segments. */
+const MIN_FREE_BYTES = 64 * 1024 * 1024;
+const DISK_CRITICAL_BYTES = 8 * 1024 * 1024;
+/** dqlite creates a few files for every segment and snapshot. */
+const MIN_FREE_INODES = 16;
+
+export function hostRules(context: DiagnosisContext): readonly Finding[] {
+  return [...checkClockSkew(context), ...checkDiskSpace(context), ...checkOwnAddress(context), ...checkLxcfs(context)];
+}
+
+interface MemberWithOffset extends ReachableMember {
+  readonly offsetMs: number;
+}
+
+/**
+ * Compares the members' clocks with each other first, because LXD's heartbeats depend on that, and then with Lockstep's
+ * clock.
+ */
+function checkClockSkew(context: DiagnosisContext): readonly Finding[] {
+  const measured = context.reached.flatMap((node) =>
+    node.facts.clockOffsetMs === null ? [] : [{ ...node, offsetMs: node.facts.clockOffsetMs }],
+  );
+  const skewedFromPeers = findClockOutliers(measured);
+  if (skewedFromPeers.length > 0) return [reportClockSkew(context, skewedFromPeers, measured, 'members')];
+  const skewedFromLockstep = measured.filter((node) => Math.abs(node.offsetMs) > MAX_CLOCK_SKEW_MS);
+  if (skewedFromLockstep.length > 0) return [reportClockSkew(context, skewedFromLockstep, measured, 'here')];
+  return checkLoggedClockSkew(context);
+}
+
+/**
+ * Returns the members whose clock offset is further than `MAX_CLOCK_SKEW_MS` from the median, or all members if there
+ * is no clear median.
+ */
+function findClockOutliers(measured: readonly MemberWithOffset[]): readonly MemberWithOffset[] {
+  if (getClockSpreadMs(measured) <= MAX_CLOCK_SKEW_MS) return [];
+  const offsets = measured.map((node) => node.offsetMs).toSorted((a, b) => a - b);
+  const median = offsets[Math.floor((offsets.length - 1) / 2)] ?? 0;
+  const far = measured.filter((node) => Math.abs(node.offsetMs - median) > MAX_CLOCK_SKEW_MS);
+  return measured.length === 2 || far.length === 0 ? measured : far;
+}
+
+function reportClockSkew(
+  context: DiagnosisContext,
+  affected: readonly MemberWithOffset[],
+  all: readonly MemberWithOffset[],
+  reference: 'members' | 'here',
+): Finding {
+  const offsets = affected.map(({ member, offsetMs }) => ({ member, offsetMs }));
+  const rejecting = listBrokenLinks(context).filter(({ trouble }) => trouble === 'expired');
+  // Only a clock that is off by days falls outside the validity period of a certificate that is valid now.
+  const cutOff = affected.filter(
+    ({ member, offsetMs }) => Math.abs(offsetMs) > DAY_MS && rejecting.some(({ from }) => from.member === member),
+  );
+  return createFinding(
+    {
+      kind: 'clock-skew',
+      members: memberNames(affected),
+      says: { of: reference, offsets, isCutOff: cutOff.length > 0 },
+    },
+    {
+      severity: cutOff.length > 0 ? 'critical' : 'warning',
+      ...(cutOff.length > 0 ? { covers: memberNames(cutOff) } : {}),
+      evidence: all.map((node) => ({
+        member: node.member,
+        source: 'ssh',
+        at: node.observation.at,
+        says: { shows: 'clock', offsetMs: node.offsetMs },
+      })),
+    },
+  );
+}
+
+/** Reports clock skew that LXD has logged on members whose clock offset the probe could not measure. */
+function checkLoggedClockSkew(context: DiagnosisContext): readonly Finding[] {
+  const affected = context.reached.flatMap((node) => {
+    const line = node.facts.clockOffsetMs === null ? findNewestLine(node.facts, ['time_skew']) : null;
+    return line === null ? [] : [{ ...node, line }];
+  });
+  if (affected.length === 0) return [];
+  return [
+    createFinding(
+      { kind: 'clock-skew', members: memberNames(affected), says: { of: 'logged' } },
+      {
+        severity: 'warning',
+        evidence: affected.map(({ member, line }) => logEvidence(member, line)),
+      },
+    ),
+  ];
+}
+
+function lacksInodes({ freeInodes = MIN_FREE_INODES }: DiskFacts): boolean {
+  return freeInodes < MIN_FREE_INODES;
+}
+
+export function isDiskFull({ facts: { disk } }: ReachableMember): boolean {
+  return disk !== null && (disk.freeBytes < DISK_CRITICAL_BYTES || lacksInodes(disk));
+}
+
+function checkDiskSpace(context: DiagnosisContext): readonly Finding[] {
+  const affected = context.reached.flatMap((node) => {
+    const { disk } = node.facts;
+    if (disk === null) return [];
+    const needed = Math.max(DISK_FACTOR * disk.databaseBytes, MIN_FREE_BYTES);
+    return disk.freeBytes < needed || lacksInodes(disk) ? [{ ...node, disk, needed }] : [];
+  });
+  if (affected.length === 0) return [];
+  const free = affected.map(({ member, disk }) => ({
+    member,
+    bytes: disk.freeBytes,
+    ...(lacksInodes(disk) ? { inodes: disk.freeInodes ?? 0 } : {}),
+  }));
+  const isFull = affected.some(isDiskFull);
+  return [
+    createFinding(
+      { kind: 'disk-low', members: memberNames(affected), says: { free, factor: DISK_FACTOR, isFull } },
+      {
+        severity: isFull ? 'critical' : 'warning',
+        evidence: affected.map((node) => ({
+          member: node.member,
+          source: 'ssh',
+          at: node.observation.at,
+          says: {
+            shows: 'disk',
+            databaseBytes: node.disk.databaseBytes,
+            freeBytes: node.disk.freeBytes,
+            neededBytes: node.needed,
+          },
+        })),
+      },
+    ),
+  ];
+}
+
+/** A member whose address is translated by NAT does not have it either, but its heartbeats show that it works. */
+function checkOwnAddress(context: DiagnosisContext): readonly Finding[] {
+  const suspects = context.reached.filter((node) => !hasLiveRead(node) || findSilenceMs(node) !== null);
+  return suspects.flatMap((node) => {
+    const address = toSingleLine(node.facts.clusterAddress ?? '');
+    const measured = node.facts.connectivity?.ownAddress ?? 'unknown';
+    const line = measured === 'unknown' ? findAddressError(node) : null;
+    const state = line === null ? measured : line.text.includes('lookup ') ? 'unresolved' : 'missing';
+    if (state !== 'missing' && state !== 'unresolved') return [];
+    return createFinding(
+      { kind: 'address-missing', members: [node.member], says: { of: state, address } },
+      {
+        severity: getOutageSeverity(context),
+        evidence: [
+          line === null
+            ? apiEvidence(node, { shows: 'address-state', address, state })
+            : logEvidence(node.member, line),
+        ],
+      },
+    );
+  });
+}
+
+/** Returns a current log line in which a running daemon fails to listen on or connect to its own cluster address. */
+function findAddressError(node: ReachableMember): LogFact | null {
+  const { facts, phase, observation } = node;
+  if (facts.clusterAddress === null || (phase !== 'waiting' && phase !== 'serving')) return null;
+  const since = (findDaemonStartTime(facts) ?? 0) - 999;
+  const bind = facts.log.filter(
+    (line) =>
+      line.pattern === 'bind_failed' &&
+      normalizeAddress(line.captures[0] ?? '') === facts.clusterAddress &&
+      /cannot assign requested address/.test(line.text) &&
+      (line.at ?? since) >= since &&
+      isRecentLine(line, getMemberTime(observation)),
+  );
+  const dials = listFailedDials(node).filter(
+    ({ server, line }) =>
+      server === facts.clusterAddress && /no route to host|network is unreachable|lookup /.test(line.text),
+  );
+  // If no name resolves, the fault is in name resolution as such, which the connection errors report.
+  const isOnlyOwnName = listFailedDials(node).filter(({ line }) => line.text.includes('lookup ')).length <= 1;
+  return pickNewestLine(bind) ?? (isOnlyOwnName ? (dials[0]?.line ?? null) : null);
+}
+
+/** Reports members that have running instances but no LXCFS process, which running containers need. */
+function checkLxcfs(context: DiagnosisContext): readonly Finding[] {
+  const affected = context.reached.flatMap((node) => {
+    const { install, lxcfsPid, instances } = node.facts;
+    // Instances and LXCFS come from the same read of the process table, so if instances were found, a null LXCFS pid
+    // means that it is not running.
+    const count = instances?.running.filter(usesLxcfs).length ?? 0;
+    return isSupported(install) && lxcfsPid === null && count > 0 ? [{ ...node, count }] : [];
+  });
+  if (affected.length === 0) return [];
+  return [
+    createFinding(
+      { kind: 'lxcfs-dead', members: memberNames(affected), says: {} },
+      {
+        severity: 'warning',
+        evidence: affected.map((node) => apiEvidence(node, { shows: 'no-lxcfs', instances: node.count })),
+      },
+    ),
+  ];
+}

@@ -1,0 +1,201 @@
+/** Rules that compare the instances that run on each host with the cluster's records. */
+import type { FindingKind } from '../../finding/finding-kinds.ts';
+import { groupCopies, readPlacement, type InstanceCopy, type Placement } from '../../cluster/instances.ts';
+import { listLiving } from '../../cluster/history.ts';
+import { isStandalone, type DiagnosisContext, type ReachableMember } from '../diagnosis-context.ts';
+import { createFinding, type Finding } from '../../finding/finding.ts';
+import { memberNames, type MemberName } from '../../common/ids.ts';
+import type { FindingData } from '../../message-params/finding-params.ts';
+import { isOnline } from '../../cluster/liveness.ts';
+import { findSilenceMs } from '../../cluster/freshness.ts';
+import { toSingleLine } from '../../common/truncate.ts';
+import { groupBy } from '../../common/group-by.ts';
+import { ownRowEvidence } from '../rule-helpers.ts';
+
+/** A finding names at most this many instances. The others follow once these are resolved. */
+const MAX_LISTED = 50;
+
+/** These hosts may not be the members that they seem to be, so equal names there prove nothing. */
+const DOUBTS_IDENTITY: ReadonlySet<FindingKind> = new Set([
+  'inventory-mismatch',
+  'cluster-split',
+  'member-removed',
+  'not-clustered',
+]);
+
+interface Survey extends Placement {
+  readonly context: DiagnosisContext;
+  readonly hosts: readonly ReachableMember[];
+  readonly copies: ReadonlyMap<string, readonly InstanceCopy[]>;
+  /** The members that the cluster does not hear, whose instances no operation can be moving. */
+  readonly cutOff: ReadonlySet<string>;
+}
+
+export function instanceRules(context: DiagnosisContext, earlier: readonly Finding[]): readonly Finding[] {
+  const doubted = new Set(earlier.flatMap(({ kind, members }) => (DOUBTS_IDENTITY.has(kind) ? members : [])));
+  const living = listLiving(context.reached).filter((node) => !doubted.has(node.member) && !isStandalone(node));
+  const hosts = living.filter((node) => node.history === 'current');
+  const heard = hosts.filter((node) => isOnline(node) && findSilenceMs(node) === null);
+  const cutOff = new Set(memberNames(living.filter((node) => !heard.includes(node))));
+  const placement = readPlacement(hosts);
+  // The operations of a member that has died stay in the database.
+  const moving = new Set(memberNames(heard).filter((member) => placement.moving.has(member)));
+  const survey = { ...placement, moving, context, hosts, copies: groupCopies(hosts), cutOff };
+  // A survivor that a quorum recovery has not reached has outdated records, but its instances run all the same.
+  const everywhere = { ...survey, hosts: living, copies: groupCopies(living) };
+  return [
+    ...checkDuplicates(everywhere),
+    ...checkUnverified(everywhere),
+    ...checkStrays(survey),
+    ...checkLeftStopped(survey),
+  ];
+}
+
+/** A live migration runs the instance on both members. Without records, any virtual machine may be in one. */
+function mayBeMoving({ moving, cutOff, isComplete, locations }: Survey, copies: readonly InstanceCopy[]): boolean {
+  if (copies.some(({ member }) => cutOff.has(member))) return false;
+  if (!isComplete) return copies.every(({ isVm }) => isVm === true);
+  return copies.some(({ member, name }) => moving.has(member) || moving.has(locations.get(name) ?? ''));
+}
+
+/** Returns the copy to keep: the recorded one, or else the only one on a member that works and is not evacuated. */
+function findRightfulMember({ locations, cutOff, hosts }: Survey, copies: readonly InstanceCopy[]): MemberName | null {
+  const recorded = copies.find(({ name, member }) => locations.get(name) === member);
+  const working = copies.filter(
+    ({ member }) =>
+      !cutOff.has(member) && hosts.some((one) => one.member === member && one.liveRow?.state === 'created'),
+  );
+  return (recorded ?? (working.length === 1 ? working[0] : undefined))?.member ?? null;
+}
+
+function checkDuplicates(survey: Survey): readonly Finding[] {
+  const duplicated = [...survey.copies.values()].filter((copies) => copies.length > 1 && !mayBeMoving(survey, copies));
+  const surplus = duplicated.flatMap((copies) => {
+    const other = findRightfulMember(survey, copies);
+    return copies.filter(({ member }) => member !== other).map((copy) => ({ ...copy, other }));
+  });
+  return [
+    ...report(
+      survey,
+      surplus.filter(({ other }) => other !== null),
+      'decided',
+    ),
+    ...report(
+      survey,
+      surplus.filter(({ other }) => other === null),
+      'undecided',
+    ),
+  ];
+}
+
+/** The database does not say which instance an operation moves, so a move excuses a copy but does not prove it right. */
+function checkUnverified(survey: Survey): readonly Finding[] {
+  const { context, locations, isComplete } = survey;
+  const isElsewhere = ({ name, member }: InstanceCopy): boolean =>
+    isComplete && (locations.get(name) ?? member) !== member;
+  const excused = [...survey.copies.values()].filter(
+    (copies) => (copies.length > 1 || copies.some(isElsewhere)) && mayBeMoving(survey, copies),
+  );
+  if (excused.length === 0) return [];
+  const members = new Set(excused.flat().map(({ member }) => member));
+  const instances = excused.slice(0, MAX_LISTED).map(([copy]) => ({ name: toSingleLine(copy?.name ?? '') }));
+  return [
+    createFinding(
+      {
+        kind: 'instance-unverified',
+        members: memberNames(survey.hosts.filter(({ member }) => members.has(member))),
+        says: { of: isComplete ? 'moving' : 'unread', instances, count: excused.length },
+      },
+      { severity: 'warning', evidence: [] },
+    ),
+  ];
+}
+
+function checkStrays(survey: Survey): readonly Finding[] {
+  const { copies, locations, isComplete, cutOff, hosts, changing } = survey;
+  const evacuated = new Set(
+    memberNames(hosts.filter(({ liveRow, member }) => liveRow?.state === 'evacuated' && !cutOff.has(member))),
+  );
+  const single = [...copies.values()]
+    .filter((all) => all.length === 1 && !(isComplete && mayBeMoving(survey, all)))
+    .flat()
+    .map((copy) => ({ ...copy, other: locations.get(copy.name) ?? null }));
+  const isChanging = (member: string): boolean => changing.has(member) && !cutOff.has(member);
+  const unrecorded = isComplete ? single.filter(({ other, member }) => other === null && !isChanging(member)) : [];
+  const elsewhere = isComplete ? single.filter(({ other, member }) => other !== null && other !== member) : [];
+  const remaining = single.filter(({ other, member }) => evacuated.has(member) && (other === member || !isComplete));
+  return [
+    ...report(survey, elsewhere, 'elsewhere'),
+    ...report(survey, remaining, 'evacuated'),
+    ...report(survey, unrecorded, 'unrecorded'),
+  ];
+}
+
+function report(
+  { context, hosts }: Survey,
+  copies: readonly (InstanceCopy & { readonly other: string | null })[],
+  of: FindingData<'instance-duplicated' | 'instance-stray'>['says']['of'],
+): readonly Finding[] {
+  if (copies.length === 0) return [];
+  const members = new Set(copies.map(({ member }) => member));
+  const affected = hosts.filter(({ member }) => members.has(member));
+  const listed = copies.slice(0, MAX_LISTED).map(({ name, member, pid, isVm, other }) => ({
+    name: toSingleLine(name),
+    member,
+    pid,
+    isVm: isVm === true,
+    other,
+  }));
+  const says = { copies: listed, count: new Set(copies.map(({ name }) => name)).size };
+  const data: FindingData =
+    of === 'decided' || of === 'undecided'
+      ? { kind: 'instance-duplicated', members: memberNames(affected), says: { of, ...says } }
+      : { kind: 'instance-stray', members: memberNames(affected), says: { of, ...says } };
+  return [
+    createFinding(data, {
+      severity: data.kind === 'instance-duplicated' ? 'critical' : 'warning',
+      evidence: ownRowEvidence(context, affected),
+    }),
+  ];
+}
+
+/**
+ * A host that was not read may run the instance. A move or a restore may be about to start it, which is no excuse
+ * while the run is paused.
+ */
+function checkLeftStopped({
+  context,
+  hosts,
+  copies,
+  locations,
+  isComplete,
+  moving,
+  cutOff,
+}: Survey): readonly Finding[] {
+  const areAllRead = hosts.filter(({ facts }) => facts.instances !== null).length === context.members.length;
+  if (!areAllRead || !isComplete) return [];
+  const stopped = (context.observation.interrupted ?? []).flatMap(({ name, run, isPaused }) => {
+    const node = hosts.find(({ member }) => member === locations.get(name));
+    if (node === undefined || copies.has(name)) return [];
+    const canStart = node.liveRow?.state === 'created' && !cutOff.has(node.member) && moving.size === 0;
+    return canStart || isPaused === true ? [{ name, run, isPaused, canStart, member: node.member }] : [];
+  });
+  return groupBy(stopped, ({ isPaused, canStart }) => `${isPaused} ${canStart}`).flatMap((group) => {
+    const [first] = group;
+    if (first === undefined) return [];
+    const affected = hosts.filter((node) => group.some(({ member }) => member === node.member));
+    const instances = group.slice(0, MAX_LISTED).map(({ name, member }) => ({ name, member }));
+    const paused = first.isPaused === true && { paused: { canStart: first.canStart } };
+    return createFinding(
+      {
+        kind: 'instance-left-stopped',
+        members: memberNames(affected),
+        says: { run: first.run, instances, count: group.length, ...paused },
+      },
+      {
+        severity: 'warning',
+        evidence: ownRowEvidence(context, affected),
+      },
+    );
+  });
+}

@@ -1,0 +1,344 @@
+/**
+ * Rules that check whether the configuration, the nodes table and each host's own identity describe the same members
+ * (`inventory-mismatch`, `raft-node-left-over`, `own-row-missing`). A row holds the member's cluster address, which may
+ * differ from its SSH host, so names are compared only with names and cluster addresses only with cluster addresses.
+ * The configuration is compared with the table only if the cluster agrees with itself about that table.
+ */
+import { type Evidence, type Finding, createFinding } from '../../finding/finding.ts';
+import type { InventoryMismatch, UnconfiguredMember } from '../../message-params/finding-params.ts';
+import type { DeadDeclaration, MemberRow } from '../../observation/observation.ts';
+import { listForeignMembers, listRemovedMembers } from './cluster-identity.ts';
+import { listConflictingReads } from '../facts/nodes-table.ts';
+import { usesOldName } from '../database/contradictions.ts';
+import {
+  findCurrentFatal,
+  hasNotJoined,
+  type DiagnosisContext,
+  type MemberContext,
+  type ReachableMember,
+} from '../diagnosis-context.ts';
+import { apiEvidence, logEvidence, rowEvidence, sshEvidence } from '../rule-helpers.ts';
+import { isPending, isLive } from '../../cluster/freshness.ts';
+import { memberNames } from '../../common/ids.ts';
+import { toSingleLine } from '../../common/truncate.ts';
+
+export function inventoryRules(context: DiagnosisContext): readonly Finding[] {
+  return [...checkInventory(context), ...checkOrphanedRaftNodes(context), ...checkOwnRow(context)];
+}
+
+/** An inventory mismatch and the evidence for it. */
+interface MismatchWithEvidence {
+  readonly mismatch: InventoryMismatch;
+  readonly evidence: readonly Evidence[];
+}
+
+function checkInventory(context: DiagnosisContext): readonly Finding[] {
+  const mismatches = [
+    ...findDuplicateHosts(context),
+    ...findDuplicateAddresses(context),
+    ...findNameMismatches(context),
+    ...(isTableUndisputed(context)
+      ? [...findAddressMismatches(context), ...findMissingRows(context), ...findUnknownRows(context)]
+      : []),
+    ...findForeignHosts(context),
+  ];
+  if (mismatches.length === 0) return [];
+  const mismatched = mismatches.flatMap(({ mismatch }) => (mismatch.of === 'unknown-rows' ? [] : mismatch.members));
+  const affected = context.members.filter(({ member }) => mismatched.includes(member));
+  return [
+    createFinding(
+      {
+        kind: 'inventory-mismatch',
+        members: memberNames(affected),
+        says: { misfits: mismatches.map(({ mismatch }) => mismatch), isOldCopy: context.rows?.source === 'disk' },
+      },
+      {
+        severity: 'critical',
+        evidence: mismatches.flatMap(({ evidence }) => evidence),
+      },
+    ),
+  ];
+}
+
+/**
+ * Returns whether the cluster agrees on its members: no live read lists others than the chosen table, and neither a
+ * member's raft configuration nor a member that is yet to be removed shows that a dump on disk is outdated.
+ */
+export function isTableUndisputed(context: DiagnosisContext): boolean {
+  const { rows, observation, reached } = context;
+  if (rows === null) return false;
+  const toKey = (nodes: readonly { readonly address: string }[]): string =>
+    nodes
+      .map(({ address }) => address)
+      .toSorted()
+      .join(' ');
+  if (rows.source === 'disk') {
+    // A quorum recovery leaves one raft entry, which matches any dump from before the second member joined.
+    const isMissing = ({ member, isRemoved }: DeadDeclaration): boolean =>
+      !isRemoved && !rows.rows.some(({ name }) => name === member);
+    if (observation.declaredDead?.some(isMissing) === true) return false;
+    const joined = rows.rows.filter((row) => !isPending(row));
+    const lists = reached.flatMap(({ facts }) => (facts.raft === null || facts.raft.length === 0 ? [] : [facts.raft]));
+    return lists.length === 0 || lists.some((raft) => toKey(raft) === toKey(joined));
+  }
+  return listConflictingReads(observation, rows).every((other) => toKey(other.rows) === toKey(rows.rows));
+}
+
+function findDuplicateHosts(context: DiagnosisContext): readonly MismatchWithEvidence[] {
+  const groups = findDuplicates(
+    context.members,
+    (memberContext) => `${memberContext.observation.host.toLowerCase()} ${memberContext.observation.port}`,
+  );
+  return groups.map((group) => ({
+    mismatch: { of: 'same-host', members: memberNames(group) },
+    evidence: group.map((memberContext) => ({
+      member: memberContext.member,
+      source: 'ssh' as const,
+      at: null,
+      says: { shows: 'configured-host', host: memberContext.observation.host, port: memberContext.observation.port },
+    })),
+  }));
+}
+
+/** Finds configured members that are really the same host, because they report the same cluster address. */
+function findDuplicateAddresses(context: DiagnosisContext): readonly MismatchWithEvidence[] {
+  const groups = findDuplicates(context.reached, (memberContext) => memberContext.facts.clusterAddress);
+  return groups.map((group) => ({
+    mismatch: { of: 'same-address', members: memberNames(group) },
+    evidence: group.flatMap((memberContext) => ownAddressEvidence(memberContext)),
+  }));
+}
+
+/**
+ * Compares each configured name with the name that the member reports, from its API or else from its local raft node
+ * list.
+ */
+function findNameMismatches(context: DiagnosisContext): readonly MismatchWithEvidence[] {
+  return context.reached.flatMap((memberContext) => {
+    const reported = getReportedName(memberContext);
+    if (reported === null || !hasOtherName(context, memberContext)) return [];
+    return [
+      {
+        mismatch: { of: 'other-name', members: [memberContext.member], name: toSingleLine(reported) },
+        evidence: [
+          apiEvidence(memberContext, { shows: 'other-name', configured: memberContext.member, name: reported }),
+          sshEvidence(memberContext),
+        ],
+      },
+    ];
+  });
+}
+
+/** The row with the configured name is then not the host's, so the name is the only mismatch to report. */
+function hasOtherName(context: DiagnosisContext, node: ReachableMember): boolean {
+  return (getReportedName(node) ?? node.member) !== node.member && !usesOldName(context, node);
+}
+
+export function getReportedName(memberContext: ReachableMember): string | null {
+  const { api, clusterAddress, raft } = memberContext.facts;
+  if (api?.clustered === true && api.serverName !== null && api.serverName !== '') return api.serverName;
+  const name = raft?.find(({ address }) => address === clusterAddress)?.name ?? null;
+  return name === '' ? null : name;
+}
+
+/**
+ * Finds members whose address is recorded in another member's row of the nodes table, for example because addresses
+ * were swapped or moved.
+ */
+function findAddressMismatches(context: DiagnosisContext): readonly MismatchWithEvidence[] {
+  return context.reached.flatMap((memberContext) => {
+    const reported = memberContext.facts.clusterAddress;
+    const { row } = memberContext;
+    if (reported === null || row === null || row.address === reported || hasOtherName(context, memberContext))
+      return [];
+    const addressRow = context.rows?.rows.find((one) => one.address === reported);
+    // An address that is in no row of the nodes table is reported as `own-row-missing`.
+    if (addressRow === undefined) return [];
+    return [
+      {
+        mismatch: { of: 'other-address', members: [memberContext.member] },
+        evidence: [
+          ...ownAddressEvidence(memberContext),
+          {
+            member: memberContext.member,
+            source: 'row' as const,
+            at: context.rows?.at ?? null,
+            says: {
+              shows: 'row-addresses' as const,
+              rows: [row, addressRow].map(({ name, address }) => ({ name, address })),
+            },
+          },
+        ],
+      },
+    ];
+  });
+}
+
+/** Returns the hosts whose own state shows why the cluster does not list them. Each has a finding of its own. */
+function listOutsiders(context: DiagnosisContext): readonly ReachableMember[] {
+  return [
+    ...listRemovedMembers(context),
+    ...listForeignMembers(context),
+    ...context.reached.filter((node) => hasNotJoined(context, node) || node.facts.install === 'absent'),
+  ];
+}
+
+function findMissingRows(context: DiagnosisContext): readonly MismatchWithEvidence[] {
+  const rows = context.rows;
+  if (rows === null) return [];
+  const outsiders = memberNames([
+    ...listOutsiders(context),
+    ...context.reached.filter((node) => hasOtherName(context, node)),
+  ]);
+  const affected = context.members.filter(({ member, row }) => row === null && !outsiders.includes(member));
+  if (affected.length === 0) return [];
+  return [
+    {
+      mismatch: { of: 'no-row', members: memberNames(affected) },
+      evidence: rowEvidence(context, rows.rows),
+    },
+  ];
+}
+
+function findUnknownRows(context: DiagnosisContext): readonly MismatchWithEvidence[] {
+  const rows = listUnconfiguredRows(context);
+  if (rows.length === 0) return [];
+  return [
+    {
+      mismatch: { of: 'unknown-rows', rows: rows.map((row) => toUnconfiguredMember(context, row)) },
+      evidence: rowEvidence(context, rows),
+    },
+  ];
+}
+
+const DEFAULT_SSH_PORT = 22;
+
+function toUnconfiguredMember({ members }: DiagnosisContext, row: MemberRow): UnconfiguredMember {
+  const address = toSingleLine(row.address);
+  const [port = DEFAULT_SSH_PORT, ...otherPorts] = new Set(members.map(({ observation }) => observation.port));
+  return {
+    name: toSingleLine(row.name),
+    address,
+    host: /^\[(.+)\](?::\d+)?$/.exec(address)?.[1] ?? /^([^:]+):\d+$/.exec(address)?.[1] ?? address,
+    port: port === DEFAULT_SSH_PORT || otherPorts.length > 0 ? null : port,
+  };
+}
+
+/**
+ * Returns the rows of the nodes table whose member is not in the configuration. Pending rows are ignored because those
+ * members are still joining. A host that is configured under a wrong name is reported as `other-name` instead, because
+ * it must be renamed and not added again.
+ */
+function listUnconfiguredRows(context: DiagnosisContext): readonly MemberRow[] {
+  const identified = context.reached.filter((memberContext) => !usesOldName(context, memberContext));
+  const configured = new Set<string | null>([...memberNames(context.members), ...identified.map(getReportedName)]);
+  return (context.rows?.rows ?? []).filter((row) => !isPending(row) && !configured.has(row.name));
+}
+
+/**
+ * Reports raft nodes that have no row in the nodes table but are still part of the raft configuration. Heartbeats do
+ * not carry such a node, so only the leader's list keeps it. If the leader is unknown, the list of the member that
+ * supplied the live table is used.
+ */
+function checkOrphanedRaftNodes(context: DiagnosisContext): readonly Finding[] {
+  const rows = context.rows;
+  const supplier = context.reached.find(({ member }) => member === rows?.member);
+  const leader = supplier?.facts.clusterList?.find(({ isLeader }) => isLeader === true)?.name;
+  const reader = context.reached.find(({ member, facts }) => member === leader && facts.raft !== null) ?? supplier;
+  if (!isLive(rows) || reader === undefined) return [];
+  const rowAddresses = new Set(rows.rows.map((row) => row.address));
+  const orphans = (reader.facts.raft ?? []).filter((raftNode) => !rowAddresses.has(raftNode.address));
+  if (orphans.length === 0) return [];
+  const hasVote = orphans.some(({ role }) => role === 'voter');
+  return [
+    createFinding(
+      {
+        kind: 'raft-node-left-over',
+        members: [reader.member],
+        says: { addresses: orphans.map(({ address }) => address), hasVote },
+      },
+      {
+        severity: hasVote ? 'critical' : 'warning',
+        evidence: orphans.map((raftNode) => ({
+          member: reader.member,
+          source: 'row' as const,
+          at: rows.at,
+          says: { shows: 'raft-node', id: raftNode.id, address: raftNode.address, role: raftNode.role },
+        })),
+      },
+    ),
+  ];
+}
+
+function findForeignHosts(context: DiagnosisContext): readonly MismatchWithEvidence[] {
+  const foreign = listForeignMembers(context);
+  if (foreign.length === 0) return [];
+  const clustered = context.reached.filter(({ facts }) => facts.clustered !== false);
+  return [
+    {
+      mismatch: {
+        of: foreign.length === clustered.length ? 'separate-clusters' : 'other-cluster',
+        members: memberNames(foreign),
+      },
+      evidence: clustered.flatMap((node) => {
+        const hash = node.facts.clusterCertificate;
+        return hash === null ? ownAddressEvidence(node) : [apiEvidence(node, { shows: 'certificate', hash })];
+      }),
+    },
+  ];
+}
+
+/**
+ * Reports members whose address is in no row of the nodes table. LXD's `UPDATE nodes … WHERE address = ?` then matches
+ * nothing, and the daemon cannot start regardless of its version.
+ */
+function checkOwnRow(context: DiagnosisContext): readonly Finding[] {
+  const outsiders = listOutsiders(context);
+  const affected = context.reached.filter(
+    (node) => !outsiders.includes(node) && (failsOnAddress(node) || isAddressUnrecorded(context, node)),
+  );
+  if (affected.length === 0) return [];
+  return [
+    createFinding(
+      { kind: 'own-row-missing', members: memberNames(affected), says: {} },
+      {
+        severity: 'critical',
+        evidence: affected.flatMap((memberContext) => [
+          ...ownAddressEvidence(memberContext),
+          ...addressFailureEvidence(memberContext),
+        ]),
+      },
+    ),
+  ];
+}
+
+function failsOnAddress(memberContext: ReachableMember): boolean {
+  return findCurrentFatal(memberContext)?.pattern === 'address_mismatch';
+}
+
+function addressFailureEvidence(memberContext: ReachableMember): readonly Evidence[] {
+  const line = findCurrentFatal(memberContext);
+  return line !== null && failsOnAddress(memberContext) ? [logEvidence(memberContext.member, line)] : [];
+}
+
+function isAddressUnrecorded(context: DiagnosisContext, memberContext: ReachableMember): boolean {
+  const reported = memberContext.facts.clusterAddress;
+  const { rows } = context;
+  if (reported === null || !isLive(rows) || memberContext.facts.clustered === false) return false;
+  return isTableUndisputed(context) && rows.rows.every((row) => row.address !== reported);
+}
+
+function ownAddressEvidence(memberContext: ReachableMember): readonly Evidence[] {
+  const address = memberContext.facts.clusterAddress;
+  return address === null ? [] : [apiEvidence(memberContext, { shows: 'own-address', address })];
+}
+
+function findDuplicates<T extends MemberContext>(
+  members: readonly T[],
+  key: (memberContext: T) => string | null,
+): readonly (readonly T[])[] {
+  const keys = [...new Set(members.map(key))].filter((one) => one !== null);
+  return keys
+    .map((one) => members.filter((memberContext) => key(memberContext) === one))
+    .filter((group) => group.length > 1);
+}

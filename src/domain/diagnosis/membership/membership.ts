@@ -1,0 +1,165 @@
+/**
+ * Rules for cluster membership: a member has no LXD, has an LXD that is not the snap, is not clustered, is evacuated or
+ * is still joining. The facts come from the host's probe output or from the state in its row of the nodes table.
+ */
+import { type Finding, createFinding } from '../../finding/finding.ts';
+import { findSilenceMs, findHealing, isPending } from '../../cluster/freshness.ts';
+import {
+  hasJustStarted,
+  hasNotJoined,
+  isStandalone,
+  type DiagnosisContext,
+  type ReachableMember,
+} from '../diagnosis-context.ts';
+import { getOutageSeverity } from '../versions/version-skew.ts';
+import { ownRowEvidence, apiEvidence, rowEvidence, snapEvidence } from '../rule-helpers.ts';
+import { findHealedAgoMs } from '../host/healing.ts';
+import { isReady } from '../../cluster/liveness.ts';
+import { listLiving } from '../../cluster/history.ts';
+import { memberNames } from '../../common/ids.ts';
+import { toSingleLine } from '../../common/truncate.ts';
+
+export function membershipRules(context: DiagnosisContext): readonly Finding[] {
+  return [
+    ...checkLxdMissing(context),
+    ...checkNotSnap(context),
+    ...checkNotClustered(context),
+    ...checkEvacuated(context),
+    ...checkPending(context),
+  ];
+}
+
+function checkLxdMissing(context: DiagnosisContext): readonly Finding[] {
+  const affected = context.reached.filter((node) => node.facts.install === 'absent');
+  if (affected.length === 0) return [];
+  return [
+    createFinding(
+      {
+        kind: 'lxd-missing',
+        members: memberNames(affected),
+        says: { isListed: affected.every(({ row }) => row !== null) },
+      },
+      {
+        severity: 'critical',
+        evidence: affected.map((node) => snapEvidence(node, { shows: 'no-lxd' })),
+      },
+    ),
+  ];
+}
+
+function checkNotSnap(context: DiagnosisContext): readonly Finding[] {
+  const affected = context.reached.filter((node) => node.facts.install === 'not-a-snap');
+  if (affected.length === 0) return [];
+  return [
+    createFinding(
+      { kind: 'not-a-snap', members: memberNames(affected), says: {} },
+      {
+        severity: getOutageSeverity(context),
+        evidence: affected.map((node) => snapEvidence(node, { shows: 'not-the-snap' })),
+      },
+    ),
+  ];
+}
+
+function checkNotClustered(context: DiagnosisContext): readonly Finding[] {
+  const reinstalled = context.reached.filter((node) => isStandalone(node) && node.row !== null && !isPending(node.row));
+  const outside = context.reached.filter((node) => hasNotJoined(context, node));
+  return [...reinstalled.map((node) => reportReinstalled(context, node)), ...reportNotJoined(context, outside)];
+}
+
+function listServing(context: DiagnosisContext): readonly ReachableMember[] {
+  return context.reached.filter((node) => isReady(node) && !isStandalone(node) && node.row !== null);
+}
+
+/** Reports a member that still has a row in the nodes table but runs a standalone LXD, as after a reinstall. */
+function reportReinstalled(context: DiagnosisContext, node: ReachableMember): Finding {
+  const online = listServing(context);
+  return createFinding(
+    { kind: 'not-clustered', members: [node.member], says: { of: 'empty', serving: memberNames(online) } },
+    {
+      severity: getOutageSeverity(context),
+      evidence: [apiEvidence(node, { shows: 'not-clustered' }), ...ownRowEvidence(context, [node])],
+    },
+  );
+}
+
+function reportNotJoined(context: DiagnosisContext, affected: readonly ReachableMember[]): readonly Finding[] {
+  if (affected.length === 0) return [];
+  const serving = memberNames(listServing(context));
+  return [
+    createFinding(
+      {
+        kind: 'not-clustered',
+        members: memberNames(affected),
+        says: context.rows === null ? { of: 'alone' } : { of: 'not-joined', serving },
+      },
+      {
+        severity: getOutageSeverity(context),
+        evidence: affected.map((node) => apiEvidence(node, { shows: 'not-clustered' })),
+      },
+    ),
+  ];
+}
+
+/**
+ * Reports evacuated members and lists those that are offline. LXD skips evacuated rows in its version check and does
+ * not show these members as blocked, so their problems would otherwise stay hidden. A dump on disk may have been written
+ * during an evacuation that ended long ago.
+ */
+function checkEvacuated(context: DiagnosisContext): readonly Finding[] {
+  const affected = listLiving(context.members).filter(({ liveRow }) => liveRow?.state === 'evacuated');
+  const justStarted = memberNames(context.reached.filter(hasJustStarted));
+  const healed = memberNames(affected.filter((node) => findHealedAgoMs(context, node) !== null));
+  const stuck = affected.filter(
+    (node) =>
+      (node.reachable && !isReady(node)) || (findSilenceMs(node) !== null && !justStarted.includes(node.member)),
+  );
+  const silences = stuck.flatMap((node) => findSilenceMs(node) ?? []);
+  const silentMs = silences.length === 0 ? null : Math.max(...silences);
+  if (affected.length === 0) return [];
+  return [
+    createFinding(
+      {
+        kind: 'member-evacuated',
+        members: memberNames(affected),
+        says: { stuck: memberNames(stuck), silentMs, ...(findHealing(context.reached) !== null && { healed }) },
+      },
+      {
+        severity: stuck.length > 0 ? 'warning' : 'info',
+        evidence: ownRowEvidence(context, affected),
+      },
+    ),
+  ];
+}
+
+/** A join takes a few minutes at most. Early in it, the host becomes clustered. */
+const MAX_JOIN_MS = 10 * 60_000;
+const MAX_STANDALONE_JOIN_MS = 60_000;
+
+/** The leader sends no heartbeats to a pending member, so its row keeps the time at which it was created. */
+function checkPending(context: DiagnosisContext): readonly Finding[] {
+  const rows = (context.rows?.rows ?? []).filter(isPending);
+  if (rows.length === 0) return [];
+  const affected = context.members.filter((node) => isPending(node.row));
+  const failed = rows.flatMap((row) => {
+    const ageMs = context.heartbeats.get(row.name)?.ageMs ?? 0;
+    const isAlone = context.reached.some((node) => node.member === row.name && isStandalone(node));
+    return ageMs > (isAlone ? MAX_STANDALONE_JOIN_MS : MAX_JOIN_MS)
+      ? [{ id: row.id, name: toSingleLine(row.name), ageMs }]
+      : [];
+  });
+  const [via] = memberNames(listServing(context).filter((node) => !memberNames(affected).includes(node.member)));
+  return [
+    createFinding(
+      {
+        kind: 'member-pending',
+        members: memberNames(affected),
+        says: failed.length === 0 || via === undefined ? {} : { failed: { rows: failed, via } },
+      },
+      {
+        severity: 'warning',
+        evidence: rowEvidence(context, rows),
+      },
+    ),
+  ];
+}

@@ -1,0 +1,207 @@
+/**
+ * Rules for the state of the LXD snap: a wrong channel, a broken snap, blocked snap store access, and refreshes that
+ * are not held or whose hold expires soon. snapd changes are handled in `snap-changes.ts`.
+ */
+import { type Finding, createFinding } from '../../finding/finding.ts';
+import { matchesChannel, parseReleaseVersion, findSnapTrack, findTrack } from '../../observation/release.ts';
+import { HOUR_MS } from '../../time/units.ts';
+import { type ReachableMember, type DiagnosisContext } from '../diagnosis-context.ts';
+import { getMemberTime } from '../../cluster/freshness.ts';
+import { listMeasuredMembers } from '../versions/version-skew.ts';
+import { snapEvidence } from '../rule-helpers.ts';
+import { groupBy } from '../../common/group-by.ts';
+import { toSingleLine } from '../../common/truncate.ts';
+import { memberNames } from '../../common/ids.ts';
+import { isReady } from '../../cluster/liveness.ts';
+
+export function snapRules(context: DiagnosisContext): readonly Finding[] {
+  const differing = checkChannelsDiffer(context);
+  return [
+    ...(differing.length > 0 ? differing : checkChannelMismatch(context)),
+    ...checkBrokenSnap(context),
+    ...checkRefreshNotHeld(context),
+    ...checkHoldExpiring(context),
+    ...checkSnapStoreBlocked(context),
+  ];
+}
+
+/**
+ * Returns false for a locally installed snap (a revision such as `x1`), which the snap store does not know and never
+ * refreshes automatically.
+ */
+export function isFromSnapStore({ facts }: ReachableMember): boolean {
+  return facts.snap?.revision.startsWith('x') !== true;
+}
+
+/**
+ * Returns the distinct channels that the members track, each on a single line. The values are untrusted member output.
+ */
+export function listTrackedChannels(nodes: readonly ReachableMember[]): readonly string[] {
+  return [...new Set(nodes.flatMap((node) => node.facts.snap?.tracking ?? []))].map(toSingleLine);
+}
+
+/**
+ * Returns the cluster's track: that of the online members, or else that of the binaries that match the database schema.
+ * If channels differ, this track is the correct one even if most members follow another. Null if it cannot be
+ * determined.
+ */
+function findClusterTrack(context: DiagnosisContext): string | null {
+  const online = listMeasuredMembers(context).filter(isReady);
+  const schema = context.rows?.databaseSchema ?? null;
+  const reference =
+    online.length > 0 ? online : listMeasuredMembers(context).filter(({ installed }) => installed.schema === schema);
+  const series = new Set(
+    reference.map(({ version }) => (version === null ? null : (findTrack(context.releases, version)?.series ?? null))),
+  );
+  return series.size === 1 ? ([...series][0] ?? null) : null;
+}
+
+/**
+ * Reports members that follow a different track than the cluster. Their next refresh, by snapd or by LXD itself, would
+ * irreversibly move them away from the other members.
+ */
+function checkChannelsDiffer(context: DiagnosisContext): readonly Finding[] {
+  const tracked = context.reached.flatMap((node) => {
+    const channel = node.facts.snap?.tracking ?? null;
+    return channel === null || (channel.endsWith('…') && !channel.includes('/'))
+      ? []
+      : [{ ...node, channel, track: channel.split('/')[0] ?? '' }];
+  });
+  const tracks = [...new Set(tracked.map(({ track }) => track))].map((track) =>
+    tracked.filter((node) => node.track === track),
+  );
+  const [largest, secondLargest] = tracks.toSorted((a, b) => b.length - a.length);
+  if (largest === undefined || secondLargest === undefined) return [];
+  const reference = findClusterTrack(context);
+  const main =
+    tracks.find(([one]) => one?.track === reference) ?? (largest.length === secondLargest.length ? undefined : largest);
+  if (main === undefined) return [];
+  const affected = tracked.filter((node) => !main.includes(node));
+  const params = { channel: toSingleLine(affected[0]?.channel ?? ''), home: toSingleLine(main[0]?.channel ?? '') };
+  return [
+    createFinding(
+      { kind: 'channel-differs', members: memberNames(affected), says: params },
+      {
+        severity: 'warning',
+        evidence: tracked.map((node) =>
+          snapEvidence(node, { shows: 'tracking', channel: node.channel, held: node.facts.snap?.held === true }),
+        ),
+      },
+    ),
+  ];
+}
+
+/**
+ * Reports members whose installed LXD is not from the track that they follow, so that snapd's next refresh would
+ * replace it. Applies only while all members are online.
+ */
+function checkChannelMismatch(context: DiagnosisContext): readonly Finding[] {
+  const affected = context.reached.flatMap((node) => {
+    const [channel, release] = [node.facts.snap?.tracking ?? null, parseReleaseVersion(node.version ?? '')];
+    if (channel === null || release === null || !isFromSnapStore(node) || matchesChannel(release, channel)) return [];
+    const track = findSnapTrack(context.releases, release);
+    return track === null ? [] : [{ ...node, says: { channel: toSingleLine(channel), release, track } }];
+  });
+  const [first] = affected;
+  if (first === undefined || !context.members.every(isReady)) return [];
+  return [
+    createFinding(
+      { kind: 'channel-mismatch', members: memberNames(affected), says: first.says },
+      {
+        severity: 'warning',
+        evidence: affected.map((node) =>
+          snapEvidence(node, { shows: 'tracking', channel: node.says.channel, held: node.facts.snap?.held === true }),
+        ),
+      },
+    ),
+  ];
+}
+
+/**
+ * Grace period before unblocking snap store access counts as overdue. The systemd timer job that unblocks it retries
+ * for a while if snapd is busy.
+ */
+const UNBLOCK_GRACE_MS = 5 * 60_000;
+
+function checkSnapStoreBlocked(context: DiagnosisContext): readonly Finding[] {
+  const affected = context.reached.flatMap((node) => {
+    if (node.facts.storeClosed === undefined) return [];
+    const { opensAt } = node.facts.storeClosed;
+    return [
+      { ...node, opensAt, isOverdue: opensAt !== null && getMemberTime(node.observation) > opensAt + UNBLOCK_GRACE_MS },
+    ];
+  });
+  return groupBy(affected, ({ opensAt, isOverdue }) => `${opensAt === null} ${isOverdue}`).map((group) => {
+    const deadlines = group.flatMap(({ opensAt }) => opensAt ?? []);
+    const isOverdue = group.some((node) => node.isOverdue);
+    const params = { opensAt: deadlines.length === 0 ? null : Math.min(...deadlines), isOverdue };
+    return createFinding(
+      { kind: 'store-closed', members: memberNames(group), says: params },
+      {
+        severity: isOverdue ? 'warning' : 'info',
+        evidence: group.map((node) => snapEvidence(node, { shows: 'store-closed', access: 'offline' })),
+      },
+    );
+  });
+}
+
+function checkRefreshNotHeld(context: DiagnosisContext): readonly Finding[] {
+  const affected = context.reached.filter((node) => node.facts.snap?.held === false);
+  if (affected.length === 0) return [];
+  return [
+    createFinding(
+      {
+        kind: 'auto-refresh-not-held',
+        members: memberNames(affected),
+        says: { of: 'free', allServe: context.members.every(isReady) },
+      },
+      {
+        severity: 'info',
+        evidence: affected.map((node) =>
+          snapEvidence(node, { shows: 'not-held', channel: node.facts.snap?.tracking ?? null }),
+        ),
+      },
+    ),
+  ];
+}
+
+/** A refresh hold that expires within this time is reported, because it does not protect the coming days. */
+const HOLD_EXPIRY_WARNING_MS = 48 * HOUR_MS;
+
+function checkHoldExpiring(context: DiagnosisContext): readonly Finding[] {
+  const affected = context.reached.flatMap((node) => {
+    const until = node.facts.snap?.held === true ? (node.facts.snap.heldUntil ?? null) : null;
+    return until === null || until - getMemberTime(node.observation) > HOLD_EXPIRY_WARNING_MS
+      ? []
+      : [{ ...node, until }];
+  });
+  if (affected.length === 0) return [];
+  const until = Math.min(...affected.map((node) => node.until));
+  return [
+    createFinding(
+      { kind: 'auto-refresh-not-held', members: memberNames(affected), says: { of: 'for-now', until } },
+      {
+        severity: 'info',
+        evidence: affected.map((node) => snapEvidence(node, { shows: 'held-until', until: node.until })),
+      },
+    ),
+  ];
+}
+
+/** Reports members on which snapd cannot read the installed revision, usually because the snap file is not mounted. */
+function checkBrokenSnap(context: DiagnosisContext): readonly Finding[] {
+  const affected = context.reached.filter(({ facts }) => facts.snap?.broken === true);
+  if (affected.length === 0) return [];
+  const revision = affected[0]?.facts.snap?.revision ?? '';
+  return [
+    createFinding(
+      { kind: 'unit-failed-or-disabled', members: memberNames(affected), says: { of: 'broken', revision } },
+      {
+        severity: affected.every(isReady) ? 'warning' : 'critical',
+        evidence: affected.map((node) =>
+          snapEvidence(node, { shows: 'broken', text: node.facts.snap?.brokenWhy ?? null }),
+        ),
+      },
+    ),
+  ];
+}

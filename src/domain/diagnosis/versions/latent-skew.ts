@@ -1,0 +1,146 @@
+/**
+ * Rules for version skew that has no visible effect yet: an online daemon whose API extension count differs from its
+ * row in the nodes table (`latent-skew`), and a daemon that runs a different binary than its next start will
+ * (`running-differs-from-installed`). In both cases the cluster appears healthy until a daemon restarts.
+ */
+import { type Finding, createFinding } from '../../finding/finding.ts';
+import { runsInstalledBinary } from '../facts/installed-binary.ts';
+import { isSkewFailure } from '../facts/log-analysis.ts';
+import { findCurrentFatal, type ReachableMember, type DiagnosisContext } from '../diagnosis-context.ts';
+import { listMissingExtensions } from './version-skew.ts';
+import { binaryEvidence, rowEvidence, runningEvidence, snapEvidence } from '../rule-helpers.ts';
+import { isReady } from '../../cluster/liveness.ts';
+import { isPending, isLive } from '../../cluster/freshness.ts';
+import { memberNames } from '../../common/ids.ts';
+
+export function latentSkewRules(context: DiagnosisContext): readonly Finding[] {
+  return [...checkLatentSkew(context), ...checkRunningBinary(context), ...checkOrphanProcesses(context)];
+}
+
+/**
+ * Compares online daemons with their rows. This requires a live read of the nodes table, because an on-disk database
+ * dump may predate a daemon's last start.
+ */
+function checkLatentSkew(context: DiagnosisContext): readonly Finding[] {
+  if (!isLive(context.rows) || !context.pkg.comparesExtensionCount) return [];
+  const skewed = context.reached.filter((node) => isReady(node) && getRowCountGap(node) !== 0);
+  if (skewed.length === 0) return [];
+  const skewedRows = skewed.flatMap((node) => (node.row === null ? [] : [node.row]));
+  return [
+    createFinding(
+      {
+        kind: 'latent-skew',
+        members: memberNames(skewed),
+        says: {
+          counts: skewed.map((node) => ({
+            member: node.member,
+            runs: getDaemonCount(node) ?? 0,
+            recorded: node.row?.apiExtensions ?? 0,
+          })),
+          isRowLow: skewed.some((node) => getRowCountGap(node) > 0),
+          held: memberNames(context.reached.filter(isBlockedBySkew)),
+        },
+      },
+      {
+        severity: 'critical',
+        covers: memberNames(context.reached),
+        evidence: [
+          ...skewed.flatMap(runningEvidence),
+          ...rowEvidence(context, skewedRows),
+          ...skewed.map(binaryEvidence),
+        ],
+        extensionsMissing: listLatentMissingExtensions(context, skewed),
+      },
+    ),
+  ];
+}
+
+/**
+ * Returns whether the member's start is waiting or has failed because of the other members' rows in the nodes table.
+ */
+function isBlockedBySkew(node: ReachableMember): boolean {
+  return node.phase === 'waiting' || isSkewFailure(findCurrentFatal(node));
+}
+
+/**
+ * Returns the API extension count that the running daemon uses for its row in the nodes table and for version checks,
+ * or null if unknown.
+ */
+function getDaemonCount(node: ReachableMember): number | null {
+  return node.running === null ? null : node.running.extensions + (node.facts.extensionBump ?? 0);
+}
+
+/**
+ * Returns the daemon's API extension count minus the count in its row of the nodes table, or 0 if either is unknown.
+ */
+function getRowCountGap(node: ReachableMember): number {
+  const count = getDaemonCount(node);
+  // A pending row in the nodes table is written by the member that accepts the join, not by the joining member.
+  if (count === null || node.row === null || isPending(node.row)) return 0;
+  return count - node.row.apiExtensions;
+}
+
+/**
+ * Returns the API extensions that the newest daemon in `skewed` has and that the first member with an older binary
+ * lacks.
+ */
+function listLatentMissingExtensions(context: DiagnosisContext, skewed: readonly ReachableMember[]): readonly string[] {
+  const highest = Math.max(...skewed.map((node) => node.running?.extensions ?? 0));
+  const older = context.reached.find((node) => (node.installed?.extensions ?? highest) < highest);
+  return older === undefined ? [] : listMissingExtensions(context, older, highest);
+}
+
+function checkRunningBinary(context: DiagnosisContext): readonly Finding[] {
+  const skewed = context.reached.filter(
+    (node) => node.facts.unit?.activeState !== 'inactive' && runsDifferentBinary(node),
+  );
+  if (skewed.length === 0) return [];
+  const countsDiffer = skewed.some((node) => node.running?.extensions !== node.installed?.extensions);
+  return [
+    createFinding(
+      { kind: 'running-differs-from-installed', members: memberNames(skewed), says: { of: 'replaced', countsDiffer } },
+      {
+        severity: 'warning',
+        evidence: skewed.flatMap((node) => [...runningEvidence(node), binaryEvidence(node)]),
+      },
+    ),
+  ];
+}
+
+/**
+ * Returns whether the daemon runs a different executable than the installed one, or the same path with a different API
+ * extension count (replaced in place).
+ */
+function runsDifferentBinary(node: ReachableMember): boolean {
+  const isInstalledBinary = runsInstalledBinary(node.facts);
+  if (isInstalledBinary === false) return true;
+  const running = node.facts.process?.extensions ?? null;
+  return running !== null && node.installed?.source === 'binary' && running !== node.installed.extensions;
+}
+
+/**
+ * Reports LXD processes that run while their unit is inactive or failed. systemd will neither stop nor restart them.
+ */
+function checkOrphanProcesses(context: DiagnosisContext): readonly Finding[] {
+  const skewed = context.reached.filter((node) => {
+    const state = node.facts.unit?.activeState;
+    return (state === 'inactive' || state === 'failed') && node.facts.process !== null;
+  });
+  if (skewed.length === 0) return [];
+  return [
+    createFinding(
+      { kind: 'running-differs-from-installed', members: memberNames(skewed), says: { of: 'orphan' } },
+      {
+        severity: 'critical',
+        evidence: skewed.map((node) =>
+          snapEvidence(node, {
+            shows: 'orphan',
+            active: node.facts.unit?.activeState ?? '',
+            pid: node.facts.process?.pid ?? 0,
+            exe: node.facts.process?.exe ?? null,
+          }),
+        ),
+      },
+    ),
+  ];
+}

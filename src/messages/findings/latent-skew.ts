@@ -1,0 +1,63 @@
+/** Messages for findings about version skew that shows at the next restart. */
+import { assertNever } from '../../domain/common/assert-never.ts';
+import { inflect, joinSentences, listTruncated } from '../../text/grammar.ts';
+import type { FindingMessages } from './types.ts';
+import { formatPackageKind } from '../../text/packaging.ts';
+
+export const LATENT_SKEW_MESSAGES: FindingMessages<'latent-skew' | 'running-differs-from-installed'> = {
+  'latent-skew': ({ members, says: { counts, isRowLow, held } }, pkg) => {
+    const labels = new Set(counts.map(({ runs, recorded }) => `${runs} API extensions running, ${recorded} recorded`));
+    const numbers = labels.size === 1 ? [...labels].join('') : 'running and recorded API extension counts differ';
+    const summary = `on ${listTruncated(members)}: ${numbers}`;
+    const perMember = counts.map(
+      ({ member, runs, recorded }) => `${member} has ${runs} but its row records ${recorded}`,
+    );
+    return {
+      title: held.length === 0 ? `Latent version skew ${summary}` : `Version skew ${summary}`,
+      cause: joinSentences(
+        `The API extension counts in the nodes table were changed by hand or by a repair of a single member: ${perMember.join('; ')}.`,
+        isRowLow
+          ? `On its next restart, an affected member will record its real count, find lower counts for the others and wait. Its API will hang while ${pkg.product} still lists it as online. ` +
+              `LXD will then also refresh the members with lower counts automatically, which undoes a downgrade.`
+          : `While a row records too high a count, any other member that restarts considers itself outdated and exits. ` +
+              `A restart of the affected member would correct its own row.`,
+        held.length === 0 ? null : `These rows keep ${listTruncated(held)} from coming online.`,
+        `Do not restart anything until the recorded counts match the installed versions.`,
+      ),
+    };
+  },
+
+  'running-differs-from-installed': ({ members, says }, pkg) => {
+    const names = listTruncated(members);
+    const count = members.length;
+    switch (says.of) {
+      case 'replaced':
+        return {
+          title: `The running ${pkg.product} on ${names} differs from the installed version`,
+          cause: joinSentences(
+            `Either the ${formatPackageKind(pkg)} was replaced without restarting the daemon, or the running daemon is not from the ${formatPackageKind(pkg)}.`,
+            `The next restart of ${names} will start the installed version${says.countsDiffer ? ', which has a different API extension count' : ''}.`,
+            says.countsDiffer ? `That restart may cause version skew.` : `There is no impact at the moment.`,
+          ),
+        };
+      case 'orphan':
+        return {
+          title: `Orphaned ${pkg.product} process on ${names}: the service is not active`,
+          cause:
+            `An ${pkg.product} process is running on ${names} although systemd reports the service as inactive. Either it survived a stop, or it was started by hand. ` +
+            `Starting the service now would run two daemons on the same database. ` +
+            `Stop the old process before you start anything.`,
+        };
+      case 'another-package':
+        return {
+          title: `Another ${pkg.product} is running on ${names}: the ${pkg.hasSnapd ? 'snap' : 'service'} is stopped, but heartbeats continue`,
+          cause:
+            `The ${formatPackageKind(pkg)}'s service has been down for longer than the cluster's offline threshold, but ${names} still ${inflect(count, 'has a recent heartbeat', 'have recent heartbeats')}. ` +
+            `Another ${pkg.product} must be running in its place, usually one from apt that was never removed. ` +
+            `Starting the ${pkg.hasSnapd ? 'snap' : 'service'} as well would run two daemons on the same address and database.`,
+        };
+      default:
+        return assertNever(says);
+    }
+  },
+};
