@@ -152,9 +152,9 @@ async function runIteration(context: LoopContext, cluster: ClusterConfig, loopSt
     const before = loopState.cached ?? { state: await findWatchState(deps.store, cluster.name), writtenAt: null };
     const { state, writtenAt, again } = await watchOnce(deps, cluster, setting, before, { stopping, updateChecker });
     loopState.cached = { state, writtenAt };
-    const { silentLooks, told } = state;
-    const inTrouble = told.length > 0;
-    const wait = computeNextProbeDelay({ periodMs, again, silentLooks, inTrouble, random: randomFraction(deps) });
+    const { incompleteProbes, sentAlerts } = state;
+    const inTrouble = sentAlerts.length > 0;
+    const wait = computeNextProbeDelay({ periodMs, again, incompleteProbes, inTrouble, random: randomFraction(deps) });
     return Math.max(0, wait - (deps.clock.monotonicMs() - planned));
   });
 }

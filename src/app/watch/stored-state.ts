@@ -26,7 +26,19 @@ const STATE = z.object({
 });
 
 export function parseWatchState(text: string | null): WatchState {
-  return STATE.safeParse(parseJson(text)).data ?? INITIAL_WATCH_STATE;
+  const stored = STATE.safeParse(parseJson(text)).data;
+  if (stored === undefined) return INITIAL_WATCH_STATE;
+  const { told, hinted, silentLooks, ...rest } = stored;
+  return { ...rest, sentAlerts: told, unconfirmedWarnings: hinted, incompleteProbes: silentLooks };
+}
+
+export function serializeWatchState({
+  sentAlerts,
+  unconfirmedWarnings,
+  incompleteProbes,
+  ...rest
+}: WatchState): string {
+  return JSON.stringify({ ...rest, told: sentAlerts, hinted: unconfirmedWarnings, silentLooks: incompleteProbes });
 }
 
 const UPDATE = z.discriminatedUnion('kind', [

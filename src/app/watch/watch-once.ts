@@ -2,6 +2,7 @@
  * One monitoring pass over one cluster: probe, record changes, decide, notify and save the state. Notifications are
  * published before the state is saved and are idempotent, so a crash in between neither loses nor repeats one.
  */
+import { serializeWatchState, parseWatchState } from './stored-state.ts';
 import type { ClusterName } from '../../domain/common/ids.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { adaptAdvice } from '../../planner/remediation/adapt-advice.ts';
@@ -18,7 +19,6 @@ import type { Store } from '../../ports/store.ts';
 import { postIncidentLog } from '../incident/incident-log.ts';
 import { recordProbe } from '../status/record-probe.ts';
 import { publishNotification } from './publish-notification.ts';
-import { parseWatchState } from './stored-state.ts';
 import type { UpdateChecker } from './update-checker.ts';
 import type { WatchDeps } from './watch-deps.ts';
 import { isMuted, type WatchSetting } from './watch-settings.ts';
@@ -92,7 +92,7 @@ export async function watchOnce(
   const now = deps.clock.nowMs();
   const isOld = before.writtenAt === null || now - before.writtenAt >= FLUSH_MS;
   if (!isOld && !shouldPersistState(before.state, state)) return { state, writtenAt: before.writtenAt, again };
-  await store.setMeta(META_KEYS.watchState(cluster.name), JSON.stringify(state));
+  await store.setMeta(META_KEYS.watchState(cluster.name), serializeWatchState(state));
   return { state, writtenAt: now, again };
 }
 

@@ -64,14 +64,14 @@ export function decideNotifications(
   const updated = {
     ...before,
     aheadSince: refreshSince,
-    silentLooks:
-      assessment.complete || assessment.keepsPace === true || conditions.awaitsRun ? 0 : before.silentLooks + 1,
-    told: rearmUrgentAlerts(before.told, assessment),
+    incompleteProbes:
+      assessment.complete || assessment.keepsPace === true || conditions.awaitsRun ? 0 : before.incompleteProbes + 1,
+    sentAlerts: rearmUrgentAlerts(before.sentAlerts, assessment),
   };
   const alerts = isInGracePeriod ? [] : assessment.out;
   const decision =
     alerts.length > 0 ? handleAlerts(updated, assessment, conditions) : handleNoAlerts(updated, assessment, conditions);
-  const isBusy = assessment.out.length > 0 || assessment.rolling !== null || decision.state.told.length > 0;
+  const isBusy = assessment.out.length > 0 || assessment.rolling !== null || decision.state.sentAlerts.length > 0;
   return withWarnings(decision, assessment, isBusy || conditions.isMuted);
 }
 
@@ -90,22 +90,22 @@ const URGENT_KINDS = FINDING_KINDS.filter((kind) => getFindingTraits(kind).watch
  * Renames the key of an urgent alert that has cleared, so that it is sent again if it recurs. With a dead member, the
  * cluster as a whole may not count as healthy in between. The key is kept, because the all-clear is still due.
  */
-function rearmUrgentAlerts(told: readonly string[], { out }: Assessment): readonly string[] {
+function rearmUrgentAlerts(sentAlerts: readonly string[], { out }: Assessment): readonly string[] {
   const hasCleared = (key: string): boolean =>
     URGENT_KINDS.some((kind) => key.startsWith(`${kind}@`)) && !out.some((alert) => alert.key === key);
-  return [...new Set(told.map((key) => (hasCleared(key) ? `cleared:${key}` : key)))];
+  return [...new Set(sentAlerts.map((key) => (hasCleared(key) ? `cleared:${key}` : key)))];
 }
 
 function handleAlerts(before: WatchState, assessment: Assessment, conditions: WatchConditions): WatchDecision {
   const { out } = assessment;
-  const fresh = out.filter(({ key }) => !before.told.includes(key));
+  const fresh = out.filter(({ key }) => !before.sentAlerts.includes(key));
   const stuck = findStuckRefresh(before, assessment);
   const badSince = before.badSince ?? (stuck === null ? assessment.at : assessment.at - stuck.forMs);
   const state = { ...before, badSince, goodSince: null };
   if (fresh.length === 0) return { state: { ...state, suspicion: null }, notifications: [], again: false };
   const isConfirmed = stuck !== null || (before.suspicion !== null && confirmsSuspicion(before.suspicion, fresh));
   if (isConfirmed && !conditions.isMuted) {
-    const notified = [...new Set([...before.told, ...out.map(({ key }) => key)])];
+    const notified = [...new Set([...before.sentAlerts, ...out.map(({ key }) => key)])];
     // An urgent alert can recur within one outage, and an earlier date would make it a duplicate of the last one.
     const isUrgent = fresh.some(({ kind }) => URGENT_KINDS.includes(kind));
     const notification: WatchNotification = {
@@ -116,7 +116,7 @@ function handleAlerts(before: WatchState, assessment: Assessment, conditions: Wa
       stuck,
       anyServes: assessment.anyServes,
     };
-    return { state: { ...state, told: notified, suspicion: null }, notifications: [notification], again: false };
+    return { state: { ...state, sentAlerts: notified, suspicion: null }, notifications: [notification], again: false };
   }
   return {
     state: { ...state, suspicion: updateSuspicion(before.suspicion, fresh, assessment.at) },
@@ -164,7 +164,7 @@ function handleNoAlerts(
   if (!isHealthy) return { state: before, notifications: [], again: false };
   const flaps = before.flaps + (before.suspicion === null ? 0 : 1);
   const state = { ...before, suspicion: null, flaps, lastGood: assessment.at };
-  if (before.told.length === 0 && !isMitigated) {
+  if (before.sentAlerts.length === 0 && !isMitigated) {
     return { state: { ...state, badSince: null, goodSince: null }, notifications: [], again: false };
   }
   if (awaitsRun) return { state: { ...state, goodSince: null }, notifications: [], again: false };
@@ -173,11 +173,11 @@ function handleNoAlerts(
   if (isMuted) return { state, notifications: [], again: false };
   const notification: WatchNotification = {
     kind: 'over',
-    badSince: before.told.length === 0 ? null : before.badSince,
+    badSince: before.sentAlerts.length === 0 ? null : before.badSince,
     goodSince: before.goodSince,
   };
   return {
-    state: { ...state, told: [], badSince: null, goodSince: null },
+    state: { ...state, sentAlerts: [], badSince: null, goodSince: null },
     notifications: [notification],
     again: false,
   };
@@ -191,13 +191,13 @@ function withWarnings(
   const current = new Map(assessment.warnings.map((warning) => [warning.key, warning]));
   const warned = updateWarned(state.warned, assessment, current);
   const fresh = assessment.warnings.filter(({ key }) => !(key in warned));
-  const due = isSuppressed ? [] : fresh.filter(({ key }) => state.hinted.includes(key));
+  const due = isSuppressed ? [] : fresh.filter(({ key }) => state.unconfirmedWarnings.includes(key));
   const unconfirmed = fresh.filter((warning) => !due.includes(warning)).map(({ key }) => key);
-  const isFirst = unconfirmed.some((key) => !state.hinted.includes(key));
+  const isFirst = unconfirmed.some((key) => !state.unconfirmedWarnings.includes(key));
   return {
     state: {
       ...state,
-      hinted: unconfirmed,
+      unconfirmedWarnings: unconfirmed,
       warned: { ...warned, ...Object.fromEntries(due.map(({ key }) => [key, null])) },
     },
     notifications: due.length === 0 ? notifications : [...notifications, { kind: 'warning', warnings: due }],
@@ -229,5 +229,5 @@ function updateWarned(
  */
 export function resetAfterRecovery(state: WatchState, verifiedAt: number | null): WatchState {
   if (verifiedAt === null || state.badSince === null || state.badSince >= verifiedAt) return state;
-  return { ...state, told: [], suspicion: null, badSince: null, aheadSince: null, lastGood: verifiedAt };
+  return { ...state, sentAlerts: [], suspicion: null, badSince: null, aheadSince: null, lastGood: verifiedAt };
 }

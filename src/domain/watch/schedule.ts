@@ -11,7 +11,7 @@ export interface ScheduleInput {
   /** Whether something was observed for the first time and needs confirmation. */
   readonly again: boolean;
   /** The number of consecutive probes in which a member did not respond. */
-  readonly silentLooks: number;
+  readonly incompleteProbes: number;
   /** Whether an alert was sent and has not cleared yet. */
   readonly inTrouble: boolean;
   /** A random number from 0 to 1. */
@@ -23,9 +23,11 @@ export interface ScheduleInput {
  * observation needs confirmation, and the normal period while an alert is active. Otherwise it backs off to at most
  * five periods while a member does not respond.
  */
-export function computeNextProbeDelay({ periodMs, again, silentLooks, inTrouble, random }: ScheduleInput): number {
+export function computeNextProbeDelay({ periodMs, again, incompleteProbes, inTrouble, random }: ScheduleInput): number {
   if (again) return periodMs / 4;
-  const factor = inTrouble ? 1 : Math.min(MAX_BACKOFF_FACTOR, Math.max(1, silentLooks - PROBES_BEFORE_BACKOFF + 1));
+  const factor = inTrouble
+    ? 1
+    : Math.min(MAX_BACKOFF_FACTOR, Math.max(1, incompleteProbes - PROBES_BEFORE_BACKOFF + 1));
   const jittered = periodMs * factor * (1 - JITTER + 2 * JITTER * random);
   return Math.min(MAX_BACKOFF_FACTOR * periodMs, jittered);
 }

@@ -18,13 +18,13 @@ export interface WatchState {
   /** When the current problem was first observed (epoch ms). */
   readonly badSince: number | null;
   /** The keys of the alerts already sent. They are not sent again until the problem has cleared. */
-  readonly told: readonly string[];
+  readonly sentAlerts: readonly string[];
   /** The time of the first healthy probe after a problem (epoch ms). */
   readonly goodSince: number | null;
   /** When the current rolling refresh was first observed (epoch ms). */
   readonly aheadSince: number | null;
   /** The keys of the warnings that the last probe observed and that have not been sent yet. */
-  readonly hinted: readonly string[];
+  readonly unconfirmedWarnings: readonly string[];
   /**
    * The warnings already sent, by key. The value is null while the warning is active, and otherwise the time when it
    * cleared (epoch ms).
@@ -33,24 +33,24 @@ export interface WatchState {
   /** The number of suspected problems that a second probe did not confirm. */
   readonly flaps: number;
   /** The number of consecutive probes in which a member did not respond. */
-  readonly silentLooks: number;
+  readonly incompleteProbes: number;
 }
 
 export const INITIAL_WATCH_STATE: WatchState = {
   lastGood: null,
   suspicion: null,
   badSince: null,
-  told: [],
+  sentAlerts: [],
   goodSince: null,
   aheadSince: null,
-  hinted: [],
+  unconfirmedWarnings: [],
   warned: {},
   flaps: 0,
-  silentLooks: 0,
+  incompleteProbes: 0,
 };
 
 /** Returns whether the state has changed enough to be saved. Fields that change with every probe are ignored. */
 export function shouldPersistState(before: WatchState, after: WatchState): boolean {
-  const ignored = { lastGood: null, silentLooks: 0 };
+  const ignored = { lastGood: null, incompleteProbes: 0 };
   return JSON.stringify({ ...before, ...ignored }) !== JSON.stringify({ ...after, ...ignored });
 }

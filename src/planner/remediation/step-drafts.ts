@@ -37,7 +37,7 @@ export type Subject<K extends FindingKind = FindingKind> = FindingData<K> & {
   readonly product: string;
 };
 
-export type StepRule<K extends FindingKind> = (
+type StepRule<K extends FindingKind> = (
   finding: Subject<K>,
   context: PlannerContext,
 ) => StepDraft | readonly StepDraft[];

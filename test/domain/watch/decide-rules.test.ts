@@ -127,9 +127,9 @@ describe('monitoring decides whether to probe again early', () => {
 describe('the monitoring state', () => {
   test('counts consecutive incomplete probes', () => {
     const incomplete = { complete: false };
-    expect(lastDecision([assessment(0, incomplete)], [assessment(1, incomplete)]).state.silentLooks).toBe(2);
+    expect(lastDecision([assessment(0, incomplete)], [assessment(1, incomplete)]).state.incompleteProbes).toBe(2);
     expect(
-      lastDecision([assessment(0, incomplete)], [assessment(1, incomplete)], [assessment(2)]).state.silentLooks,
+      lastDecision([assessment(0, incomplete)], [assessment(1, incomplete)], [assessment(2)]).state.incompleteProbes,
     ).toBe(0);
   });
 
@@ -155,7 +155,7 @@ describe('the monitoring state', () => {
 
   test('is cleared after the recovery notification', () => {
     const { state } = lastDecision([assessment(1, down())], [assessment(2, down())], [assessment(3)], [assessment(4)]);
-    expect(state).toMatchObject({ told: [], badSince: null, goodSince: null, suspicion: null, flaps: 0 });
+    expect(state).toMatchObject({ sentAlerts: [], badSince: null, goodSince: null, suspicion: null, flaps: 0 });
   });
 });
 
@@ -168,7 +168,7 @@ describe('an alert', () => {
         notification.kind === 'trouble' ? notification.alerts.map(({ key }) => key) : [],
       ),
     ).toEqual(['mixed-binaries@m1', 'disk-low@m2']);
-    expect(state.told).toEqual(['mixed-binaries@m1', 'disk-low@m2']);
+    expect(state.sentAlerts).toEqual(['mixed-binaries@m1', 'disk-low@m2']);
   });
 
   test('for a problem without members is confirmed by the finding kind', () => {
@@ -244,11 +244,11 @@ describe('a warning', () => {
       listNotifications([assessment(0, notHeld())], [assessment(1, notHeld())], [assessment(2, notHeld())]),
     ).toEqual([[], ['warning'], []]);
     expect(lastDecision([assessment(0, notHeld())]).state).toMatchObject({
-      hinted: ['auto-refresh-not-held@m1'],
+      unconfirmedWarnings: ['auto-refresh-not-held@m1'],
       warned: {},
     });
     expect(lastDecision([assessment(0, notHeld())], [assessment(1, notHeld())]).state).toMatchObject({
-      hinted: [],
+      unconfirmedWarnings: [],
       warned: { 'auto-refresh-not-held@m1': null },
     });
   });
@@ -258,7 +258,7 @@ describe('a warning', () => {
     expect(lastDecision([assessment(0, notHeld())], [assessment(1, both)])).toMatchObject({
       again: true,
       notifications: [{ kind: 'warning', warnings: [{ key: 'auto-refresh-not-held@m1' }] }],
-      state: { hinted: ['disk-low@m2'] },
+      state: { unconfirmedWarnings: ['disk-low@m2'] },
     });
   });
 

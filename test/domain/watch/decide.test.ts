@@ -119,7 +119,7 @@ describe('a problem', () => {
       assessment(6),
     ]);
     expect(words.slice(1)).toEqual([{ kind: 'over', badSince: 1, goodSince: 4 }]);
-    expect(state.told).toEqual([]);
+    expect(state.sentAlerts).toEqual([]);
   });
 
   test('is reported during a run, but not over before the run has ended', () => {
@@ -219,7 +219,9 @@ describe('warnings', () => {
 test('resets unreadable state, and does not save state if only the last probe time or the incomplete probe count changed', () => {
   expect(parseWatchState('{"told": 3, "suspicion": []')).toEqual(INITIAL_WATCH_STATE);
   expect(parseWatchState('[]')).toEqual(INITIAL_WATCH_STATE);
-  expect(shouldPersistState(INITIAL_WATCH_STATE, { ...INITIAL_WATCH_STATE, lastGood: 5, silentLooks: 2 })).toBe(false);
+  expect(shouldPersistState(INITIAL_WATCH_STATE, { ...INITIAL_WATCH_STATE, lastGood: 5, incompleteProbes: 2 })).toBe(
+    false,
+  );
   expect(shouldPersistState(INITIAL_WATCH_STATE, { ...INITIAL_WATCH_STATE, flaps: 1 })).toBe(true);
 });
 

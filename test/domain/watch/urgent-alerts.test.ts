@@ -62,7 +62,7 @@ test('a member that returns a second time is reported again', () => {
 test('probing does not back off while dead members are silent', () => {
   expect(watch([QUIET, QUIET, QUIET, QUIET])).toMatchObject({
     sent: ['declared-dead@m2,m3'],
-    state: { silentLooks: 0 },
+    state: { incompleteProbes: 0 },
   });
 });
 

@@ -2,25 +2,30 @@
 import { describe, expect, test } from 'vitest';
 import { INITIAL_WATCH_STATE, shouldPersistState, type WatchState } from '../../../src/domain/watch/watch-state.ts';
 import { isRecord } from '../../../src/domain/common/json.ts';
-import { parseWatchState } from '../../../src/app/watch/stored-state.ts';
+import { parseWatchState, serializeWatchState } from '../../../src/app/watch/stored-state.ts';
 
 const fullState = (): WatchState => ({
   lastGood: 1,
   suspicion: { at: 2, keys: ['mixed-binaries@m1'], members: ['m1'] },
   badSince: 3,
-  told: ['quorum-lost@m2'],
+  sentAlerts: ['quorum-lost@m2'],
   goodSince: 4,
   aheadSince: 5,
-  hinted: ['disk-low@m1'],
+  unconfirmedWarnings: ['disk-low@m1'],
   warned: { 'clock-skew@m3': null, 'disk-low@m2': 6 },
   flaps: 7,
-  silentLooks: 8,
+  incompleteProbes: 8,
 });
 
 describe('the stored monitoring state', () => {
   test('round-trips through JSON', () => {
-    expect(parseWatchState(JSON.stringify(fullState()))).toEqual(fullState());
-    expect(parseWatchState(JSON.stringify(INITIAL_WATCH_STATE))).toEqual(INITIAL_WATCH_STATE);
+    expect(parseWatchState(serializeWatchState(fullState()))).toEqual(fullState());
+    expect(parseWatchState(serializeWatchState(INITIAL_WATCH_STATE))).toEqual(INITIAL_WATCH_STATE);
+  });
+
+  test('keeps the field names that earlier versions stored', () => {
+    const stored = { told: ['quorum-lost@m2'], hinted: ['disk-low@m1'], silentLooks: 8 };
+    expect(JSON.parse(serializeWatchState(fullState()))).toMatchObject(stored);
   });
 
   test('is empty if there is no record', () => {
@@ -28,13 +33,13 @@ describe('the stored monitoring state', () => {
       lastGood: null,
       suspicion: null,
       badSince: null,
-      told: [],
+      sentAlerts: [],
       goodSince: null,
       aheadSince: null,
-      hinted: [],
+      unconfirmedWarnings: [],
       warned: {},
       flaps: 0,
-      silentLooks: 0,
+      incompleteProbes: 0,
     });
   });
 
@@ -54,21 +59,21 @@ describe('the stored monitoring state', () => {
       ...fullState(),
       lastGood: '1',
       badSince: null,
-      told: ['a', 3, null, 'b'],
-      hinted: { length: 2 },
+      sentAlerts: ['a', 3, null, 'b'],
+      unconfirmedWarnings: { length: 2 },
       warned: ['x'],
       flaps: 'many',
-      silentLooks: '8',
+      incompleteProbes: '8',
     };
-    expect(parseWatchState(JSON.stringify(damaged))).toEqual({
+    expect(parseWatchState(serializeWatchState(damaged))).toEqual({
       ...fullState(),
       lastGood: null,
       badSince: null,
-      told: ['a', 'b'],
-      hinted: [],
+      sentAlerts: ['a', 'b'],
+      unconfirmedWarnings: [],
       warned: {},
       flaps: 0,
-      silentLooks: 0,
+      incompleteProbes: 0,
     });
   });
 
@@ -78,14 +83,14 @@ describe('the stored monitoring state', () => {
     ['an unconfirmed problem that is an array', /"suspicion":\{[^}]*\}/, '"suspicion":[]', { suspicion: null }],
     ['a null warning map', /"warned":\{[^}]*\}/, '"warned":null', { warned: {} }],
   ])('drops %s', (_, from, to, dropped) => {
-    expect(parseWatchState(JSON.stringify(fullState()).replace(from, to))).toEqual({ ...fullState(), ...dropped });
+    expect(parseWatchState(serializeWatchState(fullState()).replace(from, to))).toEqual({ ...fullState(), ...dropped });
   });
 
   test('is saved only if a field that affects notifications changed', () => {
     const state = fullState();
-    expect(shouldPersistState(state, { ...state, lastGood: 99, silentLooks: 99 })).toBe(false);
+    expect(shouldPersistState(state, { ...state, lastGood: 99, incompleteProbes: 99 })).toBe(false);
     for (const [field, value] of Object.entries(INITIAL_WATCH_STATE)) {
-      if (field === 'lastGood' || field === 'silentLooks') continue;
+      if (field === 'lastGood' || field === 'incompleteProbes') continue;
       expect(shouldPersistState(state, { ...state, [field]: value }), field).toBe(true);
     }
   });

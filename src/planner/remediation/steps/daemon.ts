@@ -205,7 +205,7 @@ const STARTUP_FIXES: Readonly<Record<string, StartupFix>> = {
 /** The releases in which a built-in patch no longer needs every storage pool. */
 const POOL_PATCH_FIXES: Readonly<Record<string, string>> = { storage_zfs_remove_local_bucket_datasets: '6.9' };
 
-export function draftStartupRepair(context: PlannerContext, members: Members, line: FailureLine | null): StepDraft {
+function draftStartupRepair(context: PlannerContext, members: Members, line: FailureLine | null): StepDraft {
   const names = listTruncated(members);
   if (hasKnownCause(context, members)) return draftSymptom(members);
   if (line === null) return draftManual('fix-startup-failure', members, `Find the cause in the log on ${names}`, 'log');

@@ -139,7 +139,7 @@ export function draftRemoval(members: Members): StepDraft {
 }
 
 /** A member without a fence cannot be reached, so its host has to be powered off. */
-export function draftFence({ pkg }: PlannerContext, members: Members, fences: readonly MemberFence[] = []): StepDraft {
+function draftFence({ pkg }: PlannerContext, members: Members, fences: readonly MemberFence[] = []): StepDraft {
   const commands = fences.flatMap(({ member, fence }) =>
     fence === null ? [] : runOn([member], { of: 'fence', ...fence }),
   );
