@@ -2,14 +2,14 @@
 import { createHosts, injectFault, repairNetwork } from './hosts.ts';
 import { Operator } from './operator.ts';
 import { startService } from './service.ts';
-import { type Action, shortenStory, type Story } from './story.ts';
+import { type Action, formatStory, shortenStory, type Story } from './story.ts';
 import { Truth, Violation } from './truth.ts';
 
 export interface Exploration {
   /** The invariant that was violated, or null. */
   readonly violation: string | null;
   readonly transcript: readonly string[];
-  /** The states that runs reached, and how the story ended. */
+  /** The states that runs reached, the findings of `status`, and how the story ended. */
   readonly reached: readonly string[];
 }
 
@@ -68,8 +68,9 @@ export async function explore(story: Story): Promise<Exploration> {
   }
 }
 
-/** Returns the transcript of the shortest story that violates the same invariant. */
+/** Returns the shortest story that violates the same invariant: its transcript, and its entry for `regressions.ts`. */
 export async function explainViolation(story: Story, violation: string): Promise<string> {
   const shortest = await shortenStory(story, async (one) => (await explore(one)).violation === violation);
-  return (await explore(shortest)).transcript.join('\n');
+  const { transcript, reached } = await explore(shortest);
+  return [...transcript, '', formatStory(shortest, violation, reached)].join('\n');
 }

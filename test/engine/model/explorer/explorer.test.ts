@@ -1,24 +1,24 @@
 /** A few fixed stories. `npm run explore` plays any range of seeds. */
 import { expect, test } from 'vitest';
 import { explainViolation, explore } from './explore.ts';
-import { createStory } from './story.ts';
+import { REGRESSIONS } from './regressions.ts';
+import { createStory, type Story } from './story.ts';
 
 const FIRST_STORIES = Array.from({ length: 30 }, (_, index) => createStory(index + 1));
-/** Each of these has found a fault. A change to `createStory` gives the seeds other stories. */
-const REGRESSIONS = [
-  ...[79, 96, 153, 349, 1033, 1241, 2152, 2153, 2497, 3037, 4048].map((seed) => createStory(seed, 'mixed')),
-  createStory(600012),
-  ...[399, 582, 1917, 4365, 4569, 5082, 5967, 6171, 6690, 8070].map((seed) => createStory(seed, 'aftermath')),
-];
 
-test.for([...FIRST_STORIES, ...REGRESSIONS])(
-  'story $seed violates no invariant',
-  { timeout: 120_000 },
-  async (story) => {
-    const { violation } = await explore(story);
-    expect(violation === null ? null : await explainViolation(story, violation)).toBeNull();
-  },
-);
+async function expectNoViolation(story: Story): Promise<readonly string[]> {
+  const { violation, reached } = await explore(story);
+  expect(violation === null ? null : await explainViolation(story, violation)).toBeNull();
+  return reached;
+}
+
+test.for(FIRST_STORIES)('story $seed violates no invariant', { timeout: 120_000 }, async (story) => {
+  await expectNoViolation(story);
+});
+
+test.for(REGRESSIONS.map((one) => [one.name, one]))('%s', { timeout: 120_000 }, async ([, { story, reaches }]) => {
+  expect(await expectNoViolation(story)).toEqual(expect.arrayContaining(reaches));
+});
 
 test.for(['reboot prod', 'reboot prod m2', 'restart prod', 'evacuate prod m2', 'renew-certificate prod'])(
   '%s raises no alarm',

@@ -44,7 +44,7 @@ export class Operator {
   /** The shell commands that the last `status` showed first, until they are run. */
   #unpasted: RemediationStepData['commands'] = [];
   readonly #retried = new Set<string>();
-  /** Each run's type and the states that it was seen in. */
+  /** Each run's type with the states that it was seen in, and the kinds of findings. */
   readonly seen = new Set<string>();
 
   constructor(simulation: Simulation, service: Service, truth: Truth, log: (line: string) => void) {
@@ -135,6 +135,7 @@ export class Operator {
     const status: StatusData = cards.findLast(({ data }) => data?.kind === 'status').data;
     const [step] = status.remediation;
     this.#log(`> status: ${status.findings.map(({ kind, members }) => `${kind} ${members.join()}`).join('; ')}`);
+    for (const { kind } of status.findings) this.seen.add(kind);
     this.#truth.checkStatus(status, running);
     for (const card of cards)
       if (['status', 'explanation'].includes(card.data?.kind)) this.#truth.checkStatements(readText(card));

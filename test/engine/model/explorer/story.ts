@@ -1,5 +1,6 @@
 /** A story is a seeded list of faults, writes and operator actions. Every action is valid in every state. */
 import { hash } from 'node:crypto';
+import { inspect } from 'node:util';
 
 const HOST_FAULTS = ['partition', 'firewall', 'ssh lost', 'hang', 'crash', 'damaged log', 'full disk'] as const;
 export type HostFault = (typeof HOST_FAULTS)[number] | 'power loss' | 'return';
@@ -29,6 +30,7 @@ export type Action =
   | { readonly kind: 'abort' | 'kill Lockstep' | 'read status' | 'paste late' };
 
 export interface Story {
+  /** Seeds the simulator's own random choices, such as the winner of an election. */
   readonly seed: number;
   readonly size: number;
   readonly series: '5.0' | '5.21';
@@ -48,10 +50,11 @@ function createRandom(seed: number): (below: number) => number {
 }
 
 /** A `mixed` story draws single actions. An `aftermath` starts with a lost quorum, and draws related actions together. */
-export type Genre = 'mixed' | 'aftermath';
+type Genre = 'mixed' | 'aftermath';
 
 /** Faults are correlated, as in a rack: most of them hit the same hosts. Each story uses only some kinds. */
-export function createStory(seed: number, genre: Genre = seed % 3 === 0 ? 'aftermath' : 'mixed'): Story {
+export function createStory(seed: number): Story {
+  const genre: Genre = seed % 3 === 0 ? 'aftermath' : 'mixed';
   const random = createRandom(seed);
   const pick = <T>(values: readonly T[]): T => values[random(values.length)];
   const size = pick([3, 3, 5]);
@@ -129,4 +132,22 @@ export async function shortenStory(story: Story, fails: (story: Story) => Promis
     if (await fails(shorter)) shortest = shorter;
   }
   return shortest;
+}
+
+/** Returns an entry of `regressions.ts`. */
+export function formatStory(story: Story, name: string, reaches: readonly string[]): string {
+  const format = (value: unknown): string => inspect(value, { breakLength: Infinity, depth: null, compact: true });
+  const { actions, ...settings } = story;
+  return [
+    '{',
+    `  name: ${format(name)},`,
+    `  reaches: ${format(reaches)},`,
+    '  story: {',
+    ...Object.entries(settings).map(([key, value]) => `    ${key}: ${format(value)},`),
+    '    actions: [',
+    ...actions.map((action) => `      ${format(action)},`),
+    '    ],',
+    '  },',
+    '},',
+  ].join('\n');
 }
