@@ -5,7 +5,6 @@
  * A probe without changes only advances the last probe time, which is kept in memory and written every few minutes. A
  * restart can therefore widen a recorded interval, but cannot make it wrong.
  */
-import type { CheckId } from '../../domain/enums/check-ids.ts';
 import { listMembersWithoutQuorum } from '../../domain/diagnosis/health.ts';
 import { assessImpact } from '../../domain/diagnosis/impact.ts';
 import { NO_IMPACT, type InstanceImpact } from '../../domain/message-params/impact.ts';
@@ -41,10 +40,10 @@ interface Installed {
 export function computeMemberStates(observation: ClusterObservation, diagnosis: Diagnosis): MemberStateSnapshot {
   const patched = new Set(observation.members.filter(({ facts }) => hasPatch(facts)).map(({ member }) => member));
   const withoutQuorum = listMembersWithoutQuorum(diagnosis);
-  const outside = listMembersOutsideCluster(diagnosis);
+  const leaderless = listMembersWithoutLeader(observation);
   const states = diagnosis.members.map((each) => {
     const state = withoutQuorum.includes(each.member) ? 'waiting' : getMemberState(each, patched);
-    return [each.member, state === 'serving' && outside.includes(each.member) ? 'unknown' : state] as const;
+    return [each.member, state === 'serving' && leaderless.includes(each.member) ? 'unknown' : state] as const;
   });
   const revisions = diagnosis.members.flatMap(({ member, revision, version }) =>
     revision === null ? [] : [[member, { revision, version }] as const],
@@ -58,12 +57,9 @@ export function computeMemberStates(observation: ClusterObservation, diagnosis: 
   };
 }
 
-/** The daemon of a removed member can report that it is ready, although it has reached no leader. */
-function listMembersOutsideCluster({ checks }: Diagnosis): readonly MemberName[] {
-  return checks.flatMap(({ member, results }) => {
-    const getState = (id: CheckId): string | undefined => results.find(({ check }) => check === id)?.state;
-    return getState('membership') === 'failed' && getState('quorum') !== 'passed' ? [member] : [];
-  });
+/** A daemon reports that it is ready even without a leader, for example after its removal or the loss of the voters. */
+function listMembersWithoutLeader({ members }: ClusterObservation): readonly MemberName[] {
+  return members.flatMap(({ member, facts }) => (facts?.nodes?.source === 'live' ? [] : [member]));
 }
 
 function hasPatch(facts: ClusterObservation['members'][number]['facts']): boolean {
