@@ -156,6 +156,14 @@ export function incidentContract(get: () => Store): void {
     expect(await get().findIncident(INCIDENT_A)).toMatchObject({ severity: 'major', title });
   });
 
+  test('a run request that reopens an incident for a more severe problem raises its severity', async () => {
+    await get().openIncident(anOpenRequest({ origin: 'recover', severity: 'major' }));
+    await get().changeIncident({ incident: INCIDENT_A, change: { kind: 'mitigate', why: null }, attribution: BY_BOB });
+    const problem = { severity: 'critical', title: 'no quorum' } as const;
+    await get().openIncident(anOpenRequest({ id: INCIDENT_B, origin: 'recover', ...problem }));
+    expect(await get().findIncident(INCIDENT_A)).toMatchObject({ state: 'open', ...problem });
+  });
+
   test('reopens the last incident within the grace period and opens a new one after it', async () => {
     await get().openIncident(anOpenRequest());
     await get().changeIncident({

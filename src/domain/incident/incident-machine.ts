@@ -24,8 +24,13 @@ export type IncidentChange =
   | { readonly kind: 'acknowledge'; readonly why?: string | null }
   | { readonly kind: 'mitigate'; readonly why: string | null }
   | { readonly kind: 'resolve'; readonly summary: string | null }
-  /** `title` renames the incident if it is reopened for a more severe problem. */
-  | { readonly kind: 'reopen'; readonly why: string | null; readonly title?: string }
+  /** `title` and `severity` replace those of the incident if it is reopened for a more severe problem. */
+  | {
+      readonly kind: 'reopen';
+      readonly why: string | null;
+      readonly title?: string;
+      readonly severity?: IncidentSeverity;
+    }
   | { readonly kind: 'lead'; readonly who: string }
   /** Raises the severity for a new problem, whose title is `why`. Users who are notified of incidents are mentioned again. */
   | { readonly kind: 'worsen'; readonly severity: IncidentSeverity; readonly why: string }
@@ -92,6 +97,7 @@ function buildTransition(incident: Incident, change: IncidentChange, attribution
         incident: {
           ...incident,
           title: change.title ?? incident.title,
+          severity: change.severity ?? incident.severity,
           state: 'open',
           acknowledged: null,
           mitigated: null,

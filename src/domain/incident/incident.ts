@@ -117,6 +117,7 @@ export type IncidentMatch =
       readonly attribution: Attribution;
       readonly why: string;
       readonly title?: string;
+      readonly severity?: IncidentSeverity;
     }
   | { readonly kind: 'new' };
 
@@ -136,7 +137,10 @@ export function matchIncident(
   const title = isRenamedBy(previous, requested.severity) ? { title: requested.title } : {};
   // A user who requests a run has not asked to reopen the incident.
   const attribution = requested.origin === 'person' ? requested.opened : { ...requested.opened, by: 'lockstep' };
-  return { kind: 'reopens', incident: previous, attribution, why: requested.title, ...title };
+  // Monitoring and `incident open` raise the severity afterward, with a timeline entry of its own.
+  const isRaised = requested.origin === 'recover' && isMoreSevere(requested.severity, previous.severity);
+  const severity = isRaised ? { severity: requested.severity } : {};
+  return { kind: 'reopens', incident: previous, attribution, why: requested.title, ...title, ...severity };
 }
 
 /**
