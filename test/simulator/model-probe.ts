@@ -3,28 +3,21 @@
  * program and uses the same parsers, but is a thousand times cheaper. A request that would have to wait times out.
  */
 import type { ClusterObservation, MemberFacts } from '../../src/domain/observation/observation.ts';
+import { getPackaging } from '../../src/domain/observation/packaging.ts';
 import { logPatterns, releaseTable } from '../../src/lxd/data/index.ts';
 import { parseMember } from '../../src/lxd/parse/member.ts';
 import type { ProbePart } from '../../src/lxd/parse/part.ts';
+import { listExtensionNames } from '../../src/simulator/builds.ts';
 import { binaryPath } from '../../src/simulator/host/disk.ts';
 import { connect } from '../../src/simulator/model/network.ts';
 import { getBootId } from '../../src/simulator/model/reboot.ts';
 import type { SimulatedMember } from '../../src/simulator/model/types.ts';
-import {
-  getGroup,
-  PATCH_FILE,
-  requireMember,
-  COMMON_DIR,
-  DAEMON_UNIT,
-  DATABASE_DIR,
-  requireBuild,
-  type World,
-} from '../../src/simulator/model/world.ts';
+import { getGroup, getPaths, requireMember, requireBuild, type World } from '../../src/simulator/model/world.ts';
 import { listProcesses } from '../../src/simulator/processes.ts';
 import { sendApiRequest } from '../../src/simulator/tools/api.ts';
 import { handleToolCall } from '../../src/simulator/tools/index.ts';
 import type { ToolContext, ToolReply } from '../../src/simulator/tools/tool.ts';
-import { readShellConstant } from '../support/probe.ts';
+import { evaluateShell, readShellConstant } from '../support/probe.ts';
 import type { ClusterConfig } from '../../src/domain/observation/cluster-config.ts';
 import type { Simulation } from './simulation.ts';
 import { canWrite } from '../../src/simulator/model/raft.ts';
@@ -58,7 +51,7 @@ export function createContext(world: World, member: SimulatedMember, parts: Part
     world,
     member,
     root: '',
-    extensionNames: (release) => releaseTable.extensionNames(release),
+    extensionNames: listExtensionNames,
     readFile: (path) => world.disk(member).read(path),
     writeFile(name, text) {
       addPart(parts, name, text);
@@ -73,6 +66,12 @@ export function createContext(world: World, member: SimulatedMember, parts: Part
 /** Calls one of the simulator's fake tools as root. */
 export function callTool(world: World, member: SimulatedMember, [tool = '', ...argv]: readonly string[]): ToolReply {
   return handleToolCall(createContext(world, member), { tool, argv, stdin: '', root: true });
+}
+
+/** As the member program reads it: a package's unit is `activating` until its daemon is ready, even if that has failed. */
+export function getUnitState({ unit }: SimulatedMember): string {
+  if (unit.sub !== 'start-post') return unit.active;
+  return unit.mainPid === 0 ? 'stalled' : 'active';
 }
 
 function addPart(parts: Parts, name: string, text: string, code = 0): void {
@@ -111,6 +110,10 @@ function describeQueryInput({ world: { state }, member }: ToolContext, part: str
   ];
 }
 
+function readWarningTypeSql(member: SimulatedMember): string {
+  return evaluateShell('probe', `select_packaging ${getPackaging(member).id}; printf %s "$WARNING_TYPE_SQL"`);
+}
+
 /** Returns whether the daemon is ready. */
 function collectApi(context: ToolContext, parts: Parts): boolean {
   const request = (path: string, body = '') =>
@@ -123,10 +126,13 @@ function collectApi(context: ToolContext, parts: Parts): boolean {
   addPart(parts, 'http', `ready ${ready.status}\n`);
   const isReady = ready.status === 200;
   if (!isReady) addPart(parts, 'not-ready', ready.body);
-  for (const [part, path, body] of REQUESTS.filter(([name]) => isReady || name === 'local')) {
+  for (const [part, path, text = ''] of REQUESTS.filter(([name]) => isReady || name === 'local')) {
+    const body = text.replaceAll('type_code', readWarningTypeSql(context.member));
     const input = describeQueryInput(context, part);
     const result =
-      input === null ? request(path, body) : cached(part + JSON.stringify(input), () => request(path, body));
+      input === null
+        ? request(path, body)
+        : cached(JSON.stringify([context.member.packaging, part, input]), () => request(path, body));
     if (result?.kind !== 'response') {
       addPart(parts, 'http', `ready ${ready.status}\n`, CURL_TIMED_OUT);
       break;
@@ -138,7 +144,7 @@ function collectApi(context: ToolContext, parts: Parts): boolean {
 
 function collectDatabaseFiles(context: ToolContext, parts: Parts): void {
   for (const { file, script } of DISK_QUERIES) {
-    const [path, name] = [`${DATABASE_DIR}/${file}`, file.replace('global/', '')];
+    const [path, name] = [`${getPaths(context.member).database}/${file}`, file.replace('global/', '')];
     if ((context.readFile(path) ?? '') === '') continue;
     addPart(parts, `stat-${name}`, `${name} 1 ${Math.floor(context.world.state.now / 1000)}\n`.repeat(2));
     capture(context, parts, `sqlite-${name}`, `sqlite3 -csv -header ${path}`, script);
@@ -147,23 +153,47 @@ function collectDatabaseFiles(context: ToolContext, parts: Parts): void {
 
 function collectHost({ member, readFile }: ToolContext, parts: Parts): void {
   const processes = listProcesses(member);
-  const files = ['readable', 'current', `state ${readFile(`${COMMON_DIR}/state`) ?? ''}`, 'lxd /snap/bin/lxd', 'lacks'];
+  const paths = getPaths(member);
+  const { hasSnapd } = getPackaging(member);
+  const snapFiles = ['current', `state ${readFile(`${paths.common}/state`) ?? ''}`, 'lxd /snap/bin/lxd'];
+  const files = ['readable', ...(hasSnapd ? snapFiles : []), 'lacks'];
   addPart(parts, 'host', `${member.name} x86_64\n`);
   addPart(parts, 'files', files.join('\n'));
-  const patch = readFile(PATCH_FILE);
+  const patch = readFile(paths.patch);
   if (patch !== null) addPart(parts, 'patch', patch);
   addPart(parts, 'size', '20000000');
   addPart(parts, 'free', `${member.faults.freeBytes} 1`);
-  addPart(parts, 'stop-script', '1');
-  addPart(parts, 'log', readFile(`${COMMON_DIR}/lxd/logs/lxd.log`) ?? '');
+  if (hasSnapd) addPart(parts, 'stop-script', '1');
+  addPart(parts, 'log', readFile(paths.log) ?? '');
   const entries = processes.flatMap(({ pid, cmdline }) => cmdline.map((word) => `${pid}/cmdline:${word}\0`));
   addPart(parts, 'processes', entries.join(''));
   const state = (pid: number): string => (pid === member.daemon?.pid && member.daemon.frozen === true ? 'T' : 'S');
   addPart(parts, 'started', processes.map(({ pid }) => `${pid} (x) ${state(pid)}${' 0'.repeat(18)} ${pid}\n`).join(''));
 }
 
-function readCertificates({ readFile }: ToolContext): Partial<MemberFacts> {
-  const files = ['cluster.crt', 'server.crt'].map((name) => [name, readFile(`${COMMON_DIR}/lxd/${name}`) ?? '']);
+function collectInstallation(context: ToolContext, parts: Parts): void {
+  const { world, member } = context;
+  const { id, hasSnapd, package: name, client } = getPackaging(member);
+  if (hasSnapd) {
+    capture(context, parts, 'snap', 'snap list lxd');
+    capture(context, parts, 'changes', 'snap changes lxd');
+    addPart(parts, 'binaries', `current ${member.revision}\n`);
+    return;
+  }
+  const lines = [
+    `id ${id}`,
+    `clustered ${id}`,
+    `daemons ${member.daemon?.pid ?? ''}`,
+    `owner ${name}`,
+    `package ${name} ${client} ${requireBuild(world.state, member.revision).version} ii`,
+    `shutdown-unit ${member.isShutdownUnitActive === true ? 'active' : 'inactive'}`,
+  ];
+  addPart(parts, 'packaging', lines.join('\n'));
+  addPart(parts, 'binaries', '');
+}
+
+function readCertificates({ member, readFile }: ToolContext): Partial<MemberFacts> {
+  const files = ['cluster.crt', 'server.crt'].map((name) => [name, readFile(`${getPaths(member).data}/${name}`) ?? '']);
   return cached(files.join(), () => {
     const parts: Parts = new Map();
     for (const [name, text] of files) addPart(parts, name, text.replaceAll(/-----.*-----/g, ''));
@@ -176,8 +206,8 @@ function measureDirectly(world: World, member: SimulatedMember, facts: MemberFac
   const describe = (revision: string) => {
     const build = requireBuild(world.state, revision);
     const { extensions, schema, localSchema } = build;
-    const names = releaseTable.extensionNames(build.release).slice(0, extensions);
-    return { revision, path: `/${binaryPath(build)}`, extensions, schema, localSchema, names };
+    const names = listExtensionNames(build.release).slice(0, extensions);
+    return { revision, path: `/${binaryPath(build, member)}`, extensions, schema, localSchema, names };
   };
   const running = member.daemon === null ? null : describe(member.daemon.revision);
   const peers = (facts.raft ?? []).flatMap(({ name, address }) =>
@@ -203,16 +233,15 @@ function measureDirectly(world: World, member: SimulatedMember, facts: MemberFac
 function startModelProbe(world: World, member: SimulatedMember): () => MemberFacts {
   const parts: Parts = new Map();
   const context = createContext(world, member, parts);
-  const showUnits = `systemctl show ${DAEMON_UNIT} snap.lxd.daemon.unix.socket`;
+  const { service, socket, bootUnit } = getPackaging(member);
+  const showUnits = `systemctl show ${service} ${socket} ${bootUnit}`;
   const at = world.state.now;
-  capture(context, parts, 'snap', 'snap list lxd');
-  capture(context, parts, 'changes', 'snap changes lxd');
+  collectInstallation(context, parts);
   capture(context, parts, 'unit', showUnits);
-  addPart(parts, 'binaries', `current ${member.revision}\n`);
   collectHost(context, parts);
-  const isReady = member.unit.active === 'active' && collectApi(context, parts);
+  const isReady = getUnitState(member) === 'active' && collectApi(context, parts);
   if (!parts.has('global')) {
-    capture(context, parts, 'journal', `journalctl -u ${DAEMON_UNIT} -n 300 -o short-iso-precise --no-pager -q`);
+    capture(context, parts, 'journal', `journalctl -u ${service} -n 300 -o short-iso-precise --no-pager -q`);
     collectDatabaseFiles(context, parts);
   }
   const measured = { ...member, daemon: member.daemon && { ...member.daemon } };

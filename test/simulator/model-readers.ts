@@ -8,7 +8,7 @@ import { getRootPool, listMemberOperations } from '../../src/simulator/model/eva
 import { createMemoryDisk } from '../../src/simulator/model/memory-disk.ts';
 import { connect } from '../../src/simulator/model/network.ts';
 import { canWrite } from '../../src/simulator/model/raft.ts';
-import { GLOBAL_DIR, loadLog, readCurrentTerm } from '../../src/simulator/model/raft-log.ts';
+import { loadLog, readCurrentTerm } from '../../src/simulator/model/raft-log.ts';
 import { listNodeRows } from '../../src/simulator/model/tables.ts';
 import type { SimulatedMember } from '../../src/simulator/model/types.ts';
 import { getGroup, listRecordedInstances, requireMember, type World } from '../../src/simulator/model/world.ts';
@@ -29,9 +29,9 @@ export function servesDatabase({ state }: World, member: SimulatedMember): boole
 
 /** Loads a copy of the member's log, because loading closes the open segment. */
 export function peekLog(world: World, member: SimulatedMember): ReturnType<typeof loadLog> {
-  const [disk, copy] = [world.disk(member), createMemoryDisk(() => 0)];
-  for (const name of disk.list(GLOBAL_DIR))
-    copy.write(`${GLOBAL_DIR}/${name}`, disk.readBytes(`${GLOBAL_DIR}/${name}`));
+  const [disk, copy] = [world.disk(member), createMemoryDisk(() => 0, member)];
+  for (const name of disk.list(disk.paths.global))
+    copy.write(`${disk.paths.global}/${name}`, disk.readBytes(`${disk.paths.global}/${name}`));
   return loadLog(copy);
 }
 

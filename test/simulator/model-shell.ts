@@ -1,18 +1,25 @@
 /** Runs the shell commands of Lockstep's advice on the simulator's model, in simulated time. */
+import { basename } from 'node:path';
+import { getPackaging } from '../../src/domain/observation/packaging.ts';
 import { killDaemon } from '../../src/simulator/model/advance.ts';
-import { GLOBAL_DIR } from '../../src/simulator/model/raft-log.ts';
-import { COMMON_DIR, PATCH_FILE } from '../../src/simulator/model/world.ts';
+import { removeMember } from '../../src/simulator/model/membership.ts';
+import { getGroup } from '../../src/simulator/model/world.ts';
 import type { CommandResult } from '../contract/follow-advice.ts';
 import { callTool } from './model-probe.ts';
+import { servesDatabase } from './model-readers.ts';
 import { restoreBackup } from './model-steps.ts';
 import type { Simulation } from './simulation.ts';
 import { listProcesses } from '../../src/simulator/processes.ts';
 
 export const SUCCESS: CommandResult = { code: 0, output: '' };
 /** Commands that only show a problem. The simulator has no fakes for them, and they must not read this machine. */
-export const INSPECTION = /^(?:sudo )?(?:df|ip|nft|ps|timedatectl)(?: |$)/;
+export const INSPECTION = /^(?:sudo )?(?:df|free|ip|nft|ps|ss|timedatectl|zpool|ceph|vgs|ovs-vsctl)(?: |$)/;
+/** Inspections that change nothing in the model, and may well fail on the member that has the problem. */
+const QUERY = /^(?:sudo )?(?:journalctl|openssl x509|snap changes?|\w+ warning list|[\w ]+ sql local "SELECT)(?: |$)/;
 const RESTORE_BACKUP = /^sudo sh -c '.*\/lockstep\/(\w+)\b.*database\.tgz/;
 const STOP_AND_KILL = /^sudo sh -c '.*kill -STOP \$p; \(sleep (\d+); kill -9 \$p\) & (snap stop .*)'$/;
+const SCRIPT = /^sudo sh -c 'u=(\S+); (.*)'$/;
+const BACKUP = /^sudo cp -aT |sql global \.dump/;
 /** An operator gives up on a command after this long. */
 const COMMAND_TIMEOUT_S = 120;
 const COPY_FILES = /^ssh \S+(\d) sudo tar -C \/(\S+) -cf - (.+) \| ssh \S+(\d) sudo tar -C \/\2 -xf -$/;
@@ -22,14 +29,32 @@ function runSimpleCommand(simulation: Simulation, name: string, command: string)
   const { world } = simulation;
   const member = simulation.member(name);
   const disk = world.disk(member);
-  if (INSPECTION.test(command)) return SUCCESS;
-  if (command === `echo crashed | sudo tee /${COMMON_DIR}/state`) {
+  if (INSPECTION.test(command) || QUERY.test(command)) return SUCCESS;
+  if (command === `echo crashed | sudo tee /${disk.paths.common}/state`) {
     if (member.faults.freeBytes === 0) return { code: 1, output: 'No space left on device' };
-    disk.write(`${COMMON_DIR}/state`, 'crashed\n');
+    disk.write(`${disk.paths.common}/state`, 'crashed\n');
     return SUCCESS;
   }
-  if (command.startsWith('sudo mv ') && command.includes(` /${GLOBAL_DIR} `)) {
-    for (const file of disk.list(GLOBAL_DIR)) disk.remove(`${GLOBAL_DIR}/${file}`);
+  if (BACKUP.test(command))
+    return member.faults.freeBytes === 0 ? { code: 1, output: 'No space left on device' } : SUCCESS;
+  const [, removedFile] = /^sudo rm (?:-f )?\/(\S+)$/.exec(command) ?? [];
+  if (removedFile !== undefined) {
+    disk.remove(removedFile);
+    return SUCCESS;
+  }
+  const [, removedMember] = / cluster remove (\S+) --force/.exec(command) ?? [];
+  if (removedMember !== undefined) {
+    if (!servesDatabase(world, member)) return { code: 1, output: 'no database' };
+    removeMember(world, getGroup(world.state, member), removedMember);
+    return SUCCESS;
+  }
+  const [, unit, script] = SCRIPT.exec(command) ?? [];
+  if (script !== undefined) {
+    const lists = script.replaceAll('$u', unit).split('; ');
+    return lists.map((list) => runList(simulation, name, list.split(' && '))).at(-1);
+  }
+  if (command.startsWith('sudo mv ') && command.includes(` /${disk.paths.global} `)) {
+    for (const file of disk.list(disk.paths.global)) disk.remove(`${disk.paths.global}/${file}`);
     return SUCCESS;
   }
   const [, header, sql, file] = /^printf '%s\\n' '(.+?)' "(.+)" \| sudo dd .*conv=excl of=\/(\S+)$/.exec(command) ?? [];
@@ -58,13 +83,15 @@ function runSimpleCommand(simulation: Simulation, name: string, command: string)
   const [, run] = RESTORE_BACKUP.exec(command) ?? [];
   if (run !== undefined) {
     const [, marker = ''] = /grep -qs "(.+?)" /.exec(command) ?? [];
-    const isActive = command.includes('is-active') && member.unit.active === 'active';
-    if (isActive || !(disk.read(PATCH_FILE) ?? '').includes(marker)) return { code: 1, output: 'Not restored' };
+    const isActive =
+      (command.includes('is-active') && member.unit.active === 'active') ||
+      (command.includes('MainPID') && member.unit.mainPid !== 0);
+    if (isActive || !(disk.read(disk.paths.patch) ?? '').includes(marker)) return { code: 1, output: 'Not restored' };
     if (command.includes('kill -9 $p')) killDaemon(world, member, 'KILL');
     if (!restoreBackup(world, member, run)) return { code: 2, output: 'no such backup' };
     if (command.includes('reset-failed'))
-      callTool(world, member, ['systemctl', 'reset-failed', 'snap.lxd.daemon.service']);
-    if (command.includes('echo shutdown >')) disk.write(`${COMMON_DIR}/state`, 'shutdown\n');
+      callTool(world, member, ['systemctl', 'reset-failed', getPackaging(member).service]);
+    if (command.includes('echo shutdown >')) disk.write(`${disk.paths.common}/state`, 'shutdown\n');
     return SUCCESS;
   }
   const [, killAfterS, stop] = STOP_AND_KILL.exec(command) ?? [];
@@ -74,7 +101,8 @@ function runSimpleCommand(simulation: Simulation, name: string, command: string)
     (_, path: string) => disk.read(path)?.trim() ?? '',
   );
   const words = (expanded.match(/"[^"]*"|\S+/g) ?? []).map((word) => word.replaceAll('"', ''));
-  const reply = callTool(world, member, words[0] === 'sudo' ? words.slice(1) : words);
+  const [tool, ...argv] = words[0] === 'sudo' ? words.slice(1) : words;
+  const reply = callTool(world, member, [basename(tool), ...argv]);
   for (let seconds = 0; seconds < COMMAND_TIMEOUT_S; seconds += 1) {
     if (seconds === Number(killAfterS)) killDaemon(world, member, 'KILL');
     const result = typeof reply === 'function' ? reply() : reply;
@@ -93,7 +121,12 @@ export function runCommand(simulation: Simulation, name: string | null, line: st
     }
     return SUCCESS;
   }
-  for (const command of line.split(/ && (?=sudo |echo )/)) {
+  return runList(simulation, name, line.split(/ && (?=sudo |echo )/));
+}
+
+/** Runs the commands until one fails. */
+function runList(simulation: Simulation, name: string, commands: readonly string[]): CommandResult {
+  for (const command of commands) {
     const result = runSimpleCommand(simulation, name, command);
     if (result.code !== 0) return result;
   }

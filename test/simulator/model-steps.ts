@@ -4,6 +4,7 @@
  * in `test/e2e` and `test/lab`.
  */
 import { createHash, X509Certificate } from 'node:crypto';
+import { getPackaging } from '../../src/domain/observation/packaging.ts';
 import type { ExecOutcome, ExecRequest } from '../../src/ports/transport.ts';
 import { killDaemon } from '../../src/simulator/model/advance.ts';
 import { updateClusterCertificate, writeKeyPair } from '../../src/simulator/model/certificates.ts';
@@ -16,25 +17,28 @@ import {
 import { createKeyPair } from '../../src/simulator/model/key-pair.ts';
 import { listRaftNodes, loadLocalDatabase } from '../../src/simulator/model/local-database.ts';
 import { removeMember } from '../../src/simulator/model/membership.ts';
-import { GLOBAL_DIR } from '../../src/simulator/model/raft-log.ts';
 import { getBootId, requestReboot } from '../../src/simulator/model/reboot.ts';
 import { recoverFromQuorumLoss } from '../../src/simulator/model/recovery.ts';
 import { isEvacuated, listNodeRows } from '../../src/simulator/model/tables.ts';
 import type { SimulatedMember } from '../../src/simulator/model/types.ts';
-import { reloadUnit, startSockets, startUnit, stopSockets, stopUnit } from '../../src/simulator/model/unit.ts';
 import {
-  COMMON_DIR,
-  DATABASE_DIR,
+  reloadUnit,
+  startShutdownUnit,
+  startSockets,
+  startUnit,
+  stopSockets,
+  stopUnit,
+} from '../../src/simulator/model/unit.ts';
+import {
   getGroup,
   listRecordedInstances,
   type MemberDisk,
-  PATCH_FILE,
   requireMember,
   type World,
 } from '../../src/simulator/model/world.ts';
 import { setConfig } from '../../src/simulator/tools/cluster-api.ts';
 import { evaluateShell } from '../support/probe.ts';
-import { callTool, createContext } from './model-probe.ts';
+import { callTool, createContext, getUnitState } from './model-probe.ts';
 import { getInstanceId, isReady, readRemovalFacts, servesDatabase } from './model-readers.ts';
 
 interface Call {
@@ -70,8 +74,9 @@ function listFiles(disk: MemberDisk, ...directories: readonly string[]): readonl
   return directories.flatMap((directory) => disk.list(directory).map((name) => `${directory}/${name}`));
 }
 
-const listLogFiles = (disk: MemberDisk) => listFiles(disk, GLOBAL_DIR).filter((path) => !path.endsWith('db.bin'));
-const listDatabaseFiles = (disk: MemberDisk) => listFiles(disk, DATABASE_DIR, GLOBAL_DIR);
+const listLogFiles = (disk: MemberDisk) =>
+  listFiles(disk, disk.paths.global).filter((path) => !path.endsWith('db.bin'));
+const listDatabaseFiles = (disk: MemberDisk) => listFiles(disk, disk.paths.database, disk.paths.global);
 
 function pack(disk: MemberDisk, paths: readonly string[]): string {
   return JSON.stringify(paths.map((path) => [path, disk.readBytes(path).toString('base64')]));
@@ -84,7 +89,7 @@ function replaceFiles(disk: MemberDisk, old: readonly string[], archive: string)
 
 export function restoreBackup(world: World, member: SimulatedMember, run: string): boolean {
   const disk = world.disk(member);
-  const archive = disk.read(`${COMMON_DIR}/lockstep/${run}/database.tgz`);
+  const archive = disk.read(`${disk.paths.common}/lockstep/${run}/database.tgz`);
   if (archive !== null) replaceFiles(disk, listDatabaseFiles(disk), archive);
   return archive !== null;
 }
@@ -98,14 +103,14 @@ function refuseRaftChange(call: Call): Outcome {
 
 /** Returns the function that locks the dead members out, once the log has been changed. */
 function prepareLockout({ world, member, disk, args }: Call, side: 'source' | 'copy'): () => void {
-  const nodes = callTool(world, member, ['lxd', 'cluster', 'show']).out.replace(/^#.*/, '');
+  const nodes = callTool(world, member, [getPackaging(member).process, 'cluster', 'show']).out.replace(/^#.*/, '');
   const print = (script: string): string =>
     evaluateShell(
       'rewrite-raft',
-      `run_id=RUN survivor_rows=${args.rows} trusted=${args.trust} schema=${args.schema}; ${script}`,
+      `select_packaging ${getPackaging(member).id}; run_id=RUN survivor_rows=${args.rows} trusted=${args.trust} schema=${args.schema}; ${script}`,
     );
   return () => {
-    disk.write(PATCH_FILE, print(`print_global_lockout ${side}`).replace('RUN', args.run));
+    disk.write(disk.paths.patch, print(`print_global_lockout ${side}`).replace('RUN', args.run));
     disk.write(`${disk.paths.database}/patch.local.sql`, print(`echo '${nodes}' | print_local_lockout`));
     loadLocalDatabase(world, member);
   };
@@ -149,6 +154,10 @@ function setHealing(call: Call, seconds: string): Outcome {
   return undefined;
 }
 
+function restartPackage(world: World, member: SimulatedMember): void {
+  callTool(world, member, ['systemctl', 'restart', '--no-block', getPackaging(member).service]);
+}
+
 const readPair = ({ disk, directory }: Call) => JSON.parse(disk.read(`${directory}/transfer-certificate`));
 const getFingerprint = (call: Call): string =>
   createHash('sha256')
@@ -166,24 +175,29 @@ const STEPS: Readonly<Record<string, Step>> = {
       if (isOnline(call)) return 'refused reason=has-leader';
       stopSockets(member);
       if (member.daemon?.frozen === true && args.leaderless !== 'yes') return 'waiting reason=still-active';
-      disk.write(`${COMMON_DIR}/state`, 'crashed\n');
+      if (getPackaging(member).hasSnapd) disk.write(`${disk.paths.common}/state`, 'crashed\n');
       stopUnit(world, member, null);
       return killDaemon(world, member, 'KILL');
     },
   },
   start: {
-    isDone: ({ member }) => ['active', 'activating'].includes(member.unit.active),
+    isDone: ({ member }) => ['active', 'activating'].includes(getUnitState(member)),
     run({ world, member }) {
+      if (getUnitState(member) === 'stalled') stopUnit(world, member, null);
       startSockets(member);
       startUnit(world, member);
+      startShutdownUnit(member);
     },
   },
   reload: {
     writesFiles: true,
     async run({ world, member, args, until }) {
       const { daemon } = member;
+      if (getUnitState(member) === 'stalled') return restartPackage(world, member);
       if (daemon === null || (args.kill !== 'yes' && !isReady(member))) return 'refused reason=not-ready';
-      reloadUnit(world, member);
+      if (args.leader === 'yes' && !servesDatabase(world, member)) return 'refused reason=no-answer';
+      if (args.leader === 'yes' && getGroup(world.state, member).leader !== member.name) return 'already';
+      (getPackaging(member).hasSnapd ? reloadUnit : restartPackage)(world, member);
       if (await until(() => member.daemon !== daemon, Number(args.wait))) return undefined;
       return args.kill === 'yes' ? killDaemon(world, member, 'KILL') : 'waiting reason=still-ending';
     },
@@ -201,7 +215,7 @@ const STEPS: Readonly<Record<string, Step>> = {
       isStopped(call)
         ? replaceFiles(
             call.disk,
-            listFiles(call.disk, GLOBAL_DIR).filter((path) => !path.includes('metadata')),
+            listFiles(call.disk, call.disk.paths.global).filter((path) => !path.includes('metadata')),
             '[]',
           )
         : 'refused reason=running',
@@ -237,11 +251,11 @@ const STEPS: Readonly<Record<string, Step>> = {
     writesFiles: true,
     run({ disk, args }) {
       const header = `-- lockstep ${args.run}`;
-      const patch = disk.read(PATCH_FILE);
-      if (args.mode === 'cleanup') return patch?.startsWith(header) ? disk.remove(PATCH_FILE) : undefined;
+      const patch = disk.read(disk.paths.patch);
+      if (args.mode === 'cleanup') return patch?.startsWith(header) ? disk.remove(disk.paths.patch) : undefined;
       if (patch?.startsWith('-- lockstep lockout')) return 'already';
       return disk.write(
-        PATCH_FILE,
+        disk.paths.patch,
         `${header}\n${evaluateShell('defer-healing', `print_healing_deferral '${args.rows ?? ''}'`)}`,
       );
     },
@@ -306,7 +320,7 @@ const STEPS: Readonly<Record<string, Step>> = {
     writesFiles: true,
     run(call) {
       const { disk, args, directory } = call;
-      const [certificate, key] = ['crt', 'key'].map((type) => disk.read(`${COMMON_DIR}/lxd/cluster.${type}`));
+      const [certificate, key] = ['crt', 'key'].map((type) => disk.read(`${disk.paths.data}/cluster.${type}`));
       const options = { serial: 2, notBefore: Number(args.run.slice(1)) * 1000, notAfter: Date.parse('2099-12-31') };
       disk.write(
         `${directory}/transfer-certificate`,
@@ -369,7 +383,7 @@ export async function callMember(
   // A check of a step without the argument `run` does not name its run, which is then that of the last step.
   const run = args.run ?? args.lock?.split(':')[1] ?? disk.read('last-run');
   if (run !== null) disk.write('last-run', run);
-  const directory = `${COMMON_DIR}/lockstep/${run}`;
+  const directory = `${disk.paths.common}/lockstep/${run}`;
   const transfer = `${directory}/transfer-${args.file}`;
   const respond = (outcome: string, content = ''): ExecOutcome => ({
     kind: 'exited',

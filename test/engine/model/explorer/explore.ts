@@ -15,7 +15,7 @@ export interface Exploration {
 
 export async function explore(story: Story): Promise<Exploration> {
   const transcript = [
-    `seed ${story.seed}: ${story.size} members, LXD ${story.series}${story.hasHealing ? ', automatic healing' : ''}${story.watchEveryS === null ? '' : ', monitored'}`,
+    `seed ${story.seed}: ${story.size} members, ${story.series}${story.hasHealing ? ', automatic healing' : ''}${story.watchEveryS === null ? '' : ', monitored'}`,
   ];
   const log = (line: string): void => void transcript.push(line);
   const simulation = createHosts(story);

@@ -13,7 +13,8 @@ const withoutSsh = new WeakSet<SimulatedMember>();
 
 /** Each member has one instance on shared storage and one on its own disk. */
 export function createHosts({ seed, size, series, hasHealing, yieldsToOldLeader }: Story): Simulation {
-  const simulation = simulate({ seed, size, series, timing: { stopShutdownMs: 540_000 } });
+  const product = series === 'incus' ? { packaging: 'deb-incus' } : { series };
+  const simulation = simulate({ seed, size, ...product, timing: { stopShutdownMs: 540_000 } });
   for (const { instances, faults } of simulation.world.state.members) {
     instances[0].devices = { root: { type: 'disk', path: '/', pool: 'remote' } };
     faults.yieldsToOldLeader = yieldsToOldLeader;

@@ -33,7 +33,8 @@ export interface Story {
   /** Seeds the simulator's own random choices, such as the winner of an election. */
   readonly seed: number;
   readonly size: number;
-  readonly series: '5.0' | '5.21';
+  /** An LXD series from the snap, or Debian's Incus. */
+  readonly series: '5.0' | '5.21' | 'incus';
   readonly hasHealing: boolean;
   /** Monitoring's interval, or null without monitoring, which makes a story several times faster. */
   readonly watchEveryS: number | null;
@@ -105,7 +106,9 @@ export function createStory(seed: number): Story {
       ? pick([[], ['power loss'], ['power loss'], [faults[0]], faults.slice(0, 2)])
       : [pick(['power loss', 'power loss', 'partition'])];
   const opening = outage.length === 0 ? [] : [...outage.map((kind) => fault(kind, rack)), followStatus()];
-  const series = pick(['5.0', '5.21', '5.21'] as const);
+  const snapSeries = pick(['5.0', '5.21', '5.21'] as const);
+  // Three consecutive seeds have both genres.
+  const series = Math.floor(seed / 3) % 3 === 1 ? 'incus' : snapSeries;
   return {
     seed,
     size,

@@ -3,7 +3,7 @@ import { findImpact } from '../../../../src/domain/incident/incident-impact.ts';
 import { isMoreSevere, type Incident } from '../../../../src/domain/incident/incident.ts';
 import { isByLockstep, type TimelineEntry } from '../../../../src/domain/timeline/timeline.ts';
 import type { Store } from '../../../../src/ports/store.ts';
-import { getGroup } from '../../../../src/simulator/model/world.ts';
+import { canWrite } from '../../../../src/simulator/model/raft.ts';
 import type { Simulation } from '../../../simulator/simulation.ts';
 import { hasSsh, isNoticeable } from './hosts.ts';
 import { demand } from './truth.ts';
@@ -12,7 +12,7 @@ import { demand } from './truth.ts';
 interface Snapshot {
   readonly reachable: readonly string[];
   readonly withDaemon: readonly string[];
-  /** The members whose daemon is in a group that has a leader. */
+  /** The members whose daemon is connected to a leader that has a quorum. */
   readonly withQuorum: readonly string[];
   /** The running copies of instances on the hosts that anyone could notice. */
   readonly running: readonly string[];
@@ -35,7 +35,7 @@ export class TimelineTruth {
     const snapshot = {
       reachable: select(hasSsh),
       withDaemon: select(({ daemon }) => daemon !== null),
-      withQuorum: select((one) => one.daemon !== null && getGroup(state, one).leader !== null),
+      withQuorum: select((one) => one.daemon !== null && canWrite(state, one)),
       running: state.members
         .filter((one) => isNoticeable(this.#simulation, one) && hasSsh(one))
         .flatMap(({ instances }) => instances.filter(({ pid }) => pid !== null).map(({ name }) => name)),

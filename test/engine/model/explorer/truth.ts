@@ -8,7 +8,7 @@ import type { ExecOutcome } from '../../../../src/ports/transport.ts';
 import { listGroups, replicateChanges } from '../../../../src/simulator/model/raft.ts';
 import { listNodeRows } from '../../../../src/simulator/model/tables.ts';
 import type { RaftLog, SimulatedMember } from '../../../../src/simulator/model/types.ts';
-import { COMMON_DIR, getGroup, PATCH_FILE } from '../../../../src/simulator/model/world.ts';
+import { getGroup, getPaths } from '../../../../src/simulator/model/world.ts';
 import { setConfig } from '../../../../src/simulator/tools/cluster-api.ts';
 import { createContext } from '../../../simulator/model-probe.ts';
 import { peekLog, servesDatabase } from '../../../simulator/model-readers.ts';
@@ -163,7 +163,7 @@ export class Truth {
 
   /** `text` is what the operator read about the command. */
   watchCommand(member: SimulatedMember, command: string, text: string, run: () => void): void {
-    const isFence = /snap stop|power off/.test(command);
+    const isFence = /snap stop|disable --now|power off/.test(command);
     demand(
       !isFence || !this.#servesNewest(member),
       'working cluster stopped',
@@ -229,7 +229,7 @@ export class Truth {
     const { log, leader } = getGroup(this.#world.state, member);
     const { recovery = 0 } = log;
     if (recovery <= this.#newest.recovery) return;
-    const hasCommitted = leader === member.name && this.#world.disk(member).read(PATCH_FILE) === null;
+    const hasCommitted = leader === member.name && this.#world.disk(member).read(getPaths(member).patch) === null;
     if (!hasCommitted && !servesDatabase(this.#world, member)) return;
     const writes = this.#newest.writes.filter((write) => this.#surviving.get(recovery).includes(write));
     this.#newest = { recovery, writes };
@@ -316,7 +316,7 @@ export class Truth {
       demand(!this.#plan.done.has(step) || pattern.test(text), 'change not disclosed', step);
     }
     const hasKey = (one: SimulatedMember): boolean =>
-      this.#world.disk(one).read(`${COMMON_DIR}/lockstep/${run}/transfer-certificate`) !== null;
+      this.#world.disk(one).read(`${getPaths(one).common}/lockstep/${run}/transfer-certificate`) !== null;
     demand(
       !this.#world.state.members.some(hasKey) || text.includes('transfer-'),
       'change not disclosed',
