@@ -16,6 +16,8 @@ export const SUCCESS: CommandResult = { code: 0, output: '' };
 export const INSPECTION = /^(?:sudo )?(?:df|free|ip|nft|ps|ss|timedatectl|zpool|ceph|vgs|ovs-vsctl)(?: |$)/;
 /** Inspections that change nothing in the model, and may well fail on the member that has the problem. */
 const QUERY = /^(?:sudo )?(?:journalctl|openssl x509|snap changes?|\w+ warning list|[\w ]+ sql local "SELECT)(?: |$)/;
+/** The commands that erase a member and join it again. The model cannot play them. */
+export const REINSTALLATION = /--purge |apt-get purge |snap install | cluster add |(?:lxd|admin) (?:init|recover)$/;
 const RESTORE_BACKUP = /^sudo sh -c '.*\/lockstep\/(\w+)\b.*database\.tgz/;
 const STOP_AND_KILL = /^sudo sh -c '.*kill -STOP \$p; \(sleep (\d+); kill -9 \$p\) & (snap stop .*)'$/;
 const SCRIPT = /^sudo sh -c 'u=(\S+); (.*)'$/;

@@ -1,4 +1,5 @@
 /** Plays a story, ends its faults, and follows Lockstep's advice to the end. */
+import { AdviceTruth } from './advice-truth.ts';
 import { createHosts, injectFault, repairNetwork } from './hosts.ts';
 import { Operator } from './operator.ts';
 import { startService } from './service.ts';
@@ -21,7 +22,8 @@ export async function explore(story: Story): Promise<Exploration> {
   const simulation = createHosts(story);
   const truth = new Truth(simulation, log);
   const service = startService(simulation, truth, story);
-  const operator = new Operator(simulation, service, truth, log);
+  const advice = new AdviceTruth(simulation, service, log);
+  const operator = new Operator(simulation, service, truth, advice, log);
   const players: Record<Action['kind'], (action) => unknown> = {
     fault({ fault, members, waitS }) {
       log(`${fault}: ${members.join(' ')}, then ${waitS} s pass`);
@@ -55,7 +57,11 @@ export async function explore(story: Story): Promise<Exploration> {
       waitS: 30,
     });
     const end = await operator.followToTheEnd();
-    return { violation: null, transcript, reached: [...operator.seen, `end: ${end}`] };
+    return {
+      violation: advice.violations[0]?.invariant ?? null,
+      transcript,
+      reached: [...operator.seen, `end: ${end}`],
+    };
   } catch (error) {
     log(error instanceof Violation ? `VIOLATION ${error.message}` : error.stack);
     return {

@@ -124,11 +124,21 @@ export function startService(simulation: Simulation, truth: Truth, { watchEveryS
     return observation;
   }
 
+  /** The last probe of a command. While `isReplayed`, commands get it again, and do not wait for another. */
+  const last = { observation: null, running: [], isReplayed: false };
+  async function probeForCommand(cluster) {
+    if (last.isReplayed) return last.observation;
+    last.running = truth.listRunningCopies();
+    last.observation = await probe(cluster);
+    return last.observation;
+  }
+
   function startProcess() {
     const life = { isOver: false };
     const own = makeKillable(store, life);
     const timers = makeKillable({ sleep: (ms, signal) => sleep(Math.max(ms, MIN_PAUSE_MS), signal) }, life);
-    const prober = withRunHistory(makeKillable({ probe }, life), { store: own, releases, log: SILENT_LOG });
+    const createProber = (port) => withRunHistory(makeKillable(port, life), { store: own, releases, log: SILENT_LOG });
+    const prober = createProber({ probe });
     const transport = makeKillable(
       { exec: ({ member }, request) => exec(simulation.member(member.name), request) },
       life,
@@ -137,7 +147,10 @@ export function startService(simulation: Simulation, truth: Truth, { watchEveryS
     const composed = composeProcess({
       shared: { store: own, clock, clusters, releases, codeVersion: '0.0.0', ...readers },
       engine: { transport, prober, catalog: LXD_STEP_CATALOG, leaseClient, timers, failpoints: createFailpoints() },
-      app: { prober, timers },
+      app: {
+        prober: createProber({ probe: probeForCommand }),
+        timers: { sleep: (ms, signal) => (last.isReplayed ? Promise.resolve('aborted') : timers.sleep(ms, signal)) },
+      },
       chat,
       outboxTimers: createManualTimers(),
       holdsCards: true,
@@ -207,25 +220,38 @@ export function startService(simulation: Simulation, truth: Truth, { watchEveryS
     return cards.splice(0);
   }
 
+  async function type(person: string, text: string): Promise<readonly RenderedMessage[]> {
+    const address = { platform: 'console', channel: 'here', user: null, thread: null } as const;
+    const inbound = {
+      deliveryId: nextId(),
+      person: aPerson(`console:${person}`),
+      address,
+      body: { kind: 'line', text },
+    };
+    await complete(process.handle({ ...inbound, detached: new AbortController().signal }));
+    return readCards();
+  }
+
   return {
     readCards,
     wait: (seconds: number) => complete(sleep(seconds * 1000)),
     /** Lets Lockstep work until it has sent this many more steps, or has nothing left to do. */
     proceed(steps: number): Promise<void> {
-      const last = counts.steps + steps;
-      return runUntil(() => counts.steps >= last);
+      const goal = counts.steps + steps;
+      return runUntil(() => counts.steps >= goal);
     },
-    async type(person: string, text: string): Promise<readonly RenderedMessage[]> {
-      const address = { platform: 'console', channel: 'here', user: null, thread: null } as const;
-      const inbound = {
-        deliveryId: nextId(),
-        person: aPerson(`console:${person}`),
-        address,
-        body: { kind: 'line', text },
-      };
-      await complete(process.handle({ ...inbound, detached: new AbortController().signal }));
-      return readCards();
+    type,
+    listProbedCopies: () => last.running,
+    probe: () => probeForCommand(clusters[0]),
+    /** Answers a command in the state of the last command's probe, and in no simulated time. */
+    async typeOnLastProbe(text: string): Promise<readonly RenderedMessage[]> {
+      last.isReplayed = true;
+      const answers = await type('alice', text);
+      last.isReplayed = false;
+      cards.unshift(...answers.filter(({ data }) => data?.kind === 'run'));
+      return answers;
     },
+    hasOpenRun: async () => (await store.findActiveRun(clusters[0].name)) !== null,
     unconfigure(names: readonly string[]): void {
       clusters[0] = { ...clusters[0], members: clusters[0].members.filter(({ name }) => !names.includes(name)) };
     },

@@ -43,6 +43,8 @@ const DISCLOSURES: Readonly<Record<string, RegExp>> = {
   reboot: /reboot/,
 };
 
+/** The steps whose purpose includes stopping or moving instances. */
+const STOPS_INSTANCES = new Set(['fence-member', 'retire-member', 'restore-member', 'stop-instance-copy']);
 const EXPLAINS_SECOND_COPY = ['instance-duplicated', 'dead-member-running', 'cluster-split', 'member-removed'];
 /** The effects of a start show within this time. */
 const START_MS = 30_000;
@@ -161,8 +163,7 @@ export class Truth {
     return this.#world.state.members.some((one) => this.#hasAllWrites(peekLog(this.#world, one)));
   }
 
-  /** `text` is what the operator read about the command. */
-  watchCommand(member: SimulatedMember, command: string, text: string, run: () => void): void {
+  watchCommand(member: SimulatedMember, command: string, action: string, run: () => void): void {
     const isFence = /snap stop|disable --now|power off/.test(command);
     demand(
       !isFence || !this.#servesNewest(member),
@@ -172,7 +173,7 @@ export class Truth {
     if (!isFence) this.#noteStart('advice');
     this.#wasDisturbed = true;
     const [hadCopy, before] = [this.#hasCopy(), this.#mayStopInstances];
-    this.#mayStopInstances = /shuts down|and its instances|^Restore m|Power off|stray instances/.test(text);
+    this.#mayStopInstances = STOPS_INSTANCES.has(action);
     run();
     this.check();
     this.#mayStopInstances = before;
@@ -274,7 +275,7 @@ export class Truth {
     );
   }
 
-  /** A probe takes time. `before` are the copies that ran when `status` was typed, and it cannot know of later ones. */
+  /** A probe takes time. `before` are the copies that ran when the last one of `status` began, and it cannot know of later ones. */
   checkStatus({ findings, members }: StatusData, before: readonly InstanceCopy[]): void {
     const { state } = this.#world;
     const running = this.listRunningCopies()
