@@ -119,9 +119,9 @@ export function startService(simulation: Simulation, truth: Truth, { watchEveryS
 
   const timeline = new TimelineTruth(simulation);
   async function probe(cluster) {
-    const observation = probeModel(simulation, cluster, hasSsh);
-    timeline.noteProbe(observation.endedAt);
-    return observation;
+    // A probe reads the members at once and is dated by that moment. An election can end in the second that follows.
+    timeline.noteProbe(world.state.now);
+    return probeModel(simulation, cluster, hasSsh);
   }
 
   /** The last probe of a command. While `isReplayed`, commands get it again, and do not wait for another. */
