@@ -82,8 +82,8 @@ export class AdviceTruth {
     return null;
   }
 
-  /** `named` is the command that the first step names as a last resort, if any. */
-  async checkStatus(status: StatusData, named: string | undefined): Promise<void> {
+  /** `named` is the command that the first step names as a last resort, if any. It may require a fence first. */
+  async checkStatus(status: StatusData, named: string | undefined, { needsFence }): Promise<void> {
     const offered = status.remediation.flatMap(({ ready, lockstep }) => (ready && lockstep !== null ? [lockstep] : []));
     for (const line of new Set(offered.filter(requestsPlan))) {
       // A dry run ignores the open run.
@@ -93,7 +93,8 @@ export class AdviceTruth {
     const [first] = status.remediation;
     if (OPERATION_STEPS.has(first?.action) && first.lockstep === null && named === undefined)
       this.#report('status offers a step without its operation', formatStep(first));
-    if (named !== undefined && !offered.includes(named)) await this.#demandAccepted('last resort', named, status);
+    if (named !== undefined && !needsFence && !offered.includes(named))
+      await this.#demandAccepted('last resort', named, status);
   }
 
   async #checkNext(source: string, line: string, status: StatusData): Promise<void> {

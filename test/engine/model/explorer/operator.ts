@@ -9,7 +9,7 @@ import type { Simulation } from '../../../simulator/simulation.ts';
 import { type AdviceTruth, findData, listRequests } from './advice-truth.ts';
 import { hasSsh } from './hosts.ts';
 import type { Service } from './service.ts';
-import { demand, type Truth, Violation } from './truth.ts';
+import { demand, FENCE, type Truth, Violation } from './truth.ts';
 
 /** JSON has a last resort only in a step's instructions, so that no script runs it. */
 const LAST_RESORT = /(?:recover-quorum|remove) prod(?: m\d)+/g;
@@ -39,6 +39,18 @@ function listShellCommands({ action, lockstep, commands }: RemediationStepData):
     ? commands.filter(({ command }) => !REINSTALLATION.test(command))
     : [];
 }
+
+/** Reads the explanation's code blocks, which also have the commands that depend on a person's choice. */
+function readCodeBlocks(cards: readonly RenderedMessage[]): RemediationStepData['commands'] {
+  const blocks = cards.findLast(({ data }) => data?.kind === 'explanation')?.message.blocks ?? [];
+  return blocks
+    .filter(({ isVerbatim }) => isVerbatim)
+    .flatMap(({ title, text }) =>
+      (title?.match(/m\d/g) ?? []).flatMap((member) => text.split('\n').map((command) => ({ member, command }))),
+    );
+}
+
+const isSilent = (one: SimulatedMember): boolean => !hasSsh(one) || (one.daemon === null && !one.socket.enabled);
 
 export class Operator {
   readonly #simulation: Simulation;
@@ -105,7 +117,6 @@ export class Operator {
 
   /** Returns the codes of a refusal. */
   async request(typed: string, steps: number): Promise<readonly string[]> {
-    const isSilent = (one: SimulatedMember): boolean => !hasSsh(one) || (one.daemon === null && !one.socket.enabled);
     const silent = this.#simulation.names.filter((name) => isSilent(this.#simulation.member(name)));
     const line = typed.replace('SILENT', silent.join(','));
     const cards = await this.#type(line);
@@ -167,7 +178,17 @@ export class Operator {
     const named = step?.manual
       ? (step.instructions.match(LAST_RESORT) ?? onCard.match(LAST_RESORT))?.at(-1)
       : undefined;
-    await this.#advice.checkStatus(status, named);
+    const printed = readCodeBlocks(cards);
+    // A quorum recovery can give up a host that still answers, once the operator has fenced it.
+    const fences = printed.filter(
+      ({ member, command }) =>
+        FENCE.test(command) && named?.split(' ').includes(member) && !isSilent(this.#simulation.member(member)),
+    );
+    const needsFence = step?.action === 'recover-quorum' && fences.length > 0;
+    await this.#advice.checkStatus(status, named, { needsFence });
+    if (needsFence) return { step: { ...step, action: 'fence-member', members: [], commands: fences } };
+    if (step?.action === 'stop-instance-copy' && step.commands.length === 0)
+      return { step: { ...step, commands: printed.filter(({ command }) => command.includes('/cmdline')) } };
     return { step, offered: step?.lockstep ?? named };
   }
 
