@@ -70,9 +70,8 @@ export function getPaths(owner: HasPackaging): MemberPaths {
   return { common: commonDir.slice(1), data, database, global: `${database}/global`, patch, log };
 }
 
-/** The snap's paths and unit. */
+/** The snap's paths. */
 export const { common: COMMON_DIR, database: DATABASE_DIR, patch: PATCH_FILE } = getPaths({});
-export const DAEMON_UNIT = 'snap.lxd.daemon.service';
 
 export function schedule(world: World, afterMs: number, what: SimulationEvent): void {
   const { state } = world;
