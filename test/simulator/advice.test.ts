@@ -14,11 +14,13 @@ import { type AdvisedCluster, type CommandResult, followAdvice } from '../contra
 import { aCluster } from '../support/cluster.ts';
 import { sampleCases } from '../support/long.ts';
 import { expectWorking, FAULT_CASES, injectFaults, listRepairs, type PlacedFault } from './faults.ts';
+import { type FaultCase, onEachPackaging } from './faults.ts';
 import { type Simulation, simulate } from './simulation.ts';
 import { probeModel } from './model-probe.ts';
 import { runCommand, SUCCESS } from './model-shell.ts';
 
 const CLUSTER = aCluster();
+const CASES = onEachPackaging(FAULT_CASES);
 
 /** Plans the recovery and applies its refreshes, which is all that the version skew of these tests needs. */
 function recover(simulation: Simulation, observation: ClusterObservation): CommandResult {
@@ -49,8 +51,8 @@ function createAdvisedCluster(simulation: Simulation, faults: readonly PlacedFau
   };
 }
 
-async function resolve([, faults]: (typeof FAULT_CASES)[number]): Promise<void> {
-  const simulation = simulate();
+async function resolve([, faults, packaging]: FaultCase): Promise<void> {
+  const simulation = simulate({ packaging });
   bootCluster(simulation);
   injectFaults(simulation, faults);
   simulation.advanceSeconds(90);
@@ -61,12 +63,12 @@ async function resolve([, faults]: (typeof FAULT_CASES)[number]): Promise<void> 
 /** A refresh on a removed member waits for LXD forever, and so does its undo. The advice to abort it does not help. */
 const UNRESOLVED = 'removed member that returns on m3, version skew on m3';
 
-test.for(sampleCases(FAULT_CASES.filter(([name]) => name !== UNRESOLVED)))(
+test.for(sampleCases(CASES.filter(([name]) => name !== UNRESOLVED)))(
   'the advice resolves %s',
   { tags: 'sampled' },
   resolve,
 );
 
-test.for(FAULT_CASES.filter(([name]) => name === UNRESOLVED))('the advice does not yet resolve %s', (unresolved) =>
+test.for(CASES.filter(([name]) => name === UNRESOLVED))('the advice does not yet resolve %s', (unresolved) =>
   expect(resolve(unresolved)).rejects.toThrow('not healthy after 3 rounds'),
 );
