@@ -192,6 +192,7 @@ function getNeedLabels(pkg: Packaging): Readonly<Record<Need, string>> {
     'one-history': 'members that agree on one database',
     'recovery-checks': 'the steps above',
     resources: 'its storage pools and networks',
+    'all-online': 'the other members online',
     'current-program': 'an updated lockstep-member',
     'one-copy': 'each instance running only where it is recorded',
   };

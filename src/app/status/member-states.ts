@@ -5,6 +5,7 @@
  * A probe without changes only advances the last probe time, which is kept in memory and written every few minutes. A
  * restart can therefore widen a recorded interval, but cannot make it wrong.
  */
+import { hasLiveRead } from '../../domain/cluster/freshness.ts';
 import { listMembersWithoutQuorum } from '../../domain/diagnosis/health.ts';
 import { assessImpact } from '../../domain/diagnosis/impact.ts';
 import { NO_IMPACT, type InstanceImpact } from '../../domain/message-params/impact.ts';
@@ -59,7 +60,7 @@ export function computeMemberStates(observation: ClusterObservation, diagnosis: 
 
 /** A daemon reports that it is ready even without a leader, for example after its removal or the loss of the voters. */
 function listMembersWithoutLeader({ members }: ClusterObservation): readonly MemberName[] {
-  return members.flatMap(({ member, facts }) => (facts?.nodes?.source === 'live' ? [] : [member]));
+  return members.flatMap(({ member, facts }) => (hasLiveRead({ facts }) ? [] : [member]));
 }
 
 function hasPatch(facts: ClusterObservation['members'][number]['facts']): boolean {

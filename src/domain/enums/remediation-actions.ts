@@ -71,5 +71,6 @@ export const NEEDS = [
   'resources',
   'one-copy',
   'current-program',
+  'all-online',
 ] as const;
 export type Need = (typeof NEEDS)[number];

@@ -2,11 +2,12 @@
  * Makes one of Lockstep's operations the command of a step, if it would be planned now. A step that only a refused
  * operation can do gets that refusal's reasons instead, which say what to do.
  */
+import type { RemediationAction } from '../../domain/enums/remediation-actions.ts';
+import type { OperationRequest, ProcedureRequest } from '../../domain/message-params/operations.ts';
 import { listLiving } from '../../domain/cluster/history.ts';
 import { declaresDead } from '../../domain/enums/operation-names.ts';
 import { findRequest, findRequiredStep, type RemediationStep } from '../../domain/finding/remediation-step.ts';
 import { buildNextCommand } from '../../domain/finding/remediation.ts';
-import type { ProcedureRequest } from '../../domain/message-params/operations.ts';
 import { findBlockers, getRules } from '../../procedures/index.ts';
 import type { PlannerContext } from '../../procedures/shared/planner-context.ts';
 import type { Reason } from '../../procedures/shared/reasons.ts';
@@ -26,10 +27,7 @@ function offerOperation(context: PlannerContext, step: ListedStep, steps: readon
   const routine = viaRecover ?? findFirstStepOperation([{ ...step, isOptional: false }]);
   const candidates = routine === null ? (step.operations ?? []) : [routine];
   const request = candidates.find((one) => listBlockers(context, one).length === 0);
-  if (request === undefined) {
-    const [refused] = step.commands.length === 0 && step.action !== 'reach-host' ? candidates : [];
-    return refused === undefined ? step : { ...step, refused: listBlockers(context, refused).map(({ says }) => says) };
-  }
+  if (request === undefined) return candidates[0] === undefined ? step : withRefusal(context, step, candidates[0]);
   const { name, members } = request;
   const cluster = context.input.cluster.name;
   const command =
@@ -37,6 +35,24 @@ function offerOperation(context: PlannerContext, step: ListedStep, steps: readon
   if (!declaresDead(name)) return { ...step, lockstep: { role: 'performs', command, request } };
   const isDecided = !listLiving(context.members).some(({ member }) => members.includes(member));
   return { ...step, lockstep: { role: isDecided ? 'typed' : 'last-resort', command, request } };
+}
+
+/** These steps are nothing but their operation. */
+const OPERATIONS: ReadonlySet<RemediationAction> = new Set([
+  'remove-member',
+  'recover-quorum',
+  'reset-database-copy',
+  'restore-member',
+]);
+
+function withRefusal(context: PlannerContext, step: RemediationStep, request: OperationRequest): RemediationStep {
+  const isRenewal = step.action === 'renew-certificate' || step.action === 'replace-certificate';
+  if (!isRenewal && !OPERATIONS.has(step.action)) return step;
+  const reasons = listBlockers(context, request);
+  const refused = reasons.map(({ says }) => says);
+  if (isRenewal) return { ...step, refused };
+  const isDue = getRules(request).suggest?.(context, request, reasons)?.hint === 'wait';
+  return { ...step, action: isDue ? 'wait' : 'investigate', commands: [], refused, isManual: !isDue };
 }
 
 function withStepsByHand(context: PlannerContext, step: RemediationStep): RemediationStep {

@@ -2,6 +2,7 @@
  * Selects the next step of a refusal. If the state of the cluster is the reason, it is the first step of the remediation
  * list that `status` shows. Only a problem with the request itself has a next step of its own.
  */
+import { buildNextCommand } from '../../domain/finding/remediation.ts';
 import type { RefusalAdvice } from '../planner-result.ts';
 import type { RefusalCode } from '../../domain/enums/refusal-codes.ts';
 import { type Advice, findNextStep, findRequest, findRequiredStep } from '../../domain/finding/remediation-step.ts';
@@ -42,7 +43,11 @@ export function selectRefusalAdvice(
   refused: ProcedureRequest | null = null,
 ): RefusalAdvice {
   const guard = draftGuardStep(context, details);
-  const own = { ...guard, lockstep: getStepCommand(context, guard) };
+  // Without a problem to name, the guards fall back to a plain `recover`, which is no answer to a refused operation.
+  const isFallback = refused !== null && guard.action === 'recover';
+  const own = isFallback
+    ? toAdvice({ hint: 'none', command: buildNextCommand('status', cluster.name) })
+    : { ...guard, lockstep: getStepCommand(context, guard) };
   const isAboutRequest = details.reasons.every(
     ({ code, says }) => ABOUT_THE_REQUEST.has(code) || ABOUT_THE_TARGET.has(says.of),
   );

@@ -44,7 +44,7 @@ const NEEDS_BY_ACTION: Readonly<Record<RemediationAction, readonly Need[]>> = {
   'edit-configuration': [],
   'fix-membership': ['leader'],
   'retire-member': ['ssh', 'idle-snapd'],
-  'restore-member': ['daemon', 'heartbeat', 'free-disk', 'leader', 'resources', 'one-copy'],
+  'restore-member': ['daemon', 'heartbeat', 'free-disk', 'leader', 'resources', 'one-copy', 'all-online'],
   'stop-instance-copy': [],
   'start-instance': ['daemon', 'leader', 'resources', 'one-copy'],
   'copy-certificate': TO_START,
@@ -130,6 +130,7 @@ const NEED_RULES: Readonly<Record<Exclude<Need, 'recovery-checks' | 'current-pro
   resources: { kind: 'on-member', establishedBy: ['fix-storage-pool', 'fix-network'] },
   daemon: { kind: 'member-fact', holds: isReady, establishedBy: null },
   heartbeat: { kind: 'member-fact', holds: isHeard, establishedBy: null },
+  'all-online': { kind: 'cluster-fact', holds: areOthersReady },
   leader: { kind: 'cluster-fact', holds: isClusterOperational },
   majority: { kind: 'cluster-fact', holds: (context, { members }) => hasMajorityWithout(context, members) },
 };
@@ -148,6 +149,13 @@ export function listActiveChanges(facts: MemberFacts | null): readonly SnapChang
 function isHeard({ member, phase }: PlannerContext['members'][number], { input }: PlannerContext): boolean {
   const results = input.diagnosis.checks.find((one) => one.member === member)?.results ?? [];
   return phase !== 'serving' || results.some(({ check, state }) => check === 'heartbeat' && state === 'passed');
+}
+
+/** A restore fetches the instances from other members, and a status probe does not show from which. */
+function areOthersReady({ members }: PlannerContext, step: StepOutline): boolean {
+  return listLiving(members).every(
+    (one) => isReady(one) || step.members.includes(one.member) || one.liveRow?.state === 'evacuated',
+  );
 }
 
 /** Whether more than half of the voters are online, not counting `members`. False if the voters are unknown. */

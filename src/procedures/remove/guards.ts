@@ -40,7 +40,18 @@ export function guardDead(context: PlannerContext, subject: RemovalSubject): rea
       : [{ code: 'member-not-dead', says: { of: 'member-alive', member, sign, fence: selectFence(host) } }];
   });
   if (context.input.maintenance !== undefined) return [...signs, ...guardPeersSilent(context, subject)];
-  return signs.length > 0 ? signs : [{ code: 'probe-incomplete', says: { of: 'removal-not-read', member } }];
+  return signs.length > 0 ? signs : [findReasonWithoutReports(context, member)];
+}
+
+/** A plain probe has the heartbeats, so the advice can already tell that a request would have to wait. */
+function findReasonWithoutReports({ heartbeats, offlineThresholdMs }: PlannerContext, member: MemberName): Reason {
+  const own = heartbeats.get(member);
+  if (own?.isLate === false) {
+    const ageS = Math.round(own.ageMs / 1000);
+    return toLifeReason(member, { kind: 'heartbeat', ageS, thresholdS: offlineThresholdMs / 1000 });
+  }
+  const isStalled = own !== undefined && [...heartbeats.values()].every(({ isLate }) => isLate);
+  return { code: 'probe-incomplete', says: { of: isStalled ? 'heartbeats-stalled' : 'removal-not-read', member } };
 }
 
 /** Requires every survivor's report, and refuses if one of them has heard from the member or can connect to it. */
