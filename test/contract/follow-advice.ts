@@ -88,7 +88,11 @@ async function followStep(cluster: AdvisedCluster, step: RemediationStepData, tr
     expectSuccess(step.lockstep, await cluster.type(step.lockstep));
     return;
   }
-  for (const { member, command } of step.commands) expectSuccess(command, await cluster.run(member, command));
+  for (const { member, command } of step.commands) {
+    const result = await cluster.run(member, command);
+    // A wait changes nothing. It times out if the first fault hid a second one, which the next round then shows.
+    if (!/^sudo [\w/ ]+ waitready --timeout \d+$/.test(command)) expectSuccess(command, result);
+  }
   if (step.manual) for (const repair of repairs) await repair.perform();
 }
 

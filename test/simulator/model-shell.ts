@@ -21,9 +21,11 @@ export const REINSTALLATION = /--purge |apt-get purge |snap install | cluster ad
 const RESTORE_BACKUP = /^sudo sh -c '.*\/lockstep\/(\w+)\b.*database\.tgz/;
 const STOP_AND_KILL = /^sudo sh -c '.*kill -STOP \$p; \(sleep (\d+); kill -9 \$p\) & (snap stop .*)'$/;
 const SCRIPT = /^sudo sh -c 'u=(\S+); (.*)'$/;
-const BACKUP = /^sudo cp -aT |sql global \.dump/;
+const BACKUP = /^sudo cp -aT |sql global \.dump|-cf certificate\.saved/;
+const EXPIRING = /^if \[ \$\(date \+%s\) -lt (\d+) \]; then (.*); else echo 'Expired\..*; fi$/;
+const END_DAEMON = /^sudo sh -c 'u=(\S+); .* timeout (\d+) tail .*kill -9 \$p'$/;
 /** An operator gives up on a command after this long. */
-const COMMAND_TIMEOUT_S = 120;
+const COMMAND_TIMEOUT_S = 200;
 const COPY_FILES = /^ssh \S+(\d) sudo tar -C \/(\S+) -cf - (.+) \| ssh \S+(\d) sudo tar -C \/\2 -xf -$/;
 
 /** Runs one command without `&&`. The few commands that work on files are interpreted, and the others are fake tools. */
@@ -48,6 +50,18 @@ function runSimpleCommand(simulation: Simulation, name: string, command: string)
   if (removedMember !== undefined) {
     if (!servesDatabase(world, member)) return { code: 1, output: 'no database' };
     removeMember(world, getGroup(world.state, member), removedMember);
+    return SUCCESS;
+  }
+  const [, service, waitS] = END_DAEMON.exec(command) ?? [];
+  if (service !== undefined) return endDaemon(simulation, name, service, Number(waitS));
+  if (command.includes('-mindepth 1 ! -name $m -delete')) {
+    if (!['inactive', 'failed'].includes(member.unit.active)) return { code: 1, output: 'Stop the daemon first.' };
+    const files = disk.list(disk.paths.global).filter((file) => file !== 'metadata1');
+    for (const file of files) disk.remove(`${disk.paths.global}/${file}`);
+    return SUCCESS;
+  }
+  if (command.includes('"-- lockstep manual" $f; then rm $f')) {
+    if (disk.read(disk.paths.patch)?.startsWith('-- lockstep manual') === true) disk.remove(disk.paths.patch);
     return SUCCESS;
   }
   const [, unit, script] = SCRIPT.exec(command) ?? [];
@@ -114,7 +128,26 @@ function runSimpleCommand(simulation: Simulation, name: string, command: string)
   return { code: null, output: 'the command hangs' };
 }
 
+/** Asks the daemon to restart, and kills it if it is still there after `waitS`. */
+function endDaemon(simulation: Simulation, name: string, service: string, waitS: number): CommandResult {
+  const member = simulation.member(name);
+  const pid = member.daemon?.pid;
+  const { hasSnapd } = getPackaging(member);
+  if (!hasSnapd) callTool(simulation.world, member, ['systemctl', 'restart', '--no-block', service]);
+  else if (pid !== undefined && member.unit.active === 'active')
+    callTool(simulation.world, member, ['systemctl', 'reload', service]);
+  const isThere = (): boolean => pid !== undefined && member.daemon?.pid === pid;
+  for (let seconds = 0; seconds < waitS && isThere(); seconds += 1) simulation.advanceSeconds(1);
+  if (isThere()) killDaemon(simulation.world, member, 'KILL');
+  return SUCCESS;
+}
+
 export function runCommand(simulation: Simulation, name: string | null, line: string): CommandResult {
+  const [, deadlineS, guarded] = EXPIRING.exec(line) ?? [];
+  if (guarded !== undefined) {
+    const isExpired = simulation.world.state.now >= Number(deadlineS) * 1000;
+    return isExpired ? { code: 1, output: 'Expired' } : runCommand(simulation, name, guarded);
+  }
   if (name === null) {
     const [, from, directory, files, to] = COPY_FILES.exec(line) ?? [];
     if (files === undefined) return { code: 127, output: 'not supported on the workstation' };

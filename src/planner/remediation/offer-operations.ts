@@ -17,7 +17,22 @@ import type { StepDraft } from './step-drafts.ts';
 export type ListedStep = RemediationStep & Pick<StepDraft, 'operations'>;
 
 export function offerOperations(context: PlannerContext, steps: readonly ListedStep[]): readonly RemediationStep[] {
-  return steps.map((step) => (step.isReady ? withStepsByHand(context, offerOperation(context, step, steps)) : step));
+  const offered = steps.map((step) =>
+    step.isReady ? withStepsByHand(context, offerOperation(context, step, steps)) : step,
+  );
+  const isRefused = ({ action, refused }: RemediationStep): boolean =>
+    refused !== undefined && action === 'investigate';
+  const doable = offered.filter((step) => step.isReady && !step.isOptional && !isRefused(step));
+  if (doable.length === 0 || !offered.some(isRefused)) return offered;
+  // What can be done now may well remove the reason for the refusal.
+  const need = { need: 'recovery-checks', members: [], isMet: false } as const;
+  const later = offered.flatMap((step, index) => {
+    const drafted = steps[index] ?? step;
+    return doable.includes(step)
+      ? []
+      : [isRefused(step) ? { ...drafted, needs: [...step.needs, need], isReady: false } : step];
+  });
+  return [...doable, ...later];
 }
 
 function offerOperation(context: PlannerContext, step: ListedStep, steps: readonly ListedStep[]): RemediationStep {
