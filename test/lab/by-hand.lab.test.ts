@@ -50,6 +50,8 @@ function useMembers(packaging: LabPackaging): void {
   beforeEach(async () => {
     if (!isReusable) await lab.reset();
     isReusable = true;
+    // As on Ubuntu, sudo finds the snap's commands.
+    await onEach(`echo 'Defaults secure_path="/usr/sbin:/usr/bin:/snap/bin"' >/etc/sudoers.d/snap`);
     workloads = await readMemberPids(lab, ALL);
     expect(workloads).toMatchObject(ALL.map(() => ({ lxcfs: expect.any(Number), instances: [expect.any(String)] })));
   });
@@ -82,7 +84,7 @@ async function readLines(
     steps = finding === null || findings.includes(finding) ? findStepsByHand(context, name, ...members) : null;
     return steps !== null;
   };
-  await lab.waitUntil(`${name} is offered`, isOffered, 90).catch((error) => expect.fail(`${error}: ${found}`));
+  await lab.waitUntil(`${name} is offered`, isOffered, 90).catch((error) => expect.fail(`${error}: ${found.join()}`));
   expect(steps).not.toEqual([]);
   return steps.flatMap(({ commands }) =>
     commands.map(({ member, run }) => ({ member, command: formatShellCommand(run, pkg) })),
@@ -95,7 +97,7 @@ function paste({ member, command }: Line): Promise<{ readonly code: number | nul
   const host = lab.members.find(({ name }) => name === member)?.host;
   const env = { PATH: '/usr/bin:/bin', key: lab.key, hosts: lab.knownHosts, host, line: command };
   return new Promise((resolve) => {
-    const child = execFile('bash', ['-o', 'pipefail', '-c', script], { env }, (_error, stdout, stderr) =>
+    const child = execFile('bash', ['--norc', '-o', 'pipefail', '-c', script], { env }, (_error, stdout, stderr) =>
       resolve({ code: child.exitCode, output: stdout + stderr }),
     );
     child.stdin?.end();
@@ -126,7 +128,9 @@ async function expectNoTraces(members: readonly string[]): Promise<void> {
 async function expectHealthy(): Promise<void> {
   let found = [];
   const isHealthy = async (): Promise<boolean> => (found = (await probe()).findings).join() === 'in-step';
-  await lab.waitUntil('the cluster is healthy', isHealthy, 60).catch((error) => expect.fail(`${error}: ${found}`));
+  await lab
+    .waitUntil('the cluster is healthy', isHealthy, 60)
+    .catch((error) => expect.fail(`${error}: ${found.join()}`));
   await expectNoTraces(ALL);
 }
 
@@ -164,7 +168,11 @@ function testOperations(): void {
     await lab.must(member, `${stop}; cd ${pkg.dataDir}/database/global && ${damage}`);
     await sql('m2', `INSERT INTO projects (name, description) VALUES ('without-${member}', '')`);
     await lab.must(member, start);
-    await repair('raft-damaged', 'resync', member);
+    // LXD 5.0.2 crashes on damaged metadata without naming the cause.
+    await lab.waitUntil(`${member} has failed`, async () =>
+      (await probe()).findings.some((kind) => kind === 'raft-damaged' || kind === 'unit-failed-or-disabled'),
+    );
+    await repair(null, 'resync', member);
     await expectHealthy();
     const copy = `grep -rlaF without-${member} ${pkg.dataDir}/database/global`;
     await lab.waitUntil(

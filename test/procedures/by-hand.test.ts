@@ -219,7 +219,7 @@ describe.runIf(process.platform === 'linux')('the lines', () => {
     write('database/local.db', 'local');
     expect(run({ of: 'discard-database' })).toBe(0);
     expect([list('database'), list('database/global')]).toEqual([['global', 'local.db'], [name]]);
-    expect(read(`database/global/${name}`)).toEqual(expected);
+    expect(read(join('database/global', name))).toEqual(expected);
   });
 
   test.for(['active', 'activating', ''])('the database is not discarded while the unit is "%s"', (state) => {
