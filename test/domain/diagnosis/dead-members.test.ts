@@ -176,7 +176,7 @@ describe('after a quorum recovery', () => {
       expect(diagnoseWithText(observation).findings[0]).toMatchObject({
         title: 'LXD is running on m2 and m3, which were declared dead',
         cause: expect.stringContaining('does not respond on m1, so LXD there may have switched to the old one'),
-        next: expect.stringMatching(/Do not restart LXD on m1.*if they are missing.*recover-quorum prod m2 m3/),
+        next: expect.stringMatching(/Do not restart LXD on m1.*second quorum recovery gets back if they are missing/),
       });
       expect(listRefusals(observation)).toEqual(['refusal', 'refusal']);
     });

@@ -102,7 +102,8 @@ export const MEMBERSHIP_STEPS = {
     if (overwritten === undefined) return fence;
     const { members: confirmed, unconfirmed = [], dead } = overwritten;
     const survivors = listTruncated([...confirmed, ...unconfirmed]);
-    const text = `${fence.text}. Do not restart ${product} on ${survivors}, which can erase the newer changes that a second quorum recovery gets back${confirmed.length === 0 ? ' if they are missing' : ''}`;
+    const text = `${fence.text}. Do not restart ${product} on ${survivors}, which can erase the newer changes that a second quorum recovery gets back`;
+    if (confirmed.length === 0) return { ...fence, text: `${text} if they are missing` };
     const command = { ...buildNextCommand('recover-quorum', context.cluster), members: dead };
     return { ...fence, text, lockstep: { role: 'follows', command } };
   },

@@ -124,6 +124,7 @@ export class AdviceTruth {
     if (own !== undefined && first?.optional === false && formatStep(own) !== formatStep(first))
       this.#report('refusal has another first step', `${formatStep(own)}, but status has ${formatStep(first)}`);
     const [next] = listRequests(card);
-    if (next !== undefined && next !== refused) await this.#checkNext('refusal', next, status);
+    // After a fence, the command is what follows it.
+    if (next !== undefined && next !== refused && first?.action !== 'fence-member') await this.#checkNext('refusal', next, status);
   }
 }

@@ -22,6 +22,8 @@ export class TimelineTruth {
   readonly #simulation: Simulation;
   /** The probes by their end time. Several can end at the same simulated time. */
   readonly #probes = new Map<number, Snapshot[]>();
+  /** A fault takes no time, so it can come between a step and a probe that have the same time. */
+  readonly #steps = new Map<number, Snapshot>();
   readonly #incidents = new Map<string, Incident>();
   #checked = 0;
 
@@ -30,9 +32,17 @@ export class TimelineTruth {
   }
 
   noteProbe(endedAt: number): void {
+    this.#probes.set(endedAt, [...(this.#probes.get(endedAt) ?? []), this.#takeSnapshot()]);
+  }
+
+  noteStep(endedAt: number): void {
+    this.#steps.set(endedAt, this.#takeSnapshot());
+  }
+
+  #takeSnapshot(): Snapshot {
     const { state } = this.#simulation.world;
     const select = (matches) => state.members.filter(matches).map(({ name }) => name);
-    const snapshot = {
+    return {
       reachable: select(hasSsh),
       withDaemon: select(({ daemon }) => daemon !== null),
       withQuorum: select((one) => one.daemon !== null && canWrite(state, one)),
@@ -40,7 +50,6 @@ export class TimelineTruth {
         .filter((one) => isNoticeable(this.#simulation, one) && hasSsh(one))
         .flatMap(({ instances }) => instances.filter(({ pid }) => pid !== null).map(({ name }) => name)),
     };
-    this.#probes.set(endedAt, [...(this.#probes.get(endedAt) ?? []), snapshot]);
   }
 
   /** Checks the entries and incidents that were stored since the last call. */
@@ -53,7 +62,7 @@ export class TimelineTruth {
       const probes = this.#probes.get(entry.happenedAt) ?? [];
       if (entry.run !== null || probes.length === 0) continue;
       demand(
-        probes.some((probe) => isTrue(entry, probe)),
+        [...probes, this.#steps.get(entry.happenedAt) ?? probes[0]].some((probe) => isTrue(entry, probe)),
         'false timeline',
         entry.text,
       );
