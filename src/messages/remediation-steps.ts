@@ -216,6 +216,6 @@ export const REMEDIATION_CARD = {
   more: (count: number) => `${count} more`,
   moreSteps: (count: number) => `${plural(count, 'more step')} not shown. The list moves up as steps are done.`,
   seeExplain: () => 'The explain command lists the shell commands',
-  byHand: () => 'To do that without Lockstep:',
+  byHand: () => 'To do that without Lockstep, run these in order, and stop if one fails:',
   runOn: (where: string) => `On ${where}`,
 } as const;

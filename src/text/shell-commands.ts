@@ -1,156 +1,135 @@
 /** The line of every shell command that Lockstep prints for a person to run. */
 import { fromProcessName } from '../domain/cluster/instances.ts';
-import { assertNever } from '../domain/common/assert-never.ts';
 import type {
   AptInstall,
   CountUpdateParams,
   Fence,
   HostAddress,
   Inspection,
-  MemberFence,
   NewCertificate,
   PatchFileParams,
   ShellCommand,
 } from '../domain/message-params/shell-command.ts';
-import type { Packaging } from '../domain/observation/packaging.ts';
-import { listTruncated } from './grammar.ts';
+import { type Packaging, SNAP_LXD } from '../domain/observation/packaging.ts';
 
-function getInspections(pkg: Packaging): Readonly<Record<Inspection, string>> {
-  return {
-    disk: `df -h ${pkg.commonDir}`,
-    clock: 'timedatectl',
-    addresses: 'ip -br address',
-    firewall: 'sudo nft list ruleset',
-    listeners: 'sudo ss -ltnup',
-    'snap-changes': 'snap changes lxd',
-    log: `sudo journalctl -u ${formatUnit(pkg)} -n 100 --no-pager`,
-    processes: `ps -C ${pkg.process} -o pid,lstart,args`,
-    'blocked-processes': "ps axo stat,pid,args | awk '/^(D|STAT)/'",
-    memory: 'free -h',
-    storage: 'df -h',
-    networks: 'ip -br link',
-    certificate: `sudo openssl x509 -noout -dates -fingerprint -sha256 -in ${pkg.dataDir}/cluster.crt`,
-    'trust-store': `sudo ${pkg.admin} sql local "SELECT name, fingerprint FROM certificates"`,
-    warnings: `sudo ${pkg.client} warning list`,
-    zfs: 'sudo zpool status; zfs version',
-    ceph: 'sudo ceph -s',
-    lvm: 'sudo vgs',
-    ovn: 'sudo ovs-vsctl show',
-  };
+export const INSPECTION_LINES: Readonly<Record<Inspection, (pkg: Packaging) => string>> = {
+  disk: (pkg) => `df -h ${pkg.commonDir}`,
+  clock: () => 'timedatectl',
+  addresses: () => 'ip -br address',
+  firewall: () => 'sudo nft list ruleset',
+  listeners: () => 'sudo ss -ltnup',
+  'snap-changes': () => 'snap changes lxd',
+  log: (pkg) => `sudo journalctl -u ${formatUnit(pkg)} -n 100 --no-pager`,
+  processes: (pkg) => `ps -C ${pkg.process} -o pid,lstart,args`,
+  'blocked-processes': () => "ps axo stat,pid,args | awk '/^(D|STAT)/'",
+  memory: () => 'free -h',
+  storage: () => 'df -h',
+  networks: () => 'ip -br link',
+  certificate: (pkg) => `sudo openssl x509 -noout -dates -fingerprint -sha256 -in ${pkg.dataDir}/cluster.crt`,
+  'trust-store': (pkg) => `${formatAdmin(pkg)} sql local "SELECT name, fingerprint FROM certificates"`,
+  'raft-members': (pkg) => `sudo ${locate('daemon', pkg)} cluster show`,
+  warnings: (pkg) => `${formatClient(pkg)} warning list`,
+  zfs: () => 'sudo zpool status; zfs version',
+  ceph: () => 'sudo ceph -s',
+  lvm: () => 'sudo vgs',
+  ovn: () => 'sudo ovs-vsctl show',
+};
+
+type CommandKind = ShellCommand['of'];
+type CommandOf<K extends CommandKind> = ShellCommand & { readonly of: K };
+
+/** A test lists these keys, and requires that each has run on real members (`test/lab/commands`). */
+export const COMMAND_LINES: { readonly [K in CommandKind]: (command: CommandOf<K>, pkg: Packaging) => string } = {
+  inspect: ({ what }, pkg) => INSPECTION_LINES[what](pkg),
+  expiring: ({ deadlineS, commands }, pkg) =>
+    `if [ $(date +%s) -lt ${deadlineS} ]; then ${commands.map((one) => formatShellCommand(one, pkg)).join(' && ')}; else echo 'Expired. Run explain again.'; false; fi`,
+
+  start: ({ isReset }, pkg) => (isReset ? formatResetAndStartCommand(pkg) : formatStartCommand(pkg)),
+  reload: (_, pkg) => formatReloadCommand(pkg),
+  kill: (_, pkg) => formatKillCommand(pkg),
+  stop: (_, pkg) => formatStopCommand(pkg),
+  resume: ({ pid }) => `sudo kill -CONT ${pid}`,
+  fence: formatFenceCommand,
+  'end-daemon': ({ waitS }, pkg) => formatEndDaemon(waitS, pkg),
+  'await-ready': (_, pkg) => `${formatAdmin(pkg)} waitready --timeout 180`,
+  'start-shutdown-unit': (_, pkg) => `sudo systemctl start ${pkg.shutdownUnit}`,
+  'enable-sockets': (_, pkg) => formatEnableCommand(pkg),
+
+  'apt-install': formatAptCommand,
+  'install-packages': ({ packages }) => `sudo apt-get install -y ${packages.map(quote).join(' ')}`,
+  'configure-packages': () => 'sudo dpkg --configure -a',
+  purge: (_, pkg) => formatPurgeCommand(pkg),
+
+  'enable-snap': () => 'sudo snap enable lxd',
+  'rewrite-units': () => 'sudo snap disable lxd && sudo snap enable lxd',
+  // A plain restart also restarts LXD's service, whose stop script cannot run, and leaves two daemons.
+  remount: ({ revision }) =>
+    `sudo systemctl restart --job-mode=ignore-requirements ${quote(`snap-lxd-${revision}.mount`)}`,
+  'hold-refreshes': () => 'sudo snap refresh --hold lxd',
+  'hold-snaps': ({ snaps }) => `sudo snap refresh --hold ${snaps.map(quote).join(' ')}`,
+  'release-hold': () => 'sudo snap refresh --unhold lxd',
+  'release-system-hold': () => 'sudo snap refresh --unhold',
+  'unblock-store': () => 'sudo snap unset system store.access',
+  'switch-channel': ({ channel }) => `sudo snap switch lxd --channel=${quote(channel)}`,
+  'restore-cohort': () => 'sudo snap switch lxd --cohort=+',
+  'show-change': ({ change }) => `snap change ${quote(change)}`,
+  'abort-change': ({ change }) => `sudo snap abort ${quote(change)}`,
+  'stop-activation': () => 'sudo systemctl stop snap.lxd.activate.service',
+  'restart-snapd': () => 'sudo systemctl restart snapd',
+  refresh: ({ revision, isDevmode }) => buildRefreshCommand(quote(revision), isDevmode),
+  'install-snap': ({ revision }) => `sudo snap install lxd --revision=${quote(revision)}`,
+  'install-base': ({ base }) => `sudo snap install ${quote(base)}`,
+  'refresh-snapd': () => 'sudo snap refresh snapd',
+  'use-host-zfs': () => 'sudo snap set lxd zfs.external=true',
+
+  sql: ({ statement }, pkg) => `${formatAdmin(pkg)} sql global "${buildUpdateStatement(statement)}"`,
+  dump: (_, pkg) => formatDumpCommand(pkg),
+  'back-up-database': (_, { dataDir }) => `sudo cp -aT ${dataDir}/database ${dataDir}/database.saved-$(date +%s)`,
+  'discard-database': (_, pkg) => formatDiscardDatabase(pkg),
+  'write-patch': ({ patch, retryS }, pkg) => formatWritePatch(patch, retryS, pkg),
+  'remove-patch': (_, { dataDir }) =>
+    `sudo sh -c 'f=${dataDir}/database/patch.global.sql; if grep -qsxe "-- lockstep manual" $f; then rm $f; fi'`,
+  'restore-backup': ({ run }, pkg) => formatRestoreBackupCommand(run, pkg),
+  'defer-healing': (_, pkg) => formatDeferHealingCommand(pkg),
+  'set-healing': ({ thresholdS }, pkg) => `${formatClient(pkg)} config set cluster.healing_threshold ${thresholdS}`,
+  'back-up-certificate': (_, { dataDir }) =>
+    `sudo sh -c 'umask 077; cd ${dataDir} && tar --ignore-failed-read -cf certificate.saved-$(date +%s).tar cluster.crt cluster.key'`,
+  'new-certificate': formatNewCertificate,
+  'copy-certificate': ({ from, to }, { dataDir }) =>
+    `${formatSsh(from)} sudo tar -C ${dataDir} -cf - cluster.crt cluster.key | ${formatSsh(to)} sudo tar -C ${dataDir} -xf -`,
+
+  restore: ({ member }, pkg) => `${formatClient(pkg)} cluster restore ${quote(member)} --force`,
+  'create-token': ({ member }, pkg) => `${formatClient(pkg)} cluster add ${quote(member)}`,
+  join: (_, pkg) => `${formatAdmin(pkg)} init`,
+  'force-remove': ({ member }, pkg) => `${formatClient(pkg)} cluster remove ${quote(member)} --force --yes`,
+  'remove-from-microcloud': ({ member }) => `sudo /snap/bin/microcloud remove ${quote(member)} --force`,
+  'delete-pending-row': ({ id }, pkg) =>
+    `${formatAdmin(pkg)} sql global "DELETE FROM nodes WHERE id=${id} AND state=1"`,
+  'remove-raft-node': ({ address }, pkg) =>
+    `echo yes | sudo ${locate('daemon', pkg)} cluster remove-raft-node ${quote(address)}`,
+  'unset-noout': ({ osds }) => `sudo ceph osd unset-group noout ${osds.map((id) => `osd.${id}`).join(' ')}`,
+
+  'kill-instance': formatInstanceKill,
+  'start-instance': (command, pkg) => {
+    const { project, name } = fromProcessName(command.name);
+    return `${formatClient(pkg)} start ${quote(name)} --project ${quote(project)}`;
+  },
+  'import-instances': (_, pkg) => `${formatAdmin(pkg)} recover`,
+
+  'remove-lock': (_, pkg) => `sudo rm ${formatLockPath(pkg)}`,
+  'remove-transfers': ({ run }, pkg) => `sudo find ${pkg.commonDir}/lockstep/${run} -regex '.+/transfer-[^/]+' -delete`,
+  'set-up-member': ({ cluster, host }) => `lockstep member-setup ${cluster} | ${formatSsh(host)} sudo sh`,
+  'update-members': ({ cluster, host }) => `lockstep init ${formatDestination(host)} --name ${cluster}`,
+};
+
+/** Returns a line for `sh` that has no placeholders. It asks no questions, unless its variant says so. */
+export function formatShellCommand<K extends CommandKind>(command: CommandOf<K>, pkg: Packaging): string {
+  return COMMAND_LINES[command.of as K](command, pkg);
 }
 
-/** Returns a line for `sh` that asks no questions and has no placeholders. */
-export function formatShellCommand(command: ShellCommand, pkg: Packaging): string {
-  switch (command.of) {
-    case 'inspect':
-      return getInspections(pkg)[command.what];
-    case 'start':
-      return command.isReset ? formatResetAndStartCommand(pkg) : formatStartCommand(pkg);
-    case 'reload':
-      return formatReloadCommand(pkg);
-    case 'kill':
-      return formatKillCommand(pkg);
-    case 'stop':
-      return formatStopCommand(pkg);
-    case 'start-shutdown-unit':
-      return `sudo systemctl start ${pkg.shutdownUnit}`;
-    case 'dump':
-      return formatDumpCommand(pkg);
-    case 'apt-install':
-      return formatAptCommand(command, pkg);
-    case 'enable-sockets':
-      return formatEnableCommand(pkg);
-    case 'enable-snap':
-      return 'sudo snap enable lxd';
-    case 'rewrite-units':
-      return 'sudo snap disable lxd && sudo snap enable lxd';
-    case 'hold-refreshes':
-      return 'sudo snap refresh --hold lxd';
-    case 'unblock-store':
-      return 'sudo snap unset system store.access';
-    case 'stop-activation':
-      return 'sudo systemctl stop snap.lxd.activate.service';
-    case 'remount':
-      return `sudo systemctl restart ${quote(`snap-lxd-${command.revision}.mount`)}`;
-    case 'abort-change':
-      return `sudo snap abort ${quote(command.change)}`;
-    case 'switch-channel':
-      return `sudo snap switch lxd --channel=${quote(command.channel)}`;
-    case 'refresh':
-      return buildRefreshCommand(quote(command.revision), command.isDevmode);
-    case 'sql':
-      return buildSqlCommand(command.statement, pkg);
-    case 'move-database':
-      return `sudo mv -T --backup=numbered ${pkg.dataDir}/database/global ${pkg.dataDir}/database/global.damaged`;
-    case 'fence':
-      return formatFenceCommand(command, pkg);
-    case 'restore-backup':
-      return formatRestoreBackupCommand(command.run, pkg);
-    case 'defer-healing':
-      return formatDeferHealingCommand(pkg);
-    case 'resume':
-      return `sudo kill -CONT ${command.pid}`;
-    case 'copy-certificate':
-      return `${formatSsh(command.from)} sudo tar -C ${pkg.dataDir} -cf - cluster.crt cluster.key | ${formatSsh(command.to)} sudo tar -C ${pkg.dataDir} -xf -`;
-    case 'restore':
-      return `sudo ${pkg.client} cluster restore ${quote(command.member)} --force`;
-    case 'kill-instance':
-      return formatInstanceKill(command);
-    case 'start-instance': {
-      const { project, name } = fromProcessName(command.name);
-      return `sudo ${pkg.client} start ${quote(name)} --project ${quote(project)}`;
-    }
-    case 'delete-pending-row':
-      return `sudo ${pkg.admin} sql global "DELETE FROM nodes WHERE id=${command.id} AND state=1"`;
-    case 'remove-raft-node':
-      return `echo yes | sudo ${pkg.daemon} cluster remove-raft-node ${quote(command.address)}`;
-    case 'restart-snapd':
-      return 'sudo systemctl restart snapd';
-    case 'back-up-database':
-      return `sudo cp -aT ${pkg.dataDir}/database ${pkg.dataDir}/database.saved-$(date +%s)`;
-    case 'remove-lock':
-      return `sudo rm ${formatLockPath(pkg)}`;
-    case 'purge':
-      return formatPurgeCommand(pkg);
-    case 'join':
-      return `${formatAdmin(pkg)} init`;
-    case 'import-instances':
-      return `${formatAdmin(pkg)} recover`;
-    case 'configure-packages':
-      return 'sudo dpkg --configure -a';
-    case 'install-snap':
-      return `sudo snap install lxd --revision=${quote(command.revision)}`;
-    case 'show-change':
-      return `snap change ${quote(command.change)}`;
-    case 'create-token':
-      return `sudo ${pkg.client} cluster add ${quote(command.member)}`;
-    case 'force-remove':
-      return `sudo ${pkg.client} cluster remove ${quote(command.member)} --force`;
-    case 'set-up-member':
-      return `lockstep member-setup ${command.cluster} | ${formatSsh(command.host)} sudo sh`;
-    case 'update-members':
-      return `lockstep init ${formatDestination(command.host)} --name ${command.cluster}`;
-    case 'expiring':
-      return `if [ $(date +%s) -lt ${command.deadlineS} ]; then ${command.commands.map((one) => formatShellCommand(one, pkg)).join(' && ')}; else echo 'Expired. Run explain again.'; false; fi`;
-    case 'await-ready':
-      return `${formatAdmin(pkg)} waitready --timeout 180`;
-    case 'write-patch':
-      return formatWritePatch(command.patch, command.retryS, pkg);
-    case 'remove-patch':
-      return `sudo sh -c 'f=${pkg.dataDir}/database/patch.global.sql; if grep -qsxe "-- lockstep manual" $f; then rm $f; fi'`;
-    case 'set-healing':
-      return `sudo ${pkg.hasSnapd ? '/snap/bin/' : ''}${buildHealingCommand(command.thresholdS, pkg)}`;
-    case 'end-daemon':
-      return formatEndDaemon(command.waitS, pkg);
-    case 'discard-database':
-      return formatDiscardDatabase(pkg);
-    case 'back-up-certificate':
-      return `sudo sh -c 'umask 077; cd ${pkg.dataDir} && tar --ignore-failed-read -cf certificate.saved-$(date +%s).tar cluster.crt cluster.key'`;
-    case 'new-certificate':
-      return formatNewCertificate(command, pkg);
-    default:
-      return assertNever(command);
-  }
+/** For a text that only clusters with the snap get. */
+export function formatSnapCommand(command: ShellCommand): string {
+  return formatShellCommand(command, SNAP_LXD);
 }
 
 /** Writes the same statements as the step `write-patch`. LXD deletes the file before it commits, so it can be lost. */
@@ -185,7 +164,7 @@ function formatNewCertificate({ isSupplied, usesApi, waitS }: NewCertificate, pk
     ? `cp ../lockstep/new-cluster.crt cluster.crt; cp ../lockstep/new-cluster.key cluster.key; [ "$(openssl x509 -in cluster.crt -noout -pubkey)" = "$(openssl pkey -in cluster.key -passin pass: -pubout)" ] || { echo "The key does not match."; exit 1; }`
     : `printf "[req]\\ndistinguished_name=req\\n" >config; openssl req -config config -x509 -newkey ec -pkeyopt ec_paramgen_curve:secp384r1 -sha384 -nodes -days 3650 -subj /O=${pkg.product}/CN=cluster -addext subjectAltName=DNS:$(uname -n),IP:127.0.0.1,IP:::1 -addext extendedKeyUsage=serverAuth -addext basicConstraints=critical,CA:FALSE -keyout cluster.key -out cluster.crt; sleep ${waitS}`;
   const install = usesApi
-    ? `${pkg.hasSnapd ? '/snap/bin/' : ''}${pkg.client} cluster update-certificate local: $d/cluster.crt $d/cluster.key`
+    ? `${locate('client', pkg)} cluster update-certificate local: $d/cluster.crt $d/cluster.key`
     : `chmod 644 cluster.crt; mv cluster.key cluster.crt ${pkg.dataDir}`;
   return `sudo sh -ec 'umask 077; d=$(mktemp -dp ${pkg.commonDir}); trap "rm -r $d" EXIT; cd $d; ${create}; ${install}'`;
 }
@@ -194,7 +173,7 @@ function formatNewCertificate({ isSupplied, usesApi, waitS }: NewCertificate, pk
  * LXD cannot stop an instance that it records elsewhere. A container ends with its init, which is the monitor's child.
  * The command may be pasted late, so it checks that the PID still belongs to the instance.
  */
-function formatInstanceKill({ name, pid, isVm }: Extract<ShellCommand, { readonly of: 'kill-instance' }>): string {
+function formatInstanceKill({ name, pid, isVm }: CommandOf<'kill-instance'>): string {
   const check = `sudo grep -qaF ${quote(isVm ? `/${name}/qemu.pid` : `containers ${name}`)} /proc/${pid}/cmdline`;
   return `${check} && sudo kill -9 ${isVm ? pid : `$(sudo cat /proc/${pid}/task/${pid}/children)`}`;
 }
@@ -217,7 +196,7 @@ function listUnits(...units: readonly (string | null)[]): string {
   return units.filter((unit) => unit !== null).join(' ');
 }
 
-export function formatStartCommand({ socket, service, shutdownUnit }: Packaging): string {
+function formatStartCommand({ socket, service, shutdownUnit }: Packaging): string {
   return `sudo systemctl start --no-block ${listUnits(socket, service, shutdownUnit)}`;
 }
 
@@ -231,17 +210,12 @@ export function formatEnableCommand({ socket, userSocket, bootUnit }: Packaging)
 }
 
 /** The name of the service as `systemctl` and `journalctl` take it. */
-export function formatUnit({ service }: Packaging): string {
+function formatUnit({ service }: Packaging): string {
   return service.replace(/\.service$/, '');
 }
 
 export function formatReloadCommand(pkg: Packaging): string {
   return `sudo systemctl ${pkg.hasSnapd ? 'reload' : 'restart --no-block'} ${formatUnit(pkg)}`;
-}
-
-/** Shows which daemon is running, and whether the product is also installed from apt. */
-export function formatFindOtherCommand(pkg: Packaging): string {
-  return `ps -C ${pkg.process} -o pid,lstart,args; dpkg -l ${pkg.product.toLowerCase()}`;
 }
 
 /** Ends a daemon that does not react to a reload. systemd restarts it, and instances keep running. */
@@ -257,28 +231,35 @@ function formatPackageStop({ socket, userSocket, service }: Packaging): string {
   return `u=${service}; ${stopSockets} && systemctl stop --no-block $u; systemctl kill --kill-who=main -s KILL $u; systemctl stop $u`;
 }
 
-/** Stops a daemon that is not ready. With `crashed` in the state file, the snap's stop script spares the instances and LXCFS. */
-export function formatStopCommand(pkg: Packaging): string {
+/**
+ * Stops a daemon that is not ready. With `crashed` in the state file, the snap's stop script spares the instances and
+ * LXCFS. It also spares the daemon, which runs outside its unit's cgroup.
+ */
+function formatStopCommand(pkg: Packaging): string {
+  const kill = `p=$(cat ${pkg.commonDir}/lxd.pid); if grep -qsx lxd /proc/$p/comm; then kill -9 $p; fi`;
   return pkg.hasSnapd
-    ? `sudo systemctl stop ${pkg.socket} && echo crashed | sudo tee ${pkg.commonDir}/state && sudo systemctl stop ${pkg.service}`
+    ? `sudo systemctl stop ${pkg.socket} && echo crashed | sudo tee ${pkg.commonDir}/state && sudo systemctl stop ${pkg.service} && sudo sh -c '${kill}'`
     : `sudo sh -c '${formatPackageStop(pkg)}'`;
 }
 
 /** Keeps the daemon from starting again. It is enough for one that is ready, or for a stopped one without instances. */
-export function formatDisableCommand({ hasSnapd, shutdownUnit, socket, userSocket, service }: Packaging): string {
+function formatDisableCommand({ hasSnapd, shutdownUnit, socket, userSocket, service }: Packaging): string {
   if (hasSnapd) return 'sudo snap stop --disable lxd';
   // The shutdown unit needs the daemon to shut down the instances, so it goes first.
   return `sudo systemctl disable --now ${shutdownUnit} && sudo systemctl disable --now ${listUnits(socket, userSocket, service)}`;
 }
 
-/** The snap's daemon is frozen at once, and killed once systemd is stopping it. After an earlier kill it would be restarted. */
+/**
+ * The snap's daemon is frozen at once, and killed once systemd is stopping it. After an earlier kill it would be restarted.
+ * snapd refuses the stop while one of its changes waits for the daemon. The kill ends that change, so a retry succeeds.
+ */
 function formatKillAndDisableCommand(pkg: Packaging): string {
   return pkg.hasSnapd
-    ? "sudo sh -c 'p=$(cat /var/snap/lxd/common/lxd.pid); kill -STOP $p; (sleep 15; kill -9 $p) & snap stop --disable lxd'"
+    ? "sudo sh -c 'for try in 1 2 3; do p=$(cat /var/snap/lxd/common/lxd.pid); kill -STOP $p; (sleep 15; kill -9 $p) & snap stop --disable lxd && exit; sleep 25; done; exit 1'"
     : `sudo sh -c '${formatPackageStop(pkg)}; systemctl disable --now ${listUnits(pkg.shutdownUnit, pkg.socket, pkg.userSocket)}'`;
 }
 
-export function formatFenceCommand({ kills, reboots }: Fence, pkg: Packaging): string {
+function formatFenceCommand({ kills, reboots }: Fence, pkg: Packaging): string {
   return `${(kills ? formatKillAndDisableCommand : formatDisableCommand)(pkg)}${reboots ? ' && sudo systemctl reboot' : ''}`;
 }
 
@@ -291,36 +272,36 @@ export function formatAptCommand({ version, packages = [] }: AptInstall, pkg: Pa
   return `sudo apt-get install -y --no-remove --only-upgrade ${names.map((name) => (version === null ? name : `${name}=${version}`)).join(' ')}`;
 }
 
-export function formatDumpCommand({ admin }: Packaging): string {
-  return `sudo sh -c 'umask 077; ${admin} sql global .dump >/root/cluster.sql'`;
+export function formatDumpCommand(pkg: Packaging): string {
+  return `sudo sh -c 'umask 077; ${locate('admin', pkg)} sql global .dump >/root/cluster.sql'`;
 }
 
-/** Erases the product with its local instances. The package that has Incus's daemon differs between distributions. */
-export function formatPurgeCommand(pkg: Packaging): string {
+/**
+ * Erases the product with its local instances. The package that has Incus's daemon differs between distributions. The
+ * daemon leaves two tmpfs mounts behind.
+ */
+function formatPurgeCommand(pkg: Packaging): string {
   const owner = pkg.daemon.startsWith('/') ? `$(dpkg -S ${pkg.daemon} | cut -d: -f1)` : pkg.package;
   return pkg.hasSnapd
     ? 'sudo snap remove --purge lxd'
-    : `sudo apt-get purge -y ${owner} && sudo rm -rf --one-file-system ${pkg.dataDir}`;
+    : `sudo apt-get purge -y ${owner} && sudo sh -c 'd=${pkg.dataDir}; umount -ql $d/shmounts $d/${pkg.product === 'LXD' ? 'devlxd' : 'guestapi'}; rm -rf --one-file-system $d'`;
 }
 
-/** sudo does not have the snaps in its PATH everywhere. */
-export function formatAdmin({ hasSnapd, admin }: Packaging): string {
-  return `sudo ${hasSnapd ? '/snap/bin/' : ''}${admin}`;
+/** On Debian, sudo does not have the snaps in its PATH. */
+function locate(program: 'client' | 'admin' | 'daemon', pkg: Packaging): string {
+  return `${pkg.hasSnapd ? '/snap/bin/' : ''}${pkg[program]}`;
+}
+
+function formatAdmin(pkg: Packaging): string {
+  return `sudo ${locate('admin', pkg)}`;
+}
+
+function formatClient(pkg: Packaging): string {
+  return `sudo ${locate('client', pkg)}`;
 }
 
 export function formatLockPath({ commonDir }: Packaging): string {
   return `${commonDir}/lockstep/marker`;
-}
-
-/** Returns one sentence for each way of fencing that the members need. */
-export function formatFences(fences: readonly MemberFence[], pkg: Packaging): string {
-  const groups = new Map(fences.map(({ fence }) => [JSON.stringify(fence), fence]));
-  const sentences = [...groups].map(([key, fence]) => {
-    const names = listTruncated(fences.filter((one) => JSON.stringify(one.fence) === key).map(({ member }) => member));
-    if (fence === null) return `Power off ${names} now.`;
-    return `Stop and disable ${pkg.product} on ${names} now${fence.reboots ? ' and reboot' : ''}, which shuts down the instances there: ${formatFenceCommand(fence, pkg)}.`;
-  });
-  return sentences.join(' ');
 }
 
 /**
@@ -357,15 +338,6 @@ export function formatFenceChoice(fence: Fence | null, pkg: Packaging): string {
 
 export function buildRefreshCommand(revision: string | null, isDevmode: boolean): string {
   return `sudo snap refresh lxd --no-wait --revision=${revision ?? 'N'}${isDevmode ? ' --devmode' : ''}`;
-}
-
-/** The command that sets the healing threshold. It must be run on an online member. */
-export function buildHealingCommand(thresholdS: number, pkg: Packaging): string {
-  return `${pkg.client} config set cluster.healing_threshold ${thresholdS}`;
-}
-
-export function buildSqlCommand(statement: CountUpdateParams, pkg: Packaging): string {
-  return `sudo ${pkg.admin} sql global "${buildUpdateStatement(statement)}"`;
 }
 
 /**

@@ -4,7 +4,7 @@ import { formatReported, inflect, listTruncated, plural, quoteOutput } from './g
 import { assertNever } from '../domain/common/assert-never.ts';
 import type { Fate, InstanceFate, StopBlocker, StopCheck, StopNote } from '../domain/message-params/stop-gate.ts';
 import type { InstanceRef, RunningOperation } from '../domain/observation/maintenance-facts.ts';
-import { formatEnableCommand } from './shell-commands.ts';
+import { formatEnableCommand, formatSnapCommand } from './shell-commands.ts';
 import type { Packaging } from '../domain/observation/packaging.ts';
 
 export const MAINTENANCE_READ_ERRORS = {
@@ -124,7 +124,7 @@ export function formatStopNote(member: string, note: StopNote, pkg: Packaging): 
 }
 
 export function formatUnheldCompanions(snaps: readonly string[]): string {
-  return `Refreshes of ${listTruncated(snaps)} are not held, and Lockstep holds only LXD. Run on every member: sudo snap refresh --hold ${snaps.join(' ')}`;
+  return `Refreshes of ${listTruncated(snaps)} are not held, and Lockstep holds only LXD. Run on every member: ${formatSnapCommand({ of: 'hold-snaps', snaps })}`;
 }
 
 /** Returns one line for each outcome, with the most disruptive first. */

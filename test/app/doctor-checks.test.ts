@@ -180,7 +180,7 @@ describe('the check for required commands on a member', () => {
       {
         state: 'fail',
         next: expect.stringMatching(
-          /: flock, sqlite3 \(.*database tables.*\)\. Run on m2: sudo apt install util-linux sqlite3$/,
+          /: flock, sqlite3 \(.*database tables.*\)\. Run on m2: sudo apt-get install -y util-linux sqlite3$/,
         ) as string,
       },
     ]);

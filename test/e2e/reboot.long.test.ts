@@ -69,7 +69,9 @@ describe.skipIf(process.platform !== 'linux')('on the simulator', () => {
     await expectRun(cluster.type('alice', 'abort'), 'aborted');
     const { findings, remediation } = await readStatus();
     expect(findings).toContainEqual(expect.objectContaining({ kind: 'instance-left-stopped', members: ['m2'] }));
-    expect(remediation[0].commands).toEqual([{ member: 'm2', command: 'sudo lxc start db2 --project default' }]);
+    expect(remediation[0].commands).toEqual([
+      { member: 'm2', command: 'sudo /snap/bin/lxc start db2 --project default' },
+    ]);
 
     const m2 = requireMember(cluster.world.state, 'm2');
     const db2 = m2.instances.find(({ name }) => name === 'db2');

@@ -4,6 +4,8 @@
  *
  * @module-tag chained
  */
+import { explanationData } from '../../src/chat/views/explanation.ts';
+import { findPerformingCommand, findRequest } from '../../src/domain/finding/remediation-step.ts';
 import { execFile } from 'node:child_process';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { createSshTransport } from '../../src/adapters/ssh/transport.ts';
@@ -50,8 +52,6 @@ function useMembers(packaging: LabPackaging): void {
   beforeEach(async () => {
     if (!isReusable) await lab.reset();
     isReusable = true;
-    // As on Ubuntu, sudo finds the snap's commands.
-    await onEach(`echo 'Defaults secure_path="/usr/sbin:/usr/bin:/snap/bin"' >/etc/sudoers.d/snap`);
     workloads = await readMemberPids(lab, ALL);
     expect(workloads).toMatchObject(ALL.map(() => ({ lxcfs: expect.any(Number), instances: [expect.any(String)] })));
   });
@@ -71,21 +71,27 @@ async function probe() {
   return { context, findings: context.input.diagnosis.findings.map(({ kind }) => kind) };
 }
 
-/** Waits until a probe has the finding and allows the repair, and returns the lines that Lockstep prints for it. */
+/** Waits until a probe has the finding and allows the repair, and returns its lines: those of `explain` if it advises it. */
 async function readLines(
   finding: string | null,
   name: RunType,
   ...members: readonly string[]
 ): Promise<readonly Line[]> {
-  let [steps, found] = [null, []];
+  let [steps, found, advised] = [null, [], undefined];
   const isOffered = async (): Promise<boolean> => {
     const { context, findings } = await probe();
     found = findings;
+    const { diagnosis } = context.input;
+    const at = diagnosis.remediation.findIndex(
+      (step) => findPerformingCommand(step) !== null && findRequest(step)?.name === name,
+    );
+    advised = explanationData('lab', diagnosis).remediation[at];
     steps = finding === null || findings.includes(finding) ? findStepsByHand(context, name, ...members) : null;
     return steps !== null;
   };
   await lab.waitUntil(`${name} is offered`, isOffered, 90).catch((error) => expect.fail(`${error}: ${found.join()}`));
   expect(steps).not.toEqual([]);
+  if (advised !== undefined) return advised.commands;
   return steps.flatMap(({ commands }) =>
     commands.map(({ member, run }) => ({ member, command: formatShellCommand(run, pkg) })),
   );

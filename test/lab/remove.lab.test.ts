@@ -314,7 +314,7 @@ test('leaves a moved instance stopped while the host refuses connections, and ha
   config = await writeConfigWithout('m3');
   const end = await runConsole(await requestRemoval('m3'));
   expectState(end, 'succeeded');
-  expect(getRunCardJson(end)).toMatch(/\bshared\b.*sudo microcloud remove m3 --force/);
+  expect(getRunCardJson(end)).toMatch(/\bshared\b.*sudo \/snap\/bin\/microcloud remove m3 --force/);
   expect(await listInstances('m1')).toEqual(['shared@m1']);
   expect(await select('m1', 'value', "instances_config WHERE key = 'boot.autostart'")).toEqual(['false']);
   expect(await select('m1', 'name', 'nodes')).toEqual(ALL);

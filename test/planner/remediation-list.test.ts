@@ -140,14 +140,7 @@ describe('a damaged database copy', () => {
     (name) => {
       const [{ commands }] = diagnose(observe({ [name]: DAMAGED_DATABASE }), RELEASES).remediation;
       const own = commands.filter(({ member }) => member === name).flatMap(({ run }) => run.commands ?? [run]);
-      expect(own.map(({ of }) => of)).toEqual([
-        'stop',
-        'end-daemon',
-        'back-up-database',
-        'discard-database',
-        'start',
-        'await-ready',
-      ]);
+      expect(own.map(({ of }) => of)).toEqual(['stop', 'back-up-database', 'discard-database', 'start', 'await-ready']);
     },
   );
 
@@ -193,6 +186,6 @@ test.each<[string, Faults, readonly (string | null)[]]>([
 
 test('output from a member cannot add to a shell command', () => {
   expect(formatShellCommand({ of: 'remove-raft-node', address: "a'; reboot #" }, SNAP_LXD)).toBe(
-    String.raw`echo yes | sudo lxd cluster remove-raft-node 'a'\''; reboot #'`,
+    String.raw`echo yes | sudo /snap/bin/lxd cluster remove-raft-node 'a'\''; reboot #'`,
   );
 });

@@ -399,7 +399,7 @@ describe('a rescue', () => {
     );
     expect(stages.map(({ steps }) => steps[0].call.kind)).toEqual(['dump-database', 'rescue-instances']);
     expect(getMessages(operation).result(operation, [])).toMatch(
-      /web.*sudo microcloud remove m3 --force.*records of 1 instance/,
+      /web.*sudo \/snap\/bin\/microcloud remove m3 --force.*records of 1 instance/,
     );
   });
 });

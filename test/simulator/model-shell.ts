@@ -15,11 +15,12 @@ export const SUCCESS: CommandResult = { code: 0, output: '' };
 /** Commands that only show a problem. The simulator has no fakes for them, and they must not read this machine. */
 export const INSPECTION = /^(?:sudo )?(?:df|free|ip|nft|ps|ss|timedatectl|zpool|ceph|vgs|ovs-vsctl)(?: |$)/;
 /** Inspections that change nothing in the model, and may well fail on the member that has the problem. */
-const QUERY = /^(?:sudo )?(?:journalctl|openssl x509|snap changes?|\w+ warning list|[\w ]+ sql local "SELECT)(?: |$)/;
+const QUERY =
+  /^(?:sudo )?(?:journalctl|openssl x509|snap changes?|[\w/]+ warning list|[\w/ ]+ sql local "SELECT)(?: |$)/;
 /** The commands that erase a member and join it again. The model cannot play them. */
 export const REINSTALLATION = /--purge |apt-get purge |snap install | cluster add |(?:lxd|admin) (?:init|recover)$/;
 const RESTORE_BACKUP = /^sudo sh -c '.*\/lockstep\/(\w+)\b.*database\.tgz/;
-const STOP_AND_KILL = /^sudo sh -c '.*kill -STOP \$p; \(sleep (\d+); kill -9 \$p\) & (snap stop .*)'$/;
+const STOP_AND_KILL = /^sudo sh -c '.*kill -STOP \$p; \(sleep (\d+); kill -9 \$p\) & (snap stop .*?) && exit;/;
 const SCRIPT = /^sudo sh -c 'u=(\S+); (.*)'$/;
 const BACKUP = /^sudo cp -aT |sql global \.dump|-cf certificate\.saved/;
 const EXPIRING = /^if \[ \$\(date \+%s\) -lt (\d+) \]; then (.*); else echo 'Expired\..*; fi$/;
@@ -69,10 +70,6 @@ function runSimpleCommand(simulation: Simulation, name: string, command: string)
     const lists = script.replaceAll('$u', unit).split('; ');
     return lists.map((list) => runList(simulation, name, list.split(' && '))).at(-1);
   }
-  if (command.startsWith('sudo mv ') && command.includes(` /${disk.paths.global} `)) {
-    for (const file of disk.list(disk.paths.global)) disk.remove(`${disk.paths.global}/${file}`);
-    return SUCCESS;
-  }
   const [, header, sql, file] = /^printf '%s\\n' '(.+?)' "(.+)" \| sudo dd .*conv=excl of=\/(\S+)$/.exec(command) ?? [];
   if (file !== undefined) {
     if (disk.read(file) !== null) return { code: 1, output: 'File exists' };
@@ -94,6 +91,10 @@ function runSimpleCommand(simulation: Simulation, name: string, command: string)
   if (killed !== undefined) {
     member.instances = member.instances.filter((one) => one !== killed || one.isStray !== true);
     killed.pid = null;
+    return SUCCESS;
+  }
+  if (command.endsWith("/comm; then kill -9 $p; fi'")) {
+    killDaemon(world, member, 'KILL');
     return SUCCESS;
   }
   const [, run] = RESTORE_BACKUP.exec(command) ?? [];

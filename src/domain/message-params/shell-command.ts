@@ -17,6 +17,7 @@ export type Inspection =
   | 'networks'
   | 'certificate'
   | 'trust-store'
+  | 'raft-members'
   | 'warnings'
   | 'zfs'
   | 'ceph'
@@ -31,7 +32,13 @@ export type ShellCommand =
   | { readonly of: 'reload' | 'kill' | 'stop' }
   | { readonly of: 'enable-sockets' | 'enable-snap' | 'rewrite-units' | 'start-shutdown-unit' }
   | { readonly of: 'hold-refreshes' | 'unblock-store' | 'stop-activation' | 'restart-snapd' }
-  | { readonly of: 'dump' | 'back-up-database' | 'move-database' | 'defer-healing' | 'remove-lock' }
+  | { readonly of: 'release-hold' | 'release-system-hold' | 'restore-cohort' | 'refresh-snapd' | 'use-host-zfs' }
+  | { readonly of: 'hold-snaps'; readonly snaps: readonly string[] }
+  | { readonly of: 'install-base'; readonly base: string }
+  | { readonly of: 'install-packages'; readonly packages: readonly string[] }
+  | { readonly of: 'set-healing'; readonly thresholdS: number }
+  | { readonly of: 'unset-noout'; readonly osds: readonly number[] }
+  | { readonly of: 'dump' | 'back-up-database' | 'defer-healing' | 'remove-lock' }
   /** `join` and `import-instances` ask questions. */
   | { readonly of: 'purge' | 'join' | 'import-instances' | 'configure-packages' }
   | ({ readonly of: 'apt-install' } & AptInstall)
@@ -42,10 +49,11 @@ export type ShellCommand =
   | { readonly of: 'sql'; readonly statement: CountUpdateParams }
   /** `fence` stops and disables LXD, and shuts down its instances. */
   | ({ readonly of: 'fence' } & Fence)
-  | { readonly of: 'restore-backup'; readonly run: string }
+  | { readonly of: 'restore-backup' | 'remove-transfers'; readonly run: string }
   | { readonly of: 'resume'; readonly pid: number }
   | { readonly of: 'copy-certificate'; readonly from: HostAddress; readonly to: HostAddress }
   | { readonly of: 'restore' | 'create-token' | 'force-remove'; readonly member: MemberName }
+  | { readonly of: 'remove-from-microcloud'; readonly member: string }
   /** `name` is the instance's name in the process table. */
   | { readonly of: 'kill-instance'; readonly name: string; readonly pid: number; readonly isVm: boolean }
   | { readonly of: 'start-instance'; readonly name: string }
@@ -56,8 +64,7 @@ export type ShellCommand =
   | { readonly of: 'await-ready' | 'remove-patch' | 'discard-database' | 'back-up-certificate' }
   /** With `retryS`, it waits that long for the daemon to become ready, and otherwise writes the file again. */
   | { readonly of: 'write-patch'; readonly patch: PatchFileParams; readonly retryS: number | null }
-  | { readonly of: 'set-healing'; readonly thresholdS: number }
-  /** Asks the daemon to restart, and kills it after `waitS`. It also ends a snap's daemon that has outlived `stop`. */
+  /** Asks the daemon to restart, and kills it after `waitS`. */
   | { readonly of: 'end-daemon'; readonly waitS: number }
   | ({ readonly of: 'new-certificate' } & NewCertificate)
   /** Both run in the directory of clusters.yaml, with the operator's own SSH login to `host`. */

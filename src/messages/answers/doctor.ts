@@ -1,7 +1,7 @@
 /** Hints for the `doctor` checks of a member's host and of local storage that fail or warn. */
 import { formatSeconds } from '../../text/time.ts';
 import { formatLockHolders } from '../lock-holders.ts';
-import { formatLockPath } from '../../text/shell-commands.ts';
+import { formatLockPath, formatShellCommand, formatSnapCommand } from '../../text/shell-commands.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 
 export function formatSnapMissingHint(member: string, install: 'not-a-snap' | 'absent'): string {
@@ -34,8 +34,8 @@ export function formatMissingCommandsHint(
     const effect = findMissingCommandEffect(name, pkg);
     return effect === null ? name : `${name} (without it, ${effect})`;
   });
-  const packages = [...new Set(missing.map((each) => each.package))].join(' ');
-  return `Missing commands: ${names.join(', ')}. Run on ${member}: sudo apt install ${packages}`;
+  const packages = [...new Set(missing.map((each) => each.package))];
+  return `Missing commands: ${names.join(', ')}. Run on ${member}: ${formatShellCommand({ of: 'install-packages', packages }, pkg)}`;
 }
 
 export function formatInvalidLockFileHint(pkg: Packaging): string {
@@ -69,6 +69,6 @@ export function formatCorruptTimelineHint(entry: number): string {
 export function formatSnapStoreBlockedHint(member: string, opensAt: number | null): string {
   const blocked = `Snap store access is blocked on ${member}, so none of its snaps are refreshed.`;
   return opensAt === null
-    ? `${blocked} If this is not intended, run: sudo snap unset system store.access`
+    ? `${blocked} If this is not intended, run: ${formatSnapCommand({ of: 'unblock-store' })}`
     : `${blocked} An upgrade blocked access until ${new Date(opensAt).toISOString().slice(11, 16)} UTC.`;
 }

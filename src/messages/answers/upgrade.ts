@@ -2,6 +2,7 @@
 import type { ClusterName, MemberName } from '../../domain/common/ids.ts';
 import { type RichText, lxdCommand, richText } from '../../domain/common/rich-text.ts';
 import type { ChannelHead } from '../../domain/observation/snap-updates.ts';
+import { formatSnapCommand } from '../../text/shell-commands.ts';
 
 export type UpgradeTargetError =
   | { readonly of: 'several-architectures' }
@@ -67,7 +68,7 @@ export function formatUpgradeTargetHint(cluster: ClusterName, error: UpgradeTarg
         : richText`To finish the upgrade: ${lxdCommand(`upgrade ${cluster} --to ${error.revision}`)}`;
     case 'there-already':
       if (error.switchTo !== null)
-        return `To change only the channel, run on each member: sudo snap switch lxd --channel=${error.switchTo}`;
+        return `To change only the channel, run on each member: ${formatSnapCommand({ of: 'switch-channel', channel: error.switchTo })}`;
       return error.isNewest
         ? richText`To choose another version: ${lxdCommand(`upgrade ${cluster} --to VERSION`)}`
         : lxdCommand(`status ${cluster}`);

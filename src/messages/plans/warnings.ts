@@ -4,7 +4,7 @@ import type { Plan } from '../../domain/plan/plan.ts';
 import type { PlanWarningParams } from '../../domain/message-params/plan.ts';
 import { listAll } from '../../text/grammar.ts';
 import { formatUnknownCode } from '../../text/unknown-code.ts';
-import { buildHealingCommand } from '../../text/shell-commands.ts';
+import { formatShellCommand, formatSnapCommand } from '../../text/shell-commands.ts';
 import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
 
 export function formatPlanWarning(plan: Plan, warning: PlanWarningParams): string {
@@ -24,7 +24,7 @@ export function formatPlanWarning(plan: Plan, warning: PlanWarningParams): strin
     case 'healing':
       return (
         `cluster.healing_threshold is ${warning.thresholdS} s. It is set to 0 ${warning.isFirst ? 'first' : 'by the patch'}, so that no instance is started twice, and restored after verification. ` +
-        `If the run stops earlier, it stays 0. To restore it: ${buildHealingCommand(warning.thresholdS, pkg)}`
+        `If the run stops earlier, it stays 0. To restore it: ${formatShellCommand({ of: 'set-healing', thresholdS: warning.thresholdS }, pkg)}`
       );
 
     case 'fix-unverified':
@@ -42,17 +42,17 @@ export function formatPlanWarning(plan: Plan, warning: PlanWarningParams): strin
     case 'healed-elsewhere':
       return `Automatic healing is enabled on this cluster. Once it is restored, ${pkg.product} may start the instances of ${warning.dead} on other members. Make sure that they are no longer running on ${warning.dead}.`;
     case 'refresh-failed':
-      return `The last snap refresh on ${warning.member} failed, and this one may fail too. To see why, first run on ${warning.member}: snap change ${warning.change}`;
+      return `The last snap refresh on ${warning.member} failed, and this one may fail too. To see why, first run on ${warning.member}: ${formatSnapCommand({ of: 'show-change', change: warning.change })}`;
     case 'change-hangs':
       return `A snap change is stuck on ${listAll(warning.members)} because LXD does not become ready. Lockstep aborts that change first, and snapd restores the previous LXD revision.`;
     case 'other-channel':
-      return `${warning.member} tracks ${warning.channel ?? 'another channel'}, and its next refresh would install LXD from there again. Run on ${warning.member}: sudo snap switch lxd --channel=${warning.wanted}`;
+      return `${warning.member} tracks ${warning.channel ?? 'another channel'}, and its next refresh would install LXD from there again. Run on ${warning.member}: ${formatSnapCommand({ of: 'switch-channel', channel: warning.wanted })}`;
     case 'may-refresh':
       return `During the run, a member with an older LXD may refresh itself to the latest revision in ${warning.channel ?? 'its channel'}. Make sure that this revision is ${warning.version ?? 'the target build'}, or the run will pause.`;
     case 'hold-stays':
-      return `The snap refresh hold on ${listAll(warning.members)} stays in place, because the next refresh would replace this LXD with the latest revision in the channel. To release it: sudo snap refresh --unhold lxd`;
+      return `The snap refresh hold on ${listAll(warning.members)} stays in place, because the next refresh would replace this LXD with the latest revision in the channel. To release it: ${formatSnapCommand({ of: 'release-hold' })}`;
     case 'hold-ends':
-      return `The snap refresh hold on ${listAll(warning.members)} expires at ${new Date(warning.until).toISOString().slice(0, 16).replace('T', ' ')} UTC. snapd then replaces this LXD with the latest revision in the channel, unless you run: sudo snap refresh --hold lxd`;
+      return `The snap refresh hold on ${listAll(warning.members)} expires at ${new Date(warning.until).toISOString().slice(0, 16).replace('T', ' ')} UTC. snapd then replaces this LXD with the latest revision in the channel, unless you run: ${formatSnapCommand({ of: 'hold-refreshes' })}`;
     case 'kernel-old':
       return `The new LXD supports kernel ${warning.wanted} and later. The kernel on ${listAll(warning.members)} is older.`;
     case 'microcloud':

@@ -32,7 +32,7 @@ import { isOperation } from '../../domain/enums/operation-names.ts';
 import { formatRequestCommand } from '../../domain/message-params/operations.ts';
 import { formatLeftChange } from './changes.ts';
 import { formatTransferLeftovers } from './transfer.ts';
-import { buildHealingCommand, formatLockPath } from '../../text/shell-commands.ts';
+import { formatLockPath, formatShellCommand, formatSnapCommand } from '../../text/shell-commands.ts';
 import { SNAP_LXD, type Packaging } from '../../domain/observation/packaging.ts';
 
 export function formatRunEvents(payload: readonly RunEvent[], pkg: Packaging): string {
@@ -326,7 +326,7 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
     `(requested by ${by ?? '?'}) until ${until === null ? 'an unknown time' : shortTime(until)}, according to ${formatLockPath(pkg)}. ` +
     'Finish or abort that run, or wait for the lock to expire. If that host is permanently gone, use "recover" with --take-over.',
   'no-marker': ({ member }, pkg) =>
-    `${member} has an invalid lock file. Find out who created it, then remove it with "sudo rm ${formatLockPath(pkg)}".`,
+    `${member} has an invalid lock file. Find out who created it, then remove it with "${formatShellCommand({ of: 'remove-lock' }, pkg)}".`,
   'not-marked': ({ member, why }) => `The lock for this run could not be acquired on ${member} (${why}).`,
   'lock-rejected': ({ members, rejection }) =>
     `The lock for this run could not be acquired on ${listTruncated(members)}, because ${formatRejection(rejection)}.`,
@@ -348,8 +348,8 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
     `A patch file of run ${run} may remain on ${member} (${formatStepNote(why, pkg)}). If so, it expires within 15 minutes.`,
   'refreshes-held': ({ members, isSure }) =>
     isSure
-      ? `This run still holds snap refreshes on ${members.join(', ')}. To release the hold, run "sudo snap refresh --unhold lxd".`
-      : `This run may still hold snap refreshes on ${members.join(', ')}. Check with "snap list lxd". To release the hold, run "sudo snap refresh --unhold lxd".`,
+      ? `This run still holds snap refreshes on ${members.join(', ')}. To release the hold, run "${formatSnapCommand({ of: 'release-hold' })}".`
+      : `This run may still hold snap refreshes on ${members.join(', ')}. Check with "snap list lxd". To release the hold, run "${formatSnapCommand({ of: 'release-hold' })}".`,
   'host-not-back': ({ member, isEnding }) =>
     `${member} has not come back from its reboot. Check the host's console${isEnding ? '' : ', then retry: that only waits again and never repeats the reboot'}.`,
   'still-evacuated': ({ member, isPartial }) =>
@@ -357,17 +357,17 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
   'copies-left': ({ run, members }, pkg) => formatTransferLeftovers(run, members, pkg),
   'left-changed': formatLeftChange,
   'quorum-unfinished': formatUnfinishedRecovery,
-  'noout-left': ({ member, osds }) =>
-    `Ceph's noout flag is still set for ${member}. To clear it, run "sudo ceph osd unset-group noout ${osds.map((id) => `osd.${id}`).join(' ')}".`,
+  'noout-left': ({ member, osds }, pkg) =>
+    `Ceph's noout flag is still set for ${member}. To clear it, run "${formatShellCommand({ of: 'unset-noout', osds }, pkg)}".`,
   'healing-left-off': ({ thresholdS }, pkg) =>
-    `This run changed cluster.healing_threshold from ${thresholdS} s to 0. Once all members are online, restore it on any member: ${buildHealingCommand(thresholdS, pkg)} (a resumed run does this itself after verification).`,
+    `This run changed cluster.healing_threshold from ${thresholdS} s to 0. Once all members are online, restore it on any member: ${formatShellCommand({ of: 'set-healing', thresholdS }, pkg)} (a resumed run does this itself after verification).`,
   'upgrade-split': formatPartialUpgrade,
   'settings-left': ({ cohort, branch }) =>
     [
       ...(cohort.length === 0
         ? []
         : [
-            `Lockstep restores the snap cohort on ${listTruncated(cohort)} once LXD is up there. To do it manually, run "sudo snap switch lxd --cohort=+".`,
+            `Lockstep restores the snap cohort on ${listTruncated(cohort)} once LXD is up there. To do it manually, run "${formatSnapCommand({ of: 'restore-cohort' })}".`,
           ]),
       ...(branch.length === 0
         ? []
@@ -378,7 +378,7 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
   'store-closed': ({ members }) =>
     `Snap store access stays blocked on ${members.join(', ')} for 30 min, so that LXD does not refresh itself.`,
   'upgrade-left': ({ members }) =>
-    `The upgrade preparation could not be reverted on ${members.join(', ')}. Snap store access is unblocked automatically within 30 min. To unblock it now, run "sudo snap unset system store.access".`,
+    `The upgrade preparation could not be reverted on ${members.join(', ')}. Snap store access is unblocked automatically within 30 min. To unblock it now, run "${formatSnapCommand({ of: 'unblock-store' })}".`,
 
   'only-file-gone': () => 'The patch file was removed from all members. Nothing else was changed.',
   verified: formatVerified,

@@ -1,6 +1,7 @@
 /** Text about files that a run copies between members. */
 import { formatMebibytes, listAll } from '../../text/grammar.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
+import { formatShellCommand } from '../../text/shell-commands.ts';
 
 interface TransferProgress {
   readonly run: string;
@@ -20,5 +21,5 @@ export function formatTransferStopped(): string {
 }
 
 export function formatTransferLeftovers(run: string, members: readonly string[], pkg: Packaging): string {
-  return `Copied files that hold secrets may remain on ${listAll(members)}. Remove them there: sudo find ${pkg.commonDir}/lockstep/${run} -regex '.+/transfer-[^/]+' -delete.`;
+  return `Copied files that hold secrets may remain on ${listAll(members)}. Remove them there: ${formatShellCommand({ of: 'remove-transfers', run }, pkg)}.`;
 }

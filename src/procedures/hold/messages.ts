@@ -5,6 +5,7 @@ import type { RefusalMessages } from '../../text/refusal-messages.ts';
 import { lxdCommand } from '../../domain/common/rich-text.ts';
 import type { ProcedureMessages } from '../procedure.ts';
 import { formatUnheldCompanions } from '../../text/stop-gate.ts';
+import { formatSnapCommand } from '../../text/shell-commands.ts';
 
 const NO_IMPACT = { downtime: 'None.', instances: 'Not affected.' };
 
@@ -53,7 +54,7 @@ export const HOLD_REFUSALS: RefusalMessages<keyof HoldRefusals> = {
   'hold-as-requested': ({ isHeld }) =>
     isHeld ? 'Refreshes of LXD are already held on all members.' : 'Refreshes of LXD are not held on any member.',
   'hold-system-wide': ({ members }) =>
-    `Refreshes of all snaps are held on ${listTruncated(members)}, and Lockstep changes only the hold on LXD. To release the system-wide hold, run "sudo snap refresh --unhold" there.`,
+    `Refreshes of all snaps are held on ${listTruncated(members)}, and Lockstep changes only the hold on LXD. To release the system-wide hold, run "${formatSnapCommand({ of: 'release-system-hold' })}" there.`,
   'hold-differs': ({ member, isHeld }) =>
     isHeld
       ? `Refreshes of LXD are still held on ${member}.`

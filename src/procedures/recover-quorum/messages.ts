@@ -13,7 +13,7 @@ import type { Plan } from '../../domain/plan/plan.ts';
 import type { PlanStage } from '../../domain/plan/step.ts';
 import { inflect, listAll, listTruncated, plural, quoteOutput } from '../../text/grammar.ts';
 import type { RefusalMessages } from '../../text/refusal-messages.ts';
-import { formatFenceChoice } from '../../text/shell-commands.ts';
+import { formatFenceChoice, formatShellCommand } from '../../text/shell-commands.ts';
 import { formatUnaffectedInstances } from '../shared/messages.ts';
 import type { Impact, ProcedureMessages } from '../procedure.ts';
 import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
@@ -143,7 +143,7 @@ export const RECOVER_QUORUM_REFUSALS: RefusalMessages<keyof RecoverQuorumRefusal
   'quorum-raft-nodes-unread': ({ members }) =>
     `The raft configuration in local.db could not be read on ${listTruncated(members)}, or does not include that member.`,
   'quorum-raft-nodes-differ': ({ members }, pkg) =>
-    `${listTruncated(members)} list different raft members. Compare "sudo ${pkg.daemon} cluster show" on each.`,
+    `${listTruncated(members)} list different raft members. Compare "${formatShellCommand({ of: 'inspect', what: 'raft-members' }, pkg)}" on each.`,
   'quorum-raft-ids-differ': ({ members }, pkg) =>
     `The raft ID of ${listTruncated(members)} differs from its ID in the nodes table, so ${pkg.product} would not add it back correctly. Use ${pkg.product}'s manual cluster recovery.`,
   'quorum-only-spares': ({ members }) =>

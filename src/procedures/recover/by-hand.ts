@@ -2,7 +2,7 @@
 import { hasDatabase } from '../../domain/cluster/liveness.ts';
 import { memberNames } from '../../domain/common/ids.ts';
 import type { ManualStep } from '../../domain/message-params/shell-command.ts';
-import { change, listNames, type Members, on, part, stop } from '../shared/by-hand.ts';
+import { change, listNames, type Members, on, part } from '../shared/by-hand.ts';
 import { findHealingThreshold } from '../shared/healing.ts';
 import { buildLiveStatements, findLiveWriter, listOnlineAfterSql, requireLiveWriter } from '../shared/live-rows.ts';
 import { isDevmode } from '../shared/manual-commands.ts';
@@ -39,7 +39,10 @@ export function stopPatchStartByHand(context: PlannerContext, stopped: Members):
   const unheld = reached.filter(({ facts }) => facts.snap?.held === false);
   return [
     ...part(`Hold snap refreshes on ${listNames(unheld)}`, change(context, unheld, { of: 'hold-refreshes' })),
-    ...part(`Stop LXD on ${listNames(stopped)}, which leaves the instances running`, stop(context, stopped)),
+    ...part(
+      `Stop LXD on ${listNames(stopped)}, which leaves the instances running`,
+      change(context, stopped, { of: 'stop' }),
+    ),
     ...withBackup(context, patch.healingS !== undefined, [
       ...part(
         `On each member, write a patch file that sets the recorded API extension count to ${patch.target}, and then start LXD, which waits for the others`,
@@ -89,7 +92,8 @@ export function alignRevisionByHand(context: PlannerContext): Steps {
 }
 
 function finishPatch({ reached }: PlannerContext, patched: Members): Steps {
-  const text = 'Wait until LXD is ready, and then remove the patch files that it has not used, even if it is not ready';
+  const text =
+    'Wait until LXD is ready, and then remove the patch files that it has not used. Do that even if a command has failed';
   return part(text, on(reached, { of: 'await-ready' }), on(patched, { of: 'remove-patch' }));
 }
 

@@ -13,7 +13,7 @@ import type { Plan } from '../../domain/plan/plan.ts';
 import { inflect, joinSentences, listAll, listTruncated, plural, quoteOutput } from '../../text/grammar.ts';
 import type { RefusalMessages } from '../../text/refusal-messages.ts';
 import { formatInstance } from '../../text/stop-gate.ts';
-import { formatFenceChoice } from '../../text/shell-commands.ts';
+import { formatFenceChoice, formatShellCommand, formatSnapCommand } from '../../text/shell-commands.ts';
 import type { Impact, ProcedureMessages } from '../procedure.ts';
 import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
 
@@ -203,7 +203,7 @@ function formatResult(member: string, { rescued, lost, via, isConfigured, isHand
   if (isHandedOver) {
     return joinSentences(
       moves || null,
-      `${via} has a dump of the database. To finish, run "sudo microcloud remove ${member} --force" there.`,
+      `${via} has a dump of the database. To finish, run "${formatSnapCommand({ of: 'remove-from-microcloud', member })}" there.`,
       lost.length === 0 ? null : `That deletes the records of ${listAll(lost.map(countRecords))}.`,
       'It can also lower the size of Ceph pools. After a loss of quorum, first recover MicroCloud, MicroCeph and MicroOVN.',
     );
@@ -288,7 +288,7 @@ export const REMOVAL_REFUSALS: RefusalMessages<keyof RemovalRefusals> = {
   'removal-host-answers': ({ member }) =>
     `${member} now reacts to connections, so its host may be on. Power it off and retry, or abort and plan again to move its instances without starting them.`,
   'too-many-records': ({ member, limit }, pkg) =>
-    `${member} has more than ${limit} records, which a plan cannot list. Run this on an online member: ${pkg.client} cluster remove ${member} --force`,
+    `${member} has more than ${limit} records, which a plan cannot list. Run this on an online member: ${formatShellCommand({ of: 'force-remove', member }, pkg)}`,
   'too-many-rescues': ({ member, target, limit }, pkg) =>
     `More than ${limit} instances would move from ${member} to ${target}. Move some with ${pkg.client} move --target first.`,
   'losses-changed': ({ member, added, gone }) =>

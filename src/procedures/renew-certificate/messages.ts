@@ -16,6 +16,7 @@ import { formatUnaffectedInstances } from '../shared/messages.ts';
 import type { Impact, ProcedureMessages } from '../procedure.ts';
 import { toIsoDate } from '../../domain/time/parse-time.ts';
 import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
+import { formatShellCommand } from '../../text/shell-commands.ts';
 
 type Renewal = PlannedOperation<'renew-certificate'>;
 
@@ -159,8 +160,8 @@ const ABORT_AND_REPAIR = 'Abort this run and request renew-certificate again, wh
 
 export const CERTIFICATE_REFUSALS: RefusalMessages<keyof CertificateRefusals> = {
   'certificate-unread': ({ members }) => `The certificates on ${listTruncated(members)} could not be read.`,
-  'certificate-no-openssl': ({ members }) =>
-    `openssl is missing on ${listTruncated(members)}, and is needed to check the certificate. Install it there: sudo apt install openssl.`,
+  'certificate-no-openssl': ({ members }, pkg) =>
+    `openssl is missing on ${listTruncated(members)}, and is needed to check the certificate. Install it there: ${formatShellCommand({ of: 'install-packages', packages: ['openssl'] }, pkg)}.`,
   'certificate-clock': ({ members, limitMs }) =>
     `The clock of ${listTruncated(members)} differs from Lockstep's by more than ${formatDuration(limitMs)}, so a valid certificate may be rejected there.`,
   'certificate-server-expired': ({ members }) =>

@@ -2,7 +2,7 @@
 import { isOnline } from '../../domain/cluster/liveness.ts';
 import type { OperationRequest } from '../../domain/message-params/operations.ts';
 import type { ManualStep } from '../../domain/message-params/shell-command.ts';
-import { change, expire, LIFETIME_MIN, listNames, on, part, stop } from '../shared/by-hand.ts';
+import { change, expire, LIFETIME_MIN, listNames, on, part } from '../shared/by-hand.ts';
 import type { PlannerContext } from '../shared/planner-context.ts';
 import { listRequestedMembers } from '../shared/start.ts';
 
@@ -21,7 +21,7 @@ export function resyncByHand(context: PlannerContext, request: OperationRequest)
       `Dump the database on ${listNames(source)}, and continue only if that works, because it shows that the others have a quorum`,
       change(context, source, { of: 'dump' }),
     ),
-    ...part(`Stop ${product} on ${name}, which leaves its instances running`, stop(context, members)),
+    ...part(`Stop ${product} on ${name}, which leaves its instances running`, change(context, members, { of: 'stop' })),
     ...part(
       `On ${name}, back up the database files and then discard them, except for the raft term, without which it could found an empty database`,
       change(context, members, { of: 'back-up-database' }, { of: 'discard-database' }),

@@ -31,9 +31,3 @@ export function change(context: PlannerContext, members: Members, ...commands: r
 export function part(text: string, ...commands: readonly (readonly MemberCommand[])[]): readonly ManualStep[] {
   return commands.flat().length === 0 ? [] : [{ text, commands: commands.flat() }];
 }
-
-/** The snap's daemon runs outside its unit, and outlives the stop if it is waiting for other members. */
-export function stop(context: PlannerContext, members: Members): readonly MemberCommand[] {
-  const end = context.pkg.hasSnapd ? [{ of: 'end-daemon', waitS: 1 } as const] : [];
-  return change(context, members, { of: 'stop' }, ...end);
-}

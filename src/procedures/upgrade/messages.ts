@@ -13,6 +13,7 @@ import { formatDowntime } from '../../text/time.ts';
 import { MAX_IRREVERSIBLE_LENGTH, formatInstanceImpact } from '../shared/messages.ts';
 import type { ProcedureMessages } from '../procedure.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
+import { formatSnapCommand } from '../../text/shell-commands.ts';
 
 export const UPGRADE_MESSAGES: ProcedureMessages<'upgrade'> = {
   summary: 'move all members to another LXD version together',
@@ -61,13 +62,13 @@ export const UPGRADE_REFUSALS: RefusalMessages<keyof UpgradeRefusals> = {
   'staged-differs': ({ members }) =>
     `The staged snap files on ${listAll(members)} differ. Members with the same architecture must have the same file.`,
   'base-missing': ({ members, base }) =>
-    `The new LXD version requires ${base}, which is not installed on ${listAll(members)}. Run sudo snap install ${base} there.`,
+    `The new LXD version requires ${base}, which is not installed on ${listAll(members)}. Run ${formatSnapCommand({ of: 'install-base', base })} there.`,
   'snapd-too-old': ({ members, wanted }) =>
-    `The new LXD version requires snapd ${wanted}, but snapd on ${listAll(members)} is older. Run sudo snap refresh snapd there.`,
+    `The new LXD version requires snapd ${wanted}, but snapd on ${listAll(members)} is older. Run ${formatSnapCommand({ of: 'refresh-snapd' })} there.`,
   'local-buckets': ({ buckets, version }) =>
     `The cluster has ${buckets} storage ${inflect(buckets, 'bucket', 'buckets')} on local storage, which would prevent LXD ${version} from starting. Move ${inflect(buckets, 'it', 'them')} first.`,
   'zfs-unsupported': ({ members, module, tools }) =>
-    `The cluster has a ZFS pool, and ${listAll(members)} ${inflect(members.length, 'has', 'have')} ${module === null ? 'no ZFS module loaded' : `ZFS module ${module}`}, but the new snap has ${tools.length === 0 ? 'no ZFS tools' : `tools only for ZFS ${listAll(tools)}`}. LXD might not start after the upgrade. Boot a kernel with a supported ZFS version, or use the host's ZFS tools if the new LXD version supports that (sudo snap set lxd zfs.external=true).`,
+    `The cluster has a ZFS pool, and ${listAll(members)} ${inflect(members.length, 'has', 'have')} ${module === null ? 'no ZFS module loaded' : `ZFS module ${module}`}, but the new snap has ${tools.length === 0 ? 'no ZFS tools' : `tools only for ZFS ${listAll(tools)}`}. LXD might not start after the upgrade. Boot a kernel with a supported ZFS version, or use the host's ZFS tools if the new LXD version supports that (${formatSnapCommand({ of: 'use-host-zfs' })}).`,
   'zfs-unread': ({ members }) =>
     `The new snap has no tools for the ZFS module on ${listAll(members)}, and Lockstep could not determine whether the cluster has a ZFS pool.`,
   'certificate-expired': ({ members }) =>

@@ -193,7 +193,7 @@ describe('an instance that a run has stopped', () => {
   test('is started in its project', () => {
     const [{ commands }] = diagnoseState(STOPPED).remediation;
     expect(commands.map(({ member, run }) => `${member}: ${formatShellCommand(run, SNAP_LXD)}`)).toEqual([
-      'm2: sudo lxc start web --project shop',
+      'm2: sudo /snap/bin/lxc start web --project shop',
     ]);
   });
 

@@ -125,6 +125,7 @@ export class AdviceTruth {
       this.#report('refusal has another first step', `${formatStep(own)}, but status has ${formatStep(first)}`);
     const [next] = listRequests(card);
     // After a fence, the command is what follows it.
-    if (next !== undefined && next !== refused && first?.action !== 'fence-member') await this.#checkNext('refusal', next, status);
+    if (next !== undefined && next !== refused && first?.action !== 'fence-member')
+      await this.#checkNext('refusal', next, status);
   }
 }

@@ -82,6 +82,7 @@ export function startService(simulation: Simulation, truth: Truth, { watchEveryS
     const outcome = await (isStep ? truth.watchStep(member, request.call, send) : send());
     if (isStep) counts.steps += 1;
     await sleep(200);
+    if (isStep) timeline.noteStep(world.state.now);
     return isConnected() ? outcome : LOST;
   }
 
