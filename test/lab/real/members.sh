@@ -6,6 +6,8 @@
 MEMBER_ROOT=$(cache_of snapd-root "$HERE/real/debian-root.sh")
 # shellcheck source=/dev/null
 . "$HERE/real/$([ "$PACKAGING" = snap ] && echo snap || echo deb).sh"
+# shellcheck source=/dev/null
+. "$HERE/real/spare-packages.sh"
 
 CGROUPS=$(findmnt -n -t cgroup2 -o TARGET | head -1)
 MEMBER_PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/snap/bin
@@ -22,6 +24,7 @@ require_member_support() {
   [ -w "$CGROUPS/cgroup.procs" ] || missing="$missing, a writable cgroup v2 hierarchy"
   [ -z "$missing" ] || fail "real members need these kernel features: ${missing#, }. Stand-in members run without them."
   prepare_layers
+  build_once "$SPARE_LAYER" 'a directory of spare packages' download_spare_packages
 }
 
 has_file_system() { grep -qw "$1" /proc/filesystems || modprobe -q "$1" 2> /dev/null; }
@@ -47,7 +50,7 @@ install_member() {
   cp -p "$LAB/$member.key.pub" "$key.pub"
   install -d -o 1000 -g 1000 "$upper/home/ops" "$upper/home/ops/.ssh"
   install -o 1000 -g 1000 -m 600 "$LAB/key.pub" "$upper/home/ops/.ssh/authorized_keys"
-  start_hardware "$member" "$LAYERS"
+  start_hardware "$member" "$SPARE_LAYER:$LAYERS"
   plug_in "$member" $!
 }
 

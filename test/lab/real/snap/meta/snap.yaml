@@ -25,6 +25,8 @@ apps:
   user-daemon:
     command: commands/user-daemon
     daemon: simple
+    restart-condition: on-failure
+    stop-timeout: 600s
     plugs: [network-bind]
     sockets:
       unix:
