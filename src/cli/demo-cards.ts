@@ -38,10 +38,12 @@ function trimBlocks(blocks: readonly Block[], data: JsonOutput): readonly Block[
 
 const EVIDENCE_LINES = 2;
 
-/** Keeps the whole answer, and the start of its evidence. */
+/** Keeps the answer up to the command that the demo types next, and the start of the evidence. */
 function trimExplanation(blocks: readonly Block[]): readonly Block[] {
   const evidence = blocks.find((block) => block.kind === 'code' && block.isVerbatim !== true);
   if (evidence?.kind !== 'code') return blocks;
   const text = evidence.text.split('\n').slice(0, EVIDENCE_LINES).join('\n');
-  return [...blocks.slice(0, blocks.indexOf(evidence)), { ...evidence, text }];
+  const answer = blocks.slice(0, blocks.indexOf(evidence));
+  const step = answer.findIndex((block) => block.kind === 'text' && block.parts.some(({ kind }) => kind === 'mono'));
+  return [...(step === -1 ? answer : answer.slice(0, step + 1)), { ...evidence, text }];
 }

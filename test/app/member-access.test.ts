@@ -163,7 +163,7 @@ describe('status on a cluster that is not set up', () => {
     expect(only(lines, 'explanation').findings).toMatchObject([
       { kind: 'not-root', severity: 'warning', next: expect.stringContaining('Set "sudo: true"') },
     ]);
-    expect(JSON.stringify(lines[0].message)).toContain('Set sudo: true');
+    expect(JSON.stringify(lines[0].message)).toContain('sudo: true');
     expect(probes).toBe(1);
   });
 

@@ -45,7 +45,7 @@ const ANSWERS: Readonly<Record<string, Answer>> = {
   '18617-join-fails-again': {
     findings: ['warning not-clustered m4'],
     says: [/leave the host's server certificate/],
-    next: /lxc cluster add m4.*lxc config trust list/,
+    next: /trust store.*lxc cluster add m4/,
   },
   'incus1032-instance-runs-twice': {
     findings: ['critical instance-duplicated m3', 'warning peer-unreachable m3', 'warning member-evacuated m3'],

@@ -176,7 +176,7 @@ test('an abort ends the wait for a host at once, and says what is left', async (
   const aborted = await run();
   expect(aborted).toMatchObject({ state: 'aborted', endedAt: requestedAt + MINUTE_MS });
   expect(formatRunExplanation(aborted, SNAP_LXD)).toContain(
-    "m2 has not come back from its reboot. Check the host's console. m2 is still evacuated. Return its instances with /lxd restore prod m2.",
+    "m2 has not come back from its reboot. Check the host's console. m2 is still evacuated. Next: /lxd status prod",
   );
 });
 

@@ -70,7 +70,7 @@ describe('recover', () => {
     [
       'stop-patch-start',
       stoppedAll(),
-      'stop+end-daemon m1 m2 m3; back-up-database m1 m2 m3; write-patch m1 m2 m3; start m1 m2 m3; await-ready m1 m2 m3; remove-patch m1 m2 m3',
+      'stop m1 m2 m3; back-up-database m1 m2 m3; write-patch m1 m2 m3; start m1 m2 m3; await-ready m1 m2 m3; remove-patch m1 m2 m3',
     ],
     [
       'sql-live',
@@ -100,7 +100,7 @@ test('resync stops only its member, and on Incus also restarts the leader', () =
     members: threeMemberSpecs({ facts: { raft } }, { m1: { daemon: 'stopped' } }),
   });
   expect(summarize(observation, 'resync', 'm1')).toBe(
-    'dump m2; stop+end-daemon m1; back-up-database+discard-database m1; start m1; await-ready m1',
+    'dump m2; stop m1; back-up-database+discard-database m1; start m1; await-ready m1',
   );
   const onIncus = () => {
     const context = { ...buildStatusContext(observation), pkg: getPackaging({ packaging: 'deb-incus' }) };

@@ -2,6 +2,7 @@
  * Tests when an unreachable member's row in the nodes table blocks the other members, and which remediation is
  * suggested.
  */
+import { LONG_SILENT } from '../../support/dead-members.ts';
 import { describe, expect, test } from 'vitest';
 import type { SnapFacts } from '../../../src/domain/observation/observation.ts';
 import { requireSingleFinding, listFindingKinds } from '../../support/diagnosis.ts';
@@ -47,7 +48,7 @@ describe('nodes table row of an unreachable member', () => {
 
   test('warns that only restarting members are blocked while the others are online', () => {
     const finding = requireSingleFinding(
-      { members: threeMemberSpecs({}, { m3: UNREACHABLE_MEMBER }), rows: { m3: 336 } },
+      { members: threeMemberSpecs({}, { m3: UNREACHABLE_MEMBER }), rows: { m3: 336 }, row: { m3: LONG_SILENT } },
       'dead-row-blocks',
     );
     expect(finding).toMatchObject({

@@ -14,7 +14,7 @@ import {
 } from '../../../src/domain/watch/decide.ts';
 import type { Assessment, Alert } from '../../../src/domain/watch/assessment.ts';
 import { INITIAL_WATCH_STATE, shouldPersistState, type WatchState } from '../../../src/domain/watch/watch-state.ts';
-import { parseWatchState } from '../../../src/app/watch/stored-state.ts';
+import { parseWatchState, serializeWatchState } from '../../../src/app/watch/stored-state.ts';
 import { aFinding } from '../../support/finding.ts';
 
 const MINUTE = 60_000;
@@ -52,7 +52,7 @@ function runProbes(
   const notifications: WatchNotification[] = [];
   for (const item of assessments) {
     const decision = decideNotifications(state, item, context);
-    state = parseWatchState(JSON.stringify(decision.state));
+    state = parseWatchState(serializeWatchState(decision.state));
     notifications.push(...decision.notifications);
   }
   return { state, words: notifications };
@@ -266,7 +266,7 @@ function replay(sequence: ProbeSequence): readonly ReplayStep[] {
     const assessed = assessment(at, { ...parts, rolling: isRolling ? { waiting: [M3], waitingFor: [M1] } : null });
     const context = { isMuted, awaitsRun, isMitigated };
     const decision = decideNotifications(state, assessed, context);
-    state = parseWatchState(JSON.stringify(decision.state));
+    state = parseWatchState(serializeWatchState(decision.state));
     return { seen: assessed, around: context, words: decision.notifications };
   });
 }

@@ -71,14 +71,12 @@ function draftProgramUpdate(
 
 function draftReach({ members, names, product, says }: Subject<'member-unreachable'>): StepDraft {
   const { heard, down = [], answering } = says;
-  const parts = members.every((member) => down.includes(member))
-    ? 'power and network'
-    : 'power, network and SSH service';
+  const part = members.every((member) => down.includes(member)) ? 'power' : 'host';
   const atConsole =
     answering?.isStopping === true
       ? `On the console of ${names}, see what the shutdown waits for, and reset the host if that is ${product}`
       : `Look at the console of ${names}, and restart the host if it does not respond there`;
-  const text = answering?.members.length === members.length ? atConsole : `Check the ${parts} of ${names}`;
+  const text = answering?.members.length === members.length ? atConsole : `Check the ${part} and network of ${names}`;
   const lost = heard.find(({ member, isLost }) => isLost && answering?.members.includes(member) !== true);
   const operations = lost === undefined ? [] : [buildRequest('remove', [lost.member])];
   return { ...draftManual('reach-host', members, text), lockstep: THEN_DOCTOR, operations };
