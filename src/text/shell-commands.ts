@@ -284,7 +284,7 @@ function formatPurgeCommand(pkg: Packaging): string {
   const owner = pkg.daemon.startsWith('/') ? `$(dpkg -S ${pkg.daemon} | cut -d: -f1)` : pkg.package;
   return pkg.hasSnapd
     ? 'sudo snap remove --purge lxd'
-    : `sudo apt-get purge -y ${owner} && sudo sh -c 'd=${pkg.dataDir}; umount -ql $d/shmounts $d/${pkg.product === 'LXD' ? 'devlxd' : 'guestapi'}; rm -rf --one-file-system $d'`;
+    : `sudo apt-get purge -y ${owner} && sudo sh -c 'd=${pkg.dataDir}; umount -l $d/shmounts $d/${pkg.product === 'LXD' ? 'devlxd' : 'guestapi'} 2>/dev/null; rm -rf --one-file-system $d'`;
 }
 
 /** On Debian, sudo does not have the snaps in its PATH. */
