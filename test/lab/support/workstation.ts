@@ -30,6 +30,8 @@ export interface Workstation {
   listFiles(): readonly string[];
   /** Adds the members' keys to the administrator's known_hosts, under their names. */
   trustMembers(): void;
+  /** Makes `admin` the user of a destination that names none. */
+  logInAsAdmin(): void;
 }
 
 const ENTER =
@@ -90,6 +92,7 @@ export async function createWorkstation(lab: Lab): Promise<Workstation> {
       start(['script', '--quiet', '--return', '--command', commands, '/dev/null'], answers),
     read: (name) => readFileSync(join(directory, name), 'utf8'),
     listFiles: () => readdirSync(directory).toSorted(),
+    logInAsAdmin: () => write('.ssh/config', 'User admin\n'),
     trustMembers() {
       const byAddress = readFileSync(lab.knownHosts, 'utf8');
       write('.ssh/known_hosts', byAddress.replaceAll(/^[\d.]+\.(\d+) /gm, 'm$1 '));

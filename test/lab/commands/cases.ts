@@ -1,0 +1,47 @@
+/** Says for every printed command where it is run on real members, or why it cannot be. */
+import { DAEMON_CASES } from './daemon-cases.ts';
+import { HOST_CASES } from './host-cases.ts';
+import { MEMBERSHIP_CASES } from './membership-cases.ts';
+import { PACKAGE_CASES } from './package-cases.ts';
+import type { CommandCase } from './session.ts';
+import { UNIT_CASES } from './unit-cases.ts';
+import { type CommandPackaging, isPrinted, PACKAGINGS } from './variants.ts';
+
+export const CASES: readonly CommandCase[] = [
+  ...HOST_CASES,
+  ...DAEMON_CASES,
+  ...UNIT_CASES,
+  ...PACKAGE_CASES,
+  ...MEMBERSHIP_CASES,
+].toSorted((a, b) => Number(a.needsReset ?? false) - Number(b.needsReset ?? false));
+
+interface Entry {
+  readonly variants: readonly string[];
+  /** Defaults to every packaging for which the command is printed. */
+  readonly on?: readonly CommandPackaging[];
+}
+
+/** Commands that another file in `test/lab` runs, such as `{ variants: ['reload'], file: 'restart.lab.test.ts' }`. */
+export const RUN_ELSEWHERE: readonly (Entry & { readonly file: string })[] = [];
+
+export const CANNOT_RUN: readonly (Entry & { readonly reason: string })[] = [
+  { variants: ['install-snap', 'install-base', 'refresh-snapd'], reason: 'There is no snap store.' },
+  { variants: ['refresh'], reason: "The lab's snap is unsigned, so only the form with --devmode applies to it." },
+  { variants: ['remove-from-microcloud'], reason: 'MicroCloud comes from the snap store.' },
+  {
+    variants: ['inspect:zfs', 'use-host-zfs', 'inspect:lvm', 'inspect:ovn'],
+    reason: 'Members cannot load kernel modules, so they have no ZFS, device mapper or Open vSwitch.',
+  },
+  { variants: ['inspect:ceph', 'unset-noout'], reason: 'The members have no Ceph cluster.' },
+  { variants: ['set-healing'], on: ['snap', 'lxd'], reason: "The lab's LXD 5.0 does not have this setting." },
+];
+
+export function listVariants({ variants, on = PACKAGINGS }: Entry, packaging: CommandPackaging): readonly string[] {
+  return on.includes(packaging) ? variants.filter((variant) => isPrinted(variant, packaging)) : [];
+}
+
+/** The commands that a case must have run on this packaging when it ends. */
+export function listRunnable(one: CommandCase, packaging: CommandPackaging): readonly string[] {
+  const excused = CANNOT_RUN.flatMap((entry) => listVariants(entry, packaging));
+  return listVariants(one, packaging).filter((variant) => !excused.includes(variant));
+}

@@ -1,0 +1,67 @@
+/** Commands that enable or disable units. Each member is checked again after a reboot. */
+import { expect } from 'vitest';
+import { ALL, type CommandCase, type Session } from './session.ts';
+
+async function fenceAndEnable(s: Session): Promise<void> {
+  await s.paste('m3', { of: 'fence', kills: false, reboots: false });
+  await s.expectFenced('m3');
+  await s.reboot('m3');
+  await s.expectFenced('m3');
+  // It is also advised for a daemon that is already stopped.
+  await s.paste('m3', { of: 'fence', kills: false, reboots: false });
+
+  await s.paste('m3', { of: 'enable-sockets' });
+  await s.paste('m3', { of: 'start', isReset: false });
+  await s.expectRunning('m3');
+  await s.rebootAndExpectRunning('m3');
+}
+
+async function startShutdownUnit(s: Session): Promise<void> {
+  const { socket, service, shutdownUnit } = s.pkg;
+  await s.lab.must('m2', `systemctl stop ${socket} && systemctl start ${socket} ${service}`);
+  await s.expectRunning('m2');
+  expect(await s.succeeds('m2', `systemctl is-active ${shutdownUnit}`)).toBe(false);
+  await s.noteWorkloads();
+  await s.paste('m2', { of: 'start-shutdown-unit' });
+  await s.expectUntouched();
+  const countStops = async () =>
+    Number(await s.lab.must('m2', `journalctl -o cat -u ${shutdownUnit} | grep -c ^Stopped`));
+  const before = await countStops();
+  await s.rebootAndExpectRunning('m2');
+  expect(await countStops()).toBe(before + 1);
+}
+
+export const UNIT_CASES: readonly CommandCase[] = [
+  {
+    name: 'units: a ready member is fenced and enabled again',
+    variants: ['fence', 'enable-sockets', 'start', 'start-shutdown-unit'],
+    async run(s) {
+      await fenceAndEnable(s);
+      await s.expectUntouched(['m1', 'm2']);
+      if (!s.pkg.hasSnapd) await startShutdownUnit(s);
+    },
+  },
+  {
+    name: 'fences: members whose daemon is not ready',
+    variants: ['fence+kills', 'fence+reboots', 'fence+kills+reboots'],
+    needsReset: true,
+    async run(s) {
+      await s.client('stop c1 --force');
+      await Promise.all([s.isolate('m1'), s.isolate('m2'), s.breakStart('m3')]);
+      if (s.pkg.hasSnapd) {
+        await s.lab.must('m1', 'snap start lxd --no-wait');
+        await s.waitFor('m1', 'systemctl is-active snap.lxd.activate.service | grep -x activating');
+      }
+      await Promise.all([
+        s.paste('m1', { of: 'fence', kills: true, reboots: false }),
+        s.paste('m2', { of: 'fence', kills: true, reboots: true }),
+        s.paste('m3', { of: 'fence', kills: false, reboots: true }),
+      ]);
+      await s.expectFenced('m1');
+      await s.reboot('m1');
+      for (const member of ALL) await s.expectFenced(member);
+      // A failing start would also leave m3 without a daemon.
+      expect(await s.lab.must('m3', `journalctl -q -b -u ${s.pkg.service}`)).toBe('');
+    },
+  },
+];

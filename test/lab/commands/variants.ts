@@ -1,0 +1,57 @@
+/** Lists every line that Lockstep can print, from the tables in `src/text/shell-commands.ts`. */
+import type { ShellCommand } from '../../../src/domain/message-params/shell-command.ts';
+import { COMMAND_LINES, INSPECTION_LINES } from '../../../src/text/shell-commands.ts';
+
+export const PACKAGINGS = ['snap', 'incus', 'lxd'] as const;
+export type CommandPackaging = (typeof PACKAGINGS)[number];
+
+/** The fields that select between different lines of one command, by being set or not. */
+export const SWITCHES: Readonly<Record<string, readonly string[]>> = {
+  start: ['isReset'],
+  fence: ['kills', 'reboots'],
+  'kill-instance': ['isVm'],
+  'apt-install': ['version'],
+  refresh: ['isDevmode'],
+};
+
+const SNAP_ONLY = [
+  'inspect:snap-changes',
+  'enable-snap',
+  'rewrite-units',
+  'remount',
+  'hold-refreshes',
+  'hold-snaps',
+  'release-hold',
+  'release-system-hold',
+  'unblock-store',
+  'switch-channel',
+  'restore-cohort',
+  'show-change',
+  'abort-change',
+  'stop-activation',
+  'restart-snapd',
+  'refresh',
+  'install-snap',
+  'install-base',
+  'refresh-snapd',
+  'use-host-zfs',
+  'remove-from-microcloud',
+];
+const PACKAGES_ONLY = ['apt-install', 'configure-packages', 'start-shutdown-unit'];
+
+/** Such as `reload`, `inspect:disk` or `fence+kills+reboots`. */
+export function nameVariant(command: ShellCommand): string {
+  if (command.of === 'inspect') return `inspect:${command.what}`;
+  return [command.of, ...(SWITCHES[command.of] ?? []).filter((field) => Reflect.get(command, field))].join('+');
+}
+
+export const VARIANTS: readonly string[] = Object.keys(COMMAND_LINES).flatMap((of) =>
+  of === 'inspect'
+    ? Object.keys(INSPECTION_LINES).map((what) => `inspect:${what}`)
+    : (SWITCHES[of] ?? []).reduce((names, field) => [...names, ...names.map((name) => `${name}+${field}`)], [of]),
+);
+
+/** A command that is not listed above counts as printed for every packaging. */
+export function isPrinted(variant: string, packaging: CommandPackaging): boolean {
+  return !(packaging === 'snap' ? PACKAGES_ONLY : SNAP_ONLY).includes(variant.replace(/\+.*/, ''));
+}
