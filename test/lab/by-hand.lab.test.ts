@@ -4,6 +4,8 @@
  *
  * @module-tag chained
  */
+import { listVariants, RUN_BY_HAND } from './commands/cases.ts';
+import { nameVariant } from './commands/variants.ts';
 import { explanationData } from '../../src/chat/views/explanation.ts';
 import { findPerformingCommand, findRequest } from '../../src/domain/finding/remediation-step.ts';
 import { execFile } from 'node:child_process';
@@ -43,11 +45,14 @@ let workloads: readonly WorkloadPids[];
 /** The last test has left the cluster healthy and on its first version, so the next one needs no reset. */
 let isReusable = false;
 
+const printed = new Set<string>();
+
 function useMembers(packaging: LabPackaging): void {
   beforeAll(() => preparePackaging(packaging), COLD_BUILD_MS);
   beforeAll(async () => {
     lab = await startLab({ kind: 'real', packaging });
     pkg = LAB_PACKAGINGS[packaging];
+    printed.clear();
   });
   beforeEach(async () => {
     if (!isReusable) await lab.reset();
@@ -71,7 +76,7 @@ async function probe() {
   return { context, findings: context.input.diagnosis.findings.map(({ kind }) => kind) };
 }
 
-/** Waits until a probe has the finding and allows the repair, and returns its lines: those of `explain` if it advises it. */
+/** Waits until a probe has the finding and allows the repair, and returns its lines, which `explain` has too if it advises it. */
 async function readLines(
   finding: string | null,
   name: RunType,
@@ -91,10 +96,17 @@ async function readLines(
   };
   await lab.waitUntil(`${name} is offered`, isOffered, 90).catch((error) => expect.fail(`${error}: ${found.join()}`));
   expect(steps).not.toEqual([]);
-  if (advised !== undefined) return advised.commands;
-  return steps.flatMap(({ commands }) =>
-    commands.map(({ member, run }) => ({ member, command: formatShellCommand(run, pkg) })),
-  );
+  const commands = steps.flatMap((step) => step.commands);
+  for (const { run } of commands) for (const one of [run, ...(run.commands ?? [])]) printed.add(nameVariant(one));
+  const lines = commands.map(({ member, run }) => ({ member, command: formatShellCommand(run, pkg) }));
+  if (advised !== undefined) expect(advised.commands).toEqual(lines);
+  return lines;
+}
+
+function testCoverage(packaging: LabPackaging): void {
+  test('these repairs have run every command that no other lab file runs', () => {
+    expect([...printed]).toEqual(expect.arrayContaining(listVariants(RUN_BY_HAND, packaging)));
+  });
 }
 
 function paste({ member, command }: Line): Promise<{ readonly code: number | null; readonly output: string }> {
@@ -202,6 +214,18 @@ function testOperations(): void {
     await expectHealthy();
   });
 
+  test('renew-certificate replaces an expired certificate with a supplied one', async () => {
+    const [expired, supplied] = [createPair({ validUntil: -DAY_MS }), createPair()];
+    for (const member of ALL) await writePair(member, `${pkg.dataDir}/`, expired);
+    await lab.must('m2', `mkdir ${pkg.commonDir}/lockstep`);
+    await writePair('m2', `${pkg.commonDir}/lockstep/new-`, supplied);
+    await killDaemons(['m2', 'm3']);
+    await repair('certificate-expired', 'renew-certificate');
+    expect(await readServedCertificate()).toBe(supplied.fingerprint);
+    await lab.must('m2', `rm -r ${pkg.commonDir}/lockstep`);
+    await expectHealthy();
+  });
+
   test('renew-certificate replaces an expired certificate, and then repairs a member with another one', async () => {
     const expired = createPair({ validUntil: -DAY_MS });
     for (const member of ALL) await writePair(member, `${pkg.dataDir}/`, expired);
@@ -281,6 +305,8 @@ describe('the snap', () => {
     expect(await readNodeRows(lab, 'm2')).toEqual(ALL.map((name) => ({ name, schema: 60, extensions: 318 })));
     await expectNoTraces(survivors);
   });
+
+  testCoverage('snap');
 });
 
 describe('Incus', () => {
@@ -295,6 +321,8 @@ describe('Incus', () => {
       expect(Number(await lab.must('m2', 'incus config get cluster.healing_threshold'))).toBe(thresholdS);
     }
   });
+
+  testCoverage('incus');
 });
 
 describe("Debian's LXD", () => {
@@ -315,4 +343,5 @@ describe("Debian's LXD", () => {
   });
 
   testOperations();
+  testCoverage('lxd');
 });

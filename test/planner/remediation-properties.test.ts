@@ -60,10 +60,14 @@ function listObstacles({ member, run }: MemberCommand, triage: Triage, observati
       ['refresh', 'hold-refreshes', 'switch-channel', 'rewrite-units', 'fence'].includes(run.of) && isSnapdBusy,
     'daemon not ready': ['restore', 'sql'].includes(run.of) && !isReady,
     'reload deferred': run.of === 'reload' && facts.ready === 'not-ready',
-    'no leader': ['restore', 'sql', 'move-database'].includes(run.of) && !hasLeader,
-    'no majority': run.of === 'move-database' && online.length < 2,
+    'no leader': ['restore', 'sql', 'discard-database'].includes(run.of) && !hasLeader,
+    'no majority': run.of === 'discard-database' && online.length < 2,
   };
   return Object.entries(obstacles).flatMap(([name, applies]) => (applies ? [`${run.of} on ${member}: ${name}`] : []));
+}
+
+function listDiscards({ member, run }: MemberCommand): readonly MemberCommand[] {
+  return (run.commands ?? []).filter(({ of }) => of === 'discard-database').map((one) => ({ member, run: one }));
 }
 
 function summarize({ action, members }: RemediationStep): string {
@@ -75,7 +79,12 @@ test('the first step is ready, and no command of a ready step has an unmet need'
     expect(triage.remediation[0]?.isReady ?? true).toBe(true);
     const ready = triage.remediation.filter(({ isReady }) => isReady);
     expect(ready.flatMap(({ needs }) => needs).filter(({ isMet }) => !isMet)).toEqual([]);
-    const commands = ready.flatMap((step) => step.commands);
+    // A repair by hand has passed its procedure's guards, and its own commands establish what the later ones need.
+    const commands = ready.flatMap((step) =>
+      step.byHand?.some((part) => part.commands.some(({ run }) => run.of === 'expiring'))
+        ? step.commands.flatMap(listDiscards)
+        : step.commands,
+    );
     expect(commands.flatMap((command) => listObstacles(command, triage, observation))).toEqual([]);
   });
 });

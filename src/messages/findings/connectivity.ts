@@ -57,7 +57,7 @@ export const CONNECTIVITY_FINDING_MESSAGES: FindingMessages<
   'sudo-refused': ({ members }, pkg) => ({
     title: `Passwordless sudo failed on ${listTruncated(members)}`,
     cause:
-      `The SSH login to ${listTruncated(members)} succeeded but "sudo -n" failed, and only root can read ${pkg.product}'s files and database. ` +
+      `The SSH login to ${listTruncated(members)} succeeded but passwordless sudo failed, and only root can read ${pkg.product}'s files and database. ` +
       `The state of ${pkg.product} there is unknown. Either the configured user has no sudoers rule, or sudo is not installed.`,
   }),
 

@@ -47,7 +47,14 @@ describe('while the dead members are silent', () => {
 
   test('a recovery that stopped halfway is not answered with the advice to bring them back', () => {
     const members = [
-      { name: 'm1', daemon: 'waiting', facts: { failedParts: [{ part: 'global', reason: 'timed-out', text: '' }], connectivity: { ownAddress: 'present', peers: [] } } },
+      {
+        name: 'm1',
+        daemon: 'waiting',
+        facts: {
+          failedParts: [{ part: 'global', reason: 'timed-out', text: '' }],
+          connectivity: { ownAddress: 'present', peers: [] },
+        },
+      },
       { name: 'm2', ...SILENT },
       { name: 'm3', ...SILENT },
     ] as const;

@@ -17,7 +17,7 @@ test.each(GOLDENS.map(({ name, about, decisions }) => [name, about, decisions] a
   },
 );
 
-test.each(['finding', 'evidence', 'refusal', 'alternative', 'plan', 'check'])(
+test.each(['finding', 'step', 'evidence', 'refusal', 'alternative', 'plan', 'check'])(
   'matches the wording snapshot for %s messages',
   async (topic) => {
     const messages = GOLDENS.flatMap((golden) => golden.messages).filter(([key]) => key.split(' ')[0] === topic);

@@ -21,8 +21,22 @@ interface Entry {
   readonly on?: readonly CommandPackaging[];
 }
 
-/** Commands that another file in `test/lab` runs, such as `{ variants: ['reload'], file: 'restart.lab.test.ts' }`. */
-export const RUN_ELSEWHERE: readonly (Entry & { readonly file: string })[] = [];
+/** The commands that only `by-hand.lab.test.ts` runs. That file checks that it has. */
+export const RUN_BY_HAND: Entry = {
+  variants: [
+    'expiring',
+    'await-ready',
+    'end-daemon',
+    'write-patch',
+    'write-patch+retryS',
+    'remove-patch',
+    'back-up-certificate',
+    'new-certificate',
+    'new-certificate+isSupplied',
+    'new-certificate+usesApi',
+    'new-certificate+isSupplied+usesApi',
+  ],
+};
 
 export const CANNOT_RUN: readonly (Entry & { readonly reason: string })[] = [
   { variants: ['install-snap', 'install-base', 'refresh-snapd'], reason: 'There is no snap store.' },

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { COMMAND_LINES } from '../../../src/text/shell-commands.ts';
 import { LAB_PACKAGINGS } from '../support/packagings.ts';
-import { CANNOT_RUN, CASES, listRunnable, listVariants, RUN_ELSEWHERE } from './cases.ts';
+import { CANNOT_RUN, CASES, listRunnable, listVariants, RUN_BY_HAND } from './cases.ts';
 import { type CommandPackaging, isPrinted, PACKAGINGS, SWITCHES, VARIANTS } from './variants.ts';
 
 const SOURCE = fileURLToPath(new URL('../../../src', import.meta.url));
@@ -13,10 +13,7 @@ const SOURCE = fileURLToPath(new URL('../../../src', import.meta.url));
 function classify(packaging: CommandPackaging) {
   return {
     printed: VARIANTS.filter((variant) => isPrinted(variant, packaging)),
-    run: new Set([
-      ...CASES.flatMap((one) => listRunnable(one, packaging)),
-      ...RUN_ELSEWHERE.flatMap((entry) => listVariants(entry, packaging)),
-    ]),
+    run: new Set([...CASES.flatMap((one) => listRunnable(one, packaging)), ...listVariants(RUN_BY_HAND, packaging)]),
     cannotRun: CANNOT_RUN.flatMap((entry) => listVariants(entry, packaging)),
   };
 }
@@ -39,10 +36,10 @@ test('the numbers of commands', () => {
     ...rows,
   ]).toMatchInlineSnapshot(`
     [
-      "55 commands with 81 lines",
-      "snap: 77 printed, 65 run, 12 cannot run",
-      "incus: 59 printed, 54 run, 5 cannot run",
-      "lxd: 59 printed, 53 run, 6 cannot run",
+      "62 commands with 92 lines",
+      "snap: 88 printed, 76 run, 12 cannot run",
+      "incus: 68 printed, 63 run, 5 cannot run",
+      "lxd: 69 printed, 63 run, 6 cannot run",
     ]
   `);
 });
@@ -70,12 +67,15 @@ test('every flag that a command reads counts as a variant', () => {
   expect(unlisted).toEqual([]);
 });
 
-test('a file that is said to run a command names it', () => {
-  const unnamed = RUN_ELSEWHERE.flatMap(({ variants, file }) => {
-    const text = readFileSync(new URL(`../${file}`, import.meta.url), 'utf8');
-    return variants.filter((variant) => !text.includes(`'${variant.replace(/^inspect:|\+.*/g, '')}'`));
-  });
-  expect(unnamed).toEqual([]);
+test('the text of a finding has no sudo, except where it reports that sudo failed', () => {
+  const folder = join(SOURCE, 'messages/findings');
+  const lines = readdirSync(folder).flatMap((name) => readFileSync(join(folder, name), 'utf8').split('\n'));
+  expect(lines.length).toBeGreaterThan(1000);
+  expect(
+    lines.filter((line) =>
+      /\bsudo\b/.test(line.replaceAll(/'sudo-refused'|[Pp]asswordless sudo|sudo is not installed/g, '')),
+    ),
+  ).toEqual([]);
 });
 
 describe('a command line with sudo', () => {
@@ -94,9 +94,6 @@ describe('a command line with sudo', () => {
     'messages/cli/init.ts',
     'messages/cli/member-setup.ts',
     'messages/answers/doctor-access.ts',
-    // Advice that still has commands in its sentences.
-    'messages/findings/',
-    'messages/actions.ts',
     'messages/member-access.ts',
   ];
 

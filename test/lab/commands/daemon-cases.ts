@@ -91,10 +91,10 @@ async function replaceDatabase(s: Session): Promise<void> {
   // Some builds name the file, and others abort with a stack trace.
   await s.crashInto('m3', 'metadata|goroutine');
   await stopDaemon(s, 'm3');
-  await s.paste('m3', { of: 'move-database' });
+  await s.paste('m3', { of: 'discard-database' });
+  expect(await s.lab.must('m3', `ls ${database}/global`)).toBe('metadata1');
   await s.paste('m3', { of: 'start', isReset: true });
   await s.waitUntilReady('m3');
-  expect(await s.lab.must('m3', `cat ${database}/global.damaged/metadata1`)).toMatch(/^0+7$/);
   if (s.pkg.resyncNeedsLeaderChange) {
     const leader = await s.findLeader();
     await s.lab.must(leader, `systemctl restart ${s.pkg.service}`);
@@ -118,7 +118,7 @@ export const DAEMON_CASES: readonly CommandCase[] = [
   },
   {
     name: 'failure: a failed start, and a damaged database',
-    variants: ['start+isReset', 'stop', 'move-database'],
+    variants: ['start+isReset', 'stop', 'discard-database'],
     async run(s) {
       await restartFailed(s);
       await replaceDatabase(s);

@@ -12,6 +12,8 @@ export const SWITCHES: Readonly<Record<string, readonly string[]>> = {
   'kill-instance': ['isVm'],
   'apt-install': ['version'],
   refresh: ['isDevmode'],
+  'write-patch': ['retryS'],
+  'new-certificate': ['isSupplied', 'usesApi'],
 };
 
 const SNAP_ONLY = [
@@ -37,6 +39,8 @@ const SNAP_ONLY = [
   'use-host-zfs',
   'remove-from-microcloud',
 ];
+/** Incus does not compare API extension counts, and only the snap's daemon retries a failed start at once. */
+const NOT_PRINTED = { snap: [], lxd: ['write-patch+retryS'], incus: ['write-patch', 'write-patch+retryS'] };
 const PACKAGES_ONLY = ['apt-install', 'configure-packages', 'start-shutdown-unit'];
 
 /** Such as `reload`, `inspect:disk` or `fence+kills+reboots`. */
@@ -53,5 +57,6 @@ export const VARIANTS: readonly string[] = Object.keys(COMMAND_LINES).flatMap((o
 
 /** A command that is not listed above counts as printed for every packaging. */
 export function isPrinted(variant: string, packaging: CommandPackaging): boolean {
+  if (NOT_PRINTED[packaging].includes(variant)) return false;
   return !(packaging === 'snap' ? PACKAGES_ONLY : SNAP_ONLY).includes(variant.replace(/\+.*/, ''));
 }

@@ -31,7 +31,17 @@ export const MEMBERSHIP_STEPS = {
     if (says.of === 'alone') return draftManual('edit-configuration', members, CHECK_HOST);
     if (says.of === 'not-joined') {
       const text = `Join ${names} to the cluster, or delete ${inflect(members.length, 'it', 'them')} from clusters.yaml`;
-      return { ...draftManual('fix-membership', members, text), choices: [buildPart('If an earlier join failed, look for its certificate in the trust store, and remove it', says.serving.slice(0, 1), { of: 'inspect', what: 'trust-store' }), ...listJoinParts(context, members)] };
+      return {
+        ...draftManual('fix-membership', members, text),
+        choices: [
+          buildPart(
+            'If an earlier join failed, look for its certificate in the trust store, and remove it',
+            says.serving.slice(0, 1),
+            { of: 'inspect', what: 'trust-store' },
+          ),
+          ...listJoinParts(context, members),
+        ],
+      };
     }
     const removals = members.map((member) => ({ of: 'force-remove', member }) as const);
     return {
