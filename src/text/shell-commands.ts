@@ -124,7 +124,7 @@ export const COMMAND_LINES: { readonly [K in CommandKind]: (command: CommandOf<K
 
 /** Returns a line for `sh` that has no placeholders. It asks no questions, unless its variant says so. */
 export function formatShellCommand<K extends CommandKind>(command: CommandOf<K>, pkg: Packaging): string {
-  return COMMAND_LINES[command.of as K](command, pkg);
+  return COMMAND_LINES[command.of](command, pkg);
 }
 
 /** For a text that only clusters with the snap get. */

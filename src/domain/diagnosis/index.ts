@@ -183,7 +183,7 @@ function toAssessment(node: MemberContext): MemberAssessment {
 
 function reportHealthy(context: DiagnosisContext): Finding {
   const [first] = context.members;
-  if (first === undefined) return reportNoMembers(context);
+  if (first === undefined) return reportNoMembers();
   return createFinding(
     // No rule found a difference, so the first member's build represents all members.
     { kind: 'in-step', members: memberNames(context.members), says: { runs: getInstalledBuild(first) } },
@@ -198,7 +198,7 @@ function reportHealthy(context: DiagnosisContext): Finding {
  * Handles a cluster without members. A validated configuration cannot produce one, but the diagnosis must always return
  * a finding.
  */
-function reportNoMembers(context: DiagnosisContext): Finding {
+function reportNoMembers(): Finding {
   return createFinding(
     { kind: 'probe-incomplete', members: [], says: { of: 'nobody' } },
     { severity: 'warning', evidence: [] },

@@ -2,16 +2,15 @@
 import { listTruncated, quoteOutput, joinSentences } from '../../text/grammar.ts';
 import type { FindingText, FindingMessages } from './types.ts';
 import type { FindingData } from '../../domain/message-params/finding-params.ts';
-import type { Packaging } from '../../domain/observation/packaging.ts';
 
 export const FAILING_RELEASE_MESSAGES: FindingMessages<'release-fails'> = {
   'release-fails': formatFailingRelease,
 };
 
-function formatFailingRelease(
-  { members, says: { release, said, previous } }: FindingData<'release-fails'>,
-  pkg: Packaging,
-): FindingText {
+function formatFailingRelease({
+  members,
+  says: { release, said, previous },
+}: FindingData<'release-fails'>): FindingText {
   const everywhere = members.length === 1 ? listTruncated(members) : `all ${members.length} reachable members`;
   const target = previous?.release ?? 'the previous release';
   const isMigrated = previous?.canOpenDatabase === false;

@@ -27,7 +27,7 @@ export const HOST_FINDING_MESSAGES: FindingMessages<'clock-skew' | 'disk-low' | 
     };
   },
 
-  'disk-low': ({ members, says: { free, factor, isFull } }, pkg) => {
+  'disk-low': ({ says: { free, factor, isFull } }, pkg) => {
     const amounts = listTruncated(
       free.map(
         ({ member, bytes, inodes }) =>

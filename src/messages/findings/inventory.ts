@@ -7,7 +7,7 @@ import type { FindingMessages, FindingText } from './types.ts';
 export const INVENTORY_MESSAGES: FindingMessages<'inventory-mismatch' | 'own-row-missing' | 'raft-node-left-over'> = {
   'inventory-mismatch': formatInventoryMismatch,
 
-  'own-row-missing': ({ members }, pkg) => ({
+  'own-row-missing': ({ members }) => ({
     title: `${listTruncated(members)} cannot find ${inflect(members.length, 'its own row', 'their own rows')} in the nodes table`,
     cause:
       `At startup, a member writes its version to the row that has its cluster address, and no such row exists for ${listTruncated(members)}. ` +

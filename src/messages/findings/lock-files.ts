@@ -11,7 +11,7 @@ export const LOCK_FILES_MESSAGES: FindingMessages<'held-elsewhere' | 'marker-unr
       `The other run may change the state shown here at any time.`,
   }),
 
-  'marker-unreadable': ({ members }, pkg) => ({
+  'marker-unreadable': ({ members }) => ({
     title: `Invalid lock file on ${listTruncated(members)}`,
     cause:
       `Lockstep cannot parse the file at its lock path and never overwrites it, because it may belong to a newer Lockstep version or may have been created by hand. ` +

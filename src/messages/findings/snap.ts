@@ -13,7 +13,7 @@ export const SNAP_FINDING_MESSAGES: FindingMessages<SnapFindingKind> = {
       `A hold does not prevent this, because LXD refreshes a member automatically when another member is ahead.`,
   }),
 
-  'channel-mismatch': ({ members, says: { channel, release, track } }) => ({
+  'channel-mismatch': ({ members, says: { channel, release } }) => ({
     title: `${listTruncated(members)} ${inflect(members.length, 'runs', 'run')} LXD ${release} but ${inflect(members.length, 'tracks', 'track')} ${channel}`,
     cause:
       `The installed LXD is not from the tracked channel, so the next snap refresh will replace it with a release from another series. ` +

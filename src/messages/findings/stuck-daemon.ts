@@ -12,7 +12,7 @@ export const STUCK_DAEMON_MESSAGES: FindingMessages<'socket-missing' | 'daemon-s
       `Without the socket, neither local tools nor Lockstep can query this daemon.`,
   }),
 
-  'daemon-stopping': ({ members, says: { forMs, isStuck, hasExited } }, pkg) => {
+  'daemon-stopping': ({ members, says: { forMs, hasExited } }, pkg) => {
     const names = listTruncated(members);
     return {
       title: `${pkg.product} ${forMs === null ? 'is' : 'has been'} shutting down on ${names}${forMs === null ? '' : ` for ${formatDuration(forMs)}`}`,

@@ -58,7 +58,7 @@ test('every flag that a command reads counts as a variant', () => {
       },
     );
     try {
-      format(command as never, LAB_PACKAGINGS.snap);
+      format(command, LAB_PACKAGINGS.snap);
     } catch (error) {
       // A field that is a list or an object. The fields that were read before it have been seen.
       if (!(error instanceof TypeError)) throw error;

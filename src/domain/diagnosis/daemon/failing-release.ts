@@ -39,7 +39,6 @@ export function failingReleaseRules(context: DiagnosisContext): readonly Finding
   );
   if (!isSame || !failing.every(wasRefreshed)) return [];
   const previous = findPreviousRevision(context, failing);
-  const canGoBack = previous !== null && previous.canOpenDatabase !== false && previous.isBehind !== true;
   return [
     createFinding(
       {

@@ -110,10 +110,7 @@ interface QuorumState {
 }
 
 /** Reports that enough voters are running but they cannot elect a leader. */
-function reportPartitioned(
-  { context, alive, running, noLeaderEvidence }: QuorumState,
-  links: readonly BrokenLink[],
-): Finding {
+function reportPartitioned({ alive, running, noLeaderEvidence }: QuorumState, links: readonly BrokenLink[]): Finding {
   const telling = selectTellingLink(links);
   return createFinding(
     {

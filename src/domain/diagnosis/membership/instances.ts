@@ -90,7 +90,7 @@ function checkDuplicates(survey: Survey): readonly Finding[] {
 
 /** The database does not say which instance an operation moves, so a move excuses a copy but does not prove it right. */
 function checkUnverified(survey: Survey): readonly Finding[] {
-  const { context, locations, isComplete } = survey;
+  const { locations, isComplete } = survey;
   const isElsewhere = ({ name, member }: InstanceCopy): boolean =>
     isComplete && (locations.get(name) ?? member) !== member;
   const excused = [...survey.copies.values()].filter(

@@ -69,7 +69,6 @@ function failsForOtherReason({ nodes }: StaleRows): boolean {
 /** `isSecondary` means that the log shows a cause other than the stale API extension counts for the current failure. */
 function reportStaleCount(context: DiagnosisContext, stale: StaleRows, isSecondary: boolean): Finding {
   const { nodes, above, common } = stale;
-  const { cluster } = context;
   return createFinding(
     {
       kind: 'stale-counter',
