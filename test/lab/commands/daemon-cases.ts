@@ -55,7 +55,9 @@ async function deferHealing(s: Session): Promise<void> {
   await s.isolate('m2');
   await stopDaemon(s, 'm2');
   await s.reconnect('m2');
-  await s.waitFor('m1', `timeout 10 ${s.pkg.admin} sql global "SELECT 1"`);
+  // A round of heartbeats that still reached m2 would overwrite the patched row when it ends.
+  const silent = "SELECT 'silent=' || (datetime(heartbeat) < datetime('now','-22 seconds')) FROM nodes WHERE name='m2'";
+  await s.waitFor('m1', `timeout 10 ${s.pkg.admin} sql global "${silent}" | grep -q silent=1`);
   // LXD 5.0 does not accept the setting through its API.
   await s.sql("INSERT OR REPLACE INTO config (key, value) VALUES ('cluster.healing_threshold', '3600')");
   await s.paste('m3', { of: 'defer-healing' });

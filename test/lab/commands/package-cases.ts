@@ -139,6 +139,7 @@ async function upgradePackages(s: Session): Promise<void> {
 export const PACKAGE_CASES: readonly CommandCase[] = [
   {
     name: 'snapd: holds, channels and a stuck change',
+    on: ['snap'],
     variants: [
       ...['hold-refreshes', 'hold-snaps', 'release-hold', 'release-system-hold', 'unblock-store', 'switch-channel'],
       ...['restore-cohort', 'show-change', 'kill', 'restart-snapd'],

@@ -7,7 +7,7 @@ import { formatShellCommand } from '../../../src/text/shell-commands.ts';
 import type { Lab } from '../lab.ts';
 import { readMemberPids, type WorkloadPids } from '../support/cluster.ts';
 import type { Workstation } from '../support/workstation.ts';
-import { nameVariant } from './variants.ts';
+import { type CommandPackaging, nameVariant } from './variants.ts';
 
 export const ALL = ['m1', 'm2', 'm3'];
 
@@ -15,6 +15,8 @@ export interface CommandCase {
   readonly name: string;
   /** The commands that it runs, on the packagings for which they are printed. */
   readonly variants: readonly string[];
+  /** Defaults to every packaging for which one of them is printed. */
+  readonly on?: readonly CommandPackaging[];
   /** Otherwise it leaves a healthy cluster, which the next case uses. */
   readonly needsReset?: true;
   run(session: Session): Promise<void>;
