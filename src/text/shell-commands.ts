@@ -61,7 +61,9 @@ export const COMMAND_LINES: { readonly [K in CommandKind]: (command: CommandOf<K
   purge: (_, pkg) => formatPurgeCommand(pkg),
 
   'enable-snap': () => 'sudo snap enable lxd',
-  'rewrite-units': () => 'sudo snap disable lxd && sudo snap enable lxd',
+  // snapd does not start the services whose units were missing.
+  'rewrite-units': (_, pkg) =>
+    `sudo snap disable lxd && sudo snap enable lxd && ${formatEnableCommand(pkg)} && ${formatStartCommand(pkg)}`,
   // A plain restart also restarts LXD's service, whose stop script cannot run, and leaves two daemons.
   remount: ({ revision }) =>
     `sudo systemctl restart --job-mode=ignore-requirements ${quote(`snap-lxd-${revision}.mount`)}`,
