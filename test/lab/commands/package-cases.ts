@@ -2,7 +2,7 @@
 import { expect } from 'vitest';
 import { REVISIONS } from '../machines.ts';
 import { reachScenario } from '../scenarios.ts';
-import { changesDone, isDaemonWaiting } from '../state.ts';
+import { changesDone, isDaemonWaiting, withShortStops } from '../state.ts';
 import { offerRebuild, readVersion } from './apt.ts';
 import { ALL, type CommandCase, type Session } from './session.ts';
 
@@ -90,14 +90,18 @@ async function refreshSnap(s: Session): Promise<void> {
   const change = (await refresh('m3')).trim();
   await s.lab.waitUntil('m3 waits for the others', () => isDaemonWaiting(s.lab, 'm3'));
   await s.waitFor('m3', IS_ACTIVATING);
+  // This LXD does not exit while it waits, so the stop script would take 320 s to kill it.
+  const restoreLimit = await s.lab.limitStop('m3', 5);
   await s.paste('m3', { of: 'abort-change', change });
   await s.paste('m3', { of: 'stop-activation' });
   await s.waitFor('m3', `snap changes | grep -E '^${change} +(Error|Undone) '`);
   expect(await s.lab.must('m3', 'readlink /snap/lxd/current')).toBe('x2');
   await s.waitUntilReady('m3');
+  await restoreLimit();
 
-  await Promise.all(ALL.map(refresh));
-  await s.lab.waitUntil('the refreshes have finished', () => changesDone(s.lab, ALL));
+  await withShortStops(s.lab, ALL, async () => {
+    await Promise.all(ALL.map(refresh));
+  });
   await s.waitUntilReady(...ALL);
   await s.expectUntouched();
   await s.rebootAndExpectRunning('m3');
