@@ -122,6 +122,16 @@ describe('a read-only cluster', () => {
 describe('an outdated lockstep-member', () => {
   const outdated = withProgram(HEALTHY, { isCurrent: false });
 
+  test('keeps the recovery from being offered until it is updated', async () => {
+    open('restricted', withProgram(downgradedAll(), { isCurrent: false }));
+    const { findings, remediation } = only(await world.type('alice', 'explain prod'), 'explanation');
+    expect(remediation.map(({ action, ready }) => [action, ready])).toEqual([
+      ['fix-access', true],
+      ['recover', false],
+    ]);
+    expect(findings[0].next).toBe(remediation[0].instructions);
+  });
+
   test('is a warning on the status card', async () => {
     open('restricted', outdated);
     const lines = await world.type('alice', 'status prod');

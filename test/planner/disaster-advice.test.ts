@@ -160,3 +160,25 @@ describe('a repair', () => {
     expect(first).toMatchObject({ lockstep: null, instructions: expect.stringMatching(/by hand.*sudo /) });
   });
 });
+
+describe('a step whose operation would be refused', () => {
+  test('waits, if it is a restore and another member may hold the instances but is down', () => {
+    const members = threeMemberSpecs({}, { m3: SILENT });
+    const observation = buildObservation({ members, row: { m2: { state: 'evacuated' }, m3: LONG_SILENT } });
+    expect(remediationData(diagnose(observation, RELEASES).remediation, SNAP_LXD)).toMatchObject([
+      { action: 'reach-host', ready: true },
+      { action: 'restore-member', ready: false, lockstep: null },
+    ]);
+  });
+});
+
+test.for([
+  [undefined, /resume \w+ retry/],
+  ['approval', /: \/lxd runs \w+$/],
+  ['new-plan', /: \/lxd abort \w+$/],
+] as const)('status gives the next step of a paused run that needs %s', ([needs, command]) => {
+  const observation = withDeclared(buildRecovered(), ['m2', 'm3']);
+  const snapshot = { observation, diagnosis: diagnose(observation, RELEASES), releases: RELEASES, cluster: aCluster() };
+  const { remediation } = adaptAdvice(snapshot, { id: RUN_A, strategy: 'remove', isPaused: true, needs });
+  expect(remediationData(remediation, SNAP_LXD)).toMatchObject([{ instructions: expect.stringMatching(command) }]);
+});

@@ -1,4 +1,6 @@
 /** The order of the remediation list where several faults meet, and the commands of its steps. */
+import { draftAbortChanges } from '../../src/planner/remediation/step-drafts.ts';
+import { buildStatusContext } from '../support/by-hand.ts';
 import { findPerformingCommand } from '../../src/domain/finding/remediation-step.ts';
 import { diagnoseWithText } from '../support/diagnosis.ts';
 import { describe, expect, test } from 'vitest';
@@ -123,6 +125,18 @@ test('no refresh is planned or advised on a member whose snap change the plan wo
     'm3$ sudo snap abort 88',
     'm3$ sudo systemctl stop snap.lxd.activate.service',
   ]);
+});
+
+test('a snap start that waits for the daemon is ended by a kill, because its failure would shut the instances down', () => {
+  const changes = [
+    { id: '7', status: 'Doing', summary: 'Running service command', spawn: null, begun: NOW - 7_200_000 },
+  ];
+  const { remediation } = diagnose(observe({ m2: { daemon: 'waiting', facts: { changes } } }), RELEASES);
+  const draft = draftAbortChanges(buildStatusContext(observe({ m2: { daemon: 'waiting', facts: { changes } } })), [
+    'm2',
+  ]);
+  expect(draft.commands).toEqual([{ member: 'm2', run: { of: 'kill' } }]);
+  expect(JSON.stringify(remediation.map(({ commands }) => commands))).not.toMatch(/abort-change|stop-activation/);
 });
 
 test.each([

@@ -149,16 +149,22 @@ export function draftAbortChanges(context: PlannerContext, members: Members): St
       const now = context.input.observation.endedAt + (facts.clockOffsetMs ?? 0);
       return listActiveChanges(facts).some((change) => !isNewChange(change, now));
     })
-    .flatMap(({ member, phase, facts }) => [
-      ...listActiveChanges(facts)
-        .filter(({ id, status }) => /^\d+$/.test(id) && ABORTABLE.has(status))
-        .flatMap(({ id }) => runOn([member], { of: 'abort-change', change: id })),
-      ...(phase === 'waiting' || phase === 'crash-looping' ? runOn([member], { of: 'stop-activation' }) : []),
-    ]);
+    .flatMap(({ member, phase, facts }) => {
+      const changes = listActiveChanges(facts);
+      // If a `snap start` fails, snapd stops LXD and its instances. Without the daemon, that change just ends.
+      if (changes.some(({ summary }) => /service command/i.test(summary))) {
+        return phase === 'waiting' ? runOn([member], { of: 'kill' }) : [];
+      }
+      const aborts = changes.filter(({ id, status }) => /^\d+$/.test(id) && ABORTABLE.has(status));
+      return [
+        ...aborts.flatMap(({ id }) => runOn([member], { of: 'abort-change', change: id })),
+        ...(phase === 'waiting' || phase === 'crash-looping' ? runOn([member], { of: 'stop-activation' }) : []),
+      ];
+    });
   const abort = draftFix(
     'abort-snap-change',
     members,
-    `Abort the stuck snap change on ${listTruncated(members)}`,
+    `End the stuck snap change on ${listTruncated(members)}, which can take six minutes`,
     commands,
   );
   return {

@@ -1,4 +1,5 @@
 /** The remediation list and the check matrix on the status card, the explanation, a refusal and an alert. */
+import { downgradedAll, planAndFormat } from '../../support/planning.ts';
 import { expect, test } from 'vitest';
 import type { Block, Message } from '../../../src/chat/message.ts';
 import { NO_IMPACT } from '../../../src/domain/message-params/impact.ts';
@@ -14,7 +15,6 @@ import { INITIAL_WATCH_STATE } from '../../../src/domain/watch/watch-state.ts';
 import { formatAlert } from '../../../src/messages/watch.ts';
 import { combineFaults, FULL_DISK } from '../../support/faulty-observation.ts';
 import { buildObservation, NOW, threeMemberSpecs } from '../../support/observation.ts';
-import { planAndFormat } from '../../support/planning.ts';
 import { cluster, READY_NO_DATABASE, STOPPED } from '../../support/fault-table.ts';
 import { RELEASES } from '../../support/releases.ts';
 import { SNAP_LXD } from '../../../src/domain/observation/packaging.ts';
@@ -132,4 +132,14 @@ test('a daemon without a quorum is not shown as online', () => {
     actions: [],
   });
   expect(blocks.find(({ kind }) => kind === 'table').rows[1].join(' ')).toMatch(/^m2 ✗ no quorum/);
+});
+
+test('explain gives the founding case by hand, and the releases that correct the count themselves', () => {
+  const lines = listLines(explanationMessage('prod', diagnose(downgradedAll(), RELEASES), FULL_DEPTH));
+  expect(lines.filter((line) => line.startsWith('$ ')).slice(0, 3)).toEqual([
+    expect.stringMatching(/cp -aT \S+\/database /),
+    expect.stringMatching(/SET api_extensions=387 .*patch\.global\.sql/),
+    expect.stringMatching(/waitready.*\n.*rm /),
+  ]);
+  expect(lines.join(' ')).toMatch(/5\.21\.4 and 6\.4/);
 });

@@ -32,7 +32,16 @@ type Members = readonly MemberName[];
 export const DAEMON_STEPS = {
   'daemon-down': draftDaemonDown,
   'unit-failed-or-disabled': draftUnitRepair,
-  'socket-missing': ({ members }, context) => draftRestart(context, members, runOn(members, { of: 'reload' })),
+  'socket-missing': ({ members }, context) => {
+    // A reload passes the same deleted socket to the next daemon. An older snap's stop would end LXCFS.
+    const canStop = context.reached.every(
+      ({ member, facts }) => !members.includes(member) || facts.stopKnowsCrashed === true,
+    );
+    const commands = canStop
+      ? runOn(members, { of: 'stop' }, { of: 'start', isReset: false })
+      : runOn(members, { of: 'reload' });
+    return draftRestart(context, members, commands);
+  },
   'crash-loop-other-cause': ({ members, says }, context) => draftStartupRepair(context, members, says.line),
   'raft-damaged': draftDatabaseRepair,
   'release-fails': draftReleaseChange,

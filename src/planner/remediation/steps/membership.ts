@@ -103,7 +103,7 @@ export const MEMBERSHIP_STEPS = {
   'name-outdated': ({ members }, context) => draftRestart(context, members),
   'raft-node-left-over': ({ members, says: { addresses } }) => {
     const commands = addresses.map((address) => ({ of: 'remove-raft-node', address }) as const);
-    const text = `Remove the stale raft ${inflect(addresses.length, 'node', 'nodes')}`;
+    const text = `Remove the stale raft ${inflect(addresses.length, 'node', 'nodes')}, which works only on the database leader`;
     return draftFix('fix-membership', members, text, runOn(members.slice(0, 1), ...commands));
   },
 

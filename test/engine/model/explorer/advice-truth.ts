@@ -8,7 +8,7 @@ import type { RenderedMessage } from '../../../../src/ports/chat.ts';
 import { peekLog } from '../../../simulator/model-readers.ts';
 import type { Simulation } from '../../../simulator/simulation.ts';
 import type { Service } from './service.ts';
-import { Violation } from './truth.ts';
+import { FENCE, Violation } from './truth.ts';
 
 /** The steps that are an operation. If that would be refused, the step must give way to the refusal's advice. */
 const OPERATION_STEPS = new Set(['recover-quorum', 'remove-member']);
@@ -125,7 +125,7 @@ export class AdviceTruth {
       this.#report('refusal has another first step', `${formatStep(own)}, but status has ${formatStep(first)}`);
     const [next] = listRequests(card);
     // After a fence, the command is what follows it.
-    if (next !== undefined && next !== refused && first?.action !== 'fence-member')
+    if (next !== undefined && next !== refused && !FENCE.test(card.data.next))
       await this.#checkNext('refusal', next, status);
   }
 }

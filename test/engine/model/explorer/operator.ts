@@ -184,7 +184,8 @@ export class Operator {
       ({ member, command }) =>
         FENCE.test(command) && named?.split(' ').includes(member) && !isSilent(this.#simulation.member(member)),
     );
-    const needsFence = step?.action === 'recover-quorum' && fences.length > 0;
+    const needsFence =
+      named?.startsWith('recover-quorum') === true && step.action !== 'fence-member' && fences.length > 0;
     await this.#advice.checkStatus(status, named, { needsFence });
     if (needsFence) return { step: { ...step, action: 'fence-member', members: [], commands: fences } };
     if (step?.action === 'stop-instance-copy' && step.commands.length === 0)
