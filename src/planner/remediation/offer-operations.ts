@@ -88,7 +88,7 @@ const READ_ON_REQUEST: ReadonlySet<string> = new Set([
   'resync-no-source',
 ]);
 
-function listBlockers(context: PlannerContext, request: ProcedureRequest): readonly Reason[] {
+export function listBlockers(context: PlannerContext, request: ProcedureRequest): readonly Reason[] {
   return findBlockers(context, request).filter(
     ({ says }) => !READ_ON_REQUEST.has(says.of) && (says.of !== 'stop-blocked' || says.blocker.kind !== 'unknown'),
   );

@@ -1,4 +1,6 @@
 /** The steps for members that cannot reach each other, reject each other's certificates or have no quorum. */
+import type { Reason } from '../../../procedures/shared/reasons.ts';
+import { listBlockers } from '../offer-operations.ts';
 import { runOn } from '../../../procedures/shared/manual-commands.ts';
 import { lowercaseFirst, listTruncated } from '../../../text/grammar.ts';
 import { selectFence } from '../../../domain/diagnosis/facts/fence.ts';
@@ -142,6 +144,9 @@ function withQuorumRecovery(context: PlannerContext, draft: StepDraft, erased: M
   if (dead.length === damaged.length || dead.length === context.members.length) return draft;
   const request = buildRequest('recover-quorum', dead);
   if (damaged.length === 0) return { ...draft, operations: [request] };
+  const isResolvedByFence = ({ says }: Reason): boolean =>
+    says.of === 'quorum-restart-suffices' || ('member' in says && damaged.some(({ member }) => member === says.member));
+  if (!listBlockers(context, request).every(isResolvedByFence)) return draft;
   const names = listTruncated(memberNames(damaged));
   const text = `A quorum recovery has to give up the damaged log on ${names}, which may hold the newest data. Only for that, back it up and disable ${context.pkg.product} there, which shuts down its instances and can reboot the host`;
   const commands = damaged.flatMap(({ member, observation }) => {
