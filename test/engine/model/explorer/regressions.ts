@@ -708,4 +708,41 @@ export const REGRESSIONS: readonly Regression[] = [
       ],
     },
   },
+  {
+    name: 'no damaged voter is fenced for a quorum recovery that another live host would block',
+    reaches: ['raft-damaged', 'member-unreachable'],
+    story: {
+      seed: 801023,
+      size: 3,
+      series: 'incus',
+      hasHealing: false,
+      watchEveryS: null,
+      yieldsToOldLeader: true,
+      neverReturning: [],
+      actions: [
+        { kind: 'fault', fault: 'damaged log', members: ['m1', 'm2'], waitS: 5 },
+        { kind: 'fault', fault: 'ssh lost', members: ['m1', 'm2'], waitS: 90 },
+        { kind: 'fault', fault: 'return', members: ['m2'], waitS: 30 },
+        { kind: 'follow status', usesShell: true, steps: Infinity },
+      ],
+    },
+  },
+  {
+    name: 'a member is online from the step that found it ready after a quorum recovery',
+    reaches: ['quorum-lost'],
+    story: {
+      seed: 800568,
+      size: 3,
+      series: '5.21',
+      hasHealing: false,
+      watchEveryS: null,
+      yieldsToOldLeader: true,
+      neverReturning: [],
+      actions: [
+        { kind: 'fault', fault: 'power loss', members: ['m1', 'm3'], waitS: 5 },
+        { kind: 'follow status', usesShell: false, steps: 5 },
+        { kind: 'fault', fault: 'firewall', members: ['m2'], waitS: 90 },
+      ],
+    },
+  },
 ];

@@ -35,8 +35,10 @@ export class TimelineTruth {
     this.#probes.set(endedAt, [...(this.#probes.get(endedAt) ?? []), this.#takeSnapshot()]);
   }
 
+  /** A step observes only that a daemon is ready, which comes before the election of a leader. */
   noteStep(endedAt: number): void {
-    this.#steps.set(endedAt, this.#takeSnapshot());
+    const snapshot = this.#takeSnapshot();
+    this.#steps.set(endedAt, { ...snapshot, withQuorum: snapshot.withDaemon });
   }
 
   #takeSnapshot(): Snapshot {
