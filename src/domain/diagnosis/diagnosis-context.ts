@@ -13,7 +13,13 @@ import {
 } from '../observation/observation.ts';
 import type { ReleaseTable } from '../observation/release.ts';
 import { hasDowngradeFix, getInstalledCount, getRunningCount } from './facts/installed-binary.ts';
-import { findDaemonStartTime, isRecentLine, findNewestFatal, findUnrecognizedError } from './facts/log-analysis.ts';
+import {
+  RAFT_ERROR_PATTERNS,
+  findDaemonStartTime,
+  isRecentLine,
+  findNewestFatal,
+  findUnrecognizedError,
+} from './facts/log-analysis.ts';
 import { relabelLostLeaderErrors } from './facts/lost-leader.ts';
 import { getDaemonPhase } from './facts/daemon-phase.ts';
 import { chooseNodesTable } from './facts/nodes-table.ts';
@@ -161,8 +167,20 @@ export function findCurrentFatal(node: ReachableMember): LogFact | null {
   const hasFailed = facts.unit?.activeState === 'failed' || facts.stateFile === 'crashed';
   const line = findNewestFatal(facts) ?? (phase === 'crash-looping' || hasFailed ? findUnrecognizedError(facts) : null);
   if (line === null) return null;
+  if (RAFT_ERROR_PATTERNS.has(line.pattern) && hasOpenedDatabase(node, line)) return null;
   if (phase === 'stopped') return hasFailed ? line : null;
   return isRecentLine(line, getMemberTime(node.observation)) ? line : null;
+}
+
+/** Damaged raft files end a daemon within its first seconds. */
+const RAFT_FAILURE_MS = 20_000;
+
+/** Whether a daemon that started after `failure` has outlived the reading of its raft files, as after a resync. */
+function hasOpenedDatabase({ facts, phase, observation }: ReachableMember, failure: LogFact): boolean {
+  const ageMs = facts.process?.ageMs ?? 0;
+  return (
+    phase === 'waiting' && ageMs > RAFT_FAILURE_MS && (failure.at ?? Infinity) < getMemberTime(observation) - ageMs
+  );
 }
 
 /** Returns how long ago the member's daemon started, or null if neither its process nor its log shows that. */

@@ -388,6 +388,18 @@ testFaults('a start that fails', [
     /^(?!.*aside).*back them up/s,
   ],
   [
+    'files that were damaged before the waiting daemon started',
+    cluster(
+      ['voter', 'voter', 'voter'],
+      leaderless([...journal(...failedStart(300, DAMAGE)), ...NO_LEADER.facts.log], {
+        process: { ...PROCESS, ageMs: 60_000 },
+      }),
+      STOPPED,
+      STOPPED,
+    ),
+    ['critical quorum-lost m1', 'critical daemon-down m2,m3'],
+  ],
+  [
     'a full disk is not damage',
     onM2(failing('Failed to start dqlite server: raft_start(): io: no space left on device')),
     ['critical crash-loop-other-cause m2'],
