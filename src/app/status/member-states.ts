@@ -40,8 +40,9 @@ interface Installed {
 
 export function computeMemberStates(observation: ClusterObservation, diagnosis: Diagnosis): MemberStateSnapshot {
   const patched = new Set(observation.members.filter(({ facts }) => hasPatch(facts)).map(({ member }) => member));
-  const withoutQuorum = listMembersWithoutQuorum(diagnosis);
   const leaderless = listMembersWithoutLeader(observation);
+  // During a quorum recovery, a survivor can rejoin the old cluster, which has a quorum of its own.
+  const withoutQuorum = listMembersWithoutQuorum(diagnosis).filter((member) => leaderless.includes(member));
   const states = diagnosis.members.map((each) => {
     const state = withoutQuorum.includes(each.member) ? 'waiting' : getMemberState(each, patched);
     return [each.member, state === 'serving' && leaderless.includes(each.member) ? 'unknown' : state] as const;

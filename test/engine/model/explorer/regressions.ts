@@ -745,4 +745,22 @@ export const REGRESSIONS: readonly Regression[] = [
       ],
     },
   },
+  {
+    name: 'a survivor that has rejoined the old cluster is not recorded as having no quorum',
+    reaches: ['quorum-lost', 'recover-quorum running'],
+    story: {
+      seed: 801345,
+      size: 5,
+      series: 'incus',
+      hasHealing: true,
+      watchEveryS: 30,
+      yieldsToOldLeader: false,
+      neverReturning: ['m1', 'm3', 'm5'],
+      actions: [
+        { kind: 'fault', fault: 'partition', members: ['m1', 'm3', 'm5'], waitS: 30 },
+        { kind: 'follow status', usesShell: true, steps: 6 },
+        { kind: 'fault', fault: 'power loss', members: ['m4'], waitS: 30 },
+      ],
+    },
+  },
 ];
