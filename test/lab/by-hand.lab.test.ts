@@ -7,6 +7,7 @@
 import { listVariants, RUN_BY_HAND } from './commands/cases.ts';
 import { nameVariant } from './commands/variants.ts';
 import { explanationData } from '../../src/chat/views/explanation.ts';
+import { findHealing } from '../../src/domain/cluster/freshness.ts';
 import { findPerformingCommand, findRequest } from '../../src/domain/finding/remediation-step.ts';
 import { execFile } from 'node:child_process';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
@@ -259,6 +260,8 @@ describe('the snap', () => {
     await setHealing(lab, 'm1', 300);
     await sql('m1', RAISE_COUNTS);
     await killDaemons(ALL);
+    // Until a start has failed again, the dumps on disk are those of the previous test.
+    await lab.waitUntil('a dump has the setting', async () => findHealing((await probe()).context.reached) !== null);
     // This release rejects the setting in its API, so the last line runs on Incus below.
     const lines = await readLines('stale-counter', 'patch-in-place');
     expect(lines.at(-1).command).toMatch(/cluster\.healing_threshold 300$/);

@@ -1,6 +1,7 @@
 /** What the status card says about affected instances, and that it says nothing twice. */
 import { expect, test } from 'vitest';
 import { MAX_CARD_LINES } from '../../../src/chat/budget.ts';
+import { memberRows } from '../../../src/chat/views/members.ts';
 import { statusMessage } from '../../../src/chat/views/status.ts';
 import { assessImpact } from '../../../src/domain/diagnosis/impact.ts';
 import { diagnose } from '../../../src/planner/triage.ts';
@@ -55,4 +56,11 @@ test('version skew names the instances, and gives each count once', () => {
 test('an instance that the headline names is not named again', () => {
   const card = showCard({ members: [buildMember('m1', {}, ['web3']), buildMember('m2'), buildMember('m3')] });
   expect(card.match(/web3 runs on more than one member/g)).toHaveLength(1);
+});
+
+test('only numbered members are shown as a range', () => {
+  const formatNames = (names) =>
+    memberRows(diagnose(buildObservation({ members: names.map((name) => ({ name })) }), RELEASES).members)[0][0];
+  expect(formatNames(['node01', 'node02', 'node03', 'node04', 'node05', 'node06'])).toBe('node01 to node06');
+  expect(formatNames(['amber', 'basalt', 'cobalt', 'dolomite', 'emery', 'flint'])).not.toContain(' to ');
 });
