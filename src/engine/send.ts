@@ -10,7 +10,7 @@ import type { ExecPayload, MemberCall } from '../domain/plan/member-call.ts';
 import { findStepType, type StepParamsOf } from '../domain/plan/step-type.ts';
 import type { PlanStep } from '../domain/plan/step.ts';
 import type { Run } from '../domain/run/run.ts';
-import { mayHaveRun, requireStepRecord, type Step } from '../domain/run/steps.ts';
+import { mayHaveRun, mayHaveTakenEffect, requireStepRecord, type Step } from '../domain/run/steps.ts';
 import { type CallArguments, extendCall, parseCall } from '../lxd/call.ts';
 import { buildCheckCall, buildStepCall } from '../lxd/compile.ts';
 import { guardLegacyScript } from '../lxd/legacy-script.ts';
@@ -51,7 +51,18 @@ export interface SendResult {
  * the hash of a copied file. There is no way to send a different one. The caller must have recorded the intent while
  * holding the run's lease, and `run` must be the run from before that.
  */
-export function sendStep(context: RunContext, run: Run, step: Step, approvers: readonly string[]): Promise<SendResult> {
+export async function sendStep(
+  context: RunContext,
+  run: Run,
+  step: Step,
+  approvers: readonly string[],
+): Promise<SendResult> {
+  const sent = await sendCall(context, run, step, approvers);
+  const isRepeat = sent.note.code === 'not-sent' && mayHaveTakenEffect(requireStepRecord(run, step));
+  return isRepeat ? { ...sent, note: { ...sent.note, wasSentEarlier: true } } : sent;
+}
+
+function sendCall(context: RunContext, run: Run, step: Step, approvers: readonly string[]): Promise<SendResult> {
   const text = run.compiled.find(({ id, member }) => id === step.id && member === step.member)?.text;
   if (text === undefined) throw new Error(`run ${run.id} has no call for step ${step.key}`);
   const call = parseCall(text);

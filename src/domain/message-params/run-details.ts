@@ -126,8 +126,8 @@ export type StepNote =
       readonly code: 'host-key';
       readonly reason: Extract<Reachability, { readonly kind: 'host-key-refused' }>['reason'];
     }
-  /** The step's script was not sent, so it certainly did not run. */
-  | { readonly code: 'not-sent'; readonly why: StepNote }
+  /** This attempt was not sent, so it certainly did not run. `wasSentEarlier`: an earlier attempt may have run. */
+  | { readonly code: 'not-sent'; readonly why: StepNote; readonly wasSentEarlier?: true }
   /** The file for a `receive-file` step could not be read from or written to `member`. */
   | { readonly code: 'transfer-failed'; readonly member: string; readonly why: StepNote }
   /** The member refused this attempt before running any of it. `hasNeverRun`: it refused every earlier attempt too. */

@@ -53,7 +53,8 @@ export function mayHaveRun({ attempts, state, note }: StepRecord): boolean {
 export function mayHaveTakenEffect(record: StepRecord): boolean {
   const { state, note, attempts } = record;
   const wasRefused = attempts === 1 && note?.code === 'answer' && note.status === 'refused';
-  return mayHaveRun(record) && !(state === 'failed' && (wasRefused || note?.code === 'not-sent'));
+  const wasNeverSent = note?.code === 'not-sent' && note.wasSentEarlier !== true;
+  return mayHaveRun(record) && !(state === 'failed' && (wasRefused || wasNeverSent));
 }
 
 /** Lists the members on which a step of one of these kinds may have taken effect. */

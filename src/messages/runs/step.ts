@@ -84,7 +84,7 @@ function formatResult(note: StepNote, formatAnswer: (answer: ScriptAnswer) => st
     case 'host-key':
       return HOST_KEY_MESSAGES[note.reason] ?? `the host key is ${note.reason}`;
     case 'not-sent':
-      return `${formatResult(note.why, formatAnswer)}; the step was not sent`;
+      return `${formatResult(note.why, formatAnswer)}; the step was not sent${note.wasSentEarlier === true ? ' again' : ''}`;
     case 'transfer-failed':
       return `copying failed on ${note.member}: ${formatResult(note.why, formatAnswer)}`;
     case 'rejected':

@@ -763,4 +763,24 @@ export const REGRESSIONS: readonly Regression[] = [
       ],
     },
   },
+  {
+    name: 'a retry that cannot be sent does not hide the attempt before it',
+    reaches: ['resync paused'],
+    story: {
+      seed: 802202,
+      size: 5,
+      series: 'incus',
+      hasHealing: true,
+      watchEveryS: null,
+      yieldsToOldLeader: true,
+      neverReturning: ['m1', 'm2', 'm3', 'm4', 'm5'],
+      actions: [
+        { kind: 'fault', fault: 'damaged log', members: ['m2', 'm4', 'm5'], waitS: 90 },
+        { kind: 'fault', fault: 'hang', members: ['m2', 'm4', 'm5'], waitS: 30 },
+        { kind: 'follow status', usesShell: true, steps: 7 },
+        { kind: 'follow status', usesShell: true, steps: 1 },
+        { kind: 'fault', fault: 'power loss', members: ['m2'], waitS: 90 },
+      ],
+    },
+  },
 ];
