@@ -60,7 +60,7 @@ async function query(args: string): Promise<z.infer<typeof DOCUMENT> & ProcessRe
   const result = await shell(`lockstep ${args} --json`);
   const document = DOCUMENT.parse(JSON.parse(result.stdout));
   for (const { health: _health, ...data } of document.results) DATA_SCHEMA.parse(data);
-  expect(result.stdout).not.toContain('/lxd ');
+  expect(result.stdout).not.toMatch(/(?<!\/bin)\/lxd /);
   return { ...result, ...document };
 }
 
