@@ -352,8 +352,13 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
       : `This run may still hold snap refreshes on ${members.join(', ')}. Check with "snap list lxd". To release the hold, run "${formatSnapCommand({ of: 'release-hold' })}".`,
   'host-not-back': ({ member, isEnding }) =>
     `${member} has not come back from its reboot. Check the host's console${isEnding ? '' : ', then retry: that only waits again and never repeats the reboot'}.`,
-  'still-evacuated': ({ member, isPartial }) =>
-    `${member} ${isPartial ? 'may be partly evacuated' : 'is still evacuated'}.`,
+  'still-evacuated': ({ cluster, member, isPartial, isEnding }) => {
+    const state = `${member} ${isPartial ? 'may be partly evacuated' : 'is still evacuated'}.`;
+    // A failed evacuation can reset the member's state, and `status` then cannot tell that instances have moved.
+    return isPartial && isEnding
+      ? richText`${state} Once all members are online, return any moved instances with ${lxdCommand(`restore ${cluster} ${member}`)}.`
+      : state;
+  },
   'copies-left': ({ run, members }, pkg) => formatTransferLeftovers(run, members, pkg),
   'left-changed': formatLeftChange,
   'quorum-unfinished': formatUnfinishedRecovery,

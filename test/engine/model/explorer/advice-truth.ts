@@ -109,7 +109,8 @@ export class AdviceTruth {
   /** Checks the card of a run that has just paused or ended early. */
   async checkRunCard(card: RenderedMessage): Promise<void> {
     const [next] = listRequests(card);
-    if (next === undefined) return;
+    // That restore is for later, and only if an instance has moved.
+    if (next === undefined || JSON.stringify(card.message).includes('return any moved instances')) return;
     await this.#service.probe();
     const status = findData(await this.#service.typeOnLastProbe('status prod'), 'status');
     await this.#checkNext(`card of a run that is ${card.data.state}`, next, status);
