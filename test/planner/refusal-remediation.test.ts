@@ -7,7 +7,11 @@ import { describe, expect, test } from 'vitest';
 import { STRATEGIES } from '../../src/domain/enums/strategy-names.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import type { RefusalReason } from '../../src/domain/plan/refusal.ts';
+import { STEP_TYPES } from '../../src/lxd/steps.ts';
+import { planOperation } from '../../src/planner/plan-operation.ts';
+import { findFirstStepOperation } from '../../src/planner/remediation/first-step.ts';
 import { arbitraryObservationSpec } from '../support/arbitrary-observation.ts';
+import { buildStatusContext } from '../support/by-hand.ts';
 import { propertyRuns } from '../support/long.ts';
 import { buildObservation, FOREIGN_LOCK, threeMemberSpecs } from '../support/observation.ts';
 import { downgradedAll, planAndFormat, revertedWhileOnline } from '../support/planning.ts';
@@ -20,6 +24,13 @@ function getRefusal(planned: ReturnType<typeof planAndFormat>): {
   readonly reasons: readonly RefusalReason[];
 } {
   return planned.kind === 'refusal' ? planned.refusal : { next: '', reasons: [] };
+}
+
+/** `recover` plans the operation for the first step if there is one, and otherwise a recovery from version skew. */
+function planRecoverCommand(observation: ClusterObservation) {
+  const { input } = buildStatusContext(observation);
+  const operation = findFirstStepOperation(input.diagnosis.remediation);
+  return operation === null ? planAndFormat(observation) : planOperation(input, operation, STEP_TYPES);
 }
 
 describe('the next step of a refusal, for any observation and strategy', { tags: 'sampled' }, () => {
@@ -43,7 +54,7 @@ describe('the next step of a refusal, for any observation and strategy', { tags:
         const { next } = getRefusal(planAndFormat(observation, { strategy }));
         const named =
           STRATEGIES.find((one) => next.includes(`recover ${observation.cluster} --strategy ${one}`)) ?? null;
-        if (/recover \S+$/.test(next)) expect(planAndFormat(observation).kind).toBe('plan');
+        if (/recover \S+$/.test(next)) expect(planRecoverCommand(observation).kind).toBe('plan');
         if (next.startsWith('Use the safe alternative') && named !== null) {
           expect(planAndFormat(observation, { strategy: named }).kind).toBe('plan');
         }
