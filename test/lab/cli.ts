@@ -4,12 +4,13 @@
  */
 import { attachLab, fetchPair, Lab } from './lab.ts';
 import { isScenarioName, SCENARIO_NAMES } from './scenarios.ts';
-import { getDefaultKind, getDefaultSlot, type MemberKind } from './shell.ts';
+import { getDefaultKind, getDefaultSlot, type LabPackaging, type MemberKind } from './shell.ts';
 
 const HELP = `Run a real LXD cluster on this machine to try Lockstep. Requires root on Debian 12, and says which packages are missing.
 
   npm run lab up [N]                 start a cluster of N members (default: 3) on revision 502
   npm run lab real [N]               the same with the real systemd and snapd, and a running container on each member
+  npm run lab production [lxd]       three emulated guests with Incus or LXD, Ceph, OVN, AppArmor and a virtual machine
   npm run lab pair                   download Debian 13's LXD, which the next lab offers as revision 503
   npm run lab scenario NAME          reset the cluster and apply a scenario (omit NAME to list them)
   npm run lab reset                  restore every member to its state after "up"
@@ -35,13 +36,17 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   help: async () => HELP,
   up: (args) => up(args, getDefaultKind()),
   real: (args) => up(args, 'real'),
+  production: async ([packaging = 'incus']) => {
+    if (packaging !== 'incus' && packaging !== 'lxd') throw new UsageError(`specify incus or lxd, not ${packaging}`);
+    return up([], 'emulated', packaging);
+  },
   down: async () => {
     await new Lab(getDefaultSlot(), 1).down();
     return 'the lab was removed';
   },
   reset: async () => {
     await attach().reset();
-    return 'all members are ONLINE on 502';
+    return 'all members are ONLINE, as after the start';
   },
   pair: async () => {
     await fetchPair();
@@ -82,18 +87,18 @@ async function onMember(
   return `${member} ${done}`;
 }
 
-async function up([count = '3']: readonly string[], kind: MemberKind): Promise<string> {
+async function up([count = '3']: readonly string[], kind: MemberKind, packaging?: LabPackaging): Promise<string> {
   if (!/^[1-7]$/.test(count)) {
     throw new UsageError(`the number of members must be 1 to 7, not ${count}`);
   }
   const started = Date.now();
   const lab = new Lab(getDefaultSlot(), Number(count), kind);
-  await lab.up({ showsProgress: true });
+  await lab.up({ packaging, showsProgress: true });
   const hosts = lab.members.map((member) => `${member.name} ${member.host}`).join(', ');
   return `up in ${((Date.now() - started) / 1000).toFixed(1)} s: ${hosts}
 
   configuration for Lockstep: ${lab.configPath}
-  npm run lab scenario downgraded-all
+  npm run lab ${kind === 'emulated' ? 'sh m2 ceph status' : 'scenario downgraded-all'}
   npm run console -- --config ${lab.configPath} --data ${lab.place.dir}/data --as alice
   npm run lab down`;
 }

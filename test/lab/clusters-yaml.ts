@@ -2,8 +2,10 @@
 import { DEFAULT_USER } from '../../src/cli/member-setup/settings.ts';
 import type { AccessMode } from '../../src/domain/observation/cluster-config.ts';
 import type { LabMember } from './machines.ts';
+import type { MemberKind } from './shell.ts';
 
 export interface LabAccess {
+  readonly kind?: MemberKind;
   readonly members: readonly LabMember[];
   readonly key: string;
   readonly knownHosts: string;
@@ -23,7 +25,7 @@ ${members.join('\n')}
       ${login}
       key: ${JSON.stringify(access.key)}
       knownHosts: ${JSON.stringify(access.knownHosts)}
-      timeout: 10s
+      timeout: ${access.kind === 'emulated' ? 60 : 10}s
     roles:
       viewers: ["*"]
       operators: [console:alice]

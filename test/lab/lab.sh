@@ -1,6 +1,6 @@
 #!/bin/bash
 # A real LXD cluster on this machine: N members, each with its own namespaces, root directory, sshd and LXD daemon. Their systemd and
-# snapd are stand-ins, or with LOCKSTEP_LAB_KIND=real the real programs. `npm run lab` is a more convenient front end.
+# snapd are stand-ins, or with LOCKSTEP_LAB_KIND=real the real programs. Kind `emulated` is the production lab. See also `npm run lab`.
 #   lab.sh up [N]             members m1..mN, clustered, all on revision 502 (LXD 5.0.2, 318 API extensions)
 #   lab.sh on MEMBER CMD...   run a command on a member as root
 #   lab.sh disk MEMBER CMD... run a command in a member's file system only; also works when it is powered off
@@ -14,7 +14,7 @@
 #   lab.sh sweep              remove data directories left by killed tests that no guard cleaned up
 # Environment: LOCKSTEP_LAB_DIR, LOCKSTEP_LAB_NET (first three octets of a /24), LOCKSTEP_LAB_TAG (part of network link names).
 # Two labs can run concurrently if all three differ. LOCKSTEP_LAB_OWNER: PID of a process that the lab must not outlive.
-# LOCKSTEP_LAB_PACKAGING, for real members: snap (default), or Debian's packages incus (6.0), incus-7 or lxd.
+# LOCKSTEP_LAB_PACKAGING, for real members: snap (default), or Debian's packages incus (6.0), incus-7 or lxd. Emulated: incus or lxd.
 # For stand-in members only:
 # LOCKSTEP_LAB_STOP_SECONDS: stop timeout before the daemon is killed. LOCKSTEP_LAB_BUILDS: a directory of real builds, each as
 # REVISION/lxd and REVISION/version with its libraries next to it. LOCKSTEP_LAB_TOOLS: a directory overlaid on each member's /usr.
@@ -27,12 +27,11 @@ for part in common packages builds rust up cluster down guard; do
   . "$HERE/host/$part.sh"
 done
 # Each kind of member has a directory whose members.sh defines require_member_support, make_store, install_member, has_booted,
-# finish_cluster, reset, release_member, on and in_hardware.
+# finish_cluster, reset, release_member, on and in_hardware. One that replaces start_cluster needs no install_member and finish_cluster.
 case $KIND:$PACKAGING in
-  *:snap | real:incus | real:incus-7 | real:lxd) ;;
-  *) fail "LOCKSTEP_LAB_PACKAGING must be snap or, for real members, incus, incus-7 or lxd, not $PACKAGING" ;;
+  stand-in:snap | real:snap | real:incus | real:incus-7 | real:lxd | emulated:incus | emulated:lxd) ;;
+  *) fail "LOCKSTEP_LAB_KIND=$KIND and LOCKSTEP_LAB_PACKAGING=$PACKAGING are no known combination: see the top of $0" ;;
 esac
-[ -f "$HERE/$KIND/members.sh" ] || fail "LOCKSTEP_LAB_KIND must be stand-in or real, not $KIND"
 # shellcheck source=/dev/null
 . "$HERE/$KIND/members.sh"
 

@@ -73,6 +73,11 @@ async function startInFreeSlot(options: LabOptions): Promise<Lab> {
   throw new Error('all lab slots are in use; to see their lk-* bridges, run: ip -br address');
 }
 
+/** Starts the production lab. Its guests are saved with their addresses, so there is only one slot for it. */
+export function startProductionLab(packaging: 'incus' | 'lxd'): Promise<Lab> {
+  return startLab({ kind: 'emulated', packaging, places: [buildSlot(`lockstep-lab-${process.pid}-0`, 0)] });
+}
+
 /** Downloads and caches Debian 13's LXD. Labs that start afterward can install it as revision 503. */
 export async function fetchPair(): Promise<void> {
   await requireLabScript(getDefaultSlot(), ['pair']);

@@ -101,7 +101,7 @@ export class Machines {
 
   /** Returns the events that affected the member's instances or LXCFS. */
   async impact(member: string): Promise<readonly string[]> {
-    if (this.kind === 'real') throw new Error('real members record no events: compare readWorkloadPids instead');
+    if (this.kind !== 'stand-in') throw new Error('real members record no events: compare readWorkloadPids instead');
     const text = await readFile(this.#stateFile(member, 'impact'), 'utf8').catch(() => '');
     return text.split('\n').filter((line) => line !== '');
   }
@@ -183,7 +183,7 @@ export class Machines {
 
   /** Fills the file system of LXD's database until only `freeKib` KiB are free. */
   async fillDisk(member: string, freeKib = 512): Promise<void> {
-    if (this.kind === 'real') throw new Error("the disk of a real member is this machine's, so it is never filled");
+    if (this.kind !== 'stand-in') throw new Error("the disk of a real member is this machine's, so it is never filled");
     const fill = `free=$(df --output=avail -k /var/snap | tail -1); [ "$free" -le ${freeKib} ] || fallocate -l $(( (free - ${freeKib}) * 1024 )) /var/snap/filler`;
     // Retry, because a starting daemon can allocate raft segments between `df` and `fallocate`.
     await this.must(member, `for try in 1 2 3 4 5; do ${fill} && exit; rm -f /var/snap/filler; done; exit 1`);

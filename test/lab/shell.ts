@@ -24,8 +24,11 @@ export interface LabSlot {
   readonly tag: string;
 }
 
-/** Whether the members' systemd, snapd and instances are stand-ins or the real programs. LXD and sshd are always real. */
-export type MemberKind = 'stand-in' | 'real';
+/**
+ * Whether the members' systemd, snapd and instances are stand-ins or the real programs. LXD and sshd are always real.
+ * Emulated members also have a kernel of their own.
+ */
+export type MemberKind = 'stand-in' | 'real' | 'emulated';
 
 /** Real members can also have Debian's Incus 6.0, Incus 7.0 or LXD in place of the snap. */
 export type LabPackaging = 'snap' | 'incus' | 'incus-7' | 'lxd';
@@ -47,8 +50,8 @@ export function getDefaultSlot(): LabSlot {
 
 export function getDefaultKind(): MemberKind {
   const kind = process.env['LOCKSTEP_LAB_KIND'] ?? 'stand-in';
-  if (kind === 'stand-in' || kind === 'real') return kind;
-  throw new Error(`LOCKSTEP_LAB_KIND must be stand-in or real, not ${kind}`);
+  if (kind === 'stand-in' || kind === 'real' || kind === 'emulated') return kind;
+  throw new Error(`LOCKSTEP_LAB_KIND must be stand-in, real or emulated, not ${kind}`);
 }
 
 export interface ScriptOptions {

@@ -7,6 +7,7 @@ BRIDGE=lk-$TAG
 # The bridge's MAC address is derived from $LAB, so creating the bridge claims the name and records its owner atomically.
 BRIDGE_ADDRESS=02$(realpath -m "$LAB" | sha256sum | cut -c1-10 | sed 's/../:&/g')
 SSH_PORT=22
+BOOT_SECONDS=60
 # A running lab keeps the kind of members that it was started with.
 KIND=$(cat "$LAB/kind" 2> /dev/null || echo "${LOCKSTEP_LAB_KIND:-stand-in}")
 PACKAGING=$(cat "$LAB/packaging" 2> /dev/null || echo "${LOCKSTEP_LAB_PACKAGING:-snap}")

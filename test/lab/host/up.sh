@@ -25,7 +25,7 @@ up() {
 start_cluster() {
   local member
   for member in $(members); do install_member "$member"; done
-  for member in $(members); do wait_for 60 "$member to boot" boot_seen "$member"; done
+  for member in $(members); do wait_for "$BOOT_SECONDS" "$member to boot" boot_seen "$member"; done
   form_cluster
   finish_cluster
 }
@@ -79,7 +79,7 @@ own_network() { [ "$(readlink "/proc/$1/ns/net")" != "$(readlink /proc/self/ns/n
 boot_seen() {
   local hardware unshare init
   hardware=$(live_pid "$LAB/$1/hardware.pid") && unshare=$(child_of "$hardware") && [ -n "$unshare" ] && init=$(child_of "$unshare") &&
-    [ -n "$init" ] && has_booted "$init" && note_process "$init" "$LAB/$1/init.pid"
+    [ -n "$init" ] && has_booted "$init" "$1" && note_process "$init" "$LAB/$1/init.pid"
 }
 
 # Prints the host PID of the member's init, which changes when the member reboots itself.
@@ -95,5 +95,5 @@ power_off() {
 power_on() {
   [ -z "$(init_of "$1")" ] || return 0
   timeout 5 sh -c 'echo on > "$1"' sh "$LAB/$1/power" || fail "cannot power on $1"
-  wait_for 60 "$1 to boot" boot_seen "$1"
+  wait_for "$BOOT_SECONDS" "$1 to boot" boot_seen "$1"
 }

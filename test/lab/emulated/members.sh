@@ -1,0 +1,131 @@
+# Members that are emulated guests with Debian's own kernel, and so have AppArmor, RBD, OVN and virtual machines. Each also runs a Ceph
+# monitor, an OSD and OVN's databases. lab.sh lists the functions that a kind of member defines.
+# shellcheck shell=bash
+for part in real/debian-root emulated/root emulated/image emulated/cluster; do
+  # shellcheck source=/dev/null
+  . "$HERE/$part.sh"
+done
+BOOT_SECONDS=600
+SNAPSHOT=$(cache_of "guest-$PACKAGING" "${IMAGE_SOURCES[@]}" "$HERE"/emulated/{hardware,cluster}.sh)
+
+require_member_support() {
+  require_tools 'mmdebstrap e2fsprogs xz-utils iproute2 util-linux python3 procps openssh-client' \
+    mmdebstrap mke2fs xz ip unshare flock /usr/bin/python3 pgrep ssh ssh-keygen
+  [ "$(uname -m)" = x86_64 ] && [ -c /dev/net/tun ] || fail 'emulated members need an x86-64 machine with /dev/net/tun'
+  build_once "$GUEST_ROOT" 'Debian 13 with a kernel, QEMU, Ceph and OVN' build_guest_root
+}
+
+make_store() { :; }
+
+run_native() { bash "$HERE/emulated/native.sh" "$GUEST_ROOT" "$LAB" "$CACHE" "$@"; }
+
+# Resumes the saved cluster. The first start boots the guests, creates the instances and saves the result.
+start_cluster() {
+  local member
+  [ "$NET $(members | wc -l)" = '10.77.0 3' ] || fail 'the saved guests are three members on LOCKSTEP_LAB_NET=10.77.0'
+  build_once "$IMAGE" "the guests' disk" build_image
+  ln -sfn "/media/${IMAGE##*/}" "$LAB/image"
+  cp "$IMAGE/known_hosts" "$LAB/"
+  build_once "$SNAPSHOT" "a running cluster of $PACKAGING" build_snapshot
+  start_guests "$SNAPSHOT"
+  for member in $(members); do on "$member" install -D -o ops -m 600 /dev/stdin /home/ops/.ssh/authorized_keys < "$LAB/key.pub" & done
+  wait_jobs
+  await_cluster
+}
+
+build_snapshot() { # DIRECTORY
+  local member
+  mkdir "$1"
+  start_guests ''
+  await_cluster
+  create_instances
+  # All guests stop before any is saved, so that their connections to each other survive.
+  for member in $(members); do qmp "$member" stop > /dev/null; done
+  for member in $(members); do
+    qmp "$member" migrate-set-parameters '{"max-bandwidth": 10000000000}' > /dev/null
+    qmp "$member" migrate "{\"uri\": \"file:/media/${1##*/}/$member.memory\"}" > /dev/null
+    wait_for 120 "the memory of $member to be saved" is_saved "$member"
+    cp "$LAB/$member/disk.qcow2" "$1/$member.qcow2"
+  done
+  stop_guests
+}
+
+qmp() { /usr/bin/python3 -I "$HERE/emulated/qmp.py" "$LAB/$1/qmp" "${@:2}"; } # MEMBER COMMAND [ARGUMENTS]
+is_saved() { qmp "$1" query-migrate | grep -q '"status": "completed"'; }
+is_loaded() { qmp "$1" query-status | grep -q '"status": "paused"'; }
+
+start_guests() { # SNAPSHOT, or nothing to boot them
+  local member
+  for member in $(members); do start_guest "$member" "${1:+/media/${1##*/}/$member}"; done
+  if [ -n "$1" ]; then
+    for member in $(members); do wait_for 120 "the memory of $member to be loaded" is_loaded "$member"; done
+    for member in $(members); do qmp "$member" cont > /dev/null; done
+  fi
+  for member in $(members); do wait_for "$BOOT_SECONDS" "$member to boot" boot_seen "$member"; done
+  # A guest's clock stands still while it is saved.
+  for member in $(members); do on "$member" date -s "@$(date +%s.%N)" > /dev/null & done
+  wait_jobs
+  start_native_servers
+}
+
+start_guest() { # MEMBER [SAVED-FILES]
+  local dir=$LAB/$1 tap backing=(-b "/media/${IMAGE##*/}/disk.raw" -F raw)
+  [ -z "$2" ] || backing=(-b "$2.qcow2" -F qcow2)
+  mkdir "$dir"
+  mkfifo "$dir/power"
+  run_native qemu-img create -q -f qcow2 "${backing[@]}" "/mnt/$1/disk.qcow2"
+  for tap in "$(port_of "$1")"{,u}; do
+    ip tuntap add "$tap" mode tap
+    ip link set "$tap" master "$BRIDGE" up
+  done
+  setsid bash "$HERE/emulated/hardware.sh" "$GUEST_ROOT" "$LAB" "$CACHE" "$1" "$(port_of "$1")" "${2:+$2.memory}" \
+    < /dev/null > "$dir/hardware.log" 2>&1 9>&- &
+  disown
+  note_process $! "$dir/hardware.pid"
+}
+
+# Ceph's manager and ovn-northd keep no state, and no gate asks about them.
+start_native_servers() {
+  setsid bash "$HERE/emulated/native.sh" "$GUEST_ROOT" "$LAB" "$CACHE" sh -c "ceph-mgr -f -i lab &
+    exec ovn-northd -vconsole:warn --ovnnb-db=$(ovn_remote 6641) --ovnsb-db=$(ovn_remote 6642)" < /dev/null > "$LAB/servers.log" 2>&1 9>&- &
+  disown
+  note_process $! "$LAB/servers.pid"
+}
+
+stop_guests() {
+  local member
+  for member in $(members); do
+    remove_member "$member"
+    rm -rf --one-file-system "${LAB:?}/$member"
+  done
+}
+
+reset() {
+  stop_guests
+  start_cluster
+}
+
+release_member() {
+  local pid
+  close_connection "$1"
+  ! owns_bridge || ip link del "$(port_of "$1")u" 2> /dev/null || true
+  for pid in $(live_pid "$LAB/servers.pid"); do kill -KILL "$pid"; done
+}
+
+# All commands share one connection per member, because a login is slow. It does not outlive a reboot by more than its keepalive.
+ssh_to() { # MEMBER ARGUMENT...
+  ssh -F /dev/null -i "$IMAGE/root.key" -o IdentitiesOnly=yes -o BatchMode=yes -o "UserKnownHostsFile=$LAB/known_hosts" -o ConnectTimeout=30 \
+    -o ControlMaster=auto -o "ControlPath=$LAB/$1/ssh" -o ControlPersist=600 -o ServerAliveInterval=5 -o ServerAliveCountMax=12 \
+    -o LogLevel=error "root@$(ip_of "$1")" "${@:2}" 9>&-
+}
+
+close_connection() { ssh_to "$1" -O exit 2> /dev/null || true; }
+
+has_booted() { ssh_to "$2" -n true || { sleep 1 && false; }; } # PID MEMBER
+
+on() {
+  init_of "$1" > /dev/null || { close_connection "$1" && fail "$1 is switched off"; }
+  ssh_to "$1" "$(printf '%q ' "${@:2}")"
+}
+
+in_hardware() { on "$@"; }
