@@ -73,7 +73,7 @@ export function explanationMessage(
   const findings = diagnosis.findings.filter(({ kind }) => !isOnlyPaused || kind !== 'in-step');
   const [worst] = findings;
   const steps = diagnosis.remediation.slice(0, MAX_LISTED_STEPS);
-  const owners = steps.map((_, index) => findOwner(steps.slice(index)) ?? worst);
+  const owners = steps.map((_, index) => findOwner(diagnosis.remediation.slice(index)) ?? worst);
   const withSteps = [...new Set(owners)].filter((owner) => owner !== undefined);
   const leading = withSteps.length > 0 || isOnlyPaused ? withSteps : findings.slice(0, 1);
   const paused = isOnlyPaused ? STATUS_CARD.runPaused() : null;

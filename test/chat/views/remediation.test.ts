@@ -69,6 +69,14 @@ test('the explanation has each step under its own finding, in the order of the s
   ]);
 });
 
+test('a step that only prepares an unlisted one stands under the finding of that one', () => {
+  const [disk, start] = triage.remediation;
+  const remediation = [...Array(5).fill(disk), { ...disk, text: 'Prepare the start', findings: [] }, start];
+  const { blocks } = explanationMessage('prod', { ...triage, remediation }, FULL_DEPTH);
+  const index = blocks.findIndex((block) => toLine(block).includes('Prepare the start'));
+  expect(blocks.slice(0, index).findLast(({ kind }) => kind === 'heading').text).toContain('LXD is stopped on m2');
+});
+
 test('status, explain and a refusal have the same list in JSON', () => {
   const { remediation } = statusData('prod', triage);
   const { raw } = planAndFormat(STOPPED_AND_FULL);
