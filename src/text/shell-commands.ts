@@ -112,6 +112,8 @@ export const COMMAND_LINES: { readonly [K in CommandKind]: (command: CommandOf<K
   'unset-noout': ({ osds }) => `sudo ceph osd unset-group noout ${osds.map((id) => `osd.${id}`).join(' ')}`,
 
   'kill-instance': formatInstanceKill,
+  'link-instance': formatInstanceLink,
+  'release-volumes': formatVolumeRelease,
   'start-instance': (command, pkg) => {
     const { project, name } = fromProcessName(command.name);
     return `${formatClient(pkg)} start ${quote(name)} --project ${quote(project)}`;
@@ -178,6 +180,25 @@ function formatNewCertificate({ isSupplied, usesApi, waitS }: NewCertificate, pk
 function formatInstanceKill({ name, pid, isVm }: CommandOf<'kill-instance'>): string {
   const check = `sudo grep -qaF ${quote(isVm ? `/${name}/qemu.pid` : `containers ${name}`)} /proc/${pid}/cmdline`;
   return `${check} && sudo kill -9 ${isVm ? pid : `$(sudo cat /proc/${pid}/task/${pid}/children)`}`;
+}
+
+/** Incus creates the link on the source if it moves only the record. A start without it creates a plain directory. */
+function formatInstanceLink({ name: volume, isVm }: CommandOf<'link-instance'>, pkg: Packaging): string {
+  const { project, name } = fromProcessName(volume);
+  const path = `${isVm ? 'virtual-machines' : 'containers'}/$1`;
+  const link = `${locate('client', pkg)} list --project "$2" -f csv -c nb | while IFS=, read -r n p; do [ "$n" != "$3" ] || ln -sT "${pkg.dataDir}/storage-pools/$p/${path}" "${path}"; done`;
+  return `sudo sh -ec 'cd ${pkg.dataDir}; [ -L "${path}" ] || ${link}; test -L "${path}"' - ${[volume, project, name].map(quote).join(' ')}`;
+}
+
+/**
+ * The daemon unmounts and unmaps a volume when its instance ends, unless it has no database or no longer monitors that
+ * QEMU. It would reuse the outdated mount later, and counts it as in use until it is restarted.
+ */
+function formatVolumeRelease({ names }: CommandOf<'release-volumes'>, { hasSnapd, dataDir }: Packaging): string {
+  const check = `case $n in .*|*/*) exit 1; esac; if grep -qszE "/$n/qemu.pid$|/containers $n *$" /proc/[0-9]*/cmdline; then echo "$n still runs here. If it was restarted, unset its boot.autorestart."; exit 1; fi`;
+  const unmount = `for m in devices/"$n"/config.mount storage-pools/*/containers/"$n" storage-pools/*/virtual-machines/"$n"; do if mountpoint -q "$m"; then umount "$m"; echo "Unmounted $m. Use the restart command of Lockstep on this member before $n returns."; fi; done`;
+  const unmap = `for d in $(grep -lsxF -e "container_$n" -e "virtual-machine_$n" -e "virtual-machine_$n.block" /sys/devices/rbd/*/name | cut -d/ -f5); do echo $d >/sys/bus/rbd/remove_single_major; done`;
+  return `sudo ${hasSnapd ? 'nsenter --mount=/run/snapd/ns/lxd.mnt ' : ''}sh -ec 'sleep 10; cd ${dataDir}; for n; do ${check}; ${unmount}; ${unmap}; done' - ${names.map(quote).join(' ')}`;
 }
 
 function formatSsh({ host, port }: HostAddress): string {

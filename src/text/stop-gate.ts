@@ -187,8 +187,12 @@ function listOperations(operations: readonly RunningOperation[]): string {
   return listTruncated([...new Set(operations.map(({ description }) => quoteOutput(description)))]);
 }
 
+export function formatProcessName(name: string): string {
+  return formatReported(formatInstance(fromProcessName(name)));
+}
+
 /** Names instances by their process names, or counts them if the list has only the first of `count`. */
 export function formatInstances(instances: readonly { readonly name: string }[], count: number): string {
-  const names = [...new Set(instances.map(({ name }) => formatReported(formatInstance(fromProcessName(name)))))];
+  const names = [...new Set(instances.map(({ name }) => formatProcessName(name)))];
   return count > names.length ? `${count} instances` : listTruncated(names);
 }

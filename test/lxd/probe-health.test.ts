@@ -66,6 +66,9 @@ ${setup}`);
     ['a restore', '5.15', 56, true],
     ['a restore', '5.21.3', 56, true],
     ['a restore', '6.9', 58, true],
+    ['automatic healing', '5.14', 60, false],
+    ['automatic healing', '5.21.3', 61, false],
+    ['automatic healing', '6.9', 63, false],
   ])('%s in LXD %s', (_, version, type, isMoving) => {
     const records = readRecords(`INSERT INTO operations VALUES (2, ${type})`, version);
     expect(records.map((one) => one.isMoving)).toEqual([false, isMoving]);

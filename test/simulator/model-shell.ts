@@ -83,6 +83,8 @@ function runSimpleCommand(simulation: Simulation, name: string, command: string)
     );
     return matches ? SUCCESS : { code: 1, output: '' };
   }
+  // The model has neither mounts nor links to volumes.
+  if (command.includes('remove_single_major') || command.includes(' ln -sT ')) return SUCCESS;
   const killed = member.instances.find((one) =>
     [`$(sudo cat /proc/${one.pid}/task/${one.pid}/children)`, one.pid].some(
       (word) => command === `sudo kill -9 ${word}`,

@@ -6,7 +6,7 @@ import type { StatusData } from '../../domain/json-output.ts';
 import { isHealthy, listDownHosts, listStaleEntries } from '../../domain/diagnosis/health.ts';
 import type { Diagnosis, MemberAssessment, Triage } from '../../domain/diagnosis/types.ts';
 import type { FindingKind } from '../../domain/finding/finding-kinds.ts';
-import type { Finding } from '../../domain/finding/finding.ts';
+import { risksSecondCopy, type Finding } from '../../domain/finding/finding.ts';
 import { parseReleaseVersion } from '../../domain/observation/release.ts';
 import { formatPlainFindingTitle, formatFindingTitle } from '../../messages/findings/index.ts';
 import { hasImpact, NO_IMPACT, type InstanceImpact } from '../../domain/message-params/impact.ts';
@@ -257,7 +257,7 @@ export function adviceBlocks(
   const hasStarted = run.isPaused || run.waitsFor === undefined;
   const steps = remediation.filter((step) =>
     hasStarted
-      ? step.findings.some(({ kind }) => kind === 'dead-member-running' || kind === 'instance-duplicated')
+      ? step.findings.some((one) => one.kind === 'dead-member-running' || risksSecondCopy(one))
       : !step.isOptional,
   );
   return [activeRunBlock(run), ...(steps[0]?.action === 'follow-run' ? [] : remediationSummaryBlocks(steps, pkg))];

@@ -57,9 +57,13 @@ export function readPlacement(hosts: readonly Host[]): Placement {
   const autostart = readers.find((facts) => facts.autostart !== null)?.autostart?.rows ?? [];
   // The members are read at slightly different times, so an operation that any of them saw counts.
   const seen = readers.flatMap((facts) => facts.records ?? []);
+  // For the same reason, each member's own row counts most: it was read together with that member's processes.
+  const own = hosts.flatMap(
+    ({ member, facts }) => (isLive(facts?.nodes) && facts.records?.find((one) => one.member === member)) || [],
+  );
   return {
     locations: new Map(
-      records?.flatMap(({ member, names }) => names.map((name) => [name, member] as const)) ??
+      records?.concat(own).flatMap(({ member, names }) => names.map((name) => [name, member] as const)) ??
         autostart.map((row) => [toProcessName(row), row.member] as const),
     ),
     isComplete: records !== undefined,

@@ -6,7 +6,7 @@ import type { MemberName } from '../common/ids.ts';
 import { CHECK_IDS, type CheckId } from '../enums/check-ids.ts';
 import type { DeadHostState, FindingData } from '../message-params/finding-params.ts';
 import { FINDING_KINDS, type FindingKind, getFindingTraits } from './finding-kinds.ts';
-import type { Finding, Severity } from './finding.ts';
+import { risksSecondCopy, type Finding, type Severity } from './finding.ts';
 
 export type CheckResult =
   | { readonly check: CheckId; readonly state: 'passed' }
@@ -84,7 +84,7 @@ function getCauseRank(finding: Finding): number {
   // Two leaders accept conflicting writes, so nothing else is as urgent.
   if (finding.kind === 'cluster-split') return -2;
   if (finding.kind === 'dead-member-running' || finding.kind === 'recovery-unfinished') return -1;
-  if (finding.kind === 'instance-duplicated') return -1;
+  if (risksSecondCopy(finding)) return -1;
   const check = findCauseCheck(finding);
   return check === null ? CHECK_IDS.length : CHECK_IDS.indexOf(check);
 }

@@ -34,4 +34,9 @@ export function createFinding(data: FindingData, { extensionsMissing = [], ...de
   return { ...data, ...details, extensionsMissing };
 }
 
+/** Whether an instance runs twice, or would if it were started on the member that has its record. */
+export function risksSecondCopy({ kind, says }: FindingData): boolean {
+  return kind === 'instance-duplicated' || (kind === 'instance-stray' && says.of === 'elsewhere');
+}
+
 type FindingOptions = Omit<FindingDetails, 'extensionsMissing'> & Partial<Pick<FindingDetails, 'extensionsMissing'>>;

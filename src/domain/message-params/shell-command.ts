@@ -56,6 +56,8 @@ export type ShellCommand =
   | { readonly of: 'remove-from-microcloud'; readonly member: string }
   /** `name` is the instance's name in the process table. */
   | { readonly of: 'kill-instance'; readonly name: string; readonly pid: number; readonly isVm: boolean }
+  | { readonly of: 'link-instance'; readonly name: string; readonly isVm: boolean }
+  | { readonly of: 'release-volumes'; readonly names: readonly string[] }
   | { readonly of: 'start-instance'; readonly name: string }
   | { readonly of: 'delete-pending-row'; readonly id: number }
   | { readonly of: 'remove-raft-node'; readonly address: string }

@@ -10,7 +10,7 @@ const MAX_INSTANCES = 20_000;
 const MIGRATIONS = [11, 12];
 const RECORD_CHANGES = [8, 10, 15];
 
-/** The types of an evacuation and a restore, which LXD has renumbered twice. */
+/** An evacuation and a restore, which LXD has renumbered twice. Healing moves only records, so it explains no copy. */
 function listMemberOperations(version: string | null): readonly number[] {
   if (isAtLeast(version, '6.7')) return [57, 58];
   return isAtLeast(version, '5.15') ? [55, 56] : [54, 55];

@@ -80,6 +80,7 @@ function isExecuting({ isPaused, waitsFor }: ActiveRun): boolean {
  * could also make a waiting plan stale. A paused run keeps such advice, because it waits for the operator to fix something.
  */
 function waitsForRun(step: RemediationStep, run: ActiveRun): boolean {
+  if (step.action === 'stop-instance-copy') return false;
   if (isExecuting(run)) return !step.findings.some(({ kind }) => getFindingTraits(kind).watch === 'urgent');
   if (findRequest(step) === null || step.lockstep.role === 'last-resort' || !step.isReady) return false;
   return !isRoutine(step) || (run.waitsFor !== undefined && !step.isOptional);

@@ -1,5 +1,6 @@
 /** The guards, stages and checks that the operations `evacuate`, `restore` and `reboot` share. */
 import type { MemberName } from '../../domain/common/ids.ts';
+import { risksSecondCopy } from '../../domain/finding/finding.ts';
 import { isInterrupted } from '../../domain/maintenance/instance-fate.ts';
 import type { InstanceFate, StopAssessment } from '../../domain/message-params/stop-gate.ts';
 import { DEFAULT_REBOOT_SETTINGS, type RebootSettings } from '../../domain/observation/cluster-config.ts';
@@ -56,12 +57,7 @@ export function guardOneMember(context: PlannerContext, name: MemberName): reado
 /** LXD would start an instance although a copy that it does not know about is running. */
 export function guardCopies({ input }: PlannerContext): readonly Reason[] {
   return input.diagnosis.findings
-    .filter(
-      (one) =>
-        one.kind === 'instance-duplicated' ||
-        one.kind === 'instance-unverified' ||
-        (one.kind === 'instance-stray' && one.says.of === 'elsewhere'),
-    )
+    .filter((one) => risksSecondCopy(one) || one.kind === 'instance-unverified')
     .map((finding) => ({ code: 'recover-first', says: { of: 'finding', finding, as: 'sentence' } }));
 }
 

@@ -3,6 +3,10 @@ import { describe, expect, test } from 'vitest';
 import { diagnoseWithText } from '../../support/diagnosis.ts';
 import { buildObservation, NOW, UNREACHABLE } from '../../support/observation.ts';
 import { memberAddressAt, type MemberSpec, type ObservationSpec } from '../../support/observation-spec.ts';
+import { explanationMessage, FULL_DEPTH } from '../../../src/chat/views/explanation.ts';
+import { FULL_DISK } from '../../support/faulty-observation.ts';
+import { diagnose } from '../../../src/planner/triage.ts';
+import { RELEASES } from '../../support/releases.ts';
 import { formatShellCommand } from '../../../src/text/shell-commands.ts';
 import { assessHealth } from '../../../src/domain/diagnosis/health.ts';
 import { guardCopies } from '../../../src/procedures/shared/evacuation.ts';
@@ -24,7 +28,7 @@ interface State {
   readonly isPaused?: true;
 }
 
-function diagnoseState({ running, recorded, moving, changing, row, members = {}, interrupted = [], isPaused }: State) {
+function observe({ running, recorded, moving, changing, row, members = {}, interrupted = [], isPaused }: State) {
   const records = MEMBERS.map((member) => ({
     member,
     names: recorded?.[member] ?? [],
@@ -43,10 +47,14 @@ function diagnoseState({ running, recorded, moving, changing, row, members = {},
       facts: { instances: { running: instances }, ...(recorded && { records }), ...members[name]?.facts },
     };
   });
-  return diagnoseWithText({
+  return {
     ...buildObservation({ members: specs, row }),
     interrupted: interrupted.map((name) => ({ name, run: 'r000001', isPaused })),
-  });
+  };
+}
+
+function diagnoseState(state: State) {
+  return diagnoseWithText(observe(state));
 }
 
 function summarize(state: State): readonly string[] {
@@ -76,7 +84,7 @@ test.each<[string, State, readonly string[]]>([
   [
     'an instance that is recorded elsewhere, during a launch',
     { running: { m3: ['web'] }, recorded: { m1: ['web'] }, changing: 'm3' },
-    ['warning instance-stray elsewhere m3'],
+    ['critical instance-stray elsewhere m3'],
   ],
   [
     'an instance that was created after the records were read',
@@ -127,7 +135,7 @@ test.each<[string, State, readonly string[]]>([
   [
     'an instance that is recorded elsewhere',
     { running: { m3: ['web'] }, recorded: { m1: ['web'] } },
-    ['warning instance-stray elsewhere m3'],
+    ['critical instance-stray elsewhere m3'],
   ],
   [
     'an instance without a record',
@@ -174,9 +182,44 @@ describe('a failed read of the records', () => {
   });
 });
 
+test("a member's own records count if another member read them before a move", () => {
+  const records = [{ member: 'm3', names: ['web'], isMoving: false }];
+  const members = { m3: { facts: { records } } };
+  expect(summarize({ running: { m3: ['web'] }, recorded: { m1: ['web'] }, members })).toEqual([]);
+});
+
+describe('an instance that runs where it is not recorded', () => {
+  const STRAY = { running: { m2: ['vm1'] }, recorded: { m1: ['vm1'] }, interrupted: ['vm1'], isPaused: true };
+  const listCommands = (state: State) =>
+    diagnoseState(state).remediation[0].commands.map(({ member, run }) => `${run.of} ${member}`);
+
+  test('gets its link before it is killed, so that no later start lacks it', () => {
+    expect(summarize(STRAY)).toEqual(['critical instance-stray elsewhere m2']);
+    expect(listCommands(STRAY)).toEqual(['link-instance m1', 'kill-instance m2', 'release-volumes m2']);
+  });
+
+  test('gets no command for a recorded member that is unreachable', () => {
+    const { remediation } = diagnoseState({ ...STRAY, members: { m1: { reach: UNREACHABLE } } });
+    expect(remediation[0].commands.map(({ member }) => member)).toEqual(['m2', 'm2']);
+  });
+
+  test('is explained first, with its own step and its name above the kill', () => {
+    const diagnosis = diagnose(observe({ ...STRAY, members: { m2: FULL_DISK } }), RELEASES);
+    const lines = explanationMessage('prod', diagnosis, FULL_DEPTH).blocks.map(
+      (block) => `${block.kind} ${block.text ?? block.parts?.map((part) => part.text).join('')}`,
+    );
+    const kill = lines.findIndex((line) => line.includes('kill -9'));
+    expect(lines.slice(0, kill).filter((line) => line.startsWith('heading'))).toEqual([
+      expect.stringContaining('vm1 runs on m2, but the cluster records it on m1'),
+    ]);
+    expect(lines[kill - 1]).toContain('vm1 on m2');
+  });
+});
+
 test('no command chooses between copies of which neither is recorded', () => {
   const [step] = diagnoseState({ ...TWICE, recorded: { m2: ['web'] } }).remediation;
   expect(step).toMatchObject({ action: 'stop-instance-copy', isManual: true, commands: [] });
+  expect(step.choices.map(({ text }) => /kill (web on m\d)/.exec(text)[1])).toEqual(['web on m1', 'web on m3']);
 });
 
 test("an instance's name cannot add to the command that kills it", () => {
@@ -218,5 +261,6 @@ test('counts all of 10,000 second copies, and lists commands for the first', () 
   const names = Array.from({ length: 10_000 }, (_, index) => `c${index}`);
   const { findings, remediation } = diagnoseState({ running: { m1: names, m3: names }, recorded: { m1: names } });
   expect(findings[0].title).toBe('10000 instances run on more than one member: m1 and m3');
-  expect(remediation[0].commands).toHaveLength(50);
+  expect(remediation[0].commands).toHaveLength(50 + 1);
+  expect(remediation[0].byHand[0].text).toMatch(/^Kill c0, c1, .*, c48 and c49 on m3,/);
 });

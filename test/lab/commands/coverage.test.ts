@@ -36,10 +36,10 @@ test('the numbers of commands', () => {
     ...rows,
   ]).toMatchInlineSnapshot(`
     [
-      "62 commands with 92 lines",
-      "snap: 88 printed, 76 run, 12 cannot run",
-      "incus: 68 printed, 63 run, 5 cannot run",
-      "lxd: 69 printed, 63 run, 6 cannot run",
+      "64 commands with 95 lines",
+      "snap: 91 printed, 79 run, 12 cannot run",
+      "incus: 71 printed, 66 run, 5 cannot run",
+      "lxd: 72 printed, 66 run, 6 cannot run",
     ]
   `);
 });

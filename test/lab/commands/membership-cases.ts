@@ -1,6 +1,7 @@
 /** Commands about instances and the member list. */
 import { expect } from 'vitest';
 import type { MemberName } from '../../../src/domain/common/ids.ts';
+import { formatShellCommand } from '../../../src/text/shell-commands.ts';
 import { readMemberPids } from '../support/cluster.ts';
 import { offerRebuild } from './apt.ts';
 import type { CommandCase, Session } from './session.ts';
@@ -23,8 +24,34 @@ async function killAndStart(s: Session): Promise<void> {
   await s.paste('m1', { of: 'kill-instance', name: 'web_c1', pid, isVm: false });
   await s.waitFor('m1', `! kill -0 ${pid}`);
   await s.expectUntouched(['m1']);
+  await releaseVolume(s);
+  await restoreLink(s, 'containers', false);
   await s.paste('m1', { of: 'start-instance', name: 'web_c1' });
   expect(await s.lab.instances('m1')).toEqual(['c1', 'web_c1']);
+}
+
+/** A tmpfs in the daemon's mount namespace stands in for the volume, because members have no RBD. */
+async function releaseVolume(s: Session): Promise<void> {
+  const inDaemon = `nsenter -m -t ${await s.readPid('m1')}`;
+  const path = await s.lab.must('m1', `readlink ${s.pkg.dataDir}/containers/web_c1`);
+  await s.waitFor('m1', `${s.pkg.client} list c1 --project web -f csv -c s | grep -q STOPPED`);
+  await s.lab.must('m1', `${inDaemon} mount -t tmpfs none ${path}`);
+  const forRunning = formatShellCommand({ of: 'release-volumes', names: ['c1'] }, s.pkg);
+  expect(await s.lab.sh('m1', forRunning)).toMatchObject({
+    code: 1,
+    stdout: expect.stringContaining('c1 still runs here.'),
+  });
+  expect(await s.paste('m1', { of: 'release-volumes', names: ['web_c1'] })).toContain('Unmounted');
+  expect(await s.succeeds('m1', `${inDaemon} mountpoint -q ${path}`)).toBe(false);
+}
+
+/** Removes the link of the container `web_c1`, and expects the command to create what the daemon would have. */
+async function restoreLink(s: Session, folder: string, isVm: boolean): Promise<void> {
+  const link = `${s.pkg.dataDir}/${folder}/web_c1`;
+  const target = await s.lab.must('m1', `readlink ${s.pkg.dataDir}/containers/web_c1`);
+  await s.lab.must('m1', `rm -f ${link}`);
+  for (let times = 0; times < 2; times += 1) await s.paste('m1', { of: 'link-instance', name: 'web_c1', isVm });
+  expect(await s.lab.must('m1', `readlink ${link}`)).toBe(target.replace('/containers/', `/${folder}/`));
 }
 
 /** Members have no KVM, so a process with the arguments that the probe looks for stands in for QEMU. */
@@ -34,6 +61,7 @@ async function killVm(s: Session): Promise<void> {
   const pid = Number(await s.lab.must('m1', 'systemctl show -P MainPID vm'));
   await s.paste('m1', { of: 'kill-instance', name: 'v1', pid, isVm: true });
   await s.waitFor('m1', `! kill -0 ${pid}`);
+  await restoreLink(s, 'virtual-machines', true);
 }
 
 async function importInstance(s: Session): Promise<void> {
@@ -98,6 +126,9 @@ export const MEMBERSHIP_CASES: readonly CommandCase[] = [
       'restore',
       'kill-instance',
       'kill-instance+isVm',
+      'link-instance',
+      'link-instance+isVm',
+      'release-volumes',
       'start-instance',
       'import-instances',
       'delete-pending-row',

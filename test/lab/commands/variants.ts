@@ -10,6 +10,7 @@ export const SWITCHES: Readonly<Record<string, readonly string[]>> = {
   start: ['isReset'],
   fence: ['kills', 'reboots'],
   'kill-instance': ['isVm'],
+  'link-instance': ['isVm'],
   'apt-install': ['version'],
   refresh: ['isDevmode'],
   'write-patch': ['retryS'],

@@ -3,7 +3,7 @@ import type { FindingKind } from '../../finding/finding-kinds.ts';
 import { groupCopies, readPlacement, type InstanceCopy, type Placement } from '../../cluster/instances.ts';
 import { listLiving } from '../../cluster/history.ts';
 import { isStandalone, type DiagnosisContext, type ReachableMember } from '../diagnosis-context.ts';
-import { createFinding, type Finding } from '../../finding/finding.ts';
+import { createFinding, risksSecondCopy, type Finding } from '../../finding/finding.ts';
 import { memberNames, type MemberName } from '../../common/ids.ts';
 import type { FindingData } from '../../message-params/finding-params.ts';
 import { isOnline } from '../../cluster/liveness.ts';
@@ -153,7 +153,7 @@ function report(
       : { kind: 'instance-stray', members: memberNames(affected), says: { of, ...says } };
   return [
     createFinding(data, {
-      severity: data.kind === 'instance-duplicated' ? 'critical' : 'warning',
+      severity: risksSecondCopy(data) ? 'critical' : 'warning',
       evidence: ownRowEvidence(context, affected),
     }),
   ];

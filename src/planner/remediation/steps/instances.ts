@@ -1,10 +1,10 @@
 /** The steps for evacuated members, and for instances that run twice, in the wrong place, or not at all. */
-import { formatInstances } from '../../../text/stop-gate.ts';
+import { formatInstances, formatProcessName } from '../../../text/stop-gate.ts';
 import type { MemberName } from '../../../domain/common/ids.ts';
 import type { FindingData, MisplacedCopy } from '../../../domain/message-params/finding-params.ts';
-import type { MemberCommand } from '../../../domain/message-params/shell-command.ts';
+import type { ManualStep } from '../../../domain/message-params/shell-command.ts';
 import { runOn } from '../../../procedures/shared/manual-commands.ts';
-import { inflect, listTruncated } from '../../../text/grammar.ts';
+import { inflect, listAll, listTruncated } from '../../../text/grammar.ts';
 import { buildPart, draftFix, draftManual, draftWait, type StepDraft, type StepRules } from '../step-drafts.ts';
 
 export const INSTANCE_STEPS = {
@@ -20,16 +20,13 @@ export const INSTANCE_STEPS = {
   'instance-duplicated': ({ members, names, says: { of, copies, count } }) => {
     if (of === 'decided') {
       const text = `Kill the ${inflect(count, 'copy', 'copies')} of ${formatInstances(copies, count)} on ${names} now or power ${names} off, because a clean shutdown would write to the volume`;
-      return draftFix('stop-instance-copy', members, text, listKills(copies));
+      return { ...draftFix('stop-instance-copy', members, text, []), ...withParts(listKills(copies, members, 'Kill')) };
     }
     const text = `Choose which copy of ${formatInstances(copies, count)} to keep, and kill the others or power their hosts off`;
-    const choices = members.map((member) => ({
-      text: `Only to give up what runs on ${member}`,
-      commands: listKills(copies.filter((copy) => copy.member === member)),
-    }));
+    const choices = listKills(copies, members, 'Only if it is not the copy to keep, kill');
     return { ...draftManual('stop-instance-copy', members, text), choices };
   },
-  'instance-stray': ({ members, names, says: { of, copies, count } }) => {
+  'instance-stray': ({ members, names, says: { of, copies, count } }, { reached }) => {
     const [instances, them] = [formatInstances(copies, count), inflect(count, 'it', 'them')];
     if (of === 'evacuated')
       return draftRestore(members, `Move ${instances} to another member, or else restore ${names} and evacuate again`);
@@ -45,8 +42,13 @@ export const INSTANCE_STEPS = {
         ],
       };
     }
-    const text = `Shut ${instances} on ${names} down from the inside or kill ${them}, before ${inflect(count, 'it is', 'they are')} started elsewhere`;
-    return { ...draftManual('stop-instance-copy', members, text), commands: listKills(copies) };
+    const text = `Shut ${instances} on ${names} down from the inside or kill ${them}, and start ${them} only once status no longer reports ${them} there`;
+    const links = reached.flatMap(({ member }) => {
+      const own = copies.flatMap((one) => (one.other === member ? [{ ...one, of: 'link-instance' } as const] : []));
+      return own.length === 0 ? [] : buildPart(`Link the volume of ${formatNames(own)} on ${member}`, [member], ...own);
+    });
+    const parts = [...links, ...listKills(copies, members, 'Unless already shut down, kill')];
+    return { ...draftManual('stop-instance-copy', members, text), ...withParts(parts) };
   },
   'instance-unverified': ({ members, says }) =>
     draftWait(members, says.of === 'moving' ? 'Wait for the move to end' : undefined),
@@ -66,6 +68,20 @@ function draftRestore(members: readonly MemberName[], text: string): StepDraft {
   return draftFix('restore-member', members, text, commands);
 }
 
-function listKills(copies: readonly MisplacedCopy[]): readonly MemberCommand[] {
-  return copies.flatMap(({ member, name, pid, isVm }) => runOn([member], { of: 'kill-instance', name, pid, isVm }));
+function withParts(byHand: readonly ManualStep[]): Pick<StepDraft, 'byHand' | 'commands'> {
+  return { byHand, commands: byHand.flatMap(({ commands }) => commands) };
+}
+
+function listKills(copies: readonly MisplacedCopy[], members: readonly MemberName[], verb: string): ManualStep[] {
+  return members.flatMap((member) => {
+    const own = copies.flatMap((one) => (one.member === member ? [{ ...one, of: 'kill-instance' } as const] : []));
+    const release = { of: 'release-volumes', names: own.map(({ name }) => name) } as const;
+    const text = `${verb} ${formatNames(own)} on ${member}, and release what stays mounted there`;
+    return own.length === 0 ? [] : buildPart(text, [member], ...own, release);
+  });
+}
+
+/** The list is never truncated, because it stands above destructive commands. */
+function formatNames(copies: readonly MisplacedCopy[]): string {
+  return listAll(copies.map(({ name }) => formatProcessName(name)));
 }
