@@ -9,6 +9,7 @@ import type { RefusalCode } from './enums/refusal-codes.ts';
 import type { Strategy } from './enums/strategy-names.ts';
 import type { RunType } from './enums/operation-names.ts';
 import type { ProblemCode } from './common/problem.ts';
+import type { RunEventFields } from './message-params/event-payloads.ts';
 import type { FindingKind } from './finding/finding-kinds.ts';
 import type { Severity } from './finding/finding.ts';
 import type { IncidentOrigin, IncidentSeverity, IncidentState } from './incident/incident.ts';
@@ -241,6 +242,8 @@ export interface RunData {
   /** The run's scheduled start time, which may be in the past. Null if the run starts on approval. */
   readonly startsAt: string | null;
   readonly steps: readonly { readonly id: string; readonly member: string; readonly state: StepState }[];
+  /** What the members showed when the run paused or ended. Null if there is nothing to report. */
+  readonly instances: RunEventFields['instances'] | null;
   /** The backups that the run's steps created. Like `outputs`, present only for `runs <id>`. */
   readonly backups?: readonly BackupData[];
   readonly outputs?: readonly { readonly id: string; readonly member: string; readonly text: string | null }[];

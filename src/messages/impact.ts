@@ -1,6 +1,6 @@
 /** Says which instances a problem affects: the first few by name, then a count. */
 import { mergeImpacts } from '../domain/incident/incident-impact.ts';
-import { readProcedure } from '../domain/plan/plan.ts';
+import { readAchievedProcedure } from '../domain/run/instance-outcome.ts';
 import type { Run } from '../domain/run/run.ts';
 import { getMessages } from '../procedures/index.ts';
 import {
@@ -41,9 +41,9 @@ export function formatImpact(impact: InstanceImpact, tense: Tense = 'present'): 
 }
 
 /** Says what became of the instances of a run that has ended, or returns null if it changed none for good. */
-export function formatInstanceFate({ plan, state }: Run): string | null {
-  const procedure = readProcedure(plan);
-  const hasCompleted = state === 'succeeded' || state === 'accepted';
+export function formatInstanceFate(run: Run): string | null {
+  const procedure = readAchievedProcedure(run);
+  const hasCompleted = run.state === 'succeeded' || run.state === 'accepted';
   return hasCompleted ? (getMessages(procedure).instanceFate?.(procedure) ?? null) : null;
 }
 

@@ -93,10 +93,11 @@ test('a timeline entry that ends with next steps shows their commands on a separ
 });
 
 test("a long error does not push what a step has left stopped off the run's card", () => {
-  const values = { reason: 'restore-failed', error: 'a~b~'.repeat(50), 'error-2': 'c~d~'.repeat(50), stopped: 'c2' };
+  const values = { reason: 'restore-failed', error: 'a~b~'.repeat(50), 'error-2': 'c~d~'.repeat(50) };
   const note = { code: 'answer', status: 'failed', values };
   const explanation = [
     { code: 'step-open', id: '2-restore', title: 'Restore m2', state: 'failed', member: 'm2', note },
+    { code: 'instances', differing: [], stopped: ['c2'], unread: [] },
   ];
   expect(JSON.stringify(progressBlocks(aRun({ state: 'paused', explanation }), 0))).toContain('Left stopped: c2');
 });

@@ -215,6 +215,20 @@ const run = z.strictObject({
   ...runFields,
   startsAt: timestamp.nullable(),
   steps: z.array(z.strictObject({ id: text, member: text, state: z.enum(STEP_STATES) })).min(1),
+  instances: z
+    .strictObject({
+      differing: z.array(
+        z.strictObject({
+          name: text,
+          planned: z.strictObject({ isRunning: z.boolean(), on: z.array(text) }),
+          recordedOn: text.nullable(),
+          runsOn: z.array(text),
+        }),
+      ),
+      stopped: z.array(text),
+      unread: z.array(text),
+    })
+    .nullable(),
   backups: z
     .array(
       z.strictObject({

@@ -2,6 +2,7 @@
 import { appendFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { endInstances, startInstance } from '../../src/simulator/model/daemon.ts';
+import { findInstance } from '../../src/simulator/model/evacuation.ts';
 import { powerOn } from '../../src/simulator/model/reboot.ts';
 import { requireMember } from '../../src/simulator/model/world.ts';
 import { only } from '../app/world.ts';
@@ -79,6 +80,63 @@ describe.skipIf(process.platform !== 'linux')('on the simulator', () => {
       change();
       expect((await readStatus()).findings.map(({ kind }) => kind)).not.toContain('instance-left-stopped');
     }
+  }, 300_000);
+
+  test('the result, its JSON and the timeline name an instance that did not end as planned', async () => {
+    const cluster = await openSimulatedConsole('restricted', 'healthy');
+    cluster.onReceived('m2', 'lockstep-member evacuate', () => {
+      findInstance(cluster.world, 'web2').instance.config = { 'cluster.evacuate': 'stop' };
+    });
+    await cluster.type('alice', 'evacuate rehearsal m2');
+    const lines = cluster.type('bob', 'approve --confirm-stop 2');
+    const sentences = 'Not as planned: web2 is stopped on m2 (planned: running on m1 or m3). Left stopped: web2.';
+    expect(await expectRun(lines, 'succeeded')).toContain(sentences);
+    expect(findLastData(await lines, 'run').instances).toEqual({
+      differing: [{ name: 'web2', planned: { isRunning: true, on: ['m1', 'm3'] }, recordedOn: 'm2', runsOn: [] }],
+      stopped: ['web2'],
+      unread: [],
+    });
+    expect(JSON.stringify(only(await cluster.type('alice', 'timeline rehearsal'), 'timeline'))).toContain(sentences);
+    await cluster.type('alice', 'restore rehearsal m2');
+    const restored = cluster.type('bob', 'approve --confirm-stop 1');
+    await expectRun(restored, 'succeeded');
+    expect(findLastData(await restored, 'run').instances).toBeNull();
+  }, 300_000);
+
+  test('a move of only the record leads to explain, and a retry is refused at once until the copy has ended', async () => {
+    const cluster = await openSimulatedConsole('restricted', 'evacuation-fails');
+    const [m1, m2] = ['m1', 'm2'].map((name) => requireMember(cluster.world.state, name));
+    const [web2] = m2.instances;
+    let stray;
+    cluster.onReceived('m2', 'lockstep-member evacuate', () => {
+      if (stray !== undefined) return;
+      stray = { ...web2, config: {}, isStray: true };
+      m2.instances.splice(0, 1, stray);
+      m1.instances.push(Object.assign(web2, { pid: null, config: { 'volatile.evacuate.origin': 'm2' } }));
+    });
+    await cluster.type('alice', 'evacuate rehearsal m2');
+    const paused = await expectRun(cluster.type('bob', 'approve --confirm-stop 2'), 'paused');
+    expect(paused).toContain(
+      'web2 runs on m2 but is recorded on m1 (planned: running on m1 or m3). Left stopped: db2.',
+    );
+
+    const countProbes = () => cluster.received.filter(({ text }) => text.startsWith('lockstep-member probe')).length;
+    await expect
+      .poll(async () => only(await cluster.type('alice', 'status rehearsal'), 'status').findings[0], {
+        timeout: 60_000,
+      })
+      .toMatchObject({ kind: 'instance-stray', severity: 'critical' });
+    const before = countProbes();
+    const refused = await expectRun(cluster.type('alice', 'resume retry'), 'paused');
+    expect(refused).toContain('was not started. web2 runs on m2, but the cluster records it on m1');
+    // A gate that waits probes each member about once a second for two minutes.
+    expect(countProbes() - before).toBeLessThan(5 * 3);
+    for (const card of [paused, refused]) {
+      expect(JSON.parse(card).actions.map(({ label }) => label)).toEqual(['Explain', 'Abort', 'Details']);
+    }
+
+    endInstances(cluster.world, m2, [stray]);
+    await expectRun(cluster.type('alice', 'resume retry'), 'succeeded');
   }, 300_000);
 
   test('a host that stays off pauses the run, which continues once the host is back', async () => {

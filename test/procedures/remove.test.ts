@@ -366,7 +366,7 @@ describe('an approved plan', () => {
     expect(verify()).toEqual([]);
     expect(verify({}, {})).toEqual(['still-listed m1', 'still-listed m2']);
     expect(verify({ raft: buildRaft('voter', 'voter', 'spare') })).toEqual(['still-listed m1', 'still-listed m2']);
-    expect(verify({ instances: NO_INSTANCES })).toEqual(['rescued-not-running m1', 'instances-ended']);
+    expect(verify({ instances: NO_INSTANCES })).toEqual(['instances-ended']);
   });
 });
 

@@ -42,7 +42,9 @@ export function buildRunActions(key: string, run: Run): readonly Action[] {
     ...action,
     token: deriveActionToken(key, meaning),
   }));
-  return [...buttons, ...buildCommandActions(key, infoButtons(run))];
+  const explain = { label: 'Explain', line: `explain ${run.cluster}`, style: 'primary' } as const;
+  const first = buildCommandActions(key, run.explanation?.at(-1)?.code === 'explain' ? [explain] : []);
+  return [...first, ...buttons, ...buildCommandActions(key, infoButtons(run))];
 }
 
 /** Returns the read-only buttons of a run's card, which open its details, its timeline or the cluster status. */
@@ -69,6 +71,7 @@ function listButtons(run: Run): readonly RunButton[] {
   if (REPLANNABLE_STATES.has(run.state)) return declaresDead(run.strategy) ? [] : [planAgainButton(run)];
   if (run.state !== 'paused') return [];
   if (findApprovalRequest(run) !== undefined) return [reapprovalButton(run), abortButton(run)];
+  if (run.explanation?.at(-1)?.code === 'explain') return [abortButton(run)];
   const open = listOpenSteps(run);
   const resumeButtons =
     open.length === 0 ? [resumeButton(run), ...acceptButtons(run)] : open.flatMap((step) => stepButtons(run, step));

@@ -10,7 +10,7 @@ import { withDeclaredDead } from './declared-dead.ts';
 import { PACKAGING_IDS, type ClusterObservation } from '../../domain/observation/observation.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import { parseJson } from '../../domain/common/json.ts';
-import { listInterruptedInstances } from '../../domain/run/interrupted-instances.ts';
+import { listInterruptedInstances } from '../../domain/run/instance-outcome.ts';
 import { groupCopies } from '../../domain/cluster/instances.ts';
 import { isTransientStoreError, type Store } from '../../ports/store.ts';
 import {

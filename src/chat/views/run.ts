@@ -9,6 +9,7 @@ import { requiresBreakGlass, readProcedure } from '../../domain/plan/plan.ts';
 import { formatApproveCommand } from '../../messages/cards/plan.ts';
 import { findApprovalRequest } from '../../domain/run/admission.ts';
 import { listHostProgress } from '../../domain/run/host-progress.ts';
+import { findInstanceOutcome, readAchievedProcedure } from '../../domain/run/instance-outcome.ts';
 import { isScheduled, isEnded, type Run, type RunState } from '../../domain/run/run.ts';
 import { isDaemonBack, listStageRecords, getWorstStepState } from '../../domain/run/steps.ts';
 import {
@@ -59,6 +60,7 @@ import { getMessages } from '../../procedures/index.ts';
 import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
 
 export function runData(run: Run): RunData {
+  const found = findInstanceOutcome(run);
   return {
     kind: 'run',
     run: run.id,
@@ -67,6 +69,7 @@ export function runData(run: Run): RunData {
     state: run.state,
     startsAt: run.plan.startsAt === undefined ? null : isoTime(run.plan.startsAt),
     steps: run.steps.map(({ id, member, state }) => ({ id, member, state })),
+    instances: found ? { differing: found.differing, stopped: found.stopped, unread: found.unread } : null,
   };
 }
 
@@ -128,6 +131,7 @@ export function progressBlocks(run: Run, now: number, lines: number = MAX_EXPLAN
 const MAX_EXPLANATION_LINES = 6;
 /** What a run has changed or left behind. No card cuts it, because no button does what is left to do. */
 const LEFTOVERS: ReadonlySet<RunEvent['code']> = new Set([
+  'instances',
   'left-changed',
   'copies-left',
   'quorum-unfinished',
@@ -189,7 +193,7 @@ function outcomeBlocks(run: Run, now: number): readonly Block[] {
   if (!isEnded(run.state)) return [];
   const took = formatRunDuration(run, now);
   // A removal stops nothing, but starts the instances that it has rescued.
-  const isUntouched = run.plan.instancesStopped === 0 && run.strategy !== 'remove';
+  const isUntouched = run.plan.instancesStopped === 0 && run.strategy !== 'remove' && run.explanation === null;
   const parts = [
     formatRecordedCountChange(run),
     run.approvals.length === 0 ? null : `${formatRunDecision(run, '')}.`,
@@ -319,6 +323,7 @@ function commandsAfterRun(run: Run): readonly string[] {
 
 function commandsToContinue(run: Run): readonly string[] {
   if (findApprovalRequest(run) !== undefined) return [formatApproveCommand(run.id, run.plan)];
+  if (run.explanation?.at(-1)?.code === 'explain') return [`explain ${run.cluster}`];
   return run.explanation?.some((event) => event.code === 'abort-and-plan') === true ? [] : [`resume ${run.id} retry`];
 }
 
@@ -328,6 +333,7 @@ function commandsToContinue(run: Run): readonly string[] {
  */
 export function getRunTone(run: Run): Tone {
   const tone = getStateTone(run.state);
+  if (tone === 'good' && findInstanceOutcome(run)?.differing[0] !== undefined) return 'warning';
   if (!requiresBreakGlass(run.plan)) return tone;
   return tone === 'good' ? 'warning' : tone === 'info' ? 'danger' : tone;
 }
@@ -345,10 +351,10 @@ function excludedMemberBlocks(run: Run): readonly Block[] {
   return plan.givenUp === undefined ? [] : [text(strong(RUN_CARD.followUp()), formatExcludedFollowUp(plan.givenUp))];
 }
 
-function resultBlocks({ plan, state, steps }: Run): readonly Block[] {
-  if (state !== 'succeeded' && state !== 'accepted') return [];
-  const procedure = readProcedure(plan);
-  const result = getMessages(procedure).result?.(procedure, steps, getPackaging(plan));
+function resultBlocks(run: Run): readonly Block[] {
+  if (run.state !== 'succeeded' && run.state !== 'accepted') return [];
+  const procedure = readAchievedProcedure(run);
+  const result = getMessages(procedure).result?.(procedure, run.steps, getPackaging(run.plan));
   return result === undefined ? [] : [text(result)];
 }
 

@@ -11,6 +11,7 @@ import type { AccessMode, ChangeWindow } from '../observation/cluster-config.ts'
 import type { ApprovalCountParams } from './access.ts';
 import type { NextCommand } from './actions.ts';
 import type {
+  InstanceDifference,
   LeftChange,
   PlanChangeParams,
   Rejection,
@@ -274,6 +275,8 @@ interface OutcomeEvents {
   };
   'healing-back': { readonly thresholdS: number };
   'instances-started': { readonly started: readonly StartedInstances[] };
+  /** `stopped` have no process on any member that was read, and `unread` are the other members. */
+  instances: { readonly differing: readonly InstanceDifference[] } & Record<'stopped' | 'unread', readonly string[]>;
   'not-in-step': { readonly title: string; readonly next: string; readonly command?: NextCommand };
   vouched: { readonly by: string; readonly steps: readonly StepKey[] };
   found: {
@@ -300,6 +303,7 @@ interface RemediationEvents {
     readonly retry: { readonly by: string; readonly step: string | null; readonly member: MemberName | null } | null;
   };
   'abort-and-plan': { readonly run: RunId; readonly cluster: ClusterName };
+  explain: { readonly cluster: ClusterName };
   look: { readonly cluster: ClusterName };
   recover: { readonly cluster: ClusterName };
   /** A next step that an older Lockstep version stored as text. */

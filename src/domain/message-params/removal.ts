@@ -77,5 +77,4 @@ export interface RemovalRefusals {
   'member-rejoined': { readonly member: MemberName };
   /** The final state. */
   'still-listed': { readonly member: MemberName; readonly reader: MemberName; readonly table: 'nodes' | 'raft_nodes' };
-  'rescued-not-running': { readonly instances: readonly InstanceRef[] };
 }

@@ -73,6 +73,14 @@ export interface StartedInstances {
   readonly all: number;
 }
 
+/** An instance that did not end as planned. Instances are named `PROJECT_NAME`, or `NAME` in the default project. */
+export interface InstanceDifference {
+  readonly name: string;
+  readonly planned: { readonly isRunning: boolean; readonly on: readonly string[] };
+  readonly recordedOn: string | null;
+  readonly runsOn: readonly string[];
+}
+
 export type PlanChangeParams =
   | ({ readonly of: 'other-fact' } & ChangedFact)
   /** Legacy format: older Lockstep versions stored the changed fact as text. */

@@ -43,6 +43,7 @@ const REPLACED_ON_RESUME: ReadonlySet<RunEvent['code']> = new Set([
   'approve-again',
   'abort-and-plan',
   'decide',
+  'explain',
   'way-text',
 ]);
 

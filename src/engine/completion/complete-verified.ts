@@ -3,7 +3,8 @@ import { findPerformingCommand } from '../../domain/finding/remediation-step.ts'
 import { buildNextCommand } from '../../domain/finding/remediation.ts';
 import { formatStepTitle } from '../../messages/remediation-steps.ts';
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
-import { listSkippedMembers, type Plan, restoresHealing, readProcedure } from '../../domain/plan/plan.ts';
+import { listSkippedMembers, type Plan, restoresHealing } from '../../domain/plan/plan.ts';
+import { compareInstances, readAchievedProcedure } from '../../domain/run/instance-outcome.ts';
 import { listUnrevertedChanges } from '../../domain/run/unreverted-changes.ts';
 import { listManualOverrides } from '../../domain/run/manual-override.ts';
 import type { Run } from '../../domain/run/run.ts';
@@ -42,8 +43,10 @@ export async function completeVerifiedRun(
   const holdsRefreshes = remainingSettings.some(({ code }) => code === 'refreshes-held');
   const overrides = listManualOverrides(STEP_TYPES, run);
   const state = overrides.length === 0 ? 'succeeded' : 'accepted';
+  const instances = compareInstances(run, snapshot.observation);
   const summary = [
-    ...buildVerifiedSummary(context, run, holdsRefreshes),
+    ...buildVerifiedSummary(context, { ...run, explanation: instances }, holdsRefreshes),
+    ...instances,
     ...buildSideNotes({ ...run.plan, baseline }, snapshot),
     ...remainingSettings,
   ];
@@ -52,11 +55,11 @@ export async function completeVerifiedRun(
   if (listSkippedMembers(run.plan).length === 0 && state === 'succeeded') await pruneBackups(context);
   const leftovers = await releaseMembers(context, run);
   const undone = run.plan.undoes === undefined ? null : await deps.store.findRun(run.plan.undoes.run);
+  const found = overrides.length === 0 ? [] : [summarizeFindings(diagnosis.findings, getPackaging(diagnosis))];
   const transition = await journal.transition({
     from: ['running'],
     to: state,
-    explanation:
-      overrides.length === 0 ? null : [...overrides, summarizeFindings(diagnosis.findings, getPackaging(diagnosis))],
+    explanation: overrides.length + instances.length === 0 ? null : [...overrides, ...found, ...instances],
     // Mark the incident as mitigated only. An operator or monitoring decides when it is resolved.
     mitigates: hasNoCriticalFindings(diagnosis) ? formatMitigationReason(id, state) : null,
     undoes: undone === null ? null : buildRolledBackChange(context, undone),
@@ -73,8 +76,8 @@ export async function completeVerifiedRun(
  * Builds the verification summary. If the plan excluded a dead member, the summary says what the operator must still do
  * about it.
  */
-function buildVerifiedSummary({ cluster }: RunContext, { plan }: Run, holdsRefreshes: boolean): readonly RunEvent[] {
-  const procedure = readProcedure(plan);
+function buildVerifiedSummary({ cluster }: RunContext, run: Run, holdsRefreshes: boolean): readonly RunEvent[] {
+  const [{ plan }, procedure] = [run, readAchievedProcedure(run)];
   const text = getMessages(procedure).verified?.(procedure, getPackaging(plan));
   if (text !== undefined) return [{ code: 'text', text }];
   const ready = plan.baseline.targets.length;

@@ -5,12 +5,15 @@
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import { hasSentChange } from '../../domain/run/admission.ts';
+import { risksSecondCopy } from '../../domain/finding/finding.ts';
+import { compareInstances } from '../../domain/run/instance-outcome.ts';
 import { listUnrevertedChanges } from '../../domain/run/unreverted-changes.ts';
 import { buildReplanAdvice, buildDecisionPrompt, type Run } from '../../domain/run/run.ts';
 import type { NewTimelineEntry } from '../../domain/timeline/timeline.ts';
 import { STEP_TYPES } from '../../lxd/steps.ts';
 import { readLeaseNotice } from '../lease/run-lease.ts';
 import type { AdmissionDenial, RunOutcome } from '../outcome.ts';
+import { reprobeCluster } from '../reprobe.ts';
 import type { RunContext } from '../run-context.ts';
 import { removeOwnPatch, releaseMembers } from './clean-up.ts';
 import { completeVerifiedRun } from './complete-verified.ts';
@@ -50,8 +53,9 @@ export async function pauseRun(
   const { journal, id } = context;
   const run = await context.journal.read();
   const patches = await removeOwnPatch(context, run);
-  const leftovers = [...patches, ...listUnrevertedChanges(run, { isEnding: false })];
-  const explanation = [...why, ...leftovers, ...(await readLeaseNotice(context)), next ?? buildDecisionPrompt(run)];
+  const [instances, advice = buildDecisionPrompt(run)] = await inspectInstances(context, run);
+  const leftovers = [...instances, ...patches, ...listUnrevertedChanges(run, { isEnding: false })];
+  const explanation = [...why, ...leftovers, ...(await readLeaseNotice(context)), next ?? advice];
   await context.deps.failpoints.hit('before-end');
   const transition = await journal.transition({
     from: ['running'],
@@ -62,6 +66,15 @@ export async function pauseRun(
   // An abort may have been requested while the run was pausing. A paused run has no worker that would handle it later.
   const isAborted = transition.hasChanged && transition.run.abortRequestedBy !== null;
   return isAborted ? abortRun(context, transition.run, 'paused', [...why, ...patches]) : transition.run;
+}
+
+/** Returns what the members show, and the next step if an instance may run twice, which no retry can change. */
+async function inspectInstances(context: RunContext, run: Run): Promise<readonly [readonly RunEvent[], RunEvent?]> {
+  if (!['evacuate', 'restore', 'reboot', 'remove'].includes(run.strategy)) return [[]];
+  const { observation, diagnosis } = await reprobeCluster(context);
+  const instances = compareInstances(run, observation);
+  const hasCopy = diagnosis.findings.some((one) => risksSecondCopy(one) || one.kind === 'instance-unverified');
+  return hasCopy ? [instances, { code: 'explain', cluster: run.cluster }] : [instances];
 }
 
 /** Pauses or ends a `running` run that was denied permission to continue. */
@@ -113,14 +126,15 @@ export async function endAsStale(context: RunContext, run: Run, why: readonly Ru
   return (await journal.transition({ from: [run.state], to: 'stale', explanation, entries })).run;
 }
 
-function abortRun(
+async function abortRun(
   context: RunContext,
   run: Run,
   from: CloseOptions['from'],
   reasons: readonly RunEvent[],
 ): Promise<Run> {
   const aborted: RunEvent = { code: 'aborted', by: run.abortRequestedBy, when: 'under-way' };
-  const why = [aborted, ...reasons, ...listUnrevertedChanges(run, { isEnding: true })];
+  const [instances] = await inspectInstances(context, run);
+  const why = [aborted, ...reasons, ...instances, ...listUnrevertedChanges(run, { isEnding: true })];
   return closeRun(context, run, { from, to: 'aborted', why, next: 'look' });
 }
 

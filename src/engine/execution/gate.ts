@@ -2,6 +2,7 @@
  * Evaluates the gate of a stage on fresh probes, immediately before a step is sent. A postcondition check never waits
  * for the gate, because the step itself may have closed it.
  */
+import { risksSecondCopy } from '../../domain/finding/finding.ts';
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import { checkStageGate } from '../../planner/plan-operation.ts';
 import type { Run } from '../../domain/run/run.ts';
@@ -57,7 +58,9 @@ export async function awaitGate(context: RunContext, run: Run, step: Step): Prom
     const blockers = checkStageGate(input, readProcedure(run.plan), gate, member);
     if (blockers.length === 0) return { kind: 'open' };
     deadline ??= deps.clock.monotonicMs() + gate.waitS * 1000;
-    if (deps.clock.monotonicMs() >= deadline) {
+    // Only an operator can end a stray copy.
+    const isLasting = blockers.some(({ says }) => says.of === 'finding' && risksSecondCopy(says.finding));
+    if (isLasting || deps.clock.monotonicMs() >= deadline) {
       // Like a planner refusal, the reasons are stored as text, so that their params may change between versions.
       const reasons = blockers.map(({ code, says }) => ({
         code,

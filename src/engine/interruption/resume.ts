@@ -13,6 +13,7 @@ import {
   requiresApprover,
   type ResumeRequest,
 } from '../../domain/run/manual-override.ts';
+import { compareInstances } from '../../domain/run/instance-outcome.ts';
 import { acceptsDecision, type Run } from '../../domain/run/run.ts';
 import { listRunSteps, type RunStep } from '../../domain/run/steps.ts';
 import { listUnrevertedChanges } from '../../domain/run/unreverted-changes.ts';
@@ -130,11 +131,12 @@ async function markStepDone({ deps, journal, id }: RunContext, step: PlanStep, b
  */
 async function acceptFinalState(context: RunContext, run: Run, { by }: ResumeRequest): Promise<Run> {
   const { journal, id } = context;
-  const { diagnosis } = await reprobeCluster(context);
+  const { diagnosis, observation } = await reprobeCluster(context);
   const leftovers = await releaseMembers(context, run);
   const explanation: readonly RunEvent[] = [
     { code: 'end-accepted', by },
     summarizeFindings(diagnosis.findings, getPackaging(diagnosis)),
+    ...compareInstances(run, observation),
     ...listManualOverrides(STEP_TYPES, run),
     ...listUnrevertedChanges(run, { isEnding: true }),
     ...leftovers,

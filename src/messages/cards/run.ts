@@ -5,6 +5,7 @@ import type { MemberName } from '../../domain/common/ids.ts';
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import { type Plan, readProcedure } from '../../domain/plan/plan.ts';
 import { measuredDowntime } from '../../domain/run/downtime.ts';
+import { findInstanceOutcome } from '../../domain/run/instance-outcome.ts';
 import { isEnded, type Run, type StepRecord, type StepState } from '../../domain/run/run.ts';
 import {
   getCurrentStageIndex,
@@ -36,7 +37,7 @@ export function formatRunHeadline(run: Run): string {
     case 'paused':
       return `${noun} paused at ${formatProgress(run, 'number-only')}`;
     case 'succeeded':
-      return formatSuccess(run.plan);
+      return `${formatSuccess(run.plan)}${findInstanceOutcome(run)?.differing[0] ? ', but not as planned' : ''}`;
     case 'accepted':
       return `${noun} marked as complete (not verified)`;
     case 'failed':

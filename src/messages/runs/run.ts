@@ -26,7 +26,7 @@ import { formatPlanChange, formatPlanMismatch } from '../plan-changes.ts';
 import { listTruncated, plural } from '../../text/grammar.ts';
 import { formatUnknownCode } from '../../text/unknown-code.ts';
 import { formatDuration, formatScheduledTime } from '../../text/time.ts';
-import { formatAutoStarted, formatVerificationFailure } from './verification.ts';
+import { formatAutoStarted, formatInstanceOutcome, formatVerificationFailure } from './verification.ts';
 import { formatRejection, formatStepSummary, formatStepNote } from './step.ts';
 import { isOperation } from '../../domain/enums/operation-names.ts';
 import { formatRequestCommand } from '../../domain/message-params/operations.ts';
@@ -216,6 +216,7 @@ const NEXT_STEP_MESSAGES: { readonly [C in RemediationCode]: (payload: RunEvent<
     richText`${lxdCommand(`runs ${run}`)} shows how to approve it, or ${lxdCommand(`abort ${run}`)}`,
   'abort-and-plan': ({ run, cluster }) =>
     richText`${lxdCommand(`abort ${run}`)}, then ${lxdCommand(`status ${cluster}`)}`,
+  explain: ({ cluster }) => lxdCommand(`explain ${cluster}`),
   look: ({ cluster }) => lxdCommand(`status ${cluster}`),
   recover: ({ cluster }) => lxdCommand(`recover ${cluster}`),
   'way-text': ({ text }) => text,
@@ -389,6 +390,7 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
   verified: formatVerified,
   'healing-back': ({ thresholdS }) => `cluster.healing_threshold was restored to ${thresholdS} s.`,
   'instances-started': ({ started }, pkg) => formatAutoStarted(started, pkg),
+  instances: formatInstanceOutcome,
   'not-in-step': ({ title, next, command }) =>
     richText`The cluster is not healthy yet: ${title}. ${command === undefined ? next : richText`${next}: ${lxdCommand(formatNextCommand(command))}`}.`,
   vouched: ({ by, steps }) =>

@@ -131,9 +131,8 @@ function summarizeAnswer({ status, values }: ScriptAnswer, pkg: Packaging): stri
   return `${explanation}${formatMemberError(values)}${lists.join('')}`;
 }
 
-/** The result values that list instances or resources. */
+/** The result values that list instances or resources. `stopped` is left to the engine, which sees all members. */
 const LIST_LABELS: ReadonlyMap<string, string> = new Map([
-  ['stopped', 'Left stopped'],
   ['running', 'Running'],
   ['away', 'Not moved back'],
   ['unmoved', 'Not moved'],

@@ -1,8 +1,14 @@
 /** Describes the result of a run's final verification: failed checks, and instances that LXD auto-started. */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { RunId } from '../../domain/common/ids.ts';
-import type { UnmetCheckParams, StartedInstances } from '../../domain/message-params/run-details.ts';
-import { inflect } from '../../text/grammar.ts';
+import type {
+  InstanceDifference,
+  UnmetCheckParams,
+  StartedInstances,
+} from '../../domain/message-params/run-details.ts';
+import { formatReported, inflect, joinSentences, listTruncated } from '../../text/grammar.ts';
+import { formatProcessName } from '../../text/stop-gate.ts';
+import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import { formatRefusalReason } from '../refusals/index.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 
@@ -87,4 +93,19 @@ export function formatAutoStarted(started: readonly StartedInstances[], pkg: Pac
     return `${member}: ${names.join(', ')}${more}`;
   });
   return `${pkg.product} auto-started ${total} ${inflect(total, 'instance that was', 'instances that were')} not running before: ${lists.join('; ')}.`;
+}
+
+export function formatInstanceOutcome({ differing, stopped, unread }: RunEvent<'instances'>): string {
+  return joinSentences(
+    differing.length === 0 ? null : `Not as planned: ${listTruncated(differing.map(formatDifference))}.`,
+    stopped.length === 0 ? null : `Left stopped: ${listTruncated(stopped.map(formatProcessName))}.`,
+    unread.length === 0 ? null : `The instances on ${listTruncated(unread)} could not be checked.`,
+  );
+}
+
+function formatDifference({ name, planned: { isRunning, on }, recordedOn, runsOn }: InstanceDifference): string {
+  const state = runsOn.length === 0 ? 'stopped' : 'recorded';
+  const record = recordedOn === null ? 'is no longer in the cluster' : `is ${state} on ${formatReported(recordedOn)}`;
+  const running = `runs on ${listTruncated(runsOn)}${runsOn.join() === recordedOn ? '' : ` but ${record}`}`;
+  return `${formatProcessName(name)} ${runsOn.length === 0 ? record : running} (planned: ${isRunning ? 'running' : 'stopped'} on ${listTruncated(on, 'or')})`;
 }

@@ -2,6 +2,7 @@
  * Words a timeline entry as one line, such as "Ben approved the recovery". The thread, `timeline` and the report all
  * use these lines. The exports have the stored text, with digests and full identities.
  */
+import { formatInstanceOutcome } from '../runs/verification.ts';
 import { formatInstanceFate } from '../impact.ts';
 import { toDisplayName } from '../../domain/common/person.ts';
 import { richTextToString } from '../../domain/common/rich-text.ts';
@@ -96,6 +97,7 @@ const RUN_LINES: { readonly [C in RunEvent['code']]?: LineFormatter<C> } = {
       formatReturn(run),
       `${capitalize(what)} ${as === 'succeeded' ? as : 'was marked as complete'} after ${formatDuration(seconds * 1000)}`,
       run === undefined ? null : formatInstanceFate(run),
+      ...details.flatMap((one) => (one.code === 'instances' ? formatInstanceOutcome(one) : [])),
       open === undefined ? null : `Still open: ${shorten(open.title)}`,
     );
   },

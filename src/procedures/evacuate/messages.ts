@@ -29,8 +29,7 @@ export const EVACUATE_MESSAGES: ProcedureMessages<'evacuate'> = {
       details: [...formatEveryFate(member, fates), ...(fates.length === 0 ? [] : [formatTargetChoice(pkg)])],
     };
   },
-  verified: ({ members }) =>
-    `${members.join()} is evacuated and runs no instance. Each moved instance that ran before is running.`,
+  verified: ({ members }) => `${members.join()} is evacuated and runs no instance.`,
   stageTitle: (_, stage, pkg) => formatHostStageTitle(stage, pkg),
 };
 
@@ -57,8 +56,7 @@ export const RESTORE_MESSAGES: ProcedureMessages<'restore'> = {
       ],
     };
   },
-  verified: ({ members }) =>
-    `${members.join()} is restored. Its instances are back, and each one that ran before is running.`,
+  verified: ({ members }) => `${members.join()} is restored.`,
   stageTitle: (_, stage, pkg) => formatHostStageTitle(stage, pkg),
 };
 

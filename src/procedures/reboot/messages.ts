@@ -45,8 +45,7 @@ export const REBOOT_MESSAGES: ProcedureMessages<'reboot'> = {
       ...(holdsRefreshes(plan) ? ['Snap refreshes of LXD are held during the run.'] : []),
     ],
   }),
-  verified: ({ details }) =>
-    `Rebooted ${listHosts(details)}. Each is online, and its own instances are back and running.`,
+  verified: ({ details }) => `Rebooted ${listHosts(details)}. Each is online.`,
   stageTitle: (_, stage, pkg) => formatHostStageTitle(stage, pkg),
 };
 

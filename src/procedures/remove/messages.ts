@@ -299,5 +299,4 @@ export const REMOVAL_REFUSALS: RefusalMessages<keyof RemovalRefusals> = {
     ].join(' '),
   'member-rejoined': ({ member }) => `${member} has joined the cluster again since the plan was created.`,
   'still-listed': ({ member, reader, table }) => `The ${table} table on ${reader} still lists ${member}.`,
-  'rescued-not-running': ({ instances }) => `Moved but not running: ${listTruncated(instances.map(formatInstance))}.`,
 };

@@ -1,4 +1,4 @@
-/** The final state of a removal: no survivor lists the member, all of them are online, and their instances run. */
+/** The final state of a removal: no survivor lists the member, all of them are online, and their own instances run. */
 import type { PlannedOperation } from '../../domain/message-params/operations.ts';
 import { checkCluster } from '../../domain/verification/cluster.ts';
 import { checkHost } from '../../domain/verification/host.ts';
@@ -17,7 +17,6 @@ export function verifyRemoval(
   return [
     ...targets.flatMap((target) => checkMember(own, target)),
     ...(operation.details.isHandedOver ? [] : checkUnlisted(own, operation)),
-    ...checkRescued(own, operation),
     // The run touches neither snapd nor patch files.
     ...targets.flatMap(({ member }) => checkHost(own, member)).filter(({ code }) => code.startsWith('instances-')),
     ...checkCluster(own),
@@ -38,22 +37,4 @@ function checkUnlisted(
     const says = { of: 'still-listed', member: requireOnlyMember(operation), reader, table } as const;
     return [{ code: 'operation', member: reader, says, lasting: false } as const];
   });
-}
-
-/** An instance's process is named `PROJECT_NAME`, or `NAME` in the default project. */
-function checkRescued(
-  { observation }: VerificationInput,
-  { details }: PlannedOperation<'remove'>,
-): readonly UnmetCondition[] {
-  const running = new Set(
-    observation.members.flatMap(({ facts }) => facts?.instances?.running ?? []).map(({ name }) => name),
-  );
-  const stopped = details.rescued.filter(
-    ({ project, name, after }) =>
-      after === 'started' && !running.has(project === 'default' ? name : `${project}_${name}`),
-  );
-  const [first] = stopped;
-  if (first === undefined) return [];
-  const instances = stopped.map(({ project, name }) => ({ project, name }));
-  return [{ code: 'operation', member: first.to, says: { of: 'rescued-not-running', instances }, lasting: false }];
 }

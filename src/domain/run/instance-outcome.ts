@@ -1,0 +1,89 @@
+/** Compares what a plan says about each instance with the members' processes and the cluster's records. */
+import { groupCopies, readPlacement, toProcessName } from '../cluster/instances.ts';
+import { memberNames } from '../common/ids.ts';
+import type { RunEvent } from '../message-params/event-payloads.ts';
+import type { PlannedProcedure } from '../message-params/operations.ts';
+import type { InstanceFate } from '../message-params/stop-gate.ts';
+import type { InstanceRef } from '../observation/maintenance-facts.ts';
+import type { ClusterObservation } from '../observation/observation.ts';
+import { listSkippedMembers, readProcedure } from '../plan/plan.ts';
+import { isEnded, listOpenSteps, type Run } from './run.ts';
+import { listAffectedMembers } from './steps.ts';
+
+type Members = readonly string[];
+/** `isWanted`: it ran before or is to be started. `on` is empty if the plan promises nothing. */
+type Planned = InstanceRef & { readonly isWanted: boolean; readonly isRunning: boolean; readonly on: Members };
+
+/** Returns the process names of the instances that an evacuation or restore may have stopped before the run halted. */
+export function listInterruptedInstances(run: Run): readonly string[] {
+  const isHalted = run.state === 'paused' || (isEnded(run.state) && run.state !== 'succeeded');
+  const planned = isHalted && run.strategy !== 'remove' ? listPlanned(run, []) : [];
+  return planned.filter(({ isWanted }) => isWanted).map(toProcessName);
+}
+
+/** Until all steps are done, only an instance that runs where it is not recorded differs from the plan. */
+export function compareInstances(run: Run, { members }: ClusterObservation): readonly RunEvent<'instances'>[] {
+  const hosts = members.filter(({ member }) => !listSkippedMembers(run.plan).includes(member));
+  const planned = new Map(listPlanned(run, memberNames(hosts)).map((one) => [toProcessName(one), one]));
+  // A step also knows the instances that were created after the plan, and names them `PROJECT/NAME`.
+  const labels = run.steps.flatMap(({ note }) => (note?.code === 'answer' && note.values['stopped']?.split(',')) || []);
+  const wanted = new Set(labels.map((label) => label.replace('/', '_')));
+  for (const [name, { isWanted }] of planned) if (isWanted) wanted.add(name);
+  // The daemon may still be moving instances for a step whose outcome is unknown.
+  if (planned.size + wanted.size === 0 || listOpenSteps(run).some(({ state }) => state !== 'failed')) return [];
+  const [copies, { locations, isComplete }] = [groupCopies(members), readPlacement(hosts)];
+  const unread: Members = memberNames(hosts.filter(({ facts }) => !isComplete || facts?.instances == null));
+  const isRead = (name: string): boolean => isComplete && !unread.includes(locations.get(name) ?? '');
+  const isFinal = run.steps.every(({ state }) => state === 'done');
+  const differing = [...planned].flatMap(([name, { isRunning, on }]) => {
+    const [recordedOn, runsOn] = [locations.get(name) ?? null, memberNames(copies.get(name) ?? [])];
+    const isMet = on.includes(recordedOn ?? '') && isRunning === runsOn.length > 0;
+    const differs = on.length > 0 && isRead(name) && (runsOn.some((one) => one !== recordedOn) || (isFinal && !isMet));
+    return differs ? [{ name, planned: { isRunning, on }, recordedOn, runsOn }] : [];
+  });
+  const stopped = [...wanted].filter((name) => locations.has(name) && isRead(name) && !copies.has(name));
+  return [differing, stopped, unread].flat().length === 0 ? [] : [{ code: 'instances', differing, stopped, unread }];
+}
+
+export function findInstanceOutcome({ explanation }: Run): RunEvent<'instances'> | undefined {
+  return explanation?.find((event) => event.code === 'instances');
+}
+
+/** Returns the run's procedure without the rescues that did not end as planned, for the text of its result. */
+export function readAchievedProcedure(run: Run): PlannedProcedure {
+  const [procedure, failed] = [readProcedure(run.plan), findInstanceOutcome(run)?.differing ?? []];
+  if (procedure.details === null || !('rescued' in procedure.details)) return procedure;
+  const rescued = procedure.details.rescued.filter((one) => !failed.some(({ name }) => name === toProcessName(one)));
+  return { ...procedure, details: { ...procedure.details, rescued } };
+}
+
+/** Lists the final state of the instances that the run has begun to move. A later entry overrides an earlier one. */
+function listPlanned(run: Run, all: Members): readonly Planned[] {
+  const touched = listAffectedMembers(run, 'evacuate', 'restore', 'rescue-instances');
+  if (run.plan.operation === undefined || touched.length === 0) return [];
+  const { details, members: home } = run.plan.operation;
+  const others = all.filter((member) => !home.some((one) => one === member));
+  if ('fates' in details) return details.fates.map((one) => fromFate(one, home, others));
+  if ('rescued' in details) return details.rescued.map((one) => plan(one, one.after === 'started', [one.to]));
+  if ('returning' in details) {
+    const first = (details.evacuatesFirst ?? []).map((one) => fromFate(one, all));
+    const returning = details.returning.map((one) => plan(one, one.how !== 'stopped', home));
+    return [...first, ...returning, ...details.starting.map((one) => plan(one, true, home))];
+  }
+  const hosts = 'hosts' in details ? details.hosts.filter(({ member }) => touched.includes(member)) : [];
+  return hosts.flatMap(({ member, fates, guests }) =>
+    fates.map((one) => fromFate(one, guests.map(toProcessName).includes(toProcessName(one)) ? all : [member])),
+  );
+}
+
+function plan(instance: InstanceRef, isRunning: boolean, on: Members): Planned {
+  return { ...instance, isWanted: isRunning, isRunning, on };
+}
+
+/** `away` is where a moved instance ends, unless a restore follows. */
+function fromFate({ fate, ...instance }: InstanceFate, home: Members, away?: Members): Planned {
+  if (fate.kind === 'live-migrated' || fate.kind === 'migrated') return plan(instance, true, away ?? home);
+  if (fate.kind === 'moved') return { ...plan(instance, fate.isStarted, away ?? home), isWanted: false };
+  if (fate.kind === 'stopped') return { ...plan(instance, away === undefined, home), isWanted: true };
+  return fate.kind === 'unaffected' ? plan(instance, false, home) : plan(instance, true, []);
+}

@@ -1,0 +1,158 @@
+/** The comparison of a run's plan with what the members show, and how the run's card states it. */
+import { describe, expect, test } from 'vitest';
+import { runData, runMessage } from '../../src/chat/views/run.ts';
+import { compareInstances, listInterruptedInstances } from '../../src/domain/run/instance-outcome.ts';
+import { formatInstanceFate } from '../../src/messages/impact.ts';
+import { formatInstanceOutcome } from '../../src/messages/runs/verification.ts';
+import { aRun } from '../contract/store-fixtures.ts';
+import { buildObservation, UNREACHABLE } from '../support/observation.ts';
+
+const MEMBERS = ['m1', 'm2', 'm3'];
+const WEB = { project: 'shop', name: 'web' };
+const LIVE = { kind: 'live-migrated' };
+const STOPPED = { kind: 'stopped', cause: 'policy', device: null };
+
+/** A run on m2 with one step. */
+function buildRun(name: string, details: object, step: object = {}) {
+  const kind = { remove: 'rescue-instances', reboot: 'evacuate' }[name] ?? name;
+  const run = aRun({ strategy: name, state: 'running' });
+  const stages = [{ steps: [{ id: '1', member: 'm2', call: { kind } }] }];
+  const steps = [{ ...run.steps[0], id: '1', member: 'm2', state: 'done', attempts: 1, ...step }];
+  return { ...run, steps, plan: { ...run.plan, stages, operation: { name, members: ['m2'], options: {}, details } } };
+}
+
+function evacuate(fate: object, step?: object) {
+  return buildRun('evacuate', { fates: [{ ...WEB, fate }], hostBlockers: [] }, step);
+}
+
+function reboot(fate: object, guests: readonly object[] = []) {
+  return buildRun('reboot', { hosts: [{ member: 'm2', fates: [{ ...WEB, fate }], guests }] });
+}
+
+function restore(how: string) {
+  return buildRun('restore', { returning: [{ ...WEB, from: 'm1', how }], starting: [] });
+}
+
+function remove(after: string) {
+  return buildRun('remove', { rescued: [{ ...WEB, to: 'm1', after }], lost: [], via: 'm1', isConfigured: false });
+}
+
+/** `recorded` and `running` are the members that have the instance's record and its process. */
+function observe(recorded: string | null, running: string | null, { unreachable = '' } = {}) {
+  const name = 'shop_web';
+  const records = MEMBERS.map((member) => ({ member, names: member === recorded ? [name] : [], isMoving: false }));
+  const members = MEMBERS.map((member) =>
+    member === unreachable
+      ? { name: member, reach: UNREACHABLE }
+      : { name: member, facts: { records, instances: { running: member === running ? [{ name, pid: 7 }] : [] } } },
+  );
+  return buildObservation({ members });
+}
+
+function describeOutcome(run, observation): string {
+  return compareInstances(run, observation).map(formatInstanceOutcome).join();
+}
+
+test.for([
+  ['a move', evacuate(LIVE), 'm3', 'm3'],
+  ['a move of a stopped instance', evacuate({ kind: 'moved', isStarted: false }), 'm1', null],
+  ['a move that starts it', evacuate({ kind: 'moved', isStarted: true }), 'm1', 'm1'],
+  ['a stopped instance that stays', evacuate({ kind: 'unaffected' }), 'm2', null],
+  ['a fate that promises nothing', evacuate({ kind: 'unknown' }), 'm1', 'm1'],
+  ['a reboot that stops it meanwhile', reboot(STOPPED), 'm2', 'm2'],
+  ['a reboot that does not move it back', reboot(LIVE, [WEB]), 'm3', 'm3'],
+  ['a restore', restore('live'), 'm2', 'm2'],
+  ['a restore of a stopped instance', restore('stopped'), 'm2', null],
+  ['a rescue', remove('started'), 'm1', 'm1'],
+  ['a rescue without a start', remove('host-answers'), 'm1', null],
+])('reports nothing after %s', ([, run, recorded, running]) => {
+  expect(compareInstances(run, observe(recorded, running))).toEqual([]);
+});
+
+test.for<[string, object, string | null, string | null]>([
+  ['is stopped on m2 (planned: running on m1 or m3). Left stopped: “shop/web”', evacuate(LIVE), 'm2', null],
+  ['runs on m1 (planned: stopped on m2)', evacuate(STOPPED), 'm1', 'm1'],
+  ['runs on m1 (planned: stopped on m1 or m3)', evacuate({ kind: 'moved', isStarted: false }), 'm1', 'm1'],
+  ['is no longer in the cluster (planned: running on m1 or m3)', evacuate(LIVE), null, null],
+  ['runs on m3 (planned: running on m2)', reboot(LIVE), 'm3', 'm3'],
+  ['runs on m1 but is recorded on m2 (planned: running on m2)', restore('live'), 'm2', 'm1'],
+  ['runs on m3 (planned: running on m1)', remove('started'), 'm3', 'm3'],
+  ['is stopped on m1 (planned: running on m1). Left stopped: “shop/web”', remove('started'), 'm1', null],
+])('names an instance that %s', ([text, run, recorded, running]) => {
+  expect(describeOutcome(run, observe(recorded, running))).toBe(`Not as planned: “shop/web” ${text}.`);
+});
+
+test.for([STOPPED, { kind: 'unknown' }])('names what an evacuation leaves stopped with the fate $kind', (fate) => {
+  expect(compareInstances(evacuate(fate), observe('m2', null))).toMatchObject([
+    { differing: [], stopped: ['shop_web'] },
+  ]);
+});
+
+test('names an instance that was created after the plan only if the evacuation stopped it', () => {
+  const run = (values) => buildRun('evacuate', { fates: [] }, { note: { code: 'answer', status: 'done', values } });
+  expect(compareInstances(run({ stopped: 'shop/web' }), observe('m2', null))).toMatchObject([
+    { stopped: ['shop_web'] },
+  ]);
+  expect(compareInstances(run({}), observe('m2', null))).toEqual([]);
+});
+
+describe('after a failed step', () => {
+  const note = { code: 'answer', status: 'failed', values: { stopped: 'shop/web' } };
+  const failed = evacuate(LIVE, { state: 'failed', note });
+
+  test('an instance that the API calls stopped is not, if any member runs it', () => {
+    expect(compareInstances(failed, observe('m1', 'm2'))).toMatchObject([
+      { differing: [{ name: 'shop_web', recordedOn: 'm1', runsOn: ['m2'] }], stopped: [] },
+    ]);
+  });
+
+  test('an instance without a process is stopped, although the step does not say so', () => {
+    expect(compareInstances(evacuate(LIVE, { state: 'failed' }), observe('m2', null))).toMatchObject([
+      { differing: [], stopped: ['shop_web'] },
+    ]);
+  });
+
+  test('an instance that has not been moved yet does not differ', () => {
+    expect(compareInstances(failed, observe('m2', 'm2'))).toEqual([]);
+  });
+
+  test('an instance on an unreachable member is not called stopped', () => {
+    expect(describeOutcome(failed, observe('m2', null, { unreachable: 'm2' }))).toBe(
+      'The instances on m2 could not be checked.',
+    );
+  });
+
+  test('nothing is claimed without the records', () => {
+    expect(compareInstances(failed, buildObservation({ members: MEMBERS.map((name) => ({ name })) }))).toEqual([
+      { code: 'instances', differing: [], stopped: [], unread: MEMBERS },
+    ]);
+  });
+});
+
+test('nothing is claimed while the daemon may still be moving instances', () => {
+  expect(compareInstances(evacuate(LIVE, { state: 'unknown' }), observe('m2', null))).toEqual([]);
+});
+
+test('status does not advise starting an instance that a paused rescue has left stopped', () => {
+  expect(listInterruptedInstances({ ...remove('started'), state: 'paused' })).toEqual([]);
+  expect(listInterruptedInstances({ ...restore('live'), state: 'paused' })).toEqual(['shop_web']);
+});
+
+test('the result of a removal does not claim a rescue that the members contradict', () => {
+  const finish = (observation) => {
+    const run = { ...remove('started'), state: 'succeeded' };
+    return { ...run, explanation: compareInstances(run, observation) };
+  };
+  const card = (run) => runMessage({ run, now: 0, actions: [] });
+  const [rescued, deleted] = [finish(observe('m1', 'm1')), finish(observe(null, null))];
+  expect(card(rescued).tone).toBe('good');
+  expect(JSON.stringify(card(rescued))).toContain('Moved and started');
+  expect(runData(rescued).instances).toBeNull();
+
+  expect(card(deleted)).toMatchObject({ tone: 'warning', summary: 'prod: m2 removed, but not as planned' });
+  expect(JSON.stringify(card(deleted))).not.toContain('Moved and started');
+  expect(formatInstanceFate(deleted)).toBeNull();
+  expect(runData(deleted).instances.differing).toEqual([
+    { name: 'shop_web', planned: { isRunning: true, on: ['m1'] }, recordedOn: null, runsOn: [] },
+  ]);
+});
