@@ -14,6 +14,7 @@ import {
   type ChangeWindow,
   type ClusterConfig,
   DEFAULT_REBOOT_SETTINGS,
+  DEFAULT_SSH_TIMEOUT_MS,
   type Member,
   type RebootSettings,
   type Roles,
@@ -163,7 +164,7 @@ function sshSchema(dirs: BaseDirs): z.ZodType<SshEntry> {
     sudo: FLAG.default(false),
     jump: orNull(JUMP),
     config: orNull(pathSchema(dirs)),
-    timeout: durationSchema('1s', '5m').default(10_000),
+    timeout: durationSchema('1s', '5m').default(DEFAULT_SSH_TIMEOUT_MS),
   }).transform(({ port, knownHosts, key, jump, config, timeout, ...rest }) => ({
     port,
     settings: {

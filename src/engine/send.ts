@@ -6,6 +6,7 @@
 import { assertNever } from '../domain/common/assert-never.ts';
 import type { RunEvent } from '../domain/message-params/event-payloads.ts';
 import type { StepNote } from '../domain/message-params/run-details.ts';
+import { extendTimeout } from '../domain/observation/cluster-config.ts';
 import type { ExecPayload, MemberCall } from '../domain/plan/member-call.ts';
 import { findStepType, type StepParamsOf } from '../domain/plan/step-type.ts';
 import type { PlanStep } from '../domain/plan/step.ts';
@@ -192,7 +193,8 @@ async function send(context: RunContext, run: Run, step: Step, payload: ExecPayl
 
 /** Like cleanup, a check names no code hash. */
 export async function checkPostcondition(context: RunContext, step: PlanStep): Promise<PostconditionResult> {
-  const outcome = await exec(context, step, { call: buildCheckCall(step), timeoutMs: CHECK_TIMEOUT_MS });
+  const timeoutMs = extendTimeout(CHECK_TIMEOUT_MS, context.cluster.ssh);
+  const outcome = await exec(context, step, { call: buildCheckCall(step), timeoutMs });
   const rejection = findRejection(context.cluster, step.call.kind, outcome);
   if (rejection !== null) return { kind: 'unknown', note: { code: 'look-rejected', rejection } };
   if (outcome.kind !== 'exited') return { kind: 'unknown', note: toStepNote(outcome) };

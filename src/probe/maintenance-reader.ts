@@ -2,7 +2,7 @@
 import type { MemberName } from '../domain/common/ids.ts';
 import { err, ok } from '../domain/common/result.ts';
 import type { ProcedureRequest } from '../domain/message-params/operations.ts';
-import type { ClusterConfig, Member } from '../domain/observation/cluster-config.ts';
+import { type ClusterConfig, extendTimeout, type Member } from '../domain/observation/cluster-config.ts';
 import type { MaintenanceObservation, Reading } from '../domain/observation/maintenance-facts.ts';
 import type { MemberCall } from '../domain/plan/member-call.ts';
 import { buildCall, extendCall } from '../lxd/call.ts';
@@ -69,9 +69,10 @@ async function readParts(
     .token()
     .replace(/[^A-Za-z0-9_-]/g, '')
     .slice(0, 64);
+  const timeoutMs = extendTimeout(TIMEOUT_MS, cluster.ssh);
   const outcome = await transport.exec(
     { cluster: cluster.name, member, ssh: cluster.ssh },
-    { call: extendCall(call, { nonce }), timeoutMs: TIMEOUT_MS, maxOutputBytes: MAX_OUTPUT_BYTES },
+    { call: extendCall(call, { nonce }), timeoutMs, maxOutputBytes: MAX_OUTPUT_BYTES },
   );
   if (outcome.kind === 'exited' && Buffer.from(outcome.stdout.subarray(0, 200)).includes('reason=unknown-command')) {
     return err(MAINTENANCE_READ_ERRORS.outdatedProgram(cluster.name));

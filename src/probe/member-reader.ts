@@ -13,7 +13,7 @@ import type {
   RecordSource,
   WarningRecord,
 } from '../domain/listings/records.ts';
-import type { ClusterConfig, Member } from '../domain/observation/cluster-config.ts';
+import { type ClusterConfig, extendTimeout, type Member } from '../domain/observation/cluster-config.ts';
 import { buildCall, type CallArguments } from '../lxd/call.ts';
 import { parseFrame } from '../lxd/parse/frame.ts';
 import {
@@ -77,9 +77,10 @@ export function createMemberReader({ connect, ids }: MemberReaderDeps): MemberRe
     const closeTransport = (): void => void transport.close();
     signal.addEventListener('abort', closeTransport, { once: true });
     try {
+      const timeoutMs = extendTimeout(TIMEOUT_MS, cluster.ssh);
       const outcome = await transport.exec(
         { cluster: cluster.name, member, ssh: cluster.ssh },
-        { call: buildCall(command, { nonce, ...args }), timeoutMs: TIMEOUT_MS, maxOutputBytes: MAX_OUTPUT_BYTES },
+        { call: buildCall(command, { nonce, ...args }), timeoutMs, maxOutputBytes: MAX_OUTPUT_BYTES },
       );
       const failure = findFailure(member.name, command, outcome);
       if (failure !== null) return err(failure);

@@ -3,7 +3,7 @@
  * module handles the fan-out, the nonce, timestamps and the cache of measured binaries. The script and its parsers are
  * in `src/lxd`, and the transport handles connections.
  */
-import type { ClusterConfig, Member } from '../domain/observation/cluster-config.ts';
+import { type ClusterConfig, extendTimeout, type Member } from '../domain/observation/cluster-config.ts';
 import type { ClusterObservation, MemberObservation, Reachability } from '../domain/observation/observation.ts';
 import type { ReleaseTable } from '../domain/observation/release.ts';
 import type { MeasuredBinary } from '../lxd/parse/binary.ts';
@@ -31,7 +31,7 @@ export interface ProberDeps {
 export interface ProbeOptions {
   /** Called once per member, as soon as its probe succeeds or fails. */
   readonly onMember?: (observation: MemberObservation) => void;
-  /** The timeout per member, including connecting. Defaults to 20 s. */
+  /** The timeout per member, including connecting. Defaults to 20 s. A long `ssh.timeout` extends it. */
   readonly timeoutMs?: number;
   /** Run at low priority, so that steps queued for a member go first. */
   readonly yields?: boolean;
@@ -78,7 +78,7 @@ async function probeMember(
   const sentAt = deps.clock.nowMs();
   const outcome = await deps.transport.exec(
     { cluster: cluster.name, member, ssh: cluster.ssh },
-    { call, timeoutMs, maxOutputBytes: MAX_OUTPUT_BYTES, yields },
+    { call, timeoutMs: extendTimeout(timeoutMs, cluster.ssh), maxOutputBytes: MAX_OUTPUT_BYTES, yields },
   );
   const receivedAt = deps.clock.nowMs();
   const observation = { member: member.name, host: member.host, port: member.port, at: receivedAt };

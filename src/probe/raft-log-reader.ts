@@ -1,6 +1,6 @@
 /** Reads how far the raft log of a member reaches. */
 import type { MemberName } from '../domain/common/ids.ts';
-import type { ClusterConfig, Member } from '../domain/observation/cluster-config.ts';
+import { type ClusterConfig, extendTimeout, type Member } from '../domain/observation/cluster-config.ts';
 import type { RaftLog, RaftLogObservation } from '../domain/observation/raft-log.ts';
 import { buildCall } from '../lxd/call.ts';
 import { parseFrame } from '../lxd/parse/frame.ts';
@@ -44,9 +44,10 @@ export async function readRaftLog(
     .token()
     .replace(/[^A-Za-z0-9_-]/g, '')
     .slice(0, 64);
+  const timeoutMs = extendTimeout(TIMEOUT_MS, cluster.ssh);
   const outcome = await transport.exec(
     { cluster: cluster.name, member, ssh: cluster.ssh },
-    { call: buildCall('read-raft-log', { nonce }), timeoutMs: TIMEOUT_MS, maxOutputBytes: MAX_OUTPUT_BYTES },
+    { call: buildCall('read-raft-log', { nonce }), timeoutMs, maxOutputBytes: MAX_OUTPUT_BYTES },
   );
   const reach = classifyExecFailure(outcome);
   if (reach !== null || outcome.kind !== 'exited')

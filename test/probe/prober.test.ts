@@ -107,6 +107,17 @@ describe('cluster probe', () => {
     );
   });
 
+  test.each([
+    [1000, undefined, 20_000],
+    [10_000, undefined, 20_000],
+    [60_000, undefined, 120_000],
+    [60_000, 120_000, 220_000],
+  ])('with an ssh.timeout of %i ms, extends the limit %s to %i ms', async (sshMs, timeoutMs, expected) => {
+    const { prober, sent } = setUp(() => exited(SERVING));
+    await prober.probe({ ...CLUSTER, ssh: { ...CLUSTER.ssh, timeoutMs: sshMs } }, { timeoutMs });
+    expect(sent.map(({ request }) => request.timeoutMs)).toEqual([expected, expected, expected]);
+  });
+
   test('corrects the clock offset by half of the round trip that the script did not use', async () => {
     const setup = setUp(() => {
       setup.tick(1156);

@@ -6,6 +6,7 @@ import { writeFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { basename, join } from 'node:path';
 import type { Problem } from '../../domain/common/problem.ts';
+import { extendTimeout } from '../../domain/observation/cluster-config.ts';
 import type { RunState } from '../../domain/run/run.ts';
 import { ATTACH_ERRORS } from '../../messages/cli/console.ts';
 import type { ChatPort } from '../../ports/chat.ts';
@@ -260,7 +261,7 @@ function createAttachedService(socket: Socket, reader: FrameReader, info: Servic
       const answered = sendRequest({ kind: 'probe', key: computeProbeKey(cluster), timeoutMs });
       const id = lastRequestId;
       memberListeners.set(id, onMember);
-      const timer = setTimeout(() => pending.get(id)?.(null), timeoutMs + DETACH_GRACE_MS);
+      const timer = setTimeout(() => pending.get(id)?.(null), extendTimeout(timeoutMs, cluster.ssh) + DETACH_GRACE_MS);
       const answer = await answered;
       clearTimeout(timer);
       memberListeners.delete(id);

@@ -48,8 +48,15 @@ export interface SshSettings {
    * checked against `knownHostsPath` too.
    */
   readonly jump: string | null;
-  /** Connection timeout. */
+  /** Connection timeout. See also `extendTimeout`. */
   readonly timeoutMs: number;
+}
+
+export const DEFAULT_SSH_TIMEOUT_MS = 10_000;
+
+/** Extends the time limit of a read by twice what `ssh.timeout` exceeds its default, for slow hosts and links. */
+export function extendTimeout(timeoutMs: number, ssh: Pick<SshSettings, 'timeoutMs'>): number {
+  return timeoutMs + 2 * Math.max(0, ssh.timeoutMs - DEFAULT_SSH_TIMEOUT_MS);
 }
 
 /** Returns the login name on a member, or null if it is left to the OpenSSH configuration. */

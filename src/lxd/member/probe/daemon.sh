@@ -69,13 +69,6 @@ collect_api() {
   fi
 }
 
-# Sets $uptime_cs to the hundredths of a second since boot, or to 0 if that is unknown.
-read_uptime() {
-  uptime_cs=0 uptime_s=
-  if [ -r "$PROC/uptime" ]; then read -r uptime_s _ <"$PROC/uptime"; fi
-  case $uptime_s in *.[0-9][0-9]) uptime_cs=$((${uptime_s%.*} * 100 + 1${uptime_s#*.} - 100)) ;; esac
-}
-
 # The samples of the restart counter are at least one second apart. A daemon that gave no answer may have just died, so
 # its second starts now, which gives systemd the time to count the restart.
 await_second_sample() {
@@ -128,17 +121,18 @@ has_opened_global_database() {
 # disables root's .curlrc, in which an `ipv4` line would make curl refuse a Unix socket. The part `http` gets one line
 # with the HTTP status of each request. The query of the resources has no -f, so that LXD's error is kept. Sets $ready_code.
 collect_api_with_curl() {
-  set -- -sS -f -m 3 --unix-socket "$LXD_SOCKET"
-  timeout -k 1 7 curl -q --fail-early \
-    -sS -f -m 2 --unix-socket "$LXD_SOCKET" -o "$parts_dir/ready" -w 'ready %{http_code}\n' http://lxd/internal/ready \
+  request_s=$((3 + extra_s))
+  set -- -sS -f -m "$request_s" --unix-socket "$LXD_SOCKET"
+  timeout -k 1 $((7 + extra_s)) curl -q --fail-early \
+    -sS -f -m $((2 + extra_s)) --unix-socket "$LXD_SOCKET" -o "$parts_dir/ready" -w 'ready %{http_code}\n' http://lxd/internal/ready \
     --next "$@" -o "$parts_dir/api" -w 'api %{http_code}\n' http://lxd/1.0 \
     --next "$@" -o "$parts_dir/local" -w 'local %{http_code}\n' -d "$LOCAL_TABLES_BODY" http://lxd/internal/sql \
-    --next -sS -m 3 --unix-socket "$LXD_SOCKET" -o "$parts_dir/database" -w 'database %{http_code}\n' \
+    --next -sS -m "$request_s" --unix-socket "$LXD_SOCKET" -o "$parts_dir/database" -w 'database %{http_code}\n' \
     "http://lxd$DATABASE_TEST_PATH" \
     --next "$@" -o "$parts_dir/global" -w 'global %{http_code}\n' -d "$GLOBAL_TABLES_BODY" http://lxd/internal/sql \
     --next "$@" -o "$parts_dir/members" -w 'members %{http_code}\n' 'http://lxd/1.0/cluster/members?recursion=1' \
     --next "$@" -o "$parts_dir/autostart" -w 'autostart %{http_code}\n' -d "$AUTOSTART_BODY" http://lxd/internal/sql \
-    --next -sS -m 3 --unix-socket "$LXD_SOCKET" -o "$parts_dir/resources" -w 'resources %{http_code}\n' \
+    --next -sS -m "$request_s" --unix-socket "$LXD_SOCKET" -o "$parts_dir/resources" -w 'resources %{http_code}\n' \
     -d "$RESOURCES_BODY" http://lxd/internal/sql \
     --next "$@" -o "$parts_dir/records" -w 'records %{http_code}\n' -d "$RECORDS_BODY" http://lxd/internal/sql \
     >"$parts_dir/http" 2>"$parts_dir/http.err" </dev/null
@@ -157,12 +151,12 @@ collect_api_with_curl() {
 # repeats the readiness request without -f, because only the response says whether LXD is starting or shutting down.
 collect_tables_before_ready() {
   if has_opened_global_database; then
-    timeout -k 1 4 curl -q -s -m 1 --unix-socket "$LXD_SOCKET" -o "$parts_dir/not-ready" http://lxd/internal/ready \
+    timeout -k 1 4 curl -q -s -m $((1 + extra_s)) --unix-socket "$LXD_SOCKET" -o "$parts_dir/not-ready" http://lxd/internal/ready \
       --next "$@" -o "$parts_dir/local" -w 'local %{http_code}\n' -d "$LOCAL_TABLES_BODY" http://lxd/internal/sql \
       --next "$@" -o "$parts_dir/global" -w 'global %{http_code}\n' -d "$GLOBAL_TABLES_BODY" http://lxd/internal/sql \
       --next "$@" -o "$parts_dir/autostart" -w 'autostart %{http_code}\n' -d "$AUTOSTART_BODY" http://lxd/internal/sql
   else
-    timeout -k 1 4 curl -q -s -m 1 --unix-socket "$LXD_SOCKET" -o "$parts_dir/not-ready" http://lxd/internal/ready \
+    timeout -k 1 4 curl -q -s -m $((1 + extra_s)) --unix-socket "$LXD_SOCKET" -o "$parts_dir/not-ready" http://lxd/internal/ready \
       --next "$@" -o "$parts_dir/local" -w 'local %{http_code}\n' -d "$LOCAL_TABLES_BODY" http://lxd/internal/sql
   fi >>"$parts_dir/http" 2>>"$parts_dir/http.err" </dev/null
 }
@@ -171,7 +165,7 @@ collect_tables_before_ready() {
 # another server. Sets $ready_code.
 # shellcheck disable=SC2086 # $ADMIN is a constant of one or two words.
 collect_api_with_cli() {
-  capture_part waitready "$PROBE_CLI_TIMEOUT_S" $ADMIN waitready --timeout 1
+  capture_part waitready "$PROBE_CLI_TIMEOUT_S" $ADMIN waitready --timeout $((1 + extra_s))
   read -r part_code <"$parts_dir/waitready.rc"
   if [ "$part_code" = 0 ]; then
     ready_code=200

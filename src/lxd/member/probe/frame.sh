@@ -9,15 +9,18 @@
 # Parts are collected as files in $parts_dir: NAME holds the output, NAME.err the errors, and NAME.rc the exit code.
 # Only a part with an exit code is sent, and its errors are sent only if it has no output. The probe uses no
 # here-documents, because some shells write them to the disk, which may be full.
+. probe/load.sh
 
 is_nonce() {
   case $value in *[!A-Za-z0-9_-]*) return 1 ;; esac
   [ "${#value}" -le 64 ]
 }
 
-# Sets $parts_dir. The directory is in memory where possible, so that a member with a full disk can still be probed.
+# Sets $parts_dir and $extra_s. The directory is in memory where possible, so that a member with a full disk can be probed.
 create_parts_dir() {
+  read_uptime
   parts_dir=$(mktemp -d -p "$ROOT/dev/shm" lockstep.XXXXXXXXXX 2>/dev/null) || parts_dir=$(mktemp -d) || exit 70
+  measure_load "$uptime_cs"
   trap 'rm -rf "$parts_dir"' EXIT
   trap 'exit 129' HUP
   trap 'exit 130' INT
