@@ -1,6 +1,7 @@
 /**
  * Reasons why probe output, or a part of it, could not be read. Used when the member gave no error message of its own.
  */
+import { plural } from '../text/grammar.ts';
 
 export const PROBE_READ_ERRORS = {
   daemonTimeout: () => 'the daemon accepted the request but timed out',
@@ -17,9 +18,21 @@ export const PROBE_READ_ERRORS = {
   databaseUnresponsive: () => 'the daemon is ready, but the cluster database is not responding',
   stopping: () => 'skipped because Lockstep is shutting down',
   killed: (signal: string) => `the probe was killed by ${signal}`,
-  timedOut: () => 'the probe timed out',
+  timedOut: (progress = '') => `the probe timed out${progress && ` (${progress})`}`,
   tooLong: () => 'the probe output exceeds the size limit',
 } as const;
+
+/** Takes the values of the probe's progress line, any of which may be empty. */
+export function formatProgress([spawnMs, load, cpus, memory, service, readyCode]: readonly string[]): string {
+  const facts = [
+    load && `load ${load}${cpus && ` on ${plural(Number(cpus), 'CPU')}`}`,
+    memory && `memory pressure ${memory}%`,
+    Number(spawnMs) > 10 && `${spawnMs} ms to start a process`,
+    service && `service ${service}`,
+    readyCode && { 200: 'daemon ready', 503: 'daemon not ready' }[readyCode],
+  ];
+  return facts.filter(Boolean).join(', ');
+}
 
 export const REMOVAL_READ_ERRORS = {
   notOnline: (): string => 'the daemon is not online',

@@ -46,7 +46,8 @@ export interface ExecOutput {
 export type ExecOutcome =
   | ({ readonly kind: 'exited'; readonly code: number } & ExecOutput)
   | ({ readonly kind: 'signalled'; readonly signal: string } & ExecOutput)
-  | ({ readonly kind: 'timed-out' } & ExecOutput)
+  /** `isLoggedIn`: the member accepted the login or sent output during this exec. */
+  | ({ readonly kind: 'timed-out'; readonly isLoggedIn?: true } & ExecOutput)
   | ({ readonly kind: 'lost'; readonly reason: string } & ExecOutput)
   | {
       readonly kind: 'host-key-refused';

@@ -13,9 +13,9 @@ import type {
   RecordSource,
   WarningRecord,
 } from '../domain/listings/records.ts';
-import { type ClusterConfig, extendTimeout, type Member } from '../domain/observation/cluster-config.ts';
+import type { ClusterConfig, Member } from '../domain/observation/cluster-config.ts';
+import type { FailedReach } from '../domain/observation/observation.ts';
 import { buildCall, type CallArguments } from '../lxd/call.ts';
-import { parseFrame } from '../lxd/parse/frame.ts';
 import {
   parseInstanceListing,
   parseMemberLog,
@@ -25,15 +25,8 @@ import {
 } from '../lxd/parse/listings.ts';
 import { parseStepResult } from '../lxd/step-result.ts';
 import { PROBE_READ_ERRORS } from '../messages/probe-errors.ts';
-import type { Ids } from '../ports/system.ts';
-import type { ExecOutcome, Transport } from '../ports/transport.ts';
-import { classifyExecFailure } from './reachability.ts';
-
-export interface MemberReaderDeps {
-  /** Creates a new transport on each call. The reader closes it. */
-  readonly connect: () => Transport;
-  readonly ids: Pick<Ids, 'token'>;
-}
+import type { ExecOutcome } from '../ports/transport.ts';
+import { type ConnectingDeps, readFrame, withNewTransport } from './read-frame.ts';
 
 export interface ReadTarget {
   readonly cluster: ClusterConfig;
@@ -56,12 +49,10 @@ export interface MemberReader {
   log(target: ReadTarget, range: LogRange): Promise<ReadResult<MemberLog>>;
 }
 
-/** Covers connecting and the time limits that the commands apply on the member. */
-const TIMEOUT_MS = 60_000;
-/** A member sends at most 4 MiB of records. */
-const MAX_OUTPUT_BYTES = 5 * 1024 * 1024;
+/** Covers connecting and the commands' own time limits. A member sends at most 4 MiB of records. */
+const LIMITS = { timeoutMs: 60_000, maxOutputBytes: 5 * 1024 * 1024 };
 
-export function createMemberReader({ connect, ids }: MemberReaderDeps): MemberReader {
+export function createMemberReader(deps: ConnectingDeps): MemberReader {
   async function read<T>(
     { cluster, member, signal }: ReadTarget,
     command: string,
@@ -69,28 +60,12 @@ export function createMemberReader({ connect, ids }: MemberReaderDeps): MemberRe
     parse: (output: ListingOutput) => ReadResult<T>,
   ): Promise<ReadResult<T>> {
     if (signal.aborted) return err({ kind: 'failed', member: member.name, text: PROBE_READ_ERRORS.stopping() });
-    const nonce = ids
-      .token()
-      .replace(/[^A-Za-z0-9_-]/g, '')
-      .slice(0, 64);
-    const transport = connect();
-    const closeTransport = (): void => void transport.close();
-    signal.addEventListener('abort', closeTransport, { once: true });
-    try {
-      const timeoutMs = extendTimeout(TIMEOUT_MS, cluster.ssh);
-      const outcome = await transport.exec(
-        { cluster: cluster.name, member, ssh: cluster.ssh },
-        { call: buildCall(command, { nonce, ...args }), timeoutMs, maxOutputBytes: MAX_OUTPUT_BYTES },
-      );
-      const failure = findFailure(member.name, command, outcome);
-      if (failure !== null) return err(failure);
-      const frame = parseFrame('stdout' in outcome ? outcome.stdout : new Uint8Array(), nonce);
-      if (!frame.ok) return err({ kind: 'failed', member: member.name, text: frame.error.text });
-      return parse({ member: member.name, parts: frame.value.parts });
-    } finally {
-      signal.removeEventListener('abort', closeTransport);
-      await transport.close();
-    }
+    const build = (nonce: string) => buildCall(command, { nonce, ...args });
+    const { outcome, frame } = await withNewTransport(deps, signal, (own) =>
+      readFrame(own, cluster, member, build, LIMITS),
+    );
+    if (!frame.ok) return err(toFailure(member.name, command, outcome, frame.error));
+    return parse({ member: member.name, parts: frame.value.parts });
   }
 
   return {
@@ -107,12 +82,10 @@ export function createMemberReader({ connect, ids }: MemberReaderDeps): MemberRe
   };
 }
 
-function findFailure(member: string, command: string, outcome: ExecOutcome): ReadFailure | null {
+function toFailure(member: string, command: string, outcome: ExecOutcome, reach: FailedReach): ReadFailure {
   // An installed program refuses a command or an argument that was added after it.
   const result = outcome.kind === 'exited' ? parseStepResult(command, outcome.stdout, outcome.code) : null;
   if (result?.kind === 'said' && result.status === 'refused') return { kind: 'program-outdated', member };
-  const reach = classifyExecFailure(outcome);
-  if (reach === null || reach.kind === 'answered') return null;
   if (reach.kind === 'program-missing') return { kind: 'program-missing', member };
-  return { kind: reach.kind === 'garbled' ? 'failed' : 'ssh-failed', member, text: reach.text };
+  return { kind: ['garbled', 'slow'].includes(reach.kind) ? 'failed' : 'ssh-failed', member, text: reach.text };
 }

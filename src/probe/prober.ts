@@ -3,22 +3,18 @@
  * module handles the fan-out, the nonce, timestamps and the cache of measured binaries. The script and its parsers are
  * in `src/lxd`, and the transport handles connections.
  */
-import { type ClusterConfig, extendTimeout, type Member } from '../domain/observation/cluster-config.ts';
-import type { ClusterObservation, MemberObservation, Reachability } from '../domain/observation/observation.ts';
+import type { ClusterConfig, Member } from '../domain/observation/cluster-config.ts';
+import type { ClusterObservation, MemberObservation } from '../domain/observation/observation.ts';
 import type { ReleaseTable } from '../domain/observation/release.ts';
 import type { MeasuredBinary } from '../lxd/parse/binary.ts';
-import { parseFrame } from '../lxd/parse/frame.ts';
 import type { LogMatcher } from '../lxd/parse/log.ts';
 import { parseMember } from '../lxd/parse/member.ts';
 import { buildProbeCall } from '../lxd/probe-calls.ts';
-import type { Clock, Ids, Log } from '../ports/system.ts';
-import type { Transport } from '../ports/transport.ts';
-import { classifyExecFailure } from './reachability.ts';
+import type { Clock, Log } from '../ports/system.ts';
+import { readFrame, type ReaderDeps } from './read-frame.ts';
 
-export interface ProberDeps {
-  readonly transport: Transport;
+export interface ProberDeps extends ReaderDeps {
   readonly clock: Clock;
-  readonly ids: Pick<Ids, 'token'>;
   readonly log: Log;
   readonly releases: ReleaseTable;
   readonly patterns: readonly LogMatcher[];
@@ -70,33 +66,16 @@ async function probeMember(
 ): Promise<MemberObservation> {
   const cacheKey = `${member.host}:${String(member.port)}`;
   const knownBinaries = cache.get(cacheKey) ?? new Map<string, MeasuredBinary>();
-  const nonce = deps.ids
-    .token()
-    .replace(/[^A-Za-z0-9_-]/g, '')
-    .slice(0, 64);
-  const call = buildProbeCall({ nonce, knownBinaries: [...knownBinaries.keys()] });
+  const buildCall = (nonce: string) => buildProbeCall({ nonce, knownBinaries: [...knownBinaries.keys()] });
+  const limits = { timeoutMs, maxOutputBytes: MAX_OUTPUT_BYTES, yields };
   const sentAt = deps.clock.nowMs();
-  const outcome = await deps.transport.exec(
-    { cluster: cluster.name, member, ssh: cluster.ssh },
-    { call, timeoutMs: extendTimeout(timeoutMs, cluster.ssh), maxOutputBytes: MAX_OUTPUT_BYTES, yields },
-  );
+  const { frame } = await readFrame(deps, cluster, member, buildCall, limits);
   const receivedAt = deps.clock.nowMs();
   const observation = { member: member.name, host: member.host, port: member.port, at: receivedAt };
-  const withoutFacts = (reach: Reachability): MemberObservation => ({ ...observation, reach, facts: null });
-  const reach = classifyExecFailure(outcome);
-  if (reach !== null || outcome.kind !== 'exited') return withoutFacts(reach ?? { kind: 'lost', text: outcome.kind });
-  const frame = parseFrame(outcome.stdout, nonce);
-  if (!frame.ok) return withoutFacts({ kind: 'garbled', text: frame.error.text });
+  if (!frame.ok) return { ...observation, reach: frame.error, facts: null };
   const { releases, patterns, installation } = deps;
-  const installationOption = installation === undefined ? {} : { installation };
-  const parsed = parseMember(frame.value, {
-    receivedAt,
-    sentAt,
-    knownBinaries,
-    releases,
-    patterns,
-    ...installationOption,
-  });
+  const context = { receivedAt, sentAt, knownBinaries, releases, patterns };
+  const parsed = parseMember(frame.value, installation === undefined ? context : { ...context, installation });
   cache.set(cacheKey, parsed.measured);
   return { ...observation, reach: { kind: 'answered' }, facts: parsed.facts };
 }

@@ -3,8 +3,9 @@
  * The error text is truncated and stored in the observation, and remains untrusted.
  */
 import { assertNever } from '../domain/common/assert-never.ts';
-import type { Reachability } from '../domain/observation/observation.ts';
+import type { FailedReach } from '../domain/observation/observation.ts';
 import { clipText, decodeText } from '../lxd/parse/bytes.ts';
+import { parseProgress } from '../lxd/parse/frame.ts';
 import { isSudoRefusal } from '../lxd/parse/sudo.ts';
 import type { ExecOutcome } from '../ports/transport.ts';
 import { PROBE_READ_ERRORS } from '../messages/probe-errors.ts';
@@ -17,14 +18,15 @@ const PROGRAM_USAGE_EXIT = 64;
 const PROGRAM_ERROR = /^lockstep-member: /m;
 
 /** Returns why the exec failed, or null if the script completed and its output can be parsed. */
-export function classifyExecFailure(outcome: ExecOutcome): Reachability | null {
+export function classifyExecFailure(outcome: ExecOutcome): FailedReach | null {
   switch (outcome.kind) {
     case 'exited':
       return classifyExit(outcome);
     case 'signalled':
       return { kind: 'lost', text: PROBE_READ_ERRORS.killed(clipText(outcome.signal)) };
     case 'timed-out':
-      return { kind: 'timed-out', text: PROBE_READ_ERRORS.timedOut() };
+      if (outcome.isLoggedIn !== true) return { kind: 'timed-out', text: PROBE_READ_ERRORS.timedOut() };
+      return { kind: 'slow', text: PROBE_READ_ERRORS.timedOut(parseProgress(outcome.stdout).text) };
     case 'lost':
       return { kind: 'lost', text: clipText(outcome.reason) };
     case 'host-key-refused':
@@ -39,7 +41,7 @@ export function classifyExecFailure(outcome: ExecOutcome): Reachability | null {
   }
 }
 
-function classifyExit(outcome: Extract<ExecOutcome, { kind: 'exited' }>): Reachability | null {
+function classifyExit(outcome: Extract<ExecOutcome, { kind: 'exited' }>): FailedReach | null {
   const stderr = decodeText(outcome.stderr.subarray(0, 16_384));
   const ranNothing = outcome.code !== 0 && outcome.stdout.length === 0;
   // Checked first, because sudo reports a missing program in the same form as a refusal.

@@ -205,5 +205,5 @@ function toStagingStatus({ cluster }: SshTarget, outcome: ExecOutcome, result: S
   }
   if (result?.kind === 'unknown' && result.isCutOff) return { kind: 'refused', reason: 'too-slow', values: {} };
   const reach = classifyExecFailure(outcome);
-  return { kind: 'no-answer', text: reach !== null && 'text' in reach ? reach.text : outcome.kind };
+  return { kind: 'no-answer', text: reach?.text ?? outcome.kind };
 }

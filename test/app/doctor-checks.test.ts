@@ -31,6 +31,13 @@ async function listM2Checks(reach: Reachability): Promise<readonly string[]> {
   return checks.filter(({ target }) => target.endsWith('/m2')).map(({ id, state }) => `${id} ${state}`);
 }
 
+test('names a curl that cannot connect to a working daemon', async () => {
+  const observation = buildObservation({ members: threeMemberSpecs({}, { m2: { facts: { isCurlBlocked: true } } }) });
+  expect(await listProblems(observation)).toMatchObject([
+    { target: 'prod/m2', id: 'commands', state: 'fail', next: expect.stringContaining('AppArmor') },
+  ]);
+});
+
 describe('a member that cannot be probed', () => {
   test.each([
     [{ kind: 'unreachable', text: '' }, ['reachable fail']],
@@ -41,6 +48,7 @@ describe('a member that cannot be probed', () => {
     [{ kind: 'sudo-refused', text: '' }, ['reachable ok', 'host-key ok', 'login ok', 'sudo fail']],
     [{ kind: 'garbled', text: '' }, ['reachable ok', 'host-key ok', 'login ok', 'answer fail']],
     [{ kind: 'timed-out', text: '' }, ['reachable ok', 'host-key ok', 'login ok', 'answer fail']],
+    [{ kind: 'slow', text: '' }, ['reachable ok', 'host-key ok', 'login ok', 'answer fail']],
     [{ kind: 'lost', text: '' }, ['reachable ok', 'host-key ok', 'login ok', 'answer fail']],
   ] as const)('lists the checks up to the first failure for %o', async (reach, expected) => {
     expect(await listM2Checks(reach)).toEqual(expected);

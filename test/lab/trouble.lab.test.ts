@@ -175,4 +175,16 @@ describe('during a run', () => {
   });
 });
 
+test('a member whose login works but whose probe times out is overloaded, until ssh.timeout is raised', async () => {
+  await begin('healthy');
+  await lab.slow('m3', 22);
+  const slow = await runConsole(consoleOptions('alice', 'status lab'));
+  expect(requireLastData(slow, 'status').findings, formatConsoleResult(slow)).toMatchObject([
+    { kind: 'probe-incomplete', members: ['m3'], title: 'm3 is overloaded or slow' },
+  ]);
+  const config = await writeConfig(lab.clustersYaml.replace('timeout: 10s', 'timeout: 30s'));
+  expectHealthyStatus(await runConsole({ ...consoleOptions('alice', 'status lab'), config }));
+  await lab.slow('m3', 0);
+});
+
 test('leaves nothing of the lab on this machine', () => expectNothingLeft(lab));

@@ -94,7 +94,9 @@ function listCommands(script: string): readonly string[] {
 
 /** Returns the sorted names that the scripts call and that are neither builtins nor their own functions. */
 function listExternalCommands(scripts: readonly string[]): readonly string[] {
-  const functions = new Set(scripts.flatMap(listFunctions));
+  // A function that wraps the command of its own name still needs that command.
+  const isWrapper = (name: string): boolean => scripts.some((script) => script.includes(`command ${name} `));
+  const functions = new Set(scripts.flatMap(listFunctions).filter((name) => !isWrapper(name)));
   const called = scripts.flatMap(listCommands).filter((word) => !functions.has(word) && !SHELL_BUILTIN.test(word));
   return [...new Set(called)].sort();
 }

@@ -1,6 +1,7 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { classifyExecFailure } from '../../src/probe/reachability.ts';
 import { createOnlineMember, type FakeMemberRoot } from '../support/member-root.ts';
-import { PROBE_CALL, parseProbeOutput } from '../support/probe.ts';
+import { PROBE_CALL, parseProbeOutput, probe } from '../support/probe.ts';
 
 const CALM = {
   'proc/uptime': '100.00 50.00\n',
@@ -47,5 +48,28 @@ describe.each(['sh', 'bash'])('the time limits of the probe in %s', (shell) => {
 
   test.each(Object.entries(SLOW))('are extended on a host with %s', (_, files) => {
     expect(readLimits(createMember({ ...CALM, ...files }), shell)).toEqual({ unit: 11, api: 23, ready: 10 });
+  });
+});
+
+describe('the load', () => {
+  const OVERLOADED = { ...CALM, ...SLOW['memory pressure'], ...SLOW['a slow start of processes'] };
+  const LOAD = 'load 15.90 on 4 CPUs, memory pressure 63%, 40 ms to start a process';
+
+  test('is a fact only on an overloaded host', () => {
+    expect(probe(createMember(CALM))).not.toHaveProperty('overload');
+    expect(probe(createMember(OVERLOADED)).overload).toBe(`${LOAD}, service active, daemon ready`);
+  });
+
+  test('is reported with whatever else arrived before a timeout, wherever the output ends', () => {
+    const { stdout } = createMember(OVERLOADED).call(PROBE_CALL);
+    const classify = (length: number) =>
+      classifyExecFailure({ kind: 'timed-out', isLoggedIn: true, stdout: stdout.subarray(0, length) });
+    const results = Array.from({ length: 400 }, (_, length) => Object.values(classify(length)).join(': '));
+    expect([...new Set(results)]).toEqual([
+      'slow: the probe timed out',
+      `slow: the probe timed out (${LOAD})`,
+      `slow: the probe timed out (${LOAD}, service active)`,
+      `slow: the probe timed out (${LOAD}, service active, daemon ready)`,
+    ]);
   });
 });

@@ -55,6 +55,7 @@ test('matches the golden refusals of unblock-dead-row', async () => {
     'all members are reachable': unblock(() => downgradedAll()),
     'two members are unreachable': dead({ m2: { reach: UNREACHABLE } }),
     'the connection times out': reach({ kind: 'timed-out', text: 'x' }),
+    'the host is overloaded': reach({ kind: 'slow', text: 'x' }),
     'the login is refused': reach({ kind: 'auth-failed', text: 'x' }),
     'its host key changed': reach({ kind: 'host-key-refused', reason: 'changed', text: 'x' }),
     'sudo is refused': reach({ kind: 'sudo-refused', text: 'x' }),

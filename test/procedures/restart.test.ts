@@ -83,6 +83,11 @@ function listReasons(result: PlannerResult): readonly string[] {
 }
 
 describe('the plan', () => {
+  test('kills no daemon that timed out on an overloaded host', () => {
+    const starved = { ...HUNG, facts: { ...HUNG.facts, overload: 'load 40' } };
+    expect(listReasons(plan(observe([ONLINE, starved, ONLINE]), ['m2']))).toEqual(['daemon-unclear']);
+  });
+
   test('reloads online daemons one at a time, the leader last', () => {
     expect(listStages(plan(observe([ONLINE, ONLINE, ONLINE])))).toEqual(reloads('m2', 'm3', 'm1'));
   });

@@ -106,8 +106,10 @@ export function createHostQueue(dependencies: HostQueueDeps): HostQueue {
   async function run(exec: QueuedExec, { preempted }: Turn): Promise<ExecOutcome | null> {
     const { target, request, requestedMs, timeoutSignal } = exec;
     const output = createOutputCollector(request.maxOutputBytes ?? DEFAULT_MAX_OUTPUT_BYTES);
+    const previous = cached;
     const result = await attempt(exec, output, AbortSignal.any([timeoutSignal, preempted]));
     if (result === 'late') return busyOutcome();
+    const isLoggedIn = (cached !== null && cached !== previous) || !output.isSilent();
     // Close the connection unless the command finished cleanly. Late output on a leftover channel would interfere with
     // the next command.
     if (result.kind !== 'ended' || !result.complete) dropConnection();
@@ -122,7 +124,7 @@ export function createHostQueue(dependencies: HostQueueDeps): HostQueue {
     // A reboot ends the connection on purpose, so the caller decides whether this is a problem.
     if (outcome.kind === 'lost') log.info('ssh exec lost', { member: target.member.name, reason: outcome.reason });
     else log.debug('ssh exec', { member: target.member.name, outcome: outcome.kind });
-    return outcome;
+    return outcome.kind === 'timed-out' && isLoggedIn ? { ...outcome, isLoggedIn } : outcome;
   }
 
   async function runInTurn(exec: QueuedExec): Promise<ExecOutcome> {

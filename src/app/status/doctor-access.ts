@@ -1,10 +1,10 @@
 /** The `doctor` checks of Lockstep's access to a member: SSH, root, `lockstep-member` and the member's policy. */
 import { hasHarmfulProbe } from '../../domain/diagnosis/access/member-program.ts';
 import type {
+  FailedReach,
   MemberFacts,
   MemberObservation,
   ProgramFacts,
-  Reachability,
 } from '../../domain/observation/observation.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
 import { listAllowedGroups } from '../../domain/policy/member-access.ts';
@@ -32,9 +32,7 @@ const LOGIN_CHECKS = ['reachable', 'host-key', 'login'];
  * The check that each failure belongs to, and whether it proves that the SSH login succeeded. A host key or login error
  * proves nothing about the member, because it may come from a jump host or a local file.
  */
-const FAILURES: Readonly<
-  Record<Exclude<Reachability['kind'], 'answered'>, { readonly id: string; readonly isLoggedIn: boolean }>
-> = {
+const FAILURES: Readonly<Record<FailedReach['kind'], { readonly id: string; readonly isLoggedIn: boolean }>> = {
   unreachable: { id: 'reachable', isLoggedIn: false },
   'host-key-refused': { id: 'host-key', isLoggedIn: false },
   'auth-failed': { id: 'login', isLoggedIn: false },
@@ -43,6 +41,7 @@ const FAILURES: Readonly<
   'program-missing': { id: 'program', isLoggedIn: true },
   'program-refused': { id: 'access', isLoggedIn: true },
   'timed-out': { id: 'answer', isLoggedIn: true },
+  slow: { id: 'answer', isLoggedIn: true },
   lost: { id: 'answer', isLoggedIn: true },
   garbled: { id: 'answer', isLoggedIn: true },
 };

@@ -7,6 +7,7 @@ import { isSupported, type ClusterObservation, type MemberObservation } from '..
 import {
   formatClockSkewHint,
   formatLockedHint,
+  BLOCKED_CURL_HINT,
   formatMissingCommandsHint,
   formatInvalidLockFileHint,
   formatSnapMissingHint,
@@ -104,6 +105,7 @@ function lxdCheck(member: MemberObservation, target: string): DoctorCheck {
  * of them is run.
  */
 function commandsCheck(member: MemberObservation, target: string): readonly DoctorCheck[] {
+  if (member.facts?.isCurlBlocked) return [{ id: 'commands', target, state: 'fail', next: BLOCKED_CURL_HINT }];
   const lacks = member.facts?.lacks ?? null;
   if (lacks === null) return [];
   const missing = MEMBER_COMMANDS.filter(({ name }) => lacks.includes(name));

@@ -6,7 +6,7 @@
  * restart can therefore widen a recorded interval, but cannot make it wrong.
  */
 import { hasLiveRead } from '../../domain/cluster/freshness.ts';
-import { listMembersWithoutQuorum } from '../../domain/diagnosis/health.ts';
+import { listMembersWithoutQuorum, listSlowHosts } from '../../domain/diagnosis/health.ts';
 import { assessImpact } from '../../domain/diagnosis/impact.ts';
 import { NO_IMPACT, type InstanceImpact } from '../../domain/message-params/impact.ts';
 import * as z from 'zod';
@@ -44,6 +44,7 @@ export function computeMemberStates(observation: ClusterObservation, diagnosis: 
   // During a quorum recovery, a survivor can rejoin the old cluster, which has a quorum of its own.
   const withoutQuorum = listMembersWithoutQuorum(diagnosis).filter((member) => leaderless.includes(member));
   const states = diagnosis.members.map((each) => {
+    if (listSlowHosts(diagnosis).some(({ member }) => member === each.member)) return [each.member, 'unknown'] as const;
     const state = withoutQuorum.includes(each.member) ? 'waiting' : getMemberState(each, patched);
     return [each.member, state === 'serving' && leaderless.includes(each.member) ? 'unknown' : state] as const;
   });

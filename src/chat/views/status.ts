@@ -3,7 +3,7 @@
  * and as null in the data.
  */
 import type { StatusData } from '../../domain/json-output.ts';
-import { isHealthy, listDownHosts, listStaleEntries } from '../../domain/diagnosis/health.ts';
+import { isHealthy, listDownHosts, listSlowHosts, listStaleEntries } from '../../domain/diagnosis/health.ts';
 import type { Diagnosis, MemberAssessment, Triage } from '../../domain/diagnosis/types.ts';
 import type { FindingKind } from '../../domain/finding/finding-kinds.ts';
 import { risksSecondCopy, type Finding } from '../../domain/finding/finding.ts';
@@ -12,6 +12,7 @@ import { formatPlainFindingTitle, formatFindingTitle } from '../../messages/find
 import { hasImpact, NO_IMPACT, type InstanceImpact } from '../../domain/message-params/impact.ts';
 import { formatImpact } from '../../messages/impact.ts';
 import { formatSilence } from '../../messages/findings/connectivity.ts';
+import { formatSlowHosts } from '../../messages/findings/incomplete-probe.ts';
 import { formatMissingMembersYaml } from '../../messages/findings/inventory.ts';
 import { takeFitting, countPhoneLines, PHONE_WIDTH } from '../budget.ts';
 import { joinSentences, truncateSentences } from '../../text/grammar.ts';
@@ -213,6 +214,7 @@ function impactBlocks({ diagnosis, impact }: StatusView, { stated }: FindingList
       : impact[group];
   const sentences = joinSentences(
     ...diagnosis.findings.map((one) => (one.kind === 'member-unreachable' ? formatSilence(one) : null)),
+    formatSlowHosts(listSlowHosts(diagnosis)) || null,
     formatImpact({
       ...impact,
       down: omitIfStated('down', 'instance-left-stopped'),
@@ -223,6 +225,7 @@ function impactBlocks({ diagnosis, impact }: StatusView, { stated }: FindingList
 }
 
 function repeatsMemberState(finding: Finding): boolean {
+  if (finding.kind === 'probe-incomplete') return finding.says.of === 'slow';
   return finding.kind === 'member-unreachable' || (finding.kind === 'daemon-down' && finding.says.of === 'stopped');
 }
 
@@ -235,6 +238,7 @@ function memberTableBlocks({ members, findings }: Diagnosis, { stated }: Finding
   const labels = members.flatMap(({ member, reachable, phase }): readonly [string, string][] => {
     if (!reachable && notSetUp.includes(member)) return [[member, MEMBER_TABLE.notProbed()]];
     if (down.includes(member)) return [[member, MEMBER_TABLE.down()]];
+    if (listSlowHosts({ findings }).some((host) => host.member === member)) return [[member, MEMBER_TABLE.slow()]];
     if (frozen.includes(member)) return [[member, MEMBER_TABLE.frozen()]];
     return phase === 'serving' && leaderless.includes(member) ? [[member, MEMBER_TABLE.noQuorum()]] : [];
   });

@@ -17,3 +17,9 @@ export function isUnprivileged({ facts }: { readonly facts: MemberFacts }): bool
 export function isDisabledAtBoot({ facts: { unit } }: { readonly facts: MemberFacts }): boolean {
   return unit?.unitFileState === 'disabled' || unit?.startsAtBoot === false;
 }
+
+/** Whether the daemon did not answer in time on an overloaded host, and its process shows no other reason. */
+export function isStarved({ facts, phase }: { readonly facts: MemberFacts | null; readonly phase: string }): boolean {
+  const isSilent = facts?.ready === 'no-answer' && (facts.notReadyReason ?? 'timed-out') === 'timed-out';
+  return isSilent && phase === 'unknown' && facts.overload !== undefined && facts.process?.state !== 'suspended';
+}

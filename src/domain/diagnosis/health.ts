@@ -1,5 +1,6 @@
 /** Reduces a diagnosis to the four states that monitoring systems use. */
 import type { MemberName } from '../common/ids.ts';
+import type { SlowHost } from '../message-params/finding-params.ts';
 import type { Diagnosis } from './types.ts';
 import { getUrgency } from '../finding/checks.ts';
 import { isRunning } from '../cluster/liveness.ts';
@@ -40,6 +41,10 @@ export function listStaleEntries({ findings }: Pick<Diagnosis, 'findings'>): rea
 /** Lists the members whose host neither Lockstep nor the cluster gets any answer from. */
 export function listDownHosts({ findings }: Pick<Diagnosis, 'findings'>): readonly MemberName[] {
   return findings.flatMap((finding) => (finding.kind === 'member-unreachable' ? (finding.says.down ?? []) : []));
+}
+
+export function listSlowHosts({ findings }: Pick<Diagnosis, 'findings'>): readonly SlowHost[] {
+  return findings.flatMap((one) => (one.kind === 'probe-incomplete' && one.says.of === 'slow' ? one.says.hosts : []));
 }
 
 /** Lists the members whose daemon runs but cannot reach a majority. Such a daemon may still report that it is ready. */

@@ -25,6 +25,7 @@ const INCOMPLETE_PROBE_CHECKS: Readonly<Record<FindingData<'probe-incomplete'>['
   nobody: 'ssh',
   garbled: 'ssh',
   busy: 'ssh',
+  slow: 'ssh',
   parts: 'snap',
   daemon: 'daemon',
   behind: 'versions',

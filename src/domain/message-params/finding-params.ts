@@ -325,12 +325,15 @@ export type EssentialPart = 'snap' | 'service' | 'database';
 interface IncompleteProbeParams {
   'probe-incomplete': /** `nobody`: no member is configured. `behind`: the member fails LXD's startup version check, and the other members' versions are unknown. `daemon`: the daemon's state is unclear. */
     | { readonly of: 'nobody' | 'garbled' | 'busy' | 'tables-differ' | 'behind' | 'daemon' }
+    | { readonly of: 'slow'; readonly hosts: readonly SlowHost[] }
     | { readonly of: 'parts'; readonly parts: readonly EssentialPart[] }
     /** The nodes table could not be read live. `hasCopy`: a dump on disk was read instead. */
     | { readonly of: 'table'; readonly hasCopy: boolean };
   'unknown-version': NoParams;
   'check-incomplete': { readonly check: CheckId };
 }
+
+export type SlowHost = Readonly<{ member: MemberName; text: string }>;
 
 interface LeftoverFindingParams {
   'patch-left-over': NoParams;

@@ -14,6 +14,8 @@ export type Reachability =
   | { readonly kind: 'answered' }
   | { readonly kind: 'unreachable'; readonly text: string; readonly sign?: SshSign }
   | { readonly kind: 'timed-out'; readonly text: string }
+  /** The login succeeded, but the probe timed out. What had arrived by then is only in `text`, so no rule can use it. */
+  | { readonly kind: 'slow'; readonly text: string }
   | { readonly kind: 'lost'; readonly text: string }
   | { readonly kind: 'auth-failed'; readonly text: string }
   | {
@@ -29,6 +31,8 @@ export type Reachability =
   /** The member was not probed, because Lockstep's other commands occupied it until the timeout. */
   | { readonly kind: 'busy'; readonly text: string }
   | { readonly kind: 'garbled'; readonly text: string };
+
+export type FailedReach = Exclude<Reachability, { readonly kind: 'answered' }>;
 
 /** What a failed connection shows of the host: it refused the connection, accepted it, or got as far as its host key. */
 export type SshSign = 'refused' | 'accepted' | 'host-key';
@@ -426,6 +430,7 @@ export interface ResourceFacts {
   readonly name: string;
   /** Null for a storage pool. */
   readonly project: string | null;
+  readonly isOvn?: true;
   /**
    * `unavailable` means that LXD could not mount or start it, and retries every minute. `pending` and `errored` mean
    * that its creation has not finished or has failed.
@@ -579,6 +584,9 @@ export interface MemberFacts {
   readonly ready: ReadinessStatus;
   /** Absent if the daemon is ready, was not asked, or the reason is unknown. */
   readonly notReadyReason?: NotReadyReason;
+  /** Describes the load of a host that is overloaded or slow, where a timeout does not show that the daemon hangs. */
+  readonly overload?: string;
+  readonly isCurlBlocked?: true;
   readonly api: ApiFacts | null;
   readonly clusterList: readonly ClusterListEntry[] | null;
   readonly nodes: NodesTable | null;

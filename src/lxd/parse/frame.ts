@@ -5,7 +5,7 @@
 import { err, ok, type Result } from '../../domain/common/result.ts';
 import { clipText, decodeLatin1, decodeText, parseCount } from './bytes.ts';
 import type { ProbePart, ProbeParts } from './part.ts';
-import { PROBE_READ_ERRORS } from '../../messages/probe-errors.ts';
+import { formatProgress, PROBE_READ_ERRORS } from '../../messages/probe-errors.ts';
 
 export interface ProbeFrame {
   /** The member's clock when the probe started, in ms. Null if `date` did not print a number. */
@@ -13,6 +13,7 @@ export interface ProbeFrame {
   /** How long the probe script ran on the member, in ms. */
   readonly elapsedMs: number | null;
   readonly parts: ProbeParts;
+  readonly overload?: string;
 }
 
 export interface FrameFailure {
@@ -52,6 +53,13 @@ function computeElapsedMs(from: string | undefined, to: string | undefined): num
   return ms >= 0 ? ms : null;
 }
 
+/** Describes the last progress line before the frame. An older member program prints none. */
+export function parseProgress(bytes: Uint8Array): { readonly isSlow: boolean; readonly text: string } {
+  const lines = decodeLatin1(bytes.subarray(0, 1024)).match(/(?<=^lockstep-progress )[\w.,-]+(?=\n)/gm);
+  const [extraS, ...values] = lines?.at(-1)?.split(',') ?? [];
+  return { isSlow: Number(extraS) > 0, text: formatProgress(values) };
+}
+
 export function parseFrame(bytes: Uint8Array, nonce: string): Result<ProbeFrame, FrameFailure> {
   const start = findStart(bytes, `lockstep-probe 1 ${nonce} `);
   if (start < 0) return failure('garbled', decodeText(bytes.subarray(0, 2000)) || PROBE_READ_ERRORS.empty());
@@ -59,11 +67,13 @@ export function parseFrame(bytes: Uint8Array, nonce: string): Result<ProbeFrame,
   if (cursor === null) return failure('truncated', PROBE_READ_ERRORS.truncatedHeader());
   const memberMs = nanosToMs(cursor.line.split(' ')[3]);
   const parts = new Map<string, ProbePart>();
+  const { isSlow, text } = parseProgress(bytes.subarray(0, start));
+  const head = { memberMs, ...(isSlow && { overload: text }) };
   for (;;) {
     cursor = readLine(bytes, cursor.next);
     if (cursor === null) return failure('truncated', PROBE_READ_ERRORS.truncatedAfter(parts.size));
     const [word, name = '', third, fourth] = cursor.line.split(' ');
-    if (word === 'end' && name === nonce) return ok({ memberMs, elapsedMs: computeElapsedMs(third, fourth), parts });
+    if (word === 'end' && name === nonce) return ok({ ...head, elapsedMs: computeElapsedMs(third, fourth), parts });
     const code = parseCount(third);
     const length = parseCount(fourth);
     if (word !== 'part' || !/^[a-z0-9.-]{1,40}$/.test(name) || code === null || length === null) {

@@ -191,6 +191,7 @@ export function parseMember(frame: ProbeFrame, context: ParseContext): ParsedMem
   const program = parseProgram(parts);
   const facts: MemberFacts = {
     ...(program === null ? {} : { program }),
+    ...(frame.overload !== undefined && { overload: frame.overload }),
     ...parseMachine(parts),
     ...files?.boot,
     clockOffsetMs: computeClockOffset(frame, context),
@@ -204,6 +205,7 @@ export function parseMember(frame: ProbeFrame, context: ParseContext): ParsedMem
     binaries: binaries.binaries,
     ...(keptVersions === null ? {} : { keptVersions }),
     ...(storeClosed === null ? {} : { storeClosed }),
+    ...(parts.has('curl-blocked') ? { isCurlBlocked: true } : {}),
     ...(parts.has('cohort-due') ? { isCohortDue: true } : {}),
     staged: parts.has('staged') ? take(parseStaged(parts)) : null,
     process: findDaemonProcess(parts, binaries, table),

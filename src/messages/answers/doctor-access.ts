@@ -3,7 +3,7 @@ import { assertNever } from '../../domain/common/assert-never.ts';
 import type { StepGroup } from '../../domain/enums/step-groups.ts';
 import type { FindingData } from '../../domain/message-params/finding-params.ts';
 import type { ClusterConfig, Member } from '../../domain/observation/cluster-config.ts';
-import type { Reachability } from '../../domain/observation/observation.ts';
+import type { FailedReach } from '../../domain/observation/observation.ts';
 import { formatMismatches, formatMissingMembersYaml } from '../findings/inventory.ts';
 import { listAll } from '../../text/grammar.ts';
 import {
@@ -33,7 +33,6 @@ export interface CheckedMember {
 }
 
 type Advice = Omit<CheckText, 'detail'>;
-type FailedReach = Exclude<Reachability, { readonly kind: 'answered' }>;
 
 /** Returns the error exactly as the transport or the member reported it, with advice that depends only on its kind. */
 export function describeConnectionFailure(checked: CheckedMember, reach: FailedReach): CheckText {
@@ -55,6 +54,8 @@ function getConnectionAdvice(checked: CheckedMember, reach: FailedReach): Advice
         next: `Check ${member.name} for high load, a hung disk or a network problem. To test the connection, run:`,
         command,
       };
+    case 'slow':
+      return { next: `Check ${member.name} for high load or a hung disk, or raise ssh.timeout in clusters.yaml.` };
     case 'garbled':
       return {
         next: `${member.name} returned this instead of the probe result. Check the user's shell startup files and any forced command. To test the login, run:`,

@@ -25,6 +25,9 @@ export function findMissingCommandEffect(command: string, pkg: Packaging): strin
   return getOptionalCommandEffects(pkg)[command] ?? null;
 }
 
+export const BLOCKED_CURL_HINT =
+  "curl cannot connect to the daemon's socket, although the daemon responds, so runs would fail. Allow the socket and /dev/shm in curl's AppArmor profile.";
+
 export function formatMissingCommandsHint(
   member: string,
   missing: readonly { readonly name: string; readonly package: string }[],

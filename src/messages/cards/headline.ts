@@ -1,5 +1,5 @@
 /** Summarizes the state of a cluster's members in a headline that is short enough for a push notification. */
-import { listDownHosts } from '../../domain/diagnosis/health.ts';
+import { listDownHosts, listSlowHosts } from '../../domain/diagnosis/health.ts';
 import type { Diagnosis } from '../../domain/diagnosis/types.ts';
 import type { MemberState } from '../../domain/timeline/timeline.ts';
 import { inflect, listAll } from '../../text/grammar.ts';
@@ -10,6 +10,7 @@ export interface MemberStateEntry {
   readonly state: MemberState;
   /** Whether the host of an unreachable member is down. */
   readonly isDown?: boolean;
+  readonly isSlow?: boolean;
 }
 
 export function listMemberStates(diagnosis: Diagnosis): readonly MemberStateEntry[] {
@@ -18,6 +19,7 @@ export function listMemberStates(diagnosis: Diagnosis): readonly MemberStateEntr
     member,
     state: reachable ? phase : 'unreachable',
     isDown: down.includes(member),
+    isSlow: listSlowHosts(diagnosis).some((host) => host.member === member),
   }));
 }
 
@@ -27,12 +29,14 @@ const MAX_NAMES = 3;
 /** Returns a headline such as `LXD is down on all 3 members`, or null if all members are online. */
 export function formatOutageHeadline(states: readonly MemberStateEntry[], pkg: Packaging): string | null {
   const down = states.filter(({ isDown }) => isDown === true);
-  const unresponsive = states.filter(({ state, isDown }) => state === 'unreachable' && isDown !== true);
-  const unknown = states.filter(({ state }) => state === 'unknown');
+  const slow = states.filter(({ isSlow }) => isSlow === true);
+  const unresponsive = states.filter(({ state, isDown, isSlow }) => state === 'unreachable' && !isDown && !isSlow);
+  const unknown = states.filter(({ state, isSlow }) => state === 'unknown' && !isSlow);
   const offline = states.filter(isOffline);
   const parts = [
     ...(down.length === 0 ? [] : [`${formatMembers(down, states)} ${inflect(down.length, 'is', 'are')} down`]),
     ...(offline.length === 0 ? [] : [formatOffline(offline, states, pkg)]),
+    ...(slow.length === 0 ? [] : [`${formatMembers(slow, states)} ${inflect(slow.length, 'is', 'are')} overloaded`]),
     ...(unknown.length === 0 ? [] : [`${pkg.product}'s state is unknown on ${formatMembers(unknown, states)}`]),
     ...(unresponsive.length === 0 ? [] : [formatUnresponsive(unresponsive, states)]),
   ];

@@ -50,6 +50,7 @@ export const MEMBER_TABLE = {
   noResponse: () => '? not responding',
   down: () => '✗ down',
   notProbed: () => '? not probed',
+  slow: () => '? overloaded',
   frozen: () => '✗ hung',
   noQuorum: () => '✗ no quorum',
   others: (count: number) => [plural(count, 'other member'), 'various states'],

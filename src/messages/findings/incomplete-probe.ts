@@ -1,8 +1,8 @@
 /** Messages for findings about data that a probe could not read or interpret. */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { CheckId } from '../../domain/enums/check-ids.ts';
-import type { EssentialPart } from '../../domain/message-params/finding-params.ts';
-import { listTruncated, inflect } from '../../text/grammar.ts';
+import type { EssentialPart, SlowHost } from '../../domain/message-params/finding-params.ts';
+import { listTruncated, inflect, joinSentences } from '../../text/grammar.ts';
 import type { FindingMessages } from './types.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 import { formatPackaging } from '../../text/packaging.ts';
@@ -34,6 +34,10 @@ function getCheckSubjects(pkg: Packaging): Readonly<Record<CheckId, string>> {
   };
 }
 
+export function formatSlowHosts(hosts: readonly SlowHost[]): string {
+  return joinSentences(...hosts.slice(0, 3).map(({ member, text }) => `${member}: ${text}.`));
+}
+
 export const INCOMPLETE_FINDING_MESSAGES: FindingMessages<'probe-incomplete' | 'unknown-version' | 'check-incomplete'> =
   {
     'probe-incomplete': ({ members, says }, pkg) => {
@@ -57,6 +61,11 @@ export const INCOMPLETE_FINDING_MESSAGES: FindingMessages<'probe-incomplete' | '
           return {
             title: `${names} ${inflect(count, 'was', 'were')} not probed: Lockstep is running a step there`,
             cause: `Lockstep runs one command at a time on each member, and the probe timed out waiting for the current command on ${names}. This says nothing about the state of ${pkg.product} there.`,
+          };
+        case 'slow':
+          return {
+            title: `${names} ${inflect(count, 'is', 'are')} overloaded or slow`,
+            cause: `The SSH login succeeded, but the state of ${pkg.product} could not be read in time. ${formatSlowHosts(says.hosts)}`,
           };
         case 'parts':
           return {

@@ -115,6 +115,8 @@ const unreachable = sameAs(
   'program-refused',
   'member-unreachable',
 );
+const slow: StepRule = ({ input }) =>
+  deferTo(input.diagnosis.findings.find((one) => one.kind === 'probe-incomplete' && one.says.of === 'slow'));
 const rollForward: StepRule = (context) => {
   const move = findRollForward(context);
   if (move === null) return null;
@@ -177,7 +179,7 @@ const STEP_RULES: Readonly<Partial<Record<RefusalCode, StepRule>>> = {
   'not-root': sameAs('not-root'),
   'program-missing': sameAs('program-missing'),
   'program-refused': sameAs('program-refused'),
-  'member-unreachable': firstOf(unreachable, task('Bring that member back online, or check its SSH settings')),
+  'member-unreachable': firstOf(unreachable, slow, task('Bring that member back online, or check its SSH settings')),
   'mixed-binaries': alignVersions,
   'roll-forward': alignVersions,
   'latent-skew': fixRows,
@@ -203,7 +205,7 @@ const STEP_RULES: Readonly<Partial<Record<RefusalCode, StepRule>>> = {
   'upgrade-waiting': firstOf(rollForward, waitMinute),
   'self-healing-version': firstOf(start, waitMinute),
   'somebody-serves': firstOf(liveSql, bringBack, fixRows),
-  'member-not-dead': firstOf(unreachable, explain('Inspect that member directly')),
+  'member-not-dead': firstOf(unreachable, slow, explain('Inspect that member directly')),
   'several-odd-rows': task(
     'Bring the missing member back, or refresh the others together to the version in the nodes table, which needs no SQL',
   ),

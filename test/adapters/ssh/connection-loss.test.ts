@@ -86,6 +86,7 @@ describeEachClient((harness) => {
       await expect.poll(() => timers.waiting()).toContain(8000);
       timers.elapse(8000);
       expect(await pending).toMatchObject({ kind: 'timed-out' });
+      expect(await pending).not.toHaveProperty('isLoggedIn');
       expect(await transport.exec(target, request)).toMatchObject({ kind: 'exited' });
       expect(server.connections).toHaveLength(2);
     });
@@ -162,7 +163,7 @@ describeEachClient((harness) => {
       await exec.flushed();
       timers.elapse(7000);
       const outcome = await pending;
-      expect(outcome).toMatchObject({ kind: 'timed-out', truncated: true });
+      expect(outcome).toMatchObject({ kind: 'timed-out', truncated: true, isLoggedIn: true });
       expect(requireStdout(outcome)).toBe('started');
       await exec.connection.closed;
       expect(await transport.exec(target, request)).toMatchObject({ kind: 'exited' });

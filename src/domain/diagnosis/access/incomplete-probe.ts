@@ -15,12 +15,13 @@ import { isReady } from '../../cluster/liveness.ts';
 import { isLive } from '../../cluster/freshness.ts';
 import { getOutageSeverity } from '../versions/version-skew.ts';
 import { memberNames } from '../../common/ids.ts';
-import { isUnprivileged } from '../../cluster/host-state.ts';
+import { isStarved, isUnprivileged } from '../../cluster/host-state.ts';
 
 export function incompleteRules(context: DiagnosisContext): readonly Finding[] {
   return [
     ...checkGarbledOutput(context),
     ...checkBusyMembers(context),
+    ...checkSlowHosts(context),
     ...checkMissingParts(context),
     ...checkNodesTableRead(context),
     ...checkConflictingReads(context),
@@ -40,6 +41,16 @@ function checkGarbledOutput(context: DiagnosisContext): readonly Finding[] {
 function checkBusyMembers(context: DiagnosisContext): readonly Finding[] {
   const affected = context.members.filter(({ observation }) => observation.reach.kind === 'busy');
   return reportIncomplete(context, affected, { of: 'busy' }, { evidence: affected.map(sshEvidence) });
+}
+
+function checkSlowHosts(context: DiagnosisContext): readonly Finding[] {
+  const affected = context.members.filter((node) => node.observation.reach.kind === 'slow' || isStarved(node));
+  const hosts = affected.map(({ member, facts, observation: { reach } }) => ({
+    member,
+    text: reach.kind === 'slow' ? reach.text : (facts?.overload ?? ''),
+  }));
+  const severity = getOutageSeverity(context);
+  return reportIncomplete(context, affected, { of: 'slow', hosts }, { severity, evidence: affected.map(sshEvidence) });
 }
 
 /** The essential parts of a probe, each with a test for whether it was read. */

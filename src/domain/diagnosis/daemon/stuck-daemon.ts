@@ -6,14 +6,14 @@ import { findStopRequest } from '../facts/log-analysis.ts';
 import { logEvidence, snapEvidence, unitEvidence } from '../rule-helpers.ts';
 import { getOutageSeverity } from '../versions/version-skew.ts';
 import { memberNames } from '../../common/ids.ts';
-import { isUnprivileged } from '../../cluster/host-state.ts';
+import { isStarved, isUnprivileged } from '../../cluster/host-state.ts';
 
 /** On a busy host, a new daemon can take this long to answer on its socket. */
 const FIRST_RESPONSE_MS = 120_000;
 
 export function stuckDaemonRules(context: DiagnosisContext): readonly Finding[] {
   // A user other than root may simply lack the permission to connect to the socket.
-  const unclear = context.reached.filter((node) => node.phase === 'unknown' && !isUnprivileged(node));
+  const unclear = context.reached.filter((one) => one.phase === 'unknown' && !isUnprivileged(one) && !isStarved(one));
   const suspended = unclear.filter(({ facts }) => facts.process?.state === 'suspended');
   const stopping = unclear.filter((node) => !suspended.includes(node) && isStopping(node));
   const silent = unclear.filter((node) => !suspended.includes(node) && !stopping.includes(node) && isSilent(node));

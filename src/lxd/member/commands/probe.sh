@@ -28,6 +28,7 @@ run_probe() {
     return
   fi
   create_parts_dir
+  print_progress
   find_sqlite
   record_probe_start
   # Whatever can wait for another program runs concurrently. The rest only reads files, and shares this shell.

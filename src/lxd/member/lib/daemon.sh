@@ -51,11 +51,12 @@ query_readiness() {
   if command -v curl >/dev/null; then
     answer=$(timeout -k 1 3 curl -q -s -o /dev/null -m 2 -w '%{http_code}' --unix-socket "$LXD_SOCKET" \
       http://lxd/internal/ready)
-    case $?:$answer in 0:200) return 0 ;; 0:503 | 7:* | 52:* | 55:* | 56:*) return 1 ;; esac
-  else
-    run_admin 5 waitready --timeout 1 >/dev/null 2>&1
-    case $? in 0) return 0 ;; 1) return 1 ;; esac
+    case $?:$answer in 0:200) return 0 ;; 0:503 | 52:* | 55:* | 56:*) return 1 ;; 7:*) ;; *) return 2 ;; esac
+    [ -e "$LXD_SOCKET" ] || return 1
   fi
+  # The client also confirms a refused connection, because AppArmor can deny curl the socket.
+  run_admin 5 waitready --timeout 1 >/dev/null 2>&1
+  case $? in 0) return 0 ;; 1) return 1 ;; esac
   return 2
 }
 

@@ -39,10 +39,12 @@ collect_daemon() {
   while IFS='=' read -r key value; do
     case $key:$active_state in ActiveState:) active_state=$value ;; esac
   done <"$parts_dir/unit"
+  print_progress "$active_state"
   # A package's unit is activating until its daemon is ready.
   case $active_state:$package_daemons in activating:?*) active_state=active ;; esac
   if [ "$active_state" = active ]; then
     collect_api
+    print_progress "$active_state" "$ready_code"
     filter_api_response
   fi
   if [ "$ready_code" = 200 ] && has_live_tables global; then
@@ -64,9 +66,15 @@ collect_api() {
     schedule_early_tests
     collect_api_with_curl
     cancel_early_tests
+    # AppArmor can deny curl the socket, which looks like a refused connection.
+    [ "$curl_code" = 7 ] && [ "$ready_code" = 000 ] && [ -e "$LXD_SOCKET" ] || return 0
+    query_readiness_with_cli
+    [ "$ready_code" != 000 ] || return 0
+    add_part curl-blocked 0
   else
-    collect_api_with_cli
+    query_readiness_with_cli
   fi
+  collect_api_with_cli
 }
 
 # The samples of the restart counter are at least one second apart. A daemon that gave no answer may have just died, so
@@ -136,7 +144,8 @@ collect_api_with_curl() {
     -d "$RESOURCES_BODY" http://lxd/internal/sql \
     --next "$@" -o "$parts_dir/records" -w 'records %{http_code}\n' -d "$RECORDS_BODY" http://lxd/internal/sql \
     >"$parts_dir/http" 2>"$parts_dir/http.err" </dev/null
-  add_part http $?
+  curl_code=$?
+  add_part http "$curl_code"
   while read -r name http_code; do
     [ "$name" = ready ] && ready_code=$http_code
   done <"$parts_dir/http"
@@ -161,10 +170,9 @@ collect_tables_before_ready() {
   fi >>"$parts_dir/http" 2>>"$parts_dir/http.err" </dev/null
 }
 
-# The fallback without curl, with one process per request. It names `local:` because root's default remote may be
-# another server. Sets $ready_code.
+# Sets $ready_code.
 # shellcheck disable=SC2086 # $ADMIN is a constant of one or two words.
-collect_api_with_cli() {
+query_readiness_with_cli() {
   capture_part waitready "$PROBE_CLI_TIMEOUT_S" $ADMIN waitready --timeout $((1 + extra_s))
   read -r part_code <"$parts_dir/waitready.rc"
   if [ "$part_code" = 0 ]; then
@@ -172,6 +180,11 @@ collect_api_with_cli() {
   elif grep -qsE '<nil>|not ready yet' "$parts_dir/waitready" "$parts_dir/waitready.err"; then
     ready_code=503
   fi
+}
+
+# The fallback without curl. It names `local:` because root's default remote may be another server.
+# shellcheck disable=SC2086
+collect_api_with_cli() {
   echo "ready $ready_code" >"$parts_dir/http"
   add_part http 0
   case $ready_code in 200 | 503) ;; *) return 0 ;; esac

@@ -27,3 +27,8 @@ measure_load() {
     command timeout -k 1 "$extended_s" "$@"
   }
 }
+
+# print_progress [SERVICE_STATE [READY_CODE]]: prints a line before the probe's frame, which arrives even after a timeout.
+print_progress() {
+  echo "lockstep-progress $extra_s,$spawn_ms,$load_average,$cpu_count,$memory_pressure,${1:-},${2:-}"
+}

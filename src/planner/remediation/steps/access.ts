@@ -6,6 +6,7 @@ import { buildRequest } from '../../../domain/message-params/operations.ts';
 import type { MemberCommand } from '../../../domain/message-params/shell-command.ts';
 import type { PlannerContext } from '../../../procedures/shared/planner-context.ts';
 import { buildPart, draftManual, draftWait, type StepDraft, type StepRules, type Subject } from '../step-drafts.ts';
+import { deferRestart } from './daemon.ts';
 
 const THEN_DOCTOR = { role: 'follows', command: buildNextCommand('doctor') } as const;
 
@@ -35,10 +36,13 @@ export const ACCESS_STEPS = {
   'program-refused': ({ members }) =>
     draftAccess(members, 'Check that ssh.access in clusters.yaml is read-only or restricted'),
   'program-outdated': draftProgramUpdate,
-  'probe-incomplete': ({ members, says }) =>
-    says.of === 'nobody'
-      ? draftManual('edit-configuration', members, 'Add the members to clusters.yaml')
-      : draftWait(members),
+  'probe-incomplete': ({ members, names, says }, context) => {
+    if (says.of === 'nobody') return draftManual('edit-configuration', members, 'Add the members to clusters.yaml');
+    if (says.of !== 'slow') return draftWait(members);
+    const text = `Reduce the load on ${names}, or raise ssh.timeout in clusters.yaml to give the probe more time`;
+    const isProbed = members.every((member) => memberNames(context.reached).includes(member));
+    return (isProbed ? deferRestart(context, members) : null) ?? draftManual('reach-host', members, text);
+  },
   'check-incomplete': ({ members }) => draftWait(members),
 } satisfies Partial<StepRules<FindingData['kind']>>;
 

@@ -1,7 +1,7 @@
 /** The steps for a daemon that is stopped, hung or fails to start. */
 import { inflect, formatReported, listTruncated } from '../../../text/grammar.ts';
 import { assertNever } from '../../../domain/common/assert-never.ts';
-import type { MemberName } from '../../../domain/common/ids.ts';
+import { type MemberName, memberNames } from '../../../domain/common/ids.ts';
 import type { FailureLine, FindingData } from '../../../domain/message-params/finding-params.ts';
 import { buildRequest } from '../../../domain/message-params/operations.ts';
 import type { Inspection } from '../../../domain/message-params/shell-command.ts';
@@ -84,6 +84,15 @@ export const DAEMON_STEPS = {
     };
   },
 } satisfies Partial<StepRules<FindingData['kind']>>;
+
+/** While a host is overloaded, a timeout does not show that a daemon hangs, and a restart adds to the load. */
+export function deferRestart(context: PlannerContext, members: Members): StepDraft | null {
+  const slow = context.members.filter(({ facts, observation }) => facts?.overload || observation.reach.kind === 'slow');
+  if (slow.length === 0) return null;
+  const { text, commands } = draftRestart(context, members);
+  const choices = [{ text: `Only if that does not help: ${text}`, commands }];
+  return { ...draftManual('investigate', members, `Reduce the load on ${listTruncated(memberNames(slow))}`), choices };
+}
 
 function draftKill(context: PlannerContext, members: Members): StepDraft {
   return draftRestart(context, members, runOn(members, { of: 'kill' }));

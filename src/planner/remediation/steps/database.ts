@@ -1,8 +1,10 @@
 /** The steps for members that cannot reach each other, reject each other's certificates or have no quorum. */
 import type { Reason } from '../../../procedures/shared/reasons.ts';
+import { deferRestart } from './daemon.ts';
 import { listBlockers } from '../offer-operations.ts';
 import { runOn } from '../../../procedures/shared/manual-commands.ts';
 import { lowercaseFirst, listTruncated } from '../../../text/grammar.ts';
+import { listSlowHosts } from '../../../domain/diagnosis/health.ts';
 import { selectFence } from '../../../domain/diagnosis/facts/fence.ts';
 import { buildNextCommand } from '../../../domain/finding/remediation.ts';
 import { isDeclaredDead, isRewritten, listLiving } from '../../../domain/cluster/history.ts';
@@ -57,7 +59,7 @@ export const DATABASE_STEPS = {
   },
   'member-unresponsive': ({ members, names, says }, context) =>
     says.diskError === null
-      ? draftRestart(context, members)
+      ? (deferRestart(context, members) ?? draftRestart(context, members))
       : draftManual('investigate', members, `Check the disk on ${names}, and fix it before any restart`, 'disk'),
   'database-silent': ({ members, product, says: { isDisk, spares } }, context) => {
     const restart = draftRestart(context, members);
@@ -68,11 +70,8 @@ export const DATABASE_STEPS = {
             `If that does not help, stop ${product} on all members, move database/global aside on the members without a database role (${listTruncated(spares)}), and start them all`,
             [],
           );
-    return {
-      ...restart,
-      text: `${isDisk ? "Check every member's disk first. " : ''}${restart.text}`,
-      choices: [otherwise],
-    };
+    const text = `${isDisk ? "Check every member's disk first. " : ''}${restart.text}`;
+    return deferRestart(context, members) ?? { ...restart, text, choices: [otherwise] };
   },
   'heartbeat-stale': ({ members, product, says }) =>
     says.isStart
@@ -112,7 +111,8 @@ function draftQuorumRepair({ members, says }: Subject<'quorum-lost'>, context: P
   if (!isRepairable && unseen.length === 0 && erased.length + dead.length > 0 && survivor !== null) {
     return draftQuorumRecovery(context, [survivor], erased);
   }
-  if (isRepairable || unseen.length === 0) return draftSymptom(members, 'Get enough voters running again');
+  const isSlow = listSlowHosts(context.input.diagnosis).some(({ member }) => unseen.includes(member));
+  if (isRepairable || isSlow || unseen.length === 0) return draftSymptom(members, 'Get enough voters running again');
   const why =
     says.needsDamaged === true
       ? ', because a damaged database can be replaced only while there is a quorum'
