@@ -106,7 +106,7 @@ CREATE TABLE instances (id, name);
 CREATE TABLE storage_pools (id, name, driver, state);
 CREATE TABLE storage_pools_nodes (storage_pool_id, node_id, state);
 CREATE TABLE storage_pools_config (storage_pool_id, node_id, key, value);
-CREATE TABLE networks (id, project_id, name, state);
+CREATE TABLE networks (id, project_id, name, state, type);
 CREATE TABLE networks_nodes (network_id, node_id, state);
 CREATE TABLE warnings (node_id, project_id, entity_id, type_code, status, count, last_seen_date, last_message);
 INSERT INTO nodes VALUES (1, 'm1'), (2, 'm2');
@@ -114,7 +114,7 @@ INSERT INTO projects VALUES (1, 'default'), (2, 'shop');
 INSERT INTO storage_pools VALUES (1, 'data', 'dir', 1), (2, 'fast', 'zfs', 1), (3, 'new', 'dir', 1);
 INSERT INTO storage_pools_nodes VALUES (1, 1, 1), (2, 1, 1), (2, 2, 0), (3, 1, 0);
 INSERT INTO storage_pools_config VALUES (1, 2, 'source', '/other'), (1, 1, 'source', '/srv/data'), (1, 1, 'key', 'SECRET');
-INSERT INTO networks VALUES (1, 1, 'ovn', 1), (2, 2, 'ovn', 1);
+INSERT INTO networks VALUES (1, 1, 'ovn', 1, 0), (2, 2, 'ovn', 1, 3);
 INSERT INTO warnings VALUES
   (1, NULL, 1, 24, 2, 7, '2026-11-23 04:01:25.570283361+00:00', 'no such' || CHAR(10) || 'directory'),
   (2, NULL, 2, 24, 1, 1, '2026-11-23 04:01:25', 'on another member'),
@@ -149,7 +149,7 @@ INSERT INTO warnings VALUES
     ]);
     expect(networks).toEqual([
       { name: 'ovn', project: 'default', state: 'created', error: null },
-      { name: 'ovn', project: 'shop', state: 'unavailable', error: 'ovn-nbctl timed out' },
+      { name: 'ovn', project: 'shop', state: 'unavailable', error: 'ovn-nbctl timed out', isOvn: true },
     ]);
   });
 

@@ -270,6 +270,7 @@ const SIGNS_OF_LIFE: readonly (readonly [string, State, string])[] = [
   ['it runs an instance', { observation: observe(stopped('disabled', { instances: RUNNING })) }, 'instances'],
   ['its instances are unknown', { observation: observe(stopped('disabled', { instances: null })) }, 'unread'],
   ['its login fails', { observation: observe({ reach: { kind: 'auth-failed', text: '' } }) }, 'ssh-answers'],
+  ['it is overloaded', { observation: observe({ reach: { kind: 'slow', text: '' } }) }, 'ssh-answers'],
   ['its probe hangs', { observation: observe({ reach: { kind: 'timed-out', text: '' } }) }, 'ssh-answers'],
   ['its heartbeat is as old as the threshold', { ageS: 20 }, 'heartbeat'],
   [
@@ -402,6 +403,16 @@ describe('a rescue', () => {
       /web.*sudo \/snap\/bin\/microcloud remove m3 --force.*records of 1 instance/,
     );
   });
+});
+
+test.each([
+  ['an OVN network', { isOvn: true }, {}, true],
+  ['only a bridge', {}, {}, false],
+  ['MicroCloud', { isOvn: true }, { microcloud: 1 }, false],
+] as const)('the result names the OVN chassis only if it is left to the operator: %s', (_, type, spec, isNamed) => {
+  const networks = [{ name: 'net', project: 'default', state: 'created', error: null, ...type }] as const;
+  const { operation } = requirePlan(plan({ ...spec, observation: observe(SILENT, { facts: { networks } }) }));
+  expect(/hostname=m3.*chassis-del/.test(getMessages(operation).result(operation, []))).toBe(isNamed);
 });
 
 test.for<readonly [string, State]>([

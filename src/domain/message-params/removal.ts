@@ -35,6 +35,7 @@ export interface RemoveTypes {
     readonly isConfigured: boolean;
     /** The run only dumps and rescues. MicroCloud has to remove the member, because its other services list it too. */
     readonly isHandedOver?: true;
+    readonly hasOvn?: true;
     /** The number of members afterward. */
     readonly remaining: number;
     /** The other members that are not online. */

@@ -53,7 +53,7 @@ export type ShellCommand =
   | { readonly of: 'resume'; readonly pid: number }
   | { readonly of: 'copy-certificate'; readonly from: HostAddress; readonly to: HostAddress }
   | { readonly of: 'restore' | 'create-token' | 'force-remove'; readonly member: MemberName }
-  | { readonly of: 'remove-from-microcloud'; readonly member: string }
+  | { readonly of: 'remove-from-microcloud' | 'remove-chassis'; readonly member: string }
   /** `name` is the instance's name in the process table. */
   | { readonly of: 'kill-instance'; readonly name: string; readonly pid: number; readonly isVm: boolean }
   | { readonly of: 'link-instance'; readonly name: string; readonly isVm: boolean }

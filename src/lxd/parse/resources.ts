@@ -29,6 +29,7 @@ const WARNING_TYPES: ReadonlyMap<string, LxdWarning['type']> = new Map([
   ['25', 'certificate-update-failed'],
 ]);
 const ACKNOWLEDGED = '2';
+const OVN_NETWORK_TYPE = '3';
 const RESOURCE_STATES = ['pending', 'created', 'errored'] as const;
 
 function toRow(cells: readonly Cell[]): Row {
@@ -83,6 +84,7 @@ function listResources(rows: readonly Row[], kind: 'pool' | 'network'): readonly
       state: failure === undefined ? (RESOURCE_STATES[parseCount(row.state) ?? -1] ?? 'unknown') : 'unavailable',
       error: failure?.message ?? null,
       ...(kind === 'pool' ? { driver: row.type } : {}),
+      ...(kind === 'network' && row.type === OVN_NETWORK_TYPE ? { isOvn: true } : {}),
       ...(source === '' ? {} : { source }),
     };
   });

@@ -190,7 +190,7 @@ function listWarnings({ abandoned, remaining, offline, rowId }: Details, pkg: Pa
   ];
 }
 
-function formatResult(member: string, { rescued, lost, via, isConfigured, isHandedOver }: Details): string {
+function formatResult(member: string, { rescued, lost, via, isConfigured, isHandedOver, hasOvn }: Details): string {
   const started = rescued.filter(({ after }) => after === 'started').map(formatMove);
   const stopped = rescued.filter(({ after }) => after !== 'started').map(formatMove);
   const moves = joinSentences(
@@ -214,6 +214,9 @@ function formatResult(member: string, { rescued, lost, via, isConfigured, isHand
       ? null
       : `The records of ${listAll(lost.map(countRecords))} were deleted; ${via} has the dump from before.`,
     `Keep ${member} off${isConfigured ? ' and delete it from clusters.yaml' : ''}, or see "Add the host again" in docs/disaster-recovery.md. Adding it erases its local instances.`,
+    hasOvn
+      ? `${member} is still an OVN chassis and gateway candidate. To remove it, run this where OVN's databases are: ${formatSnapCommand({ of: 'remove-chassis', member })}`
+      : null,
   );
 }
 

@@ -200,6 +200,7 @@ function describeRemoval(context: PlannerContext, request: RemoveRequest): Remov
     lost: losses.lost,
     host: removal.host,
     ...(row !== null && facts.isMicroCloud ? { isHandedOver: true } : {}),
+    ...(context.reached.some((one) => one.facts.networks?.some(({ isOvn }) => isOvn)) && { hasOvn: true }),
     isConfigured: hosts.length > 0,
     remaining: others.length,
     offline: others

@@ -43,7 +43,7 @@ export const CANNOT_RUN: readonly (Entry & { readonly reason: string })[] = [
   { variants: ['refresh'], reason: "The lab's snap is unsigned, so only the form with --devmode applies to it." },
   { variants: ['remove-from-microcloud'], reason: 'MicroCloud comes from the snap store.' },
   {
-    variants: ['inspect:zfs', 'use-host-zfs', 'inspect:lvm', 'inspect:ovn'],
+    variants: ['inspect:zfs', 'use-host-zfs', 'inspect:lvm', 'inspect:ovn', 'remove-chassis'],
     reason: 'Members cannot load kernel modules, so they have no ZFS, device mapper or Open vSwitch.',
   },
   { variants: ['inspect:ceph', 'unset-noout'], reason: 'The members have no Ceph cluster.' },

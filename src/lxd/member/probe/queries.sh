@@ -60,10 +60,10 @@ WHERE status != 3 AND $WARNING_TYPE_SQL NOT BETWEEN 1 AND 12 ORDER BY $WARNING_T
 POOLS_SQL="SELECT 'pool', '', '', name, state, driver, 0, '', '', '' FROM storage_pools \
 UNION ALL SELECT 'pool', nodes.name, '', pools.name, own.state, driver, 0, '', '', '' FROM storage_pools_nodes AS own \
 JOIN nodes ON nodes.id = own.node_id JOIN storage_pools AS pools ON pools.id = own.storage_pool_id WHERE own.state != 1"
-NETWORKS_SQL="SELECT 'network', nodes.name, projects.name, networks.name, own.state, '', 0, '', '', '' \
+NETWORKS_SQL="SELECT 'network', nodes.name, projects.name, networks.name, own.state, networks.type, 0, '', '', '' \
 FROM networks_nodes AS own JOIN nodes ON nodes.id = own.node_id JOIN networks ON networks.id = own.network_id \
 JOIN projects ON projects.id = networks.project_id WHERE own.state != 1 \
-UNION ALL SELECT 'network', '', projects.name, networks.name, networks.state, '', 0, '', '', '' \
+UNION ALL SELECT 'network', '', projects.name, networks.name, networks.state, networks.type, 0, '', '', '' \
 FROM networks JOIN projects ON projects.id = networks.project_id"
 
 # A single statement, because each statement costs LXD a transaction with the leader.
