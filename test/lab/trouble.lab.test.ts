@@ -183,7 +183,7 @@ test('a member whose login works but whose probe times out is overloaded, until 
     { kind: 'probe-incomplete', members: ['m3'], title: 'm3 is overloaded or slow' },
   ]);
   const config = await writeConfig(lab.clustersYaml.replace('timeout: 10s', 'timeout: 30s'));
-  expectHealthyStatus(await runConsole({ ...consoleOptions('alice', 'status lab'), config }));
+  expectHealthyStatus(await runConsole({ ...consoleOptions('alice', 'status lab'), config }), 318);
   await lab.slow('m3', 0);
 });
 

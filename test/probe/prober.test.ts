@@ -129,6 +129,19 @@ describe('cluster probe', () => {
     expect(observed.members[0]?.facts?.clockOffsetMs).toBe(894 - 500);
     expect(observed.members[0]?.at).toBe(1_795_418_286_156);
   });
+
+  test.each([
+    ['no skew if a slow login explains the difference', -22_000, 0],
+    ['the skew that no delay can explain', -32_000, 9_050],
+  ])('reports %s', async (_, startMs, offsetMs) => {
+    const setup = setUp(() => {
+      setup.tick(24_000);
+      return exited(SERVING);
+    });
+    setup.tick(startMs);
+    const observed = await setup.prober.probe({ ...CLUSTER, members: CLUSTER.members.slice(0, 1) });
+    expect(observed.members[0]?.facts?.clockOffsetMs).toBe(offsetMs);
+  });
 });
 
 describe('member that returns no facts', () => {

@@ -76,10 +76,12 @@ function createFailureCollector(): FailureCollector {
 
 /**
  * Estimates when the script started, on Lockstep's clock. The one-way latency is taken as half of the round trip minus
- * the script's run time.
+ * the script's run time. A slow login delays only one way, so the member's clock then counts as far as it can be right.
  */
-function estimateStart({ elapsedMs }: ProbeFrame, { sentAt, receivedAt }: ParseContext): number {
-  return elapsedMs === null ? sentAt : sentAt + Math.max(0, receivedAt - sentAt - elapsedMs) / 2;
+function estimateStart({ elapsedMs, memberMs }: ProbeFrame, { sentAt, receivedAt }: ParseContext): number {
+  const delayMs = elapsedMs === null ? 0 : Math.max(0, receivedAt - sentAt - elapsedMs);
+  if (delayMs < 2000 || memberMs === null) return sentAt + delayMs / 2;
+  return Math.min(Math.max(memberMs, sentAt), sentAt + delayMs);
 }
 
 /** Estimates the member's clock minus Lockstep's clock. */

@@ -170,7 +170,6 @@ collect_tables_before_ready() {
   fi >>"$parts_dir/http" 2>>"$parts_dir/http.err" </dev/null
 }
 
-# Sets $ready_code.
 # shellcheck disable=SC2086 # $ADMIN is a constant of one or two words.
 query_readiness_with_cli() {
   capture_part waitready "$PROBE_CLI_TIMEOUT_S" $ADMIN waitready --timeout $((1 + extra_s))
