@@ -29,12 +29,12 @@ print_report() {
   for part in "${PARTS[@]}"; do
     has_passed "$part" || open="$open $part"
     if [ ! -s "$RESULTS/$part.attempts" ]; then
-      printf '%-9s not finished\n' "$part"
+      printf '%-10s not finished\n' "$part"
       continue
     fi
     read -r passed failed seconds < <(tail -n 1 "$RESULTS/$part.attempts")
     attempts=$(wc -l < "$RESULTS/$part.attempts")
-    printf '%-9s %5s s  %s passed, %s failed' "$part" "$seconds" "$passed" "$failed"
+    printf '%-10s %5s s  %s passed, %s failed' "$part" "$seconds" "$passed" "$failed"
     [ "$attempts" = 1 ] || printf ', at attempt %s' "$attempts"
     echo
   done

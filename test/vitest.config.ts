@@ -14,7 +14,7 @@ export default defineConfig({
   root: fileURLToPath(new URL('..', import.meta.url)),
   test: {
     include: ['test/**/*.test.ts'],
-    exclude: ['test/**/*.{lab,long,root}.test.ts'],
+    exclude: ['test/**/*.{lab,long,root,production}.test.ts'],
     tags: TAGS,
     tagsFilter: ['!long'],
     reporters: [

@@ -10,7 +10,7 @@ import { SummaryReporter } from './support/reporter.ts';
  * runs here.
  */
 const FILES_WITH_TAGS = readdirSync(new URL('.', import.meta.url), { recursive: true, encoding: 'utf8' })
-  .filter((name) => /(?<!\.lab|\.root|\.long)\.test\.ts$/.test(name))
+  .filter((name) => /(?<!\.lab|\.root|\.production|\.long)\.test\.ts$/.test(name))
   .filter((name) => /\btags: |@module-tag /.test(readFileSync(new URL(name, import.meta.url), 'utf8')))
   .map((name) => `test/${name}`);
 

@@ -107,9 +107,7 @@ export const COMMAND_LINES: { readonly [K in CommandKind]: (command: CommandOf<K
   'remove-from-microcloud': ({ member }) => `sudo /snap/bin/microcloud remove ${quote(member)} --force`,
   // The chassis is named after Open vSwitch's system ID, and each OVN network has a group of gateway candidates.
   'remove-chassis': ({ member }) =>
-    `c=$(sudo ovn-sbctl --bare --columns=name find chassis ${quote(`hostname=${member}`)}); ` +
-    'for g in $(sudo ovn-nbctl --bare --columns=name list ha_chassis_group); ' +
-    'do sudo ovn-nbctl ha-chassis-group-remove-chassis $g $c; done; sudo ovn-sbctl chassis-del $c',
+    `sudo env OVN_NBCTL_OPTIONS=--no-leader-only OVN_SBCTL_OPTIONS=--no-leader-only sh -c 'c=$(ovn-sbctl --bare --columns=name find chassis "hostname=$1"); for g in $(ovn-nbctl --bare --columns=name list ha_chassis_group); do ovn-nbctl ha-chassis-group-remove-chassis $g $c; done; ovn-sbctl chassis-del $c' - ${quote(member)}`,
   'delete-pending-row': ({ id }, pkg) =>
     `${formatAdmin(pkg)} sql global "DELETE FROM nodes WHERE id=${id} AND state=1"`,
   'remove-raft-node': ({ address }, pkg) =>

@@ -412,7 +412,7 @@ test.each([
 ] as const)('the result names the OVN chassis only if it is left to the operator: %s', (_, type, spec, isNamed) => {
   const networks = [{ name: 'net', project: 'default', state: 'created', error: null, ...type }] as const;
   const { operation } = requirePlan(plan({ ...spec, observation: observe(SILENT, { facts: { networks } }) }));
-  expect(/hostname=m3.*chassis-del/.test(getMessages(operation).result(operation, []))).toBe(isNamed);
+  expect(/chassis-del \$c' - m3/.test(getMessages(operation).result(operation, []))).toBe(isNamed);
 });
 
 test.for<readonly [string, State]>([

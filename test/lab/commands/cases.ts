@@ -38,15 +38,21 @@ export const RUN_BY_HAND: Entry = {
   ],
 };
 
+/** The commands that need Ceph or OVN, which `incus.production.test.ts` runs. */
+export const RUN_IN_PRODUCTION: Entry = {
+  variants: ['inspect:ceph', 'unset-noout', 'inspect:ovn', 'remove-chassis'],
+  on: ['incus'],
+};
+
 export const CANNOT_RUN: readonly (Entry & { readonly reason: string })[] = [
   { variants: ['install-snap', 'install-base', 'refresh-snapd'], reason: 'There is no snap store.' },
   { variants: ['refresh'], reason: "The lab's snap is unsigned, so only the form with --devmode applies to it." },
   { variants: ['remove-from-microcloud'], reason: 'MicroCloud comes from the snap store.' },
   {
-    variants: ['inspect:zfs', 'use-host-zfs', 'inspect:lvm', 'inspect:ovn', 'remove-chassis'],
-    reason: 'Members cannot load kernel modules, so they have no ZFS, device mapper or Open vSwitch.',
+    variants: ['inspect:zfs', 'use-host-zfs', 'inspect:lvm'],
+    reason: 'No lab has ZFS or LVM.',
   },
-  { variants: ['inspect:ceph', 'unset-noout'], reason: 'The members have no Ceph cluster.' },
+  { ...RUN_IN_PRODUCTION, on: ['snap', 'lxd'], reason: 'The production lab runs the same line with Incus.' },
   { variants: ['set-healing'], on: ['snap', 'lxd'], reason: "The lab's LXD 5.0 does not have this setting." },
 ];
 

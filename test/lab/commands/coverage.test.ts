@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { COMMAND_LINES } from '../../../src/text/shell-commands.ts';
 import { LAB_PACKAGINGS } from '../support/packagings.ts';
-import { CANNOT_RUN, CASES, listRunnable, listVariants, RUN_BY_HAND } from './cases.ts';
+import { CANNOT_RUN, CASES, listRunnable, listVariants, RUN_BY_HAND, RUN_IN_PRODUCTION } from './cases.ts';
 import { type CommandPackaging, isPrinted, PACKAGINGS, SWITCHES, VARIANTS } from './variants.ts';
 
 const SOURCE = fileURLToPath(new URL('../../../src', import.meta.url));
@@ -13,7 +13,10 @@ const SOURCE = fileURLToPath(new URL('../../../src', import.meta.url));
 function classify(packaging: CommandPackaging) {
   return {
     printed: VARIANTS.filter((variant) => isPrinted(variant, packaging)),
-    run: new Set([...CASES.flatMap((one) => listRunnable(one, packaging)), ...listVariants(RUN_BY_HAND, packaging)]),
+    run: new Set([
+      ...CASES.flatMap((one) => listRunnable(one, packaging)),
+      ...[RUN_BY_HAND, RUN_IN_PRODUCTION].flatMap((entry) => listVariants(entry, packaging)),
+    ]),
     cannotRun: CANNOT_RUN.flatMap((entry) => listVariants(entry, packaging)),
   };
 }
@@ -36,10 +39,10 @@ test('the numbers of commands', () => {
     ...rows,
   ]).toMatchInlineSnapshot(`
     [
-      "64 commands with 95 lines",
-      "snap: 91 printed, 79 run, 12 cannot run",
-      "incus: 71 printed, 66 run, 5 cannot run",
-      "lxd: 72 printed, 66 run, 6 cannot run",
+      "65 commands with 96 lines",
+      "snap: 92 printed, 79 run, 13 cannot run",
+      "incus: 72 printed, 70 run, 2 cannot run",
+      "lxd: 73 printed, 66 run, 7 cannot run",
     ]
   `);
 });
