@@ -76,7 +76,7 @@ function listKills(copies: readonly MisplacedCopy[], members: readonly MemberNam
   return members.flatMap((member) => {
     const own = copies.flatMap((one) => (one.member === member ? [{ ...one, of: 'kill-instance' } as const] : []));
     const release = { of: 'release-volumes', names: own.map(({ name }) => name) } as const;
-    const text = `${verb} ${formatNames(own)} on ${member}, and release what stays mounted there`;
+    const text = `${verb} ${formatNames(own)} on ${member}, and release what stays mounted there. For an ephemeral instance, power ${member} off instead, because the daemon would delete it`;
     return own.length === 0 ? [] : buildPart(text, [member], ...own, release);
   });
 }
