@@ -27,7 +27,7 @@ for part in common packages builds rust up cluster down guard; do
   . "$HERE/host/$part.sh"
 done
 # Each kind of member has a directory whose members.sh defines require_member_support, make_store, install_member, has_booted,
-# finish_cluster, reset, release_member, on and in_hardware. One that replaces start_cluster needs no install_member and finish_cluster.
+# finish_cluster, reset, release_member, on and in_hardware. One that replaces start_cluster needs no finish_cluster.
 case $KIND:$PACKAGING in
   stand-in:snap | real:snap | real:incus | real:incus-7 | real:lxd | emulated:incus | emulated:lxd) ;;
   *) fail "LOCKSTEP_LAB_KIND=$KIND and LOCKSTEP_LAB_PACKAGING=$PACKAGING are no known combination: see the top of $0" ;;

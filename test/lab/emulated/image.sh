@@ -119,7 +119,8 @@ prepare_ovn() { # MEMBER DIRECTORY
     external_ids:ovn-remote-probe-interval=30000 'external_ids:ovn-remote=\"$(ovn_remote 6642)\"'"
 }
 
-# No authentication and long timeouts, because the guests are slow and their clocks jump when they resume.
+# No authentication and long timeouts, because the guests are slow and their clocks jump when they resume. Little logging, because
+# each entry keeps all monitors busy.
 print_ceph_conf() {
   cat << END
 [global]
@@ -131,11 +132,14 @@ auth_client_required = none
 ms_async_op_threads = 1
 log_to_file = false
 debug_rocksdb = 0/0
+$(printf 'debug_%s = 0/0\n' mon paxos osd bluestore bluefs auth monc)
 mon_cluster_log_to_file = false
 mon_clock_drift_allowed = 10
 mon_lease = 15
 mon_election_timeout = 10
-paxos_propose_interval = 0.2
+mon_osd_report_timeout = 1000000000
+mon_mgr_beacon_grace = 120
+mgr_tick_period = 10
 mon_warn_on_slow_ping_time = 60000
 mon_warn_on_too_few_osds = false
 mon_warn_pg_not_scrubbed_ratio = 0
@@ -163,5 +167,6 @@ bluestore_cache_size = 67108864
 bdev_enable_discard = false
 [mgr]
 mgr_data = /tmp
+clog_to_monitors = false
 END
 }

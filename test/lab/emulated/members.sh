@@ -28,9 +28,14 @@ start_cluster() {
   cp "$IMAGE/known_hosts" "$LAB/"
   build_once "$SNAPSHOT" "a running cluster of $PACKAGING" build_snapshot
   start_guests "$SNAPSHOT"
-  for member in $(members); do on "$member" install -D -o ops -m 600 /dev/stdin /home/ops/.ssh/authorized_keys < "$LAB/key.pub" & done
+  for member in $(members); do install_member "$member" & done
   wait_jobs
   await_cluster
+}
+
+install_member() {
+  on "$1" install -D -o ops -m 600 /dev/stdin /home/ops/.ssh/authorized_keys < "$LAB/key.pub"
+  on "$1" install /dev/stdin /usr/local/bin/ceph < "$HERE/emulated/ceph-client.sh"
 }
 
 build_snapshot() { # DIRECTORY
@@ -86,7 +91,8 @@ start_guest() { # MEMBER [SAVED-FILES]
 
 # Ceph's manager and ovn-northd keep no state, and no gate asks about them.
 start_native_servers() {
-  setsid bash "$HERE/emulated/native.sh" "$GUEST_ROOT" "$LAB" "$CACHE" sh -c "ceph-mgr -f -i lab &
+  cp "$HERE/emulated/ceph-relay.py" "$LAB/"
+  setsid bash "$HERE/emulated/native.sh" "$GUEST_ROOT" "$LAB" "$CACHE" sh -c "ceph-mgr -f -i lab & python3 /mnt/ceph-relay.py $NET.254 &
     exec ovn-northd -vconsole:warn --ovnnb-db=$(ovn_remote 6641) --ovnsb-db=$(ovn_remote 6642)" < /dev/null > "$LAB/servers.log" 2>&1 9>&- &
   disown
   note_process $! "$LAB/servers.pid"

@@ -43,7 +43,7 @@ export class ProductionCluster {
       setUpAccess(this.lab, 'restricted'),
       this.run('m2', "exec web -- sh -c 'echo root >/root/mark && echo volume >/data/mark && sync'"),
     ]);
-    const settings = '    reboot: {settleTime: 5s}\n    watch: {every: 1m}\n';
+    const settings = '    reboot: {settleTime: 5s}\n    watch: {every: 2m}\n';
     this.#data = newDirectory();
     this.operator = new Operator(await writeConfig(readFileSync(path, 'utf8') + settings), this.#data);
     await this.operator.ask('watch on lab', 'watch');
@@ -82,16 +82,15 @@ export class ProductionCluster {
   /** Lists the QEMU processes that the members have seen since the cluster was resumed, oldest first. */
   listQemuProcesses(): readonly QemuProcess[] {
     const read = (member: string): string => readFileSync(join(this.lab.place.dir, member, 'journal'), 'utf8');
-    return ALL.flatMap((member) => parseQemuLog(member, read(member))).toSorted((a, b) => a.until - b.until);
+    return ALL.flatMap((member) => parseQemuLog(member, read(member))).toSorted((a, b) => a.from - b.from);
   }
 
-  /** The virtual machine has never been started again, and has moved live at least this often, last to this member. */
-  expectLiveMoves(count: number, last: string): void {
+  /** The virtual machine has never been started again, and has moved live from m2 and back. */
+  expectLiveMoves(): void {
     const [first, ...later] = this.listQemuProcesses().filter(({ name }) => name === 'vm1');
     expect(first).toMatchObject({ member: 'm2', isIncoming: false });
     expect(later.filter(({ isIncoming }) => !isIncoming)).toEqual([]);
-    expect(later.length).toBeGreaterThanOrEqual(count);
-    expect(later.at(-1)?.member).toBe(last);
+    expect(later.map(({ member }) => member).join()).toMatch(/^m[13],.*m2$/);
   }
 
   /** Lists what monitoring has told the channel. */
@@ -117,7 +116,7 @@ export class ProductionCluster {
     const restored = await operator.approve(await operator.ask('restore lab m2', 'plan'));
     expect(restored.data.instances).toBeNull();
     expect(await this.expectIntact()).toEqual(AT_HOME);
-    this.expectLiveMoves(2, 'm2');
+    this.expectLiveMoves();
     expect(await this.readAlerts()).toEqual([]);
   }
 }

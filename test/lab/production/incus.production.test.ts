@@ -52,7 +52,7 @@ test('a rolling reboot keeps the virtual machine, Ceph and OVN running', async (
   expect(data.instances).toBeNull();
   expect((await readBootIds()).filter((id) => before.includes(id))).toEqual([]);
   expect(await cluster.expectIntact()).toEqual(AT_HOME);
-  cluster.expectLiveMoves(2, 'm2');
+  cluster.expectLiveMoves();
   await expectTraffic('m2');
 
   // Ceph's own records: each OSD had the flag while it was down, and no two were down together.

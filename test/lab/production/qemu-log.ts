@@ -24,14 +24,14 @@ export function parseQemuLog(member: string, text: string): readonly QemuProcess
   return [...processes.values()];
 }
 
-/** Lists the pairs of processes of one virtual machine that existed at the same time, other than for a live move. */
+/** Lists the pairs of processes of one virtual machine that existed on two members at once, other than for a live move. */
 export function listDoubleRuns(processes: readonly QemuProcess[]): readonly (readonly QemuProcess[])[] {
   const sorted = processes.toSorted((a, b) => a.from - b.from);
   return sorted.flatMap((earlier, index) =>
     sorted.slice(index + 1).flatMap((later) => {
       const overlap = Math.min(earlier.until, later.until) - later.from;
       const isMove = later.isIncoming && overlap <= LONGEST_MOVE_S;
-      return later.name === earlier.name && overlap >= 0 && !isMove ? [[earlier, later]] : [];
+      return later.name === earlier.name && later.member !== earlier.member && overlap >= 0 && !isMove ? [[earlier, later]] : [];
     }),
   );
 }

@@ -40,8 +40,10 @@ ip link set lo up
 until [ -n "$(ip -o -4 addr show dev eth0 2> /dev/null)" ]; do sleep 0.05; done
 while :; do
   ip link set eth0 up 2> /dev/null || true
+  # A member has its own boot ID and load. With this machine's load, Lockstep would take it for overloaded.
   unshare --pid --fork --kill-child --mount --propagation private --mount-proc \
     sh -c 'mount -t tmpfs -o mode=755 run /run && cat /proc/sys/kernel/random/uuid > /run/boot_id &&
+      echo 0.00 0.00 0.00 1/1 1 > /run/loadavg && mount --bind /run/loadavg /proc/loadavg &&
       mount --bind /run/boot_id /proc/sys/kernel/random/boot_id && exec /opt/host/usr/bin/python3 -B /lab/member/init.py' || true
   ip link set eth0 down 2> /dev/null || true
   # The member's init leaves this file when it exits for a reboot.

@@ -42,14 +42,20 @@ collect_ceph() {
   # shellcheck disable=SC2086 # The lists are split on purpose.
   {
     [ -z "$ceph_osds" ] || capture_ceph_verdict ceph-osd osd ok-to-stop $ceph_osds &
+    wait_if_slow
     [ -z "$ceph_monitors" ] || capture_ceph_verdict ceph-mon mon ok-to-stop $ceph_monitors &
+    wait_if_slow
   }
   { call_ceph pg stat >"$parts_dir/ceph-pgs" 2>"$parts_dir/ceph-pgs.err"; add_part ceph-pgs $?; } &
+  wait_if_slow
   call_ceph osd dump >"$parts_dir/osd-dump" 2>"$parts_dir/ceph-flags.err"
   add_part ceph-flags $?
   grep -aE '^(flags |osd\.[0-9]+ .*noout)' "$parts_dir/osd-dump" >"$parts_dir/ceph-flags"
   wait
 }
+
+# Ceph's client takes much CPU time to start. On a slow host, four at once would all exceed their limit.
+wait_if_slow() { [ "$extra_s" = 0 ] || wait; }
 
 # capture_ceph_verdict PART ARGUMENT...: the exit code is the verdict, and standard error has the reason.
 capture_ceph_verdict() {
