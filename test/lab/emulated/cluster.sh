@@ -10,7 +10,7 @@ await_cluster() {
   for member in $(members); do wait_for 300 "the pool of $member" has_pool "$member"; done
 }
 
-has_pool() { on "$1" "$CLIENT" storage show rbd | grep -qx 'status: Created' || { sleep 5 && false; }; }
+has_pool() { on "$1" "$CLIENT" storage show rbd --target "$1" | grep -qx 'status: Created' || { sleep 5 && false; }; }
 
 is_ceph_clean() {
   run_native timeout 60 ceph status -f json | /usr/bin/python3 -Ic 'import json, sys

@@ -31,7 +31,9 @@ export function listDoubleRuns(processes: readonly QemuProcess[]): readonly (rea
     sorted.slice(index + 1).flatMap((later) => {
       const overlap = Math.min(earlier.until, later.until) - later.from;
       const isMove = later.isIncoming && overlap <= LONGEST_MOVE_S;
-      return later.name === earlier.name && later.member !== earlier.member && overlap >= 0 && !isMove ? [[earlier, later]] : [];
+      return later.name === earlier.name && later.member !== earlier.member && overlap >= 0 && !isMove
+        ? [[earlier, later]]
+        : [];
     }),
   );
 }
