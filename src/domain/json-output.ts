@@ -132,7 +132,10 @@ export interface OkToStopData {
       | 'not-live'
       | 'has-backups'
       | 'delete-protected'
-      | 'unknown-mode'
+      | 'start-protected'
+      | 'not-stateful'
+      | 'local-volume'
+      | 'no-target'
       | 'disabled-at-boot'
       | 'left-running'
       | 'target-unavailable'
@@ -150,7 +153,15 @@ export interface OkToStopData {
     | readonly {
         readonly project: string;
         readonly name: string;
-        readonly fate: 'live-migrated' | 'migrated' | 'stopped' | 'left-running' | 'deleted' | 'moved' | 'unaffected';
+        readonly fate:
+          | 'live-migrated'
+          | 'migrated'
+          | 'stopped'
+          | 'left-running'
+          | 'deleted'
+          | 'moved'
+          | 'unaffected'
+          | 'unknown';
         readonly text: string;
       }[]
     | null;

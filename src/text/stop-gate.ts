@@ -63,24 +63,29 @@ export function formatStopBlocker(member: string, blocker: StopBlocker, pkg: Pac
       return `${listInstances(blocker.instances)} ${inflect(blocker.instances.length, 'is', 'are')} ephemeral, and ${pkg.product} deletes an ephemeral instance when it stops.`;
     case 'evacuation-crash':
       return (
-        `An evacuation would crash LXD on ${member} (a bug before LXD 6.8), because ${listInstances(blocker.instances)} ` +
-        `${inflect(blocker.instances.length, 'has', 'have')} a disk without a storage pool, such as a host path. ` +
+        `An evacuation would crash this version of ${pkg.product} on ${member}, because ${formatOwners(blocker)} a disk without a storage pool, such as a host path. ` +
         `Set cluster.evacuate=stop on ${inflect(blocker.instances.length, 'that instance', 'those instances')} to avoid it.`
       );
     case 'not-live':
-      return `${listInstances(blocker.instances)} ${inflect(blocker.instances.length, 'has', 'have')} cluster.evacuate=live-migrate, but ${pkg.product} can move only a virtual machine with migration.stateful=true live, so the evacuation would fail. Set cluster.evacuate to migrate or auto.`;
+      return `${formatOwners(blocker)} cluster.evacuate=live-migrate, but ${pkg.product} can move only a virtual machine with migration.stateful=true live, so the evacuation would fail. Set cluster.evacuate to migrate or auto.`;
     case 'has-backups':
       return (
-        `${listInstances(blocker.instances)} ${inflect(blocker.instances.length, 'has', 'have')} stored backups (${listTruncated(blocker.backups)}), which ${pkg.product} cannot move: ` +
+        `${formatOwners(blocker)} stored backups (${listTruncated(blocker.backups)}), which ${pkg.product} cannot move: ` +
         `it loses them, or fails and leaves the instance stopped. Export and delete them first (${pkg.client} query -X DELETE /1.0/instances/NAME/backups/BACKUP)${formatStayOption(blocker)}.`
       );
     case 'delete-protected':
       return (
-        `${listInstances(blocker.instances)} ${inflect(blocker.instances.length, 'has', 'have')} security.protection.delete, so this version of LXD would fail halfway through the move and leave a second copy. ` +
+        `${formatOwners(blocker)} security.protection.delete, so this version of LXD would fail halfway through the move and leave a second copy. ` +
         `Unset the key until the restore has finished${formatStayOption(blocker)}.`
       );
-    case 'unknown-mode':
-      return `Lockstep cannot predict what an evacuation does to ${listInstances(blocker.instances)}, because cluster.evacuate is ${listTruncated(blocker.modes.map((mode) => quoteOutput(mode)))}. Set it to auto, migrate, live-migrate or stop.`;
+    case 'start-protected':
+      return `${formatOwners(blocker)} security.protection.start, so ${pkg.product} would fail to start what it has stopped. Unset the key until the restore has finished.`;
+    case 'not-stateful':
+      return `${formatOwners(blocker)} cluster.evacuate=stateful-stop, but ${pkg.product} can save the state only of a virtual machine with migration.stateful=true, so the evacuation would fail. Set cluster.evacuate=stop.`;
+    case 'local-volume':
+      return `${formatOwners(blocker)} a custom volume that another member lacks, so the start after the move that cluster.evacuate demands would fail. Set cluster.evacuate to auto or stop.`;
+    case 'no-target':
+      return `No other member can take ${listInstances(blocker.instances)}, so the evacuation would fail in this version of ${pkg.product}. Set cluster.evacuate=stop.`;
     case 'disabled-at-boot':
       return `${pkg.product} and the instances on ${member} would not start after a reboot, because a unit is disabled. Run there: ${formatEnableCommand(pkg)}`;
     case 'left-running':
@@ -100,6 +105,10 @@ export function formatStopBlocker(member: string, blocker: StopBlocker, pkg: Pac
     default:
       return assertNever(blocker);
   }
+}
+
+function formatOwners({ instances }: { readonly instances: readonly InstanceRef[] }): string {
+  return `${listInstances(instances)} ${inflect(instances.length, 'has', 'have')}`;
 }
 
 function formatStayOption({ isRestore }: { readonly isRestore?: true }): string {
@@ -130,31 +139,29 @@ export function formatUnheldCompanions(snaps: readonly string[]): string {
 /** Returns one line for each outcome, with the most disruptive first. */
 export function formatFates(fates: readonly InstanceFate[]): readonly string[] {
   const groups = new Map<string, InstanceRef[]>();
-  for (const instance of fates.toSorted((a, b) => FATE_ORDER.indexOf(a.fate.kind) - FATE_ORDER.indexOf(b.fate.kind))) {
+  for (const instance of fates.toSorted((a, b) => BY_HARM.indexOf(a.fate.kind) - BY_HARM.indexOf(b.fate.kind))) {
     const outcome = formatFate(instance.fate);
     groups.set(outcome, [...(groups.get(outcome) ?? []), instance]);
   }
   return [...groups].map(([outcome, instances]) => `${listInstances(instances)}: ${outcome}.`);
 }
 
-const FATE_ORDER: readonly Fate['kind'][] = [
-  'deleted',
-  'stopped',
-  'left-running',
-  'migrated',
-  'live-migrated',
-  'moved',
-  'unaffected',
-];
+const BY_HARM = ['deleted', 'unknown', 'stopped', 'left-running', 'migrated', 'live-migrated', 'moved', 'unaffected'];
 
 const STOP_CAUSES = {
   policy: 'cluster.evacuate=stop',
+  'force-stop': 'without a clean shutdown, cluster.evacuate=force-stop',
+  'stateful-stop': 'with its memory saved, cluster.evacuate=stateful-stop',
   device: 'a device cannot be moved',
   'no-target': 'no other member can take it',
 };
 
+const UNKNOWN_SUBJECTS = { mode: 'mode', device: 'device', pool: 'driver of the pool', placement: 'placement group' };
+
 export function formatFate(fate: Fate): string {
   switch (fate.kind) {
+    case 'unknown':
+      return `unknown, and counted as interrupted (Lockstep has no rule for the ${UNKNOWN_SUBJECTS[fate.subject]} ${quoteOutput(fate.name)})`;
     case 'deleted':
       return 'deleted (ephemeral)';
     case 'stopped':

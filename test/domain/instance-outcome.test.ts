@@ -49,6 +49,12 @@ function observe(recorded: string | null, running: string | null, { unreachable 
   return buildObservation({ members });
 }
 
+test('wants an instance with an unknown fate to run only if it ran before', () => {
+  const listWanted = (isRunning: boolean) =>
+    listInterruptedInstances({ ...evacuate({ kind: 'unknown', isRunning }), state: 'paused' });
+  expect([listWanted(true), listWanted(false)]).toEqual([['shop_web'], []]);
+});
+
 function describeOutcome(run, observation): string {
   return compareInstances(run, observation).map(formatInstanceOutcome).join();
 }
@@ -82,11 +88,14 @@ test.for<[string, object, string | null, string | null]>([
   expect(describeOutcome(run, observe(recorded, running))).toBe(`Not as planned: “shop/web” ${text}.`);
 });
 
-test.for([STOPPED, { kind: 'unknown' }])('names what an evacuation leaves stopped with the fate $kind', (fate) => {
-  expect(compareInstances(evacuate(fate), observe('m2', null))).toMatchObject([
-    { differing: [], stopped: ['shop_web'] },
-  ]);
-});
+test.for([STOPPED, { kind: 'unknown', isRunning: true }])(
+  'names what an evacuation leaves stopped with the fate $kind',
+  (fate) => {
+    expect(compareInstances(evacuate(fate), observe('m2', null))).toMatchObject([
+      { differing: [], stopped: ['shop_web'] },
+    ]);
+  },
+);
 
 test('names an instance that was created after the plan only if the evacuation stopped it', () => {
   const run = (values) => buildRun('evacuate', { fates: [] }, { note: { code: 'answer', status: 'done', values } });

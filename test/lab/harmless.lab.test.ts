@@ -163,18 +163,6 @@ describe.each(['snap', 'incus'] as const)('%s', (packaging) => {
     expect(await readRefusal('evacuate lab m2')).toContain('security.protection.delete');
   });
 
-  test.runIf(!pkg.hasSnapd)(
-    'a mode of Incus that Lockstep cannot predict is refused, and protection is not',
-    async () => {
-      await client('config set c2 cluster.evacuate=force-stop');
-      const answer = requireLastData(await type('ok-to-stop lab m2'), 'ok-to-stop');
-      expect(answer).toMatchObject({ verdict: 'no', reasons: [{ code: 'unknown-mode' }], instances: [] });
-      await client('config set c2 cluster.evacuate=auto security.protection.delete=true');
-      await run('evacuate lab m2', 'approve --confirm-stop 1');
-      expect(await listInstances()).toContainEqual(expect.stringMatching(/^c2,RUNNING,m[13]$/));
-    },
-  );
-
   test('a paused restore names the instance that it has left stopped, also after a retry', async () => {
     await run('evacuate lab m2', 'approve --confirm-stop 1');
     const pool = `$(ls -d ${pkg.dataDir}/storage-pools/*/containers)`;

@@ -186,7 +186,7 @@ const DATABASE: WorkloadRows = {
   ],
   instances_devices_config: settings('instance_device_id', 2, { path: '/SECRET', source: '/srv/SECRET' }),
   storage_pools: [{ name: 'remote', driver: 'ceph' }],
-  networks: [{ name: 'ovn0', type: 3 }],
+  networks: [{ name: 'ovn0', type: 3, project_id: 2 }],
 };
 
 test('reads the instances with their profiles applied, and only the settings that decide their fate', () => {
@@ -230,14 +230,30 @@ test('reads the instances with their profiles applied, and only the settings tha
       ],
       displaced: [{ project: 'default', name: 'away', location: 'm2', wasRunning: true }],
       members: [
-        { name: 'm1', acceptsInstances: true, groups: [] },
-        { name: 'm2', acceptsInstances: false, groups: ['gpu'] },
+        { name: 'm1', scheduler: '', groups: [] },
+        { name: 'm2', scheduler: 'manual', groups: ['gpu'] },
       ],
       pools: [{ name: 'remote', driver: 'ceph' }],
-      networks: [{ name: 'ovn0', type: 'ovn' }],
+      networks: [{ name: 'ovn0', type: 'ovn', project: 'shop' }],
     },
   });
   expect(root.call(MAINTENANCE_CALL).stdout.toString()).not.toContain('SECRET');
+});
+
+test('reads the answer of an older member program, which lacks columns', () => {
+  const root = createMember();
+  root.call(MAINTENANCE_CALL);
+  const { results } = executeSql(buildWorkloadDatabase(DATABASE), JSON.parse(root.read('posted')).query, 0);
+  const Results = results.map(({ columns, rows }) => {
+    const added = ['own_group', 'placement', 'prefix', 'holders', ...(columns.includes('id') ? [] : ['project'])];
+    const keep = (_: unknown, index: number) => !added.includes(columns[index]);
+    return { columns: columns.filter(keep), rows: rows.map((row) => row.filter(keep)) };
+  });
+  respond(root, 'internal_sql', { Results });
+  const { instances, networks } = readMaintenanceFacts(root).workload.value;
+  expect(instances[0]).toMatchObject({ group: null, placementGroup: null, evacuateMode: 'stop' });
+  expect(instances[0].devices.at(-1)).toMatchObject({ sourcePrefix: null, holders: [] });
+  expect(networks).toEqual([{ name: 'ovn0', type: 'ovn', project: null }]);
 });
 
 test("treats Incus's boot.autostart=last-state like an unset key", () => {

@@ -30,10 +30,7 @@ test('reads the answer of a real member', () => {
         { kind: 'volume', instance: null, place: 'local', name: 'vol3' },
       ],
       instances: [{ id: 1, name: 'c3', wasRunning: false, sharedDriver: null, allowedGroups: null }],
-      members: [
-        { name: 'm1', heartbeatAgeS: 4, instances: 1, acceptsInstances: true, groups: ['default'] },
-        { name: 'm3' },
-      ],
+      members: [{ name: 'm1', heartbeatAgeS: 4, instances: 1, scheduler: '', groups: ['default'] }, { name: 'm3' }],
       isMicroCloud: false,
     },
   });

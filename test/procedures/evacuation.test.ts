@@ -120,11 +120,12 @@ describe.each(['evacuate m2', 'reboot m2'])('%s', (line) => {
       'has-backups',
     ],
     ['a protected instance on LXD 5.0.2', withInstances({ isDeleteProtected: true }), 'delete-protected'],
-    ...['force-stop', 'stateful-stop', 'refresh-migrate'].map((evacuateMode) => [
-      `the mode ${evacuateMode}`,
-      withInstances({ type: 'virtual-machine', isStateful: true, evacuateMode }),
-      'unknown-mode',
-    ]),
+    [
+      'an ephemeral instance whose fate is unknown',
+      withInstances({ type: 'virtual-machine', isStateful: true, isEphemeral: true, evacuateMode: 'refresh-migrate' }),
+      'ephemeral',
+    ],
+    ['a running instance that may not be started', withInstances({ isStartProtected: true }), 'start-protected'],
     ['a running operation', BUSY, 'operations'],
     ['instances that could not be read', { workload: err('no answer') }, 'unknown'],
   ])('refuses %s', (_, m2, reason) => {

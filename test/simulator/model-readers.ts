@@ -114,7 +114,7 @@ export function readRemovalFacts(world: World, reader: SimulatedMember, name: st
       heartbeatAgeS: getAgeS(one),
       architecture: ARCHITECTURE,
       instances: requireMember(state, one.name).instances.length,
-      acceptsInstances: true,
+      scheduler: '',
       groups: [],
     })),
     isMicroCloud: false,

@@ -19,7 +19,17 @@ import { buildDiagnosisContext } from '../../src/domain/diagnosis/diagnosis-cont
 const MEMBERS = ['m1', 'm2', 'm3'];
 
 export function buildDevice(device: Partial<InstanceDevice>): InstanceDevice {
-  return { name: 'extra', type: 'disk', isRootDisk: false, pool: null, network: null, parentBridge: null, ...device };
+  return {
+    name: 'extra',
+    type: 'disk',
+    isRootDisk: false,
+    pool: null,
+    network: null,
+    parentBridge: null,
+    sourcePrefix: null,
+    holders: [],
+    ...device,
+  };
 }
 
 /** Builds a running container with a root disk on the pool `local`. */
@@ -34,12 +44,15 @@ export function buildInstance(instance: Partial<MemberInstance> = {}): MemberIns
     evacuateMode: 'auto',
     backups: [],
     isDeleteProtected: false,
+    isStartProtected: false,
     isStateful: false,
     startsAutomatically: false,
     wasRunning: true,
     shutdownTimeoutS: 30,
     origin: null,
     allowedGroups: null,
+    group: null,
+    placementGroup: null,
     devices: [buildDevice({ name: 'root', isRootDisk: true, pool: 'local' })],
     ...instance,
   };
@@ -49,9 +62,9 @@ export function buildWorkload(workload: Partial<Workload> = {}): Workload {
   return {
     instances: [],
     displaced: [],
-    members: MEMBERS.map((name) => ({ name, architecture: 2, acceptsInstances: true, groups: ['default'] })),
+    members: MEMBERS.map((name) => ({ name, architecture: 2, scheduler: '', groups: ['default'] })),
     pools: [{ name: 'local', driver: 'zfs' }],
-    networks: [{ name: 'lxdbr0', type: 'bridge' }],
+    networks: [{ name: 'lxdbr0', type: 'bridge', project: 'default' }],
     ...workload,
   };
 }

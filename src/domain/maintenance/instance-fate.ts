@@ -1,114 +1,129 @@
-/**
- * Predicts what an evacuation does to each instance. The rules are those of canonical/lxd: `evacuateInstances`,
- * `canMigrate`, each device's `CanMigrate`, and `GetCandidateMembers`.
- */
-import type { Fate } from '../message-params/stop-gate.ts';
+/** Predicts what an evacuation does to each instance, as the daemons' `evacuateInstances` and `CanMigrate` decide it. */
+import type { Fate, StopCause } from '../message-params/stop-gate.ts';
 import type { InstanceDevice, MemberInstance, SchedulerMember, Workload } from '../observation/maintenance-facts.ts';
-import { isAtLeast } from '../observation/release.ts';
+import { type DaemonRules, LOCAL_DRIVERS } from './daemon-rules.ts';
 
 export interface EvacuationContext {
   readonly workload: Workload;
   /** The other members that are online and not evacuated. */
   readonly targets: readonly string[];
-  /** The version of LXD on the evacuated member, or the one that its product was forked from. */
-  readonly version: string | null;
-  readonly isFork?: boolean;
+  readonly rules: DaemonRules;
 }
 
-const REMOTE_DRIVERS = ['ceph', 'cephfs', 'cephobject', 'powerflex', 'powerstore', 'pure', 'alletra'];
+/** The disks that the daemon creates anew on any member, and those that it takes from Ceph without a pool. */
+const GENERATED_SOURCES = ['cloud-init:', 'agent:', 'tmpfs:', 'tmpfs-overlay:'];
+const CEPH_SOURCES = ['ceph:', 'cephfs:'];
 /** The other architectures that a host can run, by LXD's numeric IDs (`shared/osarch`). */
-const PERSONALITIES: Readonly<Record<number, readonly number[]>> = {
-  2: [1],
-  3: [13],
-  4: [3, 13, 14],
-  6: [5],
-  10: [9],
-  14: [3, 13],
-};
+const PERSONALITIES: Record<number, number[]> = { 2: [1], 3: [13], 4: [3, 13, 14], 6: [5], 10: [9], 14: [3, 13] };
 
 export function predictFate(instance: MemberInstance, context: EvacuationContext): Fate {
-  const mode = instance.evacuateMode;
-  const device = isDecidedByDevices(instance) ? instance.devices.find((one) => !canMove(one, context)) : undefined;
-  const isMovable = mode !== 'stop' && device === undefined;
-  const isLive = isMovable && (mode === 'live-migrate' || (mode !== 'migrate' && isStatefulVm(instance)));
-  const hasTarget = context.workload.members.some(
-    (member) => context.targets.includes(member.name) && canHost(member, instance),
-  );
-  if (!instance.isRunning) {
-    // LXD starts an instance after moving it, except after a live migration.
-    const isStarted = instance.startsAutomatically && !isLive;
-    return isMovable && hasTarget ? { kind: 'moved', isStarted } : { kind: 'unaffected' };
+  const { evacuateMode: mode, devices, isRunning, placementGroup } = instance;
+  if (!context.rules.modes.includes(mode)) return { kind: 'unknown', subject: 'mode', name: mode, isRunning };
+  if (mode === 'stop') return predictStop(instance, 'policy');
+  if (mode === 'force-stop' || mode === 'stateful-stop') return predictStop(instance, mode);
+  const verdicts = mode === 'auto' ? devices.map((device) => canMove(device, instance, context)) : [];
+  const [pinned, unknown] = [devices[verdicts.indexOf(false)], devices[verdicts.indexOf(null)]];
+  if (pinned !== undefined) return predictStop(instance, 'device', pinned.name);
+  if (unknown !== undefined) return { kind: 'unknown', subject: 'device', name: unknown.name, isRunning };
+  const isLive = mode === 'live-migrate' || (mode === 'auto' && isStatefulVm(instance));
+  if (listTargets(instance, context).length === 0) {
+    const keepsRunning = isLive && isRunning && !context.rules.has('stopsWithoutTarget');
+    return keepsRunning ? { kind: 'left-running' } : predictStop(instance, 'no-target');
   }
-  if (isLive) return { kind: hasTarget ? 'live-migrated' : 'left-running' };
-  if (instance.isEphemeral) return { kind: 'deleted' };
-  if (device !== undefined) return { kind: 'stopped', cause: 'device', device: device.name };
-  if (!isMovable || !hasTarget) return { kind: 'stopped', cause: isMovable ? 'no-target' : 'policy', device: null };
-  const root = instance.devices.find(({ isRootDisk }) => isRootDisk);
-  return { kind: 'migrated', copiesDisk: !isRemotePool(root?.pool ?? null, context) };
+  if (placementGroup !== null) return { kind: 'unknown', subject: 'placement', name: placementGroup, isRunning };
+  const isRemote = isRemotePool(findRootPool(instance), context);
+  if (isRemote === null) return { kind: 'unknown', subject: 'pool', name: findRootPool(instance), isRunning };
+  const isStarted = instance.startsAutomatically && (!isLive || context.rules.has('startsAfterAnyMove'));
+  if (!isRunning) return { kind: 'moved', isStarted };
+  if (isLive) return { kind: 'live-migrated' };
+  return instance.isEphemeral ? { kind: 'deleted' } : { kind: 'migrated', copiesDisk: !isRemote };
 }
 
-/** Whether the instance's users notice downtime if its member is evacuated and rebooted. */
+function predictStop(instance: MemberInstance, cause: StopCause, device: string | null = null): Fate {
+  if (!instance.isRunning) return { kind: 'unaffected' };
+  return instance.isEphemeral ? { kind: 'deleted' } : { kind: 'stopped', cause, device };
+}
+
+/** Whether the instance's users may notice downtime if its member is evacuated and rebooted. */
 export function isInterrupted({ kind }: Fate): boolean {
-  return kind === 'migrated' || kind === 'stopped' || kind === 'left-running' || kind === 'deleted';
+  return kind !== 'live-migrated' && kind !== 'moved' && kind !== 'unaffected';
 }
 
-/**
- * Before LXD 6.8, the check whether a disk without a pool can move dereferences a nil pointer, which ends the daemon.
- * It is made for stopped instances too. An unknown version counts as affected. Incus is not.
- */
-export function crashesEvacuation(instance: MemberInstance, { version, isFork }: EvacuationContext): boolean {
-  return (
-    isFork !== true &&
-    !isAtLeast(version, '6.8') &&
-    isDecidedByDevices(instance) &&
-    instance.devices.some(({ type, isRootDisk, pool }) => type === 'disk' && !isRootDisk && pool === null)
-  );
+/** The daemon checks the devices of stopped instances too. */
+export function crashesEvacuation({ evacuateMode, devices }: MemberInstance, { rules }: EvacuationContext): boolean {
+  const lacksPool = devices.some(({ type, isRootDisk, pool }) => type === 'disk' && !isRootDisk && pool === null);
+  return evacuateMode === 'auto' && lacksPool && !rules.has('survivesDiskWithoutPool');
 }
 
-/** Incus has further modes, which stop an instance in other ways. */
-export function hasKnownMode({ evacuateMode }: MemberInstance): boolean {
-  return ['auto', 'stop', 'migrate', 'live-migrate'].includes(evacuateMode);
-}
-
-/**
- * Before LXD 5.0.3 and 5.13, a move from a local pool ends with an API request to delete the original. An unknown version
- * counts as affected.
- */
 export function failsOnProtection(instance: MemberInstance, context: EvacuationContext): boolean {
-  const { version } = context;
-  const isFixed = isAtLeast(version, '5.13') || (isAtLeast(version, '5.0.3') && !isAtLeast(version, '5.1'));
-  const root = instance.devices.find(({ isRootDisk }) => isRootDisk);
-  return instance.isDeleteProtected && !isFixed && !isRemotePool(root?.pool ?? null, context);
+  const isAffected = instance.isDeleteProtected && !context.rules.has('movesDeleteProtected');
+  return isAffected && isRemotePool(findRootPool(instance), context) !== true;
 }
 
-function isDecidedByDevices({ evacuateMode }: MemberInstance): boolean {
-  return !['stop', 'migrate', 'live-migrate'].includes(evacuateMode);
+export function failsWithoutTarget(instance: MemberInstance, context: EvacuationContext): boolean {
+  if (!context.rules.has('failsWithoutTarget') || context.rules.has('stopsWithoutTarget')) return false;
+  const fate = predictFate({ ...instance, isRunning: true, isEphemeral: false }, context);
+  return fate.kind === 'left-running' || (fate.kind === 'stopped' && fate.cause === 'no-target');
 }
 
-/** Only these can move live. A container would need CRIU, which the snap leaves off and LXD 6.6 has dropped. */
+/** Whether the daemon may move the instance to a member that lacks one of its custom volumes. */
+export function leavesVolume(instance: MemberInstance, context: EvacuationContext): boolean {
+  const targets = listTargets(instance, context);
+  return instance.devices.some(({ holders }) => holders.length > 0 && targets.some((one) => !holders.includes(one)));
+}
+
+/** Only these can save their state. A container would need CRIU, which the snap leaves off and LXD 6.6 has dropped. */
 export function isStatefulVm({ type, isStateful }: MemberInstance): boolean {
   return type === 'virtual-machine' && isStateful;
 }
 
-function canMove(device: InstanceDevice, context: EvacuationContext): boolean {
-  if (device.type === 'disk') return device.isRootDisk || isRemotePool(device.pool, context);
-  if (device.type !== 'nic') return device.type === 'none' || device.type === 'tpm';
-  const { networks } = context.workload;
-  if (device.network !== null) return networks.some(({ name, type }) => name === device.network && type !== 'physical');
-  return isAtLeast(context.version, '5.0.3') && networks.some(({ name }) => name === device.parentBridge);
+/** Null if Lockstep does not know the device's type, driver or source. */
+function canMove(device: InstanceDevice, { project }: MemberInstance, context: EvacuationContext): boolean | null {
+  const { workload, rules } = context;
+  if (device.type === 'disk') return device.isRootDisk || canMoveDisk(device, context);
+  if (device.type !== 'nic') return device.type === 'unknown' ? null : device.type === 'none' || device.type === 'tpm';
+  const findNetwork = (name: string | null, owner: string) =>
+    workload.networks.find((one) => one.name === name && (one.project ?? owner) === owner);
+  if (device.network === null) {
+    return rules.has('movesNicByParentBridge') && findNetwork(device.parentBridge, 'default') !== undefined;
+  }
+  const { type = 'unknown' } = findNetwork(device.network, project) ?? findNetwork(device.network, 'default') ?? {};
+  return type === 'unknown' ? null : type !== 'physical' || rules.has('movesNicOnPhysicalNetwork');
 }
 
-function isRemotePool(pool: string | null, { workload }: EvacuationContext): boolean {
-  return workload.pools.some(({ name, driver }) => name === pool && REMOTE_DRIVERS.includes(driver));
+function canMoveDisk({ pool, sourcePrefix }: InstanceDevice, context: EvacuationContext): boolean | null {
+  if (pool !== null) return isRemotePool(pool, context);
+  if (sourcePrefix === null || CEPH_SOURCES.includes(sourcePrefix)) return false;
+  return GENERATED_SOURCES.includes(sourcePrefix) ? context.rules.has('movesGeneratedDisk') : null;
 }
 
-/** Whether LXD's scheduler would place the instance on the member. */
+function findRootPool({ devices }: MemberInstance): string {
+  return devices.find(({ isRootDisk }) => isRootDisk)?.pool ?? '';
+}
+
+/** Null if Lockstep does not know the pool's driver. */
+function isRemotePool(pool: string, { workload, rules }: EvacuationContext): boolean | null {
+  const driver = workload.pools.find(({ name }) => name === pool)?.driver ?? '';
+  return rules.remoteDrivers.includes(driver) || (LOCAL_DRIVERS.includes(driver) ? false : null);
+}
+
+export function listTargets(instance: MemberInstance, { workload, targets, rules }: EvacuationContext): string[] {
+  const group = rules.has('obeysInstanceGroup') ? instance.group : null;
+  const limits = rules.has('obeysProjectGroups') ? instance : { ...instance, allowedGroups: null };
+  const takesGroup = group !== null && rules.has('obeysGroupScheduler');
+  return workload.members
+    .filter(({ name, groups }) => targets.includes(name) && (group === null || groups.includes(group)))
+    .filter((one) => canHost(takesGroup && one.scheduler === 'group' ? { ...one, scheduler: 'all' } : one, limits))
+    .map(({ name }) => name);
+}
+
+/** Whether the scheduler would place a new instance on the member. */
 export function canHost(
   member: SchedulerMember,
   instance: Pick<MemberInstance, 'architecture' | 'allowedGroups'>,
 ): boolean {
   return (
-    member.acceptsInstances &&
+    !['manual', 'group'].includes(member.scheduler) &&
     [member.architecture, ...(PERSONALITIES[member.architecture] ?? [])].includes(instance.architecture) &&
     (instance.allowedGroups?.some((group) => member.groups.includes(group)) ?? true)
   );

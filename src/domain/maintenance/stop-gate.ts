@@ -7,7 +7,6 @@ import { err } from '../common/result.ts';
 import type { DiagnosisContext, MemberContext } from '../diagnosis/diagnosis-context.ts';
 import type {
   Fate,
-  InstanceFate,
   QuorumMargin,
   StopAssessment,
   StopBlocker,
@@ -23,12 +22,15 @@ import type {
   Reading,
 } from '../observation/maintenance-facts.ts';
 import type { MemberFacts, RaftNode } from '../observation/observation.ts';
+import { getDaemonRules } from './daemon-rules.ts';
 import {
-  canHost,
   crashesEvacuation,
   failsOnProtection,
-  hasKnownMode,
+  failsWithoutTarget,
+  isInterrupted,
   isStatefulVm,
+  leavesVolume,
+  listTargets,
   predictFate,
   type EvacuationContext,
 } from './instance-fate.ts';
@@ -70,18 +72,11 @@ export function canClear(blocker: StopBlocker): boolean {
   return !('instances' in blocker);
 }
 
-const BLOCKER_CHECKS: Readonly<Record<Exclude<StopBlocker['kind'], 'unknown'>, StopCheck>> = {
+const BLOCKER_CHECKS: Record<Exclude<StopBlocker, { instances: unknown } | { kind: 'unknown' }>['kind'], StopCheck> = {
   quorum: 'quorum',
   'only-voter': 'quorum',
   operations: 'operations',
-  ephemeral: 'instances',
-  'evacuation-crash': 'instances',
-  'not-live': 'instances',
-  'has-backups': 'instances',
-  'delete-protected': 'instances',
-  'unknown-mode': 'instances',
   'disabled-at-boot': 'host',
-  'left-running': 'instances',
   'target-unavailable': 'instances',
   ceph: 'ceph',
   'ceph-unclean': 'ceph',
@@ -90,6 +85,7 @@ const BLOCKER_CHECKS: Readonly<Record<Exclude<StopBlocker['kind'], 'unknown'>, S
 };
 
 export function getBlockerCheck(blocker: StopBlocker): StopCheck {
+  if ('instances' in blocker) return 'instances';
   return blocker.kind === 'unknown' ? blocker.check : BLOCKER_CHECKS[blocker.kind];
 }
 
@@ -180,43 +176,39 @@ function checkInstances(context: DiagnosisContext, input: StopGateInput): CheckR
     targets: context.members
       .filter((one) => one !== own && one.liveRow?.state === 'created' && isHeard(context, one))
       .map(({ member }) => member),
-    isFork: context.pkg.forkedFrom !== null,
-    version: context.pkg.forkedFrom ?? own?.facts?.api?.version ?? own?.version ?? null,
+    rules: getDaemonRules(context.pkg, own?.facts?.api?.version ?? null, own?.version ?? null),
   };
   // An evacuated member is not evacuated again, so whatever still runs there stops with the host.
   const isEvacuated = own?.liveRow?.state === 'evacuated';
-  const unknown = isEvacuated ? [] : reading.value.instances.filter((instance) => !hasKnownMode(instance));
-  const instances = reading.value.instances.filter((instance) => isEvacuated || hasKnownMode(instance));
-  const fates = instances.map((instance): InstanceFate => {
-    const fate = predictFate(isEvacuated ? { ...instance, evacuateMode: 'stop' } : instance, evacuation);
-    const staysRunning = isEvacuated && fate.kind === 'stopped';
-    return { ...toRef(instance), fate: staysRunning ? { kind: 'left-running' } : fate };
+  const instances = reading.value.instances.map((original) => {
+    const instance = isEvacuated ? { ...original, evacuateMode: 'stop' } : original;
+    const fate = predictFate(instance, evacuation);
+    return { ...instance, fate: isEvacuated && fate.kind === 'stopped' ? ({ kind: 'left-running' } as const) : fate };
   });
-  const deleted = instances.filter(({ isEphemeral, isRunning }, index) => {
-    return isEphemeral && isRunning && fates[index]?.fate.kind !== 'live-migrated';
-  });
-  const crashing = isEvacuated ? [] : instances.filter((instance) => crashesEvacuation(instance, evacuation));
-  const withFate = (...kinds: readonly Fate['kind'][]): readonly MemberInstance[] =>
-    instances.filter((_, index) => kinds.some((kind) => kind === fates[index]?.fate.kind));
+  const withFate = (...kinds: readonly Fate['kind'][]) => instances.filter(({ fate }) => kinds.includes(fate.kind));
+  const moved = withFate('migrated', 'live-migrated', 'moved', 'unknown');
+  // The restore finds these running.
+  const started = instances.filter(({ fate }) => fate.kind === 'moved' && fate.isStarted);
+  const stopped = [...instances.filter(({ fate }) => isInterrupted(fate)), ...started];
+  const arriving = [...withFate('migrated', 'live-migrated'), ...started];
+  const live = [...withFate('live-migrated'), ...started.filter(({ evacuateMode }) => evacuateMode === 'live-migrate')];
+  const suspended = withFate('stopped').filter(({ evacuateMode }) => evacuateMode === 'stateful-stop');
   const affected = [
-    ['ephemeral', deleted],
-    ['evacuation-crash', crashing],
-    ['not-live', withFate('live-migrated').filter((instance) => !isStatefulVm(instance))],
+    ['ephemeral', stopped.filter(({ isEphemeral }) => isEphemeral)],
+    ['evacuation-crash', instances.filter((instance) => crashesEvacuation(instance, evacuation))],
+    ['not-live', live.filter((instance) => !isStatefulVm(instance))],
+    ['not-stateful', suspended.filter((instance) => !isStatefulVm(instance))],
+    ['start-protected', stopped.filter(({ isRunning, isStartProtected }) => isRunning && isStartProtected)],
+    ['local-volume', arriving.filter((instance) => leavesVolume(instance, evacuation))],
+    ['no-target', instances.filter((instance) => failsWithoutTarget(instance, evacuation))],
     ['left-running', withFate('left-running')],
   ] as const;
   const blockers = affected.flatMap(([kind, list]): readonly StopBlocker[] =>
     list.length === 0 ? [] : [{ kind, instances: list.map(toRef) }],
   );
-  const moved = withFate('migrated', 'live-migrated', 'moved');
-  const modes = [...new Set(unknown.map(({ evacuateMode }) => evacuateMode))];
   return {
-    fates,
-    blockers: [
-      ...blockers,
-      ...(unknown.length === 0 ? [] : [{ kind: 'unknown-mode', instances: unknown.map(toRef), modes } as const]),
-      ...checkMoves(moved, evacuation),
-      ...checkTargets(context, evacuation, moved),
-    ],
+    fates: instances.map(({ project, name, fate }) => ({ project, name, fate })),
+    blockers: [...blockers, ...checkMoves(moved, evacuation), ...checkTargets(context, evacuation, moved)],
   };
 }
 
@@ -235,18 +227,16 @@ export function checkMoves(moved: readonly MemberInstance[], evacuation: Evacuat
 /** LXD chooses a target by its number of instances alone. */
 function checkTargets(
   { reached }: DiagnosisContext,
-  { targets, workload }: EvacuationContext,
+  evacuation: EvacuationContext,
   moved: readonly MemberInstance[],
 ): readonly StopBlocker[] {
   const unfit = reached.filter(({ member, facts }) => {
-    const scheduler = workload.members.find(({ name }) => name === member);
     const lacks = (resources: MemberFacts['pools'], name: string | null): boolean =>
       resources?.some((one) => one.name === name && one.state === 'unavailable') === true;
     const isAffected = (instance: MemberInstance): boolean =>
-      scheduler !== undefined &&
-      canHost(scheduler, instance) &&
-      instance.devices.some(({ pool, network }) => lacks(facts.pools, pool) || lacks(facts.networks, network));
-    return targets.includes(member) && moved.some(isAffected);
+      instance.devices.some(({ pool, network }) => lacks(facts.pools, pool) || lacks(facts.networks, network)) &&
+      listTargets(instance, evacuation).includes(member);
+    return moved.some(isAffected);
   });
   return unfit.length === 0 ? [] : [{ kind: 'target-unavailable', members: memberNames(unfit) }];
 }

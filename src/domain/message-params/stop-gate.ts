@@ -20,7 +20,7 @@ export type StopBlocker =
   | { readonly kind: 'operations'; readonly operations: readonly RunningOperation[] }
   /** An evacuation would stop these ephemeral instances, which deletes them. */
   | { readonly kind: 'ephemeral'; readonly instances: readonly InstanceRef[] }
-  /** An evacuation would crash this version of LXD, because these instances have a disk without a pool. */
+  /** An evacuation would crash this version of the daemon, because these instances have a disk without a pool. */
   | { readonly kind: 'evacuation-crash'; readonly instances: readonly InstanceRef[] }
   /** These instances have `cluster.evacuate=live-migrate`, which LXD cannot do for them. The evacuation would fail. */
   | { readonly kind: 'not-live'; readonly instances: readonly InstanceRef[] }
@@ -33,8 +33,10 @@ export type StopBlocker =
     }
   /** This version of LXD copies these instances and then fails to delete the protected original. */
   | { readonly kind: 'delete-protected'; readonly instances: readonly InstanceRef[]; readonly isRestore?: true }
-  /** These instances have values of `cluster.evacuate` whose effect Lockstep cannot predict. They have no fate. */
-  | { readonly kind: 'unknown-mode'; readonly instances: readonly InstanceRef[]; readonly modes: readonly string[] }
+  /** The daemon would fail to start these instances again, to save their state, or to find their volume on the target. */
+  | { readonly kind: 'start-protected' | 'not-stateful' | 'local-volume'; readonly instances: readonly InstanceRef[] }
+  /** No member can take these instances, on which this version of Incus fails. */
+  | { readonly kind: 'no-target'; readonly instances: readonly InstanceRef[] }
   /** The daemon would not start after a reboot. */
   | { readonly kind: 'disabled-at-boot' }
   /** No evacuation moves or stops these instances, so they would stop with the host. */
@@ -63,12 +65,17 @@ export type StopNote =
   /** These MicroCloud snaps may refresh themselves on some member. */
   | { readonly kind: 'companions-not-held'; readonly snaps: readonly string[] };
 
+export type StopCause = 'policy' | 'force-stop' | 'stateful-stop' | 'device' | 'no-target';
+type UnknownSubject = 'mode' | 'device' | 'pool' | 'placement';
+
 export type Fate =
+  /** Lockstep cannot predict the effect of the thing that has this name. */
+  | { readonly kind: 'unknown'; readonly subject: UnknownSubject; readonly name: string; readonly isRunning: boolean }
   | { readonly kind: 'live-migrated' }
   /** Stopped, moved and started, and the same again on restore. */
   | { readonly kind: 'migrated'; readonly copiesDisk: boolean }
   /** Stopped until the restore. `device` is set if `cause` is `device`. */
-  | { readonly kind: 'stopped'; readonly cause: 'policy' | 'device' | 'no-target'; readonly device: string | null }
+  | { readonly kind: 'stopped'; readonly cause: StopCause; readonly device: string | null }
   /** It would move live, but no member can take it, so it keeps running on the evacuated member. */
   | { readonly kind: 'left-running' }
   /** An ephemeral instance that is stopped. */

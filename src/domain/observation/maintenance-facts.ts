@@ -33,6 +33,10 @@ export interface InstanceDevice {
   readonly network: string | null;
   /** The `parent` of a NIC with `nictype: bridged`. */
   readonly parentBridge: string | null;
+  /** The start of a disk's `source`, such as `cloud-init:`. Null for a path or a volume. */
+  readonly sourcePrefix: string | null;
+  /** The members that have the disk's custom volume, if it is on a local pool and does not move with the instance. */
+  readonly holders: readonly string[];
 }
 
 /** An instance with the settings that decide its fate in an evacuation, after its profiles are applied. */
@@ -49,6 +53,8 @@ export interface MemberInstance extends InstanceRef {
   readonly backups: readonly string[];
   /** `security.protection.delete` */
   readonly isDeleteProtected: boolean;
+  /** `security.protection.start` */
+  readonly isStartProtected: boolean;
   /** `migration.stateful` */
   readonly isStateful: boolean;
   /** Whether LXD starts the instance by itself: it has `boot.autostart`, or it was last recorded as running. */
@@ -59,8 +65,11 @@ export interface MemberInstance extends InstanceRef {
   readonly shutdownTimeoutS: number;
   /** `volatile.evacuate.origin`: the member to which a restore returns the instance. */
   readonly origin: string | null;
-  /** The cluster groups to which the instance's project is restricted, or null if it is not. */
+  /** The project's `restricted.cluster.groups`. An evacuation obeys them even without `restricted=true`. */
   readonly allowedGroups: readonly string[] | null;
+  /** `volatile.cluster.group` and `placement.group` */
+  readonly group: string | null;
+  readonly placementGroup: string | null;
   readonly devices: readonly InstanceDevice[];
 }
 
@@ -75,8 +84,7 @@ interface DisplacedInstance extends InstanceRef {
 export interface SchedulerMember {
   readonly name: string;
   readonly architecture: number;
-  /** False if `scheduler.instance` is `manual` or `group`. */
-  readonly acceptsInstances: boolean;
+  readonly scheduler: string;
   readonly groups: readonly string[];
 }
 
@@ -86,8 +94,8 @@ export interface Workload {
   readonly displaced: readonly DisplacedInstance[];
   readonly members: readonly SchedulerMember[];
   readonly pools: readonly { readonly name: string; readonly driver: string }[];
-  /** The managed networks of all projects. */
-  readonly networks: readonly { readonly name: string; readonly type: string }[];
+  /** The managed networks of all projects. An older member program does not report the project. */
+  readonly networks: readonly { readonly name: string; readonly type: string; readonly project: string | null }[];
 }
 
 /** The answer of `ceph osd ok-to-stop` or `ceph mon ok-to-stop`. */

@@ -3,7 +3,6 @@
  * packaging (`src/lxd/member/core/packaging.sh`). Code branches on the fields of this table, never on an ID.
  */
 import { type ClusterObservation, isSupported, type MemberFacts, type PackagingId } from './observation.ts';
-import { isAtLeast } from './release.ts';
 
 /** What a procedure can require of a packaging. */
 interface PackagingTraits {
@@ -24,9 +23,7 @@ export interface Packaging extends PackagingTraits {
   readonly isTested: boolean;
   /** The leader refills an empty raft log only after an election. */
   readonly resyncNeedsLeaderChange: boolean;
-  /** Every version moves an instance away from an offline member on any shared storage, and not only on Ceph. */
-  readonly rescuesOnAnyDriver: boolean;
-  /** The LXD release whose behavior the product has kept. Its own version numbers mean nothing in LXD's history. */
+  /** The LXD release whose database codes the product has kept. Its own rules for moves are in `daemon-rules.ts`. */
   readonly forkedFrom: string | null;
   readonly client: string;
   /** The command that has the subcommands `sql` and `init`. */
@@ -56,7 +53,6 @@ export const SNAP_LXD: Packaging = {
   comparesExtensionCount: true,
   crashLoops: true,
   resyncNeedsLeaderChange: false,
-  rescuesOnAnyDriver: false,
   forkedFrom: null,
   client: 'lxc',
   admin: 'lxd',
@@ -94,7 +90,6 @@ const DEB_INCUS: Packaging = {
   package: 'incus-base',
   comparesExtensionCount: false,
   resyncNeedsLeaderChange: true,
-  rescuesOnAnyDriver: true,
   forkedFrom: '5.16',
   client: 'incus',
   admin: 'incus admin',
@@ -149,9 +144,4 @@ export function findClusterPackaging(observation: ClusterObservation): Packaging
 /** Lists the product's packages that are installed on any of the members. */
 export function listInstalledPackages(members: readonly { readonly facts: MemberFacts | null }[]): readonly string[] {
   return [...new Set(members.flatMap(({ facts }) => facts?.package?.names ?? []))];
-}
-
-/** Whether this version of the product behaves like the LXD release `minimum` or a later one. */
-export function isAtLeastLxd({ forkedFrom }: Packaging, version: string | null, minimum: string): boolean {
-  return isAtLeast(forkedFrom ?? version, minimum);
 }

@@ -52,8 +52,7 @@ interface ClusterMember {
   readonly architecture: number;
   /** The number of its instances. */
   readonly instances: number;
-  /** False if `scheduler.instance` is `manual` or `group`. */
-  readonly acceptsInstances: boolean;
+  readonly scheduler: string;
   readonly groups: readonly string[];
 }
 

@@ -85,5 +85,6 @@ function fromFate({ fate, ...instance }: InstanceFate, home: Members, away?: Mem
   if (fate.kind === 'live-migrated' || fate.kind === 'migrated') return plan(instance, true, away ?? home);
   if (fate.kind === 'moved') return { ...plan(instance, fate.isStarted, away ?? home), isWanted: false };
   if (fate.kind === 'stopped') return { ...plan(instance, away === undefined, home), isWanted: true };
-  return fate.kind === 'unaffected' ? plan(instance, false, home) : plan(instance, true, []);
+  if (fate.kind === 'unaffected') return plan(instance, false, home);
+  return plan(instance, fate.kind !== 'unknown' || fate.isRunning, []);
 }

@@ -102,7 +102,7 @@ function parseMember([name, age, architecture, instances, scheduler, groups]: Fi
     heartbeatAgeS: Number(age),
     architecture: Number(architecture),
     instances: Number(instances),
-    acceptsInstances: !['manual', 'group'].includes(decodeHex(scheduler)),
+    scheduler: decodeHex(scheduler),
     groups: decodeList(groups),
   };
 }

@@ -54,20 +54,7 @@ function listRows({ columns, rows }: ResultTable): readonly Row[] {
 }
 
 /** The names of LXD's numeric types, by number (`lxd/db/cluster/devices.go` and `lxd/db/networks.go`). */
-const DEVICE_TYPES = [
-  'none',
-  'nic',
-  'disk',
-  'unix-char',
-  'unix-block',
-  'usb',
-  'gpu',
-  'infiniband',
-  'proxy',
-  'unix-hotplug',
-  'tpm',
-  'pci',
-];
+const DEVICE_TYPES = 'none,nic,disk,unix-char,unix-block,usb,gpu,infiniband,proxy,unix-hotplug,tpm,pci'.split(',');
 const NETWORK_TYPES = ['bridge', 'macvlan', 'sriov', 'ovn', 'physical'];
 const DEFAULT_SHUTDOWN_TIMEOUT_S = 30;
 
@@ -99,11 +86,15 @@ export function parseWorkload(text: string, server: string, running: ReadonlySet
     members: members.map((row) => ({
       name: row('name'),
       architecture: Number(row('arch')),
-      acceptsInstances: !['manual', 'group'].includes(row('scheduler')),
+      scheduler: row('scheduler'),
       groups: splitList(row('member_groups')),
     })),
     pools: pools.map((row) => ({ name: row('name'), driver: row('driver') })),
-    networks: networks.map((row) => ({ name: row('name'), type: NETWORK_TYPES[Number(row('type'))] ?? 'unknown' })),
+    networks: networks.map((row) => ({
+      name: row('name'),
+      type: NETWORK_TYPES[Number(row('type'))] ?? 'unknown',
+      project: row('project') || null,
+    })),
   });
 }
 
@@ -111,7 +102,6 @@ function parseInstance(row: Row, devices: readonly InstanceDevice[], running: Re
   const [project, name] = [row('project'), row('name')];
   const wasRunning = row('power') === 'RUNNING';
   const followsLastState = ['', 'last-state'].includes(row('autostart'));
-  const isRestricted = isTrue(row('restricted')) && row('allowed_groups') !== '';
   return {
     project,
     name,
@@ -122,6 +112,7 @@ function parseInstance(row: Row, devices: readonly InstanceDevice[], running: Re
     evacuateMode: row('evacuate') || 'auto',
     backups: splitList(row('backups')),
     isDeleteProtected: isTrue(row('delete_protected')),
+    isStartProtected: isTrue(row('protected')),
     isStateful: isTrue(row('stateful')),
     startsAutomatically: !isTrue(row('protected')) && (followsLastState ? wasRunning : isTrue(row('autostart'))),
     wasRunning,
@@ -129,7 +120,9 @@ function parseInstance(row: Row, devices: readonly InstanceDevice[], running: Re
       ? Number(row('shutdown_timeout'))
       : DEFAULT_SHUTDOWN_TIMEOUT_S,
     origin: row('origin') || null,
-    allowedGroups: isRestricted ? splitList(row('allowed_groups')) : null,
+    allowedGroups: row('allowed_groups') === '' ? null : splitList(row('allowed_groups')),
+    group: row('own_group') || null,
+    placementGroup: row('placement') || null,
     devices,
   };
 }
@@ -145,6 +138,8 @@ function groupByOwner(rows: readonly Row[]): ReadonlyMap<string, readonly Instan
       pool: row('pool') || null,
       network: row('network') || null,
       parentBridge: row('bridge') || null,
+      sourcePrefix: /^[a-z-]+:$/.exec(row('prefix'))?.[0] ?? null,
+      holders: splitList(row('holders')),
     };
     devices.set(row('owner'), [...(devices.get(row('owner')) ?? []), device]);
   }

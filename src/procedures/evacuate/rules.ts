@@ -25,9 +25,12 @@ import {
 } from '../shared/evacuation.ts';
 import type { ProcedureRules } from '../procedure.ts';
 import { toStopReason } from '../shared/stop-reasons.ts';
+import { getDaemonRules } from '../../domain/maintenance/daemon-rules.ts';
 import { checkMoves, findMaintenanceFacts, getBlockerCheck } from '../../domain/maintenance/stop-gate.ts';
 import type { RestoreTypes, ReturningInstance } from '../../domain/message-params/evacuation.ts';
 import type { InstanceRef, Workload } from '../../domain/observation/maintenance-facts.ts';
+
+const RESTORE_BLOCKERS = ['ephemeral', 'evacuation-crash', 'not-live', 'start-protected'];
 
 export const evacuate: ProcedureRules<'evacuate'> = {
   needsMaintenanceFacts: () => true,
@@ -148,7 +151,7 @@ function guardResources({ input }: PlannerContext, member: MemberName): readonly
 function guardInstances(context: PlannerContext, source: MemberName, moved: readonly InstanceRef[]): readonly Reason[] {
   return assessHost(context, source).blockers.flatMap((blocker) => {
     if (blocker.kind === 'unknown' && blocker.check === 'instances') return [toStopReason(source, blocker)];
-    if (blocker.kind !== 'ephemeral' && blocker.kind !== 'evacuation-crash' && blocker.kind !== 'not-live') return [];
+    if (!('instances' in blocker) || !RESTORE_BLOCKERS.includes(blocker.kind)) return [];
     const instances = blocker.instances.filter((one) => moved.some((other) => isSameInstance(one, other)));
     return instances.length === 0 ? [] : [toStopReason(source, { ...blocker, instances })];
   });
@@ -159,8 +162,8 @@ function guardMoves(context: PlannerContext, source: ReachedMember, moved: reado
   const workload = findWorkload(context, source.member);
   if (workload === null) return [];
   const instances = workload.instances.filter((one) => moved.some((other) => isSameInstance(one, other)));
-  const version = context.pkg.forkedFrom ?? source.facts.api?.version ?? source.version;
-  return checkMoves(instances, { workload, targets: [], version }).map((blocker) =>
+  const rules = getDaemonRules(context.pkg, source.facts.api?.version ?? null, source.version);
+  return checkMoves(instances, { workload, targets: [], rules }).map((blocker) =>
     toStopReason(source.member, { ...blocker, isRestore: true }),
   );
 }

@@ -83,6 +83,7 @@ function formatGuests({ hosts }: RebootDetails): readonly string[] {
 }
 
 const OUTCOMES: readonly (readonly [(fate: Fate) => boolean, string])[] = [
+  [({ kind }) => kind === 'unknown', 'unknown, and counted as interrupted'],
   [({ kind }) => kind === 'stopped', 'stopped while the host reboots'],
   [({ kind }) => kind === 'migrated', 'restarted twice, to move away and back'],
   [({ kind }) => kind === 'live-migrated', 'moved live, away and back'],

@@ -1,9 +1,10 @@
 /** Decides which instances of a dead member are moved and where to, and lists the records that are then deleted. */
 import { sha256 } from '../../domain/common/canonical-json.ts';
 import type { MemberName } from '../../domain/common/ids.ts';
+import { getDaemonRules } from '../../domain/maintenance/daemon-rules.ts';
 import { canHost } from '../../domain/maintenance/instance-fate.ts';
 import type { AbandonedInstance, RemoveTypes, RescuedInstance } from '../../domain/message-params/removal.ts';
-import { compareVersions, parseReleaseVersion } from '../../domain/observation/release.ts';
+import { parseReleaseVersion } from '../../domain/observation/release.ts';
 import {
   type MemberRecord,
   RECORD_KINDS,
@@ -65,9 +66,7 @@ function assignTargets(
   for (const instance of facts.instances.toSorted((a, b) => a.id - b.id)) {
     const { id, project, name, sharedDriver } = instance;
     if (sharedDriver === null) continue;
-    const able = available.filter(
-      ({ facts: own }) => getPackaging(own).rescuesOnAnyDriver || canRescue(own.api?.version ?? null, sharedDriver),
-    );
+    const able = available.filter((survivor) => canRescue(survivor, sharedDriver));
     const candidates = able
       .map(({ member }) => member)
       .filter((member) => facts.members.some((one) => one.name === member && canHost(one, instance)))
@@ -93,11 +92,11 @@ function listApprovedTargets({ input }: PlannerContext): ReadonlyMap<number, Mem
   );
 }
 
-/** LXD moves instances from an offline member on any shared storage since 5.21.3 and 6.2, and before only on Ceph. */
-function canRescue(version: string | null, driver: string): boolean {
-  const release = parseReleaseVersion(version ?? '');
-  if (driver === 'ceph' || release === null) return true;
-  return compareVersions(release, compareVersions(release, '6.0') >= 0 ? '6.2' : '5.21.3') >= 0;
+/** An unknown version is tried, because a failed move only pauses the run. */
+function canRescue({ facts, version }: ReachedMember, driver: string): boolean {
+  const running = parseReleaseVersion(facts.api?.version ?? '');
+  if (driver === 'ceph' || running === null) return true;
+  return getDaemonRules(getPackaging(facts), running, version).has('rescuesOnAnyDriver');
 }
 
 function predictState({ wasRunning, usesLocalVolume }: StrandedInstance): RescuedInstance['after'] {

@@ -17,7 +17,7 @@ import { buildCertificateStages } from './stages.ts';
 import { formMajority } from '../../domain/cluster/raft.ts';
 import { buildStartTargets, verifyDaemons } from '../shared/start.ts';
 import { findMaintenanceFacts } from '../../domain/maintenance/stop-gate.ts';
-import { isAtLeastLxd } from '../../domain/observation/packaging.ts';
+import { getDaemonRules } from '../../domain/maintenance/daemon-rules.ts';
 import { hasDatabase, isOnline } from '../../domain/cluster/liveness.ts';
 import { renewByHand } from './by-hand.ts';
 
@@ -85,7 +85,7 @@ function findLinks(
   { member, version }: ReachedMember,
 ): Pick<CertificateDetails, 'links'> {
   const links = findMaintenanceFacts(input.maintenance ?? [], member)?.clusterLinks;
-  if (links === undefined) return isAtLeastLxd(pkg, version, '6.8') ? { links: [] } : {};
+  if (links === undefined) return getDaemonRules(pkg, null, version).has('linksClusters') ? { links: [] } : {};
   return links.length === 0 ? {} : { links };
 }
 

@@ -12,7 +12,8 @@ import { checkMember } from '../../domain/verification/member.ts';
 import type { UnmetCondition, VerificationInput } from '../../domain/verification/types.ts';
 import { assessMemberStop } from './stop-reasons.ts';
 import { parseReleaseVersion } from '../../domain/observation/release.ts';
-import { getPackaging, isAtLeastLxd } from '../../domain/observation/packaging.ts';
+import { getDaemonRules } from '../../domain/maintenance/daemon-rules.ts';
+import { getPackaging } from '../../domain/observation/packaging.ts';
 import { isOnline } from '../../domain/cluster/liveness.ts';
 import { findLiveRow } from '../../domain/cluster/freshness.ts';
 
@@ -95,7 +96,7 @@ export function isEvacuated({ liveRow }: ReachedMember): boolean {
 /** From LXD 6.9 on, an evacuated member gives up its vote, and the only voter cannot. An unknown version counts. */
 export function losesVoteByEvacuation({ facts }: ReachedMember): boolean {
   const release = parseReleaseVersion(facts.api?.version ?? '');
-  return release === null || isAtLeastLxd(getPackaging(facts), release, '6.9');
+  return release === null || getDaemonRules(getPackaging(facts), release, null).has('evacuationEndsVote');
 }
 
 export function countInterrupted(fates: readonly InstanceFate[] | null): number {

@@ -163,7 +163,7 @@ function evacuateInstance(world: World, member: SimulatedMember, instance: Insta
   if (!canMigrate(instance) || target === undefined) return null;
   instance.config = { [ORIGIN_KEY]: member.name, ...instance.config };
   const error = move(member, target, instance);
-  if (error === null && wasRunning) start(world, target, instance);
+  if (error === null && (wasRunning || instance.autostart)) start(world, target, instance);
   return error;
 }
 
@@ -184,8 +184,11 @@ function restoreInstance(world: World, origin: SimulatedMember, { member, instan
 
 function canMigrate({ config, devices = {} }: Instance): boolean {
   const mode = config?.['cluster.evacuate'] ?? 'auto';
-  if (mode !== 'auto') return mode !== 'stop';
-  return Object.values(devices).every((device) => device['path'] === '/' || device['network'] !== undefined);
+  if (mode !== 'auto') return mode.endsWith('migrate');
+  return Object.values(devices).every(
+    ({ type, path, network, pool = 'local' }) =>
+      type === 'none' || type === 'tpm' || path === '/' || network !== undefined || pool !== 'local',
+  );
 }
 
 function move(from: SimulatedMember, to: SimulatedMember, instance: Instance): string | null {

@@ -1,6 +1,7 @@
 /** Tests the stop gate's decisions. Those about Ceph and OVN are tested on real output in test/lxd/ceph-ovn.test.ts. */
 import { describe, expect, test } from 'vitest';
 import { err, ok } from '../../../src/domain/common/result.ts';
+import { isInterrupted } from '../../../src/domain/maintenance/instance-fate.ts';
 import { canClear } from '../../../src/domain/maintenance/stop-gate.ts';
 import type { MemberInstance, RunningOperation, Workload } from '../../../src/domain/observation/maintenance-facts.ts';
 import { withDeclared } from '../../support/dead-members.ts';
@@ -157,10 +158,14 @@ describe('instances', () => {
   const POOLS = [
     { name: 'local', driver: 'zfs' },
     { name: 'remote', driver: 'ceph' },
+    { name: 'drbd', driver: 'linstor' },
   ];
   const NETWORKS = [
-    { name: 'lxdbr0', type: 'bridge' },
-    { name: 'uplink', type: 'physical' },
+    { name: 'uplink', type: 'ovn', project: 'shop' },
+    { name: 'br0', type: 'ovn', project: 'shop' },
+    { name: 'lxdbr0', type: 'bridge', project: 'default' },
+    { name: 'uplink', type: 'physical', project: 'default' },
+    { name: 'novel', type: 'unknown', project: 'default' },
   ];
   const withInstance = (instance: Partial<MemberInstance>, workload: Partial<Workload> = {}) => ({
     maintenance: buildMaintenance({
@@ -174,9 +179,9 @@ describe('instances', () => {
   const withDevice = (device: Parameters<typeof buildDevice>[0]) => ({
     devices: [...buildInstance().devices, buildDevice(device)],
   });
-  const onVersion = (version: string) => {
+  const onVersion = (version: string, packaging?: 'deb-incus') => {
     const api = { version, extensions: [], serverName: 'm1', clustered: true, clusterAddress: null };
-    return { members: threeMemberSpecs({ facts: { ...THREE_VOTERS.facts, api } }) };
+    return { members: threeMemberSpecs({ facts: { ...THREE_VOTERS.facts, api, packaging } }) };
   };
   const LIVE = { type: 'virtual-machine', isStateful: true, evacuateMode: 'live-migrate' } as const;
   const COPIED = { kind: 'migrated', copiesDisk: true };
@@ -225,8 +230,66 @@ describe('instances', () => {
     expect({ fates, blockers }).toEqual({ fates: [{ ...WEB1, fate }], blockers: [] });
   });
 
+  test.each<[string, Partial<MemberInstance>, string, string]>([
+    ['mode', { evacuateMode: 'refresh-migrate' }, 'mode', 'refresh-migrate'],
+    ["other product's mode", { evacuateMode: 'force-stop' }, 'mode', 'force-stop'],
+    ['type of device', withDevice({ type: 'unknown' }), 'device', 'extra'],
+    ['type of network', withDevice({ type: 'nic', network: 'novel' }), 'device', 'extra'],
+    ['source of a disk', withDevice({ sourcePrefix: 'novel:' }), 'device', 'extra'],
+    ['driver of a volume', withDevice({ pool: 'drbd' }), 'device', 'extra'],
+    ['driver of the root disk', { devices: [buildDevice({ isRootDisk: true, pool: 'drbd' })] }, 'pool', 'drbd'],
+    ['placement group', { placementGroup: 'spread' }, 'placement', 'spread'],
+  ])('counts a stateful virtual machine with an unknown %s as interrupted', (_, settings, subject, name) => {
+    const assess = (more = {}) =>
+      assessM1(withInstance({ type: 'virtual-machine', isStateful: true, ...settings, ...more }), onVersion('6.9'));
+    const { fates, blockers } = assess();
+    expect({ fates, blockers }).toEqual({
+      fates: [{ ...WEB1, fate: { kind: 'unknown', subject, name, isRunning: true } }],
+      blockers: [],
+    });
+    expect(isInterrupted(fates[0].fate)).toBe(true);
+    expect(assess({ isEphemeral: true }).blockers).toMatchObject([{ kind: 'ephemeral' }]);
+    expect(assess({ backups: ['web1/daily'] }).blockers).toMatchObject([{ kind: 'has-backups' }]);
+  });
+
+  const UPLINK = withDevice({ type: 'nic', network: 'uplink' });
+
+  test.each<[string, Partial<MemberInstance>, object]>([
+    ['6.0.4', { ...LIVE, evacuateMode: 'stateful-stop' }, { kind: 'stopped', cause: 'stateful-stop', device: null }],
+    ['6.0.4', { ...LIVE, evacuateMode: 'force-stop' }, { kind: 'stopped', cause: 'force-stop', device: null }],
+    ['6.0.4', withDevice({ pool: 'drbd' }), COPIED],
+    ['6.0.4', withDevice({ sourcePrefix: 'cloud-init:' }), COPIED],
+    ['6.0.4', withDevice({ sourcePrefix: 'cephfs:' }), PINNED],
+    ['6.0.5', UPLINK, PINNED],
+    ['6.0.5', { ...UPLINK, project: 'shop' }, COPIED],
+    ['6.0.6', UPLINK, COPIED],
+    ['6.21', UPLINK, PINNED],
+    ['6.22', UPLINK, COPIED],
+    ['7.0.0', UPLINK, COPIED],
+    ['7.1', { allowedGroups: ['gpu'] }, COPIED],
+  ])('on Incus %s, predicts the fate of case %#', (version, instance, fate) => {
+    const { fates, blockers } = assessM1(withInstance(instance), onVersion(version, 'deb-incus'));
+    expect({ fate: fates[0].fate, blockers }).toEqual({ fate, blockers: [] });
+  });
+
+  test.each([
+    ['6.0.2', []],
+    ['6.0.6', ['no-target']],
+    ['7.0.1', ['no-target']],
+    ['7.0.2', []],
+    ['7.3', ['no-target']],
+  ])('on Incus %s, an instance that is alone in its group blocks with %o', (version, kinds) => {
+    const { blockers } = assessM1(withInstance({ group: 'gpu' }), onVersion(version, 'deb-incus'));
+    expect(blockers.map(({ kind }) => kind)).toEqual(kinds);
+  });
+
+  test('blocks on a host path on Incus 6.0.0, which would crash too', () => {
+    const { blockers } = assessM1(withInstance(withDevice({})), onVersion('6.0.0', 'deb-incus'));
+    expect(blockers).toEqual([{ kind: 'evacuation-crash', instances: [WEB1] }]);
+  });
+
   test('moves nothing to a member that is evacuated or scheduled manually', () => {
-    const members = buildWorkload().members.map((one) => ({ ...one, acceptsInstances: one.name !== 'm2' }));
+    const members = buildWorkload().members.map((one) => ({ ...one, scheduler: one.name === 'm2' ? 'manual' : '' }));
     const { fates } = assessM1(withInstance({}, { members }), {
       members: HEALTHY,
       row: { m3: { state: 'evacuated' } },

@@ -74,11 +74,17 @@ print_setting_sql() {
     "$INSTANCE_VALUE_SQL" "$1" "$PROFILE_VALUE_SQL" "$1" "$LAST_PROFILE_SQL"
 }
 
-# print_devices_sql OWNER: the devices of each `instance` or `profile`, up to the WHERE clause.
+# print_devices_sql OWNER: the devices of each `instance` or `profile`, up to the WHERE clause. Of a source, only a prefix
+# such as `cloud-init:` is read. `holders` are the members with a custom volume of its name, unless it moves too.
 print_devices_sql() {
   device_value="SELECT SUBSTR(value, 1, 255) FROM $1s_devices_config WHERE $1_device_id = devices.id AND key ="
   printf '%s' "SELECT $1_id AS owner, SUBSTR(name, 1, 255) AS name, type, ($device_value 'path') = '/' AS root, \
 ($device_value 'pool') AS pool, ($device_value 'network') AS network, \
+SUBSTR(($device_value 'source'), 1, INSTR(($device_value 'source'), ':')) AS prefix, \
+(SELECT GROUP_CONCAT(n.name) FROM storage_volumes v JOIN nodes n ON n.id = v.node_id \
+JOIN storage_pools s ON s.id = v.storage_pool_id WHERE v.type = 2 AND s.name = ($device_value 'pool') \
+AND INSTR(($device_value 'source') || '/', v.name || '/') = 1 \
+AND LOWER(COALESCE(($device_value 'dependent'), '')) NOT IN $TRUE_VALUES_SQL) AS holders, \
 CASE ($device_value 'nictype') WHEN 'bridged' THEN ($device_value 'parent') END AS bridge FROM $1s_devices AS devices"
 }
 
@@ -87,7 +93,6 @@ CASE ($device_value 'nictype') WHEN 'bridged' THEN ($device_value 'parent') END 
 print_workload_sql() {
   own_name="(SELECT name FROM nodes WHERE HEX(name) = '$server_name_hex')"
   own_instances="SELECT instances.id FROM instances JOIN nodes ON nodes.id = node_id WHERE nodes.name = $own_name"
-  project_value='SELECT value FROM projects_config WHERE project_id = projects.id AND key ='
   printf '%s' "SELECT instances.id AS id, projects.name AS project, instances.name AS name, nodes.name AS location, \
 instances.type AS type, instances.architecture AS architecture, instances.ephemeral AS ephemeral, \
 $(print_setting_sql cluster.evacuate) AS evacuate, $(print_setting_sql migration.stateful) AS stateful, \
@@ -97,7 +102,8 @@ $(print_setting_sql security.protection.delete) AS delete_protected, \
 $(print_setting_sql boot.host_shutdown_timeout) AS shutdown_timeout, \
 ($INSTANCE_VALUE_SQL 'volatile.last_state.power') AS power, \
 ($INSTANCE_VALUE_SQL 'volatile.evacuate.origin') AS origin, \
-($project_value 'restricted') AS restricted, ($project_value 'restricted.cluster.groups') AS allowed_groups, \
+($INSTANCE_VALUE_SQL 'volatile.cluster.group') AS own_group, $(print_setting_sql placement.group) AS placement, \
+(SELECT value FROM projects_config WHERE project_id = projects.id AND key = 'restricted.cluster.groups') AS allowed_groups, \
 (SELECT GROUP_CONCAT(apply_order || ':' || profile_id) FROM instances_profiles WHERE instance_id = instances.id) \
 AS profiles FROM instances JOIN nodes ON nodes.id = instances.node_id \
 JOIN projects ON projects.id = instances.project_id \
@@ -110,5 +116,5 @@ SELECT name, arch, (SELECT value FROM nodes_config WHERE node_id = nodes.id AND 
 AS scheduler, (SELECT GROUP_CONCAT(cluster_groups.name) FROM nodes_cluster_groups \
 JOIN cluster_groups ON cluster_groups.id = group_id WHERE node_id = nodes.id) AS member_groups FROM nodes; \
 SELECT name, driver FROM storage_pools; \
-SELECT DISTINCT name, type FROM networks"
+SELECT networks.name AS name, type, projects.name AS project FROM networks JOIN projects ON projects.id = project_id"
 }

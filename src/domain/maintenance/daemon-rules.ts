@@ -1,0 +1,54 @@
+/** What each product and version does. `test/lab/forecast` compares the rules for moves with real daemons. */
+import type { Packaging } from '../observation/packaging.ts';
+import { isAtLeast } from '../observation/release.ts';
+
+const LXD_MODES = ['auto', 'stop', 'migrate', 'live-migrate'];
+const CEPH_DRIVERS = ['ceph', 'cephfs', 'cephobject'];
+export const LOCAL_DRIVERS = ['dir', 'btrfs', 'lvm', 'zfs'];
+
+const PRODUCTS = {
+  LXD: { modes: LXD_MODES, remoteDrivers: [...CEPH_DRIVERS, 'powerflex', 'powerstore', 'pure', 'alletra'] },
+  Incus: {
+    modes: [...LXD_MODES, 'force-stop', 'stateful-stop'],
+    remoteDrivers: [...CEPH_DRIVERS, 'lvmcluster', 'linstor', 'truenas'],
+  },
+};
+
+/** The first release with each behavior. An earlier entry is a backport, and covers only its own LTS series. */
+const FIRST_RELEASES = {
+  /** Before, the check whether a disk without a pool can move dereferences a nil pointer, which ends the daemon. */
+  survivesDiskWithoutPool: { LXD: ['6.8'], Incus: ['6.0.2', '6.3'] },
+  /** Before, a move from a local pool ends with an API request to delete the original. */
+  movesDeleteProtected: { LXD: ['5.0.3', '5.13'], Incus: ['0'] },
+  movesNicByParentBridge: { LXD: ['5.0.3', '5.17'], Incus: ['0'] },
+  movesNicOnPhysicalNetwork: { LXD: [], Incus: ['6.0.6', '6.22'] },
+  movesGeneratedDisk: { LXD: [], Incus: ['6.0.2', '6.3'] },
+  /** A stopped instance with `boot.autostart` is started after its move even if it would have moved live. */
+  startsAfterAnyMove: { LXD: [], Incus: ['6.0.4', '6.11'] },
+  /** An evacuation fails on an instance without a target, until the daemon learns to stop every such instance. */
+  failsWithoutTarget: { LXD: [], Incus: ['6.0.3', '6.7'] },
+  stopsWithoutTarget: { LXD: [], Incus: ['7.0.2', '7.4'] },
+  obeysProjectGroups: { LXD: ['5.21.3', '6.2'], Incus: ['7.0.1', '7.2'] },
+  /** LXD 5.21.5 and 6.6 read `volatile.cluster.group` too, but expect an `@` that they do not write. */
+  obeysInstanceGroup: { LXD: [], Incus: ['0'] },
+  obeysGroupScheduler: { LXD: [], Incus: ['7.0.1', '7.2'] },
+  /** Before, only an instance on Ceph can be moved away from an offline member. */
+  rescuesOnAnyDriver: { LXD: ['5.21.3', '6.2'], Incus: ['0'] },
+  evacuationEndsVote: { LXD: ['6.9'], Incus: [] },
+  linksClusters: { LXD: ['6.8'], Incus: [] },
+};
+
+export interface DaemonRules {
+  readonly modes: readonly string[];
+  readonly remoteDrivers: readonly string[];
+  /** False if the version is unknown. */
+  has(behavior: keyof typeof FIRST_RELEASES): boolean;
+}
+
+/** Debian 13 packages a snapshot from just before LXD 5.0.3, whose daemon still reports 5.0.2. */
+export function getDaemonRules({ product }: Packaging, running: string | null, installed: string | null): DaemonRules {
+  const version = running === '5.0.2' && installed?.startsWith('5.0.2+git') === true ? '5.0.3' : (running ?? installed);
+  const covers = (first: string, index: number, all: readonly string[]): boolean =>
+    isAtLeast(version, first) && (index === all.length - 1 || version?.startsWith(first.replace(/\d+$/, '')) === true);
+  return { ...PRODUCTS[product], has: (behavior) => FIRST_RELEASES[behavior][product].some(covers) };
+}
