@@ -7,6 +7,9 @@ cd "$1/root"
 
 mount -t proc proc proc
 for path in proc/sys proc/sysrq-trigger; do [ ! -e "$path" ] || mount --bind -o ro "$path" "$path"; done
+# These settings belong to the member's own network namespace, and a managed bridge needs them.
+mount --bind proc/sys/net proc/sys/net
+mount -o remount,bind,rw proc/sys/net
 cat /proc/sys/kernel/random/uuid > "$1/boot-id"
 mount --bind "$1/boot-id" proc/sys/kernel/random/boot_id
 mount -t sysfs -o ro sysfs sys

@@ -50,8 +50,20 @@ install_member() {
   cp -p "$LAB/$member.key.pub" "$key.pub"
   install -d -o 1000 -g 1000 "$upper/home/ops" "$upper/home/ops/.ssh"
   install -o 1000 -g 1000 -m 600 "$LAB/key.pub" "$upper/home/ops/.ssh/authorized_keys"
+  [ "$PACKAGING" != lxd ] || [ -z "${LOCKSTEP_LAB_LXD:-}" ] || install_build "$LOCKSTEP_LAB_LXD" "$upper"
   start_hardware "$member" "$SPARE_LAYER:$LAYERS"
   plug_in "$member" $!
+}
+
+# Puts another build of LXD in the place of Debian's, and makes dpkg report its version. It is linked against Debian 13's libraries, or
+# has its own in lib/.
+install_build() { # DIRECTORY UPPER_LAYER
+  [ -f "$1/lxd" ] && [ -f "$1/lxc" ] && [ -f "$1/version" ] || fail "$1 is not a build: it needs the files lxd, lxc and version"
+  install -D -t "$2/usr/bin" "$1/lxd" "$1/lxc"
+  [ ! -d "$1/lib" ] || install -D -t "$2/usr/lib/$(uname -m)-linux-gnu" "$1"/lib/*
+  mkdir -p "$2/var/lib/dpkg"
+  sed "/^Package: lxd\(-client\)\?$/,/^$/ s/^Version: .*/Version: $(cat "$1/version")-1/" "$CONTAINER_LAYER/var/lib/dpkg/status" \
+    > "$2/var/lib/dpkg/status"
 }
 
 start_hardware() { # MEMBER LAYERS
