@@ -41,7 +41,7 @@ const attach = (pool: string): Settings => ({ type: 'disk', path: '/data', pool,
 const VM = { 'security.csm': 'true', 'security.secureboot': 'false', 'limits.memory': '128MiB' };
 
 /** `cluster.ts` creates the projects, profiles, groups and networks that are named here. The first trait is the default. */
-export const DIMENSIONS = {
+const DIMENSIONS = {
   type: {
     container: { weight: 6 },
     vm: { needs: ['vm'], config: VM },

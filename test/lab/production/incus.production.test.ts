@@ -97,7 +97,7 @@ test('remove rescues the container, the virtual machine and the custom volume of
   expect(await cluster.run('m1', 'cluster list -f csv')).not.toContain('m2,');
   const { web } = await cluster.expectIntact(['m1', 'm3']);
   await expectTraffic(web.slice(-2));
-  expect(await cluster.readAlerts()).not.toEqual([]);
+  expect((await cluster.operator.ask('incident list', 'incidents')).data.incidents).toHaveLength(1);
 
   const readChassis = () => lab.must('m1', 'ovn-sbctl --no-leader-only --bare --columns=hostname list chassis');
   expect(await readChassis()).toContain('m2');
