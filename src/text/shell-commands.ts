@@ -195,13 +195,14 @@ function formatInstanceLink({ name: volume, isVm }: CommandOf<'link-instance'>, 
 
 /**
  * The daemon unmounts and unmaps a volume when its instance ends, unless it has no database or no longer monitors that
- * QEMU. It would reuse the outdated mount later, and counts it as in use until it is restarted.
+ * QEMU. It would reuse the outdated mount later, and counts it as in use until it is restarted. Without a database, a
+ * container's monitor outlives it until the stop hooks have timed out.
  */
 function formatVolumeRelease({ names }: CommandOf<'release-volumes'>, { hasSnapd, dataDir }: Packaging): string {
-  const check = `case $n in .*|*/*) exit 1; esac; if grep -qszE "/$n/qemu.pid$|/containers $n *$" /proc/[0-9]*/cmdline; then echo "$n still runs here. If it was restarted, unset its boot.autorestart."; exit 1; fi`;
+  const check = `case $n in .*|*/*) exit 1; esac; i=0; while grep -qszE "/$n/qemu.pid$|/containers $n *$" /proc/[0-9]*/cmdline; do [ $((i+=3)) != 3 ] || echo "Waiting up to 2 minutes for $n to end."; [ $i -lt 120 ] || { echo "$n still runs here. If it was restarted, unset its boot.autorestart."; exit 1; }; sleep 3; done; sleep 10`;
   const unmount = `for m in devices/"$n"/config.mount storage-pools/*/containers/"$n" storage-pools/*/virtual-machines/"$n"; do if mountpoint -q "$m"; then umount "$m"; echo "Unmounted $m. Use the restart command of Lockstep on this member before $n returns."; fi; done`;
   const unmap = `for d in $(grep -lsxF -e "container_$n" -e "virtual-machine_$n" -e "virtual-machine_$n.block" /sys/devices/rbd/*/name | cut -d/ -f5); do echo $d >/sys/bus/rbd/remove_single_major; done`;
-  return `sudo ${hasSnapd ? 'nsenter --mount=/run/snapd/ns/lxd.mnt ' : ''}sh -ec 'sleep 10; cd ${dataDir}; for n; do ${check}; ${unmount}; ${unmap}; done' - ${names.map(quote).join(' ')}`;
+  return `sudo ${hasSnapd ? 'nsenter --mount=/run/snapd/ns/lxd.mnt ' : ''}sh -ec 'cd ${dataDir}; for n; do ${check}; ${unmount}; ${unmap}; done' - ${names.map(quote).join(' ')}`;
 }
 
 function formatSsh({ host, port }: HostAddress): string {

@@ -7,6 +7,9 @@ import { runOn } from '../../../procedures/shared/manual-commands.ts';
 import { inflect, listAll, listTruncated } from '../../../text/grammar.ts';
 import { buildPart, draftFix, draftManual, draftWait, type StepDraft, type StepRules } from '../step-drafts.ts';
 
+/** The stop hook of a copy ignores where the instance is recorded. */
+const EPHEMERAL_WARNING = 'For an ephemeral instance, power off, because a kill would delete it';
+
 export const INSTANCE_STEPS = {
   'member-evacuated': ({ members }, { input }) => {
     // That finding's step is required, and must not make the restore of other members so.
@@ -19,10 +22,10 @@ export const INSTANCE_STEPS = {
   },
   'instance-duplicated': ({ members, names, says: { of, copies, count } }) => {
     if (of === 'decided') {
-      const text = `Kill the ${inflect(count, 'copy', 'copies')} of ${formatInstances(copies, count)} on ${names} now or power ${names} off, because a clean shutdown would write to the volume`;
+      const text = `Kill the ${inflect(count, 'copy', 'copies')} of ${formatInstances(copies, count)} on ${names} now or power ${names} off, because a clean shutdown would write to the volume. ${EPHEMERAL_WARNING}`;
       return { ...draftFix('stop-instance-copy', members, text, []), ...withParts(listKills(copies, members, 'Kill')) };
     }
-    const text = `Choose which copy of ${formatInstances(copies, count)} to keep, and kill the others or power their hosts off`;
+    const text = `Choose which copy of ${formatInstances(copies, count)} to keep, and kill the others or power their hosts off. ${EPHEMERAL_WARNING}`;
     const choices = listKills(copies, members, 'Only if it is not the copy to keep, kill');
     return { ...draftManual('stop-instance-copy', members, text), choices };
   },
@@ -76,7 +79,7 @@ function listKills(copies: readonly MisplacedCopy[], members: readonly MemberNam
   return members.flatMap((member) => {
     const own = copies.flatMap((one) => (one.member === member ? [{ ...one, of: 'kill-instance' } as const] : []));
     const release = { of: 'release-volumes', names: own.map(({ name }) => name) } as const;
-    const text = `${verb} ${formatNames(own)} on ${member}, and release what stays mounted there. For an ephemeral instance, power ${member} off instead, because the daemon would delete it`;
+    const text = `${verb} ${formatNames(own)} on ${member}, and release what stays mounted there`;
     return own.length === 0 ? [] : buildPart(text, [member], ...own, release);
   });
 }
