@@ -202,7 +202,9 @@ function formatVolumeRelease({ names }: CommandOf<'release-volumes'>, { hasSnapd
   const check = `case $n in .*|*/*) exit 1; esac; i=0; while grep -qszE "/$n/qemu.pid$|/containers $n *$" /proc/[0-9]*/cmdline; do [ $((i+=3)) != 3 ] || echo "Waiting up to 2 minutes for $n to end."; [ $i -lt 120 ] || { echo "$n still runs here. If it was restarted, unset its boot.autorestart."; exit 1; }; sleep 3; done; sleep 10`;
   const unmount = `for m in devices/"$n"/config.mount storage-pools/*/containers/"$n" storage-pools/*/virtual-machines/"$n"; do if mountpoint -q "$m"; then umount "$m"; echo "Unmounted $m. Use the restart command of Lockstep on this member before $n returns."; fi; done`;
   const unmap = `for d in $(grep -lsxF -e "container_$n" -e "virtual-machine_$n" -e "virtual-machine_$n.block" /sys/devices/rbd/*/name | cut -d/ -f5); do echo $d >/sys/bus/rbd/remove_single_major; done`;
-  return `sudo ${hasSnapd ? 'nsenter --mount=/run/snapd/ns/lxd.mnt ' : ''}sh -ec 'cd ${dataDir}; for n; do ${check}; ${unmount}; ${unmap}; done' - ${names.map(quote).join(' ')}`;
+  // A custom volume that an instance still uses has a second mount point, in a container or among the devices of a VM.
+  const custom = `grep "^/dev/rbd[0-9]* ${dataDir}/storage-pools/[^/]*/custom/" /proc/mounts | while read -r d m _; do if ! grep -hs "^$d " /proc/[0-9]*/mounts | grep -qvF "$m "; then umount "$m"; echo \${d#/dev/rbd} >/sys/bus/rbd/remove_single_major; echo "Unmounted $m. Use the restart command of Lockstep on this member before the volume returns."; fi; done`;
+  return `sudo ${hasSnapd ? 'nsenter --mount=/run/snapd/ns/lxd.mnt ' : ''}sh -ec 'cd ${dataDir}; for n; do ${check}; ${unmount}; ${unmap}; done; ${custom}' - ${names.map(quote).join(' ')}`;
 }
 
 function formatSsh({ host, port }: HostAddress): string {

@@ -127,13 +127,16 @@ test('the advice ends the copies that automatic healing leaves running, and both
     { kind: 'instance-stray', severity: 'critical', members: ['m2'] },
   ]);
   const steps = remediation.filter(({ action }) => action === 'stop-instance-copy');
-  for (const { member, command } of steps.flatMap(({ commands }) => commands)) await paste(member!, command);
+  let output = '';
+  for (const { member, command } of steps.flatMap(({ commands }) => commands)) output += await paste(member!, command);
+  expect(output).toContain('Use the restart command');
   expect(await cluster.readProcesses()).toEqual({ web: [expect.stringMatching(/^m[13]$/)] });
   expect(await lab.must('m2', 'ls /sys/devices/rbd; grep /dev/rbd /proc/mounts; true')).not.toMatch(/^\d|rbd\d/m);
 
   await lab.must('m2', 'nft delete table inet lab');
   const findOffer = async () => (await readStatus()).remediation.find((step) => step.ready && step.lockstep)?.lockstep;
   await lab.waitUntil('status offers the restore', async () => (await findOffer())?.includes('restore') === true, 300);
+  await operator.approve(await operator.ask('restart lab m2', 'plan'));
   await cluster.run('m1', 'start vm1');
   await operator.approve(await operator.ask('restore lab m2', 'plan'));
   expect(await cluster.expectIntact()).toEqual(AT_HOME);
