@@ -10,7 +10,7 @@ export interface EvacuationContext {
   readonly rules: DaemonRules;
 }
 
-/** The disks that the daemon creates anew on any member, and those that it takes from Ceph without a pool. */
+/** Source prefixes of disks that the daemon generates on any member, and of Ceph disks that have no storage pool. */
 const GENERATED_SOURCES = ['cloud-init:', 'agent:', 'tmpfs:', 'tmpfs-overlay:'];
 const CEPH_SOURCES = ['ceph:', 'cephfs:'];
 /** The other architectures that a host can run, by LXD's numeric IDs (`shared/osarch`). */
