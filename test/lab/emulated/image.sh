@@ -1,4 +1,5 @@
-# Builds the disk, kernel and initramfs that all emulated members start from. Whatever needs no kernel is prepared here, at native speed.
+# Builds the disk, kernel and initramfs that the guests start from, and the same files as a layer for the native member. Whatever needs no
+# kernel is prepared here, at native speed.
 # shellcheck shell=bash
 IMAGE_SOURCES=("$HERE"/real/debian-root.sh "$HERE"/emulated/{root.sh,image.sh,guest/*})
 IMAGE=$(cache_of guest-image "${IMAGE_SOURCES[@]}")
@@ -18,6 +19,7 @@ build_image() (
   unshare --mount --propagation private bash -euc "$(declare -f; declare -p HERE LAB NET CEPH_ID GUEST_ROOT); fill_image '$1' '$work'" \
     > "$work.log" 2>&1 || fail "the image could not be built: see $work.log"
   rm "$work.log"
+  mv "$work/upper" "$1/layer"
 )
 
 fill_image() { # DIRECTORY WORK
@@ -34,7 +36,7 @@ fill_image() { # DIRECTORY WORK
   printf '%s\n' kvm_amd vhost_vsock rbd openvswitch > etc/modules-load.d/lab.conf
   # The faster of two equally secure key exchanges.
   echo 'KexAlgorithms curve25519-sha256' > etc/ssh/sshd_config.d/lab.conf
-  install -D "$HERE/emulated/guest/log-qemu.sh" opt/lab/log-qemu.sh
+  install -D -t opt/lab "$HERE"/emulated/guest/{first-boot,log-qemu}.sh
   build_container_image opt/lab/busybox.tar.gz usr/bin/busybox
   prepare_kernel "$1"
   for member in $(members); do prepare_member "$member" "/opt/lab/members/$member" "$1"; done
@@ -135,6 +137,8 @@ debug_rocksdb = 0/0
 $(printf 'debug_%s = 0/0\n' mon paxos osd bluestore bluefs auth monc)
 mon_cluster_log_to_file = false
 mon_clock_drift_allowed = 10
+mon_data_avail_warn = 1
+mon_data_avail_crit = 1
 mon_lease = 15
 mon_election_timeout = 10
 mon_osd_report_timeout = 1000000000

@@ -1,11 +1,14 @@
-# Members that are emulated guests with Debian's own kernel, and so have AppArmor, RBD, OVN and virtual machines. Each also runs a Ceph
-# monitor, an OSD and OVN's databases. lab.sh lists the functions that a kind of member defines.
+# Two members are emulated guests with Debian's own kernel, and so have AppArmor, RBD, OVN and virtual machines. The third has the same
+# files but runs natively, because a guest needs a core for itself. Each runs a Ceph monitor, an OSD and OVN's databases. lab.sh lists the
+# functions that a kind of member defines.
 # shellcheck shell=bash
-for part in real/debian-root emulated/root emulated/image emulated/cluster; do
+for part in real/debian-root real/machine emulated/root emulated/image emulated/cluster; do
   # shellcheck source=/dev/null
   . "$HERE/$part.sh"
 done
 BOOT_SECONDS=600
+NATIVE=m1 GUESTS=(m2 m3)
+NATIVE_LAYERS=$IMAGE/layer:$GUEST_ROOT
 SNAPSHOT=$(cache_of "guest-$PACKAGING" "${IMAGE_SOURCES[@]}" "$HERE"/emulated/{hardware,cluster}.sh)
 
 require_member_support() {
@@ -27,7 +30,9 @@ start_cluster() {
   ln -sfn "/media/${IMAGE##*/}" "$LAB/image"
   cp "$IMAGE/known_hosts" "$LAB/"
   build_once "$SNAPSHOT" "a running cluster of $PACKAGING" build_snapshot
-  start_guests "$SNAPSHOT"
+  mkdir "$LAB/$NATIVE"
+  cp -a "$SNAPSHOT/$NATIVE" "$LAB/$NATIVE/upper"
+  start_members "$SNAPSHOT"
   for member in $(members); do install_member "$member" & done
   wait_jobs
   await_cluster
@@ -35,40 +40,47 @@ start_cluster() {
 
 install_member() {
   on "$1" install -D -o ops -m 600 /dev/stdin /home/ops/.ssh/authorized_keys < "$LAB/key.pub"
-  on "$1" install /dev/stdin /usr/local/bin/ceph < "$HERE/emulated/ceph-client.sh"
+  [ "$1" = "$NATIVE" ] || on "$1" install /dev/stdin /usr/local/bin/ceph < "$HERE/emulated/ceph-client.sh"
 }
 
 build_snapshot() { # DIRECTORY
   local member
   mkdir "$1"
-  start_guests ''
+  prepare_native_member
+  start_members ''
   await_cluster
   create_instances
   # All guests stop before any is saved, so that their connections to each other survive.
-  for member in $(members); do qmp "$member" stop > /dev/null; done
-  for member in $(members); do
+  for member in "${GUESTS[@]}"; do qmp "$member" stop > /dev/null; done
+  # The native member will boot as after a power failure.
+  power_off "$NATIVE"
+  cp -a "$LAB/$NATIVE/upper" "$1/$NATIVE"
+  for member in "${GUESTS[@]}"; do
     qmp "$member" migrate-set-parameters '{"max-bandwidth": 10000000000}' > /dev/null
     qmp "$member" migrate "{\"uri\": \"file:/media/${1##*/}/$member.memory\"}" > /dev/null
     wait_for 120 "the memory of $member to be saved" is_saved "$member"
     cp "$LAB/$member/disk.qcow2" "$1/$member.qcow2"
   done
-  stop_guests
+  stop_members
 }
 
 qmp() { /usr/bin/python3 -I "$HERE/emulated/qmp.py" "$LAB/$1/qmp" "${@:2}"; } # MEMBER COMMAND [ARGUMENTS]
 is_saved() { qmp "$1" query-migrate | grep -q '"status": "completed"'; }
 is_loaded() { qmp "$1" query-status | grep -q '"status": "paused"'; }
 
-start_guests() { # SNAPSHOT, or nothing to boot them
+start_members() { # SNAPSHOT, or nothing to boot the guests
   local member
-  for member in $(members); do start_guest "$member" "${1:+/media/${1##*/}/$member}"; done
+  start_machine "$NATIVE" "$NATIVE_LAYERS" "$(sed -n 's/^Cpus_allowed_list:\s*//p' /proc/self/status)"
+  # The parent of the uplink network.
+  nsenter -t "$(live_pid "$LAB/$NATIVE/hardware.pid")" -n ip link add br-up up type veth peer name eth1
+  for member in "${GUESTS[@]}"; do start_guest "$member" "${1:+/media/${1##*/}/$member}"; done
   if [ -n "$1" ]; then
-    for member in $(members); do wait_for 120 "the memory of $member to be loaded" is_loaded "$member"; done
-    for member in $(members); do qmp "$member" cont > /dev/null; done
+    for member in "${GUESTS[@]}"; do wait_for 120 "the memory of $member to be loaded" is_loaded "$member"; done
+    for member in "${GUESTS[@]}"; do qmp "$member" cont > /dev/null; done
   fi
   for member in $(members); do wait_for "$BOOT_SECONDS" "$member to boot" boot_seen "$member"; done
   # A guest's clock stands still while it is saved.
-  for member in $(members); do on "$member" date -s "@$(date +%s.%N)" > /dev/null & done
+  for member in "${GUESTS[@]}"; do on "$member" date -s "@$(date +%s.%N)" > /dev/null & done
   wait_jobs
   start_native_servers
 }
@@ -98,7 +110,7 @@ start_native_servers() {
   note_process $! "$LAB/servers.pid"
 }
 
-stop_guests() {
+stop_members() {
   local member
   for member in $(members); do
     remove_member "$member"
@@ -107,13 +119,14 @@ stop_guests() {
 }
 
 reset() {
-  stop_guests
+  stop_members
   start_cluster
 }
 
 release_member() {
   local pid
   close_connection "$1"
+  release_cgroup "$1"
   ! owns_bridge || ip link del "$(port_of "$1")u" 2> /dev/null || true
   for pid in $(live_pid "$LAB/servers.pid"); do kill -KILL "$pid"; done
 }

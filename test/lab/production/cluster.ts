@@ -10,13 +10,18 @@ import { Operator } from './operator.ts';
 import { listDoubleRuns, parseQemuLog, type QemuProcess } from './qemu-log.ts';
 
 export const ALL = ['m1', 'm2', 'm3'];
+const GUESTS = ['m2', 'm3'];
 export const AT_HOME = { vm1: 'RUNNING m2', web: 'RUNNING m2' };
+export const AWAY = { vm1: 'RUNNING m3', web: 'RUNNING m3' };
 
 export class ProductionCluster {
   lab!: Lab;
   operator!: Operator;
   readonly client: string;
   #data = '';
+  #config: string | null = null;
+  #startedAt = 0;
+  #hasFailed = false;
 
   /** Registers the hooks of a test file. After each test, no virtual machine may have run twice. */
   constructor(packaging: 'incus' | 'lxd') {
@@ -25,6 +30,7 @@ export class ProductionCluster {
       this.lab = await startProductionLab(packaging);
     });
     afterEach(async ({ task }) => {
+      this.#hasFailed = task.result?.state === 'fail';
       await this.operator?.close();
       if (this.#data !== '') attachTimeline(task, this.#data);
       removeDirectories();
@@ -36,17 +42,26 @@ export class ProductionCluster {
     afterAll(() => this.lab?.down());
   }
 
-  /** Resumes the saved cluster, writes to the container's volumes, and starts Lockstep. */
-  async start(): Promise<void> {
-    await this.lab.reset();
+  /** Starts Lockstep. A test continues on the cluster that the one before has left, unless that one failed. */
+  async start(probeInterval = '2m'): Promise<void> {
+    if (this.#hasFailed) await this.lab.reset();
+    if (this.#hasFailed || this.#config === null) this.#config = await this.#setUp();
+    this.#startedAt = Date.now() / 1000;
+    this.#data = newDirectory();
+    this.operator = new Operator(
+      await writeConfig(`${this.#config}    watch: {every: ${probeInterval}}\n`),
+      this.#data,
+    );
+    await this.operator.ask('watch on lab', 'watch');
+  }
+
+  /** Writes to the container's volumes, sets up access, and returns the configuration. */
+  async #setUp(): Promise<string> {
     const [path] = await Promise.all([
       setUpAccess(this.lab, 'restricted'),
       this.run('m2', "exec web -- sh -c 'echo root >/root/mark && echo volume >/data/mark && sync'"),
     ]);
-    const settings = '    reboot: {settleTime: 5s}\n    watch: {every: 2m}\n';
-    this.#data = newDirectory();
-    this.operator = new Operator(await writeConfig(readFileSync(path, 'utf8') + settings), this.#data);
-    await this.operator.ask('watch on lab', 'watch');
+    return `${readFileSync(path, 'utf8')}    reboot: {settleTime: 5s}\n`;
   }
 
   run(member: string, words: string): Promise<string> {
@@ -82,15 +97,16 @@ export class ProductionCluster {
   /** Lists the QEMU processes that the members have seen since the cluster was resumed, oldest first. */
   listQemuProcesses(): readonly QemuProcess[] {
     const read = (member: string): string => readFileSync(join(this.lab.place.dir, member, 'journal'), 'utf8');
-    return ALL.flatMap((member) => parseQemuLog(member, read(member))).toSorted((a, b) => a.from - b.from);
+    return GUESTS.flatMap((member) => parseQemuLog(member, read(member))).toSorted((a, b) => a.from - b.from);
   }
 
-  /** The virtual machine has never been started again, and has moved live from m2 and back. */
+  /** In this test, the virtual machine has not been started again, and has moved live from m2 and back. */
   expectLiveMoves(): void {
-    const [first, ...later] = this.listQemuProcesses().filter(({ name }) => name === 'vm1');
-    expect(first).toMatchObject({ member: 'm2', isIncoming: false });
+    const [first, ...later] = this.listQemuProcesses().filter(({ until }) => until >= this.#startedAt);
+    expect(first.member).toBe('m2');
     expect(later.filter(({ isIncoming }) => !isIncoming)).toEqual([]);
-    expect(later.map(({ member }) => member).join()).toMatch(/^m[13],.*m2$/);
+    // QEMU forks when it starts, so one move can show two processes.
+    expect(later.map(({ member }) => member).join(' ')).toMatch(/^(?:m3 )+m2(?: m2)*$/);
   }
 
   /** Lists what monitoring has told the channel. */
@@ -111,8 +127,7 @@ export class ProductionCluster {
     });
     const evacuated = await operator.approve(await operator.ask('evacuate lab m2', 'plan'));
     expect(evacuated.data.instances).toBeNull();
-    const away = await this.expectIntact();
-    expect(Object.values(away)).not.toContain('RUNNING m2');
+    expect(await this.expectIntact()).toEqual(AWAY);
     const restored = await operator.approve(await operator.ask('restore lab m2', 'plan'));
     expect(restored.data.instances).toBeNull();
     expect(await this.expectIntact()).toEqual(AT_HOME);

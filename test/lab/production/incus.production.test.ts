@@ -4,7 +4,7 @@ import { formatShellCommand } from '../../../src/text/shell-commands.ts';
 import type { DataOf } from '../support/console.ts';
 import { LAB_PACKAGINGS } from '../support/packagings.ts';
 import { createWorkstation } from '../support/workstation.ts';
-import { ALL, AT_HOME, ProductionCluster } from './cluster.ts';
+import { AT_HOME, AWAY, ProductionCluster } from './cluster.ts';
 
 const cluster = new ProductionCluster('incus');
 
@@ -21,7 +21,7 @@ async function paste(member: string, line: string): Promise<string> {
 /** The container's traffic passes OVN's router and leaves through the uplink. */
 async function expectTraffic(member: string): Promise<void> {
   const setAddress = 'ip address replace 10.79.0.2/24 dev eth0 && ip route replace default via 10.79.0.1';
-  const ping = `for try in $(seq 30); do ping -c 1 -W 2 ${cluster.lab.place.net}.254 && exit; done; exit 1`;
+  const ping = `for try in $(seq 30); do ping -c 1 -W 2 ${cluster.lab.place.net}.254 >/dev/null && exit; done; exit 1`;
   await cluster.run(member, `exec web -- sh -c '${setAddress} && ${ping}'`);
 }
 
@@ -46,9 +46,10 @@ test('evacuate and restore move the virtual machine live, and the container with
 test('a rolling reboot keeps the virtual machine, Ceph and OVN running', async () => {
   const { lab } = cluster;
   await cluster.start();
-  const readBootIds = () => Promise.all(ALL.map((member) => lab.must(member, 'cat /proc/sys/kernel/random/boot_id')));
-  const before = await readBootIds();
-  const { data } = await cluster.operator.approve(await cluster.operator.ask('reboot lab', 'plan'));
+  const hosts = ['m1', 'm2'];
+  const readBootIds = () => Promise.all(hosts.map((member) => lab.must(member, 'cat /proc/sys/kernel/random/boot_id')));
+  const [before, start] = [await readBootIds(), new Date().toISOString()];
+  const { data } = await cluster.operator.approve(await cluster.operator.ask(`reboot lab ${hosts.join(' ')}`, 'plan'));
   expect(data.instances).toBeNull();
   expect((await readBootIds()).filter((id) => before.includes(id))).toEqual([]);
   expect(await cluster.expectIntact()).toEqual(AT_HOME);
@@ -56,9 +57,14 @@ test('a rolling reboot keeps the virtual machine, Ceph and OVN running', async (
   await expectTraffic('m2');
 
   // Ceph's own records: each OSD had the flag while it was down, and no two were down together.
-  const log = await lab.must('m1', 'ceph log last 2000 debug cluster; ceph log last 2000 debug audit');
+  const lines = await lab.must('m1', 'ceph log last 2000 debug cluster; ceph log last 2000 debug audit');
+  const log = lines
+    .split('\n')
+    .filter((line) => line > start)
+    .join('\n');
+  expect(log).toContain('3 total, 2 up');
   expect(log.match(/\d+ total, [01] up|\d+ total, \d+ up, [012] in/g)).toBeNull();
-  for (const id of [1, 2, 3]) expect(log).toMatch(new RegExp(`"osd set-group".*"(?:osd\\.)?${id}"`));
+  for (const id of [1, 2]) expect(log).toMatch(new RegExp(`"osd set-group".*"(?:osd\\.)?${id}"`));
   expect(await lab.must('m1', 'ceph health')).toMatch(/^HEALTH_OK/);
   expect(await cluster.readAlerts()).toEqual([]);
 });
@@ -66,22 +72,67 @@ test('a rolling reboot keeps the virtual machine, Ceph and OVN running', async (
 test('no member may stop while the Ceph and OVN servers of another are down', async () => {
   const { lab } = cluster;
   await cluster.start();
-  await lab.must('m3', 'systemctl stop ceph-osd@3 ceph-mon@m3 lab-ovn-nb');
+  const servers = 'ceph-osd@1 ceph-mon@m1 lab-ovn-nb';
+  await lab.must('m1', `systemctl stop ${servers}`);
   await lab.waitUntil('Ceph has noticed', async () => {
-    const health = await lab.must('m1', 'ceph health');
+    const health = await lab.must('m1', 'ceph health; ceph pg stat');
     return ['1 osds down', '1/3 mons down', 'undersized'].every((words) => health.includes(words));
   });
-  const { data } = await cluster.operator.ask('ok-to-stop lab m1', 'ok-to-stop');
+  const { data } = await cluster.operator.ask('ok-to-stop lab m2', 'ok-to-stop');
   expect(data).toMatchObject({ verdict: 'no', reasons: [{ code: 'ceph' }, { code: 'ceph' }, { code: 'ovn' }] });
-  await cluster.operator.ask('reboot lab m1', 'refusal');
+  await cluster.operator.ask('reboot lab m2', 'refusal');
 
   const print = (command: Parameters<typeof formatShellCommand>[0]) =>
     formatShellCommand(command, LAB_PACKAGINGS.incus);
-  await lab.must('m1', 'ceph osd set-group noout osd.3');
+  await lab.must('m1', 'ceph osd set-group noout osd.1');
   expect(await paste('m1', print({ of: 'inspect', what: 'ceph' }))).toContain('NOOUT');
-  await paste('m1', print({ of: 'unset-noout', osds: [3] }));
+  await paste('m1', print({ of: 'unset-noout', osds: [1] }));
   expect(await lab.must('m1', 'ceph health')).not.toContain('NOOUT');
-  expect(await paste('m1', print({ of: 'inspect', what: 'ovn' }))).toContain('geneve');
+  expect(await paste('m2', print({ of: 'inspect', what: 'ovn' }))).toContain('geneve');
+
+  await lab.must('m1', `systemctl start ${servers}`);
+  const isSafe = async () => (await cluster.operator.ask('ok-to-stop lab m2', 'ok-to-stop')).data.verdict === 'yes';
+  await lab.waitUntil('m2 may stop again', isSafe);
+});
+
+test('the advice ends the copies that automatic healing leaves running, and both instances return', async () => {
+  const { lab } = cluster;
+  await cluster.start('1m');
+  const { operator } = cluster;
+  // Healing then moves the virtual machine's record without starting it.
+  await cluster.run('m2', 'config set vm1 boot.autostart=false');
+  await cluster.run('m2', 'config set cluster.healing_threshold=60');
+  const rules = `table inet lab { chain in { type filter hook input priority 0;
+    tcp dport 8443 drop; tcp sport 8443 drop; icmp type echo-request drop; }; }`;
+  await lab.must('m2', `nft '${rules}'`);
+  const isHealed = async () => (await cluster.readProcesses())['web']?.length === 2;
+  await lab.waitUntil('the container runs twice', isHealed, 600);
+  await lab.waitUntil('healing has ended', async () => !(await cluster.run('m1', 'operation list')).includes('Heal'));
+  const isReported = async () => (await cluster.readAlerts()).some((text) => text.includes('web runs on more than'));
+  await lab.waitUntil('monitoring has reported the second copy', isReported);
+
+  const { findings, remediation } = await readStatus();
+  expect(findings.slice(0, 2)).toMatchObject([
+    { kind: 'instance-duplicated', severity: 'critical' },
+    { kind: 'instance-stray', severity: 'critical', members: ['m2'] },
+  ]);
+  const steps = remediation.filter(({ action }) => action === 'stop-instance-copy');
+  let output = '';
+  for (const { member, command } of steps.flatMap(({ commands }) => commands)) output += await paste(member!, command);
+  expect(output).toContain('Use the restart command');
+  expect(await cluster.readProcesses()).toEqual({ web: ['m3'] });
+  expect(await lab.must('m2', 'ls /sys/devices/rbd; grep /dev/rbd /proc/mounts; true')).not.toMatch(/^\d|rbd\d/m);
+
+  await lab.must('m2', 'nft delete table inet lab');
+  const findOffer = async () => (await readStatus()).remediation.find((step) => step.ready && step.lockstep)?.lockstep;
+  await lab.waitUntil('status offers the restore', async () => (await findOffer())?.includes('restore') === true, 300);
+  await operator.approve(await operator.ask('restart lab m2', 'plan'));
+  await cluster.run('m1', 'start vm1');
+  await operator.approve(await operator.ask('restore lab m2', 'plan'));
+  expect(await cluster.expectIntact()).toEqual(AT_HOME);
+  expect((await readStatus()).findings).toMatchObject([{ kind: 'in-step' }]);
+  await cluster.run('m1', 'config unset cluster.healing_threshold');
+  await cluster.run('m2', 'config unset vm1 boot.autostart');
 });
 
 test('remove rescues the container, the virtual machine and the custom volume of a dead member', async () => {
@@ -95,51 +146,14 @@ test('remove rescues the container, the virtual machine and the custom volume of
   const { data, card } = await cluster.operator.approve(await cluster.operator.ask('remove lab m2', 'plan'), 'm2');
   expect(data.instances).toBeNull();
   expect(await cluster.run('m1', 'cluster list -f csv')).not.toContain('m2,');
-  const { web } = await cluster.expectIntact(['m1', 'm3']);
-  await expectTraffic(web.slice(-2));
+  expect(await cluster.expectIntact(['m1', 'm3'])).toEqual(AWAY);
   expect((await cluster.operator.ask('incident list', 'incidents')).data.incidents).toHaveLength(1);
 
   const readChassis = () => lab.must('m1', 'ovn-sbctl --no-leader-only --bare --columns=hostname list chassis');
   expect(await readChassis()).toContain('m2');
   await paste('m1', JSON.parse(`"${/sudo env OVN_.*? - m2/.exec(card)?.[0]}"`));
-  expect((await readChassis()).split(/\s+/).toSorted()).toEqual(['m1', 'm3']);
+  expect(await readChassis()).toBe('m3');
   expect(await lab.must('m1', 'ovn-nbctl --no-leader-only --columns=_uuid list ha_chassis | grep -c _uuid')).toBe('2');
-  await expectTraffic(web.slice(-2));
-});
-
-test('the advice ends the copies that automatic healing leaves running, and both instances return', async () => {
-  const { lab } = cluster;
-  await cluster.start();
-  const { operator } = cluster;
-  // Healing then moves the virtual machine's record without starting it.
-  await cluster.run('m2', 'config set vm1 boot.autostart=false');
-  await cluster.run('m2', 'config set cluster.healing_threshold=60');
-  const rules = `table inet lab { chain in { type filter hook input priority 0;
-    tcp dport 8443 drop; tcp sport 8443 drop; icmp type echo-request drop; }; }`;
-  await lab.must('m2', `nft '${rules}'`);
-  const isHealed = async () => (await cluster.readProcesses())['web']?.length === 2;
-  await lab.waitUntil('the container runs twice', isHealed, 600);
-  await lab.waitUntil('healing has ended', async () => !(await cluster.run('m1', 'operation list')).includes('Heal'));
-
-  const { findings, remediation } = await readStatus();
-  expect(findings.slice(0, 2)).toMatchObject([
-    { kind: 'instance-duplicated', severity: 'critical' },
-    { kind: 'instance-stray', severity: 'critical', members: ['m2'] },
-  ]);
-  const steps = remediation.filter(({ action }) => action === 'stop-instance-copy');
-  let output = '';
-  for (const { member, command } of steps.flatMap(({ commands }) => commands)) output += await paste(member!, command);
-  expect(output).toContain('Use the restart command');
-  expect(await cluster.readProcesses()).toEqual({ web: [expect.stringMatching(/^m[13]$/)] });
-  expect(await lab.must('m2', 'ls /sys/devices/rbd; grep /dev/rbd /proc/mounts; true')).not.toMatch(/^\d|rbd\d/m);
-
-  await lab.must('m2', 'nft delete table inet lab');
-  const findOffer = async () => (await readStatus()).remediation.find((step) => step.ready && step.lockstep)?.lockstep;
-  await lab.waitUntil('status offers the restore', async () => (await findOffer())?.includes('restore') === true, 300);
-  await operator.approve(await operator.ask('restart lab m2', 'plan'));
-  await cluster.run('m1', 'start vm1');
-  await operator.approve(await operator.ask('restore lab m2', 'plan'));
-  expect(await cluster.expectIntact()).toEqual(AT_HOME);
-  expect((await readStatus()).findings).toMatchObject([{ kind: 'in-step' }]);
-  expect((await cluster.readAlerts()).join()).toContain('web');
+  // Only now for certain: a chassis that has lost its only tunnel does not take over the gateway.
+  await expectTraffic('m3');
 });

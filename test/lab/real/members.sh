@@ -8,8 +8,9 @@ MEMBER_ROOT=$(cache_of snapd-root "$HERE/real/debian-root.sh")
 . "$HERE/real/$([ "$PACKAGING" = snap ] && echo snap || echo deb).sh"
 # shellcheck source=/dev/null
 . "$HERE/real/spare-packages.sh"
+# shellcheck source=/dev/null
+. "$HERE/real/machine.sh"
 
-CGROUPS=$(findmnt -n -t cgroup2 -o TARGET | head -1)
 MEMBER_PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/snap/bin
 
 require_member_support() {
@@ -31,8 +32,6 @@ has_file_system() { grep -qw "$1" /proc/filesystems || modprobe -q "$1" 2> /dev/
 
 make_store() { (cd "$LAB/store" && mkdir "${REVISIONS[@]}"); }
 
-cgroup_of() { echo "$CGROUPS/lockstep-lab-${BRIDGE_ADDRESS//:/}-$1"; }
-
 # Some kernels number mount namespaces per CPU, and snap-confine then fails at random. A member therefore stays on one CPU.
 cpu_of() { /usr/bin/python3 -Ic 'import os, sys; cpus = sorted(os.sched_getaffinity(0)); print(cpus[int(sys.argv[1]) % len(cpus)])' "${1#m}"; }
 
@@ -51,8 +50,7 @@ install_member() {
   install -d -o 1000 -g 1000 "$upper/home/ops" "$upper/home/ops/.ssh"
   install -o 1000 -g 1000 -m 600 "$LAB/key.pub" "$upper/home/ops/.ssh/authorized_keys"
   [ "$PACKAGING" != lxd ] || [ -z "${LOCKSTEP_LAB_LXD:-}" ] || install_build "$LOCKSTEP_LAB_LXD" "$upper"
-  start_hardware "$member" "$SPARE_LAYER:$LAYERS"
-  plug_in "$member" $!
+  start_machine "$member" "$SPARE_LAYER:$LAYERS" "$(cpu_of "$member")"
 }
 
 # Puts another build of LXD in the place of Debian's, and makes dpkg report its version. It is linked against Debian 13's libraries, or
@@ -64,17 +62,6 @@ install_build() { # DIRECTORY UPPER_LAYER
   mkdir -p "$2/var/lib/dpkg"
   sed "/^Package: lxd\(-client\)\?$/,/^$/ s/^Version: .*/Version: $(cat "$1/version")-1/" "$CONTAINER_LAYER/var/lib/dpkg/status" \
     > "$2/var/lib/dpkg/status"
-}
-
-start_hardware() { # MEMBER LAYERS
-  local dir=$LAB/$1
-  mkdir -p "$dir"/{upper,work,root}
-  mkfifo "$dir/power"
-  cpu_of "$1" > "$dir/cpu"
-  setsid unshare --mount --net --uts --propagation private \
-    bash "$HERE/real/hardware.sh" "$dir" "$2" "$(cgroup_of "$1")" < /dev/null > "$dir/hardware.log" 2>&1 &
-  disown
-  note_process $! "$dir/hardware.pid"
 }
 
 # systemd creates this link when it has started the unit.
@@ -101,9 +88,7 @@ reset() {
   start_cluster
 }
 
-release_member() { wait_for 60 "the cgroup of $1 to empty" remove_cgroup "$(cgroup_of "$1")"; }
-
-remove_cgroup() { [ ! -d "$1" ] || find "$1" -depth -type d -exec rmdir {} +; }
+release_member() { release_cgroup "$1"; }
 
 # Runs a command on a member as root. snap-confine requires that the command is in one of the member's cgroups.
 on() {

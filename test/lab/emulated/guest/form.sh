@@ -79,6 +79,8 @@ form_cluster() { # PRODUCT CLIENT DAEMON ADMIN...
   on m1 "$client" storage create rbd ceph volume.size=32MiB
   on m1 "$client" profile device add default root disk path=/ pool=rbd
   on m1 "$client" image import /opt/lab/busybox.tar.gz --alias busybox
+  # The native member can run no instance.
+  on m1 "$client" cluster set m1 scheduler.instance=manual
   # A busy guest misses heartbeats.
   on m1 "$client" config set cluster.offline_threshold=60
   # LXD 5.0 would wait for ovs-vswitchd, which needs the kernel.
