@@ -5,7 +5,7 @@
 import type { StatusData } from '../../../../src/domain/json-output.ts';
 import type { MemberCall } from '../../../../src/domain/plan/member-call.ts';
 import type { ExecOutcome } from '../../../../src/ports/transport.ts';
-import { listGroups, replicateChanges } from '../../../../src/simulator/model/raft.ts';
+import { findLeader, listGroups, replicateChanges } from '../../../../src/simulator/model/raft.ts';
 import { listNodeRows } from '../../../../src/simulator/model/tables.ts';
 import type { RaftLog, SimulatedMember } from '../../../../src/simulator/model/types.ts';
 import { getGroup, getPaths } from '../../../../src/simulator/model/world.ts';
@@ -210,8 +210,11 @@ export class Truth {
     const healed = impacts.filter(({ event }) => event === 'healed').map(({ member }) => member);
     for (const { name } of healed) this.#log(`LXD heals ${name}`);
     // Healing a member that is really down is what the administrator has asked LXD to do.
-    const isOwnHealing =
-      healed.length > 0 && healed.every((one) => !servesDatabase(this.#world, one) || this.#start?.down.includes(one));
+    const isDown = (one: SimulatedMember) => !servesDatabase(this.#world, one) || this.#start?.down.includes(one);
+    // A full disk on the member or on its leader stops its heartbeats, whatever the operator does.
+    const lacksHeartbeats = (one: SimulatedMember) =>
+      [one, findLeader(state, getGroup(state, one))].some((host) => host?.faults.freeBytes === 0);
+    const isOwnHealing = healed.length > 0 && healed.every((one) => isDown(one) || lacksHeartbeats(one));
     const added = duplicates.filter((name) => !this.#duplicates.includes(name));
     demand(
       cause === null || isOwnHealing || added.length === 0,
