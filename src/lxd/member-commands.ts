@@ -1,8 +1,8 @@
 /**
  * The commands that the member program calls, each with the Debian or Ubuntu package that provides it. The probe
  * reports which of them are missing, and a test compares this list with the program. `snap`, `dpkg-query`, `lxd` and `lxc` are
- * omitted because the packaging is checked separately, `unsquashfs` because it is installed with snapd, and `sudo` because
- * the probe cannot start without it where it is needed.
+ * omitted because the packaging is checked separately, `unsquashfs` because it is installed with snapd, `ss` because it
+ * is installed with the `ip` that OVN networks need, and `sudo` because the probe cannot start without it where it is needed.
  */
 export interface MemberCommand {
   readonly name: string;

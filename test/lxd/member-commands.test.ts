@@ -18,7 +18,7 @@ const PROGRAM_FILES: readonly string[] = [
 ];
 
 /** The commands that the program calls but `MEMBER_COMMANDS` omits, for the reasons given there. */
-const UNLISTED = ['dpkg-query', 'lxc', 'lxd', 'snap', 'sudo', 'unsquashfs'];
+const UNLISTED = ['dpkg-query', 'lxc', 'lxd', 'snap', 'ss', 'sudo', 'unsquashfs'];
 const LISTED = MEMBER_COMMANDS.map(({ name }) => name);
 
 /** Shell keywords and builtins that appear in command position. `eval` is left out because no script may use it. */

@@ -64,6 +64,7 @@ FROM instances i JOIN projects p ON p.id=i.project_id JOIN nodes n ON n.id=i.nod
 
 move_instance_here() {
   is_member_silent "$dead_id" "$dead_host" || end_removal_job failed "reason=$life_sign"
+  close_ovn_connections "${row_address%:*}"
   echo "$rescue_id" >>"$job_path.moved" || end_removal_job failed reason=write
   case ",$backup_owner_ids," in *",$rescue_id,"*)
     send_sql "DELETE FROM instances_backups WHERE instance_id=$rescue_id" || end_removal_job failed reason=no-answer ;;
@@ -78,6 +79,13 @@ move_instance_here() {
     "{\"name\":\"${instance_label##*/}\",\"migration\":true,\"live\":false}" || return 1
   select_rescued_instance
   [ "$instance_place" = here ]
+}
+
+# close_ovn_connections HOST: Incus keeps its connection to an OVN database on a dead host, and an instance's start then
+# hangs until TCP gives up after 15 minutes (lxc/incus#3671). Once that is closed, Incus connects to another server.
+close_ovn_connections() {
+  [ -e "$ROOT/run/openvswitch" ] && [ -n "$1" ] || return 0
+  timeout -k 1 5 ss -t -K dst "$1" '( dport = :6641 or dport = :6642 )' >/dev/null 2>&1
 }
 
 start_rescued_instance() {
