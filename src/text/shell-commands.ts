@@ -178,11 +178,13 @@ function formatNewCertificate({ isSupplied, usesApi, waitS }: NewCertificate, pk
 
 /**
  * LXD cannot stop an instance that it records elsewhere. A container ends with its init, which is the monitor's child.
- * The command may be pasted late, so it checks that the PID still belongs to the instance.
+ * The command may be pasted late, so it checks that the PID still belongs to the instance. Even a killed container
+ * writes to its root volume as it ends, which corrupts one that another member uses, so that is unmapped first.
  */
-function formatInstanceKill({ name, pid, isVm }: CommandOf<'kill-instance'>): string {
+function formatInstanceKill({ name, pid, isVm, isShared }: CommandOf<'kill-instance'>): string {
   const check = `sudo grep -qaF ${quote(isVm ? `/${name}/qemu.pid` : `containers ${name}`)} /proc/${pid}/cmdline`;
-  return `${check} && sudo kill -9 ${isVm ? pid : `$(sudo cat /proc/${pid}/task/${pid}/children)`}`;
+  const unmap = `sudo sh -ec 'for d in $(grep -lsxF "container_$1" /sys/devices/rbd/*/name | cut -d/ -f5); do echo $d force >/sys/bus/rbd/remove_single_major; done' - ${quote(name)} && `;
+  return `${check} && ${isShared && !isVm ? unmap : ''}sudo kill -9 ${isVm ? pid : `$(sudo cat /proc/${pid}/task/${pid}/children)`}`;
 }
 
 /** Incus creates the link on the source if it moves only the record. A start without it creates a plain directory. */
@@ -196,15 +198,19 @@ function formatInstanceLink({ name: volume, isVm }: CommandOf<'link-instance'>, 
 /**
  * The daemon unmounts and unmaps a volume when its instance ends, unless it has no database or no longer monitors that
  * QEMU. It would reuse the outdated mount later, and counts it as in use until it is restarted. Without a database, a
- * container's monitor outlives it until the stop hooks have timed out.
+ * container's monitor outlives it until the stop hooks have timed out. An unmount writes to the volume, so one that
+ * another member uses is first unmapped by force.
  */
-function formatVolumeRelease({ names }: CommandOf<'release-volumes'>, { hasSnapd, dataDir }: Packaging): string {
+function formatVolumeRelease({ names, isShared }: CommandOf<'release-volumes'>, pkg: Packaging): string {
+  const { hasSnapd, dataDir } = pkg;
+  const remove = (id: string): string => `echo ${id}${isShared ? ' force' : ''} >/sys/bus/rbd/remove_single_major`;
+  const release = (umount: string, unmap: string): string => (isShared ? `${unmap}; ${umount}` : `${umount}; ${unmap}`);
   const check = `case $n in .*|*/*) exit 1; esac; i=0; while grep -qszE "/$n/qemu.pid$|/containers $n *$" /proc/[0-9]*/cmdline; do [ $((i+=3)) != 3 ] || echo "Waiting up to 2 minutes for $n to end."; [ $i -lt 120 ] || { echo "$n still runs here. If it was restarted, unset its boot.autorestart."; exit 1; }; sleep 3; done; sleep 10`;
   const unmount = `for m in devices/"$n"/config.mount storage-pools/*/containers/"$n" storage-pools/*/virtual-machines/"$n"; do if mountpoint -q "$m"; then umount "$m"; echo "Unmounted $m. Use the restart command of Lockstep on this member before $n returns."; fi; done`;
-  const unmap = `for d in $(grep -lsxF -e "container_$n" -e "virtual-machine_$n" -e "virtual-machine_$n.block" /sys/devices/rbd/*/name | cut -d/ -f5); do echo $d >/sys/bus/rbd/remove_single_major; done`;
+  const unmap = `for d in $(grep -lsxF -e "container_$n" -e "virtual-machine_$n" -e "virtual-machine_$n.block" /sys/devices/rbd/*/name | cut -d/ -f5); do ${remove('$d')}; done`;
   // A custom volume that an instance still uses has a second mount point, in a container or among the devices of a VM.
-  const custom = `grep "^/dev/rbd[0-9]* ${dataDir}/storage-pools/[^/]*/custom/" /proc/mounts | while read -r d m _; do if ! grep -hs "^$d " /proc/[0-9]*/mounts | grep -qvF "$m "; then umount "$m"; echo \${d#/dev/rbd} >/sys/bus/rbd/remove_single_major; echo "Unmounted $m. Use the restart command of Lockstep on this member before the volume returns."; fi; done`;
-  return `sudo ${hasSnapd ? 'nsenter --mount=/run/snapd/ns/lxd.mnt ' : ''}sh -ec 'cd ${dataDir}; for n; do ${check}; ${unmount}; ${unmap}; done; ${custom}' - ${names.map(quote).join(' ')}`;
+  const custom = `grep "^/dev/rbd[0-9]* ${dataDir}/storage-pools/[^/]*/custom/" /proc/mounts | while read -r d m _; do if ! grep -hs "^$d " /proc/[0-9]*/mounts | grep -qvF "$m "; then ${release('umount "$m"', remove('${d#/dev/rbd}'))}; echo "Unmounted $m. Use the restart command of Lockstep on this member before the volume returns."; fi; done`;
+  return `sudo ${hasSnapd ? 'nsenter --mount=/run/snapd/ns/lxd.mnt ' : ''}sh -ec 'cd ${dataDir}; for n; do ${check}; ${release(unmount, unmap)}; done; ${custom}' - ${names.map(quote).join(' ')}`;
 }
 
 function formatSsh({ host, port }: HostAddress): string {

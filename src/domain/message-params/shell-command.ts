@@ -54,10 +54,16 @@ export type ShellCommand =
   | { readonly of: 'copy-certificate'; readonly from: HostAddress; readonly to: HostAddress }
   | { readonly of: 'restore' | 'create-token' | 'force-remove'; readonly member: MemberName }
   | { readonly of: 'remove-from-microcloud' | 'remove-chassis'; readonly member: string }
-  /** `name` is the instance's name in the process table. */
-  | { readonly of: 'kill-instance'; readonly name: string; readonly pid: number; readonly isVm: boolean }
+  /** `name` is the instance's name in the process table. `isShared`: another member may use its volumes too. */
+  | {
+      readonly of: 'kill-instance';
+      readonly name: string;
+      readonly pid: number;
+      readonly isVm: boolean;
+      readonly isShared: boolean;
+    }
   | { readonly of: 'link-instance'; readonly name: string; readonly isVm: boolean }
-  | { readonly of: 'release-volumes'; readonly names: readonly string[] }
+  | { readonly of: 'release-volumes'; readonly names: readonly string[]; readonly isShared: boolean }
   | { readonly of: 'start-instance'; readonly name: string }
   | { readonly of: 'delete-pending-row'; readonly id: number }
   | { readonly of: 'remove-raft-node'; readonly address: string }

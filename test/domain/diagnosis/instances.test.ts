@@ -1,5 +1,6 @@
 /** The comparison of running instances with the cluster's records, and the steps that follow from it. */
 import { describe, expect, test } from 'vitest';
+import { getPackaging } from '../../../src/domain/observation/packaging.ts';
 import { diagnoseWithText } from '../../support/diagnosis.ts';
 import { buildObservation, NOW, UNREACHABLE } from '../../support/observation.ts';
 import { memberAddressAt, type MemberSpec, type ObservationSpec } from '../../support/observation-spec.ts';
@@ -161,6 +162,26 @@ test('the second copy is stopped before its member is restored', () => {
     'stop-instance-copy m3',
     'restore-member m3 later',
   ]);
+});
+
+test.for([
+  ['a second copy is unmapped first, because an unmount would write to it', TWICE, ['force', 'umount']],
+  [
+    'the only copy is unmounted, which saves its data',
+    { running: { m2: ['web'] }, recorded: { m1: ['web'] } },
+    ['umount'],
+  ],
+] as const)('the volume of %s', ([, state, order]) => {
+  const { run } = diagnoseState(state).remediation[0].commands.at(-1);
+  const line = formatShellCommand(run, getPackaging({ packaging: 'deb-incus' }));
+  // Once for the root volume, and once for the custom volumes.
+  expect(line.match(/\b(?:force|umount)\b/g)).toEqual([...order, ...order]);
+});
+
+test('the root volume of a second copy is unmapped before the kill, which would write to it', () => {
+  const [{ run }] = diagnoseState(TWICE).remediation[0].commands;
+  const line = formatShellCommand(run, getPackaging({ packaging: 'deb-incus' }));
+  expect(line.match(/cmdline|force|kill/g)).toEqual(['cmdline', 'force', 'kill']);
 });
 
 test('a member is not restored while a move may hide a second copy', () => {

@@ -40,7 +40,14 @@ export const RUN_BY_HAND: Entry = {
 
 /** The commands that need Ceph or OVN, which `incus.production.test.ts` runs. */
 export const RUN_IN_PRODUCTION: Entry = {
-  variants: ['inspect:ceph', 'unset-noout', 'inspect:ovn', 'remove-chassis'],
+  variants: [
+    'inspect:ceph',
+    'unset-noout',
+    'inspect:ovn',
+    'remove-chassis',
+    'kill-instance+isShared',
+    'release-volumes+isShared',
+  ],
   on: ['incus'],
 };
 

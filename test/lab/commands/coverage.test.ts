@@ -39,10 +39,10 @@ test('the numbers of commands', () => {
     ...rows,
   ]).toMatchInlineSnapshot(`
     [
-      "65 commands with 96 lines",
-      "snap: 92 printed, 79 run, 13 cannot run",
-      "incus: 72 printed, 70 run, 2 cannot run",
-      "lxd: 73 printed, 66 run, 7 cannot run",
+      "65 commands with 99 lines",
+      "snap: 94 printed, 79 run, 15 cannot run",
+      "incus: 74 printed, 72 run, 2 cannot run",
+      "lxd: 75 printed, 66 run, 9 cannot run",
     ]
   `);
 });

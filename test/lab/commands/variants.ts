@@ -9,8 +9,9 @@ export type CommandPackaging = (typeof PACKAGINGS)[number];
 export const SWITCHES: Readonly<Record<string, readonly string[]>> = {
   start: ['isReset'],
   fence: ['kills', 'reboots'],
-  'kill-instance': ['isVm'],
+  'kill-instance': ['isVm', 'isShared'],
   'link-instance': ['isVm'],
+  'release-volumes': ['isShared'],
   'apt-install': ['version'],
   refresh: ['isDevmode'],
   'write-patch': ['retryS'],
@@ -58,6 +59,7 @@ export const VARIANTS: readonly string[] = Object.keys(COMMAND_LINES).flatMap((o
 
 /** A command that is not listed above counts as printed for every packaging. */
 export function isPrinted(variant: string, packaging: CommandPackaging): boolean {
-  if (NOT_PRINTED[packaging].includes(variant)) return false;
+  // For a virtual machine, `isShared` does not change the line.
+  if (NOT_PRINTED[packaging].includes(variant) || variant === 'kill-instance+isVm+isShared') return false;
   return !(packaging === 'snap' ? PACKAGES_ONLY : SNAP_ONLY).includes(variant.replace(/\+.*/, ''));
 }

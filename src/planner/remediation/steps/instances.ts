@@ -23,10 +23,13 @@ export const INSTANCE_STEPS = {
   'instance-duplicated': ({ members, names, says: { of, copies, count } }) => {
     if (of === 'decided') {
       const text = `Kill the ${inflect(count, 'copy', 'copies')} of ${formatInstances(copies, count)} on ${names} now or power ${names} off, because a clean shutdown would write to the volume. ${EPHEMERAL_WARNING}`;
-      return { ...draftFix('stop-instance-copy', members, text, []), ...withParts(listKills(copies, members, 'Kill')) };
+      return {
+        ...draftFix('stop-instance-copy', members, text, []),
+        ...withParts(listKills(copies, members, 'Kill', true)),
+      };
     }
     const text = `Choose which copy of ${formatInstances(copies, count)} to keep, and kill the others or power their hosts off. ${EPHEMERAL_WARNING}`;
-    const choices = listKills(copies, members, 'Only if it is not the copy to keep, kill');
+    const choices = listKills(copies, members, 'Only if it is not the copy to keep, kill', true);
     return { ...draftManual('stop-instance-copy', members, text), choices };
   },
   'instance-stray': ({ members, names, says: { of, copies, count } }, { reached }) => {
@@ -50,7 +53,7 @@ export const INSTANCE_STEPS = {
       const own = copies.flatMap((one) => (one.other === member ? [{ ...one, of: 'link-instance' } as const] : []));
       return own.length === 0 ? [] : buildPart(`Link the volume of ${formatNames(own)} on ${member}`, [member], ...own);
     });
-    const parts = [...links, ...listKills(copies, members, 'Unless already shut down, kill')];
+    const parts = [...links, ...listKills(copies, members, 'Unless already shut down, kill', false)];
     return { ...draftManual('stop-instance-copy', members, text), ...withParts(parts) };
   },
   'instance-unverified': ({ members, says }) =>
@@ -75,10 +78,17 @@ function withParts(byHand: readonly ManualStep[]): Pick<StepDraft, 'byHand' | 'c
   return { byHand, commands: byHand.flatMap(({ commands }) => commands) };
 }
 
-function listKills(copies: readonly MisplacedCopy[], members: readonly MemberName[], verb: string): ManualStep[] {
+function listKills(
+  copies: readonly MisplacedCopy[],
+  members: readonly MemberName[],
+  verb: string,
+  isShared: boolean,
+): ManualStep[] {
   return members.flatMap((member) => {
-    const own = copies.flatMap((one) => (one.member === member ? [{ ...one, of: 'kill-instance' } as const] : []));
-    const release = { of: 'release-volumes', names: own.map(({ name }) => name) } as const;
+    const own = copies.flatMap((one) =>
+      one.member === member ? [{ ...one, of: 'kill-instance', isShared } as const] : [],
+    );
+    const release = { of: 'release-volumes', names: own.map(({ name }) => name), isShared } as const;
     const text = `${verb} ${formatNames(own)} on ${member}, and release what stays mounted there`;
     return own.length === 0 ? [] : buildPart(text, [member], ...own, release);
   });
