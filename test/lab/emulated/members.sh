@@ -35,6 +35,9 @@ start_cluster() {
   start_members "$SNAPSHOT"
   for member in $(members); do install_member "$member" & done
   wait_jobs
+  # This spares the native daemon, which has started before Ceph, the minute until it tries its pool again.
+  wait_for 300 'Ceph to be healthy' is_ceph_clean
+  on "$NATIVE" systemctl restart "$PACKAGING"
   await_cluster
 }
 

@@ -9,7 +9,7 @@ import { newDirectory, removeDirectories, writeConfig } from '../support/cluster
 import { Operator } from './operator.ts';
 import { listDoubleRuns, parseQemuLog, type QemuProcess } from './qemu-log.ts';
 
-export const ALL = ['m1', 'm2', 'm3'];
+const ALL = ['m1', 'm2', 'm3'];
 const GUESTS = ['m2', 'm3'];
 export const AT_HOME = { vm1: 'RUNNING m2', web: 'RUNNING m2' };
 export const AWAY = { vm1: 'RUNNING m3', web: 'RUNNING m3' };

@@ -131,6 +131,10 @@ test('the advice ends the copies that automatic healing leaves running, and both
   await operator.approve(await operator.ask('restore lab m2', 'plan'));
   expect(await cluster.expectIntact()).toEqual(AT_HOME);
   expect((await readStatus()).findings).toMatchObject([{ kind: 'in-step' }]);
+  // The container was idle, so only the advice could have written to its volumes from m2.
+  await lab.must('m2', 'sync');
+  for (const image of ['container_web', 'custom_default_data'])
+    await lab.must('m1', `rbd export --no-progress incus/${image} - >/tmp/volume && e2fsck -fp /tmp/volume`);
   await cluster.run('m1', 'config unset cluster.healing_threshold');
   await cluster.run('m2', 'config unset vm1 boot.autostart');
 });
@@ -138,6 +142,11 @@ test('the advice ends the copies that automatic healing leaves running, and both
 test('remove rescues the container, the virtual machine and the custom volume of a dead member', async () => {
   const { lab } = cluster;
   await cluster.start();
+  // Incus on m3 connects to the OVN database on m2. It also starts its networks, which healing stops on the leader.
+  await lab.must('m1', 'systemctl stop lab-ovn-nb');
+  await lab.must('m3', 'systemctl restart incus && incus admin waitready');
+  await lab.must('m1', 'systemctl start lab-ovn-nb');
+  expect(await lab.must('m3', `ss -Htp dst ${lab.members[1].host}:6641`)).toContain('incusd');
   await lab.powerOff('m2');
   const isOffline = async () => (await lab.sh('m1', 'incus cluster list -f csv | grep ^m2,.*,OFFLINE,')).code === 0;
   await lab.waitUntil('m2 is offline', isOffline, 300);
@@ -150,10 +159,14 @@ test('remove rescues the container, the virtual machine and the custom volume of
   expect((await cluster.operator.ask('incident list', 'incidents')).data.incidents).toHaveLength(1);
 
   const readChassis = () => lab.must('m1', 'ovn-sbctl --no-leader-only --bare --columns=hostname list chassis');
-  expect(await readChassis()).toContain('m2');
+  const readGateways = async () =>
+    (await lab.must('m1', 'ovn-nbctl --no-leader-only --bare --columns=chassis_name list ha_chassis')).split(/\s+/);
+  const id = await lab.must('m1', 'ovn-sbctl --no-leader-only --bare --columns=name find chassis hostname=m2');
+  const gateways = await readGateways();
+  expect(gateways).toContain(id);
   await paste('m1', JSON.parse(`"${/sudo env OVN_.*? - m2/.exec(card)?.[0]}"`));
   expect(await readChassis()).toBe('m3');
-  expect(await lab.must('m1', 'ovn-nbctl --no-leader-only --columns=_uuid list ha_chassis | grep -c _uuid')).toBe('2');
+  expect((await readGateways()).toSorted()).toEqual(gateways.filter((one) => one !== id).toSorted());
   // Only now for certain: a chassis that has lost its only tunnel does not take over the gateway.
   await expectTraffic('m3');
 });
