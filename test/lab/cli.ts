@@ -10,7 +10,7 @@ const HELP = `Run a real LXD cluster on this machine to try Lockstep. Requires r
 
   npm run lab up [N]                 start a cluster of N members (default: 3) on revision 502
   npm run lab real [N]               the same with the real systemd and snapd, and a running container on each member
-  npm run lab production [lxd]       three emulated guests with Incus or LXD, Ceph, OVN, AppArmor and a virtual machine
+  npm run lab production [lxd]       three members, two of them emulated, with Incus or LXD, Ceph, OVN, AppArmor and a virtual machine
   npm run lab pair                   download Debian 13's LXD, which the next lab offers as revision 503
   npm run lab scenario NAME          reset the cluster and apply a scenario (omit NAME to list them)
   npm run lab reset                  restore every member to its state after "up"

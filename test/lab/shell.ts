@@ -26,7 +26,7 @@ export interface LabSlot {
 
 /**
  * Whether the members' systemd, snapd and instances are stand-ins or the real programs. LXD and sshd are always real.
- * Emulated members also have a kernel of their own.
+ * The kind `emulated` gives m2 and m3 a kernel of their own.
  */
 export type MemberKind = 'stand-in' | 'real' | 'emulated';
 

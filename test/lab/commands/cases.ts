@@ -38,7 +38,7 @@ export const RUN_BY_HAND: Entry = {
   ],
 };
 
-/** The commands that need Ceph or OVN, which `incus.production.test.ts` runs. */
+/** The commands that need Ceph, RBD or OVN, which `incus.production.test.ts` runs. */
 export const RUN_IN_PRODUCTION: Entry = {
   variants: [
     'inspect:ceph',
