@@ -36,7 +36,7 @@ start_cluster() {
   for member in $(members); do install_member "$member" & done
   wait_jobs
   # This spares the native daemon, which has started before Ceph, the minute until it tries its pool again.
-  wait_for 300 'Ceph to be healthy' is_ceph_clean
+  (wait_for 300 'Ceph to be healthy' is_ceph_clean) || fail "$(run_native timeout 30 ceph status 2>&1)"
   on "$NATIVE" systemctl restart "$PACKAGING"
   await_cluster
 }
