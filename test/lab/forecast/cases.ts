@@ -38,7 +38,7 @@ export interface Trait {
 const setMode = (mode: string): Trait => ({ config: { 'cluster.evacuate': mode } });
 const setGroup = (group: string): Trait => ({ needs: ['after-lxd-5.0'], config: { 'volatile.cluster.group': group } });
 const attach = (pool: string): Settings => ({ type: 'disk', path: '/data', pool, source: 'NAME' });
-const VM = { 'security.csm': 'true', 'security.secureboot': 'false', 'limits.memory': '128MiB' };
+const VM = { 'security.secureboot': 'false', 'limits.memory': '128MiB' };
 
 /** `cluster.ts` creates the projects, profiles, groups and networks that are named here. The first trait is the default. */
 const DIMENSIONS = {

@@ -11,6 +11,8 @@ export interface Cluster {
   readonly member: string;
   /** The first one takes any instance. A second one takes only those of the cluster group `reserved`. */
   readonly others: readonly string[];
+  /** The member on which the client creates things. */
+  readonly via: string;
 }
 
 /** Leaves a file behind when it is asked to shut down. LXC sends signal 37 instead of PWR if it finds that one blocked. */
@@ -40,6 +42,8 @@ const NETWORKS = {
   macvlan0: { type: 'macvlan', local: { parent: 'unmanaged0' }, config: {} },
   physical0: { type: 'physical', local: { parent: 'spare0' }, config: {} },
 };
+/** LXD 5.0 lacks `security.csm`, but QEMU uses SeaBIOS if it gets no firmware drives. */
+const SEABIOS = { Incus: { 'security.csm': 'true' }, LXD: { 'raw.qemu.conf': '[drive][0]\n[drive][1]' } };
 /** `rbd unmap` exits with 22 if the volume is not mapped. */
 const STORAGE_STUB = `#!/bin/sh
 case $* in --version) echo ceph version 18.2.0 ;; version) echo LVM version: 2.03.31 ;; *unmap*) exit 22 ;; *) exit 1 ;; esac
@@ -71,7 +75,7 @@ async function select({ lab, pkg, others }: Cluster, sql: string): Promise<reado
 
 /** Does nothing if the lab is already prepared. */
 export async function prepareCluster(cluster: Cluster): Promise<void> {
-  const { pkg, member, others } = cluster;
+  const { lab, pkg, member, others, via } = cluster;
   if ((await query(cluster, 'projects')).includes('/1.0/projects/other')) return;
   const all = [member, ...others];
   const post = (path: string, body: object): string => formatRequest(cluster, 'POST', path, body);
@@ -79,17 +83,19 @@ export async function prepareCluster(cluster: Cluster): Promise<void> {
   await Promise.all(all.map((one) => runLines(cluster, one, links)));
   const groups = { alone: [member], pair: [member, others[0]], reserved: [member, ...others.slice(1)] };
   const shared = { 'features.images': 'false', 'features.profiles': 'true', 'features.storage.volumes': 'false' };
-  await runLines(cluster, member, [
+  // A managed bridge needs dnsmasq. The production lab has OVN instead.
+  const networks = lab.kind === 'emulated' ? {} : NETWORKS;
+  await runLines(cluster, via, [
     ...Object.entries(groups).map(([name, members]) => post('cluster/groups', { name, members })),
     ...Object.entries(PROJECTS).map(([name, own]) => post('projects', { name, config: { ...shared, ...own } })),
     ...['default', ...Object.keys(PROJECTS)].flatMap((project) =>
       Object.entries(PROFILES).map(([name, profile]) => post(`profiles?project=${project}`, { name, ...profile })),
     ),
-    ...Object.entries(NETWORKS).flatMap(([name, { type, local, config }]) => [
+    ...Object.entries(networks).flatMap(([name, { type, local, config }]) => [
       ...all.map((one) => post(`networks?target=${one}`, { name, type, config: local })),
       post('networks', { name, type, config }),
     ]),
-    `${pkg.client} init busybox template --target ${member} -s local`,
+    `${pkg.client} init busybox template --target ${via} -s local`,
     // Each file slows a move down.
     `find ${pkg.dataDir}/containers/template/rootfs/bin/ -type l ! -name sh ! -name rm ! -name sleep -delete`,
     `printf '%s' '${INIT}' | ${pkg.client} file push --mode 755 - template/sbin/init`,
@@ -127,7 +133,7 @@ export async function createCases(cluster: Cluster, cases: readonly RecordedCase
   if (needs.has('recorded-lvm')) await recordPool(cluster, 'lvmcluster');
   await runLines(
     cluster,
-    cluster.member,
+    cluster.via,
     cases.flatMap((one) => [...listVolumeLines(cluster, one), ...listInstanceLines(cluster, one)]),
   );
 }
@@ -159,7 +165,7 @@ function listVolumeLines(cluster: Cluster, one: RecordedCase): readonly string[]
   if (pool === undefined) return [];
   const create = (on: string, target: string): string =>
     `${pkg.client} storage volume create ${on} ${one.name} ${target}`;
-  if (pool === 'rbd') return [create(pool, 'size=32MiB')];
+  if (pool === 'rbd') return [create(pool, `size=32MiB --target ${member}`)];
   const holders = has(one.traits, 'volume-on-each-member') ? [member, ...others] : [member];
   const lines = holders.map((holder) => create('local', `--target ${holder}`));
   const share = `UPDATE storage_volumes SET storage_pool_id = ${selectPool(pool)}, node_id = NULL WHERE name = '${one.name}'`;
@@ -180,7 +186,7 @@ function listInstanceLines(cluster: Cluster, one: RecordedCase): readonly string
     ...(has(traits, 'stateful-vm') && { 'size.state': '200MiB' }),
   };
   // A virtual machine has no operating system that could shut down.
-  const base = isVm(one) ? { 'boot.host_shutdown_timeout': '1' } : {};
+  const base = isVm(one) ? { 'boot.host_shutdown_timeout': '1', ...SEABIOS[cluster.pkg.product] } : {};
   const isEmpty = isVm(one) || (has(traits, 'stopped') && !has(traits, 'autostart'));
   const body = {
     name,

@@ -28,6 +28,10 @@ export interface ForecastOptions {
   readonly config: string;
   /** The member to evacuate. The lab needs the pool `local` and the image `busybox`. */
   readonly member: string;
+  /** The member that takes its instances, and then any other. Defaults to the lab's order. */
+  readonly others?: readonly string[];
+  /** The member on which the client creates the cases. Defaults to `member`. */
+  readonly via?: string;
   /** The cases of each evacuation. A case that Lockstep should refuse needs one of its own. */
   readonly evacuations: readonly (readonly Case[])[];
   /** If given, the member gets these cases in addition to those of the last evacuation, loses its power and is removed. */
@@ -45,7 +49,8 @@ let rounds = 0;
 export async function checkForecasts(lab: Lab, options: ForecastOptions): Promise<readonly string[]> {
   const { pkg, config, member } = options;
   const members = lab.members.map(({ name }) => name);
-  const cluster = { lab, pkg, member, others: members.filter((name) => name !== member) };
+  const { others = members.filter((name) => name !== member), via = member } = options;
+  const cluster = { lab, pkg, member, others, via };
   const version = JSON.parse(await lab.must(member, `${pkg.client} query /1.0`)).environment.server_version;
   const packageVersion = await lab.must(member, `dpkg-query -W -f '\${Version}' ${pkg.package}`);
   await prepareCluster(cluster);
