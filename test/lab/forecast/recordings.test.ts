@@ -66,20 +66,10 @@ function simulate(one: RecordedCase) {
 }
 
 describe.for(RECORDINGS)('%s', ([, recording]) => {
-  const { member, evacuations, removal } = recording;
+  const { member, evacuations } = recording;
 
   test('ok-to-stop says what the evacuation did, and refuses exactly where it did harm', () => {
     expect(evacuations.flatMap((seen) => compareEvacuation(member, seen, forecast(recording, seen)))).toEqual([]);
-  });
-
-  test.runIf(removal !== null)('remove says what was moved and what was lost', () => {
-    const facts = parseRemovalText(removal.facts.join('\n'));
-    const survivors = recording.members
-      .filter((name) => name !== member)
-      .map((name) => ({ member: name, liveRow: { state: 'created' }, facts: buildFacts(recording), version: null }));
-    expect(facts).toEqual(ok(expect.anything()));
-    const { rescues, ...losses } = assessLosses({ input: {} }, facts.value, survivors, {});
-    expect(compareRemoval(removal, { ...losses, rescued: rescues })).toEqual([]);
   });
 
   test('the simulator evacuates and restores as the daemon did', () => {
@@ -95,6 +85,20 @@ describe.for(RECORDINGS)('%s', ([, recording]) => {
     expect.hasAssertions();
   });
 });
+
+test.for(RECORDINGS.filter(([, { removal }]) => removal !== null))(
+  '%s: remove says what was moved and what was lost',
+  ([, recording]) => {
+    const { member, removal } = recording;
+    const facts = parseRemovalText(removal.facts.join('\n'));
+    const survivors = recording.members
+      .filter((name) => name !== member)
+      .map((name) => ({ member: name, liveRow: { state: 'created' }, facts: buildFacts(recording), version: null }));
+    expect(facts).toEqual(ok(expect.anything()));
+    const { rescues, ...losses } = assessLosses({ input: {} }, facts.value, survivors, {});
+    expect(compareRemoval(removal, { ...losses, rescued: rescues })).toEqual([]);
+  },
+);
 
 test.for(['LXD', 'Incus'])('%s has at least 150 recorded cases', (product) => {
   const own = RECORDINGS.map(([, recording]) => recording).filter((one) => getPackaging(one).product === product);
