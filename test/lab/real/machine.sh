@@ -5,6 +5,11 @@ CGROUPS=$(findmnt -n -t cgroup2 -o TARGET | head -1)
 cgroup_of() { echo "$CGROUPS/lockstep-lab-${BRIDGE_ADDRESS//:/}-$1"; }
 
 start_machine() { # MEMBER LAYERS CPUS
+  start_unplugged "$@"
+  plug_in "$1" $!
+}
+
+start_unplugged() { # MEMBER LAYERS CPUS
   local dir=$LAB/$1
   mkdir -p "$dir"/{upper,work,root}
   mkfifo "$dir/power"
@@ -13,7 +18,6 @@ start_machine() { # MEMBER LAYERS CPUS
     bash "$HERE/real/hardware.sh" "$dir" "$2" "$(cgroup_of "$1")" < /dev/null > "$dir/hardware.log" 2>&1 9>&- &
   disown
   note_process $! "$dir/hardware.pid"
-  plug_in "$1" $!
 }
 
 release_cgroup() { wait_for 60 "the cgroup of $1 to empty" remove_cgroup "$(cgroup_of "$1")"; }

@@ -23,7 +23,7 @@ build_template() (
   trap 'remove_member m1; rm -rf --one-file-system "$LAB"' EXIT
   pack_snaps "$files"
   build_container_image "$files/busybox.tar.gz" "$BASE_ROOT/bin/busybox"
-  start_hardware m1 "$MEMBER_ROOT"
+  start_unplugged m1 "$MEMBER_ROOT" "$(cpu_of m1)"
   wait_for 120 'the template to boot' boot_seen m1
   # Without a store, snapd would wait for one at every installation.
   on m1 sh -ec 'cd /opt/lab
