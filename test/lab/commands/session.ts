@@ -100,7 +100,12 @@ export class Session {
   }
 
   async waitUntilReady(...members: readonly string[]): Promise<void> {
-    for (const member of members) await this.waitFor(member, this.isReady);
+    for (const member of members) {
+      await this.waitFor(member, this.isReady).catch(async (cause) => {
+        const { stdout } = await this.lab.sh(member, `journalctl -u ${this.pkg.service} -n 30 --no-pager`);
+        throw new Error(`${member} is not ready. Its journal:\n${stdout}`, { cause });
+      });
+    }
   }
 
   async waitForNewDaemon(member: string, oldPid: number): Promise<void> {
