@@ -5,10 +5,11 @@
 # shellcheck shell=bash
 
 # LXD gets a record of each fake instance, without storage, so that an evacuation leaves it where it is.
+# `lxd sql` does not retry while the leader is still writing the last member's role, so the statements are repeatable.
 record_instances() {
-  on m1 lxd sql global "INSERT INTO instances (node_id, name, architecture, type, creation_date, last_use_date, expiry_date, description, project_id)
+  wait_for 20 "the records of the instances" on m1 lxd sql global "INSERT OR IGNORE INTO instances (node_id, name, architecture, type, creation_date, last_use_date, expiry_date, description, project_id)
     SELECT id, 'c' || substr(name, 2), arch, 0, heartbeat, heartbeat, '0001-01-01 00:00:00+00:00', '', 1 FROM nodes;
-    INSERT INTO instances_config (instance_id, key, value) SELECT id, 'cluster.evacuate', 'stop' FROM instances" > /dev/null
+    INSERT OR IGNORE INTO instances_config (instance_id, key, value) SELECT id, 'cluster.evacuate', 'stop' FROM instances"
 }
 
 finish_cluster() {
