@@ -53,6 +53,8 @@ async function removeFiles(s: Session): Promise<void> {
   await s.paste('m3', { of: 'remove-lock' });
   await s.paste('m3', { of: 'remove-transfers', run: 'r1' });
   expect(await s.lab.must('m3', `cd ${directory}; find . -type f | sort`)).toBe('./r1/database.tgz\n./r2/transfer-log');
+  // A later case looks for the only backup.
+  await s.lab.must('m3', `rm -r ${directory}/r1 ${directory}/r2`);
 }
 
 async function installProgram(s: Session): Promise<void> {
