@@ -14,7 +14,7 @@ groups:
 
       - alert: LockstepClusterOutOfStep
         # Only alert on monitored clusters. For the others, the metric keeps the result of the last manual probe.
-        expr: lockstep_cluster_in_step == 0 and lockstep_watch_period_seconds > 0
+        expr: lockstep_cluster_in_step == 0 and lockstep_watch_period_seconds > 0 unless lockstep_alerts_silenced == 1
         # A normal snap refresh takes up to 10 minutes to reach all members.
         for: 15m
         labels: {severity: critical}
@@ -23,8 +23,17 @@ groups:
           description: "An LXD cluster member is offline or unreachable, or there is version skew. For a diagnosis, run `lockstep explain {{ $labels.cluster }}` on the Lockstep host."
           runbook: docs/operation.md#alerts
 
+      - alert: LockstepCriticalFinding
+        # The kind of finding can change during one outage, so it is not a label of the alert.
+        expr: sum by (instance, cluster) (lockstep_alerts{severity="critical"}) > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.cluster }} has a critical finding"
+          description: "For the finding and the next step, run `lockstep status {{ $labels.cluster }}` on the Lockstep host."
+          runbook: docs/operation.md#alerts
+
       - alert: LockstepNotLooking
-        # While a member is unreachable, probes back off to as little as one every five intervals.
         expr: time() - lockstep_last_probe_timestamp_seconds > 10 * lockstep_watch_period_seconds + 300
         for: 5m
         labels: {severity: warning}

@@ -39,6 +39,7 @@ import { META_KEYS } from './ports/meta-keys.ts';
 import type { Metrics } from './ports/metrics.ts';
 import type { Ids, Log, Timers } from './ports/system.ts';
 import type { Transport } from './ports/transport.ts';
+import type { Webhook } from './ports/webhook.ts';
 import { createUpdateReader } from './probe/update-reader.ts';
 import { createMaintenanceReader } from './probe/maintenance-reader.ts';
 import { createRaftLogReader } from './probe/raft-log-reader.ts';
@@ -61,6 +62,7 @@ export interface LockstepOptions {
   readonly helpNotes: readonly string[];
   /** Absent if metrics are disabled. */
   readonly metrics?: Metrics;
+  readonly webhook?: Webhook | undefined;
   localChecks(store: SqliteStore): Promise<readonly DoctorCheck[]>;
   /** Set only by tests that compose Lockstep themselves. */
   readonly failpoints?: Failpoints;
@@ -92,7 +94,7 @@ export async function createLockstep(options: LockstepOptions): Promise<Result<L
   const ids = createIds();
   const opened = openStore({ dataDir, command, clock, codeVersion });
   if (!opened.ok) return opened;
-  const { metrics } = options;
+  const { metrics, webhook } = options;
   const store = metrics === undefined ? opened.value : withStepMetrics(opened.value, metrics);
   const head = store.checkHead();
   if (!head.ok) log.warn(head.problem.text, { next: richTextToString(head.problem.next) });
@@ -111,6 +113,7 @@ export async function createLockstep(options: LockstepOptions): Promise<Result<L
   const outbox = createOutbox({
     store,
     chats,
+    webhook,
     present: cardRenderer,
     clock,
     timers,
@@ -160,6 +163,7 @@ export async function createLockstep(options: LockstepOptions): Promise<Result<L
     runs: createRunControl(runner, log),
     outbox,
     chats,
+    webhook,
     tokenKey,
     codeVersion,
     imageRenderer: createImageRenderer(),

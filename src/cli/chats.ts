@@ -3,12 +3,15 @@
  * Checks and shutdown have timeouts, so that a hanging platform cannot block anything else.
  */
 import { COMMANDS } from '../../commands/index.ts';
+import { createIds } from '../adapters/system/ids.ts';
+import { createWebhook } from '../adapters/webhook/http.ts';
 import type { DoctorCheck } from '../app/context/deps.ts';
 import type { ChatAdapter } from '../app/inbound/chat-api.ts';
 import type { Config } from '../config/load.ts';
 import type { ClusterConfig } from '../domain/observation/cluster-config.ts';
 import type { RestOptions } from '../adapters/discord/api.ts';
 import { installProxy } from '../adapters/chat-common/proxy.ts';
+import { WEBHOOK_TEXT } from '../messages/webhook.ts';
 import { withTimeout } from '../ports/abortable.ts';
 import type { Clock, Log, Timers } from '../ports/system.ts';
 import { formatChatTimeoutHint } from '../messages/cli/service.ts';
@@ -20,7 +23,7 @@ export interface Endpoints {
 }
 
 /** The credentials and proxy for connecting to the platforms. */
-export type ChatAccess = Pick<Config, 'slack' | 'discord'> & Partial<Pick<Config, 'proxy'>>;
+export type ChatAccess = Pick<Config, 'slack' | 'discord'> & Partial<Pick<Config, 'proxy' | 'webhookUrl'>>;
 
 export interface ChatsOptions {
   readonly access: ChatAccess;
@@ -89,11 +92,22 @@ function timedOutCheck({ platform }: ChatAdapter): DoctorCheck {
   };
 }
 
+/** Sends a test event, because a receiver has no other way to show that it works. */
+export async function checkWebhook({ webhookUrl }: ChatAccess, clock: Clock): Promise<readonly DoctorCheck[]> {
+  if (webhookUrl == null) return [];
+  const event = { id: createIds().messageId(), event: 'test', at: clock.nowMs(), cluster: null } as const;
+  const result = await createWebhook(webhookUrl).send({ ...event, text: WEBHOOK_TEXT.test() });
+  const check = { id: 'webhook', target: 'LOCKSTEP_WEBHOOK_URL' };
+  return result.kind === 'delivered'
+    ? [{ ...check, state: 'ok', next: null }]
+    : [{ ...check, state: 'fail', detail: result.reason, next: WEBHOOK_TEXT.check() }];
+}
+
 /** Loads the adapters, checks them and stops them again. For processes that do not stay connected. */
 export async function checkConfiguredChats(options: ChatsOptions): Promise<readonly DoctorCheck[]> {
   const chats = await loadChats(options);
   try {
-    return await checkChats(chats, options.timers);
+    return (await Promise.all([checkChats(chats, options.timers), checkWebhook(options.access, options.clock)])).flat();
   } finally {
     await stopChats(chats, options.timers);
   }

@@ -93,7 +93,7 @@ async function checkChats(
   config: Config,
   system: Pick<AppDeps, 'clock' | 'timers' | 'log'>,
 ): Promise<readonly DoctorCheck[]> {
-  if (!hasChat(config)) return [];
+  if (!hasChat(config) && config.webhookUrl === null) return [];
   const { checkConfiguredChats } = await import('./chats.ts');
   const { clock, timers, log } = system;
   return checkConfiguredChats({ access: config, clusters: config.clusters, clock, timers, log });

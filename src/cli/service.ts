@@ -6,6 +6,7 @@
 import { listMemberNames } from '../adapters/console/complete.ts';
 import { COMMANDS } from '../../commands/index.ts';
 import { computeProbeKey } from '../adapters/console/protocol.ts';
+import { createWebhook } from '../adapters/webhook/http.ts';
 import { ensureConsoleCard } from '../app/routing/card-link.ts';
 import { requireRunId } from '../domain/common/ids.ts';
 import { createConsoleServer } from '../adapters/console/server.ts';
@@ -33,7 +34,7 @@ import type { Run } from '../domain/run/run.ts';
 import { createLockstep, type Lockstep } from '../bootstrap.ts';
 import type { Log, Timers } from '../ports/system.ts';
 import { formatChatConnectionStatus } from '../messages/cli/service.ts';
-import { checkChats, loadChats, stopChats, type ChatAccess, type Endpoints } from './chats.ts';
+import { type ChatAccess, checkChats, checkWebhook, type Endpoints, loadChats, stopChats } from './chats.ts';
 import { applyRetention } from './retention.ts';
 import type { MonitoringServer } from './monitoring.ts';
 import { CHATS } from '../domain/common/person.ts';
@@ -92,9 +93,11 @@ export async function startService(options: ServiceOptions): Promise<Result<Serv
     clusters: config.clusters,
     agentSocket: config.agentSocket,
     chats: [...chats, consoles],
+    webhook: config.webhookUrl == null ? undefined : createWebhook(config.webhookUrl),
     minEditMs: 2_000,
     ...(observed === undefined ? {} : { metrics: observed.metrics }),
-    localChecks: async (store) => (await Promise.all([options.localChecks(store), checkChats(chats, timers)])).flat(),
+    localChecks: async (store) =>
+      (await Promise.all([options.localChecks(store), checkChats(chats, timers), checkWebhook(config, clock)])).flat(),
   });
   if (!opened.ok) {
     await stopChats(chats, timers);

@@ -12,7 +12,13 @@ import { expandPath } from './paths.ts';
 import type { ConfigProblem } from './problem.ts';
 import type { Environment, EnvSource, Variable, VariableName, Variables } from './variables.ts';
 
-const SECRETS = ['SLACK_BOT_TOKEN', 'SLACK_APP_TOKEN', 'SLACK_SIGNING_SECRET', 'DISCORD_BOT_TOKEN'] as const;
+const SECRETS = [
+  'SLACK_BOT_TOKEN',
+  'SLACK_APP_TOKEN',
+  'SLACK_SIGNING_SECRET',
+  'DISCORD_BOT_TOKEN',
+  'LOCKSTEP_WEBHOOK_URL',
+] as const;
 const SUFFIX = '_FILE';
 
 export const FILE_VARIABLES: readonly string[] = SECRETS.map((name) => `${name}${SUFFIX}`);

@@ -8,13 +8,14 @@ import { CLUSTER_CONFIG_ERRORS } from '../messages/configuration/clusters.ts';
 import { ENVIRONMENT_ERRORS } from '../messages/configuration/environment.ts';
 import type { ConfigProblem } from './problem.ts';
 import {
-  parseVariable,
   parseDiscordToken,
   parseListenHost,
   parsePort,
   parseSigningSecret,
   parseSlackToken,
   parseSnowflake,
+  parseVariable,
+  parseWebhookUrl,
   type VariableName,
   type Variables,
 } from './variables.ts';
@@ -34,11 +35,12 @@ export interface Tokens {
   /** Null if Slack is not configured. */
   readonly slack: { readonly botToken: string; readonly receive: SlackReceiveMode } | null;
   readonly discord: { readonly token: string; readonly guildId: string | null } | null;
+  readonly webhookUrl: string | null;
   /** All secret values. They must be registered for log redaction before anything else runs. */
   readonly secrets: readonly string[];
 }
 
-export const NO_TOKENS: Tokens = { slack: null, discord: null, secrets: [] };
+export const NO_TOKENS: Tokens = { slack: null, discord: null, webhookUrl: null, secrets: [] };
 
 export function hasChat(tokens: Pick<Tokens, (typeof CHATS)[number]>): boolean {
   return CHATS.some((chat) => tokens[chat] !== null);
@@ -56,6 +58,7 @@ export function readTokens(
   const host = parseVariable(variables, 'SLACK_HOST', parseListenHost, problems) ?? LOOPBACK_HOST;
   const token = parseVariable(variables, 'DISCORD_BOT_TOKEN', parseDiscordToken, problems);
   const guildId = parseVariable(variables, 'DISCORD_GUILD_ID', parseSnowflake, problems);
+  const webhookUrl = parseVariable(variables, 'LOCKSTEP_WEBHOOK_URL', parseWebhookUrl, problems);
   checkSlack(variables, problems);
   const hasToken = { slack: variables.has('SLACK_BOT_TOKEN'), discord: variables.has('DISCORD_BOT_TOKEN') };
   for (const cluster of clusters) problems.push(...findChannelsWithoutToken(cluster, hasToken));
@@ -63,7 +66,8 @@ export function readTokens(
   return {
     slack: botToken === null || receive === null ? null : { botToken, receive },
     discord: token === null ? null : { token, guildId },
-    secrets: [botToken, appToken, signingSecret, token].filter((secret) => secret !== null),
+    webhookUrl,
+    secrets: [botToken, appToken, signingSecret, token, webhookUrl].filter((secret) => secret !== null),
   };
 }
 

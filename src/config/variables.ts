@@ -27,6 +27,7 @@ export const VARIABLES = [
   'LOCKSTEP_LOG_LEVEL',
   'LOCKSTEP_METRICS_PORT',
   'LOCKSTEP_METRICS_HOST',
+  'LOCKSTEP_WEBHOOK_URL',
 ] as const;
 export type VariableName = (typeof VARIABLES)[number];
 
@@ -144,6 +145,10 @@ export function parseListenHost(value: string): Result<string, Hint> {
 export function parseDiscordToken(value: string): Result<string, Hint> {
   if (/^[\w-]{15,}\.[\w-]{4,}\.[\w-]{15,}$/.test(value)) return ok(value);
   return err(ENVIRONMENT_ERRORS.discordToken(findUnexpectedChar(value)));
+}
+
+export function parseWebhookUrl(value: string): Result<string, Hint> {
+  return /^https?:\/\/\S/i.test(value) && URL.canParse(value) ? ok(value) : err(ENVIRONMENT_ERRORS.webhookUrl());
 }
 
 export function parseSnowflake(value: string): Result<string, Hint> {

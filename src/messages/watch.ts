@@ -5,11 +5,12 @@ import type { Problem } from '../domain/common/problem.ts';
 import { unprefixedCommand, richText, richTextToString } from '../domain/common/rich-text.ts';
 import type { WatchEvent } from '../domain/message-params/event-payloads.ts';
 import type { TimeError } from '../domain/time/duration.ts';
+import { FLAPPING_HOLD_MS, FLAPPING_STARTS } from '../domain/watch/alert-lifecycle.ts';
 import type { Alert } from '../domain/watch/assessment.ts';
 import type { StuckRefresh, WatchNotification } from '../domain/watch/decide.ts';
 import { quoteInput } from './answers/parse-errors.ts';
 import { formatFindingCause, formatFindingTitle } from './findings/index.ts';
-import { joinSentences, listAll, lowercaseFirst, splitSentences } from '../text/grammar.ts';
+import { inflect, joinSentences, listAll, lowercaseFirst, splitSentences } from '../text/grammar.ts';
 import { formatAdvice, formatStepOrder } from './remediation-steps.ts';
 import { formatDuration, formatScheduledTime, formatTimeError } from '../text/time.ts';
 import { type Run, toActiveRun } from '../domain/run/run.ts';
@@ -31,28 +32,36 @@ function formatStalledUpgrade({ waiting, waitingFor, forMs }: StuckRefresh): str
   return `${listAll(waiting)} ${waiting.length === 1 ? 'has' : 'have'} been waiting for ${others} for ${minutes}`;
 }
 
-function formatAlertParts({ kind, finding, next, steps }: Alert, stuck: StuckRefresh | null, pkg: Packaging) {
+type AlertCircumstances = Pick<NotificationOfKind<'trouble'>, 'stuck' | 'isFlapping'>;
+
+const FLAPPING_NOTICE = `This is flapping: it has appeared ${FLAPPING_STARTS} times within an hour, and is not reported again until it has been steady for ${formatDuration(FLAPPING_HOLD_MS)}.`;
+
+function formatAlertParts(
+  { kind, finding, next, steps }: Alert,
+  { stuck, isFlapping }: AlertCircumstances,
+  pkg: Packaging,
+) {
   const first = stuck === null || kind !== 'upgrade-waiting' ? '' : `${formatStalledUpgrade(stuck)}. `;
   return {
-    title: `${first}${formatFindingTitle(finding, pkg)}.`,
+    title: `${first}${formatFindingTitle(finding, pkg)}.${isFlapping ? ` ${FLAPPING_NOTICE}` : ''}`,
     order: steps === undefined ? '' : `${formatStepOrder(steps, pkg)} `,
     cause: formatFindingCause(finding, pkg),
     action: richTextToString(formatAdvice(next, pkg)),
   };
 }
 
-export function formatAlert(alert: Alert, stuck: StuckRefresh | null, pkg: Packaging): string {
-  const { title, order, cause, action } = formatAlertParts(alert, stuck, pkg);
+export function formatAlert(alert: Alert, circumstances: AlertCircumstances, pkg: Packaging): string {
+  const { title, order, cause, action } = formatAlertParts(alert, circumstances, pkg);
   return `${title} ${order}${cause} ${action}`;
 }
 
 /** Cuts the cause to its first sentence. `explain` has the rest. */
 export function formatBriefAlert(
   alert: Alert,
-  stuck: StuckRefresh | null,
+  circumstances: AlertCircumstances,
   pkg: Packaging,
 ): NonNullable<WatchEvent['brief']> {
-  const { title, order, cause, action } = formatAlertParts(alert, stuck, pkg);
+  const { title, order, cause, action } = formatAlertParts(alert, circumstances, pkg);
   return { problem: joinSentences(title, splitSentences(cause)[0] ?? null), next: `${order}${action}` };
 }
 
@@ -61,11 +70,39 @@ export function formatBriefAlert(
  */
 export function formatEarlyWarning(cluster: string, warning: Alert, pkg: Packaging): string {
   const isAvailableUpdate = warning.severity === 'info' && findLastCommand(warning.next)?.name === 'upgrade';
-  return `${cluster}${isAvailableUpdate ? '' : ' (early warning)'}: ${formatAlert(warning, null, pkg)}`;
+  return `${cluster}${isAvailableUpdate ? '' : ' (early warning)'}: ${formatAlert(warning, { stuck: null, isFlapping: false }, pkg)}`;
 }
 
 export function formatAlertResolved(): string {
   return 'The cluster is healthy again, as two probes have confirmed.';
+}
+
+export function formatMembersBack(members: readonly string[]): string {
+  return `${listAll(members)} ${inflect(members.length, 'is', 'are')} online again. Other alerts are still firing.`;
+}
+
+export function formatRecordingFailed(cluster: string, { text, next }: Problem): string {
+  return `${cluster}: Lockstep cannot write to its own database, so it cannot open incidents or start runs. It keeps monitoring and reports here. ${text} Next: ${richTextToString(next)}`;
+}
+
+export function formatRecordingWorks(cluster: string): string {
+  return `${cluster}: Lockstep can write to its database again. The timeline may lack what happened in between.`;
+}
+
+/** Words a notification as a message of its own, for when there can be no incident. */
+export function formatUnrecorded(cluster: string, notification: WatchNotification, pkg: Packaging): string {
+  switch (notification.kind) {
+    case 'trouble':
+      return `${cluster}: ${notification.alerts.map((alert) => formatBriefAlert(alert, notification, pkg).problem).join(' ')} Next: status ${cluster}`;
+    case 'warning':
+      return notification.warnings.map((warning) => formatEarlyWarning(cluster, warning, pkg)).join(' ');
+    case 'back':
+      return `${cluster}: ${formatMembersBack(notification.members)}`;
+    case 'over':
+      return `${cluster}: ${formatAlertResolved()}`;
+    default:
+      return assertNever(notification);
+  }
 }
 
 export function formatMonitoringState(cluster: string, isOn: boolean): string {

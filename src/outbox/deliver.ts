@@ -13,6 +13,7 @@ import type { Address, ChatPort, DeliveryResult } from '../ports/chat.ts';
 import type { CardPresenter } from '../ports/card-presenter.ts';
 import type { Card, Store, CardSubject } from '../ports/store.ts';
 import type { Clock, Log, Timers } from '../ports/system.ts';
+import type { Webhook } from '../ports/webhook.ts';
 import { createEditThrottle } from './edit-throttle.ts';
 
 const RETRY_BACKOFF_MS = 1_000;
@@ -27,6 +28,7 @@ const MAX_BLOCKED_BACKOFF_MS = 10 * 60_000;
 export interface OutboxDeps {
   readonly store: Store;
   readonly chats: ReadonlyMap<Platform, ChatPort>;
+  readonly webhook?: Webhook | undefined;
   readonly present: CardPresenter;
   readonly clock: Clock;
   readonly timers: Timers;
@@ -65,6 +67,8 @@ type Destination =
 interface FailedAttempt extends Pick<Address, 'platform' | 'channel'> {
   readonly revision: number;
   readonly isBlocked: boolean;
+  /** On the monotonic clock, which cannot be set back. */
+  readonly retryAt: number;
 }
 
 const DONE: NextAttempt = { inMs: 0, isStuck: false };
@@ -103,7 +107,7 @@ export function createDeliverer(deps: Omit<OutboxDeps, 'minEditMs'>, minEditMs: 
   function getBackoffDelay(card: Card): number {
     const last = failed.get(card.id);
     if (last === undefined || (last.isBlocked && last.revision < card.revision)) return 0;
-    return card.notBefore - clock.nowMs();
+    return last.retryAt - clock.monotonicMs();
   }
 
   function isBlocked({ id }: Card): boolean {
@@ -115,7 +119,8 @@ export function createDeliverer(deps: Omit<OutboxDeps, 'minEditMs'>, minEditMs: 
    * throttled, and the edit that says that LXD is back is not held up.
    */
   async function loadEditDelay(card: Card, chat: ChatPort): Promise<number> {
-    const wait = card.externalId === null || chat.hasFreeEdits === true ? 0 : throttle.getDelayMs(card, clock.nowMs());
+    const wait =
+      card.externalId === null || chat.hasFreeEdits === true ? 0 : throttle.getDelayMs(card, clock.monotonicMs());
     const run = wait > 0 ? await findShownRun(store, card.subject) : null;
     if (run?.state !== 'running') return 0;
     return isDaemonBack(run) && throttle.skipOnce(card) ? 0 : wait;
@@ -161,7 +166,7 @@ export function createDeliverer(deps: Omit<OutboxDeps, 'minEditMs'>, minEditMs: 
       case 'delivered':
         if (failed.get(card.id)?.isBlocked === true) unblockChannel(card);
         failed.delete(card.id);
-        throttle.recordDelivery(card, clock.nowMs());
+        throttle.recordDelivery(card, clock.monotonicMs());
         await store.recordDelivery({ card: card.id, revision: card.revision, externalId: delivery.externalId });
         return DONE;
       case 'gone':
@@ -189,7 +194,8 @@ export function createDeliverer(deps: Omit<OutboxDeps, 'minEditMs'>, minEditMs: 
     pause: number,
   ): Promise<NextAttempt> {
     const { platform, channel } = card.address;
-    failed.set(card.id, { revision: card.revision, isBlocked: kind === 'blocked', platform, channel });
+    const retryAt = clock.monotonicMs() + pause;
+    failed.set(card.id, { revision: card.revision, isBlocked: kind === 'blocked', retryAt, platform, channel });
     log.warn('card delivery failed, will retry', { card: card.id, attempts: card.attempts, pause, reason });
     await store.recordDeliveryFailure({ card: card.id, notBefore: clock.nowMs() + pause, gone: false, reason });
     return { inMs: pause, isStuck: kind === 'blocked' };

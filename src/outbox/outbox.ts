@@ -1,13 +1,14 @@
 /**
  * The outbox delivers pending cards. A card is rendered at delivery time and then posted or edited, so several changes
  * collapse into one edit. Pending cards are kept in Lockstep's database and survive a restart. A slow or broken chat
- * platform never delays a run or another platform. This module schedules the delivery rounds, and `deliver.ts` delivers
- * a single card.
+ * platform never delays a run or another platform. This module schedules the delivery rounds. `deliver.ts` delivers
+ * a single card, and `webhook-events.ts` the events for the webhook.
  */
 import { AsyncResource } from 'node:async_hooks';
 import type { Platform } from '../domain/common/person.ts';
 import type { Card } from '../ports/store.ts';
 import { createDeliverer, type Deliverer, type NextAttempt, type OutboxDeps } from './deliver.ts';
+import { createWebhookDeliverer } from './webhook-events.ts';
 
 export type { OutboxDeps } from './deliver.ts';
 
@@ -33,9 +34,16 @@ const STORE_RETRY_MS = 5_000;
 /** Creates one worker per platform, so that a hanging delivery on one platform does not delay the others. */
 export function createOutbox(deps: OutboxDeps): Outbox {
   const deliverer = createDeliverer(deps, deps.minEditMs ?? MIN_EDIT_MS);
-  const workers = new Map(
-    [...deps.chats.keys()].map((platform) => [platform, createWorker(deps, deliverer, platform)]),
-  );
+  const workers = new Map<Platform | 'webhook', Outbox>();
+  for (const platform of deps.chats.keys()) {
+    const deliverCards: Round = async (stopping) => {
+      const pending = await loadPendingCards(deps, platform);
+      return pending.length === 0 ? null : deliverAll(deliverer, pending, stopping);
+    };
+    workers.set(platform, createWorker(deps, deliverCards));
+  }
+  if (deps.webhook !== undefined)
+    workers.set('webhook', createWorker(deps, createWebhookDeliverer(deps, deps.webhook)));
   return {
     kick() {
       for (const worker of workers.values()) worker.kick();
@@ -50,7 +58,10 @@ export function createOutbox(deps: OutboxDeps): Outbox {
   };
 }
 
-function createWorker(deps: OutboxDeps, deliverer: Deliverer, platform: Platform): Outbox {
+/** Resolves to null if nothing is pending. */
+type Round = (stopping: AbortSignal) => Promise<NextAttempt | null>;
+
+function createWorker(deps: OutboxDeps, deliverPending: Round): Outbox {
   const stopping = new AbortController();
   let isKicked = false;
   let wake = new AbortController();
@@ -91,10 +102,9 @@ function createWorker(deps: OutboxDeps, deliverer: Deliverer, platform: Platform
   /** Runs one delivery round. Returns the delay until the next round, or null if no cards are pending. */
   async function runRound(): Promise<number | null> {
     try {
-      const pending = await loadPendingCards(deps, platform);
-      if (pending.length === 0) return isKicked ? 0 : null;
-      const next = await deliverAll(deliverer, pending, stopping.signal);
+      const next = await deliverPending(stopping.signal);
       if (isKicked) return 0;
+      if (next === null) return null;
       if (next.isStuck) notifyIdleWaiters();
       return next.inMs;
     } catch (cause) {

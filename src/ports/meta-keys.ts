@@ -17,6 +17,8 @@ export const META_KEYS = {
   lastArchivedEntry: 'archived',
   /** Counts of archived runs by strategy and state, so that metrics do not decrease. */
   archivedRunCounts: 'archived-runs',
+  /** The sequence number of the last timeline entry that the webhook has been given. */
+  webhookCursor: 'webhook-cursor',
 
   /** The findings of the last probe, to detect changes. */
   findings: (cluster: ClusterName) => `findings:${cluster}`,

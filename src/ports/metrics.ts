@@ -1,5 +1,5 @@
 /**
- * Port for recording metrics for external monitoring. Both methods return immediately and never throw. Metrics contain
+ * Port for recording metrics for external monitoring. Its methods return immediately and never throw. Metrics contain
  * no run ids or user identities.
  */
 import type { FindingKind } from '../domain/finding/finding-kinds.ts';
@@ -32,7 +32,17 @@ export interface StepMetrics {
   readonly tookMs: number;
 }
 
+/** What monitoring made of one probe. */
+export interface AlertMetrics {
+  readonly cluster: ClusterName;
+  /** The findings that warrant an incident, unless they are muted, announced by a run, or part of a snap refresh. */
+  readonly alerts: ProbeMetrics['findings'];
+  /** The cluster is muted, or a run is executing and nothing is wrong that it has not announced. */
+  readonly isSilenced: boolean;
+}
+
 export interface Metrics {
+  recordAlerts(sample: AlertMetrics): void;
   recordProbe(probe: ProbeMetrics): void;
   recordStep(step: StepMetrics): void;
 }

@@ -140,3 +140,23 @@ tests:
               summary: Lockstep is responding slowly
               description: Event loop lag (p99) is above 1 s. Check the Lockstep host for high CPU load or a slow disk.
               runbook: docs/operation.md#alerts
+
+  - name: a critical finding alerts although its kind changes, and a silenced cluster does not
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_alerts{instance="a", cluster="prod", kind="disk-low", severity="critical"}', values: 1x1 stale}
+      - {series: 'lockstep_alerts{instance="a", cluster="prod", kind="quorum-lost", severity="critical"}', values: _x1 1x60}
+      - {series: 'lockstep_alerts{instance="a", cluster="other", kind="daemon-down", severity="warning"}', values: 1x60}
+      - {series: 'lockstep_cluster_in_step{instance="a", cluster="muted"}', values: 0x60}
+      - {series: 'lockstep_watch_period_seconds{instance="a", cluster="muted"}', values: 60x60}
+      - {series: 'lockstep_alerts_silenced{instance="a", cluster="muted"}', values: 1x60}
+    alert_rule_test:
+      - {eval_time: 50m, alertname: LockstepClusterOutOfStep}
+      - eval_time: 2m
+        alertname: LockstepCriticalFinding
+        exp_alerts:
+          - exp_labels: {instance: a, cluster: prod, severity: critical}
+            exp_annotations:
+              summary: prod has a critical finding
+              description: "For the finding and the next step, run `lockstep status prod` on the Lockstep host."
+              runbook: docs/operation.md#alerts

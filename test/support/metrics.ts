@@ -36,6 +36,7 @@ export const SAMPLE_METRICS: ScrapeData = {
 export async function renderSampleMetrics(): Promise<string> {
   const registry = createRegistry('1.2.3');
   registry.recordProbe(aProbeSample());
+  registry.recordAlerts({ cluster: requireClusterName('prod'), alerts: aProbeSample().findings, isSilenced: false });
   registry.recordStep({ kind: 'back-up', state: 'done', tookMs: 2000 });
   return registry.read(SAMPLE_METRICS);
 }

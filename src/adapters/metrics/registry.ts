@@ -7,7 +7,7 @@ import { RUN_TYPES, type RunType } from '../../domain/enums/operation-names.ts';
 import type { Platform } from '../../domain/common/person.ts';
 import { isRunInProgress, isEnded, RUN_STATES, type RunState } from '../../domain/run/run.ts';
 import { MEMBER_STATES } from '../../domain/timeline/timeline.ts';
-import type { ProbeMetrics, Metrics } from '../../ports/metrics.ts';
+import type { AlertMetrics, ProbeMetrics, Metrics } from '../../ports/metrics.ts';
 
 /** Values that are collected on each scrape instead of being stored. */
 export interface ScrapeData {
@@ -39,6 +39,7 @@ const ACTIVE_STATES = RUN_STATES.filter((state) => isRunInProgress({ state }));
 export function createRegistry(version: string): MetricsRegistry {
   const register = new Registry();
   const lastProbes = new Map<string, ProbeMetrics>();
+  const lastAlerts = new Map<string, AlertMetrics>();
   collectDefaultMetrics({ register, prefix: PREFIX });
 
   function gauge<T extends string>(name: string, help: string, ...labelNames: readonly T[]): Gauge<T> {
@@ -66,6 +67,8 @@ export function createRegistry(version: string): MetricsRegistry {
     'state',
   );
   const findings = gauge('findings', 'Number of findings at the last probe', 'cluster', 'kind', 'severity');
+  const alerts = gauge('alerts', 'Number of findings that monitoring alerts on', 'cluster', 'kind', 'severity');
+  const silenced = gauge('alerts_silenced', 'Whether the cluster is muted, or a run accounts for its state', 'cluster');
   const lastProbeAt = probeGauge('last_probe_timestamp_seconds', 'Unix time at which the last probe finished');
   const lastProbeDuration = probeGauge('last_probe_duration_seconds', 'Duration of the last probe');
   const lastCompleteProbeAt = probeGauge(
@@ -102,6 +105,8 @@ export function createRegistry(version: string): MetricsRegistry {
     healthy,
     member,
     findings,
+    alerts,
+    silenced,
     ...lastProbeAt,
     ...lastProbeDuration,
     ...lastCompleteProbeAt,
@@ -131,7 +136,11 @@ export function createRegistry(version: string): MetricsRegistry {
     for (const { name: cluster, members, watchEveryMs } of data.clusters) {
       const probe = lastProbes.get(cluster);
       if (probe !== undefined) setProbeGauges(probe, members);
-      if (watchEveryMs !== null) period.set({ cluster }, watchEveryMs / 1000);
+      if (watchEveryMs === null) continue;
+      period.set({ cluster }, watchEveryMs / 1000);
+      const sample = lastAlerts.get(cluster);
+      silenced.set({ cluster }, sample?.isSilenced === true ? 1 : 0);
+      for (const { kind, severity } of sample?.alerts ?? []) alerts.inc({ cluster, kind, severity });
     }
     const countRuns = (strategy: RunType, state: RunState): number =>
       data.runs.find((each) => each.strategy === strategy && each.state === state)?.count ?? 0;
@@ -159,6 +168,7 @@ export function createRegistry(version: string): MetricsRegistry {
       if (probe.isComplete) completeProbeTimes.set(probe.cluster, probe.endedAt);
       for (const metric of probeDuration) metric.observe(getDurationSeconds(probe));
     },
+    recordAlerts: (sample) => void lastAlerts.set(sample.cluster, sample),
     recordStep: ({ kind, state, tookMs }) => stepDuration.observe({ step: kind, state }, Math.max(0, tookMs) / 1000),
     reloaded: (isApplied) => reloaded.set(isApplied ? 1 : 0),
     read(data) {

@@ -23,6 +23,7 @@ import type { ImageRenderer } from '../../ports/image.ts';
 import type { Metrics } from '../../ports/metrics.ts';
 import type { Store } from '../../ports/store.ts';
 import type { Clock, Ids, Log, Timers } from '../../ports/system.ts';
+import type { Webhook } from '../../ports/webhook.ts';
 import type { OwnHost } from '../../procedures/shared/planner-context.ts';
 import type { MaintenanceReader } from '../../probe/maintenance-reader.ts';
 import type { RaftLogReader } from '../../probe/raft-log-reader.ts';
@@ -125,6 +126,8 @@ export interface AppDeps {
   readonly codeVersion: string;
   /** Absent if metrics are disabled. */
   readonly metrics?: Metrics;
+  /** The outbox sends its events. Use it directly only if the database cannot be written. */
+  readonly webhook?: Webhook | undefined;
   /** Absent if no image renderer is available. */
   readonly imageRenderer?: ImageRenderer;
   /** Runs the `doctor` checks that need no cluster member: configuration, data directory, disk space and database. */

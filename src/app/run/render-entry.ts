@@ -71,12 +71,13 @@ function buildActions(deps: RenderDeps, { cluster, says = [] }: TimelineEntry, p
 }
 
 /**
- * A reminder mentions the approvers while approval is still pending. An incident that is escalated or reopened mentions
- * the cluster's `notify` list again.
+ * A reminder mentions the approvers while approval is still pending. An incident that is escalated, reopened or
+ * joined by a new alert mentions the cluster's `notify` list again, as does the reminder of a paused run.
  */
 function getMentions(deps: RenderDeps, entry: TimelineEntry, run: Run | undefined): readonly string[] {
   const cluster = entry.cluster === null ? undefined : findCluster(deps, entry.cluster);
   if (entry.kind === 'incident-worsened' || entry.kind === 'incident-reopened') return getIncidentMentions(cluster);
+  if (entry.says?.some((payload) => 'mentions' in payload) === true) return getIncidentMentions(cluster);
   const isReminder = entry.kind === 'approval-asked' && isByLockstep(entry);
   const asksAgain = entry.says?.some(({ code }) => code === 'approve-again') === true;
   if (!(isReminder || asksAgain) || run === undefined) return [];

@@ -43,12 +43,14 @@ import { parseJson } from '../../domain/common/json.ts';
 import { STORED_MEMBER, lenientArray, lenientRecord } from '../context/stored-schemas.ts';
 import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
 
+type RecordingDeps = Pick<AppDeps, 'store' | 'clock' | 'metrics'> & Partial<Pick<AppDeps, 'outbox'>>;
+
 /**
  * Records how the findings and member states differ from the previous probe. A finding with log evidence gets the log
  * line's timestamp. Any other finding is dated to the interval between the two probes.
  */
 export function recordProbe(
-  deps: Pick<AppDeps, 'store' | 'clock' | 'metrics'>,
+  deps: RecordingDeps,
   cluster: ClusterConfig,
   diagnosis: Diagnosis,
   observation: ClusterObservation,
@@ -69,7 +71,7 @@ export function recordProbe(
 const pendingWrites = new WeakMap<object, Map<ClusterName, Promise<void>>>();
 
 async function recordChanges(
-  deps: Pick<AppDeps, 'store' | 'clock'>,
+  deps: RecordingDeps,
   cluster: ClusterConfig,
   diagnosis: Diagnosis,
   observation: ClusterObservation,
@@ -114,7 +116,9 @@ async function recordChanges(
   const hasChanged = entries.length > 0 || toStateKey(open) !== toStateKey(previous);
   if (hasChanged) await store.setMeta(key, JSON.stringify(open));
   await saveMemberStates(store, cluster.name, states);
-  if (hasChanged) await refreshIncidentCards(store, cluster.name);
+  if (!hasChanged) return;
+  await refreshIncidentCards(store, cluster.name);
+  deps.outbox?.kick();
 }
 
 /** Leaves out the numbers in the titles, which can change with every probe. */
@@ -150,7 +154,7 @@ async function loadStepObservations(
 
 /**
  * An interval between probes that exceeds `GAP_MS` is recorded as a gap in which the cluster's state is unknown.
- * Monitoring can back off to five times its probe period, so a gap must also exceed `GAP_PERIODS` periods.
+ * With a long probe period, a gap must also exceed `GAP_PERIODS` periods.
  */
 const GAP_MS = 15 * 60_000;
 const GAP_PERIODS = 6;

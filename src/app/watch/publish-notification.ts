@@ -25,13 +25,15 @@ import type { NewTimelineEntry, TimelineEntry } from '../../domain/timeline/time
 import type { WatchNotification } from '../../domain/watch/decide.ts';
 import { formatEvidence, formatEvidenceSource } from '../../messages/evidence.ts';
 import {
+  formatAlert,
   formatAlertResolved,
   formatAlertTitle,
-  formatAlert,
   formatBriefAlert,
   formatEarlyWarning,
+  formatMembersBack,
 } from '../../messages/watch.ts';
 import type { Address } from '../../ports/chat.ts';
+import { loadMemberStates } from '../status/member-states.ts';
 import { dateFinding } from '../status/record-probe.ts';
 import type { WatchDeps } from './watch-deps.ts';
 import { loadPackaging } from '../status/run-history.ts';
@@ -58,6 +60,9 @@ export async function publishNotification(
     case 'warning':
       await publishWarnings(deps, cluster, notification);
       break;
+    case 'back':
+      await publishReturn(deps, cluster, notification);
+      break;
     case 'over':
       await publishAllClear(deps, cluster, notification);
       break;
@@ -67,16 +72,17 @@ export async function publishNotification(
   deps.outbox.kick();
 }
 
-/** Returns the cluster's channels or, if no chat platform is connected, the console. */
-function listNotificationAddresses(
-  { chats }: Pick<WatchDeps, 'chats'>,
+/** Returns the cluster's channels. Without any, it is the console if there is a webhook or no chat platform. */
+export function listNotificationAddresses(
+  { chats, webhook }: Pick<WatchDeps, 'chats' | 'webhook'>,
   { channels }: ClusterConfig,
 ): readonly Address[] {
   const addresses = CHATS.flatMap((platform): Address[] => {
     const channel = channels[platform];
     return channel === null || !chats.has(platform) ? [] : [{ platform, channel, user: null, thread: null }];
   });
-  if (addresses.length > 0 || CHATS.some((platform) => chats.has(platform))) return addresses;
+  if (addresses.length > 0 || (webhook === undefined && CHATS.some((platform) => chats.has(platform))))
+    return addresses;
   return [{ platform: 'console', channel: 'console', user: null, thread: null }];
 }
 
@@ -86,23 +92,31 @@ async function publishAlert(
   notification: NotificationOfKind<'trouble'>,
 ): Promise<void> {
   const pkg = await loadPackaging(deps.store, cluster.name);
-  const incident = await openIncident(deps, cluster, notification);
-  if (incident === null) return;
+  const before = await deps.store.findOpenIncident(cluster.name);
+  const joined = notification.isNew ? await openIncident(deps, cluster, notification) : before;
+  const incident = joined === null ? null : await escalateIncident(deps, joined, notification);
+  // An incident that opens, reopens or escalates mentions people itself.
+  const isUnchanged = incident !== null && incident.state === before?.state && incident.severity === before.severity;
   const interval = { at: notification.badSince, since: notification.lastGood };
-  const entries = notification.alerts.map((alert): NewTimelineEntry => {
+  const entries = notification.alerts.map((alert, index): NewTimelineEntry => {
     const { finding } = alert;
-    const isUrgent = getFindingTraits(alert.kind).watch === 'urgent';
-    const brief = isUrgent ? {} : { brief: formatBriefAlert(alert, notification.stuck, pkg) };
-    const payload = { ...buildPayload('trouble', alert), ...brief };
+    const lead = index === 0 ? notification : { ...notification, isFlapping: false };
+    const payload: WatchEvent = {
+      ...buildPayload('trouble', alert),
+      since: notification.badSince,
+      ...(getFindingTraits(alert.kind).watch !== 'urgent' && { brief: formatBriefAlert(alert, lead, pkg) }),
+      ...(index === 0 && notification.isNew && isUnchanged && { mentions: true }),
+    };
     return {
-      ...buildEntry(cluster, incident, payload, formatAlert(alert, notification.stuck, pkg)),
-      ...dateFinding(finding, interval),
+      ...buildEntry(cluster, incident, payload, formatAlert(alert, lead, pkg)),
+      // During a longer incident, log lines can be from an earlier outage.
+      ...(before === null ? dateFinding(finding, interval) : { happenedAt: interval.at }),
       finding: alert.kind,
       members: alert.members,
       evidence: formatEvidenceLines(finding, pkg),
     };
   });
-  await appendOnce(deps, entries, notification.badSince);
+  await publishEntries(deps, cluster, entries);
 }
 
 /** Opens, joins or reopens an incident. Returns null if the cluster has no channel to post it in. */
@@ -136,7 +150,7 @@ async function openIncident(
     card: cardIn(primary),
     mirrors: others.map(cardIn),
   });
-  return escalateIncident(deps, opened.incident, notification);
+  return opened.incident;
 }
 
 /**
@@ -184,7 +198,30 @@ async function publishWarnings(
       members: warning.members,
     };
   });
-  for (const entry of await appendOnce(deps, entries, now - REOPEN_GRACE_MS)) {
+  await publishEntries(deps, cluster, entries);
+}
+
+async function publishReturn(
+  deps: WatchDeps,
+  cluster: ClusterConfig,
+  { members, goodSince }: NotificationOfKind<'back'>,
+): Promise<void> {
+  // A member that was removed from the cluster has not returned.
+  const online = Object.entries((await loadMemberStates(deps.store, cluster.name))?.states ?? {}).flatMap(
+    ([member, state]) => (state === 'serving' && members.includes(member) ? member : []),
+  );
+  if (online.length === 0) return;
+  const entry = buildEntry(cluster, null, { code: 'over', since: goodSince }, formatMembersBack(online));
+  await publishEntries(deps, cluster, [{ ...entry, happenedAt: goodSince }]);
+}
+
+/** The entries go to the thread of the open incident, or else to the channels. */
+async function publishEntries(
+  deps: WatchDeps,
+  cluster: ClusterConfig,
+  entries: readonly NewTimelineEntry[],
+): Promise<void> {
+  for (const entry of await appendOnce(deps, entries)) {
     if (entry.incident === null) await postEntry(deps, cluster, entry);
   }
 }
@@ -219,10 +256,10 @@ async function publishAllClear(
     return;
   }
   const note: NewTimelineEntry = {
-    ...buildEntry(cluster, incident, { code: 'over' }, summary),
+    ...buildEntry(cluster, incident, { code: 'over', since: notification.goodSince }, summary),
     happenedAt: notification.goodSince,
   };
-  await appendOnce(deps, [note], notification.goodSince);
+  await appendOnce(deps, [note]);
 }
 
 function buildPayload(code: WatchEvent['code'], { next }: Alert): WatchEvent {
@@ -258,19 +295,20 @@ function formatEvidenceLines({ evidence }: Finding, pkg: Packaging): string | nu
 }
 
 /**
- * Appends the entries, except those already recorded since `from`, for example by an earlier process. Returns both the
+ * Appends the entries, except those that an earlier process recorded before it could save its state. Returns both the
  * existing and the new entries.
  */
 async function appendOnce(
   { store, clock }: WatchDeps,
   entries: readonly NewTimelineEntry[],
-  from: number,
 ): Promise<readonly TimelineEntry[]> {
   const [first] = entries;
   if (first?.cluster == null) return [];
   const recent = await store.listTimeline({ cluster: first.cluster, limit: DEDUPE_WINDOW });
   const findExisting = (entry: NewTimelineEntry): TimelineEntry | undefined =>
-    recent.find((each) => each.recordedAt >= from && dedupeKey(each) === dedupeKey(entry));
+    recent.find(
+      (each) => Math.abs(clock.nowMs() - each.recordedAt) < REOPEN_GRACE_MS && dedupeKey(each) === dedupeKey(entry),
+    );
   const missing = entries.filter((entry) => findExisting(entry) === undefined);
   const added = missing.length === 0 ? [] : await store.appendTimeline(missing, clock.nowMs());
   return [...entries.flatMap((entry) => findExisting(entry) ?? []), ...added];
@@ -278,5 +316,6 @@ async function appendOnce(
 
 /** Returns a deduplication key that does not depend on the entry's wording. */
 function dedupeKey({ kind, says, finding, members }: NewTimelineEntry): string {
-  return canonicalJson({ kind, codes: says?.map(({ code }) => code), finding, members });
+  const events = says?.map((one) => [one.code, 'since' in one ? one.since : null]);
+  return canonicalJson({ kind, events, finding, members });
 }

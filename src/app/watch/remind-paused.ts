@@ -16,9 +16,9 @@ export async function remindOfPausedRun(deps: WatchDeps, cluster: ClusterConfig)
   if (pause === undefined) return;
   const sent = await store.listTimeline({ run: run.id, kind: 'watch-said', after: pause.sequence });
   const now = clock.nowMs();
-  if (now - (sent.at(-1) ?? pause).recordedAt < (INTERVALS_MS[sent.length] ?? DAY_MS)) return;
-  const text = formatPauseReminder(cluster.name, run, now - pause.recordedAt);
-  const says = [{ code: 'warning', advises: `runs ${run.id}` }] as const;
+  if (Math.abs(now - (sent.at(-1) ?? pause).recordedAt) < (INTERVALS_MS[sent.length] ?? DAY_MS)) return;
+  const text = formatPauseReminder(cluster.name, run, Math.max(0, now - pause.recordedAt));
+  const says = [{ code: 'warning', advises: `runs ${run.id}`, mentions: true }] as const;
   const about = { cluster: cluster.name, run: run.id, incident: run.incident, member: null };
   const entries = await store.appendTimeline(
     [{ ...about, happenedAt: now, kind: 'watch-said', actor: 'lockstep', text, evidence: null, says }],

@@ -9,7 +9,7 @@ import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { ClusterName } from '../../domain/common/ids.ts';
 import { computeNextProbeDelay } from '../../domain/watch/schedule.ts';
 import { findCluster } from '../context/cluster-lookup.ts';
-import { findWatchSetting, getWatchPeriod, getWatchScope, isMuted } from './watch-settings.ts';
+import { dropExpiredMute, findWatchSetting, getWatchPeriod, getWatchScope, isMuted } from './watch-settings.ts';
 import type { WatchDeps } from './watch-deps.ts';
 import { findWatchState, watchOnce, type CachedWatchState } from './watch-once.ts';
 import { remindOfPausedRun } from './remind-paused.ts';
@@ -131,7 +131,10 @@ async function runIteration(context: LoopContext, cluster: ClusterConfig, loopSt
   // A paused run needs a person whether or not the cluster is monitored.
   if (deps.clock.monotonicMs() >= loopState.remindAt && !isMuted(setting, deps.clock.nowMs())) {
     loopState.remindAt = deps.clock.monotonicMs() + REMINDER_POLL_MS;
-    await remindOfPausedRun(deps, cluster);
+    // A write that fails must not keep the probe from running.
+    await Promise.all([remindOfPausedRun(deps, cluster), dropExpiredMute(deps, cluster.name)]).catch((cause: unknown) =>
+      deps.log.error('failed to update reminders and mutes', { cluster: cluster.name }, cause),
+    );
   }
   const periodMs = getWatchPeriod(cluster, setting, getWatchScope(deps.chats));
   if (periodMs === null) {
@@ -150,11 +153,9 @@ async function runIteration(context: LoopContext, cluster: ClusterConfig, loopSt
     if (stopping.aborted) return 0;
     options.onProbe?.(cluster, deps.clock.monotonicMs() - loopState.dueAt);
     const before = loopState.cached ?? { state: await findWatchState(deps.store, cluster.name), writtenAt: null };
-    const { state, writtenAt, again } = await watchOnce(deps, cluster, setting, before, { stopping, updateChecker });
-    loopState.cached = { state, writtenAt };
-    const { incompleteProbes, sentAlerts } = state;
-    const inTrouble = sentAlerts.length > 0;
-    const wait = computeNextProbeDelay({ periodMs, again, incompleteProbes, inTrouble, random: randomFraction(deps) });
+    const { again, ...cached } = await watchOnce(deps, cluster, setting, before, { stopping, updateChecker });
+    loopState.cached = cached;
+    const wait = computeNextProbeDelay({ periodMs, again, random: randomFraction(deps) });
     return Math.max(0, wait - (deps.clock.monotonicMs() - planned));
   });
 }

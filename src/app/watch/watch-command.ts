@@ -184,7 +184,7 @@ async function loadWatchStatus({ deps }: CommandContext, cluster: ClusterConfig)
     mutedUntil: isMuted(setting, clock.nowMs()) ? setting.mutedUntil : null,
     scheduledMute: findScheduledMute(setting, clock.nowMs()),
     lastProbeAt: (await loadMemberStates(store, cluster.name))?.at ?? null,
-    inTrouble: state.sentAlerts.length > 0,
+    inTrouble: state.badSince !== null,
     flaps: state.flaps,
     incident: incident?.id ?? null,
   };

@@ -16,4 +16,5 @@ export type WatchDeps = Pick<
   | 'outbox'
   | 'chats'
   | 'metrics'
+  | 'webhook'
 >;

@@ -10,6 +10,7 @@ import type { Platform } from '../../domain/common/person.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { Store } from '../../ports/store.ts';
 import { isStandaloneConsole } from '../routing/card-addresses.ts';
+import type { WatchDeps } from './watch-deps.ts';
 
 export interface WatchSetting {
   /** Whether a user turned monitoring on or off, or null to follow the configuration. */
@@ -73,4 +74,14 @@ export async function saveWatchSetting(
   setting: WatchSetting,
 ): Promise<void> {
   await store.setMeta(META_KEYS.watchSetting(cluster), JSON.stringify(setting));
+}
+
+/** A mute that stayed stored would apply again if the clock were set back. */
+export async function dropExpiredMute(
+  { store, clock }: Pick<WatchDeps, 'store' | 'clock'>,
+  cluster: ClusterName,
+): Promise<void> {
+  const { on, by, mutedUntil } = await findWatchSetting(store, cluster);
+  if (mutedUntil !== null && mutedUntil <= clock.nowMs())
+    await saveWatchSetting(store, cluster, { on, by, mutedUntil: null });
 }

@@ -30,7 +30,8 @@ interface FindingTraits {
   readonly blocksVersionChange?: true;
   /**
    * `always`: monitoring reports the finding even at `info` severity, because it sets the stage for an outage. `never`:
-   * monitoring ignores it, because it reflects deliberate work on the cluster. `urgent`: monitoring reports it even
+   * monitoring posts no warning, because it reflects deliberate work on the cluster.
+   * `urgent`: monitoring reports it even
    * during a run, because no run causes it and the damage grows with every write.
    */
   readonly watch?: 'always' | 'never' | 'urgent';

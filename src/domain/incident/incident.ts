@@ -137,8 +137,8 @@ export function matchIncident(
   const title = isRenamedBy(previous, requested.severity) ? { title: requested.title } : {};
   // A user who requests a run has not asked to reopen the incident.
   const attribution = requested.origin === 'person' ? requested.opened : { ...requested.opened, by: 'lockstep' };
-  // Monitoring and `incident open` raise the severity afterward, with a timeline entry of its own.
-  const isRaised = requested.origin === 'recover' && isMoreSevere(requested.severity, previous.severity);
+  // `incident open` raises the severity afterward, with a timeline entry of its own.
+  const isRaised = requested.origin !== 'person' && isMoreSevere(requested.severity, previous.severity);
   const severity = isRaised ? { severity: requested.severity } : {};
   return { kind: 'reopens', incident: previous, attribution, why: requested.title, ...title, ...severity };
 }

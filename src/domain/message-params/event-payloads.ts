@@ -342,6 +342,10 @@ export interface WatchEvent {
   readonly advises?: string;
   /** The short form of an alert, for its thread. `next` also ends with `advises`. Absent if nothing may be left out. */
   readonly brief?: { readonly problem: string; readonly next: string };
+  /** When the condition appeared or cleared (epoch ms). It tells one occurrence from the next. */
+  readonly since?: number;
+  /** The message mentions the cluster's `notify` list. */
+  readonly mentions?: true;
 }
 
 /** A probe found that other instances are affected than at the previous probe. */

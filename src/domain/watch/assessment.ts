@@ -12,15 +12,15 @@ import { getUrgency } from '../finding/checks.ts';
 import { isAnnounced, type RunScope } from './run-scope.ts';
 import { isDown } from '../cluster/liveness.ts';
 import { isPending } from '../cluster/freshness.ts';
+import { type Condition, toFindingConditions } from './watch-state.ts';
 
 export interface Alert {
-  /**
-   * A deduplication key made of the finding's kind and members. It stays the same across probes even if the finding's
-   * numbers change.
-   */
+  /** Made of the finding's kind and members. It stays the same across probes even if the finding's numbers change. */
   readonly key: string;
+  readonly conditions: readonly Condition[];
   readonly kind: FindingKind;
   readonly severity: Severity;
+  /** Those of the finding's members that the alert is about. */
   readonly members: readonly MemberName[];
   readonly finding: Finding;
   readonly next: RemediationStep | null;
@@ -46,11 +46,17 @@ export interface Assessment {
   readonly warnings: readonly Alert[];
   readonly rolling: RollingRefresh | null;
   readonly remediation: readonly RemediationStep[];
-  /** Whether every member responded and no finding was left out. Only then does the absence of a finding prove anything. */
+  /** Whether every member responded and no finding was left out. */
   readonly complete: boolean;
   readonly anyServes: boolean;
-  /** Set during a run and while a member that was declared dead may return, so that probing does not back off. */
-  readonly keepsPace?: true;
+  /** The members that are down or without a quorum, and those whose state is unknown. */
+  readonly notWorking: readonly string[];
+  /** Those of them that an alert accounts for. */
+  readonly outages: readonly string[];
+  /** The checks that passed on members that are not working, as `CHECK@MEMBER`. */
+  readonly passedChecks: readonly string[];
+  /** The keys of the conditions that a run has announced. */
+  readonly announced: readonly string[];
 }
 
 /** Returns whether the finding kind is only an advisory, which by itself keeps no member offline. */
@@ -64,31 +70,60 @@ export function assessDiagnosis(triage: Triage, at: number, scope: RunScope | nu
   const members = triage.members.filter(({ member }) => !listStaleEntries(triage).includes(member));
   const down = new Set(memberNames(members.filter((one) => isDown(one) || one.isSilent)));
   const absent = new Set([...down, ...memberNames(members.filter(({ phase }) => phase !== 'serving'))]);
-  const findings = triage.findings.filter((finding) => scope === null || !isAnnounced(finding, scope, absent));
-  const serious = findings.filter(
-    ({ kind, severity }) => severity !== 'info' && getFindingTraits(kind).watch !== 'never',
-  );
-  const warrantsIncident = (finding: Finding): boolean =>
-    finding.severity === 'critical' ||
-    (!isAdvisory(finding.kind) && finding.members.some((member) => down.has(member)));
-  const advisories = findings.filter(
-    ({ kind, severity }) => severity === 'info' && getFindingTraits(kind).watch === 'always',
-  );
-  const alerts = serious.filter(warrantsIncident);
+  const isExpected = (finding: Finding): boolean => scope !== null && isAnnounced(finding, scope, absent);
+  // One finding can name a member that the run has stopped together with one that was down before.
+  const listUnexpected = (finding: Finding): readonly MemberName[] =>
+    finding.members.filter((member) => !isExpected({ ...finding, members: [member] }));
+  const findings = triage.findings.filter((finding) => !isExpected(finding));
+  // Below the severity `critical`, a finding warrants an incident only on those of its members that are down.
+  const listAlerting = (finding: Finding): readonly MemberName[] => {
+    const isOutage =
+      finding.severity !== 'info' && (!isAdvisory(finding.kind) || finding.kind === 'refresh-in-progress');
+    return listUnexpected(finding).filter((one) => finding.severity === 'critical' || (isOutage && down.has(one)));
+  };
+  const alerts = findings.filter((finding) => finding.severity === 'critical' || listAlerting(finding).length > 0);
+  const out = alerts.map((finding) => toAlert(finding, listAlerting(finding), remediation));
+  const warnings = findings.flatMap((finding) => {
+    const { watch } = getFindingTraits(finding.kind);
+    const rest = listUnexpected(finding).filter((one) => !listAlerting(finding).includes(one));
+    const isWatched = finding.severity === 'info' ? watch === 'always' : watch !== 'never';
+    return isWatched && (rest.length > 0 || !alerts.includes(finding)) ? toAlert(finding, rest, remediation) : [];
+  });
+  const working = listWorkingMembers(triage);
+  const notWorking = memberNames(members).filter((member) => !working.includes(member));
+  const anyServes = members.some(({ member, phase }) => phase === 'serving' && working.includes(member));
+  const named = alerts.flatMap((finding) => [...listAlerting(finding), ...(finding.covers ?? [])]);
+  const shown = out.flatMap(({ conditions }) => conditions.map(({ key }) => key));
   return {
     at,
-    out: alerts.map((finding) => toAlert(finding, remediation)),
-    warnings: [...serious.filter((finding) => !warrantsIncident(finding)), ...advisories].map((finding) =>
-      toAlert(finding, remediation),
-    ),
+    out,
+    warnings,
     rolling: scope === null ? detectRollingRefresh(findings, alerts, members) : null,
     remediation,
     complete: members.every(({ reachable }) => reachable) && findings.length === triage.findings.length,
-    anyServes: members.some(
-      ({ member, phase }) => phase === 'serving' && !listMembersWithoutQuorum(triage).includes(member),
-    ),
-    ...(scope !== null || findings.some(({ kind }) => kind === 'declared-dead') ? { keepsPace: true } : {}),
+    anyServes,
+    notWorking,
+    outages: notWorking.filter((member) => named.includes(member) || (!anyServes && out.length > 0)),
+    passedChecks: triage.checks
+      .filter(({ member }) => notWorking.includes(member))
+      .flatMap(({ member, results }) =>
+        results.flatMap((one) => (one.state === 'passed' ? `${one.check}@${member}` : [])),
+      ),
+    announced: triage.findings
+      .filter(isExpected)
+      .flatMap((finding) => toAlert(finding, finding.members, []).conditions.map(({ key }) => key))
+      .filter((key) => !shown.includes(key)),
   };
+}
+
+/** A member that Lockstep cannot reach works if the others have a recent heartbeat from it. */
+function listWorkingMembers(triage: Triage): readonly MemberName[] {
+  const heard = triage.findings.flatMap((one) => (one.kind === 'member-unreachable' ? one.says.heard : []));
+  const withoutQuorum = listMembersWithoutQuorum(triage);
+  const online = triage.members.filter(
+    ({ member, phase, isSilent }) => phase === 'serving' && isSilent !== true && !withoutQuorum.includes(member),
+  );
+  return memberNames([...online, ...heard.filter(({ isLost }) => !isLost)]);
 }
 
 /**
@@ -97,13 +132,11 @@ export function assessDiagnosis(triage: Triage, at: number, scope: RunScope | nu
  */
 const CLUSTER_WIDE_KINDS: ReadonlySet<FindingKind> = new Set(['auto-refresh-not-held', 'program-outdated']);
 
-function toAlert(finding: Finding, steps: readonly RemediationStep[]): Alert {
-  const { kind, members } = finding;
-  const key = CLUSTER_WIDE_KINDS.has(kind) ? kind : `${kind}@${members.join(',')}`;
-  // A host that was only unreachable is reported again once it is down.
-  const suffix = listDownHosts({ findings: [finding] }).length > 0 ? ':down' : '';
+function toAlert(finding: Finding, members: readonly MemberName[], steps: readonly RemediationStep[]): Alert {
+  const { kind } = finding;
   return {
-    key: `${key}${suffix}`,
+    key: CLUSTER_WIDE_KINDS.has(kind) ? kind : `${kind}@${members.join(',')}`,
+    conditions: toFindingConditions(kind, members, listDownHosts({ findings: [finding] })),
     kind,
     severity: getUrgency(finding),
     members,

@@ -1,13 +1,13 @@
 /**
- * The monitoring state machine: computes the next state and the notifications to send from the previous state and the
- * latest assessment. A problem must be confirmed by a second probe before it is reported, and is reported only once
- * until it clears. It counts as cleared only if every member responded.
+ * Decides what monitoring says after a probe: which alerts to report, whether people are mentioned, when the all-clear
+ * is due, and which warnings to post.
  */
 import type { MemberName } from '../common/ids.ts';
-import { FINDING_KINDS, getFindingTraits } from '../finding/finding-kinds.ts';
+import { getFindingTraits } from '../finding/finding-kinds.ts';
 import { DAY_MS } from '../time/units.ts';
-import type { Assessment, Alert } from './assessment.ts';
-import type { Suspicion, WatchState } from './watch-state.ts';
+import { advanceAlerts, fireAlert, isFlappingNow, isUrgent } from './alert-lifecycle.ts';
+import { type Alert, type Assessment, isAdvisory } from './assessment.ts';
+import { type AlertRecord, listKeyMembers, toOutageCondition, type WatchState } from './watch-state.ts';
 
 /** How long upgraded members may wait for the others during a rolling refresh before the refresh counts as stuck. */
 export const REFRESH_GRACE_MS = 10 * 60_000;
@@ -25,23 +25,27 @@ export type WatchNotification =
       readonly kind: 'trouble';
       /** The new alerts, most severe first. Never empty. */
       readonly alerts: readonly Alert[];
-      /** The time of the last healthy probe. The problem began between this time and `badSince`. */
+      /** False if they only describe outages that were already reported, so that nobody is mentioned. */
+      readonly isNew: boolean;
+      readonly isFlapping: boolean;
+      /** The time of the last healthy probe, if this is the first problem since. It began between then and `badSince`. */
       readonly lastGood: number | null;
       readonly badSince: number;
       readonly stuck: StuckRefresh | null;
       readonly anyServes: boolean;
     }
   | { readonly kind: 'warning'; readonly warnings: readonly Alert[] }
-  /**
-   * The cluster is healthy again, as confirmed by two probes. `badSince` is null if monitoring itself had reported no
-   * problem.
-   */
+  /** These members work again, while other alerts are still firing. */
+  | { readonly kind: 'back'; readonly members: readonly string[]; readonly goodSince: number }
+  /** No alert is left. `badSince` is null if monitoring itself had reported no problem. */
   | { readonly kind: 'over'; readonly badSince: number | null; readonly goodSince: number };
 
 export interface WatchConditions {
   readonly isMuted: boolean;
-  /** A run is executing or paused, so the cluster does not count as healthy yet. */
+  /** A run is executing or paused. */
   readonly awaitsRun: boolean;
+  /** A run is executing, or a paused one belongs to the open incident, which therefore stays open. */
+  readonly holdsIncident: boolean;
   /** Whether the cluster has an incident that is mitigated but not resolved. */
   readonly isMitigated: boolean;
 }
@@ -55,74 +59,70 @@ export interface WatchDecision {
 
 export function decideNotifications(
   before: WatchState,
-  assessment: Assessment,
+  observed: Assessment,
   conditions: WatchConditions,
 ): WatchDecision {
-  const refreshSince = getRefreshStart(before, assessment);
-  const isInGracePeriod =
-    assessment.rolling !== null && refreshSince !== null && assessment.at - refreshSince < REFRESH_GRACE_MS;
-  const updated = {
-    ...before,
-    aheadSince: refreshSince,
-    incompleteProbes:
-      assessment.complete || assessment.keepsPace === true || conditions.awaitsRun ? 0 : before.incompleteProbes + 1,
-    sentAlerts: rearmUrgentAlerts(before.sentAlerts, assessment),
-  };
-  const alerts = isInGracePeriod ? [] : assessment.out;
-  const decision =
-    alerts.length > 0 ? handleAlerts(updated, assessment, conditions) : handleNoAlerts(updated, assessment, conditions);
-  const isBusy = assessment.out.length > 0 || assessment.rolling !== null || decision.state.sentAlerts.length > 0;
-  return withWarnings(decision, assessment, isBusy || conditions.isMuted);
+  const aheadSince = getRefreshStart(before, observed);
+  const assessment = isInGracePeriod(before, observed) ? { ...observed, out: [], outages: [] } : observed;
+  const reported = reportAlerts({ ...before, aheadSince }, assessment, conditions);
+  return withWarnings(withAllClear(reported, before, assessment, conditions), observed, conditions);
+}
+
+/** Whether a rolling refresh explains all alerts, and may still finish by itself. */
+export function isInGracePeriod(before: WatchState, assessment: Assessment): boolean {
+  return assessment.rolling !== null && assessment.at - (getRefreshStart(before, assessment) ?? 0) < REFRESH_GRACE_MS;
 }
 
 /**
  * Returns when the current rolling refresh was first observed, or null if there is none. An incomplete probe does not
- * end a refresh that was seen in progress.
+ * end a refresh that may still be in progress.
  */
-function getRefreshStart(before: WatchState, { rolling, complete, at }: Assessment): number | null {
-  if (rolling !== null) return before.aheadSince ?? at;
-  return complete ? null : before.aheadSince;
+function getRefreshStart({ aheadSince }: WatchState, { rolling, complete, at }: Assessment): number | null {
+  if (rolling !== null) return Math.min(aheadSince ?? at, at);
+  return complete ? null : aheadSince;
 }
 
-const URGENT_KINDS = FINDING_KINDS.filter((kind) => getFindingTraits(kind).watch === 'urgent');
-
-/**
- * Renames the key of an urgent alert that has cleared, so that it is sent again if it recurs. With a dead member, the
- * cluster as a whole may not count as healthy in between. The key is kept, because the all-clear is still due.
- */
-function rearmUrgentAlerts(sentAlerts: readonly string[], { out }: Assessment): readonly string[] {
-  const hasCleared = (key: string): boolean =>
-    URGENT_KINDS.some((kind) => key.startsWith(`${kind}@`)) && !out.some((alert) => alert.key === key);
-  return [...new Set(sentAlerts.map((key) => (hasCleared(key) ? `cleared:${key}` : key)))];
-}
-
-function handleAlerts(before: WatchState, assessment: Assessment, conditions: WatchConditions): WatchDecision {
-  const { out } = assessment;
-  const fresh = out.filter(({ key }) => !before.sentAlerts.includes(key));
+/** Once one pending alert is confirmed by a second probe, the others are reported with it. */
+function reportAlerts(before: WatchState, assessment: Assessment, conditions: WatchConditions): WatchDecision {
+  const { out, outages, at } = assessment;
+  const present = [...out.flatMap((alert) => alert.conditions), ...outages.map(toOutageCondition)];
+  const alerts = advanceAlerts(before.alerts, present, assessment);
+  const wasIn = (state: AlertRecord['state'], { key }: AlertRecord): boolean =>
+    before.alerts.some((one) => one.key === key && one.state === state);
+  const pending = alerts.filter(({ key, state }) => state === 'pending' && present.some((one) => one.key === key));
+  const flaps = before.flaps + Number(alerts.some((one) => one.state === 'resolved' && wasIn('pending', one)));
   const stuck = findStuckRefresh(before, assessment);
-  const badSince = before.badSince ?? (stuck === null ? assessment.at : assessment.at - stuck.forMs);
-  const state = { ...before, badSince, goodSince: null };
-  if (fresh.length === 0) return { state: { ...state, suspicion: null }, notifications: [], again: false };
-  const isConfirmed = stuck !== null || (before.suspicion !== null && confirmsSuspicion(before.suspicion, fresh));
-  if (isConfirmed && !conditions.isMuted) {
-    const notified = [...new Set([...before.sentAlerts, ...out.map(({ key }) => key)])];
-    // An urgent alert can recur within one outage, and an earlier date would make it a duplicate of the last one.
-    const isUrgent = fresh.some(({ kind }) => URGENT_KINDS.includes(kind));
-    const notification: WatchNotification = {
-      kind: 'trouble',
-      alerts: conditions.awaitsRun ? fresh : withSteps(fresh, assessment),
-      lastGood: before.lastGood,
-      badSince: isUrgent ? (before.suspicion?.at ?? badSince) : badSince,
-      stuck,
-      anyServes: assessment.anyServes,
-    };
-    return { state: { ...state, sentAlerts: notified, suspicion: null }, notifications: [notification], again: false };
+  const isConfirmed =
+    stuck !== null || pending.some((one) => wasIn('pending', one) || wasIn('firing', one) || isFlappingNow(one));
+  if (pending.length === 0 || !isConfirmed || conditions.isMuted) {
+    const isClearing = alerts.some((one) => one.state === 'firing' && one.clearedAt === at && !one.isFlapping);
+    const again = isClearing || (pending.length > 0 && !isConfirmed);
+    return { state: { ...before, alerts, flaps }, notifications: [], again };
   }
-  return {
-    state: { ...state, suspicion: updateSuspicion(before.suspicion, fresh, assessment.at) },
-    notifications: [],
-    again: !isConfirmed,
+  const fresh = out.filter((alert) => pending.some((one) => describes(alert, one)));
+  const badSince = Math.min(at - (stuck?.forMs ?? 0), ...pending.map(({ since }) => since));
+  // An outage is news once. Its symptoms are not, unless they do damage of their own.
+  const news = pending.filter(
+    (one) => one.kind === null || isUrgent(one) || !outages.some((name) => name === one.member),
+  );
+  const reported = fresh.length > 0 ? fresh : out.slice(0, 1);
+  const notification: WatchNotification = {
+    kind: 'trouble',
+    alerts: conditions.awaitsRun ? reported : withSteps(reported, assessment),
+    isNew: news.length > 0,
+    isFlapping: news.some(isFlappingNow),
+    lastGood: before.badSince === null ? before.lastGood : null,
+    badSince,
+    stuck,
+    anyServes: assessment.anyServes,
   };
+  const fired = alerts.map((one) => (pending.includes(one) ? fireAlert(one) : one));
+  const state = { ...before, alerts: fired, flaps, badSince: before.badSince ?? badSince };
+  return { state, notifications: [notification], again: false };
+}
+
+function describes({ conditions }: Alert, { key, kind, member }: AlertRecord): boolean {
+  return conditions.some((one) => one.key === key || (kind === null && one.member === member));
 }
 
 /** A single step is already the next step of every alert. */
@@ -131,67 +131,48 @@ function withSteps(alerts: readonly Alert[], { remediation }: Assessment): reado
   return alerts.map((alert, index) => (index === 0 && steps.length > 1 ? { ...alert, steps } : alert));
 }
 
-/**
- * Returns whether the new alerts confirm a problem that an earlier probe observed but that is not confirmed yet.
- * Symptoms can change between probes, so a shared member is enough.
- */
-function confirmsSuspicion(suspicion: Suspicion, fresh: readonly Alert[]): boolean {
-  return fresh.some(
-    ({ key, members }) => suspicion.keys.includes(key) || members.some((member) => suspicion.members.includes(member)),
-  );
-}
-
-function updateSuspicion(before: Suspicion | null, fresh: readonly Alert[], at: number): Suspicion {
-  const isSameProblem = before !== null && confirmsSuspicion(before, fresh);
-  return {
-    at: isSameProblem ? before.at : at,
-    keys: fresh.map(({ key }) => key),
-    members: [...new Set(fresh.flatMap(({ members }) => members))],
-  };
-}
-
 function findStuckRefresh({ aheadSince }: WatchState, { rolling, at }: Assessment): StuckRefresh | null {
   if (rolling === null || aheadSince === null || rolling.waiting.length === 0) return null;
   return { ...rolling, forMs: at - aheadSince };
 }
 
-function handleNoAlerts(
+function withAllClear(
+  decision: WatchDecision,
   before: WatchState,
-  assessment: Assessment,
-  { isMuted, awaitsRun, isMitigated }: WatchConditions,
+  { at, out, rolling, complete }: Assessment,
+  { isMuted, holdsIncident, isMitigated }: WatchConditions,
 ): WatchDecision {
-  const isHealthy = assessment.complete && assessment.out.length === 0 && assessment.rolling === null;
-  if (!isHealthy) return { state: before, notifications: [], again: false };
-  const flaps = before.flaps + (before.suspicion === null ? 0 : 1);
-  const state = { ...before, suspicion: null, flaps, lastGood: assessment.at };
-  if (before.sentAlerts.length === 0 && !isMitigated) {
-    return { state: { ...state, badSince: null, goodSince: null }, notifications: [], again: false };
+  const { alerts, badSince, goodSince, lastGood } = decision.state;
+  const firing = alerts.filter(({ state }) => state === 'firing');
+  const isQuiet = out.length === 0 && rolling === null;
+  const state = { ...decision.state, lastGood: isQuiet && complete ? at : lastGood, goodSince: null };
+  const isDue = badSince !== null || (isMitigated && complete);
+  if (!isDue || !isQuiet || holdsIncident || firing.some((one) => one.clearedAt === null || one.isFlapping)) {
+    const back = isMuted || firing.length === 0 ? [] : listReturns(before.alerts, alerts);
+    return { ...decision, state, notifications: [...back, ...decision.notifications] };
   }
-  if (awaitsRun) return { state: { ...state, goodSince: null }, notifications: [], again: false };
-  if (before.goodSince === null)
-    return { state: { ...state, goodSince: assessment.at }, notifications: [], again: true };
-  if (isMuted) return { state, notifications: [], again: false };
-  const notification: WatchNotification = {
-    kind: 'over',
-    badSince: before.sentAlerts.length === 0 ? null : before.badSince,
-    goodSince: before.goodSince,
-  };
-  return {
-    state: { ...state, sentAlerts: [], badSince: null, goodSince: null },
-    notifications: [notification],
-    again: false,
-  };
+  if (goodSince === null) return { ...decision, state: { ...state, goodSince: at }, again: true };
+  if (isMuted || firing.length > 0) return { ...decision, state: { ...state, goodSince } };
+  return { state: { ...state, badSince: null }, notifications: [{ kind: 'over', badSince, goodSince }], again: false };
+}
+
+function listReturns(before: readonly AlertRecord[], after: readonly AlertRecord[]): readonly WatchNotification[] {
+  const back = before.filter(
+    ({ key, kind, state }) =>
+      kind === null && state === 'firing' && !after.some((one) => one.key === key && one.state !== 'resolved'),
+  );
+  const goodSince = Math.max(...back.map(({ clearedAt, since }) => clearedAt ?? since));
+  return back.length === 0 ? [] : [{ kind: 'back', members: back.flatMap(({ member }) => member ?? []), goodSince }];
 }
 
 function withWarnings(
   { state, notifications, again }: WatchDecision,
   assessment: Assessment,
-  isSuppressed: boolean,
+  { isMuted }: WatchConditions,
 ): WatchDecision {
-  const current = new Map(assessment.warnings.map((warning) => [warning.key, warning]));
-  const warned = updateWarned(state.warned, assessment, current);
-  const fresh = assessment.warnings.filter(({ key }) => !(key in warned));
-  const due = isSuppressed ? [] : fresh.filter(({ key }) => state.unconfirmedWarnings.includes(key));
+  const warned = updateWarned(state.warned, assessment);
+  const fresh = assessment.warnings.filter((one) => !(one.key in warned) && !isSymptom(one, assessment));
+  const due = isMuted ? [] : fresh.filter(({ key }) => state.unconfirmedWarnings.includes(key));
   const unconfirmed = fresh.filter((warning) => !due.includes(warning)).map(({ key }) => key);
   const isFirst = unconfirmed.some((key) => !state.unconfirmedWarnings.includes(key));
   return {
@@ -201,33 +182,51 @@ function withWarnings(
       warned: { ...warned, ...Object.fromEntries(due.map(({ key }) => [key, null])) },
     },
     notifications: due.length === 0 ? notifications : [...notifications, { kind: 'warning', warnings: due }],
-    again: again || (isFirst && !isSuppressed),
+    again: again || (isFirst && !isMuted),
   };
 }
 
-/**
- * Updates the reported warnings. A cleared warning is remembered for a day, so that a flapping warning is reported only
- * once.
- */
+/** Whether a warning only describes an outage or a refresh that is in progress. */
+function isSymptom({ kind, members }: Alert, { outages, rolling }: Assessment): boolean {
+  const isExpected = getFindingTraits(kind).rolling === true;
+  if (isExpected && rolling !== null) return true;
+  return (isExpected || !isAdvisory(kind)) && members.length > 0 && members.every((one) => outages.includes(one));
+}
+
+/** A cleared warning is remembered for a day, so that one that comes and goes is reported only once. */
 function updateWarned(
   warned: WatchState['warned'],
-  { complete, at }: Assessment,
-  current: ReadonlyMap<string, Alert>,
+  { at, warnings, notWorking, anyServes }: Assessment,
 ): WatchState['warned'] {
   return Object.fromEntries(
     Object.entries(warned).flatMap(([key, since]): [string, number | null][] => {
-      if (current.has(key)) return [[key, null]];
-      if (!complete) return [[key, since]];
-      return since !== null && at - since >= WARNING_DEDUP_MS ? [] : [[key, since ?? at]];
+      if (since !== null && at - since >= WARNING_DEDUP_MS) return [];
+      if (warnings.some((one) => one.key === key)) return [[key, null]];
+      const isOutOfSight = !anyServes || listKeyMembers(key).some((member) => notWorking.includes(member));
+      return [[key, isOutOfSight ? since : Math.min(since ?? at, at)]];
     }),
   );
 }
 
-/**
- * Resets the alert state after a verified recovery. Users then believe that the problem is fixed, so it must be
- * reported again even if it returned before monitoring saw it clear. `verifiedAt` is in epoch ms.
- */
-export function resetAfterRecovery(state: WatchState, verifiedAt: number | null): WatchState {
-  if (verifiedAt === null || state.badSince === null || state.badSince >= verifiedAt) return state;
-  return { ...state, sentAlerts: [], suspicion: null, badSince: null, aheadSince: null, lastGood: verifiedAt };
+/** What a run has shown to work again, and when (epoch ms). */
+export interface Repair {
+  readonly at: number;
+  readonly members: readonly string[];
+  /** The run has repaired the cluster as a whole. Otherwise it has only ended the outages of `members`. */
+  readonly isRecovery: boolean;
+}
+
+/** Users believe that a repaired problem is gone, so it is reported again even if monitoring never saw it clear. */
+export function rearmAlerts(state: WatchState, { at, members, isRecovery }: Repair): WatchState {
+  const earlier = state.alerts.filter((one) => one.state === 'firing' && one.since < at && !one.isFlapping);
+  const isRepaired = ({ member }: AlertRecord): boolean =>
+    member === null
+      ? isRecovery
+      : members.includes(member) && (isRecovery || earlier.some((one) => one.kind === null && one.member === member));
+  const repaired = earlier.filter(isRepaired);
+  if (repaired.length === 0) return state;
+  const alerts = state.alerts.map((one) =>
+    repaired.includes(one) ? ({ ...one, state: 'resolved', clearedAt: at } as const) : one,
+  );
+  return { ...state, alerts, aheadSince: null };
 }

@@ -80,6 +80,10 @@ export const ENVIRONMENT_ERRORS = {
     text: 'Slack is configured for both Socket Mode (app token) and HTTP (signing secret or port).',
     next: 'Keep either SLACK_APP_TOKEN for Socket Mode, or SLACK_SIGNING_SECRET and SLACK_PORT for HTTP.',
   }),
+  webhookUrl: (): Hint => ({
+    text: 'The value is not an HTTP or HTTPS URL.',
+    next: 'Use the whole URL of the receiver, such as https://ntfy.example.com/TOPIC.',
+  }),
   samePort: (port: number): Hint => ({
     text: `Port ${port} is also used by SLACK_PORT.`,
     next: 'Use different ports for metrics and Slack.',

@@ -7,13 +7,19 @@ import { recordProbe } from '../../../src/app/status/record-probe.ts';
 import { startWatch } from '../../../src/app/watch/start-watch.ts';
 import type { WatchDeps } from '../../../src/app/watch/watch-deps.ts';
 import { findWatchState, watchOnce, type CachedWatchState } from '../../../src/app/watch/watch-once.ts';
-import { saveWatchSetting, type WatchSetting } from '../../../src/app/watch/watch-settings.ts';
+import {
+  dropExpiredMute,
+  findWatchSetting,
+  isMuted,
+  saveWatchSetting,
+  type WatchSetting,
+} from '../../../src/app/watch/watch-settings.ts';
 import { requireClusterName } from '../../../src/domain/common/ids.ts';
 import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';
 import { diagnose } from '../../../src/planner/triage.ts';
 import { INITIAL_WATCH_STATE } from '../../../src/domain/watch/watch-state.ts';
 import type { ChatPort } from '../../../src/ports/chat.ts';
-import type { Store } from '../../../src/ports/store.ts';
+import { type Store, StoreError } from '../../../src/ports/store.ts';
 import { anEntry, aRun } from '../../contract/store-fixtures.ts';
 import { aCluster } from '../../support/cluster.ts';
 import { buildRecovered, withDeclared } from '../../support/dead-members.ts';
@@ -140,7 +146,7 @@ test('posts each return of a dead member, even during a run', async () => {
     await fixture.probe();
   }
   const alert = { finding: 'dead-member-running', text: expect.stringContaining('snap stop --disable lxd') };
-  expect(await store.listTimeline({ kind: 'watch-said' })).toMatchObject([alert, alert]);
+  expect(await store.listTimeline({ kind: 'watch-said' })).toMatchObject([alert, { finding: 'declared-dead' }, alert]);
   expect(await store.listIncidents({})).toHaveLength(1);
 });
 
@@ -496,4 +502,83 @@ test('the incident of a host that refuses SSH becomes major when the host goes d
   expect(await fixture.store.listTimeline({ kind: 'incident-worsened' })).toMatchObject([
     { text: expect.stringContaining('m3 is down') },
   ]);
+});
+
+test('with a full disk, tells the channel once, still reports an outage, and opens its incident later', async () => {
+  const fixture = createFixture();
+  const { store, deps } = fixture;
+  const posts: string[] = [];
+  deps.chats.get('slack').post = async (_to, { message }) => {
+    posts.push(`${message.tone} ${message.summary}`);
+    return { kind: 'delivered', externalId: '1' };
+  };
+  await fixture.probe();
+  const working = { ...store };
+  for (const method of ['setMeta', 'appendTimeline', 'openIncident'])
+    store[method] = () =>
+      Promise.reject(new StoreError({ code: 'data-full', text: 'The disk is full.', next: 'Free some space.' }));
+  fixture.observation = stopped('m2');
+  for (let probeIndex = 0; probeIndex < 6; probeIndex += 1) await fixture.probe();
+  Object.assign(store, working);
+  for (let probeIndex = 0; probeIndex < 6; probeIndex += 1) await fixture.probe();
+  expect(posts).toEqual([
+    expect.stringMatching(/^danger prod: Lockstep cannot write to its own database/),
+    expect.stringMatching(/^danger prod: LXD is stopped on m2/),
+    expect.stringMatching(/^good prod: Lockstep can write to its database again/),
+  ]);
+  expect(await store.listIncidents({})).toMatchObject([{ state: 'open', title: 'LXD is stopped on m2' }]);
+});
+
+test('a mute that has ended does not return if the clock is set back', async () => {
+  const { deps, store, advance } = createFixture();
+  const start = deps.clock.nowMs();
+  await saveWatchSetting(store, CLUSTER.name, { ...SETTING, on: true, mutedUntil: start + 1000 });
+  await dropExpiredMute(deps, CLUSTER.name);
+  expect(isMuted(await findWatchSetting(store, CLUSTER.name), start)).toBe(true);
+  advance(1000);
+  await dropExpiredMute(deps, CLUSTER.name);
+  expect(await findWatchSetting(store, CLUSTER.name)).toEqual({ ...SETTING, on: true });
+});
+
+test('the same outage is reported again after the clock was set back', async () => {
+  const fixture = createFixture();
+  for (const observation of [stopped('m2'), HEALTHY, null, stopped('m2')]) {
+    if (observation === null) fixture.advance(-150_000);
+    fixture.observation = observation ?? HEALTHY;
+    await fixture.probe();
+    await fixture.probe();
+  }
+  expect(await fixture.store.listTimeline({ kind: 'watch-said' })).toHaveLength(2);
+});
+
+test('wakes the outbox in the probe that changes the incident card', async () => {
+  const fixture = createFixture();
+  fixture.observation = stopped('m2');
+  await fixture.probe();
+  await fixture.probe();
+  let kicks = 0;
+  fixture.deps.outbox.kick = () => void (kicks += 1);
+  fixture.observation = HEALTHY;
+  await fixture.probe();
+  expect(kicks).toBe(1);
+});
+
+test.for([
+  ['an outage', null, SETTING, { alerts: [{ kind: 'daemon-down' }], isSilenced: false }],
+  ['a mute', null, { ...SETTING, mutedUntil: Infinity }, { alerts: [], isSilenced: true }],
+  ['an announced restart', buildRun('restart', ['reload m2'], 0), SETTING, { alerts: [], isSilenced: true }],
+  [
+    'an outage beside a restart',
+    buildRun('restart', ['reload m1'], 0),
+    SETTING,
+    { alerts: [{ kind: 'daemon-down' }], isSilenced: false },
+  ],
+])('the metrics show %s', async ([, run, setting, expected]) => {
+  const fixture = createFixture();
+  const samples = [];
+  fixture.deps.metrics = { recordProbe: () => undefined, recordAlerts: (sample) => samples.push(sample) };
+  fixture.store.findActiveRun = async () => run;
+  fixture.observation = stopped('m2');
+  await fixture.probe(setting);
+  expect(samples).toMatchObject([expected]);
 });

@@ -97,7 +97,9 @@ test('the first alert of a notification names the steps in order', () => {
   const { state } = decideNotifications(INITIAL_WATCH_STATE, assessment, conditions);
   const [notification] = decideNotifications(state, assessment, conditions).notifications;
   const texts =
-    notification?.kind === 'trouble' ? notification.alerts.map((alert) => formatAlert(alert, null, SNAP_LXD)) : [];
+    notification?.kind === 'trouble'
+      ? notification.alerts.map((alert) => formatAlert(alert, { stuck: null, isFlapping: false }, SNAP_LXD))
+      : [];
   expect(texts[0]).toContain('(1) free up disk space on m2, (2) start LXD on m2');
   expect(texts[1]).not.toContain('(1)');
 });

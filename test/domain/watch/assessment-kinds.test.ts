@@ -37,7 +37,8 @@ function member(name: string, options: MemberOptions = {}): MemberAssessment {
 }
 
 function assess(findings: readonly Finding[], members: readonly MemberAssessment[]): Assessment {
-  return assessDiagnosis({ findings, members, rows: null, checks: [], remediation: [] }, 7);
+  const complete = findings.map((one) => ({ ...one, says: { heard: [], ...one.says } }));
+  return assessDiagnosis({ findings: complete, members, rows: null, checks: [], remediation: [] }, 7);
 }
 
 const STOPPED_ONE = (): readonly MemberAssessment[] => [member('m1'), member('m2', { phase: 'stopped' })];
@@ -47,12 +48,12 @@ function filterKinds(predicate: (kind: FindingKind) => boolean): readonly Findin
 }
 
 describe('an incident', () => {
-  test('is raised for every critical finding except a refresh in progress, a foreign lock and a possible migration', () => {
+  test('is raised for every critical finding', () => {
     const assessed = FINDING_KINDS.map((kind) => assess([aFinding(kind, 'critical', 'm1')], [member('m1')]));
     const ignored = assessed.flatMap(({ out, warnings }, index) =>
       out.length === 0 && warnings.length === 0 ? [FINDING_KINDS[index]] : [],
     );
-    expect(ignored).toEqual(['refresh-in-progress', 'held-elsewhere', 'instance-unverified']);
+    expect(ignored).toEqual([]);
     expect(assessed.every(({ warnings }) => warnings.length === 0)).toBe(true);
   });
 
@@ -83,13 +84,13 @@ describe('an incident', () => {
       'recovery-tarball',
       'refresh-blocked-by-lxd',
       'refresh-failed',
-      'refresh-in-progress',
       'same-count-different-version',
       'shutdown-unit-inactive',
       'stale-entry',
       'store-closed',
     ]);
-    expect(filterKinds(isAdvisory)).toEqual(advisories);
+    // A refresh that keeps a member down for longer than its grace period is an outage.
+    expect(filterKinds((kind) => isAdvisory(kind) && kind !== 'refresh-in-progress')).toEqual(advisories);
   });
 
   test.each([
@@ -99,7 +100,7 @@ describe('an incident', () => {
     ['crash-looping', 'out'],
     ['stopped', 'out'],
   ] as const)('depends on the member state: a finding about a member that is %s goes to "%s"', (phase, where) => {
-    const assessed = assess([aFinding('daemon-down', 'warning', 'm1', 'm2')], [member('m1'), member('m2', { phase })]);
+    const assessed = assess([aFinding('daemon-down', 'warning', 'm2')], [member('m1'), member('m2', { phase })]);
     expect([assessed.out.length, assessed.warnings.length]).toEqual(where === 'out' ? [1, 0] : [0, 1]);
   });
 
@@ -170,8 +171,6 @@ describe('a rolling refresh', () => {
       'daemon-stopping',
       'database-slow',
       'heartbeat-stale',
-      'held-elsewhere',
-      'instance-unverified',
       'member-unresponsive',
       'mixed-binaries',
       'probe-incomplete',

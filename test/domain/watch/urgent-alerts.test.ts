@@ -30,9 +30,7 @@ function watch(observations: readonly ClusterObservation[], conditions: Partial<
       ...conditions,
     });
     state = decision.state;
-    return decision.notifications.flatMap((one) =>
-      one.kind === 'over' ? ['over'] : (one.kind === 'trouble' ? one.alerts : one.warnings).map(({ key }) => key),
-    );
+    return decision.notifications.flatMap((one) => (one.alerts ?? one.warnings)?.map(({ key }) => key) ?? one.kind);
   });
   return { sent, state };
 }
@@ -55,21 +53,16 @@ test('a mute also holds during a run', () => {
 test('a member that returns a second time is reported again', () => {
   expect(watch([RETURNED, RETURNED, RETURNED, QUIET, RETURNED, RETURNED]).sent).toEqual([
     'dead-member-running@m2',
+    'declared-dead@m3',
     'dead-member-running@m2',
   ]);
-});
-
-test('probing does not back off while dead members are silent', () => {
-  expect(watch([QUIET, QUIET, QUIET, QUIET])).toMatchObject({
-    sent: ['declared-dead@m2,m3'],
-    state: { incompleteProbes: 0 },
-  });
 });
 
 test('stale entries do not hold back the all-clear', () => {
   const removed = withDeclared(buildRecovered(SILENT, SILENT, { m2: null, m3: null }), DEAD, { isRemoved: true });
   expect(watch([RETURNED, RETURNED, removed, removed]).sent).toEqual([
     'dead-member-running@m2',
+    'declared-dead@m3',
     'over',
     'stale-entry@m2,m3',
   ]);

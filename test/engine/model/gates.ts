@@ -68,6 +68,7 @@ export function createManualTimers(): ManualTimers {
   return {
     sleep: (_ms, signal) =>
       new Promise((resolve) => {
+        if (signal?.aborted === true) resolve('aborted');
         sleepers.push(() => resolve('elapsed'));
         signal?.addEventListener('abort', () => resolve('aborted'));
       }),

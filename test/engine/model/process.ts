@@ -17,6 +17,7 @@ export interface Process {
   readonly runner: Runner;
   readonly handle: HandleInbound;
   readonly outbox: Outbox;
+  readonly deps: AppDeps;
 }
 
 interface ProcessPorts {
@@ -27,6 +28,7 @@ interface ProcessPorts {
   readonly engine: Pick<RunnerDeps, 'transport' | 'prober' | 'catalog' | 'leaseClient' | 'timers' | 'failpoints'>;
   readonly app: Pick<AppDeps, 'prober' | 'timers'>;
   readonly chat: ChatPort;
+  readonly slack?: ChatPort;
   readonly outboxTimers: Timers;
   /** If set, cards are delivered only when the test kicks the outbox. */
   readonly holdsCards?: true;
@@ -42,7 +44,7 @@ export function composeProcess(ports: ProcessPorts): Process {
     ...SILENT_LOG,
     error: (_message: string, _fields: unknown, cause?: unknown) => void errors.push(cause),
   };
-  const chats = new Map([['console', chat] as const]);
+  const chats = new Map([['console', chat], ...(ports.slack === undefined ? [] : [['slack', ports.slack]])]);
   const present = createCardRenderer({ store, clock, clusters, tokenKey: TOKEN_KEY });
   const outbox = createOutbox({ store, chats, present, clock, timers: outboxTimers, log });
   const kick = (): void => (ports.holdsCards ? undefined : outbox.kick());
@@ -79,5 +81,5 @@ export function composeProcess(ports: ProcessPorts): Process {
     docs: [],
     helpNotes: [],
   };
-  return { runner, handle: createInbound(deps, COMMANDS), outbox };
+  return { runner, handle: createInbound(deps, COMMANDS), outbox, deps };
 }

@@ -43,7 +43,7 @@ exec 3<&0 </dev/null
 case $SHELL in *nologin | *false) SHELL=/bin/sh ;; esac
 if [ -n "$2" ]; then export SSH_AUTH_SOCK="$2"; else unset SSH_AUTH_SOCK; fi
 export SSH_ASKPASS_REQUIRE=never
-unset SLACK_BOT_TOKEN SLACK_APP_TOKEN SLACK_SIGNING_SECRET DISCORD_BOT_TOKEN
+unset SLACK_BOT_TOKEN SLACK_APP_TOKEN SLACK_SIGNING_SECRET DISCORD_BOT_TOKEN LOCKSTEP_WEBHOOK_URL
 shift 2
 exec ssh "$@" 3<&-
 `;

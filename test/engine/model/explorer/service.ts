@@ -3,11 +3,14 @@
  * plays the same way. A step takes effect directly after its gate, and a fault can come before its response.
  */
 import { withRunHistory } from '../../../../src/app/status/run-history.ts';
+import { startWatch } from '../../../../src/app/watch/start-watch.ts';
 import { err, ok } from '../../../../src/domain/common/result.ts';
+import type { ClusterConfig } from '../../../../src/domain/observation/cluster-config.ts';
 import { createFailpoints } from '../../../../src/engine/failpoints.ts';
 import { LXD_STEP_CATALOG } from '../../../../src/engine/step-catalog.ts';
 import { releaseTable as releases } from '../../../../src/lxd/data/index.ts';
 import type { ChatPort, RenderedMessage } from '../../../../src/ports/chat.ts';
+import type { Store } from '../../../../src/ports/store.ts';
 import type { ExecOutcome, ExecRequest } from '../../../../src/ports/transport.ts';
 import type { SimulatedMember } from '../../../../src/simulator/model/types.ts';
 import { probeModel } from '../../../simulator/model-probe.ts';
@@ -42,10 +45,18 @@ const LOST: ExecOutcome = {
 
 export type Service = ReturnType<typeof startService>;
 
-export function startService(simulation: Simulation, truth: Truth, { watchEveryS }: Story) {
+/** Has Lockstep monitor the cluster by its own schedule, and post to a channel. */
+interface Channel {
+  readonly cluster: Partial<ClusterConfig>;
+  readonly slack: ChatPort;
+  /** Called whenever Lockstep has come to rest. It replaces the check of the timeline. */
+  onTurn(store: Store): Promise<void>;
+}
+
+export function startService(simulation: Simulation, truth: Truth, { watchEveryS }: Story, channel?: Channel) {
   const { world } = simulation;
   const clock = { nowMs: () => world.state.now, monotonicMs: () => world.state.now };
-  const clusters = [aCluster({ members: simulation.names })];
+  const clusters = [{ ...aCluster({ members: simulation.names }), ...channel?.cluster }];
   const store = createMemoryStore();
   const locks = createFakeLocks(clock);
   const errors: unknown[] = [];
@@ -62,7 +73,7 @@ export function startService(simulation: Simulation, truth: Truth, { watchEveryS
         signal?.removeEventListener('abort', wake);
         resolve(signal?.aborted === true ? 'aborted' : 'elapsed');
       };
-      const sleeper = { at: world.state.now + ms, wake };
+      const sleeper = { at: world.state.now + Math.round(ms), wake };
       sleepers.add(sleeper);
       signal?.addEventListener('abort', wake);
     });
@@ -154,10 +165,11 @@ export function startService(simulation: Simulation, truth: Truth, { watchEveryS
       },
       chat,
       outboxTimers: createManualTimers(),
-      holdsCards: true,
+      ...(channel === undefined ? { holdsCards: true } : { slack: channel.slack }),
       nextId,
       errors,
     });
+    if (channel !== undefined) startWatch({ ...composed.deps, prober, timers });
     return { ...composed, life };
   }
   let process = startProcess();
@@ -186,7 +198,7 @@ export function startService(simulation: Simulation, truth: Truth, { watchEveryS
       cluster.members.map(({ name }) => name),
       run?.state ?? null,
       await store.findOpenIncident(cluster.name),
-      watch.cached.state.suspicion?.keys ?? [],
+      watch.cached.state.alerts.filter(({ state }) => state === 'pending').map(({ key }) => key),
     );
   }
 
@@ -198,7 +210,7 @@ export function startService(simulation: Simulation, truth: Truth, { watchEveryS
       if (errors.length > 0) throw errors[0];
       truth.check();
       await monitor();
-      await timeline.check(store);
+      await (channel === undefined ? timeline.check(store) : channel.onTurn(store));
       if (isOver() || sleepers.size === 0) return;
       if (world.state.now > deadline) throw new Error('Lockstep never comes to rest');
       const stepMs = Math.min(MIN_PAUSE_MS, (watchEveryS ?? Infinity) * 1000);
@@ -235,6 +247,7 @@ export function startService(simulation: Simulation, truth: Truth, { watchEveryS
 
   return {
     readCards,
+    store,
     wait: (seconds: number) => complete(sleep(seconds * 1000)),
     /** Lets Lockstep work until it has sent this many more steps, or has nothing left to do. */
     proceed(steps: number): Promise<void> {

@@ -45,7 +45,7 @@ export interface Story {
 }
 
 /** Returns a function that draws integers below its argument. */
-function createRandom(seed: number): (below: number) => number {
+export function createRandom(seed: number): (below: number) => number {
   let draws = 0;
   return (below) => hash('sha256', `${seed}:${(draws += 1)}`, 'buffer').readUInt32LE() % below;
 }

@@ -1,0 +1,54 @@
+/** Posts events as JSON. It follows no redirect and reads no response body, so a receiver can only accept or refuse. */
+import { unescape as unescapeLogin } from 'node:querystring';
+import { toVisibleLine } from '../../domain/common/escape-text.ts';
+import { truncate } from '../../domain/common/truncate.ts';
+import { WEBHOOK_TEXT } from '../../messages/webhook.ts';
+import type { DeliveryResult } from '../../ports/chat.ts';
+import type { Webhook, WebhookEvent } from '../../ports/webhook.ts';
+
+const TIMEOUT_MS = 10_000;
+const MAX_TEXT_LENGTH = 500;
+/** The receiver rejects this body, and would reject it again. */
+const REJECTED_BODY = [400, 413, 422];
+
+export function createWebhook(address: string): Webhook {
+  const url = new URL(address);
+  const login = unescapeLogin(`${url.username}:${url.password}`);
+  url.username = url.password = '';
+  const headers = {
+    'content-type': 'application/json',
+    ...(login !== ':' && { authorization: `Basic ${Buffer.from(login).toString('base64')}` }),
+  };
+  return {
+    async send(event) {
+      try {
+        const signal = AbortSignal.timeout(TIMEOUT_MS);
+        const response = await fetch(url, { method: 'POST', headers, body: toBody(event), redirect: 'manual', signal });
+        await response.body?.cancel();
+        return toResult(event, response);
+      } catch (error) {
+        return { kind: 'retry', afterMs: 0, reason: WEBHOOK_TEXT.unreachable(getErrorCode(error)) };
+      }
+    },
+  };
+}
+
+/** Chat systems that accept a field `text` would turn `<!channel>` or `@all` in a quoted log line into a mention. */
+function toBody({ id, event, at, cluster, incident = null, severity = null, run = null, text }: WebhookEvent): string {
+  const inert = truncate(toVisibleLine(text), MAX_TEXT_LENGTH).replaceAll(/[<@]/g, '$&\u200b');
+  return JSON.stringify({ id, event, at: new Date(at).toISOString(), cluster, incident, severity, run, text: inert });
+}
+
+function toResult({ id }: WebhookEvent, { ok, status, headers }: Response): DeliveryResult {
+  if (ok) return { kind: 'delivered', externalId: id };
+  const reason = WEBHOOK_TEXT.refused(status);
+  if (REJECTED_BODY.includes(status)) return { kind: 'gone', reason };
+  return { kind: 'retry', afterMs: (Number(headers.get('retry-after')) || 0) * 1000, reason };
+}
+
+/** An error's message can contain the URL. */
+function getErrorCode(error: unknown): string {
+  const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
+  if (!(cause instanceof Error)) return 'Error';
+  return 'code' in cause && typeof cause.code === 'string' ? cause.code : cause.name;
+}

@@ -1,0 +1,96 @@
+/** The outbox delivers timeline entries to a webhook, here an HTTP server on loopback. */
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { json } from 'node:stream/consumers';
+import { expect, onTestFinished, test } from 'vitest';
+import { createWebhook } from '../../src/adapters/webhook/http.ts';
+import { checkWebhook } from '../../src/cli/chats.ts';
+import { createOutbox } from '../../src/outbox/outbox.ts';
+import { anEntry } from '../contract/store-fixtures.ts';
+import { createFakeTime } from '../support/fake-clock.ts';
+import { createMemoryStore } from '../support/memory-store.ts';
+import { SILENT_LOG } from '../support/silent-log.ts';
+
+/** The receiver answers with `statuses` in turn, and then with 200. */
+async function setUp(statuses: number[] = []) {
+  const received = [];
+  const server = createServer(async (request, response) => {
+    received.push({ ...(await json(request)), login: request.headers.authorization });
+    response.writeHead(statuses.shift() ?? 200, { location: '/elsewhere' }).end();
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => void server.close());
+  const url = `http://ops:p%40ss@127.0.0.1:${server.address().port}/s3cret`;
+  const [store, time, logged] = [createMemoryStore(), createFakeTime(), []];
+  const log = { ...SILENT_LOG, warn: (...line) => logged.push(line) };
+  const append = (kind, more = {}) =>
+    store.appendTimeline(
+      [anEntry('It happened.', { kind, cluster: 'prod', run: null, actor: 'lockstep', ...more })],
+      time.clock.nowMs(),
+    );
+  async function start() {
+    const outbox = createOutbox({ store, chats: new Map(), webhook: createWebhook(url), ...time, log });
+    onTestFinished(() => outbox.stop());
+    await outbox.idle();
+    return outbox;
+  }
+  return { received, server, url, time, logged, append, start };
+}
+
+test('sends each event once and in order, also across a restart, and none from before the webhook was set', async () => {
+  const { received, append, start } = await setUp();
+  await append('incident-opened');
+  const outbox = await start();
+  for (const kind of ['incident-opened', 'finding-appeared', 'approval-asked', 'run-paused']) await append(kind);
+  await append('approval-asked', { actor: 'alice' });
+  await outbox.idle();
+  await outbox.stop();
+  await append('watch-said', { says: [{ code: 'trouble', mentions: true }] });
+  for (const kind of ['watch-said', 'run-ended', 'incident-resolved']) await append(kind);
+  await start();
+  expect(received.map(({ event }) => event)).toEqual([
+    'incident.opened',
+    'run.paused',
+    'approval.requested',
+    'incident.updated',
+    'run.ended',
+    'incident.resolved',
+  ]);
+  expect(new Set(received.map(({ id }) => id)).size).toBe(6);
+  expect(received[0]).toMatchObject({
+    cluster: 'prod',
+    text: 'prod: It happened. Next: lockstep status prod',
+    login: `Basic ${btoa('ops:p@ss')}`,
+  });
+});
+
+test('retries with the same ID, follows no redirect, skips a rejected body, and never logs the URL', async () => {
+  const { received, logged, append, start } = await setUp([503, 302, 200, 400]);
+  const outbox = await start();
+  for (const kind of ['incident-opened', 'run-paused', 'run-ended']) await append(kind);
+  outbox.kick();
+  await expect.poll(() => received).toHaveLength(5);
+  expect(received.map(({ event }) => event)).toEqual([...Array(3).fill('incident.opened'), 'run.paused', 'run.ended']);
+  expect(new Set(received.slice(0, 3).map(({ id }) => id)).size).toBe(1);
+  expect(JSON.stringify(logged)).toMatch(/^(?!.*(?:s3cret|127\.0)).*HTTP 503/);
+});
+
+test('quoted text cannot mention anyone', async () => {
+  const { received, append, start } = await setUp();
+  const outbox = await start();
+  await append('incident-opened', { text: '<!channel> @all\n\u001b[2J' });
+  await outbox.idle();
+  expect(received[0].text).toContain('channel');
+  for (const active of ['<!', '@all', '\n', '\u001b']) expect(received[0].text).not.toContain(active);
+});
+
+test('doctor sends a test event, and says why it failed without showing the URL', async () => {
+  const { received, server, url, time } = await setUp([200, 403]);
+  const check = () => checkWebhook({ webhookUrl: url }, time.clock);
+  expect(await check()).toMatchObject([{ id: 'webhook', state: 'ok' }]);
+  expect(received).toMatchObject([{ event: 'test' }]);
+  expect(await check()).toMatchObject([{ state: 'fail', detail: 'The receiver answered with HTTP 403.' }]);
+  server.closeAllConnections();
+  await once(server.close(), 'close');
+  expect(JSON.stringify(await check())).toMatch(/^(?!.*(?:s3cret|127\.0)).*cannot be reached/);
+});
