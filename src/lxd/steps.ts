@@ -527,7 +527,11 @@ export const STEP_TYPES: { readonly [K in StepKind]: StepType<StepParamsOf<K>> }
     effect: 'idempotent',
     timeoutMs: shortTimeoutMs,
     trustsEarlyCheck: true,
-    buildArguments: ({ isHeld, replaces }) => ({ held: isHeld ? 'yes' : 'no', replace: replaces ? 'yes' : undefined }),
+    buildArguments: ({ isHeld, replaces, also }) => ({
+      held: isHeld ? 'yes' : 'no',
+      replace: replaces ? 'yes' : undefined,
+      also,
+    }),
   },
   /** Restores `cluster.healing_threshold` to its value from before the run. */
   'healing-back': {

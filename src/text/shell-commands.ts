@@ -20,6 +20,7 @@ export const INSPECTION_LINES: Readonly<Record<Inspection, (pkg: Packaging) => s
   listeners: () => 'sudo ss -ltnup',
   'snap-changes': () => 'snap changes lxd',
   log: (pkg) => `sudo journalctl -u ${formatUnit(pkg)} -n 100 --no-pager`,
+  unit: (pkg) => `systemctl cat --no-pager ${formatUnit(pkg)}`,
   processes: (pkg) => `ps -C ${pkg.process} -o pid,lstart,args`,
   'blocked-processes': () => "ps axo stat,pid,args | awk '/^(D|STAT)/'",
   memory: () => 'free -h',
@@ -54,6 +55,7 @@ export const COMMAND_LINES: { readonly [K in CommandKind]: (command: CommandOf<K
   'await-ready': (_, pkg) => `${formatAdmin(pkg)} waitready --timeout 180`,
   'start-shutdown-unit': (_, pkg) => `sudo systemctl start ${pkg.shutdownUnit}`,
   'enable-sockets': (_, pkg) => formatEnableCommand(pkg),
+  debug: ({ isOn }, pkg) => formatDebugSwitch(isOn ? 'on' : 'off', pkg),
 
   'apt-install': formatAptCommand,
   'install-packages': ({ packages }) => `sudo apt-get install -y ${packages.map(quote).join(' ')}`,
@@ -148,6 +150,15 @@ function formatWritePatch(patch: PatchFileParams, retryS: number | null, pkg: Pa
   const write = `printf '%s\\n' '-- lockstep manual' ${statements.join(' ')} | sudo dd status=none conv=excl of=${pkg.dataDir}/database/patch.global.sql`;
   const wait = `${formatAdmin(pkg)} waitready --timeout ${retryS}`;
   return retryS === null ? write : `for try in 1 2 3 4 5; do ${write}; ${wait} && break; done`;
+}
+
+/** The packages have no common setting for this, so a drop-in that lasts until the next boot repeats the unit's command. */
+function formatDebugSwitch(state: 'on' | 'off', { hasSnapd, service }: Packaging): string {
+  if (hasSnapd) return `sudo snap set lxd daemon.debug=${state === 'on'}`;
+  // Debian starts Incus through a script that drops its arguments.
+  const unwrap = 's,/incus/startup,/incus/incusd --group incus-admin --logfile=/var/log/incus/incus.log,';
+  const write = `c=$(systemctl cat ${service} | grep ^ExecStart=. | tail -n 1 | sed "${unwrap}"); mkdir -p $d; printf "[Service]\\nExecStart=\\n%s --debug\\n" "$c" >$d/debug.conf`;
+  return `sudo sh -ec 'd=/run/systemd/system/${service}.d; ${state === 'on' ? write : 'rm -f $d/debug.conf'}; systemctl daemon-reload'`;
 }
 
 function formatEndDaemon(waitS: number, { hasSnapd, service, commonDir }: Packaging): string {

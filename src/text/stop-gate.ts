@@ -132,8 +132,8 @@ export function formatStopNote(member: string, note: StopNote, pkg: Packaging): 
   }
 }
 
-export function formatUnheldCompanions(snaps: readonly string[]): string {
-  return `Refreshes of ${listTruncated(snaps)} are not held, and Lockstep holds only LXD. Run on every member: ${formatSnapCommand({ of: 'hold-snaps', snaps })}`;
+function formatUnheldCompanions(snaps: readonly string[]): string {
+  return `Refreshes of ${listTruncated(snaps)} are not held. Use the hold command, or run on every member: ${formatSnapCommand({ of: 'hold-snaps', snaps })}`;
 }
 
 /** Returns one line for each outcome, with the most disruptive first. */

@@ -17,6 +17,45 @@ interface Answer {
 }
 
 const ANSWERS: Readonly<Record<string, Answer>> = {
+  '5408-pool-has-no-source': {
+    findings: ['critical crash-loop-other-cause m2'],
+    says: [/no "source" property/, /debug output/, /report it with/, /^(?!.*problem named in the error)/],
+    next: /logs prod m2/,
+  },
+  'unknown-error-after-a-refresh': {
+    findings: ['critical crash-loop-other-cause m2', 'info same-count-different-version m2'],
+    says: [/m2 alone was refreshed 5 min ago/, /revision 39555.*m1 and m3 work with .*revision 39480/],
+    next: /logs prod m2/,
+  },
+  '8111-pool-creation-failed-on-one-member': {
+    findings: ['warning pool-unavailable m3'],
+    says: [/succeeded on m1 and m2 and is still pending on m3/],
+    next: /^Fix the source on m3, and create the storage pool again/,
+  },
+  'incus1449-crashes-and-comes-back': {
+    findings: ['warning daemon-crashed m2'],
+    says: [
+      /Incus on m2 has crashed 3 times in 25 min: “panic: concurrent write/,
+      /4 min ago/,
+      /restart repairs nothing/,
+    ],
+    next: /^Look for a newer Incus release/,
+  },
+  'incus2406-cluster-traffic-goes-through-the-proxy': {
+    findings: ['warning error-recurring m1,m2,m3'],
+    says: [/Failed adding member event listener client: tls/, /Every online member logs it/, /^(?!.*renew)/],
+    next: /logs prod m1/,
+  },
+  'incus2808-panic-at-start': {
+    findings: ['warning unit-failed-or-disabled m2'],
+    says: [/crashes in main\.clusterRebalanceServers/, /bug in this release/, /^(?!.*(?:database|snap))/],
+    next: /^Start Incus on m2/,
+  },
+  'incus3844-ovn-objects-are-gone': {
+    findings: ['warning network-unavailable m1,m2,m3'],
+    says: [/about 2 d \(2880 attempts\)/, /on every member/, /^(?!.*wait a minute)/],
+    next: /delete and recreate the network/,
+  },
   '15035-one-member-finds-no-leader': {
     findings: ['warning member-unresponsive m2'],
     says: [/lxc cluster list/, /m1 and m3 respond/],

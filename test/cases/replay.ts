@@ -15,7 +15,7 @@ import { planOperation } from '../../src/planner/plan-operation.ts';
 import { diagnose } from '../../src/planner/triage.ts';
 import { logPatterns, releaseTable } from '../../src/lxd/data/index.ts';
 import { parseFrame } from '../../src/lxd/parse/frame.ts';
-import { mergeLogs, parseLog } from '../../src/lxd/parse/log.ts';
+import { parseLogs } from '../../src/lxd/parse/log-history.ts';
 import { parseMember } from '../../src/lxd/parse/member.ts';
 import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { formatEvidence } from '../../src/messages/evidence.ts';
@@ -24,7 +24,7 @@ import { formatPlannerResult } from '../../src/messages/planner-result.ts';
 import { formatPlan } from '../../src/messages/plans/index.ts';
 import { formatStageTitle } from '../../src/messages/plans/stages.ts';
 import { aCluster } from '../support/cluster.ts';
-import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
+import { getPackaging } from '../../src/domain/observation/packaging.ts';
 
 const RUN = requireRunId('rcase01');
 const EXPECTED = /^# EXPECTED: (.*)$/m;
@@ -52,13 +52,9 @@ function reparseLogs(observation, logText) {
     const read = (source) => {
       const rawLines = logText[member.member]?.[source] ?? [];
       const storedLines = member.facts.log.filter((fact) => fact.source === source).map(({ text }) => text);
-      return parseLog(
-        [...new Set([...storedLines.filter((line) => !rawLines.includes(line)), ...rawLines])].join('\n'),
-        source,
-        logPatterns,
-      );
+      return [...new Set([...storedLines.filter((line) => !rawLines.includes(line)), ...rawLines])].join('\n');
     };
-    return { ...member, facts: { ...member.facts, log: mergeLogs(read('lxd.log'), read('journal')) } };
+    return { ...member, facts: { ...member.facts, ...parseLogs(read('lxd.log'), read('journal'), logPatterns) } };
   });
   return { ...observation, members };
 }
@@ -85,24 +81,25 @@ function planDefaultRecovery(observation, diagnosis) {
 
 function replayObservation(observation) {
   const diagnosis = diagnose(observation, releaseTable);
+  const pkg = getPackaging(diagnosis);
   const result = planDefaultRecovery(observation, diagnosis);
   const planned = formatPlannerResult(result);
-  const remediation = remediationData(diagnosis.remediation, SNAP_LXD);
+  const remediation = remediationData(diagnosis.remediation, pkg);
   return {
     findings: diagnosis.findings.map((finding) => ({
       kind: finding.kind,
       severity: finding.severity,
       members: finding.members,
-      title: formatFindingTitle(finding, SNAP_LXD),
-      cause: formatFindingCause(finding, SNAP_LXD),
-      next: formatInstructions(findNextStep(diagnosis.remediation, finding), SNAP_LXD),
-      evidence: finding.evidence.map((one) => `${one.member}: ${formatEvidence(one, SNAP_LXD)}`),
+      title: formatFindingTitle(finding, pkg),
+      cause: formatFindingCause(finding, pkg),
+      next: formatInstructions(findNextStep(diagnosis.remediation, finding), pkg),
+      evidence: finding.evidence.map((one) => `${one.member}: ${formatEvidence(one, pkg)}`),
     })),
     planned:
       planned.kind === 'plan'
         ? {
             strategy: planned.plan.strategy,
-            steps: planned.plan.stages.map((stage) => formatStageTitle(planned.plan, stage, SNAP_LXD)),
+            steps: planned.plan.stages.map((stage) => formatStageTitle(planned.plan, stage, pkg)),
             warnings: formatPlan(planned.plan).warnings,
             remediation,
           }

@@ -105,6 +105,7 @@ const OTHER_FAULTS: readonly ClusterObservation[] = [
 
 /** These are about snapd or the snap's files, or name two packagings on purpose. */
 const SNAP_KINDS: readonly FindingKind[] = [
+  'microcloud-skew',
   'release-fails',
   'mixed-binaries',
   'upgrade-waiting',
@@ -141,9 +142,39 @@ const NEEDS_SNAPD: readonly RunType[] = [
   'unhold',
 ];
 
-const OBSERVATIONS = [...OTHER_FAULTS, ...SCENARIOS.map(({ observation }) => observation), ...INCIDENTS].filter(
-  ({ members }) => members.every(({ facts }) => facts?.install !== 'not-a-snap'),
-);
+const LINE = {
+  pattern: 'aborted',
+  severity: 'fatal',
+  at: NOW,
+  text: 'boom',
+  said: 'boom',
+  captures: [],
+  source: 'journal',
+};
+const TROUBLED = buildObservation({
+  members: threeMemberSpecs(
+    {},
+    {
+      m1: {
+        facts: {
+          crashes: [{ at: NOW, cause: LINE, exit: LINE }],
+          logSeries: [
+            { key: 'boom', count: 60, firstAt: NOW - 600_000, lastAt: NOW, last: { ...LINE, pattern: 'trouble' } },
+          ],
+          ceph: { kind: 'silent' },
+          ovn: [{ name: 'northbound', hasLeader: false, servers: 3, silent: 0 }],
+        },
+      },
+    },
+  ),
+});
+
+const OBSERVATIONS = [
+  TROUBLED,
+  ...OTHER_FAULTS,
+  ...SCENARIOS.map(({ observation }) => observation),
+  ...INCIDENTS,
+].filter(({ members }) => members.every(({ facts }) => facts?.install !== 'not-a-snap'));
 
 function renderDiagnosis(observation: ClusterObservation) {
   const diagnosis = diagnose(observation, RELEASES);

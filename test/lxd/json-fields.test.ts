@@ -222,6 +222,19 @@ const READERS: [string, string, Record<string, unknown>, string][] = [
     { quorum_status: { quorum_names: ['a', 'b'] } },
     'ceph-not-clean',
   ],
+  [
+    'probe/services.sh',
+    'for name in m1 m2; do echo "{\\"server_name\\":\\"$name\\"}" >api-fields; is_database_leader && echo $name; done',
+    {
+      members: {
+        metadata: [
+          { server_name: 'm1', roles: ['database'] },
+          { server_name: 'm2', roles: ['database-leader'] },
+        ],
+      },
+    },
+    'm2',
+  ],
 ];
 
 test.each(READERS)(

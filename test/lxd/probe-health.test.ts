@@ -12,7 +12,7 @@ import { hasProgram } from '../support/programs.ts';
 import { TLS } from '../support/tls.ts';
 import { buildCallScript } from '../../src/lxd/program.ts';
 import { parseInstanceRecords } from '../../src/lxd/parse/instance-records.ts';
-import { parseUnheldCompanions } from '../../src/lxd/parse/snap.ts';
+import { parseServices } from '../../src/lxd/parse/services.ts';
 import { formatWarningType } from '../../src/messages/cards/listings.ts';
 import { getServerCertificate } from '../../src/simulator/model/trust.ts';
 
@@ -87,14 +87,18 @@ ${setup}`);
   });
 });
 
-test('lists the MicroCloud snaps that refresh by themselves', () => {
+test('lists the MicroCloud snaps with their versions and holds', () => {
   const text = `Name        Version  Rev   Tracking      Publisher   Notes
 microceph   19.2.0   1393  squid/stable  canonical✓  in-cohort
 microcloud  2.1.0    1144  2/stable      canonical✓  in-cohort,held
 microovn    24.03.2  667   24.03/stable  canonical✓  -
 `;
   const parts = new Map([['companions', { name: 'companions', code: 0, bytes: Buffer.from(text) }]]);
-  expect(parseUnheldCompanions(parts)).toEqual(['microceph', 'microovn']);
+  expect(parseServices(parts).companions).toEqual([
+    { name: 'microceph', version: '19.2.0', isHeld: false },
+    { name: 'microcloud', version: '2.1.0', isHeld: true },
+    { name: 'microovn', version: '24.03.2', isHeld: false },
+  ]);
 });
 
 describe('warnings, pools and networks', () => {

@@ -64,6 +64,7 @@ const ARGUMENTS: Record<string, readonly [string, RegExp]> = {
   preempts: ['other:r456def', OWNERS],
   renew: YES,
   replace: YES,
+  also: ['microceph,microovn', /^micro(?:ceph|ovn|cloud)(?:,micro(?:ceph|ovn|cloud)){0,2}$/],
   replaces: ['r456def', RUN_IDS],
   revision: ['33000', /^x?[1-9]\d*$/],
   rows: ['1,2', NUMBERS],

@@ -129,6 +129,16 @@ describe('on the snap only', () => {
       expect(runPostconditionCheck(createHeldMember(), { ...HOLD, replaces: true })).toBe('not-done');
     });
 
+    test("holds MicroCloud's snaps in the same command", () => {
+      const root = createHeldMember();
+      root.standIn(
+        'snap',
+        '[ "$*" = "refresh --hold lxd microceph microovn" ] || { [ "$1" = list ] && echo lxd 1 1 - - held; }',
+      );
+      expect(runStep(root, { ...HOLD, also: ['microceph', 'microovn'] }).status).toBe('done');
+      expect(runStep(root, HOLD).status).toBe('failed');
+    });
+
     test('fails if the hold is still there after its release', () => {
       const result = runStep(createHeldMember(), { ...HOLD, isHeld: false });
       expect(result).toMatchObject({ status: 'failed', values: { reason: 'still-held' } });

@@ -360,10 +360,20 @@ test('from LXD 6.9 on, a cluster of two can reboot only the member without a vot
   expect(listReboots(plan('reboot m2', state))).toEqual(['m2']);
 });
 
-test.each(['reboot m2', 'hold'])("%s warns that MicroCloud's other snaps can still refresh", (line) => {
-  const snap = { ...buildInput({}).observation.members[2].facts.snap, held: false };
-  const result = plan(line, { members: { m3: { facts: { snap, unheldCompanions: ['microceph'] } } } });
-  expect(describeImpact(result).warnings).toEqual([expect.stringContaining('snap refresh --hold microceph')]);
+const MICROCLOUD = {
+  members: { m3: { facts: { companions: [{ name: 'microceph', version: '19.2.0', isHeld: false }] } } },
+};
+
+test("reboot warns that MicroCloud's other snaps can still refresh", () => {
+  expect(describeImpact(plan('reboot m2', MICROCLOUD)).warnings).toEqual([
+    expect.stringContaining('snap refresh --hold microceph'),
+  ]);
+});
+
+test("hold covers MicroCloud's other snaps, even where LXD is held already", () => {
+  const result = plan('hold', MICROCLOUD);
+  expect(describeImpact(result).action).toContain('LXD and microceph');
+  expect(result.plan.stages[0].steps.find(({ member }) => member === 'm3').call).toMatchObject({ also: ['microceph'] });
 });
 
 test.each([

@@ -8,8 +8,10 @@ import { getFindingCheck, sortByCause } from '../finding/checks.ts';
 import { getFindingTraits } from '../finding/finding-kinds.ts';
 import { type Finding, createFinding } from '../finding/finding.ts';
 import { connectivityRules } from './access/connectivity.ts';
+import { checkCrashes, checkRecurringErrors } from './daemon/history.ts';
 import { contradictionRules } from './database/contradictions.ts';
 import { daemonRules } from './daemon/daemon.ts';
+import { serviceRules } from './host/services.ts';
 import { deadMemberRules, narrowToSurvivors } from './membership/dead-members.ts';
 import { deadRowRules } from './versions/dead-row.ts';
 import {
@@ -87,6 +89,8 @@ const RULES: readonly Rule[] = [
   packageRules,
   hostRules,
   healingRules,
+  checkCrashes,
+  serviceRules,
   incompleteRules,
 ];
 
@@ -129,6 +133,7 @@ function collectFindings(context: DiagnosisContext, split: readonly Finding[]): 
   findings.push(...isolationRules(context, getCutOffMembers(findings)));
   findings.push(...heartbeatRules(context, getCutOffMembers(findings)));
   findings.push(...checkUnexplainedOffline(context, getExplainedMembers(context, findings)));
+  findings.push(...checkRecurringErrors(context, findings));
   findings.push(...checkSlowDatabase(context, findings), ...instanceRules(context, findings));
   // After a split there is no single nodes table to compare the members with.
   return split.length > 0 || context.reached.some((node) => node.history === 'old' && servesDatabase(node))

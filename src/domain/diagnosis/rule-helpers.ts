@@ -119,7 +119,7 @@ export function getErrorText(line: LogFact): string {
 
 /** Returns a key for grouping the same error across members, ignoring numbers and addresses. */
 export function getErrorKey(line: LogFact): string {
-  return `${line.pattern} ${(line.said ?? '').replace(/[\d.:]+/g, '#')}`;
+  return `${line.pattern} ${line.frame ?? ''} ${(line.said ?? '').replace(/[\d.:]+/g, '#')}`;
 }
 
 export function unitEvidence(node: ReachableMember): Evidence {

@@ -36,9 +36,9 @@ export type StepParams =
   | { readonly kind: 'release-hold' }
   /**
    * Hold refreshes of the LXD snap indefinitely, or release the hold, whoever placed it. With `replaces`, the member has
-   * a hold that would expire.
+   * a hold that would expire. `also` names MicroCloud snaps that get the same setting.
    */
-  | { readonly kind: 'set-hold'; readonly isHeld: boolean; readonly replaces?: true }
+  | { readonly kind: 'set-hold'; readonly isHeld: boolean; readonly replaces?: true; readonly also?: readonly string[] }
   /**
    * Archive the database directory into the run's backup directory, and verify its size and hash. If `consistent` is
    * false, the daemon may be running and the backup is for diagnosis only.

@@ -473,6 +473,11 @@ const FINDING_TRAITS = {
   'instance-unverified': { check: null, inconclusive: true, role: 'advisory', startHazard: null, watch: 'never' },
   'instance-left-stopped': { check: null, role: 'advisory', startHazard: null },
   'database-slow': { check: null, role: 'advisory', startHazard: null, rolling: true },
+  'daemon-crashed': { check: null, role: 'advisory', startHazard: null },
+  'error-recurring': { check: null, role: 'advisory', startHazard: null },
+  'ceph-unhealthy': { check: null, role: 'advisory', startHazard: null, recoverable: false },
+  'ovn-degraded': { check: null, role: 'advisory', startHazard: null, recoverable: false },
+  'microcloud-skew': { check: null, role: 'advisory', startHazard: null, recoverable: false },
 } as const satisfies Record<string, FindingTraits>;
 
 export type FindingKind = keyof typeof FINDING_TRAITS;

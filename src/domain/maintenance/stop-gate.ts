@@ -255,8 +255,9 @@ function checkHost({ reached }: DiagnosisContext, { maintenance, member }: StopG
   };
 }
 
-export function listUnheldCompanions(members: readonly { readonly facts: MemberFacts }[]): readonly string[] {
-  return [...new Set(members.flatMap(({ facts }) => facts.unheldCompanions ?? []))];
+function listUnheldCompanions(members: readonly { readonly facts: MemberFacts }[]): readonly string[] {
+  const snaps = members.flatMap(({ facts }) => facts.companions ?? []);
+  return [...new Set(snaps.filter(({ isHeld }) => !isHeld).map(({ name }) => name))];
 }
 
 function toRef({ project, name }: InstanceRef): InstanceRef {

@@ -47,6 +47,22 @@ export interface FailureLine {
   readonly tool: string | null;
   /** Set if the start failed because it needs these storage pools. */
   readonly pools?: readonly UnavailableResource[];
+  /** The function in which the daemon crashed. Untrusted member output. */
+  readonly frame?: string;
+  /** The latest change on the member, if it was in the last day. `isAlone`: no working member had it too. */
+  readonly changed?: {
+    readonly what: 'refresh' | 'package' | 'boot';
+    readonly agoMs: number;
+    readonly isAlone: boolean;
+  };
+  readonly differs?: BuildDifference;
+}
+
+/** A member's build, and the different one of the members that work. Both are untrusted member output. */
+export interface BuildDifference {
+  readonly own: string;
+  readonly working: string;
+  readonly members: readonly MemberName[];
 }
 
 /** The revision that the members ran before their last refresh. */
@@ -93,6 +109,22 @@ interface DaemonFindingParams {
     | { readonly of: 'not-after-reboot' }
     | { readonly of: 'broken'; readonly revision: string };
   'socket-missing': NoParams;
+  /** `said`, `frame` and `pattern` are those of the last crash. The first two are untrusted member output. */
+  'daemon-crashed': {
+    readonly count: number;
+    readonly withinMs: number;
+    readonly agoMs: number;
+    readonly said: string;
+    readonly frame: string | null;
+    readonly pattern: string;
+  };
+  /** `others` are the online members that do not log it. `said` is untrusted member output. */
+  'error-recurring': {
+    readonly said: string;
+    readonly count: number;
+    readonly forMs: number;
+    readonly others: readonly MemberName[];
+  };
   'crash-loop-other-cause': { readonly line: FailureLine | null };
   'raft-damaged': {
     /** The error text if it is the same on all members. Untrusted member output. */
@@ -159,9 +191,30 @@ export interface UnavailableResource {
   readonly source: string | null;
 }
 
+export interface ResourceFailure {
+  readonly resources: readonly UnavailableResource[];
+  /** For a failed creation, the members on which it succeeded. */
+  readonly createdOn?: readonly MemberName[];
+  /** Set once retrying has not helped for a while. `isEverywhere`: on any of several online members. */
+  readonly lasting?: { readonly attempts: number; readonly isEverywhere: boolean };
+}
+
 interface ResourceFindingParams {
-  'pool-unavailable': { readonly resources: readonly UnavailableResource[] };
-  'network-unavailable': { readonly resources: readonly UnavailableResource[] };
+  /** `problems` is empty if Ceph did not answer. Untrusted member output. */
+  'ceph-unhealthy': { readonly via: MemberName; readonly problems: readonly string[] };
+  'ovn-degraded': {
+    readonly via: MemberName;
+    readonly databases: readonly string[];
+    readonly servers: number;
+    readonly missing: number;
+    readonly hasQuorum: boolean;
+  };
+  'microcloud-skew': {
+    readonly snap: string;
+    readonly versions: readonly { readonly version: string; readonly members: readonly MemberName[] }[];
+  };
+  'pool-unavailable': ResourceFailure;
+  'network-unavailable': ResourceFailure;
   /** `entities` and `said` are untrusted member output. */
   'lxd-warning': {
     readonly type: 'autostart-failed' | 'certificate-update-failed';
@@ -396,7 +449,14 @@ interface MembershipFindingParams {
   'not-clustered':
     | { readonly of: 'alone' }
     /** The other configured members form a cluster, which has no row for this one. */
-    | { readonly of: 'not-joined'; readonly serving: readonly MemberName[] }
+    | {
+        readonly of: 'not-joined';
+        readonly serving: readonly MemberName[];
+        /** Set if its version keeps it from joining. */
+        readonly differs?: BuildDifference;
+        /** The last error in its log. Untrusted member output. */
+        readonly said?: string;
+      }
     /** LXD was reinstalled on the member, and the cluster still has its row in the nodes table. */
     | { readonly of: 'empty'; readonly serving: readonly MemberName[] };
   /** `running`: the removed members whose daemon is not stopped. */

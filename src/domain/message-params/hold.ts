@@ -10,7 +10,7 @@ export interface HoldTypes {
     readonly changed: Members;
     /** The members that already have the requested setting. */
     readonly unchanged: Members;
-    /** The MicroCloud snaps that may still refresh themselves. */
+    /** The MicroCloud snaps whose hold the plan changes too. */
     readonly companions?: readonly string[];
   };
 }

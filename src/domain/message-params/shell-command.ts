@@ -10,6 +10,7 @@ export type Inspection =
   | 'listeners'
   | 'snap-changes'
   | 'log'
+  | 'unit'
   | 'processes'
   | 'blocked-processes'
   | 'memory'
@@ -33,6 +34,8 @@ export type ShellCommand =
   | { readonly of: 'enable-sockets' | 'enable-snap' | 'rewrite-units' | 'start-shutdown-unit' }
   | { readonly of: 'hold-refreshes' | 'unblock-store' | 'stop-activation' | 'restart-snapd' }
   | { readonly of: 'release-hold' | 'release-system-hold' | 'restore-cohort' | 'refresh-snapd' | 'use-host-zfs' }
+  /** Applies from the daemon's next start. */
+  | { readonly of: 'debug'; readonly isOn: boolean }
   | { readonly of: 'hold-snaps'; readonly snaps: readonly string[] }
   | { readonly of: 'install-base'; readonly base: string }
   | { readonly of: 'install-packages'; readonly packages: readonly string[] }

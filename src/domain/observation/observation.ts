@@ -5,6 +5,7 @@
  */
 import type { ClusterName, MemberName } from '../common/ids.ts';
 import type { Member } from './cluster-config.ts';
+import type { ServiceFacts } from './service-facts.ts';
 
 /**
  * Whether a member responded to the probe, and if not, why. Only `answered` comes with facts. `garbled` means that the
@@ -288,6 +289,28 @@ export interface LogFact {
   readonly said: string | null;
   readonly captures: readonly string[];
   readonly source: 'lxd.log' | 'journal';
+  /** For a crash, the first function of its stack trace outside the Go runtime. Untrusted member output. */
+  readonly frame?: string;
+}
+
+/** The newest series of log lines that have the same message, apart from its variable parts. */
+export interface LogSeries {
+  /** The ID of a known pattern, or else the message without its variable parts. */
+  readonly key: string;
+  readonly count: number;
+  /** On the member's clock. */
+  readonly firstAt: number;
+  readonly lastAt: number;
+  readonly last: LogFact;
+}
+
+/** An end of a daemon that was ready, and that nobody had asked systemd to stop. */
+export interface Crash {
+  /** On the member's clock. */
+  readonly at: number;
+  /** The line that gives the cause, if there is one. */
+  readonly cause: LogFact | null;
+  readonly exit: LogFact;
 }
 
 export interface InstanceFacts {
@@ -436,6 +459,8 @@ export interface ResourceFacts {
    * that its creation has not finished or has failed.
    */
   readonly state: 'created' | 'pending' | 'errored' | 'unavailable' | 'unknown';
+  /** Set if it is pending on this member because its creation has failed. */
+  readonly hasFailed?: true;
   /** LXD's error if it is unavailable. Untrusted member output. */
   readonly error: string | null;
   /** The driver of a storage pool, such as `dir` or `zfs`. */
@@ -539,7 +564,7 @@ export function isSupported(install: MemberFacts['install']): boolean {
   return install === 'snap' || install === 'package';
 }
 
-export interface MemberFacts {
+export interface MemberFacts extends ServiceFacts {
   /** Absent if it could not be read, and in observations from older Lockstep versions. */
   readonly program?: ProgramFacts;
   readonly hostname: string | null;
@@ -576,8 +601,6 @@ export interface MemberFacts {
   readonly isCohortDue?: true;
   /** Maps each revision that snapd retains to its version. Absent if none could be read. */
   readonly keptVersions?: Readonly<Record<string, string>>;
-  /** The MicroCloud snaps on the host whose refreshes are not held. Absent if there are none. */
-  readonly unheldCompanions?: readonly string[];
   /** Null if nothing is staged. Absent in observations from Lockstep versions without staging. */
   readonly staged?: StagedFacts | null;
   readonly process: ProcessFacts | null;
@@ -622,6 +645,13 @@ export interface MemberFacts {
   readonly clustered: boolean | null;
   /** Oldest first. */
   readonly log: readonly LogFact[];
+  /** The errors that the daemon's log repeats. Absent if there are none. */
+  readonly logSeries?: readonly LogSeries[];
+  /** Oldest first. Absent if the journal shows none, or was not read. */
+  readonly crashes?: readonly Crash[];
+  /** Read only if the daemon is not ready: how long the host has been up, and when a package's daemon was installed. */
+  readonly uptimeMs?: number;
+  readonly installedAt?: number;
   readonly instances: InstanceFacts | null;
   readonly lxcfsPid: number | null;
   /** The member's lock file. Null if there is none or it could not be read. */

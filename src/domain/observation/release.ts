@@ -29,7 +29,7 @@ export interface ReleaseTable {
  * string without a release, such as `git-1a2b3c4`.
  */
 export function parseReleaseVersion(snapVersion: string): string | null {
-  const match = /^(\d+\.\d+(?:\.\d+)?)(?:[-+ ~].*)?$/.exec(snapVersion.trim());
+  const match = /^(?:\d+:)?(\d+\.\d+(?:\.\d+)?)(?:[-+ ~].*)?$/.exec(snapVersion.trim());
   return match?.[1] ?? null;
 }
 

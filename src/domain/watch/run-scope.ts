@@ -104,6 +104,9 @@ export function isAnnounced(
   const covers = (member: MemberName, effect: Effect): boolean =>
     EFFECTS.indexOf(members.get(member) ?? 'instances') >= EFFECTS.indexOf(effect) && members.has(member);
   const isAlone = [...down].every((member) => covers(member, 'daemon'));
+  // The servers of Ceph and OVN go down with their host, and the run waits for them before it goes on.
+  if (kind === 'ceph-unhealthy' || kind === 'ovn-degraded')
+    return finding.severity !== 'critical' && [...members.values()].includes('host');
   const check = getFindingCheck(finding);
   if (changesVersions && (check === 'versions' || check === 'snap' || kind === 'patch-left-over')) return isAlone;
   if (CONSEQUENCES.has(kind) && isAlone && [...members.keys()].some((member) => covers(member, 'daemon'))) return true;

@@ -57,3 +57,25 @@ export function looksLikeError(line: string, source: 'lxd.log' | 'journal'): boo
   const text = line.slice(prefix.length);
   return prefix.includes(' systemd[') ? false : !NOISE.test(text) && ERROR_KEYWORDS.test(text);
 }
+
+/** Returns the first function outside the Go runtime in the stack trace with which these journal lines begin. */
+export function findStackFrame(lines: readonly string[]): string | null {
+  const texts = lines.map((line) => line.slice(0, 500).replace(JOURNAL_PREFIX, ''));
+  const start = texts.slice(0, 8).findIndex((text) => /^goroutine \d/.test(text));
+  const end = lines.findIndex((line) => line.includes(' systemd['));
+  if (start < 0 || (end >= 0 && end < start)) return null;
+  const names = texts
+    .slice(start, end < 0 ? undefined : end)
+    .flatMap((text) => /^(\S+\.\S+)\([^()]*\)$/.exec(text)?.[1] ?? []);
+  const name = names.find((one) => !/^(?:runtime|internal|sync|reflect|syscall)[./]/.test(one));
+  return name === undefined ? null : clipText(name.slice(name.lastIndexOf('/') + 1));
+}
+
+/** Returns a structured line's message followed by its error, or null if it reports no problem of the daemon. */
+export function extractProblem(line: string): string | null {
+  const [message, error] = [MESSAGE_VALUE.exec(line)?.[1], ERROR_VALUE.exec(line)?.[1]];
+  // A warning without an error is a notice, and one about an instance is repeated by every client that lists it.
+  const isWarning = error !== undefined && /\b(?:level=warning|lvl=warn) /.test(line) && !/ instance=/.test(line);
+  if (message === undefined || !(isWarning || ERROR_LEVEL.test(line) || /timed out/.test(message))) return null;
+  return (error === undefined ? message : `${message}: ${error}`).replaceAll('\\"', '"');
+}

@@ -6,7 +6,7 @@
 import { redactSecrets } from '../../domain/common/redact-secrets.ts';
 import type { LogFact } from '../../domain/observation/observation.ts';
 import { clipText, splitLines } from './bytes.ts';
-import { extractLogMessage, looksLikeError } from './log-message.ts';
+import { extractLogMessage, findStackFrame, looksLikeError } from './log-message.ts';
 import { parseTime } from './times.ts';
 
 export interface LogMatcher {
@@ -15,8 +15,8 @@ export interface LogMatcher {
   readonly severity: string;
 }
 
-const MAX_LINE_LENGTH = 2000;
-const MAX_LINES = 4000;
+export const MAX_LINE_LENGTH = 2000;
+export const MAX_LINES = 4000;
 const MAX_MATCHES_PER_PATTERN = 12;
 
 /**
@@ -29,7 +29,7 @@ const LXD_TIME_FORMATS: readonly RegExp[] = [
 ];
 const JOURNAL_TIME = /^(\d{4}-\d{2}-\d{2}T\S{8,25}) /;
 
-function parseLineTime(line: string, source: LogFact['source']): number | null {
+export function parseLineTime(line: string, source: LogFact['source']): number | null {
   const candidates = source === 'journal' ? [JOURNAL_TIME, ...LXD_TIME_FORMATS] : LXD_TIME_FORMATS;
   for (const pattern of candidates) {
     const text = pattern.exec(line)?.[1];
@@ -49,7 +49,7 @@ const LAST_LINE = { id: 'last_line', severity: 'info', captures: [] };
 /** The severity of an error that LXD survives. Its text can quote a cause that would be fatal elsewhere. */
 const SURVIVED = 'degraded';
 
-function parseLogLine(
+export function parseLogLine(
   line: string,
   source: LogFact['source'],
   patterns: readonly LogMatcher[],
@@ -85,14 +85,21 @@ function parseLogLine(
 export function parseLog(text: string, source: LogFact['source'], patterns: readonly LogMatcher[]): readonly LogFact[] {
   const matchCounts = new Map<string, number>();
   const newestFirst: LogFact[] = [];
-  for (const [indexFromEnd, line] of splitLines(text).slice(-MAX_LINES).toReversed().entries()) {
-    for (const fact of parseLogLine(line, source, patterns, indexFromEnd === 0)) {
+  const lines = splitLines(text).slice(-MAX_LINES);
+  for (let index = lines.length - 1; index >= 0; index -= 1) {
+    for (const fact of parseLogLine(lines[index] ?? '', source, patterns, index === lines.length - 1)) {
       const count = matchCounts.get(fact.pattern) ?? 0;
       matchCounts.set(fact.pattern, count + 1);
-      if (count < MAX_MATCHES_PER_PATTERN) newestFirst.push(fact);
+      if (count < MAX_MATCHES_PER_PATTERN) newestFirst.push(withFrame(fact, lines, index));
     }
   }
   return newestFirst.reverse();
+}
+
+/** Adds the stack frame to a crash, which is the line with this index. */
+export function withFrame(fact: LogFact, lines: readonly string[], index: number): LogFact {
+  const frame = fact.pattern === 'aborted' ? findStackFrame(lines.slice(index + 1, index + 40)) : null;
+  return frame === null ? fact : { ...fact, frame };
 }
 
 /** Merges log facts chronologically. A line without a timestamp stays after the line that precedes it in its source. */

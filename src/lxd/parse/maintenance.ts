@@ -117,7 +117,7 @@ function readOvn(parts: ProbeParts): Reading<readonly OvnDatabase[]> {
   return ok([north.value, south.value].filter((database) => database !== null));
 }
 
-function readOvnDatabase(parts: ProbeParts, part: string, name: OvnDatabaseName): Reading<OvnDatabase | null> {
+export function readOvnDatabase(parts: ProbeParts, part: string, name: OvnDatabaseName): Reading<OvnDatabase | null> {
   const text = readPart(parts, part);
   if (!text.ok) {
     return /is not a valid command/.test(text.error) ? ok({ kind: 'standalone', name }) : text;

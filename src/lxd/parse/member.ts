@@ -13,27 +13,23 @@ import type { ReleaseTable } from '../../domain/observation/release.ts';
 import { parseApi, parseClusterList, parseNotReadyReason, parseReady } from './api.ts';
 import { parseBinaries, parseMachine, type BinariesFacts, type MeasuredBinary } from './binary.ts';
 import { parseAutostart } from './autostart.ts';
-import { decodeText } from './bytes.ts';
+import { decodeText, parseCount } from './bytes.ts';
 import { parseCertificates } from './certificates.ts';
 import { parseConnectivity } from './connectivity.ts';
 import { parseDatabases } from './database.ts';
 import { parseDisk, parseFiles, parseStopScript, type FileFacts } from './files.ts';
 import type { ProbeFrame } from './frame.ts';
 import { toLockFacts } from './lease.ts';
-import { mergeLogs, parseLog, type LogMatcher } from './log.ts';
-import type { Parsed, ProbeParts } from './part.ts';
+import { parseLogs } from './log-history.ts';
+import type { LogMatcher } from './log.ts';
+import { getPartText, type Parsed, type ProbeParts } from './part.ts';
 import { parseProcesses, parseProcessStatus, type ProcessTable } from './processes.ts';
 import { parseProgram } from './program.ts';
 import { parseResources } from './resources.ts';
-import {
-  parseKeptVersions,
-  parseSnapChanges,
-  parseSnapList,
-  parseStoreBlock,
-  parseUnheldCompanions,
-  withHolds,
-} from './snap.ts';
+import { parseServices } from './services.ts';
+import { parseKeptVersions, parseSnapChanges, parseSnapList, parseStoreBlock, withHolds } from './snap.ts';
 import { parseStaged } from './staged.ts';
+import { computeAgeMs } from './times.ts';
 import { parseUnit, parseUnitLoad } from './unit.ts';
 import { findRecordsFailure, parseInstanceRecords } from './instance-records.ts';
 import { parsePackageFacts, parsePackaging } from './packaging.ts';
@@ -128,13 +124,19 @@ function findLxcfsPid(files: FileFacts | null, table: ProcessTable | null): numb
   return table.lxcfs.find((pid) => pid === listed) ?? table.ownLxcfs.at(-1) ?? null;
 }
 
-function parseLogs(parts: ProbeParts, patterns: readonly LogMatcher[]): MemberFacts['log'] {
-  const log = parts.get('log');
-  const journal = parts.get('journal');
-  return mergeLogs(
-    log === undefined ? [] : parseLog(decodeText(log.bytes), 'lxd.log', patterns),
-    journal?.code !== 0 ? [] : parseLog(decodeText(journal.bytes), 'journal', patterns),
+function readLogs(parts: ProbeParts, patterns: readonly LogMatcher[]): ReturnType<typeof parseLogs> {
+  const [log, journal] = [parts.get('log'), parts.get('journal')];
+  return parseLogs(
+    log === undefined ? '' : decodeText(log.bytes),
+    journal?.code === 0 ? decodeText(journal.bytes) : '',
+    patterns,
   );
+}
+
+function parseRecentChanges(parts: ProbeParts): Pick<MemberFacts, 'uptimeMs' | 'installedAt'> {
+  const [uptimeMs, installed] = [computeAgeMs(parts, 0), getPartText(parts, 'installed')];
+  const installedS = installed.ok ? parseCount(installed.value.trim()) : null;
+  return { ...(uptimeMs !== null && { uptimeMs }), ...(installedS !== null && { installedAt: installedS * 1000 }) };
 }
 
 /** Returns the name of the member's own row in the nodes table. A standalone server has a single row, `none`. */
@@ -149,7 +151,6 @@ function addOptionalFacts(facts: MemberFacts, parts: ProbeParts): MemberFacts {
   const notReadyReason = parseNotReadyReason(parts);
   const certificates = parseCertificates(parts);
   const connectivity = parseConnectivity(parts, facts.raft, facts.clusterAddress);
-  const unheldCompanions = parseUnheldCompanions(parts);
   const records = parseInstanceRecords(parts, getPackaging(facts).forkedFrom ?? facts.api?.version ?? null);
   const resources = facts.nodes?.source === 'live' ? parseResources(parts, findOwnName(facts)) : null;
   return {
@@ -159,7 +160,7 @@ function addOptionalFacts(facts: MemberFacts, parts: ProbeParts): MemberFacts {
     ...(certificates === null ? {} : { certificates }),
     ...(connectivity === null ? {} : { connectivity }),
     ...(records === null ? {} : { records }),
-    ...(unheldCompanions.length === 0 ? {} : { unheldCompanions }),
+    ...parseServices(parts),
     ...(resources?.ok === true ? resources.value : {}),
     ...(resources?.ok === false
       ? { warnings: null, pools: null, networks: null, failedParts: [...facts.failedParts, resources.error] }
@@ -221,7 +222,8 @@ export function parseMember(frame: ProbeFrame, context: ParseContext): ParsedMem
     clusterCertificate: files?.clusterCertificate ?? null,
     autostart: parseAutostart(parts),
     clustered,
-    log: parseLogs(parts, context.patterns),
+    ...readLogs(parts, context.patterns),
+    ...(ready !== 'ready' && parseRecentChanges(parts)),
     instances: table?.instances ?? null,
     lxcfsPid: findLxcfsPid(files, table),
     lacks: files?.lacks ?? null,

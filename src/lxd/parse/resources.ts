@@ -73,6 +73,9 @@ function listResources(rows: readonly Row[], kind: 'pool' | 'network'): readonly
       .filter((row) => row.kind === 'warning' && WARNING_TYPES.get(row.type) === `${kind}-unavailable`)
       .map((row) => [getResourceKey(row), row]),
   );
+  const errored = new Set(
+    rows.filter((row) => row.kind === kind && row.member === '' && row.state === '2').map(getResourceKey),
+  );
   // The member's own row replaces the cluster-wide one.
   const ordered = rows.filter((row) => row.kind === kind).toSorted((a, b) => a.member.length - b.member.length);
   return [...new Map(ordered.map((row) => [getResourceKey(row), row]))].map(([key, row]) => {
@@ -83,6 +86,7 @@ function listResources(rows: readonly Row[], kind: 'pool' | 'network'): readonly
       project: kind === 'pool' ? null : row.project,
       state: failure === undefined ? (RESOURCE_STATES[parseCount(row.state) ?? -1] ?? 'unknown') : 'unavailable',
       error: failure?.message ?? null,
+      ...(row.member !== '' && errored.has(key) ? { hasFailed: true } : {}),
       ...(kind === 'pool' ? { driver: row.type } : {}),
       ...(kind === 'network' && row.type === OVN_NETWORK_TYPE ? { isOvn: true } : {}),
       ...(source === '' ? {} : { source }),

@@ -142,11 +142,3 @@ export function parseStoreBlock(parts: ProbeParts): { readonly opensAt: number |
   const [, day, time] = /^OnCalendar=(\S+) (\S+) UTC$/m.exec(timer.ok ? timer.value : '') ?? [];
   return { opensAt: day === undefined ? null : parseTime(`${day}T${time}Z`) };
 }
-
-/** Lists the MicroCloud snaps that `snap list` does not show as held. */
-export function parseUnheldCompanions(parts: ProbeParts): readonly string[] {
-  const text = getPartText(parts, 'companions');
-  return (text.ok ? text.value.split('\n') : []).flatMap((line) =>
-    /\bheld\b\S*\s*$/.test(line) ? [] : (/^micro(?:ceph|ovn|cloud)(?= )/.exec(line)?.[0] ?? []),
-  );
-}

@@ -2,7 +2,7 @@
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { formatDuration } from '../../text/time.ts';
 import { listTruncated, quoteOutput, joinSentences, inflect } from '../../text/grammar.ts';
-import { explainStartupError } from './startup-errors.ts';
+import { explainStartupError, formatCircumstances } from './startup-errors.ts';
 import type { FindingText, FindingMessages } from './types.ts';
 import type { FindingData } from '../../domain/message-params/finding-params.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
@@ -61,7 +61,7 @@ export const DAEMON_FINDING_MESSAGES: FindingMessages<DaemonFindingKind> = {
     const count = members.length;
     switch (says.of) {
       case 'given-up':
-        return formatFailedUnit(names, says, pkg);
+        return formatFailedUnit(members, says, pkg);
       case 'switched-off':
         return {
           title: `${pkg.product} is disabled on ${names}`,
@@ -99,12 +99,15 @@ export const DAEMON_FINDING_MESSAGES: FindingMessages<DaemonFindingKind> = {
           `Lockstep does not offer a recovery without a confirmed cause.`,
       };
     }
-    const reason = explainStartupError(line, pkg);
     return {
       title: `${headline}: ${quoteOutput(line.said)}`,
-      cause:
-        `${pkg.product} fails to start on ${names}: ${reason}. ` +
-        `This is not version skew, so changing the recorded API extension counts would not help and Lockstep does not offer it.`,
+      cause: joinSentences(
+        `${pkg.product} fails to start on ${names}: ${explainStartupError(line, pkg, members.length)}.`,
+        formatCircumstances(members[0] ?? '', line),
+        pkg.comparesExtensionCount
+          ? 'This is not version skew, so changing the recorded API extension counts would not help and Lockstep does not offer it.'
+          : null,
+      ),
     };
   },
 
@@ -165,8 +168,9 @@ function formatHangCause(at: 'networks' | 'storage', pkg: Packaging): string {
 
 type FailedUnitParams = Extract<FindingData<'unit-failed-or-disabled'>['says'], { readonly of: 'given-up' }>;
 
-function formatFailedUnit(names: string, { why, line }: FailedUnitParams, pkg: Packaging): FindingText {
-  const failure = why === 'line' && line !== null ? explainStartupError(line, pkg) : null;
+function formatFailedUnit(members: readonly string[], { why, line }: FailedUnitParams, pkg: Packaging): FindingText {
+  const names = listTruncated(members);
+  const failure = why === 'line' && line !== null ? explainStartupError(line, pkg, members.length) : null;
   const cause = joinSentences(
     ...(pkg.crashLoops
       ? [
@@ -182,6 +186,7 @@ function formatFailedUnit(names: string, { why, line }: FailedUnitParams, pkg: P
       : why === 'unread'
         ? 'The log lines that Lockstep read do not show why it failed.'
         : 'The most recent fatal line in the log shows why it failed.',
+    failure === null || line === null ? null : formatCircumstances(members[0] ?? '', line),
   );
   const failed = pkg.crashLoops
     ? `systemd gave up restarting ${pkg.product} on ${names}`

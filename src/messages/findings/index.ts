@@ -5,6 +5,7 @@
 import type { Finding } from '../../domain/finding/finding.ts';
 import type { FindingData, FindingTitleData } from '../../domain/message-params/finding-params.ts';
 import { CERTIFICATE_FINDING_MESSAGES } from './certificates.ts';
+import { DAEMON_HISTORY_MESSAGES } from './daemon-history.ts';
 import { RESOURCE_FINDING_MESSAGES } from './resources.ts';
 import { DAEMON_FINDING_MESSAGES } from './daemon.ts';
 import { DEAD_MEMBER_FINDING_MESSAGES } from './dead-members.ts';
@@ -13,6 +14,7 @@ import { INCOMPLETE_FINDING_MESSAGES } from './incomplete-probe.ts';
 import { LEFTOVER_FINDING_MESSAGES } from './leftovers.ts';
 import { PROGRAM_FINDING_MESSAGES } from './member-program.ts';
 import { MEMBERSHIP_FINDING_MESSAGES } from './membership.ts';
+import { SERVICE_FINDING_MESSAGES } from './services.ts';
 import { UPDATE_FINDING_MESSAGES } from './update-findings.ts';
 import { QUORUM_FINDING_MESSAGES } from './quorum.ts';
 import { CONNECTIVITY_FINDING_MESSAGES } from './connectivity.ts';
@@ -44,6 +46,7 @@ const FINDING_MESSAGES: FindingMessages<FindingData['kind']> = {
   ...SCHEMA_FINDING_MESSAGES,
   ...QUORUM_FINDING_MESSAGES,
   ...DAEMON_FINDING_MESSAGES,
+  ...DAEMON_HISTORY_MESSAGES,
   ...CONNECTIVITY_FINDING_MESSAGES,
   ...PROGRAM_FINDING_MESSAGES,
   ...MEMBERSHIP_FINDING_MESSAGES,
@@ -54,6 +57,7 @@ const FINDING_MESSAGES: FindingMessages<FindingData['kind']> = {
   ...HOST_FINDING_MESSAGES,
   ...CERTIFICATE_FINDING_MESSAGES,
   ...RESOURCE_FINDING_MESSAGES,
+  ...SERVICE_FINDING_MESSAGES,
   ...INSTANCE_FINDING_MESSAGES,
   ...INCOMPLETE_FINDING_MESSAGES,
   ...STUCK_DAEMON_MESSAGES,

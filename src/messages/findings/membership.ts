@@ -1,7 +1,8 @@
 /** Messages for findings about hosts that are not working members: uninstalled, standalone, joining or evacuated. */
 import type { FindingData } from '../../domain/message-params/finding-params.ts';
-import { listTruncated, inflect, formatReported } from '../../text/grammar.ts';
+import { formatReported, inflect, listTruncated, quoteOutput } from '../../text/grammar.ts';
 import { formatDuration } from '../../text/time.ts';
+import { formatDifference } from './startup-errors.ts';
 import type { FindingMessages, FindingText } from './types.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 
@@ -38,6 +39,10 @@ export const MEMBERSHIP_FINDING_MESSAGES: FindingMessages<MembershipFindingKind>
         title: `${names} ${inflect(members.length, 'has', 'have')} not joined the cluster`,
         cause:
           `${pkg.product} on ${names} is not clustered, and the cluster does not list it. ` +
+          (says.differs === undefined
+            ? ''
+            : `It cannot join until it has the cluster's version: ${formatDifference(names, says.differs)} `) +
+          (says.said === undefined ? '' : `Its last error about the cluster was ${quoteOutput(says.said)}. `) +
           `Either it has never joined, its join failed, or it was removed. Joining erases the instances and settings of the ${pkg.product} that joins. ${LEFTOVER_CERTIFICATE}`,
       };
     }

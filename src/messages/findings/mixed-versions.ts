@@ -20,7 +20,7 @@ export const VERSION_FINDING_MESSAGES: FindingMessages<VersionFindingKind> = {
         : `Healthy: all ${count} members run ${formatBuild(runs)}`,
     cause:
       `All members are online and run the same ${pkg.product} version, which matches the cluster database. ` +
-      `Any member can restart without waiting for the others.`,
+      `No member would wait for another version after a restart.`,
   }),
 
   'mixed-binaries': ({ members, says }, pkg) => {

@@ -1,15 +1,14 @@
 /** Messages for findings about storage pools, networks and LXD's own warnings. */
-import type { UnavailableResource } from '../../domain/message-params/finding-params.ts';
+import type { ResourceFailure, UnavailableResource } from '../../domain/message-params/finding-params.ts';
 import { formatReported, inflect, joinSentences, listTruncated, quoteOutput } from '../../text/grammar.ts';
+import { formatDuration } from '../../text/time.ts';
 import type { FindingMessages, FindingText } from './types.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 
 export const RESOURCE_FINDING_MESSAGES: FindingMessages<'pool-unavailable' | 'network-unavailable' | 'lxd-warning'> = {
-  'pool-unavailable': ({ members, says: { resources } }, pkg) =>
-    formatUnavailable(members, resources, 'Storage pool', pkg),
+  'pool-unavailable': ({ members, says }, pkg) => formatUnavailable(members, says, 'Storage pool', pkg),
 
-  'network-unavailable': ({ members, says: { resources } }, pkg) =>
-    formatUnavailable(members, resources, 'Network', pkg),
+  'network-unavailable': ({ members, says }, pkg) => formatUnavailable(members, says, 'Network', pkg),
 
   'lxd-warning': ({ members, says: { type, entities, said } }, pkg) => {
     const names = listTruncated(members);
@@ -29,7 +28,7 @@ export const RESOURCE_FINDING_MESSAGES: FindingMessages<'pool-unavailable' | 'ne
 
 function formatUnavailable(
   members: readonly string[],
-  resources: readonly UnavailableResource[],
+  { resources, createdOn, lasting }: ResourceFailure,
   noun: string,
   pkg: Packaging,
 ): FindingText {
@@ -39,13 +38,27 @@ function formatUnavailable(
   const said = resources.find((resource) => resource.said !== null)?.said ?? null;
   const retried = resources.filter(({ isErrored }) => !isErrored);
   const them = inflect(count, 'it', 'them');
+  if (createdOn !== undefined) {
+    return {
+      title: `${subject} could not be created on ${names}`,
+      cause: `The creation succeeded on ${listTruncated(createdOn)} and is still pending on ${names}. No instance can use ${them} on any member, and ${pkg.product} does not try again.`,
+    };
+  }
+  const history =
+    lasting === undefined
+      ? null
+      : `${pkg.product} has retried every minute for about ${formatDuration(lasting.attempts * 60_000)} (${lasting.attempts} attempts), so waiting does not help.` +
+        (lasting.isEverywhere
+          ? ' The failure is on every member, so the definition or the service behind it is at fault.'
+          : '');
   return {
     title: `${subject} ${inflect(count, 'is', 'are')} unavailable on ${names}${said === null ? '' : `: ${quoteOutput(said)}`}`,
     cause: joinSentences(
       `${pkg.product} is online on ${names}, but no instance that uses ${them} can start there.`,
       retried.length === 0
         ? `${pkg.product} failed to create ${them} and does not try again.`
-        : `${pkg.product} retries every minute and continues by itself once the cause is fixed, so it needs no restart.`,
+        : (history ??
+            `${pkg.product} retries every minute and continues by itself once the cause is fixed, so it needs no restart.`),
     ),
   };
 }

@@ -21,7 +21,7 @@ const REFUSAL_MESSAGES: RefusalMessages<RefusalParams['of']> = {
       case 'sentence':
         return `${title}.`;
       case 'what-is-wrong':
-        return `A recovery corrects recorded API extension counts, and none is known to be wrong. The actual problem: ${title}.`;
+        return `${title}. A recovery corrects recorded API extension counts, and none is known to be wrong.`;
       default:
         return assertNever(as);
     }

@@ -24,7 +24,7 @@ export function withFindingMessages(context: PlannerContext, reasons: readonly R
   const cause = findLeadingCause(context);
   const [first] = worded;
   if (cause === null || first === undefined || worded.every(({ code }) => NOT_A_FAULT.has(code))) return worded;
-  const faults = worded.filter((reason) => !ABOUT_THE_PATCH.has(reason.code));
+  const faults = worded.filter(({ code, says }) => !ABOUT_THE_PATCH.has(code) && says.of !== 'packaging-lacks');
   const own = getFindingTraits(cause.kind).refusal;
   const explained = worded.find((reason) => reason.code === own || getFinding(reason) === cause);
   const code = explained?.code ?? (faults.length === 0 ? first.code : null);

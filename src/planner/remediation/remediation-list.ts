@@ -64,6 +64,8 @@ const NEVER_MERGED: ReadonlySet<RemediationAction> = new Set([
   'change-version',
   'investigate',
   'stop-instance-copy',
+  'fix-storage-pool',
+  'fix-network',
 ]);
 
 function mergeEntries(entries: readonly Entry[]): readonly Entry[] {

@@ -4,7 +4,6 @@ import { listTruncated } from '../../text/grammar.ts';
 import type { RefusalMessages } from '../../text/refusal-messages.ts';
 import { lxdCommand } from '../../domain/common/rich-text.ts';
 import type { ProcedureMessages } from '../procedure.ts';
-import { formatUnheldCompanions } from '../../text/stop-gate.ts';
 import { formatSnapCommand } from '../../text/shell-commands.ts';
 
 const NO_IMPACT = { downtime: 'None.', instances: 'Not affected.' };
@@ -17,9 +16,9 @@ export const HOLD_MESSAGES: ProcedureMessages<'hold'> = {
   success: () => 'refreshes held',
   describe: ({ cluster }, { details }) => ({
     ...NO_IMPACT,
-    action: `Hold automatic snap refreshes of LXD indefinitely on ${formatScope(details, 'Already held')}`,
+    action: `Hold automatic snap refreshes of ${listSnaps(details)} indefinitely on ${formatScope(details, 'Already held')}`,
     rollback: lxdCommand(`unhold ${cluster}`),
-    warnings: details.companions === undefined ? [] : [formatUnheldCompanions(details.companions)],
+    warnings: [],
     details: [
       `LXD gets no security updates until you run /lxd upgrade ${cluster}.`,
       'A hold does not stop "snap refresh lxd", which LXD also runs itself when it finds a newer member.',
@@ -36,13 +35,17 @@ export const UNHOLD_MESSAGES: ProcedureMessages<'unhold'> = {
   success: () => 'refresh hold released',
   describe: ({ cluster }, { details }) => ({
     ...NO_IMPACT,
-    action: `Release the snap refresh hold of LXD on ${formatScope(details, 'Not held')}`,
+    action: `Release the snap refresh hold of ${listSnaps(details)} on ${formatScope(details, 'Not held')}`,
     rollback: lxdCommand(`hold ${cluster}`),
     warnings: ['snapd will refresh each member at its own time, and the API can be down until all have refreshed.'],
     details: ['A hold on all snaps stays in effect. "snap refresh --time" shows whether a member has one.'],
   }),
   verified: () => 'snapd reports no refresh hold on the LXD snap on any member.',
 };
+
+function listSnaps({ companions = [] }: HoldTypes['details']): string {
+  return listTruncated(['LXD', ...companions]);
+}
 
 function formatScope({ changed, unchanged }: HoldTypes['details'], unchangedLabel: string): string {
   if (unchanged.length > 0) return `${listTruncated(changed)}. ${unchangedLabel} on ${listTruncated(unchanged)}.`;

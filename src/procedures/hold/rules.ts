@@ -1,17 +1,17 @@
 /**
- * The operations `hold` and `unhold` set the refresh hold of the LXD snap on all members. They need only snapd, so they
- * also work while LXD is down. Every member must respond, because a member that refreshes alone causes version skew.
+ * The operations `hold` and `unhold` set the refresh hold of LXD and MicroCloud's other snaps on all members. They
+ * need only snapd, so they also work while LXD is down.
+ * Every member must respond, because a member that refreshes alone causes version skew.
  */
 import { memberNames, type MemberName } from '../../domain/common/ids.ts';
 import { buildNextCommand } from '../../domain/finding/remediation.ts';
-import type { MemberObservation, SnapFacts } from '../../domain/observation/observation.ts';
+import type { MemberFacts, MemberObservation, SnapFacts } from '../../domain/observation/observation.ts';
 import { guardHosts } from '../shared/guard-members.ts';
 import type { PlannerContext, ReachedMember } from '../shared/planner-context.ts';
 import { type Reason, refuseMembersIf } from '../shared/reasons.ts';
 import { DAY_MS } from '../../domain/time/units.ts';
 import type { UnmetCondition } from '../../domain/verification/index.ts';
 import type { ProcedureRules } from '../procedure.ts';
-import { listUnheldCompanions } from '../../domain/maintenance/stop-gate.ts';
 
 type HoldOperation = 'hold' | 'unhold';
 
@@ -37,12 +37,13 @@ function buildRules<N extends HoldOperation>(name: N): ProcedureRules<N> {
           kind: 'set-hold',
           isHeld,
           ...(isHeld && hasOwnHold(facts.snap) ? { replaces: true } : {}),
+          ...(listCompanionsToChange(facts, name).length > 0 && { also: listCompanionsToChange(facts, name) }),
         }),
       },
     ],
     details(context) {
       const changed = memberNames(listMembersToChange(context, name));
-      const companions = isHeld ? listUnheldCompanions(context.reached) : [];
+      const companions = [...new Set(context.reached.flatMap(({ facts }) => listCompanionsToChange(facts, name)))];
       return {
         changed,
         unchanged: memberNames(context.reached).filter((member) => !changed.includes(member)),
@@ -76,14 +77,20 @@ function listHeldSystemWide({ reached }: PlannerContext): readonly MemberName[] 
 }
 
 function listMembersToChange({ reached, input }: PlannerContext, name: HoldOperation): readonly ReachedMember[] {
-  return reached.filter(({ facts }) => !isAsRequested(facts.snap, name, input.observation.endedAt));
+  return reached.filter(({ facts }) => !isAsRequested(facts, name, input.observation.endedAt));
 }
 
 function hasOwnHold(snap: SnapFacts | null): boolean {
   return snap?.held === true && snap.isHeldWithAll !== true;
 }
 
-function isAsRequested(snap: SnapFacts | null, name: HoldOperation, now: number): boolean {
+function listCompanionsToChange({ companions = [] }: MemberFacts, name: HoldOperation): readonly string[] {
+  return companions.filter(({ isHeld }) => isHeld !== (name === 'hold')).map((one) => one.name);
+}
+
+function isAsRequested(facts: MemberFacts, name: HoldOperation, now: number): boolean {
+  const { snap } = facts;
+  if (listCompanionsToChange(facts, name).length > 0) return false;
   if (name === 'unhold') return !hasOwnHold(snap);
   return hasOwnHold(snap) && (snap?.heldUntil ?? Infinity) - now > INDEFINITE_MS;
 }
@@ -93,7 +100,7 @@ function checkHold({ member, facts, at }: MemberObservation, name: HoldOperation
   if (facts.snap === null) {
     return [{ code: 'operation', member, says: { of: 'hold-unread', members: [member] }, lasting: false }];
   }
-  if (isAsRequested(facts.snap, name, at)) return [];
+  if (isAsRequested(facts, name, at)) return [];
   return [
     { code: 'operation', member, says: { of: 'hold-differs', member, isHeld: name === 'unhold' }, lasting: true },
   ];

@@ -205,6 +205,7 @@ function formatResult(member: string, { rescued, lost, via, isConfigured, isHand
       moves || null,
       `${via} has a dump of the database. To finish, run "${formatSnapCommand({ of: 'remove-from-microcloud', member })}" there.`,
       lost.length === 0 ? null : `That deletes the records of ${listAll(lost.map(countRecords))}.`,
+      `It leaves ${member} in Ceph and OVN: remove its OSDs before that command, and its Ceph monitor and OVN database servers after it.`,
       'It can also lower the size of Ceph pools. After a loss of quorum, first recover MicroCloud, MicroCeph and MicroOVN.',
     );
   }

@@ -47,8 +47,8 @@ describe('errors in the log take precedence', () => {
     ['Failed applying patch "storage_rename": database is locked', /wait a minute/],
     ['LXD is already running', /identify the other process before you end it/],
     // The file that an error names is often the missing one, so the advice must never be to remove it.
-    ['Failed to load the cluster certificate: open /x/cluster.key: no such file or directory', /fix the problem named/],
-    ['a new kind of trouble that nobody has met yet', /fix the problem named/],
+    ['Failed to load the cluster certificate: open /x/cluster.key: no such file or directory', /lockstep logs prod m2/],
+    ['a new kind of trouble that nobody has met yet', /lockstep logs prod m2/],
   ])('quotes "%s" verbatim and suggests a remediation', (error, expectedNextStep) => {
     const { kinds, titles, ways, planned } = diagnoseAndPlan({
       members: threeMemberSpecs({ build: '5.21.2' }, { m2: crashLooping(...failedStart(3, error)) }),
@@ -115,7 +115,7 @@ describe('errors in the log take precedence', () => {
     [
       'systemd[9]',
       'snap.lxd.daemon.service: Failed at step EXEC spawning /usr/bin/snap: No such file',
-      /snapd is installed/,
+      /systemctl cat/,
     ],
     ['systemd[1]', 'snap.lxd.daemon.service: A process of this unit has been killed by the OOM killer.', /free -h/],
     [

@@ -54,6 +54,7 @@ export const RUN_IN_PRODUCTION: Entry = {
 export const CANNOT_RUN: readonly (Entry & { readonly reason: string })[] = [
   { variants: ['install-snap', 'install-base', 'refresh-snapd'], reason: 'There is no snap store.' },
   { variants: ['refresh'], reason: "The lab's snap is unsigned, so only the form with --devmode applies to it." },
+  { variants: ['debug', 'debug+isOn'], on: ['snap'], reason: "The lab's snap has no settings." },
   { variants: ['remove-from-microcloud'], reason: 'MicroCloud comes from the snap store.' },
   {
     variants: ['inspect:zfs', 'use-host-zfs', 'inspect:lvm'],

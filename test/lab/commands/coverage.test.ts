@@ -39,10 +39,10 @@ test('the numbers of commands', () => {
     ...rows,
   ]).toMatchInlineSnapshot(`
     [
-      "65 commands with 99 lines",
-      "snap: 94 printed, 79 run, 15 cannot run",
-      "incus: 74 printed, 72 run, 2 cannot run",
-      "lxd: 75 printed, 66 run, 9 cannot run",
+      "66 commands with 102 lines",
+      "snap: 97 printed, 80 run, 17 cannot run",
+      "incus: 77 printed, 75 run, 2 cannot run",
+      "lxd: 78 printed, 69 run, 9 cannot run",
     ]
   `);
 });

@@ -128,6 +128,26 @@ export const DAEMON_CASES: readonly CommandCase[] = [
     },
   },
   {
+    name: 'debug: a failing start with debug output, and the next one without',
+    variants: ['debug+isOn', 'debug', 'start+isReset', 'inspect:log', 'inspect:unit'],
+    on: ['incus', 'lxd'],
+    needsReset: true,
+    async run(s) {
+      const removeCause = await s.breakStart('m3');
+      await s.paste('m3', { of: 'debug', isOn: true });
+      await s.paste('m3', { of: 'start', isReset: true });
+      await expect
+        .poll(() => s.paste('m3', { of: 'inspect', what: 'log' }), { timeout: 30_000 })
+        .toMatch(/level=debug/);
+      await s.paste('m3', { of: 'debug', isOn: false });
+      expect(await s.paste('m3', { of: 'inspect', what: 'unit' })).not.toContain('--debug');
+      await removeCause();
+      await s.paste('m3', { of: 'start', isReset: true });
+      await s.waitUntilReady('m3');
+      await s.expectUntouched();
+    },
+  },
+  {
     name: 'socket: a daemon whose socket is gone',
     variants: ['stop', 'start'],
     async run(s) {

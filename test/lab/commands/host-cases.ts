@@ -14,6 +14,7 @@ const SHOWN: Readonly<Partial<Record<Inspection, RegExp>>> = {
   listeners: /:8443 .*"(lxd|incusd)"/,
   'snap-changes': /Status.*Summary/,
   log: /Started /,
+  unit: /^ExecStart=/m,
   processes: /\d+ .*(lxd|incusd) .*--group/,
   'blocked-processes': /^STAT +PID/,
   memory: /Mem: /,

@@ -8,6 +8,7 @@ export type CommandPackaging = (typeof PACKAGINGS)[number];
 /** The fields that select between different lines of one command, by being set or not. */
 export const SWITCHES: Readonly<Record<string, readonly string[]>> = {
   start: ['isReset'],
+  debug: ['isOn'],
   fence: ['kills', 'reboots'],
   'kill-instance': ['isVm', 'isShared'],
   'link-instance': ['isVm'],

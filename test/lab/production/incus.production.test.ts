@@ -78,6 +78,9 @@ test('no member may stop while the Ceph and OVN servers of another are down', as
     const health = await lab.must('m1', 'ceph health; ceph pg stat');
     return ['1 osds down', '1/3 mons down', 'undersized'].every((words) => health.includes(words));
   });
+  const { findings } = await readStatus();
+  expect(findings.map(({ kind }) => kind)).toEqual(['ceph-unhealthy', 'ovn-degraded']);
+  expect(findings[0].title).toContain('1 osds down');
   const { data } = await cluster.operator.ask('ok-to-stop lab m2', 'ok-to-stop');
   expect(data).toMatchObject({ verdict: 'no', reasons: [{ code: 'ceph' }, { code: 'ceph' }, { code: 'ovn' }] });
   await cluster.operator.ask('reboot lab m2', 'refusal');

@@ -23,6 +23,7 @@ import { memberNames } from '../../common/ids.ts';
 import { toSingleLine } from '../../common/truncate.ts';
 import { groupBy } from '../../common/group-by.ts';
 import { isDisabledAtBoot } from '../../cluster/host-state.ts';
+import { findCircumstances } from './circumstances.ts';
 
 export function daemonRules(context: DiagnosisContext): readonly Finding[] {
   return [
@@ -206,7 +207,7 @@ function checkUnitsMissing(context: DiagnosisContext): readonly Finding[] {
   ];
 }
 
-function toFailureLine(node: ReachableMember, line: LogFact): FailureLine {
+function toFailureLine(context: DiagnosisContext, node: ReachableMember, line: LogFact): FailureLine {
   const tool = line.pattern === 'tool_missing' ? line.captures.find((name) => name !== '') : undefined;
   const pools = listRequiredPools(line).map((name): UnavailableResource => {
     const cause = findPoolError(node, name);
@@ -218,6 +219,8 @@ function toFailureLine(node: ReachableMember, line: LogFact): FailureLine {
     said: getErrorText(line),
     tool: tool ?? null,
     ...(pools.length === 0 ? {} : { pools }),
+    ...(line.frame !== undefined && { frame: line.frame }),
+    ...findCircumstances(context, node),
   };
 }
 
@@ -255,7 +258,7 @@ function reportFailedUnit(context: DiagnosisContext, group: readonly ReachableMe
       says: {
         of: 'given-up',
         why,
-        line: first === undefined || line === null || why === 'unread' ? null : toFailureLine(first, line),
+        line: first === undefined || line === null || why === 'unread' ? null : toFailureLine(context, first, line),
       },
     },
     {
@@ -355,7 +358,11 @@ function reportOtherFailure(
   if (first === undefined) return [];
   return [
     createFinding(
-      { kind: 'crash-loop-other-cause', members: memberNames(group), says: { line: toFailureLine(first, first.line) } },
+      {
+        kind: 'crash-loop-other-cause',
+        members: memberNames(group),
+        says: { line: toFailureLine(context, first, first.line) },
+      },
       {
         severity: 'critical',
         evidence: group.flatMap((node) => [...fatalEvidence(node), unitEvidence(node)]),

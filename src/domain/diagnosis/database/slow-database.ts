@@ -25,7 +25,10 @@ export function checkSlowDatabase(context: DiagnosisContext, earlier: readonly F
       ({ pattern, at }) => pattern === 'transaction_timeout' && at !== null && at > since,
     );
     const [first, last] = [lines[0], lines.at(-1)];
-    const isRepeated = lines.length >= MIN_TIMEOUTS && (last?.at ?? 0) - (first?.at ?? 0) >= MIN_SPAN_MS;
+    // Only the newest lines are kept, so a dense series begins before the first of them.
+    const series = node.facts.logSeries?.find(({ key }) => key === 'transaction_timeout');
+    const firstAt = Math.min(first?.at ?? 0, Math.max(since, series?.firstAt ?? Infinity));
+    const isRepeated = lines.length >= MIN_TIMEOUTS && (last?.at ?? 0) - firstAt >= MIN_SPAN_MS;
     return isRepeated && last !== undefined ? [{ member: node.member, last }] : [];
   });
   if (affected.length === 0) return [];

@@ -5,12 +5,12 @@
 import { type Evidence, type Finding, createFinding } from '../../finding/finding.ts';
 import type { UnavailableResource } from '../../message-params/finding-params.ts';
 import type { LogFact, LxdWarning, ResourceFacts } from '../../observation/observation.ts';
-import type { DiagnosisContext, ReachableMember } from '../diagnosis-context.ts';
+import { type DiagnosisContext, getDaemonAgeMs, type ReachableMember } from '../diagnosis-context.ts';
 import { findDaemonStartTime, pickNewestLine } from '../facts/log-analysis.ts';
 import { apiEvidence, getErrorText, logEvidence } from '../rule-helpers.ts';
 import { servesDatabase } from '../../cluster/liveness.ts';
 import { getMemberTime } from '../../cluster/freshness.ts';
-import { memberNames } from '../../common/ids.ts';
+import { type MemberName, memberNames } from '../../common/ids.ts';
 import { toSingleLine } from '../../common/truncate.ts';
 import { groupBy } from '../../common/group-by.ts';
 
@@ -25,48 +25,85 @@ type ResourceType = typeof POOLS | typeof NETWORKS;
 /** LXD retries a minute after each round, and a round can run into several timeouts. */
 const RETRY_MAX_AGE_MS = 5 * 60_000;
 
+/** LXD retries every minute, so after this many attempts, waiting is no longer the answer. */
+const LASTING_ATTEMPTS = 10;
+
 interface Failure {
+  readonly member: MemberName;
   readonly resource: UnavailableResource;
+  /** The creation has not succeeded on this member. */
+  readonly isPending: boolean;
+  readonly attempts: number;
   readonly evidence: Evidence;
 }
 
+/** Each pool or network is in one finding, which it shares with those that fail in the same way on the same members. */
 function checkResources(context: DiagnosisContext, type: ResourceType): readonly Finding[] {
   // Without its database, LXD fails to load every pool and network.
   const online = context.reached.filter(servesDatabase);
-  const affected = online.flatMap((node) => {
-    const measured = node.facts[type.fact];
-    const failures = measured == null ? listLoggedFailures(node, type) : listMeasuredFailures(node, measured);
-    return failures.length === 0 ? [] : [{ ...node, failures }];
-  });
-  const getKey = ({ resource }: Failure): string => `${resource.project}/${resource.name}`;
-  return groupBy(affected, ({ failures }) => failures.map(getKey).toSorted().join(' ')).map((group) =>
-    createFinding(
-      {
-        kind: type.kind,
-        members: memberNames(group),
-        says: { resources: (group[0]?.failures ?? []).map(({ resource }) => resource) },
-      },
-      {
-        severity: 'warning',
-        evidence: group.flatMap(({ failures }) => failures.map(({ evidence }) => evidence)),
-      },
-    ),
+  const errored = new Set(
+    online
+      .flatMap((node) => node.facts[type.fact] ?? [])
+      .flatMap((one) => (one.state === 'errored' || one.hasFailed ? getKey(one) : [])),
   );
+  const failures = online.flatMap((node) => {
+    const measured = node.facts[type.fact];
+    return measured == null ? listLoggedFailures(node, type) : listMeasuredFailures(node, type, measured, errored);
+  });
+  const summaries = groupBy(failures, ({ resource }) => getKey(resource)).map((all) => {
+    const pending = all.filter(({ isPending }) => isPending);
+    const affected = pending.length > 0 ? pending : all;
+    const attempts = Math.max(...all.map((one) => one.attempts));
+    return { affected, attempts, createdOn: memberNames(all.filter((one) => !affected.includes(one))) };
+  });
+  return groupBy(summaries, ({ affected, attempts }) =>
+    [affected[0]?.resource.isErrored, attempts >= LASTING_ATTEMPTS, ...memberNames(affected)].join(),
+  ).map((group) => {
+    const { affected = [], createdOn = [], attempts = 0 } = group[0] ?? {};
+    const isEverywhere = online.length > 1 && affected.length === online.length;
+    const says = {
+      resources: group.flatMap((one) => one.affected[0]?.resource ?? []),
+      ...(createdOn.length > 0 && { createdOn }),
+      ...(attempts >= LASTING_ATTEMPTS && { lasting: { attempts, isEverywhere } }),
+    };
+    const evidence = group.flatMap((one) => one.affected.map((failure) => failure.evidence));
+    return createFinding({ kind: type.kind, members: memberNames(affected), says }, { severity: 'warning', evidence });
+  });
 }
 
-/** A pending pool or network is still being defined, and nothing can use it yet. */
-function listMeasuredFailures(node: ReachableMember, resources: readonly ResourceFacts[]): readonly Failure[] {
+function getKey({ project, name }: Pick<ResourceFacts, 'project' | 'name'>): string {
+  return `${project}/${name}`;
+}
+
+/** A pending pool or network is still being defined, unless the cluster has recorded that its creation failed. */
+function listMeasuredFailures(
+  node: ReachableMember,
+  { kind }: ResourceType,
+  resources: readonly ResourceFacts[],
+  errored: ReadonlySet<string>,
+): readonly Failure[] {
+  const warnings = (node.facts.warnings ?? []).filter(({ type }) => type === kind);
+  const counts = new Map(
+    warnings.map(({ project, entity, count }) => [getKey({ project, name: entity ?? '' }), count]),
+  );
   return resources
-    .filter(({ state }) => state === 'unavailable' || state === 'errored')
+    .filter((one) => one.state === 'unavailable' || errored.has(getKey(one)))
     .map(({ name, project, state, error, driver, source }) => ({
+      member: node.member,
       resource: {
         name: toSingleLine(name),
         project: project === null ? null : toSingleLine(project),
-        isErrored: state === 'errored',
+        isErrored: state !== 'unavailable',
         said: error === null ? null : toSingleLine(error),
         driver: driver === undefined ? null : toSingleLine(driver),
         source: source === undefined ? null : toSingleLine(source),
       },
+      isPending: state === 'pending',
+      // The count includes earlier failures, but a start of the daemon ends a series of retries.
+      attempts: Math.min(
+        counts.get(getKey({ project, name })) ?? 0,
+        Math.ceil((getDaemonAgeMs(node) ?? Infinity) / 60_000),
+      ),
       evidence: apiEvidence(node, { shows: 'resource', name, state, text: error }),
     }));
 }
@@ -79,7 +116,11 @@ function listLoggedFailures(node: ReachableMember, { pattern }: ResourceType): r
   const lines = node.facts.log.filter((line) => line.pattern === pattern && line.at !== null && line.at >= since);
   return groupBy(lines, ({ captures }) => captures.join('/')).flatMap((group) => {
     const line = pickNewestLine(group);
-    return line === null ? [] : [{ resource: toLoggedResource(line), evidence: logEvidence(node.member, line) }];
+    if (line === null) return [];
+    const { member } = node;
+    return [
+      { member, resource: toLoggedResource(line), isPending: false, attempts: 0, evidence: logEvidence(member, line) },
+    ];
   });
 }
 

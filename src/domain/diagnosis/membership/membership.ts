@@ -4,6 +4,8 @@
  */
 import { type Finding, createFinding } from '../../finding/finding.ts';
 import { findSilenceMs, findHealing, isPending } from '../../cluster/freshness.ts';
+import type { BuildDifference } from '../../message-params/finding-params.ts';
+import { findBuildDifference } from '../daemon/circumstances.ts';
 import {
   hasJustStarted,
   hasNotJoined,
@@ -12,7 +14,7 @@ import {
   type ReachableMember,
 } from '../diagnosis-context.ts';
 import { getOutageSeverity } from '../versions/version-skew.ts';
-import { ownRowEvidence, apiEvidence, rowEvidence, snapEvidence } from '../rule-helpers.ts';
+import { apiEvidence, getErrorText, ownRowEvidence, rowEvidence, snapEvidence } from '../rule-helpers.ts';
 import { findHealedAgoMs } from '../host/healing.ts';
 import { isReady } from '../../cluster/liveness.ts';
 import { listLiving } from '../../cluster/history.ts';
@@ -83,6 +85,25 @@ function reportReinstalled(context: DiagnosisContext, node: ReachableMember): Fi
   );
 }
 
+/** A join is refused unless the schema version and the number of API extensions are those of the cluster. */
+function findJoinObstacles(
+  context: DiagnosisContext,
+  [node, ...others]: readonly ReachableMember[],
+): { readonly differs?: BuildDifference; readonly said?: string } {
+  if (node === undefined || others.length > 0) return {};
+  const { installed } = node;
+  const isRefused = context.rows?.rows.every(
+    (row) =>
+      installed !== null &&
+      (row.apiExtensions !== installed.extensions || row.schema !== (installed.schema ?? row.schema)),
+  );
+  const differs = isRefused === true ? findBuildDifference(context, node) : null;
+  const error = node.facts.log.findLast(
+    ({ text }) => /\b(?:level=error|lvl=eror)\b/.test(text) && /join|cluster/i.test(text),
+  );
+  return { ...(differs !== null && { differs }), ...(error !== undefined && { said: getErrorText(error) }) };
+}
+
 function reportNotJoined(context: DiagnosisContext, affected: readonly ReachableMember[]): readonly Finding[] {
   if (affected.length === 0) return [];
   const serving = memberNames(listServing(context));
@@ -91,7 +112,10 @@ function reportNotJoined(context: DiagnosisContext, affected: readonly Reachable
       {
         kind: 'not-clustered',
         members: memberNames(affected),
-        says: context.rows === null ? { of: 'alone' } : { of: 'not-joined', serving },
+        says:
+          context.rows === null
+            ? { of: 'alone' }
+            : { of: 'not-joined', ...findJoinObstacles(context, affected), serving },
       },
       {
         severity: getOutageSeverity(context),

@@ -2,9 +2,9 @@
 # on its host. It answers in the probe's output format and changes nothing.
 . lib/ceph.sh
 . lib/inhibitors.sh
-. lib/ovn.sh
 . probe/frame.sh
 . probe/processes.sh
+. probe/services.sh
 . probe/workload.sh
 
 define_maintenance_facts() {
@@ -63,13 +63,4 @@ capture_ceph_verdict() {
   shift
   call_ceph "$@" >/dev/null 2>"$parts_dir/$part.err"
   add_part "$part" $?
-}
-
-# collect_ovn DATABASE: the part is empty if the host has no server for the database. The output goes through a pipe,
-# because AppArmor can keep a confined client from writing to an inherited file.
-collect_ovn() {
-  find_ovn_socket "$1" || { add_part "ovn-$1" 0; return 0; }
-  ovn_output=$(print_ovn_status "$1" 2>&1) && [ -n "$ovn_output" ]
-  add_part "ovn-$1" $?
-  printf '%s\n' "${ovn_output:-the OVN client printed nothing}" >"$parts_dir/ovn-$1"
 }

@@ -12,6 +12,7 @@
 . probe/logs.sh
 . probe/daemon.sh
 . probe/database-files.sh
+. probe/services.sh
 . probe/snapd.sh
 . probe/staged.sh
 . probe/binaries.sh
@@ -35,6 +36,7 @@ run_probe() {
   if is_snap; then start_snap_queries; else start_package_queries; fi
   collect_daemon &
   collect_processes &
+  start_ovn_queries
   collect_binaries
   collect_files
   collect_log

@@ -1,5 +1,6 @@
 # The OVN database servers on this host, read through their control sockets.
 
+OVN_TIMEOUT_S=10
 MICROOVN_RUN_DIR="$ROOT/var/snap/microovn/common/run/ovn"
 OVN_RUN_DIR="$ROOT/var/run/ovn"
 
@@ -14,5 +15,5 @@ find_ovn_socket() {
 # print_ovn_status DATABASE: requires find_ovn_socket.
 print_ovn_status() {
   if [ "$1" = nb ]; then ovn_schema=OVN_Northbound; else ovn_schema=OVN_Southbound; fi
-  timeout -k 1 10 "$ovn_client" -t "$ovn_socket" cluster/status "$ovn_schema" </dev/null
+  timeout -k 1 "$OVN_TIMEOUT_S" "$ovn_client" -t "$ovn_socket" cluster/status "$ovn_schema" </dev/null
 }

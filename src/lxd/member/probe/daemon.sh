@@ -15,6 +15,7 @@
 . probe/logs.sh
 . probe/database-files.sh
 . probe/connectivity.sh
+. probe/services.sh
 
 LOCAL_TABLES_BODY="{\"database\":\"local\",\"query\":\"$LOCAL_TABLES_SQL\"}"
 GLOBAL_TABLES_BODY="{\"database\":\"global\",\"query\":\"$GLOBAL_TABLES_SQL\"}"
@@ -30,14 +31,18 @@ PROBE_CLI_TIMEOUT_S=5
 # Returns as soon as a healthy member has answered. Otherwise it also samples systemd's restart counter again, reads the
 # journal, reads the tables from disk, and tests the connections to the other members.
 collect_daemon() {
-  active_state='' ready_code=000
+  active_state='' ready_code=000 restart_count='' state_changed_us=''
   read_uptime
   first_sample_cs=$uptime_cs
   collect_units unit
   collect_uptime
-  # The first ActiveState is that of the service.
-  while IFS='=' read -r key value; do
-    case $key:$active_state in ActiveState:) active_state=$value ;; esac
+  # The first block is that of the service.
+  while IFS='=' read -r key value && [ -n "$key" ]; do
+    case $key in
+      ActiveState) active_state=$value ;;
+      NRestarts) restart_count=$value ;;
+      StateChangeTimestampMonotonic) state_changed_us=$value ;;
+    esac
   done <"$parts_dir/unit"
   print_progress "$active_state"
   # A package's unit is activating until its daemon is ready.
@@ -48,10 +53,14 @@ collect_daemon() {
     filter_api_response
   fi
   if [ "$ready_code" = 200 ] && has_live_tables global; then
+    if was_restarted_lately; then collect_journal & fi
+    if has_ceph_client; then collect_ceph_health & fi
     if lists_offline_member; then collect_connectivity; fi
   else
     if [ "$ready_code" != 200 ]; then
       { await_second_sample; collect_units unit-later; } &
+      # dpkg keeps a file's modification time, so only the change time shows when the package was installed.
+      is_snap || capture_unlimited installed stat -c %Z "$DAEMON_BINARY"
     fi
     collect_journal &
     # The subshell waits only for its own queries.
@@ -59,6 +68,12 @@ collect_daemon() {
     collect_connectivity
   fi
   wait
+}
+
+# Tests whether systemd has restarted the daemon by itself in the last hour.
+was_restarted_lately() {
+  case $restart_count:$state_changed_us in 0:* | :* | *: | *[!0-9:]*) return 1 ;; esac
+  [ $((first_sample_cs - state_changed_us / 10000)) -lt 360000 ]
 }
 
 collect_api() {

@@ -6,6 +6,7 @@
 # can match, and a test verifies this.
 LOG_FILTER='level=(error|fatal|panic)
 lvl=(eror|crit)
+(level=warning|lvl=warn) .* err=
 LXD is starting
 msg="Initializing[ ]
 update [0-9]+:[ ]
@@ -61,12 +62,14 @@ collect_log() {
   grep -aE "$LOG_FILTER" "$parts_dir/log-tail" | grep -avE "^$DEBUG_MESSAGE" >"$parts_dir/log"
 }
 
-# Reads the journal at most once per probe. It reads more lines than it sends, because most may be debug lines.
+# Reads the journal at most once per probe. It reads more lines than it sends, because most may be debug lines,
+# or the stacks of all goroutines after a crash. Of those, only the first says where the crash happened.
 collect_journal() {
   [ ! -e "$parts_dir/journal.rc" ] || return 0
   {
     timeout -k 1 3 journalctl -u "$SERVICE_UNIT" -n 3000 -o short-iso-precise --no-pager -q \
       2>"$parts_dir/journal.err" </dev/null
     add_part journal $?
-  } | drop_debug_lines | tail -n 300 >"$parts_dir/journal"
+  } | drop_debug_lines | awk '/]: (goroutine [0-9]|[ \t]|created by |[^ ]+[(].*[)]$|$)/ { if (++run > 40) next; print; next }
+    { run = 0; print }' | tail -n 300 >"$parts_dir/journal"
 }

@@ -44,6 +44,13 @@ export const DAEMON_STEPS = {
   },
   'crash-loop-other-cause': ({ members, says }, context) => draftStartupRepair(context, members, says.line),
   'raft-damaged': draftDatabaseRepair,
+  'daemon-crashed': ({ members, names, says: { pattern } }, context) => {
+    if (pattern === 'aborted') return draftBugReport(context, members);
+    if (pattern === 'out_of_memory')
+      return draftManual('investigate', members, `Find out what is using the memory on ${names}`, 'memory');
+    return draftLogReading(context, members, 'investigate');
+  },
+  'error-recurring': ({ members }, context) => draftLogReading(context, members, 'investigate'),
   'release-fails': draftReleaseChange,
   'running-differs-from-installed': ({ members, names, product, says }, context) => {
     if (says.of === 'replaced') {
@@ -148,6 +155,8 @@ function draftUnitRepair(
       const start = draftStart(context, members);
       // A start that fails again leaves a log line with the cause.
       if (says.line === null || isFullDiskError(says.line)) return start;
+      // A crash in the daemon's own code may not happen again, and no file is at fault.
+      if (says.line.frame !== undefined) return [start, draftBugReport(context, members)];
       const repair = draftStartupRepair(context, members, says.line);
       return [repair.isSymptom === true ? repair : { ...repair, action: 'fix-startup-failure' }, start];
     }
@@ -212,7 +221,7 @@ const STARTUP_FIXES: Readonly<Record<string, StartupFix>> = {
   already_running: ['identify the other process before you end it, because it may have running instances', 'processes'],
   out_of_memory: ['find out what is using the memory and free some', 'memory'],
   illegal_instruction: ["compare the CPU with the other members', and keep this release off any with the same one"],
-  not_spawned: ['check that snapd is installed and working'],
+  not_spawned: ['check the command, user and paths in the unit as systemd has loaded it', 'unit'],
   database_locked: [
     'wait a minute, and if the error persists, find the process that has the database open',
     'processes',
@@ -237,16 +246,53 @@ function draftStartupRepair(context: PlannerContext, members: Members, line: Fai
     const otherwise = `If the pool is gone for good, all members need a release that starts without it${fix === undefined ? '' : ` (${fix} or later)`}`;
     return { ...draftManual('fix-storage-pool', members, text, inspection), choices: [buildPart(otherwise, [])] };
   }
+  if (line.frame !== undefined) return { ...draftBugReport(context, members), action: 'fix-startup-failure' };
   // Only the ZFS tools must match the kernel.
-  const [clause, ...shown]: StartupFix =
+  const known: StartupFix | undefined =
     tool === null || /^z(?:pool|fs)$/.test(tool)
-      ? (STARTUP_FIXES[pattern] ?? ['fix the problem named in the error', 'log'])
+      ? STARTUP_FIXES[pattern]
       : ['install the package that provides the missing tool'];
+  if (known === undefined) return draftLogReading(context, members, 'fix-startup-failure');
+  const [clause, ...shown] = known;
   return {
     ...draftManual(pools === undefined ? 'fix-startup-failure' : 'fix-storage-pool', members, `On ${names}, ${clause}`),
     commands: shown.flatMap((what) =>
       runOn(members, what === 'saves' ? { of: 'back-up-database' } : { of: 'inspect', what }),
     ),
+  };
+}
+
+function formatAttachments({ input }: PlannerContext, members: Members): string {
+  const { name } = input.cluster;
+  return `with the output of "lockstep explain ${name}" and "lockstep logs ${name} ${members[0]}"`;
+}
+
+function draftBugReport(context: PlannerContext, members: Members): StepDraft {
+  const text = `Look for a newer ${context.pkg.product} release that fixes the crash, or report the bug ${formatAttachments(context, members)}`;
+  return draftManual('investigate', members, text);
+}
+
+/** The way on from an error that Lockstep does not know: the log, a start with debug output, and a bug report. */
+function draftLogReading(
+  context: PlannerContext,
+  members: Members,
+  action: 'investigate' | 'fix-startup-failure',
+): StepDraft {
+  const first = members.slice(0, 1);
+  const logs = `lockstep logs ${context.input.cluster.name} ${first.join()}`;
+  const draft = draftManual(action, members, `See what preceded the error with "${logs}"`);
+  const debug = [
+    buildPart('If that is not enough, turn on debug output', first, { of: 'debug', isOn: true }),
+    buildPart('After the next start, read it on the member, because it contains secrets', first, {
+      of: 'inspect',
+      what: 'log',
+    }),
+    buildPart('Turn it off again', first, { of: 'debug', isOn: false }),
+  ];
+  const report = `If the cause stays unclear, search the issue tracker for the error, or report it ${formatAttachments(context, members)}`;
+  return {
+    ...draft,
+    choices: [...(action === 'investigate' ? [] : debug), buildPart(report, [])],
   };
 }
 

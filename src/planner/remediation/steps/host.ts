@@ -21,6 +21,20 @@ export const HOST_STEPS = {
 
   'pool-unavailable': (finding) => draftResourceRepair(finding, 'fix-storage-pool', advisePool),
   'network-unavailable': (finding) => draftResourceRepair(finding, 'fix-network', adviseNetwork),
+  'ceph-unhealthy': ({ says: { via } }) =>
+    draftManual('investigate', [via], `See what Ceph reports on ${via}, and repair that`, 'ceph'),
+  'ovn-degraded': ({ says: { via } }) =>
+    draftManual(
+      'investigate',
+      [via],
+      'Start the OVN database servers that are down, and check the network between them',
+    ),
+  'microcloud-skew': ({ members, says: { snap } }) =>
+    draftManual(
+      'investigate',
+      members,
+      `Refresh ${snap} to the same version on all members, one at a time. The order of the snaps is MicroCeph, MicroOVN, LXD, MicroCloud`,
+    ),
   'lxd-warning': ({ members, says }) =>
     draftManual(
       'investigate',
@@ -111,12 +125,27 @@ function draftResourceRepair(
   advise: (resource: UnavailableResource) => Hint,
 ): StepDraft {
   const hints = new Map(says.resources.filter(({ isErrored }) => !isErrored).map(advise));
+  const noun = `${action === 'fix-network' ? 'network' : 'storage pool'}${inflect(says.resources.length, '', 's')}`;
   if (hints.size === 0) {
-    const noun = `${action === 'fix-network' ? 'network' : 'storage pool'}${inflect(says.resources.length, '', 's')}`;
-    return draftManual(action, members, `Delete and recreate the ${noun}`);
+    const source = action === 'fix-network' ? 'parent interface' : 'source';
+    return draftManual(
+      action,
+      members,
+      `Fix the ${source} on ${names}, and create the ${noun} again, after deleting ${inflect(says.resources.length, 'it', 'them')} if ${product} refuses`,
+    );
   }
-  const text = `On ${names}, ${[...hints.keys()].join(', ')}, and wait a minute for ${product} to retry`;
-  return draftManual(action, members, text, ...new Set(hints.values()));
+  const wait = says.lasting === undefined ? `, and wait a minute for ${product} to retry` : '';
+  // Deleting a pool destroys its volumes, so that is never advised.
+  const recreate =
+    says.lasting?.isEverywhere === true && action === 'fix-network'
+      ? `. If that is in order, save the configuration, and delete and recreate the ${noun}`
+      : '';
+  return draftManual(
+    action,
+    members,
+    `On ${names}, ${[...hints.keys()].join(', ')}${wait}${recreate}`,
+    ...new Set(hints.values()),
+  );
 }
 
 /** Each hint is selected by the pool's driver or, if that was not measured, by the tool that the error names. */

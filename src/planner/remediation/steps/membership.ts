@@ -30,7 +30,11 @@ export const MEMBERSHIP_STEPS = {
   'not-clustered': ({ members, names, says }, context) => {
     if (says.of === 'alone') return draftManual('edit-configuration', members, CHECK_HOST);
     if (says.of === 'not-joined') {
-      const text = `Join ${names} to the cluster, or delete ${inflect(members.length, 'it', 'them')} from clusters.yaml`;
+      const join =
+        says.differs === undefined
+          ? `Join ${names} to the cluster`
+          : `Install the cluster's version on ${names} and join it`;
+      const text = `${join}, or delete ${inflect(members.length, 'it', 'them')} from clusters.yaml`;
       return {
         ...draftManual('fix-membership', members, text),
         choices: [

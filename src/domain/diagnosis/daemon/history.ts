@@ -1,0 +1,91 @@
+/** Rules for a daemon that is online, but has crashed lately or keeps logging an error. They know no cause. */
+import { getMemberTime } from '../../cluster/freshness.ts';
+import { isReady, servesDatabase } from '../../cluster/liveness.ts';
+import { groupBy } from '../../common/group-by.ts';
+import { memberNames } from '../../common/ids.ts';
+import { getFindingTraits } from '../../finding/finding-kinds.ts';
+import { createFinding, type Finding } from '../../finding/finding.ts';
+import type { LogSeries } from '../../observation/observation.ts';
+import { HOUR_MS } from '../../time/units.ts';
+import { type DiagnosisContext, getDaemonAgeMs, type ReachableMember } from '../diagnosis-context.ts';
+import { getErrorText, logEvidence } from '../rule-helpers.ts';
+
+/** A single end without a cause in the journal is usually an administrator's `kill`. */
+export function checkCrashes(context: DiagnosisContext): readonly Finding[] {
+  const crashed = context.reached.filter(isReady).flatMap((node) => {
+    const now = getMemberTime(node.observation);
+    const crashes = (node.facts.crashes ?? []).filter(({ at }) => now - at < HOUR_MS);
+    const [first, last] = [crashes[0], crashes.at(-1)];
+    if (first === undefined || last === undefined || (crashes.length === 1 && last.cause === null)) return [];
+    const line = last.cause ?? last.exit;
+    return [{ member: node.member, count: crashes.length, withinMs: now - first.at, agoMs: now - last.at, line }];
+  });
+  return groupBy(crashed, ({ line }) => `${line.pattern} ${line.frame}`).flatMap((group) => {
+    const [newest] = group.toSorted((a, b) => a.agoMs - b.agoMs);
+    if (newest === undefined) return [];
+    const says = {
+      count: group.reduce((sum, { count }) => sum + count, 0),
+      withinMs: Math.max(...group.map(({ withinMs }) => withinMs)),
+      agoMs: Math.max(0, newest.agoMs),
+      said: getErrorText(newest.line),
+      frame: newest.line.frame ?? null,
+      pattern: newest.line.pattern,
+    };
+    const evidence = group.map(({ member, line }) => logEvidence(member, line));
+    return createFinding(
+      { kind: 'daemon-crashed', members: memberNames(group), says },
+      { severity: 'warning', evidence },
+    );
+  });
+}
+
+const MIN_REPEATS = 4;
+const MIN_SPAN_MS = 3 * 60_000;
+const MAX_FINDINGS = 3;
+/** The checks of the peers and the heartbeats measure whether another member answers. */
+const NO_CONNECTION = /connection refused|no route|unreachable|timeout|deadline exceeded/i;
+/** What the absence of a member makes the others log. */
+const ABOUT_MEMBERS = /offline|member|node|leader|heartbeat|connect|transaction|role/i;
+
+/** A line with a known pattern is left to the rule for that pattern. */
+export function checkRecurringErrors(context: DiagnosisContext, earlier: readonly Finding[]): readonly Finding[] {
+  const online = context.reached.filter(servesDatabase);
+  const hasCause =
+    online.length < context.members.length ||
+    earlier.some(({ kind, severity }) => severity !== 'info' && getFindingTraits(kind).role === 'root-cause');
+  const addresses = context.rows?.rows.map(({ address }) => address) ?? [];
+  const isExplained = ({ last: { pattern, text, said } }: LogSeries): boolean => {
+    const namesMember = addresses.some((address) => text.includes(address));
+    if (pattern !== 'trouble' || (namesMember && NO_CONNECTION.test(text))) return true;
+    return hasCause && (namesMember || ABOUT_MEMBERS.test(said ?? ''));
+  };
+  // What was logged while a member was restarting says nothing about now.
+  const quietMs = Math.min(...online.flatMap((node) => getDaemonAgeMs(node) ?? []));
+  const current = online.flatMap((node) =>
+    (node.facts.logSeries ?? [])
+      .filter((series) => quietMs >= MIN_SPAN_MS && isOngoing(node, series) && !isExplained(series))
+      .map((series) => ({ member: node.member, ...series })),
+  );
+  return groupBy(current, ({ key }) => key)
+    .slice(0, MAX_FINDINGS)
+    .map((group) => {
+      const says = {
+        said: group[0] === undefined ? '' : getErrorText(group[0].last),
+        count: Math.max(...group.map(({ count }) => count)),
+        forMs: Math.max(...group.map(({ firstAt, lastAt }) => lastAt - firstAt)),
+        others: memberNames(online).filter((name) => !group.some(({ member }) => member === name)),
+      };
+      const evidence = group.map(({ member, last }) => logEvidence(member, last));
+      return createFinding(
+        { kind: 'error-recurring', members: memberNames(group), says },
+        { severity: 'warning', evidence },
+      );
+    });
+}
+
+/** A series has ended once its next line is overdue. Several lines can be logged at once, hence the minimum. */
+function isOngoing({ observation }: ReachableMember, { count, firstAt, lastAt }: LogSeries): boolean {
+  const spanMs = lastAt - firstAt;
+  const overdueMs = Math.max(75_000, (2 * spanMs) / (count - 1));
+  return count >= MIN_REPEATS && spanMs >= MIN_SPAN_MS && getMemberTime(observation) - lastAt <= overdueMs;
+}

@@ -1,0 +1,36 @@
+/** Messages for findings about an online daemon that has crashed, or that keeps logging an error. */
+import { inflect, joinSentences, listTruncated, quoteOutput } from '../../text/grammar.ts';
+import { formatDuration } from '../../text/time.ts';
+import { explainCrash, getStartupErrors } from './startup-errors.ts';
+import type { FindingMessages } from './types.ts';
+
+function formatMinutes(ms: number): string {
+  return formatDuration(Math.max(1, Math.round(ms / 60_000)) * 60_000);
+}
+
+export const DAEMON_HISTORY_MESSAGES: FindingMessages<'daemon-crashed' | 'error-recurring'> = {
+  'daemon-crashed': ({ members, says: { count, withinMs, agoMs, said, frame, pattern } }, pkg) => {
+    const names = listTruncated(members);
+    const reason = pattern === 'aborted' ? explainCrash(frame, members.length) : getStartupErrors(pkg)[pattern];
+    return {
+      title: `${pkg.product} on ${names} has crashed${count === 1 ? '' : ` ${count} times in ${formatMinutes(withinMs)}`}: ${quoteOutput(said)}`,
+      cause: joinSentences(
+        `systemd has restarted ${pkg.product} on ${names}, most recently ${formatMinutes(agoMs)} ago, and it is online now.`,
+        reason === undefined ? 'The journal does not show what ended it.' : `Cause: ${reason}.`,
+        'Each crash ends the operations and sessions there, but instances keep running. Another restart repairs nothing.',
+      ),
+    };
+  },
+
+  'error-recurring': ({ members, says: { said, count, forMs, others } }, pkg) => ({
+    title: `${pkg.product} on ${listTruncated(members)} keeps logging an error: ${quoteOutput(said)}`,
+    cause: joinSentences(
+      `The error has appeared at least ${count} times in ${formatMinutes(forMs)}, and Lockstep does not know its cause.`,
+      others.length > 0
+        ? `${listTruncated(others)} ${inflect(others.length, 'does', 'do')} not log it, so look for what differs.`
+        : members.length > 1
+          ? 'Every online member logs it, which points to the release, or to a setting or service that they share.'
+          : null,
+    ),
+  }),
+};

@@ -1,0 +1,35 @@
+/** Messages for findings about Ceph, OVN's databases and MicroCloud's snaps. */
+import { formatReported, inflect, listTruncated, quoteOutput } from '../../text/grammar.ts';
+import type { FindingMessages } from './types.ts';
+
+export const SERVICE_FINDING_MESSAGES: FindingMessages<'ceph-unhealthy' | 'ovn-degraded' | 'microcloud-skew'> = {
+  'ceph-unhealthy': ({ says: { via, problems } }) =>
+    problems.length === 0
+      ? {
+          title: `Ceph does not answer ${via}`,
+          cause: `"ceph health" timed out on ${via}, as it does if the monitors have no quorum or cannot be reached. Instances on Ceph may then hang.`,
+        }
+      : {
+          title: `Ceph is not healthy: ${quoteOutput(problems.join('; '))}`,
+          cause: `Ceph reports this to ${via}. Instances hang if their data is not available, and another failure can cause that while redundancy is reduced. A check that is muted in Ceph is not reported.`,
+        },
+
+  'ovn-degraded': ({ says: { databases, servers, missing, hasQuorum } }) => {
+    const subject = `OVN's ${listTruncated(databases)} ${inflect(databases.length, 'database has', 'databases have')}`;
+    return hasQuorum
+      ? {
+          title: `${subject} lost ${missing} of ${servers} servers`,
+          cause: 'The remaining servers have a quorum, so OVN works, but it tolerates fewer failures.',
+        }
+      : {
+          title: `${subject} no quorum`,
+          cause:
+            'No server on the members knows a leader. Existing traffic continues, but instances on OVN networks cannot start or move.',
+        };
+  },
+
+  'microcloud-skew': ({ says: { snap, versions } }) => ({
+    title: `The members have different versions of the ${snap} snap`,
+    cause: `Installed: ${versions.map(({ version, members }) => `${formatReported(version)} on ${listTruncated(members)}`).join('; ')}. Like LXD, it can stop answering until all members have the same version.`,
+  }),
+};
