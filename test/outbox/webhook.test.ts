@@ -14,9 +14,11 @@ import { SILENT_LOG } from '../support/silent-log.ts';
 /** The receiver answers with `statuses` in turn, and then with 200. */
 async function setUp(statuses: number[] = []) {
   const received = [];
-  const server = createServer(async (request, response) => {
-    received.push({ ...(await json(request)), login: request.headers.authorization });
-    response.writeHead(statuses.shift() ?? 200, { location: '/elsewhere' }).end();
+  const server = createServer((request, response) => {
+    void json(request).then((body) => {
+      received.push({ ...body, login: request.headers.authorization });
+      return response.writeHead(statuses.shift() ?? 200, { location: '/elsewhere' }).end();
+    });
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => void server.close());

@@ -530,12 +530,13 @@ test('with a full disk, tells the channel once, still reports an outage, and ope
 });
 
 test('a mute that has ended does not return if the clock is set back', async () => {
-  const { deps, store, advance } = createFixture();
+  const fixture = createFixture();
+  const { deps, store } = fixture;
   const start = deps.clock.nowMs();
   await saveWatchSetting(store, CLUSTER.name, { ...SETTING, on: true, mutedUntil: start + 1000 });
   await dropExpiredMute(deps, CLUSTER.name);
   expect(isMuted(await findWatchSetting(store, CLUSTER.name), start)).toBe(true);
-  advance(1000);
+  fixture.advance(1000);
   await dropExpiredMute(deps, CLUSTER.name);
   expect(await findWatchSetting(store, CLUSTER.name)).toEqual({ ...SETTING, on: true });
 });

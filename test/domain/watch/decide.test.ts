@@ -90,7 +90,7 @@ describe('an alert', () => {
     expect(play([M1, OK, M3, OK]).state.flaps).toBe(2);
   });
 
-  test.for([
+  test.for<[{ members: string[]; isRecovery: boolean }, string[]]>([
     [{ members: ['m1'], isRecovery: false }, ['1: mention daemon-down@m1']],
     [{ members: ['m2'], isRecovery: false }, []],
   ])('is armed again by a run that has seen its member online: %j', ([repair, said]) => {
