@@ -29,7 +29,7 @@ import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
 async function listen(handle = (_request, response) => response.end()) {
   const server = createServer((request, response) => void handle(request, response));
   await once(server.listen(0, '127.0.0.1'), 'listening');
-  onTestFinished(() => void server.close().closeAllConnections());
+  onTestFinished(() => server.close().closeAllConnections());
   return { server, address: `127.0.0.1:${server.address().port}` };
 }
 

@@ -13,7 +13,7 @@ export const FLAPPING_STARTS = 4;
 export const FLAPPING_HOLD_MS = 15 * 60_000;
 
 /** Whether the probe proves that a condition which it does not show has cleared, as opposed to being out of sight. */
-export function hasCleared({ key, kind, member }: Condition, assessment: Assessment): boolean {
+function hasCleared({ key, kind, member }: Condition, assessment: Assessment): boolean {
   if (assessment.announced.includes(key)) return false;
   if (member === null) return assessment.anyServes;
   if (!assessment.notWorking.includes(member) || isUrgent({ kind })) return true;

@@ -6,7 +6,7 @@ import { INITIAL_WATCH_STATE, toFindingConditions } from '../../../src/domain/wa
 import { aFinding } from '../../support/finding.ts';
 
 export const MINUTE = 60_000;
-export const UNMUTED: WatchConditions = { isMuted: false, awaitsRun: false, holdsIncident: false, isMitigated: false };
+const UNMUTED: WatchConditions = { isMuted: false, awaitsRun: false, holdsIncident: false, isMitigated: false };
 
 export function buildAlert(kind, ...members: readonly string[]): Alert {
   const finding = aFinding(kind, 'critical', ...members);
