@@ -31,7 +31,7 @@ const BENCHES: Readonly<Record<string, Bench>> = {
   },
   'probe-cost': {
     needs: [ROOT],
-    run: async (rounds) => (await import('./probe-cost-bench.ts')).benchProbeCost(rounds ?? 15),
+    run: async (rounds) => (await import('./probe-cost-bench.ts')).benchProbeCost(rounds ?? 41),
   },
   status: {
     needs: [ROOT, SSHD, LXD],

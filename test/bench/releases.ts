@@ -1,4 +1,4 @@
-/** The probe scripts of released versions, built from Git history, as peers for the present probe. */
+/** Released versions, built from Git history, as peers for the present probe. */
 import { execFileSync } from 'node:child_process';
 import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,17 +7,20 @@ import type { Transport } from '../../src/ports/transport.ts';
 import { ROOT } from '../support/build.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
 
-const COMMITS = { '0.1.1': 'fb9ee0e', '0.2.0': 'f098ce0' } as const;
+const COMMITS = { '0.1.1': 'fb9ee0e', '0.2.0': 'f098ce0', '0.3.0': '9f875d1a' } as const;
 
-/** Wraps a transport so that it sends that release's script for every probe. It needs `shell` access. */
-export async function withReleasedProbe(transport: Transport, version: keyof typeof COMMITS): Promise<Transport> {
+/** Extracts a release's source into a temporary folder, where it runs with the dependencies of this checkout. */
+export function extractRelease(version: keyof typeof COMMITS): ReturnType<typeof makeTemporaryDirectory> {
   const folder = makeTemporaryDirectory('lockstep-bench-release-');
-  const archive = execFileSync('git', ['archive', COMMITS[version], 'src', 'package.json'], {
-    cwd: ROOT,
-    maxBuffer: 1e9,
-  });
+  const archive = execFileSync('git', ['archive', COMMITS[version]], { cwd: ROOT, maxBuffer: 1e9 });
   execFileSync('tar', ['-x', '-C', folder.path], { input: archive });
   symlinkSync(join(ROOT, 'node_modules'), join(folder.path, 'node_modules'));
+  return folder;
+}
+
+/** Wraps a transport so that it sends that release's script for every probe. It needs `shell` access. */
+export async function withReleasedProbe(transport: Transport, version: '0.1.1' | '0.2.0'): Promise<Transport> {
+  const folder = extractRelease(version);
   const load = (path: string) => import(join(folder.path, 'src/lxd', path));
   const buildScript: (call: MemberCall) => string =
     version === '0.2.0'

@@ -4,6 +4,8 @@ import { availableParallelism, loadavg } from 'node:os';
 export interface Contestant {
   readonly name: string;
   readonly run: () => Promise<unknown>;
+  /** Runs before each `run`, and is not timed. */
+  readonly prepare?: () => Promise<unknown>;
   /** Runs after each `run`, and is not timed. */
   readonly cleanUp?: () => Promise<void>;
 }
@@ -22,6 +24,7 @@ export async function measureInTurns(
   for (let round = 0; round <= rounds; round += 1) {
     const first = round % contestants.length;
     for (const contestant of [...contestants.slice(first), ...contestants.slice(0, first)]) {
+      await contestant.prepare?.();
       const from = now();
       await contestant.run();
       if (round > 0) times.get(contestant)?.push(now() - from);

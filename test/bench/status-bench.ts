@@ -55,7 +55,11 @@ export async function benchStatus(rounds: number): Promise<boolean> {
 }
 
 /** `lockstep status` exits with code 0 only for a healthy cluster, so a run that fails early cannot be counted. */
-export function createStatus(labConfigPath: string, client: SshClient): Contestant & { readonly directory: string } {
+export function createStatus(
+  labConfigPath: string,
+  client: SshClient,
+  cli = CLI,
+): Contestant & { readonly directory: string } {
   const directory = newDirectory();
   const config = parseDocument(readFileSync(labConfigPath, 'utf8'));
   config.setIn(['clusters', 'lab', 'ssh', 'client'], client);
@@ -69,7 +73,7 @@ export function createStatus(labConfigPath: string, client: SshClient): Contesta
   const args = [
     `XDG_CACHE_HOME=${directory}`,
     process.execPath,
-    CLI,
+    cli,
     'status',
     '--config',
     'clusters.yaml',
@@ -79,8 +83,8 @@ export function createStatus(labConfigPath: string, client: SshClient): Contesta
   return { directory, name: `lockstep status with ${client}`, run: () => runProcess('env', args, directory) };
 }
 
-export async function startService(directory: string): Promise<ChildProcess> {
-  const service = spawn(process.execPath, [CLI, 'start', '--config', 'clusters.yaml', '--data', 'data'], {
+export async function startService(directory: string, cli = CLI): Promise<ChildProcess> {
+  const service = spawn(process.execPath, [cli, 'start', '--config', 'clusters.yaml', '--data', 'data'], {
     cwd: directory,
     stdio: 'ignore',
   });
@@ -91,7 +95,7 @@ export async function startService(directory: string): Promise<ChildProcess> {
   return service;
 }
 
-export function createBaseline({ members, key, knownHosts, kind }: Lab): Contestant {
+function createBaseline({ members, key, knownHosts, kind }: Lab): Contestant {
   const options = [
     'BatchMode=yes',
     'IdentitiesOnly=yes',

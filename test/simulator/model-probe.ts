@@ -186,7 +186,6 @@ function collectInstallation(context: ToolContext, parts: Parts): void {
     `daemons ${member.daemon?.pid ?? ''}`,
     `owner ${name}`,
     `package ${name} ${client} ${requireBuild(world.state, member.revision).version} ii`,
-    `shutdown-unit ${member.isShutdownUnitActive === true ? 'active' : 'inactive'}`,
   ];
   addPart(parts, 'packaging', lines.join('\n'));
   addPart(parts, 'binaries', '');

@@ -37,10 +37,17 @@ export function parsePackaging(parts: ProbeParts): Packaging {
   return packaging === undefined ? SNAP_LXD : getPackaging({ packaging });
 }
 
+/** It is the third unit of the part `unit`. An older member program reports it with the packaging. */
+function readShutdownUnitState(parts: ProbeParts): string {
+  const units = getPartText(parts, 'unit');
+  const third = units.ok ? units.value.split(/\r?\n\s*\n/)[2] : undefined;
+  return /^ActiveState=([a-z-]+)/m.exec(third ?? '')?.[1] ?? readValue(parts, 'shutdown-unit');
+}
+
 export function parsePackageFacts(parts: ProbeParts): Pick<MemberFacts, 'package' | 'clusteredPackagings'> {
   const clustered = readValue(parts, 'clustered').split(' ');
   const clusteredPackagings = PACKAGING_IDS.filter((id) => clustered.includes(id));
-  const shutdownUnit = readValue(parts, 'shutdown-unit');
+  const shutdownUnit = readShutdownUnitState(parts);
   const facts: PackageFacts = {
     ...parseInstalled(parts),
     shutsDownInstances: shutdownUnit === '' ? null : shutdownUnit !== 'inactive' && shutdownUnit !== 'failed',

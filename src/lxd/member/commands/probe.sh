@@ -68,7 +68,6 @@ collect_packaging() {
       find_package
       printf 'owner %s\n' "$PACKAGE"
       timeout -k 1 5 dpkg-query -W -f 'package ${Package} ${source:Package} ${Version} ${db:Status-Abbrev}\n' "${PACKAGE%%-*}*"
-      printf 'shutdown-unit %s\n' "$(timeout -k 1 3 systemctl is-active "$SHUTDOWN_UNIT")"
     fi
   } >"$parts_dir/packaging" 2>/dev/null </dev/null
   add_part packaging 0
