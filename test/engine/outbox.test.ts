@@ -190,6 +190,19 @@ describe('the outbox', () => {
     expect(gaps).toEqual([1_000, 2_000, 4_000, 30_000]);
   });
 
+  test('retries on time after the clock was set back', async () => {
+    const fixture = await createOutboxFixture();
+    const { clock, timers } = fixture.time;
+    const { sleep } = timers;
+    timers.sleep = (ms, signal) => {
+      clock.nowMs = () => clock.monotonicMs() - 3 * 3_600_000;
+      return sleep(ms, signal);
+    };
+    fixture.answers.push({ kind: 'retry', afterMs: 5_000, reason: 'down' });
+    await fixture.outbox.idle();
+    expect([fixture.calls.length, clock.monotonicMs()]).toEqual([2, 5_000]);
+  });
+
   const BLOCKED: DeliveryResult = { kind: 'blocked', reason: 'not_in_channel' };
 
   test('retries a blocked delivery slowly in the background', async () => {

@@ -1,6 +1,11 @@
 /** What monitoring says about real daemons that crash, and that it says nothing about a healthy cluster in use. */
-import { readFileSync } from 'node:fs';
-import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { readFileSync, rmSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { json } from 'node:stream/consumers';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { Session } from './commands/session.ts';
 import { COLD_BUILD_MS, type Lab, preparePackaging, startLab } from './lab.ts';
 import { Operator } from './production/operator.ts';
@@ -10,23 +15,33 @@ import { enableProfiler, sampleDaemon } from './support/footprint.ts';
 import { LAB_PACKAGINGS } from './support/packagings.ts';
 
 const SOAK_MS = Number(process.env['LOCKSTEP_LAB_SOAK_MINUTES'] ?? 4) * 60_000;
-const pkg = LAB_PACKAGINGS.incus;
+const MAX_INSTANCES = 400;
+const WAIT = { timeout: 90_000, interval: 2000 };
 let lab: Lab;
+let session: Session;
 let operator: Operator;
+let mounted: string | undefined;
 
-beforeAll(() => preparePackaging('incus'), COLD_BUILD_MS);
-beforeAll(async () => {
-  lab = await startLab({ kind: 'real', packaging: 'incus' });
-});
+function useLab(packaging: 'incus' | 'snap'): void {
+  beforeAll(() => preparePackaging(packaging), COLD_BUILD_MS);
+  beforeAll(async () => {
+    lab = await startLab({ kind: 'real', packaging });
+    session = new Session(lab, LAB_PACKAGINGS[packaging]);
+  });
+  afterAll(() => lab?.down());
+}
+
 afterEach(async (context) => {
   await operator?.close();
+  if (mounted !== undefined) execFileSync('umount', ['-l', mounted]);
+  mounted = undefined;
+  vi.unstubAllEnvs();
   await cleanUpTest(context);
 });
-afterAll(() => lab?.down());
 
-async function startMonitoring(): Promise<void> {
+async function startMonitoring(data = newDirectory()): Promise<void> {
   const config = readFileSync(await setUpAccess(lab, 'restricted'), 'utf8');
-  operator = new Operator(await writeConfig(`${config}    watch: {every: 10s}\n`), newDirectory());
+  operator = new Operator(await writeConfig(`${config}    watch: {every: 10s}\n`), data);
   await operator.ask('watch on lab', 'watch');
 }
 
@@ -35,33 +50,81 @@ async function readAlerts(): Promise<readonly string[]> {
   return entries.filter(({ kind }) => kind === 'watch-said').map(({ text }) => text);
 }
 
-test('a healthy cluster in which instances come and go raises no alarm, and probing leaves no footprint', {
-  timeout: SOAK_MS + 300_000,
-}, async () => {
-  const session = new Session(lab, pkg);
-  await enableProfiler(lab, pkg, 'm3');
-  await startMonitoring();
-  // A daemon can keep goroutines of the instances that it has run, so the member that is measured gets none.
-  const before = await sampleDaemon(lab, pkg, 'm3');
-  for (let round = 0, end = Date.now() + SOAK_MS; Date.now() < end; round += 1) {
-    await session.client(`launch busybox t${round} --target m${1 + (round % 2)}`);
-    await session.client(`delete --force t${round}`);
-  }
-  expect(await readAlerts()).toEqual([]);
-  const after = await sampleDaemon(lab, pkg, 'm3');
-  expect(after.pid).toBe(before.pid);
-  expect(after.goroutines - before.goroutines).toBeLessThan(15);
-  expect(after.files - before.files).toBeLessThan(15);
-});
-
-test('a daemon that is killed twice is reported, although it is online again', async () => {
-  const session = new Session(lab, pkg);
+async function expectCrashesReported(expected: RegExp): Promise<void> {
+  const { service, hasSnapd } = session.pkg;
   for (const _ of [1, 2]) {
     await session.crash('m3');
-    await session.waitFor('m3', `systemctl is-active ${pkg.service}`);
+    await session.waitFor('m3', `systemctl is-active ${service}`);
+    if (hasSnapd) await session.waitFor('m3', `journalctl -u ${service} | grep -F '=> ' | tail -n 1 | grep 'is ready'`);
   }
   await startMonitoring();
-  await expect
-    .poll(readAlerts, { timeout: 60_000, interval: 2000 })
-    .toContainEqual(expect.stringMatching(/Incus on m3 has crashed 2 times.*status=9\/KILL/));
+  await expect.poll(readAlerts, WAIT).toContainEqual(expect.stringMatching(expected));
+}
+
+/** Returns the events as `NAME TEXT`. */
+async function receiveWebhook(): Promise<readonly string[]> {
+  const events: string[] = [];
+  const server = createServer((request, response) => {
+    void json(request).then(({ event, text }) => {
+      events.push(`${event} ${text}`);
+      return response.end();
+    });
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => void server.close());
+  vi.stubEnv('LOCKSTEP_WEBHOOK_URL', `http://127.0.0.1:${server.address().port}/`);
+  return events;
+}
+
+describe('Incus', () => {
+  useLab('incus');
+
+  test('a healthy cluster in which instances come and go raises no alarm, and probing leaves no footprint', {
+    timeout: SOAK_MS + 300_000,
+  }, async () => {
+    await enableProfiler(lab, session.pkg, 'm3');
+    await startMonitoring();
+    // A daemon can keep goroutines of the instances that it has run, so the member that is measured gets none.
+    const before = await sampleDaemon(lab, session.pkg, 'm3');
+    for (let round = 0, end = Date.now() + SOAK_MS; Date.now() < end; round += 1) {
+      await session.client(`launch busybox t${round} --target m${1 + (round % 2)}`);
+      await sleep(SOAK_MS / MAX_INSTANCES);
+      await session.client(`delete --force t${round}`);
+    }
+    expect(await readAlerts()).toEqual([]);
+    const after = await sampleDaemon(lab, session.pkg, 'm3');
+    console.log(`m3 before: ${JSON.stringify(before)}, after: ${JSON.stringify(after)}`);
+    expect(after.pid).toBe(before.pid);
+    expect(after.goroutines - before.goroutines).toBeLessThan(15);
+    expect(after.files - before.files).toBeLessThan(15);
+  });
+
+  test('a daemon that is killed twice is reported, although it is online again', async () => {
+    await expectCrashesReported(/Incus on m3 has crashed 2 times.*status=9\/KILL/);
+  });
+
+  test("with Lockstep's own disk full, an outage is reported, and its incident opens once there is room", async () => {
+    await lab.reset();
+    const [events, data] = [await receiveWebhook(), newDirectory()];
+    execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=200m,mode=700', 'tmpfs', data]);
+    mounted = data;
+    await startMonitoring(data);
+    await operator.ask('status lab', 'status');
+    spawnSync('dd', ['if=/dev/zero', `of=${data}/filler`, 'bs=64k']);
+    await lab.must('m3', 'systemctl stop --job-mode=ignore-requirements incus.socket incus.service');
+    const list = (pattern: RegExp) => events.filter((line) => pattern.test(line));
+    await expect.poll(() => list(/^monitoring\.unrecorded .*m3/), WAIT).toHaveLength(1);
+    rmSync(`${data}/filler`);
+    await expect.poll(() => list(/^incident\.opened .*m3|can write to its database again/), WAIT).toHaveLength(2);
+    expect(list(/cannot write/)).toHaveLength(1);
+    console.log(events.join('\n'));
+  });
+});
+
+describe('the snap', () => {
+  useLab('snap');
+
+  test('a daemon that is killed twice is reported, although it is online again', async () => {
+    await expectCrashesReported(/LXD on m3 has crashed 2 times.*return code 137/);
+  });
 });

@@ -4,7 +4,8 @@ import { logPatterns } from '../../../src/lxd/data/index.ts';
 import { parseLogs } from '../../../src/lxd/parse/log-history.ts';
 import { parseServices } from '../../../src/lxd/parse/services.ts';
 import { diagnose } from '../../../src/planner/triage.ts';
-import { buildObservation, NOW, threeMemberSpecs } from '../../support/observation.ts';
+import { requireSingleFinding } from '../../support/diagnosis.ts';
+import { buildObservation, logLine, NOW, threeMemberSpecs } from '../../support/observation.ts';
 import { RELEASES } from '../../support/releases.ts';
 
 function listFindings(added: Record<string, object>, specs = {}) {
@@ -69,6 +70,18 @@ test('a stopped member explains errors about members, and hides no other', () =>
     'warning daemon-down m3',
     'warning error-recurring m2',
   ]);
+});
+
+test.for([
+  ['a package update', { installedAt: NOW - 300_000, uptimeMs: 60_000 }, /m2 had its package updated 5 min ago/],
+  ['a boot', { installedAt: NOW - 9e8, uptimeMs: 120_000 }, /m2 was booted 2 min ago/],
+  ['nothing, if the last change is old', { installedAt: NOW - 9e8, uptimeMs: 9e7 }, /^(?!.* ago)/],
+])('an unknown error at start names %s', ([, changes, expected]) => {
+  const log = [
+    logLine('daemon_start_failed', 'fatal', 'level=error msg="Failed to start the daemon" err="The widget is sour"'),
+  ];
+  const members = threeMemberSpecs({}, { m2: { daemon: 'crash-looping', facts: { log, changes: [], ...changes } } });
+  expect(requireSingleFinding({ members }, 'crash-loop-other-cause').cause).toMatch(expected);
 });
 
 const read = (name: string, text: string, code = 0) =>

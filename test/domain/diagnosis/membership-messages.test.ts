@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import type { MemberFacts, NodeRow } from '../../../src/domain/observation/observation.ts';
 import { diagnoseSpec, requireSingleFinding, listFindingKinds } from '../../support/diagnosis.ts';
-import { threeMemberSpecs } from '../../support/observation.ts';
+import { logLine, threeMemberSpecs } from '../../support/observation.ts';
 import { NO_LXD } from '../../support/member-facts.ts';
 
 const api = (clustered: boolean | null): MemberFacts['api'] => ({
@@ -50,6 +50,20 @@ describe('standalone server', () => {
     expect(requireSingleFinding({ members: threeMemberSpecs({ facts }), row: absent }, 'not-clustered').cause).toMatch(
       /^m1, m2 and m3 run LXD in standalone/,
     );
+  });
+
+  test('says why it cannot join, if its version or its log shows that', () => {
+    const explain = (build, log = []) => {
+      const m2 = { build, facts: { clustered: false, nodes: null, clusterAddress: null, raft: [], log } };
+      const members = threeMemberSpecs({ build: '5.21.3' }, { m2 });
+      return requireSingleFinding({ members, row: { m2: null } }, 'not-clustered').cause;
+    };
+    expect(explain('5.21.2')).toMatch(/cannot join until.*m2 has “5\.21\.2.*m1 and m3 work with “5\.21\.3/);
+    const error = logLine('trouble', 'trouble', 'level=error msg="Failed to join cluster" err="The widget is sour"');
+    expect(explain('5.21.3', [error])).toMatch(
+      /^(?!.*cannot join).*last error about the cluster was “.*widget is sour/,
+    );
+    expect(explain('5.21.3')).not.toMatch(/cannot join|last error/);
   });
 });
 

@@ -1,5 +1,5 @@
 # Holds refreshes of the LXD snap and of the MicroCloud snaps in `also` indefinitely (held=yes) or releases the hold
-# (held=no), whoever placed it. The hold is the operator's afterwards, so that no later run releases it as its own.
+# (held=no), regardless of who placed it. It removes Lockstep's ownership marker, so that no later run releases the hold.
 . lib/refresh-hold.sh
 
 define_set_hold() {
