@@ -5,7 +5,9 @@ import { readFileSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { isServiceListening } from '../../src/adapters/console/socket.ts';
+import { launch } from '../e2e/cli.ts';
 import { Session } from './commands/session.ts';
 import { COLD_BUILD_MS, type Lab, preparePackaging, startLab } from './lab.ts';
 import { Operator } from './production/operator.ts';
@@ -35,13 +37,15 @@ afterEach(async (context) => {
   await operator?.close();
   if (mounted !== undefined) execFileSync('umount', ['-l', mounted]);
   mounted = undefined;
-  vi.unstubAllEnvs();
   await cleanUpTest(context);
 });
 
-async function startMonitoring(data = newDirectory()): Promise<void> {
-  const config = readFileSync(await setUpAccess(lab, 'restricted'), 'utf8');
-  operator = new Operator(await writeConfig(`${config}    watch: {every: 10s}\n`), data);
+async function writeMonitoredConfig(): Promise<string> {
+  return writeConfig(`${readFileSync(await setUpAccess(lab, 'restricted'), 'utf8')}    watch: {every: 10s}\n`);
+}
+
+async function startMonitoring(): Promise<void> {
+  operator = new Operator(await writeMonitoredConfig(), newDirectory());
   await operator.ask('watch on lab', 'watch');
 }
 
@@ -61,8 +65,8 @@ async function expectCrashesReported(expected: RegExp): Promise<void> {
   await expect.poll(readAlerts, WAIT).toContainEqual(expect.stringMatching(expected));
 }
 
-/** Returns the events as `NAME TEXT`. */
-async function receiveWebhook(): Promise<readonly string[]> {
+/** Collects the events as `NAME TEXT`. */
+async function startReceiver() {
   const events: string[] = [];
   const server = createServer((request, response) => {
     void json(request).then(({ event, text }) => {
@@ -72,8 +76,7 @@ async function receiveWebhook(): Promise<readonly string[]> {
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => void server.close());
-  vi.stubEnv('LOCKSTEP_WEBHOOK_URL', `http://127.0.0.1:${server.address().port}/`);
-  return events;
+  return { events, variables: { LOCKSTEP_WEBHOOK_URL: `http://127.0.0.1:${server.address().port}/` } };
 }
 
 describe('Incus', () => {
@@ -105,10 +108,15 @@ describe('Incus', () => {
 
   test("with Lockstep's own disk full, an outage is reported, and its incident opens once there is room", async () => {
     await lab.reset();
-    const [events, data] = [await receiveWebhook(), newDirectory()];
+    const { events, variables } = await startReceiver();
+    const data = newDirectory();
     execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=200m,mode=700', 'tmpfs', data]);
     mounted = data;
-    await startMonitoring(data);
+    const config = await writeMonitoredConfig();
+    const service = launch(['start', '--config', config, '--data', data], null, undefined, variables);
+    onTestFinished(() => void service.child.kill('SIGKILL'));
+    await expect.poll(() => isServiceListening(data), WAIT).toBe(true);
+    operator = new Operator(config, data);
     await operator.ask('status lab', 'status');
     spawnSync('dd', ['if=/dev/zero', `of=${data}/filler`, 'bs=64k']);
     await lab.must('m3', 'systemctl stop --job-mode=ignore-requirements incus.socket incus.service');
@@ -117,7 +125,6 @@ describe('Incus', () => {
     rmSync(`${data}/filler`);
     await expect.poll(() => list(/^incident\.opened .*m3|can write to its database again/), WAIT).toHaveLength(2);
     expect(list(/cannot write/)).toHaveLength(1);
-    console.log(events.join('\n'));
   });
 });
 
