@@ -79,6 +79,14 @@ async function startReceiver() {
   return { events, variables: { LOCKSTEP_WEBHOOK_URL: `http://127.0.0.1:${server.address().port}/` } };
 }
 
+async function installEmptySnap(member: string, name: string, version: string): Promise<void> {
+  await lab.must(
+    member,
+    `set -e; cd "$(mktemp -d)"; mkdir -p s/meta; printf 'name: ${name}\\nversion: ${version}\\nbase: core22\\n' >s/meta/snap.yaml
+    mksquashfs s s.snap -all-root -no-xattrs; snap set system store.access=offline; snap install --dangerous s.snap; snap unset system store.access`,
+  );
+}
+
 describe('Incus', () => {
   useLab('incus');
 
@@ -104,6 +112,20 @@ describe('Incus', () => {
 
   test('a daemon that is killed twice is reported, although it is online again', async () => {
     await expectCrashesReported(/Incus on m3 has crashed 2 times.*status=9\/KILL/);
+  });
+
+  test('segmentation faults are counted despite their long stack dumps, and no bystander is blamed', async () => {
+    await lab.reset();
+    for (const _ of [1, 2, 3, 4]) {
+      const pid = await session.readPid('m2');
+      await lab.must('m2', `kill -SEGV ${pid}`);
+      await session.waitForNewDaemon('m2', pid);
+      await session.waitFor('m2', `systemctl is-active ${session.pkg.service}`);
+    }
+    await startMonitoring();
+    await expect
+      .poll(readAlerts, WAIT)
+      .toContainEqual(expect.stringMatching(/^(?!.*crashes in).*m2 has crashed 4 times.*“SIGSEGV: segmentation/));
   });
 
   test("with Lockstep's own disk full, an outage is reported, and its incident opens once there is room", async () => {
@@ -133,5 +155,27 @@ describe('the snap', () => {
 
   test('a daemon that is killed twice is reported, although it is online again', async () => {
     await expectCrashesReported(/LXD on m3 has crashed 2 times.*return code 137/);
+  });
+
+  test("a MicroCloud snap that has slipped is reported, and hold and unhold cover MicroCloud's snaps", async () => {
+    await lab.reset();
+    const members = lab.members.map(({ name }) => name);
+    for (const member of members) {
+      for (const name of ['microceph', 'microovn', 'microcloud'])
+        await installEmptySnap(member, name, name === 'microceph' && member === 'm2' ? '19.2.1' : '19.2.0');
+    }
+    await startMonitoring();
+    const { data } = await operator.ask('status lab', 'status');
+    expect(data.findings.filter(({ severity }) => severity !== 'info')).toMatchObject([
+      { kind: 'microcloud-skew', members: ['m2'] },
+    ]);
+    const listHeld = () =>
+      Promise.all(members.map((member) => lab.must(member, "snap list | awk '/held/ { print $1 }' | xargs")));
+    await operator.approve(await operator.ask('hold lab', 'plan'));
+    expect((await listHeld()).map((text) => text.trim())).toEqual(
+      members.map(() => 'lxd microceph microcloud microovn'),
+    );
+    await operator.approve(await operator.ask('unhold lab', 'plan'));
+    expect((await listHeld()).join('').trim()).toBe('');
   });
 });

@@ -58,16 +58,15 @@ export function looksLikeError(line: string, source: 'lxd.log' | 'journal'): boo
   return prefix.includes(' systemd[') ? false : !NOISE.test(text) && ERROR_KEYWORDS.test(text);
 }
 
-/** Returns the first function outside the Go runtime in the stack trace with which these journal lines begin. */
+/**
+ * Returns the first function outside Go's own libraries in the stack trace with which these journal lines begin. Only
+ * the first goroutine has crashed. The others are merely listed.
+ */
 export function findStackFrame(lines: readonly string[]): string | null {
-  const texts = lines.map((line) => line.slice(0, 500).replace(JOURNAL_PREFIX, ''));
-  const start = texts.slice(0, 8).findIndex((text) => /^goroutine \d/.test(text));
   const end = lines.findIndex((line) => line.includes(' systemd['));
-  if (start < 0 || (end >= 0 && end < start)) return null;
-  const names = texts
-    .slice(start, end < 0 ? undefined : end)
-    .flatMap((text) => /^(\S+\.\S+)\([^()]*\)$/.exec(text)?.[1] ?? []);
-  const name = names.find((one) => !/^(?:runtime|internal|sync|reflect|syscall)[./]/.test(one));
+  const texts = lines.slice(0, end < 0 ? undefined : end).map((line) => line.slice(0, 500).replace(JOURNAL_PREFIX, ''));
+  const [, stack = ''] = texts.join('\n').split(/^goroutine \d/m);
+  const name = /^((?:main|[\w-]+\.\S+\/[^\s/.]+)\.\S+)\([^()\n]*\)$/m.exec(stack)?.[1];
   return name === undefined ? null : clipText(name.slice(name.lastIndexOf('/') + 1));
 }
 

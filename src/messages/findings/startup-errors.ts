@@ -29,7 +29,7 @@ export function getStartupErrors(pkg: Packaging): Readonly<Record<string, string
       'the snapd launcher fails before it runs LXD. An AppArmor profile or a mount namespace is missing or outdated after a refresh',
     base_missing: 'the base snap that LXD requires is not installed, so LXD is never launched',
     already_running: `another ${pkg.product} is already running there, either an old process that did not exit or one from another package`,
-    out_of_memory: 'the host is out of memory and the kernel kills the process',
+    out_of_memory: 'the host is out of memory, which ends the process',
     illegal_instruction: 'this build uses an instruction that the CPU of that host does not support',
     not_spawned: `systemd cannot run the command of its unit, so ${pkg.product} is never launched`,
     database_locked:

@@ -21,12 +21,15 @@ const time = (agoS: number) => new Date(NOW - agoS * 1000).toISOString();
 const journal = (agoS: number, lines: readonly string[]) => lines.map((line) => `${time(agoS)} m2 ${line}`);
 const START = ['systemd[1]: Starting incus.service - Incus...', 'systemd[1]: Started incus.service - Incus.'];
 const KILLED = 'systemd[1]: incus.service: Main process exited, code=killed, status=9/KILL';
+const EXITED = 'systemd[1]: incus.service: Main process exited, code=exited, status=2/INVALIDARGUMENT';
 const snap = (...lines) => [...lines, '=> Starting LXD', '=> LXD is ready'].map((line) => `lxd.daemon[7]: ${line}`);
 
 test.for([
   ['two kills', [600, 60], [KILLED, ...START], true],
   ['one kill', [60], [KILLED, ...START], false],
   ['one panic', [60], ['incusd[7]: panic: boom', KILLED, ...START], true],
+  ['one crash whose cause is before the excerpt', [60], [EXITED, ...START], true],
+  ['one kill of the snap', [60], snap('=> LXD failed with return code 137'), false],
   ['two kills yesterday', [90_000, 86_000], [KILLED, ...START], false],
   ['kills during a stop', [600, 60], ['systemd[1]: Stopping incus.service...', KILLED, ...START], false],
   ['failed starts', [600, 60], [START[0], KILLED, ...START], false],
@@ -36,6 +39,34 @@ test.for([
 ])('decides about %s', ([, ages, lines, isReported]) => {
   const facts = parseLogs('', ages.flatMap((agoS) => journal(agoS, lines)).join('\n'), logPatterns);
   expect(listFindings({ m2: facts })).toEqual(isReported ? ['warning daemon-crashed m2'] : HEALTHY);
+});
+
+const RUNTIME = ['runtime.throw({0x1?, 0x2?})', '\truntime/panic.go:1 +0x48'];
+const BYSTANDER = ['', 'goroutine 1 [select]:', 'main.(*cmdDaemon).Run(0xc0)'];
+
+test.for([
+  [
+    'SIGSEGV: segmentation violation',
+    ['goroutine 12 gp=0xc0 m=9 [syscall]:', ...RUNTIME, 'github.com/lxc/go-lxc._Cfunc_go_lxc_state(0x7f)'],
+    { pattern: 'aborted', frame: 'go-lxc._Cfunc_go_lxc_state' },
+  ],
+  [
+    'fatal error: stack overflow',
+    ['runtime stack:', ...Array(5).fill(RUNTIME).flat(), 'goroutine 5 [running]:', 'main.expand(0xc0)'],
+    { pattern: 'aborted', frame: 'main.expand' },
+  ],
+  [
+    'panic: sql: Rows are closed',
+    ['goroutine 8 [running]:', 'database/sql.(*Rows).Scan(0x1)', 'github.com/lxc/incus/v6/db.(*Tx).Get(...)'],
+    { pattern: 'aborted', frame: 'db.(*Tx).Get' },
+  ],
+  ['SIGBUS: bus error', ['goroutine 0 [idle]:', ...RUNTIME], { pattern: 'aborted', frame: undefined }],
+  ['fatal error: runtime: out of memory', RUNTIME, { pattern: 'out_of_memory', frame: undefined }],
+])('finds the cause and the frame of "%s"', ([first, stack, expected]) => {
+  const lines = [first, ...stack, ...BYSTANDER].map((line) => `incusd[7]: ${line}`);
+  const [{ cause }] = parseLogs('', journal(60, [...lines, EXITED, ...START]).join('\n'), logPatterns).crashes;
+  expect({ pattern: cause.pattern, frame: cause.frame }).toEqual(expected);
+  expect(cause.text).toContain(first);
 });
 
 function repeat(fields: (index: number) => string, fromS: number, toS = 0, everyS = 10) {

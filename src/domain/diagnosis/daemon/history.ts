@@ -10,14 +10,15 @@ import { HOUR_MS } from '../../time/units.ts';
 import { type DiagnosisContext, getDaemonAgeMs, type ReachableMember } from '../diagnosis-context.ts';
 import { getErrorText, logEvidence } from '../rule-helpers.ts';
 
-/** A single end without a cause in the journal is usually an administrator's `kill`. */
+/** A single SIGKILL without a cause in the journal is usually an administrator's. */
 export function checkCrashes(context: DiagnosisContext): readonly Finding[] {
   const crashed = context.reached.filter(isReady).flatMap((node) => {
     const now = getMemberTime(node.observation);
     const crashes = (node.facts.crashes ?? []).filter(({ at }) => now - at < HOUR_MS);
     const [first, last] = [crashes[0], crashes.at(-1)];
-    if (first === undefined || last === undefined || (crashes.length === 1 && last.cause === null)) return [];
+    if (first === undefined || last === undefined) return [];
     const line = last.cause ?? last.exit;
+    if (crashes.length === 1 && last.cause === null && /status=9\/|return code 137/.test(line.text)) return [];
     return [{ member: node.member, count: crashes.length, withinMs: now - first.at, agoMs: now - last.at, line }];
   });
   return groupBy(crashed, ({ line }) => `${line.pattern} ${line.frame}`).flatMap((group) => {

@@ -53,7 +53,7 @@ collect_daemon() {
     filter_api_response
   fi
   if [ "$ready_code" = 200 ] && has_live_tables global; then
-    if was_restarted_lately; then collect_journal & fi
+    if was_restarted_lately; then collect_journal crashes & fi
     if has_ceph_client; then collect_ceph_health & fi
     if lists_offline_member; then collect_connectivity; fi
   else

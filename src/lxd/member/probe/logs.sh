@@ -64,12 +64,15 @@ collect_log() {
 
 # Reads the journal at most once per probe. It reads more lines than it sends, because most may be debug lines,
 # or the stacks of all goroutines after a crash. Of those, only the first says where the crash happened.
+# The argument `crashes` selects the last hour without what the log file has. Even an idle daemon dumps 1,200 lines.
 collect_journal() {
   [ ! -e "$parts_dir/journal.rc" ] || return 0
+  if [ "${1:-}" = crashes ]; then set -- -n 40000 --since -1h; else set -- -n 3000; fi
   {
-    timeout -k 1 3 journalctl -u "$SERVICE_UNIT" -n 3000 -o short-iso-precise --no-pager -q \
+    timeout -k 1 3 journalctl -u "$SERVICE_UNIT" "$@" -o short-iso-precise --no-pager -q \
       2>"$parts_dir/journal.err" </dev/null
     add_part journal $?
-  } | drop_debug_lines | awk '/]: (goroutine [0-9]|[ \t]|created by |[^ ]+[(].*[)]$|$)/ { if (++run > 40) next; print; next }
+  } | drop_debug_lines | awk -v since="${3:-}" 'since && / level=[a-z]+ msg=/ { next }
+    /]: (goroutine [0-9]|[ \t]|created by |[^ ]+[(].*[)]$|$)/ { if (++run > 40) next; print; next }
     { run = 0; print }' | tail -n 300 >"$parts_dir/journal"
 }
