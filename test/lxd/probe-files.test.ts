@@ -263,6 +263,15 @@ test('reads only the tail of a large log', () => {
   expect(findsSkewLine(`${skew}${noise.repeat(6_000)}`)).toBe(false);
 });
 
+test.for([
+  ['No such file or directory', 5000],
+  ['Input/output error', undefined],
+])('if du reports "%s" for a raft segment, the size of the database is %s', ([error, expected]) => {
+  const root = createMember();
+  root.standIn('du', `#!/bin/sh\necho "du: cannot access 'open-3': ${error}" >&2\necho 5000 "$2"\nexit 1\n`);
+  expect(probe(root).disk?.databaseBytes).toBe(expected);
+});
+
 describe('the process table', () => {
   test('does not grow with a huge argument', () => {
     const root = createMember();

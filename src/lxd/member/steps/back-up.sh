@@ -61,7 +61,7 @@ finish_with_backup() {
 }
 
 require_space_for_backup() {
-  used_bytes=$(du -sb "$DATABASE_DIR") || failed reason=size
+  used_bytes=$(du -sb "$DATABASE_DIR") || [ -n "$used_bytes" ] || failed reason=size
   used_bytes=${used_bytes%%[!0-9]*}
   # stat prints the number of available blocks and the block size.
   free_blocks=$(stat -f -c '%a %S' "$backup_dir") || failed reason=free
