@@ -45,9 +45,10 @@ async function compareOn(packaging: 'snap' | 'incus', releasedCli: string, round
     const config = await setUpAccess(lab, 'restricted');
     const present = await startVersion(lab, config, 'this version', CLI);
     const released = await startVersion(lab, config, '0.3.0', releasedCli);
-    const getSeries = await measureInTurns([present, released], rounds, () => readMeanCpuMs(lab)).finally(() =>
-      Promise.all([present.stop(), released.stop()]),
-    );
+    const getSeries = await measureInTurns([present, released], rounds, () => readMeanCpuMs(lab)).finally(() => {
+      for (const { service } of [present, released]) service.kill();
+    });
+    await Promise.all([present, released].map(({ service }) => once(service, 'close')));
     const title = `CPU time of one probe per member: ${packaging}, restricted access, open connections, ${rounds} rounds`;
     const ratio = formatRatio('this version / 0.3.0', getSeries(present), getSeries(released), MAX_RATIO);
     return printComparison(title, [present, released].map(getSeries), [ratio]);
@@ -65,7 +66,7 @@ async function startVersion(lab: Lab, config: string, name: string, cli: string)
     ...status,
     name,
     prepare: () => Promise.all(lab.members.map((member) => lab.runOnDisk(member.name, script))),
-    stop: () => Promise.all([once(service, 'close'), service.kill()]),
+    service,
   };
 }
 

@@ -193,7 +193,7 @@ describe('the outbox', () => {
   test('retries on time after the clock was set back', async () => {
     const fixture = await createOutboxFixture();
     const { clock, timers } = fixture.time;
-    const { sleep } = timers;
+    const sleep = timers.sleep.bind(timers);
     timers.sleep = (ms, signal) => {
       clock.nowMs = () => clock.monotonicMs() - 3 * 3_600_000;
       return sleep(ms, signal);

@@ -30,6 +30,6 @@ export const SERVICE_FINDING_MESSAGES: FindingMessages<'ceph-unhealthy' | 'ovn-d
 
   'microcloud-skew': ({ members, says: { snap, versions } }) => ({
     title: `${listTruncated(members)} ${inflect(members.length, 'has', 'have')} a different version of the ${snap} snap`,
-    cause: `Installed: ${versions.map(({ version, members }) => `${formatReported(version)} on ${listTruncated(members)}`).join('; ')}. Like LXD, it can stop answering until all members have the same version.`,
+    cause: `Installed: ${versions.map((one) => `${formatReported(one.version)} on ${listTruncated(one.members)}`).join('; ')}. Like LXD, it can stop answering until all members have the same version.`,
   }),
 };

@@ -63,7 +63,7 @@ test.for([
   ['SIGBUS: bus error', ['goroutine 0 [idle]:', ...RUNTIME], { pattern: 'aborted', frame: undefined }],
   ['fatal error: runtime: out of memory', RUNTIME, { pattern: 'out_of_memory', frame: undefined }],
 ])('finds the cause and the frame of "%s"', ([first, stack, expected]) => {
-  const lines = [first, ...stack, ...BYSTANDER].map((line) => `incusd[7]: ${line}`);
+  const lines = [first, stack, BYSTANDER].flat().map((line: string) => `incusd[7]: ${line}`);
   const [{ cause }] = parseLogs('', journal(60, [...lines, EXITED, ...START]).join('\n'), logPatterns).crashes;
   expect({ pattern: cause.pattern, frame: cause.frame }).toEqual(expected);
   expect(cause.text).toContain(first);
@@ -103,7 +103,7 @@ test('a stopped member explains errors about members, and hides no other', () =>
   ]);
 });
 
-test.for([
+test.for<[string, object, RegExp]>([
   ['a package update', { installedAt: NOW - 300_000, uptimeMs: 60_000 }, /m2 had its package updated 5 min ago/],
   ['a boot', { installedAt: NOW - 9e8, uptimeMs: 120_000 }, /m2 was booted 2 min ago/],
   ['nothing, if the last change is old', { installedAt: NOW - 9e8, uptimeMs: 9e7 }, /^(?!.* ago)/],
