@@ -127,7 +127,7 @@ export const VERSION_FINDING_MESSAGES: FindingMessages<VersionFindingKind> = {
       namesDiffer
         ? `The extensions themselves differ, so a client may find a feature on one member but not on another.`
         : `The members can start and run together.`,
-      `The next update of any member could cause real version skew. Running the same version on all members avoids that.`,
+      `The next update of any member could cause real version skew. Running the same build on all members avoids that.`,
     ),
   }),
 };

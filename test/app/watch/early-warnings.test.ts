@@ -55,7 +55,7 @@ describe('members on different revisions', () => {
     expect(result.incidents).toEqual([]);
     expect(result.warnings).toHaveLength(1);
     expect(result.warnings[0]).toMatch(/^prod \(early warning\): .*m3 runs a different build of the same release/);
-    expect(result.warnings[0]).toContain('same revision on all members');
+    expect(result.warnings[0]).toContain('same build on all members');
   });
 
   test('cause a warning for releases with the same API extension count', async () => {
