@@ -57,6 +57,9 @@ export class ProductionCluster {
 
   /** Writes to the container's volumes, sets up access, and returns the configuration. */
   async #setUp(): Promise<string> {
+    // On a slow guest, this unit can fail at boot, and monitoring rightly warns of that.
+    const unit = this.client === 'lxc' ? 'lxd-containers' : 'incus-startup';
+    await Promise.all(GUESTS.map((member) => this.lab.must(member, `systemctl start ${unit}`)));
     const [path] = await Promise.all([
       setUpAccess(this.lab, 'restricted'),
       this.run('m2', "exec web -- sh -c 'echo root >/root/mark && echo volume >/data/mark && sync'"),
