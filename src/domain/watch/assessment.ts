@@ -84,7 +84,9 @@ export function assessDiagnosis(triage: Triage, at: number, scope: RunScope | nu
   const alerts = findings.filter((finding) => finding.severity === 'critical' || listAlerting(finding).length > 0);
   const out = alerts.map((finding) => toAlert(finding, listAlerting(finding), remediation));
   const warnings = findings.flatMap((finding) => {
-    const { watch } = getFindingTraits(finding.kind);
+    const { watch, inconclusive } = getFindingTraits(finding.kind);
+    // A run loads the hosts and changes the tables while they are read. What lasts is reported after it.
+    if (scope !== null && inconclusive === true) return [];
     const rest = listUnexpected(finding).filter((one) => !listAlerting(finding).includes(one));
     const isWatched = finding.severity === 'info' ? watch === 'always' : watch !== 'never';
     return isWatched && (rest.length > 0 || !alerts.includes(finding)) ? toAlert(finding, rest, remediation) : [];

@@ -67,3 +67,14 @@ test('stale entries do not hold back the all-clear', () => {
     'stale-entry@m2,m3',
   ]);
 });
+
+test('a probe that is incomplete on a member that works is reported only after the run', () => {
+  const facts = { unit: null, failedParts: [{ part: 'unit', reason: 'timeout', text: '' }] };
+  const triage = diagnose(buildObservation({ members: threeMemberSpecs({}, { m3: { facts } }) }), RELEASES);
+  const listKinds = (scope) => {
+    const { out, warnings } = assessDiagnosis(triage, NOW, scope);
+    return [...out, ...warnings].map(({ kind }) => kind);
+  };
+  expect(listKinds({ members: new Map([['m2', 'instances']]), changesVersions: false })).toEqual([]);
+  expect(listKinds(null)).toEqual(['probe-incomplete']);
+});
