@@ -103,6 +103,15 @@ describe("the product's packages", () => {
   });
 });
 
+test('a package version that could not be read is not another release', () => {
+  const observation = repackage(HEALTHY, 'deb-incus');
+  const unread = { package: undefined, api: null };
+  const members = observation.members.map((one) =>
+    one.member === 'm3' ? { ...one, facts: { ...one.facts, ...unread } } : one,
+  );
+  expect(listKinds({ ...observation, members })).not.toContain('same-count-different-version');
+});
+
 test('stale counts are a fault of LXD only, whose package is patched while it is stopped', () => {
   expect(listKinds(repackage(downgradedAll(), 'deb-incus'))).not.toContain('stale-counter');
   const observation = repackage(downgradedAll(), 'deb-lxd');

@@ -260,8 +260,10 @@ function listExtensionsMissingOnOlder(
 }
 
 function checkSameCountBuilds(context: DiagnosisContext, all: readonly MeasuredMember[]): readonly Finding[] {
-  // A version that snapd cannot read does not count as a different version. The broken snap has its own finding.
-  const nodes = all.filter(({ facts }) => facts.snap?.version !== UNREADABLE_VERSION);
+  // A version that could not be read does not count as a different version. That has its own finding.
+  const nodes = all.filter(({ facts: { snap }, version }) =>
+    snap === null ? version !== null : snap.version !== UNREADABLE_VERSION,
+  );
   const groups = groupByBuild(nodes);
   if (groups.length < 2) return [];
   const releases = new Set(nodes.map(getInstalledRelease));
