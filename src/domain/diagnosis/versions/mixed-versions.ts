@@ -261,8 +261,8 @@ function listExtensionsMissingOnOlder(
 
 function checkSameCountBuilds(context: DiagnosisContext, all: readonly MeasuredMember[]): readonly Finding[] {
   // A version that could not be read does not count as a different version. That has its own finding.
-  const nodes = all.filter(({ facts: { snap }, version }) =>
-    snap === null ? version !== null : snap.version !== UNREADABLE_VERSION,
+  const nodes = all.filter(({ facts, version }) =>
+    context.pkg.hasSnapd ? facts.snap?.version !== UNREADABLE_VERSION : version !== null,
   );
   const groups = groupByBuild(nodes);
   if (groups.length < 2) return [];
