@@ -4,6 +4,7 @@
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { note } from '../../chat/build.ts';
 import type { Block, Message } from '../../chat/message.ts';
 import { formatFileSaveResult, formatFileNotSaved } from '../../messages/cli/console.ts';
 import type { FileAttachment } from '../../ports/chat.ts';
@@ -28,8 +29,4 @@ function saveAttachment(file: FileAttachment, directory: string | null): Block {
     const reason = error instanceof Error && 'code' in error ? String(error.code) : 'unknown';
     return note(formatFileSaveResult(path, reason));
   }
-}
-
-function note(text: string): Block {
-  return { kind: 'note', parts: [{ kind: 'plain', text }] };
 }

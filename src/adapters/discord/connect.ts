@@ -7,6 +7,7 @@ import { Client, Events, GatewayIntentBits, Options, type ClientOptions } from '
 import type { ChatStartResult } from '../../app/inbound/chat-api.ts';
 import { toVisibleLine } from '../../chat/visible.ts';
 import { computeBackoffMs } from '../../domain/time/backoff.ts';
+import { withTimeout } from '../../ports/abortable.ts';
 import type { Clock, Log, Timers } from '../../ports/system.ts';
 import { truncate } from '../../domain/common/truncate.ts';
 import { buildRestOptions, type RestOptions } from './api.ts';
@@ -107,18 +108,12 @@ export function createConnection(options: ConnectOptions): Connection {
 
   return {
     async start(attach) {
-      const cancelTimeout = new AbortController();
       const ready = new Promise<ChatStartResult>((resolve) => {
         loop ??= keepConnected(attach, (as) => resolve({ kind: 'ready', as })).catch((error: unknown) => {
           log.error('Discord connection loop failed', {}, error);
         });
       });
-      const timedOut = timers
-        .sleep(options.readyLimitMs, cancelTimeout.signal)
-        .then((): ChatStartResult => ({ kind: 'not-yet', reason }));
-      const started = await Promise.race([ready, timedOut]);
-      cancelTimeout.abort();
-      return started;
+      return (await withTimeout(timers, options.readyLimitMs, ready)) ?? { kind: 'not-yet', reason };
     },
     reconnect() {
       if (clock.monotonicMs() - lastCrashMs > CRASH_LOOP_WINDOW_MS) crashCount = 0;

@@ -3,7 +3,7 @@
  * of the user's command or, failing that, as a direct message. Slash commands work regardless of the bot's channel
  * permissions (https://github.com/discord/discord-api-docs/discussions/2330).
  */
-import { heading, message, text } from '../../chat/build.ts';
+import { heading, message, note, text } from '../../chat/build.ts';
 import type { Address, DeliveryResult, RenderedMessage } from '../../ports/chat.ts';
 import type { Log } from '../../ports/system.ts';
 import { createBoundedMap, type BoundedMap } from '../chat-common/bounded-map.ts';
@@ -58,11 +58,8 @@ export function createFallbacks({ api, replies, log, postedMessages }: FallbackD
     failureReason: string,
   ): Promise<DeliveryResult> {
     const { id: channel } = await api.openDirect(user);
-    const note = {
-      kind: 'note',
-      parts: [{ kind: 'plain', text: DISCORD_DELIVERY.sentHereInstead(failureReason) }],
-    } as const;
-    const payload = renderPayload({ message: { ...original, blocks: [...original.blocks, note] }, data });
+    const blocks = [...original.blocks, note(DISCORD_DELIVERY.sentHereInstead(failureReason))];
+    const payload = renderPayload({ message: { ...original, blocks }, data });
     const sent = await api.createMessage(channel, buildMessageBody(payload), []);
     postedMessages.set(sent.id, { channel, summary: original.summary });
     return { kind: 'delivered', externalId: sent.id };

@@ -2,6 +2,7 @@
  * Sends a message and retries with less content if Discord rejects it. Rejected files are dropped and the reason is
  * added to the message. A rejected body is reduced to the summary line and the buttons. Rejects with the last error.
  */
+import { note } from '../../chat/build.ts';
 import type { RenderedMessage } from '../../ports/chat.ts';
 import type { Log } from '../../ports/system.ts';
 import { sendWithFallback } from '../chat-common/send-with-fallback.ts';
@@ -22,19 +23,15 @@ export function sendWithSizeFallback<T>(
 }
 
 function reduceMessage(rendered: RenderedMessage, error: unknown, attempt: DeliveryAttempt): RenderedMessage | null {
-  const { message, data, files = [] } = rendered;
+  const { message, files = [] } = rendered;
   const { kind, reason } = toDeliveryFailure(error, attempt);
   // A permanent rejection may be caused by the files, for example if the bot lacks the Attach Files permission, so
   // retry without them.
   if (files.length > 0 && kind === 'blocked') {
     const names = files.map(({ name }) => name).join(', ');
-    const notice = { kind: 'plain', text: `Omitted: ${names}. ${reason}` } as const;
-    return {
-      ...rendered,
-      message: { ...message, blocks: [...message.blocks, { kind: 'note', parts: [notice] }] },
-      files: [],
-    };
+    const blocks = [...message.blocks, note(`Omitted: ${names}. ${reason}`)];
+    return { ...rendered, message: { ...message, blocks }, files: [] };
   }
   if (getFallbackKind(error) !== 'smaller' || message.blocks.length === 0) return null;
-  return { ...rendered, message: { ...message, blocks: [] }, data };
+  return { ...rendered, message: { ...message, blocks: [] } };
 }

@@ -6,6 +6,7 @@ import type { ApplicationCommandOptionChoiceData } from 'discord.js';
 import type { Choice, CommandShape, SuggestRequest, ChatApi } from '../../app/inbound/chat-api.ts';
 import { toVisibleLine } from '../../chat/visible.ts';
 import type { Person } from '../../domain/common/person.ts';
+import { withTimeout } from '../../ports/abortable.ts';
 import type { Log, Timers } from '../../ports/system.ts';
 import { truncate } from '../../domain/common/truncate.ts';
 import { COMMAND_LIMITS, COMPONENT_LIMITS, INTERACTION_LIMITS } from './limits.ts';
@@ -23,16 +24,12 @@ export async function fetchSuggestions(
   { chatApi, timers, log }: SuggestDeps,
   request: SuggestRequest,
 ): Promise<readonly Choice[]> {
-  const cancelTimeout = new AbortController();
-  const timedOut = timers.sleep(TIMEOUT_MS, cancelTimeout.signal).then((): readonly Choice[] => []);
   try {
-    return await Promise.race([chatApi.suggest(request), timedOut]);
+    return (await withTimeout(timers, TIMEOUT_MS, chatApi.suggest(request))) ?? [];
   } catch (error) {
     log.warn('suggestions failed', { command: request.command, param: request.param });
     log.debug('suggestion error details', { error: String(error) });
     return [];
-  } finally {
-    cancelTimeout.abort();
   }
 }
 

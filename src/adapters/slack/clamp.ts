@@ -4,6 +4,7 @@
  * the user which command to run next, is never dropped.
  */
 import { assertNever } from '../../domain/common/assert-never.ts';
+import { plural } from '../../text/grammar.ts';
 import { fitParts, type PartSizer, type FitItem } from '../chat-common/size-budget.ts';
 import { FENCE_OVERHEAD, formatFencedPart, keepLeadingLines, type FencedPart } from '../chat-common/fenced.ts';
 import { truncateEscaped } from './escape.ts';
@@ -123,14 +124,12 @@ function shrinkFence(item: FitItem<MessagePart>, part: FencedPart, limit: number
 
 function describeOmissions(items: readonly FitItem<MessagePart>[], dropped: number): readonly string[] {
   const lines = items.flatMap(({ part, droppedLines }) =>
-    droppedLines > 0 && part.kind === 'fenced'
-      ? [`${droppedLines} ${droppedLines === 1 ? 'line' : 'lines'} of ${part.name}`]
-      : [],
+    droppedLines > 0 && part.kind === 'fenced' ? [`${plural(droppedLines, 'line')} of ${part.name}`] : [],
   );
   const texts = items.filter(({ isTruncated }) => isTruncated).length;
   return [
     ...lines,
     ...(texts > 0 ? [SLACK_DELIVERY.textEnds(texts)] : []),
-    ...(dropped > 0 ? [`${dropped} ${dropped === 1 ? 'part' : 'parts'}`] : []),
+    ...(dropped > 0 ? [plural(dropped, 'part')] : []),
   ];
 }

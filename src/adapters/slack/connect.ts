@@ -6,6 +6,7 @@
 import { App, HTTPReceiver, webApi, type Logger, type Receiver } from '@slack/bolt';
 import type { ChatStartResult } from '../../app/inbound/chat-api.ts';
 import { computeBackoffMs } from '../../domain/time/backoff.ts';
+import { raceWithAbort, withTimeout } from '../../ports/abortable.ts';
 import type { Clock, Log, Timers } from '../../ports/system.ts';
 import type { DeliveryFailure } from '../chat-common/error-table.ts';
 import { buildClientOptions, type SlackApi } from './api.ts';
@@ -109,7 +110,7 @@ export function createConnection(options: ConnectOptions): Connection {
   /** Waits for the connection to end. Returns null if it was stable, or else the reason for the failure. */
   async function waitForDisconnect(): Promise<string | null> {
     const connectedAt = clock.monotonicMs();
-    const rejection = await waitForEnd(link.ended(), stopping.signal);
+    const rejection = (await raceWithAbort(link.ended(), stopping.signal)) ?? null;
     if (rejection !== null) return rejection;
     return clock.monotonicMs() - connectedAt < MIN_STABLE_MS ? SLACK_CONNECTION.closedImmediately() : null;
   }
@@ -139,6 +140,12 @@ export function createConnection(options: ConnectOptions): Connection {
     isUp = false;
   }
 
+  function closeLink(): Promise<void> {
+    return link
+      .close()
+      .catch((error: unknown) => log.debug('failed to close the Slack connection', { reason: String(error) }));
+  }
+
   return {
     app,
     botUser: () => identity?.user ?? null,
@@ -150,29 +157,14 @@ export function createConnection(options: ConnectOptions): Connection {
     async start() {
       if (stopping.signal.aborted) return { kind: 'not-yet', reason: SLACK_CONNECTION.stopping() };
       loop ??= keepConnected();
-      const cancelTimeout = new AbortController();
-      const timedOut = timers.sleep(options.readinessMs, AbortSignal.any([cancelTimeout.signal, stopping.signal]));
-      const started = await Promise.race([
-        firstConnect,
-        timedOut.then((): ChatStartResult => ({ kind: 'not-yet', reason })),
-      ]);
-      cancelTimeout.abort();
-      return started;
+      const started = await withTimeout(timers, options.readinessMs, raceWithAbort(firstConnect, stopping.signal));
+      return started ?? { kind: 'not-yet', reason };
     },
-    reconnect() {
-      link
-        .close()
-        .catch((error: unknown) => log.debug('failed to close the Slack connection', { reason: String(error) }));
-    },
+    reconnect: () => void closeLink(),
     async stop() {
       stopping.abort();
-      const closing = link
-        .close()
-        .catch((error: unknown) => log.debug('failed to close the Slack connection', { reason: String(error) }));
       // Do not wait indefinitely for a peer that does not acknowledge the close.
-      const cancelTimeout = new AbortController();
-      await Promise.race([closing, timers.sleep(CLOSE_TIMEOUT_MS, cancelTimeout.signal)]);
-      cancelTimeout.abort();
+      await withTimeout(timers, CLOSE_TIMEOUT_MS, closeLink());
       await loop;
     },
   };
@@ -276,23 +268,7 @@ function getRequestedDelay(failure: DeliveryFailure): number {
  * used instead if it is longer than 30 s.
  */
 function computeReconnectDelayMs(failures: number, requestedMs: number): number {
-  const backoff = computeBackoffMs(failures - 1, INITIAL_BACKOFF_MS, MAX_BACKOFF_MS);
-  return requestedMs > MAX_BACKOFF_MS || backoff > requestedMs ? Math.max(backoff, requestedMs) : backoff;
-}
-
-/**
- * Resolves when the connection ends or Lockstep stops. Removes its abort listener, which would otherwise leak on every
- * socket rotation.
- */
-function waitForEnd(connection: Promise<string | null>, stopping: AbortSignal): Promise<string | null> {
-  return new Promise((resolve) => {
-    const end = (cause: string | null): void => {
-      stopping.removeEventListener('abort', stop);
-      resolve(cause);
-    };
-    const stop = (): void => end(null);
-    stopping.addEventListener('abort', stop, { once: true });
-    if (stopping.aborted) stop();
-    else void connection.then(end);
-  });
+  return requestedMs > MAX_BACKOFF_MS
+    ? requestedMs
+    : computeBackoffMs(failures - 1, INITIAL_BACKOFF_MS, MAX_BACKOFF_MS);
 }

@@ -4,7 +4,7 @@
  * (https://docs.slack.dev/reference/methods/chat.postMessage#errors). If Slack honors the ID, it returns the existing
  * message, which is then updated. If not, the ID has no effect.
  */
-import { createHash } from 'node:crypto';
+import { sha256 } from '../../domain/common/canonical-json.ts';
 import type { SlackApi } from './api.ts';
 import { getErrorCode } from './errors.ts';
 import { getRecord, getString, type Json } from './json.ts';
@@ -26,7 +26,7 @@ export async function postOnce(
   { text, blocks }: SlackPayload,
   nonce: string,
 ): Promise<Json> {
-  const contentHash = sha256Hex(JSON.stringify([text, blocks])).slice(0, 16);
+  const contentHash = sha256(JSON.stringify([text, blocks])).slice(0, 16);
   const metadata = { event_type: 'lockstep_card', event_payload: { nonce, says: contentHash } };
   const body = { ...destination, text, blocks, metadata, unfurl_links: false, unfurl_media: false };
   try {
@@ -46,13 +46,9 @@ export async function postOnce(
   }
 }
 
-function sha256Hex(text: string): string {
-  return createHash('sha256').update(text).digest('hex');
-}
-
 /** Derives a UUID from the nonce, using the custom format (version 8) of RFC 9562. */
 function deriveUuid(nonce: string): string {
-  const hex = sha256Hex(nonce);
+  const hex = sha256(nonce);
   return [hex.slice(0, 8), hex.slice(8, 12), `8${hex.slice(13, 16)}`, `a${hex.slice(17, 20)}`, hex.slice(20, 32)].join(
     '-',
   );

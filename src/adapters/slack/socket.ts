@@ -102,7 +102,7 @@ export function createSocketLink(options: SocketOptions, app: () => App): Socket
     });
     openClients.add(client);
     try {
-      await openWithTimeout(OPEN_TIMEOUT_MS, client.start());
+      await openWithTimeout(client.start());
     } catch (error) {
       closeInBackground(client);
       throw rejection === null ? error : new SocketRejectedError(rejection);
@@ -110,10 +110,10 @@ export function createSocketLink(options: SocketOptions, app: () => App): Socket
     return { end };
   }
 
-  async function openWithTimeout(ms: number, opening: Promise<unknown>): Promise<void> {
+  async function openWithTimeout(opening: Promise<unknown>): Promise<void> {
     const isOpen = opening.then(() => true);
-    if ((await withTimeout(timers, ms, isOpen)) !== null) return;
-    throw new SocketRejectedError(SLACK_CONNECTION.noSocket(ms / 1000));
+    if ((await withTimeout(timers, OPEN_TIMEOUT_MS, isOpen)) !== null) return;
+    throw new SocketRejectedError(SLACK_CONNECTION.noSocket(OPEN_TIMEOUT_MS / 1000));
   }
 
   /**
@@ -122,11 +122,7 @@ export function createSocketLink(options: SocketOptions, app: () => App): Socket
    */
   async function closeClient(client: Client): Promise<void> {
     if (!openClients.has(client)) return;
-    const closed = client.disconnect();
-    const cancelTimeout = new AbortController();
-    const outcome = await Promise.race([closed, timers.sleep(CLOSE_TIMEOUT_MS, cancelTimeout.signal)]);
-    cancelTimeout.abort();
-    if (outcome === 'elapsed') await client.disconnect();
+    if ((await withTimeout(timers, CLOSE_TIMEOUT_MS, client.disconnect())) === null) await client.disconnect();
   }
 
   function closeInBackground(client: Client): void {

@@ -4,6 +4,7 @@
  * members that accept a connection but never respond do not delay healthy ones.
  */
 import pLimit from 'p-limit';
+import { withTimeout } from '../../ports/abortable.ts';
 import type { Timers } from '../../ports/system.ts';
 
 /**
@@ -21,9 +22,7 @@ export function createHandshakeLimiter(max: number, timers: Timers): HandshakeLi
       void limit(async () => {
         const attempt = handshake();
         attempt.then(resolve, reject);
-        const cancelTimeout = new AbortController();
-        await Promise.race([attempt.catch(() => undefined), timers.sleep(SLOT_TIMEOUT_MS, cancelTimeout.signal)]);
-        cancelTimeout.abort();
+        await withTimeout(timers, SLOT_TIMEOUT_MS, Promise.allSettled([attempt]));
       });
     });
 }

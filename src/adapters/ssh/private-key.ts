@@ -49,24 +49,16 @@ function convertPkcs8(key: KeyObject): string {
  */
 function encodeEd25519Key(key: KeyObject): string {
   const { d = '', x = '' } = key.export({ format: 'jwk' });
-  const type = encodeFields(Buffer.from('ssh-ed25519'));
   const publicKey = Buffer.from(x, 'base64url');
   const privateKey = Buffer.concat([Buffer.from(d, 'base64url'), publicKey]);
-  const none = Buffer.from('none');
-  const privateSection = Buffer.concat([
-    Buffer.alloc(8),
-    type,
-    encodeFields(publicKey),
-    encodeFields(privateKey),
-    encodeFields(Buffer.alloc(0)),
-  ]);
+  // Two equal check numbers, the key pair and an empty comment.
+  const privateSection = encodeFields(0, 0, 'ssh-ed25519', publicKey, privateKey, '');
   const padding = Buffer.from(Array.from({ length: (8 - (privateSection.length % 8)) % 8 }, (_, at) => at + 1));
   const file = Buffer.concat([
     Buffer.from('openssh-key-v1\0'),
-    ...[none, none, Buffer.alloc(0)].map((field) => encodeFields(field)),
-    Buffer.from([0, 0, 0, 1]),
-    encodeFields(Buffer.concat([type, encodeFields(publicKey)])),
-    encodeFields(Buffer.concat([privateSection, padding])),
+    // No cipher, no key derivation, no options for it, and one key.
+    encodeFields('none', 'none', '', 1),
+    encodeFields(encodeFields('ssh-ed25519', publicKey), Buffer.concat([privateSection, padding])),
   ]);
   return `-----BEGIN OPENSSH PRIVATE KEY-----\n${file.toString('base64')}\n-----END OPENSSH PRIVATE KEY-----\n`;
 }
