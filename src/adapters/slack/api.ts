@@ -9,7 +9,7 @@ import { computeUploadTimeoutMs } from '../../chat/upload.ts';
 import type { FileAttachment } from '../../ports/chat.ts';
 import type { Clock } from '../../ports/system.ts';
 import { isRecord } from '../../domain/common/json.ts';
-import type { Json } from './json.ts';
+import { getString, type Json } from './json.ts';
 
 export interface SlackApi {
   call(method: string, args: Json): Promise<Json>;
@@ -89,6 +89,20 @@ export function createApi(options: ApiOptions): SlackApi {
     },
     respond: (url, body) => withRateLimit('response_url', () => postResponse(url, body)),
   };
+}
+
+/** Posts a message without previews of its links. */
+export function postWithoutPreviews(api: Pick<SlackApi, 'call'>, body: Json): Promise<Json> {
+  return api.call('chat.postMessage', { ...body, unfurl_links: false, unfurl_media: false });
+}
+
+/** Returns null if the lookup fails, for example because the bot is not a member of the channel. */
+export async function fetchPermalink(api: SlackApi, channel: string, ts: string): Promise<string | null> {
+  try {
+    return getString(await api.call('chat.getPermalink', { channel, message_ts: ts }), 'permalink');
+  } catch {
+    return null;
+  }
 }
 
 async function postResponse(url: string, body: Json): Promise<void> {

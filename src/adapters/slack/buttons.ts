@@ -35,11 +35,7 @@ function toActionId(action: Action, index: number): string {
 function buildButton(action: Action, index: number): Json {
   return {
     type: 'button',
-    text: {
-      type: 'plain_text',
-      text: textOrDefault(toPlainText(action.label, BUTTON_LIMITS.text), 'Continue'),
-      emoji: false,
-    },
+    text: buildLabel(action.label, BUTTON_LIMITS.text, 'Continue'),
     action_id: toActionId(action, index),
     ...(action.style === 'plain' ? {} : { style: action.style }),
     ...(action.ask === undefined ? {} : { value: JSON.stringify(truncatePrompt(action.ask)) }),
@@ -50,9 +46,9 @@ function buildButton(action: Action, index: number): Json {
 /** https://docs.slack.dev/reference/block-kit/composition-objects/confirmation-dialog-object */
 function buildConfirmDialog(action: Action, confirm: NonNullable<Action['confirm']>): Json {
   return {
-    title: plainTextObject(textOrDefault(toPlainText(confirm.title, BUTTON_LIMITS.confirmTitle), 'Please confirm')),
-    text: plainTextObject(textOrDefault(toPlainText(confirm.text, BUTTON_LIMITS.confirmText), 'Please confirm')),
-    confirm: plainTextObject(textOrDefault(toPlainText(action.label, BUTTON_LIMITS.confirmButton), 'Continue')),
+    title: buildLabel(confirm.title, BUTTON_LIMITS.confirmTitle, 'Please confirm'),
+    text: buildLabel(confirm.text, BUTTON_LIMITS.confirmText, 'Please confirm'),
+    confirm: buildLabel(action.label, BUTTON_LIMITS.confirmButton, 'Continue'),
     deny: plainTextObject('Not now'),
     style: action.style === 'danger' ? 'danger' : 'primary',
   };
@@ -87,6 +83,8 @@ export function plainTextObject(text: string): Json {
   return { type: 'plain_text', text, emoji: false };
 }
 
-export function textOrDefault(text: string, fallback: string): string {
-  return text.trim() === '' ? fallback : text;
+/** Builds a `plain_text` object within `maxLength`. Blank text, which Slack rejects, becomes `fallback`. */
+export function buildLabel(text: string, maxLength: number, fallback: string): Json {
+  const label = toPlainText(text, maxLength);
+  return plainTextObject(label.trim() === '' ? fallback : label);
 }

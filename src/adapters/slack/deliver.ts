@@ -4,33 +4,24 @@
  * handles posts whose response was lost. Failures are returned as values; the methods never reject.
  */
 import { randomUUID } from 'node:crypto';
-import type { Address, DeliveryResult, RenderedMessage } from '../../ports/chat.ts';
-import type { Log } from '../../ports/system.ts';
+import type { Address, ChatPort, DeliveryResult, RenderedMessage } from '../../ports/chat.ts';
 import { createBoundedMap } from '../chat-common/bounded-map.ts';
-import type { SlackApi } from './api.ts';
+import { fetchPermalink } from './api.ts';
 import { getErrorCode, toDeliveryFailure, isRejected, getFallbackKind } from './errors.ts';
 import { sendFiles } from './files.ts';
 import { buildMentionBlocks, sendWithSizeFallback } from './size-fallback.ts';
 import { getRecord, getString } from './json.ts';
 import { postOnce } from './post-once.ts';
-import type { Replies } from './replies.ts';
-import type { ActiveThreads } from './threads.ts';
 import { withMentionCommands } from './mention-commands.ts';
-import { createFallbacks, buildThreadParams, isUneditable, parseExternalId, getThreadTs } from './fallback.ts';
+import {
+  createFallbacks,
+  buildThreadParams,
+  isUneditable,
+  parseExternalId,
+  getThreadTs,
+  type DeliveryDeps,
+} from './fallback.ts';
 import { SLACK_DELIVERY } from '../../messages/slack/delivery.ts';
-
-export interface MessageSenderDeps {
-  readonly api: SlackApi;
-  readonly replies: Replies;
-  readonly threads: ActiveThreads;
-  readonly log: Log;
-}
-
-export interface MessageSender {
-  readonly post: (address: Address, rendered: RenderedMessage, nonce: string) => Promise<DeliveryResult>;
-  readonly edit: (address: Address, externalId: string, rendered: RenderedMessage) => Promise<DeliveryResult>;
-  readonly linkTo: (address: Address, externalId: string) => Promise<string | null>;
-}
 
 const MAX_TRACKED_NONCES = 2_000;
 
@@ -38,18 +29,15 @@ function adaptForThread({ thread }: Address, rendered: RenderedMessage): Rendere
   return thread === null ? rendered : { ...rendered, message: withMentionCommands(rendered.message) };
 }
 
-export function createMessageSender({ api, replies, threads, log }: MessageSenderDeps): MessageSender {
+export function createMessageSender(deps: DeliveryDeps): Pick<ChatPort, 'post' | 'edit' | 'linkTo'> {
+  const { api, log } = deps;
   const postedByNonce = createBoundedMap<string>(MAX_TRACKED_NONCES);
-  const fallbacks = createFallbacks({ api, replies, threads, log });
+  const fallbacks = createFallbacks(deps);
 
   async function post(address: Address, rendered: RenderedMessage, nonce: string): Promise<DeliveryResult> {
     const existingId = postedByNonce.get(nonce);
     if (existingId !== undefined) return edit(address, existingId, rendered);
-    const delivery = await tryDeliver(() =>
-      address.user === null
-        ? postPublicly(address, rendered, nonce)
-        : fallbacks.sendPrivately(address, address.user, rendered),
-    );
+    const delivery = await tryDeliver(() => postNew(address, rendered, nonce));
     if (delivery.kind === 'delivered') postedByNonce.set(nonce, delivery.externalId);
     return delivery;
   }
@@ -59,9 +47,7 @@ export function createMessageSender({ api, replies, threads, log }: MessageSende
       if (isUneditable(externalId)) {
         // The original message was sent through a fallback and cannot be edited, so post a new one. If the bot has
         // since been invited to the channel, the new message is editable.
-        return address.user === null
-          ? postPublicly(address, rendered, randomUUID())
-          : fallbacks.sendPrivately(address, address.user, rendered);
+        return postNew(address, rendered, randomUUID());
       }
       const { channel, ts } = parseExternalId(externalId, address.channel);
       await sendWithSizeFallback(log, rendered, ({ text, blocks }) =>
@@ -69,6 +55,12 @@ export function createMessageSender({ api, replies, threads, log }: MessageSende
       );
       return { kind: 'delivered', externalId };
     });
+  }
+
+  function postNew(address: Address, rendered: RenderedMessage, nonce: string): Promise<DeliveryResult> {
+    return address.user === null
+      ? postPublicly(address, rendered, nonce)
+      : fallbacks.sendPrivately(address, address.user, rendered);
   }
 
   async function postPublicly(address: Address, rendered: RenderedMessage, nonce: string): Promise<DeliveryResult> {
@@ -136,11 +128,7 @@ export function createMessageSender({ api, replies, threads, log }: MessageSende
   async function linkTo(address: Address, externalId: string): Promise<string | null> {
     if (isUneditable(externalId)) return null;
     const { channel, ts } = parseExternalId(externalId, address.channel);
-    try {
-      return getString(await api.call('chat.getPermalink', { channel, message_ts: ts }), 'permalink');
-    } catch {
-      return null;
-    }
+    return fetchPermalink(api, channel, ts);
   }
 
   return {

@@ -25,13 +25,13 @@ const TARGET = 'slack';
 export async function checkSlack(options: CheckOptions): Promise<readonly DoctorCheck[]> {
   const { api, clusters, groups } = options;
   const [token, inbound] = await Promise.all([checkToken(options), checkInbound(options)]);
-  if (token.scopes === null) return [...token.checks, inbound];
+  if (token.scopes === null) return [token.check, inbound];
   const [channels, members] = await Promise.all([
     Promise.all(listChannels(clusters).map((channel) => checkChannel(api, channel))),
     Promise.all(groups.map((group) => checkGroup(api, group))),
   ]);
   const scopes = checkScopes(token.scopes, groups.length > 0);
-  return [...token.checks, inbound, ...checkClock(options), ...scopes, ...channels, ...members];
+  return [token.check, inbound, ...checkClock(options), ...scopes, ...channels, ...members];
 }
 
 /**
@@ -71,7 +71,7 @@ async function checkGroup(api: Pick<SlackApi, 'call'>, group: string): Promise<D
 }
 
 interface TokenCheck {
-  readonly checks: readonly DoctorCheck[];
+  readonly check: DoctorCheck;
   /** Scopes granted to the token, or null if authentication failed. */
   readonly scopes: readonly string[] | null;
 }
@@ -83,10 +83,10 @@ interface TokenCheck {
 async function checkToken({ api }: CheckOptions): Promise<TokenCheck> {
   try {
     const response = await api.call('auth.test', {});
-    return { checks: [{ id: 'slack-token', target: TARGET, state: 'ok', next: null }], scopes: readScopes(response) };
+    return { check: { id: 'slack-token', target: TARGET, state: 'ok', next: null }, scopes: readScopes(response) };
   } catch (error) {
     const next = toDeliveryFailure(error).reason;
-    return { checks: [{ id: 'slack-token', target: TARGET, state: 'fail', next }], scopes: null };
+    return { check: { id: 'slack-token', target: TARGET, state: 'fail', next }, scopes: null };
   }
 }
 
@@ -107,17 +107,8 @@ function checkScopes(granted: readonly string[], hasGroups: boolean): readonly D
     const id = `slack-scope-${name}`;
     if (!isMissing(name)) return { id, target: TARGET, state: 'ok', next: null };
     const next = formatAddScopeHint(name, without, name === lastMissing);
-    return {
-      id,
-      target: TARGET,
-      state: without === null || (isUserGroupsScope(name) && hasGroups) ? 'fail' : 'warn',
-      next,
-    };
+    return { id, target: TARGET, state: without === null || name === 'usergroups:read' ? 'fail' : 'warn', next };
   });
-}
-
-function isUserGroupsScope(name: string): boolean {
-  return name === 'usergroups:read';
 }
 
 async function checkInbound({ connection }: CheckOptions): Promise<DoctorCheck> {

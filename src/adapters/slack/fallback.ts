@@ -5,7 +5,7 @@
 import { SLACK_DELIVERY } from '../../messages/slack/delivery.ts';
 import type { Address, DeliveryResult, RenderedMessage } from '../../ports/chat.ts';
 import type { Log } from '../../ports/system.ts';
-import type { SlackApi } from './api.ts';
+import { postWithoutPreviews, type SlackApi } from './api.ts';
 import { getErrorCode, toDeliveryFailure, getFallbackKind } from './errors.ts';
 import { escapeText } from './escape.ts';
 import { formatDirectFilesNote, sendFilesDirectly, withoutImages, type NoThreadReason, sendFiles } from './files.ts';
@@ -28,7 +28,7 @@ export interface Fallbacks {
   replyViaCommand(address: Address, rendered: RenderedMessage, rejection: unknown): Promise<DeliveryResult | null>;
 }
 
-export interface FallbackDeps {
+export interface DeliveryDeps {
   readonly api: SlackApi;
   readonly replies: Replies;
   readonly threads: ActiveThreads;
@@ -48,7 +48,7 @@ export function isUneditable(externalId: string | null): boolean {
   return externalId?.startsWith(UNEDITABLE_PREFIX) === true;
 }
 
-export function createFallbacks({ api, replies, threads, log }: FallbackDeps): Fallbacks {
+export function createFallbacks({ api, replies, threads, log }: DeliveryDeps): Fallbacks {
   async function sendPrivately(address: Address, user: string, rendered: RenderedMessage): Promise<DeliveryResult> {
     const thread = getThreadTs(address);
     const isThreadVisible = thread !== null && threads.isActive(address.channel, thread);
@@ -91,7 +91,7 @@ export function createFallbacks({ api, replies, threads, log }: FallbackDeps): F
     tail: readonly Json[] = [],
   ): Promise<DeliveryResult> {
     const sent = await sendWithSizeFallback(log, { ...rendered, tail }, ({ text, blocks }) =>
-      api.call('chat.postMessage', { channel: user, text, blocks, unfurl_links: false, unfurl_media: false }),
+      postWithoutPreviews(api, { channel: user, text, blocks }),
     );
     const destination = { channel: getString(sent, 'channel') ?? user, thread: getString(sent, 'ts') ?? '' };
     await sendFiles({ api, log }, destination, rendered.files ?? []);
@@ -147,7 +147,7 @@ export function createFallbacks({ api, replies, threads, log }: FallbackDeps): F
     { files = [] }: RenderedMessage,
     why: NoThreadReason,
   ): Promise<void> {
-    const problem = await sendFilesDirectly({ api, log }, user, { files, why });
+    const problem = await sendFilesDirectly({ api, log }, user, files, why);
     if (problem === null) return;
     try {
       await sendPrivately({ ...address, user }, user, problem);

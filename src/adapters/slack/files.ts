@@ -8,7 +8,7 @@ import type { Message } from '../../chat/message.ts';
 import { SLACK_DELIVERY, formatFileFallbackHint } from '../../messages/slack/delivery.ts';
 import type { FileAttachment, RenderedMessage } from '../../ports/chat.ts';
 import type { Log } from '../../ports/system.ts';
-import type { SlackApi } from './api.ts';
+import { postWithoutPreviews, type SlackApi } from './api.ts';
 import { toDeliveryFailure } from './errors.ts';
 import { escapeText, formatInlineCode, truncateEscaped } from './escape.ts';
 import { getString } from './json.ts';
@@ -26,35 +26,22 @@ export async function sendFiles(
 ): Promise<void> {
   if (files.length === 0) return;
   const accepted = files.slice(0, MESSAGE_LIMITS.files);
-  const skipped = files.slice(MESSAGE_LIMITS.files).map(({ name }) => name);
+  const skipped = files.slice(MESSAGE_LIMITS.files);
+  const postNotice = (notice: string): Promise<unknown> =>
+    postWithoutPreviews(api, { channel: target.channel, thread_ts: target.thread, text: notice });
   try {
     await api.upload(target, accepted);
     if (skipped.length === 0) return;
-    await postNotice(
-      api,
-      target,
-      SLACK_DELIVERY.tooManyFiles(MESSAGE_LIMITS.files, skipped.map(formatInlineCode).join(', ')),
-    );
+    await postNotice(SLACK_DELIVERY.tooManyFiles(MESSAGE_LIMITS.files, formatFileNames(skipped)));
   } catch (error) {
     const { reason } = toDeliveryFailure(error);
     log.warn('failed to upload files', { channel: target.channel, files: files.length, reason });
-    const names = files.slice(0, MESSAGE_LIMITS.files).map(({ name }) => formatInlineCode(name));
-    await postNotice(api, target, SLACK_DELIVERY.filesFailed(names.join(', '), escapeText(reason))).catch(
+    await postNotice(SLACK_DELIVERY.filesFailed(formatFileNames(accepted), escapeText(reason))).catch(
       (notifyError: unknown) => {
         log.warn('failed to post the notice about a failed upload', { reason: toDeliveryFailure(notifyError).reason });
       },
     );
   }
-}
-
-async function postNotice(api: SlackApi, { channel, thread }: UploadTarget, notice: string): Promise<void> {
-  await api.call('chat.postMessage', {
-    channel,
-    thread_ts: thread,
-    text: notice,
-    unfurl_links: false,
-    unfurl_media: false,
-  });
 }
 
 /** Why a reply has no thread for its files: the reply is ephemeral, or the bot is not a member of the channel. */
@@ -94,30 +81,26 @@ export function withoutImages(input: Message): Message {
 export async function sendFilesDirectly(
   { api, log }: { readonly api: SlackApi; readonly log: Log },
   user: string,
-  input: { readonly files: readonly FileAttachment[]; readonly why: NoThreadReason },
+  files: readonly FileAttachment[],
+  why: NoThreadReason,
 ): Promise<RenderedMessage | null> {
-  const { files } = input;
   if (files.length === 0) return null;
   const note = truncateEscaped(SLACK_DELIVERY.requestedFiles(formatFileNames(files)), MAX_NOTE_LENGTH);
   try {
-    const response = await api.call('chat.postMessage', {
-      channel: user,
-      text: note,
-      unfurl_links: false,
-      unfurl_media: false,
-    });
+    const response = await postWithoutPreviews(api, { channel: user, text: note });
     const destination = { channel: getString(response, 'channel') ?? user, thread: getString(response, 'ts') ?? '' };
     await sendFiles({ api, log }, destination, files);
     return null;
   } catch (error) {
     const { reason } = toDeliveryFailure(error);
     log.warn('failed to send files by direct message', { files: files.length, reason });
-    return buildSendFailureNotice(input, reason);
+    return buildSendFailureNotice(files, why, reason);
   }
 }
 
 function buildSendFailureNotice(
-  { files, why }: { readonly files: readonly FileAttachment[]; readonly why: NoThreadReason },
+  files: readonly FileAttachment[],
+  why: NoThreadReason,
   reason: string,
 ): RenderedMessage {
   const names = files.map(({ name }) => name).join(', ');

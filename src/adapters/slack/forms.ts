@@ -8,7 +8,7 @@ import type { Param } from '../../app/parser/command-definition.ts';
 import type { Choice, CommandShape } from '../../app/inbound/chat-api.ts';
 import type { InputPrompt } from '../../chat/message.ts';
 import { toCommandArgs, hasForm, MAX_TEXT_INPUT_LENGTH, listSelectOptions } from '../chat-common/forms.ts';
-import { plainTextObject, textOrDefault } from './buttons.ts';
+import { buildLabel, plainTextObject } from './buttons.ts';
 import { toPlainText } from './escape.ts';
 import { getRecord, getString, type Json } from './json.ts';
 import { MODAL_LIMITS } from './limits.ts';
@@ -55,7 +55,7 @@ export function buildPromptForm(token: string, ask: InputPrompt, origin: FormOri
     multiline: true,
     max_length: MAX_TEXT_INPUT_LENGTH,
   };
-  const label = plainTextObject(textOrDefault(toPlainText(ask.label, MODAL_LIMITS.label), 'Comment'));
+  const label = buildLabel(ask.label, MODAL_LIMITS.label, 'Comment');
   const block = { type: 'input', block_id: TEXT_FIELD_ID, optional: !ask.required, label, element };
   return buildModal(PROMPT_CALLBACK_ID, { ...origin, token }, ask.title, [block]);
 }
@@ -65,7 +65,7 @@ function buildModal(callback: string, metadata: Json, title: string, blocks: rea
     type: 'modal',
     callback_id: callback,
     private_metadata: JSON.stringify(metadata),
-    title: plainTextObject(textOrDefault(toPlainText(title, MODAL_LIMITS.title), 'Lockstep')),
+    title: buildLabel(title, MODAL_LIMITS.title, 'Lockstep'),
     submit: plainTextObject('Send'),
     close: plainTextObject('Not now'),
     blocks: blocks.slice(0, MODAL_LIMITS.blocks),
@@ -78,7 +78,7 @@ function buildInputBlock(name: string, param: Param, choices: readonly Choice[])
     block_id: name,
     optional: !param.required,
     label: plainTextObject(toPlainText(`${name.slice(0, 1).toUpperCase()}${name.slice(1)}`, MODAL_LIMITS.label)),
-    hint: plainTextObject(textOrDefault(toPlainText(param.help, MODAL_LIMITS.hint), name)),
+    hint: buildLabel(param.help, MODAL_LIMITS.hint, name),
     element: buildInputElement(name, param, choices),
   };
 }
@@ -99,12 +99,7 @@ function buildInputElement(name: string, param: Param, choices: readonly Choice[
 }
 
 function buildOption({ label, value }: Choice): Json {
-  return {
-    text: plainTextObject(
-      textOrDefault(toPlainText(label, MODAL_LIMITS.optionText), value.slice(0, MODAL_LIMITS.optionText)),
-    ),
-    value,
-  };
+  return { text: buildLabel(label, MODAL_LIMITS.optionText, value.slice(0, MODAL_LIMITS.optionText)), value };
 }
 
 export type FormSubmission =

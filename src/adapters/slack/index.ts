@@ -75,7 +75,6 @@ export function createSlackChat(options: SlackChatOptions): ChatAdapter {
         chatApi,
         botUser: connection.botUser,
         detached: detached.signal,
-        isStopped: () => detached.signal.aborted,
       });
       const started = await connection.start();
       if (started.kind === 'ready') void people.warm();

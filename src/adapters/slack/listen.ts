@@ -10,7 +10,7 @@ import type { Person } from '../../domain/common/person.ts';
 import type { Log } from '../../ports/system.ts';
 import { createBoundedMap } from '../chat-common/bounded-map.ts';
 import { createPendingTasks } from '../chat-common/pending-tasks.ts';
-import type { SlackApi } from './api.ts';
+import { fetchPermalink, type SlackApi } from './api.ts';
 import { toDeliveryFailure } from './errors.ts';
 import {
   PROMPT_CALLBACK_ID,
@@ -34,7 +34,7 @@ import {
   type ShortcutEvent,
   type CommandEvent,
 } from './parse-events.ts';
-import { getString, type Json } from './json.ts';
+import type { Json } from './json.ts';
 import type { People } from './people.ts';
 import { REINSTALL_HINT } from '../../messages/slack/api-errors.ts';
 import { SLASH_COMMAND, SHORTCUT_CALLBACK_ID } from './registration.ts';
@@ -50,13 +50,11 @@ export interface ListenerDeps {
   readonly log: Log;
   readonly chatApi: ChatApi;
   readonly botUser: () => string | null;
-  /** Aborted on shutdown, so that commands stop waiting for their results. */
-  readonly detached: AbortSignal;
   /**
-   * Whether shutdown has begun. Events are then left unacknowledged, so Slack redelivers them or shows the user an
-   * error.
+   * Aborted on shutdown, so that commands stop waiting for their results. Events are then left unacknowledged, so Slack
+   * redelivers them or shows the user an error.
    */
-  readonly isStopped: () => boolean;
+  readonly detached: AbortSignal;
 }
 
 export interface Listener {
@@ -150,7 +148,8 @@ export function listen(options: ListenerDeps): Listener {
     const { text, writtenAt } = shortcut;
     const lookups = [
       people.find(shortcut.user),
-      fetchPermalink(api, shortcut),
+      // A timeline note is still useful without a link to its source message.
+      fetchPermalink(api, shortcut.channel, shortcut.messageTs),
       people.resolveName(shortcut.author),
     ] as const;
     const [person, permalink, author] = await Promise.all(lookups);
@@ -169,32 +168,26 @@ export function listen(options: ListenerDeps): Listener {
     dispatch(submissionEvent.deliveryId, person, submission.origin, body);
   }
 
-  app.command(SLASH_COMMAND, async ({ ack, body }) => {
-    if (options.isStopped()) return;
-    await ack();
-    const commandEvent = parseCommandEvent(body);
-    if (commandEvent === null) return;
-    recordReplyTarget(commandEvent);
-    runInBackground(() => handleCommand(commandEvent));
-  });
-  app.action(/^(?:press|ask):/, async ({ ack, body }) => {
-    if (options.isStopped()) return;
-    await ack();
-    const click = parseClickEvent(body);
-    if (click === null) return;
-    recordReplyTarget(click);
-    runInBackground(() => handleButtonClick(click));
-  });
-  app.shortcut(SHORTCUT_CALLBACK_ID, async ({ ack, body }) => {
-    if (options.isStopped()) return;
-    await ack();
-    const shortcut = parseShortcutEvent(body);
-    if (shortcut === null) return;
-    recordReplyTarget(shortcut);
-    runInBackground(() => handleShortcut(shortcut));
-  });
+  /** Builds a Bolt listener that acknowledges an interaction and then handles it in the background. */
+  function acknowledging<E extends CommandEvent | ClickEvent | ShortcutEvent>(
+    parse: (body: unknown) => E | null,
+    handle: (event: E) => Promise<void>,
+  ): (request: { readonly ack: () => Promise<void>; readonly body: unknown }) => Promise<void> {
+    return async ({ ack, body }) => {
+      if (options.detached.aborted) return;
+      await ack();
+      const event = parse(body);
+      if (event === null) return;
+      recordReplyTarget(event);
+      runInBackground(() => handle(event));
+    };
+  }
+
+  app.command(SLASH_COMMAND, acknowledging(parseCommandEvent, handleCommand));
+  app.action(/^(?:press|ask):/, acknowledging(parseClickEvent, handleButtonClick));
+  app.shortcut(SHORTCUT_CALLBACK_ID, acknowledging(parseShortcutEvent, handleShortcut));
   app.view(new RegExp(`^(?:${FORM_CALLBACK_ID}|${PROMPT_CALLBACK_ID})$`), async ({ ack, body }) => {
-    if (options.isStopped()) return;
+    if (options.detached.aborted) return;
     await ack();
     runInBackground(() => handleFormSubmit(body));
   });
@@ -229,16 +222,6 @@ export function listen(options: ListenerDeps): Listener {
   return {
     drain: () => pendingTasks.drain(),
   };
-}
-
-async function fetchPermalink(api: SlackApi, { channel, messageTs }: ShortcutEvent): Promise<string | null> {
-  try {
-    return getString(await api.call('chat.getPermalink', { channel, message_ts: messageTs }), 'permalink');
-  } catch {
-    // The bot may not be a member of the message's channel. A timeline note is still useful without a link to its
-    // source message.
-    return null;
-  }
 }
 
 /** Fetches Lockstep's suggested values for each form parameter that is shown as a select menu. */

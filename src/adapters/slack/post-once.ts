@@ -5,7 +5,7 @@
  * message, which is then updated. If not, the ID has no effect.
  */
 import { sha256 } from '../../domain/common/canonical-json.ts';
-import type { SlackApi } from './api.ts';
+import { postWithoutPreviews, type SlackApi } from './api.ts';
 import { getErrorCode } from './errors.ts';
 import { getRecord, getString, type Json } from './json.ts';
 import type { SlackPayload } from './render.ts';
@@ -28,9 +28,9 @@ export async function postOnce(
 ): Promise<Json> {
   const contentHash = sha256(JSON.stringify([text, blocks])).slice(0, 16);
   const metadata = { event_type: 'lockstep_card', event_payload: { nonce, says: contentHash } };
-  const body = { ...destination, text, blocks, metadata, unfurl_links: false, unfurl_media: false };
+  const body = { ...destination, text, blocks, metadata };
   try {
-    const response = await api.call('chat.postMessage', { ...body, client_msg_id: deriveUuid(nonce) });
+    const response = await postWithoutPreviews(api, { ...body, client_msg_id: deriveUuid(nonce) });
     const existingHash = getString(
       getRecord(getRecord(getRecord(response, 'message'), 'metadata'), 'event_payload'),
       'says',
@@ -42,7 +42,7 @@ export async function postOnce(
     return response;
   } catch (error) {
     if (!ORIGINAL_DELETED_CODES.includes(getErrorCode(error))) throw error;
-    return api.call('chat.postMessage', body);
+    return postWithoutPreviews(api, body);
   }
 }
 

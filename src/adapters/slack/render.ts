@@ -7,7 +7,7 @@ import type { Message, Tone } from '../../chat/message.ts';
 import type { JsonOutput } from '../../domain/json-output.ts';
 import { formatFencedPart } from '../chat-common/fenced.ts';
 import { withToneIcon } from '../chat-common/tone-icon.ts';
-import { mrkdwn, renderBlock, renderTableBlock } from './blocks.ts';
+import { mrkdwn, renderBlock, renderTableBlock, type BlockParts } from './blocks.ts';
 import { renderButtons } from './buttons.ts';
 import { clampParts, type MessagePart } from './clamp.ts';
 import { truncateEscaped, escapeText, formatInlineCode, toPlainText } from './escape.ts';
@@ -76,10 +76,7 @@ function formatSummary(message: Message): string {
   return truncateEscaped(withToneIcon(message.tone, line.trim() === '' ? 'Lockstep' : line), MESSAGE_LIMITS.text - 500);
 }
 
-function renderHeader(
-  tone: Tone,
-  text: string,
-): { readonly parts: readonly MessagePart[]; readonly folded: readonly string[] } {
+function renderHeader(tone: Tone, text: string): BlockParts {
   const line = toPlainText(text, MESSAGE_LIMITS.header - 3);
   const header: MessagePart = { kind: 'header', text: withToneIcon(tone, line) };
   // If the heading is truncated, repeat it in full below.
