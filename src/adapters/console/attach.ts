@@ -85,34 +85,20 @@ export async function connectToService({
   if (socket === 'none') return { kind: 'none' };
   if (socket === 'forbidden') return { kind: 'problem', problem: ATTACH_ERRORS.forbidden(dataDir) };
   const reader = createFrameReader(socket);
+  const giveUp = (problem: Pick<Problem, 'text' | 'next'>): AttachResult => {
+    socket.destroy();
+    return { kind: 'problem', problem };
+  };
   const hello = await reader.next('hello', handshakeTimeoutMs);
-  if (hello === null) {
-    socket.destroy();
-    return { kind: 'problem', problem: ATTACH_ERRORS.notResponding(dataDir) };
-  }
-  if (hello.lockstep !== version) {
-    socket.destroy();
-    return { kind: 'problem', problem: ATTACH_ERRORS.version(dataDir, hello.lockstep, version) };
-  }
+  if (hello === null) return giveUp(ATTACH_ERRORS.notResponding(dataDir));
+  if (hello.lockstep !== version) return giveUp(ATTACH_ERRORS.version(dataDir, hello.lockstep, version));
   if (!isQuery) writeProofFile(join(paths.directory, basename(hello.proof)));
   sendFrame(socket, { kind: 'here', isQuery, sudoUser });
   const welcome = await reader.next('welcome', handshakeTimeoutMs);
-  if (welcome !== null) {
-    const { osUser, defaultName, clusters, members, clustersPath } = welcome;
-    return {
-      kind: 'attached',
-      service: createAttachedService(socket, reader, {
-        osUser,
-        defaultName,
-        clusters,
-        members,
-        clustersPath,
-        pid: hello.pid,
-      }),
-    };
-  }
-  socket.destroy();
-  return { kind: 'problem', problem: ATTACH_ERRORS.refused(dataDir) };
+  if (welcome === null) return giveUp(ATTACH_ERRORS.refused(dataDir));
+  const { osUser, defaultName, clusters, members, clustersPath } = welcome;
+  const info = { osUser, defaultName, clusters, members, clustersPath, pid: hello.pid };
+  return { kind: 'attached', service: createAttachedService(socket, reader, info) };
 }
 
 /**

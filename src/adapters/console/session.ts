@@ -86,7 +86,7 @@ export function createSession(options: SessionOptions): ConsoleSession {
 
   const switchUser = async (newName: string): Promise<void> => {
     if (isPersonName(newName)) [name, hasDefaultName] = [newName, false];
-    else await postProblem(invalidNameProblem());
+    else await postProblem({ code: 'bad-argument', ...CONSOLE_INPUT_ERRORS.name() });
   };
 
   const send = async (body: Inbound['body'], detached: AbortSignal): Promise<void> => {
@@ -114,14 +114,16 @@ export function createSession(options: SessionOptions): ConsoleSession {
     async line(text, detached) {
       const input = text.trim();
       if (input === '') return;
-      if (input.includes(REPLACEMENT_CHARACTER)) return postProblem(invalidEncodingProblem());
+      if (input.includes(REPLACEMENT_CHARACTER))
+        return postProblem({ code: 'control-characters', ...CONSOLE_INPUT_ERRORS.bytes() });
       const as = AS.exec(input);
       if (as !== null) return switchUser(as[1]?.trim() ?? '');
       const clickWithText = parseButtonWithText(chat, input);
       if (clickWithText !== null) return send({ kind: 'press', ...clickWithText }, detached);
       if (!NUMBER.test(input)) return send({ kind: 'line', text: input }, detached);
       const button = BUTTON.test(input) ? chat.button(Number(input)) : null;
-      if (button === null) return postProblem(unknownButtonProblem(input));
+      if (button === null)
+        return postProblem({ code: 'bad-argument', ...CONSOLE_INPUT_ERRORS.button(input.slice(0, 20)) });
       await send({ kind: 'press', token: button.token }, detached);
     },
   };
@@ -154,16 +156,4 @@ export function chooseDefaultName(
 
 export function toPerson(name: string, login: Pick<Person, 'osUser' | 'sudoUser' | 'hasDefaultName'>): Person {
   return { platform: 'console', id: name, displayName: name, groups: [], ...login };
-}
-
-function invalidNameProblem(): Problem {
-  return { code: 'bad-argument', ...CONSOLE_INPUT_ERRORS.name() };
-}
-
-function invalidEncodingProblem(): Problem {
-  return { code: 'control-characters', ...CONSOLE_INPUT_ERRORS.bytes() };
-}
-
-function unknownButtonProblem(input: string): Problem {
-  return { code: 'bad-argument', ...CONSOLE_INPUT_ERRORS.button(input.slice(0, 20)) };
 }

@@ -41,7 +41,7 @@ export async function checkDiscord(deps: CheckDeps): Promise<readonly DoctorChec
   try {
     const [me, application] = await Promise.all([deps.api.me(), deps.api.application()]);
     const bot = { userId: me.id, applicationId: application.id };
-    const guilds = new GuildCache(deps.api, bot);
+    const guilds: GuildCache = new Map();
     const [guild, channels, commands] = await Promise.all([
       checkGuild(deps, bot),
       Promise.all(deps.channels.map((each) => checkChannel(deps, bot, guilds, each))),
@@ -53,7 +53,7 @@ export async function checkDiscord(deps: CheckDeps): Promise<readonly DoctorChec
       ...guild,
       ...channels,
       commands,
-      ...(await checkDuplicateCommands(deps, bot, guilds.ids())),
+      ...(await checkDuplicateCommands(deps, bot, [...guilds.keys()])),
     ];
   } catch (error) {
     if (getHttpStatus(error) === 401) return [buildCheck('discord-token', 'DISCORD_BOT_TOKEN', 'fail', TOKEN_REFUSED)];
@@ -92,7 +92,9 @@ async function checkChannel(
     if (!SUPPORTED_CHANNEL_TYPES.includes(channel.type)) {
       return failed(DISCORD_DOCTOR.noTextChannel(id));
     }
-    const { member, roles, ownerId } = await guilds.find(channelGuildId);
+    const details = guilds.get(channelGuildId) ?? fetchGuildDetails(api, channelGuildId, bot);
+    guilds.set(channelGuildId, details);
+    const { member, roles, ownerId } = await details;
     const overwrites = 'permission_overwrites' in channel ? (channel.permission_overwrites ?? []) : [];
     const permissionContext = {
       guildId: channelGuildId,
@@ -186,35 +188,12 @@ interface GuildDetails {
   readonly roles: readonly APIRole[];
 }
 
-/** Fetches the details of each server once, regardless of how many of its channels are checked. */
-class GuildCache {
-  readonly #cache = new Map<string, Promise<GuildDetails>>();
-  readonly #api: DiscordApi;
-  readonly #bot: BotIdentity;
+/** The details of each server are fetched once, regardless of how many of its channels are checked. */
+type GuildCache = Map<string, Promise<GuildDetails>>;
 
-  constructor(api: DiscordApi, bot: BotIdentity) {
-    this.#api = api;
-    this.#bot = bot;
-  }
-
-  find(id: string): Promise<GuildDetails> {
-    const details = this.#cache.get(id) ?? this.#fetch(id);
-    this.#cache.set(id, details);
-    return details;
-  }
-
-  ids(): readonly string[] {
-    return [...this.#cache.keys()];
-  }
-
-  async #fetch(id: string): Promise<GuildDetails> {
-    const [guild, member, roles] = await Promise.all([
-      this.#api.guild(id),
-      this.#api.member(id, this.#bot.userId),
-      this.#api.roles(id),
-    ]);
-    return { ownerId: guild.owner_id, member, roles };
-  }
+async function fetchGuildDetails(api: DiscordApi, id: string, bot: BotIdentity): Promise<GuildDetails> {
+  const [guild, member, roles] = await Promise.all([api.guild(id), api.member(id, bot.userId), api.roles(id)]);
+  return { ownerId: guild.owner_id, member, roles };
 }
 
 function getGuildId(channel: APIChannel): string | null {

@@ -11,11 +11,11 @@ import type { Clock, Log, Timers } from '../../ports/system.ts';
 import { createBoundedMap } from '../chat-common/bounded-map.ts';
 import { createApi, type DiscordApi, type RestOptions } from './api.ts';
 import { createChannelResolver } from './channel-resolver.ts';
-import { createConnection, type ConnectOptions } from './connect.ts';
+import { createConnection } from './connect.ts';
 import { createMessageSender } from './deliver.ts';
 import { checkDiscord, type ConfiguredChannel } from './doctor.ts';
 import { toDeliveryFailure } from './errors.ts';
-import { createListener, listen, type ListenerDeps, type Listener } from './listen.ts';
+import { createListener, type ListenerDeps, type Listener } from './listen.ts';
 import { fetchCurrentRoles } from './people.ts';
 import { buildRegistrationJson } from './registration.ts';
 import { createReplies } from './replies.ts';
@@ -44,10 +44,6 @@ export interface DiscordOptions {
   /** How long `start` waits for Discord, in ms. Defaults to 10 s. */
   readonly readyLimitMs?: number;
   readonly rest?: RestOptions;
-  /** Override of the discord.js client factory, for tests. */
-  readonly createClient?: ConnectOptions['createClient'];
-  /** Override of the REST client, for tests. */
-  readonly api?: DiscordApi;
 }
 
 const READY_TIMEOUT_MS = 10_000;
@@ -55,7 +51,7 @@ const READY_TIMEOUT_MS = 10_000;
 export function createDiscordChat(options: DiscordOptions): ChatAdapter {
   const { clock, timers, log, guildId } = options;
   const rest = options.rest ?? {};
-  const api = options.api ?? createApi(options.token, rest);
+  const api = createApi(options.token, rest);
   const replies = createReplies(clock, log);
   const actions = createBoundedMap<Action>(1000);
   const sender = createMessageSender({ api, replies, actions, log, commands: options.commands });
@@ -76,7 +72,6 @@ export function createDiscordChat(options: DiscordOptions): ChatAdapter {
     timers,
     log,
     readyLimitMs: options.readyLimitMs ?? READY_TIMEOUT_MS,
-    ...(options.createClient === undefined ? {} : { createClient: options.createClient }),
   });
   let listener: Listener | null = null;
   let currentClient: Client | null = null;
@@ -95,13 +90,14 @@ export function createDiscordChat(options: DiscordOptions): ChatAdapter {
         stopping: stopping.signal,
         ...channelResolver,
       };
+      // Each reconnect creates a new client. All of them share one listener, so that duplicates are still detected.
       const sharedListener = createListener(deps);
       listener = sharedListener;
       let registering: Promise<void> | null = null;
       const started = await connection.start((client) => {
         currentClient = client;
         channelResolver.attach(client);
-        listen(client, sharedListener);
+        client.on(Events.InteractionCreate, (interaction) => sharedListener.receive(interaction));
         client.once(Events.ClientReady, () => {
           registering ??= registerAtStart(api, options);
         });

@@ -4,11 +4,9 @@
  * within this process; Lockstep's database does the same across processes.
  */
 import {
-  Events,
   MessageFlags,
   type ButtonInteraction,
   type ChatInputCommandInteraction,
-  type Client,
   type Interaction,
   type ModalSubmitInteraction,
 } from 'discord.js';
@@ -62,14 +60,6 @@ export interface Listener {
   receive(interaction: Interaction): void;
   /** Resolves when every acknowledged interaction has been passed to `ChatApi.handle`. */
   drain(): Promise<void>;
-}
-
-/**
- * Subscribes the listener to a discord.js client. Each reconnect creates a new client, and all of them share one
- * listener so that duplicate interactions are still detected.
- */
-export function listen(client: Pick<Client, 'on'>, listener: Listener): void {
-  client.on(Events.InteractionCreate, (interaction) => listener.receive(interaction));
 }
 
 export function createListener(deps: ListenerDeps): Listener {

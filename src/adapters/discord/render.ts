@@ -239,10 +239,6 @@ function formatFullOutputHint(data: JsonOutput | null): string {
       formatInlineCode(`/lxd explain ${truncate(toVisibleLine(data.cluster), 60)}`),
     );
   }
-  return formatConsoleHint();
-}
-
-function formatConsoleHint(): string {
   return DISCORD_DELIVERY.fullOutputInConsole(formatInlineCode('lockstep console'));
 }
 

@@ -72,13 +72,8 @@ export function createReplies(clock: Pick<Clock, 'nowMs'>, log: Log): Replies {
   const recentReplies: Reply[] = [];
   return {
     open(origin, responder, placeholder) {
-      const reply = createReply(
-        origin,
-        responder,
-        { placeholder, expiresAt: clock.nowMs() + INTERACTION_LIMITS.tokenTtlMs - EXPIRY_MARGIN_MS },
-        clock,
-        log,
-      );
+      const expiresAt = clock.nowMs() + INTERACTION_LIMITS.tokenTtlMs - EXPIRY_MARGIN_MS;
+      const reply = createReply(origin, responder, { placeholder, isLive: () => clock.nowMs() < expiresAt }, log);
       recentReplies.push(reply);
       if (recentReplies.length > MAX_TRACKED_REPLIES) recentReplies.shift();
       return reply;
@@ -102,20 +97,18 @@ export function createReplies(clock: Pick<Clock, 'nowMs'>, log: Log): Replies {
 
 interface ReplyOptions {
   readonly placeholder: boolean;
-  readonly expiresAt: number;
+  readonly isLive: () => boolean;
 }
 
 function createReply(
   origin: { readonly user: string; readonly channel: string },
   responder: InteractionResponder,
-  options: ReplyOptions,
-  clock: Pick<Clock, 'nowMs'>,
+  { placeholder, isLive }: ReplyOptions,
   log: Log,
 ): Reply {
-  let hasPlaceholder = options.placeholder;
+  let hasPlaceholder = placeholder;
   let hasReplied = false;
   let explained = false;
-  const isLive = (): boolean => clock.nowMs() < options.expiresAt;
   const removePlaceholder = async (): Promise<void> => {
     if (!hasPlaceholder || !isLive()) return;
     hasPlaceholder = false;

@@ -4,7 +4,7 @@
  * run.
  */
 import { once } from 'node:events';
-import { createServer, type Server } from 'node:http';
+import { createServer } from 'node:http';
 import type { Log, Timers } from '../../ports/system.ts';
 import { formatEndpointError, formatMethodNotAllowed } from '../../messages/cli/service.ts';
 
@@ -34,7 +34,7 @@ const RETRY_DELAY_MS = 5_000;
 const PLAIN_TEXT = 'text/plain; charset=utf-8';
 
 export function startMetricsServer(options: MetricsServerOptions): MetricsServer {
-  const { log, timers } = options;
+  const { port, host, log, timers } = options;
   const stopping = new AbortController();
   const server = createServer((request, response) => {
     const path = (request.url ?? '').split('?')[0] ?? '';
@@ -55,7 +55,7 @@ export function startMetricsServer(options: MetricsServerOptions): MetricsServer
       );
   });
   return {
-    listening: listen(server, options, stopping.signal),
+    listening: listen(),
     async stop() {
       stopping.abort();
       if (!server.listening) return;
@@ -66,23 +66,19 @@ export function startMetricsServer(options: MetricsServerOptions): MetricsServer
     },
   };
 
-  async function listen(
-    httpServer: Server,
-    { port, host }: MetricsServerOptions,
-    stopped: AbortSignal,
-  ): Promise<number | null> {
+  async function listen(): Promise<number | null> {
     let lastLoggedReason = '';
-    while (!stopped.aborted) {
+    while (!stopping.signal.aborted) {
       try {
-        httpServer.listen(port, host);
-        await once(httpServer, 'listening');
-        const address = httpServer.address();
+        server.listen(port, host);
+        await once(server, 'listening');
+        const address = server.address();
         return address !== null && typeof address === 'object' ? address.port : port;
       } catch (error) {
         const reason = error instanceof Error ? error.message : String(error);
         if (reason !== lastLoggedReason) log.warn('metrics server cannot listen; retrying', { reason });
         lastLoggedReason = reason;
-        await timers.sleep(RETRY_DELAY_MS, stopped);
+        await timers.sleep(RETRY_DELAY_MS, stopping.signal);
       }
     }
     return null;

@@ -7,7 +7,7 @@ import type { Duplex } from 'node:stream';
 import { findLoginUser, type SshSettings } from '../../domain/observation/cluster-config.ts';
 import { type Result, err } from '../../domain/common/result.ts';
 import type { SshTarget } from '../../ports/transport.ts';
-import { SSH_CONNECT_ERRORS, JUMP_HOST_ERRORS } from '../../messages/ssh/connect.ts';
+import { SSH_CONNECT_ERRORS, JUMP_HOST_ERRORS, type HostAndPort } from '../../messages/ssh/connect.ts';
 import { SSH_LOGIN_ERRORS } from '../../messages/ssh/login.ts';
 import { raceWithAbort } from '../../ports/abortable.ts';
 import type { ClientOptions } from './client.ts';
@@ -20,11 +20,6 @@ import { createJumpPool } from './jump.ts';
 import { type Endpoint, createLoginSettingsLoader } from './login-settings.ts';
 import { openSocket } from './socket.ts';
 
-interface HostAddress {
-  readonly host: string;
-  readonly port: number;
-}
-
 export interface Connector {
   /** Connects and logs in, until the cluster's `ssh.timeoutMs` expires or the signal is aborted. Never rejects. */
   connect(target: SshTarget, signal: AbortSignal): Promise<Result<SshConnection, ConnectFailure>>;
@@ -32,7 +27,7 @@ export interface Connector {
    * Opens a raw stream to the host's SSH port, directly or through the cluster's jump host, without starting the
    * handshake.
    */
-  openStream(to: HostAddress, ssh: SshSettings, signal: AbortSignal): Promise<Result<Duplex, ConnectFailure>>;
+  openStream(to: HostAndPort, ssh: SshSettings, signal: AbortSignal): Promise<Result<Duplex, ConnectFailure>>;
   /** Closes the connections to jump hosts. */
   close(): void;
 }
@@ -74,7 +69,7 @@ export function createConnector(options: ClientOptions): Connector {
     return !result.ok && result.error.kind === 'unreachable' ? err(unreachable(result.error.reason)) : result;
   });
 
-  function openStream(to: HostAddress, ssh: SshSettings, signal: AbortSignal): Promise<Result<Duplex, ConnectFailure>> {
+  function openStream(to: HostAndPort, ssh: SshSettings, signal: AbortSignal): Promise<Result<Duplex, ConnectFailure>> {
     return ssh.jump === null ? openDirectStream(to, signal) : jumpPool.open(ssh, to, signal);
   }
 
@@ -102,7 +97,7 @@ function formatTimeoutCause(stream: Result<Duplex, ConnectFailure>, endpoint: En
     : withIgnoredConfigHint(SSH_CONNECT_ERRORS.noAnswer(endpoint.label), endpoint);
 }
 
-async function openDirectStream(to: HostAddress, signal: AbortSignal): Promise<Result<Duplex, ConnectFailure>> {
+async function openDirectStream(to: HostAndPort, signal: AbortSignal): Promise<Result<Duplex, ConnectFailure>> {
   const socket = await openSocket(to.host, to.port, signal);
   if (socket.ok) return socket;
   const { text, isRefused } = socket.error;

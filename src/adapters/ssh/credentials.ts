@@ -3,8 +3,7 @@
  * read, and a key that needs a passphrase when there is no prompt. Each error includes a fix. Parsed keys are cached
  * per file.
  */
-import ssh2, { type AnyAuthMethod, type AgentAuthMethod, type ParsedKey, type PublicKeyAuthMethod } from 'ssh2';
-import { assertNever } from '../../domain/common/assert-never.ts';
+import ssh2, { type AnyAuthMethod, type AgentAuthMethod, type PublicKeyAuthMethod } from 'ssh2';
 import type { SshSettings } from '../../domain/observation/cluster-config.ts';
 import { type Result, err, ok } from '../../domain/common/result.ts';
 import { SSH_LOGIN_ERRORS } from '../../messages/ssh/login.ts';
@@ -24,17 +23,13 @@ export interface Credentials {
 
 export type LoadCredentials = (ssh: SshSettings) => Promise<Result<Credentials, ConnectFailure>>;
 
-type KeyFile =
-  | { readonly kind: 'usable'; readonly key: ParsedKey }
-  | { readonly kind: 'too-open'; readonly mode: string }
-  | { readonly kind: 'passphrase' }
-  | { readonly kind: 'unusable'; readonly reason: string | null };
-
 /** Creates a credentials loader. `agentSocket` is the value of SSH_AUTH_SOCK, or null if it is unset. */
 export function createCredentialsLoader(agentSocket: string | null): LoadCredentials {
   const readKey = createCachedReader(parseKeyFile);
   return async (ssh) => {
-    if (ssh.keyPath !== null) return loadKeyCredentials(ssh.keyPath, readKey);
+    const { keyPath } = ssh;
+    if (keyPath !== null)
+      return readKey(keyPath).catch((error: unknown) => err(authFailed(formatKeyReadError(keyPath, error))));
     if (!ssh.agent) return err(authFailed(SSH_LOGIN_ERRORS.none()));
     if (agentSocket === null || agentSocket === '') return err(authFailed(SSH_LOGIN_ERRORS.noAgent()));
     return ok(createAgentCredentials(agentSocket));
@@ -50,36 +45,6 @@ function createAgentCredentials(agentSocket: string): Credentials {
   };
 }
 
-async function loadKeyCredentials(
-  path: string,
-  readKey: (path: string) => Promise<KeyFile>,
-): Promise<Result<Credentials, ConnectFailure>> {
-  let file: KeyFile;
-  try {
-    file = await readKey(path);
-  } catch (error) {
-    return err(authFailed(formatKeyReadError(path, error)));
-  }
-  switch (file.kind) {
-    case 'usable': {
-      const { key } = file;
-      return ok({
-        methodsFor: (username) => [{ type: 'publickey', username, key } satisfies PublicKeyAuthMethod],
-        keyPath: path,
-        agentSocket: null,
-      });
-    }
-    case 'too-open':
-      return err(authFailed(SSH_LOGIN_ERRORS.insecureKey(path, file.mode)));
-    case 'passphrase':
-      return err(authFailed(SSH_LOGIN_ERRORS.encryptedKey(path)));
-    case 'unusable':
-      return err(authFailed(SSH_LOGIN_ERRORS.unusableKey(path, file.reason)));
-    default:
-      return assertNever(file);
-  }
-}
-
 function formatKeyReadError(path: string, error: unknown): string {
   const code = getErrorProperty(error, 'code');
   if (code === 'ENOENT') return SSH_LOGIN_ERRORS.noKey(path);
@@ -88,16 +53,20 @@ function formatKeyReadError(path: string, error: unknown): string {
     : SSH_LOGIN_ERRORS.unreadableKey(path, formatErrorMessage(error));
 }
 
-function parseKeyFile(content: FileContent): KeyFile {
+function parseKeyFile({ path, bytes, mode, uid }: FileContent): Result<Credentials, ConnectFailure> {
   // Like OpenSSH, check the permissions only if the current user owns the key file.
-  const isOwnFile = content.uid === process.getuid?.();
-  if (isOwnFile && (content.mode & 0o077) !== 0)
-    return { kind: 'too-open', mode: `0${(content.mode & 0o777).toString(8)}` };
-  const key = parsePrivateKey(content.bytes);
+  const isOwnFile = uid === process.getuid?.();
+  if (isOwnFile && (mode & 0o077) !== 0)
+    return err(authFailed(SSH_LOGIN_ERRORS.insecureKey(path, `0${(mode & 0o777).toString(8)}`)));
+  const key = parsePrivateKey(bytes);
   if (key instanceof Error)
     return /passphrase|encrypted/i.test(key.message)
-      ? { kind: 'passphrase' }
-      : { kind: 'unusable', reason: formatErrorMessage(key) };
-  if (!key.isPrivateKey()) return { kind: 'unusable', reason: null };
-  return { kind: 'usable', key };
+      ? err(authFailed(SSH_LOGIN_ERRORS.encryptedKey(path)))
+      : err(authFailed(SSH_LOGIN_ERRORS.unusableKey(path, formatErrorMessage(key))));
+  if (!key.isPrivateKey()) return err(authFailed(SSH_LOGIN_ERRORS.unusableKey(path, null)));
+  return ok({
+    methodsFor: (username) => [{ type: 'publickey', username, key } satisfies PublicKeyAuthMethod],
+    keyPath: path,
+    agentSocket: null,
+  });
 }

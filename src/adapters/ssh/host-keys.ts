@@ -73,7 +73,7 @@ export function createHostKeyScanner(options: ScanOptions): HostKeyScanner {
   return {
     scan: (target, isKnown = () => false) =>
       withTimeout(options.timers, target.ssh.timeoutMs, shutdown.signal, (signal) =>
-        scanKeyTypes({ connector, target, signal, isKnown }),
+        scanKeyTypes(connector, target, isKnown, signal),
       ),
     close() {
       shutdown.abort('closed');
@@ -82,24 +82,12 @@ export function createHostKeyScanner(options: ScanOptions): HostKeyScanner {
   };
 }
 
-/** Scans a single host with a temporary scanner. */
-export async function scanHostKeys(target: ScanTarget, options: ScanOptions): Promise<ScanResult> {
-  const scanner = createHostKeyScanner(options);
-  try {
-    return await scanner.scan(target);
-  } finally {
-    scanner.close();
-  }
-}
-
-interface ScanContext {
-  readonly connector: Connector;
-  readonly target: ScanTarget;
-  readonly signal: AbortSignal;
-  readonly isKnown: (key: Buffer) => boolean;
-}
-
-async function scanKeyTypes({ connector, target, signal, isKnown }: ScanContext): Promise<ScanResult> {
+async function scanKeyTypes(
+  connector: Connector,
+  target: ScanTarget,
+  isKnown: (key: Buffer) => boolean,
+  signal: AbortSignal,
+): Promise<ScanResult> {
   const keys: PresentedHostKey[] = [];
   let offered: readonly string[] | null = null;
   for (const type of HOST_KEY_ALGORITHMS.values()) {

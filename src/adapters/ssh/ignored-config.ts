@@ -6,12 +6,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import { BUILT_IN_CLIENT_ERRORS } from '../../messages/ssh/built-in-client.ts';
+import type { HostAndPort } from '../../messages/ssh/connect.ts';
 import { matchesEntry } from './known-hosts.ts';
-
-interface Address {
-  readonly host: string;
-  readonly port: number;
-}
 
 interface ConfigLine {
   readonly path: string;
@@ -26,7 +22,7 @@ const ROUTE_KEYWORDS: ReadonlyMap<string, string> = new Map(
 );
 const MAX_INCLUDE_DEPTH = 3;
 
-export function withIgnoredConfigHint(reason: string, { host, port }: Address): string {
+export function withIgnoredConfigHint(reason: string, { host, port }: HostAndPort): string {
   // Values that lead where the built-in client has gone.
   const unchanged = new Set(['none', '%h', host, String(port)]);
   const line = listHostLines(join(homedir(), '.ssh', 'config'), host.toLowerCase(), 0).find(

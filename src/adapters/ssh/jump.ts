@@ -6,16 +6,14 @@ import type { Duplex } from 'node:stream';
 import type { SshSettings } from '../../domain/observation/cluster-config.ts';
 import { parseHop } from '../../domain/observation/ssh-route.ts';
 import { type Result, err, ok } from '../../domain/common/result.ts';
-import { SSH_CONNECT_ERRORS, JUMP_HOST_ERRORS } from '../../messages/ssh/connect.ts';
+import { SSH_CONNECT_ERRORS, JUMP_HOST_ERRORS, type HostAndPort } from '../../messages/ssh/connect.ts';
 import { raceWithAbort } from '../../ports/abortable.ts';
 import { type ConnectFailure, unreachable } from './connect-failure.ts';
 import type { SshConnection } from './connection.ts';
 import { formatErrorMessage } from './error-text.ts';
 
-export interface JumpHost {
+export interface JumpHost extends HostAndPort {
   readonly user: string;
-  readonly host: string;
-  readonly port: number;
 }
 
 /**
@@ -31,11 +29,7 @@ export type ConnectJump = (jump: JumpHost, ssh: SshSettings) => Promise<Result<S
 
 export interface JumpPool {
   /** Opens a stream to `host:port` through the jump host configured in `ssh`. */
-  open(
-    ssh: SshSettings,
-    to: { readonly host: string; readonly port: number },
-    signal: AbortSignal,
-  ): Promise<Result<Duplex, ConnectFailure>>;
+  open(ssh: SshSettings, to: HostAndPort, signal: AbortSignal): Promise<Result<Duplex, ConnectFailure>>;
   close(): void;
 }
 
@@ -98,10 +92,7 @@ export function createJumpPool(connect: ConnectJump): JumpPool {
   };
 }
 
-function forward(
-  connection: SshConnection,
-  to: { readonly host: string; readonly port: number },
-): Promise<Result<Duplex, string>> {
+function forward(connection: SshConnection, to: HostAndPort): Promise<Result<Duplex, string>> {
   return new Promise((resolve) => {
     try {
       connection.client.forwardOut('127.0.0.1', 0, to.host, to.port, (error, channel) => {

@@ -1,7 +1,7 @@
 /** Opens a TCP connection with Nagle's algorithm disabled, or returns a readable error message. Never rejects. */
 import { type Socket, connect } from 'node:net';
 import { type Result, err, ok } from '../../domain/common/result.ts';
-import { SSH_CONNECT_ERRORS } from '../../messages/ssh/connect.ts';
+import { SSH_CONNECT_ERRORS, type HostAndPort } from '../../messages/ssh/connect.ts';
 import { formatErrorMessage, getErrorProperty } from './error-text.ts';
 
 interface SocketFailure {
@@ -38,7 +38,7 @@ export async function openSocket(
   });
 }
 
-function formatSocketError(error: Error, to: { readonly host: string; readonly port: number }): string {
+function formatSocketError(error: Error, to: HostAndPort): string {
   const code = getErrorCode(error);
   switch (code) {
     case 'ECONNREFUSED':

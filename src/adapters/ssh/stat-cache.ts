@@ -7,6 +7,7 @@ import type { BigIntStats } from 'node:fs';
 import { open } from 'node:fs/promises';
 
 export interface FileContent {
+  readonly path: string;
   readonly bytes: Buffer;
   readonly mode: number;
   readonly uid: number;
@@ -37,7 +38,7 @@ export function createCachedReader<T>(parse: (content: FileContent) => T): (path
       const stamp = computeStamp(stats);
       const cached = cache.get(path);
       if (cached !== undefined && cached.stamp === stamp) return cached.value;
-      const value = parse({ bytes: await file.readFile(), mode: Number(stats.mode), uid: Number(stats.uid) });
+      const value = parse({ path, bytes: await file.readFile(), mode: Number(stats.mode), uid: Number(stats.uid) });
       cache.set(path, { stamp, value });
       return value;
     } finally {

@@ -7,7 +7,7 @@
 const PENALTY_HINT =
   'another service may be listening on that port, or the host is temporarily blocking this address after failed logins (retry in a minute)';
 
-interface HostAndPort {
+export interface HostAndPort {
   readonly host: string;
   readonly port: number;
 }

@@ -3,7 +3,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test } from 'vitest';
-import { scanHostKeys } from '../../../src/adapters/ssh/host-keys.ts';
+import { createHostKeyScanner } from '../../../src/adapters/ssh/host-keys.ts';
 import type { SshSettings } from '../../../src/domain/observation/cluster-config.ts';
 import { describeEachClient, requireStderr, requireStdout } from '../../support/ssh/harness.ts';
 import { OPENSSH_TOOLS } from '../../support/ssh/openssh.ts';
@@ -134,10 +134,9 @@ describe.skipIf(skipReason !== null)(title, () =>
 
     test('returns all host keys in a scan', async () => {
       const sshd = await start();
-      const result = await scanHostKeys(
-        { label: 'm1', host: sshd.host, port: sshd.port, ssh: buildTarget(sshd).ssh },
-        { timers: realTimers },
-      );
+      const scanner = createHostKeyScanner({ timers: realTimers });
+      const result = await scanner.scan({ label: 'm1', host: sshd.host, port: sshd.port, ssh: buildTarget(sshd).ssh });
+      scanner.close();
       const presented = result.kind === 'scanned' ? result.keys.map((key) => key.key.toString('base64')) : [];
       expect(presented).toEqual(sshd.hostKeys.map((key) => key.publicBlob.toString('base64')));
     });

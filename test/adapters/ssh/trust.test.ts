@@ -1,6 +1,6 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { createHostKeyScanner, scanHostKeys } from '../../../src/adapters/ssh/host-keys.ts';
+import { createHostKeyScanner, type ScanTarget } from '../../../src/adapters/ssh/host-keys.ts';
 import { computeFingerprint } from '../../../src/adapters/ssh/known-hosts.ts';
 import { trustCluster } from '../../../src/adapters/ssh/trust.ts';
 import type { ClusterConfig } from '../../../src/domain/observation/cluster-config.ts';
@@ -11,7 +11,11 @@ import type { SshTestServer } from '../../support/ssh/ssh-server.ts';
 import { realTimers } from '../../support/ssh/system.ts';
 
 const harness = useSshHarness();
-const scan = (target: Parameters<typeof scanHostKeys>[0]) => scanHostKeys(target, { timers: realTimers });
+
+function scan(target: ScanTarget) {
+  const scanner = createHostKeyScanner({ timers: realTimers });
+  return scanner.scan(target).finally(() => scanner.close());
+}
 
 function buildCluster(servers: readonly SshTestServer[], jump: string | null = null): ClusterConfig {
   const targets = servers.map((server, index) =>
