@@ -1,7 +1,6 @@
 /**
  * The report formats, with their display names, MIME types and renderers. The image adapter renders PNG from the SVG.
  */
-import { assertNever } from '../domain/common/assert-never.ts';
 import { renderCsvReport } from './csv.ts';
 import { renderHtmlReport } from './html.ts';
 import { renderJsonReport } from './json.ts';
@@ -23,21 +22,16 @@ export const REPORT_FORMAT_INFO: Readonly<Record<ReportFormat, { readonly name: 
   png: { name: 'a PNG image', mime: 'image/png' },
 };
 
+const RENDERERS: Readonly<Record<TextFormat, (subject: ReportSubject) => string>> = {
+  md: renderMarkdownReport,
+  json: renderJsonReport,
+  csv: renderCsvReport,
+  html: renderHtmlReport,
+  svg: renderSvgReport,
+};
+
 export function renderReport(subject: ReportSubject, format: TextFormat): string {
-  switch (format) {
-    case 'md':
-      return renderMarkdownReport(subject);
-    case 'json':
-      return renderJsonReport(subject);
-    case 'csv':
-      return renderCsvReport(subject);
-    case 'html':
-      return renderHtmlReport(subject);
-    case 'svg':
-      return renderSvgReport(subject);
-    default:
-      return assertNever(format);
-  }
+  return RENDERERS[format](subject);
 }
 
 /**

@@ -36,21 +36,14 @@ import { renderMilestoneLabels, renderRunBars } from './runs-row.ts';
 
 /** The maximum number of swimlanes. A chart with more members would be unreadable. */
 const MAX_LANES = 64;
-const ROW_HEIGHT: Readonly<Record<Exclude<ChartRow, 'member'>, number>> = {
-  incident: 30,
-  finding: 22,
-  run: 26,
-  approval: 22,
-  note: 22,
+/** The rows above the swimlanes, from the top. */
+const ROWS: Readonly<Record<Exclude<ChartRow, 'member'>, { readonly label: string; readonly height: number }>> = {
+  incident: { label: 'incident', height: 30 },
+  finding: { label: 'findings', height: 22 },
+  run: { label: 'runs', height: 26 },
+  approval: { label: 'approvals', height: 22 },
+  note: { label: 'notes', height: 22 },
 };
-const ROW_LABEL: Readonly<Record<Exclude<ChartRow, 'member'>, string>> = {
-  incident: 'incident',
-  finding: 'findings',
-  run: 'runs',
-  approval: 'approvals',
-  note: 'notes',
-};
-const ROWS = ['incident', 'finding', 'run', 'approval', 'note'] as const;
 
 /**
  * `bare` omits the entry tooltips and is meant for rasterizing. `embedded` omits the chart title, because the
@@ -112,8 +105,7 @@ function nameOf({ cluster, member }: Swimlane, subject: ReportSubject): string {
 
 interface Rows {
   readonly parts: readonly string[];
-  /** The y coordinate at which the first row starts. `bottom` is where the last swimlane ends. */
-  readonly top: number;
+  /** The y coordinate at which the last swimlane ends. */
   readonly bottom: number;
 }
 
@@ -129,11 +121,10 @@ function renderRows(subject: ReportSubject, lanes: readonly Swimlane[], frame: F
     return row === 'member' ? lane : row;
   };
   const used = new Set<string>(subject.entries.map(({ entry }) => keyOf(entry)));
-  for (const row of ROWS) {
+  for (const [row, { label, height }] of Object.entries(ROWS)) {
     if (!used.has(row) && (row !== 'run' || subject.runs.length === 0)) continue;
-    const height = ROW_HEIGHT[row];
     middle.set(row, { y: y + height / 2, height });
-    parts.push(renderRowLabel(frame, ROW_LABEL[row], y + height / 2, 'lt-faint'));
+    parts.push(renderRowLabel(frame, label, y + height / 2, 'lt-faint'));
     if (row === 'run') parts.push(renderRunBars(subject, frame, { y, height }));
     y += height;
   }
@@ -166,7 +157,7 @@ function renderRows(subject: ReportSubject, lanes: readonly Swimlane[], frame: F
       : placed.map((each) => renderMark(each, each.place));
   const incident = middle.get('incident');
   if (incident !== undefined) parts.push(renderMilestoneLabels(subject, frame, incident.y));
-  return { parts: [...shades, ...parts, ...bars, ...marks], top: TOP, bottom: y };
+  return { parts: [...shades, ...parts, ...bars, ...marks], bottom: y };
 }
 
 /** Lists the outages that overlap the chart, with their full duration even if they started before the visible range. */
@@ -223,7 +214,7 @@ function renderOutageLabel(duration: string, { x, width }: PixelRange, y: number
   return `<text x="${round(x + width / 2)}" y="${y + 13}" text-anchor="middle" class="lt-small lt-whole-ink">${caption}</text>`;
 }
 
-function renderGrid(frame: Frame, { top, bottom }: Rows): readonly string[] {
+function renderGrid(frame: Frame, { bottom }: Rows): readonly string[] {
   return computeTicks(frame.range, Math.max(4, Math.floor((frame.width - frame.left) / 88))).map(
     ({ at, label, date }) => {
       const x = frame.x(at);
@@ -231,7 +222,7 @@ function renderGrid(frame: Frame, { top, bottom }: Rows): readonly string[] {
         date === null
           ? ''
           : `<text x="${x}" y="${bottom + 32}" text-anchor="middle" class="lt-small lt-faint">${date}</text>`;
-      return `<path d="M${x} ${top}V${bottom + 4}" class="lt-s-grid"/><text x="${x}" y="${bottom + 18}" text-anchor="middle" class="lt-small lt-ink">${label}</text>${under}`;
+      return `<path d="M${x} ${TOP}V${bottom + 4}" class="lt-s-grid"/><text x="${x}" y="${bottom + 18}" text-anchor="middle" class="lt-small lt-ink">${label}</text>${under}`;
     },
   );
 }

@@ -2,7 +2,6 @@
  * Draws each timeline entry as a mark in its row, with the entry's text as a tooltip. Entry kinds differ in shape as
  * well as in color.
  */
-import { assertNever } from '../../domain/common/assert-never.ts';
 import type { OrderedEntry } from '../../domain/timeline/timeline-order.ts';
 import type { TimelineEntry, TimelineKind } from '../../domain/timeline/timeline.ts';
 import { escapeXml } from '../escape-xml.ts';
@@ -18,22 +17,8 @@ export function getChartRow(entry: TimelineEntry, hasLane: boolean): ChartRow {
   // A monitoring alert has the same timestamp as its finding and would hide that mark in the findings row.
   if (entry.kind === 'watch-said') return 'note';
   const group = getKindGroup(entry.kind);
-  switch (group) {
-    case 'incident':
-    case 'finding':
-    case 'approval':
-    case 'note':
-      return group;
-    case 'run':
-      return 'run';
-    case 'step':
-    case 'member':
-      return hasLane ? 'member' : 'run';
-    case 'other':
-      return 'finding';
-    default:
-      return assertNever(group);
-  }
+  if (group === 'step' || group === 'member') return hasLane ? 'member' : 'run';
+  return group === 'other' ? 'finding' : group;
 }
 
 interface MarkSymbol {
