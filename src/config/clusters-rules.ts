@@ -43,10 +43,9 @@ export function checkRules(context: ParseContext, root: Field, hostContext: Host
   const people = readPeople(root);
   const clusters = findField(root, 'clusters');
   if (!(clusters?.value instanceof Map)) return;
-  if (clusters.keys.size === 0) reportError(context, clusters.line, clusters.where, CLUSTER_CONFIG_ERRORS.none());
+  if (clusters.keys.size === 0) reportError(context, clusters, CLUSTER_CONFIG_ERRORS.none());
   for (const [name, cluster] of clusters.keys) {
-    if (!CLUSTER_NAME_PATTERN.test(name))
-      reportError(context, cluster.line, cluster.where, CLUSTER_CONFIG_ERRORS.name(name));
+    if (!CLUSTER_NAME_PATTERN.test(name)) reportError(context, cluster, CLUSTER_CONFIG_ERRORS.name(name));
     rejectEmptyKeys(context, cluster, Object.keys(NEVER_EMPTY));
     for (const [key, nestedKeys] of Object.entries(NEVER_EMPTY))
       rejectEmptyKeys(context, findField(cluster, key), nestedKeys);
@@ -66,9 +65,9 @@ function rejectEmptyKeys(
   keys: readonly string[] | 'identities',
 ): void {
   const isIdentity = keys === 'identities';
-  for (const { key, line, where, hasComment } of field?.emptyKeys ?? []) {
+  for (const { key, hasComment, ...position } of field?.emptyKeys ?? []) {
     if (isIdentity || keys.includes(key))
-      reportError(context, line, where, formatEmptyKey(key, { isIdentity, hasComment }));
+      reportError(context, position, formatEmptyKey(key, { isIdentity, hasComment }));
   }
 }
 
@@ -78,8 +77,7 @@ function checkPeople(context: ParseContext, people: Field | undefined): void {
   for (const [name, entry] of people?.keys ?? []) {
     for (const principal of parseValidItems(entry, IDENTITY)) {
       const owner = owners.get(principal);
-      if (owner !== undefined)
-        reportError(context, entry.line, entry.where, CLUSTER_CONFIG_ERRORS.duplicateIdentity(principal, owner));
+      if (owner !== undefined) reportError(context, entry, CLUSTER_CONFIG_ERRORS.duplicateIdentity(principal, owner));
       owners.set(principal, name);
     }
   }
@@ -88,15 +86,14 @@ function checkPeople(context: ParseContext, people: Field | undefined): void {
 function checkMembers(context: ParseContext, cluster: Field): void {
   const members = findField(cluster, 'members');
   if (!Array.isArray(members?.value)) return;
-  if (members.items.length === 0) reportError(context, members.line, members.where, CLUSTER_CONFIG_ERRORS.noMember());
+  if (members.items.length === 0) reportError(context, members, CLUSTER_CONFIG_ERRORS.noMember());
   const firstLines = new Map<string, number>();
   for (const member of members.items) {
     warnAboutLikelyTypos(context, member);
     for (const uniqueValue of listUniqueValues(member, cluster)) {
       const firstLine = firstLines.get(JSON.stringify(uniqueValue));
       if (firstLine === undefined) firstLines.set(JSON.stringify(uniqueValue), member.line);
-      else
-        reportError(context, member.line, member.where, CLUSTER_CONFIG_ERRORS.duplicateMember(uniqueValue, firstLine));
+      else reportError(context, member, CLUSTER_CONFIG_ERRORS.duplicateMember(uniqueValue, firstLine));
     }
   }
 }
@@ -119,14 +116,12 @@ function listUniqueValues(member: Field, cluster: Field): readonly DuplicateMemb
 
 function warnAboutLikelyTypos(context: ParseContext, member: Field): void {
   const shorthand = tryParseField(member, MEMBER_SHORTHAND)?.host ?? '';
-  if (isIP(shorthand) !== 0)
-    reportWarning(context, member.line, member.where, CLUSTER_CONFIG_ERRORS.addressAsName(shorthand));
+  if (isIP(shorthand) !== 0) reportWarning(context, member, CLUSTER_CONFIG_ERRORS.addressAsName(shorthand));
   for (const [key, field] of member.keys) {
     const name = key === 'name' ? (tryParseField(field, MEMBER_NAME) ?? '') : '';
-    if (/\s/.test(name)) reportWarning(context, field.line, field.where, CLUSTER_CONFIG_ERRORS.whitespaceInName(name));
+    if (/\s/.test(name)) reportWarning(context, field, CLUSTER_CONFIG_ERRORS.whitespaceInName(name));
     const host = key === 'host' ? (tryParseField(field, HOST) ?? '') : '';
-    if (/^\d+(?:\.\d+){0,2}$/.test(host))
-      reportWarning(context, field.line, field.where, CLUSTER_CONFIG_ERRORS.shortAddress(host));
+    if (/^\d+(?:\.\d+){0,2}$/.test(host)) reportWarning(context, field, CLUSTER_CONFIG_ERRORS.shortAddress(host));
   }
 }
 
@@ -138,7 +133,7 @@ function warnAboutWildcardRoles(context: ParseContext, cluster: Field, people: P
   ];
   for (const field of privilegedRoles.filter((one) => one !== undefined)) {
     if (parseValidItems(field, roleEntrySchema(people)).flat().includes('*'))
-      reportWarning(context, field.line, field.where, CLUSTER_CONFIG_ERRORS.wildcardRole());
+      reportWarning(context, field, CLUSTER_CONFIG_ERRORS.wildcardRole());
   }
 }
 
@@ -147,7 +142,7 @@ function warnAboutExcessMentions(context: ParseContext, notify: Field | undefine
   const mentioned = new Set(limitMentions(principals));
   const unmentioned = principals.filter((principal) => !mentioned.has(principal));
   if (notify === undefined || unmentioned.length === 0) return;
-  reportWarning(context, notify.line, notify.where, CLUSTER_CONFIG_ERRORS.tooManyMentions(MAX_MENTIONS, unmentioned));
+  reportWarning(context, notify, CLUSTER_CONFIG_ERRORS.tooManyMentions(MAX_MENTIONS, unmentioned));
 }
 
 /**
@@ -169,11 +164,10 @@ function checkRequiredApprovals(context: ParseContext, field: Field | undefined,
   );
   if (field === undefined || required === undefined || !approvers.every(isIndividual)) return;
   const { size } = new Set(approvers);
-  if (size > 0 && size < required)
-    reportError(context, field.line, field.where, CLUSTER_CONFIG_ERRORS.tooFewApprovers(required, size));
+  if (size > 0 && size < required) reportError(context, field, CLUSTER_CONFIG_ERRORS.tooFewApprovers(required, size));
 }
 
 function checkDays(context: ParseContext, window: Field | undefined): void {
   if (window?.keys.has('days') !== true || parseValidItems(findField(window, 'days'), WEEKDAY).length > 0) return;
-  reportError(context, window.line, window.where, CLUSTER_CONFIG_ERRORS.noDay());
+  reportError(context, window, CLUSTER_CONFIG_ERRORS.noDay());
 }

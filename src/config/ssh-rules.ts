@@ -30,7 +30,7 @@ export function checkSsh(context: ParseContext, cluster: Field, hostContext: Hos
   checkKnownHosts(context, findField(ssh, 'knownHosts'), hostContext);
   for (const port of [ssh, ...members].map((owner) => findField(owner, 'port'))) {
     if (port !== undefined && tryParseField(port, PORT) === LXD_API_PORT)
-      reportWarning(context, port.line, port.where, CLUSTER_CONFIG_ERRORS.lxdPort(LXD_API_PORT));
+      reportWarning(context, port, CLUSTER_CONFIG_ERRORS.lxdPort(LXD_API_PORT));
   }
 }
 
@@ -38,18 +38,18 @@ function checkBuiltInClient(context: ParseContext, ssh: Field, members: readonly
   const config = findField(ssh, 'config');
   const jump = findField(ssh, 'jump');
   if (jump !== undefined && tryParseField(jump, JUMP)?.includes(',') === true)
-    reportError(context, jump.line, jump.where, CLUSTER_CONFIG_ERRORS.requiresOpenSsh('chain'));
+    reportError(context, jump, CLUSTER_CONFIG_ERRORS.requiresOpenSsh('chain'));
   if (config !== undefined) {
     // The keys below would be optional with the intended client, so their absence is not reported.
-    reportError(context, config.line, config.where, CLUSTER_CONFIG_ERRORS.requiresOpenSsh('config'));
+    reportError(context, config, CLUSTER_CONFIG_ERRORS.requiresOpenSsh('config'));
     return;
   }
   const hasMemberUsers = members.length > 0 && members.every(({ keys }) => keys.has('user'));
   for (const key of hasMemberUsers ? ['knownHosts'] : ['user', 'knownHosts']) {
-    if (!ssh.keys.has(key)) reportMissing(context, ssh.line, ssh.where, YAML_ERRORS.missingKey(key));
+    if (!ssh.keys.has(key)) reportMissing(context, ssh, YAML_ERRORS.missingKey(key));
   }
   if (!ssh.keys.has('key') && tryParseField(findField(ssh, 'agent'), FLAG) !== true)
-    reportMissing(context, ssh.line, ssh.where, CONFIG_FILE_ERRORS.noLogin());
+    reportMissing(context, ssh, CONFIG_FILE_ERRORS.noLogin());
 }
 
 function checkOpenSshClient(context: ParseContext, ssh: Field, hostContext: HostContext): void {
@@ -60,12 +60,7 @@ function checkOpenSshClient(context: ParseContext, ssh: Field, hostContext: Host
   const info = hostContext.files.inspect(path);
   if (info.kind === 'file' && info.readable) return;
   const reason = info.kind === 'other' ? info.reason : 'not-ours';
-  reportError(
-    context,
-    config.line,
-    config.where,
-    CONFIG_FILE_ERRORS.sshConfig(path, info.kind === 'missing' ? null : reason),
-  );
+  reportError(context, config, CONFIG_FILE_ERRORS.sshConfig(path, info.kind === 'missing' ? null : reason));
 }
 
 function checkJumpUsers(context: ParseContext, ssh: Field): void {
@@ -74,19 +69,18 @@ function checkJumpUsers(context: ParseContext, ssh: Field): void {
   const clusterUser = tryParseField(findField(ssh, 'user'), TEXT);
   const users = (tryParseField(jump, JUMP)?.split(',') ?? []).map((hop) => parseHop(hop)?.user ?? clusterUser);
   const unsafe = users.find((user) => user !== undefined && !SAFE_JUMP_USER.test(user));
-  if (unsafe !== undefined) reportError(context, jump.line, jump.where, CLUSTER_CONFIG_ERRORS.jumpUser(unsafe));
+  if (unsafe !== undefined) reportError(context, jump, CLUSTER_CONFIG_ERRORS.jumpUser(unsafe));
 }
 
 function checkLogin(context: ParseContext, ssh: Field, client: SshClient | undefined, hostContext: HostContext): void {
   const key = findField(ssh, 'key');
   const agent = findField(ssh, 'agent');
   const usesAgent = agent !== undefined && tryParseField(agent, FLAG) === true;
-  if (usesAgent && hostContext.agentSocket === null)
-    reportError(context, agent.line, agent.where, CONFIG_FILE_ERRORS.noAgent());
+  if (usesAgent && hostContext.agentSocket === null) reportError(context, agent, CONFIG_FILE_ERRORS.noAgent());
   const path = tryParseField(key, pathSchema(hostContext));
   if (key === undefined || path === undefined) return;
   const problem = findKeyProblem(hostContext.files, path, { isInAgent: usesAgent && client === 'openssh' });
-  if (problem !== undefined) reportError(context, key.line, key.where, problem);
+  if (problem !== undefined) reportError(context, key, problem);
 }
 
 /**
@@ -97,9 +91,9 @@ function checkKnownHosts(context: ParseContext, field: Field | undefined, hostCo
   if (field === undefined || path === undefined) return;
   const info = hostContext.files.inspect(path);
   if (info.kind === 'missing') {
-    reportWarning(context, field.line, field.where, CONFIG_FILE_ERRORS.noKnownHosts(path));
+    reportWarning(context, field, CONFIG_FILE_ERRORS.noKnownHosts(path));
   } else if (info.kind === 'other' || !info.readable) {
     const reason = info.kind === 'other' ? info.reason : 'not-ours';
-    reportError(context, field.line, field.where, CONFIG_FILE_ERRORS.knownHosts(path, reason));
+    reportError(context, field, CONFIG_FILE_ERRORS.knownHosts(path, reason));
   }
 }

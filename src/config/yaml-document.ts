@@ -21,6 +21,12 @@ export interface ParseContext {
   readonly missingKeys: ConfigProblem[];
 }
 
+export interface FieldPosition {
+  /** Key path, such as `clusters.prod.members[0]`. */
+  readonly where: string;
+  readonly line: number;
+}
+
 export interface YamlDocument {
   readonly reading: ParseContext;
   /** The top-level map, or null if the document has none. */
@@ -40,20 +46,23 @@ export function readYaml(file: string, text: string, invalidUtf8: readonly TextP
   for (const error of document.errors) {
     const line = getLineAt(context, error.pos[0]);
     // Report only the first error on each line. Later errors on that line are usually caused by the first.
-    if (!reportedLines.has(line)) reportSyntax(context, line, error, causes.get(line));
+    if (!reportedLines.has(line)) reportOnLine(context, line, causes.get(line) ?? explainSyntaxError(error));
     reportedLines.add(line);
   }
-  for (const position of invalidUtf8) if (isInValue(context, document, position)) reportInvalidUtf8(context, position);
+  for (const { line, column } of invalidUtf8) {
+    if (isInValue(context, document, line)) reportOnLine(context, line, YAML_ERRORS.invalidEncoding(column));
+  }
   rejectUnsupportedFeatures(context, document);
   const brokenFrom = document.errors.map((error) => getLineAt(context, error.pos[0]));
   if (isMap(document.contents)) {
     expandAliases(document.contents, (alias, hint) => {
       const line = getNodeLine(context, alias, 1);
-      if (!reportedLines.has(line)) reportError(context, line, '', hint);
+      if (!reportedLines.has(line)) reportOnLine(context, line, hint);
       brokenFrom.push(line);
     });
   }
-  if (!isMap(document.contents) && brokenFrom.length === 0) reportInvalidRoot(context, document.contents === null);
+  if (!isMap(document.contents) && brokenFrom.length === 0)
+    reportOnLine(context, 1, YAML_ERRORS.invalidTopLevel(document.contents === null));
   return {
     reading: context,
     root: isMap(document.contents) ? document.contents : null,
@@ -76,7 +85,7 @@ function parse(text: string, context: ParseContext): Document.Parsed | null {
       version: '1.2',
     });
   } catch {
-    reportError(context, 1, '', YAML_ERRORS.unreadable());
+    reportOnLine(context, 1, YAML_ERRORS.unreadable());
     return null;
   }
 }
@@ -89,19 +98,23 @@ export function getNodeLine(context: ParseContext, node: Node | null, fallback: 
   return node?.range == null ? fallback : getLineAt(context, node.range[0]);
 }
 
-export function reportError(context: ParseContext, line: number, where: string, hint: Hint): void {
+export function reportError(context: ParseContext, { line, where }: FieldPosition, hint: Hint): void {
   context.problems.push({ severity: 'error', file: context.file, line, where, ...hint });
 }
 
-export function reportMissing(context: ParseContext, line: number, where: string, hint: Hint): void {
+export function reportMissing(context: ParseContext, { line, where }: FieldPosition, hint: Hint): void {
   context.missingKeys.push({ severity: 'error', file: context.file, line, where, ...hint });
 }
 
-export function reportWarning(context: ParseContext, line: number, where: string, hint: Hint): void {
+export function reportWarning(context: ParseContext, { line, where }: FieldPosition, hint: Hint): void {
   context.problems.push({ severity: 'warning', file: context.file, line, where, ...hint });
 }
 
-function isInValue(context: ParseContext, document: Document.Parsed, { line }: TextPosition): boolean {
+function reportOnLine(context: ParseContext, line: number, hint: Hint): void {
+  reportError(context, { line, where: '' }, hint);
+}
+
+function isInValue(context: ParseContext, document: Document.Parsed, line: number): boolean {
   let isFound = false;
   visit(document, {
     Scalar(_key, node) {
@@ -111,10 +124,6 @@ function isInValue(context: ParseContext, document: Document.Parsed, { line }: T
     },
   });
   return isFound;
-}
-
-function reportInvalidUtf8(context: ParseContext, { line, column }: TextPosition): void {
-  reportError(context, line, '', YAML_ERRORS.invalidEncoding(column));
 }
 
 /** Characters that look like YAML punctuation but are not, such as full-width colons and typographic quotes. */
@@ -134,10 +143,6 @@ function findLikelyCauses(text: string): ReadonlyMap<number, Hint> {
   return causes;
 }
 
-function reportSyntax(context: ParseContext, line: number, error: YAMLError, cause: Hint | undefined): void {
-  reportError(context, line, '', cause ?? explainSyntaxError(error));
-}
-
 function explainSyntaxError({ code, message }: YAMLError): Hint {
   if (code === 'TAB_AS_INDENT') return YAML_ERRORS.tab();
   if (code === 'MULTIPLE_DOCS') return YAML_ERRORS.secondDocument();
@@ -148,10 +153,6 @@ function rejectUnsupportedFeatures(context: ParseContext, document: Document.Par
   visit(document, (_key, node) => {
     if (!isNode(node)) return;
     const line = getNodeLine(context, node, 1);
-    if (node.tag !== undefined) reportError(context, line, '', YAML_ERRORS.tag(node.tag));
+    if (node.tag !== undefined) reportOnLine(context, line, YAML_ERRORS.tag(node.tag));
   });
-}
-
-function reportInvalidRoot(context: ParseContext, isEmpty: boolean): void {
-  reportError(context, 1, '', YAML_ERRORS.invalidTopLevel(isEmpty));
 }

@@ -4,13 +4,7 @@
  */
 import { isAlias, isMap, isScalar, isSeq, type Node, type Pair, type Scalar, type YAMLMap, type YAMLSeq } from 'yaml';
 import { YAML_ERRORS } from '../messages/configuration/yaml.ts';
-import { getNodeLine, reportError, type ParseContext } from './yaml-document.ts';
-
-export interface FieldPosition {
-  /** Key path, such as `clusters.prod.members[0]`. */
-  readonly where: string;
-  readonly line: number;
-}
+import { getNodeLine, reportError, type FieldPosition, type ParseContext } from './yaml-document.ts';
 
 export interface Field extends FieldPosition {
   /**
@@ -53,7 +47,7 @@ function buildMapField(context: ParseContext, node: YAMLMap, field: Field, depth
     const key = isScalar(keyNode) ? getScalarText(keyNode) : null;
     const line = getNodeLine(context, isScalar(keyNode) ? keyNode : null, field.line);
     if (key === null || key === '') {
-      reportError(context, line, field.where, YAML_ERRORS.invalidKey());
+      reportError(context, { ...field, line }, YAML_ERRORS.invalidKey());
       continue;
     }
     // As in Docker Compose, top-level `x-` keys only hold anchors.
@@ -61,7 +55,7 @@ function buildMapField(context: ParseContext, node: YAMLMap, field: Field, depth
     const where = field.where === '' ? key : `${field.where}.${key}`;
     const firstLine = firstLines.get(key);
     firstLines.set(key, firstLine ?? line);
-    if (firstLine !== undefined) reportError(context, line, where, YAML_ERRORS.duplicate(firstLine));
+    if (firstLine !== undefined) reportError(context, { line, where }, YAML_ERRORS.duplicate(firstLine));
     else if (hasValue(value)) keys.set(key, buildField(context, value, { where, line }, depth));
     else emptyKeys.push({ key, where, line, hasComment: isScalar(value) && typeof value.comment === 'string' });
   }
@@ -73,14 +67,9 @@ function listPairs(context: ParseContext, node: YAMLMap, field: Field): readonly
   const pairs = node.items.filter((pair) => getKey(pair) !== MERGE_KEY);
   const taken = new Set(pairs.map(getKey));
   for (const { key, value } of node.items.filter((pair) => getKey(pair) === MERGE_KEY)) {
+    const line = getNodeLine(context, isScalar(key) ? key : null, field.line);
     for (const source of isSeq(value) ? value.items : [value]) {
-      if (!isMap(source) && !isAlias(source))
-        reportError(
-          context,
-          getNodeLine(context, isScalar(key) ? key : null, field.line),
-          field.where,
-          YAML_ERRORS.invalidMerge(),
-        );
+      if (!isMap(source) && !isAlias(source)) reportError(context, { ...field, line }, YAML_ERRORS.invalidMerge());
       const merged = isMap(source) ? listPairs(context, source, field).filter((pair) => !taken.has(getKey(pair))) : [];
       for (const pair of merged) {
         taken.add(getKey(pair));
@@ -101,7 +90,7 @@ function buildListField(context: ParseContext, node: YAMLSeq, field: Field, dept
     const where = `${field.where}[${index}]`;
     if (hasValue(item))
       items.push(buildField(context, item, { where, line: getNodeLine(context, item, field.line) }, depth));
-    else reportError(context, field.line, where, YAML_ERRORS.emptyItem());
+    else reportError(context, { ...field, where }, YAML_ERRORS.emptyItem());
   }
   return { ...field, items, value: items.map(({ value }) => value) };
 }

@@ -23,17 +23,17 @@ export function validateField<Value>(parseContext: ParseContext, field: Field, s
 function reportIssue(parseContext: ParseContext, root: Field, issue: z.core.$ZodIssue): void {
   const field = findField(root, ...issue.path);
   if (field === undefined) {
-    const { line, where } = findField(root, ...issue.path.slice(0, -1)) ?? root;
-    reportMissing(parseContext, line, where, YAML_ERRORS.missingKey(String(issue.path.at(-1))));
+    const parent = findField(root, ...issue.path.slice(0, -1)) ?? root;
+    reportMissing(parseContext, parent, YAML_ERRORS.missingKey(String(issue.path.at(-1))));
   } else if (issue.code === 'unrecognized_keys') {
     const validKeys = issue.message.split(' ');
     for (const key of issue.keys) {
-      const { line, where } = findField(field, key) ?? field;
-      reportError(parseContext, line, where, YAML_ERRORS.unknownKey(key, validKeys, findClosestName(key, validKeys)));
+      const hint = YAML_ERRORS.unknownKey(key, validKeys, findClosestName(key, validKeys));
+      reportError(parseContext, findField(field, key) ?? field, hint);
     }
   } else if (!isAlias(field.value)) {
     // An alias is left in the tree only if it is invalid, which `readYaml` has already reported.
-    reportError(parseContext, field.line, field.where, explainIssue(issue, describeValue(field.value)));
+    reportError(parseContext, field, explainIssue(issue, describeValue(field.value)));
   }
 }
 
