@@ -1,8 +1,7 @@
 /** Finds where the configuration is expected, for `lockstep init`, which creates it. `load.ts` reads it from there. */
 import { homedir } from 'node:os';
 import { resolve } from 'node:path';
-import { err, ok, type Result } from '../domain/common/result.ts';
-import { CONFIG_VALUE_ERRORS } from '../messages/configuration/values.ts';
+import type { Result } from '../domain/common/result.ts';
 import type { Hint } from '../messages/hint.ts';
 import { parseEnvFile } from './env-file.ts';
 import { nodeFiles } from './files.ts';
@@ -15,6 +14,5 @@ export function getDefaultClustersPath(cwd: string): Result<string, Hint> {
   const content = nodeFiles.read(file);
   const parsed = content.kind === 'text' ? parseEnvFile(file, content.text) : null;
   const value = collectVariables(process.env, { file, parsed }).get('LOCKSTEP_CONFIG')?.value ?? 'clusters.yaml';
-  const path = expandPath(value, cwd, homedir());
-  return path.ok ? ok(path.value) : err(CONFIG_VALUE_ERRORS.path(value, path.error));
+  return expandPath(value, cwd, homedir());
 }

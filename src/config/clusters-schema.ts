@@ -4,7 +4,6 @@
  */
 import { join } from 'node:path';
 import * as z from 'zod';
-import { err } from '../domain/common/result.ts';
 import {
   ACCESS_MODES,
   APPROVAL_SUBJECTS,
@@ -22,7 +21,6 @@ import {
   type SshSettings,
 } from '../domain/observation/cluster-config.ts';
 import { DAY_MS } from '../domain/time/units.ts';
-import { CONFIG_VALUE_ERRORS } from '../messages/configuration/values.ts';
 import { expandPath } from './paths.ts';
 import { IDENTITY, mentionEntrySchema, type People, principalListSchema, roleEntrySchema } from './people.ts';
 import {
@@ -229,10 +227,7 @@ export function clustersFileSchema(dirs: BaseDirs, people: People): z.ZodType<Cl
 }
 
 export function pathSchema({ base, home }: BaseDirs): z.ZodType<string> {
-  return textAs((text) => {
-    const path = expandPath(text, base, home);
-    return path.ok ? path : err(CONFIG_VALUE_ERRORS.path(text, path.error));
-  });
+  return textAs((text) => expandPath(text, base, home));
 }
 
 function durationSchema(min: string, max: string): z.ZodType<number> {

@@ -66,7 +66,8 @@ export const nodeFiles: ConfigFiles = {
       const stats = statSync(path);
       if (!stats.isFile()) return { kind: 'other', reason: 'no-regular-file' };
       const own = stats.uid === process.getuid?.();
-      return { kind: 'file', mode: stats.mode & 0o777, readable: isReadable(path), own, fixed: isReadOnly(path) };
+      const readable = findAccessError(path, constants.R_OK) === null;
+      return { kind: 'file', mode: stats.mode & 0o777, readable, own, fixed: isReadOnly(path) };
     } catch (error) {
       return isMissing(error) ? { kind: 'missing' } : { kind: 'other', reason: getErrorCode(error) };
     }
@@ -91,8 +92,7 @@ function readWriteAccess(path: string): WriteAccess | null {
   const everybody = (mode & 0o002) !== 0;
   if ((mode & 0o020) === 0) return { everybody, group: String(gid), people: [] };
   const tables = { passwd: readAccountFile('passwd'), group: readAccountFile('group') };
-  const { name, people } = listGroupMembers(tables, { gid, owner, self: userInfo().username });
-  return { everybody, group: name, people };
+  return { everybody, ...listGroupMembers(tables, { gid, owner, self: userInfo().username }) };
 }
 
 /**
@@ -100,12 +100,7 @@ function readWriteAccess(path: string): WriteAccess | null {
  * written.
  */
 function isReadOnly(path: string): boolean {
-  try {
-    accessSync(path, constants.W_OK);
-    return false;
-  } catch (error) {
-    return getErrorCode(error) === 'EROFS';
-  }
+  return findAccessError(path, constants.W_OK) === 'EROFS';
 }
 
 function readAccountFile(name: 'passwd' | 'group'): string {
@@ -116,12 +111,12 @@ function readAccountFile(name: 'passwd' | 'group'): string {
   }
 }
 
-function isReadable(path: string): boolean {
+function findAccessError(path: string, mode: number): string | null {
   try {
-    accessSync(path, constants.R_OK);
-    return true;
-  } catch {
-    return false;
+    accessSync(path, mode);
+    return null;
+  } catch (error) {
+    return getErrorCode(error);
   }
 }
 
@@ -139,16 +134,6 @@ export interface AccountTables {
   readonly group: string;
 }
 
-export interface GroupMembers {
-  /** The group's name, or its numeric ID if it has no local name. */
-  readonly name: string;
-  /**
-   * Members of the file's group other than root, the file's owner and the user running Lockstep. Null if the members
-   * cannot be determined locally.
-   */
-  readonly people: readonly string[] | null;
-}
-
 /**
  * Lists the members of a file's group, given the UID of the file's `owner`. A group that is missing from `/etc/group`
  * is assumed to be the owner's private group if its ID equals the owner's UID. Otherwise, its members may be unknown.
@@ -156,14 +141,14 @@ export interface GroupMembers {
 export function listGroupMembers(
   tables: AccountTables,
   { gid, owner, self }: { readonly gid: number; readonly owner: number; readonly self: string },
-): GroupMembers {
+): Pick<WriteAccess, 'group' | 'people'> {
   const users = parseAccountTable(tables.passwd);
   const [name, , , members = ''] = parseAccountTable(tables.group).find(([, , id]) => id === String(gid)) ?? [];
   const trusted = new Set(['', 'root', self, users.find(([, , id]) => id === String(owner))?.[0]]);
   const primaryMembers = users.filter(([, , , group]) => group === String(gid)).map(([user = '']) => user);
   const people = [...new Set([...members.split(','), ...primaryMembers])].filter((user) => !trusted.has(user));
-  if (name !== undefined || gid === owner) return { name: name ?? String(gid), people };
-  return { name: String(gid), people: people.length > 0 ? people : null };
+  if (name !== undefined || gid === owner) return { group: name ?? String(gid), people };
+  return { group: String(gid), people: people.length > 0 ? people : null };
 }
 
 function parseAccountTable(text: string): readonly (readonly string[])[] {

@@ -16,7 +16,6 @@ import { type ClustersResult, readClusters, NO_CLUSTERS } from './read-clusters.
 import { FILE_VARIABLES, withSecretFiles } from './secret-files.ts';
 import { CLUSTER_CONFIG_ERRORS } from '../messages/configuration/clusters.ts';
 import { type SimilarFile, CONFIG_FILE_ERRORS } from '../messages/configuration/files.ts';
-import { CONFIG_VALUE_ERRORS } from '../messages/configuration/values.ts';
 import { listProxySecrets, type ProxyConfig, readProxy } from './proxy.ts';
 import type { RetentionPolicy } from './clusters-schema.ts';
 import { NO_TOKENS, readTokens, type Tokens, hasChat } from './tokens.ts';
@@ -30,7 +29,7 @@ import {
   parseLogLevel,
   type Variables,
 } from './variables.ts';
-import { type SensitiveFile, findWriteAccessProblems } from './write-access.ts';
+import { type NamedPath, findWriteAccessProblems } from './write-access.ts';
 import type { ClusterOutline } from './cluster-outline.ts';
 
 export interface LoadOptions {
@@ -47,9 +46,9 @@ export interface LoadOptions {
    * Path of the cluster configuration from the command line. Defaults to LOCKSTEP_CONFIG, then to `clusters.yaml` in
    * `cwd`.
    */
-  readonly clustersPath?: string;
+  readonly clustersPath?: string | undefined;
   /** Data directory from the command line. Defaults to LOCKSTEP_DATA, then to the user's state directory. */
-  readonly dataDir?: string;
+  readonly dataDir?: string | undefined;
   /**
    * `none` skips clusters.yaml, for commands that need no clusters. `rehearsal` is for the simulator: it skips the file
    * permission and console approver checks, because no real cluster is affected.
@@ -128,7 +127,7 @@ function listSensitiveFiles(
   source: EnvSource,
   clustersPath: NamedPath | null,
   clusters: readonly ClusterOutline[],
-): readonly SensitiveFile[] {
+): readonly NamedPath[] {
   return [
     ...(clustersPath === null ? [] : [clustersPath]),
     ...(source.parsed === null ? [] : [{ file: source.file, path: resolve(options.cwd, source.file) }]),
@@ -192,12 +191,6 @@ function findMisnamedFile(files: ConfigFiles, path: string, alternatives: readon
   return alternative === undefined ? null : { path: alternative, name: basename(path) };
 }
 
-interface NamedPath {
-  /** The path as the user wrote it. */
-  readonly file: string;
-  readonly path: string;
-}
-
 function resolveClustersPath(
   options: LoadOptions,
   variables: Variables,
@@ -209,12 +202,8 @@ function resolveClustersPath(
   }
   const variable = variables.get('LOCKSTEP_CONFIG');
   if (variable === undefined) return { file: 'clusters.yaml', path: resolve(options.cwd, 'clusters.yaml') };
-  const path = expandPath(variable.value, options.cwd, home);
-  if (path.ok) return { file: variable.value, path: path.value };
-  const { file, line } = variable;
-  const hint = CONFIG_VALUE_ERRORS.path(variable.value, path.error);
-  problems.push({ severity: 'error', file, line, where: 'LOCKSTEP_CONFIG', ...hint });
-  return null;
+  const path = parseVariable(variables, 'LOCKSTEP_CONFIG', (text) => expandPath(text, options.cwd, home), problems);
+  return path === null ? null : { file: variable.value, path };
 }
 
 type MachineContext = Parameters<typeof readClusters>[1];
@@ -249,18 +238,12 @@ export function isDefaultDataDir(path: string): boolean {
 function resolveDataDir({ options, variables, home, xdg }: DataDirSources, problems: ConfigProblem[]): string {
   if (options.dataDir !== undefined) return resolve(options.cwd, options.dataDir);
   const variable = variables.get('LOCKSTEP_DATA');
-  const fallback = getDefaultDataDir(xdg, home);
-  if (variable === undefined) return fallback;
-  const path = expandPath(variable.value, options.cwd, home);
-  const { file, line } = variable;
-  if (path.ok) {
-    if (path.value === resolve(options.cwd, variable.value) && !isAbsolute(variable.value)) {
-      const hint = CONFIG_FILE_ERRORS.relativeDataDir(variable.value, path.value);
-      problems.push({ severity: 'warning', file, line, where: 'LOCKSTEP_DATA', ...hint });
-    }
-    return path.value;
+  const path = parseVariable(variables, 'LOCKSTEP_DATA', (text) => expandPath(text, options.cwd, home), problems);
+  if (variable === undefined || path === null) return getDefaultDataDir(xdg, home);
+  const { value, file, line } = variable;
+  if (path === resolve(options.cwd, value) && !isAbsolute(value)) {
+    const hint = CONFIG_FILE_ERRORS.relativeDataDir(value, path);
+    problems.push({ severity: 'warning', file, line, where: 'LOCKSTEP_DATA', ...hint });
   }
-  const hint = CONFIG_VALUE_ERRORS.path(variable.value, path.error);
-  problems.push({ severity: 'error', file, line, where: 'LOCKSTEP_DATA', ...hint });
-  return fallback;
+  return path;
 }

@@ -4,20 +4,21 @@
  */
 import { isAbsolute, join, resolve } from 'node:path';
 import { err, ok, type Result } from '../domain/common/result.ts';
-import type { PathError } from '../messages/configuration/values.ts';
+import { CONFIG_VALUE_ERRORS } from '../messages/configuration/values.ts';
+import type { Hint } from '../messages/hint.ts';
 
 /**
  * Expands a path. `~user` and variables other than `$HOME` are rejected, because a directory literally named `${DATA}`
  * is never intended.
  */
-export function expandPath(path: string, base: string, home: string): Result<string, PathError> {
+export function expandPath(path: string, base: string, home: string): Result<string, Hint> {
   const text = path.replace(/^\$(?:HOME|\{HOME\})(?=\/|$)/, '~');
-  if (text.includes('\0')) return err('nul');
-  if (/\$(?:[{(]|[A-Za-z_]{2})|`|%\w+%|\{\{/.test(text)) return err('variable');
-  if (/[\u201c-\u201f\u00ab\u00bb]/.test(text)) return err('quote');
+  if (text.includes('\0')) return err(CONFIG_VALUE_ERRORS.path(path, 'nul'));
+  if (/\$(?:[{(]|[A-Za-z_]{2})|`|%\w+%|\{\{/.test(text)) return err(CONFIG_VALUE_ERRORS.path(path, 'variable'));
+  if (/[\u201c-\u201f\u00ab\u00bb]/.test(text)) return err(CONFIG_VALUE_ERRORS.path(path, 'quote'));
   if (text === '~') return ok(home);
   if (text.startsWith('~/')) return ok(join(home, text.slice(2)));
-  if (text.startsWith('~')) return err('other-home');
+  if (text.startsWith('~')) return err(CONFIG_VALUE_ERRORS.path(path, 'other-home'));
   return ok(resolve(base, text));
 }
 

@@ -2,11 +2,9 @@
  * Reads the HTTP proxy settings from the conventional variables `https_proxy`, `HTTPS_PROXY`, `no_proxy` and
  * `NO_PROXY`. An unsupported value is only a warning, because the variable may be intended for another program.
  */
-import { normalizeWhitespace } from '../domain/common/text-file.ts';
 import type { ConfigProblem } from './problem.ts';
-import { stripQuotes } from '../domain/common/quoting.ts';
 import { ENVIRONMENT_ERRORS } from '../messages/configuration/environment.ts';
-import type { Environment, EnvSource } from './variables.ts';
+import { type Environment, type EnvSource, normalizeValue } from './variables.ts';
 
 export interface ProxyConfig {
   /** Scheme (`http://` or `https://`), host and port of the proxy. */
@@ -24,9 +22,7 @@ export function readProxy(environment: Environment, source: EnvSource, problems:
       ...names.map((each) => environment[each]),
       ...names.map((each) => source.parsed?.values.get(each)),
     ];
-    return (
-      candidates.map((text) => stripQuotes(normalizeWhitespace(text ?? '').trim())).find((text) => text !== '') ?? ''
-    );
+    return candidates.map(normalizeValue).find((text) => text !== '') ?? '';
   };
   const rawUrl = readVariable('HTTPS_PROXY');
   if (rawUrl === '') return null;

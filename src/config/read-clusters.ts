@@ -15,6 +15,7 @@ import { readYaml, type ParseContext } from './yaml-document.ts';
 import { type Field, buildField } from './yaml-fields.ts';
 import { validateField } from './yaml-schema.ts';
 import { readClusterOutlines, type ClusterOutline } from './cluster-outline.ts';
+import type { NamedPath } from './write-access.ts';
 
 export interface ClustersResult {
   /** The configured clusters. The list is complete only if there are no errors. */
@@ -30,16 +31,7 @@ export const NO_CLUSTERS: Omit<ClustersResult, 'problems'> = {
   keep: RETAIN_ALL,
 };
 
-export interface ClustersFile {
-  /** The file name to show in problems. */
-  readonly file: string;
-  /** Absolute path of the file. */
-  readonly path: string;
-  readonly text: string;
-  readonly invalidUtf8?: TextFile['invalidUtf8'];
-}
-
-export function readClusters(source: ClustersFile, machine: Omit<HostContext, 'base'>): ClustersResult {
+export function readClusters(source: NamedPath & TextFile, machine: Omit<HostContext, 'base'>): ClustersResult {
   const { reading, root, firstErrorLine } = readYaml(source.file, source.text, source.invalidUtf8);
   if (root === null) return { ...NO_CLUSTERS, problems: reading.problems };
   const validation: ParseContext = { ...reading, problems: [], missingKeys: [] };

@@ -60,27 +60,16 @@ export function readTokens(
   const guildId = parseVariable(variables, 'DISCORD_GUILD_ID', parseSnowflake, problems);
   const webhookUrl = parseVariable(variables, 'LOCKSTEP_WEBHOOK_URL', parseWebhookUrl, problems);
   checkSlack(variables, problems);
-  const hasToken = { slack: variables.has('SLACK_BOT_TOKEN'), discord: variables.has('DISCORD_BOT_TOKEN') };
-  for (const cluster of clusters) problems.push(...findChannelsWithoutToken(cluster, hasToken));
-  const receive = toReceiveMode({ appToken, signingSecret, port, host });
+  for (const cluster of clusters) problems.push(...findChannelsWithoutToken(cluster, variables));
+  const socket = appToken === null ? null : ({ kind: 'socket', appToken } as const);
+  const http = signingSecret === null || port === null ? null : ({ kind: 'http', signingSecret, port, host } as const);
+  const receive = http ?? socket;
   return {
     slack: botToken === null || receive === null ? null : { botToken, receive },
     discord: token === null ? null : { token, guildId },
     webhookUrl,
     secrets: [botToken, appToken, signingSecret, token, webhookUrl].filter((secret) => secret !== null),
   };
-}
-
-interface SlackValues {
-  readonly appToken: string | null;
-  readonly signingSecret: string | null;
-  readonly port: number | null;
-  readonly host: string;
-}
-
-function toReceiveMode({ appToken, signingSecret, port, host }: SlackValues): SlackReceiveMode | null {
-  if (signingSecret !== null && port !== null) return { kind: 'http', signingSecret, port, host };
-  return appToken === null ? null : { kind: 'socket', appToken };
 }
 
 const HTTP_VARIABLES: readonly VariableName[] = ['SLACK_SIGNING_SECRET', 'SLACK_PORT'];
@@ -93,7 +82,7 @@ function checkSlack(variables: Variables, problems: ConfigProblem[]): void {
   const present = (['SLACK_BOT_TOKEN', 'SLACK_APP_TOKEN', ...HTTP_VARIABLES] as const).filter((name) =>
     variables.has(name),
   );
-  const first = present.find((name) => name === 'SLACK_BOT_TOKEN') ?? present[0];
+  const [first] = present;
   if (first === undefined) return;
   const isHttp = HTTP_VARIABLES.some((name) => variables.has(name));
   const required: readonly VariableName[] = [
@@ -101,14 +90,8 @@ function checkSlack(variables: Variables, problems: ConfigProblem[]): void {
     ...(isHttp ? HTTP_VARIABLES : (['SLACK_APP_TOKEN'] as const)),
   ];
   const report = (where: VariableName, hint: Hint): void => {
-    const variable = variables.get(where);
-    problems.push({
-      severity: 'error',
-      file: variable?.file ?? 'environment',
-      line: variable?.line ?? null,
-      where,
-      ...hint,
-    });
+    const { file, line } = variables.get(where) ?? { file: 'environment', line: null };
+    problems.push({ severity: 'error', file, line, where, ...hint });
   };
   for (const missing of required.filter((name) => !variables.has(name))) {
     report(first, ENVIRONMENT_ERRORS.slackIncomplete(first, missing, isHttp ? required : null, present));
@@ -120,21 +103,18 @@ export function isMissingTokenWarning({ file, where }: ConfigProblem): boolean {
   return file === 'environment' && where.endsWith('.channels');
 }
 
-function findChannelsWithoutToken(
-  cluster: ClusterOutline,
-  hasToken: { readonly slack: boolean; readonly discord: boolean },
-): readonly ConfigProblem[] {
+function findChannelsWithoutToken({ name, channels }: ClusterOutline, variables: Variables): readonly ConfigProblem[] {
   const platforms = [
-    { channel: cluster.channels.slack, isSet: hasToken.slack, variable: 'SLACK_BOT_TOKEN and SLACK_APP_TOKEN' },
-    { channel: cluster.channels.discord, isSet: hasToken.discord, variable: 'DISCORD_BOT_TOKEN' },
-  ];
+    { channel: channels.slack, token: 'SLACK_BOT_TOKEN', variable: 'SLACK_BOT_TOKEN and SLACK_APP_TOKEN' },
+    { channel: channels.discord, token: 'DISCORD_BOT_TOKEN', variable: 'DISCORD_BOT_TOKEN' },
+  ] as const;
   return platforms
-    .filter(({ channel, isSet }) => channel !== null && !isSet)
+    .filter(({ channel, token }) => channel !== null && !variables.has(token))
     .map(({ channel, variable }) => ({
       severity: 'warning',
       file: 'environment',
       line: null,
-      where: `clusters.${cluster.name}.channels`,
+      where: `clusters.${name}.channels`,
       ...CLUSTER_CONFIG_ERRORS.noToken(channel ?? '', variable),
     }));
 }

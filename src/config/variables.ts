@@ -66,7 +66,7 @@ export function collectVariables(environment: Environment, source: EnvSource): V
  * Trims a value and removes surrounding quotes, which `docker --env-file` and word processors leave in place. No valid
  * value contains quotes.
  */
-function normalizeValue(text: string | undefined): string {
+export function normalizeValue(text: string | undefined): string {
   return stripQuotes(normalizeWhitespace(text ?? '').trim());
 }
 

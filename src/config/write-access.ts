@@ -9,7 +9,7 @@ import { formatWritableByOthers } from '../messages/configuration/files.ts';
 import type { ConfigFiles, WriteAccess } from './files.ts';
 import type { ConfigProblem } from './problem.ts';
 
-export interface SensitiveFile {
+export interface NamedPath {
   /** The path as the user wrote it, for error messages. */
   readonly file: string;
   /** Absolute path of the file. */
@@ -18,7 +18,7 @@ export interface SensitiveFile {
 
 export function findWriteAccessProblems(
   files: ConfigFiles,
-  sensitiveFiles: readonly SensitiveFile[],
+  sensitiveFiles: readonly NamedPath[],
 ): readonly ConfigProblem[] {
   const checked = new Set<string>();
   return sensitiveFiles.flatMap(({ file, path }) =>

@@ -54,8 +54,8 @@ describe('write access to configuration files', () => {
     };
     const membersOfGroup = (gid: number) => listGroupMembers(tables, { gid, owner: 1000, self: 'lockstep' });
     expect([membersOfGroup(1000), membersOfGroup(50)]).toEqual([
-      { name: 'alice', people: [] },
-      { name: 'staff', people: ['carol', 'bob'] },
+      { group: 'alice', people: [] },
+      { group: 'staff', people: ['carol', 'bob'] },
     ]);
     expect(membersOfGroup(7777).people).toBeNull();
     expect(listGroupMembers({ passwd: '', group: '' }, { gid: 7, owner: 7, self: 'x' }).people).toEqual([]);

@@ -11,7 +11,7 @@ interface Bounds {
 }
 
 /** The reason why a configured path cannot be used as written. */
-export type PathError = 'nul' | 'variable' | 'quote' | 'other-home';
+type PathError = 'nul' | 'variable' | 'quote' | 'other-home';
 
 const PATH_ERRORS: Readonly<Record<PathError, string>> = {
   nul: 'contains a NUL character',
