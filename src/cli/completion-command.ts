@@ -121,11 +121,7 @@ async function listClusterOrMemberNames(
 async function loadClusters(typedPath: string | undefined): Promise<readonly ClusterConfig[]> {
   const { loadConfig } = await import('../config/load.ts');
   const path = typedPath === undefined ? undefined : stripQuotes(typedPath).replaceAll('\\ ', ' ');
-  const loaded = loadConfig({
-    cwd: process.cwd(),
-    clusters: 'required',
-    chats: 'ignore',
-    ...(path === undefined ? {} : { clustersPath: path.replace(/^(?:~|\$HOME)(?=\/)/, () => homedir()) }),
-  });
+  const clustersPath = path?.replace(/^(?:~|\$HOME)(?=\/)/, () => homedir());
+  const loaded = loadConfig({ cwd: process.cwd(), clusters: 'required', chats: 'ignore', clustersPath });
   return loaded.ok ? loaded.value.clusters : [];
 }

@@ -51,11 +51,7 @@ function parsePath(args: readonly string[]): Result<string | undefined, Problem>
 }
 
 function validate(path: string | undefined): Validation {
-  const loaded = loadConfig({
-    cwd: process.cwd(),
-    clusters: 'required',
-    ...(path === undefined ? {} : { clustersPath: path }),
-  });
+  const loaded = loadConfig({ cwd: process.cwd(), clusters: 'required', clustersPath: path });
   const problems = (loaded.ok ? loaded.value.warnings : loaded.error).map((problem) => ({
     ...problem,
     next: expandBundledPaths(problem.next),

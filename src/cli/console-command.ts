@@ -37,11 +37,11 @@ import type { Log } from '../ports/system.ts';
 import { attachToService, UNSUCCESSFUL_STATES, reportLostOutput, printServiceHint } from './attached-console.ts';
 import { checkConfiguredChats } from './chats.ts';
 import { reportUsageError, printStderr } from './usage-error.ts';
-import { formatCliCommand, readVersion } from './installation.ts';
+import { readVersion } from './installation.ts';
 import { runLocalChecks } from './local-checks.ts';
 import { buildHelpNotes, openSetup, printConfigurationHint, type Setup } from './setup.ts';
 import { parseOptions } from './options.ts';
-import { formatPathOptions } from './shell-hints.ts';
+import { formatCommandWithPaths } from './shell-hints.ts';
 import { createShutdownSignal } from './signals.ts';
 import { isScreen, outputLayout } from './terminal.ts';
 
@@ -149,8 +149,8 @@ function warnAboutScheduledRuns(runs: readonly Run[], { config, dataDir }: Setup
   for (const { id, cluster, plan } of runs) {
     printStderr(`lockstep: warning: ${formatUnattendedRun(id, cluster, plan.startsAt ?? 0)}`);
   }
-  const options = formatPathOptions({ config: config.clustersPath ?? undefined, data: dataDir });
-  printStderr(formatStartServiceHint(formatCliCommand(['start', ...options].join(' '))));
+  const paths = { config: config.clustersPath ?? undefined, data: dataDir };
+  printStderr(formatStartServiceHint(formatCommandWithPaths('start', paths)));
 }
 
 interface OpenOptions {

@@ -18,21 +18,18 @@ import type { ClusterConfig } from '../domain/observation/cluster-config.ts';
 import { DOCTOR_CARD } from '../messages/cards/answers.ts';
 import { ARGUMENT_ERRORS } from '../messages/cli/arguments.ts';
 import { formatShellUsage } from '../messages/cli/manual.ts';
-import { expandBundledPaths, formatCliCommand } from './installation.ts';
+import { expandBundledPaths } from './installation.ts';
 import { runLocalChecksWithoutLock, toConfigChecks } from './local-checks.ts';
-import { parseOptions } from './options.ts';
+import { parseOptions, type PathOptions } from './options.ts';
 import { createQueryDeps, openStoreIfPresent } from './query-deps.ts';
 import { loadConfigured, openConfigured, type Setup } from './setup.ts';
-import { formatPathOptions } from './shell-hints.ts';
+import { formatCommandWithPaths } from './shell-hints.ts';
 import { outputLayout, writeStdout } from './terminal.ts';
 import { reportUsageError, USAGE_EXIT } from './usage-error.ts';
 
 const USAGE = formatShellUsage('doctor');
 
-export interface DoctorOptions {
-  /** Path of clusters.yaml. Defaults to the normal configuration lookup. */
-  readonly config?: string | undefined;
-  readonly data?: string | undefined;
+export interface DoctorOptions extends PathOptions {
   /** Defaults to all clusters. */
   readonly cluster?: string | undefined;
   readonly json?: boolean;
@@ -58,7 +55,7 @@ export async function runDoctor({ config, data, cluster, json = false }: DoctorO
   const opened = openConfigured({ ...paths, selectWarnings: () => [] });
   if (!opened.ok) return opened.exitCode;
   const formatCommand = (name: string, target = cluster): string =>
-    formatCliCommand([name, ...(target === undefined ? [] : [target]), ...formatPathOptions(paths)].join(' '));
+    formatCommandWithPaths(target === undefined ? name : `${name} ${target}`, paths);
   const { clusters } = opened.setup.config;
   const selected = clusters.filter(({ name }) => cluster === undefined || name === cluster);
   if (cluster !== undefined && selected.length === 0) {
@@ -102,9 +99,8 @@ async function checkChats(
 /** Makes the paths and Lockstep commands in a check work from this shell. */
 function adaptToShell(check: DoctorCheck, config: string | undefined): DoctorCheck {
   const { next, command } = check;
-  const options = formatPathOptions({ config, data: undefined });
   const adapted = command?.replace(/^lockstep ([^|]+)(?= \|)/, (_match, args: string) =>
-    formatCliCommand([args, ...options].join(' ')),
+    formatCommandWithPaths(args, { config }),
   );
   return {
     ...check,

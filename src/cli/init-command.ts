@@ -26,7 +26,7 @@ import { formatCliCommand } from './installation.ts';
 import { choosePolicy, listConfigChanges } from './member-setup/settings.ts';
 import { runStatus } from './query-command.ts';
 import { readConfigured } from './setup.ts';
-import { formatPathOptions, quoteForShell } from './shell-hints.ts';
+import { formatCommandWithPaths, quoteForShell } from './shell-hints.ts';
 import { reportUsageError } from './usage-error.ts';
 
 interface Session {
@@ -70,9 +70,7 @@ async function runInit(session: Session): Promise<number> {
   const path = options.config === undefined ? getDefaultClustersPath(process.cwd()) : ok(resolve(options.config));
   if (!path.ok) return reportUsageError(path.error);
   const configPath = path.value;
-  const existing = existsSync(configPath)
-    ? readConfigured({ config: configPath, data: undefined, selectWarnings: () => [] })
-    : null;
+  const existing = existsSync(configPath) ? readConfigured({ config: configPath, selectWarnings: () => [] }) : null;
   if (existing?.ok === false) return existing.exitCode;
   const seed = await resolveRoute(ssh, options.seed);
   if (!seed.ok) return reportUsageError(INIT_ERRORS.sshUnusable(seed.error));
@@ -162,18 +160,18 @@ async function applyPlan(session: Session, plan: Plan): Promise<number> {
 async function checkSetup(session: Session, plan: Plan, failures: readonly Hint[]): Promise<number> {
   const { options, dialog } = session;
   const { target } = plan;
-  dialog.print('', INIT_MESSAGES.running(formatCommand(options, `doctor ${target.name}`)));
+  const doctorCommand = formatCommandWithPaths(`doctor ${target.name}`, options);
+  dialog.print('', INIT_MESSAGES.running(doctorCommand));
   const doctorCode = await runDoctor({ config: options.config, cluster: target.name });
-  dialog.print('', INIT_MESSAGES.running(formatCommand(options, `status ${target.name}`)));
+  dialog.print('', INIT_MESSAGES.running(formatCommandWithPaths(`status ${target.name}`, options)));
   await runStatus({ config: formatPath(target.configPath), cluster: target.name });
   const notes = listNotes(plan);
   if (notes.length > 0) dialog.print('', ...notes);
   printFailures(dialog, failures);
   if (failures.length > 0)
     dialog.print('', INIT_MESSAGES.incomplete(failures.length, plan.members.length, session.command));
-  else if (doctorCode !== 0)
-    dialog.print('', INIT_MESSAGES.doctorFailed(formatCommand(options, `doctor ${target.name}`)));
-  else dialog.print('', INIT_MESSAGES.done(target.name, formatCommand(options, 'status')));
+  else if (doctorCode !== 0) dialog.print('', INIT_MESSAGES.doctorFailed(doctorCommand));
+  else dialog.print('', INIT_MESSAGES.done(target.name, formatCommandWithPaths('status', options)));
   return failures.length === 0 && doctorCode === 0 ? 0 : INCOMPLETE_EXIT;
 }
 
@@ -205,11 +203,7 @@ function reportFailure(problem: Hint): number {
 function formatManualSetup(options: InitOptions, { name }: Target): string {
   const { groups, from } = options.access;
   const flags = [...(groups === null ? [] : ['--allow', groups.join(',')]), ...(from === null ? [] : ['--from', from])];
-  return formatCommand(options, ['member-setup', name, ...flags].join(' '));
-}
-
-function formatCommand({ config }: InitOptions, line: string): string {
-  return formatCliCommand([line, ...formatPathOptions({ config, data: undefined })].join(' '));
+  return formatCommandWithPaths(['member-setup', name, ...flags].join(' '), options);
 }
 
 function formatPath(path: string): string {

@@ -39,7 +39,7 @@ export async function memberSetupCommand(args: readonly string[]): Promise<numbe
   let cluster: ClusterConfig | null = null;
   const needsKeyFromConfig = !values.remove && values['public-key'] === undefined;
   if (needsKeyFromConfig || rest.length > 0 || values.config !== undefined) {
-    const opened = readConfigured({ config: values.config, data: undefined, ignoreWarningsFor: '.ssh.knownHosts' });
+    const opened = readConfigured({ config: values.config, ignoreWarningsFor: '.ssh.knownHosts' });
     if (!opened.ok) return opened.exitCode;
     const selected = selectCluster(opened.setup.config.clusters, rest[0]);
     if (!selected.ok) return reportUsageError(selected.error);

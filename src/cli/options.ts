@@ -81,8 +81,8 @@ function unknownOptionProblem(typed: string, names: readonly string[], usage: st
 }
 
 export interface PathOptions {
-  readonly config: string | undefined;
-  readonly data: string | undefined;
+  readonly config?: string | undefined;
+  readonly data?: string | undefined;
 }
 
 /** Takes `--config` and `--data` out of arguments that may be incomplete or invalid. */

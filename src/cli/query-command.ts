@@ -21,7 +21,7 @@ import { STORAGE_ERRORS } from '../messages/storage.ts';
 import { raceWithAbort } from '../ports/abortable.ts';
 import type { RenderedMessage } from '../ports/chat.ts';
 import { StoreError, type Store } from '../ports/store.ts';
-import { expandBundledPaths, formatCliCommand } from './installation.ts';
+import { expandBundledPaths } from './installation.ts';
 import { parseOptions, type OptionTypes, type PathOptions } from './options.ts';
 import { createQueryDeps, openStoreIfPresent } from './query-deps.ts';
 import {
@@ -36,7 +36,7 @@ import {
   type ReportError,
 } from './query-report.ts';
 import { listArguments, probesClusters, QUERIES, runQuery, type QueryName } from './query.ts';
-import { formatPathOptions, formatShellHint, toShellNext, type HintPaths } from './shell-hints.ts';
+import { formatCommandWithPaths, formatShellHint, toShellNext, type HintPaths } from './shell-hints.ts';
 import { createShutdownSignal } from './signals.ts';
 import { outputLayout, writeStdout } from './terminal.ts';
 import { printStderr, reportUsageError } from './usage-error.ts';
@@ -140,8 +140,8 @@ async function produceReport(
     cwd: process.cwd(),
     clusters: 'required',
     chats: 'ignore',
-    ...(config === undefined ? {} : { clustersPath: config }),
-    ...(data === undefined ? {} : { dataDir: data }),
+    clustersPath: config,
+    dataDir: data,
   });
   if (!loaded.ok) return buildErrorReport(name, toConfigError(loaded.error, config));
   const configWarnings = expandBundledPaths(formatConfigProblems(loaded.value.warnings));
@@ -279,7 +279,7 @@ function createProgressLine(): { readonly show: (line: string) => void; readonly
 
 function toConfigError(problems: readonly ConfigProblem[], config: string | undefined): ReportError {
   const errors = problems.filter(({ severity }) => severity === 'error').length;
-  const command = formatCliCommand(['config validate', ...formatPathOptions({ config, data: undefined })].join(' '));
+  const command = formatCommandWithPaths('config validate', { config });
   return {
     code: 'config-invalid',
     ...QUERY_ERRORS.invalidConfig(errors, command),

@@ -57,7 +57,7 @@ export function buildErrorReport(command: QueryName, error: ReportError): Report
   return { command, health, summary: error.text, results: [], error, cards: [], file: null };
 }
 
-const NO_PATHS: HintPaths = { config: undefined, data: undefined, clustersPath: 'clusters.yaml' };
+const NO_PATHS: HintPaths = { clustersPath: 'clusters.yaml' };
 
 export function toReportError({ code, text, next }: Problem, paths: HintPaths = NO_PATHS): ReportError {
   const parts = toSegments(next).map((part) => (typeof part === 'string' ? part : formatShellHint(part.line, paths)));

@@ -24,7 +24,7 @@ import { parseServiceRequest, SERVICE_COMMANDS, type ServiceCommand, type Servic
 import { findConfiguration, findDataDir } from './setup.ts';
 import {
   formatConsoleCommand,
-  formatPathOptions,
+  formatCommandWithPaths,
   formatShellHint,
   toShellMessage,
   toShellNext,
@@ -94,7 +94,7 @@ async function connect({ config, data }: ServiceRequest, paths: HintPaths): Prom
   const connection = await connectToService({ dataDir, version: readVersion(), sudoUser: findSudoUser() });
   if (connection.kind === 'problem') return err({ code: 'no-service', ...connection.problem });
   if (connection.kind === 'none') {
-    const start = formatCliCommand(['start', ...formatPathOptions(paths)].join(' '));
+    const start = formatCommandWithPaths('start', paths);
     return err({
       code: 'no-service',
       ...SERVICE_COMMAND_ERRORS.notRunning(dataDir, start, formatConsoleCommand(paths)),

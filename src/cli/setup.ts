@@ -7,6 +7,7 @@ import { openAudit } from '../adapters/sqlite/audit.ts';
 import { suggest } from '../app/parser/suggest.ts';
 import { loadConfig, type Config } from '../config/load.ts';
 import { formatConfigProblems } from '../config/problem.ts';
+import { err, ok, type Result } from '../domain/common/result.ts';
 import {
   CONSOLE_STARTUP_ERRORS,
   formatConfigErrorSummary,
@@ -14,10 +15,13 @@ import {
   formatClustersFooter,
   formatSimulatorFooter,
 } from '../messages/cli/console.ts';
+import type { Hint } from '../messages/hint.ts';
 import { StoreError } from '../ports/store.ts';
+import type { EnsuredSimulator, EnsureOptions } from '../simulator/ensure.ts';
 import { reportUsageError, printStderr, USAGE_EXIT } from './usage-error.ts';
 import { makeDirectory } from './directory.ts';
 import { formatCliCommand, expandBundledPaths } from './installation.ts';
+import type { PathOptions } from './options.ts';
 
 export interface Setup {
   readonly config: Config;
@@ -31,9 +35,7 @@ export interface Setup {
   } | null;
 }
 
-export interface SetupOptions {
-  readonly config: string | undefined;
-  readonly data: string | undefined;
+export interface SetupOptions extends PathOptions {
   readonly scenario: string | undefined;
   /** Restart the simulation from scratch instead of continuing from its saved state. */
   readonly fresh: boolean;
@@ -63,7 +65,7 @@ export function openConfigured(options: ReadOptions): SetupResult {
   return created.ok ? opened : failed(reportUsageError(created.error));
 }
 
-interface ReadOptions extends Pick<SetupOptions, 'config' | 'data'> {
+interface ReadOptions extends PathOptions {
   /**
    * Suppresses warnings about settings whose key path ends with this suffix, because the calling command is about to
    * fix them.
@@ -74,13 +76,8 @@ interface ReadOptions extends Pick<SetupOptions, 'config' | 'data'> {
 }
 
 /** Loads the configuration and returns its problems instead of printing them. */
-export function loadConfigured({ config, data }: Pick<SetupOptions, 'config' | 'data'>): ReturnType<typeof loadConfig> {
-  return loadConfig({
-    cwd: process.cwd(),
-    clusters: 'required',
-    ...(config === undefined ? {} : { clustersPath: config }),
-    ...(data === undefined ? {} : { dataDir: data }),
-  });
+export function loadConfigured({ config, data }: PathOptions): ReturnType<typeof loadConfig> {
+  return loadConfig({ cwd: process.cwd(), clusters: 'required', clustersPath: config, dataDir: data });
 }
 
 /** Loads the configuration and prints its problems, without creating the data directory. */
@@ -96,11 +93,7 @@ export function readConfigured({ ignoreWarningsFor, selectWarnings, ...options }
 
 /** Loads the configuration without clusters, for commands that need only the data directory. */
 export function openWithoutClusters(data: string | undefined): SetupResult {
-  const loaded = loadConfig({
-    cwd: process.cwd(),
-    clusters: 'none',
-    ...(data === undefined ? {} : { dataDir: data }),
-  });
+  const loaded = loadConfig({ cwd: process.cwd(), clusters: 'none', dataDir: data });
   if (!loaded.ok) return failed(reportConfigProblems(loaded.error));
   return { ok: true, setup: { config: loaded.value, dataDir: loaded.value.dataDir, rehearsal: null } };
 }
@@ -130,23 +123,16 @@ async function openSimulator({ data, scenario, fresh }: SetupOptions): Promise<S
   const created = makeDirectory(dir);
   if (!created.ok) return failed(reportUsageError(created.error));
   const ready = await launchSimulator({ dir, scenario: scenario ?? (data === undefined ? name : null), fresh });
-  if (!ready.ok) return ready;
+  if (!ready.ok) return failed(reportUsageError(ready.error));
   const loaded = loadConfig({
     cwd: process.cwd(),
     clusters: 'rehearsal',
-    clustersPath: ready.config,
+    clustersPath: ready.value.config,
     dataDir: data === undefined ? join(dir, 'data') : home,
   });
   if (!loaded.ok) return failed(reportConfigProblems(loaded.error));
-  const { dataDir } = loaded.value;
-  return {
-    ok: true,
-    setup: {
-      config: loaded.value,
-      dataDir,
-      rehearsal: { scenario: ready.scenario, dir, pid: ready.pid, isFresh: fresh },
-    },
-  };
+  const rehearsal = { scenario: ready.value.scenario, dir, pid: ready.value.pid, isFresh: fresh };
+  return { ok: true, setup: { config: loaded.value, dataDir: loaded.value.dataDir, rehearsal } };
 }
 
 /**
@@ -171,7 +157,7 @@ const SIMULATED_CLUSTER = 'rehearsal';
 
 /** Returns the path of the configuration that `lockstep start` would use, or null if there is no valid one. */
 export function findConfiguration(): string | null {
-  const loaded = loadConfigured({ config: undefined, data: undefined });
+  const loaded = loadConfigured({});
   return loaded.ok ? loaded.value.clustersPath : null;
 }
 
@@ -183,26 +169,13 @@ export function printConfigurationHint(): void {
   if (path !== null) printStderr(formatSimulationNotice(formatCliCommand(`console --config ${path}`)));
 }
 
-type LaunchResult =
-  | { readonly ok: true; readonly config: string; readonly scenario: string; readonly pid: number }
-  | { readonly ok: false; readonly exitCode: number };
-
-interface LaunchOptions {
-  readonly dir: string;
-  readonly scenario: string | null;
-  readonly fresh: boolean;
-}
-
-async function launchSimulator({ dir, scenario, fresh }: LaunchOptions): Promise<LaunchResult> {
+async function launchSimulator(options: EnsureOptions): Promise<Result<EnsuredSimulator, Hint>> {
   try {
     const { ensureSimulator, stopSimulator } = await import('../simulator/ensure.ts');
-    if (fresh) await stopSimulator(dir);
-    const info = await ensureSimulator({ dir, scenario, fresh });
-    return { ok: true, config: info.config, scenario: info.scenario, pid: info.pid };
+    if (options.fresh === true) await stopSimulator(options.dir);
+    return ok(await ensureSimulator(options));
   } catch (error) {
-    return failed(
-      reportUsageError(CONSOLE_STARTUP_ERRORS.simulatorFailed(error instanceof Error ? error.message : String(error))),
-    );
+    return err(CONSOLE_STARTUP_ERRORS.simulatorFailed(error instanceof Error ? error.message : String(error)));
   }
 }
 
@@ -217,7 +190,7 @@ function reportConfigProblems(problems: Parameters<typeof formatConfigProblems>[
   return USAGE_EXIT;
 }
 
-function failed(exitCode: number): { readonly ok: false; readonly exitCode: number } {
+function failed(exitCode: number): SetupResult {
   return { ok: false, exitCode };
 }
 

@@ -9,11 +9,10 @@ import { formatConsoleRoute } from '../messages/cli/arguments.ts';
 import { isCliCommandName, needsService, toShellName } from '../messages/cli/manual.ts';
 import { SHELL_HINTS } from '../messages/cli/query.ts';
 import { formatCliCommand } from './installation.ts';
+import type { PathOptions } from './options.ts';
 
-export interface HintPaths {
-  /** The values of `--config` and `--data`, which a suggested command must repeat. */
-  readonly config: string | undefined;
-  readonly data: string | undefined;
+/** Includes the values of `--config` and `--data`, which a suggested command must repeat. */
+export interface HintPaths extends PathOptions {
   /** The configuration in use. The console needs it even if it is the default, or it would start the simulator. */
   readonly clustersPath: string;
   readonly hasService?: boolean;
@@ -30,11 +29,16 @@ export function quoteForShell(word: string): string {
 }
 
 /** Formats `--config` and `--data` for a shell, omitting those that are undefined. */
-export function formatPathOptions({ config, data }: Pick<HintPaths, 'config' | 'data'>): readonly string[] {
+export function formatPathOptions({ config, data }: PathOptions): readonly string[] {
   return [
     ...(config === undefined ? [] : [`--config ${quoteForShell(config)}`]),
     ...(data === undefined ? [] : [`--data ${quoteForShell(data)}`]),
   ];
+}
+
+/** Formats a command of this installation, followed by the paths that are given. */
+export function formatCommandWithPaths(line: string, paths: PathOptions): string {
+  return formatCliCommand([line, ...formatPathOptions(paths)].join(' '));
 }
 
 function formatNameOption(command: string, { as }: Pick<HintPaths, 'as'>): readonly string[] {

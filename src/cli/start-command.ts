@@ -17,14 +17,14 @@ import {
 } from '../messages/cli/service.ts';
 import type { Log } from '../ports/system.ts';
 import { reportUsageError, printStderr } from './usage-error.ts';
-import { formatCliCommand, readVersion } from './installation.ts';
+import { readVersion } from './installation.ts';
 import { runLocalChecks } from './local-checks.ts';
 import type { MonitoringServer } from './monitoring.ts';
 import { buildHelpNotes, loadConfigured, openConfigured, type Setup } from './setup.ts';
-import { parseOptionsOnly } from './options.ts';
+import { parseOptionsOnly, type PathOptions } from './options.ts';
 import { createReloadQueue } from './reload-queue.ts';
 import { startService, type Service, type ServiceOptions } from './service.ts';
-import { formatPathOptions } from './shell-hints.ts';
+import { formatCommandWithPaths } from './shell-hints.ts';
 import { createShutdownSignal } from './signals.ts';
 import { installUncaughtErrorHandlers } from './uncaught-errors.ts';
 import { createSystemdStatus, type SystemdStatus } from './systemd-status.ts';
@@ -47,8 +47,8 @@ export async function startCommand(args: readonly string[]): Promise<number> {
   if (!opened.ok) return opened.exitCode;
   if (!hasChat(opened.setup.config)) {
     const { config = opened.setup.config.clustersPath ?? undefined } = parsed.value;
-    const options = formatPathOptions({ config, data: opened.setup.dataDir });
-    printStderr(`lockstep: warning: ${formatNoChatWarning(formatCliCommand(['console', ...options].join(' ')))}`);
+    const command = formatCommandWithPaths('console', { config, data: opened.setup.dataDir });
+    printStderr(`lockstep: warning: ${formatNoChatWarning(command)}`);
   }
   return serve(opened.setup, parsed.value);
 }
@@ -58,13 +58,7 @@ function withoutMissingTokenWarnings(config: Config): readonly ConfigProblem[] {
   return config.warnings.filter((warning) => hasChat(config) || !isMissingTokenWarning(warning));
 }
 
-interface StartOptions {
-  readonly config: string | undefined;
-  readonly data: string | undefined;
-  readonly wait: boolean;
-}
-
-async function serve(setup: Setup, { wait, ...paths }: StartOptions): Promise<number> {
+async function serve(setup: Setup, { wait, ...paths }: PathOptions & { readonly wait: boolean }): Promise<number> {
   const { config, dataDir } = setup;
   const log = createLog({ level: config.logLevel });
   for (const secret of config.secrets) log.registerSecret(secret);

@@ -19,11 +19,7 @@ export async function trustCommand(args: readonly string[]): Promise<number> {
   if (name === undefined || more.length > 0) {
     return reportUsageError(ARGUMENT_ERRORS.clusterRequired(USAGE));
   }
-  const opened = readConfigured({
-    config: parsed.value.values.config,
-    data: undefined,
-    ignoreWarningsFor: '.ssh.knownHosts',
-  });
+  const opened = readConfigured({ config: parsed.value.values.config, ignoreWarningsFor: '.ssh.knownHosts' });
   if (!opened.ok) return opened.exitCode;
   const { clusters, agentSocket } = opened.setup.config;
   const cluster = clusters.find((each) => each.name === name);
