@@ -27,7 +27,7 @@ import {
   formatServiceStopped,
 } from '../messages/cli/console.ts';
 import { formatServiceNotRunning, formatAttachHint } from '../messages/cli/service.ts';
-import { reportUsageError, printStderr } from './usage-error.ts';
+import { reportFailure, reportUsageError, printStderr } from './usage-error.ts';
 import { formatCliCommand, readVersion } from './installation.ts';
 import { findConfiguration, findDataDir, type SetupOptions } from './setup.ts';
 import { formatConsoleCommand } from './shell-hints.ts';
@@ -124,9 +124,6 @@ async function runAttachedSession(service: AttachedService, { json, as }: Consol
  */
 export function reportLostOutput(output: TerminalOutput): boolean {
   const reason = output.failure();
-  if (reason === null) return false;
-  const { text, next } = formatStdoutWriteError(reason);
-  printStderr(`lockstep: ${text}`);
-  printStderr(`Next: ${next}`);
-  return true;
+  if (reason !== null) reportFailure(formatStdoutWriteError(reason));
+  return reason !== null;
 }

@@ -6,7 +6,6 @@ import { assertNever } from '../domain/common/assert-never.ts';
 import { verifyArchives, type ArchivesVerdict } from '../adapters/sqlite/archive-audit.ts';
 import { openAudit, type AuditReader } from '../adapters/sqlite/audit.ts';
 import { getDataFiles } from '../adapters/sqlite/data-files.ts';
-import type { Problem } from '../domain/common/problem.ts';
 import { ARGUMENT_ERRORS } from '../messages/cli/arguments.ts';
 import { formatShellUsage } from '../messages/cli/manual.ts';
 import {
@@ -15,10 +14,9 @@ import {
   formatArchiveError,
   formatChainCheckResult,
 } from '../messages/cli/records.ts';
-import { reportUsageError, printStderr } from './usage-error.ts';
+import { reportFailure, reportUsageError } from './usage-error.ts';
 import { openWithoutClusters } from './setup.ts';
 import { parseOptions } from './options.ts';
-import { richTextToString } from '../domain/common/rich-text.ts';
 import { dirname } from 'node:path';
 import { buildCorruptProblem } from '../adapters/sqlite/sqlite-problem.ts';
 
@@ -39,7 +37,7 @@ export async function auditCommand(args: readonly string[]): Promise<number> {
   const reader = openAudit(opened.setup.dataDir);
   // A corrupt database fails the verification (exit code 1), while a missing one is a usage error.
   if (!reader.ok)
-    return reader.error.code === 'data-corrupt' ? printProblem(reader.error) : reportUsageError(reader.error);
+    return reader.error.code === 'data-corrupt' ? reportFailure(reader.error) : reportUsageError(reader.error);
   try {
     return await verifyWith(reader.value, getDataFiles(opened.setup.dataDir).archives, values.expect);
   } finally {
@@ -56,9 +54,9 @@ async function verifyWith(reader: AuditReader, archives: string, expect: string 
   process.stdout.write(`${formatChainCheckResult(verdict)}\n`);
   if (archivesVerdict !== null) process.stdout.write(`${formatArchivesVerdict(archivesVerdict, archives)}\n`);
   const head = checkHeadFile(reader, verdict);
-  if (!head.ok) printProblem(head.problem);
+  if (!head.ok) reportFailure(head.problem);
   const damage = verdict.ok ? reader.findDamage() : null;
-  if (damage !== null) printProblem(buildCorruptProblem(dirname(archives), damage));
+  if (damage !== null) reportFailure(buildCorruptProblem(dirname(archives), damage));
   return verdict.ok && damage === null && head.ok && (archivesVerdict === null || archivesVerdict.kind === 'whole')
     ? 0
     : 1;
@@ -99,12 +97,6 @@ function checkHeadFile(reader: AuditReader, verdict: AuditVerdict): ReturnType<A
     if (verdict.ok) throw error;
     return { ok: true };
   }
-}
-
-function printProblem({ text, next }: Problem): number {
-  printStderr(`lockstep: ${text}`);
-  printStderr(`Next: ${richTextToString(next)}`);
-  return 1;
 }
 
 type AuditVerdict = ReturnType<AuditReader['auditVerify']>;

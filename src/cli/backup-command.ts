@@ -18,7 +18,7 @@ import {
 } from '../messages/cli/records.ts';
 import { META_KEYS } from '../ports/meta-keys.ts';
 import { formatShellUsage, toShellName } from '../messages/cli/manual.ts';
-import { reportUsageError, printStderr } from './usage-error.ts';
+import { reportFailure, reportUsageError } from './usage-error.ts';
 import { formatCliCommand, readVersion } from './installation.ts';
 import { openWithoutClusters } from './setup.ts';
 import { extractPathOptions, parseOptions } from './options.ts';
@@ -41,16 +41,11 @@ function backup({ file, dataDir }: BackupPaths): number {
   const copied = backUpDatabase(dataDir, file);
   if (!copied.ok) return reportUsageError(copied.error);
   const verdict = copied.value;
-  if (verdict.ok) {
-    process.stdout.write(`${formatBackupCreated(file, dataDir, verdict.head)}\n`);
-    const { archives } = getDataFiles(dataDir);
-    if (existsSync(archives)) process.stdout.write(`${formatArchivesNotIncluded(archives)}\n`);
-    return 0;
-  }
-  const { text, next } = formatBackupVerificationFailed(file);
-  printStderr(`lockstep: ${text}`);
-  printStderr(`Next: ${next}`);
-  return 1;
+  if (!verdict.ok) return reportFailure(formatBackupVerificationFailed(file));
+  process.stdout.write(`${formatBackupCreated(file, dataDir, verdict.head)}\n`);
+  const { archives } = getDataFiles(dataDir);
+  if (existsSync(archives)) process.stdout.write(`${formatArchivesNotIncluded(archives)}\n`);
+  return 0;
 }
 
 export async function restoreCommand(args: readonly string[]): Promise<number> {

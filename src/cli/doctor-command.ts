@@ -6,7 +6,6 @@ import { toTerminalSafeJson } from '../adapters/console/json-lines.ts';
 import { renderMessage, type Layout } from '../adapters/console/render.ts';
 import { EMPTY_STORE } from '../adapters/sqlite/empty-store.ts';
 import type { AppDeps } from '../app/context/deps.ts';
-import { suggest } from '../app/parser/suggest.ts';
 import { runDoctorChecks } from '../app/status/doctor-checks.ts';
 import { mono, text } from '../chat/build.ts';
 import type { Block, Message } from '../chat/message.ts';
@@ -22,7 +21,7 @@ import { expandBundledPaths } from './installation.ts';
 import { runLocalChecksWithoutLock, toConfigChecks } from './local-checks.ts';
 import { parseOptions, type PathOptions } from './options.ts';
 import { createQueryDeps, openStoreIfPresent } from './query-deps.ts';
-import { loadConfigured, openConfigured, type Setup } from './setup.ts';
+import { loadConfigured, openConfigured, selectCluster, type Setup } from './setup.ts';
 import { formatCommandWithPaths } from './shell-hints.ts';
 import { outputLayout, writeStdout } from './terminal.ts';
 import { reportUsageError, USAGE_EXIT } from './usage-error.ts';
@@ -57,13 +56,10 @@ export async function runDoctor({ config, data, cluster, json = false }: DoctorO
   const formatCommand = (name: string, target = cluster): string =>
     formatCommandWithPaths(target === undefined ? name : `${name} ${target}`, paths);
   const { clusters } = opened.setup.config;
-  const selected = clusters.filter(({ name }) => cluster === undefined || name === cluster);
-  if (cluster !== undefined && selected.length === 0) {
-    const names = clusters.map(({ name }) => name);
-    const suggestion = suggest(cluster, names);
-    const problem = ARGUMENT_ERRORS.unknownCluster(cluster, suggestion, names[0]);
-    return reportUsageError({ ...problem, next: formatCommand('doctor', suggestion ?? names[0]) });
-  }
+  const named =
+    cluster === undefined ? null : selectCluster(clusters, cluster, (name) => formatCommand('doctor', name));
+  if (named?.ok === false) return reportUsageError(named.error);
+  const selected = named === null ? clusters : [named.value];
   const checks = (await collectChecks(opened.setup, selected)).map((check) => adaptToShell(check, config));
   const hasFailed = hasFailure(checks);
   const next = text(DOCTOR_CARD.next(hasFailed), mono(formatCommand(hasFailed ? 'doctor' : 'status')));

@@ -83,7 +83,7 @@ async function runInit(session: Session): Promise<number> {
   const { knownHostsPath, configured } = target.value;
   const hostKeys = createHostKeys({ ssh, dialog, knownHostsPath, acceptsNewKeys: options.acceptsNewHostKeys });
   const members = await discoverCluster({ ssh, dialog, hostKeys, configured }, seed.value);
-  if (!members.ok) return reportFailure(members.error);
+  if (!members.ok) return reportIncomplete(members.error);
   const knownHostsLines = hostKeys.listLines();
   const client = configured?.ssh.client ?? (await chooseClient(members.value, knownHostsLines));
   const plan = { target: target.value, members: members.value, knownHostsLines, client };
@@ -142,14 +142,14 @@ async function applyPlan(session: Session, plan: Plan): Promise<number> {
   const created = existsSync(target.keyPath) ? ok(null) : createKey(target.keyPath, ssh.directory);
   const saved = created.ok ? appendLines(target.knownHostsPath, plan.knownHostsLines) : created;
   const script = saved.ok ? buildScript(options, target) : saved;
-  if (!script.ok) return reportFailure(script.error);
+  if (!script.ok) return reportIncomplete(script.error);
 
   dialog.print('');
   const setup = setsUpMembers ? await setUpMembers(dialog, plan.members, script.value) : null;
   const client = setup?.needsCertificate === true ? 'openssh' : plan.client;
   for (const file of listConfigFiles(options, { ...plan, client })) {
     const written = writeUnlessPresent(file);
-    if (!written.ok) return reportFailure(written.error);
+    if (!written.ok) return reportIncomplete(written.error);
     dialog.print(INIT_MESSAGES.file(formatPath(file.path), written.value ? 'written' : 'kept'));
   }
   if (setup !== null) return checkSetup(session, plan, setup.failures);
@@ -195,7 +195,7 @@ function printFailures(dialog: Dialog, failures: readonly Hint[]): void {
   for (const { text, next } of failures) dialog.print('', text, INIT_MESSAGES.next(next));
 }
 
-function reportFailure(problem: Hint): number {
+function reportIncomplete(problem: Hint): number {
   reportUsageError(problem);
   return INCOMPLETE_EXIT;
 }

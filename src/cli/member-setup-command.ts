@@ -1,5 +1,4 @@
 /** `lockstep member-setup`: prints the script that installs, updates or removes Lockstep's access to a member. */
-import { suggest } from '../app/parser/suggest.ts';
 import { err, ok, type Result } from '../domain/common/result.ts';
 import type { ClusterConfig } from '../domain/observation/cluster-config.ts';
 import { formatShellUsage } from '../messages/cli/manual.ts';
@@ -18,7 +17,7 @@ import {
   parseAccessOptions,
 } from './member-setup/settings.ts';
 import { parseOptions } from './options.ts';
-import { readConfigured } from './setup.ts';
+import { readConfigured, selectCluster } from './setup.ts';
 import { printStderr, reportUsageError } from './usage-error.ts';
 
 const OPTION_TYPES = { ...ACCESS_OPTION_TYPES, 'public-key': 'string', remove: 'boolean', config: 'string' } as const;
@@ -41,7 +40,7 @@ export async function memberSetupCommand(args: readonly string[]): Promise<numbe
   if (needsKeyFromConfig || rest.length > 0 || values.config !== undefined) {
     const opened = readConfigured({ config: values.config, ignoreWarningsFor: '.ssh.knownHosts' });
     if (!opened.ok) return opened.exitCode;
-    const selected = selectCluster(opened.setup.config.clusters, rest[0]);
+    const selected = chooseCluster(opened.setup.config.clusters, rest[0]);
     if (!selected.ok) return reportUsageError(selected.error);
     cluster = selected.value;
   }
@@ -58,12 +57,11 @@ export async function memberSetupCommand(args: readonly string[]): Promise<numbe
   return 0;
 }
 
-function selectCluster(clusters: readonly ClusterConfig[], name: string | undefined): Result<ClusterConfig, Hint> {
-  const names = clusters.map((cluster) => cluster.name);
-  const cluster = clusters.find((each) => each.name === name || (name === undefined && clusters.length === 1));
-  if (cluster !== undefined) return ok(cluster);
-  if (name === undefined) return err(MEMBER_SETUP_ERRORS.clusterRequired(names));
-  return err(MEMBER_SETUP_ERRORS.unknownCluster(name, suggest(name, names), names));
+function chooseCluster(clusters: readonly ClusterConfig[], name: string | undefined): Result<ClusterConfig, Hint> {
+  if (name !== undefined) return selectCluster(clusters, name, (other) => `lockstep member-setup ${other}`);
+  const [only, second] = clusters;
+  if (only !== undefined && second === undefined) return ok(only);
+  return err(MEMBER_SETUP_ERRORS.clusterRequired(clusters.map((each) => each.name)));
 }
 
 function buildInstallSettings(

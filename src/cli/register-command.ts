@@ -16,7 +16,7 @@ import {
   formatRegistrationResult,
 } from '../messages/cli/discord.ts';
 import { formatShellUsage } from '../messages/cli/manual.ts';
-import { reportUsageError, printStderr } from './usage-error.ts';
+import { reportFailure, reportUsageError } from './usage-error.ts';
 import { openWithoutClusters } from './setup.ts';
 import { parseOptionsOnly } from './options.ts';
 
@@ -71,7 +71,5 @@ export async function clearDiscordScope(
 }
 
 function reportDiscordError(reason: string, retryCommand: string): number {
-  printStderr(`lockstep: ${toVisibleLine(reason)}`);
-  printStderr(`Next: ${formatFixThenRunHint(retryCommand)}`);
-  return 1;
+  return reportFailure({ text: toVisibleLine(reason), next: formatFixThenRunHint(retryCommand) });
 }

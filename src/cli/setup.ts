@@ -8,6 +8,8 @@ import { suggest } from '../app/parser/suggest.ts';
 import { loadConfig, type Config } from '../config/load.ts';
 import { formatConfigProblems } from '../config/problem.ts';
 import { err, ok, type Result } from '../domain/common/result.ts';
+import type { ClusterConfig } from '../domain/observation/cluster-config.ts';
+import { ARGUMENT_ERRORS } from '../messages/cli/arguments.ts';
 import {
   CONSOLE_STARTUP_ERRORS,
   formatConfigErrorSummary,
@@ -177,6 +179,19 @@ async function launchSimulator(options: EnsureOptions): Promise<Result<EnsuredSi
   } catch (error) {
     return err(CONSOLE_STARTUP_ERRORS.simulatorFailed(error instanceof Error ? error.message : String(error)));
   }
+}
+
+/** Finds the cluster that an argument names. `formatNext` formats the command to try with another name. */
+export function selectCluster(
+  clusters: readonly ClusterConfig[],
+  name: string,
+  formatNext: (name: string) => string,
+): Result<ClusterConfig, Hint> {
+  const cluster = clusters.find((each) => each.name === name);
+  if (cluster !== undefined) return ok(cluster);
+  const names = clusters.map((each) => each.name);
+  const suggestion = suggest(name, names);
+  return err(ARGUMENT_ERRORS.unknownCluster(name, suggestion, formatNext(suggestion ?? names[0] ?? 'CLUSTER')));
 }
 
 export function reportUnknownScenario(name: string, names: readonly string[]): number {

@@ -16,7 +16,7 @@ import {
   formatOrphanedRunError,
 } from '../messages/cli/service.ts';
 import type { Log } from '../ports/system.ts';
-import { reportUsageError, printStderr } from './usage-error.ts';
+import { reportFailure, reportUsageError, printStderr } from './usage-error.ts';
 import { readVersion } from './installation.ts';
 import { runLocalChecks } from './local-checks.ts';
 import type { MonitoringServer } from './monitoring.ts';
@@ -157,12 +157,9 @@ async function runUntilStopped(service: Service, systemd: SystemdStatus, stop: A
       waitForRejection(service.reconciled).then(formatOrphanedRunError),
       waitForAbort(service.lockstep.orphanedRuns).then(() => formatOrphanedRunError(null)),
     ]);
-    if (failure !== null) {
-      printStderr(`lockstep: ${failure.text}`);
-      printStderr(`Next: ${failure.next}`);
-    }
+    const exitCode = failure === null ? 0 : reportFailure(failure);
     print(formatShuttingDown());
-    return failure === null ? 0 : 1;
+    return exitCode;
   } finally {
     await systemd.stopping();
     await service.stop();

@@ -2,11 +2,10 @@
 import { createInterface } from 'node:readline/promises';
 import { trustHostKeys } from '../adapters/ssh/trust.ts';
 import { createTimers } from '../adapters/system/timers.ts';
-import { suggest } from '../app/parser/suggest.ts';
 import { toVisibleLine } from '../chat/visible.ts';
 import { ARGUMENT_ERRORS } from '../messages/cli/arguments.ts';
 import { reportUsageError } from './usage-error.ts';
-import { readConfigured } from './setup.ts';
+import { readConfigured, selectCluster } from './setup.ts';
 import { parseOptions } from './options.ts';
 
 const USAGE = 'lockstep trust <cluster> [--config FILE]';
@@ -22,13 +21,10 @@ export async function trustCommand(args: readonly string[]): Promise<number> {
   const opened = readConfigured({ config: parsed.value.values.config, ignoreWarningsFor: '.ssh.knownHosts' });
   if (!opened.ok) return opened.exitCode;
   const { clusters, agentSocket } = opened.setup.config;
-  const cluster = clusters.find((each) => each.name === name);
-  if (cluster === undefined) {
-    const names = clusters.map((each) => each.name);
-    return reportUsageError(ARGUMENT_ERRORS.unknownCluster(name, suggest(name, names), names[0]));
-  }
+  const cluster = selectCluster(clusters, name, (other) => `lockstep trust ${other}`);
+  if (!cluster.ok) return reportUsageError(cluster.error);
   const print = (line: string): void => void process.stdout.write(`${toVisibleLine(line)}\n`);
-  const summary = await trustHostKeys(cluster, { ask: confirm, print }, { timers: createTimers(), agentSocket });
+  const summary = await trustHostKeys(cluster.value, { ask: confirm, print }, { timers: createTimers(), agentSocket });
   return summary.problems > 0 || summary.declined ? 1 : 0;
 }
 

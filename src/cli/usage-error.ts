@@ -14,3 +14,10 @@ export function reportUsageError(problem: Pick<Problem, 'text' | 'next'>): numbe
   printStderr(`Next: ${toVisibleLine(richTextToString(problem.next))}`);
   return USAGE_EXIT;
 }
+
+/** Reports a failure that is not the caller's mistake, and returns exit code 1. The text is not escaped. */
+export function reportFailure(problem: Pick<Problem, 'text' | 'next'>): number {
+  printStderr(`lockstep: ${problem.text}`);
+  printStderr(`Next: ${richTextToString(problem.next)}`);
+  return 1;
+}

@@ -47,9 +47,9 @@ export const ARGUMENT_ERRORS = {
   }),
   fileRequired: (usage: string): Hint => ({ text: 'This command requires exactly one file name.', next: usage }),
   clusterRequired: (usage: string): Hint => ({ text: '"trust" requires exactly one cluster name.', next: usage }),
-  unknownCluster: (typed: string, suggestion: string | null, first: string | undefined): Hint => ({
+  unknownCluster: (typed: string, suggestion: string | null, next: string): Hint => ({
     text: `Unknown cluster ${JSON.stringify(typed)}.${didYouMean(suggestion)}`,
-    next: `lockstep trust ${suggestion ?? first ?? '<cluster>'}`,
+    next,
   }),
   auditUsage: (usage: string): Hint => ({ text: '"audit" requires the subcommand "verify".', next: usage }),
   configUsage: (usage: string): Hint => ({

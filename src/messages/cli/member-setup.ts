@@ -1,5 +1,4 @@
 /** Text of `lockstep member-setup`. What the script prints on a member is in the script itself. */
-import { didYouMean } from '../answers/parse-errors.ts';
 import { listAll } from '../../text/grammar.ts';
 import type { Hint } from '../hint.ts';
 
@@ -8,10 +7,6 @@ export const MEMBER_SETUP_ERRORS = {
   clusterRequired: (names: readonly string[]): Hint => ({
     text: `Name the cluster. The configuration has ${listAll(names)}.`,
     next: `lockstep member-setup ${names[0] ?? 'CLUSTER'}`,
-  }),
-  unknownCluster: (typed: string, suggestion: string | null, names: readonly string[]): Hint => ({
-    text: `Unknown cluster ${JSON.stringify(typed)}.${didYouMean(suggestion)}`,
-    next: `lockstep member-setup ${suggestion ?? names[0] ?? 'CLUSTER'}`,
   }),
   removeWith: (option: string): Hint => ({
     text: `--remove removes all of Lockstep's access, so it cannot be combined with --${option}.`,
