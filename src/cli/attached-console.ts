@@ -3,40 +3,34 @@
  * behaves as usual. `--scenario` and `--fresh` ask for the simulator, so they never attach.
  */
 import { existsSync } from 'node:fs';
-import { COMMANDS } from '../../commands/index.ts';
 import { connectToService, type AttachedService } from '../adapters/console/attach.ts';
-import { createConsoleChat } from '../adapters/console/chat.ts';
-import { wrap } from '../adapters/console/word-wrap.ts';
-import { runInteractive } from '../adapters/console/interactive.ts';
-import { createOutput, type TerminalOutput } from '../adapters/console/output.ts';
-import { runPiped } from '../adapters/console/piped.ts';
 import { createSession } from '../adapters/console/session.ts';
 import { getConsoleSocketPaths } from '../adapters/console/socket.ts';
 import { findDirectoryOwner } from '../adapters/sqlite/directory-lock.ts';
-import { createClock } from '../adapters/system/clock.ts';
 import { createIds } from '../adapters/system/ids.ts';
 import { findSudoUser } from '../config/sudo-user.ts';
 import { isDefaultDataDir } from '../config/load.ts';
-import type { RunState } from '../domain/run/run.ts';
 import {
   formatExitEffect,
   formatConsoleStopping,
   formatAttachedGreeting,
-  formatConsoleHelpHint,
-  formatStdoutWriteError,
   formatServiceStopped,
 } from '../messages/cli/console.ts';
 import { formatServiceNotRunning, formatAttachHint } from '../messages/cli/service.ts';
-import { reportFailure, reportUsageError, printStderr } from './usage-error.ts';
+import { reportUsageError, printStderr } from './usage-error.ts';
+import {
+  openConsoleTerminal,
+  printGreeting,
+  readCommands,
+  reportLostOutput,
+  UNSUCCESSFUL_STATES,
+} from './console-terminal.ts';
 import { formatCliCommand, readVersion } from './installation.ts';
 import { findConfiguration, findDataDir, type SetupOptions } from './setup.ts';
 import { formatConsoleCommand } from './shell-hints.ts';
 import { createShutdownSignal } from './signals.ts';
-import { isScreen, outputLayout } from './terminal.ts';
 
-export const UNSUCCESSFUL_STATES: ReadonlySet<RunState> = new Set(['accepted', 'failed', 'paused', 'stale']);
-
-interface ConsoleOptions extends SetupOptions {
+export interface ConsoleOptions extends SetupOptions {
   readonly json: boolean;
   readonly as: string | undefined;
 }
@@ -69,9 +63,8 @@ export function printServiceHint(): void {
 }
 
 async function runAttachedSession(service: AttachedService, { json, as }: ConsoleOptions): Promise<number> {
-  const interactive = process.stdin.isTTY && process.stdout.isTTY && !json;
-  const output = createOutput(process.stdout, interactive && isScreen());
-  const chat = createConsoleChat({ output, clock: createClock(), json, layout: outputLayout });
+  const terminal = openConsoleTerminal({ json });
+  const { chat, output, isInteractive } = terminal;
   service.forwardTo(chat);
   const { osUser, backend } = service;
   const name = as ?? service.defaultName;
@@ -82,29 +75,13 @@ async function runAttachedSession(service: AttachedService, { json, as }: Consol
     name,
     hasDefaultName: as === undefined,
     osUser,
-    waitsForRuns: !interactive,
+    waitsForRuns: !isInteractive,
   });
   const greeting = formatAttachedGreeting({ version: readVersion(), clusters: service.clusters, name }, service.pid);
-  if (interactive) output.print(wrap(`${greeting} ${formatConsoleHelpHint()}`, outputLayout().width).join('\n'));
-  else if (!json) printStderr(greeting);
-  const interrupted = createShutdownSignal({ interrupts: !interactive });
+  if (!json) printGreeting(terminal, greeting);
+  const interrupted = createShutdownSignal({ interrupts: !isInteractive });
   const stop = AbortSignal.any([interrupted, service.gone]);
-  if (interactive) {
-    const { stdin: input, stdout } = process;
-    const completion = { commands: COMMANDS, clusters: service.clusters, members: service.members };
-    await runInteractive({
-      input,
-      stdout,
-      output,
-      session,
-      chat,
-      completion,
-      stop,
-      exitNotice: formatExitEffect('service'),
-    });
-  } else {
-    await runPiped(process.stdin, session, stop);
-  }
+  await readCommands(terminal, { session, stop, exitNotice: formatExitEffect('service') }, service);
   if (interrupted.aborted) {
     printStderr(`lockstep: ${formatConsoleStopping('service')}`);
     return 130;
@@ -116,14 +93,4 @@ async function runAttachedSession(service: AttachedService, { json, as }: Consol
   const states = await service.runStates();
   service.disconnect();
   return reportLostOutput(output) || session.threw || states.some((state) => UNSUCCESSFUL_STATES.has(state)) ? 1 : 0;
-}
-
-/**
- * Reports a failed write to standard output and returns true if there was one. The work itself is recorded, but a
- * calling program must not mistake missing output for success.
- */
-export function reportLostOutput(output: TerminalOutput): boolean {
-  const reason = output.failure();
-  if (reason !== null) reportFailure(formatStdoutWriteError(reason));
-  return reason !== null;
 }

@@ -1,12 +1,8 @@
 /** `lockstep console`: runs Lockstep with a terminal or pipe in place of a chat platform. */
 import { listMemberNames } from '../adapters/console/complete.ts';
 import { join } from 'node:path';
-import { COMMANDS } from '../../commands/index.ts';
-import { createConsoleChat, type ConsoleChat } from '../adapters/console/chat.ts';
-import { wrap } from '../adapters/console/word-wrap.ts';
-import { runInteractive } from '../adapters/console/interactive.ts';
-import { createOutput, type TerminalOutput } from '../adapters/console/output.ts';
-import { runPiped } from '../adapters/console/piped.ts';
+import type { ConsoleChat } from '../adapters/console/chat.ts';
+import type { TerminalOutput } from '../adapters/console/output.ts';
 import { chooseDefaultName, createSession, isPersonName, type ConsoleSession } from '../adapters/console/session.ts';
 import { createClock } from '../adapters/system/clock.ts';
 import { createLog } from '../adapters/system/log.ts';
@@ -24,7 +20,6 @@ import {
   formatExitEffect,
   formatConsoleStopping,
   formatGreeting,
-  formatConsoleHelpHint,
   formatSimulatorReset,
   formatSimulatorStillRunning,
   formatStartServiceHint,
@@ -34,16 +29,23 @@ import { formatShellUsage } from '../messages/cli/manual.ts';
 import { raceWithAbort } from '../ports/abortable.ts';
 import { StoreError } from '../ports/store.ts';
 import type { Log } from '../ports/system.ts';
-import { attachToService, UNSUCCESSFUL_STATES, reportLostOutput, printServiceHint } from './attached-console.ts';
+import { attachToService, printServiceHint, type ConsoleOptions } from './attached-console.ts';
 import { checkConfiguredChats } from './chats.ts';
+import {
+  openConsoleTerminal,
+  printGreeting,
+  readCommands,
+  reportLostOutput,
+  UNSUCCESSFUL_STATES,
+  type ConsoleTerminal,
+} from './console-terminal.ts';
 import { reportUsageError, printStderr } from './usage-error.ts';
 import { readVersion } from './installation.ts';
 import { runLocalChecks } from './local-checks.ts';
 import { buildHelpNotes, openSetup, printConfigurationHint, type Setup } from './setup.ts';
-import { parseOptions } from './options.ts';
+import { parseOptionsOnly } from './options.ts';
 import { formatCommandWithPaths } from './shell-hints.ts';
 import { createShutdownSignal } from './signals.ts';
-import { isScreen, outputLayout } from './terminal.ts';
 
 const USAGE = formatShellUsage('console');
 /**
@@ -63,12 +65,9 @@ export async function consoleCommand(args: readonly string[], failpoints = creat
     scenario: 'string',
     fresh: 'boolean',
   } as const;
-  const parsed = parseOptions(args, types, USAGE);
+  const parsed = parseOptionsOnly(args, types, USAGE);
   if (!parsed.ok) return reportUsageError(parsed.error);
-  const { values, rest } = parsed.value;
-  if (rest.length > 0) {
-    return reportUsageError(ARGUMENT_ERRORS.unexpectedArgument('console', rest[0], USAGE));
-  }
+  const values = parsed.value;
   if (values.as !== undefined && !isPersonName(values.as)) {
     return reportUsageError(ARGUMENT_ERRORS.invalidName(values.as));
   }
@@ -78,26 +77,13 @@ export async function consoleCommand(args: readonly string[], failpoints = creat
   if (!opened.ok) return opened.exitCode;
   if (values.data === undefined && opened.setup.rehearsal !== null) printServiceHint();
   if (values.scenario === undefined && opened.setup.rehearsal !== null) printConfigurationHint();
-  return runConsole(opened.setup, { json: values.json, as: values.as, failpoints });
+  return runConsole(opened.setup, values, failpoints);
 }
 
-interface ConsoleOptions {
-  readonly json: boolean;
-  readonly as: string | undefined;
-  readonly failpoints: Failpoints;
-}
-
-async function runConsole(setup: Setup, options: ConsoleOptions): Promise<number> {
-  const interactive = process.stdin.isTTY && process.stdout.isTTY && !options.json;
-  const output = createOutput(process.stdout, interactive && isScreen());
-  const chat = createConsoleChat({
-    output,
-    clock: createClock(),
-    json: options.json,
-    filesDirectory: join(setup.dataDir, 'exports'),
-    layout: outputLayout,
-  });
-  const started = await openLockstep(setup, chat, { failpoints: options.failpoints, output });
+async function runConsole(setup: Setup, options: ConsoleOptions, failpoints: Failpoints): Promise<number> {
+  const terminal = openConsoleTerminal({ json: options.json, filesDirectory: join(setup.dataDir, 'exports') });
+  const { chat, output, isInteractive } = terminal;
+  const started = await openLockstep(setup, chat, { failpoints, output });
   if (!started.ok) return reportUsageError(started.error);
   const lockstep = started.value;
   if (setup.rehearsal?.isFresh === true) await abortOpenRuns(lockstep);
@@ -110,12 +96,15 @@ async function runConsole(setup: Setup, options: ConsoleOptions): Promise<number
     hasDefaultName: options.as === undefined,
     osUser,
     sudoUser,
-    waitsForRuns: !interactive,
+    waitsForRuns: !isInteractive,
   });
-  printGreeting(setup, session, { output: interactive ? output : null, json: options.json });
+  const clusters = setup.config.clusters.map(({ name }) => name);
+  const scenario = setup.rehearsal?.scenario ?? null;
+  const greeting = formatGreeting({ version: readVersion(), clusters, name: session.name }, scenario);
+  if (scenario !== null || !options.json) printGreeting(terminal, greeting);
   const watch = startWatch(lockstep.deps);
   try {
-    return await runSession({ lockstep, session, chat, output, interactive, setup });
+    return await runSession(lockstep, session, terminal);
   } finally {
     await watch.stop();
     const scheduled = await listScheduledRuns(lockstep);
@@ -195,44 +184,20 @@ function checkTokens({ config, rehearsal }: Setup, log: Log): Promise<readonly D
   return checkConfiguredChats({ access: config, clusters: config.clusters, ...system });
 }
 
-interface SessionContext {
-  readonly lockstep: Lockstep;
-  readonly session: ConsoleSession;
-  readonly chat: ConsoleChat;
-  readonly output: TerminalOutput;
-  readonly interactive: boolean;
-  readonly setup: Setup;
-}
-
-async function runSession(context: SessionContext): Promise<number> {
-  const { lockstep, session, chat, output, interactive, setup } = context;
-  const stop = createShutdownSignal({ interrupts: !interactive });
+async function runSession(lockstep: Lockstep, session: ConsoleSession, terminal: ConsoleTerminal): Promise<number> {
+  const stop = createShutdownSignal({ interrupts: !terminal.isInteractive });
   const reconciled = lockstep.reconcile();
   reconciled.catch(() => undefined);
-  if (interactive) {
-    const clusters = setup.config.clusters.map((cluster) => cluster.name);
-    const completion = { commands: COMMANDS, clusters, members: listMemberNames(setup.config.clusters) };
-    const { stdin: input, stdout } = process;
-    await runInteractive({
-      input,
-      stdout,
-      output,
-      session,
-      chat,
-      completion,
-      stop,
-      exitNotice: formatExitEffect('own'),
-    });
-  } else {
-    await raceWithAbort(reconciled, stop);
-    await runPiped(process.stdin, session, stop);
-  }
+  if (!terminal.isInteractive) await raceWithAbort(reconciled, stop);
+  const { clusters } = lockstep.deps;
+  const names = { clusters: clusters.map(({ name }) => name), members: listMemberNames(clusters) };
+  await readCommands(terminal, { session, stop, exitNotice: formatExitEffect('own') }, names);
   if (stop.aborted) {
     printStderr(`lockstep: ${formatConsoleStopping('own')}`);
     return 130;
   }
   const code = await computeExitCode(lockstep, session, await reconciled);
-  return reportLostOutput(output) ? 1 : code;
+  return reportLostOutput(terminal.output) ? 1 : code;
 }
 
 /** Returns 1 if a run handled by this console was unsuccessful or a command threw, and 0 otherwise. */
@@ -248,18 +213,4 @@ async function computeExitCode(
     if (run !== null && UNSUCCESSFUL_STATES.has(run.state)) return 1;
   }
   return 0;
-}
-
-interface GreetingOptions {
-  /** Null if standard output is not interactive. */
-  readonly output: TerminalOutput | null;
-  readonly json: boolean;
-}
-
-function printGreeting(setup: Setup, session: ConsoleSession, { output, json }: GreetingOptions): void {
-  const { rehearsal, config } = setup;
-  const clusters = config.clusters.map((cluster) => cluster.name);
-  const line = formatGreeting({ version: readVersion(), clusters, name: session.name }, rehearsal?.scenario ?? null);
-  if (output !== null) output.print(wrap(`${line} ${formatConsoleHelpHint()}`, outputLayout().width).join('\n'));
-  else if (rehearsal !== null || !json) printStderr(line);
 }

@@ -17,7 +17,7 @@ import { isEnded, type RunState } from '../domain/run/run.ts';
 import { SERVICE_COMMAND_ERRORS, formatRunContinues } from '../messages/cli/service.ts';
 import { raceWithAbort } from '../ports/abortable.ts';
 import type { Address, ChatPort, DeliveryResult, RenderedMessage } from '../ports/chat.ts';
-import { reportLostOutput } from './attached-console.ts';
+import { reportLostOutput } from './console-terminal.ts';
 import { formatCliCommand, readVersion } from './installation.ts';
 import { formatJsonReport, toReportError, type ReportError } from './query-report.ts';
 import { parseServiceRequest, SERVICE_COMMANDS, type ServiceCommand, type ServiceRequest } from './service-syntax.ts';
