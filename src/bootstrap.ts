@@ -98,11 +98,11 @@ export async function createLockstep(options: LockstepOptions): Promise<Result<L
   const store = metrics === undefined ? opened.value : withStepMetrics(opened.value, metrics);
   const head = store.checkHead();
   if (!head.ok) log.warn(head.problem.text, { next: richTextToString(head.problem.next) });
-  const tokenKey = await ensureTokenKey(store, ids);
+  const tokenKey = await ensureMeta(store, META_KEYS.tokenKey, () => `${ids.token()}${ids.token()}`);
   const timers = createTimers();
   const connect = (): Transport => createSshTransport({ clock, timers, log, agentSocket: options.agentSocket });
   const transport = connect();
-  const installation = await ensureInstallationId(store, ids);
+  const installation = await ensureMeta(store, META_KEYS.installation, () => createInstallationId(ids));
   const leaseClient = createLeaseClient({ transport, clock, timers, installation });
   const probeOptions = { releases: releaseTable, patterns: logPatterns, installation };
   const deadDeps = { store, releases: releaseTable, log };
@@ -267,25 +267,21 @@ function createRunControl(runner: Runner, log: Log): RunControl {
 }
 
 /**
- * Returns this installation's permanent ID, creating it from the host name and a random suffix on first use. Other
- * installations see this ID in our lock files.
+ * Creates this installation's permanent ID from the host name and a random suffix. Other installations see this ID in
+ * our lock files.
  */
-async function ensureInstallationId(store: SqliteStore, ids: Ids): Promise<string> {
-  const existing = await store.getMeta(META_KEYS.installation);
-  if (existing !== null) return existing;
+function createInstallationId(ids: Ids): string {
   const host = getHostName()
     .replace(/[^A-Za-z0-9.-]+/g, '-')
     .replace(/^[.-]+/, '')
     .slice(0, 40);
-  const created = `${host === '' ? 'lockstep' : host}-${ids.messageId().slice(1, 9)}`;
-  await store.setMeta(META_KEYS.installation, created);
-  return created;
+  return `${host === '' ? 'lockstep' : host}-${ids.messageId().slice(1, 9)}`;
 }
 
-async function ensureTokenKey(store: SqliteStore, ids: Ids): Promise<string> {
-  const existing = await store.getMeta(META_KEYS.tokenKey);
+async function ensureMeta(store: SqliteStore, key: string, create: () => string): Promise<string> {
+  const existing = await store.getMeta(key);
   if (existing !== null) return existing;
-  const created = `${ids.token()}${ids.token()}`;
-  await store.setMeta(META_KEYS.tokenKey, created);
+  const created = create();
+  await store.setMeta(key, created);
   return created;
 }

@@ -5,6 +5,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { isRecord } from '../domain/common/json.ts';
 
 export interface Installation {
   readonly folder: string;
@@ -16,15 +17,11 @@ export function findInstallation(from = dirname(fileURLToPath(import.meta.url)))
   const path = join(from, 'package.json');
   if (existsSync(path)) {
     const value: unknown = JSON.parse(readFileSync(path, 'utf8'));
-    if (isLockstep(value)) return { folder: from, version: value.version };
+    const { name, version } = isRecord(value) ? value : {};
+    if (name === 'lockstep' && typeof version === 'string') return { folder: from, version };
   }
   const parent = dirname(from);
   return parent === from ? null : findInstallation(parent);
-}
-
-function isLockstep(value: unknown): value is { readonly name: 'lockstep'; readonly version: string } {
-  if (typeof value !== 'object' || value === null || !('name' in value) || !('version' in value)) return false;
-  return value.name === 'lockstep' && typeof value.version === 'string';
 }
 
 const BUNDLED_FILE = /(?<![\w/.])(?:deploy\/[\w-]+(?:\.[\w-]+)*|\.env\.example)/g;

@@ -50,7 +50,7 @@ const STALL_TIMEOUT_MS = 180_000;
 export function startMonitoringServer(options: MonitoringOptions): MonitoringServer {
   const { clock } = options;
   const registry = createRegistry(options.version);
-  const ages = createPendingAges(clock);
+  const measureOldest = createPendingAges(clock);
   let service: MonitoredService | null = null;
   let isShuttingDown = false;
   let lastHeartbeatAt = clock.monotonicMs();
@@ -70,7 +70,7 @@ export function startMonitoringServer(options: MonitoringOptions): MonitoringSer
       },
       '/metrics': async () => ({
         status: 200,
-        text: await registry.read(service === null ? EMPTY_GAUGES : await collectGauges(service, ages)),
+        text: await registry.read(service === null ? EMPTY_GAUGES : await collectGauges(service, measureOldest)),
         contentType: registry.contentType,
       }),
     },
@@ -106,10 +106,12 @@ async function readyPage({ store, chats }: MonitoredService): Promise<EndpointRe
   return { status: chats.some(({ isUp }) => isUp()) ? 200 : 503, text: lines.join('') };
 }
 
-async function collectGauges({ store, clusters, chats }: MonitoredService, ages: PendingAges): Promise<ScrapeData> {
+async function collectGauges(
+  { store, clusters, chats }: MonitoredService,
+  measureOldest: MeasureOldest,
+): Promise<ScrapeData> {
   const scope = getWatchScope(new Map(chats.map(({ platform }) => [platform, true])));
   const due = await store.dueCards(Number.MAX_SAFE_INTEGER);
-  const waiting = (platform: Platform) => due.filter(({ address }) => address.platform === platform);
   return {
     clusters: await Promise.all(
       clusters.map(async (cluster) => ({
@@ -120,38 +122,27 @@ async function collectGauges({ store, clusters, chats }: MonitoredService, ages:
     ),
     runs: store.countRuns(),
     cards: chats.map(({ platform }) => {
-      const cards = waiting(platform);
-      return {
-        platform,
-        waiting: cards.length,
-        oldestMs: ages.oldest(
-          platform,
-          cards.map(({ id }) => id),
-        ),
-      };
+      const ids = due.filter(({ address }) => address.platform === platform).map(({ id }) => id);
+      return { platform, waiting: ids.length, oldestMs: measureOldest(platform, ids) };
     }),
     chats: chats.map(({ platform, isUp }) => ({ platform, isUp: isUp() })),
   };
 }
 
-interface PendingAges {
-  /** Returns how long the oldest of these cards has been pending, in ms. */
-  oldest(platform: Platform, waiting: readonly string[]): number;
-}
+/** Returns how long the oldest of these cards has been pending, in ms. */
+type MeasureOldest = (platform: Platform, waiting: readonly string[]) => number;
 
 /**
  * Tracks how long cards have been waiting for delivery. Lockstep's database does not record this, so the age counts
  * from the first metrics scrape that saw the card.
  */
-function createPendingAges(clock: Pick<Clock, 'monotonicMs'>): PendingAges {
+function createPendingAges(clock: Pick<Clock, 'monotonicMs'>): MeasureOldest {
   const firstSeenAt = new Map<Platform, ReadonlyMap<string, number>>();
-  return {
-    oldest(platform, waiting) {
-      const now = clock.monotonicMs();
-      const before = firstSeenAt.get(platform);
-      const since = new Map(waiting.map((id) => [id, before?.get(id) ?? now]));
-      firstSeenAt.set(platform, since);
-      return now - Math.min(now, ...since.values());
-    },
+  return (platform, waiting) => {
+    const now = clock.monotonicMs();
+    const before = firstSeenAt.get(platform);
+    const since = new Map(waiting.map((id) => [id, before?.get(id) ?? now]));
+    firstSeenAt.set(platform, since);
+    return now - Math.min(now, ...since.values());
   };
 }

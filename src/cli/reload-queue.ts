@@ -3,7 +3,6 @@
  * standard output, in the reload status file and in the metrics.
  */
 import type { Config } from '../config/load.ts';
-import type { ClusterConfig } from '../domain/observation/cluster-config.ts';
 import type { Log } from '../ports/system.ts';
 import { formatReloadFailed, formatScheduledRunCanceled } from '../messages/cli/service.ts';
 import { reload, type ReloadResult, type ReloadInput } from './reload.ts';
@@ -11,12 +10,8 @@ import { writeReloadStatus } from './reload-status.ts';
 import type { Service } from './service.ts';
 import type { Run } from '../domain/run/run.ts';
 
-export interface ReloadQueueOptions {
-  readonly config: Config;
-  /** The cluster list that all parts of the service share. It is updated in place. */
-  readonly clusters: ClusterConfig[];
+export interface ReloadQueueOptions extends Omit<ReloadInput, 'store'> {
   readonly dataDir: string;
-  readonly read: ReloadInput['read'];
   readonly log: Log;
   print(line: string): void;
   /** Called with the new configuration, or with null if it was rejected. */

@@ -10,7 +10,7 @@ import { isScheduled, isRunInProgress } from '../domain/run/run.ts';
 import type { Store } from '../ports/store.ts';
 import {
   formatRemovedClusterInUse,
-  type RestartOnlySetting,
+  RESTART_ONLY_SETTINGS,
   formatReloadFailed,
   formatReloaded,
 } from '../messages/cli/service.ts';
@@ -40,28 +40,10 @@ export async function reload({ read, config, clusters, store }: ReloadInput): Pr
   const problems = (await Promise.all(removed.map((cluster) => findRemovalBlockers(store, cluster, next)))).flat();
   if (problems.length > 0) return rejectReload(problems);
   clusters.splice(0, clusters.length, ...next.clusters);
-  const needsRestart = RESTART_SETTINGS.filter(({ of }) => JSON.stringify(of(next)) !== JSON.stringify(of(config))).map(
-    ({ what }) => what,
-  );
-  const lines = [
-    ...formatProblemLines(next.warnings),
-    ...formatReloaded(
-      next.clusters.map(({ name }) => name),
-      needsRestart,
-    ),
-  ];
+  const needsRestart = RESTART_ONLY_SETTINGS.filter((key) => JSON.stringify(next[key]) !== JSON.stringify(config[key]));
+  const lines = [...formatProblemLines(next.warnings), ...formatReloaded([...names], needsRestart)];
   return { ok: true, config: next, lines };
 }
-
-/** Settings that are read only at startup, and therefore require a restart. */
-const RESTART_SETTINGS: readonly { readonly what: RestartOnlySetting; readonly of: (config: Config) => unknown }[] = [
-  { what: 'slack', of: ({ slack }) => slack },
-  { what: 'discord', of: ({ discord }) => discord },
-  { what: 'data', of: ({ dataDir }) => dataDir },
-  { what: 'log-level', of: ({ logLevel }) => logLevel },
-  { what: 'metrics', of: ({ metrics }) => metrics },
-  { what: 'proxy', of: ({ proxy }) => proxy },
-];
 
 /**
  * Returns an error if a cluster that is being removed has an active or scheduled run, which users could then neither

@@ -17,8 +17,7 @@ export interface OptionToken {
 /** Returns the option if the token is one of `names`, otherwise null. A quoted token is never an option. */
 export function findOption(names: readonly string[], token: Pick<Token, 'text' | 'quoted'>): OptionToken | null {
   const option = token.quoted ? null : parseOptionToken(token.text);
-  const name = option === null ? undefined : names.find((each) => each === option.name);
-  return option === null || name === undefined ? null : { ...option, name };
+  return option !== null && names.includes(option.name) ? option : null;
 }
 
 /** Parses any token that looks like an option, whether or not the option exists. */

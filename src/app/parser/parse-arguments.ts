@@ -206,7 +206,7 @@ function listOptionNames(command: Command): readonly string[] {
   return Object.entries(command.params).flatMap(([name, { place }]) => (place === 'option' ? [name] : []));
 }
 
-function takesText(command: Command): boolean {
+export function takesText(command: Command): boolean {
   return Object.values(command.params).some(({ place }) => place === 'rest');
 }
 

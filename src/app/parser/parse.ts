@@ -21,7 +21,7 @@ import { findCommand, formatCommandLine, isReadOnlyCommand, type Command } from 
 import { extractCommandText } from './command-text.ts';
 import { trimPunctuation } from './match-name.ts';
 import { findOption } from './option-token.ts';
-import { parseArguments } from './parse-arguments.ts';
+import { parseArguments, takesText } from './parse-arguments.ts';
 import type { Vocabulary } from './parse-value.ts';
 import { findQuestion } from './question.ts';
 import { listReadings, listVariants } from './readings.ts';
@@ -157,8 +157,7 @@ function isHelp(token: Token): boolean {
  * of the text.
  */
 function asksForHelp(command: Command, tokens: readonly Token[]): boolean {
-  const hasText = Object.values(command.params).some(({ place }) => place === 'rest');
-  return (hasText ? tokens.slice(0, 2) : tokens).some(isHelp);
+  return (takesText(command) ? tokens.slice(0, 2) : tokens).some(isHelp);
 }
 
 /** Suggests the line with its first word corrected to a command or a cluster, keeping the arguments if they are valid. */

@@ -93,14 +93,15 @@ export function formatChatTimeoutHint(seconds: number): string {
   return `No response within ${seconds} s. Allow outbound access from this host to the chat platform, or set HTTPS_PROXY.`;
 }
 
-/** Settings that a reload cannot apply. They take effect at the next restart. */
-export type RestartOnlySetting = 'slack' | 'discord' | 'data' | 'log-level' | 'metrics' | 'proxy';
+/** Settings that a reload cannot apply, by their name in the configuration. They take effect at the next restart. */
+export const RESTART_ONLY_SETTINGS = ['slack', 'discord', 'dataDir', 'logLevel', 'metrics', 'proxy'] as const;
+type RestartOnlySetting = (typeof RESTART_ONLY_SETTINGS)[number];
 
 const RESTART_ONLY_LABELS: Readonly<Record<RestartOnlySetting, string>> = {
   slack: 'the Slack settings',
   discord: 'the Discord settings',
-  data: 'LOCKSTEP_DATA',
-  'log-level': 'LOCKSTEP_LOG_LEVEL',
+  dataDir: 'LOCKSTEP_DATA',
+  logLevel: 'LOCKSTEP_LOG_LEVEL',
   metrics: 'LOCKSTEP_METRICS_PORT and LOCKSTEP_METRICS_HOST',
   proxy: 'HTTPS_PROXY and NO_PROXY',
 };
