@@ -10,7 +10,7 @@ import { foldRepeats } from '../../domain/listings/log.ts';
 import type { LogLine } from '../../domain/listings/records.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { DaemonPhase } from '../../domain/observation/observation.ts';
-import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
+import { buildOwnEntry, isByLockstep, type TimelineEntry } from '../../domain/timeline/timeline.ts';
 import { LOG_CARD } from '../../messages/cards/listings.ts';
 import { raceWithAbort } from '../../ports/abortable.ts';
 import type { CommandContext } from '../context/command-context.ts';
@@ -19,7 +19,6 @@ import { probeCluster, REPORT_POLICY } from '../status/probe-cluster.ts';
 
 type IncidentLogDeps = Pick<AppDeps, 'store' | 'clock' | 'log' | 'outbox' | 'reader'>;
 
-const ACTOR = 'lockstep';
 const LINES_TO_READ = 300;
 const MAX_LINES = 10;
 const MAX_LINE_LENGTH = 400;
@@ -54,11 +53,8 @@ export async function postIncidentLog(
   const evidence = formatExcerpt(log.value.lines);
   if (evidence === '' || (await hasLogEntry(deps, incident.id))) return;
   const now = deps.clock.nowMs();
-  const about = { cluster: cluster.name, run: null, incident: incident.id, member: member.name };
-  await store.appendTimeline(
-    [{ happenedAt: now, kind: 'note', ...about, actor: ACTOR, text: LOG_CARD.excerpt(member.name), evidence }],
-    now,
-  );
+  const note = buildOwnEntry(cluster.name, 'note', now, LOG_CARD.excerpt(member.name));
+  await store.appendTimeline([{ ...note, incident: incident.id, member: member.name, evidence }], now);
   deps.outbox.kick();
 }
 
@@ -83,8 +79,8 @@ async function hasLogEntry({ store }: IncidentLogDeps, incident: IncidentId): Pr
   return entries.findLastIndex(isLogEntry) > entries.findLastIndex(({ kind }) => kind === 'incident-reopened');
 }
 
-function isLogEntry({ kind, actor, run, member }: TimelineEntry): boolean {
-  return kind === 'note' && actor === ACTOR && run === null && member !== null;
+function isLogEntry(entry: TimelineEntry): boolean {
+  return entry.kind === 'note' && isByLockstep(entry) && entry.run === null && entry.member !== null;
 }
 
 function formatExcerpt(lines: readonly LogLine[]): string {

@@ -37,9 +37,11 @@ import { formatTimelineSubject } from '../../messages/cards/timeline.ts';
 import { formatRefusedActionTitle } from '../../messages/answers/refusal-titles.ts';
 import { formatFindingTitle } from '../../messages/findings/index.ts';
 import { formatRecoveryIncidentTitle } from '../../messages/incidents/lifecycle.ts';
+import type { Address } from '../../ports/chat.ts';
 import type { OpenIncidentRequest } from '../../ports/store.ts';
 import { requireCluster } from '../context/cluster-lookup.ts';
 import type { CommandContext } from '../context/command-context.ts';
+import type { AppDeps } from '../context/deps.ts';
 import { replyWithProblem, refuse } from '../context/error-replies.ts';
 import { findRoleRefusal, visibleClusters } from '../context/role-checks.ts';
 import { listCardAddresses } from '../routing/card-addresses.ts';
@@ -48,7 +50,7 @@ import { probeAndPostIncidentLog } from './incident-log.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
 
 const MAX_LISTED = 50;
-const MAX_TITLE_LENGTH = 200;
+export const MAX_TITLE_LENGTH = 200;
 
 export interface IncidentDetails {
   readonly title: string;
@@ -58,14 +60,23 @@ export interface IncidentDetails {
   readonly because?: IncidentCause;
 }
 
-/** Builds the store request that opens an incident, or joins the cluster's open one. */
+/** Builds the store request that opens an incident on behalf of the user, or joins the cluster's open one. */
 export function buildOpenIncidentRequest(
   ctx: CommandContext,
   cluster: ClusterConfig,
-  { title, severity, origin, because }: IncidentDetails,
+  details: IncidentDetails,
 ): OpenIncidentRequest {
-  const { deps } = ctx;
-  const [first, ...others] = listCardAddresses(ctx, cluster);
+  return buildIncidentRequest(ctx.deps, cluster, details, formatPerson(ctx.person), listCardAddresses(ctx, cluster));
+}
+
+/** The incident gets a card at each address, and the first one is its place. */
+export function buildIncidentRequest(
+  deps: Pick<AppDeps, 'ids' | 'clock'>,
+  cluster: ClusterConfig,
+  { title, severity, origin, because }: IncidentDetails,
+  by: string,
+  [first, ...others]: readonly [Address, ...Address[]],
+): OpenIncidentRequest {
   const { platform, channel, thread } = first;
   return {
     incident: {
@@ -75,7 +86,7 @@ export function buildOpenIncidentRequest(
       severity,
       origin,
       place: { platform, channel, thread },
-      opened: { at: deps.clock.nowMs(), by: formatPerson(ctx.person) },
+      opened: { at: deps.clock.nowMs(), by },
     },
     graceMs: REOPEN_GRACE_MS,
     ...(because === undefined ? {} : { because }),

@@ -14,16 +14,22 @@ import type { CommandContext } from '../context/command-context.ts';
  */
 export function listCardAddresses(
   { deps, address }: Pick<CommandContext, 'deps' | 'address'>,
-  { channels }: ClusterConfig,
+  cluster: ClusterConfig,
 ): readonly [Address, ...Address[]] {
-  const channelOn = (platform: Address['platform']): string | null =>
-    platform === 'console' ? null : channels[platform];
-  const clusterAddress = (platform: Address['platform']): readonly Address[] => {
-    const channel = channelOn(platform);
-    return channel === null || !deps.chats.has(platform) ? [] : [{ platform, channel, user: null, thread: null }];
-  };
-  const others = CHATS.filter((platform) => platform !== address.platform).flatMap(clusterAddress);
-  return [clusterAddress(address.platform)[0] ?? address, ...others];
+  const channels = listChannelAddresses(deps.chats, cluster);
+  const own = channels.find(({ platform }) => platform === address.platform);
+  return [own ?? address, ...channels.filter((channel) => channel !== own)];
+}
+
+/** Returns the cluster's channel on each chat platform that is in use. */
+export function listChannelAddresses(
+  chats: ReadonlyMap<Platform, unknown>,
+  { channels }: ClusterConfig,
+): readonly Address[] {
+  return CHATS.flatMap((platform) => {
+    const channel = channels[platform];
+    return channel === null || !chats.has(platform) ? [] : [{ platform, channel, user: null, thread: null }];
+  });
 }
 
 /** A service without a chat platform also has only the console adapter, but it is not standalone. */

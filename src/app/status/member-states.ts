@@ -14,7 +14,12 @@ import type { ClusterName, MemberName } from '../../domain/common/ids.ts';
 import type { ClusterObservation } from '../../domain/observation/observation.ts';
 import type { Diagnosis, MemberAssessment } from '../../domain/diagnosis/types.ts';
 import type { StateObservation } from '../../domain/run/state-observation.ts';
-import { MEMBER_STATES, type MemberState, type NewTimelineEntry } from '../../domain/timeline/timeline.ts';
+import {
+  buildOwnEntry,
+  MEMBER_STATES,
+  type MemberState,
+  type NewTimelineEntry,
+} from '../../domain/timeline/timeline.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { Store } from '../../ports/store.ts';
 import { formatMemberStateChange, formatRevisionChange } from '../../messages/probe-changes.ts';
@@ -115,22 +120,10 @@ export function memberStateEntries(
       return [];
     const cause =
       state === 'waiting' && now.withoutQuorum.includes(member) ? ({ finding: 'quorum-lost' } as const) : {};
-    return [
-      {
-        happenedAt: step?.state === state ? step.at : now.at,
-        kind: 'member-state' as const,
-        cluster,
-        run: null,
-        incident: null,
-        member,
-        actor: 'lockstep',
-        text: formatMemberStateChange(member, { state, ...cause }),
-        evidence: null,
-        state,
-        ...cause,
-        ...sinceField(step, state, before?.states[member] === undefined ? null : before.at),
-      },
-    ];
+    const at = step?.state === state ? step.at : now.at;
+    const entry = buildOwnEntry(cluster, 'member-state', at, formatMemberStateChange(member, { state, ...cause }));
+    const since = sinceField(step, state, before?.states[member] === undefined ? null : before.at);
+    return [{ ...entry, member, state, ...cause, ...since }];
   });
 }
 
@@ -157,20 +150,8 @@ export function revisionEntries(
     const [oldBuild, newBuild] = [before?.revisions[member], now.revisions[member]];
     if (before === null || oldBuild === undefined || newBuild === undefined || oldBuild.revision === newBuild.revision)
       return [];
-    return [
-      {
-        happenedAt: now.at,
-        since: before.at,
-        kind: 'revision-changed' as const,
-        cluster,
-        run: null,
-        incident: null,
-        member,
-        actor: 'lockstep',
-        text: formatRevisionChange(member, oldBuild, newBuild),
-        evidence: null,
-      },
-    ];
+    const text = formatRevisionChange(member, oldBuild, newBuild);
+    return [{ ...buildOwnEntry(cluster, 'revision-changed', now.at, text), member, since: before.at }];
   });
 }
 

@@ -24,7 +24,7 @@ import type { ClusterObservation } from '../../domain/observation/observation.ts
 import { parseLegacyFindingKey } from '../../domain/run/legacy-timeline-text.ts';
 import { STEP_TYPES } from '../../lxd/steps.ts';
 import { listStateObservations, type StateObservation } from '../../domain/run/state-observation.ts';
-import type { NewTimelineEntry } from '../../domain/timeline/timeline.ts';
+import { buildOwnEntry, type NewTimelineEntry } from '../../domain/timeline/timeline.ts';
 import { formatFindingTitle } from '../../messages/findings/index.ts';
 import { formatFindingCleared, formatImpactChange, formatProbeGap } from '../../messages/probe-changes.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
@@ -133,7 +133,8 @@ function buildImpactEntries(
 ): readonly NewTimelineEntry[] {
   if (canonicalJson(before) === canonicalJson(now)) return [];
   const says = [{ code: 'impact', ...now, isWorse: isWorseImpact(before, now) }] as const;
-  return [{ ...buildEntry(interval, 'note', formatImpactChange(now)), ...sinceField(interval), says }];
+  const entry = buildOwnEntry(interval.cluster, 'note', interval.at, formatImpactChange(now));
+  return [{ ...entry, ...sinceField(interval), says }];
 }
 
 /** Refreshes the cards of the open incident, which show the state of the cluster. */
@@ -166,7 +167,7 @@ function buildGapEntries(
 ): readonly NewTimelineEntry[] {
   if (members === null || at - members.at <= Math.max(GAP_MS, GAP_PERIODS * (watchEveryMs ?? 0))) return [];
   const text = formatProbeGap(name, at - members.at);
-  return [{ ...buildEntry({ cluster: name, at, since: null }, 'not-seen', text), since: members.at }];
+  return [{ ...buildOwnEntry(name, 'not-seen', at, text), since: members.at }];
 }
 
 /**
@@ -194,7 +195,7 @@ interface ProbeInterval {
 
 function buildAppearedEntry(interval: ProbeInterval, finding: Finding, pkg: Packaging): NewTimelineEntry {
   return {
-    ...buildEntry(interval, 'finding-appeared', formatFindingTitle(finding, pkg)),
+    ...buildOwnEntry(interval.cluster, 'finding-appeared', interval.at, formatFindingTitle(finding, pkg)),
     ...dateFinding(finding, interval),
     finding: finding.kind,
     members: finding.members,
@@ -226,7 +227,7 @@ function buildClearedEntry(
   { kind, members, title, lastSeenAt }: OpenFinding,
 ): NewTimelineEntry {
   return {
-    ...buildEntry(interval, 'finding-cleared', formatFindingCleared(title)),
+    ...buildOwnEntry(interval.cluster, 'finding-cleared', interval.at, formatFindingCleared(title)),
     ...sinceField({ since: lastSeenAt ?? interval.since }),
     ...(kind === null ? {} : { finding: kind, members }),
   };
@@ -234,24 +235,6 @@ function buildClearedEntry(
 
 function sinceField({ since }: Pick<ProbeInterval, 'since'>): { readonly since?: number } {
   return since === null ? {} : { since };
-}
-
-function buildEntry(
-  interval: ProbeInterval,
-  kind: 'finding-appeared' | 'finding-cleared' | 'not-seen' | 'note',
-  text: string,
-): NewTimelineEntry {
-  return {
-    happenedAt: interval.at,
-    kind,
-    cluster: interval.cluster,
-    run: null,
-    incident: null,
-    member: null,
-    actor: 'lockstep',
-    text,
-    evidence: null,
-  };
 }
 
 /**

@@ -6,22 +6,16 @@ import type { Alert } from '../../domain/watch/assessment.ts';
 import { getFindingTraits } from '../../domain/finding/finding-kinds.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { canonicalJson } from '../../domain/common/canonical-json.ts';
-import { requireIncidentId } from '../../domain/common/ids.ts';
 import { CHATS } from '../../domain/common/person.ts';
 import { truncate } from '../../domain/common/truncate.ts';
 import { listDownHosts } from '../../domain/diagnosis/health.ts';
 import type { Finding } from '../../domain/finding/finding.ts';
 import { formatNextCommand } from '../../domain/finding/remediation.ts';
 import { findLastCommand } from '../../domain/finding/remediation-step.ts';
-import {
-  INCIDENT_SEVERITIES,
-  REOPEN_GRACE_MS,
-  type Incident,
-  type IncidentSeverity,
-} from '../../domain/incident/incident.ts';
+import { isMoreSevere, REOPEN_GRACE_MS, type Incident, type IncidentSeverity } from '../../domain/incident/incident.ts';
 import type { WatchEvent } from '../../domain/message-params/event-payloads.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
-import type { NewTimelineEntry, TimelineEntry } from '../../domain/timeline/timeline.ts';
+import { buildOwnEntry, type NewTimelineEntry, type TimelineEntry } from '../../domain/timeline/timeline.ts';
 import type { WatchNotification } from '../../domain/watch/decide.ts';
 import { formatEvidence, formatEvidenceSource } from '../../messages/evidence.ts';
 import {
@@ -33,6 +27,8 @@ import {
   formatMembersBack,
 } from '../../messages/watch.ts';
 import type { Address } from '../../ports/chat.ts';
+import { buildIncidentRequest, MAX_TITLE_LENGTH, type IncidentDetails } from '../incident/incidents.ts';
+import { listChannelAddresses } from '../routing/card-addresses.ts';
 import { loadMemberStates } from '../status/member-states.ts';
 import { dateFinding } from '../status/record-probe.ts';
 import type { WatchDeps } from './watch-deps.ts';
@@ -40,7 +36,6 @@ import { loadPackaging } from '../status/run-history.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 
 const ACTOR = 'lockstep';
-const MAX_TITLE_LENGTH = 200;
 const MAX_EVIDENCE_LENGTH = 2_000;
 const MAX_EVIDENCE_LINES = 6;
 /** Number of recent timeline entries to search for a duplicate of a notification. */
@@ -75,12 +70,9 @@ export async function publishNotification(
 /** Returns the cluster's channels. Without any, it is the console if there is a webhook or no chat platform. */
 export function listNotificationAddresses(
   { chats, webhook }: Pick<WatchDeps, 'chats' | 'webhook'>,
-  { channels }: ClusterConfig,
+  cluster: ClusterConfig,
 ): readonly Address[] {
-  const addresses = CHATS.flatMap((platform): Address[] => {
-    const channel = channels[platform];
-    return channel === null || !chats.has(platform) ? [] : [{ platform, channel, user: null, thread: null }];
-  });
+  const addresses = listChannelAddresses(chats, cluster);
   if (addresses.length > 0 || (webhook === undefined && CHATS.some((platform) => chats.has(platform))))
     return addresses;
   return [{ platform: 'console', channel: 'console', user: null, thread: null }];
@@ -93,8 +85,14 @@ async function publishAlert(
 ): Promise<void> {
   const pkg = await loadPackaging(deps.store, cluster.name);
   const before = await deps.store.findOpenIncident(cluster.name);
-  const joined = notification.isNew ? await openIncident(deps, cluster, notification) : before;
-  const incident = joined === null ? null : await escalateIncident(deps, joined, notification);
+  const details: IncidentDetails = {
+    title: formatAlertTitle(notification, pkg),
+    severity: getIncidentSeverity(notification),
+    origin: 'watch',
+    because: { findings: notification.alerts.map(({ kind }) => kind), since: notification.badSince },
+  };
+  const joined = notification.isNew ? await openIncident(deps, cluster, details) : before;
+  const incident = joined === null ? null : await escalateIncident(deps, joined, details);
   // An incident that opens, reopens or escalates mentions people itself.
   const isUnchanged = incident !== null && incident.state === before?.state && incident.severity === before.severity;
   const interval = { at: notification.badSince, since: notification.lastGood };
@@ -123,9 +121,8 @@ async function publishAlert(
 async function openIncident(
   deps: WatchDeps,
   cluster: ClusterConfig,
-  notification: NotificationOfKind<'trouble'>,
+  details: IncidentDetails,
 ): Promise<Incident | null> {
-  const pkg = await loadPackaging(deps.store, cluster.name);
   const [primary, ...others] = listNotificationAddresses(deps, cluster);
   if (primary === undefined) {
     deps.log.warn('monitoring detected a problem, but the cluster has no channel for alerts', {
@@ -133,23 +130,9 @@ async function openIncident(
     });
     return null;
   }
-  const { platform, channel, thread } = primary;
-  const cardIn = (address: Address) => ({ id: deps.ids.messageId(), address });
-  const opened = await deps.store.openIncident({
-    incident: {
-      id: requireIncidentId(deps.ids.incidentId()),
-      cluster: cluster.name,
-      title: truncate(formatAlertTitle(notification, pkg), MAX_TITLE_LENGTH),
-      severity: getIncidentSeverity(notification),
-      origin: 'watch',
-      place: { platform, channel, thread },
-      opened: { at: deps.clock.nowMs(), by: ACTOR },
-    },
-    graceMs: REOPEN_GRACE_MS,
-    because: { findings: notification.alerts.map(({ kind }) => kind), since: notification.badSince },
-    card: cardIn(primary),
-    mirrors: others.map(cardIn),
-  });
+  const opened = await deps.store.openIncident(
+    buildIncidentRequest(deps, cluster, details, ACTOR, [primary, ...others]),
+  );
   return opened.incident;
 }
 
@@ -160,16 +143,10 @@ async function openIncident(
 async function escalateIncident(
   deps: WatchDeps,
   incident: Incident,
-  notification: NotificationOfKind<'trouble'>,
+  { title, severity }: IncidentDetails,
 ): Promise<Incident> {
-  const pkg = await loadPackaging(deps.store, incident.cluster);
-  const severity = getIncidentSeverity(notification);
-  if (INCIDENT_SEVERITIES.indexOf(severity) >= INCIDENT_SEVERITIES.indexOf(incident.severity)) return incident;
-  const change = {
-    kind: 'worsen',
-    severity,
-    why: truncate(formatAlertTitle(notification, pkg), MAX_TITLE_LENGTH),
-  } as const;
+  if (!isMoreSevere(severity, incident.severity)) return incident;
+  const change = { kind: 'worsen', severity, why: truncate(title, MAX_TITLE_LENGTH) } as const;
   const moment = { at: deps.clock.nowMs(), by: ACTOR };
   const changed = await deps.store.changeIncident({ incident: incident.id, change, attribution: moment });
   return changed.incident;
@@ -273,18 +250,7 @@ function buildEntry(
   payload: WatchEvent,
   text: string,
 ): NewTimelineEntry {
-  return {
-    happenedAt: 0,
-    kind: 'watch-said',
-    cluster: cluster.name,
-    run: null,
-    incident: incident?.id ?? null,
-    member: null,
-    actor: ACTOR,
-    text,
-    evidence: null,
-    says: [payload],
-  };
+  return { ...buildOwnEntry(cluster.name, 'watch-said', 0, text), incident: incident?.id ?? null, says: [payload] };
 }
 
 function formatEvidenceLines({ evidence }: Finding, pkg: Packaging): string | null {

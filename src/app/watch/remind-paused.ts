@@ -2,6 +2,7 @@
 import { DAY_MS, HOUR_MS } from '../../domain/time/units.ts';
 import type { WatchDeps } from './watch-deps.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
+import { buildOwnEntry } from '../../domain/timeline/timeline.ts';
 import { formatPauseReminder } from '../../messages/watch.ts';
 import { postEntry } from './publish-notification.ts';
 
@@ -19,11 +20,13 @@ export async function remindOfPausedRun(deps: WatchDeps, cluster: ClusterConfig)
   if (Math.abs(now - (sent.at(-1) ?? pause).recordedAt) < (INTERVALS_MS[sent.length] ?? DAY_MS)) return;
   const text = formatPauseReminder(cluster.name, run, Math.max(0, now - pause.recordedAt));
   const says = [{ code: 'warning', advises: `runs ${run.id}`, mentions: true }] as const;
-  const about = { cluster: cluster.name, run: run.id, incident: run.incident, member: null };
-  const entries = await store.appendTimeline(
-    [{ ...about, happenedAt: now, kind: 'watch-said', actor: 'lockstep', text, evidence: null, says }],
-    now,
-  );
+  const reminder = {
+    ...buildOwnEntry(cluster.name, 'watch-said', now, text),
+    run: run.id,
+    incident: run.incident,
+    says,
+  };
+  const entries = await store.appendTimeline([reminder], now);
   for (const entry of entries) await postEntry(deps, cluster, entry);
   deps.outbox.kick();
 }

@@ -134,6 +134,26 @@ export interface TimelineEntry extends NewTimelineEntry {
   readonly previousHash: string;
 }
 
+/** Builds an entry in which Lockstep itself reports on a cluster. It names no run, incident or member. */
+export function buildOwnEntry(
+  cluster: ClusterName,
+  kind: TimelineKind,
+  happenedAt: number,
+  text: string,
+): NewTimelineEntry {
+  return {
+    happenedAt,
+    kind,
+    cluster,
+    run: null,
+    incident: null,
+    member: null,
+    actor: 'lockstep',
+    text,
+    evidence: null,
+  };
+}
+
 export function isByLockstep({ actor }: Pick<NewTimelineEntry, 'actor'>): boolean {
   return actor === 'lockstep';
 }
