@@ -138,28 +138,16 @@ function findingBlocks(
 ): readonly Block[] {
   const [why = '', ...more] = splitSentences(formatFindingCause(finding, pkg));
   const yaml = formatMissingMembersYaml(finding);
+  const evidence = finding.evidence.map((one) => evidenceLine(one, pkg));
+  const missing = finding.extensionsMissing;
   return [
     text(why),
     ...(more.length === 0 ? [] : [text(more.join(' '))]),
     ...nextStep,
     ...(yaml === null ? [] : [verbatim(yaml, EXPLANATION_CARD.membersYaml())]),
     ...(finding.members.length === 0 ? [] : [note(EXPLANATION_CARD.members(listAll(finding.members)))]),
-    ...evidenceBlocks(cluster, finding.evidence, depth.evidence, pkg),
-    ...missingExtensionBlocks(cluster, finding.extensionsMissing, depth.names, pkg),
-  ];
-}
-
-function evidenceBlocks(
-  cluster: string,
-  evidence: readonly Evidence[],
-  limit: number,
-  pkg: Packaging,
-): readonly Block[] {
-  if (evidence.length === 0) return [];
-  const shown = evidence.slice(0, limit);
-  return [
-    code(shown.map((one) => evidenceLine(one, pkg)).join('\n'), EXPLANATION_CARD.evidence()),
-    ...truncationNote(cluster, evidence.length - shown.length, 'line'),
+    ...excerptBlocks(cluster, evidence, 'line', depth.evidence, EXPLANATION_CARD.evidence()),
+    ...excerptBlocks(cluster, missing, 'name', depth.names, EXPLANATION_CARD.missingExtensions(missing.length, pkg)),
   ];
 }
 
@@ -168,20 +156,17 @@ function evidenceLine(evidence: Evidence, pkg: Packaging): string {
   return `${evidence.member} [${formatEvidenceSource(evidence, pkg)}${at}] ${formatEvidence(evidence, pkg)}`;
 }
 
-function missingExtensionBlocks(
+/** Builds a code block of the first items, and a note that counts the others. */
+function excerptBlocks(
   cluster: string,
-  names: readonly string[],
+  items: readonly string[],
+  noun: 'line' | 'name',
   limit: number,
-  pkg: Packaging,
+  title: string,
 ): readonly Block[] {
-  if (names.length === 0) return [];
-  const shown = names.slice(0, limit);
+  if (items.length === 0) return [];
   return [
-    code(shown.join(', '), EXPLANATION_CARD.missingExtensions(names.length, pkg)),
-    ...truncationNote(cluster, names.length - shown.length, 'name'),
+    code(items.slice(0, limit).join(noun === 'line' ? '\n' : ', '), title),
+    ...(items.length > limit ? [note(EXPLANATION_CARD.more(items.length - limit, noun, cluster))] : []),
   ];
-}
-
-function truncationNote(cluster: string, more: number, noun: 'line' | 'name'): readonly Block[] {
-  return more <= 0 ? [] : [note(EXPLANATION_CARD.more(more, noun, cluster))];
 }

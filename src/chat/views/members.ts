@@ -3,9 +3,9 @@
  */
 import type { DaemonStateData } from '../../domain/json-output.ts';
 import type { MemberAssessment } from '../../domain/diagnosis/types.ts';
-import { parseReleaseVersion } from '../../domain/observation/release.ts';
+import { groupBy } from '../../domain/common/group-by.ts';
 import { DAEMON_LABELS } from '../../messages/cards/values.ts';
-import { plural } from '../../text/grammar.ts';
+import { plural, shortVersion } from '../../text/grammar.ts';
 import { MEMBER_TABLE } from '../../messages/cards/status.ts';
 
 /** Maximum number of rows. If there are more groups, the last row summarizes the rest. */
@@ -29,35 +29,21 @@ export function memberRows(
 ): readonly (readonly string[])[] {
   const answered = members.filter(({ reachable }) => reachable);
   const releasesDiffer = new Set(answered.map(formatRelease)).size > 1;
-  const groups = new Map<string, MemberAssessment[]>();
-  for (const member of members) {
-    const state = formatState(member, labels);
-    const key = [state, formatExtensionCounts(member), releasesDiffer ? formatRelease(member) : ''].join('\n');
-    groups.set(key, [...(groups.get(key) ?? []), member]);
-  }
-  const rows = [...groups.values()].toSorted((a, b) => getRank(a[0]) - getRank(b[0]));
+  const describe = (member: MemberAssessment): readonly string[] => [
+    formatState(member, labels),
+    formatExtensionCounts(member),
+    ...(releasesDiffer ? [formatRelease(member)] : []),
+  ];
+  const buildRow = (group: readonly MemberAssessment[]): readonly string[] => {
+    const [first] = group;
+    if (first === undefined) return [];
+    return [formatGroupNames(group, members), ...(first.reachable ? describe(first) : [formatState(first, labels)])];
+  };
+  const groups = groupBy(members, (member) => describe(member).join('\n'));
+  const rows = groups.toSorted((a, b) => getRank(a[0]) - getRank(b[0]));
   const shown = rows.length > MAX_ROWS ? rows.slice(0, MAX_ROWS - 1) : rows;
   const rest = rows.slice(shown.length).flat();
-  return [
-    ...shown.map((group) => buildRow(group, members, { releasesDiffer, labels })),
-    ...(rest.length === 0 ? [] : [MEMBER_TABLE.others(rest.length)]),
-  ];
-}
-
-function buildRow(
-  group: readonly MemberAssessment[],
-  all: readonly MemberAssessment[],
-  { releasesDiffer, labels }: { readonly releasesDiffer: boolean; readonly labels: ReadonlyMap<string, string> },
-): readonly string[] {
-  const [first] = group;
-  if (first === undefined) return [];
-  if (!first.reachable) return [formatGroupNames(group, all), formatState(first, labels)];
-  return [
-    formatGroupNames(group, all),
-    formatState(first, labels),
-    formatExtensionCounts(first),
-    ...(releasesDiffer ? [formatRelease(first)] : []),
-  ];
+  return [...shown.map(buildRow), ...(rest.length === 0 ? [] : [MEMBER_TABLE.others(rest.length)])];
 }
 
 function formatState({ member, reachable, phase }: MemberAssessment, labels: ReadonlyMap<string, string>): string {
@@ -73,7 +59,7 @@ function getRank(member: MemberAssessment | undefined): number {
 }
 
 function formatRelease({ version }: MemberAssessment): string {
-  return version === null ? '?' : (parseReleaseVersion(version) ?? version);
+  return version === null ? '?' : shortVersion(version);
 }
 
 /** Formats the API extension count of the installed LXD, and the count in the cluster database if it differs. */

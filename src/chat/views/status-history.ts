@@ -32,48 +32,31 @@ export function historyMessage({ cluster, ms, entries, history }: HistoryView): 
 function entryBlocks(cluster: string, entries: readonly TimelineEntry[]): readonly Block[] {
   const listed = orderTimeline(entries).filter(({ entry }) => entry.kind !== 'revision-changed');
   if (listed.length === 0) return [note(HISTORY_CARD.noEntries())];
-  const omitted = listed.length - MAX_ENTRIES;
-  return [
-    table(
-      HISTORY_CARD.entryColumns(),
-      listed
-        .slice(-MAX_ENTRIES)
-        .map(({ entry }) => [shortTime(entry.happenedAt), truncate(entry.text, MAX_ENTRY_LENGTH)]),
-    ),
-    ...(omitted > 0 ? [note(formatEarlierEntries(omitted, cluster))] : []),
-  ];
+  const rows = listed.map(({ entry }) => [shortTime(entry.happenedAt), truncate(entry.text, MAX_ENTRY_LENGTH)]);
+  return lastRowsBlocks(HISTORY_CARD.entryColumns(), rows, MAX_ENTRIES, (more) => formatEarlierEntries(more, cluster));
 }
 
 const MAX_OUTAGES = 10;
 const MAX_REVISIONS = 20;
 
 function historyBlocks(history: AvailabilityHistory): readonly Block[] {
-  const { outages, revisions } = history;
+  const outages = history.outages.map(({ from, to }) => [shortTime(from), shortTime(to), formatDuration(to - from)]);
+  const revisions = history.revisions.map((entry) => [shortTime(entry.happenedAt), entry.text]);
   return [
     text(formatAvailability(history)),
-    ...(outages.length === 0
-      ? []
-      : [
-          table(
-            HISTORY_CARD.outageColumns(),
-            outages
-              .slice(-MAX_OUTAGES)
-              .map(({ from, to }) => [shortTime(from), shortTime(to), formatDuration(to - from)]),
-          ),
-        ]),
-    ...truncationNote(outages.length - MAX_OUTAGES, HISTORY_CARD.moreOutages),
-    ...(revisions.length === 0
-      ? [note(HISTORY_CARD.noRevisions())]
-      : [
-          table(
-            HISTORY_CARD.revisionColumns(),
-            revisions.slice(-MAX_REVISIONS).map((entry) => [shortTime(entry.happenedAt), entry.text]),
-          ),
-        ]),
-    ...truncationNote(revisions.length - MAX_REVISIONS, HISTORY_CARD.moreRevisions),
+    ...lastRowsBlocks(HISTORY_CARD.outageColumns(), outages, MAX_OUTAGES, HISTORY_CARD.moreOutages),
+    ...lastRowsBlocks(HISTORY_CARD.revisionColumns(), revisions, MAX_REVISIONS, HISTORY_CARD.moreRevisions),
+    ...(revisions.length === 0 ? [note(HISTORY_CARD.noRevisions())] : []),
   ];
 }
 
-function truncationNote(more: number, format: (count: number) => string): readonly Block[] {
-  return more <= 0 ? [] : [note(format(more))];
+/** Builds a table of the last rows, and a note that counts the earlier ones. */
+function lastRowsBlocks(
+  columns: readonly string[],
+  rows: readonly (readonly string[])[],
+  limit: number,
+  formatMore: (count: number) => string,
+): readonly Block[] {
+  if (rows.length === 0) return [];
+  return [table(columns, rows.slice(-limit)), ...(rows.length > limit ? [note(formatMore(rows.length - limit))] : [])];
 }

@@ -9,9 +9,10 @@
 import type { FindingKind } from '../finding/finding-kinds.ts';
 import type { IncidentId } from '../common/ids.ts';
 import { DAY_MS } from '../time/units.ts';
-import { getReportedState, type MemberState, type TimelineEntry } from '../timeline/timeline.ts';
+import { getReportedState, type TimelineEntry } from '../timeline/timeline.ts';
 import { hasImpact, NO_IMPACT } from '../message-params/impact.ts';
 import { findImpact } from './incident-impact.ts';
+import { isDownState } from './swimlanes.ts';
 import { isAdvisory } from '../watch/assessment.ts';
 
 /** What the caller that opens an incident knows about its cause. */
@@ -36,13 +37,6 @@ export interface IncidentOpening {
  */
 export const MAX_LEAD_UP_MS = DAY_MS;
 const MAX_LEAD_UP_ENTRIES = 200;
-const DOWN_STATES: ReadonlySet<MemberState> = new Set([
-  'waiting',
-  'crash-looping',
-  'stopped',
-  'patched',
-  'unreachable',
-]);
 
 /**
  * Returns the sequence numbers of the timeline entries that led up to the incident, oldest first. `entries` must be the
@@ -117,7 +111,7 @@ function applyEntry(
   const { kind, member, finding, members = [] } = entry;
   const state = getReportedState(entry);
   if (state !== null) {
-    if (DOWN_STATES.has(state)) active.set(`member ${member}`, entry);
+    if (isDownState(state)) active.set(`member ${member}`, entry);
     else active.delete(`member ${member}`);
   }
   // A finding about a member that was removed never clears.

@@ -125,23 +125,13 @@ export interface Outage extends TimeRange, ObservedEnds {
  * full outage, or the reverse.
  */
 export function findOutages(lanes: readonly Swimlane[]): readonly Outage[] {
-  const result: Outage[] = [];
-  for (const { out, known, ...slice } of sweep(lanes)) {
-    if (out === 0) continue;
-    const whole = out === known;
-    const previous = result.at(-1);
-    if (previous !== undefined && previous.to === slice.from && previous.whole === whole)
-      result[result.length - 1] = extend(previous, slice);
-    else result.push({ ...slice, whole });
-  }
-  return result;
+  const slices = sweep(lanes).flatMap(({ out, known, ...slice }) =>
+    out === 0 ? [] : [{ ...slice, whole: out === known }],
+  );
+  return mergeAdjacent(slices, (one, next) => one.whole === next.whole);
 }
 
 type Period = Omit<Outage, 'whole'>;
-
-function extend<T extends Period>(period: T, { to, until, isEndObserved }: Period): T {
-  return { ...period, to, until, isEndObserved };
-}
 
 interface Slice extends Period {
   readonly out: number;
@@ -217,11 +207,16 @@ export function measureGaps(gaps: readonly TimeRange[], range: TimeRange): numbe
 }
 
 /** Merges adjacent ranges, so that the uncertainty at their boundary is not counted. */
-function mergeAdjacent(ranges: readonly Period[]): readonly Period[] {
-  const result: Period[] = [];
+function mergeAdjacent<T extends Period>(
+  ranges: readonly T[],
+  isAlike: (one: T, next: T) => boolean = () => true,
+): readonly T[] {
+  const result: T[] = [];
   for (const range of ranges) {
     const previous = result.at(-1);
-    if (previous?.to === range.from) result[result.length - 1] = extend(previous, range);
+    const { from, to, until, isEndObserved } = range;
+    if (previous?.to === from && isAlike(previous, range))
+      result[result.length - 1] = { ...previous, to, until, isEndObserved };
     else result.push(range);
   }
   return result;

@@ -2,6 +2,8 @@
  * Lists a cluster's instances. LXD's database says which instances exist, and each member's process table says which
  * of them run, so the states are current even while LXD is down.
  */
+import { fromProcessName } from '../cluster/instances.ts';
+import type { InstanceRef } from '../observation/maintenance-facts.ts';
 import type { ClusterObservation } from '../observation/observation.ts';
 import type { InstanceRecord } from './records.ts';
 
@@ -55,7 +57,7 @@ function mergeWithProcesses(
   const recorded = new Map(records.map((record) => [formatKey(record), record]));
   const running = members.flatMap(({ member, facts }) =>
     [...new Set(facts?.instances?.running.map(({ name }) => name))].map((process): ListedInstance => {
-      const id = parseProcessName(process);
+      const id = fromProcessName(process);
       const { type = null, lastRecorded = null } = recorded.get(formatKey(id)) ?? {};
       return { member, ...id, type, state: 'running', lastRecorded };
     }),
@@ -68,16 +70,8 @@ function mergeWithProcesses(
   return [...running, ...others];
 }
 
-type InstanceId = Pick<InstanceRecord, 'project' | 'name'>;
-
-function formatKey({ project, name }: InstanceId): string {
+function formatKey({ project, name }: InstanceRef): string {
   return `${project}/${name}`;
-}
-
-/** Outside the default project, LXD names the process `PROJECT_NAME`. An instance's name has no underscore. */
-function parseProcessName(process: string): InstanceId {
-  const at = process.lastIndexOf('_');
-  return { project: at < 0 ? 'default' : process.slice(0, at), name: process.slice(at + 1) };
 }
 
 function matches(instance: ListedInstance, { member, project, name, state }: InstanceFilter): boolean {

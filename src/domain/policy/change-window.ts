@@ -3,13 +3,15 @@
  * `days` are the days on which the window opens, so `fri 22:00–02:00` is still open on Saturday at 01:00.
  */
 import type { ChangeWindow, Weekday } from '../observation/cluster-config.ts';
+import { getUtcOffset } from '../time/time-zone.ts';
 import { MINUTE_MS } from '../time/units.ts';
 
 const WEEK: readonly Weekday[] = ['sun', 'mon', 'tue', 'wed', 'thu', 'fri', 'sat'];
 const MINUTES_PER_DAY = 24 * 60;
 
 interface LocalTime {
-  readonly day: Weekday;
+  /** The index in `WEEK`. */
+  readonly day: number;
   readonly minute: number;
 }
 
@@ -21,8 +23,9 @@ export function isWithinWindow(window: ChangeWindow, atMs: number): boolean {
   const { day, minute } = toLocalTime(window.timezone, atMs);
   const from = parseTimeOfDay(window.from);
   const length = (parseTimeOfDay(window.to) - from + MINUTES_PER_DAY) % MINUTES_PER_DAY || MINUTES_PER_DAY;
-  const today = window.days.includes(day) && minute >= from && minute < from + length;
-  const sinceYesterday = window.days.includes(dayBefore(day)) && minute + MINUTES_PER_DAY < from + length;
+  const opensOn = (index: number): boolean => window.days.some((name) => name === WEEK.at(index));
+  const today = opensOn(day) && minute >= from && minute < from + length;
+  const sinceYesterday = opensOn(day - 1) && minute + MINUTES_PER_DAY < from + length;
   return today || sinceYesterday;
 }
 
@@ -45,25 +48,11 @@ export function findNextOpening(window: ChangeWindow, now: number): number | nul
 }
 
 function toLocalTime(timezone: string, atMs: number): LocalTime {
-  const format = new Intl.DateTimeFormat('en-GB', {
-    timeZone: timezone,
-    weekday: 'short',
-    hour: '2-digit',
-    minute: '2-digit',
-    hourCycle: 'h23',
-  });
-  const parts = new Map(format.formatToParts(atMs).map((part) => [part.type, part.value]));
-  const weekday = parts.get('weekday')?.toLowerCase() ?? '';
-  const day = WEEK.find((name) => weekday.startsWith(name));
-  if (day === undefined) throw new Error(`cannot parse weekday ${JSON.stringify(weekday)}`);
-  return { day, minute: Number(parts.get('hour')) * 60 + Number(parts.get('minute')) };
+  const local = new Date(atMs + getUtcOffset({ name: timezone }, atMs));
+  return { day: local.getUTCDay(), minute: local.getUTCHours() * 60 + local.getUTCMinutes() };
 }
 
 function parseTimeOfDay(text: string): number {
   const [hours, minutes] = text.split(':');
   return Number(hours) * 60 + Number(minutes);
-}
-
-function dayBefore(day: Weekday): Weekday {
-  return WEEK[(WEEK.indexOf(day) + WEEK.length - 1) % WEEK.length] ?? day;
 }

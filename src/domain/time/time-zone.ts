@@ -68,7 +68,7 @@ function isTimeZone(timeZone: string): boolean {
 }
 
 /** Returns the zone's UTC offset in ms at the given time. */
-export function getUtcOffset({ name }: TimeZone, at: number): number {
+export function getUtcOffset({ name }: Pick<TimeZone, 'name'>, at: number): number {
   const parts = new Intl.DateTimeFormat('en-US', { timeZone: name, timeZoneName: 'longOffset' }).formatToParts(at);
   const offset = parts.find(({ type }) => type === 'timeZoneName')?.value ?? '';
   const [, sign = '+', hours = 0, minutes = 0] = /([+-])(\d\d):(\d\d)/.exec(offset) ?? [];

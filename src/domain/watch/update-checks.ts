@@ -3,6 +3,7 @@
  * and architecture are queried in turn, one at a time. They normally get the same answer, and rotating ensures that an
  * update is still noticed if one member cannot reach the snap store or is left out of a progressive release.
  */
+import { groupBy } from '../common/group-by.ts';
 import type { MemberName } from '../common/ids.ts';
 import type { ClusterObservation, SnapFacts } from '../observation/observation.ts';
 import type { AvailableUpdate, UpdateCheckResult } from '../observation/snap-updates.ts';
@@ -38,17 +39,13 @@ export interface TrackingMember {
 
 /** Groups the members that can be checked for updates by channel and architecture, in configuration order. */
 export function groupByChannel({ members }: ClusterObservation): readonly (readonly TrackingMember[])[] {
-  const groups = new Map<string, TrackingMember[]>();
-  for (const { member, reach, facts } of members) {
+  const candidates = members.flatMap(({ member, reach, facts }): readonly TrackingMember[] => {
     const snap = facts?.snap ?? null;
-    if (reach.kind !== 'answered' || facts === null || snap === null || snap.disabled || snap.broken) continue;
+    if (reach.kind !== 'answered' || facts === null || snap === null || snap.disabled || snap.broken) return [];
     const { tracking } = snap;
-    if (tracking === null) continue;
-    const key = JSON.stringify([tracking, facts.architecture]);
-    const group = groups.get(key) ?? [];
-    groups.set(key, [...group, { member, architecture: facts.architecture, snap: { ...snap, tracking } }]);
-  }
-  return [...groups.values()];
+    return tracking === null ? [] : [{ member, architecture: facts.architecture, snap: { ...snap, tracking } }];
+  });
+  return groupBy(candidates, ({ snap, architecture }) => JSON.stringify([snap.tracking, architecture]));
 }
 
 /** Returns the member's last update check, or null if there is none or its channel or revision has changed since. */
