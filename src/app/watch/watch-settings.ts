@@ -12,26 +12,21 @@ import type { Store } from '../../ports/store.ts';
 import { isStandaloneConsole } from '../routing/card-addresses.ts';
 import type { WatchDeps } from './watch-deps.ts';
 
-export interface WatchSetting {
-  /** Whether a user turned monitoring on or off, or null to follow the configuration. */
-  readonly on: boolean | null;
-  /** Start of a mute that was set in advance, in ms since the epoch. */
-  readonly mutedFrom?: number | undefined;
-  /** End of the mute, in ms since the epoch. */
-  readonly mutedUntil: number | null;
-  /** Description of the user who last changed the setting. */
-  readonly by: string | null;
-}
-
 /** Probe period if a user turned on monitoring for a cluster that has no configured period. */
 const DEFAULT_PERIOD_MS = 60_000;
 
 const SETTING = z.object({
+  /** Whether a user turned monitoring on or off, or null to follow the configuration. */
   on: z.boolean().nullable().catch(null),
+  /** Start of a mute that was set in advance, in ms since the epoch. */
   mutedFrom: z.number().optional().catch(undefined),
+  /** End of the mute, in ms since the epoch. */
   mutedUntil: z.number().nullable().catch(null),
+  /** Description of the user who last changed the setting. */
   by: z.string().nullable().catch(null),
 });
+
+export type WatchSetting = Readonly<z.infer<typeof SETTING>>;
 
 const NO_OVERRIDE: WatchSetting = { on: null, mutedUntil: null, by: null };
 

@@ -41,17 +41,20 @@ interface IncidentLocation {
   readonly thread: string | null;
 }
 
-export interface Incident {
+export interface NewIncident {
   readonly id: IncidentId;
   readonly cluster: ClusterName;
   readonly title: string;
   readonly severity: IncidentSeverity;
-  readonly state: IncidentState;
-  /** Display name of the incident lead, or null if there is none. */
-  readonly lead: string | null;
   readonly origin: IncidentOrigin;
   readonly place: IncidentLocation;
   readonly opened: Attribution;
+}
+
+export interface Incident extends NewIncident {
+  readonly state: IncidentState;
+  /** Display name of the incident lead, or null if there is none. */
+  readonly lead: string | null;
   readonly acknowledged: Attribution | null;
   readonly mitigated: Attribution | null;
   readonly resolved: Attribution | null;
@@ -61,16 +64,6 @@ export interface Incident {
   readonly summary: string | null;
   /** Linked runs, oldest first. */
   readonly runs: readonly RunId[];
-}
-
-export interface NewIncident {
-  readonly id: IncidentId;
-  readonly cluster: ClusterName;
-  readonly title: string;
-  readonly severity: IncidentSeverity;
-  readonly origin: IncidentOrigin;
-  readonly place: IncidentLocation;
-  readonly opened: Attribution;
 }
 
 export function createIncident(input: NewIncident): Incident {

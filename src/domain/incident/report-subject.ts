@@ -5,16 +5,11 @@
  */
 import type { Incident } from './incident.ts';
 import type { Run } from '../run/run.ts';
+import type { ChainLink } from '../timeline/timeline-chain.ts';
 import { orderTimeline, type OrderedEntry } from '../timeline/timeline-order.ts';
 import { getReportedState, type TimelineEntry } from '../timeline/timeline.ts';
 
 export type ReportSubjectKind = 'incident' | 'run' | 'cluster' | 'everything';
-
-/** The last entry of the timeline's hash chain. */
-interface ChainHead {
-  readonly sequence: number;
-  readonly hash: string;
-}
 
 export interface ReportSubjectInput {
   readonly kind: ReportSubjectKind;
@@ -34,7 +29,7 @@ export interface ReportSubjectInput {
   readonly runs: readonly Run[];
   readonly incident: Incident | null;
   /** The head of the timeline's whole hash chain at export time. Null if the timeline is empty. */
-  readonly head: ChainHead | null;
+  readonly head: ChainLink | null;
   /**
    * The timeline entries that report member states or gaps between probes in the exported clusters, in any order. They
    * may include entries that are not in `entries`.
