@@ -11,7 +11,6 @@ import {
 import {
   INCIDENT_STATES,
   buildIncidentEntry,
-  isIncidentResolved,
   isWithinReopenGrace,
   createIncident,
   buildOpenedEntry,
@@ -118,10 +117,6 @@ describe('an incident', () => {
       summary: null,
       runs: [],
     });
-  });
-
-  test('is over only when it is resolved', () => {
-    expect(INCIDENT_STATES.filter((state) => isIncidentResolved({ state }))).toEqual(['resolved']);
   });
 
   test('can be reopened for 30 minutes after it was resolved', () => {

@@ -30,18 +30,10 @@ interface RunButtonMatch {
 }
 
 /** `text` is the user's input if the button prompts for text. */
-export async function handleButtonClick(ctx: CommandContext, token: string, text: string | null = null): Promise<void> {
+export async function handleButtonClick(ctx: CommandContext, token: string, text: string | null): Promise<void> {
   await expireOverdueRuns(ctx);
   const match = await findRunButton(ctx, token);
-  if (match === null) {
-    const incidentMatch = await matchIncidentButton(ctx, token);
-    if (incidentMatch !== null) return dispatchIncidentButton(ctx, incidentMatch, text);
-    return replyWithProblem(ctx, {
-      code: 'bad-argument',
-      text: formatInvalidButton(),
-      next: unprefixedCommand('runs'),
-    });
-  }
+  if (match === null) return handleIncidentButton(ctx, token, text);
   const { run, action } = match;
   if (match.used) {
     return refuse(ctx, NO_ACTION_TITLE, {
@@ -50,7 +42,7 @@ export async function handleButtonClick(ctx: CommandContext, token: string, text
       next: lxdCommand(`runs ${run.id}`),
     });
   }
-  await dispatchRunButton(ctx, run, action, { tokenHash: hashToken(token), text });
+  await dispatchRunButton(ctx, run, action, hashToken(token), text);
 }
 
 async function findRunButton(ctx: CommandContext, token: string): Promise<RunButtonMatch | null> {
@@ -67,22 +59,19 @@ async function findRunButton(ctx: CommandContext, token: string): Promise<RunBut
   return null;
 }
 
-interface IncidentButtonMatch {
-  readonly incident: Incident;
-  readonly button: IncidentButton;
-}
-
-async function matchIncidentButton(ctx: CommandContext, token: string): Promise<IncidentButtonMatch | null> {
+/** Handles a token that belongs to no run. If no incident shows its button either, the user is told so. */
+async function handleIncidentButton(ctx: CommandContext, token: string, text: string | null): Promise<void> {
   for (const incident of await listVisibleIncidents(ctx)) {
     const button = findIncidentButton(ctx.deps.tokenKey, incident, token);
-    if (button !== undefined) return { incident, button };
+    if (button !== undefined) return dispatchIncidentButton(ctx, incident, button, text);
   }
-  return null;
+  await replyWithProblem(ctx, { code: 'bad-argument', text: formatInvalidButton(), next: unprefixedCommand('runs') });
 }
 
 function dispatchIncidentButton(
   ctx: CommandContext,
-  { incident, button }: IncidentButtonMatch,
+  incident: Incident,
+  button: IncidentButton,
   text: string | null,
 ): Promise<void> {
   switch (button) {
@@ -99,16 +88,12 @@ function dispatchIncidentButton(
   }
 }
 
-interface ClickInput {
-  readonly tokenHash: string;
-  readonly text: string | null;
-}
-
 function dispatchRunButton(
   ctx: CommandContext,
   run: Run,
   action: ButtonAction,
-  { tokenHash, text }: ClickInput,
+  tokenHash: string,
+  text: string | null,
 ): Promise<void> {
   switch (action.kind) {
     case 'approve':

@@ -89,8 +89,9 @@ export function createInbound(deps: AppDeps, commands: readonly Command[]): Hand
         await addChatNote(ctx, inbound.body.note);
         return outcome('handled');
       }
-      if (!(await enforceRateLimit(ctx, commands, inbound.body, rateLimiter))) return outcome('handled');
-      const background = await handleCommand(ctx, commands, inbound.body);
+      const parsed = parseCommand(ctx, commands, inbound.body);
+      if (!(await enforceRateLimit(ctx, inbound.body, parsed, rateLimiter))) return outcome('handled');
+      const background = await handleCommand(ctx, parsed);
       return outcome('handled', background);
     } catch (error) {
       await reportException(ctx, error);
@@ -133,23 +134,21 @@ async function handleWithFullDisk(
   diskError: StoreError,
 ): Promise<void> {
   const parsed = isCommand(body) ? parseCommand(ctx, commands, body) : null;
-  const role = parsed?.ok === true ? parsed.value.command.role : 'operate';
-  if (!isCommand(body) || (role !== null && role !== 'view')) throw diskError;
-  await handleCommand(ctx, commands, body);
+  if (parsed?.ok !== true) throw diskError;
+  const { role } = parsed.value.command;
+  if (role !== null && role !== 'view') throw diskError;
+  await handleCommand(ctx, parsed);
   await replyWithProblem(ctx, diskError.problem);
 }
 
 type CommandBody = Extract<Inbound['body'], { kind: 'line' | 'fields' }>;
+type ParseResult = ReturnType<typeof parseLine>;
 
 function isCommand(body: Inbound['body']): body is CommandBody {
   return body.kind === 'line' || body.kind === 'fields';
 }
 
-function parseCommand(
-  ctx: CommandContext,
-  commands: readonly Command[],
-  body: CommandBody,
-): ReturnType<typeof parseLine> {
+function parseCommand(ctx: CommandContext, commands: readonly Command[], body: CommandBody): ParseResult {
   // Parse against only the clusters that the user may view, so that suggestions do not leak the names of other
   // clusters.
   const clusters = visibleClusters(ctx.person, ctx.deps.clusters);
@@ -163,19 +162,17 @@ function parseCommand(
 /** Applies the rate limit. Unparsable input counts too, because it also produces a reply. */
 async function enforceRateLimit(
   ctx: CommandContext,
-  commands: readonly Command[],
   body: CommandBody,
+  parsed: ParseResult,
   rateLimiter: RateLimiter,
 ): Promise<boolean> {
-  const parsed = parseCommand(ctx, commands, body);
   const commandText = body.kind === 'fields' ? body.command : body.text;
   const rateLimit = rateLimiter(ctx.person, parsed.ok ? parsed.value.command.name : commandText);
   if (rateLimit.kind === 'over') await replyWithProblem(ctx, rateLimitProblem(rateLimit.waitMs));
   return rateLimit.kind === 'admitted';
 }
 
-async function handleCommand(ctx: CommandContext, commands: readonly Command[], body: CommandBody): Promise<boolean> {
-  const parsed = parseCommand(ctx, commands, body);
+async function handleCommand(ctx: CommandContext, parsed: ParseResult): Promise<boolean> {
   if (!parsed.ok) {
     await replyWithProblem(ctx, parsed.error);
     return false;

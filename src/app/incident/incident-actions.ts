@@ -2,7 +2,7 @@
 import type { Action } from '../../chat/message.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { INCIDENT_TRANSITIONS } from '../../domain/incident/incident-machine.ts';
-import { isIncidentResolved, type Incident } from '../../domain/incident/incident.ts';
+import type { Incident } from '../../domain/incident/incident.ts';
 import { buildResolveDialog } from '../../messages/answers/incidents.ts';
 import { deriveToken } from '../button-tokens/action-token.ts';
 
@@ -32,7 +32,7 @@ export function deriveIncidentToken(key: string, { id, reopens }: Incident, butt
 }
 
 function isAvailable(button: IncidentButton, incident: Incident): boolean {
-  if (button === 'recover') return !isIncidentResolved(incident) && incident.state !== 'mitigated';
+  if (button === 'recover') return incident.state !== 'resolved' && incident.state !== 'mitigated';
   return INCIDENT_TRANSITIONS[button].includes(incident.state);
 }
 

@@ -33,7 +33,7 @@ export async function postIncidentLog(
   deps: IncidentLogDeps,
   cluster: ClusterConfig,
   diagnosis: Diagnosis,
-  signal: AbortSignal = new AbortController().signal,
+  signal: AbortSignal,
 ): Promise<void> {
   const { store, reader } = deps;
   const name = findFailingMember(diagnosis);

@@ -248,7 +248,9 @@ export async function addIncidentNote(ctx: CommandContext, incident: Incident, n
     ],
     now,
   );
-  await confirmNote(ctx, incident, entry, note.severity ?? null);
+  deps.outbox.kick();
+  const summary = formatNoteAdded(formatTimelineSubject('incident', incident.id), entry?.sequence ?? null);
+  await setSeverityAndReply(ctx, summary, incident, note.severity ?? null);
 }
 
 /** Whether the entry is in the incident's timeline, which includes the entries that led up to the incident. */
@@ -259,21 +261,6 @@ async function belongsToIncident(
 ): Promise<boolean> {
   if (incident === id) return true;
   return (await deps.store.listTimeline({ incident: id })).some((entry) => entry.sequence === sequence);
-}
-
-async function confirmNote(
-  ctx: CommandContext,
-  incident: Incident,
-  entry: TimelineEntry | undefined,
-  severity: IncidentSeverity | null,
-): Promise<void> {
-  ctx.deps.outbox.kick();
-  await setSeverityAndReply(
-    ctx,
-    formatNoteAdded(formatTimelineSubject('incident', incident.id), entry?.sequence ?? null),
-    incident,
-    severity,
-  );
 }
 
 export async function listIncidents(
@@ -299,10 +286,7 @@ async function replyWithIncident(
   location: readonly Part[] = [],
 ): Promise<void> {
   const run = await ctx.deps.store.findActiveRun(incident.cluster);
-  const message = incidentAnswer(summary, incident, {
-    location,
-    run,
-  });
+  const message = incidentAnswer(summary, incident, location, run);
   await ctx.replyPrivately({ message, data: incidentData(incident) });
 }
 

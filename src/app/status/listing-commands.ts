@@ -29,7 +29,7 @@ import { selectClusters } from '../context/cluster-lookup.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import { inspectCluster, type ClusterInspection } from './inspect-cluster.ts';
 import { buildTextFile, formatLogsCommand, requireReader } from './logs-command.ts';
-import { getPackaging } from '../../domain/observation/packaging.ts';
+import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
 
 interface Card {
   readonly message: Message;
@@ -37,7 +37,7 @@ interface Card {
 }
 
 export function showMembers(ctx: CommandContext, name: string | null): Promise<void> {
-  return postCards(ctx, name, (inspection) => {
+  return postCards(ctx, name, (inspection, pkg) => {
     const { cluster, observation, diagnosis } = inspection;
     const { rows } = diagnosis;
     const view = {
@@ -47,18 +47,17 @@ export function showMembers(ctx: CommandContext, name: string | null): Promise<v
       members: listMembers(observation, diagnosis),
       actions: buildActions(ctx, inspection),
     };
-    return Promise.resolve({ message: membersMessage(view, getPackaging(diagnosis)), data: membersData(view) });
+    return Promise.resolve({ message: membersMessage(view, pkg), data: membersData(view) });
   });
 }
 
 export function showInstances(ctx: CommandContext, name: string | null, filter: InstanceFilter): Promise<void> {
   const { member, ...options } = filter;
-  return postCards(ctx, name, async (inspection) => {
+  return postCards(ctx, name, async (inspection, pkg) => {
     const { observation, diagnosis } = inspection;
-    const { records, ...base } = await readListing(ctx, inspection, member, {
-      choice: chooseSources(observation, diagnosis),
-      read: (target, source) => requireReader(ctx.deps).instances(target, source),
-    });
+    const { records, ...base } = await readListing(ctx, inspection, member, (target, source) =>
+      requireReader(ctx.deps).instances(target, source),
+    );
     const notProbed = listMembers(observation, diagnosis).filter(({ instances }) => instances === null);
     const view = {
       ...base,
@@ -66,10 +65,7 @@ export function showInstances(ctx: CommandContext, name: string | null, filter: 
       isFiltered: Object.values(options).some((value) => value !== null),
       unknownMembers: selectNames(notProbed, member),
     };
-    return {
-      message: instancesMessage(view, getPackaging(diagnosis)),
-      data: instancesData(view, getPackaging(diagnosis)),
-    };
+    return { message: instancesMessage(view, pkg), data: instancesData(view, pkg) };
   });
 }
 
@@ -78,18 +74,14 @@ export function showWarnings(
   name: string | null,
   { member, all }: { readonly member: string | null; readonly all: boolean },
 ): Promise<void> {
-  return postCards(ctx, name, async (inspection) => {
-    const { records, ...base } = await readListing(ctx, inspection, member, {
-      choice: chooseSources(inspection.observation, inspection.diagnosis),
-      read: (target, source) => requireReader(ctx.deps).warnings(target, source),
-    });
+  return postCards(ctx, name, async (inspection, pkg) => {
+    const { records, ...base } = await readListing(ctx, inspection, member, (target, source) =>
+      requireReader(ctx.deps).warnings(target, source),
+    );
     const unresolved = listWarnings(records, member);
     const warnings = unresolved.filter(({ status }) => all || status === 'new');
     const view = { ...base, warnings, hidden: unresolved.length - warnings.length };
-    return {
-      message: warningsMessage(view, getPackaging(inspection.diagnosis)),
-      data: warningsData(view, getPackaging(inspection.diagnosis)),
-    };
+    return { message: warningsMessage(view, pkg), data: warningsData(view, pkg) };
   });
 }
 
@@ -97,23 +89,23 @@ export function showWarnings(
 const ALL_PROJECTS_EXTENSION = 'operations_get_query_all_projects';
 
 export function showOperations(ctx: CommandContext, name: string | null, member: string | null): Promise<void> {
-  return postCards(ctx, name, async (inspection) => {
+  return postCards(ctx, name, async (inspection, pkg) => {
     const { observation, diagnosis } = inspection;
     const choice = chooseSources(observation, diagnosis);
     const hasExtension = observation.members.some(({ facts }) =>
       facts?.api?.extensions.includes(ALL_PROJECTS_EXTENSION),
     );
-    const { records, ...base } = await readListing(ctx, inspection, member, {
+    const { records, ...base } = await readListing(
+      ctx,
+      inspection,
+      member,
+      (target) => requireReader(ctx.deps).operations(target, hasExtension ? 'all-projects' : 'per-project'),
       // A database dump says nothing about what is in progress now.
-      choice: choice.source === 'live' ? choice : { ...choice, members: [] },
-      read: (target) => requireReader(ctx.deps).operations(target, hasExtension ? 'all-projects' : 'per-project'),
-    });
+      choice.source === 'live' ? choice : { ...choice, members: [] },
+    );
     const down = base.failure === null ? listMembers(observation, diagnosis).filter(isMemberDown) : [];
     const view = { ...base, ...listOperations(records, member), unknownMembers: selectNames(down, member) };
-    return {
-      message: operationsMessage(view, getPackaging(diagnosis)),
-      data: operationsData(view, getPackaging(diagnosis)),
-    };
+    return { message: operationsMessage(view, pkg), data: operationsData(view, pkg) };
   });
 }
 
@@ -121,17 +113,13 @@ function selectNames(members: readonly { readonly name: string }[], only: string
   return members.map(({ name }) => name).filter((name) => only === null || name === only);
 }
 
-interface ListingRequest<T> {
-  readonly choice: SourceChoice;
-  readonly read: (target: ReadTarget, source: RecordSource) => Promise<ReadResult<Listing<T>>>;
-}
-
 /** Asks the chosen members in turn. If all of them fail, the result has no records and the first member's failure. */
 async function readListing<T>(
   ctx: CommandContext,
   inspection: ClusterInspection,
   about: string | null,
-  { choice, read }: ListingRequest<T>,
+  read: (target: ReadTarget, source: RecordSource) => Promise<ReadResult<Listing<T>>>,
+  choice: SourceChoice = chooseSources(inspection.observation, inspection.diagnosis),
 ): Promise<ListingView & { readonly records: readonly T[] }> {
   const { cluster, observation } = inspection;
   const view = {
@@ -170,11 +158,11 @@ function buildActions({ deps }: CommandContext, { cluster, diagnosis }: ClusterI
 async function postCards(
   ctx: CommandContext,
   name: string | null,
-  buildCard: (inspection: ClusterInspection) => Promise<Card>,
+  buildCard: (inspection: ClusterInspection, pkg: Packaging) => Promise<Card>,
 ): Promise<void> {
   const pending = selectClusters(ctx, name).map(async (cluster) => {
     const inspection = await inspectCluster(ctx, cluster);
-    return { inspection, card: await buildCard(inspection) };
+    return { inspection, card: await buildCard(inspection, getPackaging(inspection.diagnosis)) };
   });
   await Promise.allSettled(pending);
   for (const result of pending) {

@@ -63,12 +63,12 @@ export async function watchOnce(
   cluster: ClusterConfig,
   setting: WatchSetting,
   before: CachedWatchState,
-  { stopping, updateChecker = null }: WatchPassOptions = {},
+  { stopping = new AbortController().signal, updateChecker = null }: WatchPassOptions = {},
 ): Promise<WatchPassResult> {
   const { store, prober, releases } = deps;
   const runBefore = await findRunInProgress(store, cluster.name);
-  const observation = await unlessStopped(prober.probe(cluster), stopping);
-  if (observation === null) return { ...before, again: false };
+  const observation = await raceWithAbort(prober.probe(cluster), stopping);
+  if (observation === undefined) return { ...before, again: false };
   const diagnosis = diagnose(observation, releases);
   const run = await findRunInProgress(store, cluster.name);
   // A run that started, went on or ended during the probe has also affected its result.
@@ -133,11 +133,6 @@ async function saveState(
   if (isRecent && !shouldPersistState(saved, state)) return writtenAt;
   await store.setMeta(META_KEYS.watchState(cluster), serializeWatchState(state));
   return now;
-}
-
-/** Resolves to null, discarding the result of `work`, if monitoring stops first. */
-async function unlessStopped<T>(work: Promise<T>, stopping: AbortSignal | undefined): Promise<T | null> {
-  return stopping === undefined ? work : ((await raceWithAbort(work, stopping)) ?? null);
 }
 
 export async function findWatchState(store: Pick<Store, 'getMeta'>, cluster: ClusterName): Promise<WatchState> {

@@ -35,18 +35,13 @@ export function homeMessage(view: HomeView): Message {
   const waiting = view.runs.filter(({ state }) => state === 'awaiting-approval');
   const inProgress = view.runs.filter(({ state }) => state !== 'awaiting-approval');
   const title = HOME_PAGE.summary(view.clusters.length, view.incidents.length, waiting.length);
+  const runBlock = (run: Run): Block => buildRunBlock(run, view.now);
   const blocks = [
     heading('Lockstep'),
     note(title),
-    ...section(
-      HOME_PAGE.awaitingApproval(),
-      waiting.flatMap((run) => runBlocks(run, view.now)),
-    ),
+    ...section(HOME_PAGE.awaitingApproval(), waiting.map(runBlock)),
     ...section(HOME_PAGE.openIncidents(), view.incidents.map(incidentBlock)),
-    ...section(
-      HOME_PAGE.inProgress(),
-      inProgress.flatMap((run) => runBlocks(run, view.now)),
-    ),
+    ...section(HOME_PAGE.inProgress(), inProgress.map(runBlock)),
     ...section(
       HOME_PAGE.clusters(),
       sortUnhealthyFirst(view.clusters).flatMap((cluster) => clusterBlocks(cluster, view.now)),
@@ -64,17 +59,15 @@ function section(title: string, blocks: readonly Block[]): readonly Block[] {
   return blocks.length === 0 ? [] : [divider, heading(title), ...blocks];
 }
 
-function runBlocks(run: Run, now: number): readonly Block[] {
+function buildRunBlock(run: Run, now: number): Block {
   const left = run.state === 'awaiting-approval' ? HOME_PAGE.expiresIn(formatDuration(run.expiresAt - now)) : '';
-  return [
-    text(
-      HOME_PAGE.runLabel(),
-      mono(run.id),
-      HOME_PAGE.runCluster(run.cluster),
-      strong(formatRunType(run.plan)),
-      `, ${formatRunState(run)}${left}`,
-    ),
-  ];
+  return text(
+    HOME_PAGE.runLabel(),
+    mono(run.id),
+    HOME_PAGE.runCluster(run.cluster),
+    strong(formatRunType(run.plan)),
+    `, ${formatRunState(run)}${left}`,
+  );
 }
 
 function incidentBlock(incident: Incident): Block {

@@ -151,19 +151,11 @@ function footerBlocks({ incident, run, now }: IncidentView): readonly Block[] {
   ];
 }
 
-interface IncidentAnswerOptions {
-  /** Points to the incident card if it is in another channel. */
-  readonly location: readonly Part[];
-  /** The cluster's active run, which comes before any other next step. */
-  readonly run?: Run | null;
-}
-
-/** Builds the reply to a user who changed an incident. */
-export function incidentAnswer(
-  reply: string,
-  incident: Incident,
-  { location, run = null }: IncidentAnswerOptions,
-): Message {
+/**
+ * Builds the reply to a user who changed an incident. `location` points to the incident card if it is in another
+ * channel. `run` is the cluster's active run, which comes before any other next step.
+ */
+export function incidentAnswer(reply: string, incident: Incident, location: readonly Part[], run: Run | null): Message {
   const where = location.length === 0 ? [] : [text(...location)];
   return message(reply, getTone(incident), [
     text(reply),

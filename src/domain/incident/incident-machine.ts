@@ -65,37 +65,29 @@ export function transitionIncident(
 
 function buildTransition(incident: Incident, change: IncidentChange, attribution: Attribution): IncidentTransition {
   const { id } = incident;
-  const entry = (payload: IncidentEvent): UnrenderedEntry => buildIncidentEntry(incident, attribution, payload);
+  const apply = (fields: Partial<Incident>, payload: IncidentEvent): IncidentTransition => ({
+    incident: { ...incident, ...fields },
+    entry: buildIncidentEntry(incident, attribution, payload),
+  });
   switch (change.kind) {
     case 'acknowledge':
-      return {
-        incident: {
-          ...incident,
-          state: 'acknowledged',
-          acknowledged: attribution,
-          lead: incident.lead ?? attribution.by,
-        },
-        entry: entry({ code: 'incident-acknowledged', incident: id, why: change.why ?? null }),
-      };
+      return apply(
+        { state: 'acknowledged', acknowledged: attribution, lead: incident.lead ?? attribution.by },
+        { code: 'incident-acknowledged', incident: id, why: change.why ?? null },
+      );
     case 'mitigate':
-      return {
-        incident: { ...incident, state: 'mitigated', mitigated: attribution },
-        entry: entry({ code: 'incident-mitigated', incident: id, why: change.why }),
-      };
+      return apply(
+        { state: 'mitigated', mitigated: attribution },
+        { code: 'incident-mitigated', incident: id, why: change.why },
+      );
     case 'resolve':
-      return {
-        incident: {
-          ...incident,
-          state: 'resolved',
-          resolved: attribution,
-          summary: change.summary ?? incident.summary,
-        },
-        entry: entry({ code: 'incident-resolved', incident: id, why: change.summary }),
-      };
+      return apply(
+        { state: 'resolved', resolved: attribution, summary: change.summary ?? incident.summary },
+        { code: 'incident-resolved', incident: id, why: change.summary },
+      );
     case 'reopen':
-      return {
-        incident: {
-          ...incident,
+      return apply(
+        {
           title: change.title ?? incident.title,
           severity: change.severity ?? incident.severity,
           state: 'open',
@@ -104,19 +96,16 @@ function buildTransition(incident: Incident, change: IncidentChange, attribution
           resolved: null,
           reopens: incident.reopens + 1,
         },
-        entry: entry({ code: 'incident-reopened', incident: id, why: change.why }),
-      };
+        { code: 'incident-reopened', incident: id, why: change.why },
+      );
     case 'lead':
-      return {
-        incident: { ...incident, lead: change.who },
-        entry: entry({ code: 'incident-lead', incident: id, who: change.who }),
-      };
+      return apply({ lead: change.who }, { code: 'incident-lead', incident: id, who: change.who });
     case 'worsen':
     case 'severity': {
       const { severity, why } = change;
       const code = isMoreSevere(incident.severity, severity) ? 'incident-deescalated' : 'incident-worsened';
       const title = change.kind === 'worsen' && isRenamedBy(incident, severity) ? change.why : incident.title;
-      return { incident: { ...incident, severity, title }, entry: entry({ code, incident: id, severity, why }) };
+      return apply({ severity, title }, { code, incident: id, severity, why });
     }
     default:
       return assertNever(change);

@@ -80,10 +80,6 @@ export function createIncident(input: NewIncident): Incident {
   };
 }
 
-export function isIncidentResolved(incident: Pick<Incident, 'state'>): boolean {
-  return incident.state === 'resolved';
-}
-
 /**
  * Returns whether a mitigated incident has new impact. It must not stay "mitigated" while the cluster is down. A run
  * that is requested without a critical finding, such as the removal of a dead member, only finishes the repair.

@@ -56,25 +56,15 @@ export function hasNamedRole(clusters: readonly ClusterConfig[], principal: stri
   );
 }
 
-function mayOperate(person: Person, cluster: ClusterConfig): boolean {
-  return isListed(cluster, person, cluster.roles.operators);
-}
-
-/**
- * Checks only the role. `authorize` also applies the rules against approving one's own request and approving from the
- * console.
- */
-function mayApprove(person: Person, cluster: ClusterConfig): boolean {
-  return isListed(cluster, person, cluster.roles.approvers);
-}
-
 export function authorize(request: AuthorizationRequest): AuthorizationResult {
   const { person, action, cluster } = request;
   switch (action) {
     case 'view':
       return mayView(person, cluster) ? ALLOWED : denyMissingRole(cluster, 'viewer');
-    case 'operate':
-      return mayOperate(person, cluster) ? ALLOWED : denyMissingRole(cluster, 'operator', cluster.roles.operators);
+    case 'operate': {
+      const { operators } = cluster.roles;
+      return isListed(cluster, person, operators) ? ALLOWED : denyMissingRole(cluster, 'operator', operators);
+    }
     case 'intervene': {
       const named = [...new Set([...cluster.roles.operators, ...cluster.roles.approvers])];
       return isListed(cluster, person, named) ? ALLOWED : denyMissingRole(cluster, 'operator-or-approver', named);
@@ -153,11 +143,12 @@ function authorizeApproval(
   { person, cluster, requestedBy }: AuthorizationRequest,
   isOverride: boolean = false,
 ): AuthorizationResult {
-  if (!mayApprove(person, cluster)) return denyMissingRole(cluster, 'approver', cluster.roles.approvers);
+  const { approvers } = cluster.roles;
+  if (!isListed(cluster, person, approvers)) return denyMissingRole(cluster, 'approver', approvers);
   const console = checkConsoleApproval(person, cluster);
   if (console !== null) return console;
   if (isSamePerson(cluster, requestedBy, person) && !cluster.approvals.allowRequester) {
-    const others = cluster.roles.approvers.filter((principal) => !isSamePerson(cluster, principal, person));
+    const others = approvers.filter((principal) => !isSamePerson(cluster, principal, person));
     const params = { of: 'own', what: isOverride ? 'word' : 'plan', nobody: others.length === 0 } as const;
     return deny('own-approval', params, others);
   }
