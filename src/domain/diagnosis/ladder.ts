@@ -7,10 +7,10 @@ import { memberNames, type MemberName } from '../common/ids.ts';
 import { CHECK_IDS, type CheckId } from '../enums/check-ids.ts';
 import { type CheckResult, type MemberChecks, getFindingCheck, listAffectedChecks } from '../finding/checks.ts';
 import { getFindingTraits } from '../finding/finding-kinds.ts';
-import { type Finding, createFinding } from '../finding/finding.ts';
+import type { Finding } from '../finding/finding.ts';
 import { CHECK_DEFINITIONS } from './check-evidence.ts';
 import type { DiagnosisContext } from './diagnosis-context.ts';
-import { snapEvidence } from './rule-helpers.ts';
+import { snapEvidence, reportIfAny } from './rule-helpers.ts';
 import { isLive } from '../cluster/freshness.ts';
 
 interface Cell {
@@ -105,23 +105,17 @@ function findBlocker({ earlier, member, check }: CheckInput): { by: CheckId; on:
 }
 
 function reportIncomplete(context: DiagnosisContext, check: CheckId, cells: readonly Cell[]): readonly Finding[] {
-  const unaccounted = memberNames(
-    cells.filter(
-      ({ result }) =>
-        result.check === check && result.state === 'unknown' && result.findings.includes('check-incomplete'),
-    ),
+  const unaccounted = cells.filter(
+    ({ result }) =>
+      result.check === check && result.state === 'unknown' && result.findings.includes('check-incomplete'),
   );
-  if (unaccounted.length === 0) return [];
-  const affected = context.reached.filter(({ member }) => unaccounted.includes(member));
-  return [
-    createFinding(
-      { kind: 'check-incomplete', members: unaccounted, says: { check } },
-      {
-        severity: 'warning',
-        evidence: affected.flatMap((node) =>
-          node.facts.failedParts.map((part) => snapEvidence(node, { shows: 'part', ...part })),
-        ),
-      },
+  const affected = context.reached.filter(({ member }) => memberNames(unaccounted).includes(member));
+  return reportIfAny(unaccounted, {
+    kind: 'check-incomplete',
+    says: { check },
+    severity: 'warning',
+    evidence: affected.flatMap((node) =>
+      node.facts.failedParts.map((part) => snapEvidence(node, { shows: 'part', ...part })),
     ),
-  ];
+  });
 }

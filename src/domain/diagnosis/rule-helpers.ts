@@ -1,10 +1,12 @@
 /**
- * Helpers that the diagnosis rules share for building message params and evidence. Findings include only the release
+ * Helpers that the diagnosis rules share for building findings and their evidence. Findings include only the release
  * number of a snap's version string. Other member output is untrusted, and is flattened to one line and truncated.
  */
-import type { MemberName } from '../common/ids.ts';
-import type { Evidence } from '../finding/finding.ts';
+import { type MemberName, memberNames } from '../common/ids.ts';
+import { type Evidence, createFinding, type Finding } from '../finding/finding.ts';
 import type { EvidenceParams } from '../message-params/evidence.ts';
+import type { FindingKind } from '../finding/finding-kinds.ts';
+import type { FindingData } from '../message-params/finding-params.ts';
 import type { InstalledBuild } from '../message-params/version-findings.ts';
 import type { LogFact, MemberRow } from '../observation/observation.ts';
 import { parseReleaseVersion } from '../observation/release.ts';
@@ -12,6 +14,20 @@ import type { MemberContext, ReachableMember, DiagnosisContext } from './diagnos
 import type { MemberAssessment } from './types.ts';
 import { type Heartbeat, getLastKnown } from '../cluster/freshness.ts';
 import { toSingleLine } from '../common/truncate.ts';
+
+/** A finding before `reportIfAny` adds its members. */
+type FindingDraft = Parameters<typeof createFinding>[1] &
+  { [K in FindingKind]: Omit<FindingData<K>, 'members'> }[FindingKind];
+
+/** Returns one finding that names the affected members, or no finding if there are none. */
+export function reportIfAny(
+  affected: readonly { readonly member: MemberName }[],
+  { kind, says, ...details }: FindingDraft,
+): readonly Finding[] {
+  if (affected.length === 0) return [];
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the draft's type pairs each kind with its params
+  return [createFinding({ kind, members: memberNames(affected), says } as FindingData, details)];
+}
 
 /** Returns a member's installed release and API extension count. Both are null if no member is given. */
 export function getInstalledBuild(assessment: MemberAssessment | undefined): InstalledBuild {

@@ -3,13 +3,12 @@
  * the unreachable member's last heartbeat. A host that the cluster has lost too is reported as down, although a network
  * partition looks the same, so no procedure may take that for proof that it is off.
  */
-import { type Finding, createFinding, type Severity } from '../../finding/finding.ts';
+import type { Finding } from '../../finding/finding.ts';
 import type { Reachability } from '../../observation/observation.ts';
-import type { FindingData } from '../../message-params/finding-params.ts';
 import { HOUR_MS } from '../../time/units.ts';
 import type { MemberContext, DiagnosisContext } from '../diagnosis-context.ts';
 import { getOutageSeverity } from '../versions/version-skew.ts';
-import { toAgoS, heartbeatEvidence, sshEvidence } from '../rule-helpers.ts';
+import { toAgoS, heartbeatEvidence, sshEvidence, reportIfAny } from '../rule-helpers.ts';
 import { pickNewestLine } from '../facts/log-analysis.ts';
 import { isOnline } from '../../cluster/liveness.ts';
 import { findSilenceMs } from '../../cluster/freshness.ts';
@@ -39,7 +38,6 @@ const LONG_GONE_MS = HOUR_MS;
 
 function checkUnreachable(context: DiagnosisContext): readonly Finding[] {
   const affected = filterByReachability(context, 'unreachable', 'timed-out', 'lost');
-  if (affected.length === 0) return [];
   const heard = affected.flatMap(({ member, heartbeat }) =>
     heartbeat === null ? [] : [{ member, agoS: toAgoS(heartbeat), isLost: heartbeat.isLate }],
   );
@@ -52,25 +50,18 @@ function checkUnreachable(context: DiagnosisContext): readonly Finding[] {
   const target = context.reached.find((node) => isOnline(node) && node.liveRow?.state === 'created');
   const longGone =
     gone.length === 0 || target === undefined ? null : { members: memberNames(gone), target: target.member };
-  return [
-    createFinding(
-      {
-        kind: 'member-unreachable',
-        members: memberNames(affected),
-        says: {
-          isEverybody: affected.length === context.members.length,
-          heard,
-          ...(down.length > 0 && { down: memberNames(down) }),
-          longGone,
-          ...(answering.length > 0 && { answering: { members: memberNames(answering), isStopping } }),
-        },
-      },
-      {
-        severity: getOutageSeverity(context),
-        evidence: [...affected.map(sshEvidence), ...affected.flatMap((node) => heartbeatEvidence(context, node, null))],
-      },
-    ),
-  ];
+  return reportIfAny(affected, {
+    kind: 'member-unreachable',
+    says: {
+      isEverybody: affected.length === context.members.length,
+      heard,
+      ...(down.length > 0 && { down: memberNames(down) }),
+      longGone,
+      ...(answering.length > 0 && { answering: { members: memberNames(answering), isStopping } }),
+    },
+    severity: getOutageSeverity(context),
+    evidence: [...affected.map(sshEvidence), ...affected.flatMap((node) => heartbeatEvidence(context, node, null))],
+  });
 }
 
 /** A host that refuses the connection, or that accepts it and then stalls, may well be running its instances. */
@@ -98,7 +89,7 @@ function checkAccess(
 ): readonly Finding[] {
   const affected = filterByReachability(context, kind);
   const data = kind === 'program-missing' ? { kind, says: { cluster: context.cluster } } : { kind, says: {} };
-  return reportAccessDenied(affected, { ...data, members: memberNames(affected) }, getOutageSeverity(context));
+  return reportIfAny(affected, { ...data, severity: getOutageSeverity(context), evidence: affected.map(sshEvidence) });
 }
 
 function checkHostKeys(context: DiagnosisContext): readonly Finding[] {
@@ -108,16 +99,11 @@ function checkHostKeys(context: DiagnosisContext): readonly Finding[] {
       return reach.kind === 'host-key-refused' && reach.reason === reason;
     });
     const isCritical = reason === 'changed' || reason === 'revoked';
-    const findingData = { kind: 'host-key-changed', members: memberNames(affected), says: { reason } } as const;
-    return reportAccessDenied(affected, findingData, isCritical ? 'critical' : getOutageSeverity(context));
+    return reportIfAny(affected, {
+      kind: 'host-key-changed',
+      says: { reason },
+      severity: isCritical ? 'critical' : getOutageSeverity(context),
+      evidence: affected.map(sshEvidence),
+    });
   });
-}
-
-function reportAccessDenied(
-  affected: readonly MemberContext[],
-  findingData: FindingData,
-  severity: Severity,
-): readonly Finding[] {
-  if (affected.length === 0) return [];
-  return [createFinding(findingData, { severity, evidence: affected.map(sshEvidence) })];
 }

@@ -2,19 +2,18 @@
  * Rules for essential facts that the probe could not read (`probe-incomplete`, `unknown-version`). Probe parts that are
  * expected to fail in a member's state, such as the API of a waiting daemon, are not reported.
  */
-import { type Evidence, type Finding, createFinding, type Severity } from '../../finding/finding.ts';
+import type { Evidence, Finding, Severity } from '../../finding/finding.ts';
 import type { EssentialPart, FindingData } from '../../message-params/finding-params.ts';
 import { isDatabaseUnresponsive } from '../database/contradictions.ts';
 import { fatalEvidence, lacksUnits } from '../daemon/daemon.ts';
 import { lacksQuorum } from '../database/quorum.ts';
 import { listConflictingReads } from '../facts/nodes-table.ts';
 import { isStandalone, type DiagnosisContext, type MemberContext, type ReachableMember } from '../diagnosis-context.ts';
-import { apiEvidence, binaryEvidence, rowEvidence, snapEvidence, sshEvidence } from '../rule-helpers.ts';
+import { apiEvidence, binaryEvidence, rowEvidence, snapEvidence, sshEvidence, reportIfAny } from '../rule-helpers.ts';
 import { isSupported } from '../../observation/observation.ts';
 import { isReady } from '../../cluster/liveness.ts';
 import { isLive } from '../../cluster/freshness.ts';
 import { getOutageSeverity } from '../versions/version-skew.ts';
-import { memberNames } from '../../common/ids.ts';
 import { isStarved, isUnprivileged } from '../../cluster/host-state.ts';
 
 export function incompleteRules(context: DiagnosisContext): readonly Finding[] {
@@ -35,12 +34,12 @@ function checkGarbledOutput(context: DiagnosisContext): readonly Finding[] {
       observation.reach.kind === 'garbled' || (observation.reach.kind === 'answered' && observation.facts === null),
   );
   const severity = getOutageSeverity(context);
-  return reportIncomplete(context, affected, { of: 'garbled' }, { severity, evidence: affected.map(sshEvidence) });
+  return reportIncomplete(affected, { of: 'garbled' }, { severity, evidence: affected.map(sshEvidence) });
 }
 
 function checkBusyMembers(context: DiagnosisContext): readonly Finding[] {
   const affected = context.members.filter(({ observation }) => observation.reach.kind === 'busy');
-  return reportIncomplete(context, affected, { of: 'busy' }, { evidence: affected.map(sshEvidence) });
+  return reportIncomplete(affected, { of: 'busy' }, { evidence: affected.map(sshEvidence) });
 }
 
 function checkSlowHosts(context: DiagnosisContext): readonly Finding[] {
@@ -50,7 +49,7 @@ function checkSlowHosts(context: DiagnosisContext): readonly Finding[] {
     text: reach.kind === 'slow' ? reach.text : (facts?.overload ?? ''),
   }));
   const severity = getOutageSeverity(context);
-  return reportIncomplete(context, affected, { of: 'slow', hosts }, { severity, evidence: affected.map(sshEvidence) });
+  return reportIncomplete(affected, { of: 'slow', hosts }, { severity, evidence: affected.map(sshEvidence) });
 }
 
 /** The essential parts of a probe, each with a test for whether it was read. */
@@ -71,7 +70,6 @@ function checkMissingParts(context: DiagnosisContext): readonly Finding[] {
     .filter((node) => node.lacks.length > 0);
   const parts = [...new Set(incompleteMembers.flatMap((node) => node.lacks))];
   return reportIncomplete(
-    context,
     incompleteMembers,
     { of: 'parts', parts },
     { evidence: incompleteMembers.flatMap(failedPartEvidence) },
@@ -93,7 +91,6 @@ function checkNodesTableRead(context: DiagnosisContext): readonly Finding[] {
   if (context.rows !== null && online.length === 0) return [];
   const affected = online.length > 0 ? online : clustered;
   return reportIncomplete(
-    context,
     affected,
     { of: 'table', hasCopy: context.rows !== null },
     {
@@ -118,21 +115,17 @@ function checkConflictingReads(context: DiagnosisContext): readonly Finding[] {
       rowEvidence({ ...context, rows: other }, other.rows).map((one) => ({ ...one, member: other.member })),
     ),
   ];
-  return reportIncomplete(context, others.length === 0 ? [] : affected, { of: 'tables-differ' }, { evidence });
+  return reportIncomplete(others.length === 0 ? [] : affected, { of: 'tables-differ' }, { evidence });
 }
 
 function checkUnknownVersion(context: DiagnosisContext): readonly Finding[] {
   const affected = listFullyProbed(context).filter((node) => node.installed === null);
-  if (affected.length === 0) return [];
-  return [
-    createFinding(
-      { kind: 'unknown-version', members: memberNames(affected), says: {} },
-      {
-        severity: 'warning',
-        evidence: affected.flatMap((node) => [binaryEvidence(node), ...runningVersionEvidence(node)]),
-      },
-    ),
-  ];
+  return reportIfAny(affected, {
+    kind: 'unknown-version',
+    says: {},
+    severity: 'warning',
+    evidence: affected.flatMap((node) => [binaryEvidence(node), ...runningVersionEvidence(node)]),
+  });
 }
 
 function runningVersionEvidence(node: ReachableMember): readonly Evidence[] {
@@ -143,13 +136,9 @@ function runningVersionEvidence(node: ReachableMember): readonly Evidence[] {
 }
 
 function reportIncomplete(
-  context: DiagnosisContext,
   affected: readonly MemberContext[],
-  params: FindingData<'probe-incomplete'>['says'],
+  says: FindingData<'probe-incomplete'>['says'],
   { severity = 'warning', evidence }: { readonly severity?: Severity; readonly evidence: readonly Evidence[] },
 ): readonly Finding[] {
-  if (affected.length === 0) return [];
-  return [
-    createFinding({ kind: 'probe-incomplete', members: memberNames(affected), says: params }, { severity, evidence }),
-  ];
+  return reportIfAny(affected, { kind: 'probe-incomplete', says, severity, evidence });
 }

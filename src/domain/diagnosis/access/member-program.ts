@@ -1,11 +1,12 @@
 /** Rules for what the probe reports about itself: the user it ran as, and the version of `lockstep-member`. */
-import { type Evidence, type Finding, createFinding } from '../../finding/finding.ts';
+import type { Evidence, Finding } from '../../finding/finding.ts';
 import type { EvidenceParams } from '../../message-params/evidence.ts';
 import type { ProgramFacts } from '../../observation/observation.ts';
 import type { DiagnosisContext, ReachableMember } from '../diagnosis-context.ts';
 import { isReady } from '../../cluster/liveness.ts';
 import { memberNames } from '../../common/ids.ts';
 import { isUnprivileged } from '../../cluster/host-state.ts';
+import { reportIfAny } from '../rule-helpers.ts';
 
 export function programRules(context: DiagnosisContext): readonly Finding[] {
   return [...checkRoot(context), ...checkOutdated(context)];
@@ -20,18 +21,14 @@ export function hasHarmfulProbe(program: ProgramFacts | undefined): boolean {
 
 function checkRoot(context: DiagnosisContext): readonly Finding[] {
   const affected = context.reached.filter(isUnprivileged);
-  if (affected.length === 0) return [];
   const isInstalled = affected.every(({ facts }) => facts.program?.groups !== null);
-  return [
-    createFinding(
-      { kind: 'not-root', members: memberNames(affected), says: { cluster: context.cluster, isInstalled } },
-      {
-        // Without root, the nodes table may be unreadable although the cluster works.
-        severity: context.members.some(isReady) ? 'warning' : 'critical',
-        evidence: programEvidence(affected, ({ uid }) => ({ shows: 'uid', uid })),
-      },
-    ),
-  ];
+  return reportIfAny(affected, {
+    kind: 'not-root',
+    says: { cluster: context.cluster, isInstalled },
+    // Without root, the nodes table may be unreadable although the cluster works.
+    severity: context.members.some(isReady) ? 'warning' : 'critical',
+    evidence: programEvidence(affected, ({ uid }) => ({ shows: 'uid', uid })),
+  });
 }
 
 /** An outdated program still answers the probe. See the trait `blocksRuns`. */
@@ -40,19 +37,12 @@ function checkOutdated(context: DiagnosisContext): readonly Finding[] {
   if (affected[0] === undefined) return [];
   const { host, port } = affected[0].observation;
   const harmful = memberNames(affected.filter(({ facts }) => hasHarmfulProbe(facts.program)));
-  return [
-    createFinding(
-      {
-        kind: 'program-outdated',
-        members: memberNames(affected),
-        says: { cluster: context.cluster, via: { host, port }, ...(harmful.length === 0 ? {} : { harmful }) },
-      },
-      {
-        severity: 'info',
-        evidence: programEvidence(affected, ({ code }) => ({ shows: 'program', code })),
-      },
-    ),
-  ];
+  return reportIfAny(affected, {
+    kind: 'program-outdated',
+    says: { cluster: context.cluster, via: { host, port }, ...(harmful.length === 0 ? {} : { harmful }) },
+    severity: 'info',
+    evidence: programEvidence(affected, ({ code }) => ({ shows: 'program', code })),
+  });
 }
 
 function programEvidence(

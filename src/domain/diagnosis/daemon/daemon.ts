@@ -16,7 +16,15 @@ import {
   isClusterOperational,
   listMeasuredMembers,
 } from '../versions/version-skew.ts';
-import { ownRowEvidence, getErrorKey, unitEvidence, getErrorText, logEvidence, snapEvidence } from '../rule-helpers.ts';
+import {
+  ownRowEvidence,
+  getErrorKey,
+  unitEvidence,
+  getErrorText,
+  logEvidence,
+  snapEvidence,
+  reportIfAny,
+} from '../rule-helpers.ts';
 import { servesDatabase, isReady } from '../../cluster/liveness.ts';
 import { getMemberTime, findSilenceMs, MAX_CLOCK_SKEW_MS } from '../../cluster/freshness.ts';
 import { memberNames } from '../../common/ids.ts';
@@ -28,7 +36,9 @@ import { findCircumstances } from './circumstances.ts';
 export function daemonRules(context: DiagnosisContext): readonly Finding[] {
   return [
     ...checkStoppedDaemons(context),
-    ...checkUnitState(context),
+    ...checkFailedUnits(context),
+    ...checkDisabledAtBoot(context),
+    ...checkDisabled(context),
     ...checkUnitsMissing(context),
     ...checkOtherFailures(context),
   ];
@@ -65,16 +75,12 @@ function hasForeignHeartbeat(context: DiagnosisContext, node: ReachableMember): 
  * be answering.
  */
 function reportSecondLxd(context: DiagnosisContext, affected: readonly ReachableMember[]): readonly Finding[] {
-  if (affected.length === 0) return [];
-  return [
-    createFinding(
-      { kind: 'running-differs-from-installed', members: memberNames(affected), says: { of: 'another-package' } },
-      {
-        severity: 'critical',
-        evidence: [...affected.map(unitEvidence), ...ownRowEvidence(context, affected)],
-      },
-    ),
-  ];
+  return reportIfAny(affected, {
+    kind: 'running-differs-from-installed',
+    says: { of: 'another-package' },
+    severity: 'critical',
+    evidence: [...affected.map(unitEvidence), ...ownRowEvidence(context, affected)],
+  });
 }
 
 function checkStoppedDaemons(context: DiagnosisContext): readonly Finding[] {
@@ -97,50 +103,35 @@ function checkStoppedDaemons(context: DiagnosisContext): readonly Finding[] {
 }
 
 function reportStopped(context: DiagnosisContext, affected: readonly ReachableMember[]): readonly Finding[] {
-  if (affected.length === 0) return [];
   const silences = affected.flatMap((node) => findSilenceMs(node) ?? []);
   const withHeartbeat = affected.filter(hasRecentHeartbeat);
-  return [
-    createFinding(
-      {
-        kind: 'daemon-down',
-        members: memberNames(affected),
-        says: {
-          of: 'stopped',
-          heard: memberNames(withHeartbeat),
-          silentMs: silences.length === affected.length ? Math.min(...silences) : null,
-          quorum: countRunningVoters(context),
-        },
-      },
-      {
-        severity: getOutageSeverity(context),
-        evidence: affected.map(unitEvidence),
-      },
-    ),
-  ];
+  return reportIfAny(affected, {
+    kind: 'daemon-down',
+    says: {
+      of: 'stopped',
+      heard: memberNames(withHeartbeat),
+      silentMs: silences.length === affected.length ? Math.min(...silences) : null,
+      quorum: countRunningVoters(context),
+    },
+    severity: getOutageSeverity(context),
+    evidence: affected.map(unitEvidence),
+  });
 }
 
-function checkUnitState(context: DiagnosisContext): readonly Finding[] {
+function checkFailedUnits(context: DiagnosisContext): readonly Finding[] {
   // A stop by hand can leave the unit failed.
   const failed = context.reached.filter((node) => hasUnitFailed(node) && !isDisabled(node));
+  return groupBy(failed, getFailureKey).map((group) => reportFailedUnit(context, group));
+}
+
+function checkDisabled(context: DiagnosisContext): readonly Finding[] {
   const disabled = context.reached.filter((node) => !isReady(node) && isDisabled(node) && !isStoppedByRefresh(node));
-  const severity = getOutageSeverity(context);
-  const findings: Finding[] = [];
-  for (const group of groupBy(failed, getFailureKey)) findings.push(reportFailedUnit(context, group));
-  findings.push(...checkDisabledAtBoot(context));
-  if (disabled.length > 0) {
-    findings.push(
-      createFinding(
-        {
-          kind: 'unit-failed-or-disabled',
-          members: memberNames(disabled),
-          says: { of: 'switched-off', by: getDisabledComponent(disabled) },
-        },
-        { severity, evidence: disabled.map(unitEvidence) },
-      ),
-    );
-  }
-  return findings;
+  return reportIfAny(disabled, {
+    kind: 'unit-failed-or-disabled',
+    says: { of: 'switched-off', by: getDisabledComponent(disabled) },
+    severity: getOutageSeverity(context),
+    evidence: disabled.map(unitEvidence),
+  });
 }
 
 /**
@@ -158,13 +149,12 @@ function getDisabledComponent(disabled: readonly ReachableMember[]): 'snap' | 's
 /** Reports online members whose LXD will not start after a reboot. */
 function checkDisabledAtBoot(context: DiagnosisContext): readonly Finding[] {
   const affected = context.reached.filter((node) => isReady(node) && isDisabledAtBoot(node));
-  if (affected.length === 0) return [];
-  return [
-    createFinding(
-      { kind: 'unit-failed-or-disabled', members: memberNames(affected), says: { of: 'not-after-reboot' } },
-      { severity: 'info', evidence: affected.map(unitEvidence) },
-    ),
-  ];
+  return reportIfAny(affected, {
+    kind: 'unit-failed-or-disabled',
+    says: { of: 'not-after-reboot' },
+    severity: 'info',
+    evidence: affected.map(unitEvidence),
+  });
 }
 
 /**
@@ -183,7 +173,6 @@ function checkUnitsMissing(context: DiagnosisContext): readonly Finding[] {
     (node) =>
       lacksUnits(node) && node.facts.snap?.disabled === false && !node.facts.snap.broken && !hasActiveChange(node),
   );
-  if (affected.length === 0) return [];
   const [failed] = affected.flatMap((node) => {
     const change = findFailedRefresh(node.facts);
     return change?.error != null && /snap\.lxd\./.test(change.error)
@@ -193,18 +182,15 @@ function checkUnitsMissing(context: DiagnosisContext): readonly Finding[] {
   // snapd wraps the error of systemctl, which comes last, in a list of tasks.
   const said =
     failed === undefined ? null : toSingleLine(failed.text).replace(/^.*exit status \d+: (.*?)\s*\)?$/, '$1');
-  return [
-    createFinding(
-      { kind: 'units-missing', members: memberNames(affected), says: { change: failed?.id ?? null, said } },
-      {
-        severity: getOutageSeverity(context),
-        evidence: [
-          ...affected.map((node) => snapEvidence(node, { shows: 'no-unit' })),
-          ...(failed === undefined ? [] : [snapEvidence(failed.node, { shows: 'quote', text: failed.text })]),
-        ],
-      },
-    ),
-  ];
+  return reportIfAny(affected, {
+    kind: 'units-missing',
+    says: { change: failed?.id ?? null, said },
+    severity: getOutageSeverity(context),
+    evidence: [
+      ...affected.map((node) => snapEvidence(node, { shows: 'no-unit' })),
+      ...(failed === undefined ? [] : [snapEvidence(failed.node, { shows: 'quote', text: failed.text })]),
+    ],
+  });
 }
 
 function toFailureLine(context: DiagnosisContext, node: ReachableMember, line: LogFact): FailureLine {
@@ -320,28 +306,20 @@ function checkOtherFailures(context: DiagnosisContext): readonly Finding[] {
 }
 
 function reportRaftDamage(context: DiagnosisContext, affected: readonly ReachableMember[]): readonly Finding[] {
-  if (affected.length === 0) return [];
   const errors = new Set(affected.flatMap((node) => findCurrentFatal(node) ?? []).map(getErrorText));
   const isDamage = ![...errors].some((said) => NOT_DAMAGE.test(said));
   const online = context.reached.filter(servesDatabase);
-  return [
-    createFinding(
-      {
-        kind: 'raft-damaged',
-        members: memberNames(affected),
-        says: {
-          said: errors.size === 1 ? [...errors].join('') : null,
-          majority: isDamage && isClusterOperational(context) ? memberNames(online) : [],
-          isFirstNode: affected.some((node) => mayBeFirstNode(context, node)),
-          ...(!isDamage && { isIntact: true }),
-        },
-      },
-      {
-        severity: 'critical',
-        evidence: affected.flatMap(fatalEvidence),
-      },
-    ),
-  ];
+  return reportIfAny(affected, {
+    kind: 'raft-damaged',
+    says: {
+      said: errors.size === 1 ? [...errors].join('') : null,
+      majority: isDamage && isClusterOperational(context) ? memberNames(online) : [],
+      isFirstNode: affected.some((node) => mayBeFirstNode(context, node)),
+      ...(!isDamage && { isIntact: true }),
+    },
+    severity: 'critical',
+    evidence: affected.flatMap(fatalEvidence),
+  });
 }
 
 function mayBeFirstNode({ reached }: DiagnosisContext, { facts, row }: ReachableMember): boolean {
@@ -356,19 +334,12 @@ function reportOtherFailure(
 ): readonly Finding[] {
   const [first] = group;
   if (first === undefined) return [];
-  return [
-    createFinding(
-      {
-        kind: 'crash-loop-other-cause',
-        members: memberNames(group),
-        says: { line: toFailureLine(context, first, first.line) },
-      },
-      {
-        severity: 'critical',
-        evidence: group.flatMap((node) => [...fatalEvidence(node), unitEvidence(node)]),
-      },
-    ),
-  ];
+  return reportIfAny(group, {
+    kind: 'crash-loop-other-cause',
+    says: { line: toFailureLine(context, first, first.line) },
+    severity: 'critical',
+    evidence: group.flatMap((node) => [...fatalEvidence(node), unitEvidence(node)]),
+  });
 }
 
 export function fatalEvidence(node: ReachableMember): readonly Evidence[] {

@@ -1,14 +1,20 @@
 /** Rule for a release that fails to start with the same error on every member that was refreshed to it. */
-import { type Finding, createFinding } from '../../finding/finding.ts';
+import type { Finding } from '../../finding/finding.ts';
 import type { PreviousRevision } from '../../message-params/finding-params.ts';
 import type { BinaryFacts, LogFact } from '../../observation/observation.ts';
 import { findRelease, parseReleaseVersion } from '../../observation/release.ts';
 import { findCurrentFatal, type DiagnosisContext, type ReachableMember } from '../diagnosis-context.ts';
 import { isWrapperError } from '../facts/log-analysis.ts';
-import { getErrorKey, getErrorText, getInstalledRelease, logEvidence, snapEvidence } from '../rule-helpers.ts';
+import {
+  getErrorKey,
+  getErrorText,
+  getInstalledRelease,
+  logEvidence,
+  snapEvidence,
+  reportIfAny,
+} from '../rule-helpers.ts';
 import { findLastRefresh } from '../packaging/snap-changes.ts';
 import { listComparedRows } from '../versions/version-skew.ts';
-import { memberNames } from '../../common/ids.ts';
 
 /** The startup errors that a release can cause by itself. All other known errors point to the host or the cluster. */
 const RELEASE_ERRORS: ReadonlySet<string> = new Set([
@@ -39,31 +45,24 @@ export function failingReleaseRules(context: DiagnosisContext): readonly Finding
   );
   if (!isSame || !failing.every(wasRefreshed)) return [];
   const previous = findPreviousRevision(context, failing);
-  return [
-    createFinding(
-      {
-        kind: 'release-fails',
-        members: memberNames(failing),
-        says: {
-          release: getInstalledRelease(first),
-          said: getErrorText(first.line),
-          previous,
-        },
-      },
-      {
-        severity: 'critical',
-        evidence: failing.flatMap((node) => {
-          const change = findLastRefresh(node.facts);
-          return [
-            logEvidence(node.member, node.line),
-            ...(change === null
-              ? []
-              : [snapEvidence(node, { shows: 'change', id: change.id, status: change.status, text: change.summary })]),
-          ];
-        }),
-      },
-    ),
-  ];
+  return reportIfAny(failing, {
+    kind: 'release-fails',
+    says: {
+      release: getInstalledRelease(first),
+      said: getErrorText(first.line),
+      previous,
+    },
+    severity: 'critical',
+    evidence: failing.flatMap((node) => {
+      const change = findLastRefresh(node.facts);
+      return [
+        logEvidence(node.member, node.line),
+        ...(change === null
+          ? []
+          : [snapEvidence(node, { shows: 'change', id: change.id, status: change.status, text: change.summary })]),
+      ];
+    }),
+  });
 }
 
 function isReleaseError(line: LogFact): boolean {

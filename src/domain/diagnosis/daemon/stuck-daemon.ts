@@ -3,9 +3,8 @@ import { type Finding, createFinding } from '../../finding/finding.ts';
 import { findSilenceMs, getMemberTime } from '../../cluster/freshness.ts';
 import { findCurrentFatal, getDaemonAgeMs, type DiagnosisContext, type ReachableMember } from '../diagnosis-context.ts';
 import { findStopRequest } from '../facts/log-analysis.ts';
-import { logEvidence, snapEvidence, unitEvidence } from '../rule-helpers.ts';
+import { logEvidence, snapEvidence, unitEvidence, reportIfAny } from '../rule-helpers.ts';
 import { getOutageSeverity } from '../versions/version-skew.ts';
-import { memberNames } from '../../common/ids.ts';
 import { isStarved, isUnprivileged } from '../../cluster/host-state.ts';
 
 /** On a busy host, a new daemon can take this long to answer on its socket. */
@@ -77,43 +76,31 @@ function getStoppingMs(node: ReachableMember): number | null {
 const MAX_STOP_MS = 10 * 60_000;
 
 function reportStopping(context: DiagnosisContext, affected: readonly ReachableMember[]): readonly Finding[] {
-  if (affected.length === 0) return [];
   const durations = affected.flatMap((node) => getStoppingMs(node) ?? []);
   const forMs = durations.length === 0 ? null : Math.max(...durations);
-  return [
-    createFinding(
-      {
-        kind: 'daemon-stopping',
-        members: memberNames(affected),
-        says: {
-          forMs,
-          isStuck: (forMs ?? 0) > MAX_STOP_MS,
-          hasExited: affected.every(({ facts }) => facts.process === null),
-        },
-      },
-      {
-        severity: getOutageSeverity(context),
-        evidence: affected.flatMap((node) => {
-          const line = findStopRequest(node.facts);
-          return [unitEvidence(node), ...(line === null ? [] : [logEvidence(node.member, line)])];
-        }),
-      },
-    ),
-  ];
+  return reportIfAny(affected, {
+    kind: 'daemon-stopping',
+    says: {
+      forMs,
+      isStuck: (forMs ?? 0) > MAX_STOP_MS,
+      hasExited: affected.every(({ facts }) => facts.process === null),
+    },
+    severity: getOutageSeverity(context),
+    evidence: affected.flatMap((node) => {
+      const line = findStopRequest(node.facts);
+      return [unitEvidence(node), ...(line === null ? [] : [logEvidence(node.member, line)])];
+    }),
+  });
 }
 
 function reportSocket(context: DiagnosisContext, affected: readonly ReachableMember[]): readonly Finding[] {
-  if (affected.length === 0) return [];
-  return [
-    createFinding(
-      { kind: 'socket-missing', members: memberNames(affected), says: {} },
-      {
-        severity: getOutageSeverity(context),
-        evidence: affected.flatMap((node) => [
-          unitEvidence(node),
-          ...node.facts.failedParts.map((part) => snapEvidence(node, { shows: 'part', ...part })),
-        ]),
-      },
-    ),
-  ];
+  return reportIfAny(affected, {
+    kind: 'socket-missing',
+    says: {},
+    severity: getOutageSeverity(context),
+    evidence: affected.flatMap((node) => [
+      unitEvidence(node),
+      ...node.facts.failedParts.map((part) => snapEvidence(node, { shows: 'part', ...part })),
+    ]),
+  });
 }

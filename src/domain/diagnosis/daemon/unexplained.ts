@@ -1,14 +1,12 @@
 /** Fallback rule that runs after all other diagnosis rules. */
-import { type Finding, createFinding } from '../../finding/finding.ts';
-import type { FindingData } from '../../message-params/finding-params.ts';
+import { type Evidence, type Finding, createFinding } from '../../finding/finding.ts';
 import { fatalEvidence } from './daemon.ts';
 import { isSkewFailure, getWaitReason } from '../facts/log-analysis.ts';
 import { findCurrentFatal, getDaemonAgeMs, type ReachableMember, type DiagnosisContext } from '../diagnosis-context.ts';
 import { getOutageSeverity } from '../versions/version-skew.ts';
-import { getErrorText, logEvidence, unitEvidence } from '../rule-helpers.ts';
+import { getErrorText, logEvidence, unitEvidence, reportIfAny } from '../rule-helpers.ts';
 import { isSupported } from '../../observation/observation.ts';
 import { isReady } from '../../cluster/liveness.ts';
-import { memberNames } from '../../common/ids.ts';
 
 /**
  * Reports reachable members that are offline and that no other finding explains. Without this rule, a member could be
@@ -28,31 +26,36 @@ export function checkUnexplainedOffline(context: DiagnosisContext, explained: Re
     (node) => isSupported(node.facts.install) && (node.phase === 'unknown' || node.phase === 'stopped'),
   );
   const ages = starting.flatMap((node) => getDaemonAgeMs(node) ?? []);
+  const severity = getOutageSeverity(context);
   return [
     ...hanging.map((node) => reportHungStart(context, node)),
-    ...reportOffline(context, starting, {
+    ...reportIfAny(starting, {
       kind: 'daemon-down',
-      members: memberNames(starting),
       says: {
         of: 'starting',
         forMs: ages.length === 0 ? null : Math.max(...ages),
         isLeaderless: starting.some((node) => getWaitReason(node.facts) === 'leader'),
       },
+      severity,
+      evidence: offlineEvidence(starting),
     }),
-    ...reportOffline(context, behind, {
+    ...reportIfAny(behind, {
       kind: 'probe-incomplete',
-      members: memberNames(behind),
       says: { of: 'behind' },
+      severity,
+      evidence: offlineEvidence(behind),
     }),
-    ...reportOffline(context, withoutCause, {
+    ...reportIfAny(withoutCause, {
       kind: 'crash-loop-other-cause',
-      members: memberNames(withoutCause),
       says: { line: null },
+      severity,
+      evidence: offlineEvidence(withoutCause),
     }),
-    ...reportOffline(context, unclear, {
+    ...reportIfAny(unclear, {
       kind: 'probe-incomplete',
-      members: memberNames(unclear),
       says: { of: 'daemon' },
+      severity,
+      evidence: offlineEvidence(unclear),
     }),
   ];
 }
@@ -90,16 +93,6 @@ function reportHungStart(context: DiagnosisContext, node: ReachableMember): Find
   );
 }
 
-function reportOffline(
-  context: DiagnosisContext,
-  nodes: readonly ReachableMember[],
-  findingData: FindingData,
-): readonly Finding[] {
-  if (nodes.length === 0) return [];
-  return [
-    createFinding(findingData, {
-      severity: getOutageSeverity(context),
-      evidence: nodes.flatMap((node) => [...fatalEvidence(node), unitEvidence(node)]),
-    }),
-  ];
+function offlineEvidence(nodes: readonly ReachableMember[]): readonly Evidence[] {
+  return nodes.flatMap((node) => [...fatalEvidence(node), unitEvidence(node)]);
 }

@@ -8,7 +8,7 @@ import { DAY_MS } from '../../time/units.ts';
 import { listForeignMembers } from '../membership/cluster-identity.ts';
 import { isStandalone, type DiagnosisContext, type ReachableMember } from '../diagnosis-context.ts';
 import { listFailedDials } from '../facts/dial-errors.ts';
-import { apiEvidence, logEvidence } from '../rule-helpers.ts';
+import { apiEvidence, logEvidence, reportIfAny } from '../rule-helpers.ts';
 import { getOutageSeverity } from '../versions/version-skew.ts';
 import { getMemberTime, hasLiveRead } from '../../cluster/freshness.ts';
 import { memberNames } from '../../common/ids.ts';
@@ -66,35 +66,27 @@ function isExpired(node: ReachableMember, name: CertificateName): boolean {
 }
 
 function reportDiffering(context: DiagnosisContext, affected: Group, reference: Group): readonly Finding[] {
-  if (affected.length === 0) return [];
   const source = reference.find(hasLiveRead) ?? reference[0];
-  return [
-    createFinding(
-      {
-        kind: 'certificate-mismatch',
-        members: memberNames(affected),
-        says: {
-          of: 'file',
-          others: memberNames(reference),
-          source: source?.member ?? null,
-          notReady: memberNames(affected.filter(({ phase }) => phase === 'waiting')),
-        },
-      },
-      {
-        severity: getOutageSeverity(context),
-        evidence: [
-          ...[...affected, ...reference].map((node) =>
-            apiEvidence(node, { shows: 'certificate', hash: node.facts.clusterCertificate ?? '' }),
-          ),
-          ...affected.flatMap((node) =>
-            listFailedDials(node)
-              .slice(0, 1)
-              .map(({ line }) => logEvidence(node.member, line)),
-          ),
-        ],
-      },
-    ),
-  ];
+  return reportIfAny(affected, {
+    kind: 'certificate-mismatch',
+    says: {
+      of: 'file',
+      others: memberNames(reference),
+      source: source?.member ?? null,
+      notReady: memberNames(affected.filter(({ phase }) => phase === 'waiting')),
+    },
+    severity: getOutageSeverity(context),
+    evidence: [
+      ...[...affected, ...reference].map((node) =>
+        apiEvidence(node, { shows: 'certificate', hash: node.facts.clusterCertificate ?? '' }),
+      ),
+      ...affected.flatMap((node) =>
+        listFailedDials(node)
+          .slice(0, 1)
+          .map(({ line }) => logEvidence(node.member, line)),
+      ),
+    ],
+  });
 }
 
 /** LXD reads the files only when it starts, so it keeps using a certificate that was replaced on disk. */
@@ -103,19 +95,15 @@ function checkLoadedCertificate(context: DiagnosisContext, nodes: Group): readon
     ({ facts: { api, clusterCertificate } }) =>
       api?.certificate !== undefined && clusterCertificate !== null && api.certificate !== clusterCertificate,
   );
-  if (affected.length === 0) return [];
-  return [
-    createFinding(
-      { kind: 'certificate-mismatch', members: memberNames(affected), says: { of: 'not-loaded' } },
-      {
-        severity: getOutageSeverity(context),
-        evidence: affected.flatMap((node) => [
-          apiEvidence(node, { shows: 'certificate', hash: node.facts.clusterCertificate ?? '' }),
-          apiEvidence(node, { shows: 'loaded-certificate', hash: node.facts.api?.certificate ?? '' }),
-        ]),
-      },
-    ),
-  ];
+  return reportIfAny(affected, {
+    kind: 'certificate-mismatch',
+    says: { of: 'not-loaded' },
+    severity: getOutageSeverity(context),
+    evidence: affected.flatMap((node) => [
+      apiEvidence(node, { shows: 'certificate', hash: node.facts.clusterCertificate ?? '' }),
+      apiEvidence(node, { shows: 'loaded-certificate', hash: node.facts.api?.certificate ?? '' }),
+    ]),
+  });
 }
 
 function checkExpiry(context: DiagnosisContext, nodes: Group, certificate: CertificateName): readonly Finding[] {

@@ -3,13 +3,13 @@
  * name that differs from its row in the nodes table.
  */
 import { memberNames, type MemberName } from '../../common/ids.ts';
-import { type Finding, createFinding } from '../../finding/finding.ts';
+import type { Finding } from '../../finding/finding.ts';
 import type { LogFact } from '../../observation/observation.ts';
 import { isRecentLine, pickNewestLine } from '../facts/log-analysis.ts';
 import { isDiskFull } from '../host/host.ts';
 import { lacksQuorum } from './quorum.ts';
 import { hasJustStarted, type ReachableMember, type DiagnosisContext } from '../diagnosis-context.ts';
-import { ownRowEvidence, getErrorText, apiEvidence, logEvidence, snapEvidence } from '../rule-helpers.ts';
+import { ownRowEvidence, getErrorText, apiEvidence, logEvidence, snapEvidence, reportIfAny } from '../rule-helpers.ts';
 import { isReady } from '../../cluster/liveness.ts';
 import { getMemberTime, isLive } from '../../cluster/freshness.ts';
 
@@ -51,36 +51,28 @@ export function isDiskError({ text }: LogFact): boolean {
 
 function checkDatabaseUnresponsive(context: DiagnosisContext): readonly Finding[] {
   const affected = listMembersWithoutDatabase(context);
-  if (affected.length === 0) return [];
   const lines = affected.flatMap((node) => {
     const line = findRecentDatabaseError(node);
     return line === null ? [] : [{ member: node.member, line }];
   });
-  return [
-    createFinding(
-      {
-        kind: 'database-silent',
-        members: memberNames(affected),
-        says: {
-          said: lines[0] === undefined ? null : getErrorText(lines[0].line),
-          isDisk: lines.some(({ line }) => isDiskError(line)),
-          spares: listSpareMembers(context),
-          full: memberNames(context.reached.filter(isDiskFull)),
-        },
-      },
-      {
-        severity: 'critical',
-        evidence: [
-          ...lines.map(({ member, line }) => logEvidence(member, line)),
-          ...affected.flatMap((node) =>
-            node.facts.failedParts
-              .filter(({ part }) => part === 'global')
-              .map((part) => snapEvidence(node, { shows: 'part', ...part })),
-          ),
-        ],
-      },
-    ),
-  ];
+  return reportIfAny(affected, {
+    kind: 'database-silent',
+    says: {
+      said: lines[0] === undefined ? null : getErrorText(lines[0].line),
+      isDisk: lines.some(({ line }) => isDiskError(line)),
+      spares: listSpareMembers(context),
+      full: memberNames(context.reached.filter(isDiskFull)),
+    },
+    severity: 'critical',
+    evidence: [
+      ...lines.map(({ member, line }) => logEvidence(member, line)),
+      ...affected.flatMap((node) =>
+        node.facts.failedParts
+          .filter(({ part }) => part === 'global')
+          .map((part) => snapEvidence(node, { shows: 'part', ...part })),
+      ),
+    ],
+  });
 }
 
 function listSpareMembers({ reached }: DiagnosisContext): readonly MemberName[] {
@@ -111,25 +103,17 @@ export function usesOldName({ rows }: DiagnosisContext, node: ReachableMember): 
 
 function checkOutdatedName(context: DiagnosisContext): readonly Finding[] {
   const affected = context.reached.filter((node) => usesOldName(context, node));
-  if (affected.length === 0) return [];
-  return [
-    createFinding(
-      {
-        kind: 'name-outdated',
-        members: memberNames(affected),
-        says: { oldNames: affected.map((node) => node.facts.api?.serverName ?? '') },
-      },
-      {
-        severity: 'warning',
-        evidence: [
-          ...affected.map((node) => apiEvidence(node, { shows: 'own-name', name: node.facts.api?.serverName ?? '' })),
-          ...ownRowEvidence(context, affected),
-          ...affected.flatMap((node) => {
-            const line = pickNewestLine(node.facts.log.filter(({ text }) => text.includes('Missing event connection')));
-            return line === null ? [] : [logEvidence(node.member, line)];
-          }),
-        ],
-      },
-    ),
-  ];
+  return reportIfAny(affected, {
+    kind: 'name-outdated',
+    says: { oldNames: affected.map((node) => node.facts.api?.serverName ?? '') },
+    severity: 'warning',
+    evidence: [
+      ...affected.map((node) => apiEvidence(node, { shows: 'own-name', name: node.facts.api?.serverName ?? '' })),
+      ...ownRowEvidence(context, affected),
+      ...affected.flatMap((node) => {
+        const line = pickNewestLine(node.facts.log.filter(({ text }) => text.includes('Missing event connection')));
+        return line === null ? [] : [logEvidence(node.member, line)];
+      }),
+    ],
+  });
 }

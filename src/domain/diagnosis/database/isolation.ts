@@ -15,7 +15,7 @@ import {
 } from '../diagnosis-context.ts';
 import { findNewestLine, getWaitReason, WAITING_FOR_LEADER } from '../facts/log-analysis.ts';
 import { listBrokenLinks, selectTellingLink } from '../facts/dial-errors.ts';
-import { getErrorText, logEvidence, snapEvidence } from '../rule-helpers.ts';
+import { getErrorText, logEvidence, snapEvidence, reportIfAny } from '../rule-helpers.ts';
 import { getOutageSeverity, hasReachedLeader, isClusterOperational } from '../versions/version-skew.ts';
 import { servesDatabase, isReady } from '../../cluster/liveness.ts';
 import { findSilenceMs, hasLiveRead, isLive } from '../../cluster/freshness.ts';
@@ -78,33 +78,24 @@ function checkUnresponsive(context: DiagnosisContext, candidates: readonly Reach
   const affected = candidates.filter((node) => isReady(node) && listUnanswered(node).length > 0);
   const responsive = context.reached.filter((node) => servesDatabase(node) && listUnanswered(node).length === 0);
   // If no member answers while one is offline, they may all be waiting for that one.
-  if (affected.length === 0 || (responsive.length === 0 && !context.members.every(isReady))) return [];
+  if (responsive.length === 0 && !context.members.every(isReady)) return [];
   const diskErrors = affected.flatMap((node) => {
     const line = findRecentDatabaseError(node);
     return line !== null && isDiskError(line) ? [{ member: node.member, line }] : [];
   });
-  return [
-    createFinding(
-      {
-        kind: 'member-unresponsive',
-        members: memberNames(affected),
-        says: {
-          request: affected.every(hasLiveRead) ? 'api' : 'database',
-          responsive: memberNames(responsive),
-          diskError: diskErrors[0] === undefined ? null : getErrorText(diskErrors[0].line),
-        },
-      },
-      {
-        severity: responsive.length > 0 ? 'warning' : 'critical',
-        evidence: [
-          ...diskErrors.map(({ member, line }) => logEvidence(member, line)),
-          ...affected.flatMap((node) =>
-            listUnanswered(node).map((part) => snapEvidence(node, { shows: 'part', ...part })),
-          ),
-        ],
-      },
-    ),
-  ];
+  return reportIfAny(affected, {
+    kind: 'member-unresponsive',
+    says: {
+      request: affected.every(hasLiveRead) ? 'api' : 'database',
+      responsive: memberNames(responsive),
+      diskError: diskErrors[0] === undefined ? null : getErrorText(diskErrors[0].line),
+    },
+    severity: responsive.length > 0 ? 'warning' : 'critical',
+    evidence: [
+      ...diskErrors.map(({ member, line }) => logEvidence(member, line)),
+      ...affected.flatMap((node) => listUnanswered(node).map((part) => snapEvidence(node, { shows: 'part', ...part }))),
+    ],
+  });
 }
 
 /** A starting daemon finds an existing leader within seconds. It makes an attempt about every three. */
@@ -125,22 +116,15 @@ function checkLeaderless(context: DiagnosisContext, candidates: readonly Reachab
       getWaitReason(node.facts) === 'leader' &&
       hasSearchedTooLong(node),
   );
-  if (affected.length === 0 || !isClusterOperational(context)) return [];
+  if (!isClusterOperational(context)) return [];
   const responsive = context.reached.filter(servesDatabase);
-  return [
-    createFinding(
-      {
-        kind: 'member-unresponsive',
-        members: memberNames(affected),
-        says: { request: 'leader', responsive: memberNames(responsive), diskError: null },
-      },
-      {
-        severity: 'warning',
-        evidence: affected.flatMap((node) => {
-          const line = findNewestLine(node.facts, WAITING_FOR_LEADER);
-          return line === null ? [] : [logEvidence(node.member, line)];
-        }),
-      },
-    ),
-  ];
+  return reportIfAny(affected, {
+    kind: 'member-unresponsive',
+    says: { request: 'leader', responsive: memberNames(responsive), diskError: null },
+    severity: 'warning',
+    evidence: affected.flatMap((node) => {
+      const line = findNewestLine(node.facts, WAITING_FOR_LEADER);
+      return line === null ? [] : [logEvidence(node.member, line)];
+    }),
+  });
 }

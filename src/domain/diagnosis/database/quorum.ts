@@ -20,7 +20,7 @@ import {
   type MemberContext,
   type ReachableMember,
 } from '../diagnosis-context.ts';
-import { heartbeatEvidence, logEvidence, snapEvidence } from '../rule-helpers.ts';
+import { heartbeatEvidence, logEvidence, snapEvidence, reportIfAny } from '../rule-helpers.ts';
 import { findRaftEntry, selectVoters } from '../../cluster/raft.ts';
 import { findClusterVoters } from '../../cluster/history.ts';
 import { isRunning, isReady } from '../../cluster/liveness.ts';
@@ -223,30 +223,22 @@ export function heartbeatRules(context: DiagnosisContext, explained: ReadonlySet
     isReady(node) && !isStandalone(node) && node.heartbeat !== null ? [{ ...node, ...node.heartbeat }] : [],
   );
   const stale = withHeartbeat.filter(({ member, isLate }) => isLate && !explained.has(member));
-  if (stale.length === 0) return [];
   const fresh = withHeartbeat.some(({ isLate }) => !isLate);
   // A recent LXD start explains missing heartbeats, but only for a limited time.
   const isExplainedByStart = stale.every(
     (memberContext) => hasStartedRecently(memberContext) || (!fresh && memberContext.ageMs < HEARTBEAT_STARTUP_MS),
   );
-  return [
-    createFinding(
-      {
-        kind: 'heartbeat-stale',
-        members: memberNames(stale),
-        says: {
-          ages: stale.map(({ member, ageMs }) => ({ member, ageMs })),
-          thresholdS,
-          areOthersFresh: fresh,
-          isStart: isExplainedByStart,
-        },
-      },
-      {
-        severity: isExplainedByStart ? 'info' : 'warning',
-        evidence: stale.flatMap((node) => heartbeatEvidence(context, node, thresholdS)),
-      },
-    ),
-  ];
+  return reportIfAny(stale, {
+    kind: 'heartbeat-stale',
+    says: {
+      ages: stale.map(({ member, ageMs }) => ({ member, ageMs })),
+      thresholdS,
+      areOthersFresh: fresh,
+      isStart: isExplainedByStart,
+    },
+    severity: isExplainedByStart ? 'info' : 'warning',
+    evidence: stale.flatMap((node) => heartbeatEvidence(context, node, thresholdS)),
+  });
 }
 
 /** After a restart of the whole cluster, heartbeats resume within this time. */

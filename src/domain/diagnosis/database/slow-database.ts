@@ -1,9 +1,8 @@
 /** Rule for a database that answers the probe, but keeps timing out for LXD itself. */
 import { getDaemonAgeMs, type DiagnosisContext } from '../diagnosis-context.ts';
-import { createFinding, type Finding } from '../../finding/finding.ts';
+import type { Finding } from '../../finding/finding.ts';
 import { getFindingTraits } from '../../finding/finding-kinds.ts';
-import { logEvidence } from '../rule-helpers.ts';
-import { memberNames } from '../../common/ids.ts';
+import { logEvidence, reportIfAny } from '../rule-helpers.ts';
 import { isReady } from '../../cluster/liveness.ts';
 import { getMemberTime } from '../../cluster/freshness.ts';
 
@@ -31,14 +30,10 @@ export function checkSlowDatabase(context: DiagnosisContext, earlier: readonly F
     const isRepeated = lines.length >= MIN_TIMEOUTS && (last?.at ?? 0) - firstAt >= MIN_SPAN_MS;
     return isRepeated && last !== undefined ? [{ member: node.member, last }] : [];
   });
-  if (affected.length === 0) return [];
-  return [
-    createFinding(
-      { kind: 'database-slow', members: memberNames(affected), says: {} },
-      {
-        severity: 'warning',
-        evidence: affected.map(({ member, last }) => logEvidence(member, last)),
-      },
-    ),
-  ];
+  return reportIfAny(affected, {
+    kind: 'database-slow',
+    says: {},
+    severity: 'warning',
+    evidence: affected.map(({ member, last }) => logEvidence(member, last)),
+  });
 }

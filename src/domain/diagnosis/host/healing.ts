@@ -5,7 +5,7 @@
 import { getDaemonAgeMs, hasJustStarted, type DiagnosisContext, type MemberContext } from '../diagnosis-context.ts';
 import { createFinding, type Finding } from '../../finding/finding.ts';
 import { listLiving } from '../../cluster/history.ts';
-import { apiEvidence, binaryEvidence, getInstalledRelease, ownRowEvidence } from '../rule-helpers.ts';
+import { apiEvidence, binaryEvidence, getInstalledRelease, ownRowEvidence, reportIfAny } from '../rule-helpers.ts';
 import { memberNames } from '../../common/ids.ts';
 import { servesDatabase, isReady } from '../../cluster/liveness.ts';
 import { findHealing, findSilenceMs } from '../../cluster/freshness.ts';
@@ -27,17 +27,14 @@ function checkThreatened(context: DiagnosisContext): readonly Finding[] {
   const affected = listLiving(context.members).filter(
     (node) => node.liveRow?.state !== 'evacuated' && (!isReady(node) || cutOff.includes(node.member)),
   );
-  if (healing === null || affected.length === 0) return [];
+  if (healing === null) return [];
   const { node, thresholdS } = healing;
-  return [
-    createFinding(
-      { kind: 'healing-on', members: memberNames(affected), says: { thresholdS } },
-      {
-        severity: 'warning',
-        evidence: [apiEvidence(node, { shows: 'healing', thresholdS })],
-      },
-    ),
-  ];
+  return reportIfAny(affected, {
+    kind: 'healing-on',
+    says: { thresholdS },
+    severity: 'warning',
+    evidence: [apiEvidence(node, { shows: 'healing', thresholdS })],
+  });
 }
 
 /** In these releases, the leader stops its own networks when it heals another member (canonical/lxd#16642). */

@@ -8,7 +8,7 @@ import { listBrokenLinks, listFailedDials } from '../facts/dial-errors.ts';
 import { findDaemonStartTime, findNewestLine, isRecentLine, pickNewestLine } from '../facts/log-analysis.ts';
 import type { ReachableMember, DiagnosisContext } from '../diagnosis-context.ts';
 import { getOutageSeverity } from '../versions/version-skew.ts';
-import { apiEvidence, logEvidence } from '../rule-helpers.ts';
+import { apiEvidence, logEvidence, reportIfAny } from '../rule-helpers.ts';
 import { normalizeAddress } from '../../observation/cluster-address.ts';
 import { usesLxcfs } from '../../cluster/instances.ts';
 import {
@@ -101,16 +101,12 @@ function checkLoggedClockSkew(context: DiagnosisContext): readonly Finding[] {
     const line = node.facts.clockOffsetMs === null ? findNewestLine(node.facts, ['time_skew']) : null;
     return line === null ? [] : [{ ...node, line }];
   });
-  if (affected.length === 0) return [];
-  return [
-    createFinding(
-      { kind: 'clock-skew', members: memberNames(affected), says: { of: 'logged' } },
-      {
-        severity: 'warning',
-        evidence: affected.map(({ member, line }) => logEvidence(member, line)),
-      },
-    ),
-  ];
+  return reportIfAny(affected, {
+    kind: 'clock-skew',
+    says: { of: 'logged' },
+    severity: 'warning',
+    evidence: affected.map(({ member, line }) => logEvidence(member, line)),
+  });
 }
 
 function lacksInodes({ freeInodes = MIN_FREE_INODES }: DiskFacts): boolean {
@@ -128,32 +124,28 @@ function checkDiskSpace(context: DiagnosisContext): readonly Finding[] {
     const needed = Math.max(DISK_FACTOR * disk.databaseBytes, MIN_FREE_BYTES);
     return disk.freeBytes < needed || lacksInodes(disk) ? [{ ...node, disk, needed }] : [];
   });
-  if (affected.length === 0) return [];
   const free = affected.map(({ member, disk }) => ({
     member,
     bytes: disk.freeBytes,
     ...(lacksInodes(disk) ? { inodes: disk.freeInodes ?? 0 } : {}),
   }));
   const isFull = affected.some(isDiskFull);
-  return [
-    createFinding(
-      { kind: 'disk-low', members: memberNames(affected), says: { free, factor: DISK_FACTOR, isFull } },
-      {
-        severity: isFull ? 'critical' : 'warning',
-        evidence: affected.map((node) => ({
-          member: node.member,
-          source: 'ssh',
-          at: node.observation.at,
-          says: {
-            shows: 'disk',
-            databaseBytes: node.disk.databaseBytes,
-            freeBytes: node.disk.freeBytes,
-            neededBytes: node.needed,
-          },
-        })),
+  return reportIfAny(affected, {
+    kind: 'disk-low',
+    says: { free, factor: DISK_FACTOR, isFull },
+    severity: isFull ? 'critical' : 'warning',
+    evidence: affected.map((node) => ({
+      member: node.member,
+      source: 'ssh',
+      at: node.observation.at,
+      says: {
+        shows: 'disk',
+        databaseBytes: node.disk.databaseBytes,
+        freeBytes: node.disk.freeBytes,
+        neededBytes: node.needed,
       },
-    ),
-  ];
+    })),
+  });
 }
 
 /** A member whose address is translated by NAT does not have it either, but its heartbeats show that it works. */
@@ -210,14 +202,10 @@ function checkLxcfs(context: DiagnosisContext): readonly Finding[] {
     const count = instances?.running.filter(usesLxcfs).length ?? 0;
     return isSupported(install) && lxcfsPid === null && count > 0 ? [{ ...node, count }] : [];
   });
-  if (affected.length === 0) return [];
-  return [
-    createFinding(
-      { kind: 'lxcfs-dead', members: memberNames(affected), says: {} },
-      {
-        severity: 'warning',
-        evidence: affected.map((node) => apiEvidence(node, { shows: 'no-lxcfs', instances: node.count })),
-      },
-    ),
-  ];
+  return reportIfAny(affected, {
+    kind: 'lxcfs-dead',
+    says: {},
+    severity: 'warning',
+    evidence: affected.map((node) => apiEvidence(node, { shows: 'no-lxcfs', instances: node.count })),
+  });
 }

@@ -2,10 +2,10 @@
  * Rules for leftovers on a member that change what its next start does: patch files, recovery tarballs, an `lxd.debug`
  * binary and an artificially raised API extension count.
  */
-import { type Evidence, type Finding, createFinding } from '../../finding/finding.ts';
+import type { Evidence, Finding } from '../../finding/finding.ts';
 import { isRecentLine, findNewestLine } from '../facts/log-analysis.ts';
 import type { ReachableMember, DiagnosisContext } from '../diagnosis-context.ts';
-import { logEvidence, snapEvidence } from '../rule-helpers.ts';
+import { logEvidence, snapEvidence, reportIfAny } from '../rule-helpers.ts';
 import { hasUnknownPatch } from '../../cluster/start-patch.ts';
 import { getMemberTime } from '../../cluster/freshness.ts';
 import { memberNames } from '../../common/ids.ts';
@@ -21,16 +21,12 @@ export function leftoverRules(context: DiagnosisContext): readonly Finding[] {
 
 function checkPatchFiles(context: DiagnosisContext): readonly Finding[] {
   const affected = context.reached.filter((node) => hasUnknownPatch(node.facts) && !hasClusterEditPatch(node));
-  if (affected.length === 0) return [];
-  return [
-    createFinding(
-      { kind: 'patch-left-over', members: memberNames(affected), says: {} },
-      {
-        severity: 'warning',
-        evidence: affected.flatMap(patchEvidence),
-      },
-    ),
-  ];
+  return reportIfAny(affected, {
+    kind: 'patch-left-over',
+    says: {},
+    severity: 'warning',
+    evidence: affected.flatMap(patchEvidence),
+  });
 }
 
 /**
@@ -63,58 +59,40 @@ function checkRecoveryTarballs(context: DiagnosisContext): readonly Finding[] {
   const affected = context.reached.filter(
     (node) => hasTarball(node) || findTarballLogEvidence(node) !== null || hasClusterEditPatch(node),
   );
-  if (affected.length === 0) return [];
-  return [
-    createFinding(
-      {
-        kind: 'recovery-tarball',
-        members: memberNames(affected),
-        says: {
-          edited: memberNames(affected.filter(hasClusterEditPatch)),
-          isIdle: context.reached.every(({ phase }) => phase === 'stopped'),
-        },
-      },
-      {
-        severity: 'warning',
-        evidence: affected.flatMap((node) => {
-          const line = findTarballLogEvidence(node);
-          return [
-            ...(hasTarball(node) ? [snapEvidence(node, { shows: 'file', name: 'lxd_recovery_db.tar.gz' })] : []),
-            ...(hasClusterEditPatch(node) ? patchEvidence(node) : []),
-            ...(line === null ? [] : [line]),
-          ];
-        }),
-      },
-    ),
-  ];
+  return reportIfAny(affected, {
+    kind: 'recovery-tarball',
+    says: {
+      edited: memberNames(affected.filter(hasClusterEditPatch)),
+      isIdle: context.reached.every(({ phase }) => phase === 'stopped'),
+    },
+    severity: 'warning',
+    evidence: affected.flatMap((node) => {
+      const line = findTarballLogEvidence(node);
+      return [
+        ...(hasTarball(node) ? [snapEvidence(node, { shows: 'file', name: 'lxd_recovery_db.tar.gz' })] : []),
+        ...(hasClusterEditPatch(node) ? patchEvidence(node) : []),
+        ...(line === null ? [] : [line]),
+      ];
+    }),
+  });
 }
 
 function checkDebugBinary(context: DiagnosisContext): readonly Finding[] {
   const affected = context.reached.filter((node) => node.facts.leftovers?.lxdDebug === true);
-  if (affected.length === 0) return [];
-  return [
-    createFinding(
-      { kind: 'lxd-debug', members: memberNames(affected), says: {} },
-      {
-        severity: 'warning',
-        evidence: affected.map((node) =>
-          snapEvidence(node, { shows: 'lxd-debug', exe: node.facts.process?.exe ?? null }),
-        ),
-      },
-    ),
-  ];
+  return reportIfAny(affected, {
+    kind: 'lxd-debug',
+    says: {},
+    severity: 'warning',
+    evidence: affected.map((node) => snapEvidence(node, { shows: 'lxd-debug', exe: node.facts.process?.exe ?? null })),
+  });
 }
 
 function checkExtensionBump(context: DiagnosisContext): readonly Finding[] {
   const affected = context.reached.filter((node) => (node.facts.extensionBump ?? 0) !== 0);
-  if (affected.length === 0) return [];
-  return [
-    createFinding(
-      { kind: 'extension-bump-env', members: memberNames(affected), says: {} },
-      {
-        severity: 'warning',
-        evidence: affected.map((node) => snapEvidence(node, { shows: 'bump', count: node.facts.extensionBump ?? 0 })),
-      },
-    ),
-  ];
+  return reportIfAny(affected, {
+    kind: 'extension-bump-env',
+    says: {},
+    severity: 'warning',
+    evidence: affected.map((node) => snapEvidence(node, { shows: 'bump', count: node.facts.extensionBump ?? 0 })),
+  });
 }

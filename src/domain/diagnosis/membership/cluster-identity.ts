@@ -3,10 +3,10 @@
  * in the configuration. It can have been removed from this one. Or the cluster can have split into groups that each
  * have a leader, which happens when members return after a quorum loss recovery.
  */
-import { type Finding, createFinding } from '../../finding/finding.ts';
+import type { Finding } from '../../finding/finding.ts';
 import type { DiagnosisContext, ReachableMember } from '../diagnosis-context.ts';
 import { listFailedDials } from '../facts/dial-errors.ts';
-import { apiEvidence, logEvidence, rowEvidence } from '../rule-helpers.ts';
+import { apiEvidence, logEvidence, rowEvidence, reportIfAny } from '../rule-helpers.ts';
 import { getOutageSeverity } from '../versions/version-skew.ts';
 import { listFences } from '../facts/fence.ts';
 import { findLiveRow, hasLiveRead, isLive } from '../../cluster/freshness.ts';
@@ -79,33 +79,26 @@ export function checkSplit(context: DiagnosisContext): readonly Finding[] {
   if (groups.length < 2) return [];
   const dead = memberNames(readers).filter((member) => context.declaredDead.includes(member));
   const removed = readers.filter((node) => readers.some((reader) => !findLiveRow(reader.facts.nodes, node.member)));
-  return [
-    createFinding(
-      {
-        kind: 'cluster-split',
-        members: memberNames(readers),
-        says: {
-          groups: groups.map((group) => ({
-            members: memberNames(group),
-            leader: group.flatMap((node) => findLeaderName(node) ?? []).map(toSingleLine)[0] ?? null,
-            instances: group.reduce((sum, { instances }) => sum + (instances ?? 0), 0),
-          })),
-          removed: removed.length === readers.length ? [] : memberNames(removed),
-          ...(dead.length === 0 ? {} : { dead }),
-        },
-      },
-      {
-        severity: 'critical',
-        evidence: readers.map((node) =>
-          apiEvidence(node, {
-            shows: 'cluster-view',
-            leader: findLeaderName(node),
-            members: (node.facts.nodes?.rows ?? []).map(({ name }) => name),
-          }),
-        ),
-      },
+  return reportIfAny(readers, {
+    kind: 'cluster-split',
+    says: {
+      groups: groups.map((group) => ({
+        members: memberNames(group),
+        leader: group.flatMap((node) => findLeaderName(node) ?? []).map(toSingleLine)[0] ?? null,
+        instances: group.reduce((sum, { instances }) => sum + (instances ?? 0), 0),
+      })),
+      removed: removed.length === readers.length ? [] : memberNames(removed),
+      ...(dead.length === 0 ? {} : { dead }),
+    },
+    severity: 'critical',
+    evidence: readers.map((node) =>
+      apiEvidence(node, {
+        shows: 'cluster-view',
+        leader: findLeaderName(node),
+        members: (node.facts.nodes?.rows ?? []).map(({ name }) => name),
+      }),
     ),
-  ];
+  });
 }
 
 /**
@@ -128,28 +121,20 @@ export function listRemovedMembers(context: DiagnosisContext): readonly Reachabl
 
 export function checkRemoved(context: DiagnosisContext): readonly Finding[] {
   const affected = listRemovedMembers(context);
-  if (affected.length === 0) return [];
   const running = affected.filter(({ phase }) => phase !== 'stopped');
   const serving = context.reached.filter((node) => hasLiveRead(node) && node.row !== null);
-  return [
-    createFinding(
-      {
-        kind: 'member-removed',
-        members: memberNames(affected),
-        says: { running: memberNames(running), fences: listFences(running), serving: memberNames(serving) },
-      },
-      {
-        severity: getOutageSeverity(context),
-        evidence: [
-          ...affected.flatMap((node) => [
-            apiEvidence(node, { shows: 'own-address', address: node.facts.clusterAddress ?? '' }),
-            ...listFailedDials(node)
-              .slice(0, 1)
-              .map(({ line }) => logEvidence(node.member, line)),
-          ]),
-          ...rowEvidence(context),
-        ],
-      },
-    ),
-  ];
+  return reportIfAny(affected, {
+    kind: 'member-removed',
+    says: { running: memberNames(running), fences: listFences(running), serving: memberNames(serving) },
+    severity: getOutageSeverity(context),
+    evidence: [
+      ...affected.flatMap((node) => [
+        apiEvidence(node, { shows: 'own-address', address: node.facts.clusterAddress ?? '' }),
+        ...listFailedDials(node)
+          .slice(0, 1)
+          .map(({ line }) => logEvidence(node.member, line)),
+      ]),
+      ...rowEvidence(context),
+    ],
+  });
 }

@@ -4,13 +4,13 @@
  * was before, and their usual advice is to start it.
  */
 import { memberNames, type MemberName } from '../../common/ids.ts';
-import { type Evidence, type Finding, createFinding } from '../../finding/finding.ts';
+import type { Evidence, Finding } from '../../finding/finding.ts';
 import type { DeadHostState } from '../../message-params/finding-params.ts';
 import type { DeadDeclaration, Reachability } from '../../observation/observation.ts';
 import { isDisabled } from '../daemon/daemon.ts';
 import { isStandalone, type DiagnosisContext, type MemberContext, type ReachableMember } from '../diagnosis-context.ts';
 import { isTableUndisputed } from './inventory.ts';
-import { ownRowEvidence, sshEvidence, unitEvidence } from '../rule-helpers.ts';
+import { ownRowEvidence, sshEvidence, unitEvidence, reportIfAny } from '../rule-helpers.ts';
 import { checkAbandonedCopies, findUndoableRecovery } from './unfinished-recovery.ts';
 import { listFences } from '../facts/fence.ts';
 import { isDeclaredDead, listLiving } from '../../cluster/history.ts';
@@ -144,31 +144,23 @@ function listPossiblyOverwritten(context: DiagnosisContext, returned: readonly M
 }
 
 function reportRunning(context: DiagnosisContext, affected: readonly MemberContext[]): readonly Finding[] {
-  if (affected.length === 0) return [];
   const members = memberNames(context.reached.filter((node) => node.history === 'old' && servesDatabase(node)));
   const unconfirmed = listPossiblyOverwritten(context, affected);
-  return [
-    createFinding(
-      {
-        kind: 'dead-member-running',
-        members: memberNames(affected),
-        says: {
-          runs: [...new Set(affected.flatMap(({ member }) => findDeclaration(context, member)?.run ?? []))],
-          instances: affected.reduce((sum, { instances }) => sum + (instances ?? 0), 0),
-          unreachable: memberNames(affected.filter(({ reachable }) => !reachable)),
-          isOnlyInstances: affected.every(({ phase }) => phase === 'stopped'),
-          fences: listFences(affected),
-          ...(members.length + unconfirmed.length === 0
-            ? {}
-            : { overwritten: { members, unconfirmed, cluster: context.cluster, dead: context.declaredDead } }),
-        },
-      },
-      {
-        severity: 'critical',
-        evidence: listEvidence(context, affected),
-      },
-    ),
-  ];
+  return reportIfAny(affected, {
+    kind: 'dead-member-running',
+    says: {
+      runs: [...new Set(affected.flatMap(({ member }) => findDeclaration(context, member)?.run ?? []))],
+      instances: affected.reduce((sum, { instances }) => sum + (instances ?? 0), 0),
+      unreachable: memberNames(affected.filter(({ reachable }) => !reachable)),
+      isOnlyInstances: affected.every(({ phase }) => phase === 'stopped'),
+      fences: listFences(affected),
+      ...(members.length + unconfirmed.length === 0
+        ? {}
+        : { overwritten: { members, unconfirmed, cluster: context.cluster, dead: context.declaredDead } }),
+    },
+    severity: 'critical',
+    evidence: listEvidence(context, affected),
+  });
 }
 
 function reportGivenUp(context: DiagnosisContext, group: readonly MemberContext[]): readonly Finding[] {
@@ -176,17 +168,10 @@ function reportGivenUp(context: DiagnosisContext, group: readonly MemberContext[
   if (first === undefined) return [];
   const via = context.reached.find(isOnline);
   const join = typeof via?.revision === 'string' ? { join: { via: via.member, revision: via.revision } } : {};
-  return [
-    createFinding(
-      {
-        kind: hasLeft(context, first) ? 'stale-entry' : 'declared-dead',
-        members: memberNames(group),
-        says: { host: getHostState(context, first), run: findDeclaration(context, first.member)?.run ?? null, ...join },
-      },
-      {
-        severity: 'warning',
-        evidence: listEvidence(context, group),
-      },
-    ),
-  ];
+  return reportIfAny(group, {
+    kind: hasLeft(context, first) ? 'stale-entry' : 'declared-dead',
+    says: { host: getHostState(context, first), run: findDeclaration(context, first.member)?.run ?? null, ...join },
+    severity: 'warning',
+    evidence: listEvidence(context, group),
+  });
 }

@@ -10,7 +10,7 @@ import { isOnline } from '../../cluster/liveness.ts';
 import { findSilenceMs } from '../../cluster/freshness.ts';
 import { toSingleLine } from '../../common/truncate.ts';
 import { groupBy } from '../../common/group-by.ts';
-import { ownRowEvidence } from '../rule-helpers.ts';
+import { ownRowEvidence, reportIfAny } from '../rule-helpers.ts';
 
 /** A finding names at most this many instances. The others follow once these are resolved. */
 const MAX_LISTED = 50;
@@ -96,19 +96,15 @@ function checkUnverified(survey: Survey): readonly Finding[] {
   const excused = [...survey.copies.values()].filter(
     (copies) => (copies.length > 1 || copies.some(isElsewhere)) && mayBeMoving(survey, copies),
   );
-  if (excused.length === 0) return [];
   const members = new Set(excused.flat().map(({ member }) => member));
   const instances = excused.slice(0, MAX_LISTED).map(([copy]) => ({ name: toSingleLine(copy?.name ?? '') }));
-  return [
-    createFinding(
-      {
-        kind: 'instance-unverified',
-        members: memberNames(survey.hosts.filter(({ member }) => members.has(member))),
-        says: { of: isComplete ? 'moving' : 'unread', instances, count: excused.length },
-      },
-      { severity: 'warning', evidence: [] },
-    ),
-  ];
+  const affected = survey.hosts.filter(({ member }) => members.has(member));
+  return reportIfAny(affected, {
+    kind: 'instance-unverified',
+    says: { of: isComplete ? 'moving' : 'unread', instances, count: excused.length },
+    severity: 'warning',
+    evidence: [],
+  });
 }
 
 function checkStrays(survey: Survey): readonly Finding[] {

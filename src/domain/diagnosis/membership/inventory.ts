@@ -17,7 +17,7 @@ import {
   type MemberContext,
   type ReachableMember,
 } from '../diagnosis-context.ts';
-import { apiEvidence, logEvidence, rowEvidence, sshEvidence } from '../rule-helpers.ts';
+import { apiEvidence, logEvidence, rowEvidence, sshEvidence, reportIfAny } from '../rule-helpers.ts';
 import { isPending, isLive } from '../../cluster/freshness.ts';
 import { memberNames } from '../../common/ids.ts';
 import { toSingleLine } from '../../common/truncate.ts';
@@ -297,19 +297,15 @@ function checkOwnRow(context: DiagnosisContext): readonly Finding[] {
   const affected = context.reached.filter(
     (node) => !outsiders.includes(node) && (failsOnAddress(node) || isAddressUnrecorded(context, node)),
   );
-  if (affected.length === 0) return [];
-  return [
-    createFinding(
-      { kind: 'own-row-missing', members: memberNames(affected), says: {} },
-      {
-        severity: 'critical',
-        evidence: affected.flatMap((memberContext) => [
-          ...ownAddressEvidence(memberContext),
-          ...addressFailureEvidence(memberContext),
-        ]),
-      },
-    ),
-  ];
+  return reportIfAny(affected, {
+    kind: 'own-row-missing',
+    says: {},
+    severity: 'critical',
+    evidence: affected.flatMap((memberContext) => [
+      ...ownAddressEvidence(memberContext),
+      ...addressFailureEvidence(memberContext),
+    ]),
+  });
 }
 
 function failsOnAddress(memberContext: ReachableMember): boolean {

@@ -14,7 +14,7 @@ import {
   type ReachableMember,
 } from '../diagnosis-context.ts';
 import { getOutageSeverity } from '../versions/version-skew.ts';
-import { apiEvidence, getErrorText, ownRowEvidence, rowEvidence, snapEvidence } from '../rule-helpers.ts';
+import { apiEvidence, getErrorText, ownRowEvidence, rowEvidence, snapEvidence, reportIfAny } from '../rule-helpers.ts';
 import { findHealedAgoMs } from '../host/healing.ts';
 import { isReady } from '../../cluster/liveness.ts';
 import { listLiving } from '../../cluster/history.ts';
@@ -33,34 +33,22 @@ export function membershipRules(context: DiagnosisContext): readonly Finding[] {
 
 function checkLxdMissing(context: DiagnosisContext): readonly Finding[] {
   const affected = context.reached.filter((node) => node.facts.install === 'absent');
-  if (affected.length === 0) return [];
-  return [
-    createFinding(
-      {
-        kind: 'lxd-missing',
-        members: memberNames(affected),
-        says: { isListed: affected.every(({ row }) => row !== null) },
-      },
-      {
-        severity: 'critical',
-        evidence: affected.map((node) => snapEvidence(node, { shows: 'no-lxd' })),
-      },
-    ),
-  ];
+  return reportIfAny(affected, {
+    kind: 'lxd-missing',
+    says: { isListed: affected.every(({ row }) => row !== null) },
+    severity: 'critical',
+    evidence: affected.map((node) => snapEvidence(node, { shows: 'no-lxd' })),
+  });
 }
 
 function checkNotSnap(context: DiagnosisContext): readonly Finding[] {
   const affected = context.reached.filter((node) => node.facts.install === 'not-a-snap');
-  if (affected.length === 0) return [];
-  return [
-    createFinding(
-      { kind: 'not-a-snap', members: memberNames(affected), says: {} },
-      {
-        severity: getOutageSeverity(context),
-        evidence: affected.map((node) => snapEvidence(node, { shows: 'not-the-snap' })),
-      },
-    ),
-  ];
+  return reportIfAny(affected, {
+    kind: 'not-a-snap',
+    says: {},
+    severity: getOutageSeverity(context),
+    evidence: affected.map((node) => snapEvidence(node, { shows: 'not-the-snap' })),
+  });
 }
 
 function checkNotClustered(context: DiagnosisContext): readonly Finding[] {
@@ -105,24 +93,14 @@ function findJoinObstacles(
 }
 
 function reportNotJoined(context: DiagnosisContext, affected: readonly ReachableMember[]): readonly Finding[] {
-  if (affected.length === 0) return [];
   const serving = memberNames(listServing(context));
-  return [
-    createFinding(
-      {
-        kind: 'not-clustered',
-        members: memberNames(affected),
-        says:
-          context.rows === null
-            ? { of: 'alone' }
-            : { of: 'not-joined', ...findJoinObstacles(context, affected), serving },
-      },
-      {
-        severity: getOutageSeverity(context),
-        evidence: affected.map((node) => apiEvidence(node, { shows: 'not-clustered' })),
-      },
-    ),
-  ];
+  return reportIfAny(affected, {
+    kind: 'not-clustered',
+    says:
+      context.rows === null ? { of: 'alone' } : { of: 'not-joined', ...findJoinObstacles(context, affected), serving },
+    severity: getOutageSeverity(context),
+    evidence: affected.map((node) => apiEvidence(node, { shows: 'not-clustered' })),
+  });
 }
 
 /**
@@ -140,20 +118,12 @@ function checkEvacuated(context: DiagnosisContext): readonly Finding[] {
   );
   const silences = stuck.flatMap((node) => findSilenceMs(node) ?? []);
   const silentMs = silences.length === 0 ? null : Math.max(...silences);
-  if (affected.length === 0) return [];
-  return [
-    createFinding(
-      {
-        kind: 'member-evacuated',
-        members: memberNames(affected),
-        says: { stuck: memberNames(stuck), silentMs, ...(findHealing(context.reached) !== null && { healed }) },
-      },
-      {
-        severity: stuck.length > 0 ? 'warning' : 'info',
-        evidence: ownRowEvidence(context, affected),
-      },
-    ),
-  ];
+  return reportIfAny(affected, {
+    kind: 'member-evacuated',
+    says: { stuck: memberNames(stuck), silentMs, ...(findHealing(context.reached) !== null && { healed }) },
+    severity: stuck.length > 0 ? 'warning' : 'info',
+    evidence: ownRowEvidence(context, affected),
+  });
 }
 
 /** A join takes a few minutes at most. Early in it, the host becomes clustered. */

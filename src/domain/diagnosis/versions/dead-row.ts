@@ -3,11 +3,11 @@
  * applies when all reachable members have the same API extension count and every row with a different count belongs to
  * an unreachable member. The finding is about the row and does not claim that the member is dead.
  */
-import { type Finding, createFinding } from '../../finding/finding.ts';
+import type { Finding } from '../../finding/finding.ts';
 import type { MemberRow } from '../../observation/observation.ts';
 import { findCurrentFatal, type DiagnosisContext } from '../diagnosis-context.ts';
 import { findCommonCount, listComparedRows, getEffectiveCount, listMeasuredMembers } from './version-skew.ts';
-import { binaryEvidence, logEvidence, rowEvidence } from '../rule-helpers.ts';
+import { binaryEvidence, logEvidence, rowEvidence, reportIfAny } from '../rule-helpers.ts';
 import { isDown, isReady } from '../../cluster/liveness.ts';
 import { memberNames } from '../../common/ids.ts';
 
@@ -24,34 +24,27 @@ export function deadRowRules(context: DiagnosisContext): readonly Finding[] {
   const blocked = nodes.filter(isDown);
   const isHigher = differingRows.some((row) => row.apiExtensions > common.extensions);
   const canExclude = !isAnyOnline && owners.length === 1;
-  return [
-    createFinding(
-      {
-        kind: 'dead-row-blocks',
-        members: memberNames(owners),
-        says: {
-          recorded: differingRows.map((row) => row.apiExtensions),
-          extensions: common.extensions,
-          held: memberNames(blocked),
-          isFatal: isHigher && !nodes.every((node) => node.hasFix === true),
-          mayBeGivenUp: canExclude,
-          ...(owners.every(({ member }) => context.declaredDead.includes(member)) ? { isDeclaredDead: true } : {}),
-        },
-      },
-      {
-        severity: isAnyOnline ? 'warning' : 'critical',
-        covers: memberNames([...owners, ...blocked]),
-        evidence: [
-          ...rowEvidence(context),
-          ...nodes.map(binaryEvidence),
-          ...blocked.flatMap((node) => {
-            const line = findCurrentFatal(node);
-            return line === null ? [] : [logEvidence(node.member, line)];
-          }),
-        ],
-      },
-    ),
-  ];
+  return reportIfAny(owners, {
+    kind: 'dead-row-blocks',
+    says: {
+      recorded: differingRows.map((row) => row.apiExtensions),
+      extensions: common.extensions,
+      held: memberNames(blocked),
+      isFatal: isHigher && !nodes.every((node) => node.hasFix === true),
+      mayBeGivenUp: canExclude,
+      ...(owners.every(({ member }) => context.declaredDead.includes(member)) ? { isDeclaredDead: true } : {}),
+    },
+    severity: isAnyOnline ? 'warning' : 'critical',
+    covers: memberNames([...owners, ...blocked]),
+    evidence: [
+      ...rowEvidence(context),
+      ...nodes.map(binaryEvidence),
+      ...blocked.flatMap((node) => {
+        const line = findCurrentFatal(node);
+        return line === null ? [] : [logEvidence(node.member, line)];
+      }),
+    ],
+  });
 }
 
 function belongsToAny(row: MemberRow, members: readonly { readonly member: string }[]): boolean {

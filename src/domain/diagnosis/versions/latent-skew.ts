@@ -3,12 +3,12 @@
  * row in the nodes table (`latent-skew`), and a daemon that runs a different binary than its next start will
  * (`running-differs-from-installed`). In both cases the cluster appears healthy until a daemon restarts.
  */
-import { type Finding, createFinding } from '../../finding/finding.ts';
+import type { Finding } from '../../finding/finding.ts';
 import { runsInstalledBinary } from '../facts/installed-binary.ts';
 import { isSkewFailure } from '../facts/log-analysis.ts';
 import { findCurrentFatal, type ReachableMember, type DiagnosisContext } from '../diagnosis-context.ts';
 import { listMissingExtensions } from './version-skew.ts';
-import { binaryEvidence, rowEvidence, runningEvidence, snapEvidence } from '../rule-helpers.ts';
+import { binaryEvidence, rowEvidence, runningEvidence, snapEvidence, reportIfAny } from '../rule-helpers.ts';
 import { isReady } from '../../cluster/liveness.ts';
 import { isPending, isLive } from '../../cluster/freshness.ts';
 import { memberNames } from '../../common/ids.ts';
@@ -24,35 +24,23 @@ export function latentSkewRules(context: DiagnosisContext): readonly Finding[] {
 function checkLatentSkew(context: DiagnosisContext): readonly Finding[] {
   if (!isLive(context.rows) || !context.pkg.comparesExtensionCount) return [];
   const skewed = context.reached.filter((node) => isReady(node) && getRowCountGap(node) !== 0);
-  if (skewed.length === 0) return [];
   const skewedRows = skewed.flatMap((node) => (node.row === null ? [] : [node.row]));
-  return [
-    createFinding(
-      {
-        kind: 'latent-skew',
-        members: memberNames(skewed),
-        says: {
-          counts: skewed.map((node) => ({
-            member: node.member,
-            runs: getDaemonCount(node) ?? 0,
-            recorded: node.row?.apiExtensions ?? 0,
-          })),
-          isRowLow: skewed.some((node) => getRowCountGap(node) > 0),
-          held: memberNames(context.reached.filter(isBlockedBySkew)),
-        },
-      },
-      {
-        severity: 'critical',
-        covers: memberNames(context.reached),
-        evidence: [
-          ...skewed.flatMap(runningEvidence),
-          ...rowEvidence(context, skewedRows),
-          ...skewed.map(binaryEvidence),
-        ],
-        extensionsMissing: listLatentMissingExtensions(context, skewed),
-      },
-    ),
-  ];
+  return reportIfAny(skewed, {
+    kind: 'latent-skew',
+    says: {
+      counts: skewed.map((node) => ({
+        member: node.member,
+        runs: getDaemonCount(node) ?? 0,
+        recorded: node.row?.apiExtensions ?? 0,
+      })),
+      isRowLow: skewed.some((node) => getRowCountGap(node) > 0),
+      held: memberNames(context.reached.filter(isBlockedBySkew)),
+    },
+    severity: 'critical',
+    covers: memberNames(context.reached),
+    evidence: [...skewed.flatMap(runningEvidence), ...rowEvidence(context, skewedRows), ...skewed.map(binaryEvidence)],
+    extensionsMissing: listLatentMissingExtensions(context, skewed),
+  });
 }
 
 /**
@@ -94,17 +82,13 @@ function checkRunningBinary(context: DiagnosisContext): readonly Finding[] {
   const skewed = context.reached.filter(
     (node) => node.facts.unit?.activeState !== 'inactive' && runsDifferentBinary(node),
   );
-  if (skewed.length === 0) return [];
   const countsDiffer = skewed.some((node) => node.running?.extensions !== node.installed?.extensions);
-  return [
-    createFinding(
-      { kind: 'running-differs-from-installed', members: memberNames(skewed), says: { of: 'replaced', countsDiffer } },
-      {
-        severity: 'warning',
-        evidence: skewed.flatMap((node) => [...runningEvidence(node), binaryEvidence(node)]),
-      },
-    ),
-  ];
+  return reportIfAny(skewed, {
+    kind: 'running-differs-from-installed',
+    says: { of: 'replaced', countsDiffer },
+    severity: 'warning',
+    evidence: skewed.flatMap((node) => [...runningEvidence(node), binaryEvidence(node)]),
+  });
 }
 
 /**
@@ -126,21 +110,17 @@ function checkOrphanProcesses(context: DiagnosisContext): readonly Finding[] {
     const state = node.facts.unit?.activeState;
     return (state === 'inactive' || state === 'failed') && node.facts.process !== null;
   });
-  if (skewed.length === 0) return [];
-  return [
-    createFinding(
-      { kind: 'running-differs-from-installed', members: memberNames(skewed), says: { of: 'orphan' } },
-      {
-        severity: 'critical',
-        evidence: skewed.map((node) =>
-          snapEvidence(node, {
-            shows: 'orphan',
-            active: node.facts.unit?.activeState ?? '',
-            pid: node.facts.process?.pid ?? 0,
-            exe: node.facts.process?.exe ?? null,
-          }),
-        ),
-      },
+  return reportIfAny(skewed, {
+    kind: 'running-differs-from-installed',
+    says: { of: 'orphan' },
+    severity: 'critical',
+    evidence: skewed.map((node) =>
+      snapEvidence(node, {
+        shows: 'orphan',
+        active: node.facts.unit?.activeState ?? '',
+        pid: node.facts.process?.pid ?? 0,
+        exe: node.facts.process?.exe ?? null,
+      }),
     ),
-  ];
+  });
 }

@@ -3,11 +3,10 @@
  * than a binary supports (`schema-newer`), schema version and extension count differ in opposite directions
  * (`schema-inconsistent`), or a local database is newer than its binary (`local-schema-newer`).
  */
-import { type Evidence, type Finding, createFinding } from '../../finding/finding.ts';
+import type { Evidence, Finding } from '../../finding/finding.ts';
 import { findCurrentFatal, type ReachableMember, type DiagnosisContext } from '../diagnosis-context.ts';
 import { listComparedRows, listMeasuredMembers, type MeasuredMember } from './version-skew.ts';
-import { binaryEvidence, logEvidence, rowEvidence } from '../rule-helpers.ts';
-import { memberNames } from '../../common/ids.ts';
+import { binaryEvidence, logEvidence, rowEvidence, reportIfAny } from '../rule-helpers.ts';
 
 export function schemaRules(context: DiagnosisContext): readonly Finding[] {
   return [...checkSchemaTooNew(context), ...checkSchemaInconsistent(context), ...checkLocalSchemaTooNew(context)];
@@ -18,23 +17,19 @@ function checkSchemaTooNew(context: DiagnosisContext): readonly Finding[] {
   const older = context.reached.filter(
     (node) => hasOlderSchema(node, requiredSchema) || findFailure(node, 'schema_too_new') !== null,
   );
-  if (older.length === 0) return [];
   const areAllOlder = older.every((node) => hasOlderSchema(node, requiredSchema));
   const database = context.rows?.databaseSchema ?? null;
-  return [
-    createFinding(
-      { kind: 'schema-newer', members: memberNames(older), says: { schema: areAllOlder ? requiredSchema : null } },
-      {
-        severity: 'critical',
-        evidence: [
-          ...rowEvidence(context),
-          ...databaseEvidence(context, database),
-          ...older.map(binaryEvidence),
-          ...older.flatMap((node) => failureEvidence(node, 'schema_too_new')),
-        ],
-      },
-    ),
-  ];
+  return reportIfAny(older, {
+    kind: 'schema-newer',
+    says: { schema: areAllOlder ? requiredSchema : null },
+    severity: 'critical',
+    evidence: [
+      ...rowEvidence(context),
+      ...databaseEvidence(context, database),
+      ...older.map(binaryEvidence),
+      ...older.flatMap((node) => failureEvidence(node, 'schema_too_new')),
+    ],
+  });
 }
 
 function hasOlderSchema(node: ReachableMember, schema: number): boolean {
@@ -88,20 +83,16 @@ function checkSchemaInconsistent(context: DiagnosisContext): readonly Finding[] 
   const affected = context.reached.filter(
     (node) => loggedInconsistent.includes(node) || conflicting.some((one) => one.member === node.member),
   );
-  if (affected.length === 0) return [];
-  return [
-    createFinding(
-      { kind: 'schema-inconsistent', members: memberNames(affected), says: {} },
-      {
-        severity: 'critical',
-        evidence: [
-          ...rowEvidence(context),
-          ...affected.map(binaryEvidence),
-          ...affected.flatMap((node) => failureEvidence(node, 'inconsistent')),
-        ],
-      },
-    ),
-  ];
+  return reportIfAny(affected, {
+    kind: 'schema-inconsistent',
+    says: {},
+    severity: 'critical',
+    evidence: [
+      ...rowEvidence(context),
+      ...affected.map(binaryEvidence),
+      ...affected.flatMap((node) => failureEvidence(node, 'inconsistent')),
+    ],
+  });
 }
 
 function conflictsWithRow(
@@ -115,16 +106,12 @@ function conflictsWithRow(
 
 function checkLocalSchemaTooNew(context: DiagnosisContext): readonly Finding[] {
   const affected = context.reached.filter((node) => findFailure(node, 'schema_too_new_local') !== null);
-  if (affected.length === 0) return [];
-  return [
-    createFinding(
-      { kind: 'local-schema-newer', members: memberNames(affected), says: {} },
-      {
-        severity: 'critical',
-        evidence: affected.flatMap((node) => [binaryEvidence(node), ...failureEvidence(node, 'schema_too_new_local')]),
-      },
-    ),
-  ];
+  return reportIfAny(affected, {
+    kind: 'local-schema-newer',
+    says: {},
+    severity: 'critical',
+    evidence: affected.flatMap((node) => [binaryEvidence(node), ...failureEvidence(node, 'schema_too_new_local')]),
+  });
 }
 
 /** Returns log evidence if the member is offline and its newest failed start matches the pattern, otherwise null. */

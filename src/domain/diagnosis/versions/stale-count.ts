@@ -21,7 +21,14 @@ import {
   listRowsAbove,
   hasNewerSchema,
 } from './version-skew.ts';
-import { binaryEvidence, getInstalledBuild, logEvidence, getInstalledRelease, rowEvidence } from '../rule-helpers.ts';
+import {
+  binaryEvidence,
+  getInstalledBuild,
+  logEvidence,
+  getInstalledRelease,
+  rowEvidence,
+  reportIfAny,
+} from '../rule-helpers.ts';
 import { isDown, isReady } from '../../cluster/liveness.ts';
 import type { MemberRow } from '../../observation/observation.ts';
 import { memberNames } from '../../common/ids.ts';
@@ -102,27 +109,19 @@ function checkStaleCountWhileOnline(context: DiagnosisContext, stale: StaleRows)
   if (online.some((node) => getEffectiveCount(node) !== common.extensions)) return [];
   const blocked = nodes.filter(isDown);
   const owners = nodes.filter((node) => !isReady(node) && above.some((row) => row.name === node.member));
-  if (blocked.length === 0 && owners.length === 0) return [];
   const affected = nodes.filter((node) => blocked.includes(node) || owners.includes(node));
-  return [
-    createFinding(
-      {
-        kind: 'stale-counter-while-serving',
-        members: memberNames(affected),
-        says: {
-          serving: memberNames(online),
-          extensions: common.extensions,
-          recorded: listRecordedCounts(above),
-          rows: above.length,
-        },
-      },
-      {
-        severity: 'critical',
-        evidence: collectEvidence(context, stale),
-        extensionsMissing: listLostExtensions(context, stale),
-      },
-    ),
-  ];
+  return reportIfAny(affected, {
+    kind: 'stale-counter-while-serving',
+    says: {
+      serving: memberNames(online),
+      extensions: common.extensions,
+      recorded: listRecordedCounts(above),
+      rows: above.length,
+    },
+    severity: 'critical',
+    evidence: collectEvidence(context, stale),
+    extensionsMissing: listLostExtensions(context, stale),
+  });
 }
 
 function reportSelfHealing(context: DiagnosisContext, stale: StaleRows): Finding {
@@ -143,7 +142,6 @@ function reportSelfHealing(context: DiagnosisContext, stale: StaleRows): Finding
     {
       severity: 'warning',
       evidence: collectEvidence(context, stale),
-      extensionsMissing: [],
     },
   );
 }
@@ -156,17 +154,12 @@ function checkSelfHealingWhenMixed(context: DiagnosisContext): readonly Finding[
   const nodes = listMeasuredMembers(context);
   if (nodes.length < 2 || findCommonCount(nodes) !== null) return [];
   const waiting = nodes.filter((node) => node.phase === 'waiting' && node.hasFix === true);
-  if (waiting.length === 0) return [];
-  return [
-    createFinding(
-      { kind: 'self-healing-version', members: memberNames(waiting), says: { of: 'some' } },
-      {
-        severity: 'info',
-        evidence: waiting.map(binaryEvidence),
-        extensionsMissing: [],
-      },
-    ),
-  ];
+  return reportIfAny(waiting, {
+    kind: 'self-healing-version',
+    says: { of: 'some' },
+    severity: 'info',
+    evidence: waiting.map(binaryEvidence),
+  });
 }
 
 function collectEvidence(context: DiagnosisContext, stale: StaleRows): readonly Evidence[] {
