@@ -10,7 +10,7 @@ import { getFindingTraits } from '../finding/finding-kinds.ts';
 import type { Finding } from '../finding/finding.ts';
 import { CHECK_DEFINITIONS } from './check-evidence.ts';
 import type { DiagnosisContext } from './diagnosis-context.ts';
-import { snapEvidence, reportIfAny } from './rule-helpers.ts';
+import { reportIfAny, partEvidence } from './rule-helpers.ts';
 import { isLive } from '../cluster/freshness.ts';
 
 interface Cell {
@@ -114,8 +114,6 @@ function reportIncomplete(context: DiagnosisContext, check: CheckId, cells: read
     kind: 'check-incomplete',
     says: { check },
     severity: 'warning',
-    evidence: affected.flatMap((node) =>
-      node.facts.failedParts.map((part) => snapEvidence(node, { shows: 'part', ...part })),
-    ),
+    evidence: affected.flatMap((node) => partEvidence(node)),
   });
 }

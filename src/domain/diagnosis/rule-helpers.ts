@@ -10,7 +10,12 @@ import type { FindingData } from '../message-params/finding-params.ts';
 import type { InstalledBuild } from '../message-params/version-findings.ts';
 import type { LogFact, MemberRow } from '../observation/observation.ts';
 import { parseReleaseVersion } from '../observation/release.ts';
-import type { MemberContext, ReachableMember, DiagnosisContext } from './diagnosis-context.ts';
+import {
+  type MemberContext,
+  type ReachableMember,
+  type DiagnosisContext,
+  findCurrentFatal,
+} from './diagnosis-context.ts';
 import type { MemberAssessment } from './types.ts';
 import { type Heartbeat, getLastKnown } from '../cluster/freshness.ts';
 import { toSingleLine } from '../common/truncate.ts';
@@ -44,11 +49,30 @@ export function logEvidence(member: MemberName, line: LogFact): Evidence {
   return { member, source: 'log', at: line.at, says: { shows: 'quote', text: line.text } };
 }
 
+/** Empty if there is no such line. */
+export function lineEvidence({ member }: MemberContext, line: LogFact | null | undefined): readonly Evidence[] {
+  return line ? [logEvidence(member, line)] : [];
+}
+
+/** Empty unless the member is offline and its newest failed start matches the pattern. */
+export function failureEvidence(node: ReachableMember, pattern: string): readonly Evidence[] {
+  const line = findCurrentFatal(node);
+  return line?.pattern === pattern ? [logEvidence(node.member, line)] : [];
+}
+
+export function partEvidence(node: ReachableMember, parts = node.facts.failedParts): readonly Evidence[] {
+  return parts.map((part) => snapEvidence(node, { shows: 'part', ...part }));
+}
+
 export function sshEvidence(node: MemberContext): Evidence {
-  const { reach, at } = node.observation;
+  const { reach } = node.observation;
   const params: EvidenceParams =
     reach.kind === 'answered' ? { shows: 'answered' } : { shows: 'refused', kind: reach.kind, text: reach.text };
-  return { member: node.member, source: 'ssh', at, says: params };
+  return hostEvidence(node, params);
+}
+
+export function hostEvidence(node: MemberContext, params: EvidenceParams): Evidence {
+  return { member: node.member, source: 'ssh', at: node.observation.at, says: params };
 }
 
 export function snapEvidence(node: MemberContext, params: EvidenceParams): Evidence {

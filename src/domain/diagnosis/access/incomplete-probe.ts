@@ -9,7 +9,7 @@ import { fatalEvidence, lacksUnits } from '../daemon/daemon.ts';
 import { lacksQuorum } from '../database/quorum.ts';
 import { listConflictingReads } from '../facts/nodes-table.ts';
 import { isStandalone, type DiagnosisContext, type MemberContext, type ReachableMember } from '../diagnosis-context.ts';
-import { apiEvidence, binaryEvidence, rowEvidence, snapEvidence, sshEvidence, reportIfAny } from '../rule-helpers.ts';
+import { apiEvidence, binaryEvidence, rowEvidence, sshEvidence, reportIfAny, partEvidence } from '../rule-helpers.ts';
 import { isSupported } from '../../observation/observation.ts';
 import { isReady } from '../../cluster/liveness.ts';
 import { isLive } from '../../cluster/freshness.ts';
@@ -72,12 +72,8 @@ function checkMissingParts(context: DiagnosisContext): readonly Finding[] {
   return reportIncomplete(
     incompleteMembers,
     { of: 'parts', parts },
-    { evidence: incompleteMembers.flatMap(failedPartEvidence) },
+    { evidence: incompleteMembers.flatMap((node) => partEvidence(node)) },
   );
-}
-
-function failedPartEvidence(node: ReachableMember): readonly Evidence[] {
-  return node.facts.failedParts.map((part) => snapEvidence(node, { shows: 'part', ...part }));
 }
 
 /**
@@ -95,7 +91,7 @@ function checkNodesTableRead(context: DiagnosisContext): readonly Finding[] {
     { of: 'table', hasCopy: context.rows !== null },
     {
       severity: context.members.some(isReady) ? 'warning' : 'critical',
-      evidence: affected.flatMap((node) => [...failedPartEvidence(node), ...fatalEvidence(node)]),
+      evidence: affected.flatMap((node) => [...partEvidence(node), ...fatalEvidence(node)]),
     },
   );
 }

@@ -6,7 +6,7 @@ import type { DiagnosisContext, ReachableMember } from '../diagnosis-context.ts'
 import { isReady } from '../../cluster/liveness.ts';
 import { memberNames } from '../../common/ids.ts';
 import { isUnprivileged } from '../../cluster/host-state.ts';
-import { reportIfAny } from '../rule-helpers.ts';
+import { reportIfAny, hostEvidence } from '../rule-helpers.ts';
 
 export function programRules(context: DiagnosisContext): readonly Finding[] {
   return [...checkRoot(context), ...checkOutdated(context)];
@@ -49,7 +49,5 @@ function programEvidence(
   members: readonly ReachableMember[],
   toParams: (program: ProgramFacts) => EvidenceParams,
 ): readonly Evidence[] {
-  return members.flatMap(({ member, observation, facts: { program } }): readonly Evidence[] =>
-    program === undefined ? [] : [{ member, source: 'ssh', at: observation.at, says: toParams(program) }],
-  );
+  return members.flatMap((node) => (node.facts.program ? hostEvidence(node, toParams(node.facts.program)) : []));
 }

@@ -3,7 +3,7 @@ import { type Finding, createFinding } from '../../finding/finding.ts';
 import { findSilenceMs, getMemberTime } from '../../cluster/freshness.ts';
 import { findCurrentFatal, getDaemonAgeMs, type DiagnosisContext, type ReachableMember } from '../diagnosis-context.ts';
 import { findStopRequest } from '../facts/log-analysis.ts';
-import { logEvidence, snapEvidence, unitEvidence, reportIfAny } from '../rule-helpers.ts';
+import { snapEvidence, unitEvidence, reportIfAny, lineEvidence, partEvidence } from '../rule-helpers.ts';
 import { getOutageSeverity } from '../versions/version-skew.ts';
 import { isStarved, isUnprivileged } from '../../cluster/host-state.ts';
 
@@ -86,10 +86,7 @@ function reportStopping(context: DiagnosisContext, affected: readonly ReachableM
       hasExited: affected.every(({ facts }) => facts.process === null),
     },
     severity: getOutageSeverity(context),
-    evidence: affected.flatMap((node) => {
-      const line = findStopRequest(node.facts);
-      return [unitEvidence(node), ...(line === null ? [] : [logEvidence(node.member, line)])];
-    }),
+    evidence: affected.flatMap((node) => [unitEvidence(node), ...lineEvidence(node, findStopRequest(node.facts))]),
   });
 }
 
@@ -98,9 +95,6 @@ function reportSocket(context: DiagnosisContext, affected: readonly ReachableMem
     kind: 'socket-missing',
     says: {},
     severity: getOutageSeverity(context),
-    evidence: affected.flatMap((node) => [
-      unitEvidence(node),
-      ...node.facts.failedParts.map((part) => snapEvidence(node, { shows: 'part', ...part })),
-    ]),
+    evidence: affected.flatMap((node) => [unitEvidence(node), ...partEvidence(node)]),
   });
 }

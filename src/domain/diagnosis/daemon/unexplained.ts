@@ -4,7 +4,7 @@ import { fatalEvidence } from './daemon.ts';
 import { isSkewFailure, getWaitReason } from '../facts/log-analysis.ts';
 import { findCurrentFatal, getDaemonAgeMs, type ReachableMember, type DiagnosisContext } from '../diagnosis-context.ts';
 import { getOutageSeverity } from '../versions/version-skew.ts';
-import { getErrorText, logEvidence, unitEvidence, reportIfAny } from '../rule-helpers.ts';
+import { getErrorText, unitEvidence, reportIfAny, lineEvidence } from '../rule-helpers.ts';
 import { isSupported } from '../../observation/observation.ts';
 import { isReady } from '../../cluster/liveness.ts';
 
@@ -72,12 +72,11 @@ function isStartHung(node: ReachableMember): boolean {
 
 /** Reports a daemon that is running and not waiting for other members, but has taken too long to become ready. */
 function reportHungStart(context: DiagnosisContext, node: ReachableMember): Finding {
-  const { member } = node;
   const last = node.facts.log.findLast((line) => line.pattern === 'last_line') ?? null;
   return createFinding(
     {
       kind: 'daemon-down',
-      members: [member],
+      members: [node.member],
       says: {
         of: 'hanging',
         forMs: getDaemonAgeMs(node) ?? 0,
@@ -88,7 +87,7 @@ function reportHungStart(context: DiagnosisContext, node: ReachableMember): Find
     },
     {
       severity: getOutageSeverity(context),
-      evidence: [...(last === null ? [] : [logEvidence(member, last)]), unitEvidence(node)],
+      evidence: [...lineEvidence(node, last), unitEvidence(node)],
     },
   );
 }

@@ -8,7 +8,7 @@ import { DAY_MS } from '../../time/units.ts';
 import { listForeignMembers } from '../membership/cluster-identity.ts';
 import { isStandalone, type DiagnosisContext, type ReachableMember } from '../diagnosis-context.ts';
 import { listFailedDials } from '../facts/dial-errors.ts';
-import { apiEvidence, logEvidence, reportIfAny } from '../rule-helpers.ts';
+import { apiEvidence, reportIfAny, lineEvidence } from '../rule-helpers.ts';
 import { getOutageSeverity } from '../versions/version-skew.ts';
 import { getMemberTime, hasLiveRead } from '../../cluster/freshness.ts';
 import { memberNames } from '../../common/ids.ts';
@@ -80,11 +80,7 @@ function reportDiffering(context: DiagnosisContext, affected: Group, reference: 
       ...[...affected, ...reference].map((node) =>
         apiEvidence(node, { shows: 'certificate', hash: node.facts.clusterCertificate ?? '' }),
       ),
-      ...affected.flatMap((node) =>
-        listFailedDials(node)
-          .slice(0, 1)
-          .map(({ line }) => logEvidence(node.member, line)),
-      ),
+      ...affected.flatMap((node) => lineEvidence(node, listFailedDials(node)[0]?.line)),
     ],
   });
 }

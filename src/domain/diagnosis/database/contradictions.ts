@@ -9,7 +9,7 @@ import { isRecentLine, pickNewestLine } from '../facts/log-analysis.ts';
 import { isDiskFull } from '../host/host.ts';
 import { lacksQuorum } from './quorum.ts';
 import { hasJustStarted, type ReachableMember, type DiagnosisContext } from '../diagnosis-context.ts';
-import { ownRowEvidence, getErrorText, apiEvidence, logEvidence, snapEvidence, reportIfAny } from '../rule-helpers.ts';
+import { ownRowEvidence, getErrorText, apiEvidence, logEvidence, reportIfAny, partEvidence } from '../rule-helpers.ts';
 import { isReady } from '../../cluster/liveness.ts';
 import { getMemberTime, isLive } from '../../cluster/freshness.ts';
 
@@ -67,9 +67,10 @@ function checkDatabaseUnresponsive(context: DiagnosisContext): readonly Finding[
     evidence: [
       ...lines.map(({ member, line }) => logEvidence(member, line)),
       ...affected.flatMap((node) =>
-        node.facts.failedParts
-          .filter(({ part }) => part === 'global')
-          .map((part) => snapEvidence(node, { shows: 'part', ...part })),
+        partEvidence(
+          node,
+          node.facts.failedParts.filter(({ part }) => part === 'global'),
+        ),
       ),
     ],
   });

@@ -15,7 +15,7 @@ import {
 } from '../diagnosis-context.ts';
 import { findNewestLine, getWaitReason, WAITING_FOR_LEADER } from '../facts/log-analysis.ts';
 import { listBrokenLinks, selectTellingLink } from '../facts/dial-errors.ts';
-import { getErrorText, logEvidence, snapEvidence, reportIfAny } from '../rule-helpers.ts';
+import { getErrorText, logEvidence, reportIfAny, lineEvidence, partEvidence } from '../rule-helpers.ts';
 import { getOutageSeverity, hasReachedLeader, isClusterOperational } from '../versions/version-skew.ts';
 import { servesDatabase, isReady } from '../../cluster/liveness.ts';
 import { findSilenceMs, hasLiveRead, isLive } from '../../cluster/freshness.ts';
@@ -93,7 +93,7 @@ function checkUnresponsive(context: DiagnosisContext, candidates: readonly Reach
     severity: responsive.length > 0 ? 'warning' : 'critical',
     evidence: [
       ...diskErrors.map(({ member, line }) => logEvidence(member, line)),
-      ...affected.flatMap((node) => listUnanswered(node).map((part) => snapEvidence(node, { shows: 'part', ...part }))),
+      ...affected.flatMap((node) => partEvidence(node, listUnanswered(node))),
     ],
   });
 }
@@ -122,9 +122,6 @@ function checkLeaderless(context: DiagnosisContext, candidates: readonly Reachab
     kind: 'member-unresponsive',
     says: { request: 'leader', responsive: memberNames(responsive), diskError: null },
     severity: 'warning',
-    evidence: affected.flatMap((node) => {
-      const line = findNewestLine(node.facts, WAITING_FOR_LEADER);
-      return line === null ? [] : [logEvidence(node.member, line)];
-    }),
+    evidence: affected.flatMap((node) => lineEvidence(node, findNewestLine(node.facts, WAITING_FOR_LEADER))),
   });
 }

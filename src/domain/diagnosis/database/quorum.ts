@@ -20,7 +20,7 @@ import {
   type MemberContext,
   type ReachableMember,
 } from '../diagnosis-context.ts';
-import { heartbeatEvidence, logEvidence, snapEvidence, reportIfAny } from '../rule-helpers.ts';
+import { heartbeatEvidence, logEvidence, snapEvidence, reportIfAny, apiEvidence } from '../rule-helpers.ts';
 import { findRaftEntry, selectVoters } from '../../cluster/raft.ts';
 import { findClusterVoters } from '../../cluster/history.ts';
 import { isRunning, isReady } from '../../cluster/liveness.ts';
@@ -191,12 +191,7 @@ function reportMissingVoters({
 /** Returns current evidence, from a running daemon's API errors and log, that it cannot find a leader. */
 function findNoLeaderEvidence(memberContext: ReachableMember): readonly Evidence[] {
   const parts = memberContext.facts.failedParts.filter((part) => NO_LEADER_TEXT.test(part.text));
-  const fromParts = parts.map((part) => ({
-    member: memberContext.member,
-    source: 'api' as const,
-    at: memberContext.observation.at,
-    says: { shows: 'quote' as const, text: part.text },
-  }));
+  const fromParts = parts.map(({ text }) => apiEvidence(memberContext, { shows: 'quote', text }));
   const line = findNewestLine(memberContext.facts, WAITING_FOR_LEADER);
   if (line === null || !isRecentLine(line, getMemberTime(memberContext.observation))) return fromParts;
   // If the daemon is not ready, its newest log line shows what it is waiting for. If it is online, only a fresh line

@@ -8,7 +8,7 @@ import { listBrokenLinks, listFailedDials } from '../facts/dial-errors.ts';
 import { findDaemonStartTime, findNewestLine, isRecentLine, pickNewestLine } from '../facts/log-analysis.ts';
 import type { ReachableMember, DiagnosisContext } from '../diagnosis-context.ts';
 import { getOutageSeverity } from '../versions/version-skew.ts';
-import { apiEvidence, logEvidence, reportIfAny } from '../rule-helpers.ts';
+import { apiEvidence, logEvidence, reportIfAny, hostEvidence } from '../rule-helpers.ts';
 import { normalizeAddress } from '../../observation/cluster-address.ts';
 import { usesLxcfs } from '../../cluster/instances.ts';
 import {
@@ -85,12 +85,7 @@ function reportClockSkew(
     {
       severity: cutOff.length > 0 ? 'critical' : 'warning',
       ...(cutOff.length > 0 ? { covers: memberNames(cutOff) } : {}),
-      evidence: all.map((node) => ({
-        member: node.member,
-        source: 'ssh',
-        at: node.observation.at,
-        says: { shows: 'clock', offsetMs: node.offsetMs },
-      })),
+      evidence: all.map((node) => hostEvidence(node, { shows: 'clock', offsetMs: node.offsetMs })),
     },
   );
 }
@@ -134,17 +129,14 @@ function checkDiskSpace(context: DiagnosisContext): readonly Finding[] {
     kind: 'disk-low',
     says: { free, factor: DISK_FACTOR, isFull },
     severity: isFull ? 'critical' : 'warning',
-    evidence: affected.map((node) => ({
-      member: node.member,
-      source: 'ssh',
-      at: node.observation.at,
-      says: {
+    evidence: affected.map((node) =>
+      hostEvidence(node, {
         shows: 'disk',
         databaseBytes: node.disk.databaseBytes,
         freeBytes: node.disk.freeBytes,
         neededBytes: node.needed,
-      },
-    })),
+      }),
+    ),
   });
 }
 

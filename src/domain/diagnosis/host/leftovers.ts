@@ -3,9 +3,10 @@
  * binary and an artificially raised API extension count.
  */
 import type { Evidence, Finding } from '../../finding/finding.ts';
+import type { LogFact } from '../../observation/observation.ts';
 import { isRecentLine, findNewestLine } from '../facts/log-analysis.ts';
 import type { ReachableMember, DiagnosisContext } from '../diagnosis-context.ts';
-import { logEvidence, snapEvidence, reportIfAny } from '../rule-helpers.ts';
+import { snapEvidence, reportIfAny, lineEvidence } from '../rule-helpers.ts';
 import { hasUnknownPatch } from '../../cluster/start-patch.ts';
 import { getMemberTime } from '../../cluster/freshness.ts';
 import { memberNames } from '../../common/ids.ts';
@@ -52,12 +53,12 @@ function patchEvidence(node: ReachableMember): readonly Evidence[] {
 
 function checkRecoveryTarballs(context: DiagnosisContext): readonly Finding[] {
   const hasTarball = (node: ReachableMember): boolean => node.facts.leftovers?.recoveryTarball === true;
-  const findTarballLogEvidence = (node: ReachableMember): Evidence | null => {
+  const findTarballLine = (node: ReachableMember): LogFact | null => {
     const line = node.phase === 'serving' ? null : findNewestLine(node.facts, ['recovery_tarball']);
-    return line !== null && isRecentLine(line, getMemberTime(node.observation)) ? logEvidence(node.member, line) : null;
+    return line !== null && isRecentLine(line, getMemberTime(node.observation)) ? line : null;
   };
   const affected = context.reached.filter(
-    (node) => hasTarball(node) || findTarballLogEvidence(node) !== null || hasClusterEditPatch(node),
+    (node) => hasTarball(node) || findTarballLine(node) !== null || hasClusterEditPatch(node),
   );
   return reportIfAny(affected, {
     kind: 'recovery-tarball',
@@ -66,14 +67,11 @@ function checkRecoveryTarballs(context: DiagnosisContext): readonly Finding[] {
       isIdle: context.reached.every(({ phase }) => phase === 'stopped'),
     },
     severity: 'warning',
-    evidence: affected.flatMap((node) => {
-      const line = findTarballLogEvidence(node);
-      return [
-        ...(hasTarball(node) ? [snapEvidence(node, { shows: 'file', name: 'lxd_recovery_db.tar.gz' })] : []),
-        ...(hasClusterEditPatch(node) ? patchEvidence(node) : []),
-        ...(line === null ? [] : [line]),
-      ];
-    }),
+    evidence: affected.flatMap((node) => [
+      ...(hasTarball(node) ? [snapEvidence(node, { shows: 'file', name: 'lxd_recovery_db.tar.gz' })] : []),
+      ...(hasClusterEditPatch(node) ? patchEvidence(node) : []),
+      ...lineEvidence(node, findTarballLine(node)),
+    ]),
   });
 }
 

@@ -6,7 +6,7 @@
 import type { Finding } from '../../finding/finding.ts';
 import type { DiagnosisContext, ReachableMember } from '../diagnosis-context.ts';
 import { listFailedDials } from '../facts/dial-errors.ts';
-import { apiEvidence, logEvidence, rowEvidence, reportIfAny } from '../rule-helpers.ts';
+import { apiEvidence, rowEvidence, reportIfAny, lineEvidence } from '../rule-helpers.ts';
 import { getOutageSeverity } from '../versions/version-skew.ts';
 import { listFences } from '../facts/fence.ts';
 import { findLiveRow, hasLiveRead, isLive } from '../../cluster/freshness.ts';
@@ -130,9 +130,7 @@ export function checkRemoved(context: DiagnosisContext): readonly Finding[] {
     evidence: [
       ...affected.flatMap((node) => [
         apiEvidence(node, { shows: 'own-address', address: node.facts.clusterAddress ?? '' }),
-        ...listFailedDials(node)
-          .slice(0, 1)
-          .map(({ line }) => logEvidence(node.member, line)),
+        ...lineEvidence(node, listFailedDials(node)[0]?.line),
       ]),
       ...rowEvidence(context),
     ],

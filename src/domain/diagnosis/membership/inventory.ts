@@ -17,7 +17,7 @@ import {
   type MemberContext,
   type ReachableMember,
 } from '../diagnosis-context.ts';
-import { apiEvidence, logEvidence, rowEvidence, sshEvidence, reportIfAny } from '../rule-helpers.ts';
+import { apiEvidence, rowEvidence, sshEvidence, reportIfAny, failureEvidence } from '../rule-helpers.ts';
 import { isPending, isLive } from '../../cluster/freshness.ts';
 import { memberNames } from '../../common/ids.ts';
 import { toSingleLine } from '../../common/truncate.ts';
@@ -301,20 +301,12 @@ function checkOwnRow(context: DiagnosisContext): readonly Finding[] {
     kind: 'own-row-missing',
     says: {},
     severity: 'critical',
-    evidence: affected.flatMap((memberContext) => [
-      ...ownAddressEvidence(memberContext),
-      ...addressFailureEvidence(memberContext),
-    ]),
+    evidence: affected.flatMap((node) => [...ownAddressEvidence(node), ...failureEvidence(node, 'address_mismatch')]),
   });
 }
 
 function failsOnAddress(memberContext: ReachableMember): boolean {
   return findCurrentFatal(memberContext)?.pattern === 'address_mismatch';
-}
-
-function addressFailureEvidence(memberContext: ReachableMember): readonly Evidence[] {
-  const line = findCurrentFatal(memberContext);
-  return line !== null && failsOnAddress(memberContext) ? [logEvidence(memberContext.member, line)] : [];
 }
 
 function isAddressUnrecorded(context: DiagnosisContext, memberContext: ReachableMember): boolean {

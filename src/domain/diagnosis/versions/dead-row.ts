@@ -7,7 +7,7 @@ import type { Finding } from '../../finding/finding.ts';
 import type { MemberRow } from '../../observation/observation.ts';
 import { findCurrentFatal, type DiagnosisContext } from '../diagnosis-context.ts';
 import { findCommonCount, listComparedRows, getEffectiveCount, listMeasuredMembers } from './version-skew.ts';
-import { binaryEvidence, logEvidence, rowEvidence, reportIfAny } from '../rule-helpers.ts';
+import { binaryEvidence, rowEvidence, reportIfAny, lineEvidence } from '../rule-helpers.ts';
 import { isDown, isReady } from '../../cluster/liveness.ts';
 import { memberNames } from '../../common/ids.ts';
 
@@ -39,10 +39,7 @@ export function deadRowRules(context: DiagnosisContext): readonly Finding[] {
     evidence: [
       ...rowEvidence(context),
       ...nodes.map(binaryEvidence),
-      ...blocked.flatMap((node) => {
-        const line = findCurrentFatal(node);
-        return line === null ? [] : [logEvidence(node.member, line)];
-      }),
+      ...blocked.flatMap((node) => lineEvidence(node, findCurrentFatal(node))),
     ],
   });
 }

@@ -8,7 +8,7 @@ import { runsInstalledBinary } from '../facts/installed-binary.ts';
 import { isSkewFailure } from '../facts/log-analysis.ts';
 import { findCurrentFatal, type ReachableMember, type DiagnosisContext } from '../diagnosis-context.ts';
 import { listMissingExtensions } from './version-skew.ts';
-import { binaryEvidence, rowEvidence, runningEvidence, snapEvidence, reportIfAny } from '../rule-helpers.ts';
+import { binaryEvidence, runningEvidence, snapEvidence, reportIfAny, ownRowEvidence } from '../rule-helpers.ts';
 import { isReady } from '../../cluster/liveness.ts';
 import { isPending, isLive } from '../../cluster/freshness.ts';
 import { memberNames } from '../../common/ids.ts';
@@ -24,7 +24,6 @@ export function latentSkewRules(context: DiagnosisContext): readonly Finding[] {
 function checkLatentSkew(context: DiagnosisContext): readonly Finding[] {
   if (!isLive(context.rows) || !context.pkg.comparesExtensionCount) return [];
   const skewed = context.reached.filter((node) => isReady(node) && getRowCountGap(node) !== 0);
-  const skewedRows = skewed.flatMap((node) => (node.row === null ? [] : [node.row]));
   return reportIfAny(skewed, {
     kind: 'latent-skew',
     says: {
@@ -38,7 +37,7 @@ function checkLatentSkew(context: DiagnosisContext): readonly Finding[] {
     },
     severity: 'critical',
     covers: memberNames(context.reached),
-    evidence: [...skewed.flatMap(runningEvidence), ...rowEvidence(context, skewedRows), ...skewed.map(binaryEvidence)],
+    evidence: [...skewed.flatMap(runningEvidence), ...ownRowEvidence(context, skewed), ...skewed.map(binaryEvidence)],
     extensionsMissing: listLatentMissingExtensions(context, skewed),
   });
 }

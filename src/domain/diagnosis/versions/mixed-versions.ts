@@ -24,10 +24,10 @@ import { listTrackedChannels, isFromSnapStore } from '../packaging/snap.ts';
 import {
   binaryEvidence,
   getInstalledBuild,
-  logEvidence,
   getInstalledRelease,
   rowEvidence,
   runningEvidence,
+  lineEvidence,
 } from '../rule-helpers.ts';
 import { reportUnfinishedUpgrade } from '../packaging/packages.ts';
 import { isDown, isReady } from '../../cluster/liveness.ts';
@@ -351,5 +351,5 @@ function collectEvidence(context: DiagnosisContext, nodes: readonly MeasuredMemb
 
 function offlineEvidence(node: ReachableMember): readonly Evidence[] {
   const line = node.phase === 'waiting' ? findNewestLine(node.facts, WAITING_FOR_VERSIONS) : findCurrentFatal(node);
-  return line === null ? [] : [logEvidence(node.member, line)];
+  return lineEvidence(node, line);
 }

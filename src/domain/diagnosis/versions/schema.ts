@@ -6,7 +6,7 @@
 import type { Evidence, Finding } from '../../finding/finding.ts';
 import { findCurrentFatal, type ReachableMember, type DiagnosisContext } from '../diagnosis-context.ts';
 import { listComparedRows, listMeasuredMembers, type MeasuredMember } from './version-skew.ts';
-import { binaryEvidence, logEvidence, rowEvidence, reportIfAny } from '../rule-helpers.ts';
+import { binaryEvidence, rowEvidence, reportIfAny, failureEvidence } from '../rule-helpers.ts';
 
 export function schemaRules(context: DiagnosisContext): readonly Finding[] {
   return [...checkSchemaTooNew(context), ...checkSchemaInconsistent(context), ...checkLocalSchemaTooNew(context)];
@@ -15,7 +15,7 @@ export function schemaRules(context: DiagnosisContext): readonly Finding[] {
 function checkSchemaTooNew(context: DiagnosisContext): readonly Finding[] {
   const requiredSchema = Math.max(getRequiredSchema(context), ...context.reached.map(getLoggedSchema));
   const older = context.reached.filter(
-    (node) => hasOlderSchema(node, requiredSchema) || findFailure(node, 'schema_too_new') !== null,
+    (node) => hasOlderSchema(node, requiredSchema) || failsWith(node, 'schema_too_new'),
   );
   const areAllOlder = older.every((node) => hasOlderSchema(node, requiredSchema));
   const database = context.rows?.databaseSchema ?? null;
@@ -79,7 +79,7 @@ function checkSchemaInconsistent(context: DiagnosisContext): readonly Finding[] 
   const conflicting = listMeasuredMembers(context).filter((node) =>
     rows.some((row) => row.name !== node.member && conflictsWithRow(node, row)),
   );
-  const loggedInconsistent = context.reached.filter((node) => findFailure(node, 'inconsistent') !== null);
+  const loggedInconsistent = context.reached.filter((node) => failsWith(node, 'inconsistent'));
   const affected = context.reached.filter(
     (node) => loggedInconsistent.includes(node) || conflicting.some((one) => one.member === node.member),
   );
@@ -105,7 +105,7 @@ function conflictsWithRow(
 }
 
 function checkLocalSchemaTooNew(context: DiagnosisContext): readonly Finding[] {
-  const affected = context.reached.filter((node) => findFailure(node, 'schema_too_new_local') !== null);
+  const affected = context.reached.filter((node) => failsWith(node, 'schema_too_new_local'));
   return reportIfAny(affected, {
     kind: 'local-schema-newer',
     says: {},
@@ -114,13 +114,7 @@ function checkLocalSchemaTooNew(context: DiagnosisContext): readonly Finding[] {
   });
 }
 
-/** Returns log evidence if the member is offline and its newest failed start matches the pattern, otherwise null. */
-function findFailure(node: ReachableMember, pattern: string): Evidence | null {
-  const line = findCurrentFatal(node);
-  return line?.pattern === pattern ? logEvidence(node.member, line) : null;
-}
-
-function failureEvidence(node: ReachableMember, pattern: string): readonly Evidence[] {
-  const evidence = findFailure(node, pattern);
-  return evidence === null ? [] : [evidence];
+/** Returns whether the member is offline and its newest failed start matches the pattern. */
+function failsWith(node: ReachableMember, pattern: string): boolean {
+  return findCurrentFatal(node)?.pattern === pattern;
 }

@@ -24,10 +24,10 @@ import {
 import {
   binaryEvidence,
   getInstalledBuild,
-  logEvidence,
   getInstalledRelease,
   rowEvidence,
   reportIfAny,
+  lineEvidence,
 } from '../rule-helpers.ts';
 import { isDown, isReady } from '../../cluster/liveness.ts';
 import type { MemberRow } from '../../observation/observation.ts';
@@ -163,10 +163,7 @@ function checkSelfHealingWhenMixed(context: DiagnosisContext): readonly Finding[
 }
 
 function collectEvidence(context: DiagnosisContext, stale: StaleRows): readonly Evidence[] {
-  const fatal = stale.nodes.filter(isDown).flatMap((node) => {
-    const line = findCurrentFatal(node);
-    return line === null ? [] : [logEvidence(node.member, line)];
-  });
+  const fatal = stale.nodes.filter(isDown).flatMap((node) => lineEvidence(node, findCurrentFatal(node)));
   // Put one failure line first, because cards show only the start of the evidence.
   return [...fatal.slice(0, 1), ...rowEvidence(context), ...stale.nodes.map(binaryEvidence), ...fatal.slice(1)];
 }
