@@ -3,18 +3,16 @@
  * The rules are defined by each strategy. An explicitly requested strategy is either planned or refused, never replaced
  * by another.
  */
-import type { RefusalCode } from '../domain/enums/refusal-codes.ts';
 import type { Strategy } from '../domain/enums/strategy-names.ts';
 import { buildNextCommand } from '../domain/finding/remediation.ts';
 import type { NextCommand } from '../domain/message-params/actions.ts';
 import type { AccessProblem } from '../domain/message-params/member-access.ts';
 import type { StepTraitsByKind } from '../domain/plan/step-type.ts';
-import type { ClusterAccess } from '../domain/policy/member-access.ts';
-import { buildPlannerContext, type PlannerContext, type StrategyInput } from '../procedures/shared/planner-context.ts';
+import { buildPlannerContext, type PlannerContext } from '../procedures/shared/planner-context.ts';
 import { notApplicable, type Reason } from '../procedures/shared/reasons.ts';
 import { adviseAccess, findRequestAccessProblems, toAccessReason } from './access.ts';
 import type { PlannerResult, StrategyOption } from './planner-result.ts';
-import { withFindingMessages } from './remediation/refusal-findings.ts';
+import { withFindingMessages, NOT_A_FAULT } from './remediation/refusal-findings.ts';
 import { selectRefusalAdvice } from './remediation/refusal-remediation.ts';
 import {
   findDefaultBlockers,
@@ -26,9 +24,9 @@ import { buildPlan } from './build-plan.ts';
 import { buildRequest } from '../domain/message-params/operations.ts';
 import { getRules } from '../procedures/index.ts';
 import { getPackaging, storePackaging } from '../domain/observation/packaging.ts';
+import type { OperationInput } from './plan-operation.ts';
 
-export interface PlanInput extends StrategyInput {
-  readonly cluster: StrategyInput['cluster'] & ClusterAccess;
+export interface PlanInput extends OperationInput {
   /** The strategy that the operator requested, or null to select the safest applicable one. */
   readonly strategy: Strategy | null;
 }
@@ -72,9 +70,6 @@ function withAccessBlocker(context: PlannerContext, { cluster }: PlanInput, opti
   return { ...option, blocker: findRequestAccessProblems(context, cluster, buildRequest(option.strategy))[0] ?? null };
 }
 
-/** Refusals that describe no problem with the cluster. */
-const HARMLESS_REFUSALS: ReadonlySet<RefusalCode> = new Set(['in-step', 'not-staged', 'strategy-not-available']);
-
 /**
  * Puts the access problems before any other reasons. If the cluster's state blocks the request too, that remains the
  * next step, so that no one grants access for a plan that would still be refused.
@@ -82,7 +77,7 @@ const HARMLESS_REFUSALS: ReadonlySet<RefusalCode> = new Set(['in-step', 'not-sta
 function refuseAccess(input: PlanInput, decided: PlannerResult, problems: readonly AccessProblem[]): PlannerResult {
   const cluster = input.cluster.name;
   const reasons = problems.map(toAccessReason);
-  if (decided.kind === 'refusal' && decided.reasons.some(({ code }) => !HARMLESS_REFUSALS.has(code))) {
+  if (decided.kind === 'refusal' && decided.reasons.some(({ code }) => !NOT_A_FAULT.has(code))) {
     return { ...decided, reasons: [...reasons, ...decided.reasons] };
   }
   return {

@@ -9,7 +9,7 @@ import { getStoredFacts, listChangedPlanFacts } from '../domain/plan/plan-facts.
 import type { Plan } from '../domain/plan/plan.ts';
 import type { StepTraitsByKind } from '../domain/plan/step-type.ts';
 import type { PlanStep } from '../domain/plan/step.ts';
-import type { PlannerResult } from './planner-result.ts';
+import { type PlannerResult, listRefusalCodes } from './planner-result.ts';
 import { planRecovery, type PlanInput } from './index.ts';
 import { planOperation } from './plan-operation.ts';
 import { isRefusalInconclusive } from './inconclusive.ts';
@@ -54,12 +54,7 @@ export function revalidatePlan(approved: Plan, input: PlanInput, stepTypes: Step
       : planOperation({ ...input, approved }, approved.operation, stepTypes);
   const what = findPlanDifference(approved, replanned);
   if (what === null) return { kind: 'holds' };
-  const isInconclusive =
-    replanned.kind === 'refusal' &&
-    isRefusalInconclusive(
-      replanned.reasons.map(({ code }) => code),
-      input,
-    );
+  const isInconclusive = replanned.kind === 'refusal' && isRefusalInconclusive(listRefusalCodes(replanned), input);
   return {
     kind: 'changed',
     what,

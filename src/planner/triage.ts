@@ -1,7 +1,6 @@
 /** Combines diagnosis and planning: produces the findings that users see, and the steps that resolve them in order. */
 import { isHealthy } from '../domain/diagnosis/health.ts';
 import { runDiagnosisRules } from '../domain/diagnosis/index.ts';
-import { sortByCause } from '../domain/finding/checks.ts';
 import type { Finding } from '../domain/finding/finding.ts';
 import type { ClusterObservation } from '../domain/observation/observation.ts';
 import type { ReleaseTable } from '../domain/observation/release.ts';
@@ -17,11 +16,7 @@ export function diagnose(observation: ClusterObservation, releases: ReleaseTable
   const found = runDiagnosisRules(observation, releases);
   const diagnosis = isHealthy(found) ? { ...found, findings: found.findings.map(markOtherwiseHealthy) } : found;
   const context = buildAdviceContext(observation, diagnosis, releases);
-  return {
-    ...diagnosis,
-    findings: isHealthy(found) ? diagnosis.findings : sortByCause(diagnosis.findings),
-    remediation: buildRemediationList(context, diagnosis.findings),
-  };
+  return { ...diagnosis, remediation: buildRemediationList(context, diagnosis.findings) };
 }
 
 export function buildAdviceContext(

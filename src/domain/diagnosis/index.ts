@@ -16,7 +16,6 @@ import { deadMemberRules, narrowToSurvivors } from './membership/dead-members.ts
 import { deadRowRules } from './versions/dead-row.ts';
 import {
   getDiagnosisContext,
-  findCurrentFatal,
   type MemberContext,
   type DiagnosisContext,
   buildDiagnosisContext,
@@ -28,7 +27,6 @@ import { evaluateChecks } from './ladder.ts';
 import { latentSkewRules } from './versions/latent-skew.ts';
 import { leftoverRules } from './host/leftovers.ts';
 import { lockRules } from './host/lock-files.ts';
-import { isSkewFailure } from './facts/log-analysis.ts';
 import { programRules } from './access/member-program.ts';
 import { membershipRules } from './membership/membership.ts';
 import { mixedVersionRules } from './versions/mixed-versions.ts';
@@ -55,6 +53,7 @@ import { packageRules } from './packaging/packages.ts';
 import { storePackaging } from '../observation/packaging.ts';
 import { servesDatabase } from '../cluster/liveness.ts';
 import { memberNames } from '../common/ids.ts';
+import { isBlockedBySkew } from './versions/version-skew.ts';
 
 export type { Diagnosis } from './types.ts';
 
@@ -161,9 +160,7 @@ function getCutOffMembers(findings: readonly Finding[]): ReadonlySet<string> {
  * `covers` list.
  */
 function getExplainedMembers(context: DiagnosisContext, ruleFindings: readonly Finding[]): ReadonlySet<string> {
-  const blockedBySkew = memberNames(
-    context.reached.filter((node) => node.phase === 'waiting' || isSkewFailure(findCurrentFatal(node))),
-  );
+  const blockedBySkew = memberNames(context.reached.filter(isBlockedBySkew));
   return new Set(
     ruleFindings.flatMap(({ kind, members, covers = [] }) =>
       getFindingTraits(kind).role !== 'root-cause'

@@ -36,7 +36,8 @@ export function withFindingMessages(context: PlannerContext, reasons: readonly R
   );
 }
 
-const NOT_A_FAULT: ReadonlySet<RefusalCode> = new Set(['in-step', 'not-staged', 'strategy-not-available']);
+/** Refusals that describe no problem with the cluster. */
+export const NOT_A_FAULT: ReadonlySet<RefusalCode> = new Set(['in-step', 'not-staged', 'strategy-not-available']);
 
 /** These say why a database patch does not apply, which is beside the point without version skew. */
 const ABOUT_THE_PATCH: ReadonlySet<RefusalCode> = new Set([

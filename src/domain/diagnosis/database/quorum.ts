@@ -59,7 +59,7 @@ export function quorumRules(context: DiagnosisContext): readonly Finding[] {
   const running = reachedVoters.filter(isRunning);
   const stopped = reachedVoters.filter(({ phase }) => phase === 'stopped');
   const noLeaderEvidence = alive.flatMap(findNoLeaderEvidence);
-  const state = { context, alive, voters, needed, running, stopped, noLeaderEvidence };
+  const state = { context, alive, voters, running, stopped, noLeaderEvidence };
   if (running.length >= needed) {
     const links = listBrokenLinks(context).filter(({ from, to }) => running.includes(from) && running.includes(to));
     const isMeasuredApart = links.some(({ from, to }) => from !== to && from.facts.connectivity !== undefined);
@@ -102,7 +102,6 @@ interface QuorumState {
   /** Members whose daemon is online or waiting. */
   readonly alive: readonly ReachableMember[];
   readonly voters: Voters;
-  readonly needed: number;
   /** Voters whose daemon is online or waiting. */
   readonly running: readonly ReachableMember[];
   readonly stopped: readonly ReachableMember[];
@@ -135,15 +134,8 @@ function reportPartitioned({ alive, running, noLeaderEvidence }: QuorumState, li
  * Reports that too few voters are running. Voters on reachable hosts can be started or repaired, but only an operator
  * knows whether unreachable voters will return. A spare has no current copy of the database, so it cannot be the survivor.
  */
-function reportMissingVoters({
-  context,
-  alive,
-  voters,
-  needed,
-  running,
-  stopped,
-  noLeaderEvidence,
-}: QuorumState): Finding {
+function reportMissingVoters({ context, alive, voters, running, stopped, noLeaderEvidence }: QuorumState): Finding {
+  const { needed } = voters;
   const erased = memberNames(context.reached.filter(isErased)).filter((name) =>
     memberNames(voters.members).includes(name),
   );

@@ -57,11 +57,8 @@ const RECENT_MS = 15 * 60_000;
  * first.
  */
 function getCurrentLog(facts: MemberFacts): readonly LogFact[] {
-  let from = 0;
-  facts.log.forEach((line, index) => {
-    if (STARTED_PATTERNS.has(line.pattern)) from = index;
-  });
-  return facts.log.slice(from);
+  const started = facts.log.findLastIndex((line) => STARTED_PATTERNS.has(line.pattern));
+  return facts.log.slice(Math.max(0, started));
 }
 
 /** Returns the newest line that matches one of the patterns, ignoring lines from before the last successful start. */

@@ -39,9 +39,9 @@ export interface VersionCheckResult {
 }
 
 interface ClassifiedReasons {
-  readonly unsafe: readonly VersionCheckReason[];
-  readonly unknown: readonly VersionCheckReason[];
-  readonly notes: readonly VersionCheckReason[];
+  readonly unsafe?: readonly VersionCheckReason[];
+  readonly unknown?: readonly VersionCheckReason[];
+  readonly notes?: readonly VersionCheckReason[];
 }
 
 /**
@@ -63,27 +63,34 @@ export function checkVersionChange(
     const isPublished =
       resolved.reason.of === 'unlisted' &&
       published.some((one) => parseReleaseVersion(one) === parseReleaseVersion(to));
-    const classified = isPublished
-      ? checkUnmeasuredTarget(context, diagnosis, to.trim())
-      : mergeReasons([{ unknown: [resolved.reason] }]);
+    const classified: readonly ClassifiedReasons[] = isPublished
+      ? [
+          checkUnmeasuredTarget(context, to.trim()),
+          checkClusterState(context, diagnosis),
+          { notes: [{ of: 'unmeasured', cluster: context.cluster, to: to.trim() }] },
+        ]
+      : [{ unknown: [resolved.reason] }];
     return { to, count: null, schema: null, fixedIn: fixed, ...toVerdict(context, classified) };
   }
   const { target } = resolved;
-  const classified = mergeReasons([
+  const classified = [
     checkSchema(context, target),
     checkExtensionCount(context, target, to.trim()),
     checkTrack(context, target),
     checkClusterState(context, diagnosis),
     { notes: target.notes },
-  ]);
+  ];
   const { extensions: count, schema, series } = target;
   return { to, count, schema, fixedIn: findFirstFixedRelease(releases, series), ...toVerdict(context, classified) };
 }
 
 function toVerdict(
   context: DiagnosisContext,
-  { unsafe, unknown, notes }: ClassifiedReasons,
+  parts: readonly ClassifiedReasons[],
 ): Pick<VersionCheckResult, 'verdict' | 'order' | 'reasons'> {
+  const unsafe = parts.flatMap((part) => part.unsafe ?? []);
+  const unknown = parts.flatMap((part) => part.unknown ?? []);
+  const notes = parts.flatMap((part) => part.notes ?? []);
   const verdict = unsafe.length > 0 ? 'unsafe' : unknown.length > 0 ? 'unknown' : 'safe';
   const order = verdict === 'safe' ? context.members.map((node) => node.member) : [];
   return { verdict, order, reasons: [...unsafe, ...unknown, ...notes] };
@@ -93,30 +100,25 @@ function toVerdict(
  * Judges a version whose API extension count is unknown by release order alone: LXD supports any upgrade within a
  * track, and downgrades within an LTS track.
  */
-function checkUnmeasuredTarget(context: DiagnosisContext, diagnosis: Diagnosis, to: string): ClassifiedReasons {
+function checkUnmeasuredTarget(context: DiagnosisContext, to: string): ClassifiedReasons {
   const track = findTrack(context.releases, to);
   const [from, ...others] = listInstalledSeries(context.releases, context.reached);
   const recorded = getHighestRecordedCount(context);
   const installed = Math.max(0, ...listMeasuredMembers(context).map((node) => node.installed.extensions));
-  const unmeasured = [
-    checkClusterState(context, diagnosis),
-    { notes: [{ of: 'unmeasured', cluster: context.cluster, to }] } as const,
-  ];
   if (track === null || from === undefined || others.length > 0 || (recorded ?? 0) > installed) {
-    return mergeReasons([{ unknown: [{ of: 'track-unknown' }] }, ...unmeasured]);
+    return { unknown: [{ of: 'track-unknown' }] };
   }
-  if (recorded === null) return mergeReasons([{ unknown: [{ of: 'no-record' }] }, ...unmeasured]);
+  if (recorded === null) return { unknown: [{ of: 'no-record' }] };
   const isDown = context.reached.some(({ version }) => compareVersions(to, version ?? '') < 0);
   if (from !== track.series) {
     const trackChange: VersionCheckReason = { of: 'leaves-track', from, to: track.series, isDown };
-    return mergeReasons([isDown ? { unsafe: [trackChange] } : { unknown: [trackChange] }, ...unmeasured]);
+    return isDown ? { unsafe: [trackChange] } : { unknown: [trackChange] };
   }
-  if (isDown && !(track.lts && track.hasFix === true))
-    return mergeReasons([{ unknown: [{ of: 'unlisted' }] }, ...unmeasured]);
+  if (isDown && !(track.lts && track.hasFix === true)) return { unknown: [{ of: 'unlisted' }] };
   const selfRefreshNotes: readonly VersionCheckReason[] = isDown
     ? []
     : [{ of: 'others-follow', channels: listTrackedChannels(context.reached) }];
-  return mergeReasons([{ notes: [{ of: 'same-track', series: from, isDown }, ...selfRefreshNotes] }, ...unmeasured]);
+  return { notes: [{ of: 'same-track', series: from, isDown }, ...selfRefreshNotes] };
 }
 
 /**
@@ -128,15 +130,7 @@ function getHighestRecordedCount(context: DiagnosisContext): number | null {
   return rows.length === 0 ? null : Math.max(...rows);
 }
 
-function mergeReasons(parts: readonly Partial<ClassifiedReasons>[]): ClassifiedReasons {
-  return {
-    unsafe: parts.flatMap((part) => part.unsafe ?? []),
-    unknown: parts.flatMap((part) => part.unknown ?? []),
-    notes: parts.flatMap((part) => part.notes ?? []),
-  };
-}
-
-function checkSchema(context: DiagnosisContext, target: VersionTarget): Partial<ClassifiedReasons> {
+function checkSchema(context: DiagnosisContext, target: VersionTarget): ClassifiedReasons {
   const recorded = Math.max(
     getHighestSchema(context),
     ...listMeasuredMembers(context).map((node) => node.installed.schema ?? 0),
@@ -167,7 +161,7 @@ function getLocalSchema(facts: ClusterObservation['members'][number]['facts']): 
   );
 }
 
-function checkExtensionCount(context: DiagnosisContext, target: VersionTarget, to: string): Partial<ClassifiedReasons> {
+function checkExtensionCount(context: DiagnosisContext, target: VersionTarget, to: string): ClassifiedReasons {
   const recorded = getHighestRecordedCount(context);
   if (recorded === null) return { unknown: [{ of: 'no-record' }] };
   const { extensions } = target;
@@ -189,7 +183,7 @@ function checkFewerExtensions(
   target: VersionTarget,
   recorded: number,
   to: string,
-): Partial<ClassifiedReasons> {
+): ClassifiedReasons {
   const { extensions, hasFix } = target;
   const names = listLostExtensions(context, target);
   const loss: VersionCheckReason = {
@@ -228,7 +222,7 @@ function listLostExtensions(context: DiagnosisContext, target: VersionTarget): r
 }
 
 /** Checks the release track of the target version. LXD supports downgrades only within one LTS track. */
-function checkTrack(context: DiagnosisContext, target: VersionTarget): Partial<ClassifiedReasons> {
+function checkTrack(context: DiagnosisContext, target: VersionTarget): ClassifiedReasons {
   const present = listInstalledSeries(context.releases, context.reached);
   const highest = getHighestRecordedCount(context);
   const [from, ...others] = present;
@@ -241,7 +235,7 @@ function checkTrack(context: DiagnosisContext, target: VersionTarget): Partial<C
   return isDown ? { unsafe: [trackChange] } : { unknown: [trackChange] };
 }
 
-function checkClusterState(context: DiagnosisContext, diagnosis: Diagnosis): Partial<ClassifiedReasons> {
+function checkClusterState(context: DiagnosisContext, diagnosis: Diagnosis): ClassifiedReasons {
   const unreachable = context.members.filter((node) => !node.reachable);
   const blockingFindings = diagnosis.findings.filter(({ kind }) => getFindingTraits(kind).blocksVersionChange === true);
   return {

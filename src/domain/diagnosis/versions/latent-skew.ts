@@ -5,9 +5,8 @@
  */
 import type { Finding } from '../../finding/finding.ts';
 import { runsInstalledBinary } from '../facts/installed-binary.ts';
-import { isSkewFailure } from '../facts/log-analysis.ts';
-import { findCurrentFatal, type ReachableMember, type DiagnosisContext } from '../diagnosis-context.ts';
-import { listMissingExtensions } from './version-skew.ts';
+import type { ReachableMember, DiagnosisContext } from '../diagnosis-context.ts';
+import { listMissingExtensions, isBlockedBySkew } from './version-skew.ts';
 import { binaryEvidence, runningEvidence, snapEvidence, reportIfAny, ownRowEvidence } from '../rule-helpers.ts';
 import { isReady } from '../../cluster/liveness.ts';
 import { isPending, isLive } from '../../cluster/freshness.ts';
@@ -43,13 +42,6 @@ function checkLatentSkew(context: DiagnosisContext): readonly Finding[] {
 }
 
 /**
- * Returns whether the member's start is waiting or has failed because of the other members' rows in the nodes table.
- */
-function isBlockedBySkew(node: ReachableMember): boolean {
-  return node.phase === 'waiting' || isSkewFailure(findCurrentFatal(node));
-}
-
-/**
  * Returns the API extension count that the running daemon uses for its row in the nodes table and for version checks,
  * or null if unknown.
  */
@@ -74,7 +66,7 @@ function getRowCountGap(node: ReachableMember): number {
 function listLatentMissingExtensions(context: DiagnosisContext, skewed: readonly ReachableMember[]): readonly string[] {
   const highest = Math.max(...skewed.map((node) => node.running?.extensions ?? 0));
   const older = context.reached.find((node) => (node.installed?.extensions ?? highest) < highest);
-  return older === undefined ? [] : listMissingExtensions(context, older, highest);
+  return listMissingExtensions(context, older, highest);
 }
 
 function checkRunningBinary(context: DiagnosisContext): readonly Finding[] {

@@ -108,7 +108,7 @@ function reportMixedBinaries(context: DiagnosisContext, nodes: readonly Measured
       severity: isAnyOffline ? 'critical' : 'warning',
       covers: memberNames(nodes),
       evidence: collectEvidence(context, nodes),
-      extensionsMissing: older[0] === undefined ? [] : listMissingExtensions(context, older[0], highest),
+      extensionsMissing: listMissingExtensions(context, older[0], highest),
     },
   );
 }
@@ -163,7 +163,7 @@ function reportUpgradeWaiting(
       severity: isClusterOperational(context) && rest.some(isReady) ? 'warning' : 'critical',
       covers: memberNames([...waiting, ...rest]),
       evidence: collectEvidence(context, nodes),
-      extensionsMissing: listExtensionsMissingOnOlder(context, rest, waiting),
+      extensionsMissing: listMissingExtensions(context, older[0], highest),
     },
   );
 }
@@ -247,16 +247,6 @@ function reportWaitingForFailing(
       evidence: collectEvidence(context, nodes),
     },
   );
-}
-
-function listExtensionsMissingOnOlder(
-  context: DiagnosisContext,
-  rest: readonly MeasuredMember[],
-  waiting: readonly MeasuredMember[],
-): readonly string[] {
-  const highest = Math.max(...waiting.map(getEffectiveCount));
-  const older = rest.find((node) => getEffectiveCount(node) < highest);
-  return older === undefined ? [] : listMissingExtensions(context, older, highest);
 }
 
 function checkSameCountBuilds(context: DiagnosisContext, all: readonly MeasuredMember[]): readonly Finding[] {

@@ -180,7 +180,6 @@ function listRecordedCounts(rows: readonly MemberRow[]): readonly number[] {
 }
 
 function listLostExtensions(context: DiagnosisContext, stale: StaleRows): readonly string[] {
-  const node = stale.nodes[0];
   const highest = Math.max(...stale.above.map((row) => row.apiExtensions));
-  return node === undefined ? [] : listMissingExtensions(context, node, highest);
+  return listMissingExtensions(context, stale.nodes[0], highest);
 }

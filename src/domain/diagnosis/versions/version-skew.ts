@@ -4,8 +4,8 @@
  */
 import type { Severity } from '../../finding/finding.ts';
 import { findTrack } from '../../observation/release.ts';
-import { hasNotJoined, type DiagnosisContext, type ReachableMember } from '../diagnosis-context.ts';
-import { getWaitReason } from '../facts/log-analysis.ts';
+import { hasNotJoined, type DiagnosisContext, type ReachableMember, findCurrentFatal } from '../diagnosis-context.ts';
+import { getWaitReason, isSkewFailure } from '../facts/log-analysis.ts';
 import type { InstalledCount } from '../types.ts';
 import { isPending, getLastKnown, hasLiveRead, isLive } from '../../cluster/freshness.ts';
 import type { MemberRow } from '../../observation/observation.ts';
@@ -107,6 +107,11 @@ export function hasReachedLeader(node: ReachableMember): boolean {
   return hasLiveRead(node) || (node.phase === 'waiting' && getWaitReason(node.facts) === 'versions');
 }
 
+/** Returns whether the member's start is waiting or has failed because of the other members' rows in the nodes table. */
+export function isBlockedBySkew(node: ReachableMember): boolean {
+  return node.phase === 'waiting' || isSkewFailure(findCurrentFatal(node));
+}
+
 /**
  * Returns the API extensions that a build with `higherCount` extensions has and the binary of `older` lacks, or an
  * empty list if either list is unknown. Names read from members take precedence over the release table. Extension lists
@@ -114,11 +119,11 @@ export function hasReachedLeader(node: ReachableMember): boolean {
  */
 export function listMissingExtensions(
   context: DiagnosisContext,
-  older: ReachableMember,
+  older: ReachableMember | undefined,
   higherCount: number,
 ): readonly string[] {
-  const installedNames = older.installed?.names ?? null;
-  if (installedNames === null || installedNames.length === 0) return [];
+  const installedNames = older?.installed?.names ?? [];
+  if (older === undefined || installedNames.length === 0) return [];
   const wantedNames = findExtensionsByCount(context, older, higherCount);
   const installedSet = new Set(installedNames);
   return wantedNames.filter((name) => !installedSet.has(name));
