@@ -84,8 +84,6 @@ if [ "\${1-}" = -f ]; then
   case "\${2-} \${3-}" in
     "-c %a %S %d %c") echo "$blocks 4096 6000000 6553600"; exit 0 ;;
     "-c %a %S") echo "$blocks 4096"; exit 0 ;;
-    "-c %a") echo "$blocks"; exit 0 ;;
-    "-c %S") echo 4096; exit 0 ;;
   esac
 fi
 exec @stat "$@"
@@ -93,11 +91,7 @@ exec @stat "$@"
 
 const DF = `#!/bin/sh
 read -r blocks <"$LOCKSTEP_ROOT.io/free-blocks"
-case $* in
-  *--output=avail*) echo Avail; case $* in *-B1*) echo $((blocks * 4096)) ;; *) echo $((blocks * 4)) ;; esac ;;
-  *-B1*) printf 'Filesystem 1-blocks Used Available Capacity Mounted on\\n/dev/vda1 107374182400 1 %s 1%% /\\n' $((blocks * 4096)) ;;
-  *) printf 'Filesystem 1024-blocks Used Available Capacity Mounted on\\n/dev/vda1 104857600 1 %s 1%% /\\n' $((blocks * 4)) ;;
-esac
+printf 'Filesystem 1024-blocks Used Available Capacity Mounted on\\n/dev/vda1 104857600 1 %s 1%% /\\n' $((blocks * 4))
 `;
 
 /** Reports the member's time, shifted by the scenario's clock offset. */

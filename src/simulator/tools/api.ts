@@ -107,7 +107,6 @@ function servePublic(context: ToolContext, apiRequest: ApiRequest, path: string,
     (one) => decodeURI(path) === `/1.0/cluster/members/${one.server_name}`,
   );
   if (listed !== undefined) return success(listed);
-  if (path === '/1.0/cluster') return success({ server_name: member.name, enabled: true, member_config: [] });
   const listing = findListing(context, path);
   if (listing !== null) return success(listing);
   return serveResource(apiRequest.path) ?? failure(404, 'Not Found');

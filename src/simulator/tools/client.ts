@@ -51,9 +51,3 @@ function unwrapResponse({ status, body }: Extract<ApiResult, { kind: 'response' 
 function isApiResponse(value: unknown): value is { readonly error: string; readonly metadata: unknown } {
   return hasKeys(value, ['error', 'metadata']) && typeof value['error'] === 'string';
 }
-
-export function formatClientVersion(release: string): string {
-  const [major = 0, minor = 0, patch = 0] = release.split('.').map(Number);
-  const isLts = (major === 5 && minor === 21) || (major === 5 && minor === 0 && patch >= 4);
-  return isLts ? `${release} LTS` : release;
-}

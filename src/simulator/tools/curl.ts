@@ -26,20 +26,12 @@ interface Transfer {
 
 const VALUE_OPTIONS: ReadonlySet<string> = new Set([
   '-m',
-  '--max-time',
   '--unix-socket',
   '-o',
-  '--output',
   '-w',
-  '--write-out',
   '-d',
-  '--data',
-  '--data-binary',
   '-X',
-  '--request',
   '-H',
-  '--header',
-  '--connect-timeout',
   '--noproxy',
   '--interface',
   '--pinnedpubkey',
@@ -73,15 +65,15 @@ function parseCurlArgs(call: ToolCall): CurlArgs | string {
   let failEarly = false;
   for (let index = 0; index < call.argv.length; index += 1) {
     const arg = call.argv[index] ?? '';
-    if (arg === '--next' || arg === '-:') {
+    if (arg === '--next') {
       current = emptyTransfer();
       transfers.push(current);
     } else if (arg === '--fail-early') failEarly = true;
-    else if (arg === '--no-alpn' || (index === 0 && (arg === '-q' || arg === '--disable'))) continue;
+    else if (arg === '--no-alpn' || (index === 0 && arg === '-q')) continue;
     else if (VALUE_OPTIONS.has(arg)) {
       index += 1;
       setValue(current, arg, call.argv[index] ?? '', call.stdin);
-    } else if (/^-[sSfLgGvk]+$/.test(arg)) {
+    } else if (/^-[sSfgvk]+$/.test(arg)) {
       current.silent ||= arg.includes('s');
       current.showError ||= arg.includes('S');
       current.fail ||= arg.includes('f');
@@ -92,18 +84,17 @@ function parseCurlArgs(call: ToolCall): CurlArgs | string {
 }
 
 function setValue(transfer: Transfer, option: string, value: string, stdin: string): void {
-  if (option === '-m' || option === '--max-time') transfer.limitMs = Number(value) * 1000;
+  if (option === '-m') transfer.limitMs = Number(value) * 1000;
   else if (option === '--unix-socket') transfer.socket = value;
   else if (option === '--interface') transfer.isBound = true;
   else if (option === '--pinnedpubkey') transfer.pinsKey = true;
-  else if (option === '-o' || option === '--output') transfer.output = value;
-  else if (option === '-w' || option === '--write-out') transfer.format = value;
-  else if (option === '-X' || option === '--request') transfer.method = value;
-  else if (option.startsWith('-d') || option.startsWith('--data')) transfer.data = value === '@-' ? stdin : value;
+  else if (option === '-o') transfer.output = value;
+  else if (option === '-w') transfer.format = value;
+  else if (option === '-X') transfer.method = value;
+  else if (option === '-d') transfer.data = value === '@-' ? stdin : value;
 }
 
 export function curl(context: ToolContext, call: ToolCall): ToolReply {
-  if (call.argv[0] === '--version') return toolOutput('curl 7.88.1 (x86_64-pc-linux-gnu)\n');
   const parsed = parseCurlArgs(call);
   if (typeof parsed === 'string') return toolError(parsed, 2);
   const [first] = parsed.transfers;
@@ -154,10 +145,7 @@ function finishTransfer(
   elapsed: number,
 ): ToolResult {
   const code = result?.kind === 'response' ? result.status : 0;
-  const written = transfer.format
-    .replaceAll('%{http_code}', String(code).padStart(3, '0'))
-    .replaceAll('%{response_code}', String(code).padStart(3, '0'))
-    .replaceAll('\\n', '\n');
+  const written = transfer.format.replaceAll('%{http_code}', String(code).padStart(3, '0')).replaceAll('\\n', '\n');
   const curlError = (exit: number, text: string): ToolResult => {
     const quiet = transfer.silent && !transfer.showError;
     return { code: exit, out: written, err: quiet ? '' : `curl: (${String(exit)}) ${text}\n` };

@@ -1,4 +1,4 @@
-/** Formats the results of `lxd sql` and of list commands as LXD does: as a table, CSV or JSON. */
+/** Formats the results of `lxd sql` and of list commands as LXD does: as a table or CSV. */
 import { hasKeys } from '../json.ts';
 
 /** The `metadata` of a response from `/internal/sql`. */
@@ -15,7 +15,7 @@ function cellToText(value: string | number | null): string {
   return value === null ? '' : String(value);
 }
 
-function formatTable(columns: readonly string[], rows: readonly (readonly string[])[]): string {
+export function formatTable(columns: readonly string[], rows: readonly (readonly string[])[]): string {
   const widths = columns.map((name, index) => Math.max(name.length, ...rows.map((row) => (row[index] ?? '').length)));
   const rule = `+${widths.map((width) => '-'.repeat(width + 2)).join('+')}+\n`;
   const line = (cells: readonly string[]): string =>
@@ -23,7 +23,7 @@ function formatTable(columns: readonly string[], rows: readonly (readonly string
   return `${rule}${line(columns)}${rule}${rows.map((row) => line(row)).join('')}${rows.length > 0 ? rule : ''}`;
 }
 
-function formatCsv(rows: readonly (readonly string[])[]): string {
+export function formatCsv(rows: readonly (readonly string[])[]): string {
   return rows
     .map((row) => `${row.map((cell) => (/[",\n]/.test(cell) ? `"${cell.replaceAll('"', '""')}"` : cell)).join(',')}\n`)
     .join('');
@@ -33,13 +33,12 @@ export function isSqlResponse(value: unknown): value is SqlResponse {
   return hasKeys(value, ['Results']) && Array.isArray(value['Results']);
 }
 
-export function formatSqlRows({ Results: results }: SqlResponse, format: string): string {
+export function formatSqlRows({ Results: results }: SqlResponse): string {
   return results
     .map((result) => {
-      if (format === 'json') return `${JSON.stringify(result)}\n`;
       if (result.type !== 'select') return `Rows affected: ${String(result.rows_affected ?? 0)}\n`;
       const rows = (result.rows ?? []).map((row) => row.map(cellToText));
-      return format === 'csv' ? formatCsv(rows) : formatTable(result.columns ?? [], rows);
+      return formatTable(result.columns ?? [], rows);
     })
     .join('');
 }

@@ -1,24 +1,12 @@
-/** A fake `lxc` that supports `version`, `query`, `cluster list|evacuate|restore` and setting one configuration key. */
+/** A fake `lxc` that supports `query`, `cluster list|evacuate|restore` and setting one configuration key. */
 import { hasKeys, parseJsonAs } from '../json.ts';
-import { requireBuild } from '../model/world.ts';
 import { mapReply, toolOutput, toolError } from './tool.ts';
 import type { ToolCall, ToolReply, ToolContext, ToolResult } from './tool.ts';
-import { callApi, formatClientVersion } from './client.ts';
-import { formatSqlRows } from './format-rows.ts';
+import { callApi } from './client.ts';
+import { formatCsv, formatTable } from './format-rows.ts';
 
 export function lxc(context: ToolContext, call: ToolCall): ToolReply {
   const [subcommand = '', ...rest] = call.argv;
-  const build = requireBuild(context.world.state, context.member.revision);
-  if (subcommand === '--version') return toolOutput(`${formatClientVersion(build.release)}\n`);
-  if (subcommand === 'version') {
-    const reply = callApi(context, call, 'GET', '/1.0');
-    const client = `Client version: ${formatClientVersion(build.release)}\n`;
-    return mapReply(reply, (result) =>
-      toolOutput(
-        `${client}Server version: ${result.code === 0 ? formatClientVersion(build.release) : 'unreachable'}\n`,
-      ),
-    );
-  }
   if (subcommand === 'query') return query(context, call, rest);
   if (subcommand === 'cluster' && (rest[0] === 'list' || rest[0] === 'ls')) return clusterList(context, call, rest);
   if (subcommand === 'cluster' && (rest[0] === 'evacuate' || rest[0] === 'restore')) {
@@ -105,8 +93,6 @@ function clusterList(context: ToolContext, call: ToolCall, args: readonly string
       entry.message,
     ]);
     const columns = ['NAME', 'URL', 'ROLES', 'ARCHITECTURE', 'FAILURE DOMAIN', 'DESCRIPTION', 'STATE', 'MESSAGE'];
-    return toolOutput(
-      formatSqlRows({ Results: [{ type: 'select', columns, rows }] }, format === 'csv' ? 'csv' : 'table'),
-    );
+    return toolOutput(format === 'csv' ? formatCsv(rows) : formatTable(columns, rows));
   });
 }

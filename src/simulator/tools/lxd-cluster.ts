@@ -3,9 +3,7 @@ import { listRaftNodes, loadLocalDatabase } from '../model/local-database.ts';
 import { getWording } from '../model/log-messages.ts';
 import { listClosedSegments } from '../model/raft-log.ts';
 import { recoverFromQuorumLoss } from '../model/recovery.ts';
-import { VOTER } from '../model/tables.ts';
 import { callApi } from './client.ts';
-import { formatSqlRows } from './format-rows.ts';
 import { mapReply, toolError, toolOutput } from './tool.ts';
 import type { ToolCall, ToolContext, ToolReply, ToolResult } from './tool.ts';
 
@@ -18,10 +16,6 @@ export function lxdCluster(context: ToolContext, call: ToolCall, args: readonly 
   const isQuiet = args.includes('--quiet') || args.includes('-q');
   loadLocalDatabase(world, member);
   switch (subcommand) {
-    case 'list-database': {
-      const rows = listRaftNodes(member).flatMap((node) => (node.role === VOTER ? [[node.address]] : []));
-      return toolOutput(formatSqlRows({ Results: [{ type: 'select', columns: ['Address'], rows }] }, 'table'));
-    }
     case 'show':
       return show(context);
     case 'recover-from-quorum-loss':

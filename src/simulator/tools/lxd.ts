@@ -4,14 +4,14 @@ import { getWording } from '../model/log-messages.ts';
 import { getGroup, requireBuild } from '../model/world.ts';
 import { mapReply, toolOutput, toolError } from './tool.ts';
 import type { ToolCall, ToolReply, ToolContext } from './tool.ts';
-import { callApi, formatClientVersion, formatDialError } from './client.ts';
+import { callApi, formatDialError } from './client.ts';
 import { isSqlResponse, formatSqlRows } from './format-rows.ts';
 import { lxdCluster } from './lxd-cluster.ts';
 import { addWorkloadTables } from './workload.ts';
 
-function formatSqlOutput(json: string, format: string): string {
+function formatSqlOutput(json: string): string {
   const parsed = parseJsonAs(json, isSqlResponse);
-  return parsed === null ? '' : formatSqlRows(parsed, format);
+  return parsed === null ? '' : formatSqlRows(parsed);
 }
 
 export function lxd(context: ToolContext, call: ToolCall): ToolReply {
@@ -25,30 +25,19 @@ export function lxd(context: ToolContext, call: ToolCall): ToolReply {
   return toolError(`Error: unknown command "${subcommand}" for "lxd"`);
 }
 
-/** Only Incus has a patch number in version 6. */
-function hasFormatFlag(release: string): boolean {
+function formatClientVersion(release: string): string {
   const [major = 0, minor = 0, patch = 0] = release.split('.').map(Number);
-  return major > 6 || (major === 6 && (minor >= 3 || patch > 0)) || (major === 5 && minor === 21 && patch >= 3);
+  const isLts = (major === 5 && minor === 21) || (major === 5 && minor === 0 && patch >= 4);
+  return isLts ? `${release} LTS` : release;
 }
 
 function sql(context: ToolContext, call: ToolCall, args: readonly string[]): ToolReply {
-  const build = requireBuild(context.world.state, context.member.revision);
-  const positional: string[] = [];
-  let format = 'sql';
-  for (let index = 0; index < args.length; index += 1) {
-    const arg = args[index] ?? '';
-    if (arg === '--format' || arg === '-f' || arg.startsWith('--format=')) {
-      if (!hasFormatFlag(build.release)) return toolError('Error: unknown flag: --format');
-      format = arg.includes('=') ? (arg.split('=')[1] ?? '') : (args[(index += 1)] ?? '');
-    } else positional.push(arg);
-  }
-  const [database = '', given = ''] = positional;
+  const [database = '', given = ''] = args;
   if (database !== 'local' && database !== 'global') return toolError(`Error: Invalid database type`);
   const text = given === '-' ? call.stdin : given;
-  if (text === '.sync') return toolOutput();
   if (text === '.dump' || text === '.schema') return dump(context, call, database);
   const reply = callApi(context, call, 'POST', '/internal/sql', JSON.stringify({ database, query: text }));
-  return mapReply(reply, (result) => (result.code === 0 ? toolOutput(formatSqlOutput(result.out, format)) : result));
+  return mapReply(reply, (result) => (result.code === 0 ? toolOutput(formatSqlOutput(result.out)) : result));
 }
 
 /** Dumps the rows as INSERT statements, which is enough for a human-readable copy. */

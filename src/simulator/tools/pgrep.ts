@@ -9,23 +9,16 @@ import { listProcesses } from '../processes.ts';
 export function pgrep(context: ToolContext, call: ToolCall): ToolReply {
   let full = false;
   let exact = false;
-  let listing: 'pid' | 'name' | 'all' = 'pid';
+  let listsCmdline = false;
   let count = false;
   const patterns: string[] = [];
   for (const arg of call.argv) {
-    if (arg === '--full') full = true;
-    else if (arg === '--exact') exact = true;
-    else if (arg === '--count') count = true;
-    else if (arg === '--list-name') listing = 'name';
-    else if (arg === '--list-full') listing = 'all';
-    else if (/^-[fxlac]+$/.test(arg)) {
+    if (/^-[fxac]+$/.test(arg)) {
       full ||= arg.includes('f');
       exact ||= arg.includes('x');
       count ||= arg.includes('c');
-      if (arg.includes('l')) listing = 'name';
-      if (arg.includes('a')) listing = 'all';
-    } else if (arg === '--') continue;
-    else if (arg.startsWith('-')) return toolError(`pgrep: invalid option -- '${arg.slice(1, 2)}'`, 2);
+      listsCmdline ||= arg.includes('a');
+    } else if (arg.startsWith('-')) return toolError(`pgrep: invalid option -- '${arg.slice(1, 2)}'`, 2);
     else patterns.push(arg);
   }
   const [pattern] = patterns;
@@ -35,9 +28,6 @@ export function pgrep(context: ToolContext, call: ToolCall): ToolReply {
     expression.test(full ? entry.cmdline.join(' ') : entry.comm),
   );
   if (count) return { code: matches.length > 0 ? 0 : 1, out: `${String(matches.length)}\n`, err: '' };
-  const lines = matches.map((entry) => {
-    if (listing === 'pid') return String(entry.pid);
-    return `${String(entry.pid)} ${listing === 'all' ? entry.cmdline.join(' ') : entry.comm}`;
-  });
+  const lines = matches.map(({ pid, cmdline }) => [pid, ...(listsCmdline ? cmdline : [])].join(' '));
   return { ...toolOutput(lines.map((line) => `${line}\n`).join('')), code: matches.length > 0 ? 0 : 1 };
 }

@@ -41,12 +41,6 @@ function buildAssertion(build: Build, size: number): string {
 export function download(context: ToolContext, args: SnapArgs): ToolReply {
   const { world, member, snaps } = context;
   const given = args.values.get('--revision');
-  if (given !== undefined && args.values.has('--channel')) {
-    return toolError('error: cannot specify both channel and revision');
-  }
-  if (given !== undefined && args.values.has('--cohort')) {
-    return toolError('error: cannot specify both cohort and revision');
-  }
   if (given !== undefined && !/^x?\d+$/.test(given)) return toolError(`error: invalid snap revision: "${given}"`);
   const message = 'Fetching snap "lxd"\n';
   if (member.faults.store === 'hangs') return () => null;
@@ -56,7 +50,7 @@ export function download(context: ToolContext, args: SnapArgs): ToolReply {
       snapError('Post "https://api.snapcraft.io/v2/snaps/refresh": dial tcp: lookup api.snapcraft.io: no such host'),
     );
   }
-  const revision = given ?? getChannelHead(world.state, member, args.values.get('--channel'));
+  const revision = given ?? getChannelHead(world.state, member);
   const build = args.names[0] === 'lxd' ? world.state.builds.find((one) => one.revision === revision) : undefined;
   if (build === undefined) {
     return withOutput(
@@ -65,7 +59,7 @@ export function download(context: ToolContext, args: SnapArgs): ToolReply {
     );
   }
   const folder = args.values.get('--target-directory') ?? context.root;
-  const base = `${folder}/${args.values.get('--basename') ?? `lxd_${revision}`}`;
+  const base = `${folder}/lxd_${revision}`;
   const partialPath = `${base}.snap.partial`;
   const resumeOffset = snaps.identify(`${base}.snap`) === build ? snaps.bytes : snaps.size(partialPath);
   const startedAt = world.state.now;

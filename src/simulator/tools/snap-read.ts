@@ -31,10 +31,10 @@ export function runReadOnlyCommand(context: ToolContext, args: SnapArgs): ToolRe
     case 'services':
       return services(member);
     case 'changes':
-      return changes(world, member, args.flags.has('--abs-time'));
+      return changes(world, member);
     case 'change':
     case 'tasks':
-      return showChange(world, member, args.names[0] ?? '', args.flags.has('--abs-time'));
+      return showChange(world, member, args.names[0] ?? '');
     case 'info':
       return info(world, member);
     case 'refresh':
@@ -88,13 +88,11 @@ function services(member: SimulatedMember): ToolResult {
   );
 }
 
-function formatChangeTime(world: World, at: number | null, absolute: boolean): string {
+function formatChangeTime(world: World, at: number | null): string {
   if (at === null) return '-';
-  const iso = new Date(at).toISOString();
-  if (absolute) return iso.replace(/\.\d{3}Z$/, 'Z');
   const days = Math.floor(world.state.now / DAY_MS) - Math.floor(at / DAY_MS);
   const day = days === 0 ? 'today' : days === 1 ? 'yesterday' : `${String(days)} days ago`;
-  return `${day} at ${iso.slice(11, 16)} UTC`;
+  return `${day} at ${new Date(at).toISOString().slice(11, 16)} UTC`;
 }
 
 function formatChangeStatus(change: Change): string {
@@ -102,13 +100,13 @@ function formatChangeStatus(change: Change): string {
   return change.status === 'Doing' && change.step === 0 && !change.begun ? 'Do' : change.status;
 }
 
-function changes(world: World, member: SimulatedMember, absolute: boolean): ToolResult {
+function changes(world: World, member: SimulatedMember): ToolResult {
   if (member.changes.length === 0) return toolOutput('', 'no changes found\n');
   const rows = member.changes.map((change) => [
     change.id,
     formatChangeStatus(change),
-    formatChangeTime(world, change.spawn, absolute),
-    formatChangeTime(world, change.ready, absolute),
+    formatChangeTime(world, change.spawn),
+    formatChangeTime(world, change.ready),
     change.summary,
   ]);
   return toolOutput(`${formatSnapTable([['ID', 'Status', 'Spawn', 'Ready', 'Summary'], ...rows])}\n`);
@@ -142,26 +140,17 @@ function formatPrepareSummary(revision: string): string {
   return `Prepare snap "/var/lib/snapd/snaps/lxd_${revision}.snap" (${revision})`;
 }
 
-function showChange(world: World, member: SimulatedMember, id: string, absolute: boolean): ToolResult {
+function showChange(world: World, member: SimulatedMember, id: string): ToolResult {
   const found = member.changes.find((change) => change.id === id);
   if (found === undefined) return toolError(`error: cannot find change with id "${id}"`);
-  const rows = found.steps.map((step, index) => [
-    formatTaskStatus(found, index),
-    formatChangeTime(world, found.spawn, absolute),
-    formatTaskStatus(found, index) === 'Done' ? formatChangeTime(world, found.ready ?? found.spawn, absolute) : '-',
-    TASK_SUMMARIES[step.kind],
-  ]);
+  const spawn = formatChangeTime(world, found.spawn);
+  const rows = found.steps.map((step, index) => {
+    const status = formatTaskStatus(found, index);
+    const ready = status === 'Done' ? formatChangeTime(world, found.ready ?? found.spawn) : '-';
+    return [status, spawn, ready, TASK_SUMMARIES[step.kind]];
+  });
   const prepared = found.steps.flatMap((step) =>
-    step.kind === 'link' && !found.undoing
-      ? [
-          [
-            'Done',
-            formatChangeTime(world, found.spawn, absolute),
-            formatChangeTime(world, found.spawn, absolute),
-            formatPrepareSummary(step.revision),
-          ],
-        ]
-      : [],
+    step.kind === 'link' && !found.undoing ? [['Done', spawn, spawn, formatPrepareSummary(step.revision)]] : [],
   );
   return toolOutput(`${formatSnapTable([['Status', 'Spawn', 'Ready', 'Summary'], ...prepared, ...rows])}\n`);
 }

@@ -44,24 +44,17 @@ export function unset(context: ToolContext, { names }: SnapArgs): ToolResult {
 export function switchSnap({ world, member }: ToolContext, args: SnapArgs): ToolResult {
   const channel = args.values.get('--channel');
   const cohort = args.values.get('--cohort');
-  const leaves = args.flags.has('--leave-cohort');
-  if (cohort !== undefined && leaves) return toolError('error: cannot specify both --cohort and --leave-cohort');
-  if (channel === undefined && cohort === undefined && !leaves) {
+  if (channel === undefined && cohort === undefined) {
     return snapError('nothing to switch; specify --channel (and/or one of --cohort/--leave-cohort)');
   }
   const other = findChangeInProgress(member);
   if (other !== null) return toolError(`error: snap "lxd" has "${other.kind}" change in progress`, 10);
   if (channel !== undefined) member.tracking = channel;
-  if (cohort !== undefined || leaves) member.cohort = !leaves;
+  if (cohort !== undefined) member.cohort = true;
   const to = [
     channel === undefined ? '' : `the "${channel}" channel`,
     cohort === undefined ? '' : `the "${cohort}" cohort`,
   ].filter((part) => part !== '');
-  addCompletedChange(world, member, {
-    kind: 'switch-snap',
-    summary: `Switch "lxd" snap to ${to.join(' and ') || 'no cohort'}`,
-  });
-  if (leaves)
-    return toolOutput(`"lxd" left the cohort${channel === undefined ? '' : `, and switched to ${to[0] ?? ''}`}\n`);
+  addCompletedChange(world, member, { kind: 'switch-snap', summary: `Switch "lxd" snap to ${to.join(' and ')}` });
   return toolOutput(`"lxd" switched to ${to.join(' and ')}\n\n`);
 }

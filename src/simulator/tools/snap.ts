@@ -1,11 +1,10 @@
 /**
  * A fake `snap` for the LXD snap, with snapd's subcommands, errors and blocking behavior. This file parses the
- * arguments and handles the service, refresh, revert and abort subcommands. The others are in `snap-read.ts`,
+ * arguments and handles the service, refresh and abort subcommands. The others are in `snap-read.ts`,
  * `snap-install.ts` and `snap-settings.ts`. Changes are modeled in `../model/snapd.ts`.
  */
 import { abortChange, addCompletedChange, isChangeInProgress, buildRefreshSteps, START_STEPS } from '../model/snapd.ts';
-import type { ChangeStep, SimulatedMember } from '../model/types.ts';
-import { getChannelHead, requireBuild } from '../model/world.ts';
+import { getChannelHead } from '../model/world.ts';
 import { toolOutput, toolError, storeOfflineError } from './tool.ts';
 import type { ToolResult, ToolCall, ToolReply, ToolContext } from './tool.ts';
 import { startSnapChange } from './snap-change.ts';
@@ -13,14 +12,7 @@ import { ack, download, install, known } from './snap-install.ts';
 import { runReadOnlyCommand, type SnapArgs } from './snap-read.ts';
 import { get, set, switchSnap, unset } from './snap-settings.ts';
 
-const VALUE_OPTIONS: ReadonlySet<string> = new Set([
-  '--revision',
-  '--channel',
-  '--cohort',
-  '--target-directory',
-  '--basename',
-  '-n',
-]);
+const VALUE_OPTIONS: ReadonlySet<string> = new Set(['--revision', '--channel', '--cohort', '--target-directory']);
 
 function parseSnapArgs(argv: readonly string[]): SnapArgs {
   const positional: string[] = [];
@@ -62,7 +54,7 @@ export function snap(context: ToolContext, call: ToolCall): ToolReply {
       ? handler(context, args)
       : toolError('error: access denied (try with sudo)');
   }
-  if (!['start', 'stop', 'restart', 'refresh', 'revert', 'logs', 'switch'].includes(args.verb)) {
+  if (!['start', 'stop', 'refresh', 'switch'].includes(args.verb)) {
     return toolError(`error: unknown command "${args.verb}", see 'snap help'.`, 64);
   }
   if (!call.root) return toolError('error: access denied (try with sudo)');
@@ -79,8 +71,6 @@ function runSnapCommand(context: ToolContext, args: SnapArgs): ToolReply {
     member.isActivationDisabled = args.flags.has('--disable');
   }
   switch (args.verb) {
-    case 'logs':
-      return logs(member, args.values.get('-n') ?? '10');
     case 'start':
       return startSnapChange(
         context,
@@ -98,19 +88,6 @@ function runSnapCommand(context: ToolContext, args: SnapArgs): ToolReply {
         { successMessage: `${isUp ? `${at} INFO Waiting for "snap.lxd.daemon.service" to stop.\n` : ''}Stopped.` },
       );
     }
-    case 'restart': {
-      const steps: readonly ChangeStep[] = args.flags.has('--reload')
-        ? [{ kind: 'reload' }]
-        : [{ kind: 'stop' }, ...START_STEPS];
-      return startSnapChange(
-        context,
-        args,
-        { kind: 'service-control', summary: 'Running service command', steps },
-        { successMessage: 'Restarted.' },
-      );
-    }
-    case 'revert':
-      return revert(context, args);
     case 'switch':
       return switchSnap(context, args);
     default:
@@ -118,19 +95,9 @@ function runSnapCommand(context: ToolContext, args: SnapArgs): ToolReply {
   }
 }
 
-function logs(member: SimulatedMember, count: string): ToolResult {
-  const lines = member.journal
-    .filter((entry) => entry.identifier.startsWith('lxd.'))
-    .map(
-      (entry) =>
-        `${new Date(entry.at).toISOString().replace(/\.\d{3}Z$/, 'Z')} ${entry.identifier}[${String(entry.pid)}]: ${entry.message}\n`,
-    );
-  return toolOutput((count === 'all' ? lines : lines.slice(-Number(count))).join(''));
-}
-
 function refresh(context: ToolContext, args: SnapArgs): ToolReply {
   const { world, member } = context;
-  if (args.flags.has('--hold') || args.values.has('--hold')) {
+  if (args.flags.has('--hold')) {
     member.held = true;
     addCompletedChange(world, member, { kind: 'hold-snap', summary: 'Hold general refreshes for "lxd"' });
     return toolOutput('General refreshes of "lxd" held indefinitely\n');
@@ -148,31 +115,13 @@ function refresh(context: ToolContext, args: SnapArgs): ToolReply {
   if (wanted === member.revision && !args.values.has('--revision')) {
     return toolOutput('', 'snap "lxd" has no updates available\n');
   }
-  const cohort = args.values.get('--cohort');
-  const ignoreRunning = args.flags.has('--ignore-running');
-  const steps = buildRefreshSteps(wanted, { cohort: cohort === undefined ? undefined : true, ignoreRunning });
+  const steps = buildRefreshSteps(wanted, { ignoreRunning: args.flags.has('--ignore-running') });
   const successMessage = `lxd (${member.tracking}) ${build.version} from Canonical✓ refreshed`;
-  const summary = cohort === undefined ? 'Refresh "lxd" snap' : `Refresh "lxd" snap from "${cohort}" cohort`;
   return startSnapChange(
     context,
     args,
-    { kind: 'refresh-snap', summary, steps },
+    { kind: 'refresh-snap', summary: 'Refresh "lxd" snap', steps },
     { successMessage, refusal: 'cannot refresh "lxd": ' },
-  );
-}
-
-function revert(context: ToolContext, args: SnapArgs): ToolReply {
-  const { world, member } = context;
-  const others = member.installed.filter((revision) => revision !== member.revision);
-  const wanted = args.values.get('--revision') ?? others.at(-1);
-  if (wanted === undefined) return toolError('error: no revision to revert to');
-  const steps = buildRefreshSteps(wanted, { cohort: false, ignoreRunning: args.flags.has('--ignore-running') });
-  const successMessage = `lxd reverted to ${requireBuild(world.state, wanted).version}`;
-  return startSnapChange(
-    context,
-    args,
-    { kind: 'revert-snap', summary: 'Revert "lxd" snap', steps },
-    { successMessage },
   );
 }
 

@@ -17,7 +17,7 @@ interface SqliteSession {
   out: string;
 }
 
-const VALUE_OPTIONS: ReadonlySet<string> = new Set(['-init', '-cmd', '-separator', '-nullvalue']);
+const VALUE_OPTIONS: ReadonlySet<string> = new Set(['-init']);
 
 export function sqlite(context: ToolContext, call: ToolCall): ToolReply {
   const positional: string[] = [];
@@ -25,15 +25,14 @@ export function sqlite(context: ToolContext, call: ToolCall): ToolReply {
   for (let index = 0; index < call.argv.length; index += 1) {
     const arg = call.argv[index] ?? '';
     if (VALUE_OPTIONS.has(arg)) index += 1;
-    else if (arg === '-version' || arg === '--version') return toolOutput('3.40.1 2022-12-28 rehearsal\n');
     else if (arg === '-csv') session.mode = 'csv';
     else if (arg === '-header') session.headers = true;
     else if (!arg.startsWith('-')) positional.push(arg);
   }
-  const [path = '', ...commands] = positional;
+  const [path = ''] = positional;
   const database = parseDatabase(context.readFile(path));
   if (database === null) return toolError('Error: file is not a database', 26);
-  const scriptResult = runScript(context, session, database, commands.length > 0 ? commands.join(';\n') : call.stdin);
+  const scriptResult = runScript(context, session, database, call.stdin);
   const unwritten = [...session.files].filter(([file, text]) => !context.writeFile(file, text)).map(([file]) => file);
   return unwritten.length === 0 ? scriptResult : toolError(`Error: cannot open "${unwritten.join(' ')}"`);
 }
@@ -71,13 +70,12 @@ function runScript(context: ToolContext, session: SqliteSession, database: SqlDa
 
 function dotCommand(session: SqliteSession, line: string): string | null {
   const [command, argument = ''] = line.trim().split(/\s+/);
-  if (command === '.headers' || command === '.header') session.headers = argument === 'on';
+  if (command === '.headers') session.headers = argument === 'on';
   else if (command === '.mode') session.mode = argument;
   else if (command === '.output') {
     session.output = argument === '' || argument === 'stdout' ? null : argument;
     if (session.output !== null) session.files.set(session.output, '');
-  } else if (command !== '.bail' && command !== '.timeout')
-    return `Error: unknown command or invalid arguments:  "${line}"`;
+  } else return `Error: unknown command or invalid arguments:  "${line}"`;
   return null;
 }
 

@@ -79,7 +79,6 @@ export function systemctl(context: ToolContext, call: ToolCall): ToolReply {
   const { world, member } = context;
   const args = parseSystemctlArgs(call.argv);
   const isLoaded = (unit: string): boolean => findRole(member, unit) !== undefined || isTimerActive(member, unit);
-  if (call.argv.includes('--version')) return toolOutput('systemd 252 (252.39-1~deb12u1)\n');
   switch (args.verb) {
     case 'is-active':
       return checkState(args, (unit) => activeState(member, unit), ['active'], args.units.every(isLoaded) ? 3 : 4);

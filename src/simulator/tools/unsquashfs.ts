@@ -11,7 +11,7 @@ export function unsquashfs({ snaps }: ToolContext, { argv }: ToolCall): ToolResu
   let folder = 'squashfs-root';
   for (let index = 0; index < argv.length; index += 1) {
     const arg = argv[index] ?? '';
-    if (arg === '-d' || arg === '-dest') folder = argv[(index += 1)] ?? '';
+    if (arg === '-d') folder = argv[(index += 1)] ?? '';
     else if (arg.startsWith('-')) flags.add(arg);
     else positional.push(arg);
   }
@@ -29,13 +29,12 @@ export function unsquashfs({ snaps }: ToolContext, { argv }: ToolCall): ToolResu
   const names = snaps.contents(build).filter((name) => wanted.length === 0 || wanted.includes(name));
   for (const name of names) {
     const target = `${folder}/${name}`;
-    if (snaps.size(target) > 0 && !flags.has('-f') && !flags.has('-force')) {
+    if (snaps.size(target) > 0) {
       const existingDir = target.slice(0, target.lastIndexOf('/'));
       return toolError(`\nFATAL ERROR: dir_scan: failed to make directory ${existingDir}, because File exists`);
     }
     snaps.unpack(build, name, target);
   }
-  if (flags.has('-q') || flags.has('-quiet')) return toolOutput();
   const files = String(names.length);
   return toolOutput(
     `Parallel unsquashfs: Using 2 processors\n${files} inodes (${files} blocks) to write\n\n\ncreated ${files} files\n`,
