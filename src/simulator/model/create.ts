@@ -106,13 +106,11 @@ function createMember(options: ClusterOptions, build: Build, index: number): Sim
       result: 'success',
       restarts: 0,
       mainPid: 0,
-      starts: [],
       stop: null,
       changedAt: options.nowMs,
     },
     socket: { active: false, enabled: true, file: false },
     userSocket: { active: false, enabled: true, file: false },
-    userDaemonActive: false,
     daemon: null,
     lxcfsPid: null,
     instances: [

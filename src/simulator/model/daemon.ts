@@ -52,7 +52,6 @@ export function startDaemon(world: World, member: SimulatedMember): number {
     dqliteUp: false,
     attempts: 0,
     queued: [],
-    wasReady: false,
   };
   if (getPackaging(member).hasSnapd) world.disk(member).write(`${COMMON_DIR}/lxd.pid`, `${String(pid)}\n`);
   schedule(world, timing.listenMs, { kind: 'listen', member: member.name, pid });
@@ -234,7 +233,6 @@ export function onReady(
 ): void {
   if (daemon.phase !== 'aligned') return;
   daemon.phase = 'serving';
-  daemon.wasReady = true;
   if (member.unit.sub === 'start-post') Object.assign(member.unit, { active: 'active', sub: 'running' });
   mountPool(world, member);
   const { database, leader } = getGroup(world.state, member);

@@ -161,7 +161,6 @@ function beginStep(world: World, member: SimulatedMember, change: Change, step: 
   switch (step.kind) {
     case 'stop':
       stopSockets(member);
-      member.userDaemonActive = false;
       stopUnit(world, member, change.kind);
       return;
     case 'unlink': {

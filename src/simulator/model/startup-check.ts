@@ -75,11 +75,8 @@ function compareRows(input: StartupCheckInput, patched: SqlDatabase): StartupOut
     .map((row) => compareVersions(build, comparesExtensionCount ? row : { ...build, schema: row.schema }))
     .find((comparison) => comparison !== 'equal');
   if (decisive === 'inconsistent') return { kind: 'fatal', cause: formatInconsistentError(build) };
-  if (decisive === 'ahead') return { kind: 'wait', database, direction: 'ahead' };
-  if (decisive === 'behind') {
-    if (build.hasFix) return { kind: 'wait', database, direction: 'behind' };
-    return { kind: 'fatal', cause: formatBehindError(build) };
-  }
+  if (decisive === 'behind' && !build.hasFix) return { kind: 'fatal', cause: formatBehindError(build) };
+  if (decisive !== undefined) return { kind: 'wait', database };
   return applyUpdates(build, database, input.nowMs);
 }
 

@@ -30,8 +30,6 @@ export interface Timing {
   /** The start and stop timeouts of a package's service. */
   readonly startTimeoutMs: number;
   readonly stopTimeoutMs: number;
-  /** systemd's start rate limit, or null for none. A real daemon starts slowly enough to stay below the limit. */
-  readonly startLimit: { readonly starts: number; readonly withinMs: number } | null;
   readonly outOfDateMs: number;
   /** The duration of snapd's work between stopping and starting LXD. */
   readonly copyMs: number;
@@ -58,7 +56,6 @@ export const TIMING: Timing = {
   stopRefreshMs: 15_000,
   startTimeoutMs: 600_000,
   stopTimeoutMs: 330_000,
-  startLimit: null,
   outOfDateMs: 30_000,
   copyMs: 3000,
   downloadMs: 2000,

@@ -53,8 +53,6 @@ export interface Daemon {
   certificate?: LoadedCertificate;
   /** The end of its raft log, once the dqlite node is up. */
   log?: LogHead;
-  /** Whether this process has been ready at some point. */
-  wasReady: boolean;
   /** When its healing task last ran. */
   healedAt?: number;
   /** It has switched to a leader from before its forced recovery. Its own log stays as it is, and is no longer used. */
@@ -101,7 +99,7 @@ export interface RaftGroup {
 }
 
 export interface StopJob {
-  readonly reason: 'host shutdown' | 'snap refresh' | 'reload' | 'stop';
+  readonly reason: 'host shutdown' | 'snap refresh' | 'stop';
   /** When the snap's stop script, or systemd, stops waiting and kills the daemon. */
   deadline: number;
   startAfter: boolean;
@@ -113,8 +111,6 @@ interface Unit {
   result: string;
   restarts: number;
   mainPid: number;
-  /** The times of the most recent starts, for systemd's start rate limit. */
-  starts: number[];
   stop: StopJob | null;
   changedAt: number;
 }
@@ -285,7 +281,6 @@ export interface SimulatedMember extends HasPackaging {
   unit: Unit;
   socket: SocketUnit;
   userSocket: SocketUnit;
-  userDaemonActive: boolean;
   /** The packaging's `bootUnit` is disabled. */
   isActivationDisabled?: boolean;
   isShutdownUnitActive?: boolean;
@@ -352,6 +347,6 @@ export interface SimulatedCluster extends RaftGroup, HasPackaging {
 /** The outcome of the startup check. `database` is the state that a commit would make permanent. */
 export type StartupOutcome =
   | { readonly kind: 'aligned'; readonly database: SqlDatabase }
-  | { readonly kind: 'wait'; readonly database: SqlDatabase; readonly direction: 'ahead' | 'behind' }
+  | { readonly kind: 'wait'; readonly database: SqlDatabase }
   /** The transaction is rolled back and the daemon exits with code 1. */
   | { readonly kind: 'fatal'; readonly cause: string };

@@ -40,23 +40,9 @@ export function startUnit(world: World, member: SimulatedMember): void {
   runStartScript(world, member);
 }
 
-function recordStartAndCheckLimit(world: World, member: SimulatedMember): boolean {
-  const limit = world.timing.startLimit;
-  if (limit === null) return false;
-  const recent = member.unit.starts.filter((at) => world.state.now - at < limit.withinMs);
-  member.unit.starts = [...recent, world.state.now];
-  return recent.length >= limit.starts;
-}
-
 /** Simulates the snap's start script, which empties the `state` file before it starts LXD. */
 export function runStartScript(world: World, member: SimulatedMember): void {
   const { unit } = member;
-  if (recordStartAndCheckLimit(world, member)) {
-    unit.result = 'start-limit-hit';
-    setUnitState(world, member, 'failed', 'failed');
-    logFromSystemd(world, member, `${getPackaging(member).service}: Start request repeated too quickly.`);
-    return;
-  }
   // The start script kills any LXD that is still running.
   if (member.daemon !== null) {
     world.processes.endDaemon(member, member.daemon.pid, 137);

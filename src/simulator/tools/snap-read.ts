@@ -78,12 +78,7 @@ function services(member: SimulatedMember): ToolResult {
       ['Service', 'Startup', 'Current', 'Notes'],
       ['lxd.activate', formatStartup({ enabled: member.isActivationDisabled !== true }), 'inactive', '-'],
       ['lxd.daemon', formatStartup(member.socket), running, 'socket-activated'],
-      [
-        'lxd.user-daemon',
-        formatStartup(member.userSocket),
-        member.userDaemonActive ? 'active' : 'inactive',
-        'socket-activated',
-      ],
+      ['lxd.user-daemon', formatStartup(member.userSocket), 'inactive', 'socket-activated'],
     ]),
   );
 }

@@ -133,7 +133,7 @@ function activeState(member: SimulatedMember, unit: string): string {
   if (role === 'activation') return findActivatingChange(member) === null ? 'inactive' : 'activating';
   if (role === 'socket') return member.socket.active ? 'active' : 'inactive';
   if (role === 'user-socket') return member.userSocket.active ? 'active' : 'inactive';
-  return role === 'user-daemon' && member.userDaemonActive ? 'active' : 'inactive';
+  return 'inactive';
 }
 
 function subState(member: SimulatedMember, unit: string): string {
@@ -258,10 +258,7 @@ function applyToUnit(world: World, member: SimulatedMember, args: SystemctlArgs,
     if (verb === 'enable' || verb === 'disable') member.isActivationDisabled = verb === 'disable';
     return;
   }
-  if (role === 'user-daemon') {
-    if (verb === 'stop') member.userDaemonActive = false;
-    return;
-  }
+  if (role === 'user-daemon') return;
   const socket = role === 'socket' ? member.socket : member.userSocket;
   if (verb === 'stop') socket.active = false;
   if (role === 'socket' && (verb === 'stop' || verb === 'restart')) {
