@@ -1,33 +1,30 @@
 /** The part of the fake `curl` that connects to a cluster address, with the output of `curl -s -v` 7.88. */
 import { connect } from '../model/network.ts';
 import { toolOutput, type ToolContext, type ToolReply } from './tool.ts';
+import type { ToolArgs } from './tool-args.ts';
 
-export interface PeerTransfer {
+/** The arguments of one request on curl's command line. */
+export interface Transfer extends ToolArgs {
   readonly url: string;
-  /** The argument of `-w`. */
-  readonly format: string;
-  readonly limitMs: number | null;
-  /** Whether `--interface` binds the connection to the member's own address. */
-  readonly isBound: boolean;
-  /** Whether `--pinnedpubkey` is given. No simulated member has the pinned key. */
-  readonly pinsKey: boolean;
+  readonly limitMs: number;
 }
 
-export function connectToPeer({ world, member }: ToolContext, transfer: PeerTransfer): ToolReply {
-  const address = transfer.url.replace(/^https:\/\/([^/]*).*$/, '$1');
+/** `--interface` binds the connection to the member's own address. No simulated member has the key of `--pinnedpubkey`. */
+export function connectToPeer({ world, member }: ToolContext, { url, values, limitMs }: Transfer): ToolReply {
+  const address = url.replace(/^https:\/\/([^/]*).*$/, '$1');
   const peer = world.state.members.find((one) => one.address === address);
   const result = peer === undefined ? 'no-route' : connect(member, peer);
-  const out = transfer.format
+  const out = (values.get('-w') ?? '')
     .replace('%{time_connect}', result === 'connected' || result === 'no-handshake' ? '0.000200' : '0.000000')
     .replace('%{time_appconnect}', result === 'connected' ? '0.010000' : '0.000000');
-  if (transfer.isBound && member.faults.addressLost === true) {
+  if (values.has('--interface') && member.faults.addressLost === true) {
     return toolOutput(out, '* bind failed with errno 99: Cannot assign requested address\n', 45);
   }
-  if (result === 'connected') return toolOutput(out, '', transfer.pinsKey ? 90 : 0);
+  if (result === 'connected') return toolOutput(out, '', values.has('--pinnedpubkey') ? 90 : 0);
   if (result === 'refused' || result === 'no-route') {
     const reason = result === 'refused' ? 'Connection refused' : 'No route to host';
     return toolOutput(out, `* connect to ${address.replace(':', ' port ')} failed: ${reason}\n`, 7);
   }
-  const deadline = world.state.now + (transfer.limitMs ?? Number.POSITIVE_INFINITY);
+  const deadline = world.state.now + limitMs;
   return () => (world.state.now < deadline ? null : toolOutput(out, '* Connection timed out\n', 28));
 }

@@ -5,103 +5,43 @@
 import { getPaths } from '../model/world.ts';
 import { sendApiRequest } from './api.ts';
 import type { ApiResult, PendingApiResult } from './api.ts';
-import { connectToPeer } from './curl-peer.ts';
+import { connectToPeer, type Transfer } from './curl-peer.ts';
 import { toolOutput, toolError } from './tool.ts';
 import type { ToolResult, ToolCall, ToolReply, ToolContext } from './tool.ts';
+import { hasShortFlag, parseToolArgs } from './tool-args.ts';
 
-interface Transfer {
-  socket: string | null;
-  url: string | null;
-  output: string | null;
-  format: string;
-  data: string | null;
-  method: string | null;
-  limitMs: number | null;
-  silent: boolean;
-  showError: boolean;
-  fail: boolean;
-  isBound: boolean;
-  pinsKey: boolean;
-}
-
-const VALUE_OPTIONS: ReadonlySet<string> = new Set([
+const VALUE_OPTIONS = [
   '-m',
-  '--unix-socket',
   '-o',
   '-w',
   '-d',
   '-X',
   '-H',
+  '--unix-socket',
   '--noproxy',
   '--interface',
   '--pinnedpubkey',
-]);
+];
+const FLAG = /^(?:-[sSfgvk]+|--fail-early|--no-alpn)$/;
 
-function emptyTransfer(): Transfer {
-  return {
-    socket: null,
-    url: null,
-    output: null,
-    format: '',
-    data: null,
-    method: null,
-    limitMs: null,
-    silent: false,
-    showError: false,
-    fail: false,
-    isBound: false,
-    pinsKey: false,
-  };
-}
-
-interface CurlArgs {
-  readonly transfers: readonly Transfer[];
-  readonly failEarly: boolean;
-}
-
-function parseCurlArgs(call: ToolCall): CurlArgs | string {
-  let current = emptyTransfer();
-  const transfers = [current];
-  let failEarly = false;
-  for (let index = 0; index < call.argv.length; index += 1) {
-    const arg = call.argv[index] ?? '';
-    if (arg === '--next') {
-      current = emptyTransfer();
-      transfers.push(current);
-    } else if (arg === '--fail-early') failEarly = true;
-    else if (arg === '--no-alpn' || (index === 0 && arg === '-q')) continue;
-    else if (VALUE_OPTIONS.has(arg)) {
-      index += 1;
-      setValue(current, arg, call.argv[index] ?? '', call.stdin);
-    } else if (/^-[sSfgvk]+$/.test(arg)) {
-      current.silent ||= arg.includes('s');
-      current.showError ||= arg.includes('S');
-      current.fail ||= arg.includes('f');
-    } else if (arg.startsWith('-')) return `curl: option ${arg}: is unknown`;
-    else current.url = arg;
-  }
-  return { transfers, failEarly };
-}
-
-function setValue(transfer: Transfer, option: string, value: string, stdin: string): void {
-  if (option === '-m') transfer.limitMs = Number(value) * 1000;
-  else if (option === '--unix-socket') transfer.socket = value;
-  else if (option === '--interface') transfer.isBound = true;
-  else if (option === '--pinnedpubkey') transfer.pinsKey = true;
-  else if (option === '-o') transfer.output = value;
-  else if (option === '-w') transfer.format = value;
-  else if (option === '-X') transfer.method = value;
-  else if (option === '-d') transfer.data = value === '@-' ? stdin : value;
+function parseTransfers(argv: readonly string[]): readonly Transfer[] {
+  const next = argv.indexOf('--next');
+  if (next !== -1) return [argv.slice(0, next), argv.slice(next + 1)].flatMap(parseTransfers);
+  const args = parseToolArgs(argv, VALUE_OPTIONS);
+  const limitMs = Number(args.values.get('-m') ?? Number.POSITIVE_INFINITY) * 1000;
+  return [{ ...args, url: args.positional.at(-1) ?? '', limitMs }];
 }
 
 export function curl(context: ToolContext, call: ToolCall): ToolReply {
-  const parsed = parseCurlArgs(call);
-  if (typeof parsed === 'string') return toolError(parsed, 2);
-  const [first] = parsed.transfers;
-  if (first?.socket === null && first.url?.startsWith('https://') === true) {
-    return connectToPeer(context, { ...first, url: first.url });
-  }
-  const queue = [...parsed.transfers];
+  // `-q` only works as the first argument.
+  const transfers = parseTransfers(call.argv.slice(call.argv[0] === '-q' ? 1 : 0));
+  const flags = transfers.flatMap((transfer) => [...transfer.flags]);
+  const unknown = flags.find((flag) => !FLAG.test(flag));
+  if (unknown !== undefined) return toolError(`curl: option ${unknown}: is unknown`, 2);
+  const [first] = transfers;
+  if (first?.url.startsWith('https://') === true && !first.values.has('--unix-socket'))
+    return connectToPeer(context, first);
+  const queue = [...transfers];
   let total: ToolResult = toolOutput();
   let running: { transfer: Transfer; pending: PendingApiResult; since: number } | null = null;
   return () => {
@@ -114,7 +54,7 @@ export function curl(context: ToolContext, call: ToolCall): ToolReply {
       const { transfer, pending, since } = running;
       const elapsed = context.world.state.now - since;
       const result = pending();
-      if (result === null && (transfer.limitMs === null || elapsed < transfer.limitMs)) return null;
+      if (result === null && elapsed < transfer.limitMs) return null;
       const transferResult = finishTransfer(context, transfer, result, elapsed);
       running = null;
       total = {
@@ -122,17 +62,17 @@ export function curl(context: ToolContext, call: ToolCall): ToolReply {
         out: total.out + transferResult.out,
         err: total.err + transferResult.err,
       };
-      if (transferResult.code !== 0 && parsed.failEarly) return total;
+      if (transferResult.code !== 0 && flags.includes('--fail-early')) return total;
     }
   };
 }
 
-function startTransfer(context: ToolContext, call: ToolCall, transfer: Transfer): PendingApiResult {
-  if (transfer.socket !== `${context.root}/${getPaths(context.member).data}/unix.socket`)
+function startTransfer(context: ToolContext, call: ToolCall, { url, values }: Transfer): PendingApiResult {
+  if (values.get('--unix-socket') !== `${context.root}/${getPaths(context.member).data}/unix.socket`)
     return () => ({ kind: 'no-socket' });
-  const path = (transfer.url ?? '').replace(/^https?:\/\/[^/]*/, '');
-  const method = transfer.method ?? (transfer.data === null ? 'GET' : 'POST');
-  const { data } = transfer;
+  const path = url.replace(/^https?:\/\/[^/]*/, '');
+  const data = values.get('-d') === '@-' ? call.stdin : values.get('-d');
+  const method = values.get('-X') ?? (data === undefined ? 'GET' : 'POST');
   const body = data?.startsWith('@') === true ? context.readFile(data.slice(1)) : data;
   return sendApiRequest(context, { method, path, body: body ?? '', root: call.root });
 }
@@ -145,19 +85,22 @@ function finishTransfer(
   elapsed: number,
 ): ToolResult {
   const code = result?.kind === 'response' ? result.status : 0;
-  const written = transfer.format.replaceAll('%{http_code}', String(code).padStart(3, '0')).replaceAll('\\n', '\n');
+  const written = (transfer.values.get('-w') ?? '')
+    .replaceAll('%{http_code}', String(code).padStart(3, '0'))
+    .replaceAll('\\n', '\n');
   const curlError = (exit: number, text: string): ToolResult => {
-    const quiet = transfer.silent && !transfer.showError;
+    const quiet = hasShortFlag(transfer, 's') && !hasShortFlag(transfer, 'S');
     return { code: exit, out: written, err: quiet ? '' : `curl: (${String(exit)}) ${text}\n` };
   };
   if (result === null)
     return curlError(28, `Operation timed out after ${String(elapsed)} milliseconds with 0 bytes received`);
   if (result.kind === 'eof') return curlError(52, 'Empty reply from server');
   if (result.kind !== 'response') return curlError(7, `Couldn't connect to server`);
-  if (transfer.fail && result.status >= 400) {
+  if (hasShortFlag(transfer, 'f') && result.status >= 400) {
     return curlError(22, `The requested URL returned error: ${String(result.status)}`);
   }
-  if (transfer.output === null) return toolOutput(result.body + written);
-  if (!context.writeFile(transfer.output, result.body)) return curlError(23, 'Failure writing output to destination');
+  const output = transfer.values.get('-o');
+  if (output === undefined) return toolOutput(result.body + written);
+  if (!context.writeFile(output, result.body)) return curlError(23, 'Failure writing output to destination');
   return toolOutput(written);
 }

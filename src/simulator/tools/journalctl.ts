@@ -5,46 +5,32 @@ import { HOUR_MS } from '../../domain/time/units.ts';
 import type { JournalEntry } from '../model/types.ts';
 import { toolOutput, toolError } from './tool.ts';
 import type { ToolCall, ToolReply, ToolContext } from './tool.ts';
+import { parseToolArgs } from './tool-args.ts';
 
-const VALUE_OPTIONS: Readonly<Record<string, string>> = {
-  '-u': 'unit',
-  '-n': 'lines',
-  '-o': 'output',
-  '--since': 'since',
-};
-const FLAGS: ReadonlySet<string> = new Set(['--no-pager', '-q', '-r']);
+const VALUE_OPTIONS = ['-u', '-n', '-o', '--since'];
+const FLAGS = ['--no-pager', '-q', '-r'];
 
 export function journalctl(context: ToolContext, call: ToolCall): ToolReply {
-  const options = new Map<string, string>();
-  const flags = new Set<string>();
-  for (let index = 0; index < call.argv.length; index += 1) {
-    const arg = call.argv[index] ?? '';
-    const [name = '', value] = arg.split(/=(.*)/s);
-    const key = VALUE_OPTIONS[name];
-    if (key !== undefined) {
-      if (value === undefined) index += 1;
-      options.set(key, value ?? call.argv[index] ?? '');
-    } else if (FLAGS.has(arg)) flags.add(arg);
-    else return toolError(`journalctl: unrecognized option '${arg}'`);
-  }
+  const { positional, flags, values } = parseToolArgs(call.argv, VALUE_OPTIONS);
+  const unknown = [...flags, ...positional].find((arg) => !FLAGS.includes(arg));
+  if (unknown !== undefined) return toolError(`journalctl: unrecognized option '${unknown}'`);
   if (!call.root) return toolOutput('-- No entries --\n', '', 1);
-  const quiet = flags.has('-q');
-  const entries = selectEntries(context, options);
+  const entries = selectEntries(context, values);
   if (flags.has('-r')) entries.reverse();
-  if (entries.length === 0) return toolOutput(quiet ? '' : '-- No entries --\n');
-  const output = options.get('output') ?? 'short';
+  if (entries.length === 0) return toolOutput(flags.has('-q') ? '' : '-- No entries --\n');
+  const output = values.get('-o') ?? 'short';
   return toolOutput(entries.map((entry) => `${formatEntry(context.member.name, entry, output)}\n`).join(''));
 }
 
 function selectEntries(context: ToolContext, options: ReadonlyMap<string, string>): JournalEntry[] {
-  const unit = options.get('unit');
+  const unit = options.get('-u');
   const unitName = unit === undefined || /\.\w+$/.test(unit) ? unit : `${unit}.service`;
-  const since = parseSince(context.world.state.now, options.get('since'));
+  const since = parseSince(context.world.state.now, options.get('--since'));
   const entries = context.member.journal.filter(
     (entry) =>
       (unitName === undefined || entry.unit === unitName || entry.unit === `${unitName}.service`) && entry.at >= since,
   );
-  const lines = options.get('lines');
+  const lines = options.get('-n');
   return lines === undefined ? entries : entries.slice(-Number(lines));
 }
 

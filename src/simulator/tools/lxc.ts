@@ -2,6 +2,7 @@
 import { hasKeys, parseJsonAs } from '../json.ts';
 import { mapReply, toolOutput, toolError } from './tool.ts';
 import type { ToolCall, ToolReply, ToolContext, ToolResult } from './tool.ts';
+import { parseToolArgs } from './tool-args.ts';
 import { callApi } from './client.ts';
 import { formatCsv, formatTable } from './format-rows.ts';
 
@@ -42,21 +43,13 @@ function changeMemberState(context: ToolContext, call: ToolCall, action: string,
 }
 
 function query(context: ToolContext, call: ToolCall, args: readonly string[]): ToolReply {
-  let method = 'GET';
-  let body = '';
-  let path = '';
-  for (let index = 0; index < args.length; index += 1) {
-    const arg = args[index] ?? '';
-    if (arg === '-X' || arg === '--request') method = args[(index += 1)] ?? 'GET';
-    else if (arg === '-d' || arg === '--data') body = args[(index += 1)] ?? '';
-    else if (!arg.startsWith('-')) path = arg;
-  }
-  const [, remote = 'local', rest = path] = /^([^/:]*):(.*)$/.exec(path) ?? [];
+  const { positional, flags, values } = parseToolArgs(args, ['-X', '-d']);
+  const [target = ''] = positional;
+  const [, remote = 'local', path = target] = /^([^/:]*):(.*)$/.exec(target) ?? [];
   if (remote !== 'local') return toolError(`Error: The remote "${remote}" doesn't exist`);
-  path = rest;
   const wrap = (out: string): string =>
-    args.includes('--raw') ? `{"type":"sync","status_code":200,"metadata":${out}}` : out;
-  return mapReply(callApi(context, call, method, path, body), (result) =>
+    flags.has('--raw') ? `{"type":"sync","status_code":200,"metadata":${out}}` : out;
+  return mapReply(callApi(context, call, values.get('-X') ?? 'GET', path, values.get('-d')), (result) =>
     result.code === 0 ? toolOutput(`${wrap(result.out)}\n`) : result,
   );
 }

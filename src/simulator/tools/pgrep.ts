@@ -4,30 +4,21 @@
  */
 import { toolOutput, toolError } from './tool.ts';
 import type { ToolCall, ToolReply, ToolContext } from './tool.ts';
+import { hasShortFlag, parseToolArgs } from './tool-args.ts';
 import { listProcesses } from '../processes.ts';
 
 export function pgrep(context: ToolContext, call: ToolCall): ToolReply {
-  let full = false;
-  let exact = false;
-  let listsCmdline = false;
-  let count = false;
-  const patterns: string[] = [];
-  for (const arg of call.argv) {
-    if (/^-[fxac]+$/.test(arg)) {
-      full ||= arg.includes('f');
-      exact ||= arg.includes('x');
-      count ||= arg.includes('c');
-      listsCmdline ||= arg.includes('a');
-    } else if (arg.startsWith('-')) return toolError(`pgrep: invalid option -- '${arg.slice(1, 2)}'`, 2);
-    else patterns.push(arg);
-  }
-  const [pattern] = patterns;
+  const args = parseToolArgs(call.argv);
+  const unknown = [...args.flags].find((flag) => !/^-[fxac]+$/.test(flag));
+  if (unknown !== undefined) return toolError(`pgrep: invalid option -- '${unknown.slice(1, 2)}'`, 2);
+  const [pattern] = args.positional;
   if (pattern === undefined) return toolError('pgrep: no matching criteria specified', 2);
-  const expression = new RegExp(exact ? `^(?:${pattern})$` : pattern);
+  const expression = new RegExp(hasShortFlag(args, 'x') ? `^(?:${pattern})$` : pattern);
   const matches = listProcesses(context.member).filter((entry) =>
-    expression.test(full ? entry.cmdline.join(' ') : entry.comm),
+    expression.test(hasShortFlag(args, 'f') ? entry.cmdline.join(' ') : entry.comm),
   );
-  if (count) return { code: matches.length > 0 ? 0 : 1, out: `${String(matches.length)}\n`, err: '' };
-  const lines = matches.map(({ pid, cmdline }) => [pid, ...(listsCmdline ? cmdline : [])].join(' '));
-  return { ...toolOutput(lines.map((line) => `${line}\n`).join('')), code: matches.length > 0 ? 0 : 1 };
+  const code = matches.length > 0 ? 0 : 1;
+  if (hasShortFlag(args, 'c')) return toolOutput(`${String(matches.length)}\n`, '', code);
+  const lines = matches.map(({ pid, cmdline }) => [pid, ...(hasShortFlag(args, 'a') ? cmdline : [])].join(' '));
+  return toolOutput(lines.map((line) => `${line}\n`).join(''), '', code);
 }

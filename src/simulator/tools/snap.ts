@@ -7,27 +7,16 @@ import { abortChange, addCompletedChange, isChangeInProgress, buildRefreshSteps,
 import { getChannelHead } from '../model/world.ts';
 import { toolOutput, toolError, storeOfflineError } from './tool.ts';
 import type { ToolResult, ToolCall, ToolReply, ToolContext } from './tool.ts';
+import { parseToolArgs } from './tool-args.ts';
 import { startSnapChange } from './snap-change.ts';
 import { ack, download, install, known } from './snap-install.ts';
 import { runReadOnlyCommand, type SnapArgs } from './snap-read.ts';
 import { get, set, switchSnap, unset } from './snap-settings.ts';
 
-const VALUE_OPTIONS: ReadonlySet<string> = new Set(['--revision', '--channel', '--cohort', '--target-directory']);
+const VALUE_OPTIONS = ['--revision', '--channel', '--cohort', '--target-directory'];
 
 function parseSnapArgs(argv: readonly string[]): SnapArgs {
-  const positional: string[] = [];
-  const flags = new Set<string>();
-  const values = new Map<string, string>();
-  for (let index = 0; index < argv.length; index += 1) {
-    const arg = argv[index] ?? '';
-    const [name = '', value] = arg.split(/=(.*)/s);
-    if (!arg.startsWith('-')) positional.push(arg);
-    else if (value !== undefined) values.set(name, value);
-    else if (VALUE_OPTIONS.has(arg)) {
-      index += 1;
-      values.set(arg, argv[index] ?? '');
-    } else flags.add(arg);
-  }
+  const { positional, flags, values } = parseToolArgs(argv, VALUE_OPTIONS);
   return { verb: positional[0] ?? 'help', names: positional.slice(1), flags, values };
 }
 

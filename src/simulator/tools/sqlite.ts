@@ -7,6 +7,7 @@ import { hasKeys, parseJsonAs } from '../json.ts';
 import { getGroup } from '../model/world.ts';
 import { toolOutput, toolError } from './tool.ts';
 import type { ToolResult, ToolCall, ToolReply, ToolContext } from './tool.ts';
+import { parseToolArgs } from './tool-args.ts';
 import { addWorkloadTables, isWorkloadQuery } from './workload.ts';
 
 interface SqliteSession {
@@ -17,18 +18,10 @@ interface SqliteSession {
   out: string;
 }
 
-const VALUE_OPTIONS: ReadonlySet<string> = new Set(['-init']);
-
 export function sqlite(context: ToolContext, call: ToolCall): ToolReply {
-  const positional: string[] = [];
-  const session: SqliteSession = { headers: false, mode: 'list', output: null, files: new Map(), out: '' };
-  for (let index = 0; index < call.argv.length; index += 1) {
-    const arg = call.argv[index] ?? '';
-    if (VALUE_OPTIONS.has(arg)) index += 1;
-    else if (arg === '-csv') session.mode = 'csv';
-    else if (arg === '-header') session.headers = true;
-    else if (!arg.startsWith('-')) positional.push(arg);
-  }
+  const { positional, flags } = parseToolArgs(call.argv, ['-init']);
+  const mode = flags.has('-csv') ? 'csv' : 'list';
+  const session: SqliteSession = { headers: flags.has('-header'), mode, output: null, files: new Map(), out: '' };
   const [path = ''] = positional;
   const database = parseDatabase(context.readFile(path));
   if (database === null) return toolError('Error: file is not a database', 26);

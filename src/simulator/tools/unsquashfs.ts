@@ -4,17 +4,11 @@
  */
 import { toolOutput, toolError } from './tool.ts';
 import type { ToolResult, ToolCall, ToolContext } from './tool.ts';
+import { parseToolArgs } from './tool-args.ts';
 
 export function unsquashfs({ snaps }: ToolContext, { argv }: ToolCall): ToolResult {
-  const positional: string[] = [];
-  const flags = new Set<string>();
-  let folder = 'squashfs-root';
-  for (let index = 0; index < argv.length; index += 1) {
-    const arg = argv[index] ?? '';
-    if (arg === '-d') folder = argv[(index += 1)] ?? '';
-    else if (arg.startsWith('-')) flags.add(arg);
-    else positional.push(arg);
-  }
+  const { positional, flags, values } = parseToolArgs(argv, ['-d']);
+  const folder = values.get('-d') ?? 'squashfs-root';
   const [file = '', ...wanted] = positional;
   if (snaps.size(file) === 0) return toolError(`Could not open ${file}, because No such file or directory`);
   const build = snaps.identify(file);
