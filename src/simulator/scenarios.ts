@@ -312,10 +312,7 @@ export const SCENARIOS: readonly Scenario[] = [
     summary:
       'one member was downgraded from 5.21.5 to 5.21.4; it waits instead of crash-looping, and no patch is needed',
     pair: 'fixed',
-    play(actions) {
-      actions.refresh(['m3'], actions.builds.lower.revision);
-      actions.advanceSeconds(40);
-    },
+    play: downgradeLast,
   },
   {
     name: 'healing-on',

@@ -51,7 +51,6 @@ export function createContext(world: World, member: SimulatedMember, parts: Part
     world,
     member,
     root: '',
-    extensionNames: listExtensionNames,
     readFile: (path) => world.disk(member).read(path),
     writeFile(name, text) {
       addPart(parts, name, text);

@@ -41,7 +41,6 @@ export function createSnapTools(simulation: Simulation) {
     return {
       world: simulation.world,
       member,
-      extensionNames: () => [],
       writeFile: (path, text) => textFiles.set(path, text) !== undefined,
       readFile: (path) => textFiles.get(path) ?? null,
       snaps,

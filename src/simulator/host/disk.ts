@@ -17,6 +17,7 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { getPackaging, type HasPackaging } from '../../domain/observation/packaging.ts';
+import { isAtLeast } from '../../domain/observation/release.ts';
 import type { Build, SimulatedMember } from '../model/types.ts';
 import { getPaths, type MemberDisk } from '../model/world.ts';
 import { readBytes, readText } from './files.ts';
@@ -36,9 +37,7 @@ fi
 
 /** The lxd binary moved from `bin` to `sbin` in the 5.21.3 and 6.2 snaps. */
 function binaryFolder(release: string): 'bin' | 'sbin' {
-  const [major = 0, minor = 0, patch = 0] = release.split('.').map(Number);
-  if (major >= 6) return minor >= 2 ? 'sbin' : 'bin';
-  return major === 5 && minor === 21 && patch >= 3 ? 'sbin' : 'bin';
+  return isAtLeast(release, release.startsWith('6.') ? '6.2' : '5.21.3') ? 'sbin' : 'bin';
 }
 
 export function binaryPath(build: Build, owner: HasPackaging = {}): string {
@@ -52,8 +51,6 @@ export function binaryPathInSnap(build: Build): string {
 }
 
 export function buildSnapYaml({ release, version }: Build): string {
-  const [major = 0, minor = 0, patch = 0] = release.split('.').map(Number);
-  const isNewer = major > 5 || (major === 5 && minor === 21 && patch >= 5);
   return [
     'name: lxd',
     `version: ${version}`,
@@ -61,7 +58,7 @@ export function buildSnapYaml({ release, version }: Build): string {
     'type: app',
     'architectures:',
     '- amd64',
-    `base: ${isNewer ? 'core24' : 'core22'}`,
+    `base: ${isAtLeast(release, '5.21.5') ? 'core24' : 'core22'}`,
     'assumes:',
     '- snapd2.39',
     'confinement: strict',

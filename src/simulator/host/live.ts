@@ -5,7 +5,6 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { resolve, sep } from 'node:path';
-import { listExtensionNames } from '../builds.ts';
 import { advance, onDaemonProcessExit, onDaemonSignal } from '../model/advance.ts';
 import type { SimulatedCluster, SimulatedMember } from '../model/types.ts';
 import { nextEventTime } from '../model/world.ts';
@@ -106,7 +105,6 @@ function createToolContext(layout: SimulatorLayout, world: World, member: Simula
     world,
     member,
     root,
-    extensionNames: listExtensionNames,
     readFile: (path) => (existsSync(path) ? readFileSync(path, 'utf8') : null),
     snaps: createSnapFiles(layout, world.state.builds, isWritable),
     writeFile(path, text) {

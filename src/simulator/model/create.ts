@@ -10,7 +10,7 @@ import { EMPTY_LOG } from './raft-log.ts';
 import { createLogs } from './raft.ts';
 import { createGlobalDatabase, createLocalDatabase, SPARE, STAND_BY, VOTER } from './tables.ts';
 import type { Build, SimulatedCluster, HostState, SimulatedMember } from './types.ts';
-import { COMMON_DIR, schedule } from './world.ts';
+import { COMMON_DIR, requireBuild, schedule } from './world.ts';
 import type { World } from './world.ts';
 import { linkRevision } from './snapd.ts';
 import { createGlobalTrustStore, createLocalTrustStore } from './trust.ts';
@@ -44,8 +44,7 @@ function roleAt(index: number): number {
 export const INITIAL_RAFT_STATE = { connected: [], term: 1, log: EMPTY_LOG, splits: [] } as const;
 
 export function createClusterState(options: ClusterOptions): SimulatedCluster {
-  const build = options.builds.find((one) => one.revision === options.revision);
-  if (build === undefined) throw new Error(`no simulated build has revision ${options.revision}`);
+  const build = requireBuild(options, options.revision);
   const members = Array.from({ length: options.size }, (_, index) => createMember(options, build, index));
   const rows = members.map((member, index) => ({
     id: index + 1,

@@ -3,13 +3,12 @@
  * comes from LXD's source code and was not observed on a running daemon.
  */
 import { getPackaging, type HasPackaging } from '../../domain/observation/packaging.ts';
+import { isAtLeast } from '../../domain/observation/release.ts';
 import type { Build } from './types.ts';
 
 /** LXD 4.x, 5.0.0 to 5.0.3 and 5.1 to 5.20 say "node" instead of "member". */
 function usesNodeTerm(release: string): boolean {
-  const [major = 0, minor = 0, patch = 0] = release.split('.').map(Number);
-  if (major < 5) return true;
-  return major === 5 && (minor === 0 ? patch <= 3 : minor < 21);
+  return !isAtLeast(release, release.startsWith('5.0.') ? '5.0.4' : '5.21');
 }
 
 export function formatBehindError(build: Build): string {
@@ -35,8 +34,7 @@ export function formatOutOfDateWarning(build: Build): string {
 
 /** Wraps the cause of a failed startup check in the release's full error chain. */
 export function formatGlobalDatabaseError(build: Build, cause: string): string {
-  const [major = 0, minor = 0] = build.release.split('.').map(Number);
-  if (major > 6 || (major === 6 && minor >= 8)) {
+  if (isAtLeast(build.release, '6.8')) {
     return `Failed initializing global database: Failed ensuring schema: ${cause}`;
   }
   if (usesNodeTerm(build.release)) return `Failed to initialize global database: failed to ensure schema: ${cause}`;

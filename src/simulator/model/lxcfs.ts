@@ -4,19 +4,16 @@
  * package, LXCFS is a service of its own that runs until the host stops.
  */
 import { getPackaging } from '../../domain/observation/packaging.ts';
+import { isAtLeast } from '../../domain/observation/release.ts';
 import { lxcfsCmdline, lxcfsPids } from '../processes.ts';
-import type { Build, SimulatedMember } from './types.ts';
+import type { SimulatedMember } from './types.ts';
 import { COMMON_DIR, allocateRecordPid, recordImpact, requireBuild } from './world.ts';
 import type { World } from './world.ts';
 
-function startsNewLxcfs({ release }: Build): boolean {
-  const [major = 0, minor = 0] = release.split('.').map(Number);
-  return major > 5 || (major === 5 && minor >= 21);
-}
-
 export function startLxcfs(world: World, member: SimulatedMember): void {
   const { hasSnapd } = getPackaging(member);
-  if (member.lxcfsPid !== null && !(hasSnapd && startsNewLxcfs(requireBuild(world.state, member.revision)))) return;
+  const startsAnother = hasSnapd && isAtLeast(requireBuild(world.state, member.revision).release, '5.21');
+  if (member.lxcfsPid !== null && !startsAnother) return;
   changeLxcfs(world, member, () => {
     member.lxcfsPid = allocateRecordPid(world);
   });

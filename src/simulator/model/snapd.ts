@@ -47,15 +47,12 @@ export function formatRunningAppsError({ host }: SimulatedMember): string | null
   return `snap "lxd" has running apps (${apps}), pids: ${host.sessions.map(({ pid }) => pid).join(',')}`;
 }
 
-export function addChange(
-  world: World,
-  member: SimulatedMember,
-  change: { readonly kind: string; readonly summary: string; readonly steps: readonly ChangeStep[] },
-): Change {
-  const id = String(member.changes.length + 1);
-  const added: Change = {
-    ...change,
-    id,
+export type ChangeSpec = Pick<Change, 'kind' | 'summary' | 'steps'>;
+
+function recordChange(world: World, member: SimulatedMember, spec: ChangeSpec): Change {
+  const change: Change = {
+    ...spec,
+    id: String(member.changes.length + 1),
     status: 'Doing',
     spawn: world.state.now,
     ready: null,
@@ -64,29 +61,19 @@ export function addChange(
     undoing: false,
     begun: false,
   };
-  member.changes.push(added);
-  schedule(world, START_DELAY_MS, { kind: 'change', member: member.name, id });
-  return added;
+  member.changes.push(change);
+  return change;
+}
+
+export function addChange(world: World, member: SimulatedMember, spec: ChangeSpec): Change {
+  const change = recordChange(world, member, spec);
+  schedule(world, START_DELAY_MS, { kind: 'change', member: member.name, id: change.id });
+  return change;
 }
 
 /** Records a change that completes immediately, such as a hold. Other changes in progress do not block it. */
-export function addCompletedChange(
-  world: World,
-  member: SimulatedMember,
-  change: { readonly kind: string; readonly summary: string },
-): void {
-  const { now } = world.state;
-  const id = String(member.changes.length + 1);
-  const ended = {
-    status: 'Done',
-    spawn: now,
-    ready: now,
-    step: 0,
-    before: null,
-    undoing: false,
-    begun: false,
-  } as const;
-  member.changes.push({ ...change, ...ended, id, steps: [] });
+export function addCompletedChange(world: World, member: SimulatedMember, spec: Omit<ChangeSpec, 'steps'>): void {
+  finishChange(world, member, recordChange(world, member, { ...spec, steps: [] }));
 }
 
 export function onChange(world: World, member: SimulatedMember, id: string): void {

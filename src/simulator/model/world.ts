@@ -126,8 +126,8 @@ export function getGroup(state: SimulatedCluster, { name }: SimulatedMember): Ra
   return state.splits.find(({ connected }) => connected.includes(name)) ?? state;
 }
 
-export function requireBuild(state: SimulatedCluster, revision: string): Build {
-  const build = state.builds.find((one) => one.revision === revision);
+export function requireBuild({ builds }: Pick<SimulatedCluster, 'builds'>, revision: string): Build {
+  const build = builds.find((one) => one.revision === revision);
   if (build === undefined) throw new Error(`no simulated build has revision ${revision}`);
   return build;
 }

@@ -2,6 +2,7 @@
  * The simulated LXD API on the Unix socket, shared by the fake curl, lxc and lxd. The daemon's phase determines whether
  * a request is answered, hangs, or ends with EOF. Connecting to the socket of a stopped service starts the service.
  */
+import { isRecord, parseJson } from '../../domain/common/json.ts';
 import { saveLocalDatabase } from '../model/local-database.ts';
 import { formatNoLeaderError, getWording } from '../model/log-messages.ts';
 import { canWrite } from '../model/raft.ts';
@@ -152,15 +153,10 @@ function serveSql(context: ToolContext, body: string, daemon: Daemon, startedAt:
 }
 
 function parseSqlBody(body: string): { database: string; query: string } | null {
-  try {
-    const value: unknown = JSON.parse(body);
-    if (typeof value !== 'object' || value === null) return null;
-    const database: unknown = Reflect.get(value, 'database');
-    const query: unknown = Reflect.get(value, 'query');
-    return typeof database === 'string' && typeof query === 'string' ? { database, query } : null;
-  } catch {
-    return null;
-  }
+  const value = parseJson(body);
+  if (!isRecord(value)) return null;
+  const { database, query } = value;
+  return typeof database === 'string' && typeof query === 'string' ? { database, query } : null;
 }
 
 /** Runs each statement in its own transaction, as LXD does, so the statements before an error stay committed. */

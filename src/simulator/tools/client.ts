@@ -1,13 +1,18 @@
 /**
  * How the fake `lxd` and `lxc` reach the daemon. They use the same API as the fake curl, with their own error messages.
  */
-import { assertNever } from '../../domain/common/assert-never.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
 import { hasKeys, parseJsonAs } from '../json.ts';
 import { toolOutput, toolError } from './tool.ts';
 import type { ToolResult, ToolCall, ToolReply, ToolContext } from './tool.ts';
 import { sendApiRequest } from './api.ts';
 import type { ApiResult } from './api.ts';
+
+const DIAL_ERRORS = {
+  'no-socket': 'no such file or directory',
+  refused: 'connection refused',
+  permission: 'permission denied',
+};
 
 export function formatDialError({ member }: ToolContext, cause: string): string {
   return `dial unix ${getPackaging(member).dataDir}/unix.socket: connect: ${cause}`;
@@ -25,22 +30,9 @@ export function callApi(context: ToolContext, call: ToolCall, method: string, pa
 }
 
 function toToolResult(context: ToolContext, result: ApiResult, method: string, path: string): ToolResult {
-  const verb = method === 'POST' ? 'Post' : 'Get';
-  const url = `${verb} "http://unix.socket${path}"`;
-  switch (result.kind) {
-    case 'no-socket':
-      return toolError(`Error: ${url}: ${formatDialError(context, 'no such file or directory')}`);
-    case 'refused':
-      return toolError(`Error: ${url}: ${formatDialError(context, 'connection refused')}`);
-    case 'permission':
-      return toolError(`Error: ${url}: ${formatDialError(context, 'permission denied')}`);
-    case 'eof':
-      return toolError(`Error: ${url}: EOF`);
-    case 'response':
-      return unwrapResponse(result);
-    default:
-      return assertNever(result);
-  }
+  if (result.kind === 'response') return unwrapResponse(result);
+  const cause = result.kind === 'eof' ? 'EOF' : formatDialError(context, DIAL_ERRORS[result.kind]);
+  return toolError(`Error: ${method === 'POST' ? 'Post' : 'Get'} "http://unix.socket${path}": ${cause}`);
 }
 
 function unwrapResponse({ status, body }: Extract<ApiResult, { kind: 'response' }>): ToolResult {

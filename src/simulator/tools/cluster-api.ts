@@ -3,7 +3,9 @@
  * configuration. As in LXD, a member's status is derived only from the nodes table and does not show whether the member
  * is actually online.
  */
+import { isRecord, parseJson } from '../../domain/common/json.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
+import { listExtensionNames } from '../builds.ts';
 import { getRole } from '../model/local-database.ts';
 import { executeSql, type SqlDatabase } from '../model/sql.ts';
 import { getConfigValue, listNodeRows, VOTER } from '../model/tables.ts';
@@ -12,11 +14,10 @@ import { getGroup, requireBuild } from '../model/world.ts';
 import type { World } from '../model/world.ts';
 import type { ToolContext } from './tool.ts';
 
-export function buildServerInfo(context: ToolContext): Readonly<Record<string, unknown>> {
-  const { world, member } = context;
+export function buildServerInfo({ world, member }: ToolContext): Readonly<Record<string, unknown>> {
   const build = requireBuild(world.state, member.daemon?.revision ?? member.revision);
   return {
-    api_extensions: context.extensionNames(build.release).slice(0, build.extensions),
+    api_extensions: listExtensionNames(build.release).slice(0, build.extensions),
     api_status: 'stable',
     api_version: '1.0',
     auth: 'trusted',
@@ -114,14 +115,10 @@ export function listClusterMembers({ world, member }: ToolContext): readonly { r
 
 /** Applies a PATCH of the server configuration. Returns an error message, or null on success. */
 export function setConfig(context: ToolContext, body: string): string | null {
-  let config: unknown;
-  try {
-    const value: unknown = JSON.parse(body);
-    config = typeof value === 'object' && value !== null ? Reflect.get(value, 'config') : null;
-  } catch {
-    return 'invalid JSON';
-  }
-  if (typeof config !== 'object' || config === null) return 'no config';
+  const request = parseJson(body);
+  if (request === undefined) return 'invalid JSON';
+  const config = isRecord(request) ? request['config'] : null;
+  if (!isRecord(config)) return 'no config';
   for (const [key, value] of Object.entries(config)) setConfigKey(context, key, String(value));
   return null;
 }

@@ -3,16 +3,10 @@
  * completion.
  */
 import { addChange, findChangeInProgress, isChangeInProgress, formatRunningAppsError } from '../model/snapd.ts';
-import type { ChangeStep } from '../model/types.ts';
+import type { ChangeSpec } from '../model/snapd.ts';
 import { toolOutput, toolError, snapError } from './tool.ts';
 import type { ToolReply, ToolContext } from './tool.ts';
 import type { SnapArgs } from './snap-read.ts';
-
-interface ChangeSpec {
-  readonly kind: string;
-  readonly summary: string;
-  readonly steps: readonly ChangeStep[];
-}
 
 interface ChangeMessages {
   /** The message to print when the snapd change succeeds. */

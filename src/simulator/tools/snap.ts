@@ -53,6 +53,8 @@ export function snap(context: ToolContext, call: ToolCall): ToolReply {
   return runSnapCommand(context, args);
 }
 
+const SERVICE_CHANGE = { kind: 'service-control', summary: 'Running service command' };
+
 function runSnapCommand(context: ToolContext, args: SnapArgs): ToolReply {
   const { member } = context;
   if (args.flags.has('--enable') || args.flags.has('--disable')) {
@@ -61,19 +63,14 @@ function runSnapCommand(context: ToolContext, args: SnapArgs): ToolReply {
   }
   switch (args.verb) {
     case 'start':
-      return startSnapChange(
-        context,
-        args,
-        { kind: 'service-control', summary: 'Running service command', steps: START_STEPS },
-        { successMessage: 'Started.' },
-      );
+      return startSnapChange(context, args, { ...SERVICE_CHANGE, steps: START_STEPS }, { successMessage: 'Started.' });
     case 'stop': {
       const isUp = member.unit.active === 'active' || member.unit.active === 'activating';
       const at = new Date(context.world.state.now).toISOString().replace(/\.\d{3}Z$/, 'Z');
       return startSnapChange(
         context,
         args,
-        { kind: 'service-control', summary: 'Running service command', steps: [{ kind: 'stop' }] },
+        { ...SERVICE_CHANGE, steps: [{ kind: 'stop' }] },
         { successMessage: `${isUp ? `${at} INFO Waiting for "snap.lxd.daemon.service" to stop.\n` : ''}Stopped.` },
       );
     }

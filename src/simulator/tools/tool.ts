@@ -40,8 +40,6 @@ export interface SnapFiles {
 export interface ToolContext {
   readonly world: World;
   readonly member: SimulatedMember;
-  /** Returns the API extension names of a release, in order. */
-  readonly extensionNames: (release: string) => readonly string[];
   /**
    * Writes an output file of a tool (`curl -o`, sqlite3's `.output`). Returns false if the write fails or the path is
    * outside the member's root and the temporary directory.
