@@ -13,7 +13,7 @@ export function createMemoryStore(content?: Buffer): Store & { serialize(): Buff
   const raw = openDatabase(content ?? emptyDatabase);
   raw.pragma('foreign_keys = ON');
   const connection = wrapDatabase(raw, ':memory:');
-  const store = createStoreMethods(connection, { write: () => undefined, close: () => undefined });
+  const store = createStoreMethods(connection);
   return { ...store, serialize: () => raw.serialize(), close: async () => connection.close() };
 }
 

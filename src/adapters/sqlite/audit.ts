@@ -17,7 +17,6 @@ import { toStorageProblem } from './sqlite-problem.ts';
 import {
   readArchivedLink,
   findDamage,
-  findHash,
   findHead,
   listEntries,
   streamEntriesForAudit,
@@ -116,11 +115,7 @@ export function openAudit(dataDir: string): Result<AuditReader, Problem> {
     const connection = opened.value;
     return ok({
       ...createAudit(connection, files),
-      checkHead: () =>
-        checkHeadReadOnly(files, () => ({
-          head: findHead(connection),
-          findHash: (sequence) => findHash(connection, sequence),
-        })),
+      checkHead: () => checkHeadReadOnly(files, connection),
       archived: () => connection.read(() => readArchivedLink(connection)),
       listTimeline: (query) => connection.read(() => listEntries(connection, query)),
       listClusters: () =>

@@ -139,28 +139,6 @@ export function migrate(raw: Database): void {
   }
 }
 
-/**
- * Uses plain BEGIN and COMMIT statements, because the transaction wrapper of better-sqlite3 costs several times as much
- * as a small write.
- */
-function inTransaction<T>(raw: Database, control: TransactionStatements, work: () => T): T {
-  control.begin.run();
-  try {
-    const value = work();
-    control.commit.run();
-    return value;
-  } finally {
-    // SQLite may already have rolled back, for example on a full disk: https://www.sqlite.org/lang_transaction.html
-    if (raw.inTransaction) control.rollback.run();
-  }
-}
-
-interface TransactionStatements {
-  readonly begin: Statement<[]>;
-  readonly commit: Statement<[]>;
-  readonly rollback: Statement<[]>;
-}
-
 function readPragma(raw: Database, name: string): number {
   return Number(raw.pragma(name, { simple: true }));
 }
@@ -175,10 +153,18 @@ export function wrapDatabase(raw: Database, directory: string): Connection {
     statements.set(sql, statement);
     return statement;
   };
-  const control: TransactionStatements = {
-    begin: raw.prepare('BEGIN IMMEDIATE'),
-    commit: raw.prepare('COMMIT'),
-    rollback: raw.prepare('ROLLBACK'),
+  // Uses plain BEGIN and COMMIT statements, because the transaction wrapper of better-sqlite3 costs several times as
+  // much as a small write.
+  const inTransaction = <T>(work: () => T): T => {
+    prepare('BEGIN IMMEDIATE').run();
+    try {
+      const value = work();
+      prepare('COMMIT').run();
+      return value;
+    } finally {
+      // SQLite may already have rolled back, for example on a full disk: https://www.sqlite.org/lang_transaction.html
+      if (raw.inTransaction) prepare('ROLLBACK').run();
+    }
   };
   const guarded = <T>(work: () => T): T => {
     try {
@@ -191,7 +177,7 @@ export function wrapDatabase(raw: Database, directory: string): Connection {
     // oxlint-disable-next-line typescript/no-unsafe-type-assertion, typescript/no-unnecessary-type-parameters -- the caller asserts the row type
     select: <Row>(sql: string) => prepare(sql) as Select<Row>,
     run: (sql, ...values) => prepare(sql).run(...values).changes,
-    commit: <T>(work: () => T) => guarded(() => inTransaction(raw, control, work)),
+    commit: <T>(work: () => T) => guarded(() => inTransaction(work)),
     read: guarded,
     close: () => {
       raw.close();

@@ -12,8 +12,9 @@ import * as z from 'zod';
 import { closeSync, openSync, readFileSync, writeFileSync, writeSync } from 'node:fs';
 import type { Problem } from '../../domain/common/problem.ts';
 import { formatTimelineHeadMismatch, type HeadMismatch } from '../../messages/storage.ts';
+import type { Connection } from './connection.ts';
 import type { DataFiles } from './data-files.ts';
-import type { ChainHead } from './timeline.ts';
+import { findHash, findHead, type ChainHead } from './timeline.ts';
 import { parseJson } from '../../domain/common/json.ts';
 
 export type HeadCheck = { readonly ok: true } | { readonly ok: false; readonly problem: Problem };
@@ -34,19 +35,15 @@ const HEAD_MISMATCH = z.object({
 });
 type HeadMismatchRecord = z.infer<typeof HEAD_MISMATCH>;
 
-export interface HeadSource {
-  readonly head: ChainHead | null;
-  findHash(sequence: number): string | null;
-}
-
 /**
  * Compares the timeline head saved in `timeline-head.json` with the database, records any mismatch for the operator,
  * and opens that file for writing.
  */
-export function openHeadFile(files: DataFiles, source: HeadSource): HeadFile {
-  const lost = compareHeadFile(files.head, source);
+export function openHeadFile(files: DataFiles, connection: Connection): HeadFile {
+  const current = findHead(connection);
+  const lost = findMismatch(files, connection);
   if (lost !== null) recordMismatch(files, lost);
-  const descriptor = openSync(files.head, lost === null && source.head !== null ? 'r+' : 'w', 0o600);
+  const descriptor = openSync(files.head, lost === null && current !== null ? 'r+' : 'w', 0o600);
   const file: HeadFile = {
     write(head) {
       try {
@@ -60,7 +57,7 @@ export function openHeadFile(files: DataFiles, source: HeadSource): HeadFile {
       closeSync(descriptor);
     },
   };
-  if (source.head !== null) file.write(source.head);
+  if (current !== null) file.write(current);
   return file;
 }
 
@@ -83,36 +80,30 @@ export function checkHeadFile(files: DataFiles): HeadCheck {
 }
 
 /**
- * Compares the timeline head saved in `timeline-head.json` with the database, without writing anything. The file is
- * read first, so a concurrent writer can only make it lag. A mismatch is checked twice, because the file may be in the
- * middle of its very first write.
+ * Compares the timeline head saved in `timeline-head.json` with the database, without writing anything. A mismatch is
+ * checked twice, because the file may be in the middle of its very first write.
  */
-export function checkHeadReadOnly(files: DataFiles, readDatabaseHead: () => HeadSource): HeadCheck {
+export function checkHeadReadOnly(files: DataFiles, connection: Connection): HeadCheck {
   const recordedCheck = checkHeadFile(files);
   if (!recordedCheck.ok) return recordedCheck;
-  const findMismatch = (): HeadMismatchRecord | null => {
-    const value = readJson(files.head);
-    return compareValue(value, readDatabaseHead());
-  };
-  const lost = findMismatch() === null ? null : findMismatch();
+  const lost = findMismatch(files, connection) === null ? null : findMismatch(files, connection);
   return lost === null ? { ok: true } : { ok: false, problem: buildMismatchProblem(files, lost) };
 }
 
-function compareHeadFile(path: string, source: HeadSource): HeadMismatchRecord | null {
-  return compareValue(readJson(path), source);
-}
-
-function compareValue(value: unknown, source: HeadSource): HeadMismatchRecord | null {
+/** The file is read first, so a concurrent writer can only make it lag. */
+function findMismatch(files: DataFiles, connection: Connection): HeadMismatchRecord | null {
+  const value = readJson(files.head);
+  const found = findHead(connection);
   const lost = (mismatch: HeadMismatch['of'], noted: ChainHead | null): HeadMismatchRecord => ({
     mismatch,
     noted,
-    found: source.head,
+    found,
   });
-  if (value === 'absent') return source.head === null ? null : lost('missing', null);
+  if (value === 'absent') return found === null ? null : lost('missing', null);
   const noted = HEAD.safeParse(value).data;
-  if (noted === undefined) return source.head === null ? null : lost('unreadable', null);
-  if (source.head === null || noted.sequence > source.head.sequence) return lost('ahead', noted);
-  return source.findHash(noted.sequence) === noted.hash ? null : lost('differs', noted);
+  if (noted === undefined) return found === null ? null : lost('unreadable', null);
+  if (found === null || noted.sequence > found.sequence) return lost('ahead', noted);
+  return findHash(connection, noted.sequence) === noted.hash ? null : lost('differs', noted);
 }
 
 /**

@@ -24,7 +24,7 @@ import { findMeta, writeMeta } from './meta.ts';
 import { countRuns, type RunCount } from './runs.ts';
 import { toStorageProblem } from './sqlite-problem.ts';
 import { createStoreMethods } from './store-methods.ts';
-import { findHash, findHead } from './timeline.ts';
+import { findHead } from './timeline.ts';
 
 export interface OpenStoreOptions {
   readonly dataDir: string;
@@ -80,7 +80,7 @@ function openLocked(options: OpenStoreOptions, files: DataFiles, lock: Directory
     }
     connection = opened.value;
     recordCodeVersion(connection, options.codeVersion);
-    const headFile = openHead(files, connection);
+    const headFile = openHeadFile(files, connection);
     chownToDirectoryOwner(files);
     return ok(assembleStore({ files, connection, headFile, lock }));
   } catch (error) {
@@ -93,13 +93,6 @@ function openLocked(options: OpenStoreOptions, files: DataFiles, lock: Directory
 function recordCodeVersion(connection: Connection, version: string | undefined): void {
   if (version === undefined || findMeta(connection, META_KEYS.codeVersion) === version) return;
   connection.commit(() => writeMeta(connection, META_KEYS.codeVersion, version));
-}
-
-function openHead(files: DataFiles, connection: Connection): HeadFile {
-  return openHeadFile(files, {
-    head: findHead(connection),
-    findHash: (sequence) => findHash(connection, sequence),
-  });
 }
 
 interface StoreParts {

@@ -77,7 +77,7 @@ function migrateCopy(original: Database): Database {
 }
 
 function assembleStore(connection: Connection, clock: Pick<Clock, 'nowMs'>): Store {
-  const store = createStoreMethods(connection, { write: () => undefined, close: () => undefined });
+  const store = createStoreMethods(connection);
   // Only a process that holds the lock can record an expiry. Until it does, the run must not appear to await approval.
   const withExpiry = (run: Run): Run =>
     isExpired(run, clock.nowMs()) ? { ...run, state: 'expired', endedAt: run.expiresAt } : run;

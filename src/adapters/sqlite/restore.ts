@@ -80,7 +80,7 @@ async function stageBackup<T>({ from, prepare }: RestoreRequest<T>, staging: Dat
   const connection = opened.value;
   try {
     if (!isReadable(connection)) return err(buildInvalidBackupProblem(from));
-    const prepared = await prepare(createStoreMethods(connection, { write: () => undefined, close: () => undefined }));
+    const prepared = await prepare(createStoreMethods(connection));
     const verdict = createAudit(connection, staging).auditVerify();
     if (!verdict.ok) return err(buildBrokenChainProblem(from));
     if (verdict.head !== null) writeHeadFile(staging, verdict.head);

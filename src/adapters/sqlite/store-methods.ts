@@ -40,23 +40,23 @@ import {
 import { writeStepIntent, writeStepOutcome } from './step-rows.ts';
 import { type ChainHead, findEntry, findHead, insertEntries, countEntries, listEntries } from './timeline.ts';
 
-export function createStoreMethods(connection: Connection, headFile: HeadFile): Omit<Store, 'close'> {
-  const { read, commit } = toAsyncConnection(connection);
+/** `headFile` is omitted for a database whose head is not saved after each commit, such as a copy. */
+export function createStoreMethods(connection: Connection, headFile?: HeadFile): Omit<Store, 'close'> {
+  // These are asynchronous, so that errors become rejections and are never thrown synchronously.
+  const read = <T>(work: () => T): Promise<T> => retryWhileBusy(() => connection.read(work));
+  const commit = <T>(work: () => T): Promise<T> => retryWhileBusy(() => connection.commit(work));
   /**
    * Commits `work`, then saves the timeline's head (its newest entry) to `timeline-head.json`. `getHead` derives the
    * head from the result of `work`, which saves a query.
    */
-  const commitWithHead = <T>(work: () => T, getHead?: (value: T) => ChainHead | null): Promise<T> => {
-    let head: ChainHead | null = null;
-    const workAndHead = (): T => {
+  const commitWithHead = async <T>(work: () => T, getHead?: (value: T) => ChainHead | null): Promise<T> => {
+    const [result, head] = await commit(() => {
       const value = work();
       // Read the timeline's head (its newest entry) inside the transaction, which already holds the database lock.
-      head = getHead === undefined ? findHead(connection) : getHead(value);
-      return value;
-    };
-    return commit(workAndHead, () => {
-      if (head !== null) headFile.write(head);
+      return [value, getHead === undefined ? findHead(connection) : getHead(value)] as const;
     });
+    if (head !== null) headFile?.write(head);
+    return result;
   };
   return {
     draftRun: (input) => commitWithHead(() => insertDraftRun(connection, input)),
@@ -106,18 +106,6 @@ export function createStoreMethods(connection: Connection, headFile: HeadFile): 
 /** Total time to wait for another process's database lock before failing, and the delay between attempts, in ms. */
 const LOCK_WAIT_MS = 5_000;
 const LOCK_RETRY_DELAY_MS = 25;
-
-/** Wraps the connection in async functions, so that errors become rejections and are never thrown synchronously. */
-function toAsyncConnection(connection: Connection) {
-  return {
-    read: <T>(work: () => T): Promise<T> => retryWhileBusy(() => connection.read(work)),
-    commit: async <T>(work: () => T, after: () => void = () => {}): Promise<T> => {
-      const value = await retryWhileBusy(() => connection.commit(work));
-      after();
-      return value;
-    },
-  };
-}
 
 /**
  * Retries `work` while the database is locked. This is safe because a transaction that failed on a lock changed

@@ -89,7 +89,7 @@ export function insertEntries(
 function findIncidentForEntry(connection: Connection, { run, cluster }: NewTimelineEntry): IncidentId | null {
   return run === null && cluster === null
     ? null
-    : (connection.select<IncidentIdRow>(INCIDENT_LOOKUP_SQL).get(run, cluster)?.incident ?? null);
+    : (connection.select<Pick<TimelineRow, 'incident'>>(INCIDENT_LOOKUP_SQL).get(run, cluster)?.incident ?? null);
 }
 
 /**
@@ -98,10 +98,6 @@ function findIncidentForEntry(connection: Connection, { run, cluster }: NewTimel
  */
 const INCIDENT_LOOKUP_SQL = `SELECT COALESCE((SELECT incident FROM run WHERE id = ?),
   (SELECT id FROM incident WHERE cluster = ? AND state <> 'resolved')) AS incident`;
-
-interface IncidentIdRow {
-  readonly incident: IncidentId | null;
-}
 
 function chainEntry(entry: NewTimelineEntry, head: ChainHead, recordedAt: number): TimelineEntry {
   const unhashed = {
@@ -114,18 +110,12 @@ function chainEntry(entry: NewTimelineEntry, head: ChainHead, recordedAt: number
     incident: entry.incident,
     member: entry.member,
     actor: entry.actor,
-    text: wellFormed(entry.text),
-    evidence: entry.evidence === null ? null : wellFormed(entry.evidence),
+    // Lone surrogates do not survive UTF-8 encoding, so the stored text would differ from the hashed text.
+    text: entry.text.toWellFormed(),
+    evidence: entry.evidence === null ? null : entry.evidence.toWellFormed(),
     ...pickExtras(entry),
   };
   return { ...unhashed, previousHash: head.hash, hash: computeEntryHash(head.hash, unhashed) };
-}
-
-/**
- * Replaces lone surrogates. They do not survive UTF-8 encoding, so the stored text would differ from the hashed text.
- */
-function wellFormed(text: string): string {
-  return text.toWellFormed();
 }
 
 function insertEntry(connection: Connection, entry: TimelineEntry): void {
