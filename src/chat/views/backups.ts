@@ -7,7 +7,7 @@ import { isoTime } from '../../messages/cards/values.ts';
 import { formatDuration } from '../../text/time.ts';
 import { code, table } from '../build.ts';
 import type { Block } from '../message.ts';
-import type { Packaging } from '../../domain/observation/packaging.ts';
+import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
 
 /** Parses the result of a backup step. Returns null if it lacks a valid size and checksum. */
 function parseBackupResult(note: StepNote | null): Pick<BackupData, 'bytes' | 'sha256' | 'restorable'> | null {
@@ -30,7 +30,7 @@ export function listBackups(run: Run, prunedAt: number | null): readonly BackupD
     return [
       {
         member,
-        path: `/var/snap/lxd/common/lockstep/${run.id}/database.tgz`,
+        path: `${getPackaging(run.plan).commonDir}/lockstep/${run.id}/database.tgz`,
         ...backup,
         at: endedAt === null ? null : isoTime(endedAt),
         prunedAt: prunedAt === null ? null : isoTime(prunedAt),
