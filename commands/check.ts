@@ -1,5 +1,5 @@
 /** `check`: reports whether a version change would leave the cluster unable to start. */
-import { handleCheck } from '../src/app/status/check-command.ts';
+import { handleCheck } from '../src/app/upgrade/check-command.ts';
 import { defineCommand, requiredArgument, requiredOption } from '../src/app/parser/command-definition.ts';
 
 export const check = defineCommand({

@@ -1,4 +1,4 @@
-/** `upgrade`: stages a snap revision on every member, then requests approval to switch all members to it together. */
+/** `upgrade`: stages a snap revision or a package version on every member, then requests approval to switch all members to it together. */
 import { requireCluster } from '../src/app/context/cluster-lookup.ts';
 import { defineCommand, option, requiredArgument } from '../src/app/parser/command-definition.ts';
 import { previewUpgrade, upgrade as upgradeCluster } from '../src/app/upgrade/upgrade-command.ts';
@@ -6,17 +6,17 @@ import { OPERATION_OPTIONS } from './operation-options.ts';
 
 export const upgrade = defineCommand({
   name: 'upgrade',
-  summary: 'Stage a new LXD version on all members and request approval to upgrade.',
+  summary: 'Stage a new version on all members and request approval to upgrade.',
   params: {
     cluster: requiredArgument({ kind: 'cluster' }, 'The cluster to upgrade.'),
     to: option(
       { kind: 'text', placeholder: '<version|revision|channel>' },
-      'Target version, revision or channel. Default: the latest release in the tracked channel.',
+      "Target version, revision or channel. Default: the latest release in the tracked channel, or apt's candidate.",
     ),
     ...OPERATION_OPTIONS,
     'dry-run': option({ kind: 'flag' }, 'Show the target version and channel without downloading anything.'),
   },
-  help: { group: 'maintain', brief: 'Change the LXD version' },
+  help: { group: 'maintain', brief: 'Change the version' },
   discordCommand: 'lxd',
   role: 'operate',
   form: ['cluster', 'to', 'at', 'reason'],

@@ -5,7 +5,7 @@
 import type { MemberCall } from '../domain/plan/member-call.ts';
 import { buildCall } from './call.ts';
 import { getCodeHash } from './program.ts';
-import { requireRevision } from './snap-arguments.ts';
+import { formatRevisionOrVersion } from './snap-arguments.ts';
 
 /** Ample for 120 MB over a slow link. An interrupted download resumes on the next attempt. */
 export const STAGING_TIMEOUT_S = 1800;
@@ -16,10 +16,12 @@ const SESSIONS_TIMEOUT_S = 15;
 
 /**
  * The call names the code hash, so that a member with an outdated program refuses before the download instead of at the
- * first step. Revisions are specific to an architecture, so members may need different ones.
+ * first step. Revisions are specific to an architecture, so members may need different ones. For packages, it is a
+ * version or its beginning, or empty for apt's candidate.
  */
 export function buildStageCall(revision: string): MemberCall {
-  return buildCall('stage', { revision: requireRevision(revision), timeout: STAGING_TIMEOUT_S, code: getCodeHash() });
+  const target = revision === '' ? undefined : formatRevisionOrVersion(revision);
+  return buildCall('stage', { revision: target, timeout: STAGING_TIMEOUT_S, code: getCodeHash() });
 }
 
 export function buildStagingProgressCall(): MemberCall {

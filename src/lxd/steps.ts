@@ -7,7 +7,7 @@ import type { StepKind, StepParams } from '../domain/enums/step-kinds.ts';
 import { findStepType, type StepMemberInfo, type StepParamsOf, type StepTraits } from '../domain/plan/step-type.ts';
 import type { PlanStep } from '../domain/plan/step.ts';
 import { type CallArguments, formatBoundedInt, formatPersonWord, formatWaitSeconds } from './call.ts';
-import { encodeMemberName, requireRevision } from './snap-arguments.ts';
+import { encodeMemberName, formatRevisionOrVersion, requireRevision } from './snap-arguments.ts';
 import { formatHealingThreshold, formatLifetime, requireLiveUpdates, requirePatchUpdate } from './step-sql.ts';
 import {
   estimateDatabaseReadMs,
@@ -150,7 +150,7 @@ export const STEP_TYPES: { readonly [K in StepKind]: StepType<StepParamsOf<K>> }
     mayFailTransiently: true,
     buildArguments: ({ revision, sha256, waitS }) => {
       if (!SHA256.test(sha256)) throw new Error('invalid SHA-256 hash');
-      return { revision: requireRevision(revision), sha256, wait: formatWaitSeconds(waitS) };
+      return { revision: formatRevisionOrVersion(revision), sha256, wait: formatWaitSeconds(waitS) };
     },
   },
   /** Saves a member's settings and prepares it for an upgrade, before any member changes version. */
@@ -160,7 +160,7 @@ export const STEP_TYPES: { readonly [K in StepKind]: StepType<StepParamsOf<K>> }
     timeoutMs: () => 240_000,
     trustsEarlyCheck: true,
     buildArguments: (params) => ({
-      revision: requireRevision(params.revision),
+      revision: formatRevisionOrVersion(params.revision),
       member: encodeMemberName(params.member),
       channel: requireValidChannel(params) || undefined,
     }),
@@ -173,7 +173,7 @@ export const STEP_TYPES: { readonly [K in StepKind]: StepType<StepParamsOf<K>> }
     /** snapd runs only one change at a time, so a second attempt waits for the change that the first one started. */
     joinsPreviousAttempt: true,
     buildArguments: ({ revision, waitS, settles }) => ({
-      revision: requireRevision(revision),
+      revision: formatRevisionOrVersion(revision),
       wait: formatWaitSeconds(waitS),
       settles: settles === true ? 'yes' : undefined,
     }),
@@ -182,7 +182,7 @@ export const STEP_TYPES: { readonly [K in StepKind]: StepType<StepParamsOf<K>> }
   'check-upgraded': {
     effect: 'read',
     timeoutMs: (params) => waitTimeoutMs(params) + SNAPD_REQUEST_MS,
-    buildArguments: buildRevisionArguments,
+    buildArguments: buildUpgradeArguments,
   },
   /** Verifies that the target revision is installed, snapd is idle, and LXD is not online. */
   'check-refreshed': {
@@ -434,10 +434,7 @@ export const STEP_TYPES: { readonly [K in StepKind]: StepType<StepParamsOf<K>> }
   'await-online': {
     effect: 'read',
     ...POLLED,
-    buildArguments: ({ run, revision, isPackage }) => ({
-      run: requireRunId(run),
-      revision: isPackage ? revision.replaceAll('~', '%') : requireRevision(revision),
-    }),
+    buildArguments: ({ run, revision }) => ({ run: requireRunId(run), revision: formatRevisionOrVersion(revision) }),
   },
   /** Waits until a member can forward requests to another member. */
   'await-peer': {
@@ -549,7 +546,7 @@ export const STEP_TYPES: { readonly [K in StepKind]: StepType<StepParamsOf<K>> }
      * one has nothing to do.
      */
     joinsPreviousAttempt: true,
-    buildArguments: buildRevisionArguments,
+    buildArguments: buildUpgradeArguments,
   },
 };
 
@@ -583,6 +580,10 @@ function buildWaitArgument({ waitS }: { readonly waitS: number }): CallArguments
 
 function buildRevisionArguments({ revision, waitS }: Omit<StepParamsOf<'refresh'>, 'kind'>): CallArguments {
   return { revision: requireRevision(revision), wait: formatWaitSeconds(waitS) };
+}
+
+function buildUpgradeArguments({ revision, waitS }: Omit<StepParamsOf<'tidy-upgrade'>, 'kind'>): CallArguments {
+  return { revision: formatRevisionOrVersion(revision), wait: formatWaitSeconds(waitS) };
 }
 
 function buildSqlArguments({ run, statements }: StepParamsOf<'run-sql'>): CallArguments {

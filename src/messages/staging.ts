@@ -1,9 +1,11 @@
-/** Explains why the snap could not be staged on a member, and what to do next. */
+/** Explains why the new version could not be staged on a member, and what to do next. */
 import type { MemberName } from '../domain/common/ids.ts';
+import type { Packaging } from '../domain/observation/packaging.ts';
 import type { StagingStatus } from '../domain/observation/snap-updates.ts';
 import type { RefusalReason } from '../domain/plan/refusal.ts';
 import { type RichText, lxdCommand, richText } from '../domain/common/rich-text.ts';
 import { formatSetupCommand, POLICY_PATH } from './member-access.ts';
+import { formatMemberError } from './runs/step.ts';
 
 type StagingFailure = Extract<StagingStatus, { kind: 'refused' | 'no-answer' }>;
 
@@ -15,7 +17,7 @@ interface StagingFailureText {
 
 const RETRY_HINT = 'then request the upgrade again. Files that are already staged are kept for 30 min';
 
-export function formatStagingFailure(member: MemberName, staging: StagingFailure): StagingFailureText {
+export function formatStagingFailure(member: MemberName, staging: StagingFailure, pkg: Packaging): StagingFailureText {
   if (staging.kind === 'no-answer') {
     return {
       code: 'member-unreachable',
@@ -28,7 +30,7 @@ export function formatStagingFailure(member: MemberName, staging: StagingFailure
     case 'disk-low':
       return {
         code: 'disk-low',
-        text: `${member} does not have enough free space in /var/lib/${values['place'] ?? 'lockstep'}${formatMissingSpace(values)}.`,
+        text: `${member} does not have enough free space in ${pkg.hasSnapd ? '/var/lib/' : ''}${values['place'] ?? 'lockstep'}${formatMissingSpace(values)}.`,
         next: `Free up disk space on ${member}, ${RETRY_HINT}.`,
       };
     case 'change-in-progress':
@@ -43,10 +45,23 @@ export function formatStagingFailure(member: MemberName, staging: StagingFailure
         text: `The snap store does not offer revision ${values['revision'] ?? '?'} to ${member}.`,
         next: 'Choose another revision with --to.',
       };
+    case 'no-package-version':
+      return {
+        code: 'not-staged',
+        text: `apt on ${member} does not offer this version of ${pkg.package}.`,
+        next: `Run "apt-cache policy ${pkg.package}" on ${member}, and choose one of its versions with --to.`,
+      };
+    case 'apt':
+    case 'apt-update':
+      return {
+        code: 'not-staged',
+        text: `apt on ${member} could not ${reason === 'apt' ? 'prepare the installation' : 'update its package lists'}${formatMemberError(values)}.`,
+        next: `Fix this on ${member}, then request the upgrade again.`,
+      };
     case 'in-use':
       return {
         code: 'not-staged',
-        text: `The staged snap on ${member} is in use by another run.`,
+        text: `The staged files on ${member} are in use by another run.`,
         next: richText`Finish or abort that run first: ${lxdCommand('runs')}`,
       };
     case 'download':
@@ -54,13 +69,13 @@ export function formatStagingFailure(member: MemberName, staging: StagingFailure
       return {
         code: 'not-staged',
         text: `The download on ${member} did not finish.`,
-        next: `Check that ${member} can reach the snap store (snap download lxd), ${RETRY_HINT}.`,
+        next: `Check that ${member} can reach ${pkg.hasSnapd ? 'the snap store (snap download lxd)' : 'its apt sources'}, ${RETRY_HINT}.`,
       };
     case 'not-allowed':
       return {
         code: 'group-not-allowed',
-        text: `${member} does not allow the step group "snap", which an upgrade needs.`,
-        next: `Add the line "allow snap" to ${POLICY_PATH} on ${member}, ${RETRY_HINT}.`,
+        text: `${member} does not allow the step group "${values['group'] ?? 'snap'}", which an upgrade needs.`,
+        next: `Add the line "allow ${values['group'] ?? 'snap'}" to ${POLICY_PATH} on ${member}, ${RETRY_HINT}.`,
       };
     case 'outdated':
     case 'unknown-command':
@@ -73,7 +88,7 @@ export function formatStagingFailure(member: MemberName, staging: StagingFailure
     default:
       return {
         code: 'not-staged',
-        text: `The snap could not be staged on ${member} (${reason}).`,
+        text: `The new version could not be staged on ${member} (${reason}).`,
         next: `Check /var/lib/lockstep on ${member}, ${RETRY_HINT}.`,
       };
   }
@@ -81,7 +96,7 @@ export function formatStagingFailure(member: MemberName, staging: StagingFailure
 
 function formatProgramMismatch(reason: string, key: string | undefined): string {
   if (reason === 'outdated') return 'does not match this version of Lockstep';
-  if (reason === 'unknown-command') return 'is outdated and cannot stage a snap';
+  if (reason === 'unknown-command') return 'is outdated and cannot stage an upgrade';
   return `rejected ${key === undefined ? 'an argument' : `the argument "${key}"`}, probably because it is outdated`;
 }
 

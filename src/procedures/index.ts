@@ -106,12 +106,7 @@ export function findBlockers<N extends RunType>(
   const trait = rules.requires?.(request).find((one) => !context.pkg[one]);
   return trait === undefined
     ? rules.findBlockers(context, request)
-    : [
-        {
-          code: 'not-a-snap',
-          says: { of: 'packaging-lacks', trait, packages: listInstalledPackages(context.members) },
-        },
-      ];
+    : [{ code: 'not-a-snap', says: { of: 'packaging-lacks', trait } }];
 }
 
 /** A run from a newer Lockstep must still be readable. Only an operation has details. */

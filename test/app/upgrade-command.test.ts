@@ -126,7 +126,7 @@ describe('staged files are removed', () => {
     };
     const lines = await world.type('alice', 'upgrade prod');
     expect(removed).toBe(1);
-    const end = lines.find(({ message }) => /interrupted.*LXD was not changed/.test(message.summary));
+    const end = lines.find(({ message }) => /interrupted.*Nothing was installed/.test(message.summary));
     expect(end?.id).toBe(lines[0]?.id);
   });
 

@@ -51,7 +51,7 @@ test.each([
   ['watched', { ACCOUNT: 'monitor', ALLOW: '', POLICY: 'keep', OTHER_KEYS: 'keep', FROM: '' }],
   ['prod', { ACCOUNT: 'lockstep-member', ALLOW: 'service database snap', POLICY: 'keep' }],
   ['prod --allow snap,service', { ALLOW: 'service snap', POLICY: 'replace' }],
-  ['prod --allow all', { ALLOW: 'service instances database snap reboot disaster' }],
+  ['prod --allow all', { ALLOW: 'service instances database snap packages reboot disaster' }],
   ['prod --access read-only', { ALLOW: '', POLICY: 'replace' }],
   ['prod --from 10.0.0.5,10.1.0.0/16,fd00::/8,::1/128', { FROM: '10.0.0.5,10.1.0.0/16,fd00::/8,::1/128' }],
   ['old --access restricted', { ACCOUNT: 'lockstep-member', ALLOW: 'service database snap' }],

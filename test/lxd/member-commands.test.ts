@@ -18,7 +18,20 @@ const PROGRAM_FILES: readonly string[] = [
 ];
 
 /** The commands that the program calls but `MEMBER_COMMANDS` omits, for the reasons given there. */
-const UNLISTED = ['dpkg-query', 'lxc', 'lxd', 'snap', 'ss', 'sudo', 'unsquashfs'];
+const UNLISTED = [
+  'apt-cache',
+  'apt-get',
+  'dpkg',
+  'dpkg-deb',
+  'dpkg-query',
+  'systemd-run',
+  'lxc',
+  'lxd',
+  'snap',
+  'ss',
+  'sudo',
+  'unsquashfs',
+];
 const LISTED = MEMBER_COMMANDS.map(({ name }) => name);
 
 /** Shell keywords and builtins that appear in command position. `eval` is left out because no script may use it. */

@@ -20,13 +20,14 @@ export interface Tracking {
   readonly hold: boolean;
 }
 
-/** `version` is the version that the staged snap reports. */
+/** `version` is the version that the staged snap reports. Packages have no candidates, and no channel. */
 export function chooseTracking(
-  candidates: UpgradeCandidates,
+  candidates: UpgradeCandidates | null,
   { revisions, requestedChannel }: UpgradeTarget,
   version: string,
   releases: ReleaseTable,
 ): Result<Tracking, UpgradeTargetError> {
+  if (candidates === null) return ok({ channel: null, hold: false });
   const isHead = (channel: string | null): boolean =>
     candidates.members.every((member) => {
       const revision = revisions.get(member.member) ?? '';

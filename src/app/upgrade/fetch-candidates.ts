@@ -6,6 +6,7 @@ import type { ClusterObservation } from '../../domain/observation/observation.ts
 import type { UpdateCheckResult, ChannelHead } from '../../domain/observation/snap-updates.ts';
 import { resolveRequestedTarget } from '../../procedures/shared/target-build.ts';
 import { buildPlannerContext } from '../../procedures/shared/planner-context.ts';
+import type { CommandContext } from '../context/command-context.ts';
 import type { AppDeps } from '../context/deps.ts';
 import type { UpgradeCandidates } from './choose-revision.ts';
 
@@ -79,4 +80,15 @@ function findRetainedRevisions(
   const context = buildPlannerContext({ ...probed, releases, instances: 'keep', confirmStop: null, run: null });
   const answer = resolveRequestedTarget(context, to);
   return answer.kind === 'target' ? answer.target.revisions : new Map();
+}
+
+/** Returns the current release of each snap channel, or apt's versions, as seen by the first reachable member. */
+export async function fetchListedVersions(
+  { deps, detached }: CommandContext,
+  { cluster, diagnosis }: ProbedCluster,
+): Promise<readonly ChannelHead[]> {
+  const reachableName = diagnosis.members.find(({ reachable }) => reachable)?.member;
+  const member = cluster.members.find(({ name }) => name === reachableName);
+  const heads = member === undefined ? [] : await deps.offers?.channels(cluster, member, detached);
+  return heads ?? [];
 }

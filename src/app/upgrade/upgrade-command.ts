@@ -1,6 +1,6 @@
 /**
- * Implements `upgrade`: probes the cluster, stages the same snap on every member, probes again to inspect the staged
- * snap, and submits a plan for approval. None of these steps changes the running LXD.
+ * Implements `upgrade`: probes the cluster, stages the same version on every member, probes again to inspect its
+ * binary, and submits a plan for approval. None of these steps changes the running LXD.
  */
 import { abortedMessage, previewMessage, stagedMessage, stagingMessage } from '../../chat/views/staging.ts';
 import { listStaleEntries } from '../../domain/diagnosis/health.ts';
@@ -9,6 +9,7 @@ import { type MemberName, requireRunId, type RunId } from '../../domain/common/i
 import { lxdCommand } from '../../domain/common/rich-text.ts';
 import type { UpgradePreviewData } from '../../domain/json-output.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
+import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
 import type { StagingStatus } from '../../domain/observation/snap-updates.ts';
 import type { PlanResult } from '../../domain/plan/plan.ts';
 import type { Refusal, RefusalReason } from '../../domain/plan/refusal.ts';
@@ -25,7 +26,7 @@ import {
   type UpgradeTargetError,
   formatUpgradeTargetHint,
   formatUpgradeTargetError,
-  formatSnapFileMismatch,
+  formatStagedMismatch,
 } from '../../messages/answers/upgrade.ts';
 import { STAGING_CARD } from '../../messages/cards/staging.ts';
 import { formatPlannerResult } from '../../messages/planner-result.ts';
@@ -47,8 +48,9 @@ import { inspectCluster, type ClusterInspection } from '../status/inspect-cluste
 import { planningPolicy, probeCluster } from '../status/probe-cluster.ts';
 import { buildCommandActions } from '../button-tokens/command-button.ts';
 import { chooseTracking, type Tracking } from './choose-channel.ts';
+import { choosePackageTarget } from './choose-package.ts';
 import { chooseTarget, type UpgradeCandidates, type UpgradeTarget } from './choose-revision.ts';
-import { fetchUpgradeCandidates } from './fetch-candidates.ts';
+import { fetchListedVersions, fetchUpgradeCandidates } from './fetch-candidates.ts';
 import { beginPreparation, endPreparation } from './preparations.ts';
 import { createProgressCard } from './progress-card.ts';
 import { shortVersion } from '../../text/grammar.ts';
@@ -119,9 +121,10 @@ export async function previewUpgrade(
   if (roleRefusal !== null) return refuse(ctx, formatRefusalTitle(cluster), roleRefusal);
   const startsAt = resolveStartTime({ cluster, at, now: ctx.deps.clock.nowMs() });
   if (!startsAt.ok) return ctx.replyPrivately(startsAt.error);
-  const chosen = await chooseUpgrade(ctx, cluster, to);
+  const chosen = await chooseUpgrade(ctx, cluster, { to, isDryRun: true });
   if (chosen === null) return;
   const { inspection, candidates, target } = chosen;
+  const pkg = getPackaging(inspection.diagnosis);
   const direction = findDirection(inspection, target.version);
   const tracking =
     target.version === null ? null : chooseTracking(candidates, target, target.version, ctx.deps.releases);
@@ -135,7 +138,10 @@ export async function previewUpgrade(
     hold: tracking?.value.hold ?? null,
     members: inspection.observation.members.map(({ member, facts }) => {
       const revision = target.revisions.get(member) ?? '';
-      return { name: member, revision, download: !facts?.binaries.some((binary) => binary.revision === revision) };
+      const isPresent = [facts?.package?.version, ...(facts?.binaries ?? []).map((one) => one.revision)].includes(
+        revision,
+      );
+      return { name: member, revision, download: !isPresent };
     }),
   };
   const line = [
@@ -144,7 +150,7 @@ export async function previewUpgrade(
     ...(startsAt.value === null ? [] : [`--at "${formatScheduledTime(startsAt.value)}"`]),
     ...(reason === null ? [] : [`--reason ${quoteIfNeeded(reason)}`]),
   ].join(' ');
-  await inspection.answer({ message: previewMessage(data, direction, formatTarget(target), line), data });
+  await inspection.answer({ message: previewMessage(data, direction, formatTarget(target, pkg), line, pkg), data });
 }
 
 /** Repeats a run's original upgrade request, without its start time, which may have passed. */
@@ -159,12 +165,13 @@ interface PreparationRequest extends UpgradeRequest {
 
 interface UpgradeChoice {
   readonly inspection: ClusterInspection;
-  readonly candidates: UpgradeCandidates;
+  /** Null for packages. */
+  readonly candidates: UpgradeCandidates | null;
   readonly target: UpgradeTarget;
 }
 
 async function prepare(ctx: CommandContext, cluster: ClusterConfig, request: PreparationRequest): Promise<void> {
-  const chosen = await chooseUpgrade(ctx, cluster, request.to);
+  const chosen = await chooseUpgrade(ctx, cluster, { to: request.to, isDryRun: false });
   if (chosen === null) return;
   await whileStaging(ctx.deps, cluster.name, () => stageAndPlan(ctx, cluster, chosen, request));
   await saveStagingCard(ctx.deps.store, cluster.name, null);
@@ -174,7 +181,7 @@ async function prepare(ctx: CommandContext, cluster: ClusterConfig, request: Pre
 async function chooseUpgrade(
   ctx: CommandContext,
   cluster: ClusterConfig,
-  to: string | null,
+  { to, isDryRun }: { readonly to: string | null; readonly isDryRun: boolean },
 ): Promise<UpgradeChoice | null> {
   const refusalFrom = (probed: ProbeResult): Refusal | null =>
     findPreStagingRefusal(planForTarget(ctx, { ...probed, cluster }, { to, run: null }));
@@ -189,8 +196,11 @@ async function chooseUpgrade(
     return null;
   }
   const current = omitStaleEntries(inspection);
-  const candidates = await fetchUpgradeCandidates(ctx.deps, current, to);
-  const target = chooseTarget(candidates);
+  const candidates = getPackaging(current.diagnosis).hasSnapd
+    ? await fetchUpgradeCandidates(ctx.deps, current, to)
+    : null;
+  const listed = candidates === null && isDryRun ? await fetchListedVersions(ctx, current) : null;
+  const target = candidates === null ? choosePackageTarget(current.diagnosis, to, listed) : chooseTarget(candidates);
   if (target.ok) return { inspection: current, candidates, target: target.value };
   await refusePlan(
     ctx,
@@ -227,7 +237,8 @@ function noTargetRefusal(cluster: ClusterConfig, reason: UpgradeTargetError): Re
   );
 }
 
-function formatTarget({ version, to }: UpgradeTarget): string {
+function formatTarget({ version, to }: UpgradeTarget, pkg: Packaging): string {
+  if (!pkg.hasSnapd) return version === null ? `the newest ${pkg.product}` : `${pkg.product} ${version}`;
   return version === null ? `revision ${to}` : `LXD ${shortVersion(version)}`;
 }
 
@@ -277,7 +288,7 @@ async function stageAndPlan(
   const { startsAt, reason, aborted } = request;
   const card = createProgressCard(ctx, inspection, (id) => saveStagingCard(deps.store, cluster.name, { address, id }));
   const endAborted = (): Promise<void> => card.end(renderAborted(cluster, String(aborted.reason)));
-  const targetLabel = formatTarget(target);
+  const targetLabel = formatTarget(target, getPackaging(inspection.diagnosis));
   const buildView = (progress: ReadonlyMap<MemberName, StagingStatus>) => ({
     cluster: cluster.name,
     target: targetLabel,
@@ -301,7 +312,11 @@ async function stageAndPlan(
   const tracking = chooseTracking(candidates, target, version, deps.releases);
   if (!tracking.ok) return refusePlan(ctx, cluster, noTargetRefusal(cluster, tracking.error), card.end, direction);
   const run = requireRunId(deps.ids.runId());
-  const planned = await planStaged(ctx, configured, { to: target.to, ...tracking.value, run });
+  const planned = await planStaged(ctx, configured, {
+    to: candidates === null ? version : target.to,
+    ...tracking.value,
+    run,
+  });
   if (planned.kind === 'refusal')
     return refusePlan(ctx, cluster, withFixHint(cluster, planned.refusal), card.end, direction);
   const plan = startsAt === null ? planned.plan : { ...planned.plan, startsAt };
@@ -365,8 +380,9 @@ function findStagingRefusal(
   { cluster, diagnosis }: ClusterInspection,
   staged: ReadonlyMap<MemberName, StagingStatus>,
 ): Refusal | null {
+  const pkg = getPackaging(diagnosis);
   const failures = [...staged].flatMap(([member, staging]) =>
-    staging.kind === 'refused' || staging.kind === 'no-answer' ? [formatStagingFailure(member, staging)] : [],
+    staging.kind === 'refused' || staging.kind === 'no-answer' ? [formatStagingFailure(member, staging, pkg)] : [],
   );
   const [first] = failures;
   if (first !== undefined) {
@@ -379,14 +395,12 @@ function findStagingRefusal(
     if (staging?.kind !== 'ready') continue;
     const key = architecture ?? '';
     if ((hashes.get(key) ?? staging.sha256) !== staging.sha256)
-      return buildClusterRefusal(cluster, [fileMismatchReason(member)]);
+      return buildClusterRefusal(cluster, [
+        { code: 'not-staged', text: formatStagedMismatch(member, staging.version, pkg) },
+      ]);
     hashes.set(key, staging.sha256);
   }
   return null;
-}
-
-function fileMismatchReason(member: MemberName): RefusalReason {
-  return { code: 'not-staged', text: formatSnapFileMismatch(member) };
 }
 
 async function refusePlan(

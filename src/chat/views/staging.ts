@@ -3,6 +3,7 @@
  * because a plan or a refusal follows it.
  */
 import type { MemberName } from '../../domain/common/ids.ts';
+import type { Packaging } from '../../domain/observation/packaging.ts';
 import type { StagingStatus } from '../../domain/observation/snap-updates.ts';
 import { fields, heading, message, nextCommand, note, text } from '../build.ts';
 import type { Action, Message } from '../message.ts';
@@ -70,8 +71,11 @@ export function previewMessage(
   direction: string,
   what: string,
   line: string,
+  { hasSnapd }: Packaging,
 ): Message {
   const title = PREVIEW_CARD.title(cluster, direction, what);
+  if (!hasSnapd)
+    return message(title, 'neutral', [heading(title), note(PREVIEW_CARD.uncheckedPackages()), nextCommand(line)]);
   const downloading = members.filter(({ download }) => download).map(({ name }) => name);
   return message(title, 'neutral', [
     heading(title),

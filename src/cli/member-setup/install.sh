@@ -191,7 +191,7 @@ verify_program() {
 
 format_policy() {
   echo '# The step groups that Lockstep may run on this member, one line "allow GROUP" each. Without such a line, the'
-  echo '# member is read-only. The groups are service, instances, database, snap, reboot and disaster.'
+  echo '# member is read-only. The groups are service, instances, database, snap, packages, reboot and disaster.'
   for group in $ALLOW; do echo "allow $group"; done
 }
 
@@ -208,7 +208,7 @@ is_policy_protected() {
 
 report_policy() {
   allowed=
-  for group in service instances database snap reboot disaster; do
+  for group in service instances database snap packages reboot disaster; do
     if grep -Eq "^[[:space:]]*allow[[:space:]]+${group}([[:space:]]+#.*|[[:space:]]*)\$" "$POLICY_FILE"; then
       allowed=${allowed:+$allowed, }$group
     fi

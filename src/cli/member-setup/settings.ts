@@ -11,7 +11,7 @@ import type { InstallSettings } from './script.ts';
 export const DEFAULT_USER = 'lockstep-member';
 
 /** The groups that interrupt instances or hosts must be allowed explicitly. */
-const DEFAULT_GROUPS = STEP_GROUPS.filter((group) => !['instances', 'reboot', 'disaster'].includes(group));
+const DEFAULT_GROUPS = STEP_GROUPS.filter((group) => !['instances', 'packages', 'reboot', 'disaster'].includes(group));
 
 /** The name becomes part of a file name in sudoers.d, where sudo ignores names with a dot. */
 const USER_NAME = /^[a-z_][a-z0-9_-]{0,31}$/;

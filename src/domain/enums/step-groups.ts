@@ -4,10 +4,13 @@
  */
 import type { StepKind } from './step-kinds.ts';
 
-export const STEP_GROUPS = ['service', 'instances', 'database', 'snap', 'reboot', 'disaster'] as const;
+export const STEP_GROUPS = ['service', 'instances', 'database', 'snap', 'packages', 'reboot', 'disaster'] as const;
 export type StepGroup = (typeof STEP_GROUPS)[number];
 
-/** `any` marks what every run needs, such as locks and backups. It is allowed as soon as one group is. */
+/**
+ * `any` marks what every run needs, such as locks and backups. It is allowed as soon as one group is. A member
+ * with Debian packages requires `packages` wherever this table has `snap`.
+ */
 export const GROUP_BY_STEP: Readonly<Record<StepKind, StepGroup | 'any'>> = {
   'back-up': 'any',
   'await-ready': 'any',
@@ -57,7 +60,7 @@ export const GROUP_BY_STEP: Readonly<Record<StepKind, StepGroup | 'any'>> = {
   'check-upgraded': 'snap',
   'check-resources': 'snap',
   'tidy-upgrade': 'snap',
-  'dump-database': 'disaster',
+  'dump-database': 'any',
   'rescue-instances': 'disaster',
   'remove-member': 'disaster',
   'remove-raft-entry': 'disaster',

@@ -139,7 +139,7 @@ export type StepParams =
       readonly run: RunId;
       readonly revision: string;
       readonly waitS: number;
-      /** `revision` is the version of a package. */
+      /** `revision` is the version of a package. Stored plans have it, and are compared with new ones. */
       readonly isPackage?: true;
     }
   /** Wait up to `waitS` until the member can forward requests to `peer`. */

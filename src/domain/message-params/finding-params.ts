@@ -433,7 +433,7 @@ interface MembershipFindingParams {
   'packaging-differs': {
     readonly found: readonly { readonly member: MemberName; readonly has: readonly PackagingId[] }[];
   };
-  /** The finding's members have the older version. */
+  /** The finding's members have the older version. If `newer` is empty, they only have a half-configured package. */
   'package-upgrade-unfinished': {
     readonly newer: readonly MemberName[];
     readonly version: string | null;

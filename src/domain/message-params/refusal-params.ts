@@ -90,7 +90,7 @@ export interface HealthRefusals {
 export interface MemberRefusals {
   'no-lxd': WithMembers;
   'not-the-snap': WithMembers;
-  'packaging-lacks': { readonly trait: PackagingTrait; readonly packages?: readonly string[] };
+  'packaging-lacks': { readonly trait: PackagingTrait };
   'no-cluster': WithMembers;
   unread: WithMembers & {
     readonly why:

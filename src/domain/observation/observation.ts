@@ -177,6 +177,8 @@ export interface StagedFacts {
   readonly nvidiaRuntimeUses: number | null;
   /** The MicroCloud snaps that are installed alongside LXD. */
   readonly companions: readonly string[];
+  /** Set for packages, whose version is their revision: how many apt would install, and whether it could go back. */
+  readonly apt?: { readonly packages: number; readonly offersInstalled: boolean };
 }
 
 interface ZfsFacts {

@@ -145,3 +145,8 @@ export function findClusterPackaging(observation: ClusterObservation): Packaging
 export function listInstalledPackages(members: readonly { readonly facts: MemberFacts | null }[]): readonly string[] {
   return [...new Set(members.flatMap(({ facts }) => facts?.package?.names ?? []))];
 }
+
+/** Whether the text is a Debian version such as `7.0.2-4~bpo13+1`, or its beginning. Such text is safe in a command. */
+export function isPackageVersion(text: string): boolean {
+  return /^\d{1,9}[.:][A-Za-z\d.+:~-]{1,90}$/.test(text);
+}

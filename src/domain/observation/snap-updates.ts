@@ -25,7 +25,7 @@ export interface ClientSession {
 
 /** The newest revision in a channel, for the architecture of the queried member. */
 export interface ChannelHead {
-  /** For example `5.21/stable`. */
+  /** For example `5.21/stable`. For apt, `candidate` marks the version that it would install, and the others are empty. */
   readonly channel: string;
   readonly version: string;
   readonly revision: string;

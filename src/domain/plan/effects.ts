@@ -67,6 +67,8 @@ export interface UpgradeFacts {
    * in plans from Lockstep 0.1.1 and earlier.
    */
   readonly hold?: boolean;
+  /** The highest number of packages that apt installs or updates on a member, with dependencies. */
+  readonly packages?: number;
   /** Each member's snap settings after the upgrade. */
   readonly afterwards?: readonly {
     readonly member: MemberName;

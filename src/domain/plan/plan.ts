@@ -63,6 +63,12 @@ export function isDowngrade({ upgrade }: Pick<Plan, 'upgrade'>): boolean {
   return upgrade !== undefined && isOlderRelease(upgrade.version, upgrade.from);
 }
 
+/** Returns the revision or package version to which an upgrade can be rolled back. */
+export function findPreviousRevision({ rollback }: Pick<Plan, 'rollback'>): string | null {
+  const before = typeof rollback === 'string' || rollback.code !== 'old-file' ? [] : rollback.before;
+  return before.find(({ revision }) => revision !== null)?.revision ?? null;
+}
+
 export interface Alternative {
   readonly strategy: Strategy;
   readonly possible: boolean;

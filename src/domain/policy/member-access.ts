@@ -9,6 +9,7 @@ import type { AccessProblem } from '../message-params/member-access.ts';
 import type { ClusterConfig } from '../observation/cluster-config.ts';
 import type { ClusterObservation, MemberObservation, ProgramFacts } from '../observation/observation.ts';
 import { groupBy } from '../common/group-by.ts';
+import { findClusterPackaging, getPackaging, type HasPackaging, storePackaging } from '../observation/packaging.ts';
 
 export type ClusterAccess = Pick<ClusterConfig, 'name' | 'ssh'>;
 
@@ -28,14 +29,20 @@ export function listAllowedGroups({ groups }: ProgramFacts): readonly StepGroup[
 
 /** Whether a member with `lockstep-member` is known to accept the steps of this group. */
 export function acceptsGroup({ facts }: MemberObservation, group: StepGroup): boolean {
-  return facts?.program?.isCurrent === true && listAllowedGroups(facts.program).includes(group);
+  const needed = toMemberGroup(group, facts ?? {});
+  return facts?.program?.isCurrent === true && listAllowedGroups(facts.program).some((one) => one === needed);
+}
+
+function toMemberGroup(group: StepGroup | 'any', owner: HasPackaging): StepGroup | 'any' {
+  return group === 'snap' && !getPackaging(owner).hasSnapd ? 'packages' : group;
 }
 
 export function buildReadOnlyProblem(
   { name }: ClusterAccess,
   steps: readonly MemberStep[],
+  owner: HasPackaging,
 ): AccessProblem<'read-only'> {
-  return { of: 'read-only', cluster: name, groups: listNeededGroups(steps) };
+  return { of: 'read-only', cluster: name, groups: listNeededGroups(steps, owner) };
 }
 
 /**
@@ -48,7 +55,8 @@ export function findAccessProblems(
   steps: readonly MemberStep[] | null,
 ): readonly AccessProblem[] {
   if (cluster.ssh.access === 'shell') return [];
-  if (isReadOnly(cluster)) return [buildReadOnlyProblem(cluster, steps ?? [])];
+  const owner = storePackaging(findClusterPackaging(observation));
+  if (isReadOnly(cluster)) return [buildReadOnlyProblem(cluster, steps ?? [], owner)];
   const reached = observation.members.flatMap(({ member, facts }) =>
     facts === null ? [] : [{ member, program: facts.program }],
   );
@@ -62,7 +70,7 @@ export function findAccessProblems(
       ? []
       : [{ of: 'program-unreported', cluster: cluster.name, members: unreported } as const]),
     ...(outdated.length === 0 ? [] : [{ of: 'program-outdated', cluster: cluster.name, members: outdated } as const]),
-    ...(steps === null ? [] : findGroupProblems(cluster, reported, steps)),
+    ...(steps === null ? [] : findGroupProblems(cluster, reported, steps, owner)),
   ];
 }
 
@@ -70,10 +78,12 @@ function findGroupProblems(
   { name: cluster }: ClusterAccess,
   members: readonly { readonly member: MemberName; readonly program: ProgramFacts }[],
   steps: readonly MemberStep[],
+  owner: HasPackaging,
 ): readonly AccessProblem[] {
   const policies = members.map(({ member, program }) => {
     const allowed = listAllowedGroups(program);
-    const needed = listNeededGroups(steps.filter((step) => step.member === member));
+    const own = steps.filter((step) => step.member === member);
+    const needed = listNeededGroups(own, owner);
     return { member, allowed, missing: needed.filter((group) => !allowed.includes(group)) };
   });
   const lacking = groupBy(
@@ -82,7 +92,7 @@ function findGroupProblems(
   );
   const unlockable = memberNames(policies.filter(({ allowed, missing }) => allowed.length + missing.length === 0));
   // Suggest a group that the run needs elsewhere, so that all members can get the same policy.
-  const [group = STEP_GROUPS[0]] = listNeededGroups(steps);
+  const [group = STEP_GROUPS[0]] = listNeededGroups(steps, owner);
   return [
     ...lacking.map(
       (same): AccessProblem => ({
@@ -96,6 +106,7 @@ function findGroupProblems(
   ];
 }
 
-function listNeededGroups(steps: readonly MemberStep[]): readonly StepGroup[] {
-  return STEP_GROUPS.filter((group) => steps.some(({ call }) => GROUP_BY_STEP[call.kind] === group));
+function listNeededGroups(steps: readonly MemberStep[], owner: HasPackaging): readonly StepGroup[] {
+  const needed = steps.map(({ call }) => toMemberGroup(GROUP_BY_STEP[call.kind], owner));
+  return STEP_GROUPS.filter((group) => needed.includes(group));
 }

@@ -2,7 +2,7 @@
 import type { StepKind } from '../enums/step-kinds.ts';
 import type { MemberName } from '../common/ids.ts';
 import type { RunEvent } from '../message-params/event-payloads.ts';
-import type { Plan } from '../plan/plan.ts';
+import { findPreviousRevision, type Plan } from '../plan/plan.ts';
 import { listHostLeftovers } from './host-progress.ts';
 import type { Run, StepRecord } from './run.ts';
 import { type RunStep, listRunSteps, mayHaveRun, listAffectedMembers } from './steps.ts';
@@ -85,15 +85,12 @@ function reportHealingDisabled({ healingS }: Plan, ofKind: StepsOfKind): readonl
  * Reports a partial upgrade. The upgraded members wait for the rest, and an operator must decide whether to continue or
  * roll back.
  */
-function reportPartialUpgrade(
-  { cluster, rollback, to }: Plan,
-  ofKind: StepsOfKind,
-): readonly RunEvent<'upgrade-split'>[] {
+function reportPartialUpgrade(plan: Plan, ofKind: StepsOfKind): readonly RunEvent<'upgrade-split'>[] {
+  const { cluster, to } = plan;
   const installing = ofKind('install-staged');
   const have = installing.filter(isDone).map(({ member }) => member);
   const lack = installing.filter((step) => !isDone(step)).map(({ member }) => member);
-  const before = typeof rollback === 'string' || rollback.code !== 'old-file' ? [] : rollback.before;
-  const revision = before.find((one) => one.revision !== null)?.revision ?? null;
+  const revision = findPreviousRevision(plan);
   return have.length === 0 || lack.length === 0
     ? []
     : [{ code: 'upgrade-split', cluster, have, lack, revision, to: to ?? null }];

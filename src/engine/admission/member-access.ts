@@ -17,7 +17,7 @@ import type { RunContext } from '../run-context.ts';
 /** Returns null unless the cluster is configured as read-only. Contacts no member. */
 export function checkAccessMode(context: RunContext, run: Run): RunEvent | null {
   const cluster = getCurrentCluster(context);
-  return isReadOnly(cluster) ? toEvent([buildReadOnlyProblem(cluster, listRemainingSteps(run))]) : null;
+  return isReadOnly(cluster) ? toEvent([buildReadOnlyProblem(cluster, listRemainingSteps(run), run.plan)]) : null;
 }
 
 /**

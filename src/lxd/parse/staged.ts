@@ -28,6 +28,7 @@ export function parseStaged(parts: ProbeParts): Parsed<StagedFacts> {
   }
   const snapdWanted = getValue('snapd-wanted');
   const snapd = getValue('snapd');
+  const packages = parseCount(getValue('packages') ?? undefined);
   return ok({
     revision,
     version: getValue('version') ?? 'unknown',
@@ -50,6 +51,7 @@ export function parseStaged(parts: ProbeParts): Parsed<StagedFacts> {
     },
     nvidiaRuntimeUses: parseCount(getValue('nvidia-runtime') ?? undefined),
     companions: getList('companions'),
+    ...(packages !== null && { apt: { packages, offersInstalled: getValue('previous') !== '0' } }),
   });
 }
 

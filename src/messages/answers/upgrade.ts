@@ -1,12 +1,15 @@
 /** Errors and next steps for an upgrade that has no valid target or whose staged snap cannot be used. */
 import type { ClusterName, MemberName } from '../../domain/common/ids.ts';
 import { type RichText, lxdCommand, richText } from '../../domain/common/rich-text.ts';
+import type { Packaging } from '../../domain/observation/packaging.ts';
 import type { ChannelHead } from '../../domain/observation/snap-updates.ts';
 import { formatSnapCommand } from '../../text/shell-commands.ts';
 
 export type UpgradeTargetError =
   | { readonly of: 'several-architectures' }
   | { readonly of: 'no-version'; readonly to: string }
+  /** apt offers no such version, or all members have it. `to` is null for apt's candidate. */
+  | { readonly of: 'no-package' | 'package-installed'; readonly to: string | null }
   /** `channel` is untrusted user input. */
   | { readonly of: 'no-channel'; readonly channel: string }
   /** The members track a channel of another series, and the snap store has no track for this version. */
@@ -31,6 +34,10 @@ export function formatUpgradeTargetError(error: UpgradeTargetError): string {
       return 'The members have different CPU architectures, and snap revision numbers differ between architectures.';
     case 'no-version':
       return `LXD ${error.to} is not currently available in any snap channel, and no member has a copy of it.`;
+    case 'no-package':
+      return `apt's package lists have no ${error.to === null ? 'candidate version' : `version ${error.to}`}, or they could not be read.`;
+    case 'package-installed':
+      return `All members already have ${error.to}, according to apt's package lists.`;
     case 'no-channel':
       return `The snap store has no LXD channel ${error.channel}, or the snap store could not be queried.`;
     case 'no-track':
@@ -57,6 +64,9 @@ export function formatUpgradeTargetHint(cluster: ClusterName, error: UpgradeTarg
       return richText`Specify a version, for example ${lxdCommand(`upgrade ${cluster} --to 5.21.4`)}`;
     case 'no-version':
       return richText`Specify its snap revision, for example ${lxdCommand(`upgrade ${cluster} --to 32455`)}`;
+    case 'no-package':
+    case 'package-installed':
+      return richText`To update the lists and plan the upgrade to apt's candidate: ${lxdCommand(`upgrade ${cluster}`)}`;
     case 'no-channel':
     case 'no-track':
       return richText`Run "snap info lxd" on a member and choose one of the listed channels, for example ${lxdCommand(`upgrade ${cluster} --to 5.21/stable`)}`;
@@ -81,8 +91,10 @@ export function formatChannelNotSwitched(channel: string): string {
   return `Not every member tracks ${channel}, and an upgrade changes the channel only together with the revision.`;
 }
 
-export function formatSnapFileMismatch(member: MemberName): string {
-  return `${member} received a snap file that differs from the other members' file for the same revision. The download will not be used.`;
+export function formatStagedMismatch(member: MemberName, version: string, { hasSnapd }: Packaging): string {
+  return hasSnapd
+    ? `${member} received a snap file that differs from the other members' file for the same revision. The download will not be used.`
+    : `apt on ${member} selected ${version}, which differs from the other members' package. Check their apt sources, or name one version with --to.`;
 }
 
 /** The next step after a refusal whose reason already names the missing prerequisite and the command that fixes it. */
@@ -92,4 +104,10 @@ export function formatFixAndRetryHint(cluster: ClusterName): RichText {
 
 export function formatChannelRelease(channel: string, { version, revision }: ChannelHead): string {
   return `Channel ${channel} currently has LXD ${version} (revision ${revision}).`;
+}
+
+export function formatPackageCheck(version: string, isOlder: boolean): string {
+  return isOlder
+    ? `apt offers ${version}, but a downgrade works only if its database schema is the same. The upgrade command checks that after the download.`
+    : `apt offers ${version}. Do not install it one member at a time, because apt can wait for the others. The upgrade command shows before the approval whether the database schema changes.`;
 }

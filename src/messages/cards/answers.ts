@@ -37,7 +37,6 @@ export const ANSWER_CARD = {
       : `${cluster}: the cluster ${state}, and ${change}`;
   },
   clusterState: (problems: readonly string[]) => `Current state: ${problems.join('. ')}.`,
-  cannotCheck: (cluster: string) => `Cannot check a version change of ${cluster}`,
   whenHealthy: () => 'When the cluster is healthy: ',
   targetExtensions: () => 'Target API extensions',
   targetSchema: () => 'Target database schema',

@@ -1,20 +1,20 @@
-/** Text of the cards shown while the snap for an upgrade is staged, and of the upgrade dry run. */
+/** Text of the cards shown while an upgrade is staged, and of the upgrade dry run. */
 
 export const STAGING_CARD = {
   title: (cluster: string, target: string, ready: number, all: number) =>
     `${cluster}: staging ${target}, ${ready} of ${all} members done`,
   downloaded: (doneMb: number, totalMb: number) => `${doneMb} of about ${totalMb} MB downloaded`,
-  harmless: () => 'Staging downloads the snap to each member. It does not affect the running LXD.',
+  harmless: () => 'Staging downloads the new version to each member. It does not affect the running daemons.',
   ready: (cluster: string, target: string, members: string) =>
     `${cluster}: ${target} is staged on ${members}. The next card shows the plan.`,
-  interrupted: (cluster: string) => `${cluster}: the snap download was interrupted. The running LXD was not changed.`,
+  interrupted: (cluster: string) => `${cluster}: the download was interrupted. Nothing was installed.`,
   already: (cluster: string) => `An upgrade of ${cluster} is already being staged. Its card shows the progress.`,
   none: (cluster: string) => `No upgrade of ${cluster} is being staged.`,
   several: (clusters: string) =>
     `An upgrade is being staged on ${clusters}, and another operation is also in progress.`,
-  aborting: (cluster: string) => `${cluster}: stopping the snap download.`,
+  aborting: (cluster: string) => `${cluster}: stopping the download.`,
   aborted: (cluster: string, by: string) =>
-    `${cluster}: the snap download was aborted by ${by}. LXD was not changed, and the downloaded files are being removed.`,
+    `${cluster}: the download was aborted by ${by}. Nothing was installed, and the downloaded files are being removed.`,
 } as const;
 
 export const PREVIEW_CARD = {
@@ -27,6 +27,8 @@ export const PREVIEW_CARD = {
   afterStaging: () => 'determined after the download, from the version in the snap',
   tracking: (channel: string | null, hold: boolean) =>
     `${channel === null ? 'unchanged' : `switches to ${channel}`}${hold ? '; refreshes will be held because this is not the latest revision in the channel' : ''}`,
+  uncheckedPackages: () =>
+    "Nothing was downloaded or changed. The version is from apt's package lists, which the upgrade updates first. The database schema is checked after the download.",
   unchecked: () =>
     'Nothing was downloaded or changed. Schema, API extensions, ZFS tools, kernel and base snap are checked after the download.',
 } as const;

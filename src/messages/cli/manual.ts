@@ -32,7 +32,7 @@ export const MANUAL = {
       '--name': 'The name of the cluster in Lockstep. Default: lxd.',
       '--access': 'The access mode. Default: read-only.',
       '--allow':
-        'The step groups that restricted access allows, separated by commas, or "all". Default: all except instances, reboot and disaster.',
+        'The step groups that restricted access allows, separated by commas, or "all". Default: all except instances, packages, reboot and disaster.',
       '--user': "Lockstep's account on the members. Default: lockstep-member.",
       '--from': 'The addresses or networks from which the key may log in, separated by commas.',
       '--jump': 'Jump hosts, as for ssh -J.',
@@ -171,7 +171,7 @@ export const MANUAL = {
     options: {
       '--access': "The access mode. Default: the cluster's ssh.access.",
       '--allow':
-        'The step groups that restricted access allows, separated by commas, or "all". Default: all except instances, reboot and disaster. A member keeps its current groups unless --allow or --access is given.',
+        'The step groups that restricted access allows, separated by commas, or "all". Default: all except instances, packages, reboot and disaster. A member keeps its current groups unless --allow or --access is given.',
       '--user': "Lockstep's account on the member. Default: the cluster's ssh.user.",
       '--from': 'The addresses or networks from which the key may log in, separated by commas, or "any".',
       '--public-key': 'Authorize exactly the keys in this file and revoke all others. Default: add the configured key.',

@@ -19,6 +19,13 @@ export const PACKAGE_FINDING_MESSAGES: FindingMessages<
   }),
   'package-upgrade-unfinished': ({ members, says: { newer, version, isBlocking, unconfigured } }, pkg) => {
     const [ahead, behind] = [listTruncated(newer), listTruncated(members)];
+    if (newer.length === 0) {
+      return {
+        title: `The ${pkg.product} package is only half configured on ${behind}`,
+        cause:
+          'apt is still running there, or it was interrupted. Until it has finished, no other package can be installed.',
+      };
+    }
     return {
       title: `The upgrade of ${pkg.product}${version === null ? '' : ` to ${version}`} has reached ${ahead}, but not ${behind}`,
       cause: joinSentences(

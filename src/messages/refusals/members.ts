@@ -19,16 +19,12 @@ export const MEMBER_REFUSALS: RefusalMessages<keyof MemberRefusals> = {
   'no-lxd': ({ members }, pkg) => `${pkg.product} is not installed on ${listAll(members)}.`,
   'not-the-snap': ({ members }) =>
     `LXD on ${listAll(members)} is not installed from the snap or from Debian's package, whose units and paths Lockstep knows.`,
-  'packaging-lacks': ({ trait, packages }, pkg) => {
+  'packaging-lacks': ({ trait }, pkg) => {
     if (trait === 'comparesExtensionCount')
       return `${pkg.product} compares only schema versions when it starts, so there are no API extension counts to correct.`;
     if (trait === 'crashLoops')
       return `This strategy relies on systemd retrying a failed start, which it does not do for ${formatPackaging(pkg)}.`;
-    return (
-      `This cluster runs ${formatPackaging(pkg)}, whose version Lockstep leaves to apt. To upgrade, save a dump on one member (${formatDumpCommand(pkg)}), ` +
-      `and then run this on all members at the same time, because apt can wait for the last one: ${formatAptCommand({ version: null, packages }, pkg)}. ` +
-      'Instances keep running. Do not hold the package, which would also hold back its security updates.'
-    );
+    return `This cluster runs ${formatPackaging(pkg)}, whose version apt manages. To change it, use the upgrade command. Do not hold the package, which would also hold back its security updates.`;
   },
   'no-cluster': ({ members }, pkg) => `${pkg.product} on ${listAll(members)} is not part of a cluster.`,
   unread: ({ members, why }) =>

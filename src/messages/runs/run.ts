@@ -383,8 +383,8 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
     ].join(' '),
   'store-closed': ({ members }) =>
     `Snap store access stays blocked on ${members.join(', ')} for 30 min, so that LXD does not refresh itself.`,
-  'upgrade-left': ({ members }) =>
-    `The upgrade preparation could not be reverted on ${members.join(', ')}. Snap store access is unblocked automatically within 30 min. To unblock it now, run "${formatSnapCommand({ of: 'unblock-store' })}".`,
+  'upgrade-left': ({ members }, pkg) =>
+    `The upgrade preparation could not be reverted on ${members.join(', ')}. ${pkg.hasSnapd ? `Snap store access is unblocked automatically within 30 min. To unblock it now, run "${formatSnapCommand({ of: 'unblock-store' })}".` : 'Lockstep tries again later. Until then, the packages may still be installed there.'}`,
 
   'only-file-gone': () => 'The patch file was removed from all members. Nothing else was changed.',
   verified: formatVerified,
@@ -416,20 +416,21 @@ function formatReplanCommand({ cluster, strategy, request }: RunEventFields['dra
   return `${strategy === 'upgrade' ? 'upgrade' : 'recover'} ${cluster}`;
 }
 
-function formatPartialUpgrade({
-  cluster,
-  have,
-  lack,
-  revision,
-  to,
-  hasEnded,
-}: RunEventFields['upgrade-split']): RichText {
-  const split = `The new LXD is installed on ${have.join(', ')} but not on ${lack.join(', ')}.`;
+function formatPartialUpgrade(event: RunEventFields['upgrade-split'], pkg: Packaging): RichText {
+  const { cluster, have, lack, revision, to, hasEnded } = event;
+  const split = `The new ${pkg.product} is installed on ${have.join(', ')} but not on ${lack.join(', ')}.`;
+  const finish = lxdCommand(`upgrade ${cluster}${typeof to === 'string' ? ` --to ${to}` : ''}`);
   const back = lxdCommand(`upgrade ${cluster} --to ${revision ?? 'REVISION'}`);
-  const limit = 'Decide within 30 min, or LXD may refresh itself.';
+  if (!pkg.hasSnapd) {
+    const choice =
+      revision === null ? '' : richText` To roll back${hasEnded === true ? '' : ', abort and run'}: ${back}`;
+    return hasEnded === true
+      ? richText`${split} Finish with ${finish}.${choice}`
+      : richText`${split} Retry to upgrade the rest, which may otherwise upgrade themselves 30 min after the start.${choice}`;
+  }
   return hasEnded === true
-    ? richText`${split} Within 30 min, finish with ${lxdCommand(`upgrade ${cluster}${typeof to === 'string' ? ` --to ${to}` : ''}`)} or roll back with ${back}, or LXD may refresh itself.`
-    : richText`${split} Retry to upgrade the rest, or abort this run and roll back with ${back}. ${limit}`;
+    ? richText`${split} Within 30 min, finish with ${finish} or roll back with ${back}, or LXD may refresh itself.`
+    : richText`${split} Retry to upgrade the rest, or abort this run and roll back with ${back}. Decide within 30 min, or LXD may refresh itself.`;
 }
 
 function formatRequiredApprovals(needs: number | 'glass'): string {

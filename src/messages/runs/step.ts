@@ -145,6 +145,6 @@ export function listsLeftovers(note: StepNote | null): boolean {
 }
 
 /** A result value has no spaces and a limited length, so a step splits an error in two and writes `~` for a space. */
-function formatMemberError({ error, 'error-2': rest = '' }: ScriptAnswer['values']): string {
+export function formatMemberError({ error, 'error-2': rest = '' }: ScriptAnswer['values']): string {
   return error === undefined || error === '' ? '' : `: “${`${error}${rest}`.replaceAll('~', ' ').trim()}”`;
 }

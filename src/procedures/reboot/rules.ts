@@ -221,10 +221,10 @@ function buildHostStages(context: PlannerContext, host: ReachedMember): readonly
       members,
       paramsFor: () => ({
         kind: 'await-online',
+        ...(!context.pkg.hasSnapd && { isPackage: true }),
         run,
         revision,
         waitS,
-        ...(!context.pkg.hasSnapd && { isPackage: true }),
       }),
     },
     ...buildAfterRebootStages(host, run, facts),

@@ -11,7 +11,7 @@ import type {
 import { listAll, inflect } from '../../text/grammar.ts';
 import { formatUnknownCode } from '../../text/unknown-code.ts';
 import type { ExcludedMember } from '../../domain/plan/effects.ts';
-import type { Plan } from '../../domain/plan/plan.ts';
+import { findPreviousRevision, type Plan } from '../../domain/plan/plan.ts';
 import { buildRefreshCommand } from '../../text/shell-commands.ts';
 import type { EffectsText } from '../procedure.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
@@ -19,6 +19,8 @@ import { getPackaging } from '../../domain/observation/packaging.ts';
 /** Downtime estimates for a cluster that has no comparable upgrade on record. */
 export const USUAL_DOWNTIME = '20 to 60 s';
 export const PATCHED_DOWNTIME = '1 to 2 min';
+
+export const NO_PREVIOUS_PACKAGE = 'None, because apt does not offer the previous version.';
 
 const LAST_RESTART = `Each upgraded member is unavailable until the last member is upgraded. While the last member restarts, the whole API is unavailable for ${USUAL_DOWNTIME}.`;
 
@@ -33,16 +35,17 @@ const DOWNTIME: Readonly<Record<DowntimeCause, string>> = {
 /** Plans from older Lockstep versions store finished text, which is returned unchanged. */
 export function formatStoredEffects(plan: Plan): EffectsText {
   const { outage, instances, irreversible, rollback } = plan;
+  const { product } = getPackaging(plan);
   return {
-    outage: typeof outage === 'string' ? outage : formatPlanDowntime(outage),
-    instances: typeof instances === 'string' ? instances : formatPlanInstances(instances),
+    outage: typeof outage === 'string' ? outage : formatPlanDowntime(outage, product),
+    instances: typeof instances === 'string' ? instances : formatPlanInstances(instances, product),
     irreversible: irreversible.map((one) => (typeof one === 'string' ? one : formatIrreversible(plan, one))),
     rollback: typeof rollback === 'string' ? rollback : formatRollback(plan, rollback),
     warnings: [],
   };
 }
 
-function formatPlanDowntime(outage: DowntimeParams): string {
+function formatPlanDowntime(outage: DowntimeParams, product: string): string {
   switch (outage.code) {
     case 'none':
       return 'No service is stopped or started. Only the patch file of the earlier run is removed.';
@@ -66,7 +69,7 @@ function formatPlanDowntime(outage: DowntimeParams): string {
       const { members, to } = outage;
       const batches = outage.order?.map(listAll).join(', then ') ?? 'one member, then all others at once';
       const downtime = DOWNTIME[outage.downtime ?? 'restart'];
-      return `LXD on ${listAll(members)} is replaced by ${formatTargetBuild(to)}. Order: ${batches}. ${downtime}`;
+      return `${product} on ${listAll(members)} is replaced by ${formatTargetBuild(to)}. Order: ${batches}. ${downtime}`;
     }
     default:
       return formatUnknownCode(outage);
@@ -91,7 +94,7 @@ function formatStaysOnline(members: readonly string[]): string {
   return `${listAll(members)} ${inflect(members.length, 'stays', 'stay')} online`;
 }
 
-function formatPlanInstances(instances: InstanceImpactParams): string {
+function formatPlanInstances(instances: InstanceImpactParams, product: string): string {
   switch (instances.code) {
     case 'none':
       return 'No instances are affected.';
@@ -101,7 +104,7 @@ function formatPlanInstances(instances: InstanceImpactParams): string {
       return `${text} The state of the instances on ${instances.dead} is unknown, and this plan does not handle them.`;
     }
     case 'kept':
-      return `Instances keep running while LXD is down: ${formatRunningInstances(instances.running)}`;
+      return `Instances keep running while ${product} is down: ${formatRunningInstances(instances.running)}`;
     case 'shut-down': {
       const { stopped, on } = instances;
       return `${stopped} ${inflect(stopped, 'instance', 'instances')} on ${listAll(on)} will be shut down. Currently: ${formatRunningInstances(instances.running)}`;
@@ -148,7 +151,8 @@ function formatFollowUp(member: string, followUp: FollowUpParams): string {
   }
 }
 
-function formatIrreversible({ givenUp }: Plan, effect: IrreversibleParams): string {
+function formatIrreversible(plan: Plan, effect: IrreversibleParams): string {
+  const [{ givenUp }, { product }] = [plan, getPackaging(plan)];
   switch (effect.code) {
     case 'rows':
       return `The recorded API extension count of ${listAll(effect.rows)} changes from ${effect.from.join(' and ')} to ${effect.to}. Restoring the old count would block the cluster again.`;
@@ -163,17 +167,17 @@ function formatIrreversible({ givenUp }: Plan, effect: IrreversibleParams): stri
     case 'follow-up':
       return givenUp === undefined ? '' : formatExcludedFollowUp(givenUp);
     case 'data':
-      return `Downgrading to ${formatTargetBuild(effect.to)} does not undo the data changes that the newer LXD made during its upgrade.`;
+      return `Downgrading to ${formatTargetBuild(effect.to)} does not undo the data changes that the newer ${product} made during its upgrade.`;
     case 'schema':
-      return `The cluster database is migrated to schema version ${effect.schema}, which older LXD versions cannot use.`;
+      return `The cluster database is migrated to schema version ${effect.schema}, which older ${product} versions cannot use.`;
     case 'healing-removed':
       return 'The new LXD has no automatic healing: instances of an offline member no longer fail over. cluster.healing_threshold is turned off before the upgrade and is not restored.';
     case 'nvidia-removed':
       return `The new LXD does not support nvidia.runtime, which ${effect.uses === null ? 'may be set on instances or profiles' : `is set on ${effect.uses} of the instances and profiles`}.`;
     case 'extensions-removed':
-      return `The new LXD lacks these API extensions: ${listAll(effect.names)}.`;
+      return `The new ${product} lacks these API extensions: ${listAll(effect.names)}.`;
     case 'local-schema':
-      return `Each member's local database is migrated to schema version ${effect.schema} when the new LXD first starts. After that, the member cannot return to the previous LXD.`;
+      return `Each member's local database is migrated to schema version ${effect.schema} when the new ${product} first starts. After that, the member cannot return to the previous ${product}.`;
     default:
       return formatUnknownCode(effect);
   }
@@ -203,8 +207,12 @@ function formatRollback(plan: Plan, rollback: RollbackParams): string {
     }
     case 'old-file': {
       const until = rollback.isSchemaRaised ? ', but only until the last member is upgraded' : '';
-      const before = rollback.before.find(({ revision }) => revision !== null)?.revision ?? 'REVISION';
-      return `Every member keeps the previous snap and can roll back to it${until}: /lxd upgrade ${cluster} --to ${before}`;
+      const before = findPreviousRevision(plan);
+      const back = `${until}: /lxd upgrade ${cluster} --to ${before ?? 'REVISION'}`;
+      if (getPackaging(plan).hasSnapd) return `Every member keeps the previous snap and can roll back to it${back}`;
+      return before === null
+        ? NO_PREVIOUS_PACKAGE
+        : `You can roll back as long as apt offers the previous version${back}`;
     }
     default:
       return formatUnknownCode(rollback);

@@ -6,7 +6,7 @@ import { listInstalledSeries, findTrack } from '../../domain/observation/release
 import { findClusterTrack, isOffTrack } from './builds.ts';
 import { guardFindings, guardHealth } from './guard-health.ts';
 import { guardRunning } from './guard-versions.ts';
-import { listStuckMembers, type VersionChange } from './version-change.ts';
+import { getLocalSchema, listStuckMembers, type VersionChange } from './version-change.ts';
 import { refuseMembersIf, refuseIf, type Reason } from './reasons.ts';
 import { inPhase, type PlannerContext } from './planner-context.ts';
 
@@ -61,12 +61,7 @@ export function guardTargetSchema(
   // the member's next start.
   const staying = (context.rows?.rows ?? []).filter(({ id }) => !changing.some(({ member }) => member.row?.id === id));
   const highest = Math.max(database ?? 0, ...staying.map(({ schema }) => schema));
-  const local = Math.max(
-    0,
-    ...context.reached.flatMap(({ facts, revision }) =>
-      facts.binaries.flatMap((one) => (one.revision === revision && one.localSchema !== null ? [one.localSchema] : [])),
-    ),
-  );
+  const local = getLocalSchema(context);
   return [
     ...refuseIf(database === null, 'probe-incomplete', { of: 'schema-unread' }),
     ...refuseIf(highest > target.schema, 'schema-newer', {

@@ -57,13 +57,13 @@ export function formatStepTypeTitle(strategy: RunType, call: StepParams, pkg: Pa
     case 'check-refreshed':
       return 'Check that the refresh finished and no member is online';
     case 'check-staged':
-      return 'Check that snapd can install the staged snap';
+      return pkg.hasSnapd ? 'Check that snapd can install the staged snap' : 'Check that apt can install the packages';
     case 'prepare-upgrade':
-      return 'Prepare the members and block snap store access';
+      return `Prepare the members${pkg.hasSnapd ? ' and block snap store access' : ''}`;
     case 'install-staged':
-      return 'Install the new LXD';
+      return `Install the new ${pkg.product}`;
     case 'check-upgraded':
-      return 'Check the upgraded LXD and its instances';
+      return `Check the upgraded ${pkg.product} and its instances`;
     case 'check-resources':
       return 'Check storage pools and networks';
     case 'set-noout':
@@ -75,7 +75,7 @@ export function formatStepTypeTitle(strategy: RunType, call: StepParams, pkg: Pa
     case 'await-ovn':
       return 'Wait for the OVN databases';
     case 'tidy-upgrade':
-      return 'Unblock snap store access and clean up (after verification)';
+      return `${pkg.hasSnapd ? 'Unblock snap store access and clean' : 'Clean'} up (after verification)`;
     case 'start':
       return 'Start all members together';
     case 'reload':

@@ -50,7 +50,7 @@ export function resolveRequestedTarget(context: PlannerContext, to: string): Tar
     const matching = found.filter(({ revision }) => revision === text);
     return matching.length === 0 ? unknownTarget({ of: 'no-revision-kept' }) : toTargetBuild(context, matching);
   }
-  const [version, track] = [parseReleaseVersion(text), findTrack(context.input.releases, text)];
+  const [version, track] = [parseReleaseVersion(text), findTrack(context.releases, text)];
   if (version === null || track === null) return unknownTarget({ of: 'no-version' });
   const matching = found.filter((build) => matchesRelease(context, build, { version, series: track.series }, text));
   return matching.length === 0 ? unknownTarget({ of: 'nobody-has', version }) : toTargetBuild(context, matching);
@@ -122,7 +122,7 @@ function matchesRelease(
 }
 
 function listMatchingReleases(context: PlannerContext, { extensions, schema }: AvailableBuild): readonly Release[] {
-  return context.input.releases.releases.filter((one) => one.extensions === extensions && one.schema === schema);
+  return context.releases.releases.filter((one) => one.extensions === extensions && one.schema === schema);
 }
 
 export function toTargetBuild(context: PlannerContext, builds: readonly AvailableBuild[]): TargetBuildResult {
@@ -139,8 +139,8 @@ export function toTargetBuild(context: PlannerContext, builds: readonly Availabl
     revisions.set(architecture, revision);
   }
   const version = builds.find((build) => build.version !== null)?.version ?? null;
-  const label = version === null ? null : findTrack(context.input.releases, version);
-  const present = listInstalledSeries(context.input.releases, context.reached);
+  const label = version === null ? null : findTrack(context.releases, version);
+  const present = listInstalledSeries(context.releases, context.reached);
   const same = listMatchingReleases(context, first).filter(({ series }) => present.includes(series));
   const release = label ?? (new Set(same.map((one) => one.series)).size === 1 ? (same[0] ?? null) : null);
   return {

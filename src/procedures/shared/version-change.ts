@@ -3,6 +3,7 @@
  * afterward. A refreshed daemon writes its own row at startup. Without the downgrade fix (canonical/lxd#15314, in LXD
  * 5.21.4 and 6.4), it can do so only if no other row records a newer version.
  */
+import { findInstalledBinary } from '../../domain/diagnosis/facts/installed-binary.ts';
 import type { PatchParams } from '../../domain/enums/step-kinds.ts';
 import type { TargetRefusalParams } from '../../domain/message-params/refusal-params.ts';
 import type { NodeRow } from '../../domain/observation/observation.ts';
@@ -65,7 +66,7 @@ export function buildVersionChange(context: PlannerContext, target: TargetBuild)
     const revision = target.revisions.get(member.architecture ?? '');
     return revision === undefined ? [] : [{ member, revision }];
   });
-  const rowsAhead = listRowsAhead(context, target.extensions);
+  const rowsAhead = context.pkg.comparesExtensionCount ? listRowsAhead(context, target.extensions) : [];
   return {
     target,
     changing,
@@ -75,8 +76,19 @@ export function buildVersionChange(context: PlannerContext, target: TargetBuild)
   };
 }
 
-function hasTargetBuild({ revision, architecture, installed }: ReachedMember, target: TargetBuild): boolean {
-  return target.revisions.get(architecture ?? '') === revision && installed?.extensions === target.extensions;
+/** A package's daemon is restarted when the package is configured, so one that waits for the others is the new one. */
+function hasTargetBuild(
+  { revision, architecture, installed, facts, phase }: ReachedMember,
+  target: TargetBuild,
+): boolean {
+  if (facts.package?.isConfigured === false && phase !== 'waiting') return false;
+  const own = facts.package?.version ?? revision;
+  return target.revisions.get(architecture ?? '') === own && installed?.extensions === target.extensions;
+}
+
+/** Returns the highest schema version of the installed binaries' local databases, or 0 if none is known. */
+export function getLocalSchema({ reached }: PlannerContext): number {
+  return Math.max(0, ...reached.map(({ facts }) => findInstalledBinary(facts)?.localSchema ?? 0));
 }
 
 /**

@@ -2,7 +2,7 @@
 import type { PlanEffects, UpgradeFacts } from '../../domain/plan/effects.ts';
 import type { DowntimeCause, IrreversibleParams, PlanWarningParams } from '../../domain/message-params/plan.ts';
 import { buildCommonWarnings, listRunningInstanceCounts } from '../shared/effects.ts';
-import { listStuckMembers, type VersionChange, includesDowngrade } from '../shared/version-change.ts';
+import { getLocalSchema, includesDowngrade, listStuckMembers, type VersionChange } from '../shared/version-change.ts';
 import type { PlannerContext } from '../shared/planner-context.ts';
 import { planBatches, listVoters } from './order.ts';
 import {
@@ -73,7 +73,9 @@ export function buildUpgradeFacts(context: PlannerContext): UpgradeFacts {
     },
     ...(channel === null ? {} : { channel }),
     hold: needsHold(context),
-    afterwards: predictSnapSettings(context),
+    ...(context.pkg.hasSnapd
+      ? { afterwards: predictSnapSettings(context) }
+      : { packages: Math.max(...context.reached.map((member) => requireStaged(member).apt?.packages ?? 0)) }),
   };
 }
 
@@ -109,7 +111,9 @@ function classifyDowntime(context: PlannerContext, { target, changing, rowFix }:
   if (rowFix === 'patch') return 'patch';
   const staysOnline = context.reached.some(
     ({ phase, installed }) =>
-      phase === 'serving' && installed?.extensions === target.extensions && installed.schema === target.schema,
+      phase === 'serving' &&
+      installed?.schema === target.schema &&
+      (installed.extensions === target.extensions || !context.pkg.comparesExtensionCount),
   );
   if (staysOnline && listVoters(context).length >= 3) return 'none';
   return changing.length === context.reached.length ? 'restart' : 'partial';
@@ -118,12 +122,7 @@ function classifyDowntime(context: PlannerContext, { target, changing, rowFix }:
 function listIrreversibleChanges(context: PlannerContext, change: VersionChange): readonly IrreversibleParams[] {
   const { target, rowsAhead, rowFix } = change;
   const to = { version: target.version, extensions: target.extensions };
-  const local = Math.max(
-    0,
-    ...context.reached.map(
-      ({ facts, revision }) => facts.binaries.find((one) => one.revision === revision)?.localSchema ?? 0,
-    ),
-  );
+  const local = getLocalSchema(context);
   const removedExtensions = includesDowngrade(change) ? [] : listRemovedExtensions(context);
   return [
     ...listRemovedFeatures(context),
@@ -143,8 +142,13 @@ function raisesSchema({ rows }: PlannerContext, { target }: VersionChange): bool
   return target.schema > (rows?.databaseSchema ?? 0);
 }
 
+/** A package's version is listed only if apt can still install it. */
 function listPreviousRevisions({
   changing,
+  target,
 }: VersionChange): readonly { member: ReturnType<typeof memberNames>[number]; revision: string | null }[] {
-  return changing.map(({ member: { member, revision } }) => ({ member, revision }));
+  return changing.map(({ member: { member, revision, version, facts } }) => ({
+    member,
+    revision: facts.staged?.apt?.offersInstalled === true && version !== target.version ? version : revision,
+  }));
 }

@@ -3,6 +3,7 @@
  * changes. Checks that need the staged snap come last, so that users do not wait for a download when the upgrade is
  * already known to be blocked.
  */
+import { findNewestFatal, isSkewFailure } from '../../domain/diagnosis/facts/log-analysis.ts';
 import type { RefusalCode } from '../../domain/enums/refusal-codes.ts';
 import { compareVersions, listLtsSeriesBetween, findTrack } from '../../domain/observation/release.ts';
 import { guardFindings, guardHealth } from '../shared/guard-health.ts';
@@ -13,7 +14,7 @@ import { inPhase, type PlannerContext, type ReachedMember } from '../shared/plan
 import { refuseMembersIf, refuseIf, dedupeReasons, type Reason } from '../shared/reasons.ts';
 import type { VersionChange } from '../shared/version-change.ts';
 import { guardZfs } from './preflight.ts';
-import { isReleaseBroken, resolveStagedChange } from './target.ts';
+import { isReleaseBroken, listUnconfigured, resolveStagedChange } from './target.ts';
 
 /** From this version on, LXD does not start if a storage bucket is on a member's local disk. */
 const FIRST_VERSION_WITHOUT_LOCAL_BUCKETS = '6.8';
@@ -39,7 +40,7 @@ export function findUpgradeBlockers(context: PlannerContext): readonly Reason[] 
   const { change } = result;
   return dedupeReasons([
     ...general,
-    ...(change.changing.length === 0 ? ALREADY_ON_TARGET : []),
+    ...(change.changing.length + listUnconfigured(context).length === 0 ? ALREADY_ON_TARGET : []),
     ...guardStaged(context),
     ...guardZfs(context),
     ...guardSnapd(context, change),
@@ -75,16 +76,20 @@ function isFailedUpgradeRollback(context: PlannerContext): boolean {
 function findGeneralBlockers(context: PlannerContext): readonly Reason[] {
   const down = inPhase(context, 'stopped', 'crash-looping');
   const isExpected = isFailedUpgradeRollback(context);
+  const isAptUnfinished = context.input.diagnosis.findings.some(({ kind }) => kind === 'package-upgrade-unfinished');
   const reasons = [
     ...guardMembers(context),
     ...refuseMembersIf(down, () => true, 'recover-first', 'not-up'),
     ...guardLatentSkew(context),
     ...guardCounts(context),
-    ...guardRunning(context),
+    ...(isAptUnfinished ? [] : guardRunning(context)),
     ...guardHealth(context),
-    ...guardFindings(context, ['mixed-binaries', 'same-count-different-version']),
+    ...guardFindings(context, ['mixed-binaries', 'same-count-different-version', 'package-upgrade-unfinished']),
   ];
-  if (isReleaseBroken(context)) return reasons.filter((reason) => !followsFromBrokenRelease(reason));
+  // An older member that has restarted during an unfinished apt upgrade comes back with the new version.
+  const areBehind =
+    isAptUnfinished && down.length > 0 && down.every(({ facts }) => isSkewFailure(findNewestFatal(facts)));
+  if (isReleaseBroken(context) || areBehind) return reasons.filter((reason) => !followsFromBrokenRelease(reason));
   return reasons.filter(({ code }) => !isExpected || !IGNORED_FOR_ROLLBACK.has(code));
 }
 
@@ -131,7 +136,7 @@ function guardBuckets(context: PlannerContext, { target }: VersionChange): reado
   const { reached } = context;
   const version = target.version ?? '';
   const buckets = Math.max(0, ...reached.map(({ facts }) => facts.staged?.localBuckets ?? 0));
-  const refuses = rejectsLocalBuckets(version);
+  const refuses = context.pkg.hasSnapd && rejectsLocalBuckets(version);
   // A cluster that is down cannot list its buckets, and is no worse off with another release that rejects them.
   const isNoWorse = isReleaseBroken(context) && reached.every((member) => rejectsLocalBuckets(member.version ?? ''));
   if (refuses && !isNoWorse && reached.every(({ facts }) => (facts.staged?.localBuckets ?? null) === null)) {
@@ -145,7 +150,7 @@ function guardBuckets(context: PlannerContext, { target }: VersionChange): reado
  * Lockstep's table of LXD releases are not checked.
  */
 function guardTracks(context: PlannerContext, { target, changing }: VersionChange): readonly Reason[] {
-  const { releases } = context.input;
+  const { releases } = context;
   const highest = context.reached.toSorted(
     (a, b) => (b.installed?.extensions ?? 0) - (a.installed?.extensions ?? 0),
   )[0];

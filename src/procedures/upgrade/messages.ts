@@ -5,38 +5,43 @@ import type { RefusalMessages } from '../../text/refusal-messages.ts';
 import type { IrreversibleParams, PlanWarningParams } from '../../domain/message-params/plan.ts';
 import type { ClientSession } from '../../domain/observation/snap-updates.ts';
 import type { UpgradeFacts } from '../../domain/plan/effects.ts';
-import { isDowngrade, type Plan } from '../../domain/plan/plan.ts';
+import { findPreviousRevision, isDowngrade, type Plan } from '../../domain/plan/plan.ts';
 import { expectedDowntime } from '../../domain/run/downtime.ts';
 import { groupBy } from '../shared/builds.ts';
-import { PATCHED_DOWNTIME, USUAL_DOWNTIME, formatStoredEffects } from '../shared/effect-messages.ts';
+import {
+  formatStoredEffects,
+  NO_PREVIOUS_PACKAGE,
+  PATCHED_DOWNTIME,
+  USUAL_DOWNTIME,
+} from '../shared/effect-messages.ts';
 import { formatDowntime } from '../../text/time.ts';
 import { MAX_IRREVERSIBLE_LENGTH, formatInstanceImpact } from '../shared/messages.ts';
 import type { ProcedureMessages } from '../procedure.ts';
-import { getPackaging } from '../../domain/observation/packaging.ts';
+import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
 import { formatSnapCommand } from '../../text/shell-commands.ts';
 
 export const UPGRADE_MESSAGES: ProcedureMessages<'upgrade'> = {
-  summary: 'move all members to another LXD version together',
+  summary: 'move all members to another version together',
   refusalTitle: (cluster) => formatUpgradeRefusalTitle(cluster, 'upgrade'),
   noun: (_operation, _pkg, plan) => getDirection(plan),
-  subject: (plan) => `${getDirection(plan)} to LXD ${shortVersion(requireUpgrade(plan).version)}`,
+  subject: (plan) => `${getDirection(plan)} to ${formatTarget(plan)}`,
   progress: (_operation, _pkg, plan) => (isDowngrade(plan) ? 'downgrading' : 'upgrading'),
-  success: (_, plan) => `${getDirection(plan)}d to LXD ${shortVersion(requireUpgrade(plan).version)}`,
+  success: (_, plan) => `${getDirection(plan)}d to ${formatTarget(plan)}`,
   describe(plan, _, { sessions, lastGapMs } = { sessions: [], lastGapMs: null }) {
     const pkg = getPackaging(plan);
     const upgrade = requireUpgrade(plan);
     const irreversible = plan.irreversible.flatMap((one) =>
-      typeof one === 'string' ? [truncateSentences(one, MAX_IRREVERSIBLE_LENGTH)] : summarizeIrreversible(one),
+      typeof one === 'string' ? [truncateSentences(one, MAX_IRREVERSIBLE_LENGTH)] : summarizeIrreversible(one, pkg),
     );
     return {
-      action: formatVersionChange(upgrade),
+      action: formatVersionChange(upgrade, pkg),
       channel: formatChannelSettings(upgrade),
       irreversible: irreversible.join('; '),
       warnings: [plan.warnings.flatMap((one) => (typeof one === 'string' ? [] : summarizeWarning(one))).join('; ')],
       downtime: formatUpgradeDowntime(plan, lastGapMs),
       instances: formatInstanceImpact(plan, pkg),
       sessions: formatSessions(sessions),
-      rollback: formatUpgradeRollback(upgrade),
+      rollback: formatUpgradeRollback(plan),
     };
   },
   formatEffects: formatStoredEffects,
@@ -58,9 +63,9 @@ function requireUpgrade({ upgrade }: Plan): UpgradeFacts {
 }
 
 export const UPGRADE_REFUSALS: RefusalMessages<keyof UpgradeRefusals> = {
-  'not-staged': ({ members }) => `The new LXD version is not staged on ${listAll(members)} yet.`,
+  'not-staged': ({ members }, pkg) => `The new ${pkg.product} version is not staged on ${listAll(members)} yet.`,
   'staged-differs': ({ members }) =>
-    `The staged snap files on ${listAll(members)} differ. Members with the same architecture must have the same file.`,
+    `The staged files on ${listAll(members)} differ. Members with the same architecture must have the same file.`,
   'base-missing': ({ members, base }) =>
     `The new LXD version requires ${base}, which is not installed on ${listAll(members)}. Run ${formatSnapCommand({ of: 'install-base', base })} there.`,
   'snapd-too-old': ({ members, wanted }) =>
@@ -73,8 +78,8 @@ export const UPGRADE_REFUSALS: RefusalMessages<keyof UpgradeRefusals> = {
     `The new snap has no tools for the ZFS module on ${listAll(members)}, and Lockstep could not determine whether the cluster has a ZFS pool.`,
   'certificate-expired': ({ members }) =>
     `The cluster certificate on ${listAll(members)} has expired. After a restart, the members could not connect to each other.`,
-  'not-up': ({ members }) =>
-    `LXD on ${listAll(members)} is neither online nor waiting for the other members. An upgrade requires a running cluster.`,
+  'not-up': ({ members }, pkg) =>
+    `${pkg.product} on ${listAll(members)} is neither online nor waiting for the other members. An upgrade requires a running cluster.`,
   'tracks-skipped': ({ from, to, between }) =>
     `An upgrade from ${from} to ${to} must go through ${listAll(between)}, because LXD is upgraded one track at a time.`,
   'cannot-go-lower': ({ from, to }) =>
@@ -110,14 +115,14 @@ function formatChannelSettings({ afterwards, channel }: UpgradeFacts): string {
 }
 
 /** Returns the short form of an irreversible effect. The Details view has the full sentence. */
-function summarizeIrreversible(irreversible: IrreversibleParams): readonly string[] {
+function summarizeIrreversible(irreversible: IrreversibleParams, { product }: Packaging): readonly string[] {
   if (irreversible.code === 'healing-removed') return ['automatic healing is removed'];
   if (irreversible.code === 'nvidia-removed') return ['nvidia.runtime is removed'];
-  if (irreversible.code === 'data') return ['data changes made by the newer LXD remain'];
+  if (irreversible.code === 'data') return [`data changes made by the newer ${product} remain`];
   if (irreversible.code === 'schema')
     return [`the cluster database moves to schema ${irreversible.schema}, which prevents a downgrade`];
   if (irreversible.code === 'local-schema')
-    return [`each member's local database moves to schema ${irreversible.schema} when the new LXD first starts`];
+    return [`each member's local database moves to schema ${irreversible.schema} when the new ${product} first starts`];
   return irreversible.code === 'extensions-removed'
     ? [`${plural(irreversible.names.length, 'API extension')} removed`]
     : [];
@@ -132,7 +137,13 @@ function summarizeWarning(warning: PlanWarningParams): readonly string[] {
 }
 
 /** Formats the version change, such as `Change LXD from 5.21.2 to 5.21.3 (revision 32455).` */
-function formatVersionChange({ from, version, builds }: UpgradeFacts): string {
+function formatVersionChange({ from, version, builds, packages, schema }: UpgradeFacts, pkg: Packaging): string {
+  if (packages !== undefined) {
+    const older = from.filter((one) => one !== version).join(', ');
+    const change = older === '' ? `Finish installing ${pkg.product}` : `Change ${pkg.product} from ${older} to`;
+    const migration = schema.after > schema.before ? 'changes, so a dump is saved first' : 'does not change';
+    return `${change} ${version} with apt (${plural(packages, 'package')}). The database schema ${migration}.`;
+  }
   const [old, now] = [[...new Set(from.map(shortVersion))], shortVersion(version)];
   const names = old.includes(now) ? `${from.join(', ')} to ${version}` : `${old.join(', ')} to ${now}`;
   return `Change LXD from ${names} (revision ${builds.map(({ revision }) => revision).join(' and ')}).`;
@@ -150,8 +161,15 @@ function formatSessions(sessions: readonly ClientSession[]): string {
   return `${shown.join(', ')}${more === 0 ? '' : ` and ${more} more`}`;
 }
 
-function formatUpgradeRollback({ schema }: UpgradeFacts): string {
-  return schema.after > schema.before
-    ? 'Possible only until the last member is upgraded.'
-    : 'Each member keeps the previous snap.';
+function formatUpgradeRollback(plan: Plan): string {
+  const { schema, packages } = requireUpgrade(plan);
+  if (packages !== undefined && findPreviousRevision(plan) === null) return NO_PREVIOUS_PACKAGE;
+  if (schema.after > schema.before) return 'Possible only until the last member is upgraded.';
+  return packages === undefined ? 'Each member keeps the previous snap.' : 'apt still offers the previous version.';
+}
+
+/** Updates of a package often differ only after the hyphen. */
+function formatTarget(plan: Plan): string {
+  const [{ version }, pkg] = [requireUpgrade(plan), getPackaging(plan)];
+  return `${pkg.product} ${pkg.hasSnapd ? shortVersion(version) : version}`;
 }

@@ -6,7 +6,7 @@ import { findHealingThreshold } from '../shared/healing.ts';
 import type { Reason } from '../shared/reasons.ts';
 import type { PlannerContext, ReachedMember } from '../shared/planner-context.ts';
 import type { VersionChange } from '../shared/version-change.ts';
-import { isReleaseBroken, requireStaged } from './target.ts';
+import { findStagedBinary, isReleaseBroken, requireStaged } from './target.ts';
 import { memberNames } from '../../domain/common/ids.ts';
 
 /**
@@ -62,8 +62,7 @@ export function buildHostWarnings({ reached }: PlannerContext): readonly PlanWar
  */
 export function listRemovedExtensions({ reached }: PlannerContext): readonly string[] {
   const removed = reached.flatMap((member) => {
-    const { revision } = requireStaged(member);
-    const staged = new Set(member.facts.binaries.find((one) => one.revision === revision)?.names ?? []);
+    const staged = new Set(findStagedBinary(member.facts)?.names ?? []);
     return staged.size === 0 ? [] : (member.installed?.names ?? []).filter((name) => !staged.has(name));
   });
   return [...new Set(removed)];

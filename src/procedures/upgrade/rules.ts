@@ -10,7 +10,6 @@ import { withHealingDisabled } from '../shared/healing.ts';
 
 export const upgrade: ProcedureRules<'upgrade'> = {
   ...STRATEGY_DEFAULTS,
-  requires: () => ['hasSnapd'],
   findBlockers: findUpgradeBlockers,
   acceptsTarget: true,
   stages: buildUpgradeStages,

@@ -1,12 +1,13 @@
 /** The stages of an upgrade: prepare all members first, then install the new snap batch by batch. */
+import { isOnline } from '../../domain/cluster/liveness.ts';
 import { buildBackupStage, getPlanRunId, type StageDraft } from '../shared/stage-drafts.ts';
 import { withHealingDisabled } from '../shared/healing.ts';
 import { listStuckMembers, type VersionChange } from '../shared/version-change.ts';
 import { buildRowFixStages } from '../shared/version-change-stages.ts';
-import type { PlannerContext, ReachedMember } from '../shared/planner-context.ts';
+import { type PlannerContext, type ReachedMember, selectApprovedOrFirst } from '../shared/planner-context.ts';
 import { type UpgradeBatch, planBatches } from './order.ts';
 import { leavesHealingOn, losesHealing } from './preflight.ts';
-import { requireStaged, requireStagedChange, listMembersToHold } from './target.ts';
+import { listMembersToHold, listUnconfigured, requireStaged, requireStagedChange } from './target.ts';
 
 /**
  * Timeout for open `lxc` sessions to end, in seconds. A command such as `lxc list` finishes quickly, but a shell in an
@@ -30,8 +31,16 @@ export function buildUpgradeStages(context: PlannerContext): readonly StageDraft
   const change = requireStagedChange(context);
   const run = getPlanRunId(context);
   const { channel } = context.input;
+  const dumper = selectApprovedOrFirst(
+    context,
+    'dump-database',
+    context.pkg.hasSnapd ? [] : context.reached.filter(isOnline),
+  );
+  // Their apt may still be waiting for the other members, so it can only be finished after those.
+  const unfinished = listUnconfigured(context).filter((one) => !change.changing.some(({ member }) => member === one));
   const drafts = withHealingDisabled(context, [
     buildBackupStage(context, run, false),
+    { members: dumper === null ? [] : [dumper], paramsFor: () => ({ kind: 'dump-database', run }) },
     {
       members: listStuckMembers(change.changing),
       paramsFor: (member) => ({
@@ -53,6 +62,7 @@ export function buildUpgradeStages(context: PlannerContext): readonly StageDraft
     { members: listMembersToHold(context), paramsFor: () => ({ kind: 'hold-refreshes' }) },
     ...buildBatchStages(planBatches(context, change), change),
     ...buildRowFixStages(context, change, run, { kind: 'await-ready', waitS: UPGRADE_READY_TIMEOUT_S, timed: true }),
+    buildInstallStage(unfinished, change),
     {
       members: context.reached,
       paramsFor: ({ member }) => ({ kind: 'check-resources', member, waitS: RESOURCES_TIMEOUT_S }),

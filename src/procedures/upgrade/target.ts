@@ -3,6 +3,7 @@
  * read on the member.
  */
 import type { MemberName } from '../../domain/common/ids.ts';
+import type { BinaryFacts } from '../../domain/observation/observation.ts';
 import { buildVersionChange, type VersionChange, includesDowngrade } from '../shared/version-change.ts';
 import { toTargetBuild, type AvailableBuild } from '../shared/target-build.ts';
 import { groupBy } from '../shared/builds.ts';
@@ -62,12 +63,17 @@ export function requireStaged({ member, facts }: ReachedMember): StagedSnapFacts
  */
 function findStagedBuild({ architecture, facts }: ReachedMember, to: string | null): readonly AvailableBuild[] {
   const staged = facts.staged ?? null;
-  const binary = facts.binaries.find(({ revision }) => revision === staged?.revision);
+  const binary = findStagedBinary(facts);
   if (staged === null || binary === undefined || binary.extensions === null || binary.schema === null) return [];
   if (to !== null && to !== staged.revision && !matchesVersion(staged.version, to)) return [];
   const { revision, version } = staged;
   const { extensions, schema, localSchema } = binary;
   return [{ architecture: architecture ?? '', revision, version, extensions, schema, localSchema }];
+}
+
+/** The probe lists the binary of a staged package as revision 1. */
+export function findStagedBinary({ staged, binaries }: ReachedMember['facts']): BinaryFacts | undefined {
+  return binaries.find(({ revision }) => revision === (staged?.apt === undefined ? staged?.revision : '1'));
 }
 
 /** Matches a version with or without its commit suffix, so `5.21.4` matches `5.21.4-1374f39`. */
@@ -78,4 +84,9 @@ function matchesVersion(version: string, requested: string): boolean {
 /** Whether the cluster is down because the installed release fails to start on every member. */
 export function isReleaseBroken({ input }: PlannerContext): boolean {
   return input.diagnosis.findings.some(({ kind }) => kind === 'release-fails');
+}
+
+/** Lists the members on which apt has not finished. */
+export function listUnconfigured({ reached }: PlannerContext): readonly ReachedMember[] {
+  return reached.filter(({ facts }) => facts.package?.isConfigured === false);
 }

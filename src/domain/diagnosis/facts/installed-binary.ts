@@ -48,7 +48,7 @@ export function getInstalledCount(
 }
 
 /** Returns the binary of the current snap revision, which is the one that the next start will run. */
-function findInstalledBinary(facts: MemberFacts): BinaryFacts | null {
+export function findInstalledBinary(facts: MemberFacts): BinaryFacts | null {
   const revision = facts.snap?.revision ?? null;
   if (revision === null) return facts.binaries[0] ?? null;
   return facts.binaries.find((binary) => binary.revision === revision) ?? null;
@@ -86,6 +86,8 @@ function countFromBinary(facts: MemberFacts): CountCandidate | null {
 /** The daemon's API describes the installed binary only while the daemon is running that binary. */
 function countFromApi(facts: MemberFacts, releases: ReleaseTable): CountCandidate | null {
   if (facts.api === null || facts.api.extensions.length === 0 || runsInstalledBinary(facts) !== true) return null;
+  // apt replaces the binary under the same path, and restarts the daemon only when it configures the package.
+  if (facts.package?.isConfigured === false) return null;
   const extensions = facts.api.extensions.length;
   const release = facts.snap === null ? null : findRelease(releases, facts.snap.version);
   const schema = release !== null && release.extensions === extensions ? release.schema : null;

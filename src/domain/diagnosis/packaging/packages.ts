@@ -60,17 +60,18 @@ export function reportUnfinishedUpgrade(context: DiagnosisContext): Finding {
   const newer = nodes.filter((node) => newest !== undefined && compareBuilds(node, newest) === 0);
   const older = nodes.filter((node) => !newer.includes(node));
   const schemas = new Set(nodes.map(({ installed }) => installed.schema));
+  const unconfigured = nodes.filter(({ facts }) => facts.package?.isConfigured === false);
   return createFinding(
     {
       kind: 'package-upgrade-unfinished',
-      members: memberNames(older),
+      members: memberNames(older.length > 0 ? older : unconfigured),
       says: {
-        newer: memberNames(newer),
+        newer: older.length > 0 ? memberNames(newer) : [],
         version: newest?.version ?? null,
         packages: listInstalledPackages(older),
         isBlocking: context.pkg.comparesExtensionCount || schemas.size > 1,
         dumpOn: schemas.size > 1 ? (memberNames(older.filter(isReady))[0] ?? null) : null,
-        unconfigured: memberNames(nodes.filter(({ facts }) => facts.package?.isConfigured === false)),
+        unconfigured: memberNames(unconfigured),
       },
     },
     {
@@ -81,6 +82,14 @@ export function reportUnfinishedUpgrade(context: DiagnosisContext): Finding {
   );
 }
 
-function compareBuilds({ installed: a }: MeasuredMember, { installed: b }: MeasuredMember): number {
-  return (a.schema ?? 0) - (b.schema ?? 0) || a.extensions - b.extensions;
+/** The order of equal binaries approximates dpkg's, which is exact for updates of one release. */
+function compareBuilds(
+  { installed: a, version }: MeasuredMember,
+  { installed: b, version: other }: MeasuredMember,
+): number {
+  return (
+    (a.schema ?? 0) - (b.schema ?? 0) ||
+    a.extensions - b.extensions ||
+    (version ?? '').localeCompare(other ?? '', 'en', { numeric: true })
+  );
 }

@@ -38,7 +38,8 @@ export function mixedVersionRules(context: DiagnosisContext): readonly Finding[]
   const nodes = listMeasuredMembers(context);
   const waiting = listWaitingForUpgrade(context, nodes);
   const mixed = isMixed(nodes);
-  if (mixed && !context.pkg.hasSnapd) return [reportUnfinishedUpgrade(context)];
+  const isUnconfigured = nodes.some(({ facts }) => facts.package?.isConfigured === false);
+  if ((mixed || isUnconfigured) && !context.pkg.hasSnapd) return [reportUnfinishedUpgrade(context)];
   const findings: Finding[] = [];
   if (mixed && !isUnfinishedUpgrade(nodes, waiting)) findings.push(reportMixedBinaries(context, nodes));
   if (waiting.length > 0 && context.pkg.hasSnapd) findings.push(reportUpgradeWaiting(context, nodes, waiting));

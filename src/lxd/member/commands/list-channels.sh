@@ -1,4 +1,4 @@
-# Lists the revision in each of LXD's channels in the snap store.
+# Lists the revision in each of LXD's channels in the snap store, or the versions in apt's package lists.
 . probe/store.sh
 
 define_list_channels() {
@@ -7,5 +7,6 @@ define_list_channels() {
 }
 
 run_list_channels() {
-  print_store_frame channels snap info lxd
+  is_snap || find_package
+  if is_snap; then print_store_frame channels snap info lxd; else print_store_frame channels apt-cache policy "$PACKAGE"; fi
 }

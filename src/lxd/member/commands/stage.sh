@@ -1,8 +1,10 @@
-# Stages a snap revision for an upgrade, without changing anything that is running. It refuses if the disk space is
-# insufficient or a run is using the staged files. If the revision is already fully staged, only the member's
-# prerequisites are checked again.
+# Stages a snap revision or a package version for an upgrade, without changing anything that is running. It refuses if
+# the disk space is insufficient or a run is using the staged files. If the snap is already fully staged, only the
+# member's prerequisites are checked again.
+. lib/apt-installer.sh
 . lib/snapd.sh
 . lib/staging.sh
+. lib/fetch-packages.sh
 . lib/fetch-snap.sh
 . lib/snap-requirements.sh
 
@@ -15,18 +17,12 @@ STAGING_RESERVE_BYTES=67108864
 
 define_stage() {
   describe snap unlocked-change
-  required revision is_revision; target_revision=$value
+  if is_snap; then required revision is_revision; else optional revision is_revision; fi
+  target_revision=$value
 }
 
 # print_size_or FILE DEFAULT: prints the size of the file in bytes, or the default if it cannot be read.
 print_size_or() { stat -Lc %s "$1" 2>/dev/null || echo "$2"; }
-
-# require_staging_space DIRECTORY BYTES PLACE: refuses unless more than BYTES are free. PLACE names it in the result.
-require_staging_space() {
-  free_blocks=$(stat -f -c '%a %S' "$1") || failed reason=free
-  free_bytes=$((${free_blocks% *} * ${free_blocks#* }))
-  [ "$free_bytes" -gt "$2" ] || refused reason=disk-low "place=$3" "need=$2" "free=$free_bytes"
-}
 
 # Checks the disk space for the snap file, snapd's copy of it and the extracted binary. The sizes are added up if both
 # directories are on the same file system. The estimated size of the snap is saved for staging-progress.
@@ -97,6 +93,7 @@ write_staged_metadata() {
 stage_under_lock() {
   lock_staging_dir
   rm -f "$STAGING_DIR/cancel"
+  is_snap || { remove_staged_packages; stage_packages; }
   was_staged=yes
   if ! is_target_staged; then
     was_staged=no
@@ -113,7 +110,7 @@ run_stage() {
   staged_snap="$STAGING_DIR/lxd_$target_revision.snap"
   staged_assertions="$STAGING_DIR/lxd_$target_revision.assert"
   [ -d "$COMMON_DIR" ] || refused reason=no-lxd
-  command -v unsquashfs >/dev/null || refused reason=no-unsquashfs
+  ! is_snap || command -v unsquashfs >/dev/null || refused reason=no-unsquashfs
   [ ! -L "$STAGING_DIR" ] || foreign reason=link
   mkdir -p "$STAGING_DIR" && chmod 0700 "$STAGING_DIR" || failed reason=folder
   { stage_under_lock; } 9<"$STAGING_DIR"

@@ -99,7 +99,12 @@ is_sha256() {
   [ "${#value}" = 64 ]
 }
 
-# A snap revision. A locally installed snap has a revision such as x1.
+# A snap revision, which is x1 or the like for a locally installed snap, or a package's version with `%` for each `~`.
 is_revision() {
+  if ! is_snap; then
+    case $value in [!0-9]* | *[!A-Za-z0-9.+:%-]*) return 1 ;; esac
+    value=$(printf %s "$value" | tr % '~')
+    return
+  fi
   case ${value#x} in '' | 0* | *[!0-9]* | ??????????*) return 1 ;; esac
 }

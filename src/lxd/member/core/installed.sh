@@ -24,11 +24,13 @@ load_policy() {
     group_name=${group_name%[[:cntrl:]]}
     [ "$directive" = allow ] || continue
     case $comment in '' | [[:cntrl:]] | '#'*) ;; *) continue ;; esac
-    case $group_name in service | instances | database | snap | disaster | reboot) ALLOWED="$ALLOWED$group_name," ;; esac
+    case $group_name in service | instances | database | snap | packages | disaster | reboot) ALLOWED="$ALLOWED$group_name," ;; esac
   done <"$POLICY_FILE"
 }
 
 require_group() {
+  # The steps of an upgrade need their own group where they install Debian packages.
+  is_snap || [ "$GROUP" != snap ] || GROUP=packages
   case $GROUP in
     none) return 0 ;;
     any) [ -z "$ALLOWED" ] || return 0 ;;

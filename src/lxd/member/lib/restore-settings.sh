@@ -1,4 +1,5 @@
 # Restores the settings that prepare-upgrade saved, whether the upgrade finished or not.
+. lib/apt-installer.sh
 . lib/daemon.sh
 . lib/sql.sh
 . lib/snapd.sh
@@ -11,6 +12,7 @@
 # installed. What could not be restored is reported in $is_store_still_blocked, $is_branch_lost and $is_cohort_pending.
 restore_settings() {
   is_store_still_blocked='' is_branch_lost='' is_cohort_pending=''
+  is_snap || { remove_staged_packages; return; }
   load_saved_settings || return 0
   restore_store_access || failed reason=store
   deadline=$(($(date +%s) + $1))

@@ -10,3 +10,10 @@ lock_staging_dir() {
   flock -w 5 9 || waiting reason=staging
   if [ -e "$SAVED_SETTINGS_FILE" ] && [ -e "$LOCK_FILE" ]; then refused reason=in-use; fi
 }
+
+# require_staging_space DIRECTORY BYTES PLACE: refuses unless more than BYTES are free. PLACE names it in the result.
+require_staging_space() {
+  free_blocks=$(stat -f -c '%a %S' "$1") || failed reason=free
+  free_bytes=$((${free_blocks% *} * ${free_blocks#* }))
+  [ "$free_bytes" -gt "$2" ] || refused reason=disk-low "place=$3" "need=$2" "free=$free_bytes"
+}

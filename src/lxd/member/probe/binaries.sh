@@ -1,6 +1,6 @@
 # Lists and measures the lxd binary of each installed revision (the current one first), of the staged revision, and of
 # the running daemon if that is a different file. A binary is identified by the key REVISION:SIZE:MTIME:INODE. One whose
-# key is in $known_binaries is listed but not read again. A package's binary has the revision 0.
+# key is in $known_binaries is listed but not read again. A package's binary has the revision 0, and a staged one 1.
 . lib/upgrade-paths.sh
 . probe/frame.sh
 . probe/processes.sh
@@ -42,9 +42,8 @@ collect_binaries() {
     done
     [ $# -ge 8 ] && break
   done
-  if ! is_snap; then
-    set -- "$DAEMON_BINARY"
-  elif find_staged_binary; then
+  is_snap || set -- "$DAEMON_BINARY"
+  if find_staged_binary; then
     case " $* " in *"/$staged_revision/"*) ;; *) set -- "$@" "$staged_binary" ;; esac
   fi
   [ -e "$PROC/$pid/exe" ] && set -- "$@" "$PROC/$pid/exe"

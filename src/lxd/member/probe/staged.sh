@@ -18,6 +18,7 @@ find_staged_binary() {
   [ -f "$STAGING_DIR/staged" ] || return 1
   IFS= read -r staged_revision <"$STAGING_DIR/staged"
   staged_revision=${staged_revision#revision=}
+  is_snap || staged_revision=1
   case $staged_revision in '' | *[!0-9x]*) return 1 ;; esac
   for staged_binary in "$STAGING_DIR/read/sbin/lxd" "$STAGING_DIR/read/bin/lxd"; do
     [ -f "$staged_binary" ] && return 0

@@ -7,8 +7,7 @@
 define_await_online() {
   describe any read
   required run is_run_id; run_id=$value
-  if is_snap; then required revision is_revision; else required revision true; fi
-  planned_revision=$value
+  required revision is_revision; planned_revision=$value
 }
 
 # Sets $newly_unavailable to the pools and networks that were available before the reboot, each preceded by a comma.
@@ -27,9 +26,9 @@ has_heartbeat_since_start() {
     [ "$row_count" = 1 ]
 }
 
-# A package has its version instead, with `%` for each `~`.
+# A package has its version instead.
 print_current_revision() {
-  is_snap || { find_package; dpkg-query -W -f '${Version}' "$PACKAGE" | tr '~' %; return; }
+  is_snap || { find_package; dpkg-query -W -f '${Version}' "$PACKAGE"; return; }
   current_revision=$(readlink "$SNAP_DIR/current")
   echo "${current_revision##*/}"
 }

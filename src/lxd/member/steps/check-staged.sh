@@ -1,5 +1,6 @@
-# Makes the final check before an upgrade: the staged file is the approved one, and snapd would accept it. The step runs
+# Makes the final check before an upgrade: the staged file is the approved one, and snapd or apt would accept it. It runs
 # on all members before any is changed, because a member that refused later would be left on the old version.
+. lib/apt.sh
 . lib/snap-change.sh
 . lib/upgrade-paths.sh
 
@@ -11,6 +12,7 @@ define_check_staged() {
 }
 
 run_check_staged() {
+  is_snap || check_staged_packages
   staged_snap="$STAGING_DIR/lxd_$target_revision.snap"
   read_snap_state || failed reason=snapd
   is_target_installed && already "revision=$installed_revision"

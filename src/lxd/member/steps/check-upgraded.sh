@@ -1,5 +1,6 @@
 # Verifies that the new LXD stays up and the instances are still running. The step runs before the next member stops,
 # while that member is still online, because quorum then depends on this member's vote.
+. lib/apt.sh
 . lib/snapd.sh
 . lib/saved-settings.sh
 . lib/upgrade-health.sh
@@ -31,7 +32,7 @@ await_stable_daemon() {
 
 run_check_upgraded() {
   await_stable_daemon
-  read_snap_state || failed reason=snapd
+  if is_snap; then read_snap_state || failed reason=snapd; else are_packages_installed; fi
   is_target_installed || failed reason=revision "revision=$installed_revision"
   load_saved_settings || refused reason=not-prepared
   count_running_instances

@@ -1,10 +1,10 @@
-# Saves `lxd sql global .dump` in the run's directory, so that the records which a removal deletes can be looked up.
+# Saves `lxd sql global .dump` in the run's directory, before a removal deletes records or an upgrade migrates them.
 . lib/backup.sh
 . lib/database-dump.sh
 . lib/removal-job.sh
 
 define_dump_database() {
-  describe disaster change
+  describe any change
   required run is_run_id; run_id=$value
 }
 

@@ -2,6 +2,7 @@
 # that waits for the others, snapd's change cannot finish until they are upgraded, so success means that the revision is
 # installed and LXD responds. The revision is never requested if it is already installed, because snapd would reinstall
 # it and restart LXD again.
+. lib/apt-installer.sh
 . lib/snap-change.sh
 . lib/saved-settings.sh
 . lib/store-access.sh
@@ -70,6 +71,7 @@ print_answer_age() {
 }
 
 run_install_staged() {
+  is_snap || install_packages
   read_snap_state || failed reason=snapd
   is_target_installed && is_install_complete && already "revision=$installed_revision"
   load_saved_settings || refused reason=not-prepared
@@ -77,12 +79,7 @@ run_install_staged() {
   was_online=unknown is_start_triggered='' answered_at_ns=''
   if ! is_target_installed; then
     block_store_access || failed reason=store
-    # The number of running instances is recorded once, just before the installation.
-    if [ -z "$saved_instances" ]; then
-      count_running_instances
-      echo "instances=$instance_count" >>"$SAVED_SETTINGS_FILE" || failed reason=write
-    fi
-    if is_ready; then was_online=yes; elif is_not_ready; then was_online=no; fi
+    record_member_state
   fi
   while :; do
     if read_snap_state; then
@@ -104,6 +101,7 @@ run_install_staged() {
 
 # The outcome is unknown while a snapd change is in progress and has not reached the target state.
 check_install_staged() {
+  is_snap || check_packages_installed
   read_snap_state || cannot_tell reason=snapd
   if is_target_installed; then
     is_install_complete && finish_done "revision=$installed_revision"

@@ -1,5 +1,6 @@
 # Prepares a member for an upgrade before any member changes version. It first saves the settings that must be restored
 # later. The saved values are kept if the step runs again, even after another run that did not clean up.
+. lib/apt-installer.sh
 . lib/daemon.sh
 . lib/snapd.sh
 . lib/resources.sh
@@ -19,7 +20,7 @@ is_snap_channel() {
 }
 
 # Replaces the defaults of load_saved_settings with the member's current settings.
-collect_current_settings() {
+collect_snap_settings() {
   read_store_access || failed reason=snapd
   # A block that has Lockstep's timer is left over from an earlier run. Any other block is an operator's.
   if [ "$store_access" = offline ] && [ ! -e "$UNIT_DIR/$STORE_TIMER" ]; then
@@ -34,7 +35,6 @@ collect_current_settings() {
   # An earlier run may not have been able to restore the cohort yet.
   if [ "$tracked_cohort" = no ] && [ -s "$COHORT_FILE" ]; then saved_cohort=$(first_line "$COHORT_FILE"); fi
   has_snap_note held || saved_hold=no
-  if is_ready && find_unavailable_resources "$encoded_member"; then saved_unavailable=$unavailable; fi
 }
 
 write_saved_settings() {
@@ -60,9 +60,13 @@ is_tracking_target_channel() { [ -z "$target_channel" ] || [ "$tracked_channel" 
 run_prepare_upgrade() {
   staged_assertions="$STAGING_DIR/lxd_$target_revision.assert"
   [ -d "$STAGING_DIR" ] || refused reason=not-staged
-  read_snap_state && read_snap_tracking || failed reason=snapd
-  load_saved_settings || collect_current_settings
+  ! is_snap || { read_snap_state && read_snap_tracking; } || failed reason=snapd
+  if ! load_saved_settings; then
+    ! is_snap || collect_snap_settings
+    if is_ready && find_unavailable_resources "$encoded_member"; then saved_unavailable=$unavailable; fi
+  fi
   write_saved_settings || failed reason=write
+  is_snap || { schedule_installer && finish_done; } || failed reason=systemctl
   keep_previous_snap || failed reason=old-file
   if [ -s "$staged_assertions" ]; then
     timeout -k 1 60 snap ack "$staged_assertions" || failed reason=ack
@@ -74,8 +78,9 @@ run_prepare_upgrade() {
   finish_done "store=$saved_store"
 }
 
+# With packages, the step is quick and is simply sent again.
 check_prepare_upgrade() {
-  load_saved_settings || not_done
+  is_snap && load_saved_settings || not_done
   read_store_access && read_snap_tracking || cannot_tell reason=snapd
   [ "$store_access" = offline ] || not_done store=open
   is_tracking_target_channel || not_done "channel=$tracked_channel"

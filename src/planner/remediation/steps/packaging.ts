@@ -3,6 +3,7 @@ import { type MemberName, memberNames } from '../../../domain/common/ids.ts';
 import { buildNextCommand } from '../../../domain/finding/remediation.ts';
 import type { FindingData } from '../../../domain/message-params/finding-params.ts';
 import { buildRequest } from '../../../domain/message-params/operations.ts';
+import { findBlockers } from '../../../procedures/index.ts';
 import { runOn } from '../../../procedures/shared/manual-commands.ts';
 import type { PlannerContext } from '../../../procedures/shared/planner-context.ts';
 import { listTruncated } from '../../../text/grammar.ts';
@@ -36,17 +37,26 @@ export const PACKAGING_STEPS = {
       `Start ${pkg.shutdownUnit} on ${names}`,
       runOn(members, { of: 'start-shutdown-unit' }),
     ),
-  'package-upgrade-unfinished': ({ members, names, product, says: { version, packages, dumpOn, unconfigured } }) => {
+  'package-upgrade-unfinished': ({ members, names, product, says }, context) => {
+    const { version, packages, dumpOn, unconfigured } = says;
     const together = members.length > 1 ? ' at the same time, because apt does not return before the last one' : '';
     const upgrade = `${dumpOn === null ? 'Upgrade' : `Save a database dump on ${dumpOn}, and upgrade`} ${product} on ${names}${together}`;
-    const configure = `If apt is no longer running on ${listTruncated(unconfigured)}, finish its work afterward`;
+    const configure = `If apt is no longer running on ${listTruncated(unconfigured)}, finish its work`;
+    const finish = buildPart(`${configure} afterward`, unconfigured, { of: 'configure-packages' });
+    const request = buildRequest('upgrade');
+    const command = buildNextCommand('upgrade', context.input.cluster.name, version === null ? {} : { to: version });
+    const isPossible = findBlockers(context, request).every(({ code }) => code === 'not-staged');
+    const offer = isPossible ? ({ lockstep: { role: 'performs', command, request } } as const) : {};
+    if (says.newer.length === 0)
+      return { ...draftFix('change-version', members, configure, finish.commands), ...offer };
     return {
       ...draftManual('change-version', members, upgrade),
       commands: [
         ...runOn(dumpOn === null ? [] : [dumpOn], { of: 'dump' }),
         ...runOn(members, { of: 'apt-install', version, packages }),
       ],
-      choices: unconfigured.length === 0 ? [] : [buildPart(configure, unconfigured, { of: 'configure-packages' })],
+      choices: unconfigured.length === 0 ? [] : [finish],
+      ...offer,
     };
   },
   'refresh-in-progress': ({ members, says }, context) => {

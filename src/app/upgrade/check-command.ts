@@ -7,12 +7,13 @@ import type { CheckData } from '../../domain/json-output.ts';
 import { checkVersionChange, type VersionCheckResult } from '../../domain/diagnosis/versions/check-version-change.ts';
 import { findChannelHead, parseChannel } from '../../domain/observation/channel.ts';
 import { parseReleaseVersion } from '../../domain/observation/release.ts';
-import type { ChannelHead } from '../../domain/observation/snap-updates.ts';
-import { formatChannelRelease, formatUpgradeTargetError } from '../../messages/answers/upgrade.ts';
+import { formatChannelRelease, formatPackageCheck, formatUpgradeTargetError } from '../../messages/answers/upgrade.ts';
 import { formatCheckReason } from '../../messages/check-reasons.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import { requireCluster } from '../context/cluster-lookup.ts';
-import { type ClusterInspection, inspectCluster } from './inspect-cluster.ts';
+import { findPackageVersion } from './choose-package.ts';
+import { fetchListedVersions } from './fetch-candidates.ts';
+import { type ClusterInspection, inspectCluster } from '../status/inspect-cluster.ts';
 import { mono, nextCommand, text } from '../../chat/build.ts';
 import { adviceBlocks } from '../../chat/views/status.ts';
 import { assessHealth } from '../../domain/diagnosis/health.ts';
@@ -21,33 +22,19 @@ import { adaptAdvice } from '../../planner/remediation/adapt-advice.ts';
 import { ANSWER_CARD } from '../../messages/cards/answers.ts';
 import { formatOutageHeadline, listMemberStates } from '../../messages/cards/headline.ts';
 import { formatPlainFindingTitle } from '../../messages/findings/index.ts';
-import { findActiveRun } from './active-run.ts';
-import { getPackaging, listInstalledPackages } from '../../domain/observation/packaging.ts';
-import { formatRefusalReason } from '../../messages/refusals/index.ts';
-import { buildClusterRefusal } from '../context/role-checks.ts';
-import { lxdCommand } from '../../domain/common/rich-text.ts';
-import { renderRefusal } from '../context/error-replies.ts';
+import { findActiveRun } from '../status/active-run.ts';
+import { getPackaging } from '../../domain/observation/packaging.ts';
 
 export async function handleCheck(ctx: CommandContext, name: string, to: string): Promise<void> {
   const cluster = requireCluster(ctx.deps, name);
   const inspection = await inspectCluster(ctx, cluster);
   const pkg = getPackaging(inspection.diagnosis);
-  if (!pkg.hasSnapd) {
-    const reason = {
-      code: 'not-a-snap',
-      text: formatRefusalReason(
-        { of: 'packaging-lacks', trait: 'hasSnapd', packages: listInstalledPackages(inspection.observation.members) },
-        pkg,
-      ),
-    } as const;
-    const refusal = buildClusterRefusal(cluster, [reason], lxdCommand(`status ${cluster.name}`));
-    await inspection.answer(renderRefusal(ANSWER_CARD.cannotCheck(cluster.name), refusal));
-    return;
-  }
   const tracking = inspection.observation.members.flatMap(({ facts }) => facts?.snap?.tracking ?? []);
   const channel = parseChannel(to, tracking[0] ?? null);
-  const { result, notes, revision } =
-    channel === null ? await checkVersion(ctx, inspection, to) : await checkChannel(ctx, inspection, channel);
+  const checkSnap = channel === null ? checkVersion : checkChannel;
+  const { result, notes, revision } = pkg.hasSnapd
+    ? await checkSnap(ctx, inspection, channel ?? to)
+    : await checkPackage(ctx, inspection, to.trim());
   const run = await findActiveRun(ctx, cluster);
   const advice = adaptAdvice({ ...inspection, releases: ctx.deps.releases }, run);
   const health = assessHealth(advice);
@@ -116,7 +103,7 @@ async function checkVersion(ctx: CommandContext, inspection: ClusterInspection, 
   const { releases } = ctx.deps;
   const result = checkVersionChange(observation, diagnosis, releases, to);
   if (!result.reasons.some(({ of }) => of === 'unlisted')) return { result, notes: [] };
-  const published = (await fetchChannelHeads(ctx, inspection)).map(({ version }) => version);
+  const published = (await fetchListedVersions(ctx, inspection)).map(({ version }) => version);
   return { result: checkVersionChange(observation, diagnosis, releases, to, published), notes: [] };
 }
 
@@ -127,20 +114,9 @@ async function checkChannel(
   channel: string,
 ): Promise<CheckOutcome> {
   const { observation, diagnosis } = inspection;
-  const heads = channel.split('/').length === 2 ? await fetchChannelHeads(ctx, inspection) : [];
+  const heads = channel.split('/').length === 2 ? await fetchListedVersions(ctx, inspection) : [];
   const head = findChannelHead(heads, channel);
-  if (head === null) {
-    const result: VersionCheckResult = {
-      to: channel,
-      verdict: 'unknown',
-      count: null,
-      schema: null,
-      fixedIn: null,
-      order: [],
-      reasons: [],
-    };
-    return { result, notes: [formatUpgradeTargetError({ of: 'no-channel', channel })] };
-  }
+  if (head === null) return buildOutcome(channel, 'unknown', formatUpgradeTargetError({ of: 'no-channel', channel }));
   const version = parseReleaseVersion(head.version) ?? head.version;
   return {
     result: checkVersionChange(observation, diagnosis, ctx.deps.releases, version, [head.version]),
@@ -149,13 +125,16 @@ async function checkChannel(
   };
 }
 
-/** Returns the current release of each snap channel, as seen by the first reachable member. */
-async function fetchChannelHeads(
-  { deps, detached }: CommandContext,
-  { cluster, diagnosis }: ClusterInspection,
-): Promise<readonly ChannelHead[]> {
-  const reachableName = diagnosis.members.find(({ reachable }) => reachable)?.member;
-  const member = cluster.members.find(({ name }) => name === reachableName);
-  const heads = member === undefined ? [] : await deps.offers?.channels(cluster, member, detached);
-  return heads ?? [];
+/** The schema of a package is known only after its download, so a downgrade cannot be judged here. */
+async function checkPackage(ctx: CommandContext, inspection: ClusterInspection, to: string): Promise<CheckOutcome> {
+  const listed = await fetchListedVersions(ctx, inspection);
+  const revision = findPackageVersion(listed, to);
+  if (revision === null) return buildOutcome(to, 'unknown', formatUpgradeTargetError({ of: 'no-package', to }));
+  const notNewer = listed.slice(listed.findIndex(({ version }) => version === revision));
+  const isOlder = !inspection.diagnosis.members.every((one) => notNewer.some(({ version }) => version === one.version));
+  return { ...buildOutcome(to, isOlder ? 'unknown' : 'safe', formatPackageCheck(revision, isOlder)), revision };
+}
+
+function buildOutcome(to: string, verdict: VersionCheckResult['verdict'], note: string): CheckOutcome {
+  return { result: { to, verdict, count: null, schema: null, fixedIn: null, order: [], reasons: [] }, notes: [note] };
 }

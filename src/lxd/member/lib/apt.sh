@@ -1,0 +1,52 @@
+# Version $target_revision of the product's Debian packages, as staged for an upgrade. apt works on its own copy of the
+# package lists, so a later `apt-get update` cannot change what an approved upgrade installs.
+. lib/upgrade-paths.sh
+
+# Outside the staging directory, which apt's unprivileged download user cannot enter.
+APT_DIR="$ROOT/var/cache/lockstep-apt"
+APT_OPTIONS="-o Dir::State::Lists=$APT_DIR/lists -o Dir::Cache=$APT_DIR -o Dir::Cache::Archives=$APT_DIR/archives"
+APT_INSTALL='install -qy --no-remove --fix-broken --allow-downgrades'
+APT_LOG="$STAGING_DIR/apt.log"
+STAGED_DAEMON="$STAGING_DIR/read/bin/lxd"
+
+# exec_apt ARGUMENT...: call it in a subshell. It takes no lock, so it is only for commands that install nothing.
+exec_apt() {
+  # shellcheck disable=SC2086 # The options are split on purpose.
+  umask 022 && cd "$APT_DIR/archives" && exec apt-get $APT_OPTIONS -o Debug::NoLocking=1 "$@" >"$APT_LOG" 2>&1
+}
+
+# fail_with_apt_error REASON
+fail_with_apt_error() {
+  # shellcheck disable=SC2046 # The values have no spaces, and `set -f` prevents wildcard expansion.
+  set -f && failed "reason=$1" $(print_error_values "$(grep -aE -m 4 '^(E:|dpkg: error)|Depends:' "$APT_LOG")")
+}
+
+# Sets $installed_revision to the version of the daemon's package, and $package_requests to NAME=VERSION for every
+# installed package from the same source. Succeeds if all of them are configured in the target version.
+are_packages_installed() {
+  find_package
+  # shellcheck disable=SC2016 # dpkg-query expands its own format.
+  package_rows=$(dpkg-query -W -f '${Package} ${source:Package} ${Version} ${db:Status-Status}\n' "${PACKAGE%%-*}*")
+  read -r _ package_source installed_revision _ <<END
+$(echo "$package_rows" | grep "^$PACKAGE ")
+END
+  package_rows=$(echo "$package_rows" | awk -v source="$package_source" '$2 == source && NF == 4 && $4 != "config-files"')
+  package_requests=$(echo "$package_rows" | awk -v version="$target_revision" '{ printf "%s=%s ", $1, version }')
+  ! echo "$package_rows" | grep -qvF " $target_revision installed"
+}
+
+# The hash covers the version and the daemon's binary, which is all that members with different packages have in common.
+print_staged_sha256() { { echo "$target_revision" && cat "$STAGED_DAEMON"; } | sha256sum | cut -c 1-64; }
+
+# A member that already has the version may still be running the apt that installed it, which waits for the others.
+# shellcheck disable=SC2086 # The options and requests are split on purpose.
+check_staged_packages() {
+  [ -s "$STAGED_DAEMON" ] || refused reason=not-staged
+  [ "$(print_staged_sha256)" = "$approved_sha256" ] || refused reason=other-file
+  are_packages_installed
+  [ "$installed_revision" != "$target_revision" ] || already "revision=$installed_revision"
+  apt-get $APT_OPTIONS -o "DPkg::Lock::Timeout=$wait_s" check >"$APT_LOG" 2>&1
+  ! grep -q '^E: Could not get lock' "$APT_LOG" || fail_with_apt_error dpkg-locked
+  (exec_apt $APT_INSTALL --download-only --no-download $package_requests) || fail_with_apt_error apt
+  finish_done "revision=$installed_revision"
+}

@@ -1,0 +1,334 @@
+/**
+ * `upgrade` with apt on Debian's unmodified packages, with real containers, in `restricted` mode. Every result is read on
+ * the members.
+ */
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { STEP_GROUPS } from '../../src/domain/enums/step-groups.ts';
+import type { Packaging } from '../../src/domain/observation/packaging.ts';
+import type { HoldPoint } from '../matrix/child.ts';
+import { listForeignWords } from '../support/foreign-words.ts';
+import { COLD_BUILD_MS, type Lab, preparePackaging, startLab } from './lab.ts';
+import type { LabPackaging } from './shell.ts';
+import { setUpAccess } from './support/access.ts';
+import { installFullIncus, listPackages, offerIncus7, offerRebuild } from './support/apt.ts';
+import { waitForFinding } from './support/assertions.ts';
+import { cleanUpTest, newDirectory, readMemberPids, type WorkloadPids } from './support/cluster.ts';
+import {
+  type ConsoleResult,
+  formatConsoleResult,
+  getRunCardJson,
+  holdConsole,
+  listData,
+  requireLastData,
+  runConsole,
+} from './support/console.ts';
+import { LAB_PACKAGINGS } from './support/packagings.ts';
+
+const ALL = ['m1', 'm2', 'm3'];
+const APPROVE = ['/as bob', 'approve'];
+
+let lab: Lab;
+let pkg: Packaging;
+let config: string;
+let data: string;
+let workloads: readonly WorkloadPids[];
+
+function useMembers(packaging: LabPackaging): void {
+  beforeAll(() => preparePackaging(packaging), COLD_BUILD_MS);
+  beforeAll(async () => {
+    lab = await startLab({ kind: 'real', packaging });
+    pkg = LAB_PACKAGINGS[packaging];
+  });
+  beforeEach(async () => {
+    await lab.reset();
+    data = newDirectory();
+    workloads = await readMemberPids(lab, ALL);
+    expect(workloads).toMatchObject(ALL.map(() => ({ lxcfs: expect.any(Number), instances: [expect.any(String)] })));
+    config = await setUpAccess(lab, 'restricted', { groups: ['packages'] });
+  });
+  afterEach(cleanUpTest);
+  afterAll(() => lab?.down());
+}
+
+async function type(...commands: readonly string[]): Promise<ConsoleResult> {
+  const end = await runConsole({ config, data, as: 'alice', commands });
+  expect.soft(listForeignWords(pkg, end.lines)).toEqual([]);
+  return end;
+}
+
+function hold(point: HoldPoint, ...commands: readonly string[]) {
+  return holdConsole({ config, data, as: 'alice', commands }, point);
+}
+
+function show(end: ConsoleResult): string {
+  return JSON.stringify(end.lines.map(({ message }) => message));
+}
+
+function expectState(end: ConsoleResult, state: string): void {
+  expect(listData(end, 'run').at(-1)?.state, `${formatConsoleResult(end)}\n${getRunCardJson(end)}`).toBe(state);
+}
+
+/** Returns the command that the run's last card shows. */
+function findShownCommand(end: ConsoleResult, pattern: RegExp): string {
+  const [command] = pattern.exec(getRunCardJson(end)) ?? [];
+  expect(command, getRunCardJson(end)).toBeDefined();
+  return command;
+}
+
+function onEach(command: string, members: readonly string[] = ALL): Promise<readonly string[]> {
+  return Promise.all(members.map((member) => lab.must(member, command)));
+}
+
+function readVersion(member: string): Promise<string> {
+  return lab.must(member, `dpkg-query -W -f '\${Version}' ${pkg.package}`);
+}
+
+async function readStatus() {
+  return requireLastData(await type('status lab'), 'status');
+}
+
+async function followStatus(kind: string): Promise<void> {
+  const [step] = (await waitForFinding(lab, readStatus, kind)).remediation;
+  expect(step.lockstep, JSON.stringify(step)).toMatch(/^upgrade lab --to /);
+  expectState(await type(step.lockstep, ...APPROVE), 'succeeded');
+}
+
+/** Every daemon runs its installed binary, dpkg is clean, and the instances of `untouched` were never restarted. */
+async function expectOn(version: RegExp | string, untouched: readonly string[] = ALL): Promise<void> {
+  for (const line of (await listPackages(lab, pkg)).join('\n').split('\n')) {
+    const [status, , found] = line.split(' ');
+    expect([status, found], line).toEqual([
+      'ii',
+      typeof version === 'string' ? version : expect.stringMatching(version),
+    ]);
+  }
+  const deleted = `readlink /proc/$(systemctl show -P MainPID ${pkg.service})/exe | grep deleted`;
+  expect(await onEach(`dpkg --audit; ${deleted}; systemctl is-active ${pkg.socket} ${pkg.shutdownUnit}`)).toEqual(
+    ALL.map(() => 'active\nactive'),
+  );
+  expect(await readMemberPids(lab, untouched)).toEqual(workloads.filter(({ member }) => untouched.includes(member)));
+  expect(await lab.must('m1', `${pkg.client} list -f csv -c ns`)).toBe('c1,RUNNING\nc2,RUNNING\nc3,RUNNING');
+  expect(await onEach(`${pkg.client} exec c1 -- echo works`)).toEqual(ALL.map(() => 'works'));
+}
+
+async function expectCleanedUp(): Promise<void> {
+  const leftovers = `ls -d /var/cache/lockstep* /var/lib/lockstep/upgrade 2>/dev/null; systemctl list-units --all --no-legend 'lockstep*'`;
+  expect(await onEach(leftovers)).toEqual(['', '', '']);
+  expect((await readStatus()).findings).toMatchObject([{ kind: 'in-step' }]);
+}
+
+function awaitDpkg(member: string): Promise<void> {
+  return lab.waitUntil(`dpkg is unpacking on ${member}`, async () => {
+    const { stdout } = await lab.sh(member, 'tail -n 3 /var/log/dpkg.log');
+    return / (?:half-installed|unpacked) incus-/.test(stdout);
+  });
+}
+
+/** Returns the member that the run upgrades first. */
+function findFirstMember(planned: ConsoleResult): string {
+  return requireLastData(planned, 'plan').steps.find(({ id }) => id.endsWith('-install-staged')).member;
+}
+
+describe('Incus 6.0', () => {
+  useMembers('incus');
+
+  test('to 7.0, which changes the schema, with the package incus and a changed configuration file', {
+    tags: 'always',
+  }, async () => {
+    await offerIncus7(lab);
+    await installFullIncus(lab, ['m1', 'm2']);
+    await onEach("echo '# changed by the operator' >>/etc/default/incus");
+    // needrestart does this from the same hook.
+    await onEach(`echo 'DPkg::Post-Invoke {"systemctl restart lxcfs";};' >/etc/apt/apt.conf.d/99restart`);
+    expect(requireLastData(await type('check lab --to 7.0'), 'check').verdict).toBe('safe');
+    expect(requireLastData(await type('upgrade lab --dry-run'), 'upgrade-preview').version).toMatch(/^7\.0\./);
+
+    const planned = await type('upgrade lab --to 7.0');
+    expect(show(planned)).toMatch(/The database schema changes.*None, because apt does not offer the previous version/);
+    expect(await readVersion('m1')).toMatch(/^6\.0\./);
+    // The approval covers the staged version, although the mirror has dropped it since.
+    await onEach('rm /opt/lab/newer/*.deb; : >/opt/lab/newer/Packages; apt-get update -qq');
+    expectState(await type(...APPROVE), 'succeeded');
+
+    await expectOn(/^7\.0\./);
+    expect((await listPackages(lab, pkg)).map((lines) => lines.split('\n').length)).toEqual([4, 4, 2]);
+    expect(await onEach('tail -n 1 /etc/default/incus')).toEqual(ALL.map(() => '# changed by the operator'));
+    const dumps = await onEach(
+      'cat /var/lib/incus/lockstep/r*/global.sql 2>/dev/null | grep -c "INSERT INTO nodes " || :',
+    );
+    expect(dumps.toSorted()).toEqual(['0', '0', '3']);
+    await expectCleanedUp();
+  });
+
+  test('an update without a schema change keeps the API up, and the card shows the way back', async () => {
+    await offerIncus7(lab);
+    await installFullIncus(lab, ALL);
+    const before = await readVersion('m1');
+    await offerRebuild(lab, pkg, '', '+lab1');
+    const planned = await type('upgrade lab');
+    expect(show(planned)).toMatch(/The database schema does not change.*None\. Members restart in turn/);
+    const [back] = /upgrade lab --to [\w.+~:-]+/.exec(show(await type(`runs ${requireLastData(planned, 'plan').run}`)));
+    expectState(await type(...APPROVE), 'succeeded');
+    await expectOn(`${before}+lab1`);
+    expect(requireLastData(await type('upgrade lab'), 'refusal').reasons).toMatchObject([{ code: 'in-step' }]);
+
+    expectState(await type(back, ...APPROVE), 'succeeded');
+    await expectOn(before);
+    await expectCleanedUp();
+  });
+
+  test('a missing group, a hold and an unknown version are refused, and a held dpkg lock pauses the run', async () => {
+    await offerRebuild(lab, pkg, '+lab1');
+    const before = await readVersion('m1');
+    const readReason = async (command: string) => requireLastData(await type(command), 'refusal').reasons[0];
+    await setUpAccess(lab, 'restricted', { groups: STEP_GROUPS.filter((group) => group !== 'packages') });
+    expect(await readReason('upgrade lab')).toMatchObject({
+      code: 'group-not-allowed',
+      text: expect.stringContaining('packages'),
+    });
+    await setUpAccess(lab, 'restricted', { groups: ['packages'] });
+    expect((await readReason('upgrade lab --to 9.9')).text).toContain('does not offer this version');
+    await lab.must('m2', 'apt-mark hold incus-base');
+    expect((await readReason('upgrade lab')).text).toMatch(/apt on m2 .*[Hh]eld packages/);
+    await lab.must('m2', 'apt-mark unhold incus-base');
+
+    // Like unattended-upgrades, this apt holds the lock while it works.
+    const wait = "DPkg::Pre-Invoke::='until [ -e /run/go ]; do sleep 1; done; false'";
+    await lab.must('m3', `apt-get update -qq; systemd-run -q apt-get -y -o ${wait} install incus-base`);
+    const paused = await type('upgrade lab', ...APPROVE);
+    expectState(paused, 'paused');
+    expect(getRunCardJson(paused)).toContain("holds dpkg's lock");
+    await expectOn(before);
+    await lab.must('m3', 'touch /run/go');
+    expectState(await type('/as bob', findShownCommand(paused, /resume r\w+ retry/)), 'succeeded');
+    await expectOn(`${before}+lab1`);
+  });
+
+  test('Lockstep is killed before and after every step, and while dpkg runs', { timeout: 900_000 }, async () => {
+    await offerIncus7(lab);
+    const planned = await type('upgrade lab');
+    const ids = [...new Set(requireLastData(planned, 'plan').steps.map(({ id }) => id))];
+    const first = findFirstMember(planned);
+    let commands = APPROVE;
+    for (const id of ids) {
+      const isFirstInstall = id === ids.find((one) => one.endsWith('-install-staged'));
+      await (await hold({ failpoint: 'after-intent', step: id }, ...commands)).kill();
+      commands = [];
+      if (isFirstInstall) {
+        const held = await hold({ failpoint: 'after-intent', step: id });
+        const ended = held.release();
+        await awaitDpkg(first);
+        held.child.kill('SIGKILL');
+        await ended;
+      } else await (await hold({ failpoint: 'after-exec', step: id })).kill();
+    }
+    expectState(await type(), 'succeeded');
+    await expectOn(/^7\.0\./);
+    await expectCleanedUp();
+  });
+
+  test('if Lockstep is gone, the members finish by themselves, but only once one of them waits', async () => {
+    await offerIncus7(lab);
+    const first = findFirstMember(await type('upgrade lab'));
+    const rest = ALL.filter((member) => member !== first);
+    const held = await hold({ failpoint: 'after-outcome', step: 'check-staged' }, ...APPROVE);
+    await held.continueTo({ failpoint: 'before-intent', step: 'install-staged' });
+    const fire = 'systemctl is-active -q lockstep-upgrade.timer && systemctl start --wait lockstep-upgrade.service';
+    await onEach(fire);
+    await expectOn(/^6\.0\./);
+
+    await held.continueTo({ failpoint: 'after-outcome', step: 'check-upgraded' });
+    await held.kill();
+    await onEach(fire, rest);
+    await onEach('incus admin waitready --timeout 90');
+    await expectOn(/^7\.0\./);
+    expectState(await type(), 'succeeded');
+    await expectCleanedUp();
+  });
+
+  test('a member loses power while dpkg runs, and the advice leads to a healthy cluster', {
+    timeout: 900_000,
+  }, async () => {
+    await offerIncus7(lab);
+    const first = findFirstMember(await type('upgrade lab'));
+    const ended = type(...APPROVE);
+    await awaitDpkg(first);
+    await lab.powerCycle(first);
+    let end = await ended;
+    if (listData(end, 'run').at(-1).state === 'paused') {
+      console.log(getRunCardJson(end));
+      end = await type('/as bob', findShownCommand(end, /resume r\w+ retry/));
+    }
+    console.log(getRunCardJson(end));
+    expectState(end, 'succeeded');
+    await expectOn(
+      /^7\.0\./,
+      ALL.filter((member) => member !== first),
+    );
+    await expectCleanedUp();
+  });
+
+  test('an upgrade that was aborted after the first member is rolled back as its card says', async () => {
+    const before = await readVersion('m1');
+    await onEach('mkdir /opt/lab/kept && mv /opt/lab/newer/incus*_7*.deb /opt/lab/kept');
+    await offerRebuild(lab, pkg, '');
+    await onEach('mv /opt/lab/kept/* /opt/lab/newer');
+    await offerIncus7(lab);
+    expect(show(await type('upgrade lab'))).toContain('Possible only until the last member is upgraded');
+    const held = await hold({ failpoint: 'after-outcome', step: 'install-staged' }, ...APPROVE);
+    await onEach('rm /var/cache/lockstep-apt/archives/incus-client_*.deb');
+    expectState(await held.release(), 'paused');
+    const aborted = await type('abort');
+    expectState(
+      await type(findShownCommand(aborted, new RegExp(`upgrade lab --to ${before.replace('+', '\\+')}`)), ...APPROVE),
+      'succeeded',
+    );
+    await expectOn(before);
+    await expectCleanedUp();
+  });
+
+  test("status offers to finish a playbook's upgrade that hangs on one member, while another has failed to restart", async () => {
+    await offerIncus7(lab);
+    await installFullIncus(lab, ['m2']);
+    await lab.must('m1', 'systemd-run -q apt-get install -y --no-install-recommends incus-base');
+    await lab.waitUntil('m1 has recorded its version', async () =>
+      /\b77\b/.test((await lab.sh('m2', 'timeout 20 incus admin sql global "SELECT MAX(schema) FROM nodes"')).stdout),
+    );
+    await lab.must('m3', 'systemctl restart --no-block incus.service');
+    await lab.waitUntil('the start on m3 has failed', async () =>
+      /^MainPID=0\nSubState=start-post$/.test(
+        await lab.must('m3', 'systemctl show -p MainPID -p SubState incus.service'),
+      ),
+    );
+    await followStatus('package-upgrade-unfinished');
+    await expectOn(/^7\.0\./);
+    await expectCleanedUp();
+  });
+
+  test.for([
+    ['an update', '+lab1'],
+    ['the same version', ''],
+  ])('a package that is only unpacked in %s is a finding, and is repaired', async ([, suffix]) => {
+    const version = `${await readVersion('m1')}${suffix}`;
+    await offerRebuild(lab, pkg, suffix);
+    await lab.must(
+      'm2',
+      `dpkg --unpack /opt/lab/newer/incus-client_${version}_*.deb /opt/lab/newer/incus-base_${version}_*.deb`,
+    );
+    await followStatus('package-upgrade-unfinished');
+    await expectOn(version);
+    await expectCleanedUp();
+  });
+});
+
+describe("Debian's LXD", () => {
+  useMembers('lxd');
+
+  test('an update restarts the daemons in turn', async () => {
+    const before = await readVersion('m1');
+    await offerRebuild(lab, pkg, '+lab1');
+    expectState(await type('upgrade lab', ...APPROVE), 'succeeded');
+    await expectOn(`${before}+lab1`);
+    await expectCleanedUp();
+  });
+});
