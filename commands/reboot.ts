@@ -11,7 +11,7 @@ export const reboot = defineCommand({
   params: {
     cluster: requiredArgument({ kind: 'cluster' }, 'The cluster to reboot.'),
     members: argument({ kind: 'members' }, 'The members to reboot. Default: all.'),
-    needed: option({ kind: 'flag' }, 'Reboot only hosts that have /var/run/reboot-required.'),
+    needed: option({ kind: 'flag' }, 'Reboot only hosts that have a new kernel or /var/run/reboot-required.'),
     ...OPERATION_OPTIONS,
   },
   help: { group: 'maintain', brief: 'Reboot one member at a time' },

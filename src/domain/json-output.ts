@@ -165,7 +165,7 @@ export interface OkToStopData {
         readonly text: string;
       }[]
     | null;
-  /** Whether the host has `/var/run/reboot-required`. */
+  /** Whether the host has a kernel that it has not booted yet, or `/var/run/reboot-required`. Null if unknown. */
   readonly needsReboot: boolean | null;
 }
 

@@ -107,6 +107,7 @@ const EVIDENCE_MESSAGES: {
   tracking: ({ channel, held }) => `tracking ${channel}${held ? ', held' : ''}`,
   'not-held': ({ channel }) => `not held, tracking ${channel ?? 'unknown'}`,
   'held-until': ({ until }) => `held until ${new Date(until).toISOString()}`,
+  kernel: ({ running }) => `running kernel ${running}`,
   'store-closed': ({ access }) => `store.access is ${access}`,
   broken: ({ text }) => `broken: ${text ?? 'snapd gives no reason'}`,
   change: ({ id, status, text }) => `change ${id} ${status}: ${text}`,

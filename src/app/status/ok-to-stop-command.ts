@@ -1,6 +1,7 @@
 /** Implements `ok-to-stop`: asks the stop gate about one member and shows its answer. Read-only. */
 import { okToStopData, okToStopMessage } from '../../chat/views/ok-to-stop.ts';
 import { requireMemberName } from '../../domain/common/ids.ts';
+import { needsReboot } from '../../domain/diagnosis/host/reboot-need.ts';
 import { assessStop, findMaintenanceFacts, type StopGateInput } from '../../domain/maintenance/stop-gate.ts';
 import { requireCluster } from '../context/cluster-lookup.ts';
 import type { CommandContext } from '../context/command-context.ts';
@@ -32,12 +33,14 @@ export async function showOkToStop(
   } as const;
   const input = { ...settings, ...(deps.ownHost && { ownHost: deps.ownHost }), observation, diagnosis, maintenance };
   const request = { name: scope === 'daemon' ? 'restart' : 'reboot', members: [member], options: {} } as const;
+  const own = observation.members.find((one) => one.member === member);
   const view = {
     cluster: cluster.name,
     scope,
     canPlan: planOperation(input, request, STEP_TYPES).kind === 'plan',
     assessment: assessStop(getDiagnosisContext(observation, deps.releases), { maintenance, member, scope }),
     facts: findMaintenanceFacts(maintenance, member),
+    needsReboot: own === undefined ? null : needsReboot(own),
   };
   await answer({
     message: okToStopMessage(view, getPackaging(diagnosis)),

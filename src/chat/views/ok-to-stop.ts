@@ -20,6 +20,8 @@ export interface OkToStopView {
   readonly scope: OkToStopData['scope'];
   readonly assessment: StopAssessment;
   readonly facts: MaintenanceFacts | null;
+  /** Null if unknown. */
+  readonly needsReboot: boolean | null;
   /** Whether the restart or reboot of the member would be planned now. */
   readonly canPlan: boolean;
 }
@@ -28,7 +30,7 @@ const TONES = { yes: 'good', no: 'danger', unknown: 'warning' } as const;
 /** Each device that pins an instance has a line of its own, so the number of lines has no natural limit. */
 const MAX_FATE_LINES = 8;
 
-export function okToStopData({ cluster, scope, assessment, facts }: OkToStopView, pkg: Packaging): OkToStopData {
+export function okToStopData({ cluster, scope, assessment, needsReboot }: OkToStopView, pkg: Packaging): OkToStopData {
   const { member, blockers, notes, quorum, fates } = assessment;
   return {
     kind: 'ok-to-stop',
@@ -45,7 +47,7 @@ export function okToStopData({ cluster, scope, assessment, facts }: OkToStopView
     quorum: quorum && { voters: quorum.voters, remaining: quorum.remaining, needed: quorum.needed },
     instances:
       fates?.map(({ project, name, fate }) => ({ project, name, fate: fate.kind, text: formatFate(fate) })) ?? null,
-    needsReboot: facts?.needsReboot ?? null,
+    needsReboot,
   };
 }
 
@@ -67,7 +69,7 @@ export function okToStopMessage(view: OkToStopView, pkg: Packaging): Message {
     ...fateLines.slice(0, MAX_FATE_LINES).map((line) => text(`• ${line}`)),
     ...(fateLines.length > MAX_FATE_LINES ? [text(OK_TO_STOP_CARD.moreFates(view.cluster, member))] : []),
     ...notes.map((one) => note(formatStopNote(member, one, pkg))),
-    ...(view.facts?.needsReboot === true ? [note(OK_TO_STOP_CARD.needsReboot(member))] : []),
+    ...(view.needsReboot === true ? [note(OK_TO_STOP_CARD.needsReboot(member))] : []),
     nextCommand(selectNextCommand(view)),
   ]);
 }

@@ -11,6 +11,7 @@ import { connectivityRules } from './access/connectivity.ts';
 import { checkCrashes, checkRecurringErrors } from './daemon/history.ts';
 import { contradictionRules } from './database/contradictions.ts';
 import { daemonRules } from './daemon/daemon.ts';
+import { checkRebootDue } from './host/reboot-need.ts';
 import { serviceRules } from './host/services.ts';
 import { deadMemberRules, narrowToSurvivors } from './membership/dead-members.ts';
 import { deadRowRules } from './versions/dead-row.ts';
@@ -84,6 +85,7 @@ const RULES: readonly Rule[] = [
   leftoverRules,
   lockRules,
   snapChangeRules,
+  checkRebootDue,
   snapRules,
   packageRules,
   hostRules,

@@ -52,6 +52,8 @@ export interface RebootTypes {
     readonly leader: MemberName | null;
     /** The members that `--needed` leaves out. */
     readonly notNeeded: Members;
+    /** It also leaves out these, whose kernels could not be compared. */
+    readonly needUnknown?: Members;
     /** A host is the only database voter, so the API is down while it reboots. */
     readonly hasOutage: boolean;
     readonly returnTimeoutS: number;
@@ -74,6 +76,7 @@ export interface EvacuationRefusals {
   'more-interrupted': { readonly approved: number; readonly now: number };
   'version-unread': { readonly members: Members };
   'boot-unread': { readonly members: Members };
+  'kernel-unknown': { readonly members: Members };
   'no-reboot-needed': { readonly members: Members };
   /** The final state: the member is not in the state that the plan leaves it in. */
   'state-differs': { readonly member: MemberName; readonly isEvacuated: boolean };

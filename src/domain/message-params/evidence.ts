@@ -109,6 +109,7 @@ interface SnapEvidence {
   tracking: { readonly channel: string | null; readonly held: boolean };
   'not-held': { readonly channel: string | null };
   'held-until': { readonly until: number };
+  kernel: { readonly running: string };
   'store-closed': { readonly access: 'offline' };
   broken: { readonly text: string | null };
   change: { readonly id: string; readonly status: string; readonly text: string };

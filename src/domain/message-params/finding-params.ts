@@ -592,7 +592,8 @@ interface SnapFindingParams {
     | { readonly of: 'moving'; readonly isUndoing: boolean };
   'refresh-blocked-by-lxd': NoParams;
   'refresh-failed': { readonly change: string; readonly agoMs: number | null };
-  'reboot-due': NoParams;
+  /** `kernels` wait to be booted, and `isFlagged` is about `/var/run/reboot-required`. With neither, snapd is waiting. */
+  'reboot-due': { readonly kernels?: readonly string[]; readonly isFlagged?: boolean };
   /** `home` is the channel of the rest of the cluster. Both values are untrusted member output. */
   'channel-differs': { readonly channel: string; readonly home: string };
   /** `track` is the track of the installed `release`. `channel` is untrusted member output. */

@@ -135,8 +135,6 @@ export type OvnDatabase =
 
 export interface MaintenanceFacts {
   readonly bootId: string | null;
-  /** Whether `/var/run/reboot-required` exists. */
-  readonly needsReboot: boolean;
   /** The programs that hold a blocking shutdown inhibitor lock. Absent if there are none. Untrusted member output. */
   readonly inhibitors?: readonly string[];
   /** The names of the cluster's links to other clusters. Absent if LXD was not asked. Untrusted member output. */

@@ -575,6 +575,11 @@ export interface MemberFacts extends ServiceFacts {
   readonly bootId?: string;
   /** Whether `/var/run/reboot-required` exists. Absent if it was not checked. */
   readonly isRebootRequired?: boolean;
+  /** The running kernel and those in `/boot`, with times on the member's clock. Absent if either could not be read. */
+  readonly kernels?: {
+    readonly running: string;
+    readonly installed: readonly { readonly version: string; readonly installedAt: number }[];
+  };
   /** The member's clock minus Lockstep's clock, corrected by half the round-trip time. */
   readonly clockOffsetMs: number | null;
   /** `not-a-snap` is an LXD of no known packaging, and `absent` a host without LXD or Incus. */

@@ -24,7 +24,7 @@ export interface FileFacts {
   /** The contents of Lockstep's lock file, or null if there is no lock file. */
   readonly marker: LockLine | null;
   readonly leftovers: Parsed<Leftovers>;
-  readonly boot: Pick<MemberFacts, 'bootId' | 'isRebootRequired'>;
+  readonly boot: Pick<MemberFacts, 'bootId' | 'isRebootRequired' | 'kernels'>;
 }
 
 const MAX_PATCH_LENGTH = 4096;
@@ -55,10 +55,19 @@ function parseMissingCommands(text: string | null): readonly string[] | null {
   return MEMBER_COMMANDS.flatMap(({ name }) => (missing.has(name) ? [name] : []));
 }
 
+/** Like GRUB, it ignores the files that dpkg and administrators leave next to a kernel. */
+const KERNEL_VERSION = /^(?!.*\.(?:dpkg-\w+|old|bak|sig)$)\d+\.\d[\w.+~-]{0,80}$/;
+
 function parseBoot(lines: readonly string[]): FileFacts['boot'] {
   const bootId = findLineValue(lines, 'boot-id') ?? '';
   const rebootRequired = findLineValue(lines, 'reboot-required');
+  const running = findLineValue(lines, 'kernel-running') ?? '';
+  const installed = lines.flatMap((line) => {
+    const [, changedS, version = ''] = /^kernel (\d{1,12}) .*\/vmlinu[xz]-(.*)$/.exec(line) ?? [];
+    return KERNEL_VERSION.test(version) ? [{ version, installedAt: Number(changedS) * 1000 }] : [];
+  });
   return {
+    ...(KERNEL_VERSION.test(running) && installed.length > 0 && { kernels: { running, installed } }),
     ...(/^[0-9a-f-]{36}$/.test(bootId) ? { bootId } : {}),
     ...(rebootRequired === null ? {} : { isRebootRequired: rebootRequired === 'yes' }),
   };

@@ -20,7 +20,6 @@ export function parseMaintenanceFacts(parts: ProbeParts): MaintenanceFacts {
   const [inhibitors, links] = [readPart(parts, 'inhibitors'), readPart(parts, 'links')];
   return {
     bootId: /^[0-9a-f-]{36}$/.exec(findLineValue(lines, 'boot-id') ?? '')?.[0] ?? null,
-    needsReboot: lines.includes('reboot-required'),
     ...(inhibitors.ok && inhibitors.value !== '' && { inhibitors: splitLines(inhibitors.value).map(clipText) }),
     ...(links.ok && {
       clusterLinks: splitLines(links.value).map((url) => clipText(url.slice(url.lastIndexOf('/') + 1))),

@@ -45,5 +45,5 @@ export const OK_TO_STOP_CARD = {
   },
   moreFates: (cluster: string, member: string): string =>
     `For all instances, run "lockstep ok-to-stop ${cluster} ${member} --json".`,
-  needsReboot: (member: string): string => `${member} needs a reboot (/var/run/reboot-required).`,
+  needsReboot: (member: string): string => `${member} needs a reboot.`,
 };

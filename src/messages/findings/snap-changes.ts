@@ -1,7 +1,7 @@
 /** Messages for findings about snapd's changes. */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { formatDuration } from '../../text/time.ts';
-import { listTruncated, inflect } from '../../text/grammar.ts';
+import { inflect, joinSentences, listTruncated } from '../../text/grammar.ts';
 import type { FindingMessages } from './types.ts';
 
 export const SNAP_CHANGES_MESSAGES: FindingMessages<
@@ -59,10 +59,15 @@ export const SNAP_CHANGES_MESSAGES: FindingMessages<
       `It may fail the same way again, so find the cause before you retry.`,
   }),
 
-  'reboot-due': ({ members }) => ({
-    title: `snapd is waiting for a reboot of ${listTruncated(members)}`,
-    cause:
-      `A snap change on ${listTruncated(members)} takes effect at the next boot, usually because it installed a new kernel. ` +
-      `This does not block LXD or a recovery. A reboot stops the instances on ${inflect(members.length, 'that member', 'those members')}.`,
+  'reboot-due': ({ members, says: { kernels = [], isFlagged = false } }, pkg) => ({
+    title: `A reboot is due on ${listTruncated(members)}`,
+    cause: joinSentences(
+      kernels.length === 0 ? null : `Kernel ${listTruncated(kernels)} was installed after the last boot.`,
+      isFlagged ? 'A package update has created /var/run/reboot-required.' : null,
+      kernels.length > 0 || isFlagged
+        ? null
+        : 'A snap change takes effect at the next boot, usually because it installed a new kernel.',
+      `This does not block ${pkg.product} or a recovery. A reboot interrupts the instances on ${inflect(members.length, 'that member', 'those members')}.`,
+    ),
   }),
 };

@@ -8,7 +8,12 @@ import type { RunState } from '../../domain/run/run.ts';
 import { inflect, listTruncated, plural } from '../../text/grammar.ts';
 import { formatInstance, formatStopNote } from '../../text/stop-gate.ts';
 import { formatDuration } from '../../text/time.ts';
-import { formatEveryFate, formatHostStageTitle, formatTargetChoice } from '../shared/messages.ts';
+import {
+  formatEveryFate,
+  formatHostStageTitle,
+  formatTargetChoice,
+  formatUnknownRebootNeed,
+} from '../shared/messages.ts';
 import type { ProcedureMessages } from '../procedure.ts';
 import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
 
@@ -34,6 +39,7 @@ export const REBOOT_MESSAGES: ProcedureMessages<'reboot'> = {
         ),
       ),
       ...formatGuests(details),
+      ...(details.needUnknown === undefined ? [] : [`Left out: ${formatUnknownRebootNeed(details.needUnknown)}`]),
     ],
     details: [
       ...details.hosts.flatMap(({ member, fates }) => formatEveryFate(member, fates)),

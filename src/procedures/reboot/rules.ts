@@ -4,6 +4,8 @@
  * that has failed, keeps the next one from starting.
  */
 import { memberNames, type MemberName, type RunId } from '../../domain/common/ids.ts';
+import { needsReboot } from '../../domain/diagnosis/host/reboot-need.ts';
+import { buildNextCommand } from '../../domain/finding/remediation.ts';
 import { findMaintenanceFacts } from '../../domain/maintenance/stop-gate.ts';
 import type { RebootTypes } from '../../domain/message-params/evacuation.ts';
 import type { OperationRequest, PlannedOperation } from '../../domain/message-params/operations.ts';
@@ -48,6 +50,13 @@ const MAX_MEMBERS_WITH_ONE_VOTER = 2;
 export const reboot: ProcedureRules<'reboot'> = {
   needsMaintenanceFacts: () => true,
   findBlockers,
+  suggest({ input }, _request, [first]) {
+    if (first?.says.of !== 'kernel-unknown') return null;
+    return {
+      hint: 'by-name',
+      command: { ...buildNextCommand('reboot', input.cluster.name), members: first.says.members },
+    };
+  },
   stages: buildStages,
   details: describeReboot,
   targets: (context) => buildInstalledTargets(context, context.reached),
@@ -72,12 +81,20 @@ function findBlockers(context: PlannerContext, request: RebootRequest): readonly
   const hosts = selectHosts(context, request);
   const allowsOutage = context.members.length <= MAX_MEMBERS_WITH_ONE_VOTER;
   return [
-    ...refuseIf(hosts.length === 0, 'nothing-to-do', { of: 'no-reboot-needed', members: memberNames(candidates) }),
+    ...(hosts.length === 0 ? guardNeed(candidates) : []),
     ...refuseMembersIf(hosts, (one) => findFacts(context, one)?.bootId === null, 'probe-incomplete', 'boot-unread'),
     ...refuseMembersIf(hosts, (one) => findRevision(one) === null, 'probe-incomplete', 'version-unread'),
     ...hosts.flatMap(({ member }) => guardHost(context, member, { allowsOutage })),
     ...guardConfirmedCount(context, countInstances(context, request)),
   ];
+}
+
+/** Explains why `--needed` has selected no host. */
+function guardNeed(candidates: readonly ReachedMember[]): readonly Reason[] {
+  const unknown = memberNames(candidates.filter(({ observation }) => needsReboot(observation) === null));
+  return unknown.length === 0
+    ? [{ code: 'nothing-to-do', says: { of: 'no-reboot-needed', members: memberNames(candidates) } }]
+    : [{ code: 'unknown-version', says: { of: 'kernel-unknown', members: unknown } }];
 }
 
 /** Every member must be online, and nothing may be pending that a start of LXD would set off. */
@@ -128,7 +145,7 @@ function selectHosts(context: PlannerContext, request: RebootRequest): readonly 
   if (context.input.approved !== undefined) return listApprovedMembers(context, 'reboot').flat();
   const leader = findLeader(context);
   return listCandidates(context, request)
-    .filter((one) => request.options.needed !== true || findFacts(context, one)?.needsReboot === true)
+    .filter((one) => request.options.needed !== true || needsReboot(one.observation) === true)
     .toSorted((a, b) => Number(a.member === leader) - Number(b.member === leader));
 }
 
@@ -146,6 +163,8 @@ function countInstances(context: PlannerContext, request: RebootRequest): number
 function describeReboot(context: PlannerContext, request: RebootRequest): RebootTypes['details'] {
   const hosts = selectHosts(context, request).map((host) => ({ host, ...assessHost(context, host.member) }));
   const { returnTimeoutS, settleS } = getRebootSettings(context);
+  const leftOut = listCandidates(context, request).filter((one) => !hosts.some(({ host }) => host === one));
+  const unknown = leftOut.filter(({ observation }) => needsReboot(observation) === null);
   return {
     hosts: hosts.map(({ host, member, fates, notes }) => ({
       member,
@@ -156,9 +175,8 @@ function describeReboot(context: PlannerContext, request: RebootRequest): Reboot
       osds: listOsds(findFacts(context, host)),
     })),
     leader: findLeader(context),
-    notNeeded: memberNames(listCandidates(context, request)).filter(
-      (name) => !hosts.some(({ member }) => member === name),
-    ),
+    notNeeded: memberNames(leftOut.filter((one) => !unknown.includes(one))),
+    ...(unknown.length > 0 && { needUnknown: memberNames(unknown) }),
     hasOutage: hosts.some(({ blockers }) => blockers.some(({ kind }) => kind === 'only-voter')),
     returnTimeoutS,
     settleS,

@@ -47,6 +47,10 @@ function getHostStageTitles(pkg: Packaging): Readonly<Partial<Record<StepKind, (
   };
 }
 
+export function formatUnknownRebootNeed(members: readonly string[]): string {
+  return `Lockstep cannot tell whether a reboot is needed on ${listTruncated(members)}, because it did not find the running kernel in /boot.`;
+}
+
 export const EVACUATION_REFUSALS: RefusalMessages<keyof EvacuationRefusals> = {
   'members-offline': ({ members }, pkg) =>
     `${pkg.product} on ${listTruncated(members)} is not online or cannot read its database.`,
@@ -71,7 +75,8 @@ export const EVACUATION_REFUSALS: RefusalMessages<keyof EvacuationRefusals> = {
   'boot-unread': ({ members }) =>
     `The boot ID of ${listTruncated(members)} could not be read, so a reboot could not be confirmed.`,
   'no-reboot-needed': ({ members }) =>
-    `No reboot is needed: /var/run/reboot-required does not exist on ${listTruncated(members)}.`,
+    `No reboot is needed on ${listTruncated(members)}: no kernel was installed since the last boot, and /var/run/reboot-required does not exist.`,
+  'kernel-unknown': ({ members }) => formatUnknownRebootNeed(members),
   'state-differs': ({ member, isEvacuated }) => `${member} is ${isEvacuated ? 'still evacuated' : 'not evacuated'}.`,
   'same-boot': ({ member }) => `${member} has not been rebooted: its boot ID is unchanged.`,
   'instances-remain': ({ member, names }) => `Still running on ${member}: ${listTruncated(names)}.`,

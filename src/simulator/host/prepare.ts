@@ -15,7 +15,7 @@ import { initializeWorld, createClusterState } from '../model/create.ts';
 import { createMemoryDisk } from '../model/memory-disk.ts';
 import type { MemoryDisk } from '../model/memory-disk.ts';
 import { createLogs, updateLeader } from '../model/raft.ts';
-import { writeBootId } from '../model/reboot.ts';
+import { writeBootFiles } from '../model/reboot.ts';
 import { TIMING } from '../model/timing.ts';
 import type { SimulatedCluster, SimulatedMember } from '../model/types.ts';
 import { COMMON_DIR, getPaths, requireBuild } from '../model/world.ts';
@@ -163,7 +163,7 @@ export function attachProcesses(layout: SimulatorLayout, world: World, nowMs: nu
     if (member.unit.stop !== null) member.unit.stop.deadline += shift;
     rmSync(join(layout.rootOf(member.name), 'proc'), { recursive: true, force: true });
     mkdirSync(join(layout.rootOf(member.name), 'proc'), { recursive: true });
-    writeBootId(world, member);
+    writeBootFiles(world, member);
     for (const instance of member.instances) {
       // The state was saved by a Lockstep version that tracked only one LXCFS per member.
       if (instance.kind === 'container' && instance.lxcfs === undefined) instance.lxcfs = member.lxcfsPid;

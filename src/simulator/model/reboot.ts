@@ -11,6 +11,7 @@ import { recordImpact, schedule, type World } from './world.ts';
 export const REBOOT_REQUIRED_FILE = 'var/run/reboot-required';
 
 /** The durations of the phases in ms, much shorter than on a real host. */
+const KERNEL = '6.8.0-79-generic';
 const REQUEST_MS = 300;
 const SHUTDOWN_MS = 1_500;
 const OFF_MS = 2_000;
@@ -22,7 +23,9 @@ export function getBootId(world: World, member: SimulatedMember): string {
   return `${host}-0000-4000-8000-${boot}`;
 }
 
-export function writeBootId(world: World, member: SimulatedMember): void {
+export function writeBootFiles(world: World, member: SimulatedMember): void {
+  world.disk(member).write(`boot/vmlinuz-${KERNEL}`, '');
+  world.disk(member).write('proc/sys/kernel/osrelease', `${KERNEL}\n`);
   world.disk(member).write('proc/sys/kernel/random/boot_id', `${getBootId(world, member)}\n`);
 }
 
@@ -75,7 +78,7 @@ export function powerOn(world: World, member: SimulatedMember): void {
   if (!isPoweredOff(member)) return;
   delete member.power;
   member.boots = (member.boots ?? 0) + 1;
-  writeBootId(world, member);
+  writeBootFiles(world, member);
   world.disk(member).remove(REBOOT_REQUIRED_FILE);
   const hasBootUnit = member.isActivationDisabled !== true;
   // A package's boot unit requires the socket, and so starts it even if it is disabled.

@@ -25,7 +25,7 @@ const STUCK_AFTER_MS = 30 * 60_000;
 /**
  * Returns whether a snapd change affects or may affect LXD. A general refresh does not list its snaps in the summary.
  */
-function affectsLxd({ summary }: SnapChange): boolean {
+export function affectsLxd({ summary }: SnapChange): boolean {
   return /\blxd\b/i.test(summary) || !/"[^"]+"/.test(summary);
 }
 
@@ -122,7 +122,6 @@ export function snapChangeRules(context: DiagnosisContext): readonly Finding[] {
       says: {},
     }),
     ...checkFailedRefresh(context),
-    ...checkPendingReboot(context),
   ];
 }
 
@@ -156,7 +155,7 @@ function buildChangeFindings(
   return [createFinding(findingData, { severity: 'warning', evidence })];
 }
 
-function changeEvidence(node: ReachableMember, { id, status, summary }: SnapChange): Evidence {
+export function changeEvidence(node: ReachableMember, { id, status, summary }: SnapChange): Evidence {
   return snapEvidence(node, { shows: 'change', id, status, text: summary });
 }
 
@@ -186,24 +185,4 @@ function checkFailedRefresh(context: DiagnosisContext): readonly Finding[] {
       },
     );
   });
-}
-
-function checkPendingReboot(context: DiagnosisContext): readonly Finding[] {
-  const affected = context.reached.filter((node) =>
-    (node.facts.changes ?? []).some((change) => change.status === 'Wait' && affectsLxd(change)),
-  );
-  if (affected.length === 0) return [];
-  return [
-    createFinding(
-      { kind: 'reboot-due', members: memberNames(affected), says: {} },
-      {
-        severity: 'info',
-        evidence: affected.flatMap((node) =>
-          (node.facts.changes ?? [])
-            .filter(({ status }) => status === 'Wait')
-            .map((change) => changeEvidence(node, change)),
-        ),
-      },
-    ),
-  ];
 }

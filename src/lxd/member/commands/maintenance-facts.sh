@@ -21,10 +21,7 @@ run_maintenance_facts() {
   collect_ovn nb &
   collect_ovn sb &
   { print_inhibitors >"$parts_dir/inhibitors"; add_part inhibitors 0; } &
-  {
-    echo "boot-id $(first_line "$PROC/sys/kernel/random/boot_id")"
-    if [ -e "$ROOT/var/run/reboot-required" ]; then echo reboot-required; fi
-  } >"$parts_dir/boot"
+  echo "boot-id $(first_line "$PROC/sys/kernel/random/boot_id")" >"$parts_dir/boot"
   add_part boot 0
   wait
   print_frame

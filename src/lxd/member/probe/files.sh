@@ -76,10 +76,20 @@ print_file_facts() {
   first_line "$PROC/sys/kernel/random/boot_id"
   echo
   if [ -e "$ROOT/var/run/reboot-required" ]; then echo 'reboot-required yes'; else echo 'reboot-required no'; fi
+  print_kernel_facts
   print_lock_fact
   find_lxd_command
   printf 'lxd %s\n' "$lxd_command"
   print_missing_commands
+}
+
+# dpkg keeps a file's modification time, so only the change time shows when a kernel was installed.
+print_kernel_facts() {
+  printf 'kernel-running '
+  first_line "$PROC/sys/kernel/osrelease"
+  echo
+  set -- "$ROOT"/boot/vmlinu[xz]-*
+  [ ! -e "$1" ] || stat -c 'kernel %Z %n' "$@"
 }
 
 # collect_certificate DIRECTORY NAME: adds the first certificate in that PEM file, as Base64. Anything else in the

@@ -71,12 +71,10 @@ export const PACKAGING_STEPS = {
     ...draftSymptom(members, `Find the task that failed on ${names}`),
     commands: runOn(members.slice(0, 1), { of: 'show-change', change }),
   }),
-  'reboot-due': ({ members, names }) =>
-    draftManual(
-      'reboot-host',
-      members,
-      `Reboot ${names} when convenient${members.length > 1 ? ', one at a time' : ''}`,
-    ),
+  'reboot-due': ({ members, names }, context) =>
+    withTypedCommand(context, draftManual('reboot-host', members, `Reboot ${names} when convenient`), 'reboot', {
+      needed: true,
+    }),
   'channel-differs': ({ members, says }) => draftChannelSwitch(members, says.home),
   'channel-mismatch': ({ members, says }) => draftChannelSwitch(members, `${says.track}/stable`),
   'store-closed': ({ members, names, says: { opensAt, isOverdue } }) => {
