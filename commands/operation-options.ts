@@ -13,3 +13,8 @@ export const OPERATION_OPTIONS = {
   ),
   'dry-run': option({ kind: 'flag' }, 'Show the plan without requesting approval.'),
 } as const;
+
+export const STOP_INSTANCES_OPTION = option(
+  { kind: 'flag' },
+  'Stop the instances on their member instead of moving them. They start again when it is restored.',
+);

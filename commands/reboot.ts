@@ -3,7 +3,7 @@ import { requireCluster } from '../src/app/context/cluster-lookup.ts';
 import { argument, defineCommand, option, requiredArgument } from '../src/app/parser/command-definition.ts';
 import { requestOperation } from '../src/app/run/operation.ts';
 import { requireMemberName } from '../src/domain/common/ids.ts';
-import { OPERATION_OPTIONS } from './operation-options.ts';
+import { OPERATION_OPTIONS, STOP_INSTANCES_OPTION } from './operation-options.ts';
 
 export const reboot = defineCommand({
   name: 'reboot',
@@ -12,17 +12,19 @@ export const reboot = defineCommand({
     cluster: requiredArgument({ kind: 'cluster' }, 'The cluster to reboot.'),
     members: argument({ kind: 'members' }, 'The members to reboot. Default: all.'),
     needed: option({ kind: 'flag' }, 'Reboot only hosts that have a new kernel or /var/run/reboot-required.'),
+    'stop-instances': STOP_INSTANCES_OPTION,
     ...OPERATION_OPTIONS,
   },
   help: { group: 'maintain', brief: 'Reboot one member at a time' },
   discordCommand: 'lxd-ops',
   role: 'operate',
   isReadOnly: (values) => values['dry-run'] === true,
-  examples: ['reboot prod', 'reboot prod --needed --at window', 'reboot prod m2 m3'],
+  examples: ['reboot prod', 'reboot prod --needed --at window', 'reboot prod m2 m3 --stop-instances'],
   synonyms: ['rolling reboot'],
   handle(ctx, values) {
     const members = (values.members ?? []).map(requireMemberName);
-    const options = values.needed ? ({ needed: true } as const) : {};
+    const stop = values['stop-instances'] ? ({ 'stop-instances': true } as const) : {};
+    const options = values.needed ? ({ needed: true, ...stop } as const) : stop;
     return requestOperation(
       ctx,
       requireCluster(ctx.deps, values.cluster),

@@ -418,7 +418,7 @@ export const STEP_TYPES: { readonly [K in StepKind]: StepType<StepParamsOf<K>> }
   evacuate: {
     effect: 'once',
     ...POLLED,
-    buildArguments: buildRunArgument,
+    buildArguments: ({ run, stopsInPlace }) => ({ run: requireRunId(run), stop: stopsInPlace ? 'yes' : undefined }),
   },
   /** Reboots an evacuated host, and is done when the host has a new boot ID. */
   reboot: {

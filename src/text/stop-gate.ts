@@ -154,6 +154,7 @@ const STOP_CAUSES = {
   'stateful-stop': 'with its memory saved, cluster.evacuate=stateful-stop',
   device: 'a device cannot be moved',
   'no-target': 'no other member can take it',
+  requested: '--stop-instances',
 };
 
 const UNKNOWN_SUBJECTS = { mode: 'mode', device: 'device', pool: 'driver of the pool', placement: 'placement group' };

@@ -128,7 +128,7 @@ export type StepParams =
   /** Wait up to `waitS` until these OVN databases on the host have a leader and have applied its log. */
   | { readonly kind: 'await-ovn'; readonly databases: readonly ('northbound' | 'southbound')[]; readonly waitS: number }
   /** Evacuate the member. Done when no instance runs there and each moved one runs again, within `waitS`. */
-  | { readonly kind: 'evacuate'; readonly run: RunId; readonly waitS: number }
+  | { readonly kind: 'evacuate'; readonly run: RunId; readonly waitS: number; readonly stopsInPlace?: true }
   /** Restore the member. Done when its instances are back and those that ran before run again, within `waitS`. */
   | { readonly kind: 'restore'; readonly run: RunId; readonly waitS: number }
   /** Reboot the evacuated host if its boot ID is still `bootId`, and wait up to `waitS` for another one. */

@@ -45,6 +45,8 @@ export interface StopGateInput {
   readonly member: MemberName;
   /** `daemon`: only LXD restarts, and instances keep running. `host`: the member is evacuated and its host stops. */
   readonly scope: 'daemon' | 'host';
+  /** The evacuation stops every instance, whatever its `cluster.evacuate`. */
+  readonly stopsInPlace?: boolean;
 }
 
 /** One check's share of the assessment. */
@@ -181,10 +183,14 @@ function checkInstances(context: DiagnosisContext, input: StopGateInput): CheckR
   // An evacuated member is not evacuated again, so whatever still runs there stops with the host.
   const isEvacuated = own?.liveRow?.state === 'evacuated';
   const instances = reading.value.instances.map((original) => {
-    const instance = isEvacuated ? { ...original, evacuateMode: 'stop' } : original;
+    const instance = isEvacuated || input.stopsInPlace === true ? { ...original, evacuateMode: 'stop' } : original;
     const fate = predictFate(instance, evacuation);
-    return { ...instance, fate: isEvacuated && fate.kind === 'stopped' ? ({ kind: 'left-running' } as const) : fate };
+    if (fate.kind !== 'stopped') return { ...instance, fate };
+    const cause = input.stopsInPlace === true ? 'requested' : fate.cause;
+    return { ...instance, fate: isEvacuated ? ({ kind: 'left-running' } as const) : { ...fate, cause } };
   });
+  // The daemon checks whether an instance can move before it applies the request's mode.
+  const inspected = isEvacuated ? [] : reading.value.instances;
   const withFate = (...kinds: readonly Fate['kind'][]) => instances.filter(({ fate }) => kinds.includes(fate.kind));
   const moved = withFate('migrated', 'live-migrated', 'moved', 'unknown');
   // The restore finds these running.
@@ -195,7 +201,7 @@ function checkInstances(context: DiagnosisContext, input: StopGateInput): CheckR
   const suspended = withFate('stopped').filter(({ evacuateMode }) => evacuateMode === 'stateful-stop');
   const affected = [
     ['ephemeral', stopped.filter(({ isEphemeral }) => isEphemeral)],
-    ['evacuation-crash', instances.filter((instance) => crashesEvacuation(instance, evacuation))],
+    ['evacuation-crash', inspected.filter((instance) => crashesEvacuation(instance, evacuation))],
     ['not-live', live.filter((instance) => !isStatefulVm(instance))],
     ['not-stateful', suspended.filter((instance) => !isStatefulVm(instance))],
     ['start-protected', stopped.filter(({ isRunning, isStartProtected }) => isRunning && isStartProtected)],

@@ -6,8 +6,10 @@ import type { InstanceFate, StopBlocker, StopNote } from './stop-gate.ts';
 type Members = readonly MemberName[];
 type NoOptions = object;
 
+export type EvacuationOptions = { readonly 'stop-instances'?: true };
+
 export interface EvacuateTypes {
-  readonly options: NoOptions;
+  readonly options: EvacuationOptions;
   readonly details: {
     readonly fates: readonly InstanceFate[];
     /** Why the host could not be stopped now. They do not prevent the evacuation, which leaves LXD running. */
@@ -45,7 +47,7 @@ interface RebootedHost {
 }
 
 export interface RebootTypes {
-  readonly options: { readonly needed?: true };
+  readonly options: EvacuationOptions & { readonly needed?: true };
   readonly details: {
     /** In the order of the run. */
     readonly hosts: readonly RebootedHost[];
@@ -69,6 +71,7 @@ export interface EvacuationRefusals {
   'partly-evacuated': { readonly cluster: ClusterName; readonly member: MemberName; readonly running: number };
   /** These instances would be moved live, but no member can take them. */
   'no-live-target': { readonly member: MemberName; readonly instances: readonly InstanceRef[] };
+  'no-stop-mode': { readonly members: Members };
   'only-voter-stays': { readonly member: MemberName };
   'instances-stranded': { readonly member: MemberName; readonly locations: readonly string[] };
   /** Lockstep runs on the member's host, or in this instance on it. */

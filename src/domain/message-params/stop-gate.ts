@@ -65,7 +65,7 @@ export type StopNote =
   /** These MicroCloud snaps may refresh themselves on some member. */
   | { readonly kind: 'companions-not-held'; readonly snaps: readonly string[] };
 
-export type StopCause = 'policy' | 'force-stop' | 'stateful-stop' | 'device' | 'no-target';
+export type StopCause = 'policy' | 'force-stop' | 'stateful-stop' | 'device' | 'no-target' | 'requested';
 type UnknownSubject = 'mode' | 'device' | 'pool' | 'placement';
 
 export type Fate =

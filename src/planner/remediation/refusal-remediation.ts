@@ -75,6 +75,7 @@ const HINTS: Readonly<Record<Suggestion['hint'], string>> = {
   wait: 'Wait a minute',
   fence: 'If the member is lost for good, power its host off or fence it',
   fix: 'Resolve the reason above',
+  'stop-in-place': 'To stop the instances in place instead of moving them, run',
   'by-name': 'To reboot anyway, run',
 };
 

@@ -3,7 +3,7 @@ import type { RestoreTypes, ReturningInstance } from '../../domain/message-param
 import type { InstanceRef } from '../../domain/observation/maintenance-facts.ts';
 import { formatFates, formatInstance, formatStopBlocker, listInstances } from '../../text/stop-gate.ts';
 import { lxdCommand } from '../../domain/common/rich-text.ts';
-import { formatTargetChoice, formatEveryFate, formatHostStageTitle } from '../shared/messages.ts';
+import { formatEveryFate, formatHostStageTitle, formatStopCount, formatTargetChoice } from '../shared/messages.ts';
 import type { ProcedureMessages } from '../procedure.ts';
 import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
 
@@ -17,16 +17,22 @@ export const EVACUATE_MESSAGES: ProcedureMessages<'evacuate'> = {
   noun: ({ members }) => `evacuation of ${members.join()}`,
   progress: ({ members }) => `evacuating ${members.join()}`,
   success: ({ members }) => `${members.join()} evacuated`,
-  describe(plan, { members: [member = ''], details: { fates, hostBlockers } }) {
+  describe(plan, { members: [member = ''], details: { fates, hostBlockers }, options }) {
     const { cluster } = plan;
     const pkg = getPackaging(plan);
     return {
       action: `Evacuate ${member}. ${pkg.product} keeps running there, but takes no instances until the member is restored.`,
       downtime: formatApiStaysUp(pkg),
-      instances: fates.length === 0 ? `${member} has no instances.` : formatFates(fates).join(' '),
+      instances:
+        fates.length === 0
+          ? `${member} has no instances.`
+          : `${formatStopCount(plan, options)}${formatFates(fates).join(' ')}`,
       rollback: lxdCommand(`restore ${cluster} ${member}`),
       warnings: hostBlockers.map((blocker) => `Do not stop the host yet. ${formatStopBlocker(member, blocker, pkg)}`),
-      details: [...formatEveryFate(member, fates), ...(fates.length === 0 ? [] : [formatTargetChoice(pkg)])],
+      details: [
+        ...formatEveryFate(member, fates),
+        ...(fates.length === 0 || options['stop-instances'] ? [] : [formatTargetChoice(pkg)]),
+      ],
     };
   },
   verified: ({ members }) => `${members.join()} is evacuated and runs no instance.`,

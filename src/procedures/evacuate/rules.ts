@@ -2,6 +2,7 @@
  * The operation `evacuate` moves or stops all instances of one member, on which LXD keeps running. `restore` returns them.
  */
 import type { MemberName } from '../../domain/common/ids.ts';
+import type { OperationRequest } from '../../domain/message-params/operations.ts';
 import type { StopBlocker } from '../../domain/message-params/stop-gate.ts';
 import { type PlannerContext, type ReachedMember, inPhase } from '../shared/planner-context.ts';
 import { type Reason, refuseIf } from '../shared/reasons.ts';
@@ -16,59 +17,78 @@ import {
   guardConfirmedCount,
   guardFates,
   guardOneMember,
+  guardStopMode,
   isEvacuated,
   listUnreachable,
   losesVoteByEvacuation,
   requireOnlyMember,
   requireReached,
+  suggestStopInPlace,
   verifyMemberState,
 } from '../shared/evacuation.ts';
 import type { ProcedureRules } from '../procedure.ts';
 import { toStopReason } from '../shared/stop-reasons.ts';
 import { getDaemonRules } from '../../domain/maintenance/daemon-rules.ts';
 import { checkMoves, findMaintenanceFacts, getBlockerCheck } from '../../domain/maintenance/stop-gate.ts';
-import type { RestoreTypes, ReturningInstance } from '../../domain/message-params/evacuation.ts';
+import type { EvacuationOptions, RestoreTypes, ReturningInstance } from '../../domain/message-params/evacuation.ts';
 import type { InstanceRef, Workload } from '../../domain/observation/maintenance-facts.ts';
 
 const RESTORE_BLOCKERS = ['ephemeral', 'evacuation-crash', 'not-live', 'start-protected'];
 
 export const evacuate: ProcedureRules<'evacuate'> = {
   needsMaintenanceFacts: () => true,
-  findBlockers(context, request) {
-    const member = requireOnlyMember(request);
-    const blockers = findEvacuationBlockers(context, member);
-    if (blockers.length > 0) return blockers;
-    return [
-      ...refuseIf(isEvacuated(requireReached(context, member)), 'nothing-to-do', { of: 'already-evacuated', member }),
-      ...guardConfirmedCount(context, countInterrupted(assessHost(context, member).fates)),
-    ];
-  },
-  stages: (context, request) => [buildEvacuateStage(context, requireReached(context, requireOnlyMember(request)))],
+  findBlockers: findRequestBlockers,
+  suggest: (context, request) => suggestStopInPlace(context, request, findRequestBlockers),
+  stages: (context, request) => [
+    buildEvacuateStage(context, requireReached(context, requireOnlyMember(request)), request.options),
+  ],
   details(context, request) {
-    const { member, fates, blockers } = assessHost(context, requireOnlyMember(request));
+    const { member, fates, blockers } = assessHost(context, requireOnlyMember(request), request.options);
     const own = requireReached(context, member);
     return { fates: fates ?? [], hostBlockers: blockers.filter((blocker) => !preventsEvacuation(blocker, own)) };
   },
   targets: (context, request) => buildInstalledTargets(context, [requireReached(context, requireOnlyMember(request))]),
   skippedMembers: listUnreachable,
   effects: (context, request) => ({
-    instancesStopped: countInterrupted(assessHost(context, requireOnlyMember(request)).fates),
+    instancesStopped: countInterrupted(assessHost(context, requireOnlyMember(request), request.options).fates),
   }),
-  checkGate: (context, { member }) => findEvacuationBlockers(context, member),
+  checkGate: (context, { member }, { options }) => findEvacuationBlockers(context, member, options),
   verify: (input, operation) => verifyMemberState(input, requireOnlyMember(operation), 'evacuated'),
 };
 
-function buildEvacuateStage(context: PlannerContext, member: ReachedMember): StageDraft {
-  const gate = { check: 'ok-to-evacuate', member: member.member, waitS: GATE_WAIT_S };
-  return { ...buildStateStage(context, 'evacuate', member), gate };
+function findRequestBlockers(context: PlannerContext, request: OperationRequest<'evacuate'>): readonly Reason[] {
+  const member = requireOnlyMember(request);
+  const blockers = findEvacuationBlockers(context, member, request.options);
+  if (blockers.length > 0) return blockers;
+  return [
+    ...refuseIf(isEvacuated(requireReached(context, member)), 'nothing-to-do', { of: 'already-evacuated', member }),
+    ...guardConfirmedCount(context, countInterrupted(assessHost(context, member, request.options).fates)),
+  ];
 }
 
-function findEvacuationBlockers(context: PlannerContext, member: MemberName): readonly Reason[] {
+function buildEvacuateStage(
+  context: PlannerContext,
+  member: ReachedMember,
+  options: EvacuationOptions = {},
+): StageDraft {
+  const gate = { check: 'ok-to-evacuate', member: member.member, waitS: GATE_WAIT_S };
+  return { ...buildStateStage(context, 'evacuate', member, options), gate };
+}
+
+function findEvacuationBlockers(
+  context: PlannerContext,
+  member: MemberName,
+  options: EvacuationOptions = {},
+): readonly Reason[] {
   const unavailable = guardOneMember(context, member);
   if (unavailable.length > 0) return unavailable;
-  const assessment = assessHost(context, member);
+  const assessment = assessHost(context, member, options);
   const blockers = assessment.blockers.filter((one) => preventsEvacuation(one, requireReached(context, member)));
-  return [...blockers.map((blocker) => toStopReason(member, blocker)), ...guardFates(context, assessment)];
+  return [
+    ...guardStopMode(requireReached(context, member), options),
+    ...blockers.map((blocker) => toStopReason(member, blocker)),
+    ...guardFates(context, assessment),
+  ];
 }
 
 /** An evacuation stops no daemon, so Ceph, OVN and the host do not matter, and quorum only if the member loses its vote. */

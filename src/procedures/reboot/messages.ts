@@ -11,6 +11,7 @@ import { formatDuration } from '../../text/time.ts';
 import {
   formatEveryFate,
   formatHostStageTitle,
+  formatStopCount,
   formatTargetChoice,
   formatUnknownRebootNeed,
 } from '../shared/messages.ts';
@@ -25,12 +26,12 @@ export const REBOOT_MESSAGES: ProcedureMessages<'reboot'> = {
   noun: ({ details }) => (details.hosts.length === 1 ? `reboot of ${listHosts(details)}` : 'rolling reboot'),
   progress: ({ details }) => `rebooting ${formatScope(details)}`,
   success: ({ details }) => `${formatScope(details)} rebooted`,
-  describe: (plan, { details }) => ({
+  describe: (plan, { details, options }) => ({
     action: formatAction(details),
     downtime: details.hasOutage
       ? `The ${getPackaging(plan).product} API is down on all members while the only database voter reboots.`
       : `None for the ${getPackaging(plan).product} API: the other members keep quorum.`,
-    instances: formatInstances(details),
+    instances: `${formatStopCount(plan, options)}${formatInstances(details)}`,
     rollback: `None. If a host is not back after ${formatDuration(details.returnTimeoutS * 1000)}, the run pauses and starts no other member.`,
     warnings: [
       ...new Set(
@@ -43,7 +44,7 @@ export const REBOOT_MESSAGES: ProcedureMessages<'reboot'> = {
     ],
     details: [
       ...details.hosts.flatMap(({ member, fates }) => formatEveryFate(member, fates)),
-      formatTargetChoice(getPackaging(plan)),
+      ...(options['stop-instances'] ? [] : [formatTargetChoice(getPackaging(plan))]),
       'Before each evacuation and each reboot, Lockstep checks that all members are online and that the host may stop.',
       ...(details.settleS === 0
         ? []

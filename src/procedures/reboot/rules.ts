@@ -7,7 +7,7 @@ import { memberNames, type MemberName, type RunId } from '../../domain/common/id
 import { needsReboot } from '../../domain/diagnosis/host/reboot-need.ts';
 import { buildNextCommand } from '../../domain/finding/remediation.ts';
 import { findMaintenanceFacts } from '../../domain/maintenance/stop-gate.ts';
-import type { RebootTypes } from '../../domain/message-params/evacuation.ts';
+import type { EvacuationOptions, RebootTypes } from '../../domain/message-params/evacuation.ts';
 import type { OperationRequest, PlannedOperation } from '../../domain/message-params/operations.ts';
 import type { InstanceFate } from '../../domain/message-params/stop-gate.ts';
 import type { InstanceRef, MaintenanceFacts, OvnDatabaseName } from '../../domain/observation/maintenance-facts.ts';
@@ -31,9 +31,11 @@ import {
   guardCopies,
   guardFates,
   guardOnline,
+  guardStopMode,
   isEvacuated,
   losesVoteByEvacuation,
   requireReached,
+  suggestStopInPlace,
   verifyMemberState,
 } from '../shared/evacuation.ts';
 import type { ProcedureRules } from '../procedure.ts';
@@ -50,11 +52,11 @@ const MAX_MEMBERS_WITH_ONE_VOTER = 2;
 export const reboot: ProcedureRules<'reboot'> = {
   needsMaintenanceFacts: () => true,
   findBlockers,
-  suggest({ input }, _request, [first]) {
-    if (first?.says.of !== 'kernel-unknown') return null;
+  suggest(context, request, [first]) {
+    if (first?.says.of !== 'kernel-unknown') return suggestStopInPlace(context, request, findBlockers);
     return {
       hint: 'by-name',
-      command: { ...buildNextCommand('reboot', input.cluster.name), members: first.says.members },
+      command: { ...buildNextCommand('reboot', context.input.cluster.name), members: first.says.members },
     };
   },
   stages: buildStages,
@@ -64,9 +66,9 @@ export const reboot: ProcedureRules<'reboot'> = {
     instancesStopped: countInstances(context, request),
     warnings: buildHealingWarnings(context),
   }),
-  checkGate(context, { member }, { details }) {
+  checkGate(context, { member }, { details, options }) {
     const unhealthy = guardCluster(context);
-    return unhealthy.length > 0 ? unhealthy : guardHost(context, member, { allowsOutage: details.hasOutage });
+    return unhealthy.length > 0 ? unhealthy : guardHost(context, member, { allowsOutage: details.hasOutage, options });
   },
   verify,
 };
@@ -74,17 +76,18 @@ export const reboot: ProcedureRules<'reboot'> = {
 function findBlockers(context: PlannerContext, request: RebootRequest): readonly Reason[] {
   const unhealthy = guardCluster(context);
   if (unhealthy.length > 0) return unhealthy;
+  const { options } = request;
   const candidates = listCandidates(context, request);
   const unread = candidates.filter((one) => findFacts(context, one) === null);
   if (unread.length > 0)
-    return unread.flatMap(({ member }) => guardHost(context, member, { allowsOutage: true }).slice(0, 1));
+    return unread.flatMap(({ member }) => guardHost(context, member, { allowsOutage: true, options: {} }).slice(0, 1));
   const hosts = selectHosts(context, request);
   const allowsOutage = context.members.length <= MAX_MEMBERS_WITH_ONE_VOTER;
   return [
     ...(hosts.length === 0 ? guardNeed(candidates) : []),
     ...refuseMembersIf(hosts, (one) => findFacts(context, one)?.bootId === null, 'probe-incomplete', 'boot-unread'),
     ...refuseMembersIf(hosts, (one) => findRevision(one) === null, 'probe-incomplete', 'version-unread'),
-    ...hosts.flatMap(({ member }) => guardHost(context, member, { allowsOutage })),
+    ...hosts.flatMap(({ member }) => guardHost(context, member, { allowsOutage, options })),
     ...guardConfirmedCount(context, countInstances(context, request)),
   ];
 }
@@ -112,15 +115,16 @@ function guardCluster(context: PlannerContext): readonly Reason[] {
 function guardHost(
   context: PlannerContext,
   member: MemberName,
-  { allowsOutage }: { readonly allowsOutage: boolean },
+  { allowsOutage, options }: { readonly allowsOutage: boolean; readonly options: EvacuationOptions },
 ): readonly Reason[] {
-  const assessment = assessHost(context, member);
+  const assessment = assessHost(context, member, options);
   const blockers = assessment.blockers.filter(({ kind }) => kind !== 'only-voter' || !allowsOutage);
   const host = requireReached(context, member);
   const staysVoter = blockers.length < assessment.blockers.length && !isEvacuated(host) && losesVoteByEvacuation(host);
   const bootId = findFacts(context, { member })?.bootId ?? null;
   const isOwnHost = bootId !== null && bootId === context.input.ownHost?.bootId;
   return [
+    ...guardStopMode(host, options),
     ...blockers.map((blocker) => toStopReason(member, blocker)),
     ...refuseIf(staysVoter, 'not-ok-to-stop', { of: 'only-voter-stays', member }),
     ...guardFates(context, assessment),
@@ -156,12 +160,15 @@ function findLeader({ reached }: PlannerContext): MemberName | null {
 
 function countInstances(context: PlannerContext, request: RebootRequest): number {
   return countInterrupted(
-    selectHosts(context, request).flatMap(({ member }) => assessHost(context, member).fates ?? []),
+    selectHosts(context, request).flatMap(({ member }) => assessHost(context, member, request.options).fates ?? []),
   );
 }
 
 function describeReboot(context: PlannerContext, request: RebootRequest): RebootTypes['details'] {
-  const hosts = selectHosts(context, request).map((host) => ({ host, ...assessHost(context, host.member) }));
+  const hosts = selectHosts(context, request).map((host) => ({
+    host,
+    ...assessHost(context, host.member, request.options),
+  }));
   const { returnTimeoutS, settleS } = getRebootSettings(context);
   const leftOut = listCandidates(context, request).filter((one) => !hosts.some(({ host }) => host === one));
   const unknown = leftOut.filter(({ observation }) => needsReboot(observation) === null);
@@ -205,12 +212,16 @@ function buildStages(context: PlannerContext, request: RebootRequest): readonly 
   const unheld = context.reached.filter(({ facts }) => context.pkg.hasSnapd && facts.snap?.held !== true);
   return withHealingDisabled(context, [
     { members: unheld, paramsFor: () => ({ kind: 'hold-refreshes' }) },
-    ...selectHosts(context, request).flatMap((host) => buildHostStages(context, host)),
+    ...selectHosts(context, request).flatMap((host) => buildHostStages(context, host, request.options)),
     { members: unheld, paramsFor: () => ({ kind: 'release-hold' }) },
   ]);
 }
 
-function buildHostStages(context: PlannerContext, host: ReachedMember): readonly StageDraft[] {
+function buildHostStages(
+  context: PlannerContext,
+  host: ReachedMember,
+  options: EvacuationOptions,
+): readonly StageDraft[] {
   const { member } = host;
   const revision = findRevision(host);
   const facts = findFacts(context, host);
@@ -221,7 +232,7 @@ function buildHostStages(context: PlannerContext, host: ReachedMember): readonly
   const members = [host];
   const gate = { check: 'ok-to-stop', member, waitS: GATE_WAIT_S };
   const stopping: readonly StageDraft[] = [
-    ...(isEvacuated(host) ? [] : [buildStateStage(context, 'evacuate', host)]),
+    ...(isEvacuated(host) ? [] : [buildStateStage(context, 'evacuate', host, options)]),
     ...buildBeforeRebootStages(host, run, facts),
     { members, paramsFor: () => ({ kind: 'reboot', run, bootId, waitS }) },
   ];

@@ -2,8 +2,11 @@
 import type { MemberName } from '../../domain/common/ids.ts';
 import { risksSecondCopy } from '../../domain/finding/finding.ts';
 import { isInterrupted } from '../../domain/maintenance/instance-fate.ts';
+import type { EvacuationOptions } from '../../domain/message-params/evacuation.ts';
+import type { OperationRequest } from '../../domain/message-params/operations.ts';
 import type { InstanceFate, StopAssessment } from '../../domain/message-params/stop-gate.ts';
 import { DEFAULT_REBOOT_SETTINGS, type RebootSettings } from '../../domain/observation/cluster-config.ts';
+import type { Suggestion } from '../procedure.ts';
 import { guardMembers } from './guard-members.ts';
 import { inPhase, type PlannerContext, type ReachedMember } from './planner-context.ts';
 import { type Reason, refuseIf, refuseMembersIf } from './reasons.ts';
@@ -26,8 +29,12 @@ export function getRebootSettings({ input }: PlannerContext): RebootSettings {
 }
 
 /** `guardFates` refuses for instances that are left running, and names the way out. */
-export function assessHost(context: PlannerContext, member: MemberName): StopAssessment {
-  const assessment = assessMemberStop(context, member, 'host');
+export function assessHost(
+  context: PlannerContext,
+  member: MemberName,
+  options: EvacuationOptions = {},
+): StopAssessment {
+  const assessment = assessMemberStop(context, member, 'host', { stopsInPlace: options['stop-instances'] });
   return { ...assessment, blockers: assessment.blockers.filter(({ kind }) => kind !== 'left-running') };
 }
 
@@ -83,6 +90,29 @@ export function guardFates(context: PlannerContext, { member, fates }: StopAsses
   ];
 }
 
+/** A daemon without the API extension would ignore the mode and move the instances. */
+export function guardStopMode(member: ReachedMember, options: EvacuationOptions): readonly Reason[] {
+  const isIgnored = ({ facts }: ReachedMember): boolean =>
+    facts.api?.extensions.includes('clustering_evacuation_mode') !== true;
+  return refuseMembersIf(
+    options['stop-instances'] ? [member] : [],
+    isIgnored,
+    'strategy-not-available',
+    'no-stop-mode',
+  );
+}
+
+/** Offers `--stop-instances` if the refused request would be planned with it. */
+export function suggestStopInPlace<R extends OperationRequest<'evacuate' | 'reboot'>>(
+  context: PlannerContext,
+  request: R,
+  findBlockers: (context: PlannerContext, request: R) => readonly Reason[],
+): Suggestion | null {
+  const options = { ...request.options, 'stop-instances': true } as const;
+  if (findBlockers(context, { ...request, options }).length > 0) return null;
+  return { hint: 'stop-in-place', command: { ...request, cluster: context.input.cluster.name, options } };
+}
+
 /** Refuses to start a run that would interrupt more instances than its approver confirmed. */
 export function guardConfirmedCount({ input: { confirmStop } }: PlannerContext, now: number): readonly Reason[] {
   if (typeof confirmStop !== 'number') return [];
@@ -107,9 +137,13 @@ export function buildStateStage(
   context: PlannerContext,
   kind: 'evacuate' | 'restore',
   member: ReachedMember,
+  options: EvacuationOptions = {},
 ): StageDraft {
   const params = { kind, run: getPlanRunId(context), waitS: getRebootSettings(context).evacuationTimeoutS };
-  return { members: [member], paramsFor: () => params };
+  return {
+    members: [member],
+    paramsFor: () => ({ ...params, ...(options['stop-instances'] && { stopsInPlace: true }) }),
+  };
 }
 
 /** A restore moves instances from any other member, so each must have reconnected to the member. */

@@ -5,7 +5,7 @@ import { listTruncated, inflect, plural } from '../../text/grammar.ts';
 import type { InstanceFate } from '../../domain/message-params/stop-gate.ts';
 import { formatFate, formatInstance, listInstances } from '../../text/stop-gate.ts';
 import type { StepKind } from '../../domain/enums/step-kinds.ts';
-import type { EvacuationRefusals } from '../../domain/message-params/evacuation.ts';
+import type { EvacuationOptions, EvacuationRefusals } from '../../domain/message-params/evacuation.ts';
 import type { RefusalMessages } from '../../text/refusal-messages.ts';
 import type { ProcedureMessages } from '../procedure.ts';
 import type { RunType } from '../../domain/enums/operation-names.ts';
@@ -47,6 +47,13 @@ function getHostStageTitles(pkg: Packaging): Readonly<Partial<Record<StepKind, (
   };
 }
 
+/** Returns a sentence and a space, or nothing if the instances are not stopped in place. */
+export function formatStopCount({ instancesStopped }: Plan, options: EvacuationOptions): string {
+  return options['stop-instances']
+    ? `${plural(instancesStopped, 'instance')} will be stopped in place, and none is moved. `
+    : '';
+}
+
 export function formatUnknownRebootNeed(members: readonly string[]): string {
   return `Lockstep cannot tell whether a reboot is needed on ${listTruncated(members)}, because it did not find the running kernel in /boot.`;
 }
@@ -76,6 +83,8 @@ export const EVACUATION_REFUSALS: RefusalMessages<keyof EvacuationRefusals> = {
     `The boot ID of ${listTruncated(members)} could not be read, so a reboot could not be confirmed.`,
   'no-reboot-needed': ({ members }) =>
     `No reboot is needed on ${listTruncated(members)}: no kernel was installed since the last boot, and /var/run/reboot-required does not exist.`,
+  'no-stop-mode': ({ members }, pkg) =>
+    `${pkg.product} on ${listTruncated(members)} is too old for --stop-instances (API extension clustering_evacuation_mode). Set cluster.evacuate=stop on the instances or their profile instead.`,
   'kernel-unknown': ({ members }) => formatUnknownRebootNeed(members),
   'state-differs': ({ member, isEvacuated }) => `${member} is ${isEvacuated ? 'still evacuated' : 'not evacuated'}.`,
   'same-boot': ({ member }) => `${member} has not been rebooted: its boot ID is unchanged.`,

@@ -9,8 +9,9 @@ export function assessMemberStop(
   context: PlannerContext,
   member: MemberName,
   scope: StopGateInput['scope'],
+  { stopsInPlace = false } = {},
 ): StopAssessment {
-  return assessStop(context, { maintenance: context.input.maintenance ?? [], member, scope });
+  return assessStop(context, { maintenance: context.input.maintenance ?? [], member, scope, stopsInPlace });
 }
 
 export function toStopReason(member: MemberName, blocker: StopBlocker): Reason {

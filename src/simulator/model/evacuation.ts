@@ -19,6 +19,7 @@ export function beginStateChange(
   world: World,
   member: SimulatedMember,
   action: MemberOperation['action'],
+  mode?: string,
 ): MemberOperation {
   const { state } = world;
   const displaced = state.members
@@ -30,7 +31,7 @@ export function beginStateChange(
   const pending = [...listRecordedInstances(member), ...(action === 'restore' ? displaced : [])].map(
     ({ name }) => name,
   );
-  const operation = addOperation(world, member, action, pending);
+  const operation = Object.assign(addOperation(world, member, action, pending), { mode });
   if (isEvacuated(getGroup(state, member).database, member.name) === (action === 'evacuate')) {
     endOperation(world, operation, `Cluster member is already ${action === 'evacuate' ? 'evacuated' : 'restored'}`);
     return operation;
@@ -136,7 +137,9 @@ export function onOperation(world: World, id: string): void {
   const isEvacuation = operation.action === 'evacuate';
   let error: string | null = null;
   if (found !== null) {
-    error = isEvacuation ? evacuateInstance(world, member, found.instance) : restoreInstance(world, member, found);
+    error = isEvacuation
+      ? evacuateInstance(world, member, found.instance, operation)
+      : restoreInstance(world, member, found);
   }
   if (error !== null)
     setMemberState(world, member, isEvacuation && member.staysEvacuated !== true ? 'created' : 'evacuated');
@@ -145,7 +148,12 @@ export function onOperation(world: World, id: string): void {
 }
 
 /** Returns LXD's error, or null on success. */
-function evacuateInstance(world: World, member: SimulatedMember, instance: Instance): string | null {
+function evacuateInstance(
+  world: World,
+  member: SimulatedMember,
+  instance: Instance,
+  { mode }: MemberOperation,
+): string | null {
   const wasRunning = instance.pid !== null;
   if (wasRunning) {
     stop(world, member, instance);
@@ -160,7 +168,7 @@ function evacuateInstance(world: World, member: SimulatedMember, instance: Insta
   const [target] = world.state.members
     .filter((other) => isOnline(other) && connected.includes(other.name) && !isEvacuated(database, other.name))
     .sort((a, b) => a.instances.length - b.instances.length);
-  if (!canMigrate(instance) || target === undefined) return null;
+  if (mode === 'stop' || !canMigrate(instance) || target === undefined) return null;
   instance.config = { [ORIGIN_KEY]: member.name, ...instance.config };
   const error = move(member, target, instance);
   if (error === null && (wasRunning || instance.autostart)) start(world, target, instance);

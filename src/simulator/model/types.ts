@@ -150,6 +150,8 @@ export interface Instance {
 export interface MemberOperation {
   readonly id: string;
   readonly action: 'evacuate' | 'restore' | 'start' | 'move';
+  /** Overrides the instances' `cluster.evacuate`. */
+  readonly mode?: string | undefined;
   readonly member: string;
   /** Identifies the daemon that runs the operation. */
   readonly daemonStartedAt: number;

@@ -73,7 +73,8 @@ function changeMemberState(world: World, name: string, body: string): ApiAnswer 
   if (member === undefined) return refuse(404, 'Cluster member not found');
   if (action === undefined) return refuse(400, 'Unknown action');
   if (!isOnline(member)) return refuse(500, NO_EVENT_CONNECTION);
-  return { kind: 'metadata', metadata: describeOperation(beginStateChange(world, member, action)) };
+  const mode = /"mode":"(\w+)"/.exec(body)?.[1];
+  return { kind: 'metadata', metadata: describeOperation(beginStateChange(world, member, action, mode)) };
 }
 
 function awaitOperation(world: World, id: string): ApiAnswer {

@@ -90,8 +90,8 @@ change_member_state() {
     evacuate:no | restore:yes)
       rm -f "$state_stuck_file"
       percent_encode_hex "$own_name_hex"
-      run_lxd_operation POST "/1.0/cluster/members/$percent_encoded/state" "{\"action\":\"$state_action\"}" ||
-        fail_request
+      run_lxd_operation POST "/1.0/cluster/members/$percent_encoded/state" \
+        "{\"action\":\"$state_action\"${state_mode:+,\"mode\":\"$state_mode\"}}" || fail_request
       ;;
   esac
   read_own_member || fail_state_change no-answer

@@ -5,7 +5,7 @@
 define_restore() {
   describe instances change
   required run is_run_id; run_id=$value
-  state_action=restore
+  state_action=restore state_mode=
 }
 
 run_restore() { start_state_change; }
