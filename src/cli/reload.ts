@@ -6,7 +6,6 @@ import type { Config } from '../config/load.ts';
 import { formatConfigProblems, type ConfigProblem } from '../config/problem.ts';
 import type { ClusterConfig } from '../domain/observation/cluster-config.ts';
 import type { Result } from '../domain/common/result.ts';
-import { isScheduled, isRunInProgress } from '../domain/run/run.ts';
 import type { Store } from '../ports/store.ts';
 import {
   formatRemovedClusterInUse,
@@ -23,7 +22,7 @@ export interface ReloadInput {
   readonly config: Config;
   /** The cluster list that all parts of the service share. It is updated in place. */
   readonly clusters: ClusterConfig[];
-  readonly store: Pick<Store, 'findActiveRun'>;
+  readonly store: Pick<Store, 'listRuns'>;
 }
 
 /** `lines` is the output for the user who requested the reload, and for the log. */
@@ -54,8 +53,8 @@ async function findRemovalBlockers(
   { name }: ClusterConfig,
   { clustersPath }: Config,
 ): Promise<readonly ConfigProblem[]> {
-  const run = await store.findActiveRun(name);
-  if (run === null || !(isRunInProgress(run) || isScheduled(run))) return [];
+  const [run] = await store.listRuns({ cluster: name, states: ['approved', 'running', 'paused'] });
+  if (run === undefined) return [];
   const file = clustersPath ?? 'clusters.yaml';
   return [{ severity: 'error', file, line: null, where: `clusters.${name}`, ...formatRemovedClusterInUse(run) }];
 }

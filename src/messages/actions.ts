@@ -15,7 +15,7 @@ export function formatActiveRun(run: ActiveRun): RichText {
   const name = formatRunName(run);
   if (waitsFor?.kind === 'approval') return richText`${name} awaits approval: ${lxdCommand(`runs ${id}`)}`;
   if (waitsFor?.kind === 'start') {
-    return richText`${name} starts at ${formatScheduledTime(waitsFor.at)}. To plan another run before that, cancel it: ${lxdCommand(`abort ${id}`)}`;
+    return richText`${name} starts at ${formatScheduledTime(waitsFor.at)} if its plan still holds: ${lxdCommand(`runs ${id}`)}`;
   }
   if (needs === 'new-plan') return richText`${name} is paused and cannot continue: ${lxdCommand(`abort ${id}`)}`;
   if (needs === 'approval') return richText`${name} is paused and needs a new approval: ${lxdCommand(`runs ${id}`)}`;

@@ -204,6 +204,7 @@ export interface Store {
     readonly states?: readonly RunState[];
     readonly limit?: number;
   }): Promise<readonly Run[]>;
+  /** Returns a scheduled run only if no other run is open. */
   findActiveRun(cluster: ClusterName): Promise<Run | null>;
   /**
    * Records an approval or a rejection. The run becomes `approved` once `required` different people have approved it.

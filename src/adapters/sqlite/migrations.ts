@@ -262,8 +262,15 @@ CREATE INDEX action_by_run ON action (run);
 /** Changes no table. It locks out Lockstep 0.1.1, which accepts format 7 but cannot read the runs of operations. */
 const VERSION_8 = '';
 
-/** Changes no table. It locks out Lockstep 0.3.0, which does not know the findings and refusals that are stored now. */
-const VERSION_9 = '';
+/**
+ * Lets a scheduled run, which is `approved`, wait beside another run. It also locks out Lockstep 0.3.0, which does not
+ * know the findings and refusals that are stored now.
+ */
+const VERSION_9 = `
+DROP INDEX run_active;
+CREATE UNIQUE INDEX run_exclusive ON run (cluster) WHERE state IN ('drafted','awaiting-approval','running','paused');
+CREATE INDEX run_active ON run (cluster) WHERE state IN ('drafted','awaiting-approval','approved','running','paused');
+`;
 
 export const MIGRATIONS: readonly string[] = [
   VERSION_1,

@@ -1,13 +1,13 @@
 /**
  * Creates runs and changes their state. Each write function runs inside the caller's transaction. This module enforces
- * one active run per cluster, validates state transitions, and increments the revision of the run's cards on every
+ * which runs may be open together, validates state transitions, and increments the revision of the run's cards on every
  * change.
  */
 import type { ClusterName, MemberName, RunId } from '../../domain/common/ids.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
 import { buildExpiryEntry } from '../../domain/run/expiry.ts';
 import { transitionRun } from '../../domain/run/run-machine.ts';
-import { isEnded, OPEN_STATES, type Run, type RunState } from '../../domain/run/run.ts';
+import { findBlockingRun, isEnded, isScheduled, OPEN_STATES, type Run, type RunState } from '../../domain/run/run.ts';
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { ActionRecord, DraftRun, StateChange, Store, RolledBackRun } from '../../ports/store.ts';
@@ -22,8 +22,13 @@ import { insertEntries } from './timeline.ts';
 /** SQL condition for an active run. It must match the condition of the partial index `run_active`. */
 export const ACTIVE_RUN_CONDITION = `state IN (${OPEN_STATES.map((state) => `'${state}'`).join(',')})`;
 
+function listOpenRuns(connection: Connection, cluster: ClusterName): readonly Run[] {
+  return selectRuns(connection, `WHERE cluster = ? AND ${ACTIVE_RUN_CONDITION}`, cluster);
+}
+
 export function findActiveRunRow(connection: Connection, cluster: ClusterName): Run | null {
-  return selectRuns(connection, `WHERE cluster = ? AND ${ACTIVE_RUN_CONDITION}`, cluster)[0] ?? null;
+  const open = listOpenRuns(connection, cluster);
+  return open.find((run) => !isScheduled(run)) ?? open[0] ?? null;
 }
 
 export function listRuns(connection: Connection, query: Parameters<Store['listRuns']>[0]): readonly Run[] {
@@ -80,8 +85,9 @@ export function insertDraftRun(
   connection: Connection,
   { run, incident, actions, cards, entries }: DraftRun,
 ): Result<Run, Run> {
-  const activeRun = findActiveRunRow(connection, run.cluster);
-  if (activeRun !== null && !isEnded(run.state)) return err(activeRun);
+  const request = { type: run.strategy, isScheduled: run.plan.startsAt !== undefined, at: run.createdAt };
+  const blocking = findBlockingRun(listOpenRuns(connection, run.cluster), request);
+  if (blocking !== null && !isEnded(run.state)) return err(blocking);
   const opened = incident === undefined ? null : openOrJoinIncident(connection, incident).incident;
   insertRun(connection, opened === null ? run : { ...run, incident: opened.id });
   insertActions(connection, actions);

@@ -6,12 +6,13 @@ import { planData, planDetailMessage, planMessage } from '../../chat/views/plan.
 import { requireRunId, type RunId } from '../../domain/common/ids.ts';
 import { formatPerson } from '../../domain/common/person.ts';
 import type { Diagnosis } from '../../domain/diagnosis/types.ts';
-import type { Operation } from '../../domain/enums/operation-names.ts';
+import type { Operation, RunType } from '../../domain/enums/operation-names.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { computePlanDigest } from '../../domain/plan/digest.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
 import type { Refusal } from '../../domain/plan/refusal.ts';
 import type { CompiledStep } from '../../domain/plan/step.ts';
+import { findBlockingRun, OPEN_STATES } from '../../domain/run/run.ts';
 import type { ProbeResult } from '../../planner/inconclusive.ts';
 import { type PlannerResult, listRefusalCodes } from '../../planner/planner-result.ts';
 import { compilePlan } from '../../lxd/compile.ts';
@@ -53,13 +54,15 @@ interface Planning {
 export async function checkBeforeProbe(
   ctx: CommandContext,
   cluster: ClusterConfig,
-  { dryRun }: PlanOptions,
+  { dryRun, at }: PlanOptions,
+  type?: RunType,
 ): Promise<Refusal | null> {
   const roleRefusal = findRoleRefusal(ctx.person, 'operate', cluster);
   if (roleRefusal !== null) return roleRefusal;
   await expireOverdueRuns(ctx);
-  const activeRun = dryRun ? null : await ctx.deps.store.findActiveRun(cluster.name);
-  return activeRun === null ? null : activeRunRefusal(cluster, activeRun);
+  const open = dryRun ? [] : await ctx.deps.store.listRuns({ cluster: cluster.name, states: OPEN_STATES });
+  const blocking = findBlockingRun(open, { type, isScheduled: at !== null, at: ctx.deps.clock.nowMs() });
+  return blocking === null ? null : activeRunRefusal(cluster, blocking);
 }
 
 /** Call `checkBeforeProbe` first. */

@@ -5,6 +5,7 @@
 import * as z from 'zod';
 import type { ClusterName } from '../../domain/common/ids.ts';
 import { stagingInterruptedMessage } from '../../chat/views/staging.ts';
+import { OPEN_STATES } from '../../domain/run/run.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { Store } from '../../ports/store.ts';
 import type { AppDeps } from '../context/deps.ts';
@@ -108,7 +109,8 @@ async function cleanUpCluster(deps: Deps, cluster: ClusterConfig): Promise<void>
   const { store, clock, stager, log } = deps;
   const until = await store.getMeta(META_KEYS.stagedUntil(cluster.name));
   if (stager === undefined || until === null || until === CLEARED || clock.nowMs() < Number(until)) return;
-  if ((await store.findActiveRun(cluster.name))?.strategy === 'upgrade') return;
+  const open = await store.listRuns({ cluster: cluster.name, states: OPEN_STATES });
+  if (open.some(({ strategy }) => strategy === 'upgrade')) return;
   await finalizeOrphanedCard(deps, cluster.name);
   const members = await listPermittedMembers(deps, cluster);
   const skipped = cluster.members.filter((member) => !members.includes(member)).map(({ name }) => name);

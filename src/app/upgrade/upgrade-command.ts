@@ -40,9 +40,9 @@ import { refuse, renderRefusal } from '../context/error-replies.ts';
 import { buildClusterRefusal, findRoleRefusal } from '../context/role-checks.ts';
 import { buildUserEntry } from '../context/user-entry.ts';
 import { quoteIfNeeded } from '../parser/command-definition.ts';
-import { submitForApproval, activeRunRefusal } from '../run/draft.ts';
+import { submitForApproval } from '../run/draft.ts';
 import { resolveStartTime } from '../run/start-time.ts';
-import { expireOverdueRuns } from '../run/visible-runs.ts';
+import { checkBeforeProbe } from '../run/request-plan.ts';
 import { saveStagingCard, retainStagedFiles, cleanUpStagedFiles, whileStaging } from '../staged-snaps/cleanup.ts';
 import { inspectCluster, type ClusterInspection } from '../status/inspect-cluster.ts';
 import { planningPolicy, probeCluster } from '../status/probe-cluster.ts';
@@ -75,11 +75,8 @@ const MAX_HISTORY_RUNS = 50;
 
 export async function upgrade(ctx: CommandContext, cluster: ClusterConfig, request: UpgradeRequest): Promise<void> {
   const { deps } = ctx;
-  const roleRefusal = findRoleRefusal(ctx.person, 'operate', cluster);
-  if (roleRefusal !== null) return refuse(ctx, formatRefusalTitle(cluster), roleRefusal);
-  await expireOverdueRuns(ctx);
-  const activeRun = await deps.store.findActiveRun(cluster.name);
-  if (activeRun !== null) return refuse(ctx, formatRefusalTitle(cluster), activeRunRefusal(cluster, activeRun));
+  const refusal = await checkBeforeProbe(ctx, cluster, { ...request, dryRun: false }, 'upgrade');
+  if (refusal !== null) return refuse(ctx, formatRefusalTitle(cluster), refusal);
   const startsAt = resolveStartTime({ cluster, at: request.at, now: deps.clock.nowMs() });
   if (!startsAt.ok) return ctx.replyPrivately(startsAt.error);
   const aborted = beginPreparation(deps, cluster.name);

@@ -146,6 +146,7 @@ interface ReasonEvents {
   'other-code': { readonly by: string; readonly now: string };
   /** The run holds shell scripts, as stored by Lockstep version `by`, which the cluster's access mode cannot run. */
   'needs-shell': { readonly by: string; readonly access: AccessMode };
+  'other-run-open': { readonly run: RunId };
   'not-configured': { readonly cluster: ClusterName };
   /**
    * The run's worker failed. `problem` is the error message from Lockstep's database, or null for an internal error.

@@ -86,7 +86,7 @@ export interface Run {
   readonly abortRequestedBy: string | null;
 }
 
-/** States of a run that has not ended. A cluster has at most one such run. */
+/** States of a run that has not ended. A cluster has at most one such run, besides a scheduled one. */
 export const OPEN_STATES: readonly RunState[] = ['drafted', 'awaiting-approval', 'approved', 'running', 'paused'];
 
 export function isEnded(state: RunState): boolean {
@@ -106,6 +106,25 @@ interface RunStateFields {
 /** Whether the run is approved and waiting for its scheduled start time. */
 export function isScheduled({ state, plan }: RunStateFields): boolean {
   return state === 'approved' && plan?.startsAt !== undefined;
+}
+
+export interface RunRequest {
+  /** Absent for a recovery whose strategy is not selected yet. */
+  readonly type?: RunType | undefined;
+  readonly isScheduled: boolean;
+  readonly at: number;
+}
+
+/**
+ * Returns which of a cluster's open runs keeps a new one from being requested. A scheduled run lets immediate work go
+ * first until its start time, except for a second upgrade, which would replace its staged files.
+ */
+export function findBlockingRun(open: readonly Run[], request: RunRequest): Run | null {
+  const yields = (run: Run): boolean =>
+    !request.isScheduled &&
+    request.at < (run.plan.startsAt ?? 0) &&
+    (run.strategy !== 'upgrade' || request.type !== 'upgrade');
+  return open.find((run) => !isScheduled(run)) ?? open.find((run) => !yields(run)) ?? null;
 }
 
 /** Whether the run still needs one or more approvals. */

@@ -12,7 +12,7 @@
 import type { MemberName } from '../../domain/common/ids.ts';
 import { findStepType } from '../../domain/plan/step-type.ts';
 import { hasSentChange } from '../../domain/run/admission.ts';
-import type { Run } from '../../domain/run/run.ts';
+import { isScheduled, type Run } from '../../domain/run/run.ts';
 import { listRunSteps } from '../../domain/run/steps.ts';
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import type { NewTimelineEntry } from '../../domain/timeline/timeline.ts';
@@ -81,7 +81,17 @@ export async function admit(context: RunContext, run: Run, { entry, onPassed }: 
 async function checkFirstStart(context: RunContext, run: Run): Promise<AdmissionCheck> {
   const forbidden = await checkMemberAccess(context, run);
   if (forbidden !== null) return deny('retry', forbidden);
-  return checkNewLease(context, run, () => checkStart(context, run, 'start'));
+  return checkNewLease(
+    context,
+    run,
+    async () => (await checkOtherRun(context, run)) ?? checkStart(context, run, 'start'),
+  );
+}
+
+/** A scheduled run gives way to a run that was requested after it and has not ended. */
+async function checkOtherRun({ deps }: RunContext, run: Run): Promise<RunEvent | null> {
+  const other = isScheduled(run) ? await deps.store.findActiveRun(run.cluster) : null;
+  return other === null || other.id === run.id ? null : { code: 'other-run-open', run: other.id };
 }
 
 async function checkContinuation(context: RunContext, run: Run): Promise<AdmissionCheck> {

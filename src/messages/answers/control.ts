@@ -42,7 +42,8 @@ export function formatRunAlreadyActive(
     paused: 'is paused',
     appointed: `is scheduled for ${formatScheduledTime(blockingRun.plan.startsAt ?? 0)}`,
   }[blockingState];
-  return `Run ${blockingRun.id}, requested by ${toDisplayName(blockingRun.requesterDescribedAs)}, ${status}. Cluster ${cluster} allows only one run at a time.`;
+  const limit = blockingState === 'appointed' ? 'one scheduled run, and one upgrade,' : 'one run';
+  return `Run ${blockingRun.id}, requested by ${toDisplayName(blockingRun.requesterDescribedAs)}, ${status}. Cluster ${cluster} allows only ${limit} at a time.`;
 }
 
 /** Suggests the commands that continue or end the blocking run. */

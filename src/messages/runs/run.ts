@@ -289,6 +289,8 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
     `The approval covers the member scripts of Lockstep ${by}, but ${by === now ? 'this build' : `Lockstep ${now}`} has different ones, so the run needs a new plan.`,
   'needs-shell': ({ by, access }) =>
     `The run was planned by Lockstep ${by} as shell scripts, which cannot run with ssh.access: ${access}, so it needs a new plan.`,
+  'other-run-open': ({ run }) =>
+    `Run ${run} had not ended at the scheduled start, and only one run may change a cluster at a time.`,
   'not-configured': ({ cluster }) => `Cluster ${cluster} is no longer configured.`,
   'worker-lost': ({ problem, wasRunning }) =>
     `${wasRunning ? 'The run was interrupted. ' : ''}${problem ?? 'Lockstep had an internal error; see its log for details.'}`,

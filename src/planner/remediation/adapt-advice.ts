@@ -18,7 +18,9 @@ export function adaptAdvice({ cluster, observation, releases, diagnosis }: Snaps
   const context = buildAdviceContext(observation, diagnosis, releases);
   const steps = diagnosis.remediation;
   const adapted =
-    run === null ? steps.map((step) => applyAccess(context, cluster, step)) : applyRun(context, steps, run);
+    run === null || run.waitsFor?.kind === 'start'
+      ? steps.map((step) => applyAccess(context, cluster, step))
+      : applyRun(context, steps, run);
   return { ...diagnosis, remediation: withUnblockingFirst(adapted) };
 }
 
@@ -44,7 +46,7 @@ function applyAccess(context: PlannerContext, cluster: ClusterAccess, step: Reme
   return { ...step, lockstep: { role: 'typed', command: step.lockstep.command }, denied, isManual: true };
 }
 
-/** No other run can be planned while one is open, so the steps that wait for it become one step that follows it. */
+/** No other run can be planned while one is open and not scheduled, so the steps that wait for it become one step that follows it. */
 function applyRun(
   context: PlannerContext,
   steps: readonly RemediationStep[],
