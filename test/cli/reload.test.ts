@@ -76,6 +76,12 @@ test('a reload lists the changed settings that require a restart', async () => {
   expect(result.lines.at(-1)).toMatch(/^Restart .* to the Discord settings, LOCKSTEP_LOG_LEVEL\.$/);
 });
 
+test('a reload says that a new webhook URL requires a restart', async () => {
+  const env = { LOCKSTEP_WEBHOOK_URL: 'https://ntfy.example.org/secret' };
+  const result = await reloadWith({ yaml: yamlWithClusters('prod', 'test'), env });
+  expect(result.lines.at(-1)).toMatch(/^Restart .* to LOCKSTEP_WEBHOOK_URL\.$/);
+});
+
 test('a reload reports a scheduled run that the new configuration cancels', async () => {
   const output = [];
   const directory = makeTemporaryDirectory();

@@ -94,7 +94,15 @@ export function formatChatTimeoutHint(seconds: number): string {
 }
 
 /** Settings that a reload cannot apply, by their name in the configuration. They take effect at the next restart. */
-export const RESTART_ONLY_SETTINGS = ['slack', 'discord', 'dataDir', 'logLevel', 'metrics', 'proxy'] as const;
+export const RESTART_ONLY_SETTINGS = [
+  'slack',
+  'discord',
+  'dataDir',
+  'logLevel',
+  'metrics',
+  'proxy',
+  'webhookUrl',
+] as const;
 type RestartOnlySetting = (typeof RESTART_ONLY_SETTINGS)[number];
 
 const RESTART_ONLY_LABELS: Readonly<Record<RestartOnlySetting, string>> = {
@@ -104,6 +112,7 @@ const RESTART_ONLY_LABELS: Readonly<Record<RestartOnlySetting, string>> = {
   logLevel: 'LOCKSTEP_LOG_LEVEL',
   metrics: 'LOCKSTEP_METRICS_PORT and LOCKSTEP_METRICS_HOST',
   proxy: 'HTTPS_PROXY and NO_PROXY',
+  webhookUrl: 'LOCKSTEP_WEBHOOK_URL',
 };
 
 export function formatReloaded(
