@@ -96,10 +96,17 @@ const SENTENCE_SEGMENTER = new Intl.Segmenter('en', { granularity: 'sentence' })
  */
 const BEFORE_LOWERCASE_SENTENCE = /(?<=[^.\s]\.)(?<!\b(?:e\.g|i\.e|etc|vs|approx)\.) (?=[a-z0-9])/;
 
+/** A quotation stays in one piece, so that a shortened text does not lose its closing quotation mark. */
 export function splitSentences(text: string): readonly string[] {
-  return [...SENTENCE_SEGMENTER.segment(text)]
+  const masked = text.replace(/“[^“”]*”/g, (quote) => quote.replace(/[.!?](?= )/g, ','));
+  let end = 0;
+  return [...SENTENCE_SEGMENTER.segment(masked)]
     .flatMap(({ segment }) => segment.trim().split(BEFORE_LOWERCASE_SENTENCE))
-    .filter((sentence) => sentence !== '');
+    .filter((sentence) => sentence !== '')
+    .map((sentence) => {
+      end = masked.indexOf(sentence, end) + sentence.length;
+      return text.slice(end - sentence.length, end);
+    });
 }
 
 /** Shortens `5.21.3-75def3c` to `5.21.3`. A version without a release number is returned unchanged. */

@@ -40,3 +40,10 @@ test('the probe progress line omits empty groups of members', () => {
   ];
   expect(formatProbeProgress('prod', members)).toBe('prod: probing 2 members… m1 responded, waiting for m2');
 });
+
+test('a quotation is not split into sentences', () => {
+  expect(splitSentences('apt failed: “Unmet dependencies. Try again”. m1 is down.')).toEqual([
+    'apt failed: “Unmet dependencies. Try again”.',
+    'm1 is down.',
+  ]);
+});
