@@ -52,7 +52,14 @@ function useMembers(packaging: LabPackaging): void {
 
 async function type(...commands: readonly string[]): Promise<ConsoleResult> {
   const end = await runConsole({ config, data, as: 'alice', commands });
-  expect.soft(listForeignWords(pkg, end.lines)).toEqual([]);
+  expect
+    .soft(
+      listForeignWords(
+        pkg,
+        end.lines.map(({ message }) => message),
+      ),
+    )
+    .toEqual([]);
   return end;
 }
 
@@ -75,6 +82,12 @@ function findShownCommand(end: ConsoleResult, pattern: RegExp): string {
   return command;
 }
 
+/** Returns the commands that do what the paused run's first button offers. */
+function retry(paused: ConsoleResult): readonly string[] {
+  expect(getRunCardJson(paused)).toMatch(/"label":"(?:Retry step|Resume)","n":1/);
+  return [`resume ${requireLastData(paused, 'run').run} retry`];
+}
+
 function onEach(command: string, members: readonly string[] = ALL): Promise<readonly string[]> {
   return Promise.all(members.map((member) => lab.must(member, command)));
 }
@@ -89,7 +102,7 @@ async function readStatus() {
 
 async function followStatus(kind: string): Promise<void> {
   const [step] = (await waitForFinding(lab, readStatus, kind)).remediation;
-  expect(step.lockstep, JSON.stringify(step)).toMatch(/^upgrade lab --to /);
+  expect(step.lockstep ?? '', JSON.stringify(step)).toMatch(/^upgrade lab --to /);
   expectState(await type(step.lockstep, ...APPROVE), 'succeeded');
 }
 
@@ -148,9 +161,13 @@ describe('Incus 6.0', () => {
     expect(await readVersion('m1')).toMatch(/^6\.0\./);
     // The approval covers the staged version, although the mirror has dropped it since.
     await onEach('rm /opt/lab/newer/*.deb; : >/opt/lab/newer/Packages; apt-get update -qq');
-    expectState(await type(...APPROVE), 'succeeded');
+    const end = await type(...APPROVE);
+    expectState(end, 'succeeded');
 
     await expectOn(/^7\.0\./);
+    const { backups } = requireLastData(end, 'run');
+    expect(backups.map(({ member }) => member).toSorted()).toEqual(ALL);
+    for (const { member, path } of backups) await lab.must(member, `tar -tzf ${path}`);
     expect((await listPackages(lab, pkg)).map((lines) => lines.split('\n').length)).toEqual([4, 4, 2]);
     expect(await onEach('tail -n 1 /etc/default/incus')).toEqual(ALL.map(() => '# changed by the operator'));
     const dumps = await onEach(
@@ -200,7 +217,7 @@ describe('Incus 6.0', () => {
     expect(getRunCardJson(paused)).toContain("holds dpkg's lock");
     await expectOn(before);
     await lab.must('m3', 'touch /run/go');
-    expectState(await type('/as bob', findShownCommand(paused, /resume r\w+ retry/)), 'succeeded');
+    expectState(await type(...retry(paused)), 'succeeded');
     await expectOn(`${before}+lab1`);
   });
 
@@ -210,19 +227,29 @@ describe('Incus 6.0', () => {
     const ids = [...new Set(requireLastData(planned, 'plan').steps.map(({ id }) => id))];
     const first = findFirstMember(planned);
     let commands = APPROVE;
+    const holdAt = async (failpoint: HoldPoint['failpoint'], step: string) => {
+      const held = await hold({ failpoint, step }, ...commands);
+      // After three crashes, a run no longer resumes by itself.
+      commands = [`resume ${requireLastData(planned, 'plan').run} retry`];
+      return held;
+    };
     for (const id of ids) {
-      const isFirstInstall = id === ids.find((one) => one.endsWith('-install-staged'));
-      await (await hold({ failpoint: 'after-intent', step: id }, ...commands)).kill();
-      commands = [];
-      if (isFirstInstall) {
-        const held = await hold({ failpoint: 'after-intent', step: id });
+      // A wait that was never sent may be over when it is checked, so it can be interrupted only once.
+      if (!/^\d+-(?:await|check)-/.test(id)) await (await holdAt('after-intent', id)).kill();
+      if (id === ids.find((one) => one.endsWith('-install-staged'))) {
+        const held = await holdAt('after-intent', id);
         const ended = held.release();
         await awaitDpkg(first);
         held.child.kill('SIGKILL');
         await ended;
-      } else await (await hold({ failpoint: 'after-exec', step: id })).kill();
+      } else {
+        const held = await holdAt('after-exec', id);
+        // The next process would wait for the timeout of a parallel step that was cut off.
+        await onEach("while pgrep -f '[l]ockstep-member --forced' >/dev/null; do sleep 0.2; done");
+        await held.kill();
+      }
     }
-    expectState(await type(), 'succeeded');
+    expectState(await type(...commands), 'succeeded');
     await expectOn(/^7\.0\./);
     await expectCleanedUp();
   });
@@ -239,6 +266,11 @@ describe('Incus 6.0', () => {
 
     await held.continueTo({ failpoint: 'after-outcome', step: 'check-upgraded' });
     await held.kill();
+    // A daemon can also exit during its start by itself, with "database is locked".
+    const findDaemon = () => lab.must(first, 'systemctl show -P MainPID incus.service');
+    const killed = await findDaemon();
+    await lab.must(first, `kill -KILL ${killed}`);
+    await lab.waitUntil('the daemon runs again', async () => !['0', killed].includes(await findDaemon()));
     await onEach(fire, rest);
     await onEach('incus admin waitready --timeout 90');
     await expectOn(/^7\.0\./);
@@ -254,13 +286,14 @@ describe('Incus 6.0', () => {
     const ended = type(...APPROVE);
     await awaitDpkg(first);
     await lab.powerCycle(first);
-    let end = await ended;
-    if (listData(end, 'run').at(-1).state === 'paused') {
-      console.log(getRunCardJson(end));
-      end = await type('/as bob', findShownCommand(end, /resume r\w+ retry/));
-    }
-    console.log(getRunCardJson(end));
-    expectState(end, 'succeeded');
+    // The installation is completed, and only the instance that lost power keeps the run from being verified.
+    const paused = await ended;
+    expectState(paused, 'paused');
+    expect(getRunCardJson(paused)).toMatch(
+      new RegExp(`instances on ${first} stopped during the run.*Mark as complete`),
+    );
+    const end = await type('/as bob', `resume ${requireLastData(paused, 'run').run} done`);
+    expectState(end, 'accepted');
     await expectOn(
       /^7\.0\./,
       ALL.filter((member) => member !== first),
@@ -318,6 +351,14 @@ describe('Incus 6.0', () => {
     await followStatus('package-upgrade-unfinished');
     await expectOn(version);
     await expectCleanedUp();
+  });
+
+  test('a new release that was unpacked without its new dependencies is repaired', async () => {
+    await offerIncus7(lab);
+    await lab.must('m2', 'dpkg --unpack /opt/lab/newer/incus-client_7*.deb /opt/lab/newer/incus-base_7*.deb');
+    await followStatus('package-upgrade-unfinished');
+    await expectOn(/^7\.0\./);
+    expect(await onEach('apt-mark showauto skopeo')).toEqual(ALL.map(() => 'skopeo'));
   });
 });
 

@@ -24,13 +24,10 @@ export function choosePackageTarget(
   return ok({ requestedChannel: null, revisions, version, to: version ?? '' });
 }
 
-/** Returns the newest version that begins with `to`, or apt's candidate. `member/lib/apt.sh` has the same rule. */
+/** Returns the version `to`, else the newest that begins with it, or apt's candidate. `member/lib/apt.sh` has the same rule. */
 export function findPackageVersion(listed: readonly ChannelHead[], to: string | null): string | null {
-  const matches = ({ channel, version }: ChannelHead): boolean => {
-    const bare = version.replace(/^\d+:/, '');
-    return to === null
-      ? channel === 'candidate'
-      : version === to || (bare.startsWith(to) && !/^\d/.test(bare.slice(to.length)));
-  };
-  return listed.find(matches)?.version ?? null;
+  if (to === null) return listed.find(({ channel }) => channel === 'candidate')?.version ?? null;
+  const versions = listed.map(({ version }) => version);
+  const begins = (bare: string): boolean => bare.startsWith(to) && !/^\d/.test(bare.slice(to.length));
+  return versions.includes(to) ? to : (versions.find((version) => begins(version.replace(/^\d+:/, ''))) ?? null);
 }

@@ -112,10 +112,16 @@ export function compareVersions(a: string, b: string): number {
   return differences.find((difference) => difference !== 0) ?? 0;
 }
 
-/** Whether `to` is older than any of the installed versions. A version without a release number is never older or newer. */
+/**
+ * Whether `to` is older than any of the installed versions. A version without a release number is never older, and
+ * neither is a series, such as 7.0 for 7.0.2.
+ */
 export function isOlderRelease(to: string | null, installed: readonly (string | null)[]): boolean {
   const target = parseReleaseVersion(to ?? '');
-  return target !== null && installed.some((version) => compareVersions(target, version ?? '') < 0);
+  return (
+    target !== null &&
+    installed.some((version) => compareVersions(target, version ?? '') < 0 && !version?.startsWith(`${target}.`))
+  );
 }
 
 function parseVersionNumbers(version: string): readonly number[] {

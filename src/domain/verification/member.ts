@@ -5,6 +5,7 @@
  */
 import type { MemberAssessment } from '../diagnosis/types.ts';
 import type { MemberFacts } from '../observation/observation.ts';
+import { getPackaging } from '../observation/packaging.ts';
 import type { MemberTarget } from '../plan/baseline.ts';
 import { findStepType } from '../plan/step-type.ts';
 import type { VerificationInput, UnmetCondition } from './types.ts';
@@ -31,12 +32,16 @@ export function checkMember(input: VerificationInput, target: MemberTarget): rea
   return [...checkProcess(subject), ...checkRow(subject), ...checkCounts(subject), ...checkRestarts(subject)];
 }
 
-/** If the plan starts the daemon, the process that responds must not be the one from before the run. */
+/**
+ * If the plan starts the daemon, the process that responds must not be the one from before the run. The installation of
+ * a package is an exception: it checks that the process runs the installed binary, and keeps one that already does.
+ */
 function checkProcess({ input, target, facts }: MemberCheckInput): readonly UnmetCondition[] {
   const { member } = target;
-  const starts = input.plan.stages.some(({ steps }) =>
-    steps.some((step) => step.member === member && findStepType(input.stepTypes, step)?.startsDaemon === true),
-  );
+  const starts = input.plan.stages
+    .flatMap(({ steps }) => steps)
+    .filter(({ call }) => call.kind !== 'install-staged' || getPackaging(input.plan).hasSnapd)
+    .some((step) => step.member === member && findStepType(input.stepTypes, step)?.startsDaemon === true);
   const before = input.history.start.pids[member] ?? null;
   const now = facts.process?.pid ?? null;
   if (!starts || before === null) return [];

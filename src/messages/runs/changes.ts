@@ -18,7 +18,8 @@ const SENTENCES: Readonly<Record<LeftChange['change'], (words: Words, pkg: Packa
   rebooted: ({ names }) => `Already rebooted: ${names}.`,
   hold: ({ names, was }) => `The refresh hold ${was} changed on ${names}.`,
   'change-ended': ({ names, was }) => `Any stuck snap change ${was} ended on ${names}.`,
-  installed: ({ names, was }) => `The planned LXD revision ${was} installed on ${names}.`,
+  installed: ({ names, was }, pkg) =>
+    `The planned ${pkg.product} ${pkg.hasSnapd ? 'revision' : 'version'} ${was} installed on ${names}.`,
   counts: ({ were }) => `The recorded API extension counts ${were} changed.`,
   'database-discarded': ({ names, were }) => `The database files on ${names} ${were} discarded; the backup has them.`,
   dump: ({ names, was, detail }, pkg) =>

@@ -78,10 +78,11 @@ export function buildVersionChange(context: PlannerContext, target: TargetBuild)
 
 /** A package's daemon is restarted when the package is configured, so one that waits for the others is the new one. */
 function hasTargetBuild(
-  { revision, architecture, installed, facts, phase }: ReachedMember,
+  { revision, architecture, installed, running, facts, phase }: ReachedMember,
   target: TargetBuild,
 ): boolean {
   if (facts.package?.isConfigured === false && phase !== 'waiting') return false;
+  if (facts.package !== undefined && running !== null && running.extensions !== installed?.extensions) return false;
   const own = facts.package?.version ?? revision;
   return target.revisions.get(architecture ?? '') === own && installed?.extensions === target.extensions;
 }

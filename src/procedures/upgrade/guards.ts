@@ -84,7 +84,12 @@ function findGeneralBlockers(context: PlannerContext): readonly Reason[] {
     ...guardCounts(context),
     ...(isAptUnfinished ? [] : guardRunning(context)),
     ...guardHealth(context),
-    ...guardFindings(context, ['mixed-binaries', 'same-count-different-version', 'package-upgrade-unfinished']),
+    ...guardFindings(context, [
+      'mixed-binaries',
+      'same-count-different-version',
+      'package-upgrade-unfinished',
+      ...(isAptUnfinished ? (['running-differs-from-installed'] as const) : []),
+    ]),
   ];
   // An older member that has restarted during an unfinished apt upgrade comes back with the new version.
   const areBehind =

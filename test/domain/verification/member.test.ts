@@ -125,6 +125,17 @@ describe('the process check', () => {
     expect(listUnmetConditions({ plan: { ...recoveryPlan, stages }, history: historyWithPid(1001) })).toEqual([]);
   });
 
+  test.for([
+    ['snap-lxd', oldProcess],
+    ['deb-incus', []],
+  ])('an installation on %s with the same PID', ([packaging, expected]) => {
+    const plan = startingPlan();
+    const install = (step) => (step.call.kind === 'start' ? { ...step, call: { kind: 'install-staged' } } : step);
+    const stages = plan.stages.map((stage) => ({ ...stage, steps: stage.steps.map(install) }));
+    const unmet = listUnmetConditions({ plan: { ...plan, stages, packaging }, history: historyWithPid(1001) });
+    expect(unmet).toEqual(expected);
+  });
+
   test('is skipped if there was no previous process or its PID is unknown', () => {
     expect(
       listUnmetConditions({ plan: startingPlan(), history: historyWithPid(null), end: onM2({ process: null }) }),

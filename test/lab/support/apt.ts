@@ -40,7 +40,7 @@ export async function offerRebuild(lab: Lab, pkg: Packaging, ...suffixes: readon
       for file in /var/lib/dpkg/info/$name.*; do case $file in *.list) ;; *) cp $file $root/DEBIAN/$(echo $file | sed 's/.*[.]//') ;; esac; done
       for suffix in ${suffixes.map((suffix) => `'${suffix}'`).join(' ')}; do
         dpkg -s $name | awk -v old=$version -v new=$version$suffix '/^(Status|Conffiles|Config-Version):|^ \// { next }
-          { at = index($0, old); print at ? substr($0, 1, at - 1) new substr($0, at + length(old)) : $0 }' >$root/DEBIAN/control
+          { for (; at = index($0, old); $0 = substr($0, at + length(old))) printf "%s%s", substr($0, 1, at - 1), new; print }' >$root/DEBIAN/control
         dpkg-deb -Znone -b $root ${REPOSITORY} >/dev/null
       done
       rm -r $root

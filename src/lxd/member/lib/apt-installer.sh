@@ -14,22 +14,36 @@ INSTALLER_DELAY_S=1800
 # SYSTEMD_OFFLINE makes systemctl do nothing in the packages' scripts. Their restart would wait for the other members
 # while apt holds its lock. Masking the service is no alternative: the scripts then stop the socket, and with it every
 # instance. A daemon that is not ready would defer SIGTERM, so it is killed.
+#
+# A second unit restarts the daemon and watches its start. After a schema change all members apply their patches at
+# once, and one can exit with "database is locked". systemd would start it again, but only after ten minutes.
 write_installer() {
   are_packages_installed
   cat >"$INSTALLER_SCRIPT" <<END && sync "$INSTALLER_SCRIPT"
+if [ "\$1" = restart ]; then
+  systemctl restart $SERVICE_UNIT &
+  restarts=0
+  while kill -0 \$! && [ \$restarts -lt 2 ] && sleep 1; do
+    [ "\$(systemctl show --property=MainPID,SubState $SERVICE_UNIT | grep -cxE 'MainPID=0|SubState=start-post')" = 2 ] &&
+      restarts=\$((\$restarts + 1)) && systemctl restart --no-block $SERVICE_UNIT
+  done 2>/dev/null
+  exit 0
+fi
 [ "\$1" = now ] || $ADMIN sql global "SELECT 'waits' || '!' FROM nodes WHERE julianday('now') - julianday(heartbeat) < 0.001
   AND schema + api_extensions > (SELECT MIN(schema + api_extensions) FROM nodes)" | grep -q 'waits!' || exit 0
 exec >'$APT_LOG' 2>&1
 export LC_ALL=C DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 SYSTEMD_OFFLINE=1
 dpkg --force-confold --configure -a >/dev/null 2>&1
-apt-get $APT_OPTIONS -o DPkg::Lock::Timeout=300 -o DPkg::Options::=--force-confold $APT_INSTALL --no-download $package_requests || exit
+set -- $package_requests
+apt-get $APT_OPTIONS -o Debug::NoLocking=1 check >/dev/null 2>&1 || set -- --mark-auto "\$@" \$(cat '$APT_DEPENDENCIES')
+apt-get $APT_OPTIONS -o DPkg::Lock::Timeout=300 -o DPkg::Options::=--force-confold $APT_INSTALL --no-download "\$@" || exit
 unset SYSTEMD_OFFLINE
 systemctl daemon-reload
 pid=\$(systemctl show --value --property=MainPID $SERVICE_UNIT)
 [ '$PROC'/\$pid/exe -ef '$DAEMON_BINARY' ] && exit
 [ "\$pid" = 0 ] || [ "\$(systemctl show --value --property=SubState $SERVICE_UNIT)" != start-post ] || kill -KILL "\$pid"
 date +%s%N >'$RESTART_TIME_FILE'
-exec systemctl restart --no-block $SERVICE_UNIT
+exec systemd-run --quiet --collect --unit=lockstep-restart-\$\$ sh "\$0" restart
 END
 }
 
@@ -69,7 +83,7 @@ install_packages() {
   done
   are_packages_installed || fail_with_apt_error apt
   until is_new_daemon_responding; do
-    case $state in stalled | failed) failed reason=not-steady ;; esac
+    has_start_failed && failed reason=not-steady
     [ "$(date +%s)" -lt "$deadline" ] || waiting reason=not-there
     sleep 0.1
   done

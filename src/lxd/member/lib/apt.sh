@@ -7,6 +7,9 @@ APT_DIR="$ROOT/var/cache/lockstep-apt"
 APT_OPTIONS="-o Dir::State::Lists=$APT_DIR/lists -o Dir::Cache=$APT_DIR -o Dir::Cache::Archives=$APT_DIR/archives"
 APT_INSTALL='install -qy --no-remove --fix-broken --allow-downgrades'
 APT_LOG="$STAGING_DIR/apt.log"
+# NAME=VERSION of the other packages that the upgrade installs. After an interrupted installation, apt adds no missing
+# dependency to a request, so the request must name them.
+APT_DEPENDENCIES="$STAGING_DIR/dependencies"
 STAGED_DAEMON="$STAGING_DIR/read/bin/lxd"
 
 # exec_apt ARGUMENT...: call it in a subshell. It takes no lock, so it is only for commands that install nothing.
@@ -39,14 +42,15 @@ END
 print_staged_sha256() { { echo "$target_revision" && cat "$STAGED_DAEMON"; } | sha256sum | cut -c 1-64; }
 
 # A member that already has the version may still be running the apt that installed it, which waits for the others.
-# shellcheck disable=SC2086 # The options and requests are split on purpose.
+# shellcheck disable=SC2046,SC2086 # The options and requests are split on purpose.
 check_staged_packages() {
   [ -s "$STAGED_DAEMON" ] || refused reason=not-staged
   [ "$(print_staged_sha256)" = "$approved_sha256" ] || refused reason=other-file
   are_packages_installed
   [ "$installed_revision" != "$target_revision" ] || already "revision=$installed_revision"
   apt-get $APT_OPTIONS -o "DPkg::Lock::Timeout=$wait_s" check >"$APT_LOG" 2>&1
-  ! grep -q '^E: Could not get lock' "$APT_LOG" || fail_with_apt_error dpkg-locked
-  (exec_apt $APT_INSTALL --download-only --no-download $package_requests) || fail_with_apt_error apt
+  ! grep -qE '^E: (Could not get|Unable to acquire).* lock' "$APT_LOG" || fail_with_apt_error dpkg-locked
+  (exec_apt $APT_INSTALL --download-only --no-download $package_requests $(cat "$APT_DEPENDENCIES")) ||
+    fail_with_apt_error apt
   finish_done "revision=$installed_revision"
 }

@@ -22,6 +22,12 @@ read_package_unit_state() {
   [ -n "$state" ]
 }
 
+# Call it after read_unit_state. During an upgrade a stalled unit is restarted within a second, so it looks twice.
+has_start_failed() {
+  [ "$state" != stalled ] || { sleep 3 && read_unit_state; }
+  [ "$state" = stalled ] || [ "$state" = failed ]
+}
+
 # print_unit_property UNIT PROPERTY
 print_unit_property() { TZ=UTC timeout -k 1 5 systemctl show --value --property="$2" "$1"; }
 

@@ -17,10 +17,20 @@ run_apt() {
 resolve_package_version() {
   # shellcheck disable=SC2086 # The options are split on purpose.
   package_version=$(apt-cache $APT_OPTIONS "-oAPT::Cache::AllVersions=$((${#target_revision} > 0))" show "$PACKAGE" |
-    awk -v wanted="$target_revision" '$1 == "Version:" { bare = $2; sub(/^[0-9]+:/, "", bare)
-      if (wanted == "" || $2 == wanted "" || (index(bare, wanted) == 1 && substr(bare, length(wanted) + 1, 1) !~ /[0-9]/)) { print $2; exit } }')
+    awk -v wanted="$target_revision" '$1 != "Version:" { next }
+      { bare = $2; sub(/^[0-9]+:/, "", bare) }
+      wanted == "" || $2 == wanted "" { found = $2; exit }
+      found == "" && index(bare, wanted) == 1 && substr(bare, length(wanted) + 1, 1) !~ /[0-9]/ { found = $2 }
+      END { print found }')
   [ -n "$package_version" ] || refused reason=no-package-version
   target_revision=$package_version
+}
+
+# Saves what the last simulation installs besides $package_requests, and sets $dependencies to it.
+save_dependencies() {
+  dependencies=$(awk -v requests=" $package_requests" '$1 == "Inst" && !index(requests, " " $2 "=") {
+    print $2 "=" substr($3 ~ /^[(]/ ? $3 : $4, 2) }' "$APT_LOG")
+  echo "$dependencies" >"$APT_DEPENDENCIES" || failed reason=write
 }
 
 # shellcheck disable=SC2086 # The options and requests are split on purpose.
@@ -34,9 +44,12 @@ stage_packages() {
   run_apt update --error-on=any || [ -n "$target_revision" ] || fail_with_apt_error apt-update
   resolve_package_version
   are_packages_installed
-  run_apt $APT_INSTALL --simulate $package_requests || fail_with_apt_error apt
+  run_apt $APT_INSTALL --simulate
+  save_dependencies
+  run_apt $APT_INSTALL --simulate $package_requests $dependencies || fail_with_apt_error apt
+  save_dependencies
   package_count=$(grep -c '^Inst ' "$APT_LOG")
-  run_apt $APT_INSTALL --download-only $package_requests || fail_with_apt_error apt
+  run_apt $APT_INSTALL --download-only $package_requests $dependencies || fail_with_apt_error apt
   if [ "$installed_revision" = "$target_revision" ]; then
     cp "$DAEMON_BINARY" "$STAGED_DAEMON"
   else

@@ -21,7 +21,7 @@ run_await_ready() {
     else
       is_ready && finish_done
     fi
-    case $state in failed | stalled) fail_start ;; esac
+    has_start_failed && fail_start
     rounds=$((rounds + 1))
     if [ $((rounds % 12)) = 0 ]; then
       [ "$(count_version_behind_errors)" -lt 2 ] || waiting reason=still-behind "state=$state"
