@@ -8,6 +8,7 @@
 #   lab.sh unplug MEMBER      pull a member's network cable  lab.sh plug MEMBER       reconnect it
 #   lab.sh reset              restore every member to its state at the end of `up`
 #   lab.sh down               tear down the lab
+#   lab.sh kernel MEMBER      install a newer Debian kernel on an emulated member, which boots it at its next reboot
 #   lab.sh pair               fetch Debian 13's LXD, a second real build: later labs offer it as revision 503
 #   lab.sh prepare            build the root file system of real members, which `up` otherwise does the first time
 #   lab.sh rust [CMD...]      fetch uutils and sudo-rs, and run a command on the host with them instead of coreutils and sudo
@@ -40,6 +41,7 @@ case "${1:-}" in
   down) require_host; down ;;
   guard) guard ;;
   prepare) require_host; require_member_support ;;
+  kernel) install_kernel "$2" ;;
   pair) fetch_pair ;;
   rust) shift; rust "$@" ;;
   sweep) sweep_data ;;
@@ -50,5 +52,5 @@ case "${1:-}" in
   disk) shift; in_hardware "$@" ;;
   power-off) power_off "$2" ;;
   power-on) power_on "$2" ;;
-  *) sed -n '2,16s/^# \{0,1\}//p' "$0"; exit 2 ;;
+  *) sed -n '2,17s/^# \{0,1\}//p' "$0"; exit 2 ;;
 esac

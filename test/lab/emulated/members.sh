@@ -2,7 +2,7 @@
 # files but runs natively, because a guest needs a core for itself. Each runs a Ceph monitor, an OSD and OVN's databases. lab.sh lists the
 # functions that a kind of member defines.
 # shellcheck shell=bash
-for part in real/debian-root real/machine emulated/root emulated/image emulated/cluster; do
+for part in real/debian-root real/machine emulated/root emulated/image emulated/cluster emulated/kernel; do
   # shellcheck source=/dev/null
   . "$HERE/$part.sh"
 done

@@ -21,7 +21,7 @@ export class ProductionCluster {
   #data = '';
   #config: string | null = null;
   #startedAt = 0;
-  #hasFailed = false;
+  #needsReset = false;
 
   /** Registers the hooks of a test file. After each test, no virtual machine may have run twice. */
   constructor(packaging: 'incus' | 'lxd') {
@@ -30,7 +30,7 @@ export class ProductionCluster {
       this.lab = await startProductionLab(packaging);
     });
     afterEach(async ({ task }) => {
-      this.#hasFailed = task.result?.state === 'fail';
+      this.#needsReset ||= task.result?.state === 'fail';
       await this.operator?.close();
       if (this.#data !== '') attachTimeline(task, this.#data);
       removeDirectories();
@@ -44,8 +44,9 @@ export class ProductionCluster {
 
   /** Starts Lockstep. A test continues on the cluster that the one before has left, unless that one failed. */
   async start(probeInterval = '2m'): Promise<void> {
-    if (this.#hasFailed) await this.lab.reset();
-    if (this.#hasFailed || this.#config === null) this.#config = await this.#setUp();
+    if (this.#needsReset) await this.lab.reset();
+    if (this.#needsReset || this.#config === null) this.#config = await this.#setUp();
+    this.#needsReset = false;
     this.#startedAt = Date.now() / 1000;
     this.#data = newDirectory();
     this.operator = new Operator(
@@ -53,6 +54,11 @@ export class ProductionCluster {
       this.#data,
     );
     await this.operator.ask('watch on lab', 'watch');
+  }
+
+  /** The next test starts on a new cluster. */
+  discard(): void {
+    this.#needsReset = true;
   }
 
   /** Writes to the container's volumes, sets up access, and returns the configuration. */

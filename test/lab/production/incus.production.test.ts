@@ -1,6 +1,7 @@
 /** Lockstep on Incus with Ceph, OVN, AppArmor and a virtual machine. Every result is read on the members. */
 import { expect, test } from 'vitest';
 import { formatShellCommand } from '../../../src/text/shell-commands.ts';
+import { requireLabScript } from '../shell.ts';
 import type { DataOf } from '../support/console.ts';
 import { LAB_PACKAGINGS } from '../support/packagings.ts';
 import { createWorkstation } from '../support/workstation.ts';
@@ -67,6 +68,34 @@ test('a rolling reboot keeps the virtual machine, Ceph and OVN running', async (
   for (const id of [1, 2]) expect(log).toMatch(new RegExp(`"osd set-group".*"(?:osd\\.)?${id}"`));
   expect(await lab.must('m1', 'ceph health')).toMatch(/^HEALTH_OK/);
   expect(await cluster.readAlerts()).toEqual([]);
+});
+
+test('after a kernel update a reboot is due, and reboot --needed reboots only that member', async () => {
+  const { lab } = cluster;
+  await cluster.start();
+  const listDue = async () => (await readStatus()).findings.filter(({ kind }) => kind === 'reboot-due');
+  const readBootIds = () => Promise.all(['m1', 'm2'].map((m) => lab.must(m, 'cat /proc/sys/kernel/random/boot_id')));
+  const [oldKernel, bootIds] = [await lab.must('m3', 'uname -r'), await readBootIds()];
+  expect(await listDue()).toEqual([]);
+
+  await requireLabScript(lab.place, ['kernel', 'm3']);
+  // linux-base from the backports creates this file, and Debian 13's own does not.
+  await lab.must('m3', 'rm -f /run/reboot-required*');
+  const newKernel = (await lab.must('m3', 'readlink /vmlinuz')).replace('boot/vmlinuz-', '');
+  expect(newKernel).not.toBe(oldKernel);
+  const due = await listDue();
+  expect(due).toMatchObject([{ severity: 'info', members: ['m3'] }]);
+  expect((await cluster.operator.ask('explain lab', 'explanation')).card).toContain(newKernel);
+
+  const [, command] = /"\/lxd (reboot [^"]*)"/.exec((await cluster.operator.ask('status lab', 'status')).card);
+  expect(command).toBe('reboot lab --needed');
+  await cluster.operator.approve(await cluster.operator.ask(command, 'plan'));
+  expect(await lab.must('m3', 'uname -r')).toBe(newKernel);
+  expect(await readBootIds()).toEqual(bootIds);
+  expect(await listDue()).toEqual([]);
+  expect(await cluster.expectIntact()).toEqual(AT_HOME);
+  // The later tests need the image's kernel.
+  cluster.discard();
 });
 
 test('no member may stop while the Ceph and OVN servers of another are down', async () => {
