@@ -49,7 +49,7 @@ const BENCHES: Readonly<Record<string, Bench>> = {
   },
   upgrade: {
     needs: [ROOT, SSHD, LXD],
-    run: async (rounds) => (await import('./upgrade-bench.ts')).benchUpgrade(rounds ?? 3),
+    run: async (rounds) => (await import('./upgrade-bench.ts')).benchUpgrade(rounds ?? 5),
   },
   reboot: {
     needs: [ROOT, SSHD, LXD],

@@ -1,12 +1,12 @@
 /**
- * Measures the API downtime of an upgrade: how long no member responds, and how long at least one does not. Compares
- * three methods in one lab: `upgrade`, `snap refresh` on all members at once, and `snap refresh` on one member at a
- * time. Requires root, because it uses the lab.
+ * Measures the API downtime of an upgrade: how long no member responds, and how long at least one does not. It compares
+ * `upgrade` with the manual methods in one lab, for the snap and for Incus with apt. Requires root, because it uses the lab.
  */
 import { performance } from 'node:perf_hooks';
-import { fetchPair, type Lab, startLab } from '../lab/lab.ts';
+import { fetchPair, type Lab, preparePackaging, startLab } from '../lab/lab.ts';
 import type { Revision } from '../lab/machines.ts';
 import { allDaemonsReady, changesDone, isDaemonWaiting } from '../lab/state.ts';
+import { offerIncus7 } from '../lab/support/apt.ts';
 import { ensureBuilt } from '../support/build.ts';
 import { newDirectory, removeDirectories } from '../lab/support/cluster.ts';
 import { formatConsoleResult, requireLastData, runConsole } from '../lab/support/console.ts';
@@ -16,11 +16,20 @@ import { type ApiDowntime, monitorDowntime } from './upgrade/downtime.ts';
 const TARGET_REVISION: Revision = '503';
 /** Seconds that snapd needs between stopping and starting LXD, as measured on a single real member. */
 const COPY_S = 4;
-const MAX_RATIO = 1;
 
 type UpgradeMethod = (lab: Lab, names: readonly string[]) => Promise<void>;
 
-const METHODS: Readonly<Record<string, UpgradeMethod>> = {
+interface Comparison {
+  readonly title: string;
+  readonly maxRatio: number;
+  /** Lockstep comes first. */
+  readonly methods: Readonly<Record<string, UpgradeMethod>>;
+  start(): Promise<Lab>;
+  readonly prepare: UpgradeMethod;
+  readonly awaitEnd: UpgradeMethod;
+}
+
+const SNAP_METHODS: Comparison['methods'] = {
   upgrade: upgradeWithLockstep,
   'all at once': (lab, names) => lab.refresh(names, TARGET_REVISION),
   'one by one': async (lab, names) => {
@@ -32,16 +41,55 @@ const METHODS: Readonly<Record<string, UpgradeMethod>> = {
   },
 };
 
-/** Resolves to true if the downtime did not exceed that of the better manual method. */
+const SNAP: Comparison = {
+  title: `LXD snap on 3 members; snapd needs ${COPY_S} s between stop and start`,
+  maxRatio: 1,
+  methods: SNAP_METHODS,
+  start: () => fetchPair().then(() => startLab()),
+  async prepare(lab, names) {
+    await Promise.all(names.map((name) => lab.offer(name, TARGET_REVISION)));
+    await Promise.all(names.map((name) => lab.must(name, `echo ${COPY_S} > /lab/state/copy-seconds`)));
+  },
+  async awaitEnd(lab, names) {
+    await lab.waitUntil('all snapd changes have finished', () => changesDone(lab, names), 180);
+    await lab.waitUntil('all members are online', () => allDaemonsReady(lab, names), 180);
+  },
+};
+
+const APT: Comparison = {
+  title: 'Incus 6.0 to 7.0 with apt on 3 real members',
+  maxRatio: 0.5,
+  methods: {
+    upgrade: upgradeWithLockstep,
+    async 'all at once'(lab, names) {
+      const install = 'DEBIAN_FRONTEND=noninteractive apt-get install -qy incus-base incus-client';
+      await Promise.all(names.map((name) => lab.must(name, install)));
+    },
+  },
+  start: () => preparePackaging('incus').then(() => startLab({ kind: 'real', packaging: 'incus' })),
+  prepare: offerIncus7,
+  async awaitEnd(lab, names) {
+    await Promise.all(
+      names.map((name) =>
+        lab.must(name, 'incus admin waitready --timeout 180 && incus version | grep -q "Server version: 7"'),
+      ),
+    );
+  },
+};
+
+/** Resolves to true if the downtime is within its limit for both packagings. */
 export async function benchUpgrade(rounds: number): Promise<boolean> {
   ensureBuilt();
-  await fetchPair();
-  const lab = await startLab();
+  return [await compare(SNAP, rounds), await compare(APT, rounds)].every(Boolean);
+}
+
+async function compare(comparison: Comparison, rounds: number): Promise<boolean> {
+  const lab = await comparison.start();
   const results = new Map<string, ApiDowntime[]>();
   try {
     for (let round = 1; round <= rounds; round += 1) {
-      for (const [name, method] of Object.entries(METHODS)) {
-        const downtime = await measure(lab, method);
+      for (const [name, method] of Object.entries(comparison.methods)) {
+        const downtime = await measure(lab, comparison, method);
         results.set(name, [...(results.get(name) ?? []), downtime]);
         logProgress(
           `round ${round} of ${rounds}, ${name}: full downtime ${downtime.nobodyMs} ms, partial downtime ${downtime.notAllMs} ms`,
@@ -52,18 +100,16 @@ export async function benchUpgrade(rounds: number): Promise<boolean> {
     await lab.down();
     removeDirectories();
   }
-  return report(rounds, results);
+  return report(comparison, rounds, results);
 }
 
-async function measure(lab: Lab, method: UpgradeMethod): Promise<ApiDowntime> {
+async function measure(lab: Lab, { prepare, awaitEnd }: Comparison, method: UpgradeMethod): Promise<ApiDowntime> {
   const names = lab.members.map(({ name }) => name);
   await lab.reset();
-  await Promise.all(names.map((name) => lab.offer(name, TARGET_REVISION)));
-  await Promise.all(names.map((name) => lab.must(name, `echo ${COPY_S} > /lab/state/copy-seconds`)));
+  await prepare(lab, names);
   const watch = monitorDowntime(lab.members);
   await method(lab, names);
-  await lab.waitUntil('all snapd changes have finished', () => changesDone(lab, names), 180);
-  await lab.waitUntil('all members are online', () => allDaemonsReady(lab, names), 180);
+  await awaitEnd(lab, names);
   return watch.stop();
 }
 
@@ -73,19 +119,23 @@ async function upgradeWithLockstep(lab: Lab): Promise<void> {
   if (requireLastData(end, 'run').state !== 'succeeded') throw new Error(formatConsoleResult(end).slice(-3000));
 }
 
-function report(rounds: number, results: ReadonlyMap<string, readonly ApiDowntime[]>): boolean {
+function report(
+  { title, maxRatio }: Comparison,
+  rounds: number,
+  results: ReadonlyMap<string, readonly ApiDowntime[]>,
+): boolean {
   const series = (name: string, of: keyof ApiDowntime): Series => ({
     name: `${name}: ${of === 'nobodyMs' ? 'full downtime' : 'partial downtime'}`,
     ms: (results.get(name) ?? []).map((one) => one[of]),
   });
-  const names = Object.keys(METHODS);
+  const names = [...results.keys()];
   const fullDowntime = names.map((name) => series(name, 'nobodyMs'));
   const [ours, ...manual] = fullDowntime;
   const [best] = manual.toSorted((a, b) => median(a.ms) - median(b.ms));
   if (ours === undefined || best === undefined) throw new Error('at least two methods are required');
-  const ratio = formatRatio('downtime: upgrade / best manual method', ours, best, MAX_RATIO);
+  const ratio = formatRatio('downtime: upgrade / best manual method', ours, best, maxRatio);
   const lines = [
-    `LXD upgrade on 3 members, ${rounds} rounds; snapd needs ${COPY_S} s between stop and start`,
+    `${title}, ${rounds} rounds`,
     ...fullDowntime.map(formatSeries),
     ratio.text,
     'informational (no limit)',
