@@ -35,11 +35,22 @@ test('the card shows the start time before and after approval, and how to cancel
   const approved = (await world.type('bob', 'approve')).findLast(({ data }) => data?.kind === 'run');
   expect(approved?.message.summary).toBe('prod: recovery approved, starts Tue 2026-11-24 01:00Z');
   expect(approved?.message.actions.map(({ label }) => label)).toEqual(['Cancel run']);
-  const refusal = only(await world.type('alice', 'recover prod'), 'refusal');
+  const refusal = only(await world.type('alice', 'recover prod --at window'), 'refusal');
   expect(refusal.reasons[0]?.text).toContain('is scheduled for Tue 2026-11-24 01:00Z');
   expect(refusal.next).toContain(`/lxd abort ${run}`);
   await world.type('alice', 'abort');
   expect(await world.store.findRun(run as RunId)).toMatchObject({ state: 'aborted', startedAt: null });
+});
+
+test('a scheduled run does not block immediate work, or the advice for it', async () => {
+  setUp();
+  const scheduled = only(await world.type('alice', 'recover prod --at "tue 02:00"'), 'plan');
+  await world.type('bob', 'approve');
+  expect(only(await world.type('alice', 'status prod'), 'status').remediation[0].lockstep).toBe('recover prod');
+  const urgent = only(await world.type('alice', 'recover prod'), 'plan');
+  expect(only(await world.type('alice', 'recover prod'), 'refusal').reasons[0].text).toContain(urgent.run);
+  expect(only(await world.type('alice', 'abort'), 'refusal').reasons).toMatchObject([{ code: 'ambiguous-run' }]);
+  expect(await world.store.findRun(scheduled.run as RunId)).toMatchObject({ state: 'approved' });
 });
 
 test('a start time outside the maintenance window is refused when the run is requested', async () => {

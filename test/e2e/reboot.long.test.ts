@@ -44,6 +44,24 @@ describe.skipIf(process.platform !== 'linux')('on the simulator', () => {
     300_000,
   );
 
+  test('a scheduled upgrade survives a reboot that stops the instances in place', async () => {
+    const cluster = await openSimulatedConsole('restricted', 'upgrade-due');
+    appendFileSync(cluster.config, '    reboot: {settleTime: 1s}\n');
+    const upgrade = only(await cluster.type('alice', 'upgrade rehearsal --at "2 days"'), 'plan');
+    await cluster.type('bob', `approve ${upgrade.run}`);
+    const { run } = only(await cluster.type('alice', 'reboot rehearsal m2 --stop-instances'), 'plan');
+    await expectRun(cluster.type('bob', `approve ${run} --confirm-stop 2`), 'succeeded');
+    const { world } = cluster;
+    expect(
+      world.state.members.map(
+        ({ impact }) => impact.filter(({ event }) => event.startsWith('instance-started')).length,
+      ),
+    ).toEqual([0, 2, 0]);
+    expect(only(await cluster.type('alice', `runs ${upgrade.run}`), 'run').state).toBe('approved');
+    const staged = world.state.members.map((member) => world.disk(member).read('var/lib/lockstep/upgrade/staged'));
+    expect(staged).toEqual(Array(3).fill(expect.stringContaining('revision=')));
+  }, 300_000);
+
   test('restore returns and starts the instances after an evacuation that failed halfway', async () => {
     const cluster = await openSimulatedConsole('restricted', 'evacuation-fails');
     await cluster.type('alice', 'evacuate rehearsal m2');

@@ -1,6 +1,8 @@
 /** Tests scheduled runs. A run starts at its scheduled time after a new probe, or reports why it cannot. */
 import { describe, expect, test } from 'vitest';
+import { requireRunId } from '../../src/domain/common/ids.ts';
 import type { Plan } from '../../src/domain/plan/plan.ts';
+import { findBlockingRun } from '../../src/domain/run/run.ts';
 import { aCluster } from '../support/cluster.ts';
 import { createEngineFixture, type EngineFixture } from '../support/engine-fixture.ts';
 import { NOW } from '../support/observation.ts';
@@ -46,6 +48,41 @@ test('a scheduled run does not keep the runner busy before its start time', asyn
   await fixture.runner.idle();
   expect((await fixture.run()).state).toBe('approved');
   await fixture.runner.stop();
+});
+
+describe('after other work, a scheduled run', () => {
+  const URGENT = requireRunId('rurgent');
+
+  test('does not start while that run is open', async () => {
+    const fixture = await createScheduledFixture();
+    await fixture.draft({ run: URGENT });
+    await fixture.runner.start(RUN);
+    const run = await waitForEnd(fixture);
+    expect([run.state, formatExplanation(run)]).toEqual([
+      'stale',
+      expect.stringContaining(`Run ${URGENT} had not ended`),
+    ]);
+    expect(fixture.world.sent).toEqual([]);
+  });
+
+  test('does not start if that run has changed what it relies on', async () => {
+    const fixture = await createScheduledFixture();
+    await fixture.draft({ run: URGENT });
+    expect((await fixture.runner.start(URGENT)).state).toBe('succeeded');
+    await fixture.runner.start(RUN);
+    expect(await waitForEnd(fixture)).toMatchObject({ state: 'stale', startedAt: null });
+  });
+});
+
+test.for([
+  ['a restart', { type: 'restart' }, false],
+  ['a recovery', {}, false],
+  ['a second upgrade', { type: 'upgrade' }, true],
+  ['a second scheduled run', { type: 'restart', isScheduled: true }, true],
+  ['a restart once it is due', { type: 'restart', at: STARTS_AT }, true],
+] as const)('whether a scheduled upgrade blocks %s', ([, request, isBlocked]) => {
+  const run = { state: 'approved', strategy: 'upgrade', plan: { startsAt: STARTS_AT } };
+  expect(findBlockingRun([run], { isScheduled: false, at: NOW, ...request })).toBe(isBlocked ? run : null);
 });
 
 describe('after a restart, a scheduled run', () => {

@@ -21,7 +21,6 @@ const M1 = requireMemberName('m1');
 const CEPH = { osds: [0, 3], monitors: ['m1'], hasNoout: false, placementGroups: 65, cleanPlacementGroups: 65 };
 
 const SAFE: Partial<MaintenanceFacts> = {
-  needsReboot: true,
   workload: ok(
     buildWorkload({
       instances: [
@@ -66,6 +65,6 @@ function sample(name: string, maintenance: MaintenanceObservation, spec?: Observ
       views: ['okToStopMessage'],
       place: 'channel',
     },
-    okToStopMessage({ cluster: 'prod', scope: 'host', canPlan: true, ...view }, SNAP_LXD),
+    okToStopMessage({ cluster: 'prod', scope: 'host', canPlan: true, needsReboot: name === 'safe', ...view }, SNAP_LXD),
   );
 }

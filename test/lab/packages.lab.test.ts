@@ -14,6 +14,7 @@ import { listForeignWords } from '../support/foreign-words.ts';
 import { COLD_BUILD_MS, type Lab, preparePackaging, startLab } from './lab.ts';
 import type { LabPackaging } from './shell.ts';
 import { setUpAccess } from './support/access.ts';
+import { offerIncus7 } from './support/apt.ts';
 import { expectNoFalseAlarm, hasRecordedFinding, waitForFinding } from './support/assertions.ts';
 import { cleanUpTest, newDirectory, readMemberPids, type WorkloadPids, writeConfig } from './support/cluster.ts';
 import {
@@ -140,6 +141,22 @@ async function evacuateAndRestore(): Promise<void> {
   await expectUntouched(['m1', 'm3']);
 }
 
+/** The refusal for an instance with a stored backup offers the option. No disk is copied, so the container keeps its inode. */
+async function rebootInPlace(): Promise<void> {
+  await lab.must('m3', `${pkg.client} query --wait -X POST -d '{"name":"kept"}' /1.0/instances/c3/backups`);
+  const readInode = () => lab.must('m3', `stat -c %i ${pkg.dataDir}/containers/c3/`);
+  const inode = await readInode();
+  const [offered] = /reboot lab m3 --stop-instances/.exec(requireLastData(await type('reboot lab m3'), 'refusal').next);
+  await run(offered, 1);
+  expect([await listInstances('m1'), await readInode()]).toEqual([AT_HOME, inode]);
+  expect(await lab.must('m3', `${pkg.client} query /1.0/instances/c3/backups`)).toContain('kept');
+  await run('evacuate lab m3 --stop-instances', 1);
+  expect(await listInstances('m1')).toEqual([AT_HOME[0], AT_HOME[1], 'c3,STOPPED,m3']);
+  await run('restore lab m3');
+  expect(await listInstances('m1')).toEqual(AT_HOME);
+  await expectUntouched(['m1', 'm2']);
+}
+
 async function rebootOne(): Promise<void> {
   await type('watch on lab');
   // The member can be back before the next probe, so the run is held until monitoring has seen it evacuated.
@@ -185,8 +202,8 @@ describe('Incus 6.0', () => {
 
   test('init, and the read-only commands in every access mode', ALWAYS, async () => {
     await setUpAndRead();
-    const refused = await type('upgrade lab', 'check lab --to 7.0', 'hold lab', 'restart lab --snapd', 'recover lab');
-    expect(listData(refused, 'refusal').map(({ reasons }) => reasons[0].code)).toEqual(Array(5).fill('not-a-snap'));
+    const refused = await type('hold lab', 'restart lab --snapd', 'recover lab');
+    expect(listData(refused, 'refusal').map(({ reasons }) => reasons[0].code)).toEqual(Array(3).fill('not-a-snap'));
     await expectUntouched();
   });
 
@@ -216,6 +233,8 @@ describe('Incus 6.0', () => {
     workloads = await readMemberPids(lab, ALL);
     await rebootOne();
   });
+
+  test('reboot and evacuate stop the instances in place', rebootInPlace);
 
   test('resync refills a damaged member, which takes a new leader', ALWAYS, async () => {
     await lab.must('m3', `systemctl stop ${pkg.service}`);
@@ -301,9 +320,7 @@ describe('Incus 6.0', () => {
   });
 
   test('the advice finishes an apt upgrade that has reached one member, while another has failed to restart', async () => {
-    await onEach(`cd /opt/lab/newer && for file in *.deb; do dpkg-deb -f $file; echo "Filename: ./$file"
-      echo "Size: $(stat -c %s $file)"; echo "SHA256: $(sha256sum <$file | cut -c 1-64)"; echo; done >Packages
-      rm /etc/apt/sources.list.d/*; echo 'deb [trusted=yes] file:/opt/lab/newer ./' >/etc/apt/sources.list; apt-get update -qq`);
+    await offerIncus7(lab);
     // Only m2 has the package `incus`, and its index offers a version after the one that m1 installs.
     await lab.must(
       'm2',
@@ -387,6 +404,8 @@ describe("Debian's LXD", () => {
     await expectUntouched();
     await rebootOne();
   });
+
+  test('reboot and evacuate stop the instances in place', rebootInPlace);
 
   // Debian has only one build per release, so the rows are raised as a newer build would have left them.
   test.for([{ restarted: ALL }, { restarted: ['m3'] }])(

@@ -45,18 +45,16 @@ function buildOperation(id: string, fields: object = {}): object {
   return { ...head, resources: null, metadata, may_cancel: false, err: '', location: 'm1', ...fields };
 }
 
-test('reads the boot ID and whether a reboot is required', () => {
+test('reads the boot ID', () => {
   const root = createMember();
   expect(readMaintenanceFacts(root)).toMatchObject({
     bootId: null,
-    needsReboot: false,
     ceph: { value: null },
     ovn: { value: [] },
   });
   const bootId = '0f8fad5b-d9cb-469f-a165-70867728950e';
   root.put('proc/sys/kernel/random/boot_id', `${bootId}\n`);
-  root.put('var/run/reboot-required', '');
-  expect(readMaintenanceFacts(root)).toMatchObject({ bootId, needsReboot: true });
+  expect(readMaintenanceFacts(root)).toMatchObject({ bootId });
 });
 
 test('lists the cluster links if LXD supports them', () => {

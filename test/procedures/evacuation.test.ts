@@ -26,6 +26,8 @@ interface State {
   readonly input?: object;
 }
 
+const CURRENT_KERNEL = { running: '6.1.0-9-amd64', installed: [{ version: '6.1.0-9-amd64', installedAt: 0 }] };
+
 function buildInput({
   names = ['m1', 'm2', 'm3'],
   leader = 'm1',
@@ -56,8 +58,10 @@ function buildInput({
 
 function plan(line: string, state: State = {}): PlannerResult {
   const [name, ...words] = line.split(' ');
-  const members = words.filter((word) => word !== '--needed').map(requireMemberName);
-  const options = words.includes('--needed') ? { needed: true } : {};
+  const members = words.filter((word) => !word.startsWith('--')).map(requireMemberName);
+  const options = Object.fromEntries(
+    words.filter((word) => word.startsWith('--')).map((word) => [word.slice(2), true]),
+  );
   return planOperation(buildInput(state), { name, members, options }, STEP_TYPES);
 }
 
@@ -262,9 +266,23 @@ describe('reboot', () => {
   });
 
   test('with --needed, takes only the hosts that ask for a reboot', () => {
-    const hosts = { m1: { needsReboot: true }, m3: { needsReboot: true } };
-    expect(listReboots(plan('reboot --needed', { hosts }))).toEqual(['m3', 'm1']);
-    expect(listStages(plan('reboot m2 --needed', { hosts }))).toEqual(['nothing-to-do']);
+    const due = { facts: { isRebootRequired: true } };
+    const state = { facts: { kernels: CURRENT_KERNEL }, members: { m1: due, m3: due } };
+    expect(listReboots(plan('reboot --needed', state))).toEqual(['m3', 'm1']);
+    expect(listStages(plan('reboot m2 --needed', state))).toEqual(['nothing-to-do']);
+  });
+
+  test('with --needed, never says that a host with unknown kernels needs no reboot', () => {
+    const members = { m1: { facts: { isRebootRequired: true } }, m2: { facts: { kernels: CURRENT_KERNEL } } };
+    const { action, warnings } = describeImpact(plan('reboot --needed', { members }));
+    expect([action, warnings]).toEqual([
+      expect.stringMatching(/No reboot needed on m2\.$/),
+      [expect.stringMatching(/cannot tell .* m3/)],
+    ]);
+    expect(plan('reboot m2 m3 --needed', { members })).toMatchObject({
+      reasons: [{ code: 'unknown-version', says: { members: ['m3'] } }],
+      next: { lockstep: { command: { name: 'reboot', members: ['m3'], options: {} } } },
+    });
   });
 
   test('leaves a member evacuated that was evacuated before', () => {
@@ -394,4 +412,55 @@ test('only reboot is refused for a member whose LXD would not start at boot', ()
 test("reboot is refused if a package's version could not be read", () => {
   const facts = { install: 'package', packaging: 'deb-incus', snap: null };
   expect(listRefusalCodes(plan('reboot m2', { facts }))).toContain('probe-incomplete');
+});
+
+describe.for(['evacuate', 'reboot'])('%s --stop-instances', (name) => {
+  const request = `${name} m2 --stop-instances`;
+  const { api } = buildInput({}).observation.members[1].facts;
+  const members = {
+    m2: { facts: { api: { ...api, extensions: api.extensions.with(0, 'clustering_evacuation_mode') } } },
+  };
+
+  test('sends the mode, and counts every running instance, even one that could move live', () => {
+    const hosts = {
+      m2: withInstances(
+        {},
+        { name: 'vm', type: 'virtual-machine', isStateful: true },
+        { name: 'off', isRunning: false },
+      ),
+    };
+    const result = plan(request, { members, hosts });
+    const { stages, instancesStopped } = requirePlan(result);
+    expect(STEP_TYPES.evacuate.buildArguments(stages[0].steps[0].call)).toMatchObject({ stop: 'yes' });
+    expect([instancesStopped, describeImpact(result).instances]).toEqual([
+      2,
+      expect.stringMatching(/^2 instances will be stopped/),
+    ]);
+    expect(revalidatePlan(requirePlan(result), buildInput({ members, hosts }), STEP_TYPES).kind).toBe('holds');
+  });
+
+  test.for([{ backups: ['web/backup0'] }, { evacuateMode: 'live-migrate' }])(
+    'is offered for an instance with %o',
+    (fields) => {
+      expect(plan(`${name} m2`, { members, hosts: { m2: withInstances(fields) } })).toMatchObject({
+        next: { lockstep: { command: { name, members: ['m2'], options: { 'stop-instances': true } } } },
+      });
+    },
+  );
+
+  // The daemon inspects the devices before it applies the mode.
+  test.for([{ isEphemeral: true }, { devices: [buildDevice({ name: 'data', type: 'disk', pool: null })] }])(
+    'is neither offered nor planned for an instance with %o',
+    (fields) => {
+      const hosts = { m2: withInstances(fields) };
+      expect(JSON.stringify(plan(`${name} m2`, { members, hosts }))).not.toContain('stop-instances');
+      expect(listStages(plan(request, { members, hosts }))).toEqual(['not-ok-to-stop']);
+    },
+  );
+
+  test('is refused if the daemon would ignore the mode', () => {
+    expect(plan(request)).toMatchObject({
+      reasons: [{ says: { of: 'no-stop-mode' } }],
+    });
+  });
 });

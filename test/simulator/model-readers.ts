@@ -43,7 +43,7 @@ export function readRaftLog(world: World, member: SimulatedMember): RaftLog {
 }
 
 export function readMaintenanceFacts(world: World, member: SimulatedMember): MaintenanceFacts {
-  const host = { bootId: getBootId(world, member), needsReboot: false, ceph: ok(null), ovn: ok([]) };
+  const host = { bootId: getBootId(world, member), ceph: ok(null), ovn: ok([]) };
   if (!servesDatabase(world, member)) return { ...host, operations: err('no answer'), workload: err('no answer') };
   const hex = Buffer.from(member.name).toString('hex').toUpperCase();
   const query = evaluateShell('maintenance-facts', `server_name_hex=${hex}; print_workload_sql`);
