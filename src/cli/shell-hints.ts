@@ -29,7 +29,7 @@ export function quoteForShell(word: string): string {
 }
 
 /** Formats `--config` and `--data` for a shell, omitting those that are undefined. */
-export function formatPathOptions({ config, data }: PathOptions): readonly string[] {
+function formatPathOptions({ config, data }: PathOptions): readonly string[] {
   return [
     ...(config === undefined ? [] : [`--config ${quoteForShell(config)}`]),
     ...(data === undefined ? [] : [`--data ${quoteForShell(data)}`]),

@@ -1,5 +1,4 @@
 /** The registry of all procedures, with their rules and their text. */
-import { listInstalledPackages } from '../domain/observation/packaging.ts';
 import type { UnmetCondition, VerificationInput } from '../domain/verification/index.ts';
 import { renewCertificate } from './renew-certificate/rules.ts';
 import { evacuate, restore } from './evacuate/rules.ts';

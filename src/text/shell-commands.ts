@@ -318,7 +318,7 @@ export function formatAptCommand({ version, packages = [] }: AptInstall, pkg: Pa
   return `sudo apt-get install -y --no-remove --only-upgrade ${names.map((name) => (version === null ? name : `${name}=${version}`)).join(' ')}`;
 }
 
-export function formatDumpCommand(pkg: Packaging): string {
+function formatDumpCommand(pkg: Packaging): string {
   return `sudo sh -c 'umask 077; ${locate('admin', pkg)} sql global .dump >/root/cluster.sql'`;
 }
 

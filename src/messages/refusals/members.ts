@@ -3,7 +3,7 @@ import type { MemberRefusals } from '../../domain/message-params/refusal-params.
 import { listAll, inflect } from '../../text/grammar.ts';
 import { formatLockHolders } from '../lock-holders.ts';
 import type { RefusalMessages } from '../../text/refusal-messages.ts';
-import { formatAptCommand, formatDumpCommand, formatLockPath } from '../../text/shell-commands.ts';
+import { formatLockPath } from '../../text/shell-commands.ts';
 import { formatPackaging } from '../../text/packaging.ts';
 
 const PROBE_FAILURES = {

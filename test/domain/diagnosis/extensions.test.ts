@@ -42,7 +42,7 @@ function facts(
 function missing(...memberFacts: readonly Partial<MemberFacts>[]): readonly string[] {
   const members = memberFacts.map((one, index) => ({ name: `m${index + 1}`, facts: one }));
   const context = buildDiagnosisContext(buildObservation({ members, rows: null }), TABLE);
-  return listMissingExtensions(context, context.reached[0]!, 3);
+  return listMissingExtensions(context, context.reached[0], 3);
 }
 
 const olderBuild = (): Partial<MemberFacts> => facts('1.1', 'ab');
