@@ -62,7 +62,11 @@ const APT: Comparison = {
   methods: {
     upgrade: upgradeWithLockstep,
     async 'all at once'(lab, names) {
-      const install = 'DEBIAN_FRONTEND=noninteractive apt-get install -qy incus-base incus-client';
+      // A daemon that exits during its start would keep apt waiting for ten minutes.
+      const install = `DEBIAN_FRONTEND=noninteractive apt-get install -qy incus-base incus-client &
+        while kill -0 $! 2>/dev/null && sleep 2; do
+          [ "$(systemctl show -p MainPID -p SubState incus | xargs)" != 'MainPID=0 SubState=start-post' ] || systemctl restart --no-block incus
+        done; wait $!`;
       await Promise.all(names.map((name) => lab.must(name, install)));
     },
   },
