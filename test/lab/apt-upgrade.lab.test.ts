@@ -165,7 +165,7 @@ describe('Incus 6.0', () => {
     expectState(end, 'succeeded');
 
     await expectOn(/^7\.0\./);
-    const { backups } = requireLastData(end, 'run');
+    const { backups } = requireLastData(await type(`runs ${requireLastData(end, 'run').run}`), 'run');
     expect(backups.map(({ member }) => member).toSorted()).toEqual(ALL);
     for (const { member, path } of backups) await lab.must(member, `tar -tzf ${path}`);
     expect((await listPackages(lab, pkg)).map((lines) => lines.split('\n').length)).toEqual([4, 4, 2]);
