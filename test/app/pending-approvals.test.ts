@@ -37,9 +37,9 @@ test('the reminder mentions the approvers, but no one after the run has been dec
   const { sequence } = (await world.store.listTimeline({})).findLast(({ kind }) => kind === 'approval-asked')!;
   const presenter = createCardRenderer(world.deps);
   const subject = { kind: 'timeline-entry', sequence } as const;
-  expect((await presenter.render(subject))?.calls).toEqual(['slack:U2']);
+  expect((await presenter.render(subject, 'slack'))?.calls).toEqual(['slack:U2']);
   await world.type('bob', 'reject');
-  expect((await presenter.render(subject))?.calls).toEqual([]);
+  expect((await presenter.render(subject, 'slack'))?.calls).toEqual([]);
 });
 
 test('a plan that expires during a command also gets the expiry notice in its thread', async () => {

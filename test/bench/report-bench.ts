@@ -12,7 +12,6 @@ import { createChatUser } from '../support/chat-user.ts';
 import { sampleSubject } from '../support/incident-sample.ts';
 import { downgradedAll } from '../support/planning.ts';
 import { formatSeries, median } from './stats.ts';
-import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 const ENTRIES = 10_000;
 const ROUNDS = 5;
@@ -96,7 +95,7 @@ async function render(
   format: ReportFormat,
   imageRenderer: ReturnType<typeof createImageRenderer>,
 ): Promise<number> {
-  if (format !== 'png') return Buffer.byteLength(renderReport(subject, format, SNAP_LXD));
+  if (format !== 'png') return Buffer.byteLength(renderReport(subject, format));
   const drawn = await imageRenderer.png(renderSvgReport(subject, 'light', 'bare'));
   if (!drawn.ok) throw new Error(drawn.error);
   return drawn.value.byteLength;

@@ -139,53 +139,51 @@ describe('lockstep audit verify', () => {
     });
   });
 
-  test(
-    'names the entry in which any byte of any column was changed',
-    { tags: 'sampled' },
-    async () => {
-      const original = readFileSync(file('lockstep.db'));
-      const change = fc.record({
-        column: fc.constantFrom(...COLUMNS),
-        sequence: fc.integer({ min: 1, max: 5 }),
-        at: fc.nat(),
-        to: fc.integer({ min: 0, max: 255 }),
-      });
-      await fc.assert(
-        fc.asyncProperty(change, async ({ column, sequence, at, to }) => {
-          writeFileSync(file('lockstep.db'), original);
-          let isChanged = false;
-          tamper((db) => {
-            const sql = `SELECT typeof(${column}) AS type, CAST(${column} AS BLOB) AS bytes FROM timeline WHERE sequence = ?`;
-            const cell = db.prepare<[number], { type: string; bytes: Buffer | null }>(sql).get(sequence);
-            const bytes = Buffer.from(cell?.bytes ?? []);
-            const set = (expression: string, value: unknown): void => {
-              db.prepare(`UPDATE timeline SET ${column} = ${expression} WHERE sequence = ?`).run(value, sequence);
-            };
-            if (cell?.bytes == null || bytes.length === 0) {
-              const isNumber = /_at$|^since$|^corrects$/.test(column);
-              set('?', isNumber ? to : String(to));
-              isChanged = true;
-              return;
-            }
-            const index = at % bytes.length;
-            isChanged = bytes[index] !== to;
-            bytes[index] = to;
-            if (cell.type === 'text') set('CAST(? AS TEXT)', bytes);
-            else {
-              const number = /^-?\d{1,15}$/.test(bytes.toString()) ? Number(bytes.toString()) : to;
-              isChanged = number !== Number(Buffer.from(cell.bytes).toString());
-              set('?', number);
-            }
-          });
-          const { code, output } = await verify();
-          expect(code).toBe(isChanged ? 1 : 0);
-          if (isChanged) expect(output).toContain(`chain is broken at entry ${sequence}`);
-        }),
-        { numRuns: propertyRuns(120) },
-      );
-    },
-    60_000,
-  );
+  test('names the entry in which any byte of any column was changed', {
+    tags: 'sampled',
+    timeout: 60_000,
+  }, async () => {
+    const original = readFileSync(file('lockstep.db'));
+    const change = fc.record({
+      column: fc.constantFrom(...COLUMNS),
+      sequence: fc.integer({ min: 1, max: 5 }),
+      at: fc.nat(),
+      to: fc.integer({ min: 0, max: 255 }),
+    });
+    await fc.assert(
+      fc.asyncProperty(change, async ({ column, sequence, at, to }) => {
+        writeFileSync(file('lockstep.db'), original);
+        let isChanged = false;
+        tamper((db) => {
+          const sql = `SELECT typeof(${column}) AS type, CAST(${column} AS BLOB) AS bytes FROM timeline WHERE sequence = ?`;
+          const cell = db.prepare<[number], { type: string; bytes: Buffer | null }>(sql).get(sequence);
+          const bytes = Buffer.from(cell?.bytes ?? []);
+          const set = (expression: string, value: unknown): void => {
+            db.prepare(`UPDATE timeline SET ${column} = ${expression} WHERE sequence = ?`).run(value, sequence);
+          };
+          if (cell?.bytes == null || bytes.length === 0) {
+            const isNumber = /_at$|^since$|^corrects$/.test(column);
+            set('?', isNumber ? to : String(to));
+            isChanged = true;
+            return;
+          }
+          const index = at % bytes.length;
+          isChanged = bytes[index] !== to;
+          bytes[index] = to;
+          if (cell.type === 'text') set('CAST(? AS TEXT)', bytes);
+          else {
+            const number = /^-?\d{1,15}$/.test(bytes.toString()) ? Number(bytes.toString()) : to;
+            isChanged = number !== Number(Buffer.from(cell.bytes).toString());
+            set('?', number);
+          }
+        });
+        const { code, output } = await verify();
+        expect(code).toBe(isChanged ? 1 : 0);
+        if (isChanged) expect(output).toContain(`chain is broken at entry ${sequence}`);
+      }),
+      { numRuns: propertyRuns(120) },
+    );
+  });
 
   test.each([1, 2, 3, 4])('names entry %i if it was deleted', async (sequence) => {
     tamper((db) => db.exec(`DELETE FROM timeline WHERE sequence = ${sequence}`));
@@ -262,37 +260,35 @@ describe('lockstep audit verify', () => {
     expect((await verify('--expect', savedHash)).code).toBe(1);
   });
 
-  test(
-    'detects a change to any byte of the file, unless every timeline query still returns the same result',
-    { tags: 'sampled' },
-    async () => {
-      const original = readFileSync(file('lockstep.db'));
-      const lists = (): unknown => {
-        const audit = openAudit(folder.path);
-        if (!audit.ok) return audit.error.code;
-        const { value: reader } = audit;
-        const queries = [{}, { cluster: PROD }, { run: RUN_A }, { incident: INCIDENT }];
-        try {
-          return queries.map((query) => reader.listTimeline(query));
-        } finally {
-          reader.close();
-        }
-      };
-      const before = lists();
-      await fc.assert(
-        fc.asyncProperty(fc.nat({ max: original.length - 1 }), fc.integer({ min: 1, max: 255 }), async (at, by) => {
-          const bytes = Buffer.from(original);
-          bytes[at] = (bytes[at] ?? 0) ^ by;
-          writeFileSync(file('lockstep.db'), bytes);
-          const { code, output } = await verify();
-          if (code === 0) expect({ at, lists: lists() }).toEqual({ at, lists: before });
-          else expect({ at, code, output }).toEqual({ at, code: 1, output: expect.stringMatching(/broken|corrupt/) });
-        }),
-        { numRuns: propertyRuns(120) },
-      );
-    },
-    120_000,
-  );
+  test('detects a change to any byte of the file, unless every timeline query still returns the same result', {
+    tags: 'sampled',
+    timeout: 120_000,
+  }, async () => {
+    const original = readFileSync(file('lockstep.db'));
+    const lists = (): unknown => {
+      const audit = openAudit(folder.path);
+      if (!audit.ok) return audit.error.code;
+      const { value: reader } = audit;
+      const queries = [{}, { cluster: PROD }, { run: RUN_A }, { incident: INCIDENT }];
+      try {
+        return queries.map((query) => reader.listTimeline(query));
+      } finally {
+        reader.close();
+      }
+    };
+    const before = lists();
+    await fc.assert(
+      fc.asyncProperty(fc.nat({ max: original.length - 1 }), fc.integer({ min: 1, max: 255 }), async (at, by) => {
+        const bytes = Buffer.from(original);
+        bytes[at] = (bytes[at] ?? 0) ^ by;
+        writeFileSync(file('lockstep.db'), bytes);
+        const { code, output } = await verify();
+        if (code === 0) expect({ at, lists: lists() }).toEqual({ at, lists: before });
+        else expect({ at, code, output }).toEqual({ at, code: 1, output: expect.stringMatching(/broken|corrupt/) });
+      }),
+      { numRuns: propertyRuns(120) },
+    );
+  });
 });
 
 test('corruption outside the timeline table also fails the audit', async () => {

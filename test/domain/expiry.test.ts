@@ -2,11 +2,10 @@ import { expect, test } from 'vitest';
 import { buildExpiryEntry } from '../../src/domain/run/expiry.ts';
 import { requireClusterName, requireIncidentId, requireRunId } from '../../src/domain/common/ids.ts';
 import { addEntryText } from '../../src/messages/entries.ts';
-import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 test('records an expired approval request at its expiry time, with its run and incident', () => {
   const [cluster, run, incident] = [requireClusterName('prod'), requireRunId('r000001'), requireIncidentId('i000001')];
-  expect(addEntryText(buildExpiryEntry({ id: run, cluster, incident, expiresAt: 77 }), SNAP_LXD)).toEqual({
+  expect(addEntryText(buildExpiryEntry({ id: run, cluster, incident, expiresAt: 77 }))).toEqual({
     happenedAt: 77,
     kind: 'expired',
     cluster,

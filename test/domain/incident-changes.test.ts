@@ -19,7 +19,6 @@ import {
   type Incident,
 } from '../../src/domain/incident/incident.ts';
 import { addEntryText } from '../../src/messages/entries.ts';
-import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 const NOON = { at: 43_200_000, by: 'bob' };
 
@@ -77,7 +76,7 @@ describe('an incident change', () => {
     [{ kind: 'lead', who: 'carol' }, {}, 'incident-lead: carol is now the lead of incident iaaaaaa.'],
   ])('%o writes one timeline entry', (change, from, expected) => {
     const { entry } = requireChange(from, change);
-    expect(`${entry.kind}: ${addEntryText(entry, SNAP_LXD).text}`).toBe(expected);
+    expect(`${entry.kind}: ${addEntryText(entry).text}`).toBe(expected);
     expect(entry).toMatchObject({ happenedAt: NOON.at, actor: 'bob', cluster: 'prod', incident: 'iaaaaaa', run: null });
   });
 
@@ -145,7 +144,7 @@ describe('the timeline entries of an incident', () => {
   });
 
   test('start with an entry that has the severity, the title and the lead-up entries', () => {
-    const entry = addEntryText(buildOpenedEntry(incident(), [4, 7]), SNAP_LXD);
+    const entry = addEntryText(buildOpenedEntry(incident(), [4, 7]));
     expect(entry).toMatchObject({
       kind: 'incident-opened',
       happenedAt: 0,

@@ -121,7 +121,7 @@ describe.each([
 });
 
 describe('a new approval', () => {
-  async function pauseUntilLeaseExpires(options) {
+  async function pauseUntilLeaseExpires(options = {}) {
     await pausedAt('write-patch', options);
     await system.advance(HOUR);
     return type('alice', 'resume retry');

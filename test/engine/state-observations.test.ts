@@ -16,7 +16,7 @@ import { RELEASES } from '../support/releases.ts';
 const CLUSTER = aCluster();
 
 async function probeAndRecord({ world, store, time }: EngineFixture): Promise<void> {
-  const observation = await world.prober.probe(CLUSTER);
+  const observation = await world.prober.probe();
   await recordProbe({ store, clock: time.clock }, CLUSTER, diagnose(observation, RELEASES), observation);
 }
 
@@ -69,7 +69,7 @@ test('a probe that began before the run saw the member ready does not override t
   const fixture = await createEngineFixture();
   const startMs = fixture.time.clock.nowMs();
   await probeAndRecord(fixture);
-  const early = await fixture.world.prober.probe(CLUSTER);
+  const early = await fixture.world.prober.probe();
   fixture.time.advance(12_000);
   await fixture.runner.start(RUN);
   const late = { ...early, endedAt: fixture.time.clock.nowMs() };
@@ -81,7 +81,7 @@ test('nor does it if an overlapping probe has been recorded in between', async (
   const fixture = await createEngineFixture();
   const startMs = fixture.time.clock.nowMs();
   await probeAndRecord(fixture);
-  const early = await fixture.world.prober.probe(CLUSTER);
+  const early = await fixture.world.prober.probe();
   fixture.time.advance(12_000);
   await fixture.runner.start(RUN);
   await probeAndRecord(fixture);

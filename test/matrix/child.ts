@@ -99,7 +99,7 @@ async function clickButton([run = '', label = '', ...args]: readonly string[]): 
 
 /** Returns the token of the button with this label on the run's card, or null if there is none. */
 async function findToken({ deps }: Lockstep, run: string, label: string): Promise<string | null> {
-  const card = await createCardRenderer(deps).render({ kind: 'run', run: requireRunId(run) });
+  const card = await createCardRenderer(deps).render({ kind: 'run', run: requireRunId(run) }, 'console');
   return card?.message.actions.find((action) => action.label === label)?.token ?? null;
 }
 

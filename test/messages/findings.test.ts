@@ -17,5 +17,7 @@ test('the most severe findings are listed and the rest are counted', () => {
   expect(formatRunEvents([summarizeFindings([...critical, buildFinding('m6', 'info')], SNAP_LXD)], SNAP_LXD)).toMatch(
     /: [^;]* m1 \(critical\); [^;]* m2 \(critical\); [^;]* m3 \(critical\); and 2 more\.$/,
   );
-  expect(formatRunEvents([summarizeFindings([buildFinding('m6', 'info')])], SNAP_LXD)).toContain('no problems');
+  expect(formatRunEvents([summarizeFindings([buildFinding('m6', 'info')], SNAP_LXD)], SNAP_LXD)).toContain(
+    'no problems',
+  );
 });

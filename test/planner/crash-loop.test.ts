@@ -33,7 +33,8 @@ function failing(...attempts) {
 }
 
 const DOWNGRADED = { build: '5.21.2', kept: ['5.21.3'], daemon: 'crash-looping' };
-const downgraded = (overrides) => buildObservation({ members: threeMemberSpecs(DOWNGRADED, overrides), rows: 402 });
+const downgraded = (overrides = {}) =>
+  buildObservation({ members: threeMemberSpecs(DOWNGRADED, overrides), rows: 402 });
 const listFindingKinds = (observation) => diagnose(observation, RELEASES).findings.map(({ kind }) => kind);
 const listStages = (planned) =>
   requirePlan(planned).stages.map(

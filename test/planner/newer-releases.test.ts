@@ -19,7 +19,7 @@ const retaining = (build, kept) => ({
 });
 const buildCluster = (member, overrides = {}, spec = {}) =>
   buildObservation({ members: threeMemberSpecs(member, overrides), ...spec });
-const check = (observation, to, published) =>
+const check = (observation, to, published?) =>
   checkVersionChange(observation, diagnose(observation, releases), releases, to, published);
 
 test.each([

@@ -50,7 +50,7 @@ test.each<[RefusalCode, string, ClusterObservation]>([
   [
     'probe-incomplete',
     'a dump lacks a row although a member is online',
-    buildObservation({ members: threeMemberSpecs(), row: { m2: null }, source: 'disk' }),
+    buildObservation({ members: threeMemberSpecs({}), row: { m2: null }, source: 'disk' }),
   ],
   [
     'inventory-mismatch',

@@ -1,6 +1,7 @@
 /** Tests the stager against members that have `lockstep-member` installed as a forced command. */
 import { afterEach, expect, test } from 'vitest';
 import { createTimers } from '../../src/adapters/system/timers.ts';
+import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 import { formatCall } from '../../src/lxd/call.ts';
 import { getCodeHash, PROGRAM_PATH } from '../../src/lxd/program.ts';
 import { formatStagingFailure } from '../../src/messages/staging.ts';
@@ -41,7 +42,7 @@ test.each([
   const { root, stager } = setUp(policy ?? 'allow snap\n', edit);
   const staged = await stager.stage({ cluster: CLUSTER, revisions: new Map([['m1', '33000']]), onProgress() {} });
   expect(staged.get('m1')).toMatchObject({ kind: 'refused', reason });
-  expect(formatStagingFailure('m1', staged.get('m1')).next).toContain(next);
+  expect(formatStagingFailure('m1', staged.get('m1'), SNAP_LXD).next).toContain(next);
   expect([root.calls(), root.has(UPGRADE)]).toEqual([[], false]);
 });
 

@@ -399,7 +399,7 @@ describe('a rescue', () => {
       plan({ microcloud: 1, entries: [...entries, ...instanceEntries(8, 'db', { driver: '' })] }),
     );
     expect(stages.map(({ steps }) => steps[0].call.kind)).toEqual(['dump-database', 'rescue-instances']);
-    expect(getMessages(operation).result(operation, [])).toMatch(
+    expect(getMessages(operation).result(operation, [], SNAP_LXD)).toMatch(
       /web.*sudo \/snap\/bin\/microcloud remove m3 --force.*records of 1 instance/,
     );
   });
@@ -412,7 +412,7 @@ test.each([
 ] as const)('the result names the OVN chassis only if it is left to the operator: %s', (_, type, spec, isNamed) => {
   const networks = [{ name: 'net', project: 'default', state: 'created', error: null, ...type }] as const;
   const { operation } = requirePlan(plan({ ...spec, observation: observe(SILENT, { facts: { networks } }) }));
-  expect(/chassis-del \$c' - m3/.test(getMessages(operation).result(operation, []))).toBe(isNamed);
+  expect(/chassis-del \$c' - m3/.test(getMessages(operation).result(operation, [], SNAP_LXD))).toBe(isNamed);
 });
 
 test.for<readonly [string, State]>([

@@ -8,7 +8,6 @@ import type { ReportSubject } from '../../src/domain/incident/report-subject.ts'
 import { sampleSubject } from '../support/incident-sample.ts';
 import { READERS } from './readers.ts';
 import { findNodes, anEntry, aSubject, readCsv, readMarkup, textContent, type ExportedEntry } from './subjects.ts';
-import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 const SUBJECT = sampleSubject();
 
@@ -28,11 +27,11 @@ describe('a timeline in every format', () => {
   });
 
   test.each(TEXT_FORMATS)('%s lists every entry in chronological order with its time and text', (format) => {
-    expect(READERS[format](renderReport(SUBJECT, format, SNAP_LXD))).toEqual(expectedEntries(SUBJECT));
+    expect(READERS[format](renderReport(SUBJECT, format))).toEqual(expectedEntries(SUBJECT));
   });
 
   test.each(TEXT_FORMATS)('%s is valid for an empty timeline', (format) => {
-    expect(READERS[format](renderReport(aSubject([]), format, SNAP_LXD))).toEqual([]);
+    expect(READERS[format](renderReport(aSubject([]), format))).toEqual([]);
   });
 
   test('places a backdated entry at the time it happened and marks it as recorded later', () => {
@@ -40,7 +39,7 @@ describe('a timeline in every format', () => {
     const subject = aSubject([anEntry(), late]);
     expect(subject.entries.map(({ entry }) => entry.sequence)).toEqual([2, 1]);
     for (const format of ['md', 'html'] as const)
-      expect(renderReport(subject, format, SNAP_LXD)).toContain('recorded 10 min later');
+      expect(renderReport(subject, format)).toContain('recorded 10 min later');
     expect(readCsv(renderCsvReport(subject))[1]?.[4]).toBe('600000');
   });
 
@@ -66,7 +65,7 @@ describe('the JSON export', () => {
       }),
     ],
   ])('matches the schema for %s', (_name, subject) => {
-    const value: unknown = JSON.parse(renderReport(subject, 'json', SNAP_LXD));
+    const value: unknown = JSON.parse(renderReport(subject, 'json'));
     expect(schema.safeParse(value).error).toBeUndefined();
   });
 
@@ -75,13 +74,13 @@ describe('the JSON export', () => {
     ['another version', { version: 2 }],
     ['an entry without its hash', { entries: [{ sequence: 1 }] }],
   ])('fails schema validation with %s', (_name, part) => {
-    const value: object = JSON.parse(renderReport(SUBJECT, 'json', SNAP_LXD));
+    const value: object = JSON.parse(renderReport(SUBJECT, 'json'));
     expect(schema.safeParse({ ...value, ...part }).success).toBe(false);
   });
 });
 
 describe('the HTML export', () => {
-  const page = renderReport(SUBJECT, 'html', SNAP_LXD);
+  const page = renderReport(SUBJECT, 'html');
 
   test('loads no external resources', () => {
     const root = readMarkup(page, true);
@@ -101,7 +100,7 @@ describe('the HTML export', () => {
   test('prints compactly, with no dates for a single day, no controls and a table header on each page', () => {
     const findTimelineTable = (subject: ReportSubject) =>
       findNodes(
-        readMarkup(renderReport(subject, 'html', SNAP_LXD), true),
+        readMarkup(renderReport(subject, 'html'), true),
         ({ attributes }) => attributes['id'] === 'timeline',
       )[0];
     expect(findTimelineTable(SUBJECT)?.attributes['class']).toBe('one-day');

@@ -24,7 +24,6 @@ import {
   readMarkup,
   textContent,
 } from './subjects.ts';
-import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 const ATTACKS = [
   '=HYPERLINK("http://e")',
@@ -131,7 +130,7 @@ describe('with arbitrary text', () => {
   test('Markdown keeps one row of six cells per entry, without markup', () => {
     fc.assert(
       fc.property(entries, hostile, (list, title) => {
-        const rows = readMarkdownRows(renderMarkdownReport(subjectWith(list, title), SNAP_LXD));
+        const rows = readMarkdownRows(renderMarkdownReport(subjectWith(list, title)));
         expect(rows.map((row) => row.length)).toEqual(list.map(() => 6));
         expect(rows.map((row) => [row[2], row[4]])).toEqual(
           list.map(({ actor, text }) => [toVisibleLine(actor).trim(), toVisibleLine(text).trim()]),
@@ -143,7 +142,7 @@ describe('with arbitrary text', () => {
   test('Markdown has no injected headings outside code fences', () => {
     fc.assert(
       fc.property(entries, hostile, (list, title) => {
-        const report = renderMarkdownReport(subjectWith(list, title), SNAP_LXD);
+        const report = renderMarkdownReport(subjectWith(list, title));
         expect(
           outsideFences(report)
             .filter((line) => /^#+ /.test(line))
@@ -160,7 +159,7 @@ describe('with arbitrary text', () => {
   test('HTML is well-formed, has no injected scripts and round-trips the text', () => {
     fc.assert(
       fc.property(entries, hostile, (list, title) => {
-        const root = readMarkup(renderHtmlReport(subjectWith(list, title), SNAP_LXD), true);
+        const root = readMarkup(renderHtmlReport(subjectWith(list, title)), true);
         expect(findNodes(root, ({ name }) => name === 'script')).toHaveLength(1);
         expect(
           findNodes(root, ({ attributes }) => Object.keys(attributes).some((key) => key.startsWith('on'))),
@@ -209,7 +208,7 @@ test.each([
 });
 
 test('quoted evidence cannot close its code fence', () => {
-  const report = renderMarkdownReport(aSubject([anEntry({ evidence: '```\n# not a heading' })]), SNAP_LXD);
+  const report = renderMarkdownReport(aSubject([anEntry({ evidence: '```\n# not a heading' })]));
   expect(report).toContain('````text\n```\n# not a heading\n````');
 });
 
@@ -249,12 +248,7 @@ const ALLOWED_SVG_ELEMENTS = new Set([
 
 function allFormats(list: readonly TimelineEntry[]): readonly string[] {
   const subject = aSubject(list, { head: null });
-  return [
-    renderMarkdownReport(subject, SNAP_LXD),
-    renderCsvReport(subject),
-    renderHtmlReport(subject, SNAP_LXD),
-    renderSvgReport(subject),
-  ];
+  return [renderMarkdownReport(subject), renderCsvReport(subject), renderHtmlReport(subject), renderSvgReport(subject)];
 }
 
 function outsideFences(markdown: string): readonly string[] {

@@ -21,7 +21,6 @@ import {
   buildSampleRun,
 } from './incident-records.ts';
 import { buildStatusEvents, buildStepEvents, buildIncidentEvents, type SampleEvent } from './incident-events.ts';
-import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 /**
  * Builds the report subject for the sample incident. `steps` is the number of steps per member and run, and controls
@@ -80,7 +79,7 @@ export async function renderSample(subject: ReportSubject = sampleSubject()): Pr
     return result.value;
   };
   return {
-    html: renderHtmlReport(subject, SNAP_LXD),
+    html: renderHtmlReport(subject),
     svg: renderSvgReport(subject),
     light: await png('light'),
     dark: await png('dark'),

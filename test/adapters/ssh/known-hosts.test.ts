@@ -158,24 +158,19 @@ const line = fc.oneof(
 const table = fc.array(line, { minLength: 1, maxLength: 8 }).map((lines) => `${lines.join('\n')}\n`);
 
 describe.skipIf(!sshKeygen)(`ssh-keygen${sshKeygen ? '' : ' (not installed here)'}`, () => {
-  test(
-    'finds the same lines for a host in generated files',
-    { tags: 'sampled' },
-    () => {
-      fc.assert(
-        fc.property(table, label, fc.constantFrom(22, 2222), (text, host, port) => {
-          const actual = findHostEntries(parseKnownHosts(Buffer.from(text)), host, port).map((entry) => entry.line);
-          // ssh lowercases the name before the lookup, but ssh-keygen uses it as given. The difference matters for
-          // hashed entries.
-          const lower = host.toLowerCase();
-          const name = port === 22 ? lower : `[${lower}]:${port}`;
-          expect(actual).toEqual(findLinesWithSshKeygen(text, name));
-        }),
-        { numRuns: propertyRuns(150) },
-      );
-    },
-    60_000,
-  );
+  test('finds the same lines for a host in generated files', { tags: 'sampled', timeout: 60_000 }, () => {
+    fc.assert(
+      fc.property(table, label, fc.constantFrom(22, 2222), (text, host, port) => {
+        const actual = findHostEntries(parseKnownHosts(Buffer.from(text)), host, port).map((entry) => entry.line);
+        // ssh lowercases the name before the lookup, but ssh-keygen uses it as given. The difference matters for
+        // hashed entries.
+        const lower = host.toLowerCase();
+        const name = port === 22 ? lower : `[${lower}]:${port}`;
+        expect(actual).toEqual(findLinesWithSshKeygen(text, name));
+      }),
+      { numRuns: propertyRuns(150) },
+    );
+  });
 
   test.each([ed, rsa])('prints the same fingerprint', (item) => {
     const path = join(directory, 'key.pub');

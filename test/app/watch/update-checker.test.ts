@@ -101,7 +101,10 @@ test('the announcement has a button that runs the upgrade command', async () => 
   answer = () => NEXT;
   for (let times = 0; times < 3; times += 1) await probeAndWait();
   const [entry] = await world.store.listTimeline({ cluster: CLUSTER.name, kind: 'watch-said' });
-  const shown = await createCardRenderer(world.deps).render({ kind: 'timeline-entry', sequence: entry!.sequence });
+  const shown = await createCardRenderer(world.deps).render(
+    { kind: 'timeline-entry', sequence: entry!.sequence },
+    'console',
+  );
   expect(shown?.message.actions).toMatchObject([{ label: 'Plan upgrade', command: 'upgrade prod' }]);
 });
 

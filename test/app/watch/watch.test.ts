@@ -168,7 +168,7 @@ test('announces once that an incident got worse, and mentions the configured use
   ]);
   const clusters = [{ ...CLUSTER, notify: ['slack:group:S1'] }];
   const presenter = createCardRenderer({ ...fixture.deps, clusters, tokenKey: 'key' });
-  const rendered = await presenter.render({ kind: 'timeline-entry', sequence: worse[0]!.sequence });
+  const rendered = await presenter.render({ kind: 'timeline-entry', sequence: worse[0]!.sequence }, 'console');
   expect(rendered?.calls).toEqual(['slack:group:S1']);
 });
 

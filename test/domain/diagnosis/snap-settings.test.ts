@@ -6,7 +6,7 @@ import { NOW, buildObservation, threeMemberSpecs } from '../../support/observati
 import { RELEASES } from '../../support/releases.ts';
 import { SNAP_LXD } from '../../../src/domain/observation/packaging.ts';
 
-const diagnoseMembers = (member, overrides) =>
+const diagnoseMembers = (member, overrides = {}) =>
   diagnose(buildObservation({ members: threeMemberSpecs(member, overrides) }), RELEASES).findings;
 const storeBlocked = (opensAt) => ({ facts: { storeClosed: { opensAt } } });
 

@@ -49,7 +49,7 @@ describe('snap list', () => {
     ['lxd   5.0.2-838e1b2   x2     -            -            devmode,held', { devmode: true, held: true }],
     ['lxd   6.9-ab8fad2     39999  latest/stab…  canonical✓  held', { tracking: 'latest/stab…', held: true }],
   ])('parses %s', (row, expected) => {
-    expect(parseSnapList(parts({ snap: HEADER + row + '\n' }))).toMatchObject({ ok: true, value: expected });
+    expect(parseSnapList(parts({ snap: HEADER + row + '\n' }), 0)).toMatchObject({ ok: true, value: expected });
   });
 
   test.each([
@@ -58,7 +58,7 @@ describe('snap list', () => {
     ['2026-12-18T10:59:59Z\n', false],
     ['', false],
   ])('applies a system-wide refresh hold of %j, which snap list does not show', (hold, isHeld) => {
-    const listed = parseSnapList(parts({ snap: `${HEADER}lxd 5.0.2-838e1b2 502 5.0/stable canonical -\n` }));
+    const listed = parseSnapList(parts({ snap: `${HEADER}lxd 5.0.2-838e1b2 502 5.0/stable canonical -\n` }), 0);
     if (!listed.ok || listed.value === null) throw new Error('no snap');
     expect(withHolds(listed.value, parts({ hold }), Date.parse('2026-12-18T11:00:00Z') - 1).held).toBe(isHeld);
     expect(withHolds(listed.value, parts({ hold }, 1), 0).held).toBe(false);
@@ -70,20 +70,23 @@ describe('snap list', () => {
       Buffer.from([0xe2, 0x9c]),
       Buffer.from(' held\n'),
     ]);
-    expect(parseSnapList(parts({ snap: bytes }))).toMatchObject({ ok: true, value: { revision: '502', held: true } });
+    expect(parseSnapList(parts({ snap: bytes }), 0)).toMatchObject({
+      ok: true,
+      value: { revision: '502', held: true },
+    });
   });
 
   test('parses a missing snap as null and other errors as failures with a reason', () => {
-    expect(parseSnapList(parts({ snap: 'error: no matching snaps installed\n' }, 1))).toEqual({
+    expect(parseSnapList(parts({ snap: 'error: no matching snaps installed\n' }, 1), 0)).toEqual({
       ok: true,
       value: null,
     });
-    expect(parseSnapList(parts({ snap: 'sh: snap: not found' }, 127))).toMatchObject({
+    expect(parseSnapList(parts({ snap: 'sh: snap: not found' }, 127), 0)).toMatchObject({
       ok: false,
       error: { reason: 'command-missing' },
     });
-    expect(parseSnapList(parts({ snap: '' }, 124))).toMatchObject({ ok: false, error: { reason: 'timed-out' } });
-    expect(parseSnapList(parts({ snap: `${HEADER}lxd ; rm -rf\n` }))).toMatchObject({
+    expect(parseSnapList(parts({ snap: '' }, 124), 0)).toMatchObject({ ok: false, error: { reason: 'timed-out' } });
+    expect(parseSnapList(parts({ snap: `${HEADER}lxd ; rm -rf\n` }), 0)).toMatchObject({
       ok: false,
       error: { reason: 'unparsable' },
     });
