@@ -149,7 +149,7 @@ test('includes the values measured on the staged files, so that the approval cov
     afterwards: ['m1', 'm2', 'm3'].map((member) => ({ member, channel: '6/stable', inCohort: false, held: true })),
   });
   expect(result.baseline.databaseSchema).toBe(78);
-  expect(result.outage).toContain('20 to 60 s');
+  expect(result.outage).toContain('up to 1 min');
   expect(result.irreversible.join(' ')).toContain('schema version 78');
   expect(result.rollback).toContain('/lxd upgrade prod --to 32455');
   expect(result.instances).toContain('keep running');
@@ -300,7 +300,7 @@ test('sets the refresh hold after the preparation, on members that have none', (
 });
 
 describe('downtime', () => {
-  const buildPlan = (...args) => storedPlan(stagedCluster(...args));
+  const buildPlan = (from, to, overrides = {}) => storedPlan(stagedCluster(from, to, overrides));
   const step = (id, member, startedAt, endedAt, values) => ({
     id,
     member,

@@ -17,7 +17,7 @@ import type { EffectsText } from '../procedure.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
 
 /** Downtime estimates for a cluster that has no comparable upgrade on record. */
-export const USUAL_DOWNTIME = '20 to 60 s';
+export const USUAL_DOWNTIME = 'up to 1 min';
 export const PATCHED_DOWNTIME = '1 to 2 min';
 
 export const NO_PREVIOUS_PACKAGE = 'None, because apt does not offer the previous version.';
