@@ -66,13 +66,14 @@ function listModuleImports(file: SourceFile): readonly { readonly moduleName: st
  */
 const ALLOWED_IMPORTS: Readonly<Record<string, readonly string[]>> = {
   domain: ['domain'],
+  json: ['json', 'domain'],
   text: ['text', 'domain'],
   procedures: ['procedures', 'domain', 'text'],
   planner: ['planner', 'domain', 'procedures', 'text'],
   lxd: ['lxd', 'domain', 'messages', 'text'],
-  ports: ['ports', 'domain', 'chat'],
-  messages: ['messages', 'domain', 'planner', 'procedures', 'text'],
-  chat: ['chat', 'domain', 'messages', 'procedures', 'text'],
+  ports: ['ports', 'domain', 'chat', 'json'],
+  messages: ['messages', 'domain', 'json', 'planner', 'procedures', 'text'],
+  chat: ['chat', 'domain', 'json', 'messages', 'procedures', 'text'],
   report: ['report', 'domain', 'messages'],
   probe: ['probe', 'domain', 'lxd', 'ports', 'messages', 'text'],
   engine: ['engine', 'domain', 'lxd', 'ports', 'probe', 'messages', 'planner', 'procedures'],
@@ -85,6 +86,7 @@ const ALLOWED_IMPORTS: Readonly<Record<string, readonly string[]>> = {
     'probe',
     'engine',
     'chat',
+    'json',
     'report',
     'messages',
     'planner',
@@ -131,13 +133,12 @@ const DOMAIN_LAYERS = [
   'policy',
   'watch',
   'incident',
-  'json-output',
 ];
 
 /** These modules do no I/O, and are synchronous. */
 const PURE_MODULES = ['domain', 'text', 'procedures', 'planner'];
 
-const ADAPTER_IMPORTS = ['ports', 'domain', 'lxd', 'chat', 'app', 'messages', 'text'];
+const ADAPTER_IMPORTS = ['ports', 'domain', 'json', 'lxd', 'chat', 'app', 'messages', 'text'];
 /** Code shared by the Slack and Discord adapters. */
 const CHAT_COMMON = 'adapters/chat-common';
 const CHAT_ADAPTERS = ['adapters/slack', 'adapters/discord'];
@@ -188,6 +189,7 @@ const PROSE_EXCEPTIONS: Readonly<Record<string, string>> = {
   'src/adapters/ssh/run-command.ts': 'ssh2 error messages',
   'src/adapters/discord/permissions.ts': 'Discord permission names',
   'src/report/html-page.ts': 'a style sheet and a script',
+  'src/json/': 'field descriptions of the published JSON Schema',
   'src/report/schema.ts': 'field descriptions of the published JSON Schema',
   'src/simulator/': 'imitated LXD and snapd output',
 };
@@ -287,6 +289,11 @@ describe('architecture rules', () => {
       }),
     );
     expect(violations).toEqual([]);
+  });
+
+  test('other modules import only types from the JSON schemas, which would otherwise slow down every start', () => {
+    const importsValues = /import (?!type )[^;]*\/json\/[a-z]+\.ts'/;
+    expect(SOURCES.filter(({ text }) => importsValues.test(text)).map(({ path }) => path)).toEqual([]);
   });
 
   test('pure modules import no package or Node.js module except crypto', () => {

@@ -2,10 +2,11 @@
 import { toTerminalSafeJson } from '../adapters/console/json-lines.ts';
 import { toVisibleLine } from '../chat/visible.ts';
 import { loadConfig } from '../config/load.ts';
-import { formatConfigProblems, type ConfigProblem } from '../config/problem.ts';
+import { formatConfigProblems } from '../config/problem.ts';
 import type { Problem } from '../domain/common/problem.ts';
 import { err, ok, type Result } from '../domain/common/result.ts';
 import { richTextToString } from '../domain/common/rich-text.ts';
+import type { ConfigValidation } from '../json/documents.ts';
 import { ARGUMENT_ERRORS } from '../messages/cli/arguments.ts';
 import { formatShellUsage } from '../messages/cli/manual.ts';
 import { formatConfigErrorCount, formatConfigValid } from '../messages/cli/query.ts';
@@ -15,15 +16,6 @@ import { writeStdout } from './terminal.ts';
 import { printStderr, reportUsageError, USAGE_EXIT } from './usage-error.ts';
 
 const USAGE = formatShellUsage('config');
-
-/** The document that `--json` prints. */
-interface Validation {
-  readonly valid: boolean;
-  readonly summary: string;
-  /** The names of the clusters. Empty unless the configuration is valid. */
-  readonly clusters: readonly string[];
-  readonly problems: readonly ConfigProblem[];
-}
 
 /** Returns exit code 2 if the configuration has an error. Warnings do not affect the exit code. */
 export async function configCommand(args: readonly string[]): Promise<number> {
@@ -50,7 +42,7 @@ function parsePath(args: readonly string[]): Result<string | undefined, Problem>
   return paths.length > 1 ? err({ code: 'bad-argument', ...ARGUMENT_ERRORS.twoConfigFiles(USAGE) }) : ok(paths[0]);
 }
 
-function validate(path: string | undefined): Validation {
+function validate(path: string | undefined): ConfigValidation {
   const loaded = loadConfig({ cwd: process.cwd(), clusters: 'required', clustersPath: path });
   const problems = (loaded.ok ? loaded.value.warnings : loaded.error).map((problem) => ({
     ...problem,
@@ -66,6 +58,6 @@ function validate(path: string | undefined): Validation {
   return { valid: true, summary, clusters: clusters.map(({ name }) => name), problems };
 }
 
-function toFailedValidation({ text, next }: Problem): Validation {
+function toFailedValidation({ text, next }: Problem): ConfigValidation {
   return { valid: false, summary: `${text} Next: ${richTextToString(next)}`, clusters: [], problems: [] };
 }

@@ -2,7 +2,7 @@
  * Trims the replies in the demo so that each step fits on one screen. Only the main card is shown, without details,
  * files or buttons, and its wording is unchanged.
  */
-import type { JsonOutput } from '../domain/json-output.ts';
+import type { JsonOutput } from '../json/data.ts';
 import type { RenderedMessage } from '../ports/chat.ts';
 import type { Block } from '../chat/message.ts';
 

@@ -19,7 +19,7 @@ import { renderExportFile, loadReportSubject } from '../app/incident/timeline-ex
 import type { Lockstep } from '../bootstrap.ts';
 import { isAttended } from '../config/terminal.ts';
 import { requireClusterName } from '../domain/common/ids.ts';
-import type { JsonOutput } from '../domain/json-output.ts';
+import type { JsonOutput } from '../json/data.ts';
 import type { ClusterConfig } from '../domain/observation/cluster-config.ts';
 import {
   DEMO_CHAPTERS,

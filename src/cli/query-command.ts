@@ -13,7 +13,7 @@ import { formatConfigProblems, type ConfigProblem } from '../config/problem.ts';
 import { readTerminal } from '../config/terminal.ts';
 import type { Problem } from '../domain/common/problem.ts';
 import { err, ok, type Result } from '../domain/common/result.ts';
-import type { LogsData } from '../domain/json-output.ts';
+import type { LogsData } from '../json/data.ts';
 import { ARGUMENT_ERRORS } from '../messages/cli/arguments.ts';
 import { formatShellUsage } from '../messages/cli/manual.ts';
 import { formatProbingWithoutDatabase, QUERY_ERRORS } from '../messages/cli/query.ts';

@@ -10,7 +10,8 @@ import { formatConfigProblems, type ConfigProblem } from '../config/problem.ts';
 import type { Problem, ProblemCode } from '../domain/common/problem.ts';
 import { joinRichText, richTextToString, toSegments } from '../domain/common/rich-text.ts';
 import { selectWorstHealth, type Health } from '../domain/diagnosis/health.ts';
-import type { CheckData, JsonOutput } from '../domain/json-output.ts';
+import type { CheckData, JsonOutput } from '../json/data.ts';
+import type { JsonDocument } from '../json/documents.ts';
 import { formatClustersSummary, formatPluginLine } from '../messages/cli/query.ts';
 import type { RenderedMessage } from '../ports/chat.ts';
 import type { Answer, QueryName } from './query.ts';
@@ -142,9 +143,7 @@ function summarize(results: readonly AnswerResult[]): string {
   return formatClustersSummary(results.length, notOk);
 }
 
-type JsonReport = Pick<Report, 'health' | 'summary' | 'results' | 'error'> & { readonly command: string };
-
-export function formatJsonReport({ command, health, summary, results, error }: JsonReport): string {
+export function formatJsonReport({ command, health, summary, results, error }: JsonDocument): string {
   return `${toTerminalSafeJson({ command, health, summary, results, error })}\n`;
 }
 

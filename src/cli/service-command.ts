@@ -12,7 +12,7 @@ import { createIds } from '../adapters/system/ids.ts';
 import { findSudoUser } from '../config/sudo-user.ts';
 import type { Problem } from '../domain/common/problem.ts';
 import { err, ok, type Result } from '../domain/common/result.ts';
-import type { JsonOutput, RefusalData } from '../domain/json-output.ts';
+import type { JsonOutput, RefusalData } from '../json/data.ts';
 import { isEnded, type RunState } from '../domain/run/run.ts';
 import { SERVICE_COMMAND_ERRORS, formatRunContinues } from '../messages/cli/service.ts';
 import { raceWithAbort } from '../ports/abortable.ts';

@@ -1,11 +1,10 @@
-/** Formats `lockstep help`: the overview, the help for one command and the full reference for the manual. */
+/** Formats `lockstep help`: the overview and the help for one command. */
 import { COMMANDS } from '../../commands/index.ts';
 import { HELP_GROUPS } from '../messages/cards/answers.ts';
 import { keepTogether, wrap } from '../adapters/console/word-wrap.ts';
 import { SCENARIOS } from '../simulator/scenarios.ts';
 import {
   GLOBAL_USAGE,
-  HELP_ENTRY,
   SERVICE_COMMAND_HELP,
   SETUP_GROUP,
   formatMoreHelpHint,
@@ -17,8 +16,6 @@ import { CLI_COMMANDS, formatOption, type CommandSyntax } from './command-syntax
 import { ALL_COMMANDS } from './service-syntax.ts';
 
 const INDENT = 6;
-/** Maximum line width in the manual. */
-const MANUAL_WIDTH = 120;
 const SYNOPSIS = `lockstep ${GLOBAL_USAGE} COMMAND`;
 
 /** Formats the command overview, in the groups of the console's help. */
@@ -79,18 +76,6 @@ export function formatCliCommandHelp(name: string, width: number): string | null
     ...wrap(formatOtherCommands(others), width),
     '',
   ].join('\n');
-}
-
-/** Formats the reference of all commands for the manual. */
-export function usageText(): string {
-  const all = CLI_COMMANDS.flatMap(({ spelling, usage, description, options }) => [
-    `  ${spelling} ${usage}`,
-    ...wrapWithPrefix(' '.repeat(INDENT), description, MANUAL_WIDTH),
-    ...options
-      .filter((option) => !GLOBAL_USAGE.includes(option.name))
-      .flatMap((option) => wrapWithPrefix(`${' '.repeat(INDENT)}${option.name}: `, option.help, MANUAL_WIDTH)),
-  ]);
-  return [SYNOPSIS, '', ...all, `  help ${HELP_ENTRY.usage}, --version`].join('\n');
 }
 
 /** Lists only the scenario names, because their descriptions would fill a window. */

@@ -3,7 +3,7 @@
  * Platform and network errors are returned as values, never thrown.
  */
 import type { Message } from '../chat/message.ts';
-import type { JsonOutput } from '../domain/json-output.ts';
+import type { JsonOutput } from '../json/data.ts';
 import type { Platform } from '../domain/common/person.ts';
 
 /** The destination of a message. Ids are opaque, platform-specific strings. */

@@ -10,7 +10,7 @@ import { deriveIncidentToken, type IncidentButton } from '../../src/app/incident
 import { buildCommandDocs } from '../../src/app/parser/help.ts';
 import { requireIncidentId, type RunId } from '../../src/domain/common/ids.ts';
 import type { Incident } from '../../src/domain/incident/incident.ts';
-import type { JsonOutput } from '../../src/domain/json-output.ts';
+import type { JsonOutput } from '../../src/json/data.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import { toPrincipal, type Person, type Platform } from '../../src/domain/common/person.ts';
 import type { Run } from '../../src/domain/run/run.ts';

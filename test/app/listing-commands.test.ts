@@ -2,9 +2,9 @@
 import { describe, expect, test } from 'vitest';
 import { renderPayload } from '../../src/adapters/discord/render.ts';
 import { renderMessage } from '../../src/adapters/slack/render.ts';
-import type { JsonOutput } from '../../src/domain/json-output.ts';
+import type { JsonOutput } from '../../src/json/data.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
-import { DATA_SCHEMA } from '../contract/data-schema.ts';
+import { DATA_SCHEMA } from '../../src/json/data.ts';
 import { createStage, type SentMessage } from '../gallery/stage.ts';
 import {
   anInstance,

@@ -15,13 +15,13 @@ import { buildCommandDocs } from '../../src/app/parser/help.ts';
 import { createCardRenderer } from '../../src/app/run/render-card.ts';
 import { RETRY_PAUSE_MS } from '../../src/app/status/probe-cluster.ts';
 import type { RunId } from '../../src/domain/common/ids.ts';
-import type { JsonOutput } from '../../src/domain/json-output.ts';
+import type { JsonOutput } from '../../src/json/data.ts';
 import type { ClusterConfig } from '../../src/domain/observation/cluster-config.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import type { ImageRenderer } from '../../src/ports/image.ts';
 import type { Store } from '../../src/ports/store.ts';
 import type { Ids, Log } from '../../src/ports/system.ts';
-import { LINE_SCHEMA } from '../contract/data-schema.ts';
+import { LINE_SCHEMA } from '../../src/json/documents.ts';
 import { aCluster } from '../support/cluster.ts';
 import { deliverCards } from '../support/deliver-cards.ts';
 import { NOW } from '../support/observation.ts';
@@ -85,7 +85,7 @@ export function createWorld(options: WorldOptions): World {
   const json = options.text === undefined;
   const chat = createConsoleChat({
     output: {
-      print: (text) => (json ? lines.push(LINE_SCHEMA.parse(JSON.parse(text)) as Line) : options.text?.(text)),
+      print: (text) => (json ? lines.push(LINE_SCHEMA.parse(JSON.parse(text))) : options.text?.(text)),
       progress: (text) => options.text?.(`… ${text}`),
     },
     clock: { nowMs: () => clock.now },

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { code, fields, heading, message, text } from '../../src/chat/build.ts';
 import { trimForDemo } from '../../src/cli/demo-cards.ts';
-import type { JsonOutput } from '../../src/domain/json-output.ts';
+import type { JsonOutput } from '../../src/json/data.ts';
 import type { RenderedMessage } from '../../src/ports/chat.ts';
 import { explanationMessage, FULL_DEPTH } from '../../src/chat/views/explanation.ts';
 import { diagnose } from '../../src/planner/triage.ts';

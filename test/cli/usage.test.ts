@@ -10,7 +10,6 @@ import { QUERIES } from '../../src/cli/query.ts';
 import { formatCliCommandHelp, formatCliOverview } from '../../src/cli/usage.ts';
 import { SCENARIOS } from '../../src/simulator/scenarios.ts';
 import { PAGES, ROOT } from '../docs/pages.ts';
-import { formatManPage } from '../support/man-page.ts';
 import { hasProgram } from '../support/programs.ts';
 
 describe('the help text', () => {
@@ -72,10 +71,6 @@ test.each([
 
 describe('the man page', () => {
   const path = join(ROOT, 'docs/lockstep.1');
-
-  test('is up to date (run npm run readme to update it)', () => {
-    expect(readFileSync(path, 'utf8')).toBe(formatManPage());
-  });
 
   test.skipIf(!hasProgram('groff'))('renders without warnings, and shows the usage of every command', () => {
     const groff = spawnSync('groff', ['-man', '-ww', '-Tutf8', '-P-cbou', '-rLL=400n', path], { encoding: 'utf8' });

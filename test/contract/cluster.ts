@@ -12,7 +12,7 @@ import { createIds } from '../../src/adapters/system/ids.ts';
 import { createTimers } from '../../src/adapters/system/timers.ts';
 import { createLockstep } from '../../src/bootstrap.ts';
 import { loadConfig } from '../../src/config/load.ts';
-import type { JsonOutput } from '../../src/domain/json-output.ts';
+import type { JsonOutput } from '../../src/json/data.ts';
 import type { ClusterConfig } from '../../src/domain/observation/cluster-config.ts';
 import { isProbeIncomplete, isRefusalInconclusive } from '../../src/planner/inconclusive.ts';
 import { planRecovery } from '../../src/planner/index.ts';

@@ -4,7 +4,7 @@
  */
 import { expect } from 'vitest';
 import type { RemediationAction } from '../../src/domain/enums/remediation-actions.ts';
-import type { RemediationStepData, StatusData } from '../../src/domain/json-output.ts';
+import type { RemediationStepData, StatusData } from '../../src/json/data.ts';
 
 export const FAULTS = [
   'removed member that returns',

@@ -2,16 +2,23 @@
 import { describe, expect, test } from 'vitest';
 import { COMMANDS } from '../../commands/index.ts';
 import { parseLine } from '../../src/app/parser/parse.ts';
-import { SERVICE_COMMANDS } from '../../src/cli/service-syntax.ts';
-import { usageText } from '../../src/cli/usage.ts';
+import { ALL_COMMANDS } from '../../src/cli/service-syntax.ts';
 import { PAGES } from './pages.ts';
 
 const blocks = PAGES.flatMap((page) => page.blocks);
 
 /** Sample values for the placeholders used in the docs. */
-const EXAMPLES = { RUN: 'r4k2x9a', ID: 'i4k2x9a', N: '2', NAME: 'healthy', MEMBER: 'm2', HASH: 'f'.repeat(64) };
+const EXAMPLES = {
+  RUN: 'r4k2x9a',
+  ID: 'i4k2x9a',
+  N: '2',
+  NAME: 'healthy',
+  COMMAND: 'status',
+  MEMBER: 'm2',
+  HASH: 'f'.repeat(64),
+};
 const fillPlaceholders = (text) =>
-  text.replaceAll(/\b(?:RUN|ID|N|NAME|MEMBER|HASH)\b/g, (placeholder) => EXAMPLES[placeholder]);
+  text.replaceAll(/\b(?:RUN|ID|N|NAME|COMMAND|MEMBER|HASH)\b/g, (placeholder) => EXAMPLES[placeholder]);
 
 describe('chat commands', () => {
   const inline = PAGES.flatMap(({ name, codes }) =>
@@ -41,7 +48,13 @@ function isChatCommand(text) {
 }
 
 describe('shell commands', () => {
-  const usage = [usageText(), ...SERVICE_COMMANDS.map((command) => `  ${command.name} ${command.usage}`)].join('\n');
+  const usage = [
+    ...ALL_COMMANDS.map((each) => `  ${each.spelling} ${each.usage}`),
+    '  help',
+    '  --help',
+    '  --version',
+    '  restore',
+  ].join('\n');
   const codes = PAGES.flatMap(({ name, codes: all }) =>
     all.map(({ line, text }) => ({ where: `${name}:${line}`, text })),
   );

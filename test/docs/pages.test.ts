@@ -9,7 +9,7 @@ import { buildInviteUrl, REQUIRED_PERMISSIONS } from '../../src/adapters/discord
 import { REFUSAL_CODES } from '../../src/domain/enums/refusal-codes.ts';
 import { STRATEGIES } from '../../src/domain/enums/strategy-names.ts';
 import { FINDING_KINDS } from '../../src/domain/finding/finding-kinds.ts';
-import { GENERATED_PARTS, partNames, withGeneratedParts } from '../support/readme.ts';
+import { GENERATED_FILES, GENERATED_PARTS, partNames, withGeneratedParts } from '../support/readme.ts';
 import { requirePage, PAGES, ROOT } from './pages.ts';
 import { listFirstColumnCodes, findTableRows } from './tables.ts';
 
@@ -58,6 +58,10 @@ describe('every page', () => {
   });
 });
 
+test.each(Object.keys(GENERATED_FILES))('%s is up to date (run npm run readme to update it)', (path) => {
+  expect(readFileSync(join(ROOT, path), 'utf8')).toBe(GENERATED_FILES[path]);
+});
+
 /** Returns true if the link's file and anchor exist. External URLs are not checked. */
 function isValidLink(page, link) {
   if (/^https?:/.test(link)) return true;
@@ -72,6 +76,11 @@ describe('the README', () => {
   test('shows the demo and test commands for a fresh machine, each on its own line', () => {
     expect(README.text).toContain('\nnpm ci && npm run demo\n');
     expect(README.text).toContain('\nnpm ci && npm test\n');
+  });
+
+  test("quotes LXD's error on its first screen, and leads to the repair", () => {
+    const screen = README.text.split('\n').slice(0, 20).join('\n');
+    expect(screen).toMatch(/This cluster member's version is behind.*docs\/on-call\.md#version-skew/);
   });
 
   test('fits on two screens and has one small image', () => {
@@ -105,7 +114,9 @@ describe('the reference', () => {
 
 test('the manual can be read in an evening', () => {
   const names = ['README', 'setup', 'on-call', 'planned-work', 'disaster-recovery', 'security', 'operation'];
-  expect(names.flatMap((name) => requirePage(`${name}.md`).text.split(/\s+/)).length).toBeLessThan(10_000);
+  const countWords = (pages) => pages.flatMap(({ text }) => text.match(/\S+/g)).length;
+  expect(countWords(names.map((name) => requirePage(`${name}.md`)))).toBeLessThanOrEqual(8500);
+  expect(countWords(PAGES)).toBeLessThanOrEqual(30_000);
 });
 
 test('the links that released versions print still resolve', () => {
@@ -120,7 +131,9 @@ test('the manual invites the Discord bot with exactly the permissions that it ne
   for (const { name } of REQUIRED_PERMISSIONS) expect(text.replaceAll(/\s+/g, ' ')).toContain(name);
 });
 
-test('no page mentions a /work path or an issue number', () => {
-  const found = PAGES.filter(({ text }) => /\/work\/|#\d{4,}/.test(text)).map(({ path }) => relative(ROOT, path));
+test('no page mentions a /work path or an issue number without its repository', () => {
+  const found = PAGES.filter(({ text }) => /\/work\/|(?<!\w)#\d{4,}/.test(text)).map(({ path }) =>
+    relative(ROOT, path),
+  );
   expect(found).toEqual([]);
 });

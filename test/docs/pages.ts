@@ -1,5 +1,5 @@
 /**
- * Parses the README and the pages under docs/ into headings, links, fenced blocks and inline code, with line numbers.
+ * Parses the README, the changelog and the pages under docs/ into headings, links, fenced blocks and inline code, with line numbers.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -38,7 +38,7 @@ function listPageNames(): readonly string[] {
   const pages = readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' }).filter((name) =>
     name.endsWith('.md'),
   );
-  return ['README.md', ...pages.toSorted().map((name) => `docs/${name}`)];
+  return ['README.md', 'CHANGELOG.md', ...pages.toSorted().map((name) => `docs/${name}`)];
 }
 
 export const PAGES: readonly Page[] = listPageNames().map((name) => {

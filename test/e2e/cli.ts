@@ -1,7 +1,7 @@
 /** Runs the built CLI as a child process and captures its output and exit code. */
 import { spawn, type ChildProcess } from 'node:child_process';
-import type { JsonOutput } from '../../src/domain/json-output.ts';
-import { LINE_SCHEMA } from '../contract/data-schema.ts';
+import type { JsonOutput } from '../../src/json/data.ts';
+import { LINE_SCHEMA } from '../../src/json/documents.ts';
 import type { Line } from '../app/world.ts';
 import { ROOT, CLI } from '../support/build.ts';
 

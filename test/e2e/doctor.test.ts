@@ -6,7 +6,7 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { openStore } from '../../src/adapters/sqlite/open-store.ts';
 import { runSimulator, type Simulator } from '../../src/simulator/run.ts';
-import { DATA_SCHEMA } from '../contract/data-schema.ts';
+import { DATA_SCHEMA } from '../../src/json/data.ts';
 import { generateTestKey } from '../support/ssh/keys.ts';
 import { findSshdSkipReason, startSshd } from '../support/ssh/sshd.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';

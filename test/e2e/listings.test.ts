@@ -1,10 +1,10 @@
 /** `lockstep members`, `instances`, `warnings`, `operations` and `logs`: the built program on simulated clusters. */
 import { join } from 'node:path';
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
-import type { JsonOutput } from '../../src/domain/json-output.ts';
+import type { JsonOutput } from '../../src/json/data.ts';
 import type { AccessMode } from '../../src/domain/observation/cluster-config.ts';
 import { runSimulator } from '../../src/simulator/run.ts';
-import { DATA_SCHEMA } from '../contract/data-schema.ts';
+import { DATA_SCHEMA } from '../../src/json/data.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
 import { run } from './cli.ts';
 

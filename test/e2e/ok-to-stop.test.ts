@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import type { AccessMode } from '../../src/domain/observation/cluster-config.ts';
 import { runSimulator, type Simulator } from '../../src/simulator/run.ts';
 import { startInstance } from '../../src/simulator/model/daemon.ts';
-import { DATA_SCHEMA } from '../contract/data-schema.ts';
+import { DATA_SCHEMA } from '../../src/json/data.ts';
 import { CLI } from '../support/build.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
 

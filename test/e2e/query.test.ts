@@ -8,7 +8,6 @@ import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileS
 import { createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { z } from 'zod';
 import { getConsoleSocketPaths } from '../../src/adapters/console/socket.ts';
 import { openStore } from '../../src/adapters/sqlite/open-store.ts';
 import { createSshTransport } from '../../src/adapters/ssh/transport.ts';
@@ -17,27 +16,15 @@ import { createTimers } from '../../src/adapters/system/timers.ts';
 import { runStatus } from '../../src/cli/query-command.ts';
 import { loadConfig } from '../../src/config/load.ts';
 import { createLeaseClient } from '../../src/engine/lease/client.ts';
+import { DOCUMENT_SCHEMA, type JsonDocument } from '../../src/json/documents.ts';
 import { META_KEYS } from '../../src/ports/meta-keys.ts';
 import { runSimulator, type Simulator } from '../../src/simulator/run.ts';
-import { DATA_SCHEMA } from '../contract/data-schema.ts';
 import { aDraft, RUN_A, T0 } from '../contract/store-fixtures.ts';
 import { CLI } from '../support/build.ts';
 import { hashDirectory } from '../support/directory-contents.ts';
 import { createMemoryLog } from '../support/ssh/system.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
 import type { ProcessResult } from './cli.ts';
-
-const HEALTH = z.enum(['ok', 'warning', 'critical', 'unknown']);
-/** The document that docs/json.md describes. */
-const DOCUMENT = z.strictObject({
-  command: z.enum(['status', 'explain', 'check', 'runs', 'timeline']),
-  health: HEALTH.nullable(),
-  summary: z.string().min(1),
-  results: z.array(z.looseObject({ health: HEALTH.optional() })),
-  error: z
-    .strictObject({ code: z.string(), text: z.string(), next: z.string(), problems: z.array(z.unknown()) })
-    .nullable(),
-});
 
 const folder = makeTemporaryDirectory();
 const home = join(folder.path, 'home');
@@ -56,10 +43,9 @@ function shell(line: string, env: NodeJS.ProcessEnv = {}): Promise<ProcessResult
 }
 
 /** Parses all of standard output as one document. */
-async function query(args: string): Promise<z.infer<typeof DOCUMENT> & ProcessResult> {
+async function query(args: string): Promise<JsonDocument & ProcessResult> {
   const result = await shell(`lockstep ${args} --json`);
-  const document = DOCUMENT.parse(JSON.parse(result.stdout));
-  for (const { health: _health, ...data } of document.results) DATA_SCHEMA.parse(data);
+  const document = DOCUMENT_SCHEMA.parse(JSON.parse(result.stdout));
   expect(result.stdout).not.toMatch(/(?<!\/bin)\/lxd /);
   return { ...result, ...document };
 }

@@ -8,7 +8,7 @@ import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import { DATA_SCHEMA } from '../contract/data-schema.ts';
+import { DATA_SCHEMA } from '../../src/json/data.ts';
 import { CLI } from '../support/build.ts';
 import { type Lab, startLab } from './lab.ts';
 import { allDaemonsReady, isDaemonReady, journalContains, waitUntilSettled } from './state.ts';

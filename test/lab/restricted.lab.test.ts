@@ -1,6 +1,6 @@
 /**
  * The access modes `restricted` and `read-only` on real daemons, with real sshd, sudo and logger. Members allow only the
- * step groups that docs/procedures.md lists for a strategy, and every result is verified on the members.
+ * step groups that a strategy needs, and every result is verified on the members.
  */
 import { spawnSync } from 'node:child_process';
 import { readFile } from 'node:fs/promises';

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { TEXT_FORMATS } from '../../src/report/formats.ts';
-import { LINE_SCHEMA } from '../contract/data-schema.ts';
+import { LINE_SCHEMA } from '../../src/json/documents.ts';
 import { READERS } from '../report/readers.ts';
 import { type Lab, startLab } from './lab.ts';
 import { CLI } from '../support/build.ts';

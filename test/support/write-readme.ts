@@ -1,13 +1,12 @@
-/** Implements `npm run readme`, which regenerates the man page and the generated parts of the README and the docs. */
+/** Implements `npm run readme`, which regenerates the man page, the JSON schemas and the generated parts of the docs. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { formatManPage } from './man-page.ts';
 import { PAGES, ROOT } from '../docs/pages.ts';
-import { withGeneratedParts } from './readme.ts';
+import { GENERATED_FILES, withGeneratedParts } from './readme.ts';
 
 for (const { path, text } of PAGES) {
   const updated = withGeneratedParts(text);
   if (updated !== text) writeFileSync(path, updated);
 }
 
-writeFileSync(join(ROOT, 'docs/lockstep.1'), formatManPage());
+for (const [path, text] of Object.entries(GENERATED_FILES)) writeFileSync(join(ROOT, path), text);

@@ -4,7 +4,7 @@
  * other outputs get one line per step from its thread.
  */
 import type { Action } from '../../chat/message.ts';
-import type { JsonOutput } from '../../domain/json-output.ts';
+import type { JsonOutput } from '../../json/data.ts';
 import { isEnded } from '../../domain/run/run.ts';
 import type { Address, ChatPort, DeliveryResult, RenderedMessage } from '../../ports/chat.ts';
 import type { Clock } from '../../ports/system.ts';

@@ -4,7 +4,7 @@
  * one of its buttons would show, are suppressed.
  */
 import type { Message } from '../../chat/message.ts';
-import type { JsonOutput } from '../../domain/json-output.ts';
+import type { JsonOutput } from '../../json/data.ts';
 import type { RenderedMessage } from '../../ports/chat.ts';
 import type { Clock } from '../../ports/system.ts';
 import { renderCard, renderMessage, type Layout } from './render.ts';

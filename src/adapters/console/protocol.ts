@@ -6,7 +6,7 @@ import * as z from 'zod';
 import type { Socket } from 'node:net';
 import { StringDecoder } from 'node:string_decoder';
 import type { Message } from '../../chat/message.ts';
-import type { JsonOutput } from '../../domain/json-output.ts';
+import type { JsonOutput } from '../../json/data.ts';
 import type { RunId } from '../../domain/common/ids.ts';
 import type { RunState } from '../../domain/run/run.ts';
 import { isLoginName } from '../../domain/common/person.ts';

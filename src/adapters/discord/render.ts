@@ -6,7 +6,7 @@
 import type { APIActionRowComponent, APIButtonComponent, APIEmbed } from 'discord.js';
 import type { Block, Message, Tone } from '../../chat/message.ts';
 import { toVisibleLine } from '../../chat/visible.ts';
-import type { JsonOutput } from '../../domain/json-output.ts';
+import type { JsonOutput } from '../../json/data.ts';
 import type { FileAttachment, RenderedMessage } from '../../ports/chat.ts';
 import { truncate } from '../../domain/common/truncate.ts';
 import { withToneIcon } from '../chat-common/tone-icon.ts';

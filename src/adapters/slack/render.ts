@@ -4,7 +4,7 @@
  * meet a limit, a final note says what is missing and which command shows it.
  */
 import type { Message, Tone } from '../../chat/message.ts';
-import type { JsonOutput } from '../../domain/json-output.ts';
+import type { JsonOutput } from '../../json/data.ts';
 import { formatFencedPart } from '../chat-common/fenced.ts';
 import { withToneIcon } from '../chat-common/tone-icon.ts';
 import { mrkdwn, renderBlock, renderTableBlock, type BlockParts } from './blocks.ts';

@@ -1,7 +1,7 @@
 /** Implements `whoami` and `version`, which contact no member. */
 import { identityMessage, versionMessage } from '../../chat/views/about.ts';
 import { toPrincipal, type Person } from '../../domain/common/person.ts';
-import type { IdentityData } from '../../domain/json-output.ts';
+import type { IdentityData } from '../../json/data.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { authorize } from '../../domain/policy/policy.ts';
 import type { CommandContext } from '../context/command-context.ts';

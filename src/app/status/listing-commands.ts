@@ -15,7 +15,7 @@ import {
   warningsMessage,
   type ListingView,
 } from '../../chat/views/listings.ts';
-import type { JsonOutput } from '../../domain/json-output.ts';
+import type { JsonOutput } from '../../json/data.ts';
 import { listInstances, type InstanceFilter } from '../../domain/listings/instances.ts';
 import { isMemberDown, listMembers } from '../../domain/listings/members.ts';
 import { listOperations } from '../../domain/listings/operations.ts';

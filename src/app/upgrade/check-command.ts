@@ -3,7 +3,7 @@
  * start. Read-only.
  */
 import { checkMessage } from '../../chat/views/answers.ts';
-import type { CheckData } from '../../domain/json-output.ts';
+import type { CheckData } from '../../json/data.ts';
 import { checkVersionChange, type VersionCheckResult } from '../../domain/diagnosis/versions/check-version-change.ts';
 import { findChannelHead, parseChannel } from '../../domain/observation/channel.ts';
 import { parseReleaseVersion } from '../../domain/observation/release.ts';

@@ -7,7 +7,7 @@ import { listStaleEntries } from '../../domain/diagnosis/health.ts';
 import type { RefusalCode } from '../../domain/enums/refusal-codes.ts';
 import { type MemberName, requireRunId, type RunId } from '../../domain/common/ids.ts';
 import { lxdCommand } from '../../domain/common/rich-text.ts';
-import type { UpgradePreviewData } from '../../domain/json-output.ts';
+import type { UpgradePreviewData } from '../../json/data.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
 import type { StagingStatus } from '../../domain/observation/snap-updates.ts';

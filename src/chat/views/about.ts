@@ -1,5 +1,5 @@
 /** The replies to `whoami` and `version`. */
-import type { IdentityData, VersionData } from '../../domain/json-output.ts';
+import type { IdentityData, VersionData } from '../../json/data.ts';
 import { ABOUT_CARD } from '../../messages/cards/about.ts';
 import { heading, message, nextCommand, note, table, text } from '../build.ts';
 import type { Message } from '../message.ts';

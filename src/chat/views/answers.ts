@@ -1,5 +1,5 @@
 /** Short replies: refusals, errors and version check results. Each gives a reason and a next step. */
-import type { CheckData, ProblemData, RefusalData } from '../../domain/json-output.ts';
+import type { CheckData, ProblemData, RefusalData } from '../../json/data.ts';
 import type { Refusal } from '../../domain/plan/refusal.ts';
 import type { Problem } from '../../domain/common/problem.ts';
 import { takeFitting, MAX_CARD_LINES } from '../budget.ts';

@@ -1,7 +1,7 @@
 /** The check matrix of the explanation: every check on every member, with equal members folded into one column. */
 import { CHECK_IDS } from '../../domain/enums/check-ids.ts';
 import type { CheckResult, MemberChecks } from '../../domain/finding/checks.ts';
-import type { MemberChecksData } from '../../domain/json-output.ts';
+import type { MemberChecksData } from '../../json/data.ts';
 import { getCheckLabels, CHECK_MATRIX } from '../../messages/cards/status.ts';
 import { listTruncated } from '../../text/grammar.ts';
 import { note, table, text } from '../build.ts';

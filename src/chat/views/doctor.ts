@@ -1,5 +1,5 @@
 /** The `doctor` card, which shows failed checks and their fixes, the full check list, and its JSON data. */
-import type { DoctorData } from '../../domain/json-output.ts';
+import type { DoctorData } from '../../json/data.ts';
 import { takeFitting, MAX_CARD_LINES, PHONE_WIDTH } from '../budget.ts';
 import { verbatim, heading, message, nextCommand, note, table, text } from '../build.ts';
 import type { Block, Message, Tone } from '../message.ts';

@@ -4,7 +4,7 @@
  * version. Evidence from members is shown only in code blocks.
  */
 import { findNextStep, type RemediationStep } from '../../domain/finding/remediation-step.ts';
-import type { ExplanationData } from '../../domain/json-output.ts';
+import type { ExplanationData } from '../../json/data.ts';
 import type { Evidence, Finding } from '../../domain/finding/finding.ts';
 import { formatFindingCause, formatFindingTitle } from '../../messages/findings/index.ts';
 import { formatMissingMembersYaml } from '../../messages/findings/inventory.ts';

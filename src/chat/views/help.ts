@@ -1,5 +1,5 @@
 /** Help cards generated from the command definitions: the command list, and the help for one command. */
-import type { HelpData } from '../../domain/json-output.ts';
+import type { HelpData } from '../../json/data.ts';
 import { compactFields, strong, verbatim, heading, message, nextCommand, note, table, text } from '../build.ts';
 import type { Message } from '../message.ts';
 import { HELP_CARD, HELP_GROUPS, type HelpGroup } from '../../messages/cards/answers.ts';

@@ -3,7 +3,7 @@ import { declaresDead } from '../../domain/enums/operation-names.ts';
 import { toDisplayName } from '../../domain/common/person.ts';
 import type { InstanceImpact } from '../../domain/message-params/impact.ts';
 import { formatImpact, formatPastImpact } from '../../messages/impact.ts';
-import type { IncidentData, IncidentsData } from '../../domain/json-output.ts';
+import type { IncidentData, IncidentsData } from '../../json/data.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { Incident, Attribution } from '../../domain/incident/incident.ts';
 import { isPending, type Run } from '../../domain/run/run.ts';

@@ -11,7 +11,7 @@ import type {
   OperationsData,
   ReadErrorData,
   WarningsData,
-} from '../../domain/json-output.ts';
+} from '../../json/data.ts';
 import { INSTANCE_STATES, isAffected, type ListedInstance } from '../../domain/listings/instances.ts';
 import { isMemberDown, needsAttention, type ListedMember } from '../../domain/listings/members.ts';
 import { isInProgress, type OperationList } from '../../domain/listings/operations.ts';

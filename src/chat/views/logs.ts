@@ -1,6 +1,6 @@
 /** The card of `logs`, its JSON data, and the log as text. */
 import { truncate } from '../../domain/common/truncate.ts';
-import type { LogsData } from '../../domain/json-output.ts';
+import type { LogsData } from '../../json/data.ts';
 import type { FoldedLine } from '../../domain/listings/log.ts';
 import type { ReadFailure } from '../../domain/listings/records.ts';
 import { formatReadFailure, LISTING_CARD, LOG_CARD } from '../../messages/cards/listings.ts';

@@ -1,7 +1,7 @@
 /**
  * Builds the member table of the status card. Members in the same state share a row, and unhealthy members come first.
  */
-import type { DaemonStateData } from '../../domain/json-output.ts';
+import type { DaemonStateData } from '../../json/data.ts';
 import type { MemberAssessment } from '../../domain/diagnosis/types.ts';
 import { groupBy } from '../../domain/common/group-by.ts';
 import { DAEMON_LABELS } from '../../messages/cards/values.ts';

@@ -1,5 +1,5 @@
 /** The `ok-to-stop` card and its JSON data: the verdict, the reasons against a stop, and the checks that passed. */
-import type { OkToStopData } from '../../domain/json-output.ts';
+import type { OkToStopData } from '../../json/data.ts';
 import { getBlockerCheck } from '../../domain/maintenance/stop-gate.ts';
 import type { StopAssessment, StopCheck } from '../../domain/message-params/stop-gate.ts';
 import type { MaintenanceFacts } from '../../domain/observation/maintenance-facts.ts';

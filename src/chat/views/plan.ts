@@ -5,7 +5,7 @@
 import { toDisplayName } from '../../domain/common/person.ts';
 import type { StepParams } from '../../domain/enums/step-kinds.ts';
 import { isBreakGlass } from '../../domain/enums/strategy-names.ts';
-import type { PlanData } from '../../domain/json-output.ts';
+import type { PlanData } from '../../json/data.ts';
 import {
   listDeadMembers,
   requiresBreakGlass,

@@ -6,7 +6,7 @@ import {
   type RemediationStep,
 } from '../../domain/finding/remediation-step.ts';
 import { formatNextCommand } from '../../domain/finding/remediation.ts';
-import type { RemediationStepData } from '../../domain/json-output.ts';
+import type { RemediationStepData } from '../../json/data.ts';
 import type { ManualStep, MemberCommand } from '../../domain/message-params/shell-command.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 import {

@@ -4,7 +4,7 @@
 import { toDisplayName } from '../../domain/common/person.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { joinRichText, richTextToString, truncateRichText } from '../../domain/common/rich-text.ts';
-import type { RunData, RunsData } from '../../domain/json-output.ts';
+import type { RunData, RunsData } from '../../json/data.ts';
 import { requiresBreakGlass, readProcedure } from '../../domain/plan/plan.ts';
 import { formatApproveCommand } from '../../messages/cards/plan.ts';
 import { findApprovalRequest } from '../../domain/run/admission.ts';

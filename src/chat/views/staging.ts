@@ -9,7 +9,7 @@ import { fields, heading, message, nextCommand, note, text } from '../build.ts';
 import type { Action, Message } from '../message.ts';
 import { listAll, plural } from '../../text/grammar.ts';
 import { PREVIEW_CARD, STAGING_CARD } from '../../messages/cards/staging.ts';
-import type { UpgradePreviewData } from '../../domain/json-output.ts';
+import type { UpgradePreviewData } from '../../json/data.ts';
 
 export interface StagingView {
   readonly cluster: string;

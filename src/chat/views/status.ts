@@ -2,7 +2,7 @@
  * The status card, which summarizes a cluster's health, and its JSON data. Unknown values are shown as `?` on the card
  * and as null in the data.
  */
-import type { StatusData } from '../../domain/json-output.ts';
+import type { StatusData } from '../../json/data.ts';
 import { isHealthy, listDownHosts, listSlowHosts, listStaleEntries } from '../../domain/diagnosis/health.ts';
 import type { Diagnosis, MemberAssessment, Triage } from '../../domain/diagnosis/types.ts';
 import type { FindingKind } from '../../domain/finding/finding-kinds.ts';

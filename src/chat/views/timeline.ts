@@ -2,7 +2,7 @@
 import { toIsoDate } from '../../domain/time/parse-time.ts';
 import { listStoryEvents } from '../../messages/story/events.ts';
 import type { Run } from '../../domain/run/run.ts';
-import type { TimelineData } from '../../domain/json-output.ts';
+import type { TimelineData } from '../../json/data.ts';
 import { orderTimeline } from '../../domain/timeline/timeline-order.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
 import { plural } from '../../text/grammar.ts';

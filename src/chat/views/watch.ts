@@ -1,6 +1,6 @@
 /** The monitoring table and its JSON data: which clusters are monitored, how often, and their alert state. */
 import { toDisplayName } from '../../domain/common/person.ts';
-import type { WatchData } from '../../domain/json-output.ts';
+import type { WatchData } from '../../json/data.ts';
 import { heading, message, nextCommand, note, table } from '../build.ts';
 import type { Message } from '../message.ts';
 import { formatDuration } from '../../text/time.ts';

@@ -1,5 +1,5 @@
 /** Text of the short reply cards: help, refusals, version checks, doctor results and disconnected chat platforms. */
-import type { CheckData } from '../../domain/json-output.ts';
+import type { CheckData } from '../../json/data.ts';
 import type { Platform } from '../../domain/common/person.ts';
 import { listTruncated, plural } from '../../text/grammar.ts';
 import type { Health } from '../../domain/diagnosis/health.ts';

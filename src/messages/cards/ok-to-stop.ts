@@ -1,5 +1,5 @@
 /** The text of the `ok-to-stop` card. The reasons against a stop are in `../stop-gate.ts`. */
-import type { OkToStopData } from '../../domain/json-output.ts';
+import type { OkToStopData } from '../../json/data.ts';
 import { isInterrupted } from '../../domain/maintenance/instance-fate.ts';
 import type { InstanceFate, QuorumMargin, StopCheck } from '../../domain/message-params/stop-gate.ts';
 import type { CephFacts } from '../../domain/observation/maintenance-facts.ts';

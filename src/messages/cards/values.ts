@@ -1,6 +1,6 @@
 /** Formats the values that all cards share: times, durations, daemon phases, and run and step states. */
 import type { Severity } from '../../domain/finding/finding.ts';
-import type { DaemonStateData } from '../../domain/json-output.ts';
+import type { DaemonStateData } from '../../json/data.ts';
 import { isScheduled, type Run, type RunState, type StepState } from '../../domain/run/run.ts';
 import { formatScheduledTime } from '../../text/time.ts';
 import { formatRequestCommand } from '../../domain/message-params/operations.ts';

@@ -1,6 +1,6 @@
 /**
- * The manual of the command line. Each entry of `MANUAL` defines a command for `lockstep help`, shell completion, the
- * man page and docs/commands.md, and the type checker requires a loader for it in `src/cli.ts`.
+ * The manual of the command line. Each entry of `MANUAL` defines a command for `lockstep help`, shell completion and
+ * the man page, and the type checker requires a loader for it in `src/cli.ts`.
  */
 export interface ManualEntry {
   /** The two words that the help shows for this command. Its key is the old spelling, which keeps working. */

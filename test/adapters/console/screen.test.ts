@@ -8,7 +8,7 @@ import { createScreen, type Screen } from '../../../src/adapters/console/screen.
 import { PLAIN } from '../../../src/adapters/console/style.ts';
 import { CONSOLE_ADDRESS } from '../../../src/adapters/console/session.ts';
 import { heading, message, text } from '../../../src/chat/build.ts';
-import type { PlanData } from '../../../src/domain/json-output.ts';
+import type { PlanData } from '../../../src/json/data.ts';
 import type { RunState } from '../../../src/domain/run/run.ts';
 import type { RenderedMessage } from '../../../src/ports/chat.ts';
 import { Emulator } from './support/emulator.ts';

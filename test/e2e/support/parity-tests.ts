@@ -4,7 +4,7 @@
  * listed in parity.ts. This file defines the assertions, and each test file supplies a scenario.
  */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { JsonOutput } from '../../../src/domain/json-output.ts';
+import type { JsonOutput } from '../../../src/json/data.ts';
 import { runSimulator } from '../../../src/simulator/run.ts';
 import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
 import { closeAll, type Cleanup } from './chat-world.ts';

@@ -1,6 +1,6 @@
 /** Records the messages sent through a chat port in posting order, each with all of its revisions. */
 import type { ChatAdapter } from '../../../src/app/inbound/chat-api.ts';
-import type { JsonOutput } from '../../../src/domain/json-output.ts';
+import type { JsonOutput } from '../../../src/json/data.ts';
 import type { Message } from '../../../src/chat/message.ts';
 import type { Address, ChatPort, DeliveryResult, RenderedMessage } from '../../../src/ports/chat.ts';
 

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { appendFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { expect } from 'vitest';
-import { LINE_SCHEMA } from '../../contract/data-schema.ts';
+import { LINE_SCHEMA } from '../../../src/json/documents.ts';
 import { CLI } from '../../support/build.ts';
 import type { Data, DataOf } from '../support/console.ts';
 

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { openDatabase } from '../../../src/adapters/sqlite/driver.ts';
-import type { TimelineData } from '../../../src/domain/json-output.ts';
+import type { TimelineData } from '../../../src/json/data.ts';
 import type { Lab } from '../lab.ts';
 import { allDaemonsReady, readNodeRows } from '../state.ts';
 import { listLockstepFiles } from './cluster.ts';

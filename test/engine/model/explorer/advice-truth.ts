@@ -3,7 +3,7 @@
  * requested as a dry run on the probe that the advice came from. The checks read codes and JSON, and no sentences.
  */
 import { isOperation } from '../../../../src/domain/enums/operation-names.ts';
-import type { PlanData, RefusalData, StatusData } from '../../../../src/domain/json-output.ts';
+import type { PlanData, RefusalData, StatusData } from '../../../../src/json/data.ts';
 import type { RenderedMessage } from '../../../../src/ports/chat.ts';
 import { peekLog } from '../../../simulator/model-readers.ts';
 import type { Simulation } from '../../../simulator/simulation.ts';

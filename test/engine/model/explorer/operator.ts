@@ -1,5 +1,5 @@
 /** An operator who does what Lockstep offers, and confirms as dead only hosts that are silent or fenced. */
-import type { RemediationStepData, StatusData } from '../../../../src/domain/json-output.ts';
+import type { RemediationStepData, StatusData } from '../../../../src/json/data.ts';
 import type { RenderedMessage } from '../../../../src/ports/chat.ts';
 import { isPoweredOff } from '../../../../src/simulator/model/network.ts';
 import type { SimulatedMember } from '../../../../src/simulator/model/types.ts';

@@ -2,7 +2,7 @@
  * The explorer's invariants, checked against the simulator's own state. A fault can split a cluster or run an instance
  * twice without Lockstep, so those count against Lockstep if its step or advice is what started the daemon or instance.
  */
-import type { StatusData } from '../../../../src/domain/json-output.ts';
+import type { StatusData } from '../../../../src/json/data.ts';
 import type { MemberCall } from '../../../../src/domain/plan/member-call.ts';
 import type { ExecOutcome } from '../../../../src/ports/transport.ts';
 import { findLeader, listGroups, replicateChanges } from '../../../../src/simulator/model/raft.ts';

@@ -1,0 +1,600 @@
+/**
+ * The results that scripts read with `--json`, which are a public contract. This one definition gives their types,
+ * deploy/schema/output.json, and the schema against which tests validate all output. Import only types from it, so
+ * that it costs nothing at startup.
+ */
+import { z } from 'zod';
+import { CHECK_IDS } from '../domain/enums/check-ids.ts';
+import { NEEDS, REMEDIATION_ACTIONS } from '../domain/enums/remediation-actions.ts';
+import { REFUSAL_CODES } from '../domain/enums/refusal-codes.ts';
+import { RUN_TYPES } from '../domain/enums/operation-names.ts';
+import { STRATEGIES } from '../domain/enums/strategy-names.ts';
+import { PROBLEM_CODES } from '../domain/common/problem.ts';
+import { FINDING_KINDS } from '../domain/finding/finding-kinds.ts';
+import { INCIDENT_ORIGINS, INCIDENT_SEVERITIES, INCIDENT_STATES } from '../domain/incident/incident.ts';
+import { RUN_STATES, STEP_STATES } from '../domain/run/run.ts';
+import { MEMBER_STATES, TIMELINE_KINDS } from '../domain/timeline/timeline.ts';
+
+export const text = z.string().min(1);
+export const timestamp = z
+  .string()
+  .regex(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$/)
+  .meta({ id: 'Timestamp' });
+const count = z.int().min(0);
+const runId = z.string().regex(/^r[0-9a-z]{6}$/);
+const severity = z.enum(['info', 'warning', 'critical']);
+const strategy = z.enum(RUN_TYPES).meta({ id: 'RunType' });
+const findingKind = z.enum(FINDING_KINDS).meta({ id: 'FindingKind' });
+const checkId = z.enum(CHECK_IDS).meta({ id: 'CheckId' });
+export const problemCode = z.enum(PROBLEM_CODES).meta({ id: 'ProblemCode' });
+const daemonState = z.enum(['serving', 'waiting', 'crash-looping', 'stopped', 'unknown']);
+const names = z.array(text);
+const findingFields = { kind: findingKind, severity, members: names, title: text };
+
+const checks = z
+  .array(
+    z.strictObject({
+      member: text,
+      results: z
+        .array(
+          z.strictObject({
+            check: checkId,
+            state: z.enum(['passed', 'failed', 'unknown', 'blocked']),
+            findings: z.array(findingKind).describe('The findings that explain a failed or unknown check.'),
+            blockedBy: z.strictObject({ check: checkId, member: text }).nullable(),
+          }),
+        )
+        .length(CHECK_IDS.length)
+        .describe('One result per check, in dependency order.'),
+    }),
+  )
+  .meta({ id: 'Checks' });
+
+const remediation = z
+  .array(
+    z.strictObject({
+      action: z.enum(REMEDIATION_ACTIONS),
+      members: names,
+      title: text,
+      ready: z.boolean().describe('Every need is met. Always true for the first step.'),
+      optional: z.boolean().describe('The cluster works without this step. Optional steps come last.'),
+      manual: z.boolean().describe('The step takes a person. Its commands usually only show the problem.'),
+      findings: z.array(findingKind),
+      needs: z
+        .array(z.strictObject({ need: z.enum(NEEDS), members: names, met: z.boolean() }))
+        .describe('members are those on which the need is not met.'),
+      commands: z
+        .array(z.strictObject({ member: text.nullable(), command: text }))
+        .describe(
+          'Lines for sh, in order. If member is null, run the line on a machine that can log in to the members.',
+        ),
+      lockstep: text
+        .nullable()
+        .describe('The Lockstep command that performs the step. commands are then the alternative.'),
+      instructions: text,
+    }),
+  )
+  .meta({ id: 'Remediation' });
+
+const status = z.strictObject({
+  kind: z.literal('status'),
+  cluster: text,
+  findings: z.array(z.strictObject(findingFields)).min(1),
+  rows: z.strictObject({ source: z.enum(['live', 'disk']), member: text, at: timestamp }).nullable(),
+  members: z.array(
+    z.strictObject({
+      name: text,
+      reachable: z.boolean(),
+      version: text.nullable(),
+      revision: z
+        .string()
+        .regex(/^x?\d+$/)
+        .nullable(),
+      extensions: count.nullable().describe('The API extension count of the installed binary.'),
+      schema: count.nullable(),
+      row: z
+        .strictObject({ schema: count, apiExtensions: count })
+        .nullable()
+        .describe('What the cluster database records.'),
+      daemon: daemonState,
+      instances: count.nullable(),
+    }),
+  ),
+  checks,
+  remediation,
+});
+
+const explanation = z.strictObject({
+  kind: z.literal('explanation'),
+  cluster: text,
+  findings: z
+    .array(
+      z.strictObject({
+        ...findingFields,
+        cause: text,
+        evidence: z.array(
+          z.strictObject({
+            member: text,
+            source: z.enum(['log', 'row', 'binary', 'api', 'snap', 'ssh']),
+            at: timestamp.nullable(),
+            text,
+          }),
+        ),
+        extensionsMissing: names,
+        next: text,
+      }),
+    )
+    .min(1),
+  checks,
+  remediation,
+});
+
+const upgradePreview = z.strictObject({
+  kind: z.literal('upgrade-preview'),
+  cluster: text,
+  version: text.nullable(),
+  channel: text.nullable().describe('Null if the channel does not change.'),
+  hold: z.boolean().nullable().describe('Null if the version is unknown before the download.'),
+  members: z.array(z.strictObject({ name: text, revision: text, download: z.boolean() })).min(1),
+});
+
+const check = z.strictObject({
+  kind: z.literal('check'),
+  cluster: text,
+  to: text,
+  verdict: z.enum(['safe', 'unsafe', 'unknown']),
+  count: count.nullable(),
+  schema: count.nullable(),
+  fixedIn: text.nullable(),
+  order: names,
+  reasons: z.array(text).min(1),
+});
+
+const okToStop = z.strictObject({
+  kind: z.literal('ok-to-stop'),
+  cluster: text,
+  member: text,
+  scope: z.enum(['host', 'daemon']).describe('daemon with --restart.'),
+  verdict: z.enum(['yes', 'no', 'unknown']).describe('unknown if the only reasons are checks that could not be made.'),
+  reasons: z.array(
+    z.strictObject({
+      check: z.enum(['quorum', 'operations', 'instances', 'ceph', 'ovn', 'host']),
+      code: z.enum([
+        'unknown',
+        'quorum',
+        'only-voter',
+        'operations',
+        'ephemeral',
+        'evacuation-crash',
+        'not-live',
+        'has-backups',
+        'delete-protected',
+        'start-protected',
+        'not-stateful',
+        'local-volume',
+        'no-target',
+        'disabled-at-boot',
+        'left-running',
+        'target-unavailable',
+        'ceph',
+        'ceph-unclean',
+        'ovn',
+        'inhibitor',
+      ]),
+      text,
+    }),
+  ),
+  notes: z.array(text),
+  quorum: z
+    .strictObject({ voters: count, remaining: count, needed: count })
+    .nullable()
+    .describe('remaining counts the other voters that are online.'),
+  instances: z
+    .array(
+      z.strictObject({
+        project: text,
+        name: text,
+        fate: z.enum([
+          'live-migrated',
+          'migrated',
+          'stopped',
+          'left-running',
+          'deleted',
+          'moved',
+          'unaffected',
+          'unknown',
+        ]),
+        text,
+      }),
+    )
+    .nullable()
+    .describe('What an evacuation would do to each instance. Also null with --restart.'),
+  needsReboot: z.boolean().nullable().describe('Whether a reboot is due.'),
+});
+
+const plan = z.strictObject({
+  kind: z.literal('plan'),
+  run: runId.nullable().describe('Null with --dry-run.'),
+  cluster: text,
+  strategy,
+  digest: z.string().regex(/^[0-9a-f]{64}$/),
+  expiresAt: timestamp.nullable(),
+  startsAt: timestamp.nullable().describe('Null if the run starts on approval.'),
+  recommended: z.boolean(),
+  alternatives: z.array(z.strictObject({ strategy: z.enum(STRATEGIES), possible: z.boolean(), why: text })),
+  steps: z
+    .array(z.strictObject({ id: text, member: text, text, effect: z.enum(['read', 'idempotent', 'once']) }))
+    .min(1),
+  starts: z
+    .array(
+      z.strictObject({
+        member: text,
+        instances: z.array(text),
+        more: count.describe('The number of further instances that are known but not listed.'),
+        cut: z.boolean().describe("The probe's list was truncated, so there may be more."),
+        isFromDump: z.literal(true).optional().describe('The list is from a database dump, which may be outdated.'),
+      }),
+    )
+    .nullable()
+    .describe('The instances that LXD will start when it becomes ready.'),
+});
+
+const refusal = z.strictObject({
+  kind: z.literal('refusal'),
+  cluster: text.nullable(),
+  reasons: z
+    .array(
+      z.strictObject({
+        code: z.enum(REFUSAL_CODES),
+        text,
+        named: z.array(text).min(1).optional().describe('The principals who are authorized for the refused action.'),
+      }),
+    )
+    .min(1),
+  next: text,
+  remediation: remediation.optional().describe("Present if a plan was refused because of the cluster's state."),
+});
+
+const runFields = { run: runId, cluster: text, strategy, state: z.enum(RUN_STATES) };
+const run = z.strictObject({
+  kind: z.literal('run'),
+  ...runFields,
+  startsAt: timestamp.nullable().describe('Null if the run starts on approval.'),
+  steps: z.array(z.strictObject({ id: text, member: text, state: z.enum(STEP_STATES) })).min(1),
+  instances: z
+    .strictObject({
+      differing: z.array(
+        z.strictObject({
+          name: text,
+          planned: z.strictObject({ isRunning: z.boolean(), on: z.array(text) }),
+          recordedOn: text.nullable(),
+          runsOn: z.array(text),
+        }),
+      ),
+      stopped: z.array(text),
+      unread: z.array(text),
+    })
+    .nullable()
+    .describe(
+      'What the members showed when the run paused or ended. stopped have no process on any member that was read, and unread are the other members.',
+    ),
+  backups: z
+    .array(
+      z.strictObject({
+        member: text,
+        path: text,
+        bytes: z.int(),
+        sha256: text,
+        restorable: z.boolean().describe('False if the daemon may have been running during the backup.'),
+        at: text.nullable(),
+        prunedAt: text.nullable(),
+      }),
+    )
+    .optional()
+    .describe('Like outputs, present only for runs RUN.'),
+  outputs: z.array(z.strictObject({ id: text, member: text, text: z.string().nullable() })).optional(),
+});
+
+const runs = z.strictObject({
+  kind: z.literal('runs'),
+  runs: z.array(z.strictObject({ ...runFields, at: timestamp })),
+});
+
+const doctor = z.strictObject({
+  kind: z.literal('doctor'),
+  checks: z
+    .array(
+      z.strictObject({
+        id: text,
+        target: text,
+        state: z.enum(['ok', 'warn', 'fail']),
+        detail: text.nullable().describe('What the check found.'),
+        next: text.nullable(),
+        command: text.nullable().describe('The shell command that next ends with.'),
+      }),
+    )
+    .min(1),
+});
+
+const problem = z.strictObject({ kind: z.literal('problem'), code: problemCode, text, next: text });
+
+const help = z.strictObject({
+  kind: z.literal('help'),
+  commands: z.array(z.strictObject({ name: text, usage: text, summary: text })).min(1),
+});
+
+const whoami = z.strictObject({
+  kind: z.literal('whoami'),
+  principal: text.describe('The ID to use in roles.'),
+  name: text,
+  groups: z.array(text),
+  clusters: z.array(
+    z.strictObject({ cluster: text, roles: z.array(text).describe('viewer, operator, approver or break-glass.') }),
+  ),
+});
+
+const version = z.strictObject({ kind: z.literal('version'), version: text });
+
+const incidentId = z.string().regex(/^i[0-9a-z]{6}$/);
+const incidentFields = {
+  incident: incidentId,
+  cluster: text,
+  title: text,
+  severity: z.enum(INCIDENT_SEVERITIES),
+  state: z.enum(INCIDENT_STATES),
+  lead: text.nullable(),
+  origin: z.enum(INCIDENT_ORIGINS),
+  openedAt: timestamp,
+  openedBy: text,
+  acknowledgedAt: timestamp.nullable(),
+  acknowledgedBy: text.nullable(),
+  mitigatedAt: timestamp.nullable(),
+  mitigatedBy: text.nullable(),
+  resolvedAt: timestamp.nullable(),
+  resolvedBy: text.nullable(),
+  reopens: count,
+  summary: text.nullable(),
+  runs: z.array(runId),
+};
+const incident = z.strictObject({ kind: z.literal('incident'), ...incidentFields });
+const incidents = z.strictObject({
+  kind: z.literal('incidents'),
+  incidents: z.array(z.strictObject(incidentFields)).describe('Newest first.'),
+});
+
+const timeline = z.strictObject({
+  kind: z.literal('timeline'),
+  entries: z
+    .array(
+      z.strictObject({
+        sequence: z.int().min(1),
+        happenedAt: timestamp,
+        since: timestamp
+          .nullable()
+          .describe('For a change that a probe detected, when the previous state was last observed.'),
+        recordedAt: timestamp,
+        kind: z.enum(TIMELINE_KINDS),
+        cluster: text.nullable(),
+        run: runId.nullable(),
+        incident: incidentId.nullable(),
+        member: text.nullable(),
+        actor: text,
+        text,
+        state: z.enum(MEMBER_STATES).nullable(),
+        finding: findingKind.nullable(),
+        members: names.nullable(),
+        corrects: z.int().min(1).nullable(),
+        correctedBy: z.array(z.int().min(1)),
+        includes: z
+          .array(z.int().min(1))
+          .nullable()
+          .describe('For an entry that opens an incident, the earlier entries that led up to it.'),
+        author: text.nullable(),
+        link: text.nullable(),
+        hash: z.string().regex(/^[0-9a-f]{64}$/),
+      }),
+    )
+    .describe('The newest 100, sorted by when they happened.'),
+});
+
+const watch = z.strictObject({
+  kind: z.literal('watch'),
+  clusters: z.array(
+    z.strictObject({
+      cluster: text,
+      on: z.boolean(),
+      everySeconds: z.number().positive().nullable(),
+      setBy: text.nullable().describe('Who overrode the configured setting.'),
+      mutedUntil: timestamp.nullable(),
+      scheduledMute: z
+        .strictObject({ from: timestamp, until: timestamp })
+        .nullable()
+        .describe('A mute that has not started yet.'),
+      lastProbeAt: timestamp.nullable(),
+      lastLookAt: timestamp.nullable().describe('Deprecated alias of lastProbeAt.'),
+      inTrouble: z.boolean().describe('An alert was sent and has not cleared.'),
+      flaps: count.describe('The number of suspected problems that a second probe did not confirm.'),
+      incident: incidentId.nullable(),
+    }),
+  ),
+});
+
+const listingSource = z.strictObject({
+  kind: z.enum(['live', 'disk']),
+  member: text,
+  at: timestamp.nullable().describe('The records from disk are as old as this.'),
+});
+const readError = z.strictObject({
+  code: z.enum(['no-source', 'not-online', 'ssh-failed', 'program-missing', 'program-outdated', 'failed']),
+  member: text.nullable(),
+  text,
+  next: text,
+});
+const listingFields = {
+  cluster: text,
+  source: listingSource.nullable(),
+  error: readError.nullable().describe('If this is set, an empty list means unknown.'),
+  truncated: z.boolean().describe('Records are missing, because of a limit or because they could not be parsed.'),
+};
+
+const members = z.strictObject({
+  kind: z.literal('members'),
+  cluster: text,
+  source: listingSource.nullable(),
+  members: z.array(
+    z.strictObject({
+      name: text,
+      configured: z.boolean().describe('False if clusters.yaml lacks the member.'),
+      reachable: z.boolean(),
+      daemon: daemonState,
+      address: text.nullable(),
+      role: z.enum(['leader', 'voter', 'stand-by', 'spare']).nullable(),
+      status: z
+        .enum(['online', 'offline', 'evacuated', 'pending', 'blocked'])
+        .nullable()
+        .describe("The cluster's own view. Null unless the source is live."),
+      heartbeatAgeSeconds: count.nullable(),
+      version: text.nullable(),
+      revision: text.nullable(),
+      instances: count.nullable().describe('The number of running instances.'),
+    }),
+  ),
+});
+
+const instances = z.strictObject({
+  kind: z.literal('instances'),
+  ...listingFields,
+  unknownMembers: names.describe('The members whose instances have the state unknown.'),
+  instances: z.array(
+    z.strictObject({
+      member: text,
+      project: text,
+      name: text,
+      type: z
+        .enum(['container', 'virtual-machine'])
+        .nullable()
+        .describe('Null for an instance that runs without a record.'),
+      state: z
+        .enum(['running', 'stopped', 'unknown'])
+        .describe("From the member's process table. A frozen instance counts as running."),
+      lastRecorded: z.enum(['running', 'stopped']).nullable().describe("The state in LXD's database."),
+    }),
+  ),
+});
+
+const warnings = z.strictObject({
+  kind: z.literal('warnings'),
+  ...listingFields,
+  warnings: z.array(
+    z.strictObject({
+      id: text,
+      member: text
+        .nullable()
+        .describe('The member that raised the warning. For an offline member, that is the leader.'),
+      project: text.nullable(),
+      type: text,
+      status: z.enum(['new', 'acknowledged']),
+      severity: text.nullable().describe('Like entity, null if the source is a dump.'),
+      entity: text.nullable().describe('The API path of what the warning is about.'),
+      count,
+      firstSeenAt: timestamp.nullable(),
+      lastSeenAt: timestamp.nullable(),
+      message: z.string(),
+    }),
+  ),
+});
+
+const operations = z.strictObject({
+  kind: z.literal('operations'),
+  ...listingFields,
+  unknownMembers: names.describe('The members whose operations are missing, because they are not online.'),
+  tokens: count.describe('The number of unused tokens, which are not listed.'),
+  operations: z.array(
+    z.strictObject({
+      id: text,
+      member: text,
+      class: text,
+      description: text,
+      status: text,
+      createdAt: timestamp.nullable(),
+      mayCancel: z.boolean(),
+      resources: names.describe('The API paths of up to 20 things that the operation works on.'),
+      error: text.nullable(),
+    }),
+  ),
+});
+
+const logs = z.strictObject({
+  kind: z.literal('logs'),
+  cluster: text,
+  member: text,
+  error: readError.nullable(),
+  truncated: z.enum(['lines', 'size', 'time']).nullable().describe('The limit that left out older lines.'),
+  lines: z
+    .array(z.strictObject({ at: timestamp, program: text, text: z.string(), count, firstAt: timestamp }))
+    .describe('Oldest first. Of a repetition, only the last occurrence is listed, with count and firstAt.'),
+});
+
+export const DOCTOR_SCHEMA = doctor.meta({ id: 'DoctorData' });
+
+export const DATA_SCHEMA = z
+  .discriminatedUnion('kind', [
+    status.meta({ id: 'StatusData' }),
+    explanation.meta({ id: 'ExplanationData' }),
+    check.meta({ id: 'CheckData' }),
+    okToStop.meta({ id: 'OkToStopData' }),
+    members.meta({ id: 'MembersData' }),
+    instances.meta({ id: 'InstancesData' }),
+    warnings.meta({ id: 'WarningsData' }),
+    operations.meta({ id: 'OperationsData' }),
+    logs.meta({ id: 'LogsData' }),
+    upgradePreview.meta({ id: 'UpgradePreviewData' }),
+    plan.meta({ id: 'PlanData' }),
+    refusal.meta({ id: 'RefusalData' }),
+    run.meta({ id: 'RunData' }),
+    runs.meta({ id: 'RunsData' }),
+    DOCTOR_SCHEMA,
+    problem.meta({ id: 'ProblemData' }),
+    help.meta({ id: 'HelpData' }),
+    whoami.meta({ id: 'IdentityData' }),
+    version.meta({ id: 'VersionData' }),
+    incident.meta({ id: 'IncidentData' }),
+    incidents.meta({ id: 'IncidentsData' }),
+    timeline.meta({ id: 'TimelineData' }),
+    watch.meta({ id: 'WatchData' }),
+  ])
+  .meta({ id: 'Data' });
+
+type DeepReadonly<T> = T extends object ? { readonly [Key in keyof T]: DeepReadonly<T[Key]> } : T;
+export type Infer<Schema> = DeepReadonly<z.infer<Schema>>;
+
+export type JsonOutput = Infer<typeof DATA_SCHEMA>;
+export type StatusData = Infer<typeof status>;
+export type ExplanationData = Infer<typeof explanation>;
+export type CheckData = Infer<typeof check>;
+export type OkToStopData = Infer<typeof okToStop>;
+export type MembersData = Infer<typeof members>;
+export type InstancesData = Infer<typeof instances>;
+export type WarningsData = Infer<typeof warnings>;
+export type OperationsData = Infer<typeof operations>;
+export type LogsData = Infer<typeof logs>;
+export type UpgradePreviewData = Infer<typeof upgradePreview>;
+export type PlanData = Infer<typeof plan>;
+export type RefusalData = Infer<typeof refusal>;
+export type RunData = Infer<typeof run>;
+export type RunsData = Infer<typeof runs>;
+export type DoctorData = Infer<typeof doctor>;
+export type ProblemData = Infer<typeof problem>;
+export type HelpData = Infer<typeof help>;
+export type IdentityData = Infer<typeof whoami>;
+export type VersionData = Infer<typeof version>;
+export type IncidentData = Infer<typeof incident>;
+export type IncidentsData = Infer<typeof incidents>;
+export type TimelineData = Infer<typeof timeline>;
+export type WatchData = Infer<typeof watch>;
+export type DaemonStateData = Infer<typeof daemonState>;
+export type MemberChecksData = Infer<typeof checks>[number];
+export type RemediationStepData = Infer<typeof remediation>[number];
+export type BackupData = NonNullable<RunData['backups']>[number];
+export type ReadErrorData = Infer<typeof readError>;
+export type ListingData = Pick<InstancesData, keyof typeof listingFields>;
