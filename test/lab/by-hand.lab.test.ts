@@ -4,6 +4,7 @@
  *
  * @module-tag chained
  */
+import { requirePage } from '../docs/pages.ts';
 import { listVariants, RUN_BY_HAND } from './commands/cases.ts';
 import { nameVariant } from './commands/variants.ts';
 import { explanationData } from '../../src/chat/views/explanation.ts';
@@ -289,6 +290,16 @@ describe('the snap', () => {
     isReusable = false;
     await reachScenario(lab, 'downgraded-all');
     await repair('stale-counter', 'patch-in-place');
+    await expectHealthy();
+    expect(await readNodeRows(lab, 'm1')).toEqual(ALL.map((name) => ({ name, schema: 60, extensions: 313 })));
+  });
+
+  test("the manual's repair without Lockstep recovers the downgraded cluster", async () => {
+    isReusable = false;
+    await reachScenario(lab, 'downgraded-all');
+    const { text } = requirePage('on-call.md').blocks.find(({ marks }) => marks.includes('for=skew'));
+    const command = text.replace('=387', '=313').replace('=73', '=60').replace('=402', '=318');
+    expect(await paste({ member: 'm2', command })).toMatchObject({ code: 0 });
     await expectHealthy();
     expect(await readNodeRows(lab, 'm1')).toEqual(ALL.map((name) => ({ name, schema: 60, extensions: 313 })));
   });

@@ -52,6 +52,7 @@ test('one command leads from an empty directory to the status, and the other sec
   for (const member of MEMBERS)
     expect(output).toContain((await lab.must(member, 'ssh-keygen -lf /lab/state/hostkey.pub')).split(' ')[1]);
   expect(output).toMatch(/prod.*healthy/);
+  expect(output).not.toMatch(/warning/i);
   expect(workstation.listFiles()).toEqual(['clusters.yaml', 'prod.key', 'prod.key.pub', 'prod.known_hosts']);
   expect(workstation.read('clusters.yaml')).not.toContain('openssh');
   expect(await readPolicy('m2')).toBe('');

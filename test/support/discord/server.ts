@@ -88,7 +88,7 @@ export interface DiscordServer extends DiscordControls {
   close(): Promise<void>;
 }
 
-const TOKEN = `${Buffer.from(APP_ID).toString('base64url')}.test.token`;
+const TOKEN = `${Buffer.from(APP_ID).toString('base64url')}.test.token-of-the-test-server`;
 const ALL_PERMISSIONS = Object.keys(PERMISSIONS) as Permission[];
 
 type Setup = Pick<

@@ -155,7 +155,7 @@ function createSetup(world: World): Setup {
 }
 
 /** Dummy credentials. The tokens have realistic prefixes because the SDKs check them. */
-const TOKENS = { botToken: 'xoxb-test', appToken: 'xapp-test', signingSecret: 'signing-secret' };
+const TOKENS = { botToken: 'xoxb-test-server', appToken: 'xapp-test-server', signingSecret: 'signing-secret' };
 
 export async function startSlackServer(options: SlackServerOptions = {}): Promise<SlackServer> {
   const world = createWorld(options.nowMs ?? Date.now, options.scopes ?? ALL_SCOPES);
