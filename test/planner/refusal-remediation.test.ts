@@ -16,7 +16,6 @@ import { propertyRuns } from '../support/long.ts';
 import { buildObservation, FOREIGN_LOCK, threeMemberSpecs } from '../support/observation.ts';
 import { downgradedAll, planAndFormat, revertedWhileOnline } from '../support/planning.ts';
 
-/** Mutation testing (`npm run mutate`) uses fewer runs because it repeats the suite for every mutant. */
 const runs = { numRuns: Number(process.env['LOCKSTEP_PROPERTY_RUNS'] ?? propertyRuns(300)) };
 
 function getRefusal(planned: ReturnType<typeof planAndFormat>): {

@@ -38,7 +38,6 @@ const KINDS_FOR_UNREACHABLE: ReadonlySet<FindingKind> = new Set([
   'healing-on',
 ]);
 
-/** Mutation testing (`npm run mutate`) repeats these tests for every mutant, so it lowers the number of runs. */
 const runs = { numRuns: Number(process.env['LOCKSTEP_PROPERTY_RUNS'] ?? propertyRuns(400)) };
 
 function makeUnreachable(observation: ClusterObservation, index: number): ClusterObservation {
