@@ -19,6 +19,7 @@ import { ARGUMENT_ERRORS } from '../messages/cli/arguments.ts';
 import { formatShellUsage } from '../messages/cli/manual.ts';
 import { expandBundledPaths } from './installation.ts';
 import { runLocalChecksWithoutLock, toConfigChecks } from './local-checks.ts';
+import type { InstalledAccess } from './member-setup/settings.ts';
 import { parseOptions, type PathOptions } from './options.ts';
 import { createQueryDeps, openStoreIfPresent } from './query-deps.ts';
 import { loadConfigured, openConfigured, selectCluster, type Setup } from './setup.ts';
@@ -32,6 +33,8 @@ export interface DoctorOptions extends PathOptions {
   /** Defaults to all clusters. */
   readonly cluster?: string | undefined;
   readonly json?: boolean;
+  /** The mode that `init` has just set up, which the administrator has yet to write into the configuration. */
+  readonly access?: InstalledAccess;
 }
 
 export async function doctorCommand(args: readonly string[]): Promise<number> {
@@ -43,7 +46,7 @@ export async function doctorCommand(args: readonly string[]): Promise<number> {
 }
 
 /** Runs and prints the checks. Returns 0 if none failed, 1 if one did, and 2 if they could not be run. */
-export async function runDoctor({ config, data, cluster, json = false }: DoctorOptions): Promise<number> {
+export async function runDoctor({ config, data, cluster, json = false, access }: DoctorOptions): Promise<number> {
   const paths = { config, data };
   const loaded = json ? loadConfigured(paths) : null;
   if (loaded?.ok === false) {
@@ -59,7 +62,10 @@ export async function runDoctor({ config, data, cluster, json = false }: DoctorO
   const named =
     cluster === undefined ? null : selectCluster(clusters, cluster, (name) => formatCommand('doctor', name));
   if (named?.ok === false) return reportUsageError(named.error);
-  const selected = named === null ? clusters : [named.value];
+  const selected = (named === null ? clusters : [named.value]).map((one) =>
+    // Shell access uses another account, which keeps working as configured.
+    access === undefined || one.ssh.access === 'shell' ? one : { ...one, ssh: { ...one.ssh, access } },
+  );
   const checks = (await collectChecks(opened.setup, selected)).map((check) => adaptToShell(check, config));
   const hasFailed = hasFailure(checks);
   const next = text(DOCTOR_CARD.next(hasFailed), mono(formatCommand(hasFailed ? 'doctor' : 'status')));

@@ -162,7 +162,7 @@ async function checkSetup(session: Session, plan: Plan, failures: readonly Hint[
   const { target } = plan;
   const doctorCommand = formatCommandWithPaths(`doctor ${target.name}`, options);
   dialog.print('', INIT_MESSAGES.running(doctorCommand));
-  const doctorCode = await runDoctor({ config: options.config, cluster: target.name });
+  const doctorCode = await runDoctor({ config: options.config, cluster: target.name, access: target.access });
   dialog.print('', INIT_MESSAGES.running(formatCommandWithPaths(`status ${target.name}`, options)));
   await runStatus({ config: formatPath(target.configPath), cluster: target.name });
   const notes = listNotes(plan);

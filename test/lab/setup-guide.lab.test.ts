@@ -68,9 +68,9 @@ test('one command leads from an empty directory to the status, and the other sec
   expect(await listInstalled()).toEqual(installed);
   expect(workstation.listFiles().map((name) => workstation.read(name))).toEqual(files);
 
-  expect(await succeed(workstation.runInTerminal(requireBlock('restricted'), [SET_UP]))).toContain(
-    'ssh.access: restricted',
-  );
+  const restricted = await succeed(workstation.runInTerminal(requireBlock('restricted'), [SET_UP]));
+  expect(restricted).toContain('ssh.access: restricted');
+  expect(restricted).not.toMatch(/warning/i);
   editConfig(workstation, (text) =>
     text.replace('access: read-only', 'access: restricted').replaceAll(/^ {4}# (?=roles:|watch:| {2})/gm, '    '),
   );
@@ -134,6 +134,7 @@ test('a cluster with shell access migrates to restricted access', async () => {
   );
   const output = await succeed(workstation.runInTerminal(requireBlock('migrate'), [SET_UP]));
   expect(output).toContain('ssh.user: lockstep-member');
+  expect(output).not.toMatch(/warning/i);
   editConfig(workstation, (text) =>
     text.replace('user: ops', 'user: lockstep-member').replace('sudo: true', 'access: restricted'),
   );
