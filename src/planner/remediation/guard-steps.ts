@@ -51,7 +51,7 @@ export function draftGuardStep(
   const first = useDefaultBlockers ? defaultBlockers.find(isAboutCluster) : clusterReason;
   if (first === undefined) return draftRequest(context, '', null);
   const started = useDefaultBlockers && NEEDS_VERSION_CHANGE.has(first.code) ? start(context) : null;
-  return started ?? draftFor(context, first) ?? explain('See what is blocking the recovery')(context);
+  return started ?? draftFor(context, first) ?? explain('See what is blocking the request')(context);
 }
 
 /** Stopped members must be started before they can be moved to a common build. */
