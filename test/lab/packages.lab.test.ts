@@ -355,6 +355,18 @@ describe('Incus 6.0', () => {
     await expectUntouched();
   });
 
+  test('a quiet daemon that has just been stopped is not taken for a second one', async () => {
+    await lab.must(
+      'm3',
+      `systemctl stop --job-mode=ignore-requirements ${pkg.socket} ${pkg.service}
+      echo 'time="2020-01-01T00:00:00Z" level=error msg="Failed updating instance types" err="timeout"' >/var/log/incus/incus.log
+      journalctl --rotate --vacuum-time=1ms`,
+    );
+    const kinds = (await readStatus()).findings.map(({ kind }) => kind);
+    expect(kinds).toContain('daemon-down');
+    expect(kinds).not.toContain('running-differs-from-installed');
+  });
+
   test('the advice starts a failed, a stopped and a disabled daemon, and the shutdown unit', async () => {
     const patch = `${pkg.dataDir}/database/patch.local.sql`;
     await lab.must('m3', `echo 'SELECT nonsense;' >${patch} && systemctl restart --no-block ${pkg.service}`);
@@ -405,7 +417,13 @@ describe("Debian's LXD", () => {
     await rebootOne();
   });
 
-  test('reboot and evacuate stop the instances in place', rebootInPlace);
+  test('is too old for --stop-instances, and the setting that the refusal names has the same effect', async () => {
+    const { reasons } = requireLastData(await type('reboot lab m3 --stop-instances'), 'refusal');
+    expect(reasons).toMatchObject([{ code: 'strategy-not-available' }]);
+    await lab.must('m3', `lxc config set c3 ${/cluster\.evacuate=\w+/.exec(reasons[0].text)[0]}`);
+    await run('evacuate lab m3', 1);
+    expect(await listInstances('m1')).toEqual([AT_HOME[0], AT_HOME[1], 'c3,STOPPED,m3']);
+  });
 
   // Debian has only one build per release, so the rows are raised as a newer build would have left them.
   test.for([{ restarted: ALL }, { restarted: ['m3'] }])(

@@ -16,10 +16,12 @@ while :; do
   mkdir -p "$cgroup"
   status=0
   (
-    # The cgroup namespace is rooted at the cgroup of the process that creates it. The time namespace resets the uptime.
+    # The cgroup namespace is rooted at the cgroup of the process that creates it. The time namespace resets the uptime
+    # and systemd's monotonic timestamps, which the probe compares.
     echo "$BASHPID" > "$cgroup/cgroup.procs"
     exec taskset -c "$(cat "$dir/cpu")" unshare --pid --fork --kill-child --mount --propagation private --ipc --cgroup \
-      --time --boottime "-$(cut -d. -f1 /proc/uptime)" sh "$(dirname "$0")/boot.sh" "$dir"
+      --time --boottime "-$(cut -d. -f1 /proc/uptime)" \
+      --monotonic "-$(awk '/^now at/ { printf "%d", $3 / 1e9; exit }' /proc/timer_list)" sh "$(dirname "$0")/boot.sh" "$dir"
   ) || status=$?
   # With its link up, the namespace would refuse connections, which a host without power does not.
   ip link set eth0 down 2> /dev/null || true

@@ -59,15 +59,17 @@ function hasRecentHeartbeat({ heartbeat }: ReachableMember): boolean {
 }
 
 /**
- * Returns whether the snap's LXD cannot have sent the member's recent heartbeat: it has no database, or has logged nothing
+ * Returns whether the snap's LXD cannot have sent the member's recent heartbeat: it has no database, or has been stopped
  * for three times `cluster.offline_threshold`. A heartbeat in the future was written to defer healing.
  */
 function hasForeignHeartbeat(context: DiagnosisContext, node: ReachableMember): boolean {
   if (!hasRecentHeartbeat(node) || (node.heartbeat?.ageMs ?? 0) < -MAX_CLOCK_SKEW_MS) return false;
-  const { log, raft, nodes } = node.facts;
+  const { log, raft, nodes, unit } = node.facts;
   const last = pickNewestLine(log)?.at ?? null;
   if (last === null) return (raft ?? []).length === 0 && nodes === null;
-  return getMemberTime(node.observation) - last > 3 * context.offlineThresholdMs;
+  // A healthy daemon may log nothing for days, and nothing when it stops.
+  const stoppedMs = Math.min(getMemberTime(node.observation) - last, unit?.stateAgeMs ?? Infinity);
+  return stoppedMs > 3 * context.offlineThresholdMs;
 }
 
 /**
