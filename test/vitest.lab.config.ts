@@ -13,7 +13,7 @@ export default defineConfig({
     runner: 'test/support/pool-runner.ts',
     globalSetup: ['test/matrix/build.ts'],
     reporters: [new SummaryReporter({ listsTests: true })],
-    sequence: { sequencer: runFirst(/\/(?:real-members|kills|faults|quorum|reboot|remove)\.lab\./) },
+    sequence: { sequencer: runFirst(/\/(?:apt-upgrade|real-members|kills|faults|quorum|reboot|remove)\.lab\./) },
     maxWorkers: 2,
     // This timeout only catches hung tests.
     testTimeout: 600_000,

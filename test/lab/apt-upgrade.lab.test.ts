@@ -9,6 +9,7 @@ import type { HoldPoint } from '../matrix/child.ts';
 import { listForeignWords } from '../support/foreign-words.ts';
 import { COLD_BUILD_MS, type Lab, preparePackaging, startLab } from './lab.ts';
 import type { LabPackaging } from './shell.ts';
+import { waitForHeartbeats } from './state.ts';
 import { setUpAccess } from './support/access.ts';
 import { installFullIncus, listPackages, offerIncus7, offerRebuild } from './support/apt.ts';
 import { waitForFinding } from './support/assertions.ts';
@@ -273,6 +274,8 @@ describe('Incus 6.0', () => {
     await lab.waitUntil('the daemon runs again', async () => !['0', killed].includes(await findDaemon()));
     await onEach(fire, rest);
     await onEach('incus admin waitready --timeout 90');
+    // Until then, Incus forwards no request to a member that has waited for the others.
+    await waitForHeartbeats(lab, ALL, pkg.admin);
     await expectOn(/^7\.0\./);
     expectState(await type(), 'succeeded');
     await expectCleanedUp();
@@ -294,6 +297,7 @@ describe('Incus 6.0', () => {
     );
     const end = await type('/as bob', `resume ${requireLastData(paused, 'run').run} done`);
     expectState(end, 'accepted');
+    await waitForHeartbeats(lab, ALL, pkg.admin);
     await expectOn(
       /^7\.0\./,
       ALL.filter((member) => member !== first),

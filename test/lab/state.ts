@@ -77,13 +77,13 @@ export async function areListedAs(
 /**
  * Waits for a new heartbeat from each of these members. ONLINE alone may be based on a heartbeat from before a restart.
  */
-export async function waitForHeartbeats(lab: Machines, names: readonly string[]): Promise<void> {
+export async function waitForHeartbeats(lab: Machines, names: readonly string[], admin = 'lxd'): Promise<void> {
   const [from = 'm1'] = names;
   // The members' daemons share this machine's clock.
   const now = Math.floor(Date.now() / 1000);
   const older = `SELECT 'older=' || COUNT(*) FROM nodes WHERE name IN ('${names.join("','")}') AND CAST(strftime('%s', heartbeat) AS INTEGER) <= ${now}`;
   await lab.waitUntil('each member has a new heartbeat', async () =>
-    (await lab.sh(from, `timeout 10 lxd sql global "${older}"`)).stdout.includes('older=0 '),
+    (await lab.sh(from, `timeout 10 ${admin} sql global "${older}"`)).stdout.includes('older=0 '),
   );
 }
 

@@ -349,8 +349,15 @@ describe('staging', () => {
     expect(buildCallScript(buildStageCall('33000'))).toContain(`timeout -k 5 ${STAGING_TIMEOUT_S} sh`);
   });
 
-  test.each(['', '0', '5.21.3', '1; reboot', '$(id)'])('rejects the revision %j', (revision) => {
+  test.each(['0', '1; reboot', '$(id)'])('rejects the revision %j', (revision) => {
     expect(() => buildStageCall(revision)).toThrow('invalid snap revision');
+  });
+
+  test.each(['', '5.21.3'])('a member with the snap rejects %j, which only apt accepts', (revision) => {
+    const root = createMember();
+    const { stdout, stderr } = root.call(buildStageCall(revision));
+    expect(stdout + stderr).toMatch(/invalid.*revision|revision.*(?:missing|required)|missing.*revision/);
+    expect(root.has(UPGRADE)).toBe(false);
   });
 });
 
