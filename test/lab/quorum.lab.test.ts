@@ -190,7 +190,8 @@ async function followStatus(action: string): Promise<void> {
 async function wipeAndJoin(member: string, via: string): Promise<void> {
   // Whether LXD has mounted these before it finds a leader depends on its version.
   await lab.must(member, `cd ${COMMON}/lxd && { umount -q -l devlxd shmounts; rm -rf ./*; }`);
-  await lab.must(member, 'snap start --enable lxd && lxd waitready --timeout 60');
+  // The stand-in starts the instances in this file, whatever the database says.
+  await lab.must(member, ': >/lab/state/instances; snap start --enable lxd && lxd waitready --timeout 60');
   const { findings } = await readStatus();
   expect(findings.filter(({ members }) => members.includes(member)).map(({ kind }) => kind)).toEqual(['stale-entry']);
   expect(await readExplanation()).toContain(`lxc cluster add ${member}`);
