@@ -49,7 +49,8 @@ export function parseEnvFile(file: string, text: string, invalidUtf8: readonly T
     const invalidByte = invalidUtf8.find((each) => each.line >= line && each.line < line + source.split('\n').length);
     if (invalidByte !== undefined) report(invalidByte.line, name, YAML_ERRORS.invalidEncoding(invalidByte.column));
     lines.set(name, line);
-    values.set(name, parseValue(name, source.replace(/^[^=]*=\s*/, '')));
+    // Node.js versions differ in how they parse an unclosed quote, which has been reported already.
+    values.set(name, parseValue(name, source.replace(/^[^=]*=\s*/, '').slice(openQuote?.length)));
   }
   return { values, lines, problems };
 }
