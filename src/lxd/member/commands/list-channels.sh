@@ -8,5 +8,10 @@ define_list_channels() {
 
 run_list_channels() {
   is_snap || find_package
-  if is_snap; then print_store_frame channels snap info lxd; else print_store_frame channels apt-cache policy "$PACKAGE"; fi
+  if is_snap; then
+    print_store_frame channels snap info lxd
+  else
+    # Without these options, apt-cache rewrites the host's cache files.
+    print_store_frame channels apt-cache -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache= policy "$PACKAGE"
+  fi
 }
