@@ -7,7 +7,7 @@ import { Client, Events, GatewayIntentBits, Options, type ClientOptions } from '
 import type { ChatStartResult } from '../../app/inbound/chat-api.ts';
 import { toVisibleLine } from '../../chat/visible.ts';
 import { computeBackoffMs } from '../../domain/time/backoff.ts';
-import { withTimeout } from '../../ports/abortable.ts';
+import { raceWithAbort, withTimeout } from '../../ports/abortable.ts';
 import type { Clock, Log, Timers } from '../../ports/system.ts';
 import { truncate } from '../../domain/common/truncate.ts';
 import { buildRestOptions, type RestOptions } from './api.ts';
@@ -96,9 +96,9 @@ export function createConnection(options: ConnectOptions): Connection {
           ready(as);
         },
       });
-      const disconnect = await Promise.race([running, abandoned]);
+      const disconnect = await raceWithAbort(Promise.race([running, abandoned]), stopping.signal);
       await client.destroy();
-      if (disconnect === null) return;
+      if (disconnect === undefined) return;
       reason = disconnect.reason;
       log.warn('Discord is not connected; retrying', { reason });
       await timers.sleep(disconnect.pauseMs ?? backoffMs, stopping.signal);
@@ -147,11 +147,9 @@ interface RunClientOptions {
   readonly onReady: (as: string) => void;
 }
 
-/** Logs the client in and resolves when it has disconnected permanently, or with null on shutdown. */
-function runClient(client: Client, { token, log, stopping, onReady }: RunClientOptions): Promise<Disconnect | null> {
+/** Logs the client in and resolves when it has disconnected permanently. */
+function runClient(client: Client, { token, log, stopping, onReady }: RunClientOptions): Promise<Disconnect> {
   return new Promise((resolve) => {
-    if (stopping.aborted) return resolve(null);
-    stopping.addEventListener('abort', () => resolve(null), { once: true });
     client.once(Events.ClientReady, ({ user }) => onReady(user.tag));
     client.on(Events.Error, (error) => log.error('Discord client error', {}, error));
     client.on(Events.Warn, (text) => log.warn('Discord client warning', { text: toVisibleLine(text) }));

@@ -1,6 +1,6 @@
-import { EventEmitter } from 'node:events';
+import { EventEmitter, getEventListeners } from 'node:events';
 import { Events, type Client, type ClientOptions } from 'discord.js';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { createConnection } from '../../../src/adapters/discord/connect.ts';
 import { createTimers } from '../../../src/adapters/system/timers.ts';
 import type { Timers } from '../../../src/ports/system.ts';
@@ -56,12 +56,13 @@ function setUp(logins: ((client: FakeClient) => Promise<string>)[], limitMs: num
   const clients: FakeClient[] = [];
   const sleeps: number[] = [];
   const time = { ms: 0 };
+  const timers = createRecordingTimers(sleeps, limitMs);
   const connection = createConnection({
     clock: { monotonicMs: () => time.ms },
     token: 't',
     rest: {},
     log,
-    timers: createRecordingTimers(sleeps, limitMs),
+    timers,
     readyLimitMs: 10_000,
     createClient: (options) => {
       const client = new FakeClient(options, logins[clients.length] ?? never);
@@ -70,7 +71,7 @@ function setUp(logins: ((client: FakeClient) => Promise<string>)[], limitMs: num
       return client as unknown as Client;
     },
   });
-  return { connection, told: logs, clients, sleeps, time };
+  return { connection, told: logs, clients, sleeps, time, timers };
 }
 
 describe('the Discord connection', () => {
@@ -95,6 +96,16 @@ describe('the Discord connection', () => {
     expect(await connection.start(() => {})).toMatchObject({ kind: 'ready' });
     expect(clients.map(({ destroyed }) => destroyed)).toEqual([1, 0]);
     expect(sleeps).toEqual([10_000, 2_000]);
+    await connection.stop();
+  });
+
+  test('keeps no listener for a client that it has replaced', async () => {
+    const unreachable = (): Promise<string> => Promise.reject(httpError(503));
+    const { connection, timers } = setUp([unreachable, unreachable, unreachable, ready]);
+    const sleep = vi.spyOn(timers, 'sleep');
+    await connection.start(() => {});
+    const stopping = sleep.mock.lastCall?.[1] ?? expect.unreachable();
+    expect(getEventListeners(stopping, 'abort')).toHaveLength(1);
     await connection.stop();
   });
 
