@@ -54,13 +54,14 @@ export function createFallbacks({ api, replies, log, postedMessages }: FallbackD
 
   async function sendDirectMessage(
     user: string,
-    { message: original, data }: RenderedMessage,
+    rendered: RenderedMessage,
     failureReason: string,
   ): Promise<DeliveryResult> {
     const { id: channel } = await api.openDirect(user);
+    const original = rendered.message;
     const blocks = [...original.blocks, note(DISCORD_DELIVERY.sentHereInstead(failureReason))];
-    const payload = renderPayload({ message: { ...original, blocks }, data });
-    const sent = await api.createMessage(channel, buildMessageBody(payload), []);
+    const payload = renderPayload({ ...rendered, message: { ...original, blocks } });
+    const sent = await api.createMessage(channel, buildMessageBody(payload), payload.files);
     postedMessages.set(sent.id, { channel, summary: original.summary });
     return { kind: 'delivered', externalId: sent.id };
   }

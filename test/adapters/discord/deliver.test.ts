@@ -282,7 +282,7 @@ describe('ephemeral replies', () => {
   test('replies through the interaction when the bot cannot post in the channel, and shows the reason only to the requester', async () => {
     const missingPermission = (): Error => apiError(403, 50_013);
     const { chat, replies, asked, time } = setUp({
-      createMessage: [missingPermission(), missingPermission(), missingPermission()],
+      createMessage: Array.from({ length: 4 }, missingPermission),
     });
     const responses: string[] = [];
     const reply = replies.open({ user: '5', channel: '42' }, createFakeResponder(responses), true);
@@ -296,11 +296,13 @@ describe('ephemeral replies', () => {
     expect(responses.slice(2)).toEqual(['to all: 🟢 prod is healthy', 'edit p2: 🟢 prod is healthy']);
     // Once the interaction token has expired, the requester gets a direct message.
     time.advance(15 * 60_000);
-    expect(await chat.post(CHANNEL_ADDRESS, CARD, 'c')).toMatchObject({ kind: 'delivered' });
+    const files = [{ name: 'report.md', mime: 'text/markdown', bytes: new Uint8Array([65]) }];
+    expect(await chat.post(CHANNEL_ADDRESS, { ...CARD, files }, 'c')).toMatchObject({ kind: 'delivered' });
     expect(asked.slice(-2).map((each) => each.slice(0, 2))).toEqual([
       ['openDirect', '5'],
       ['createMessage', 'dm-5'],
     ]);
+    expect(asked.at(-1)?.[3]).toMatchObject([{ name: 'report.md' }]);
   });
 
   test('uses the interaction of the command being handled, not the most recent interaction', async () => {
