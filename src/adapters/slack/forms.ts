@@ -39,16 +39,16 @@ export function findFormCommand(commands: readonly CommandShape[], line: string)
 export function buildCommandForm(
   command: CommandShape,
   choices: Readonly<Record<string, readonly Choice[]>>,
-  origin: FormOrigin,
+  { channel, thread }: FormOrigin,
 ): Json {
   const blocks = (command.form ?? []).flatMap((name) => {
     const param = command.params[name];
     return param === undefined ? [] : [buildInputBlock(name, param, choices[name] ?? [])];
   });
-  return buildModal(FORM_CALLBACK_ID, { ...origin, command: command.name }, `/lxd ${command.name}`, blocks);
+  return buildModal(FORM_CALLBACK_ID, { channel, thread, command: command.name }, `/lxd ${command.name}`, blocks);
 }
 
-export function buildPromptForm(token: string, ask: InputPrompt, origin: FormOrigin): Json {
+export function buildPromptForm(token: string, ask: InputPrompt, { channel, thread }: FormOrigin): Json {
   const element = {
     type: 'plain_text_input',
     action_id: TEXT_FIELD_ID,
@@ -57,7 +57,7 @@ export function buildPromptForm(token: string, ask: InputPrompt, origin: FormOri
   };
   const label = buildLabel(ask.label, MODAL_LIMITS.label, 'Comment');
   const block = { type: 'input', block_id: TEXT_FIELD_ID, optional: !ask.required, label, element };
-  return buildModal(PROMPT_CALLBACK_ID, { ...origin, token }, ask.title, [block]);
+  return buildModal(PROMPT_CALLBACK_ID, { channel, thread, token }, ask.title, [block]);
 }
 
 function buildModal(callback: string, metadata: Json, title: string, blocks: readonly Json[]): Json {
