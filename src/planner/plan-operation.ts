@@ -64,7 +64,9 @@ function suggestNextStep(
   problems: readonly AccessProblem[],
 ): RefusalAdvice {
   if (reasons.length === 0) return { next: adviseAccess(problems, buildNextCommand('doctor', cluster.name)) };
-  const suggested = getRules(request).suggest?.(context, request, reasons) ?? null;
+  // A procedure's rules expect every requested member to be part of the cluster.
+  const { suggest } = guardRemovedMembers(context, request).length === 0 ? getRules(request) : {};
+  const suggested = suggest?.(context, request, reasons) ?? null;
   if (suggested !== null) return { next: toAdvice(suggested) };
   if (reasons.every(({ code }) => code === 'nothing-to-do')) {
     return { next: toAdvice({ hint: 'nothing', command: buildNextCommand('status', cluster.name) }) };

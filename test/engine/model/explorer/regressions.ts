@@ -783,4 +783,26 @@ export const REGRESSIONS: readonly Regression[] = [
       ],
     },
   },
+  {
+    name: 'a request for a removed member is refused',
+    reaches: ['remove succeeded'],
+    story: {
+      seed: 184,
+      size: 3,
+      series: 'incus',
+      hasHealing: false,
+      watchEveryS: null,
+      yieldsToOldLeader: false,
+      neverReturning: [],
+      actions: [
+        { kind: 'fault', fault: 'power loss', members: ['m1'], waitS: 30 },
+        { kind: 'follow status', usesShell: true, steps: Infinity },
+        ...['evacuate', 'restore', 'reboot', 'restart', 'resync'].map((name) => ({
+          kind: 'request',
+          line: `${name} prod m1`,
+          steps: 2,
+        })),
+      ],
+    },
+  },
 ];
