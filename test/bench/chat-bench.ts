@@ -1,7 +1,7 @@
 /**
  * Chat benchmark. One Lockstep process connects to the strict Slack (Socket Mode) and Discord test servers, while three
  * members never respond and every event is delivered twice. It receives 50 commands at once on each platform, then its
- * sockets are dropped 20 times during a run. Exits 1 unless first responses arrive in time, every command gets exactly
+ * sockets are dropped six times during a run. Exits 1 unless first responses arrive in time, every command gets exactly
  * one reply, and every card matches the database.
  */
 import { availableParallelism, loadavg } from 'node:os';

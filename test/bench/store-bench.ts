@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { performance, monitorEventLoopDelay } from 'node:perf_hooks';
 import { openDatabase } from '../../src/adapters/sqlite/driver.ts';
 import { openStore, type SqliteStore } from '../../src/adapters/sqlite/open-store.ts';
-import { requireRunId, type RunId } from '../../src/domain/common/ids.ts';
+import { requireMemberName, requireRunId, type RunId } from '../../src/domain/common/ids.ts';
 import type { NewTimelineEntry } from '../../src/domain/timeline/timeline.ts';
 import { aDraft, anEntry, aRun, T0 } from '../contract/store-fixtures.ts';
 import { formatRatio, formatSeries, median, type Series } from './stats.ts';
@@ -72,9 +72,11 @@ function runId(n: number): RunId {
   return requireRunId(`r${n.toString(36).padStart(6, '0')}`);
 }
 
+/** An entry about a member queues no reply in the run's thread, so its append writes one row, like the plain insert. */
 function buildEntry(runs: readonly RunId[], n: number): NewTimelineEntry {
-  const text = `Step 4-patch on m${(n % 3) + 1}: the recorded counts match the binary.`;
-  return anEntry(text, { happenedAt: T0 + n, kind: 'step-done', run: runs[n % runs.length] ?? null });
+  const member = requireMemberName(`m${(n % 3) + 1}`);
+  const text = `Step 4-patch on ${member}: the recorded counts match the binary.`;
+  return anEntry(text, { happenedAt: T0 + n, kind: 'step-done', run: runs[n % runs.length] ?? null, member });
 }
 
 async function timeOpening(dataDir: string): Promise<Series> {

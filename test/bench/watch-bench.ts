@@ -184,7 +184,7 @@ async function delivered(): Promise<{ readonly kind: 'delivered'; readonly exter
 }
 
 function buildClusters(world: SshWorld, ports: readonly number[]): readonly ClusterConfig[] {
-  const { ssh } = world.target({ port: 22 });
+  const { ssh } = world.target({ port: 22 }, { access: 'shell' });
   return Array.from({ length: ports.length / MEMBERS }, (_, cluster) => ({
     ...aCluster(),
     name: requireClusterName(`c${cluster + 1}`),

@@ -7,7 +7,8 @@ import { DISCORD, SLACK } from '../../e2e/support/chat-world.ts';
 import { helpFor, type BenchCommand } from './replies.ts';
 import { CHANNELS, discordChannel, slackChannel, viewer, type ChatFixture } from './chat-fixture.ts';
 
-const DROPS = 20;
+/** Lockstep doubles its delay after each Slack connection that lasted less than 10 s. The sixth delay is 8 s. */
+const DROPS = 6;
 const RECONNECT_TIMEOUT_MS = 15_000;
 const COMMANDS = ['status', 'explain', 'recover', 'approve', 'reject'];
 
