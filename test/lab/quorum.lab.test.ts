@@ -403,9 +403,8 @@ describe('five members', () => {
     await lab.must('m4', `truncate -s 1000 ${COMMON}/lockstep/*/transfer-database.draft`);
     const run = expectState(await held.release(), 'paused', { code: 'quorum-unfinished', phase: 'rewrite' });
     expect(await hashDatabase('m4')).toBe(files);
-    const aborted = await runConsole(asAlice(`abort ${run}`));
-    expectState(aborted, 'aborted');
-    expect(getRunCardJson(aborted)).toContain('recover-quorum lab m1 m2 m3');
+    expectState(await runConsole(asAlice(`abort ${run}`)), 'aborted');
+    expect((await readStatus()).remediation[0].instructions).toContain('recover-quorum lab m1 m2 m3');
     const points = [
       ...listPoints(AROUND_AN_UNSENT_STEP, 'publish-raft-log'),
       ...listPoints(['after-intent', 'mid-transfer', 'after-outcome'], 'receive-file'),
