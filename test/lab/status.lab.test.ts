@@ -84,8 +84,8 @@ interface ExpectedRefusal {
  * next step.
  */
 const REFUSED: Partial<Record<ScenarioName, ExpectedRefusal>> = {
-  'downgraded-one': { code: 'mixed-binaries', next: /\bm3\b.*5\.0\.2.*--revision=502/ },
-  'downgraded-minority-patched': { code: 'latent-skew', next: /api_extensions=318 .*id IN \(1,2\)/ },
+  'downgraded-one': { code: 'mixed-binaries', next: /recover lab --strategy align-revision$/ },
+  'downgraded-minority-patched': { code: 'latent-skew', next: /recover lab --strategy sql-live$/ },
   'quorum-lost': { code: 'quorum-lost', next: /\bm2\b.*\bm3\b/ },
   'schema-newer': { code: 'schema-newer', next: /check lab --to/ },
 };
