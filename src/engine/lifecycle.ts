@@ -33,7 +33,7 @@ export async function admitAndExecuteRun(context: RunContext, approved: Run): Pr
   const isDue = approved.state === 'approved' && approved.abortRequestedBy === null;
   const denied =
     isDue && approved.codeVersion === context.deps.codeVersion ? checkApprovedCode(context, approved) : null;
-  if (denied !== null) return endAsStale(context, approved, denied.why);
+  if (denied !== null) return endAsStale(context, approved, denied);
   const { isOwner, run } = await startApprovedRun(context, approved);
   // A `running` run that this caller did not start has lost its worker to a database failure. If an operator requested
   // an abort, handle it here, because nothing else in this process would.

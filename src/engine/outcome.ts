@@ -25,6 +25,8 @@ export interface AdmissionDenial {
    * a new lease, or only a `new-plan`.
    */
   readonly remedy: 'retry' | 'approval' | 'new-approval' | 'new-plan';
+  /** The same request would now be refused, so it must not be suggested. */
+  readonly isRepeatRefused?: boolean;
 }
 
 export type RunOutcome =

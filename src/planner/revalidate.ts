@@ -62,6 +62,12 @@ export function revalidatePlan(approved: Plan, input: PlanInput, stepTypes: Step
   };
 }
 
+/** Whether a new request for the plan's operation would be refused. `recover` chooses its strategy anew instead. */
+export function isRepeatRefused({ operation }: Plan, input: PlanInput, stepTypes: StepTraitsByKind): boolean {
+  if (operation === undefined) return false;
+  return planOperation({ ...input, confirmStop: 'at-approval' }, operation, stepTypes).kind === 'refusal';
+}
+
 /** Whether a ready daemon gets no answer from the database, although a majority of the voters is running. */
 function isElectionDue(input: PlanInput): boolean {
   const ready = listLiving(inPhase(buildPlannerContext(input), 'serving'));

@@ -315,7 +315,7 @@ function commandsAfterRun(run: Run): readonly string[] {
     case 'expired':
     case 'superseded':
     case 'stale':
-      return [buildReplanCommand(run)];
+      return [run.explanation?.at(-1)?.code === 'look' ? `status ${run.cluster}` : buildReplanCommand(run)];
     default:
       return assertNever(run.state);
   }

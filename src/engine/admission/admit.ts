@@ -29,6 +29,7 @@ import {
   checkPlan,
   createDifferenceFilter,
   findDifference,
+  type PlanDifference,
   toUnresponsiveDifference,
   waitBetweenProbes,
 } from './plan-check.ts';
@@ -119,7 +120,7 @@ async function checkIntactLease(context: RunContext, run: Run, { until, silent }
   const unrecorded = await findUnrecordedStep(context, run, silent);
   if (unrecorded !== null) return unrecorded;
   const plan = await checkPlan(context, run, { isLeaseLost: false });
-  if (plan.kind !== 'fits') return plan.kind === 'draining' ? plan : denyPlan(plan.what);
+  if (plan.kind !== 'fits') return plan.kind === 'draining' ? plan : denyPlan(plan.difference);
   const invalidAfterProbe = await checkApprovals();
   return invalidAfterProbe === null
     ? { kind: 'passed', until, snapshot: plan.snapshot }
@@ -132,7 +133,7 @@ async function checkLostLease(context: RunContext, run: Run, why: readonly RunEv
   if (run.state === 'running') return deny('new-approval', ...why);
   // Probe first, so that no approval is requested and no lock is acquired for steps that cannot run anyway.
   const plan = await checkPlan(context, run, { isLeaseLost: true });
-  if (plan.kind !== 'fits') return plan.kind === 'draining' ? plan : denyPlan(plan.what);
+  if (plan.kind !== 'fits') return plan.kind === 'draining' ? plan : denyPlan(plan.difference);
   const unrecorded = await findUnrecordedStep(context, run, []);
   if (unrecorded !== null) return unrecorded;
   const checkRenewed = (): Promise<RunEvent | null> =>
@@ -167,7 +168,7 @@ async function checkNewLease(
     const blocker = await findBlocker();
     if (blocker !== null) return withRelease(context, run, deny('new-approval', blocker));
     if (difference === null) return { kind: 'passed', until: lease.until, snapshot };
-    if (isConfirmed(difference)) return withRelease(context, run, denyPlan(difference.what));
+    if (isConfirmed(difference)) return withRelease(context, run, denyPlan(difference));
     await waitBetweenProbes(context);
   }
   return { kind: 'draining' };
@@ -200,10 +201,10 @@ async function findUnrecordedStep(
  * Builds the denial for a plan mismatch. A retry is suggested if the cause is unreadable data, which may be readable
  * later.
  */
-function denyPlan(what: RunEvent): AdmissionDenial {
+function denyPlan({ what, isRepeatRefused = false }: PlanDifference): AdmissionDenial {
   const unread = ['unreachable', 'unknown-build', 'rows-unknown'];
   const isUnread = what.code === 'silent' || (what.code === 'misfit' && unread.includes(what.misfit.of));
-  return deny(isUnread ? 'retry' : 'new-plan', what);
+  return { ...deny(isUnread ? 'retry' : 'new-plan', what), isRepeatRefused };
 }
 
 function deny(remedy: AdmissionDenial['remedy'], ...why: readonly RunEvent[]): AdmissionDenial {

@@ -26,7 +26,7 @@ export async function startApprovedRun(context: RunContext, run: Run): Promise<S
     ...scheduled,
   } as const;
   const admission = await admit(context, run, { entry: () => context.journal.entry('run-started', starts) });
-  if (admission.kind === 'denied') return { isOwner: false, run: await endAsStale(context, run, admission.why) };
+  if (admission.kind === 'denied') return { isOwner: false, run: await endAsStale(context, run, admission) };
   return { isOwner: admission.kind === 'admitted', run: admission.run };
 }
 

@@ -7,7 +7,7 @@ import type { MemberName } from '../../domain/common/ids.ts';
 import type { PlanChangeParams } from '../../domain/message-params/run-details.ts';
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import { findProcedureMismatch, findPlanMismatch } from '../../planner/remaining-steps.ts';
-import { mayRowsBeStale, revalidatePlan } from '../../planner/revalidate.ts';
+import { isRepeatRefused, mayRowsBeStale, revalidatePlan } from '../../planner/revalidate.ts';
 import { hasSentChange } from '../../domain/run/admission.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { STEP_TYPES } from '../../lxd/steps.ts';
@@ -29,11 +29,12 @@ export interface PlanDifference {
   readonly topic: string;
   /** Another probe could give a different result. */
   readonly mayBeTransient: boolean;
+  readonly isRepeatRefused?: boolean;
 }
 
 export type PlanCheck =
   | { readonly kind: 'fits'; readonly snapshot: RunSnapshot }
-  | { readonly kind: 'differs'; readonly what: RunEvent }
+  | { readonly kind: 'differs'; readonly difference: PlanDifference }
   | { readonly kind: 'draining' };
 
 /**
@@ -65,7 +66,7 @@ export async function checkPlan(
     const snapshot = await reprobeForPlan(context, run);
     const difference = findDifference(context, run, snapshot, lease);
     if (difference === null) return { kind: 'fits', snapshot };
-    if (isConfirmed(difference)) return { kind: 'differs', what: difference.what };
+    if (isConfirmed(difference)) return { kind: 'differs', difference };
     if (probes === 2) context.deps.notify(run.id, formatStillChecking(run.id, TRANSIENT_MS / 1000));
     await waitBetweenProbes(context);
   }
@@ -99,12 +100,14 @@ export function findDifference(
       (mismatch.of === 'rows-changed' && mayRowsBeStale(snapshot.diagnosis));
     return { what: { code: 'misfit', misfit: mismatch }, topic: canonicalJson(mismatch), mayBeTransient };
   }
-  const revalidation = revalidatePlan(run.plan, buildPlanInput(context, run, snapshot), STEP_TYPES);
+  const input = buildPlanInput(context, run, snapshot);
+  const revalidation = revalidatePlan(run.plan, input, STEP_TYPES);
   if (revalidation.kind === 'holds') return null;
   return {
     what: toChangeEvent(revalidation.what, getPackaging(run.plan)),
     topic: getDifferenceKey(revalidation.what),
     mayBeTransient: revalidation.mayBeTransient,
+    isRepeatRefused: isRepeatRefused(run.plan, input, STEP_TYPES),
   };
 }
 

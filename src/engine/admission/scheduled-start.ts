@@ -22,7 +22,7 @@ export function isStartInFuture({ plan }: Run, now: number): boolean {
  */
 export async function reviewScheduled(context: RunContext, run: Run): Promise<Run> {
   const blocker = await checkStart(context, run, 'all');
-  return blocker === null ? run : endAsStale(context, run, [blocker]);
+  return blocker === null ? run : endAsStale(context, run, { why: [blocker] });
 }
 
 /**

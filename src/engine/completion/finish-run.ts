@@ -79,7 +79,7 @@ async function inspectInstances(context: RunContext, run: Run): Promise<readonly
 
 /** Pauses or ends a `running` run that was denied permission to continue. */
 export function stopDeniedRun(context: RunContext, run: Run, denied: AdmissionDenial): Promise<Run> {
-  if (shouldEndAsStale(run, denied)) return endAsStale(context, run, denied.why);
+  if (shouldEndAsStale(run, denied)) return endAsStale(context, run, denied);
   return pauseRun(context, explainDenial(denied), { next: getNextStepAfterDenial(run, denied, null) });
 }
 
@@ -110,7 +110,11 @@ export function getNextStepAfterDenial(
 }
 
 /** Ends a run that has changed nothing and failed the pre-start admission check. */
-export async function endAsStale(context: RunContext, run: Run, why: readonly RunEvent[]): Promise<Run> {
+export async function endAsStale(
+  context: RunContext,
+  run: Run,
+  { why, isRepeatRefused }: Pick<AdmissionDenial, 'why' | 'isRepeatRefused'>,
+): Promise<Run> {
   const { journal } = context;
   const hasStarted = run.startedAt !== null;
   // If Lockstep's database is an older copy, the members' locks may belong to the original installation, which may
@@ -120,7 +124,7 @@ export async function endAsStale(context: RunContext, run: Run, why: readonly Ru
     ...why,
     ...(hasStarted && !isCopy ? await releaseMembers(context, run) : []),
     { code: hasStarted || isCopy ? 'no-change-recorded' : 'nothing-changed' },
-    buildReplanAdvice(run),
+    isRepeatRefused === true ? { code: 'look', cluster: run.cluster } : buildReplanAdvice(run),
   ];
   const entries = [journal.entry('run-stale', [{ code: 'stands', run: run.id, as: 'stale' }, ...explanation])];
   return (await journal.transition({ from: [run.state], to: 'stale', explanation, entries })).run;

@@ -68,7 +68,7 @@ export async function recoverApprovedRun(
   if (run.plan.startsAt === undefined && context.deps.clock.nowMs() >= run.expiresAt) return expireRun(context, run);
   const blocker = (await checkStart(context, run, 'all')) ?? staleStoreWarning;
   const why = blocker === null ? checkApprovedCode(context, run)?.why : [blocker];
-  return why === undefined ? start() : endAsStale(context, run, why);
+  return why === undefined ? start() : endAsStale(context, run, { why });
 }
 
 async function expireRun({ journal }: RunContext, run: Run): Promise<Run> {

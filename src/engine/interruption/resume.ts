@@ -80,7 +80,7 @@ async function refuseResume(
   request: ResumeRequest,
   denied: AdmissionDenial,
 ): Promise<Run> {
-  if (shouldEndAsStale(run, denied)) return endAsStale(context, run, denied.why);
+  if (shouldEndAsStale(run, denied)) return endAsStale(context, run, denied);
   const { journal } = context;
   const { verdict, by, step, member } = request;
   const refusal: RunEvent = { code: 'not-resumed', why: explainDenial(denied) };

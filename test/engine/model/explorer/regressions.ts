@@ -805,4 +805,23 @@ export const REGRESSIONS: readonly Regression[] = [
       ],
     },
   },
+  {
+    name: 'a stale run does not suggest a request that would be refused',
+    reaches: ['resync stale'],
+    story: {
+      seed: 3858,
+      size: 5,
+      series: '5.0',
+      hasHealing: false,
+      watchEveryS: null,
+      yieldsToOldLeader: true,
+      neverReturning: [],
+      actions: [
+        { kind: 'fault', fault: 'power loss', members: ['m1', 'm3', 'm5'], waitS: 5 },
+        { kind: 'follow status', usesShell: true, steps: 10 },
+        { kind: 'abort' },
+        { kind: 'request', line: 'resync prod m4', steps: Infinity },
+      ],
+    },
+  },
 ];
