@@ -62,7 +62,7 @@ export function revalidatePlan(approved: Plan, input: PlanInput, stepTypes: Step
   };
 }
 
-/** Whether a new request for the plan's operation would be refused. `recover` chooses its strategy anew instead. */
+/** Whether a new request for the plan's operation would be refused. Always false for `recover`. */
 export function isRepeatRefused({ operation }: Plan, input: PlanInput, stepTypes: StepTraitsByKind): boolean {
   if (operation === undefined) return false;
   return planOperation({ ...input, confirmStop: 'at-approval' }, operation, stepTypes).kind === 'refusal';
