@@ -4,6 +4,7 @@
  */
 import { afterEach, describe, expect, test } from 'vitest';
 import type { RunId } from '../../src/domain/common/ids.ts';
+import type { RunEvent } from '../../src/domain/message-params/event-payloads.ts';
 import { aCluster, type ClusterOptions } from '../support/cluster.ts';
 import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
 import { downgradedAll } from '../support/planning.ts';
@@ -89,9 +90,7 @@ describe('recover', () => {
   });
 });
 
-test('a stale run has a button that creates a new plan with the original options', async () => {
-  setUp();
-  const run = await draft('recover prod --strategy stop-patch-start --reason "after the refresh"');
+async function makeStale(run: RunId, explanation: readonly RunEvent[]): Promise<void> {
   await world.store.decide({
     run,
     record: { by: 'console:bob', describedAs: 'bob', at: world.clock.now, decision: 'approve', reason: null },
@@ -99,9 +98,32 @@ test('a stale run has a button that creates a new plan with the original options
     entries: [],
     tokenHash: null,
   });
-  const explanation = textExplanation('LXD on m2 was 5.21.2 and is now 5.21.3. Nothing was changed.');
-  const change = { run, from: ['approved'], to: 'stale', at: world.clock.now, explanation, entries: [] } as const;
-  await world.store.changeState(change);
+  await world.store.changeState({
+    run,
+    from: ['approved'],
+    to: 'stale',
+    at: world.clock.now,
+    explanation,
+    entries: [],
+  });
+}
+
+test('a stale run whose request would now be refused points only to status', async () => {
+  setUp();
+  const run = await draft();
+  await makeStale(run, [{ code: 'nothing-changed' }, { code: 'look', cluster: aCluster().name }]);
+  const card = (await world.type('alice', 'status prod')).find(({ data }) => data?.kind === 'run');
+  expect(card?.message.actions.map(({ label }) => label)).toEqual(['Check status', 'Details']);
+  for (const line of [`runs ${run}`, `approve ${run}`]) {
+    const answer = JSON.stringify((await world.type('bob', line)).map(({ message }) => message.blocks));
+    expect(new Set(answer.match(/\/lxd \w+ prod/g)), line).toEqual(new Set(['/lxd status prod']));
+  }
+});
+
+test('a stale run has a button that creates a new plan with the original options', async () => {
+  setUp();
+  const run = await draft('recover prod --strategy stop-patch-start --reason "after the refresh"');
+  await makeStale(run, textExplanation('LXD on m2 was 5.21.2 and is now 5.21.3. Nothing was changed.'));
   const card = (await world.type('alice', 'status prod')).find(({ data }) => data?.kind === 'run');
   expect(card?.message.actions.map(({ label }) => label)).toEqual(['Plan again', 'Check status', 'Details']);
   const plan = only(await world.type('alice', String(card?.message.actions[0]?.n)), 'plan');

@@ -3,7 +3,7 @@ import { type RichText, lxdCommand } from '../../domain/common/rich-text.ts';
 import type { RunEventFields } from '../../domain/message-params/event-payloads.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { RefusalReason } from '../../domain/plan/refusal.ts';
-import type { Run } from '../../domain/run/run.ts';
+import { isReplanRefused, type Run } from '../../domain/run/run.ts';
 import {
   formatAlreadyApproved,
   formatReconfigureHint,
@@ -42,6 +42,7 @@ function suggestNextCommand(run: Run, reason: RefusalReason | undefined): RichTe
   if (code === 'confirm-stop' || code === 'confirm-dead' || code === 'break-glass-required') {
     return lxdCommand(formatApproveCommand(run.id, run.plan));
   }
+  if (isReplanRefused(run)) return lxdCommand(`status ${run.cluster}`);
   if (code === 'expired' || code === 'stale') return lxdCommand(buildReplanCommand(run));
   if (code === 'already-decided') return lxdCommand(`runs ${run.id}`);
   return undefined;

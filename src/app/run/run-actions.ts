@@ -7,6 +7,7 @@ import {
   isScheduled,
   isEnded,
   isPending,
+  isReplanRefused,
   listOpenSteps,
   acceptsDecision,
   type Run,
@@ -67,6 +68,7 @@ function listButtons(run: Run): readonly RunButton[] {
   if (run.state === 'approved' || run.state === 'running') {
     return run.abortRequestedBy === null ? [abortButton(run)] : [];
   }
+  if (isReplanRefused(run)) return [];
   // A plan that gives members up is made only on a typed request.
   if (REPLANNABLE_STATES.has(run.state)) return declaresDead(run.strategy) ? [] : [planAgainButton(run)];
   if (run.state !== 'paused') return [];

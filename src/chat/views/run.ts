@@ -10,7 +10,7 @@ import { formatApproveCommand } from '../../messages/cards/plan.ts';
 import { findApprovalRequest } from '../../domain/run/admission.ts';
 import { listHostProgress } from '../../domain/run/host-progress.ts';
 import { findInstanceOutcome, readAchievedProcedure } from '../../domain/run/instance-outcome.ts';
-import { isScheduled, isEnded, type Run, type RunState } from '../../domain/run/run.ts';
+import { isScheduled, isEnded, isReplanRefused, type Run, type RunState } from '../../domain/run/run.ts';
 import { isDaemonBack, listStageRecords, getWorstStepState } from '../../domain/run/steps.ts';
 import {
   formatRunHeadline,
@@ -315,7 +315,7 @@ function commandsAfterRun(run: Run): readonly string[] {
     case 'expired':
     case 'superseded':
     case 'stale':
-      return [run.explanation?.at(-1)?.code === 'look' ? `status ${run.cluster}` : buildReplanCommand(run)];
+      return [isReplanRefused(run) ? `status ${run.cluster}` : buildReplanCommand(run)];
     default:
       return assertNever(run.state);
   }

@@ -108,6 +108,11 @@ export function isScheduled({ state, plan }: RunStateFields): boolean {
   return state === 'approved' && plan?.startsAt !== undefined;
 }
 
+/** Whether the run went stale because of a change after which the same request is refused. */
+export function isReplanRefused({ state, explanation }: Pick<Run, 'state' | 'explanation'>): boolean {
+  return state === 'stale' && explanation?.at(-1)?.code === 'look';
+}
+
 export interface RunRequest {
   /** Absent for a recovery whose strategy is not selected yet. */
   readonly type?: RunType | undefined;
