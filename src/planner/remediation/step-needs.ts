@@ -8,7 +8,7 @@ import type { NeedResult } from '../../domain/finding/remediation-step.ts';
 import type { MemberFacts, SnapChange } from '../../domain/observation/observation.ts';
 import { inPhase, type PlannerContext } from '../../procedures/shared/planner-context.ts';
 import { formMajority } from '../../domain/cluster/raft.ts';
-import { listLiving } from '../../domain/cluster/history.ts';
+import { isDeclaredDead, listLiving } from '../../domain/cluster/history.ts';
 import type { MemberCommand } from '../../domain/message-params/shell-command.ts';
 
 /** Without these, a daemon that is started or restarted does not come up, or does harm. */
@@ -151,11 +151,15 @@ function isHeard({ member, phase }: PlannerContext['members'][number], { input }
   return phase !== 'serving' || results.some(({ check, state }) => check === 'heartbeat' && state === 'passed');
 }
 
-/** A restore fetches the instances from other members, and a status probe does not show from which. */
+/**
+ * A restore fetches the instances from other members, and a status probe does not show from which. A member that was
+ * declared dead keeps its instances until it is removed.
+ */
 function areOthersReady({ members }: PlannerContext, step: StepOutline): boolean {
-  return listLiving(members).every(
-    (one) => isReady(one) || step.members.includes(one.member) || one.liveRow?.state === 'evacuated',
-  );
+  return members.every((one) => {
+    if (isDeclaredDead(one)) return one.liveRow === null;
+    return isReady(one) || step.members.includes(one.member) || one.liveRow?.state === 'evacuated';
+  });
 }
 
 /** Whether more than half of the voters are online, not counting `members`. False if the voters are unknown. */

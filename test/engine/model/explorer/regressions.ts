@@ -824,4 +824,21 @@ export const REGRESSIONS: readonly Regression[] = [
       ],
     },
   },
+  {
+    name: 'status offers no restore while a dead member still has the instances',
+    reaches: ['evacuate succeeded', 'declared-dead', 'remove succeeded', 'restore succeeded', 'end: healthy'],
+    story: {
+      seed: 6641,
+      size: 3,
+      series: '5.0',
+      hasHealing: false,
+      watchEveryS: 30,
+      yieldsToOldLeader: true,
+      neverReturning: ['m1', 'm2', 'm3'],
+      actions: [
+        { kind: 'request', line: 'evacuate prod m1', steps: Infinity },
+        { kind: 'fault', fault: 'power loss', members: ['m2', 'm3'], waitS: 30 },
+      ],
+    },
+  },
 ];
