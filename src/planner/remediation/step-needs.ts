@@ -2,6 +2,7 @@
 import { isReady } from '../../domain/cluster/liveness.ts';
 import { isClusterOperational } from '../../domain/diagnosis/versions/version-skew.ts';
 import type { MemberName } from '../../domain/common/ids.ts';
+import type { CheckId } from '../../domain/enums/check-ids.ts';
 import type { Need, RemediationAction } from '../../domain/enums/remediation-actions.ts';
 import type { FindingKind } from '../../domain/finding/finding-kinds.ts';
 import type { NeedResult } from '../../domain/finding/remediation-step.ts';
@@ -146,19 +147,27 @@ export function listActiveChanges(facts: MemberFacts | null): readonly SnapChang
 }
 
 /** Just after a start, a member is online before the others can use it. A daemon that is down is a need of its own. */
-function isHeard({ member, phase }: PlannerContext['members'][number], { input }: PlannerContext): boolean {
-  const results = input.diagnosis.checks.find((one) => one.member === member)?.results ?? [];
-  return phase !== 'serving' || results.some(({ check, state }) => check === 'heartbeat' && state === 'passed');
+function isHeard({ member, phase }: PlannerContext['members'][number], context: PlannerContext): boolean {
+  return phase !== 'serving' || listChecks(context, member, 'passed').includes('heartbeat');
 }
+
+function listChecks({ input }: PlannerContext, member: MemberName, state: 'passed' | 'failed'): readonly CheckId[] {
+  const results = input.diagnosis.checks.find((one) => one.member === member)?.results ?? [];
+  return results.flatMap((one) => (one.state === state ? one.check : []));
+}
+
+/** A daemon keeps reporting that it is ready when it fails these checks, but it cannot hand over an instance. */
+const CONNECTION_CHECKS: ReadonlySet<CheckId> = new Set(['peers', 'database', 'heartbeat']);
 
 /**
  * A restore fetches the instances from other members, and a status probe does not show from which. A member that was
  * declared dead keeps its instances until it is removed.
  */
-function areOthersReady({ members }: PlannerContext, step: StepOutline): boolean {
-  return members.every((one) => {
+function areOthersReady(context: PlannerContext, step: StepOutline): boolean {
+  return context.members.every((one) => {
     if (isDeclaredDead(one)) return one.liveRow === null;
-    return isReady(one) || step.members.includes(one.member) || one.liveRow?.state === 'evacuated';
+    if (step.members.includes(one.member) || one.liveRow?.state === 'evacuated') return true;
+    return isReady(one) && !listChecks(context, one.member, 'failed').some((check) => CONNECTION_CHECKS.has(check));
   });
 }
 

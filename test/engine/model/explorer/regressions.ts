@@ -841,4 +841,22 @@ export const REGRESSIONS: readonly Regression[] = [
       ],
     },
   },
+  {
+    name: 'status offers no restore while a member with the instances is cut off',
+    reaches: ['evacuate succeeded', 'peer-unreachable', 'restore succeeded', 'end: healthy'],
+    story: {
+      seed: 7969,
+      size: 5,
+      series: 'incus',
+      hasHealing: false,
+      watchEveryS: 30,
+      yieldsToOldLeader: true,
+      neverReturning: ['m1', 'm2', 'm3', 'm4', 'm5'],
+      actions: [
+        { kind: 'request', line: 'evacuate prod m2', steps: 8 },
+        { kind: 'fault', fault: 'firewall', members: ['m1'], waitS: 5 },
+        { kind: 'follow status', usesShell: false, steps: Infinity },
+      ],
+    },
+  },
 ];
