@@ -47,6 +47,9 @@ let workloads: readonly WorkloadPids[];
 /** The last test has left the cluster healthy and on its first version, so the next one needs no reset. */
 let isReusable = false;
 
+/** One entry for each SIGKILL that a test has sent since the last reset. */
+let killed: readonly string[] = [];
+
 const printed = new Set<string>();
 
 function useMembers(packaging: LabPackaging): void {
@@ -55,9 +58,13 @@ function useMembers(packaging: LabPackaging): void {
     lab = await startLab({ kind: 'real', packaging });
     pkg = LAB_PACKAGINGS[packaging];
     printed.clear();
+    killed = [];
   });
   beforeEach(async () => {
-    if (!isReusable) await lab.reset();
+    if (!isReusable) {
+      await lab.reset();
+      killed = [];
+    }
     isReusable = true;
     workloads = await readMemberPids(lab, ALL);
     expect(workloads).toMatchObject(ALL.map(() => ({ lxcfs: expect.any(Number), instances: [expect.any(String)] })));
@@ -145,9 +152,18 @@ async function expectNoTraces(members: readonly string[]): Promise<void> {
   expect(await onEach(leftovers, members)).toEqual(members.map(() => ''));
 }
 
+/** Repeated SIGKILLs are rightly reported as crashes for an hour, but a repair must not add one. */
+function reportsOnlyOwnKills({ kind, members, says }): boolean {
+  return kind === 'daemon-crashed' && says.count <= killed.filter((member) => members.includes(member)).length;
+}
+
 async function expectHealthy(): Promise<void> {
   let found = [];
-  const isHealthy = async (): Promise<boolean> => (found = (await probe()).findings).join() === 'in-step';
+  const isHealthy = async (): Promise<boolean> => {
+    const { context, findings } = await probe();
+    found = findings;
+    return context.input.diagnosis.findings.every((one) => one.kind === 'in-step' || reportsOnlyOwnKills(one));
+  };
   await lab
     .waitUntil('the cluster is healthy', isHealthy, 60)
     .catch((error) => expect.fail(`${error}: ${found.join()}`));
@@ -155,6 +171,7 @@ async function expectHealthy(): Promise<void> {
 }
 
 function killDaemons(members: readonly string[]): Promise<unknown> {
+  killed = [...killed, ...members];
   return onEach(formatShellCommand({ of: 'kill' }, pkg), members);
 }
 
@@ -280,6 +297,8 @@ describe('the snap', () => {
   });
 
   test('align-revision refreshes the downgraded member', async () => {
+    // snapd numbers sideloaded revisions per member, so m3 would get another number for the next one.
+    isReusable = false;
     await reachScenario(lab, 'downgraded-one');
     await repair('mixed-binaries', 'align-revision');
     await expectHealthy();

@@ -271,7 +271,7 @@ describe('a member that does not allow the run', () => {
 });
 
 describe('read-only mode', () => {
-  /** Leaves out what changes between two probes of a crash loop: times, log text and the age of heartbeats. */
+  /** Leaves out what changes between two probes of a crash loop: times, log text, heartbeats and whose dump is newest. */
   async function diagnose(path: string): Promise<unknown> {
     const commands = ['status lab', 'explain lab'];
     const end = await runConsole({ config: path, data: newDirectory(), as: 'alice', commands });
@@ -281,7 +281,9 @@ describe('read-only mode', () => {
       findings: findings.map(({ next: _next, evidence, ...finding }) => ({
         ...finding,
         evidence: evidence.map(({ member, source, text }) =>
-          source === 'log' ? { member, source, isBehind: text.includes('version is behind') } : { source, text },
+          source === 'log'
+            ? { member, source, isBehind: text.includes('version is behind') }
+            : { source, text: text.replace(/(?<=on-disk dump) on m\d/, '') },
         ),
       })),
     };
