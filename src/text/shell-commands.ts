@@ -279,13 +279,16 @@ function formatPackageStop({ socket, userSocket, service }: Packaging): string {
 
 /**
  * Stops a daemon that is not ready. With `crashed` in the state file, the snap's stop script spares the instances and
- * LXCFS. It also spares the daemon, which runs outside its unit's cgroup.
+ * LXCFS, and also the daemon, which runs outside its unit's cgroup. Every start empties that file, so a crash loop must
+ * first be held by freezing its daemon, as in the step `stop-not-ready`.
  */
 function formatStopCommand(pkg: Packaging): string {
-  const kill = `p=$(cat ${pkg.commonDir}/lxd.pid); if grep -qsx lxd /proc/$p/comm; then kill -9 $p; fi`;
-  return pkg.hasSnapd
-    ? `sudo systemctl stop ${pkg.socket} && echo crashed | sudo tee ${pkg.commonDir}/state && sudo systemctl stop ${pkg.service} && sudo sh -c '${kill}'`
-    : `sudo sh -c '${formatPackageStop(pkg)}'`;
+  if (!pkg.hasSnapd) return `sudo sh -c '${formatPackageStop(pkg)}'`;
+  const freeze = 'p=$(cat lxd.pid); grep -qsx lxd /proc/$p/comm && kill -STOP $p; sleep 0.1';
+  const stop = 'if echo crashed >state && systemctl stop $u; then kill -9 $p; exit; fi; kill -CONT $p; break';
+  const isDown = 'systemctl show --value -p ActiveState $u | grep -qxE "inactive|failed"';
+  const round = `${freeze}; if grep -qs "(lxd) T" /proc/$p/stat; then ${stop}; fi; ${isDown} && exit`;
+  return `sudo systemctl stop ${pkg.socket} && sudo sh -c 'u=${pkg.service}; cd ${pkg.commonDir} && for try in $(seq 300); do ${round}; done; echo "LXD was not stopped."; exit 1'`;
 }
 
 /** Keeps the daemon from starting again. It is enough for one that is ready, or for a stopped one without instances. */

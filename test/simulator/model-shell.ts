@@ -21,6 +21,7 @@ const QUERY =
 export const REINSTALLATION = /--purge |apt-get purge |snap install | cluster add |(?:lxd|admin) (?:init|recover)$/;
 const RESTORE_BACKUP = /^sudo sh -c '.*\/lockstep\/(\w+)\b.*database\.tgz/;
 const STOP_AND_KILL = /^sudo sh -c '.*kill -STOP \$p; \(sleep (\d+); kill -9 \$p\) & (snap stop .*?) && exit;/;
+const FREEZE_AND_STOP = /^sudo sh -c 'u=(\S+); .*kill -STOP \$p; .* echo crashed >state /;
 const SCRIPT = /^sudo sh -c 'u=(\S+); (.*)'$/;
 const BACKUP = /^sudo cp -aT |sql global \.dump|-cf certificate\.saved/;
 const EXPIRING = /^if \[ \$\(date \+%s\) -lt (\d+) \]; then (.*); else echo 'Expired\..*; fi$/;
@@ -35,10 +36,14 @@ function runSimpleCommand(simulation: Simulation, name: string, command: string)
   const member = simulation.member(name);
   const disk = world.disk(member);
   if (INSPECTION.test(command) || QUERY.test(command)) return SUCCESS;
-  if (command === `echo crashed | sudo tee /${disk.paths.common}/state`) {
+  const [, stopped] = FREEZE_AND_STOP.exec(command) ?? [];
+  if (stopped !== undefined) {
+    if (member.daemon === null && ['inactive', 'failed'].includes(member.unit.active)) return SUCCESS;
     if (member.faults.freeBytes === 0) return { code: 1, output: 'No space left on device' };
     disk.write(`${disk.paths.common}/state`, 'crashed\n');
-    return SUCCESS;
+    const result = runSimpleCommand(simulation, name, `systemctl stop ${stopped}`);
+    if (result.code === 0) killDaemon(world, member, 'KILL');
+    return result;
   }
   if (BACKUP.test(command))
     return member.faults.freeBytes === 0 ? { code: 1, output: 'No space left on device' } : SUCCESS;
@@ -93,10 +98,6 @@ function runSimpleCommand(simulation: Simulation, name: string, command: string)
   if (killed !== undefined) {
     member.instances = member.instances.filter((one) => one !== killed || one.isStray !== true);
     killed.pid = null;
-    return SUCCESS;
-  }
-  if (command.endsWith("/comm; then kill -9 $p; fi'")) {
-    killDaemon(world, member, 'KILL');
     return SUCCESS;
   }
   const [, run] = RESTORE_BACKUP.exec(command) ?? [];

@@ -128,6 +128,22 @@ export const DAEMON_CASES: readonly CommandCase[] = [
     },
   },
   {
+    name: 'crash loop: a stop spares the instances and LXCFS at any point of a start',
+    variants: ['stop', 'start+isReset'],
+    on: ['snap'],
+    async run(s) {
+      const removeCause = await s.breakStart('m3');
+      for (let round = 0; round < 12; round += 1) {
+        await s.lab.must('m3', `sleep ${round / 10}`);
+        await stopDaemon(s, 'm3');
+        await s.expectUntouched(['m3']);
+        if (round === 11) await removeCause();
+        await s.paste('m3', { of: 'start', isReset: true });
+      }
+      await s.waitUntilReady('m3');
+    },
+  },
+  {
     name: 'debug: a failing start with debug output, and the next one without',
     variants: ['debug+isOn', 'debug', 'start+isReset', 'inspect:log', 'inspect:unit'],
     on: ['incus', 'lxd'],
