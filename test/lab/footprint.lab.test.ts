@@ -169,8 +169,11 @@ function listUnexplained(before: readonly string[], after: readonly string[], cr
 }
 
 function listLeftovers(before: HostSample, after: HostSample, crashLoops: boolean): readonly string[] {
+  const getIds = (process: string): string[] => process.trim().split(/\s+/, 2);
+  const scripts = after.processes.filter((one) => one.includes('daemon.start')).map((one) => getIds(one)[0]);
+  const isStartAttempt = (process: string): boolean => crashLoops && scripts.includes(getIds(process)[1]);
   return [
-    ...listAdded(before.processes, after.processes),
+    ...listAdded(before.processes, after.processes).filter((process) => !isStartAttempt(process)),
     ...listAdded(before.units, after.units),
     ...listAdded(before.files, after.files).filter((file) => !OWN_FILES.some((pattern) => pattern.test(file))),
   ].filter((item) => !(crashLoops && CRASH_LOOP.test(item)));
