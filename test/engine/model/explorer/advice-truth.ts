@@ -3,7 +3,7 @@
  * requested as a dry run on the probe that the advice came from. The checks read codes and JSON, and no sentences.
  */
 import { isOperation } from '../../../../src/domain/enums/operation-names.ts';
-import type { PlanData, RefusalData, StatusData } from '../../../../src/json/data.ts';
+import type { PlanData, RefusalData, RemediationStepData, StatusData } from '../../../../src/json/data.ts';
 import type { RenderedMessage } from '../../../../src/ports/chat.ts';
 import { peekLog } from '../../../simulator/model-readers.ts';
 import type { Simulation } from '../../../simulator/simulation.ts';
@@ -12,6 +12,16 @@ import { FENCE, Violation } from './truth.ts';
 
 /** The steps that are an operation. If that would be refused, the step must give way to the refusal's advice. */
 const OPERATION_STEPS = new Set(['recover-quorum', 'remove-member']);
+
+/** Reads the explanation's code blocks, which also have the commands that depend on a person's choice. */
+export function readCodeBlocks(cards: readonly RenderedMessage[]): RemediationStepData['commands'] {
+  const blocks = cards.findLast(({ data }) => data?.kind === 'explanation')?.message.blocks ?? [];
+  return blocks
+    .filter(({ isVerbatim }) => isVerbatim)
+    .flatMap(({ title, text }) =>
+      (title?.match(/m\d/g) ?? []).flatMap((member) => text.split('\n').map((command) => ({ member, command }))),
+    );
+}
 
 export const findData = (cards: readonly RenderedMessage[], kind: string) =>
   cards.findLast(({ data }) => data?.kind === kind)?.data;
@@ -125,8 +135,15 @@ export class AdviceTruth {
     if (own !== undefined && first?.optional === false && formatStep(own) !== formatStep(first))
       this.#report('refusal has another first step', `${formatStep(own)}, but status has ${formatStep(first)}`);
     const [next] = listRequests(card);
-    // After a fence, the command is what follows it.
-    if (next !== undefined && next !== refused && !FENCE.test(card.data.next))
+    if (next !== undefined && next !== refused && !(await this.#followsFence(next, card.data.next)))
       await this.#checkNext('refusal', next, status);
+  }
+
+  /** The fence is in the advice itself or, like on the status card, among the commands to which the advice points. */
+  async #followsFence(line: string, advice: string): Promise<boolean> {
+    if (FENCE.test(advice)) return true;
+    if (!line.startsWith('recover-quorum') || !advice.includes('explain')) return false;
+    const printed = readCodeBlocks(await this.#service.typeOnLastProbe('explain prod'));
+    return printed.some(({ member, command }) => FENCE.test(command) && line.split(' ').includes(member));
   }
 }

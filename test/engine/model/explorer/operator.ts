@@ -6,7 +6,7 @@ import type { SimulatedMember } from '../../../../src/simulator/model/types.ts';
 import { peekLog } from '../../../simulator/model-readers.ts';
 import { REINSTALLATION, runCommand } from '../../../simulator/model-shell.ts';
 import type { Simulation } from '../../../simulator/simulation.ts';
-import { type AdviceTruth, findData, listRequests } from './advice-truth.ts';
+import { type AdviceTruth, findData, listRequests, readCodeBlocks } from './advice-truth.ts';
 import { hasSsh } from './hosts.ts';
 import type { Service } from './service.ts';
 import { demand, FENCE, type Truth, Violation } from './truth.ts';
@@ -38,16 +38,6 @@ function listShellCommands({ action, lockstep, commands }: RemediationStepData):
   return lockstep === null || BY_HAND.has(action)
     ? commands.filter(({ command }) => !REINSTALLATION.test(command))
     : [];
-}
-
-/** Reads the explanation's code blocks, which also have the commands that depend on a person's choice. */
-function readCodeBlocks(cards: readonly RenderedMessage[]): RemediationStepData['commands'] {
-  const blocks = cards.findLast(({ data }) => data?.kind === 'explanation')?.message.blocks ?? [];
-  return blocks
-    .filter(({ isVerbatim }) => isVerbatim)
-    .flatMap(({ title, text }) =>
-      (title?.match(/m\d/g) ?? []).flatMap((member) => text.split('\n').map((command) => ({ member, command }))),
-    );
 }
 
 const isSilent = (one: SimulatedMember): boolean => !hasSsh(one) || (one.daemon === null && !one.socket.enabled);

@@ -859,4 +859,22 @@ export const REGRESSIONS: readonly Regression[] = [
       ],
     },
   },
+  {
+    name: 'a refusal leaves the fence before its last resort to explain',
+    reaches: ['raft-damaged', 'resync succeeded', 'end: healthy'],
+    story: {
+      seed: 9362,
+      size: 5,
+      series: '5.21',
+      hasHealing: false,
+      watchEveryS: null,
+      yieldsToOldLeader: false,
+      neverReturning: ['m1', 'm4', 'm5'],
+      actions: [
+        { kind: 'fault', fault: 'damaged log', members: ['m1', 'm4', 'm5'], waitS: 90 },
+        { kind: 'fault', fault: 'power loss', members: ['m3'], waitS: 90 },
+        { kind: 'request', line: 'restart prod', steps: Infinity },
+      ],
+    },
+  },
 ];
