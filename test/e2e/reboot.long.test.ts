@@ -46,12 +46,14 @@ describe.skipIf(process.platform !== 'linux')('on the simulator', () => {
 
   test('a scheduled upgrade survives a reboot that stops the instances in place', async () => {
     const cluster = await openSimulatedConsole('restricted', 'upgrade-due');
+    const { world } = cluster;
+    // The cluster's first boot has started every instance once.
+    for (const { impact } of world.state.members) impact.length = 0;
     appendFileSync(cluster.config, '    reboot: {settleTime: 1s}\n');
     const upgrade = only(await cluster.type('alice', 'upgrade rehearsal --at "2 days"'), 'plan');
     await cluster.type('bob', `approve ${upgrade.run}`);
     const { run } = only(await cluster.type('alice', 'reboot rehearsal m2 --stop-instances'), 'plan');
     await expectRun(cluster.type('bob', `approve ${run} --confirm-stop 2`), 'succeeded');
-    const { world } = cluster;
     expect(
       world.state.members.map(
         ({ impact }) => impact.filter(({ event }) => event.startsWith('instance-started')).length,
