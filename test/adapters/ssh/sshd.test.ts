@@ -117,7 +117,8 @@ describe.skipIf(skipReason !== null)(title, () =>
     });
 
     test('returns the complete output despite frequent rekeying', async () => {
-      const sshd = await start('RekeyLimit 64K');
+      // With OpenSSH's default, a post-quantum key exchange, the rekeying alone can exceed the timeout on a busy machine.
+      const sshd = await start('RekeyLimit 64K', 'KexAlgorithms curve25519-sha256');
       const text = 'head -c 1000000 /dev/zero';
       const outcome = await harness.transport().exec(buildTarget(sshd), { text, timeoutMs: 25_000 });
       expect(outcome).toMatchObject({ kind: 'exited', code: 0, truncated: false });
