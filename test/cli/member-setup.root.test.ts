@@ -129,7 +129,7 @@ test('an update repairs the files and keeps the policy, unless an option replace
   expect(listWarnings(setUp('read-only'))).toEqual(['policy-kept']);
   expect(readAllowed()).toEqual(['database']);
   setUp('restricted', '--allow', 'all');
-  expect(readAllowed()).toEqual(['service', 'instances', 'database', 'snap', 'reboot', 'disaster']);
+  expect(readAllowed()).toEqual(['service', 'instances', 'database', 'snap', 'packages', 'reboot', 'disaster']);
   setUp('restricted', '--access', 'read-only');
   expect(readAllowed()).toEqual([]);
   expect(listWarnings(setUp('restricted'))).toEqual(['policy-kept']);
