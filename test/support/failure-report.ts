@@ -57,7 +57,7 @@ function truncateLines(lines: readonly string[]): readonly string[] {
 }
 
 /** Truncates a long line in the middle, because vitest appends the assertion to the end of a custom message. */
-function truncateLine(text: string): string {
+export function truncateLine(text: string): string {
   const line = stripVTControlCharacters(text).replaceAll('\n', ' ');
   const half = MAX_LINE_LENGTH / 2;
   return line.length <= MAX_LINE_LENGTH ? line : `${line.slice(0, half - 1)}…${line.slice(-half)}`;

@@ -7,7 +7,7 @@
 import { appendFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import { DefaultReporter, type TestCase, type TestModule, type TestSuite } from 'vitest/node';
-import { type Failure, formatFailures } from './failure-report.ts';
+import { type Failure, formatFailures, truncateLine } from './failure-report.ts';
 import { listUndrawn, readDraw } from './pool.ts';
 
 export interface ReporterOptions {
@@ -45,7 +45,11 @@ export class SummaryReporter extends DefaultReporter {
     super.onTestCaseResult(test);
     const { state } = test.result();
     if (state === 'passed' || state === 'failed') recordTest(state, test);
-    if (state === 'failed') this.log(`FAIL ${formatTestName(test)}`);
+    // Printed at once, because a suite that is interrupted or times out never reaches its final report.
+    if (state === 'failed') {
+      const { name, where, message } = this.#failureOf(formatTestName(test), test.result().errors ?? []);
+      this.log([`FAIL ${name}`, message.split('\n')[0], where ?? []].flat().map(truncateLine).join('\n     '));
+    }
     if (state === 'passed' && this.#options.listsTests === true) {
       this.log(`ok   ${formatTestName(test)} (${formatSeconds(test.diagnostic()?.duration ?? 0)})`);
     }
