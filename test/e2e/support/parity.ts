@@ -151,6 +151,7 @@ function maskVariableText(text: string): string {
     .replace(/queried through m\d/g, 'queried through MEMBER')
     .replace(/the copy on m\d/g, 'the copy on MEMBER')
     .replace(/: done [a-z]+=.*$/, ': done')
+    .replace(/\(date \+%s\) -lt \d+/g, '(date +%s) -lt TIME')
     .replace(/\b[0-9a-f]{12,64}\b/g, 'HASH')
     .replace(/\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?( ?UTC|Z)?/g, 'TIME')
     .replace(/time="TIME" level=error msg="Failed to start the daemon" err="([^"]*)"/g, 'FATAL $1')
