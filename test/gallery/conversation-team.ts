@@ -178,7 +178,7 @@ export async function openTeam(cleanup: Cleanup) {
 
   /** Monitoring saves this state only after it has published everything about a probe. */
   const isAlerting = async (): Promise<boolean> =>
-    (await findWatchState(lockstep.store, cluster.name)).sentAlerts.length > 0;
+    (await findWatchState(lockstep.store, cluster.name)).badSince !== null;
 
   function setProbeInterval(watchEveryMs: number | null): void {
     clusters[0] = { ...cluster, watchEveryMs };
