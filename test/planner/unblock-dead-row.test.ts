@@ -117,6 +117,11 @@ test.each<[RefusalCode, string, ClusterObservation]>([
   ['member-not-dead', 'the connection to the member was lost', withConnectionFailure('lost')],
   [
     'member-not-dead',
+    "the member's host proves its key and then closes the connection, as it does while it boots",
+    deadMemberAhead({ m3: { reach: { kind: 'unreachable', text: 'closed', sign: 'host-key' } } }),
+  ],
+  [
+    'member-not-dead',
     "the member's heartbeat is recent",
     deadMemberAhead({}, { row: { m3: { heartbeatMs: NOW - 59_000 } } }),
   ],

@@ -9,6 +9,7 @@
  */
 import type { PatchParams } from '../../domain/enums/step-kinds.ts';
 import { isSkewFailure, findNewestFatal, getWaitReason } from '../../domain/diagnosis/facts/log-analysis.ts';
+import { findHostLife } from '../../domain/maintenance/signs-of-life.ts';
 import type { NodeRow, MemberRow } from '../../domain/observation/observation.ts';
 import type { ExcludedMember, PlanEffects } from '../../domain/plan/effects.ts';
 import { listRunningInstanceCounts, buildCommonWarnings } from '../shared/effects.ts';
@@ -77,8 +78,8 @@ function guardDead(context: PlannerContext): readonly Reason[] {
   ];
 }
 
-function isHostDown({ observation: { reach } }: MemberContext): boolean {
-  return reach.kind === 'unreachable' || reach.kind === 'timed-out';
+function isHostDown({ observation }: MemberContext): boolean {
+  return observation.reach.kind === 'timed-out' || findHostLife(observation) === null;
 }
 
 /** A dump cannot show that a member is silent, but a recent heartbeat in it is a sign of life. */
