@@ -57,6 +57,8 @@ export interface Assessment {
   readonly passedChecks: readonly string[];
   /** The keys of the conditions that a run has announced. */
   readonly announced: readonly string[];
+  /** The members whose daemons an executing run is repairing or restarting. */
+  readonly underRepair: readonly string[];
 }
 
 /** Returns whether the finding kind is only an advisory, which by itself keeps no member offline. */
@@ -115,6 +117,7 @@ export function assessDiagnosis(triage: Triage, at: number, scope: RunScope | nu
       .filter(isExpected)
       .flatMap((finding) => toAlert(finding, finding.members, []).conditions.map(({ key }) => key))
       .filter((key) => !shown.includes(key)),
+    underRepair: memberNames(members).filter((member) => scope?.members.get(member) === 'daemon'),
   };
 }
 

@@ -139,7 +139,7 @@ function findStuckRefresh({ aheadSince }: WatchState, { rolling, at }: Assessmen
 function withAllClear(
   decision: WatchDecision,
   before: WatchState,
-  { at, out, rolling, complete }: Assessment,
+  { at, out, rolling, complete, underRepair }: Assessment,
   { isMuted, holdsIncident, isMitigated }: WatchConditions,
 ): WatchDecision {
   const { alerts, badSince, goodSince, lastGood } = decision.state;
@@ -148,7 +148,9 @@ function withAllClear(
   const state = { ...decision.state, lastGood: isQuiet && complete ? at : lastGood, goodSince: null };
   const isDue = badSince !== null || (isMitigated && complete);
   if (!isDue || !isQuiet || holdsIncident || firing.some((one) => one.clearedAt === null || one.isFlapping)) {
-    const back = isMuted || firing.length === 0 ? [] : listReturns(before.alerts, alerts);
+    // A run reports the return of the members that it repairs.
+    const others = before.alerts.filter(({ member }) => member === null || !underRepair.includes(member));
+    const back = isMuted || firing.length === 0 ? [] : listReturns(others, alerts);
     return { ...decision, state, notifications: [...back, ...decision.notifications] };
   }
   if (goodSince === null) return { ...decision, state: { ...state, goodSince: at }, again: true };

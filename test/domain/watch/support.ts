@@ -34,6 +34,7 @@ export function play(probes: readonly Probe[], from = INITIAL_WATCH_STATE) {
       outages: [],
       passedChecks: [],
       announced: [],
+      underRepair: [],
     };
     const assessment = { at: index * MINUTE, rolling: null, complete: true, anyServes: true, ...lists, ...probe };
     const decision = decideNotifications(state, assessment, { ...UNMUTED, ...probe });

@@ -8,6 +8,7 @@ import { INITIAL_WATCH_STATE } from '../../../src/domain/watch/watch-state.ts';
 import { buildRecovered, buildSecondCluster, SILENT, withDeclared } from '../../support/dead-members.ts';
 import { buildObservation, NOW, threeMemberSpecs } from '../../support/observation.ts';
 import { RELEASES } from '../../support/releases.ts';
+import { play, times } from './support.ts';
 
 const DEAD = ['m2', 'm3'];
 const QUIET = withDeclared(buildRecovered(), DEAD);
@@ -77,4 +78,17 @@ test('a probe that is incomplete on a member that works is reported only after t
   };
   expect(listKinds({ members: new Map([['m2', 'instances']]), changesVersions: false })).toEqual([]);
   expect(listKinds(null)).toEqual(['probe-incomplete']);
+});
+
+test.for([
+  { repaired: ['m2', 'm3'], said: [] },
+  { repaired: ['m3'], said: ['3: back m2'] },
+])('while a run repairs $repaired, monitoring says $said about the return of m2', ({ repaired, said }) => {
+  const assess = (overrides, scope) =>
+    assessDiagnosis(diagnose(buildObservation({ members: threeMemberSpecs({}, overrides) }), RELEASES), NOW, scope);
+  const stopped = { daemon: 'stopped' };
+  const scope = { members: new Map(repaired.map((member) => [member, 'daemon'])), changesVersions: false };
+  const during = { ...assess({ m3: stopped }, scope), awaitsRun: true, holdsIncident: true };
+  const played = play([...times(2, assess({ m2: stopped, m3: stopped }, null)), ...times(2, during)]);
+  expect(played.said).toEqual([expect.stringMatching(/^1: mention /), ...said]);
 });
