@@ -3,7 +3,12 @@ import { requireCluster } from '../src/app/context/cluster-lookup.ts';
 import { argument, defineCommand, option } from '../src/app/parser/command-definition.ts';
 import { abort as abortRun } from '../src/app/run/control.ts';
 import { chooseRun } from '../src/app/run/choose-run.ts';
-import { abortOnlyPreparation, abortPreparation, listPreparing } from '../src/app/upgrade/preparations.ts';
+import {
+  abortOnlyPreparation,
+  abortPreparation,
+  listPreparing,
+  listPreparingHere,
+} from '../src/app/upgrade/preparations.ts';
 import { validateAbort } from '../src/app/run/unused-options.ts';
 
 export const abort = defineCommand({
@@ -27,10 +32,10 @@ export const abort = defineCommand({
     if (staging !== null) return abortPreparation(ctx, requireCluster(ctx.deps, staging));
     const preparing = listPreparing(ctx).find(({ name }) => name === run);
     if (preparing !== undefined) return abortPreparation(ctx, preparing);
-    if (run === null && listPreparing(ctx).length > 0) return abortOnlyPreparation(ctx);
+    if (run === null && listPreparingHere(ctx).length > 0) return abortOnlyPreparation(ctx);
     const fits = ['awaiting-approval', 'approved', 'running', 'paused'] as const;
     const chosen = await chooseRun(ctx, { id: run, acceptedStates: fits, command: 'abort' });
     if (!chosen.ok) await ctx.replyPrivately(chosen.error);
-    else await abortRun(ctx, chosen.value);
+    else await abortRun(ctx, chosen.value, { isTyped: true });
   },
 });

@@ -6,6 +6,7 @@ import { WINDOW_KEYWORD } from '../src/app/run/start-time.ts';
 import { upgrade } from '../src/app/upgrade/upgrade-command.ts';
 import { STRATEGIES } from '../src/domain/enums/strategy-names.ts';
 import { validateRecover } from '../src/app/run/unused-options.ts';
+import { includesCluster } from '../src/app/context/place.ts';
 
 export const recover = defineCommand({
   name: 'recover',
@@ -69,10 +70,11 @@ export const recover = defineCommand({
     if (values.dead !== null) return recoverQuorum(ctx, cluster, values.dead, values);
     // An upgrade has to stage the snap first, which the recovery flow does not do.
     if (values.strategy === 'upgrade' && !values['dry-run']) return upgrade(ctx, cluster, values);
+    const undoesThreadRun = values.strategy === 'rollback' && includesCluster(ctx.place, cluster.name);
     return draftRecovery(ctx, cluster, {
       strategy: values.strategy,
       to: values.to,
-      of: values.of,
+      of: values.of ?? (undoesThreadRun ? ctx.place.run : null),
       instances: values.instances ?? 'keep',
       at: values.at,
       reason: values.reason,

@@ -29,13 +29,14 @@ export const resume = defineCommand({
   ],
   isDecision: () => true,
   handle: async (ctx, { run, step, verdict, 'no-wait': returnsAtOnce }) => {
-    const chosen = await chooseRun(ctx, { id: run, acceptedStates: ['paused'], command: 'resume' });
+    const rest = step === null ? verdict : `${step} ${verdict}`;
+    const chosen = await chooseRun(ctx, { id: run, acceptedStates: ['paused'], command: 'resume', rest });
     if (!chosen.ok) {
       await ctx.replyPrivately(chosen.error);
       return;
     }
     // Split at the first @ only, because a member name may contain one.
     const [, id = null, member = null] = /^([^@]+)(?:@(.*))?$/s.exec(step ?? '') ?? [];
-    await resumeRun(ctx, chosen.value, { verdict, step: id, member, wait: !returnsAtOnce });
+    await resumeRun(ctx, chosen.value, { verdict, step: id, member, wait: !returnsAtOnce, isTyped: true });
   },
 });

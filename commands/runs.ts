@@ -1,6 +1,7 @@
 /** `runs`: lists runs, or shows the details of one. */
 import { argument, defineCommand, option } from '../src/app/parser/command-definition.ts';
 import { showRuns, showRunScripts } from '../src/app/run/show-runs.ts';
+import { toReadingPlace, UNBOUND } from '../src/app/context/place.ts';
 
 export const runs = defineCommand({
   name: 'runs',
@@ -26,6 +27,7 @@ export const runs = defineCommand({
   handle: (ctx, { run, text }) => {
     const show = text ? showRunScripts : showRuns;
     const clusters = ctx.deps.clusters.filter(({ name }) => name === run);
-    return clusters.length === 0 ? show(ctx, run) : show({ ...ctx, deps: { ...ctx.deps, clusters } }, null);
+    if (clusters.length > 0) return show({ ...ctx, place: UNBOUND, deps: { ...ctx.deps, clusters } }, null);
+    return show({ ...ctx, place: toReadingPlace(ctx.place) }, run ?? ctx.place.run);
   },
 });

@@ -8,7 +8,7 @@ export const timeline = defineCommand({
   params: {
     about: argument(
       { kind: 'text', placeholder: 'about' },
-      'Cluster, member, run ID or incident ID. Default: the incident of this thread, or everything.',
+      'Cluster, member, run ID or incident ID. Default: the subject of this thread, or everything.',
     ),
     since: option({ kind: 'duration', orSince: true }, 'Show only a duration, such as 1h, or since a given time.'),
     format: option(

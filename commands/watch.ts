@@ -27,7 +27,7 @@ export const watch = defineCommand({
     ),
     cluster: argument(
       { kind: 'cluster' },
-      'Cluster name. Default: the cluster of this channel, or all clusters for list.',
+      'Cluster name. Default: the cluster of this thread or channel, or all clusters for list.',
     ),
     until: restOfLine(
       'until',

@@ -41,6 +41,9 @@ export const META_KEYS = {
   /** The chat location of the card that shows the progress of staging a snap. */
   stagingCard: (cluster: ClusterName) => `staging-card:${cluster}`,
 
+  /** The cluster, run or incident that a chat message is about, unless the message is a stored card. */
+  threadSubject: (platform: string, channel: string, message: string) => `thread:${platform}:${channel}:${message}`,
+
   /** Whether the run's strategy was the recommended one, and the alternatives. */
   recommendation: (run: RunId) => `offer:${run}`,
   /** An approver's account and groups at the time of the approval. */

@@ -82,7 +82,9 @@ test("a recovery requested in another channel posts its cards in the cluster's c
     `slack ${CLUSTER_CHANNELS.slack} null`,
     `discord ${CLUSTER_CHANNELS.discord} null`,
   ]);
-  expect(privateReplies().map(({ summary }) => summary)).toEqual([expect.stringMatching(/r\w+ is awaiting approval/)]);
+  expect(privateReplies().map(({ summary }) => summary)).toEqual([
+    expect.stringMatching(/r\w+ on prod \(recovery\)\. It is awaiting approval/),
+  ]);
   expect(JSON.stringify(privateReplies())).toContain(`https://chat.example/${CLUSTER_CHANNELS.slack}/1.`);
 });
 
@@ -101,7 +103,7 @@ test('a typed approval is confirmed privately with a link to the card', async ()
   await type('ADA', 'recover prod', { channel: CLUSTER_CHANNELS.slack });
   await type('BEN', 'approve --no-wait');
   expect(privateReplies().map(({ summary }) => summary)).toEqual([
-    expect.stringMatching(/^Approved run r\w+\..* starts now/),
+    expect.stringMatching(/^Approved run r\w+ on prod \(recovery\)\..* starts now/),
   ]);
   expect(JSON.stringify(privateReplies())).toContain('https://chat.example/');
 });

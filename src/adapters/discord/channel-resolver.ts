@@ -16,7 +16,7 @@ interface ChannelResolverDeps {
 export interface ChannelResolver {
   readonly attach: (client: Pick<Client, 'channels'>) => void;
   readonly acceptsGuild: (guildId: string) => boolean;
-  /** Looks up the parent of a channel. If the lookup fails, the channel is treated as not being a thread. */
+  /** Looks up the parent of a channel. If the lookup fails, the channel is marked as unknown. */
   readonly resolveChannel: (channelId: string) => Promise<ChannelLocation>;
 }
 
@@ -49,7 +49,7 @@ export function createChannelResolver(deps: ChannelResolverDeps): ChannelResolve
         const parent = THREAD_TYPES.includes(channel.type) && 'parent_id' in channel ? channel.parent_id : null;
         return { id, parentId: parent ?? null };
       } catch {
-        return { id, parentId: null };
+        return { id, parentId: null, isUnknown: true };
       }
     },
   };

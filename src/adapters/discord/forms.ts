@@ -12,6 +12,7 @@ import { truncate } from '../../domain/common/truncate.ts';
 import { toCommandArgs, hasForm, MAX_TEXT_INPUT_LENGTH, listSelectOptions } from '../chat-common/forms.ts';
 import { toCustomId, parseCustomId } from './buttons.ts';
 import { COMPONENT_LIMITS } from './limits.ts';
+import { DISCORD_APP } from '../../messages/discord/app.ts';
 
 const FORM_ID_PREFIX = 'form:';
 const TEXT_FIELD_ID = 'words';
@@ -25,6 +26,14 @@ export type FormSubmission =
 /** Whether to open the command's form, which happens when the command was entered without arguments. */
 export function shouldOpenForm(command: CommandShape, args: Given): boolean {
   return hasForm(command) && Object.keys(args).length === 0;
+}
+
+/** Adapts a command's form to a thread, which implies its cluster. */
+export function withOptionalCluster(command: CommandShape): CommandShape {
+  const { cluster } = command.params;
+  if (cluster === undefined) return command;
+  const optional = { ...cluster, required: false, help: DISCORD_APP.threadClusterHelp() };
+  return { ...command, params: { ...command.params, cluster: optional } };
 }
 
 /**

@@ -28,6 +28,7 @@ import {
   toFormArgs,
   parseFormSubmission,
   shouldOpenForm,
+  withOptionalCluster,
 } from './forms.ts';
 import { toNote } from './note.ts';
 import { toAddress, toPerson, type ChannelLocation } from './people.ts';
@@ -138,7 +139,8 @@ async function handleCommand(deps: ListenerDeps, interaction: ChatInputCommandIn
     return prepareDispatch(deps, interaction, { kind: 'line', text: String(args[ASK.option] ?? '') }, 'defer');
   if (command !== undefined && shouldOpenForm(command, args)) {
     const choices = await fetchFormChoices(deps, command, getSender(interaction));
-    await interaction.showModal(buildCommandForm(command, choices));
+    const shown = interaction.channel?.isThread() === true ? withOptionalCluster(command) : command;
+    await interaction.showModal(buildCommandForm(shown, choices));
     return null;
   }
   // Dispatch unknown commands too. If Discord still offers a command that Lockstep does not have, the command parser
@@ -229,6 +231,7 @@ async function prepareDispatch(
     deliveryId: interaction.id,
     person: getSender(interaction),
     address: toAddress(location),
+    isChannelUnknown: location.isUnknown === true,
     body,
     detached: deps.stopping,
   };

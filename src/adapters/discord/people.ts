@@ -37,6 +37,8 @@ function isIdList(roles: MemberRoles): roles is readonly string[] {
 export interface ChannelLocation {
   readonly id: string;
   readonly parentId: string | null;
+  /** Set if the lookup failed, so that the channel may be a thread after all. */
+  readonly isUnknown?: true;
 }
 
 /** Converts a channel to a reply address. A command entered in a thread is answered in that thread. */

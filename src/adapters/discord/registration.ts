@@ -14,7 +14,6 @@ import {
 } from 'discord.js';
 import type { CommandShape } from '../../app/inbound/chat-api.ts';
 import { requiredArgument, type Param } from '../../app/parser/command-definition.ts';
-import { isMemberParam } from '../../app/parser/member-arguments.ts';
 import { truncate } from '../../domain/common/truncate.ts';
 import { MAX_TEXT_INPUT_LENGTH } from '../chat-common/forms.ts';
 import { COMMAND_LIMITS } from './limits.ts';
@@ -87,11 +86,10 @@ function sortParams(command: CommandShape): readonly (readonly [string, Param])[
 
 /**
  * Whether Discord should require the option. A command with a form can be entered without arguments, so none of its
- * options are required. A member implies its cluster.
+ * options are required. A member, a thread or a channel implies its cluster.
  */
 function isRequired(command: CommandShape, param: Param): boolean {
-  const isImplied = param.type.kind === 'cluster' && Object.values(command.params).some(isMemberParam);
-  return param.required && command.form === undefined && !isImplied;
+  return param.required && command.form === undefined && param.type.kind !== 'cluster';
 }
 
 function addOption(

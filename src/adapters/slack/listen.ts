@@ -83,13 +83,14 @@ export function listen(options: ListenerDeps): Listener {
   function dispatch(
     deliveryId: string,
     person: Person,
-    origin: FormOrigin,
+    origin: FormOrigin & { readonly isInThread?: boolean },
     body: InboundBody,
     after?: () => Promise<void>,
   ): void {
     const { channel, thread } = origin;
     const address = { platform: 'slack', channel, user: null, thread } as const;
-    const work = () => chatApi.handle({ deliveryId, person, address, body, detached: options.detached });
+    const startsThread = thread !== null && origin.isInThread === false;
+    const work = () => chatApi.handle({ deliveryId, person, address, startsThread, body, detached: options.detached });
     (body.kind === 'press' ? replies.afterClick(work) : work())
       .then(async () => after?.())
       .catch((cause: unknown) => log.error('failed to handle a Slack event', {}, cause));

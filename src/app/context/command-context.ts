@@ -9,12 +9,15 @@ import { computeBackoffMs } from '../../domain/time/backoff.ts';
 import { raceWithAbort } from '../../ports/abortable.ts';
 import type { Address, ChatPort, DeliveryResult, RenderedMessage } from '../../ports/chat.ts';
 import type { AppDeps } from './deps.ts';
+import { UNBOUND, type Place } from './place.ts';
 
 export interface CommandContext {
   readonly deps: AppDeps;
   readonly person: Person;
   /** The channel and thread that the command came from. */
   readonly address: Address;
+  /** What that channel or thread belongs to. */
+  readonly place: Place;
   /** Fires when the user stops waiting (Ctrl-C at the console). The command's work continues in the background. */
   readonly detached: AbortSignal;
   /** Posts a public reply. Returns the message ID, or null if delivery failed. */
@@ -62,6 +65,7 @@ export function createCommandContext({
     deps,
     person,
     address: replyAddress,
+    place: UNBOUND,
     detached,
     trackRun,
     post: (rendered, thread = replyAddress.thread) => post(rendered, thread),

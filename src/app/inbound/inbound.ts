@@ -7,7 +7,12 @@ import type { Person } from '../../domain/common/person.ts';
 import type { Problem } from '../../domain/common/problem.ts';
 import { isDiskFullError, StoreError } from '../../ports/store.ts';
 import type { Address } from '../../ports/chat.ts';
-import { formatAskForRoleHint, formatNoViewableClusters, formatInternalError } from '../../messages/answers/inbound.ts';
+import {
+  NO_ACTION_TITLE,
+  formatAskForRoleHint,
+  formatNoViewableClusters,
+  formatInternalError,
+} from '../../messages/answers/inbound.ts';
 import { formatRefusedCommandTitle } from '../../messages/answers/refusal-titles.ts';
 import { replyWithProblem, refuse } from '../context/error-replies.ts';
 import { buildClusterRefusal, findRoleRefusal, visibleClusters } from '../context/role-checks.ts';
@@ -21,12 +26,19 @@ import { parseFields, type Fields } from '../parser/parse-fields.ts';
 import { buildParserHints, parseLine, type ParsedLine } from '../parser/parse.ts';
 import { handleButtonClick } from './button-click.ts';
 import type { Command } from '../parser/command-definition.ts';
+import { UNBOUND, type Place } from '../context/place.ts';
+import { resolvePlace } from '../routing/resolve-place.ts';
+import { bindThreads, findTargetName, findThreadRefusal } from './command-threads.ts';
 
 export interface Inbound {
   /** The platform's ID for this event. A redelivery has the same ID. */
   readonly deliveryId: string;
   readonly person: Person;
   readonly address: Address;
+  /** Whether the user's own message is the root of `address.thread`. */
+  readonly startsThread?: boolean;
+  /** Whether `address.channel` could not be looked up, so that it may be a thread of any cluster. */
+  readonly isChannelUnknown?: boolean;
   readonly body:
     | { readonly kind: 'line'; readonly text: string }
     /** A slash command with named options, or a submitted form. */
@@ -66,7 +78,7 @@ export function createInbound(deps: AppDeps, commands: readonly Command[]): Hand
       runs: [...runs],
       background,
     });
-    const ctx = createCommandContext({
+    const base = createCommandContext({
       deps,
       person: inbound.person,
       address: inbound.address,
@@ -77,6 +89,7 @@ export function createInbound(deps: AppDeps, commands: readonly Command[]): Hand
     try {
       const claim = await claimDelivery(deps, inbound);
       if (claim === 'seen') return outcome('duplicate');
+      const ctx = { ...base, place: await resolveInboundPlace(base, inbound) };
       if (claim !== 'new') {
         await handleWithFullDisk(ctx, commands, inbound, claim);
         return outcome('handled');
@@ -91,13 +104,23 @@ export function createInbound(deps: AppDeps, commands: readonly Command[]): Hand
       }
       const parsed = parseCommand(ctx, commands, inbound.body);
       if (!(await enforceRateLimit(ctx, inbound.body, parsed, rateLimiter))) return outcome('handled');
-      const background = await handleCommand(ctx, parsed);
+      const background = await handleCommand(ctx, parsed, inbound);
       return outcome('handled', background);
     } catch (error) {
-      await reportException(ctx, error);
+      await reportException(base, error);
       return outcome('threw');
     }
   };
+}
+
+async function resolveInboundPlace(
+  { deps, address }: CommandContext,
+  { body, isChannelUnknown }: Inbound,
+): Promise<Place> {
+  // A channel without clusters makes every change need a name.
+  if (isChannelUnknown === true && deps.clusters.length > 1) return { ...UNBOUND, kind: 'channel' };
+  const notedMessage = body.kind === 'note' ? body.note.messageId : undefined;
+  return resolvePlace(deps, { ...address, thread: address.thread ?? notedMessage ?? null });
 }
 
 /** Converts a click on a command button into that command, as if the user had typed it. */
@@ -130,14 +153,15 @@ async function claimDelivery(deps: AppDeps, { deliveryId }: Inbound): Promise<'n
 async function handleWithFullDisk(
   ctx: CommandContext,
   commands: readonly Command[],
-  { body }: Inbound,
+  inbound: Inbound,
   diskError: StoreError,
 ): Promise<void> {
+  const { body } = inbound;
   const parsed = isCommand(body) ? parseCommand(ctx, commands, body) : null;
   if (parsed?.ok !== true) throw diskError;
   const { role } = parsed.value.command;
   if (role !== null && role !== 'view') throw diskError;
-  await handleCommand(ctx, parsed);
+  await handleCommand(ctx, parsed, inbound);
   await replyWithProblem(ctx, diskError.problem);
 }
 
@@ -153,7 +177,7 @@ function parseCommand(ctx: CommandContext, commands: readonly Command[], body: C
   // clusters.
   const clusters = visibleClusters(ctx.person, ctx.deps.clusters);
   const names = clusters.map(({ name }) => name);
-  const hints = buildParserHints(clusters, ctx.deps.clock.nowMs());
+  const hints = { ...buildParserHints(clusters, ctx.deps.clock.nowMs()), place: ctx.place };
   return body.kind === 'line'
     ? parseLine(body.text, commands, names, hints)
     : parseFields(body.command, body.fields, commands, names, hints);
@@ -172,15 +196,27 @@ async function enforceRateLimit(
   return rateLimit.kind === 'admitted';
 }
 
-async function handleCommand(ctx: CommandContext, parsed: ParseResult): Promise<boolean> {
+async function handleCommand(ctx: CommandContext, parsed: ParseResult, inbound: Inbound): Promise<boolean> {
+  if (await refuseIfThreadUnavailable(ctx, parsed)) return false;
   if (!parsed.ok) {
     await replyWithProblem(ctx, parsed.error);
     return false;
   }
   if (await refuseIfUnauthorized(ctx, parsed.value)) return false;
   const { command, values } = parsed.value;
-  await command.run(ctx, values);
+  await command.run(await bindThreads(ctx, parsed.value, inbound), values);
   return values['no-wait'] === true;
+}
+
+/** Refuses a command that needs the thread's cluster if that is unavailable, and returns true if it did. */
+async function refuseIfThreadUnavailable(ctx: CommandContext, parsed: ParseResult): Promise<boolean> {
+  const needsThread = parsed.ok
+    ? parsed.value.command.role !== null && findTargetName(parsed.value) === undefined
+    : parsed.error.code === 'missing-argument';
+  const refusal = needsThread ? findThreadRefusal(ctx) : null;
+  if (refusal === null) return false;
+  await refuse(ctx, NO_ACTION_TITLE, refusal);
+  return true;
 }
 
 /**

@@ -14,11 +14,10 @@ import {
   formatMessageClusterUnknown,
   formatMessageHasNoText,
 } from '../../messages/answers/incidents.ts';
-import { formatTimelineSubject } from '../../messages/cards/timeline.ts';
 import { replyWithProblem, refuse } from '../context/error-replies.ts';
-import { findRoleRefusal, visibleClusters } from '../context/role-checks.ts';
+import { findRoleRefusal } from '../context/role-checks.ts';
 import type { CommandContext } from '../context/command-context.ts';
-import { findChannelCluster, findThreadCard } from './choose-incident.ts';
+import { findImpliedCluster } from '../context/cluster-lookup.ts';
 
 /** A chat message to save in the timeline. All fields are untrusted input. */
 export interface ChatNote {
@@ -43,7 +42,7 @@ export async function addChatNote(ctx: CommandContext, note: ChatNote): Promise<
   if (note.text.trim() === '') {
     return replyWithProblem(ctx, { code: 'bad-argument', ...formatMessageHasNoText() });
   }
-  const target = await findNoteTarget(ctx, note.messageId ?? null);
+  const target = await findNoteTarget(ctx);
   if (target === null) {
     return replyWithProblem(ctx, { code: 'bad-argument', ...formatMessageClusterUnknown() });
   }
@@ -71,7 +70,7 @@ export async function addChatNote(ctx: CommandContext, note: ChatNote): Promise<
   );
   const about = target.incident ?? target.run ?? target.cluster.name;
   const kind = target.incident === null ? (target.run === null ? 'cluster' : 'run') : 'incident';
-  const content = formatNoteAdded(formatTimelineSubject(kind, about), entry?.sequence ?? null);
+  const content = formatNoteAdded({ cluster: target.cluster.name, kind, name: about }, entry?.sequence ?? null);
   await ctx.replyPrivately({
     message: message(content, 'neutral', [text(content), nextCommand(`timeline ${about}`)]),
     data: null,
@@ -98,23 +97,11 @@ interface NoteTarget {
  * Finds what the message belongs to: the incident or run of its thread, otherwise the channel's cluster, otherwise the
  * only visible cluster.
  */
-async function findNoteTarget(ctx: CommandContext, messageId: string | null): Promise<NoteTarget | null> {
-  const clusters = visibleClusters(ctx.person, ctx.deps.clusters);
-  const thread = ctx.address.thread ?? messageId;
-  const card = await findThreadCard({ deps: ctx.deps, address: { ...ctx.address, thread } });
-  const subject = card?.subject ?? null;
-  if (subject?.kind === 'incident') {
-    const incident = await ctx.deps.store.findIncident(subject.incident);
-    const cluster = clusters.find(({ name }) => name === incident?.cluster);
-    return cluster === undefined ? null : { cluster, run: null, incident: subject.incident };
-  }
-  if (subject?.kind === 'run') {
-    const run = await ctx.deps.store.findRun(subject.run);
-    const cluster = clusters.find(({ name }) => name === run?.cluster);
-    return cluster === undefined ? null : { cluster, run: subject.run, incident: run?.incident ?? null };
-  }
-  const cluster = findChannelCluster(ctx, clusters) ?? (clusters.length === 1 ? clusters[0] : undefined);
+async function findNoteTarget(ctx: CommandContext): Promise<NoteTarget | null> {
+  const cluster = findImpliedCluster(ctx);
   if (cluster === undefined) return null;
+  const { run, incident } = ctx.place;
+  if (run !== null || incident !== null) return { cluster, run, incident };
   const open = await ctx.deps.store.findOpenIncident(cluster.name);
   return { cluster, run: null, incident: open?.id ?? null };
 }

@@ -1,18 +1,17 @@
 /**
  * Resolves which incident a command refers to: by ID prefix, or by a cluster or run at the start of the text. Otherwise
- * it is the incident of the current thread, that of the channel's cluster, or the only one in a matching state.
- * Incidents of clusters that the user may not view are treated as nonexistent.
+ * it is the incident of the current thread, that of the channel's cluster, or the only one of the command's place
+ * in a matching state. Incidents of clusters that the user may not view are treated as nonexistent.
  */
-import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { Incident, IncidentState } from '../../domain/incident/incident.ts';
 import type { Person } from '../../domain/common/person.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
 import type { RenderedMessage } from '../../ports/chat.ts';
-import type { Card } from '../../ports/store.ts';
 import {
   formatIncidentMentionedInText,
   formatNoMatchingIncident,
   formatIncidentNotFound,
+  formatPlaceName,
   formatAmbiguousIncidentPrefix,
   formatAmbiguousIncident,
   formatWhichIncidentTitle,
@@ -33,6 +32,8 @@ import {
 import { isLoneDash } from '../parser/option-token.ts';
 import { suggest } from '../parser/suggest.ts';
 import { lxdCommand, unprefixedCommand } from '../../domain/common/rich-text.ts';
+import { includesCluster } from '../context/place.ts';
+import { findImpliedCluster, listLocalClusters } from '../context/cluster-lookup.ts';
 
 export interface IncidentSelector {
   /** The incident ID or ID prefix, as typed. */
@@ -86,7 +87,7 @@ export async function chooseIncidentWithText(
   const named = first?.kind === 'id' ? all.find(({ id }) => id === first.id) : undefined;
   if (first?.kind === 'id' && named !== undefined) return ok({ incident: named, freeText: first.rest });
   if (first?.kind === 'unknown') return err(unknownIncidentError(first.typed, first.near, selector.command));
-  const implied = await chooseAmong(ctx, all, selector);
+  const implied = chooseAmong(ctx, all, selector);
   const isNote = selector.command === 'incident note';
   const other = isNote
     ? undefined
@@ -94,8 +95,13 @@ export async function chooseIncidentWithText(
   if (other !== undefined) return err(mentionedIncidentError(all, other, selector));
   const scope = parseScope(ctx, freeText, isNote);
   if (scope === null) return withText(implied, freeText);
-  const scoped = await chooseAmong(ctx, all.filter(scope.includes), { ...selector, of: scope.name });
+  const scoped = chooseAmong(ctx, all.filter(scope.includes), { ...selector, of: scope.name });
   if (selector.command === 'incident lead' || scope.rest === null) return withText(scoped, scope.rest);
+  // In the thread of another cluster, `incident resolve lab was the cause` does not select the incident of lab.
+  const leavesThread = scoped.ok && ctx.place.kind === 'thread' && !includesCluster(ctx.place, scoped.value.cluster);
+  if (leavesThread && !scope.isLabel) {
+    return implied.ok ? err(ambiguousIncidentError([implied.value, scoped.value], selector)) : implied;
+  }
   if (!isNote) return withText(scoped, freeText);
   if (!scoped.ok) return withText(scope.isLabel ? scoped : implied, freeText);
   const isClear = scope.isLabel || !implied.ok || implied.value.id === scoped.value.id;
@@ -144,21 +150,29 @@ function parseScope(ctx: CommandContext, text: string, isNote: boolean): Inciden
   };
 }
 
-async function chooseAmong(
+function chooseAmong(
   ctx: CommandContext,
   all: readonly Incident[],
   selector: IncidentSelector & { readonly of?: string },
-): Promise<Result<Incident, RenderedMessage>> {
-  const ofCluster = all.filter(({ cluster }) => selector.cluster === null || cluster === selector.cluster);
-  const implied = selector.cluster === null ? await findImpliedIncident(ctx, ofCluster) : undefined;
+): Result<Incident, RenderedMessage> {
+  const isNamed = selector.cluster !== null || selector.of !== undefined;
+  const ofCluster = isNamed
+    ? all.filter(({ cluster }) => selector.cluster === null || cluster === selector.cluster)
+    : all.filter(({ cluster }) => includesCluster(ctx.place, cluster));
+  const implied = selector.cluster === null ? findImpliedIncident(ctx, ofCluster) : undefined;
   const candidates = ofCluster.filter(({ state }) => selector.acceptedStates.includes(state));
   const [first] = candidates;
   if (implied !== undefined) return ok(implied);
   // If all matching incidents are resolved, pick the newest.
   if (first !== undefined && (candidates.length === 1 || candidates.every(({ state }) => state === 'resolved')))
     return ok(first);
-  if (first === undefined) return err(noMatchingIncidentError(ofCluster, selector));
-  return err(ambiguousIncidentError(candidates, selector));
+  if (first !== undefined) return err(ambiguousIncidentError(candidates, selector));
+  if (isNamed || ctx.place.kind === 'unbound') return err(noMatchingIncidentError(ofCluster, selector));
+  const of = formatPlaceName(
+    ctx.place.kind,
+    listLocalClusters(ctx).map(({ name }) => name),
+  );
+  return err(noMatchingIncidentError(ofCluster, { ...selector, of }, findImpliedCluster(ctx)?.name));
 }
 
 /** Builds the error for text that mentions an incident ID somewhere other than at its start. */
@@ -183,42 +197,13 @@ function ambiguousIncidentError(candidates: readonly Incident[], { command, rest
   });
 }
 
-/**
- * Returns the incident of the current thread or of the thread's run. Falls back to the open incident of the channel's
- * cluster.
- */
-async function findImpliedIncident(ctx: CommandContext, all: readonly Incident[]): Promise<Incident | undefined> {
-  const card = await findThreadCard(ctx);
-  if (card?.subject.kind === 'incident') {
-    const { incident } = card.subject;
-    return all.find(({ id }) => id === incident);
-  }
-  if (card?.subject.kind === 'run') {
-    const { run } = card.subject;
-    return all.find(({ runs }) => runs.includes(run));
-  }
-  const open = all.filter(({ state }) => state !== 'resolved');
-  const cluster = findChannelCluster(ctx, visibleClusters(ctx.person, ctx.deps.clusters));
-  return cluster === undefined ? undefined : open.find((each) => each.cluster === cluster.name);
-}
-
-/** Returns the card at the root of the thread that the message came from. */
-export async function findThreadCard({
-  deps,
-  address,
-}: Pick<CommandContext, 'deps' | 'address'>): Promise<Card | null> {
-  const { platform, channel, thread } = address;
-  return thread === null ? null : deps.store.findCardAt({ platform, channel, externalId: thread });
-}
-
-export function findChannelCluster(
-  { address }: Pick<CommandContext, 'address'>,
-  clusters: readonly ClusterConfig[],
-): ClusterConfig | undefined {
-  if (address.platform === 'console') return undefined;
-  const { platform, channel } = address;
-  const implied = clusters.filter((cluster) => cluster.channels[platform] === channel);
-  return implied.length === 1 ? implied[0] : undefined;
+/** Returns the incident of the current thread or its run, or else the open incident of the place's only cluster. */
+function findImpliedIncident(ctx: CommandContext, all: readonly Incident[]): Incident | undefined {
+  const { kind, incident } = ctx.place;
+  if (kind === 'unbound') return undefined;
+  if (incident !== null) return all.find(({ id }) => id === incident);
+  const cluster = findImpliedCluster(ctx);
+  return all.find((each) => each.state !== 'resolved' && each.cluster === cluster?.name);
 }
 
 function findByPrefix(all: readonly Incident[], id: string, command: string): Result<Incident, RenderedMessage> {
@@ -247,11 +232,12 @@ function unknownIncidentError(id: string, suggestion: string | null, command: st
 function noMatchingIncidentError(
   all: readonly Incident[],
   { acceptedStates, of }: IncidentSelector & { readonly of?: string },
+  cluster = '<cluster>',
 ): RenderedMessage {
   const [newest] = all;
   return renderRefusal('No incident', {
     cluster: null,
     reasons: [{ code: 'no-pending-run', text: formatNoMatchingIncident(acceptedStates, newest, of) }],
-    next: newest === undefined ? lxdCommand('incident open <cluster> <title>') : lxdCommand('incident list'),
+    next: newest === undefined ? lxdCommand(`incident open ${cluster} <title>`) : lxdCommand('incident list'),
   });
 }

@@ -23,7 +23,7 @@ import { stripFillerWords, isIdPrefix, matchName, trimPunctuation, getTextAfterN
 import type { ConfiguredNames } from '../parser/command-definition.ts';
 import { findClustersOf } from '../parser/member-arguments.ts';
 import { isLoneDash } from '../parser/option-token.ts';
-import { chooseIncident, chooseIncidentWithText, findChannelCluster, type IncidentAndText } from './choose-incident.ts';
+import { chooseIncident, chooseIncidentWithText, type IncidentAndText } from './choose-incident.ts';
 import {
   changeIncident,
   changeSeverity,
@@ -32,6 +32,7 @@ import {
   addIncidentNote,
   openIncident,
 } from './incidents.ts';
+import { findImpliedCluster, listLocalClusters } from '../context/cluster-lookup.ts';
 
 export const INCIDENT_ACTIONS = [
   'open',
@@ -149,17 +150,16 @@ async function handleSeverity(ctx: CommandContext, args: IncidentArgs): Promise<
 async function handleOpen(ctx: CommandContext, args: IncidentArgs): Promise<void> {
   const visible = visibleClusters(ctx.person, ctx.deps.clusters);
   const named = args.cluster === null ? findClusterInTitle(visible, args.text ?? '') : null;
-  const cluster =
-    args.cluster ??
-    named?.cluster ??
-    findClusterOfMember(visible, args.text ?? '') ??
-    findChannelCluster(ctx, visible) ??
-    (visible.length === 1 ? visible[0] : undefined);
+  const local = listLocalClusters(ctx);
+  const owner = findClusterOfMember(local, args.text ?? '') ?? findClusterOfMember(visible, args.text ?? '');
+  // A member of a cluster outside the place selects neither that cluster nor the place's own.
+  const implied = owner === undefined ? findImpliedCluster(ctx) : local.find((each) => each === owner);
+  const cluster = args.cluster ?? named?.cluster ?? implied;
   if (cluster === undefined) {
     return replyWithProblem(ctx, {
       code: 'missing-argument',
       text: formatOpenRequiresCluster(),
-      next: unprefixedCommand(`incident open ${visible[0]?.name ?? '<cluster>'} ${args.text ?? '<title>'}`),
+      next: unprefixedCommand(`incident open ${(owner ?? local[0])?.name ?? '<cluster>'} ${args.text ?? '<title>'}`),
     });
   }
   const title = (named === null ? args.text : named.title) ?? formatDefaultIncidentTitle(cluster.name);

@@ -33,17 +33,16 @@ import {
   formatIncidentOpened,
   formatOtherIncidentOpen,
 } from '../../messages/answers/incidents.ts';
-import { formatTimelineSubject } from '../../messages/cards/timeline.ts';
 import { formatRefusedActionTitle } from '../../messages/answers/refusal-titles.ts';
 import { formatFindingTitle } from '../../messages/findings/index.ts';
 import { formatRecoveryIncidentTitle } from '../../messages/incidents/lifecycle.ts';
 import type { Address } from '../../ports/chat.ts';
 import type { OpenIncidentRequest } from '../../ports/store.ts';
-import { requireCluster } from '../context/cluster-lookup.ts';
+import { requireCluster, selectClusters } from '../context/cluster-lookup.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import type { AppDeps } from '../context/deps.ts';
 import { replyWithProblem, refuse } from '../context/error-replies.ts';
-import { findRoleRefusal, visibleClusters } from '../context/role-checks.ts';
+import { findRoleRefusal } from '../context/role-checks.ts';
 import { listCardAddresses } from '../routing/card-addresses.ts';
 import { findCardLink } from '../routing/card-link.ts';
 import { probeAndPostIncidentLog } from './incident-log.ts';
@@ -181,7 +180,7 @@ export async function changeIncident(
   const changed = await ctx.deps.store.changeIncident({ incident: incident.id, change, attribution: moment });
   if (changed.kind === 'changed') {
     ctx.deps.outbox.kick();
-    await setSeverityAndReply(ctx, formatIncidentChanged(incident.id, change.kind), changed.incident, severity);
+    await setSeverityAndReply(ctx, formatIncidentChanged(incident, change.kind), changed.incident, severity);
     return;
   }
   const now = changed.incident;
@@ -249,7 +248,10 @@ export async function addIncidentNote(ctx: CommandContext, incident: Incident, n
     now,
   );
   deps.outbox.kick();
-  const summary = formatNoteAdded(formatTimelineSubject('incident', incident.id), entry?.sequence ?? null);
+  const summary = formatNoteAdded(
+    { cluster: incident.cluster, kind: 'incident', name: incident.id },
+    entry?.sequence ?? null,
+  );
   await setSeverityAndReply(ctx, summary, incident, note.severity ?? null);
 }
 
@@ -268,9 +270,7 @@ export async function listIncidents(
   cluster: string | null,
   severity: IncidentSeverity | null = null,
 ): Promise<void> {
-  const visible = visibleClusters(ctx.person, ctx.deps.clusters).filter(
-    (each) => cluster === null || each.name === cluster,
-  );
+  const visible = selectClusters(ctx, cluster);
   const names = new Set(visible.map(({ name }) => name));
   const all = await ctx.deps.store.listIncidents({});
   const shown = all

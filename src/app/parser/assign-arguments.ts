@@ -29,6 +29,7 @@ import {
   checkNameList,
   isMemberParam,
   isName,
+  listImpliedClusters,
   resolveMembers,
   separateCluster,
   splitNames,
@@ -226,7 +227,7 @@ export function applyDefaults(
   given: Readonly<Record<string, Value>>,
   vocabulary: Vocabulary,
 ): Result<ParsedLine, Problem> {
-  const { clusters } = vocabulary;
+  const clusters = listImpliedClusters(command, given, vocabulary);
   const resolved = resolveMembers(command, given, vocabulary);
   if (!resolved.ok) return resolved;
   const values = { ...resolved.value };
@@ -244,7 +245,7 @@ export function applyDefaults(
       return err({
         code: 'missing-argument',
         text: formatMissingArgument(command.name, missing),
-        next: unprefixedCommand(suggestCompleteLine(command, values, vocabulary)),
+        next: unprefixedCommand(suggestCompleteLine(command, values, { ...vocabulary, clusters })),
       });
     }
     values[name] = param.type.kind === 'flag' ? false : null;
@@ -273,9 +274,9 @@ function suggestCompleteLine(
   values: Readonly<Record<string, Value>>,
   { clusters, listMembers }: Vocabulary,
 ): string {
-  const cluster = typeof values['cluster'] === 'string' ? values['cluster'] : (clusters[0] ?? null);
+  const cluster = typeof values['cluster'] === 'string' ? values['cluster'] : (clusters[0] ?? '<cluster>');
   const missing = Object.entries(command.params).filter(([name, { required }]) => required && values[name] == null);
-  if (cluster !== null && missing.every(([, param]) => param.type.kind === 'cluster' || isMemberParam(param))) {
+  if (missing.every(([, param]) => param.type.kind === 'cluster' || isMemberParam(param))) {
     const member = (isReadOnlyCommand(command, values) ? listMembers(cluster)[0] : undefined) ?? '<member>';
     const filled = missing.map(([name, param]): [string, Value] => [name, isMemberParam(param) ? member : cluster]);
     return formatCommandLine(command, { ...values, ...Object.fromEntries(filled) });

@@ -9,6 +9,7 @@ import type { PolicyAction } from '../../domain/policy/policy.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../domain/time/units.ts';
 import type { HelpGroup } from '../../messages/cards/answers.ts';
 import type { CommandContext } from '../context/command-context.ts';
+import type { Place } from '../context/place.ts';
 
 /**
  * The type of a parameter. The parser checks the syntax and that a cluster exists. The handler checks that a run or
@@ -119,6 +120,8 @@ export type Value = string | number | boolean | readonly string[] | null;
 export interface ConfiguredNames {
   readonly clusters: readonly string[];
   readonly listMembers: (cluster: string) => readonly string[];
+  /** Where the command was typed. Absent if no cluster is implied. */
+  readonly place?: Place;
 }
 
 export interface Definition<P extends Params> {

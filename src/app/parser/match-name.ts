@@ -154,3 +154,9 @@ export function stripFillerWords(text: string): { readonly text: string; readonl
   const rest = text.replace(FILLER, '');
   return { text: rest, hadFiller: rest !== text };
 }
+
+/** Whether the first word stands apart, as in `prod` or `prod: too late`, instead of starting a sentence. */
+export function isLeadingLabel(text: string): boolean {
+  const [first = '', second] = stripFillerWords(text).text.split(/\s+/, 2);
+  return second === undefined || /[:,\uff1a]/.test(first) || isLoneDash(second);
+}

@@ -9,6 +9,7 @@ import { unprefixedCommand } from '../../domain/common/rich-text.ts';
 import {
   formatAmbiguousMember,
   formatEmptyName,
+  formatMemberElsewhere,
   formatTooManyMembers,
   formatUnknownMember,
 } from '../../messages/answers/parse-errors.ts';
@@ -23,6 +24,7 @@ import {
 } from './command-definition.ts';
 import { matchName, trimPunctuation } from './match-name.ts';
 import { suggest } from './suggest.ts';
+import { includesCluster, UNBOUND } from '../context/place.ts';
 
 export function isMemberParam({ type }: Param): boolean {
   return type.kind === 'member' || type.kind === 'members';
@@ -35,9 +37,29 @@ export function findName(names: readonly string[], word: string): string | null 
   return match?.consumed === word.length ? match.name : null;
 }
 
-/** Returns the clusters that have a member with this name. */
-export function findClustersOf(word: string, { clusters, listMembers }: ConfiguredNames): readonly string[] {
-  return clusters.filter((cluster) => findName(listMembers(cluster), word) !== null);
+/** Returns the clusters that have a member with this name, preferring those of the command's place. */
+export function findClustersOf(word: string, configured: ConfiguredNames): readonly string[] {
+  const owners = configured.clusters.filter((cluster) => findName(configured.listMembers(cluster), word) !== null);
+  return preferLocal(owners, configured);
+}
+
+/** Returns the clusters that a command can mean without naming one. A change can only mean those of its place. */
+export function listImpliedClusters(
+  command: Command,
+  values: Readonly<Record<string, Value>>,
+  configured: ConfiguredNames,
+): readonly string[] {
+  const isLimited = configured.place?.kind === 'thread' || !isReadOnlyCommand(command, values);
+  return isLimited ? filterLocal(configured.clusters, configured) : preferLocal(configured.clusters, configured);
+}
+
+function filterLocal(clusters: readonly string[], { place = UNBOUND }: ConfiguredNames): readonly string[] {
+  return clusters.filter((cluster) => includesCluster(place, cluster));
+}
+
+function preferLocal(clusters: readonly string[], configured: ConfiguredNames): readonly string[] {
+  const local = filterLocal(clusters, configured);
+  return local.length > 0 ? local : clusters;
 }
 
 export function isName(word: string, configured: ConfiguredNames): boolean {
@@ -99,14 +121,16 @@ export function resolveMembers(
   const gap = checkNameList(command, words);
   if (gap !== null) return err(gap);
   const typed = splitNames(words, configured);
-  const candidates = typeof values['cluster'] === 'string' ? [values['cluster']] : configured.clusters;
+  const named = typeof values['cluster'] === 'string' ? [values['cluster']] : null;
+  const candidates = named ?? listImpliedClusters(command, values, configured);
   if (typed.length === 0) {
     const isOmitted = words.length === 0 || isReadOnlyCommand(command, {});
     return isOmitted ? ok({ ...values, [key]: null }) : err(unknownMemberProblem(words, candidates, configured));
   }
   const hasMember = (cluster: string, word: string): boolean =>
     findName(configured.listMembers(cluster), word) !== null;
-  const owners = candidates.filter((cluster) => typed.every((word) => hasMember(cluster, word)));
+  const matching = (named ?? configured.clusters).filter((cluster) => typed.every((word) => hasMember(cluster, word)));
+  const owners = preferLocal(matching, configured);
   const [cluster] = owners;
   if (cluster === undefined) {
     const name = trimPunctuation(typed.join());
@@ -120,6 +144,8 @@ export function resolveMembers(
   const members = [...new Set(typed.map((word) => findName(configured.listMembers(cluster), word) ?? word))];
   const resolved = { ...values, cluster, [key]: param.type.kind === 'members' ? members : (members[0] ?? null) };
   const next = unprefixedCommand(formatCommandLine(command, resolved));
+  if (!candidates.includes(cluster) && !isReadOnlyCommand(command, values))
+    return err({ code: 'bad-argument', text: formatMemberElsewhere(members, owners), next });
   if (owners.length > 1) return err({ code: 'bad-argument', text: formatAmbiguousMember(members, owners), next });
   if (param.type.kind === 'member' && members.length > 1)
     return err({ code: 'bad-argument', text: formatTooManyMembers(command.name, members), next });

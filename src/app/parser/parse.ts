@@ -36,8 +36,8 @@ type ParseResult = Result<ParsedLine, Problem>;
 /** Punctuation around a command's name is ignored, but `$(reboot)` was meant for a shell. */
 const SHELL_EXPANSION = /\$[({]/;
 
-/** Optional context for the parser: the members of each cluster and the current time. */
-type ParserHints = Partial<Pick<Vocabulary, 'listMembers' | 'now'>>;
+/** Optional context for the parser: the members of each cluster, the current time and the command's place. */
+type ParserHints = Partial<Pick<Vocabulary, 'listMembers' | 'now' | 'place'>>;
 
 export function buildParserHints(
   clusters: readonly Pick<ClusterConfig, 'name' | 'members'>[],

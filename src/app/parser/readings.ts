@@ -3,9 +3,9 @@
  * `please show the status of m2`. It only proposes lines. `parse.ts` parses them, and runs none that changes anything.
  */
 import { COMMAND_LEAD_INS, COMMAND_TRAILERS, STOP_WORDS } from '../../messages/input-words.ts';
-import { findCommand, type Command } from './command-definition.ts';
+import { findCommand, isReadOnlyCommand, type Command } from './command-definition.ts';
 import { isCompleteId } from './match-name.ts';
-import { findClustersOf, findName, isName } from './member-arguments.ts';
+import { findClustersOf, findName, isMemberParam, isName } from './member-arguments.ts';
 import { parseOptionToken } from './option-token.ts';
 import type { Vocabulary } from './parse-value.ts';
 import { findSynonym, normalizeWord } from './synonyms.ts';
@@ -28,7 +28,7 @@ export function listReadings(typed: Words, commands: readonly Command[], vocabul
 
 /**
  * Returns the line, the line without stop words, and that line with members replaced by their cluster. A run is
- * never chosen by a member: `stop m2` does not mean `abort prod`.
+ * never chosen by a member: `stop m2` does not mean `abort prod`. Nor does a change of members widen to all of them.
  */
 export function listVariants(
   [command = '', ...words]: Words,
@@ -46,10 +46,15 @@ export function listVariants(
       return findName(named, word) ?? (other === undefined ? owner : undefined) ?? word;
     })
     .filter((word, at, all) => !scope.clusters.includes(word) || all.indexOf(word) === at);
-  const isDecision = findCommand(commands, command)?.isDecision?.({}) === true;
-  return [words.slice(0, end), plain, isDecision ? plain : clusters].map((each) =>
+  const definition = findCommand(commands, command);
+  const keepsMembers = definition !== undefined && (definition.isDecision?.({}) === true || changesMembers(definition));
+  return [words.slice(0, end), plain, keepsMembers ? plain : clusters].map((each) =>
     [command, ...each, ...words.slice(end)].join(' '),
   );
+}
+
+function changesMembers(command: Command): boolean {
+  return !isReadOnlyCommand(command, {}) && Object.values(command.params).some(isMemberParam);
 }
 
 /** Returns the line without a trailing `please` or `?`, and then again after removing each lead-in such as `can you`. */

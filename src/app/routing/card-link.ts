@@ -7,6 +7,7 @@ import type { RunId } from '../../domain/common/ids.ts';
 import type { Card, CardSubject } from '../../ports/store.ts';
 import { formatAwaitingApproval, formatCardLocation } from '../../messages/answers/card-location.ts';
 import type { CommandContext } from '../context/command-context.ts';
+import type { Run } from '../../domain/run/run.ts';
 
 /** How long to wait for the card to be posted before replying without a link. */
 const CARD_TIMEOUT_MS = 5_000;
@@ -22,15 +23,16 @@ export async function findCardLink(ctx: CommandContext, subject: CardSubject): P
 }
 
 /** Tells the requester where to find the approval card of a new plan. */
-export async function replyWithCardLink(ctx: CommandContext, run: RunId): Promise<void> {
-  const link = await findCardLink(ctx, { kind: 'run', run });
+export async function replyWithCardLink(ctx: CommandContext, run: Run): Promise<void> {
+  const link = await findCardLink(ctx, { kind: 'run', run: run.id });
   if (link !== null) await replyWithLink(ctx, formatAwaitingApproval(run), link);
 }
 
-/** Privately confirms a typed approval or rejection, which would otherwise get no visible reply where it was typed. */
+/** Privately confirms a decision typed in a chat, which would otherwise get no visible reply where it was typed. */
 export async function confirmDecision(ctx: CommandContext, run: RunId, summary: string): Promise<void> {
+  if (ctx.address.platform === 'console') return;
   const card = await waitForCard(ctx, { kind: 'run', run });
-  if (card !== null) await replyWithLink(ctx, summary, await fetchCardLink(ctx, card));
+  await replyWithLink(ctx, summary, card === null ? [] : await fetchCardLink(ctx, card));
 }
 
 /**

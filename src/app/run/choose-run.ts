@@ -1,4 +1,7 @@
-/** Resolves which run a command refers to: by ID prefix or, without an ID, the only run in a matching state. */
+/**
+ * Resolves which run a command refers to: by ID prefix, or else the only run in a matching state that belongs to the
+ * named cluster or to the command's place.
+ */
 import { findApprovalRequest } from '../../domain/run/admission.ts';
 import { isEnded, type Run, type RunState } from '../../domain/run/run.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
@@ -10,6 +13,9 @@ import {
   formatNoMatchingRun,
   formatRunNotFound,
   formatNoRunTitle,
+  formatNoMatchingRunHere,
+  formatOtherRunHint,
+  formatTextNamesOtherRun,
   formatRunMentionedInText,
   formatPlanIdentification,
   formatAmbiguousRunPrefix,
@@ -28,12 +34,14 @@ import {
   parseLeadingId,
   matchId,
   matchName,
+  isLeadingLabel,
   trimPunctuation,
 } from '../parser/match-name.ts';
 import { LAST_RUN } from '../parser/parse-value.ts';
 import { suggest } from '../parser/suggest.ts';
 import { unprefixedCommand } from '../../domain/common/rich-text.ts';
 import { expireOverdueRuns, findVisibleRun, listRecentRuns, listAllVisibleRuns } from './visible-runs.ts';
+import { includesCluster, includesRun, toReadingPlace, type Place } from '../context/place.ts';
 
 /** The selected run, and the command's free text with any leading ID removed. */
 export interface RunAndText {
@@ -48,6 +56,8 @@ export interface RunSelector {
   readonly acceptedStates: readonly RunState[];
   /** The command to name in error replies, such as `approve`. */
   readonly command: string;
+  /** What must follow the ID in a suggested command, such as `retry`. */
+  readonly rest?: string;
 }
 
 export async function chooseRun(ctx: CommandContext, selector: RunSelector): Promise<Result<Run, RenderedMessage>> {
@@ -56,7 +66,8 @@ export async function chooseRun(ctx: CommandContext, selector: RunSelector): Pro
   const scope = findClusterScope(ctx, selector.id);
   if (scope === null && selector.id !== LAST_RUN) return chooseRunById(ctx, selector.id, selector.command);
   const runs = await listRecentRuns(ctx);
-  return scope === null && runs[0] !== undefined ? ok(runs[0]) : chooseOnlyMatch(ctx, runs, selector, scope);
+  const newest = runs.find(({ cluster }) => includesCluster(toReadingPlace(ctx.place), cluster));
+  return scope === null && newest !== undefined ? ok(newest) : chooseOnlyMatch(ctx, runs, selector, scope);
 }
 
 function findClusterScope(ctx: CommandContext, name: string | null): RunScope | null {
@@ -101,6 +112,9 @@ export async function chooseRunWithText(
   if (first?.kind === 'unknown') return err(unknownRunError(first.typed, first.near, selector.command));
   const chosen = chooseOnlyMatch(ctx, runs, selector, parseScope(ctx, freeText));
   if (!chosen.ok) return chosen;
+  // In the thread of another run, `reject prod is busy` gives a reason and does not select the run of prod.
+  if (ctx.place.kind === 'thread' && !includesRun(ctx.place, chosen.value) && !isLeadingLabel(freeText))
+    return err(otherRunError(selector, chosen.value));
   const ids = runs.map(({ id }) => id);
   const other = findIdsInText('run', freeText, ids).find((id) => id !== chosen.value.id);
   return other === undefined
@@ -137,13 +151,15 @@ function parseScope(ctx: CommandContext, freeText: string): RunScope | null {
 /** Selects the active run or, if all runs have ended, the newest one. */
 export async function chooseRunToWaitFor(
   ctx: CommandContext,
-  id: string | null,
+  typed: string | null,
 ): Promise<Result<Run, RenderedMessage>> {
+  const id = typed ?? ctx.place.run;
+  const place = toReadingPlace(ctx.place);
   const fits = ['approved', 'running', 'paused', 'awaiting-approval'] as const;
-  const chosen = await chooseRun(ctx, { id, acceptedStates: fits, command: 'wait' });
+  const chosen = await chooseRun({ ...ctx, place }, { id, acceptedStates: fits, command: 'wait' });
   const scope = findClusterScope(ctx, id);
   if (chosen.ok || (id !== null && scope === null)) return chosen;
-  const runs = (await listRecentRuns(ctx)).filter((run) => scope?.includes(run) ?? true);
+  const runs = (await listRecentRuns(ctx)).filter((run) => scope?.includes(run) ?? includesRun(place, run));
   const newest = runs[0];
   return newest !== undefined && runs.every((run) => isEnded(run.state)) ? ok(newest) : chosen;
 }
@@ -187,19 +203,22 @@ function chooseOnlyMatch(
     selector.acceptedStates.includes(run.state) ||
     (selector.command === 'approve' && findApprovalRequest(run) !== undefined);
   const all = runs.filter((run) => fits(run) && !isExpired(run, now));
-  const candidates = scope === null ? all : all.filter((run) => scope.includes(run));
+  const isMeant = (run: Run): boolean => scope?.includes(run) ?? includesRun(ctx.place, run);
+  const candidates = all.filter(isMeant);
+  if (scope === null && candidates.length === 0 && ctx.place.kind !== 'unbound')
+    return err(noRunHereError(ctx.place, selector, runs.find(isMeant), all));
   if (scope !== null && candidates.length === 0 && all[0] !== undefined) {
     return err(
       renderRefusal(formatWhichRunTitle(selector.command), {
         cluster: null,
         reasons: [{ code: 'ambiguous-run', text: formatNoMatchingRunInGroup(scope.name, all) }],
-        next: unprefixedCommand(`${selector.command} ${all[0].id}`),
+        next: unprefixedCommand(buildLine(selector, all[0])),
       }),
     );
   }
   const first = candidates[0];
   if (first !== undefined && candidates.length === 1) {
-    const rivals = scope === null ? runs : runs.filter(({ cluster }) => cluster === first.cluster);
+    const rivals = scope === null ? runs.filter(isMeant) : runs.filter(({ cluster }) => cluster === first.cluster);
     const other = DECISION_COMMANDS.has(selector.command) ? findOtherRecentPlan(ctx, rivals, first) : undefined;
     return other === undefined ? ok(first) : err(ambiguousPlanError(selector, first, other));
   }
@@ -216,9 +235,37 @@ function chooseOnlyMatch(
     renderRefusal(formatWhichRunTitle(selector.command), {
       cluster: null,
       reasons: [{ code: 'ambiguous-run', text: formatAmbiguousRun(candidates) }],
-      next: unprefixedCommand(`${selector.command} ${first.id}`),
+      next: unprefixedCommand(buildLine(selector, first)),
     }),
   );
+}
+
+/** `newest` is the latest run of the place, and `elsewhere` has the runs to which the command would apply by ID. */
+function noRunHereError(
+  place: Place,
+  selector: RunSelector,
+  newest: Run | undefined,
+  elsewhere: readonly Run[],
+): RenderedMessage {
+  const text = formatNoMatchingRunHere(place, newest);
+  const other = elsewhere.find(({ cluster }) => includesCluster(place, cluster)) ?? elsewhere[0];
+  return renderRefusal(formatNoRunTitle(selector.command), {
+    cluster: null,
+    reasons: [{ code: 'no-pending-run', text }],
+    next: other === undefined ? unprefixedCommand('runs') : formatOtherRunHint(other, buildLine(selector, other)),
+  });
+}
+
+function otherRunError(selector: RunSelector, other: Run): RenderedMessage {
+  return renderRefusal(formatWhichRunTitle(selector.command), {
+    cluster: null,
+    reasons: [{ code: 'ambiguous-run', text: formatTextNamesOtherRun(other) }],
+    next: formatOtherRunHint(other, buildLine(selector, other)),
+  });
+}
+
+function buildLine({ command, rest = '' }: RunSelector, { id }: Run): string {
+  return `${command} ${id} ${rest}`.trim();
 }
 
 const DECISION_COMMANDS: ReadonlySet<string> = new Set(['approve', 'reject']);

@@ -22,14 +22,14 @@ import {
   formatRunAlreadyEnded,
   formatBlockingRunCommands,
 } from '../../messages/answers/control.ts';
-import { formatClusterNotConfigured } from '../../messages/answers/decisions.ts';
+import { formatAbortAccepted, formatClusterNotConfigured } from '../../messages/answers/decisions.ts';
 import { formatRefusedActionTitle } from '../../messages/answers/refusal-titles.ts';
 import { findCluster } from '../context/cluster-lookup.ts';
 import { type CommandContext, waitForRun } from '../context/command-context.ts';
 import { refuse } from '../context/error-replies.ts';
 import { buildClusterRefusal, findRoleRefusal } from '../context/role-checks.ts';
 import { buildUserEntry } from '../context/user-entry.ts';
-import { ensureConsoleCard } from '../routing/card-link.ts';
+import { confirmDecision, ensureConsoleCard } from '../routing/card-link.ts';
 import { cleanUpStagedFiles } from '../staged-snaps/cleanup.ts';
 import { recordRefusal } from './refuse-decision.ts';
 import { resumeRun } from './resume.ts';
@@ -37,7 +37,11 @@ import { resumeRun } from './resume.ts';
 /** States in which no step is executing, so the run can be aborted immediately. */
 const IDLE_STATES = ['awaiting-approval', 'approved', 'paused'] as const;
 
-export async function abort(ctx: CommandContext, run: Run): Promise<void> {
+export async function abort(
+  ctx: CommandContext,
+  run: Run,
+  { isTyped = false }: { readonly isTyped?: boolean } = {},
+): Promise<void> {
   const title = formatRefusedActionTitle('abort', run.id);
   const blocker = checkRunRole(ctx, run, 'intervene') ?? (isEnded(run.state) ? alreadyEndedRefusal(run) : null);
   if (blocker !== null) return refuse(ctx, title, blocker);
@@ -58,6 +62,7 @@ export async function abort(ctx: CommandContext, run: Run): Promise<void> {
   if (requested.state === 'running') ctx.deps.runs.begin(run.id);
   else await abortIdleRun(ctx, requested, by);
   outbox.kick();
+  if (isTyped) await confirmDecision(ctx, run.id, formatAbortAccepted((await store.findRun(run.id)) ?? requested));
 }
 
 async function abortIdleRun(ctx: CommandContext, run: Run, by: string): Promise<void> {
@@ -88,6 +93,8 @@ export interface ResumeDecision {
   /** The member name as typed. */
   readonly member: string | null;
   readonly wait: boolean;
+  /** A typed command gets a confirmation, while a button's card shows the result. */
+  readonly isTyped?: boolean;
 }
 
 export async function resume(ctx: CommandContext, run: Run, decision: ResumeDecision): Promise<void> {

@@ -79,12 +79,12 @@ async function handleApprovalResult(
   ctx.deps.outbox.kick();
   const isTyped = tokenHash === null;
   if (decided.kind === 'recorded') {
-    if (isTyped) await confirmDecision(ctx, run.id, formatNeedsAnotherApproval(run.id));
+    if (isTyped) await confirmDecision(ctx, run.id, formatNeedsAnotherApproval(run));
     return;
   }
   ctx.trackRun(run.id);
   ctx.deps.runs.begin(run.id);
-  if (isTyped) await confirmDecision(ctx, run.id, formatApprovedAndStarting(run.id, run.plan.startsAt ?? null));
+  if (isTyped) await confirmDecision(ctx, run.id, formatApprovedAndStarting(run, run.plan.startsAt ?? null));
   if (wait) await waitForRun(ctx, run.id);
 }
 
@@ -118,6 +118,6 @@ export async function reject(
   }
   await ensureConsoleCard(ctx, run.id);
   ctx.deps.outbox.kick();
-  if (tokenHash === null) await confirmDecision(ctx, run.id, formatRunRejected(run.id));
+  if (tokenHash === null) await confirmDecision(ctx, run.id, formatRunRejected(run));
   await cleanUpStagedFiles(ctx.deps);
 }

@@ -100,7 +100,7 @@ export async function submitForApproval(
     return false;
   }
   deps.outbox.kick();
-  await replyWithCardLink(ctx, id);
+  await replyWithCardLink(ctx, run);
   return true;
 }
 

@@ -55,9 +55,7 @@ export async function reapprove(
   const { retry } = renewal;
   if (isApproved && retry === null) await markReadyToResume(ctx, run);
   deps.outbox.kick();
-  const summary = isApproved
-    ? formatReapproved(run.id, { resumes: retry !== null })
-    : formatNeedsAnotherApproval(run.id);
+  const summary = isApproved ? formatReapproved(run, { resumes: retry !== null }) : formatNeedsAnotherApproval(run);
   const next = isApproved && retry === null ? [nextCommand(`resume ${run.id} retry`)] : [];
   await ctx.replyPrivately({ message: message(summary, 'neutral', [text(summary), ...next]), data: null });
   if (isApproved && retry !== null) await resumeRun(ctx, { run: run.id, verdict: 'retry', ...retry }, request);

@@ -6,11 +6,13 @@ import { refuse } from '../context/error-replies.ts';
 import { type CommandContext, waitForRun } from '../context/command-context.ts';
 import type { RunControl } from '../context/deps.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
+import { formatResumeAccepted } from '../../messages/answers/decisions.ts';
+import { confirmDecision } from '../routing/card-link.ts';
 
 export async function resumeRun(
   ctx: CommandContext,
   request: Parameters<RunControl['resume']>[0],
-  { wait }: { readonly wait: boolean },
+  { wait, isTyped = false }: { readonly wait: boolean; readonly isTyped?: boolean },
 ): Promise<void> {
   ctx.trackRun(request.run);
   const run = await ctx.deps.runs.resume(request);
@@ -25,5 +27,6 @@ export async function resumeRun(
       next: formatRunNextSteps(run),
     });
   }
+  if (isTyped) await confirmDecision(ctx, run.id, formatResumeAccepted(run, request.verdict));
   if (wait) await waitForRun(ctx, run.id);
 }

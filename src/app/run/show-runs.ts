@@ -10,6 +10,7 @@ import { chooseRun } from './choose-run.ts';
 import { buildPlanFiles } from './plan-files.ts';
 import { expireOverdueRuns, MAX_RECENT_RUNS, listRecentRuns } from './visible-runs.ts';
 import type { RenderedMessage } from '../../ports/chat.ts';
+import { includesCluster } from '../context/place.ts';
 
 /**
  * Shows one run, or lists the recent runs if `id` is null. If the list has a single run, its details are posted in the
@@ -18,7 +19,8 @@ import type { RenderedMessage } from '../../ports/chat.ts';
 export async function showRuns(ctx: CommandContext, id: string | null): Promise<void> {
   if (id !== null) return showOne(ctx, id, renderRunDetail);
   await expireOverdueRuns(ctx);
-  const runs = (await listRecentRuns(ctx)).slice(0, MAX_RECENT_RUNS);
+  const recent = await listRecentRuns(ctx);
+  const runs = recent.filter(({ cluster }) => includesCluster(ctx.place, cluster)).slice(0, MAX_RECENT_RUNS);
   const root = await ctx.post({ message: runsMessage(runs), data: runsData(runs) });
   const only = runs[0];
   if (only !== undefined && runs.length === 1)

@@ -22,7 +22,7 @@ import { visibleClusters } from '../context/role-checks.ts';
 import { findCluster } from '../context/cluster-lookup.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import { isStandaloneConsole } from '../routing/card-addresses.ts';
-import { chooseIncident, findThreadCard, listVisibleIncidents } from '../incident/choose-incident.ts';
+import { chooseIncident, listVisibleIncidents } from '../incident/choose-incident.ts';
 import { isIdPrefix, matchName, trimPunctuation } from '../parser/match-name.ts';
 import { suggest } from '../parser/suggest.ts';
 import { chooseRun } from '../run/choose-run.ts';
@@ -33,6 +33,7 @@ import {
   MAX_FILE_ENTRIES,
   type ExportScope,
 } from '../incident/timeline-export.ts';
+import { includesCluster, toReadingPlace } from '../context/place.ts';
 
 /** The number of entries in the JSON data. */
 const MAX_DATA_ENTRIES = 100;
@@ -67,7 +68,7 @@ async function loadEntries({ deps }: CommandContext, target: TimelineTarget, lim
 }
 
 /**
- * `about` is a cluster, a member, a run ID, an incident ID, or `incident` for the latest one. Null selects the incident of the current thread, or otherwise
+ * `about` is a cluster, a member, a run ID, an incident ID, or `incident` for the latest one. Null selects the subject of the current thread, or otherwise
  * everything. Without a format, the reply is a card, with a chart if one can be rendered.
  */
 export async function showTimeline(
@@ -89,9 +90,7 @@ export async function showTimeline(
  * the reason why nothing matched.
  */
 async function resolveTarget(ctx: CommandContext, about: string | null): Promise<TimelineTarget | null> {
-  const card = about === null ? await findThreadCard(ctx) : null;
-  if (card?.subject.kind === 'incident') return resolveIncidentTarget(ctx, card.subject.incident);
-  if (about === null) return buildEverythingTarget(ctx);
+  if (about === null) return resolveImpliedTarget(ctx);
   const names = visibleClusters(ctx.person, ctx.deps.clusters).map((each) => each.name);
   const named = matchName(names, about)?.name;
   const cluster = named === undefined ? undefined : findCluster(ctx.deps, named);
@@ -100,7 +99,9 @@ async function resolveTarget(ctx: CommandContext, about: string | null): Promise
     const queries = [{ cluster: name }];
     return { kind: 'cluster', name, cluster: name, incident: null, queries, next: `status ${name}` };
   }
-  const members = listMemberTargets(ctx, about);
+  const matching = listMemberTargets(ctx, about);
+  const local = matching.filter(({ name }) => includesCluster(ctx.place, name));
+  const members = local.length > 0 ? local : matching;
   if (members.length === 1) return members[0] ?? null;
   if (members[0]?.member !== undefined) {
     const text = formatAmbiguousMember(
@@ -124,6 +125,13 @@ async function resolveTarget(ctx: CommandContext, about: string | null): Promise
   return null;
 }
 
+async function resolveImpliedTarget(ctx: CommandContext): Promise<TimelineTarget | null> {
+  const { run, incident, clusters } = toReadingPlace(ctx.place);
+  if (run !== null) return resolveRunTarget(ctx, run);
+  if (incident !== null) return resolveIncidentTarget(ctx, incident);
+  return clusters[0] === undefined ? buildEverythingTarget(ctx) : resolveTarget(ctx, clusters[0]);
+}
+
 /** Returns a target for each member that `about` names, as `m2` or `prod/m2`. */
 function listMemberTargets(ctx: CommandContext, about: string): readonly TimelineTarget[] {
   return visibleClusters(ctx.person, ctx.deps.clusters).flatMap(({ name, members }): TimelineTarget[] => {
@@ -140,8 +148,9 @@ function listMemberTargets(ctx: CommandContext, about: string): readonly Timelin
 
 /** Selects the incident of the current thread, or else the newest one. */
 async function resolveLatestIncident(ctx: CommandContext): Promise<TimelineTarget | null> {
-  const card = await findThreadCard(ctx);
-  const id = card?.subject.kind === 'incident' ? card.subject.incident : (await listVisibleIncidents(ctx))[0]?.id;
+  const place = toReadingPlace(ctx.place);
+  const incidents = await listVisibleIncidents(ctx);
+  const id = place.incident ?? incidents.find(({ cluster }) => includesCluster(place, cluster))?.id;
   return resolveIncidentTarget(ctx, id ?? null);
 }
 

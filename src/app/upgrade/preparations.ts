@@ -16,6 +16,7 @@ import { message, text } from '../../chat/build.ts';
 import { isEnded } from '../../domain/run/run.ts';
 import { formatWhichRunTitle } from '../../messages/answers/run-selection.ts';
 import { listRecentRuns } from '../run/visible-runs.ts';
+import { includesCluster, includesRun } from '../context/place.ts';
 
 const preparations = new WeakMap<AppDeps, Map<ClusterName, AbortController>>();
 
@@ -50,6 +51,12 @@ export function listPreparing({ deps, person }: CommandContext): readonly Cluste
   return visibleClusters(person, deps.clusters).filter(({ name }) => getPreparations(deps).has(name));
 }
 
+/** Lists the upgrades that `abort` can mean without a name. In the thread of a run, it means only that run. */
+export function listPreparingHere(ctx: CommandContext): readonly ClusterConfig[] {
+  if (ctx.place.onlyRuns !== null) return [];
+  return listPreparing(ctx).filter(({ name }) => includesCluster(ctx.place, name));
+}
+
 export async function abortPreparation(ctx: CommandContext, cluster: ClusterConfig): Promise<void> {
   const title = formatRefusedActionTitle('abort-staging', cluster.name);
   const refusal = findRoleRefusal(ctx.person, 'operate', cluster);
@@ -69,9 +76,9 @@ export async function abortPreparation(ctx: CommandContext, cluster: ClusterConf
  * run, or between two such upgrades.
  */
 export async function abortOnlyPreparation(ctx: CommandContext): Promise<void> {
-  const [first, ...others] = listPreparing(ctx);
+  const [first, ...others] = listPreparingHere(ctx);
   if (first === undefined) return;
-  const open = (await listRecentRuns(ctx)).filter(({ state }) => !isEnded(state));
+  const open = (await listRecentRuns(ctx)).filter((run) => !isEnded(run.state) && includesRun(ctx.place, run));
   if (others.length + open.length === 0) return abortPreparation(ctx, first);
   const reason = {
     code: 'ambiguous-run',

@@ -31,9 +31,9 @@ import {
   type MuteEndError,
 } from '../../messages/watch.ts';
 import { replyWithProblem, refuse } from '../context/error-replies.ts';
-import { findRoleRefusal, visibleClusters } from '../context/role-checks.ts';
+import { findRoleRefusal } from '../context/role-checks.ts';
 import type { CommandContext } from '../context/command-context.ts';
-import { findChannelCluster } from '../incident/choose-incident.ts';
+import { findImpliedCluster, listLocalClusters, selectClusters } from '../context/cluster-lookup.ts';
 import type { ConfiguredNames } from '../parser/command-definition.ts';
 import { findClustersOf } from '../parser/member-arguments.ts';
 import { loadMemberStates } from '../status/member-states.ts';
@@ -89,15 +89,16 @@ export function validateWatch(
 }
 
 export async function handleWatch(ctx: CommandContext, args: WatchArgs): Promise<void> {
-  const visible = visibleClusters(ctx.person, ctx.deps.clusters);
   if (args.act === 'list')
-    return args.cluster === null ? postSettings(ctx, null, visible) : showSetting(ctx, args.cluster);
-  const cluster = args.cluster ?? findChannelCluster(ctx, visible) ?? (visible.length === 1 ? visible[0] : undefined);
+    return args.cluster === null ? postSettings(ctx, null, selectClusters(ctx, null)) : showSetting(ctx, args.cluster);
+  const cluster = args.cluster ?? findImpliedCluster(ctx);
   if (cluster === undefined) {
     return replyWithProblem(ctx, {
       code: 'missing-argument',
       text: formatWatchNeedsCluster(args.act),
-      next: unprefixedCommand(`watch ${args.act} ${visible[0]?.name ?? '<cluster>'}`),
+      next: unprefixedCommand(
+        `watch ${args.act} ${listLocalClusters(ctx)[0]?.name ?? '<cluster>'} ${args.until ?? ''}`.trim(),
+      ),
     });
   }
   const refusal = findRoleRefusal(ctx.person, 'operate', cluster);

@@ -1,6 +1,7 @@
 /** Tells a requester or approver where the card of their run or incident was posted. */
 import { assertNever } from '../../domain/common/assert-never.ts';
-import type { RunId } from '../../domain/common/ids.ts';
+import type { Run } from '../../domain/run/run.ts';
+import { formatRunIdentity } from './decisions.ts';
 
 /** `link` selects the label of a link to the card. `failure` is the delivery error from the chat platform. */
 export type CardLocation =
@@ -22,6 +23,6 @@ export function formatCardLocation(location: CardLocation): string {
   }
 }
 
-export function formatAwaitingApproval(run: RunId): string {
-  return `Run ${run} is awaiting approval.`;
+export function formatAwaitingApproval(run: Run): string {
+  return `Planned ${formatRunIdentity(run)}. It is awaiting approval.`;
 }

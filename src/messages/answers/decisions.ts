@@ -4,22 +4,37 @@ import type { Run } from '../../domain/run/run.ts';
 import { inflect, listAll } from '../../text/grammar.ts';
 import { formatScheduledTime } from '../../text/time.ts';
 import { truncate } from '../../domain/common/truncate.ts';
+import { runNoun } from '../cards/values.ts';
 
-export function formatNeedsAnotherApproval(run: RunId): string {
-  return `Approved run ${run}. It still needs approval from another approver.`;
+/** Names a run with its action and cluster, so that a confirmation shows what was decided. */
+export function formatRunIdentity(run: Run): string {
+  return `run ${run.id} on ${run.cluster} (${runNoun(run)})`;
+}
+
+export function formatNeedsAnotherApproval(run: Run): string {
+  return `Approved ${formatRunIdentity(run)}. It still needs approval from another approver.`;
 }
 
 /** `at` is the scheduled start in epoch ms, or null if the run starts immediately. */
-export function formatApprovedAndStarting(run: RunId, at: number | null): string {
-  return `Approved run ${run}. It starts ${at === null ? 'now' : `at ${formatScheduledTime(at)}`}.`;
+export function formatApprovedAndStarting(run: Run, at: number | null): string {
+  return `Approved ${formatRunIdentity(run)}. It starts ${at === null ? 'now' : `at ${formatScheduledTime(at)}`}.`;
 }
 
-export function formatReapproved(run: RunId, { resumes }: { readonly resumes: boolean }): string {
-  return `Approved run ${run}. ${resumes ? 'Lockstep will recheck it and resume it' : 'An operator can now resume it'}.`;
+export function formatReapproved(run: Run, { resumes }: { readonly resumes: boolean }): string {
+  return `Approved ${formatRunIdentity(run)}. ${resumes ? 'Lockstep will recheck it and resume it' : 'An operator can now resume it'}.`;
 }
 
-export function formatRunRejected(run: RunId): string {
-  return `Rejected run ${run}.`;
+export function formatRunRejected(run: Run): string {
+  return `Rejected ${formatRunIdentity(run)}.`;
+}
+
+export function formatAbortAccepted(run: Run): string {
+  if (run.state === 'aborted') return `Aborted ${formatRunIdentity(run)}.`;
+  return `Requested an abort of ${formatRunIdentity(run)}. A step that is in progress finishes first.`;
+}
+
+export function formatResumeAccepted(run: Run, verdict: 'retry' | 'done'): string {
+  return `${verdict === 'retry' ? 'Requested a retry of' : 'Requested to mark the step as done in'} ${formatRunIdentity(run)}.`;
 }
 
 /** Explains why a run can no longer be approved or rejected. */

@@ -1,5 +1,6 @@
 /** Replies sent before a command starts (access, rate limit, expired buttons) and after an internal error. */
 import type { Problem } from '../../domain/common/problem.ts';
+import { lxdCommand, richText, type RichText } from '../../domain/common/rich-text.ts';
 import type { Run } from '../../domain/run/run.ts';
 
 type ProblemText = Pick<Problem, 'text' | 'next'>;
@@ -44,4 +45,8 @@ export function formatPendingPlanLabel(cluster: string): string {
 
 export function formatClusterStatusLabel(cluster: string): string {
   return `Status of ${cluster}`;
+}
+
+export function formatLeaveThreadHint(): RichText {
+  return richText`To see the other clusters, enter ${lxdCommand('status')} outside this thread.`;
 }

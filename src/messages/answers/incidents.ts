@@ -6,6 +6,7 @@ import { unprefixedCommand } from '../../domain/common/rich-text.ts';
 import type { IncidentChange } from '../../domain/incident/incident-machine.ts';
 import type { Incident, IncidentSeverity, IncidentState } from '../../domain/incident/incident.ts';
 import { didYouMean, quoteInput } from './parse-errors.ts';
+import { formatTimelineSubject } from '../cards/timeline.ts';
 
 type IncidentRef = Pick<Incident, 'id' | 'cluster' | 'state'>;
 
@@ -14,7 +15,7 @@ export function formatIncidentOpened(how: 'opened' | 'joined' | 'reopened', { id
   return {
     opened: `Opened incident ${id} on ${cluster}.`,
     joined: `${cluster} already has an open incident: ${id} (${title}). New events are added to that incident.`,
-    reopened: `Reopened incident ${id}. New events are added to it.`,
+    reopened: `Reopened incident ${id} on ${cluster}. New events are added to it.`,
   }[how];
 }
 
@@ -28,16 +29,16 @@ const CHANGE_MESSAGES: Readonly<Record<IncidentChange['kind'], string>> = {
   severity: 'has a new severity',
 };
 
-export function formatIncidentChanged(incident: IncidentId, change: IncidentChange['kind']): string {
-  return `Incident ${incident} ${CHANGE_MESSAGES[change]}.`;
+export function formatIncidentChanged({ id, cluster }: IncidentRef, change: IncidentChange['kind']): string {
+  return `Incident ${id} on ${cluster} ${CHANGE_MESSAGES[change]}.`;
 }
 
 export function formatIncidentState({ id, cluster, state, severity, lead, title }: Incident): string {
   return `Incident ${id} on ${cluster} is ${state} (severity ${severity}, ${lead === null ? 'unassigned' : `led by ${toDisplayName(lead)}`}): ${title}`;
 }
 
-export function formatSeverityChanged({ id, severity }: Incident, before: IncidentSeverity): string {
-  return `Changed the severity of incident ${id} from ${before} to ${severity}.`;
+export function formatSeverityChanged({ id, cluster, severity }: Incident, before: IncidentSeverity): string {
+  return `Changed the severity of incident ${id} on ${cluster} from ${before} to ${severity}.`;
 }
 
 export function formatSeverityUnchanged({ id, severity }: Incident): string {
@@ -55,8 +56,8 @@ export function formatIncidentActionMissing(): string {
   return 'Nothing was run. "incident" takes an action, such as open or note, before the text.';
 }
 
-export function formatInvalidIncidentTransition({ id, state }: IncidentRef): string {
-  return `This action is not available while incident ${id} is ${state}.`;
+export function formatInvalidIncidentTransition({ id, cluster, state }: IncidentRef): string {
+  return `This action is not available while incident ${id} on ${cluster} is ${state}.`;
 }
 
 export function formatOtherIncidentOpen(cluster: ClusterName, other: IncidentId): string {
@@ -67,8 +68,16 @@ export function formatNoteNotAddedTitle(): string {
   return 'Note not added';
 }
 
-/** `about` comes from `formatTimelineSubject`. `entry` is the note's sequence number, or null if it is unknown. */
-export function formatNoteAdded(about: string, entry: number | null): string {
+interface NoteSubject {
+  readonly cluster: ClusterName;
+  readonly kind: 'cluster' | 'run' | 'incident';
+  readonly name: string;
+}
+
+/** `entry` is the note's sequence number, or null if it is unknown. */
+export function formatNoteAdded({ cluster, kind, name }: NoteSubject, entry: number | null): string {
+  const subject = formatTimelineSubject(kind, name);
+  const about = kind === 'cluster' ? subject : `${subject} on ${cluster}`;
   return `Added the note to the timeline of ${about}${entry === null ? '' : ` as entry ${entry}`}.`;
 }
 
@@ -116,7 +125,11 @@ export function formatIncidentNotFound(id: string, suggestion: string | null): s
   return `Incident ${id} was not found.${didYouMean(suggestion)}`;
 }
 
-/** `group` is the cluster or run that the user named, if any. */
+export function formatPlaceName(kind: 'thread' | 'channel', clusters: readonly string[]): string {
+  return clusters.length === 0 ? `this ${kind}` : clusters.join(' or ');
+}
+
+/** `group` is the cluster or run that the command names or implies, if any. */
 export function formatNoMatchingIncident(
   states: readonly IncidentState[],
   newest: IncidentRef | undefined,

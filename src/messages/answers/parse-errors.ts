@@ -2,6 +2,7 @@
 import type { Problem } from '../../domain/common/problem.ts';
 import { unprefixedCommand } from '../../domain/common/rich-text.ts';
 import type { TimeError } from '../../domain/time/duration.ts';
+import { listAll } from '../../text/grammar.ts';
 import { formatTimeError } from '../../text/time.ts';
 
 type ProblemText = Pick<Problem, 'text' | 'next'>;
@@ -199,6 +200,10 @@ export function formatUnknownMember(typed: string, cluster: string | null, membe
 
 export function formatEmptyName(typed: string): string {
   return `A name is missing in ${quoteInput(typed)}. Name each member, or remove the extra separator.`;
+}
+
+export function formatMemberElsewhere(members: readonly string[], owners: readonly string[]): string {
+  return `Nothing was run. ${listAll(members)} ${members.length === 1 ? 'is' : 'are'} in ${listAll(owners)}. To change a cluster from outside its channel or thread, name it.`;
 }
 
 export function formatAmbiguousMember(members: readonly string[], clusters: readonly string[]): string {

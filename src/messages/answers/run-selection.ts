@@ -6,6 +6,9 @@ import { formatStageTitle } from '../plans/stages.ts';
 import { didYouMean } from './parse-errors.ts';
 import { formatRunType } from '../cards/values.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
+import { lxdCommand, richText, type RichText } from '../../domain/common/rich-text.ts';
+import { listAll } from '../../text/grammar.ts';
+import { formatRunIdentity } from './decisions.ts';
 
 type RunRef = Pick<Run, 'id' | 'cluster' | 'state'>;
 
@@ -42,6 +45,24 @@ export function formatAmbiguousRun(runs: readonly RunRef[]): string {
 /** `group` is the cluster or incident that the user named. */
 export function formatNoMatchingRunInGroup(group: string, matching: readonly RunRef[]): string {
   return `This command does not apply to any run of ${group}. It applies to: ${formatRunList(matching)}.`;
+}
+
+/** `newest` is the latest run that belongs to the thread or channel. */
+export function formatNoMatchingRunHere(
+  { kind, clusters }: { readonly kind: string; readonly clusters: readonly string[] },
+  newest: RunRef | undefined,
+): string {
+  if (clusters.length === 0) return 'Cannot determine which cluster this channel or thread belongs to.';
+  const latest = newest === undefined ? '' : ` Its latest run is ${newest.id} (${formatState(newest.state)}).`;
+  return `This ${kind} belongs to ${listAll(clusters)} and has no run that the command applies to.${latest}`;
+}
+
+export function formatTextNamesOtherRun({ id, cluster }: RunRef): string {
+  return `The start of your text refers to run ${id} on ${cluster}, which does not belong to this thread. Put the ID of the run you mean before the text.`;
+}
+
+export function formatOtherRunHint(run: Run, line: string): RichText {
+  return richText`If you mean ${formatRunIdentity(run)}, enter ${lxdCommand(line)}`;
 }
 
 export function formatRunNotFound(id: string, suggestion: string | null): string {

@@ -7,6 +7,7 @@ export const DISCORD_APP = {
     `These commands start with /lxd-ops: ${names.join(', ')}. All others start with /lxd.`,
   opsDescription: () => 'LXD maintenance: restart, evacuate, reboot, hold refreshes',
   askSummary: () => 'Ask a question, or type any command as one line.',
+  threadClusterHelp: () => 'Default: the cluster of this thread.',
   askHelp: () => 'For example: is prod ok?',
   otherServer: () =>
     'Lockstep accepts commands only in the channels of its configured server. If this is the right server, set DISCORD_GUILD_ID to its ID.',

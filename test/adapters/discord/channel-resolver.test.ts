@@ -62,12 +62,12 @@ describe('resolving the parent channel of a thread', () => {
     expect(apiCalls).toEqual([]);
   });
 
-  test('calls the API on a cache miss, and assumes no parent if the call fails', async () => {
+  test('calls the API on a cache miss, and marks the channel as unknown if the call fails', async () => {
     const thread = { id: '43', type: 11, parent_id: '42' };
     const { api } = createFakeApi({ getChannel: [thread, apiError(403, 50_001)] });
     const { resolveChannel } = createChannelResolver({ api, guildId: '900', channels });
     expect(await resolveChannel('43')).toEqual({ id: '43', parentId: '42' });
-    expect(await resolveChannel('43')).toEqual({ id: '43', parentId: null });
+    expect(await resolveChannel('43')).toEqual({ id: '43', parentId: null, isUnknown: true });
   });
 
   test('does not mistake a channel in a category for a thread', async () => {

@@ -89,6 +89,7 @@ describe('command registration', () => {
       buildCommand({
         run: argument({ kind: 'run' }, 'Which run.'),
         cluster: requiredArgument({ kind: 'cluster' }, 'Which cluster.'),
+        member: requiredArgument({ kind: 'member' }, 'Which member.'),
         count: option({ kind: 'int', min: 1, max: 9 }, 'How many.'),
         how: option({ kind: 'enum', values: ['keep', 'stop'] }, 'How.'),
         dry: option({ kind: 'flag' }, 'Show alone.'),
@@ -97,8 +98,9 @@ describe('command registration', () => {
       }),
     ]);
     expect(sub?.options).toMatchObject([
-      { name: 'cluster', type: 3, required: true, autocomplete: true },
+      { name: 'member', type: 3, required: true, autocomplete: true },
       { name: 'run', type: 3, required: false, autocomplete: true },
+      { name: 'cluster', type: 3, required: false, autocomplete: true },
       { name: 'count', type: 4, min_value: 1, max_value: 9 },
       {
         name: 'how',
