@@ -14,7 +14,7 @@ import { cleanUpTest, newDirectory } from './support/cluster.ts';
 import { formatConsoleResult, listData, runConsole } from './support/console.ts';
 import { type DaemonSample, enableProfiler, formatDaemonPid, type HostSample } from './support/footprint.ts';
 import { readDaemonLog, readWarnings, sampleDaemon, sampleHost } from './support/footprint.ts';
-import { LAB_PACKAGINGS } from './support/packagings.ts';
+import { DAEMON_PACKAGINGS, LAB_PACKAGINGS } from './support/packagings.ts';
 
 const ALL = ['m1', 'm2', 'm3'];
 const PROBES = 30;
@@ -209,7 +209,7 @@ test('every read-only command is run', { tags: 'always' }, () => {
   expect(new Set(READS.map((line) => line.split(' ')[0]))).toEqual(new Set(names.map(({ name }) => name)));
 });
 
-describe.for(Object.keys(LAB_PACKAGINGS) as LabPackaging[])('%s', (packaging) => {
+describe.for(DAEMON_PACKAGINGS)('%s', (packaging) => {
   const pkg = LAB_PACKAGINGS[packaging];
   let lab: Lab;
 

@@ -114,7 +114,7 @@ export class Machines {
   async lxcfsAlive(member: string): Promise<number | null> {
     const { stdout } = await this.sh(
       member,
-      `if [ -d ${COMMON} ]; then pgrep -x -F ${COMMON}/lxcfs.pid lxcfs; else systemctl show -P MainPID lxcfs; fi`,
+      `if [ -d ${COMMON} ]; then pgrep -x -F ${COMMON}/lxcfs.pid lxcfs; else systemctl show -P MainPID '*lxcfs.service'; fi`,
     );
     const pid = Number(stdout);
     return pid === 0 ? null : pid;

@@ -4,15 +4,14 @@
  */
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { COLD_BUILD_MS, type Lab, preparePackaging, startLab } from './lab.ts';
-import type { LabPackaging } from './shell.ts';
 import { setUpAccess } from './support/access.ts';
 import { cleanUpTest, newDirectory } from './support/cluster.ts';
 import { formatConsoleResult, getRunCardJson, requireLastData, runConsole } from './support/console.ts';
 import { readPlan } from './support/assertions.ts';
-import { LAB_PACKAGINGS } from './support/packagings.ts';
+import { DAEMON_PACKAGINGS, LAB_PACKAGINGS } from './support/packagings.ts';
 import { recordOnSharedPool } from './support/shared-pool.ts';
 
-describe.for(Object.keys(LAB_PACKAGINGS) as LabPackaging[])('%s', (packaging) => {
+describe.for(DAEMON_PACKAGINGS)('%s', (packaging) => {
   const pkg = LAB_PACKAGINGS[packaging];
   let lab: Lab;
 

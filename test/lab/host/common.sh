@@ -11,7 +11,7 @@ BOOT_SECONDS=60
 # A running lab keeps the kind of members that it was started with.
 KIND=$(cat "$LAB/kind" 2> /dev/null || echo "${LOCKSTEP_LAB_KIND:-stand-in}")
 PACKAGING=$(cat "$LAB/packaging" 2> /dev/null || echo "${LOCKSTEP_LAB_PACKAGING:-snap}")
-case $PACKAGING in incus*) CLIENT=incus ADMIN=(incus admin) ;; *) CLIENT=lxc ADMIN=(lxd) ;; esac
+case $PACKAGING in incus* | zabbly) CLIENT=incus ADMIN=(incus admin) ;; *) CLIENT=lxc ADMIN=(lxd) ;; esac
 
 fail() {
   echo "lab: $*" >&2

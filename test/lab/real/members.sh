@@ -1,11 +1,14 @@
 # Members with the real systemd, sshd, sudo and snapd, and one running container each. lab.sh lists the functions that a kind of member
-# defines. The packaging is in snap.sh or deb.sh, which define `prepare_layers`, LAYERS and REVISIONS.
+# defines. The packaging is in snap.sh, deb.sh or zabbly.sh, which define `prepare_layers`, LAYERS and REVISIONS.
 # shellcheck shell=bash
 # shellcheck source=/dev/null
 . "$HERE/real/debian-root.sh"
 MEMBER_ROOT=$(cache_of snapd-root "$HERE/real/debian-root.sh")
 # shellcheck source=/dev/null
-. "$HERE/real/$([ "$PACKAGING" = snap ] && echo snap || echo deb).sh"
+case $PACKAGING in
+  snap | zabbly) . "$HERE/real/$PACKAGING.sh" ;;
+  *) . "$HERE/real/deb.sh" ;;
+esac
 # shellcheck source=/dev/null
 . "$HERE/real/spare-packages.sh"
 # shellcheck source=/dev/null

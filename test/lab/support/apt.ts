@@ -22,7 +22,9 @@ export async function offerIncus7(lab: Lab): Promise<void> {
 
 /** Installs the package `incus`, as most operators do. It depends on the exact version of `incus-base`. */
 export async function installFullIncus(lab: Lab, members: readonly string[]): Promise<void> {
-  const install = `v=$(dpkg-query -W -f '\${Version}' incus-base); apt-get install -qy --no-install-recommends incus=$v incus-agent=$v`;
+  const install = `v=$(dpkg-query -W -f '\${Version}' incus-base)
+    if apt-cache depends incus=$v | grep -q incus-agent; then agent=incus-agent=$v; fi
+    apt-get install -qy --no-install-recommends incus=$v $agent`;
   await Promise.all(members.map((member) => lab.must(member, install)));
 }
 
@@ -31,15 +33,30 @@ export async function installFullIncus(lab: Lab, members: readonly string[]): Pr
  * with `suffix` after the version. An empty suffix offers the installed version. The members' lists are not updated.
  */
 export async function offerRebuild(lab: Lab, pkg: Packaging, ...suffixes: readonly string[]): Promise<void> {
-  await onAll(
-    lab,
+  await Promise.all(
+    lab.members.map(async ({ name }) => {
+      const installed = await lab.must(name, `dpkg-query -W -f '\${Version}' ${pkg.package}`);
+      await offerVersions(lab, name, pkg, ...suffixes.map((suffix) => installed + suffix));
+    }),
+  );
+}
+
+/** Like `offerRebuild`, on one member and with whole versions, such as `1:6.0.4-ubuntu24.04-202612040404`. */
+export async function offerVersions(
+  lab: Lab,
+  member: string,
+  pkg: Packaging,
+  ...versions: readonly string[]
+): Promise<void> {
+  await lab.must(
+    member,
     String.raw`set -e; mkdir -p ${REPOSITORY}; rm -f ${REPOSITORY}/incus*_7*.deb
     for name in $(${formatListCommand(pkg)} | cut -d' ' -f2); do
       version=$(dpkg-query -W -f '$'{Version} $name); root=$(mktemp -d -p /var/tmp); chmod 755 $root; mkdir $root/DEBIAN
       dpkg -L $name | grep '^/.' | tar -c --no-recursion --ignore-failed-read -T - 2>/dev/null | tar -x -C $root
       for file in /var/lib/dpkg/info/$name.*; do case $file in *.list) ;; *) cp $file $root/DEBIAN/$(echo $file | sed 's/.*[.]//') ;; esac; done
-      for suffix in ${suffixes.map((suffix) => `'${suffix}'`).join(' ')}; do
-        dpkg -s $name | awk -v old=$version -v new=$version$suffix '/^(Status|Conffiles|Config-Version):|^ \// { next }
+      for offered in ${versions.map((version) => `'${version}'`).join(' ')}; do
+        dpkg -s $name | awk -v old=$version -v new=$offered '/^(Status|Conffiles|Config-Version):|^ \// { next }
           { for (; at = index($0, old); $0 = substr($0, at + length(old))) printf "%s%s", substr($0, 1, at - 1), new; print }' >$root/DEBIAN/control
         dpkg-deb -Znone -b $root ${REPOSITORY} >/dev/null
       done

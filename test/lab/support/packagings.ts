@@ -7,4 +7,8 @@ export const LAB_PACKAGINGS: Readonly<Record<LabPackaging, Packaging>> = {
   lxd: getPackaging({ packaging: 'deb-lxd' }),
   incus: getPackaging({ packaging: 'deb-incus' }),
   'incus-7': getPackaging({ packaging: 'deb-incus' }),
+  zabbly: getPackaging({ packaging: 'zabbly-incus' }),
 };
+
+/** For tests of the daemons' behavior. `zabbly` has the same binaries as `incus`. */
+export const DAEMON_PACKAGINGS: readonly LabPackaging[] = ['snap', 'lxd', 'incus', 'incus-7'];
