@@ -117,12 +117,12 @@ describe('a failed start', () => {
     expect(readIncusState(root)).toEqual(ONLINE);
   });
 
-  test.each([BACKUP_STEP, { kind: 'reset-database', run: RUN }])(
-    'does not count as a stopped daemon for $kind, because systemd will try again',
-    (step) => {
-      expect(runStep(createStalledMember(), step)).toMatchObject({ status: 'refused', values: { reason: 'running' } });
-    },
-  );
+  test.each([
+    { step: BACKUP_STEP, reason: 'running' },
+    { step: { kind: 'reset-database', run: RUN }, reason: 'lxd-started' },
+  ])('does not count as a stopped daemon for $step.kind, because systemd will try again', ({ step, reason }) => {
+    expect(runStep(createStalledMember(), step)).toMatchObject({ status: 'refused', values: { reason } });
+  });
 });
 
 describe('a waiting daemon, whose unit is activating too,', () => {

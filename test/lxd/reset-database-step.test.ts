@@ -75,9 +75,9 @@ describeEachPackaging(({ members, commonDir, databaseDir }) => {
   });
 
   test.each([
-    ['active', 'running'],
-    ['activating', 'running'],
-    ['deactivating', 'running'],
+    ['active', 'lxd-started'],
+    ['activating', 'lxd-started'],
+    ['deactivating', 'lxd-started'],
     ['inactive', 'process'],
     ['failed', 'process'],
   ])('removes nothing if a daemon has started since the backup and its unit is %s', (state, reason) => {
@@ -88,6 +88,15 @@ describeEachPackaging(({ members, commonDir, databaseDir }) => {
     const before = readGlobal(root);
     expect(runStep(root, RESET)).toMatchObject({ status: 'refused', values: { reason } });
     expect([readGlobal(root), runPostconditionCheck(root, RESET)]).toEqual([before, 'not-done']);
+  });
+
+  test('removes nothing while a socket is active, because any client could start the daemon', () => {
+    const root = createMember({ metadata1: VALID });
+    expect(runStep(root, BACKUP_STEP).status).toBe('done');
+    members.setUnits(root, 'inactive', 'active');
+    const before = readGlobal(root);
+    expect(runStep(root, RESET)).toMatchObject({ status: 'refused', values: { reason: 'socket-active' } });
+    expect(readGlobal(root)).toEqual(before);
   });
 
   test.each([

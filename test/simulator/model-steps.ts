@@ -218,7 +218,7 @@ const STEPS: Readonly<Record<string, Step>> = {
             listFiles(call.disk, call.disk.paths.global).filter((path) => !path.includes('metadata')),
             '[]',
           )
-        : 'refused reason=running',
+        : 'refused reason=lxd-started',
   },
   'rewrite-raft': {
     writesFiles: true,

@@ -162,7 +162,7 @@ export const RECOVER_QUORUM_REFUSALS: RefusalMessages<keyof RecoverQuorumRefusal
   'quorum-leader-unclear': () => 'The survivors do not report the same survivor as their leader.',
 };
 
-/** Explains each `reason=CODE` that only the steps of a quorum recovery print. */
+/** Explains each `reason=CODE` of a quorum recovery's steps, and of the guards that they share with a resync. */
 export function getRecoverQuorumReasons(pkg: Packaging): Readonly<Record<string, string>> {
   return {
     'changed-since-backup': 'the database files have changed since the backup; abort this run and plan again',

@@ -1,4 +1,4 @@
-# Shared by the steps of a quorum recovery, which change the raft files of a stopped member.
+# Shared by the steps that change the raft files of a stopped member.
 . lib/backup.sh
 . lib/daemon.sh
 . lib/processes.sh

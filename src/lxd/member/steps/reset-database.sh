@@ -5,8 +5,7 @@
 # with raft ID 1 founds a new, empty database when it starts. The files are therefore removed in place, and the host may
 # lose power at any point.
 . lib/backup.sh
-. lib/daemon.sh
-. lib/processes.sh
+. lib/raft-rewrite.sh
 
 define_reset_database() {
   describe disaster change
@@ -17,9 +16,7 @@ define_reset_database() {
 
 run_reset_database() {
   [ ! -e "$backup_dir/database-reset" ] || already
-  read_unit_state || failed reason=systemctl
-  case $state in inactive | failed) ;; *) refused reason=running "state=$state" ;; esac
-  has_no_daemon || refused reason=process
+  require_lxd_stopped
   is_backup_intact "$backup_dir" && [ "$(first_line "$backup_dir/database.label")" = yes ] ||
     refused reason=no-verified-backup
   mkdir -p "$global_dir" || failed reason=write
