@@ -115,6 +115,7 @@ test.each<[RefusalCode, string, ClusterObservation]>([
   ['member-not-dead', "the member's host refuses sudo", withConnectionFailure('sudo-refused')],
   ['member-not-dead', 'the member returns unexpected output', withConnectionFailure('garbled')],
   ['member-not-dead', 'the connection to the member was lost', withConnectionFailure('lost')],
+  ['member-not-dead', 'the probe timed out after the login', withConnectionFailure('timed-out')],
   [
     'member-not-dead',
     "the member's host proves its key and then closes the connection, as it does while it boots",
@@ -222,3 +223,9 @@ function withoutQuorum(): ClusterObservation {
   }));
   return deadMemberAhead({ m1: { facts: { raft } }, m2: { facts: { raft } } });
 }
+
+test.for(['accepted', 'refused', undefined] as const)('the plan shows that an SSH connection was %s', (sign) => {
+  const observation = deadMemberAhead({ m3: { reach: { kind: 'unreachable', text: 'no', sign } } });
+  const plan = JSON.stringify(requirePlan(planAndFormat(observation, REQUEST)));
+  expect(/An SSH connection to m3 was (\w+)/.exec(plan)?.[1]).toBe(sign);
+});

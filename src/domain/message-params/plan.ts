@@ -3,6 +3,7 @@
  * stored with the run, so a code must keep its meaning and fields may only be added. `src/messages` builds the text.
  * Plans from older Lockstep versions contain finished text instead.
  */
+import type { SshSign } from '../observation/observation.ts';
 import type { MemberName } from '../common/ids.ts';
 
 type Members = readonly MemberName[];
@@ -136,7 +137,8 @@ export type PlanWarningParams =
     }
   /** `cluster.healing_threshold` is set to 0, either in the run's first step (`isFirst`) or by its patch file. */
   | { readonly code: 'healing'; readonly thresholdS: number; readonly isFirst: boolean }
-  | { readonly code: 'maybe-alive' | 'healed-elsewhere'; readonly dead: MemberName }
+  | { readonly code: 'maybe-alive'; readonly dead: MemberName; readonly sign?: SshSign }
+  | { readonly code: 'healed-elsewhere'; readonly dead: MemberName }
   | { readonly code: 'stay-stopped' | 'change-hangs' | 'hold-stays'; readonly members: Members }
   | { readonly code: 'kernel-old'; readonly members: Members; readonly wanted: string }
   | { readonly code: 'microcloud'; readonly snaps: readonly string[] }

@@ -40,7 +40,7 @@ export function formatPlanWarning(plan: Plan, warning: PlanWarningParams): strin
     case 'stay-stopped':
       return `${pkg.product} on ${listAll(warning.members)} is stopped and will stay stopped.`;
     case 'maybe-alive':
-      return `BREAK-GLASS: ${warning.dead} did not respond, and Lockstep cannot tell a dead member from a network partition. Confirm that it is down before you approve: a member that is still running will overwrite its row in the cluster database.`;
+      return `BREAK-GLASS: ${formatDoubt(warning)} Confirm that it is down before you approve: a member that is still running will overwrite its row in the cluster database.`;
     case 'healed-elsewhere':
       return `Automatic healing is enabled on this cluster. Once it is restored, ${pkg.product} may start the instances of ${warning.dead} on other members. Make sure that they are no longer running on ${warning.dead}.`;
     case 'refresh-failed':
@@ -76,4 +76,10 @@ function formatAutoStarts(starts: readonly MemberAutostart[] | null, pkg: Packag
   if (starts.some(({ isFromDump }) => isFromDump))
     return `When ${pkg.product} becomes ready, it may auto-start these stopped instances, going by its last database dump: ${lists.join('; ')}.`;
   return `When ${pkg.product} becomes ready, it will auto-start these stopped instances: ${lists.join('; ')}.`;
+}
+
+function formatDoubt({ dead, sign }: Extract<PlanWarningParams, { code: 'maybe-alive' }>): string {
+  if (sign === undefined)
+    return `${dead} did not respond, and Lockstep cannot tell a dead member from a network partition.`;
+  return `An SSH connection to ${dead} was ${sign === 'refused' ? 'refused' : 'accepted'}, so its host may be on.`;
 }

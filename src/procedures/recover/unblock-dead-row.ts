@@ -79,7 +79,7 @@ function guardDead(context: PlannerContext): readonly Reason[] {
 }
 
 function isHostDown({ observation }: MemberContext): boolean {
-  return observation.reach.kind === 'timed-out' || findHostLife(observation) === null;
+  return findHostLife(observation) === null;
 }
 
 /** A dump cannot show that a member is silent, but a recent heartbeat in it is a sign of life. */
@@ -236,6 +236,8 @@ function raisesDeadRow(context: PlannerContext): boolean {
 function buildUnblockDeadRowEffects(fullContext: PlannerContext): PlanEffects {
   const context = toSurvivorContext(fullContext);
   const { member: dead, row, binary } = requireDeadMember(context);
+  const reach = context.members.find(({ member }) => member === dead)?.observation.reach;
+  const sign = reach?.kind === 'unreachable' ? reach.sign : undefined;
   return {
     outage: { code: 'without-dead', down: memberNames(context.reached), dead },
     instances: { code: 'untouched', running: listRunningInstanceCounts(fullContext), dead },
@@ -246,7 +248,7 @@ function buildUnblockDeadRowEffects(fullContext: PlannerContext): PlanEffects {
     ],
     rollback: { code: 'dead-row', dead },
     warnings: [
-      { code: 'maybe-alive', dead },
+      { code: 'maybe-alive', dead, ...(sign !== undefined && { sign }) },
       ...(findHealingThreshold(context) === null ? [] : [{ code: 'healed-elsewhere', dead } as const]),
       ...buildCommonWarnings(fullContext),
     ],
