@@ -317,6 +317,17 @@ describe('refusals', () => {
     expect(listReasons(plan({}, 'm9'))).toEqual(['nothing-to-remove']);
   });
 
+  test('of a mistyped name gives the closest one, and leads to the list of members', () => {
+    expect(plan({}, 'm33')).toMatchObject({
+      reasons: [{ code: 'nothing-to-do', says: { closest: 'm3' } }],
+      next: { lockstep: { command: { name: 'status' } }, text: expect.stringContaining('No member was removed') },
+    });
+  });
+
+  test('of a name that is equally close to several members proposes none', () => {
+    expect(plan({}, 'm9').reasons[0].says).not.toHaveProperty('closest');
+  });
+
   test('of a member that is configured under another name and runs instances', () => {
     const observation = observe(stopped('disabled', { instances: RUNNING }));
     const members = observation.members.map((one, i) => (i === 2 ? { ...one, member: requireMemberName('old') } : one));

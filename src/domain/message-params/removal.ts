@@ -64,6 +64,7 @@ export interface RemovalRefusals {
     readonly member: MemberName;
     readonly members: readonly string[];
     readonly orphans: readonly string[];
+    readonly closest?: string;
   };
   'removal-pending': { readonly member: MemberName };
   'removal-host-answers': { readonly member: MemberName };

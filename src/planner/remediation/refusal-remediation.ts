@@ -71,6 +71,7 @@ export function selectRefusalAdvice(
 const HINTS: Readonly<Record<Suggestion['hint'], string>> = {
   none: '',
   nothing: 'Nothing to do. To confirm, run',
+  'no-member': 'No member was removed. To check the cluster, run',
   missing: 'See which data is missing',
   wait: 'Wait a minute',
   fence: 'If the member is lost for good, power its host off or fence it',

@@ -285,8 +285,13 @@ export const REMOVAL_REFUSALS: RefusalMessages<keyof RemovalRefusals> = {
     `${listTruncated(from)} could not test whether ${address} answers. The test needs curl.`,
   'heartbeats-stalled': ({ member }) =>
     `The leader has recorded no recent heartbeat of any member, so the old one of ${member} proves nothing.`,
-  'nothing-to-remove': ({ cluster, member, members, orphans }) =>
-    `${cluster} has no member ${member}. Its members are ${listTruncated(members)}.${orphans.length === 0 ? '' : ` To remove a leftover raft entry, name it as ${listTruncated(orphans, 'or')}.`}`,
+  'nothing-to-remove': ({ cluster, member, members, orphans, closest }) =>
+    joinSentences(
+      `${cluster} has no member ${member}.`,
+      closest === undefined ? null : `The closest name is ${closest}.`,
+      `Its members are ${listTruncated(members)}.`,
+      orphans.length === 0 ? null : `To remove a leftover raft entry, name it as ${listTruncated(orphans, 'or')}.`,
+    ),
   'removal-pending': ({ member }, pkg) =>
     `${member} never finished joining, and ${pkg.product}'s API cannot remove a pending member. Delete its row from the nodes table with ${pkg.admin} sql global.`,
   'removal-host-answers': ({ member }) =>

@@ -3,6 +3,7 @@
  * storage, removes the member by force, and cleans up its raft entry. Of a member without a row, only that entry is left
  * to remove.
  */
+import { editDistance } from '../../domain/common/edit-distance.ts';
 import { memberNames, type MemberName } from '../../domain/common/ids.ts';
 import { MAX_RESCUED_INSTANCES } from '../../domain/enums/removal-steps.ts';
 import type { Suggestion, ProcedureRules } from '../procedure.ts';
@@ -31,6 +32,7 @@ const GATE_WAIT_S = 10;
 const REMOVAL_WAIT_S = 1800;
 /** Members learn the raft configuration from the leader's heartbeats. */
 const RAFT_WAIT_S = 90;
+const MAX_TYPO_EDITS = 2;
 
 export const remove: ProcedureRules<'remove'> = {
   needsMaintenanceFacts: () => true,
@@ -87,7 +89,19 @@ function refuseUnknownMember(context: PlannerContext, { member, survivors }: Rem
   const members = survivors[0]?.facts.nodes?.rows.map(({ name }) => name) ?? [];
   const orphans = [...new Set(listOrphans(survivors).map(nameOrphan))];
   const cluster = context.input.cluster.name;
-  return { code: 'nothing-to-do', says: { of: 'nothing-to-remove', cluster, member, members, orphans } };
+  const closest = findClosestName(context, member, members);
+  return {
+    code: 'nothing-to-do',
+    says: { of: 'nothing-to-remove', cluster, member, members, orphans, ...(closest !== undefined && { closest }) },
+  };
+}
+
+/** A configured name is no typo: that member has already been removed. A tie gives no name. */
+function findClosestName(context: PlannerContext, typed: MemberName, names: readonly string[]): string | undefined {
+  if (memberNames(context.members).includes(typed)) return undefined;
+  const distance = Math.min(MAX_TYPO_EDITS, ...names.map((name) => editDistance(typed, name)));
+  const closest = names.filter((name) => editDistance(typed, name) === distance);
+  return closest.length === 1 ? closest[0] : undefined;
 }
 
 /** The approval covers exactly the records that the plan lists. */
@@ -112,6 +126,7 @@ function suggest(context: PlannerContext, request: RemoveRequest, reasons: reado
   const again = { name: 'remove', cluster, members: request.members, options: request.options } as const;
   const says = reasons[0]?.says;
   if (says === undefined) return null;
+  if (says.of === 'nothing-to-remove') return { hint: 'no-member', command: buildNextCommand('status', cluster) };
   const wait = { hint: 'wait', command: again } as const;
   if (says.of === 'member-alive') {
     if (says.sign.kind === 'online') return { hint: 'nothing', command: buildNextCommand('status', cluster) };
