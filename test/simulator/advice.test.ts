@@ -60,15 +60,21 @@ async function resolve([, faults, packaging]: FaultCase): Promise<void> {
   expectWorking(simulation.world);
 }
 
-/** A refresh on a removed member waits for LXD forever, and so does its undo. The advice to abort it does not help. */
-const UNRESOLVED = 'removed member that returns on m3, version skew on m3';
+test.for(sampleCases(CASES))('the advice resolves %s', { tags: 'sampled' }, resolve);
 
-test.for(sampleCases(CASES.filter(([name]) => name !== UNRESOLVED)))(
-  'the advice resolves %s',
-  { tags: 'sampled' },
-  resolve,
-);
-
-test.for(CASES.filter(([name]) => name === UNRESOLVED))('the advice does not yet resolve %s', (unresolved) =>
-  expect(resolve(unresolved)).rejects.toThrow('not healthy after 3 rounds'),
-);
+test('a removed member with another version is retired, and not refreshed', async () => {
+  const faults: readonly PlacedFault[] = [
+    ['removed member that returns', 'm3'],
+    ['version skew', 'm3'],
+  ];
+  const simulation = simulate();
+  bootCluster(simulation);
+  injectFaults(simulation, faults);
+  simulation.advanceSeconds(90);
+  const cluster = createAdvisedCluster(simulation, faults);
+  expect((await cluster.status()).remediation.map(({ action }) => action)).toEqual([
+    'abort-snap-change',
+    'retire-member',
+  ]);
+  expect((await followAdvice(cluster, 'shell')).at(-1)).toEqual(['retire-member m3']);
+});

@@ -143,6 +143,7 @@ export function draftSnapdWait(members: Members): StepDraft {
  * waiting until its activation service is stopped. A change that has just begun gets time to finish.
  */
 export function draftAbortChanges(context: PlannerContext, members: Members): StepDraft {
+  const removed = context.input.diagnosis.findings.find(({ kind }) => kind === 'member-removed')?.members ?? [];
   const commands = context.reached
     .filter(({ member }) => members.includes(member))
     .filter(({ facts }) => {
@@ -156,6 +157,9 @@ export function draftAbortChanges(context: PlannerContext, members: Members): St
         return phase === 'waiting' ? runOn([member], { of: 'kill' }) : [];
       }
       const aborts = changes.filter(({ id, status }) => /^\d+$/.test(id) && ABORTABLE.has(status));
+      // The undo of an aborted change starts LXD too, which never becomes ready on a removed member.
+      if (aborts.length === 0 && phase === 'waiting' && removed.includes(member))
+        return runOn([member], { of: 'kill' });
       return [
         ...aborts.flatMap(({ id }) => runOn([member], { of: 'abort-change', change: id })),
         ...(phase === 'waiting' || phase === 'crash-looping' ? runOn([member], { of: 'stop-activation' }) : []),

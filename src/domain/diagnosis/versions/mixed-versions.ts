@@ -30,12 +30,15 @@ import {
   lineEvidence,
 } from '../rule-helpers.ts';
 import { reportUnfinishedUpgrade } from '../packaging/packages.ts';
+import { listRemovedMembers } from '../membership/cluster-identity.ts';
 import { isDown, isReady } from '../../cluster/liveness.ts';
 import { memberNames } from '../../common/ids.ts';
 import { groupBy } from '../../common/group-by.ts';
 
 export function mixedVersionRules(context: DiagnosisContext): readonly Finding[] {
-  const nodes = listMeasuredMembers(context);
+  // The version of a removed member affects no other member, and a refresh there would never finish.
+  const removed = memberNames(listRemovedMembers(context));
+  const nodes = listMeasuredMembers(context).filter(({ member }) => !removed.includes(member));
   const waiting = listWaitingForUpgrade(context, nodes);
   const mixed = isMixed(nodes);
   const isUnconfigured = nodes.some(({ facts }) => facts.package?.isConfigured === false);
