@@ -20,6 +20,10 @@ const LOST_LEADER = [
   `${START}: failed to ensure schema: Failed to ensure schema: no more rows available`,
   `${START}: failed to ensure schema: Failed to ensure schema: not an error`,
   `${START}: failed to ensure schema: Failed to begin transaction: failed to create dqlite connection: no available dqlite leader server found`,
+  `${START}: context deadline exceeded`,
+  `${START}: failed to ensure schema: Failed to ensure schema: database is locked`,
+  'Failed initializing global database: driver: bad connection',
+  `${START}: a wording that no release has used yet`,
 ];
 const DISK_ERROR = `${START}: failed to ensure schema: Failed to ensure schema: disk I/O error`;
 
@@ -66,6 +70,31 @@ describe.each(LOST_LEADER)('%s', (error) => {
       getPlannedRefusalCodes(planAndFormat(downgraded({ m1: failing([DISK_ERROR, agoS], [error, 3]) })));
     expect([after(9), after(86_400)]).toEqual([['crash-loop-other-cause'], []]);
   });
+});
+
+test.each([
+  DISK_ERROR,
+  `${START}: failed to ensure schema: database disk image is malformed`,
+  `${START}: database disk image is malformed`,
+  `${START}: database or disk is full`,
+  `${START}: write db.bin: no space left on device`,
+  `${START}: open db.bin: read-only file system`,
+  `${START}: no such table: nodes`,
+  `${START}: x509: certificate signed by unknown authority`,
+  `${START}: schema version '75' is more recent than expected '73'`,
+  'Failed to start dqlite server: raft_start(): io: load closed segment 1-9: entries count in preamble is zero',
+  'Failed to mount the storage: context deadline exceeded',
+])('an independent fault is reported and blocks the patch: %s', (error) => {
+  const observation = downgraded({ m1: failing([error, 3]) });
+  expect(listFindingKinds(observation)).not.toEqual(['stale-counter']);
+  expect(getPlannedRefusalCodes(planAndFormat(observation))).not.toEqual([]);
+});
+
+test('a timeout is a cause of its own if the rows match the binaries', () => {
+  const members = threeMemberSpecs(DOWNGRADED, { m1: failing([`${START}: context deadline exceeded`, 3]) });
+  expect(diagnose(buildObservation({ members, rows: 387 }), RELEASES).findings).toContainEqual(
+    expect.objectContaining({ kind: 'crash-loop-other-cause', members: ['m1'] }),
+  );
 });
 
 describe('a dump that contains an outdated raft snapshot', () => {

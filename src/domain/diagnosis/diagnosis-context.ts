@@ -78,11 +78,9 @@ export function getDiagnosisContext(observation: ClusterObservation, releases: R
 }
 
 export function buildDiagnosisContext(rawObservation: ClusterObservation, releases: ReleaseTable): DiagnosisContext {
-  const observation = relabelLostLeaderErrors({
-    ...rawObservation,
-    members: rawObservation.members.map(dropFactsIfUnreachable),
-  });
-  const rows = chooseNodesTable(observation);
+  const probed = { ...rawObservation, members: rawObservation.members.map(dropFactsIfUnreachable) };
+  const rows = chooseNodesTable(probed);
+  const observation = relabelLostLeaderErrors(probed, rows, releases);
   const histories = assignHistories(observation);
   const declaredDead = listDeadMembers(observation);
   const living = observation.members.filter(({ member }) => !declaredDead.includes(member));
