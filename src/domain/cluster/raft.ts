@@ -84,3 +84,6 @@ export function formMajority(members: readonly ClusterMember[]): boolean {
 export function findLeaderName(...readers: readonly Pick<ClusterMember, 'facts'>[]): string | null {
   return readers.flatMap(({ facts }) => facts?.clusterList ?? []).find(({ isLeader }) => isLeader)?.name ?? null;
 }
+
+/** A cluster of up to this size has one voter, so its reboot is an outage that the approver accepts. */
+export const MAX_MEMBERS_WITH_ONE_VOTER = 2;

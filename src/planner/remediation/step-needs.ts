@@ -8,7 +8,7 @@ import type { FindingKind } from '../../domain/finding/finding-kinds.ts';
 import type { NeedResult } from '../../domain/finding/remediation-step.ts';
 import type { MemberFacts, SnapChange } from '../../domain/observation/observation.ts';
 import { inPhase, type PlannerContext } from '../../procedures/shared/planner-context.ts';
-import { formMajority } from '../../domain/cluster/raft.ts';
+import { formMajority, MAX_MEMBERS_WITH_ONE_VOTER } from '../../domain/cluster/raft.ts';
 import { isDeclaredDead, listLiving } from '../../domain/cluster/history.ts';
 import type { MemberCommand } from '../../domain/message-params/shell-command.ts';
 
@@ -133,7 +133,7 @@ const NEED_RULES: Readonly<Record<Exclude<Need, 'recovery-checks' | 'current-pro
   heartbeat: { kind: 'member-fact', holds: isHeard, establishedBy: null },
   'all-online': { kind: 'cluster-fact', holds: areOthersReady },
   leader: { kind: 'cluster-fact', holds: isClusterOperational },
-  majority: { kind: 'cluster-fact', holds: (context, { members }) => hasMajorityWithout(context, members) },
+  majority: { kind: 'cluster-fact', holds: keepsMajority },
 };
 
 /** Statuses of snapd changes that are not in progress. A change in `Wait` has finished and is waiting for a reboot. */
@@ -171,9 +171,14 @@ function areOthersReady(context: PlannerContext, step: StepOutline): boolean {
   });
 }
 
-/** Whether more than half of the voters are online, not counting `members`. False if the voters are unknown. */
-function hasMajorityWithout(context: PlannerContext, members: readonly MemberName[]): boolean {
-  return formMajority(listLiving(inPhase(context, 'serving')).filter(({ member }) => !members.includes(member)));
+/** Whether most voters stay online while the step takes its members down one at a time. False if the voters are unknown. */
+function keepsMajority(context: PlannerContext, { action, members }: StepOutline): boolean {
+  const online = listLiving(inPhase(context, 'serving'));
+  // A cluster of one or two members has no voter to spare, so the reboot's plan announces the downtime instead.
+  const isWholeSmallCluster =
+    online.length <= MAX_MEMBERS_WITH_ONE_VOTER && online.length === context.rows?.rows.length;
+  if (action === 'reboot-host' && isWholeSmallCluster) return true;
+  return members.every((down) => formMajority(online.filter(({ member }) => member !== down)));
 }
 
 export interface EvaluatedNeed<Step> extends NeedResult {

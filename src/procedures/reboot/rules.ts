@@ -42,12 +42,9 @@ import type { ProcedureRules } from '../procedure.ts';
 import { toStopReason } from '../shared/stop-reasons.ts';
 import { guardStart } from '../shared/start.ts';
 import type { StepParams } from '../../domain/enums/step-kinds.ts';
-import { findLeaderName } from '../../domain/cluster/raft.ts';
+import { findLeaderName, MAX_MEMBERS_WITH_ONE_VOTER } from '../../domain/cluster/raft.ts';
 
 type RebootRequest = OperationRequest<'reboot'>;
-
-/** A cluster of up to this size has one voter, so its reboot is an outage that the approver accepts. */
-const MAX_MEMBERS_WITH_ONE_VOTER = 2;
 
 export const reboot: ProcedureRules<'reboot'> = {
   needsMaintenanceFacts: () => true,
