@@ -70,7 +70,9 @@ export function explanationMessage(
   const tone = getDiagnosisTone(diagnosis);
   // A paused run may have left instances stopped, so the cluster is not called healthy.
   const isOnlyPaused = run?.isPaused === true && tone === 'good';
-  const findings = diagnosis.findings.filter(({ kind }) => !isOnlyPaused || kind !== 'in-step');
+  // The title of an advisory already says that the cluster is otherwise healthy.
+  const showsHealthy = !isOnlyPaused && diagnosis.findings.length === 1;
+  const findings = diagnosis.findings.filter(({ kind }) => showsHealthy || kind !== 'in-step');
   const [worst] = findings;
   const steps = diagnosis.remediation.slice(0, MAX_LISTED_STEPS);
   const owners = steps.map((_, index) => findOwner(diagnosis.remediation.slice(index)) ?? worst);

@@ -123,7 +123,7 @@ function findHeadlineFinding({ findings: [worst] }: Diagnosis, pkg: Packaging): 
 const SETUP_KINDS: ReadonlySet<FindingKind> = new Set(['not-root', 'program-missing', 'program-refused']);
 
 /** Findings that say more about their members than the member states do. */
-const PRECISE_KINDS: ReadonlySet<FindingKind> = new Set([...SETUP_KINDS, 'daemon-hung', 'daemon-down']);
+const PRECISE_KINDS: ReadonlySet<FindingKind> = new Set([...SETUP_KINDS, 'not-a-snap', 'daemon-hung', 'daemon-down']);
 
 /**
  * Returns the headline for members that are not known to be online. Returns null if there are none, or if the most
@@ -197,7 +197,9 @@ function selectFindings(diagnosis: Diagnosis): FindingList {
   const pkg = getPackaging(diagnosis);
   const isDown = findOutageHeadline(diagnosis) !== null;
   const inHeadline = isDown ? null : findHeadlineFinding(diagnosis, pkg);
-  const listed = diagnosis.findings.filter((one) => one !== inHeadline && !(isDown && repeatsMemberState(one)));
+  const listed = diagnosis.findings.filter(
+    (one) => one !== inHeadline && one.kind !== 'in-step' && !(isDown && repeatsMemberState(one)),
+  );
   const titles = listed.map((finding) =>
     truncateSentences(formatPlainFindingTitle(finding, pkg), MAX_FINDING_LINES * (PHONE_WIDTH - 3)),
   );

@@ -103,9 +103,11 @@ export function runDiagnosisRules(observation: ClusterObservation, releases: Rel
   const { checks, incomplete } = evaluateChecks(context, found);
   // Every check that did not pass leads to a finding, so an empty list means that all of them passed.
   const all = [...found, ...incomplete];
+  // A due reboot says nothing about the cluster, and scripts take `in-step` as its all-clear.
+  const isInStep = all.every(({ kind }) => kind === 'reboot-due');
   return {
     ...storePackaging(context.pkg),
-    findings: all.length === 0 ? [reportHealthy(context)] : sortByCause(all),
+    findings: isInStep ? [...all, reportHealthy(context)] : sortByCause(all),
     checks,
     rows: context.rows,
     members: context.members.map(toAssessment),

@@ -42,7 +42,10 @@ test.for([
 test('a due reboot is information, with an optional step', () => {
   const diagnosis = diagnose(observe({ [RUNNING]: 20, [NEWER]: 1 }), RELEASES);
   expect(diagnosis).toMatchObject({
-    findings: [{ kind: 'reboot-due', severity: 'info', members: ['m2'], says: { kernels: [NEWER] } }],
+    findings: [
+      { kind: 'reboot-due', severity: 'info', members: ['m2'], says: { kernels: [NEWER] } },
+      { kind: 'in-step' },
+    ],
     remediation: [{ isOptional: true, lockstep: { command: { name: 'reboot', options: { needed: true } } } }],
   });
   expect(assessHealth(diagnosis)).toBe('ok');

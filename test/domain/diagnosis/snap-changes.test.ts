@@ -43,7 +43,7 @@ describe('snapd change in progress', () => {
 
   test('reports a change that waits for a reboot without blocking recovery', () => {
     const changes = [buildChange('Wait', { summary: 'Auto-refresh snaps' })];
-    expect(summarizeSpecFindings(withFacts({ changes }))).toEqual(['info reboot-due m2']);
+    expect(summarizeSpecFindings(withFacts({ changes }))).toEqual(['info reboot-due m2', 'info in-step m1,m2,m3']);
     const all = { m1: { facts: { changes } }, m2: { facts: { changes } }, m3: { facts: { changes } } };
     expect(getPlannedRefusalCodes(planAndFormat(downgradedOne(all)))).toEqual([]);
   });
