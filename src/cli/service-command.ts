@@ -71,20 +71,53 @@ async function execute(command: ServiceCommand, args: readonly string[], isJson:
   const given = { config, data, as, clustersPath: findConfiguration() ?? 'clusters.yaml', hasService: true };
   const service = await connect(request.value, given);
   if (!service.ok) return fail(USAGE_EXIT, service.error);
-  // A name from SUDO_USER is repeated too: a second sudo, as in a root shell, would replace it with root.
   const { defaultName, osUser } = service.value;
-  const paths = { ...given, as: as ?? (defaultName === osUser ? undefined : defaultName) };
   // With --json, standard output is reserved for the document, so progress goes to standard error.
   const output = isJson ? createOutput(process.stderr, false) : createOutput(process.stdout, isScreen());
-  const cards = createCardTracker(isJson && !followsRun ? null : output, paths);
-  service.value.forwardTo(cards);
+  const interrupted = createShutdownSignal({ interrupts: true });
+
+  const hasSudoName = as === undefined && defaultName !== osUser;
+  const isWithheld = (reply: JsonOutput | null): boolean => hasSudoName && mayLackRole(reply);
+  const sendAs = async (name: string): Promise<Attempt> => {
+    // A name from SUDO_USER is repeated too: a second sudo, as in a root shell, would replace it with root.
+    const paths = { ...given, as: as ?? (name === osUser ? undefined : name) };
+    const cards = createCardTracker(isJson && !followsRun ? null : output, paths, isWithheld);
+    service.value.forwardTo(cards);
+    return { cards, outcome: await converse(service.value, request.value, { name, cards, paths, interrupted }) };
+  };
   try {
-    const outcome = await converse(service.value, request.value, cards, paths);
+    const first = await sendAs(as ?? defaultName);
+    const outcome =
+      hasSudoName && !interrupted.aborted ? await fallBackToOsUser(first, () => sendAs(osUser)) : first.outcome;
     const exitCode = outcome.error === null ? getExitCode(command, outcome.cards, followsRun) : outcome.exitCode;
     return { ...outcome, exitCode: reportLostOutput(output) ? 1 : exitCode };
   } finally {
     service.value.disconnect();
   }
+}
+
+interface Attempt {
+  readonly cards: CardTracker;
+  readonly outcome: Outcome;
+}
+
+/**
+ * Repeats a command as the OS user if the login behind sudo lacks the role. The service still knows the login, and does
+ * not count it as a second person. If both lack the role, the first answer stands.
+ */
+async function fallBackToOsUser(first: Attempt, sendAsOsUser: () => Promise<Attempt>): Promise<Outcome> {
+  const isDenied = ({ cards }: Attempt): boolean => cards.list().some(({ data }) => mayLackRole(data));
+  if (!isDenied(first)) return first.outcome;
+  const second = await sendAsOsUser();
+  if (!isDenied(second)) return second.outcome;
+  await first.cards.printWithheld();
+  return first.outcome;
+}
+
+/** A cluster that the user may not view is reported as unknown, and so are its runs. */
+function mayLackRole(data: JsonOutput | null): boolean {
+  if (data?.kind === 'problem') return data.code === 'unknown-cluster' || data.code === 'unknown-run';
+  return data?.kind === 'refusal' && data.reasons.every(({ code }) => code === 'not-allowed');
 }
 
 async function connect({ config, data }: ServiceRequest, paths: HintPaths): Promise<Result<AttachedService, Problem>> {
@@ -115,21 +148,26 @@ function resolveFile(path: string): string {
   }
 }
 
+interface Conversation {
+  readonly name: string;
+  readonly cards: CardTracker;
+  readonly paths: HintPaths;
+  readonly interrupted: AbortSignal;
+}
+
 async function converse(
   service: AttachedService,
   request: ServiceRequest,
-  cards: CardTracker,
-  paths: HintPaths,
+  { name, cards, paths, interrupted }: Conversation,
 ): Promise<Outcome> {
   const { backend, osUser, gone } = service;
-  const interrupted = createShutdownSignal({ interrupts: true });
   const stop = AbortSignal.any([interrupted, gone]);
   const chat = { ...cards, button: () => null };
   const session = createSession({
     backend,
     chat,
     ids: createIds(),
-    name: request.as ?? service.defaultName,
+    name,
     hasDefaultName: request.as === undefined,
     osUser,
     waitsForRuns: false,
@@ -202,14 +240,20 @@ interface CardTracker extends ChatPort {
   /** Returns the latest version of each card that has data, with the most recently changed one last. */
   list(): readonly RenderedMessage[];
   nextChange(): Promise<void>;
+  printWithheld(): Promise<void>;
 }
 
 /** Remembers the cards and prints them with commands for the shell. An input error is left to the caller to report. */
-function createCardTracker(output: TerminalOutput | null, paths: HintPaths): CardTracker {
+function createCardTracker(
+  output: TerminalOutput | null,
+  paths: HintPaths,
+  isWithheld: (data: JsonOutput | null) => boolean,
+): CardTracker {
   const printer =
     output === null ? null : createConsoleChat({ output, clock: createClock(), json: false, layout: outputLayout });
   const cards = new Map<string, RenderedMessage>();
   const hidden = new Set<string>();
+  const withheld: (() => Promise<unknown>)[] = [];
   let notify = (): void => undefined;
   const receive = async (
     kind: 'post' | 'edit',
@@ -232,7 +276,10 @@ function createCardTracker(output: TerminalOutput | null, paths: HintPaths): Car
     if (data === null && message.actions.some(({ command }) => command?.startsWith('approve '))) hidden.add(id);
     if (data?.kind !== 'problem' && !hidden.has(id)) {
       const place = data === null ? address : { ...address, thread: null };
-      await (kind === 'post' ? printer?.post(place, card, id) : printer?.edit(place, id, card));
+      const print = async (): Promise<unknown> =>
+        kind === 'post' ? printer?.post(place, card, id) : printer?.edit(place, id, card);
+      if (isWithheld(data)) withheld.push(print);
+      else await print();
     }
     notify();
     return { kind: 'delivered', externalId: id };
@@ -242,6 +289,9 @@ function createCardTracker(output: TerminalOutput | null, paths: HintPaths): Car
     post: (address, rendered, id) => receive('post', address, id, rendered),
     edit: (address, id, rendered) => receive('edit', address, id, rendered),
     list: () => [...cards.values()],
+    async printWithheld() {
+      for (const print of withheld) await print();
+    },
     nextChange: () =>
       new Promise((resolve) => {
         notify = resolve;

@@ -134,6 +134,34 @@ describe.skipIf(process.platform !== 'linux')('commands at the shell', () => {
     expect((await ask(osUser, pasted.join(' '))).reasons[0].code).toBe('own-approval');
   });
 
+  test('under sudo, a command falls back to the roles of the OS user', { tags: 'long', timeout: 120_000 }, async () => {
+    const cluster = await openSimulatedConsole('restricted', 'healthy');
+    const osUser = userInfo().username;
+    const roles = readFileSync(cluster.config, 'utf8')
+      .replace(/operators: .*/, `operators: [console:${osUser}, console:erin]`)
+      .replace(/approvers: .*/, `approvers: [console:${osUser}, console:dana, console:bob]`);
+    writeFileSync(cluster.config, roles);
+    await startService(cluster);
+    const sudo = (user: string, line: string) =>
+      runWith({ SUDO_USER: user, LOCKSTEP_DATA: cluster.dataDir }, line.split(' '));
+    const readRefusal = async (user: string, line: string) =>
+      JSON.parse((await sudo(user, `${line} --json`)).stdout).results[0].reasons[0].code;
+
+    expect(await readRefusal('dana', 'unhold rehearsal --as dana')).toBe('not-allowed');
+    const requested = await sudo('dana', 'unhold rehearsal');
+    expect(requested.code).toBe(0);
+    expect(requested.stdout).not.toContain('operator');
+    const approve = findSuggested(requested.stdout, 'approve').join(' ');
+    for (const user of ['dana', osUser, 'erin']) expect(await readRefusal(user, approve)).toBe('own-approval');
+    expect((await sudo('bob', 'approve --wait')).code).toBe(0);
+
+    expect((await sudo('erin', 'hold rehearsal')).code).toBe(0);
+    expect(await readRefusal('erin', 'approve')).toBe('own-approval');
+    const denied = await sudo('dana', 'approve --break-glass urgent');
+    expect(denied.code).toBe(1);
+    expect(denied.stdout).toBe((await sudo('dana', 'approve --break-glass urgent --as dana')).stdout);
+  });
+
   test('the console takes its default name from SUDO_USER, with or without a service', async () => {
     const cluster = await openSimulatedConsole('restricted', 'healthy');
     const osUser = userInfo().username;
