@@ -55,6 +55,7 @@ describe('the member program', () => {
     root.put('usr/libexec/incus/incusd', '', 0o755);
     for (const directory of clustered) root.put(`${directory}/cluster.crt`, '');
     expect(/id \S+\nclustered .*\n/.exec(root.call(PROBE_CALL).stdout.toString())?.[0] ?? null).toBe(part);
+    root.answer('systemctl.show', 'ActiveState=active\n');
     const { stdout } = root.call({ command: 'start', args: {} });
     expect(stdout.toString().includes('reason=several-clusters')).toBe(clustered.length > 1);
   });

@@ -25,7 +25,8 @@ const MAX_PROCESSES = 41;
 test.skipIf(!hasProgram('strace'))(`a healthy probe starts at most ${MAX_PROCESSES} processes`, () => {
   const root = createMember();
   // On a busy machine, the timer for a slow daemon would otherwise expire and start the connection tests.
-  root.put('bin/sleep', '#!/bin/sh\nexec /bin/sleep 60\n', 0o755);
+  // It ends with its parent, because strace waits for every process.
+  root.put('bin/sleep', '#!/bin/sh\nexec tail -s 0.1 --pid=$PPID -f /dev/null\n', 0o755);
   const knownBinaries = root
     .call(PROBE_CALL)
     .stdout.toString()
