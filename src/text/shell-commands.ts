@@ -36,6 +36,12 @@ export const INSPECTION_LINES: Readonly<Record<Inspection, (pkg: Packaging) => s
   ovn: () => 'sudo ovs-vsctl show',
 };
 
+const ACTIVE_TIMEOUT_S = 60;
+/** A stopped or failed daemon is not about to become active, and may need the installation in order to start. */
+const HAS_NO_DAEMON =
+  '[ $(systemctl show -p MainPID,SubState $u | grep -cxE "MainPID=0|SubState=(start-post|dead|failed)") = 2 ]';
+const IS_DPKG_CLEAN = '[ -z "$(dpkg --audit)" ]';
+
 type CommandKind = ShellCommand['of'];
 type CommandOf<K extends CommandKind> = ShellCommand & { readonly of: K };
 
@@ -58,8 +64,8 @@ export const COMMAND_LINES: { readonly [K in CommandKind]: (command: CommandOf<K
   debug: ({ isOn }, pkg) => formatDebugSwitch(isOn ? 'on' : 'off', pkg),
 
   'apt-install': formatAptCommand,
-  'install-packages': ({ packages }) => `sudo apt-get install -y ${packages.map(quote).join(' ')}`,
-  'configure-packages': () => 'sudo dpkg --configure -a',
+  'install-packages': formatToolInstallation,
+  'configure-packages': (_, pkg) => `${formatAwaitActive(pkg)} && sudo dpkg --configure -a`,
   purge: (_, pkg) => formatPurgeCommand(pkg),
 
   'enable-snap': () => 'sudo snap enable lxd',
@@ -104,7 +110,7 @@ export const COMMAND_LINES: { readonly [K in CommandKind]: (command: CommandOf<K
 
   restore: ({ member }, pkg) => `${formatClient(pkg)} cluster restore ${quote(member)} --force`,
   'create-token': ({ member }, pkg) => `${formatClient(pkg)} cluster add ${quote(member)}`,
-  join: (_, pkg) => `${formatAdmin(pkg)} init`,
+  join: (_, pkg) => formatJoinCommand(pkg),
   'force-remove': ({ member }, pkg) => `${formatClient(pkg)} cluster remove ${quote(member)} --force --yes`,
   'remove-from-microcloud': ({ member }) => `sudo /snap/bin/microcloud remove ${quote(member)} --force`,
   // The chassis is named after Open vSwitch's system ID, and each OVN network has a group of gateway candidates.
@@ -251,8 +257,27 @@ export function formatResetAndStartCommand(pkg: Packaging): string {
   return `sudo systemctl ${pkg.crashLoops ? 'reset-failed' : 'stop'} ${pkg.service} && ${formatStartCommand(pkg)}`;
 }
 
-export function formatEnableCommand({ socket, userSocket, bootUnit }: Packaging): string {
-  return `sudo systemctl enable ${listUnits(socket, userSocket, bootUnit)}`;
+/** The units that start the daemon, at boot or for a client. */
+function listActivators({ socket, userSocket, bootUnit }: Packaging): string {
+  return listUnits(socket, userSocket, bootUnit);
+}
+
+export function formatEnableCommand(pkg: Packaging): string {
+  const enable = `sudo systemctl enable ${listActivators(pkg)}`;
+  return pkg.hasSnapd ? enable : `sudo ${formatUnmask(pkg)} && ${enable}`;
+}
+
+/** A fence does not mask the service, but an operator may have. */
+function formatUnmask(pkg: Packaging): string {
+  return `systemctl unmask ${listActivators(pkg)} ${pkg.service}`;
+}
+
+/** The masks of a fence outlive a reinstallation. A host that still has its cluster's data stays fenced. */
+function formatJoinCommand(pkg: Packaging): string {
+  const init = `${formatAdmin(pkg)} init`;
+  if (pkg.hasSnapd) return init;
+  const unfence = `${formatUnmask(pkg)}; systemctl enable --now ${listActivators(pkg)}`;
+  return `sudo sh -ec 'if [ ! -e ${pkg.dataDir}/cluster.crt ]; then ${unfence}; fi' && ${init}`;
 }
 
 /** The name of the service as `systemctl` and `journalctl` take it. */
@@ -308,17 +333,44 @@ function formatKillAndDisableCommand(pkg: Packaging): string {
     : `sudo sh -c '${formatPackageStop(pkg)}; systemctl disable --now ${listUnits(pkg.shutdownUnit, pkg.socket, pkg.userSocket)}'`;
 }
 
+/**
+ * Zabbly's package enables and starts disabled units at every update, so a package's units are also masked. The service
+ * cannot start without its socket.
+ */
 function formatFenceCommand({ kills, reboots }: Fence, pkg: Packaging): string {
-  return `${(kills ? formatKillAndDisableCommand : formatDisableCommand)(pkg)}${reboots ? ' && sudo systemctl reboot' : ''}`;
+  const disable = kills ? formatKillAndDisableCommand(pkg) : formatDisableCommand(pkg);
+  const mask = pkg.hasSnapd ? '' : ` && sudo systemctl mask ${listActivators(pkg)}`;
+  return `${disable}${mask}${reboots ? ' && sudo systemctl reboot' : ''}`;
+}
+
+/**
+ * Guards a command that configures the daemon's package. Debian's script skips a service that is still activating, but
+ * restarts its socket. That shuts down every instance if the service has become active in between. Each of `exemptions`
+ * is a shell condition that also ends the wait.
+ */
+function formatAwaitActive({ service }: Packaging, ...exemptions: readonly string[]): string {
+  const isSafe = ['systemctl -q is-active $u', ...exemptions].join(' || ');
+  const announce = `[ $i != 1 ] || echo "Waiting up to ${ACTIVE_TIMEOUT_S} s for $u."`;
+  const refuse = 'echo "$u is not active, so dpkg could restart instances. Run status again."; exit 1';
+  return `sudo sh -c 'u=${service}; for i in $(seq ${ACTIVE_TIMEOUT_S}); do ${isSafe} && exit; ${announce}; sleep 1; done; ${refuse}'`;
+}
+
+/** apt also configures every package whose installation is unfinished. */
+function formatToolInstallation({ packages }: CommandOf<'install-packages'>, pkg: Packaging): string {
+  const install = `sudo apt-get install -y ${packages.map(quote).join(' ')}`;
+  return pkg.hasSnapd ? install : `${formatAwaitActive(pkg, HAS_NO_DAEMON, IS_DPKG_CLEAN)} && ${install}`;
 }
 
 /**
  * Without a version, it installs the newest one. The product's packages depend on each other's exact version, and apt
- * would remove one that is not named. `--only-upgrade` skips those that only other members have.
+ * would remove one that is not named. `--only-upgrade` skips those that only other members have. The update
+ * fails if any source does, even an unrelated one, so its result is ignored.
  */
 export function formatAptCommand({ version, packages = [] }: AptInstall, pkg: Packaging): string {
   const names = packages.length > 0 ? packages : [pkg.package, `${pkg.product.toLowerCase()}-client`];
-  return `sudo apt-get install -y --no-remove --only-upgrade ${names.map((name) => (version === null ? name : `${name}=${version}`)).join(' ')}`;
+  const requests = names.map((name) => (version === null ? name : `${name}=${version}`));
+  const install = `sudo apt-get install -y --no-remove --only-upgrade ${requests.join(' ')}`;
+  return `sudo apt-get update; ${formatAwaitActive(pkg, HAS_NO_DAEMON)} && ${install}`;
 }
 
 function formatDumpCommand(pkg: Packaging): string {
@@ -327,13 +379,14 @@ function formatDumpCommand(pkg: Packaging): string {
 
 /**
  * Erases the product with its local instances. The package that has Incus's daemon differs between distributions. The
- * daemon leaves two tmpfs mounts behind.
+ * daemon leaves its tmpfs mounts behind. The masks of a fence are removed last, when the data is gone.
  */
 function formatPurgeCommand(pkg: Packaging): string {
+  if (pkg.hasSnapd) return 'sudo snap remove --purge lxd';
   const owner = pkg.daemon.startsWith('/') ? `$(dpkg -S ${pkg.daemon} | cut -d: -f1)` : pkg.package;
-  return pkg.hasSnapd
-    ? 'sudo snap remove --purge lxd'
-    : `sudo apt-get purge -y ${owner} && sudo sh -c 'd=${pkg.dataDir}; umount -l $d/shmounts $d/${pkg.product === 'LXD' ? 'devlxd' : 'guestapi'} 2>/dev/null; rm -rf --one-file-system $d'`;
+  const mounts = `$d/shmounts $d/devices $d/${pkg.product === 'LXD' ? 'devlxd' : 'guestapi'}`;
+  const erase = `d=${pkg.dataDir}; umount -l ${mounts} 2>/dev/null; rm -rf --one-file-system $d`;
+  return `sudo apt-get purge -y ${owner} && sudo sh -c '${erase}' && sudo ${formatUnmask(pkg)}`;
 }
 
 /** On Debian, sudo does not have the snaps in its PATH. */

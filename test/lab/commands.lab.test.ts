@@ -4,13 +4,18 @@
  */
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { CASES, listRunnable } from './commands/cases.ts';
-import { Session } from './commands/session.ts';
+import { type CommandCase, Session } from './commands/session.ts';
 import { PACKAGINGS } from './commands/variants.ts';
 import { COLD_BUILD_MS, type Lab, preparePackaging, startLab } from './lab.ts';
 import { cleanUpTest } from './support/cluster.ts';
 import { LAB_PACKAGINGS } from './support/packagings.ts';
 
-describe.each(PACKAGINGS)('%s', (packaging) => {
+describe.each([...PACKAGINGS, 'incus-7', 'zabbly'] as const)('%s', (packaging) => {
+  function listExpected(one: CommandCase): readonly string[] {
+    if (packaging !== 'incus-7' && packaging !== 'zabbly') return listRunnable(one, packaging);
+    return one.alsoOn?.includes(packaging) === true ? listRunnable(one, 'incus') : [];
+  }
+
   let lab: Lab;
   let isHealthy = true;
 
@@ -21,14 +26,14 @@ describe.each(PACKAGINGS)('%s', (packaging) => {
   afterEach(cleanUpTest);
   afterAll(() => lab?.down());
 
-  for (const one of CASES.filter((each) => listRunnable(each, packaging).length > 0)) {
+  for (const one of CASES.filter((each) => listExpected(each).length > 0)) {
     test(one.name, async () => {
       if (!isHealthy) await lab.reset();
       isHealthy = false;
       const session = new Session(lab, LAB_PACKAGINGS[packaging]);
       await session.noteWorkloads();
       await one.run(session);
-      expect([...session.pasted].toSorted()).toEqual(listRunnable(one, packaging).toSorted());
+      expect([...session.pasted].toSorted()).toEqual(listExpected(one).toSorted());
       if (one.needsReset === true) return;
       await session.waitUntilHealthy();
       isHealthy = true;

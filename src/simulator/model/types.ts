@@ -285,6 +285,7 @@ export interface SimulatedMember extends HasPackaging {
   userSocket: SocketUnit;
   /** The packaging's `bootUnit` is disabled. */
   isActivationDisabled?: boolean;
+  maskedUnits?: readonly string[];
   isShutdownUnitActive?: boolean;
   /** The term of the last leader that sent the member its log. */
   replicatedTerm?: number;

@@ -26,6 +26,8 @@ const MUTATING_COMMANDS: readonly string[] = [
   'kill',
   'enable',
   'disable',
+  'mask',
+  'unmask',
 ];
 
 /** `activation` is a one-shot service that runs on each start of the snap and waits for LXD. */
@@ -101,8 +103,17 @@ export function systemctl(context: ToolContext, call: ToolCall): ToolReply {
   if (!call.root) return toolError(`Failed to ${args.verb} ${args.units.join(' ')}: Access denied`);
   const timer = args.units.length === 1 ? changeTimer(context, args.verb, args.units[0] ?? '') : null;
   if (timer !== null) return timer;
+  const masked = findBlockingMask(member, args);
+  if (masked !== undefined) return toolError(`Failed to ${args.verb} ${args.units[0]}: Unit ${masked} is masked.`);
   const unknown = args.units.find((unit) => findRole(member, unit) === undefined);
-  return unknown === undefined ? changeUnits(world, member, args) : unknownUnit(args.verb, unknown);
+  if (unknown !== undefined) return unknownUnit(args.verb, unknown);
+  return args.verb.endsWith('mask') ? changeMasks(member, args) : changeUnits(world, member, args);
+}
+
+function changeMasks(member: SimulatedMember, { verb, units }: SystemctlArgs): ToolResult {
+  const others = (member.maskedUnits ?? []).filter((unit) => !units.includes(unit));
+  member.maskedUnits = verb === 'mask' ? [...others, ...units] : others;
+  return toolOutput();
 }
 
 /**
@@ -151,9 +162,22 @@ function fileState(member: SimulatedMember, unit: string): string {
   if (isTimerActive(member, unit)) return 'enabled';
   const role = findRole(member, unit);
   if (role === undefined) return 'not-found';
+  if (isMasked(member, unit)) return 'masked';
   if (unit === getPackaging(member).bootUnit) return member.isActivationDisabled === true ? 'disabled' : 'enabled';
   if (!unit.endsWith('.socket')) return 'static';
   return (role === 'socket' ? member.socket : member.userSocket).enabled ? 'enabled' : 'disabled';
+}
+
+function isMasked(member: SimulatedMember, unit: string): boolean {
+  return member.maskedUnits?.includes(unit) === true;
+}
+
+/** Returns the masked unit that makes the command fail. Starting the service also starts its socket. */
+function findBlockingMask(member: SimulatedMember, { verb, units }: SystemctlArgs): string | undefined {
+  if (!['start', 'restart', 'enable'].includes(verb)) return undefined;
+  const { service, socket } = getPackaging(member);
+  const needed = verb !== 'enable' && units.includes(service) ? [...units, socket] : units;
+  return needed.find((unit) => isMasked(member, unit));
 }
 
 function checkState(
@@ -187,9 +211,10 @@ function show(member: SimulatedMember, args: SystemctlArgs): ToolResult {
 function getUnitProperties(member: SimulatedMember, unit: string): Readonly<Record<string, string>> {
   const role = findRole(member, unit);
   const isKnown = role !== undefined || isTimerActive(member, unit);
+  const loadState = isMasked(member, unit) ? 'masked' : 'loaded';
   const common = {
     Id: unit,
-    LoadState: isKnown ? 'loaded' : 'not-found',
+    LoadState: isKnown ? loadState : 'not-found',
     ActiveState: activeState(member, unit),
     SubState: subState(member, unit),
     UnitFileState: isKnown ? fileState(member, unit) : '',

@@ -100,6 +100,10 @@ async function rejoin(s: Session): Promise<void> {
   expect(await s.client('cluster list -f csv')).not.toContain('m3');
   await s.client('config unset cluster.offline_threshold');
 
+  if (!hasSnapd) {
+    await s.pasteRefused('m3', { of: 'join' });
+    await s.expectFenced('m3');
+  }
   await s.paste('m3', { of: 'purge' });
   expect(await s.succeeds('m3', `test -e ${dataDir}`)).toBe(false);
   await s.reboot('m3');
@@ -112,6 +116,11 @@ async function rejoin(s: Session): Promise<void> {
       ? 'snap install --devmode /opt/lab/502.snap && snap alias lxd.lxc lxc'
       : `apt-get install -y --no-install-recommends ${name}`,
   );
+  if (!hasSnapd) {
+    expect(await s.lab.must('m3', `systemctl is-enabled ${s.pkg.socket} ${s.pkg.bootUnit}`)).toBe('enabled\nenabled');
+    // The masks of a fence outlive a purge that the operator types without Lockstep's advice.
+    await s.paste('m3', { of: 'fence', kills: false, reboots: false });
+  }
   const token = /^[\w+/=]{100,}$/m.exec(await s.paste('m1', { of: 'create-token', member: M3 }))?.[0] ?? '';
   // Clustering, the address, an existing cluster, the token, the loss of all data, the pool's source, and no preseed.
   await s.paste('m3', { of: 'join' }, ['yes', `${s.lab.place.net}.3`, 'yes', token, 'yes', '', 'no']);
@@ -142,6 +151,7 @@ export const MEMBERSHIP_CASES: readonly CommandCase[] = [
   {
     name: 'rejoin: a member is removed, erased and joined again',
     variants: ['fence', 'force-remove', 'purge', 'create-token', 'join'],
+    alsoOn: ['incus-7', 'zabbly'],
     async run(s) {
       await rejoin(s);
       await s.expectUntouched(['m1', 'm2']);

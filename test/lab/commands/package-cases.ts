@@ -108,6 +108,26 @@ async function refreshSnap(s: Session): Promise<void> {
   for (const member of ALL) expect(await s.lab.must(member, 'readlink /snap/lxd/current')).toBe('x1');
 }
 
+/** The package's script must not run while the daemon of m3 is starting, whichever command would run it. */
+async function configureWhenReady(s: Session, version: string): Promise<void> {
+  const readDpkgLog = () => s.lab.must('m3', 'cat /var/log/dpkg.log');
+  const before = await readDpkgLog();
+  const outputs = await Promise.all([
+    s.pasteRefused('m3', { of: 'configure-packages' }),
+    s.pasteRefused('m3', { of: 'apt-install', version }),
+    s.pasteRefused('m3', { of: 'install-packages', packages: ['sqlite3'] }),
+  ]);
+  for (const output of outputs) expect(output).toContain(`${s.pkg.service} is not active`);
+  expect(await readDpkgLog()).toBe(before);
+  expect(await s.lab.must('m3', `dpkg -s ${s.pkg.package}`)).toContain('half-configured');
+
+  await Promise.all([
+    s.paste('m3', { of: 'configure-packages' }),
+    s.waitFor('m3', "pgrep -fx 'sleep 1'").then(() => s.reconnect('m3')),
+  ]);
+  await s.paste('m3', { of: 'install-packages', packages: ['sqlite3'] });
+}
+
 async function upgradePackages(s: Session): Promise<void> {
   const packages = [s.pkg.package, `${s.pkg.product.toLowerCase()}-client`];
   const offer = async (suffix: string) =>
@@ -129,12 +149,22 @@ async function upgradePackages(s: Session): Promise<void> {
   await s.lab.must('m3', `systemd-run -q -u upgrade apt-get install -y ${pinned}`);
   await s.waitFor('m3', `pgrep -f '[/]${s.pkg.package}.postinst configure' && pgrep -f '^[^ ]*systemctl .*start'`);
   await s.lab.must('m3', 'systemctl kill -s KILL upgrade');
-  await s.reconnect('m3');
-  expect(await s.lab.must('m3', `dpkg -s ${s.pkg.package}`)).toContain('half-configured');
-  await s.paste('m3', { of: 'configure-packages' });
+  await configureWhenReady(s, version);
 
+  // The lists do not have the version yet, and another source is dead.
+  for (const member of ALL) {
+    await s.lab.must(
+      member,
+      "rm -r /var/lib/apt/lists/*; echo 'deb [trusted=yes] file:/opt/lab/gone ./' >>/etc/apt/sources.list",
+    );
+  }
   await Promise.all(['m1', 'm2'].map((member) => s.paste(member, { of: 'apt-install', version, packages })));
   await expectInstalled(version);
+
+  // A daemon that has failed to start is not waited for, because it may need the upgrade.
+  const removeCause = await s.breakStart('m2');
+  await s.waitFor('m2', `systemctl show -P MainPID ${s.pkg.service} | grep -x 0`);
+  await removeCause();
   await Promise.all(ALL.map((member) => s.paste(member, { of: 'apt-install', version: null })));
   await expectInstalled(newest);
   await s.rebootAndExpectRunning('m3');
@@ -165,7 +195,8 @@ export const PACKAGE_CASES: readonly CommandCase[] = [
   },
   {
     name: 'apt: an interrupted upgrade, and a whole one',
-    variants: ['configure-packages', 'apt-install', 'apt-install+version'],
+    on: ['incus', 'lxd'],
+    variants: ['configure-packages', 'install-packages', 'apt-install', 'apt-install+version'],
     run: upgradePackages,
   },
 ];

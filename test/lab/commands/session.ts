@@ -17,6 +17,8 @@ export interface CommandCase {
   readonly variants: readonly string[];
   /** Defaults to every packaging for which one of them is printed. */
   readonly on?: readonly CommandPackaging[];
+  /** Further packagings of Incus on which its commands have a different effect. */
+  readonly alsoOn?: readonly ('incus-7' | 'zabbly')[];
   /** Otherwise it leaves a healthy cluster, which the next case uses. */
   readonly needsReset?: true;
   run(session: Session): Promise<void>;
@@ -44,6 +46,14 @@ export class Session {
     const { code, output } = await this.#logIn(member, line, answers.map((answer) => `${answer}\n`).join(''));
     expect(bootId === null ? [0] : [0, CONNECTION_LOST], `${member}: ${line}\n${output}`).toContain(code);
     if (bootId !== null) await this.#waitForBoot(member, bootId);
+    return output;
+  }
+
+  /** Like `paste`, for a line that must decline to do its work. */
+  async pasteRefused(member: string, command: ShellCommand): Promise<string> {
+    const line = this.#print(command);
+    const { code, output } = await this.#logIn(member, line, '');
+    expect(code, `${member}: ${line}\n${output}`).toBe(1);
     return output;
   }
 

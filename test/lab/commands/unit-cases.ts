@@ -1,10 +1,21 @@
 /** Commands that enable or disable units. Each member is checked again after a reboot. */
 import { expect } from 'vitest';
+import { offerRebuild } from './apt.ts';
 import { ALL, type CommandCase, type Session } from './session.ts';
+
+/** Zabbly's package enables and starts its units at every installation. */
+async function reinstallOnFencedHost(s: Session, member: string): Promise<void> {
+  const names = [s.pkg.package, `${s.pkg.product.toLowerCase()}-client`];
+  await offerRebuild(s.lab, member, names, '');
+  await s.lab.must(member, `apt-get install -y --reinstall ${names.join(' ')}`);
+  await s.expectFenced(member);
+  expect(await s.succeeds(member, `systemctl start --no-block ${s.pkg.service}`)).toBe(false);
+}
 
 async function fenceAndEnable(s: Session): Promise<void> {
   await s.paste('m3', { of: 'fence', kills: false, reboots: false });
   await s.expectFenced('m3');
+  if (!s.pkg.hasSnapd) await reinstallOnFencedHost(s, 'm3');
   await s.reboot('m3');
   await s.expectFenced('m3');
   // It is also advised for a daemon that is already stopped.
@@ -35,6 +46,7 @@ export const UNIT_CASES: readonly CommandCase[] = [
   {
     name: 'units: a ready member is fenced and enabled again',
     variants: ['fence', 'enable-sockets', 'start', 'start-shutdown-unit'],
+    alsoOn: ['zabbly'],
     async run(s) {
       await fenceAndEnable(s);
       await s.expectUntouched(['m1', 'm2']);
@@ -44,6 +56,7 @@ export const UNIT_CASES: readonly CommandCase[] = [
   {
     name: 'fences: members whose daemon is not ready',
     variants: ['fence+kills', 'fence+reboots', 'fence+kills+reboots'],
+    alsoOn: ['zabbly'],
     needsReset: true,
     async run(s) {
       await s.client('stop c1 --force');
@@ -58,6 +71,7 @@ export const UNIT_CASES: readonly CommandCase[] = [
         s.paste('m3', { of: 'fence', kills: false, reboots: true }),
       ]);
       await s.expectFenced('m1');
+      if (!s.pkg.hasSnapd) await reinstallOnFencedHost(s, 'm1');
       await s.reboot('m1');
       for (const member of ALL) await s.expectFenced(member);
       // A failing start would also leave m3 without a daemon.
