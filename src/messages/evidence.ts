@@ -103,7 +103,7 @@ const EVIDENCE_MESSAGES: {
   'lxd-debug': ({ exe }) => `lxd.debug exists; running ${exe ?? 'unknown'}`,
 
   'no-lxd': (_, pkg) => `no ${pkg.process} found`,
-  'not-the-snap': () => 'lxd is installed outside the snap',
+  'not-the-snap': () => 'not installed from a known package',
   tracking: ({ channel, held }) => `tracking ${channel}${held ? ', held' : ''}`,
   'not-held': ({ channel }) => `not held, tracking ${channel ?? 'unknown'}`,
   'held-until': ({ until }) => `held until ${new Date(until).toISOString()}`,

@@ -101,6 +101,9 @@ export function findBlockers<N extends RunType>(
   context: PlannerContext,
   request: ProcedureRequest<N>,
 ): readonly Reason[] {
+  // Every other guard would judge facts that were read from the wrong paths.
+  const unknown = context.input.diagnosis.findings.find(({ kind }) => kind === 'not-a-snap');
+  if (unknown !== undefined) return [{ code: 'not-a-snap', says: { of: 'not-the-snap', members: unknown.members } }];
   const rules = getRules(request);
   const trait = rules.requires?.(request).find((one) => !context.pkg[one]);
   return trait === undefined

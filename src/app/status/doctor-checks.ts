@@ -96,7 +96,7 @@ function lxdCheck(member: MemberObservation, target: string): DoctorCheck {
   const pkg = getPackaging(member.facts ?? {});
   if (install !== null && isSupported(install))
     return { id: 'lxd', target, state: pkg.isTested ? 'ok' : 'warn', next: pkg.isTested ? null : formatUntested(pkg) };
-  const next = formatSnapMissingHint(member.member, install === 'not-a-snap' ? install : 'absent');
+  const next = formatSnapMissingHint(member.member, install === 'not-a-snap' ? install : 'absent', pkg);
   return { id: 'lxd', target, state: 'fail', next };
 }
 

@@ -3,6 +3,7 @@ import pLimit from 'p-limit';
 import { err, ok, type Result } from '../../domain/common/result.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { MemberFacts } from '../../domain/observation/observation.ts';
+import { getPackaging } from '../../domain/observation/packaging.ts';
 import { DISCOVERY_MESSAGES, HOST_KEY_MESSAGES, LOGIN_MESSAGES } from '../../messages/cli/init.ts';
 import type { Hint } from '../../messages/hint.ts';
 import { type AdminSsh, formatSshError } from './admin-ssh.ts';
@@ -114,6 +115,7 @@ async function inspectSeed(discovery: Discovery, route: Route): Promise<Result<S
   if (!opened.ok) return opened;
   const { facts } = opened.value;
   if (facts.install === 'absent') return err(DISCOVERY_MESSAGES.noLxd(label));
+  if (facts.install === 'not-a-snap') return err(DISCOVERY_MESSAGES.unknownPackage(label, getPackaging(facts).product));
   if (facts.clustered === false) return err(DISCOVERY_MESSAGES.standalone(label));
   const listed = listMembers(facts);
   if (listed.length > MAX_MEMBERS) return err(DISCOVERY_MESSAGES.tooManyMembers(label, listed.length, MAX_MEMBERS));

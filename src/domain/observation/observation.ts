@@ -582,7 +582,7 @@ export interface MemberFacts extends ServiceFacts {
   };
   /** The member's clock minus Lockstep's clock, corrected by half the round-trip time. */
   readonly clockOffsetMs: number | null;
-  /** `not-a-snap` is an LXD of no known packaging, and `absent` a host without LXD or Incus. */
+  /** `not-a-snap` is an LXD or Incus of no known packaging, and `absent` a host without LXD or Incus. */
   readonly install: 'snap' | 'package' | 'not-a-snap' | 'absent';
   readonly packaging?: PackagingId;
   /** Set if the host has a cluster member from several packagings. The other facts are about the first. */

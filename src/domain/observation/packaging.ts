@@ -138,7 +138,13 @@ export function findClusterPackaging(observation: ClusterObservation): Packaging
   const clustered = installed.filter((facts) => facts.clustered !== false);
   const used = (clustered.length > 0 ? clustered : installed).map(getPackaging);
   const count = (pkg: Packaging): number => used.filter((one) => one === pkg).length;
-  return [...new Set(used)].toSorted((a, b) => count(b) - count(a))[0] ?? getPackaging(observation);
+  return [...new Set(used)].toSorted((a, b) => count(b) - count(a))[0] ?? guessPackaging(observation);
+}
+
+/** An installation of no known packaging still shows which product to name. */
+function guessPackaging(observation: ClusterObservation): Packaging {
+  if (observation.packaging !== undefined) return getPackaging(observation);
+  return getPackaging(observation.members.find(({ facts }) => facts?.install === 'not-a-snap')?.facts ?? {});
 }
 
 /** Lists the product's packages that are installed on any of the members. */

@@ -15,6 +15,8 @@ export interface FileFacts {
   readonly snapMounted: boolean;
   /** The path of the `lxd` command, or null if it is not installed. */
   readonly command: string | null;
+  /** Whether an Incus daemon was found without the help of a packaging's paths. */
+  readonly hasIncus: boolean;
   /** The commands that member scripts call but the member does not have. Null if this was not checked. */
   readonly lacks: readonly string[] | null;
   /** Whether LXD's data directory exists. */
@@ -83,6 +85,7 @@ export function parseFiles(parts: ProbeParts): Parsed<FileFacts> {
     lxcfsPidFile: parseCount(findLineValue(lines, 'lxcfs.pid') ?? undefined),
     snapMounted: lines.includes('current'),
     command: command === '' ? null : command,
+    hasIncus: lines.includes('incus'),
     lacks: parseMissingCommands(findLineValue(lines, 'lacks')),
     directory: lines.includes('readable') || lines.includes('unreadable'),
     clusterCertificate: parseClusterFingerprint(parts) ?? parseFingerprint(findLineValue(lines, 'certificate')),

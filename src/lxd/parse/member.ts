@@ -32,7 +32,7 @@ import { parseStaged } from './staged.ts';
 import { computeAgeMs } from './times.ts';
 import { parseUnit, parseUnitLoad } from './unit.ts';
 import { findRecordsFailure, parseInstanceRecords } from './instance-records.ts';
-import { parsePackageFacts, parsePackaging } from './packaging.ts';
+import { isUnknownToDpkg, parsePackageFacts, parsePackaging } from './packaging.ts';
 import { getPackaging, storePackaging } from '../../domain/observation/packaging.ts';
 
 export interface ParseContext {
@@ -86,10 +86,11 @@ function computeClockOffset(frame: ProbeFrame, context: ParseContext): number | 
   return Math.round(frame.memberMs - estimateStart(frame, context));
 }
 
-function detectInstall(parts: ProbeParts, snapListed: boolean | null, files: FileFacts | null): MemberFacts['install'] {
-  if (!parsePackaging(parts).hasSnapd) return 'package';
+function detectInstall(frame: ProbeFrame, snapListed: boolean | null, files: FileFacts | null): MemberFacts['install'] {
+  if (!parsePackaging(frame.parts).hasSnapd) return isUnknownToDpkg(frame) ? 'not-a-snap' : 'package';
   if (snapListed === true) return 'snap';
   if (snapListed === null && files?.snapMounted === true) return 'snap';
+  if (files?.hasIncus === true) return 'not-a-snap';
   const command = files?.command ?? null;
   return command !== null && !command.includes('/snap/') ? 'not-a-snap' : 'absent';
 }
@@ -175,10 +176,11 @@ export function parseMember(frame: ProbeFrame, context: ParseContext): ParsedMem
   const listed = snapList.ok ? snapList.value : null;
   const snap = listed === null ? null : withHolds(listed, parts, context.receivedAt);
   const files = take(parseFiles(parts));
-  const install = detectInstall(parts, snapList.ok ? snap !== null : null, files);
+  const install = detectInstall(frame, snapList.ok ? snap !== null : null, files);
   if (!snapList.ok && install === 'snap') failed.push(snapList.error);
   const installed = isSupported(install);
-  const pkg = parsePackaging(parts);
+  // For an unknown installation, the packaging only supplies the product's name.
+  const pkg = !installed && files?.hasIncus === true ? getPackaging({ packaging: 'deb-incus' }) : parsePackaging(parts);
   const ready = parseReady(parts);
   const database = parseDatabases(parts, Math.round(estimateStart(frame, context)), ready === 'ready');
   if (installed && (files?.directory ?? true)) failed.push(...database.failed);

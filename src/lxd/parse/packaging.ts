@@ -2,6 +2,7 @@
 import { type MemberFacts, type PackageFacts, PACKAGING_IDS } from '../../domain/observation/observation.ts';
 import { getPackaging, type Packaging, SNAP_LXD } from '../../domain/observation/packaging.ts';
 import { findLineValue, parseCount, splitLines } from './bytes.ts';
+import type { ProbeFrame } from './frame.ts';
 import { getPartText, type ProbeParts } from './part.ts';
 
 function readLines(parts: ProbeParts): readonly string[] {
@@ -29,6 +30,23 @@ function parseInstalled(parts: ProbeParts): Omit<PackageFacts, 'shutsDownInstanc
     isConfigured: (own?.status ?? readValue(parts, 'status'))[1] === 'i',
     ...(own !== undefined && { names: packages.filter(({ source }) => source === own.source).map(({ name }) => name) }),
   };
+}
+
+/** The time limit of `dpkg-query` in the member program of Lockstep 0.4, which does not report the exit code. */
+const DPKG_TIMEOUT_MS = 5000;
+
+/**
+ * Whether the daemon has a package's path but did not come from dpkg, as with an RPM. A query that timed out or could
+ * not read dpkg's database proves nothing.
+ */
+export function isUnknownToDpkg({ parts, elapsedMs }: Pick<ProbeFrame, 'parts' | 'elapsedMs'>): boolean {
+  const packages = readLines(parts).filter((line) => line.startsWith('package '));
+  if (packages.some((line) => INSTALLED_PACKAGE.test(line))) return false;
+  const exitCode = readValue(parts, 'dpkg-exit');
+  if (exitCode === '') return readValue(parts, 'owner') !== '' && elapsedMs !== null && elapsedMs < DPKG_TIMEOUT_MS;
+  if (exitCode === '0') return packages.length > 0;
+  // No package matches, or there is no dpkg-query.
+  return exitCode === '1' || exitCode === '127';
 }
 
 export function parsePackaging(parts: ProbeParts): Packaging {

@@ -4,9 +4,9 @@ import { formatLockHolders } from '../lock-holders.ts';
 import { formatLockPath, formatShellCommand, formatSnapCommand } from '../../text/shell-commands.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 
-export function formatSnapMissingHint(member: string, install: 'not-a-snap' | 'absent'): string {
+export function formatSnapMissingHint(member: string, install: 'not-a-snap' | 'absent', pkg: Packaging): string {
   return install === 'not-a-snap'
-    ? "LXD on this member was not installed from the snap or from Debian's package, which are all that Lockstep supports."
+    ? `${pkg.product} on this member is not installed from a package that Lockstep knows. It supports only the LXD snap and Debian's and Zabbly's packages.`
     : `Neither LXD nor Incus is installed on ${member}. Install what the other members have, or remove it from the configuration.`;
 }
 

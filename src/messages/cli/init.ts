@@ -131,6 +131,10 @@ export const DISCOVERY_MESSAGES = {
     text: `Neither LXD nor Incus is installed on ${label}.`,
     next: 'Name a member of the cluster: lockstep init USER@MEMBER',
   }),
+  unknownPackage: (label: string, product: string): Hint => ({
+    text: `${product} on ${label} is not installed from a package that Lockstep knows.`,
+    next: "Lockstep supports only the LXD snap and Debian's and Zabbly's packages.",
+  }),
   standalone: (label: string): Hint => ({
     text: `The server on ${label} is not part of a cluster.`,
     next: 'Name a member of the cluster: lockstep init USER@MEMBER',

@@ -16,10 +16,10 @@ export const MEMBERSHIP_FINDING_MESSAGES: FindingMessages<MembershipFindingKind>
       `Either it was removed, or the configuration points to the wrong host.`,
   }),
 
-  'not-a-snap': ({ members }) => ({
-    title: `LXD on ${listTruncated(members)} is not installed from a package that Lockstep knows`,
+  'not-a-snap': ({ members }, pkg) => ({
+    title: `${pkg.product} on ${listTruncated(members)} is not installed from a package that Lockstep knows`,
     cause:
-      `Lockstep knows only the file paths and services of the snap and of Debian's package, and this LXD was installed another way. ` +
+      `Lockstep knows only the file paths and services of the LXD snap and of Debian's and Zabbly's packages, and this ${pkg.product} was installed another way. ` +
       `Lockstep reports what it can read there but makes no changes.`,
   }),
 

@@ -17,8 +17,8 @@ const PROBE_FAILURES = {
 
 export const MEMBER_REFUSALS: RefusalMessages<keyof MemberRefusals> = {
   'no-lxd': ({ members }, pkg) => `${pkg.product} is not installed on ${listAll(members)}.`,
-  'not-the-snap': ({ members }) =>
-    `LXD on ${listAll(members)} is not installed from the snap or from Debian's package, whose units and paths Lockstep knows.`,
+  'not-the-snap': ({ members }, pkg) =>
+    `${pkg.product} on ${listAll(members)} is not installed from a package whose units and paths Lockstep knows.`,
   'packaging-lacks': ({ trait }, pkg) => {
     if (trait === 'comparesExtensionCount')
       return `${pkg.product} compares only schema versions when it starts, so there are no API extension counts to correct.`;

@@ -31,8 +31,21 @@ export function buildRemediationList(
       }),
     ),
   );
-  const entries = mergeEntries(dropSymptoms(drafted)).toSorted((a, b) => getPriority(a) - getPriority(b));
+  const entries = mergeEntries(dropSymptoms(dropUnknownInstallations(context, drafted))).toSorted(
+    (a, b) => getPriority(a) - getPriority(b),
+  );
   return offerOperations(context, startWithReadyStep(context, placeEntries(context, entries)));
+}
+
+/** Every repair assumes a packaging's paths and units, and so do the facts that call for it. */
+function dropUnknownInstallations({ input }: PlannerContext, entries: readonly Entry[]): readonly Entry[] {
+  const unknown = input.diagnosis.findings.find(({ kind }) => kind === 'not-a-snap');
+  if (unknown === undefined) return entries;
+  return entries.filter(({ action, findings, members, commands }) => {
+    if (findings.includes(unknown) || action === 'fix-access') return true;
+    const touched = [...members, ...commands.map(({ member }) => member)];
+    return !unknown.members.some((member) => touched.includes(member));
+  });
 }
 
 /** These repair nothing that could cause another finding. */

@@ -2,6 +2,7 @@
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
+import type { PackagingId } from '../../../src/domain/observation/observation.ts';
 import type { AccessMode } from '../../../src/domain/observation/cluster-config.ts';
 import { buildLayout } from '../../../src/simulator/host/layout.ts';
 import type { World } from '../../../src/simulator/model/world.ts';
@@ -30,7 +31,11 @@ export interface SimulatedConsole {
 }
 
 /** Starts a cluster, by default one that is down after a downgrade. It is removed when the test finishes. */
-export async function openSimulatedConsole(access: AccessMode, scenario = 'downgraded-all'): Promise<SimulatedConsole> {
+export async function openSimulatedConsole(
+  access: AccessMode,
+  scenario = 'downgraded-all',
+  packaging?: PackagingId,
+): Promise<SimulatedConsole> {
   const home = makeTemporaryDirectory();
   const [dir, dataDir] = [join(home.path, 'simulator'), join(home.path, 'data')];
   mkdirSync(dataDir, { mode: 0o700 });
@@ -40,7 +45,7 @@ export async function openSimulatedConsole(access: AccessMode, scenario = 'downg
     received.push({ member, text });
     for (const hook of hooks) if (hook.member === member && text.startsWith(hook.prefix)) hook.action();
   };
-  const simulator = await runSimulator({ scenario, dir, access, idleMs: 0, onText });
+  const simulator = await runSimulator({ scenario, dir, access, packaging, idleMs: 0, onText });
   onTestFinished(async () => {
     await simulator.close();
     home.remove();

@@ -68,6 +68,7 @@ collect_packaging() {
       find_package
       printf 'owner %s\n' "$PACKAGE"
       timeout -k 1 5 dpkg-query -W -f 'package ${Package} ${source:Package} ${Version} ${db:Status-Abbrev}\n' "${PACKAGE%%-*}*"
+      echo "dpkg-exit $?"
     fi
   } >"$parts_dir/packaging" 2>/dev/null </dev/null
   add_part packaging 0
@@ -76,10 +77,9 @@ collect_packaging() {
 # Reports a host without any packaging using only shell builtins, so that probing it costs little more than connecting to
 # it. The clock is not read.
 print_frame_without_lxd() {
-  find_lxd_command
   printf 'lockstep-probe 1 %s -\n' "$nonce"
   print_part program 0 "$(print_program_facts)"
-  print_part files 0 "lxd $lxd_command"
+  print_part files 0 "$(print_installation_facts)"
   print_part processes 1 ''
   print_part binaries 0 ''
   printf 'end %s\n' "$nonce"

@@ -78,8 +78,7 @@ print_file_facts() {
   if [ -e "$ROOT/var/run/reboot-required" ]; then echo 'reboot-required yes'; else echo 'reboot-required no'; fi
   print_kernel_facts
   print_lock_fact
-  find_lxd_command
-  printf 'lxd %s\n' "$lxd_command"
+  print_installation_facts
   print_missing_commands
 }
 
@@ -116,6 +115,22 @@ print_lock_fact() {
   elif [ -e "$LOCK_FILE" ] || [ -L "$LOCK_FILE" ]; then
     echo 'marker unreadable'
   fi
+}
+
+# Prints what reveals an installation of no known packaging.
+print_installation_facts() {
+  find_lxd_command
+  printf 'lxd %s\n' "$lxd_command"
+  if is_snap && has_incus_daemon; then echo incus; fi
+}
+
+# The client and a socket file that nothing listens on can both outlast the server's removal.
+has_incus_daemon() {
+  command -v incusd >/dev/null && return 0
+  for file in "$ROOT/run/incus/unix.socket" "$ROOT/var/lib/incus/unix.socket"; do
+    [ -e "$file" ] && grep -qsF " ${file#"$ROOT"}" "$PROC/net/unix" && return 0
+  done
+  return 1
 }
 
 # Sets $lxd_command to the path of `lxd`, or empties it. It ignores the script of that name from Ubuntu's
