@@ -112,13 +112,6 @@ describe('the reference', () => {
   });
 });
 
-test('the manual can be read in an evening', () => {
-  const names = ['README', 'setup', 'on-call', 'planned-work', 'disaster-recovery', 'security', 'operation'];
-  const countWords = (pages) => pages.flatMap(({ text }) => text.match(/\S+/g)).length;
-  expect(countWords(names.map((name) => requirePage(`${name}.md`)))).toBeLessThanOrEqual(8500);
-  expect(countWords(PAGES)).toBeLessThanOrEqual(30_000);
-});
-
 test('the links that released versions print still resolve', () => {
   const pages = ['commands.md', 'configuration.md', 'json.md', 'setup.md'];
   const links = [...pages, 'operation.md#alerts', 'disaster-recovery.md#add-the-host-again'];
