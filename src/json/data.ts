@@ -176,6 +176,7 @@ const okToStop = z.strictObject({
         'disabled-at-boot',
         'left-running',
         'target-unavailable',
+        'half-upgraded',
         'ceph',
         'ceph-unclean',
         'ovn',

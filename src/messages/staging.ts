@@ -4,6 +4,7 @@ import type { Packaging } from '../domain/observation/packaging.ts';
 import type { StagingStatus } from '../domain/observation/snap-updates.ts';
 import type { RefusalReason } from '../domain/plan/refusal.ts';
 import { type RichText, lxdCommand, richText } from '../domain/common/rich-text.ts';
+import { listAll } from '../text/grammar.ts';
 import { formatSetupCommand, POLICY_PATH } from './member-access.ts';
 import { formatMemberError } from './runs/step.ts';
 
@@ -51,12 +52,35 @@ export function formatStagingFailure(member: MemberName, staging: StagingFailure
         text: `apt on ${member} does not offer this version of ${pkg.package}.`,
         next: `Run "apt-cache policy ${pkg.package}" on ${member}, and choose one of its versions with --to.`,
       };
-    case 'apt':
+    case 'no-package-source':
+      return {
+        code: 'not-staged',
+        text: `No apt source on ${member} offers ${pkg.package}, so it is unknown whether there is an update.`,
+        next: `Check the apt sources on ${member}, then request the upgrade again.`,
+      };
     case 'apt-update':
       return {
         code: 'not-staged',
-        text: `apt on ${member} could not ${reason === 'apt' ? 'prepare the installation' : 'update its package lists'}${formatMemberError(values)}.`,
+        text: `apt on ${member} could not update its package lists${formatMemberError(values)}.`,
+        next: `Fix or disable that source, then request the upgrade again. If ${pkg.product} does not come from it, you can instead name the full version with --to.`,
+      };
+    case 'apt':
+      return {
+        code: 'not-staged',
+        text: `apt on ${member} could not prepare the installation${formatMemberError(values)}.`,
         next: `Fix this on ${member}, then request the upgrade again.`,
+      };
+    case 'dpkg-unfinished':
+      return {
+        code: 'not-staged',
+        text: `dpkg on ${member} has not finished installing ${listAll((values['packages'] ?? '?').split(','))}, so the upgrade could fail halfway.`,
+        next: `If apt is running on ${member}, wait for it. Otherwise repair or remove the packages that "dpkg --audit" lists there. Then request the upgrade again.`,
+      };
+    case 'pinned':
+      return {
+        code: 'not-staged',
+        text: formatPin(member, values),
+        next: `Change or remove the pin in /etc/apt/preferences or /etc/apt/preferences.d on every member that has it, then request the upgrade again.`,
       };
     case 'in-use':
       return {
@@ -92,6 +116,12 @@ export function formatStagingFailure(member: MemberName, staging: StagingFailure
         next: `Check /var/lib/lockstep on ${member}, ${RETRY_HINT}.`,
       };
   }
+}
+
+function formatPin(member: MemberName, { packages, version, priority }: Readonly<Record<string, string>>): string {
+  const effect =
+    Number(priority) < 0 ? 'which forbids this version' : 'so the next "apt upgrade" would undo the upgrade';
+  return `apt on ${member} pins ${packages} ${version} with priority ${priority}, ${effect}.`;
 }
 
 function formatProgramMismatch(reason: string, key: string | undefined): string {

@@ -194,12 +194,17 @@ function toClientSessions({ member, result }: MemberResult): readonly ClientSess
   return [{ member, user: result.values['user'] ?? 'unknown', command: result.values['command'] ?? 'unknown' }];
 }
 
+function toReadyStatus(values: Readonly<Record<string, string>>): StagingStatus {
+  const { version = '', sha256 = '', sources = 'current' } = values;
+  if (sources === 'current') return { kind: 'ready', version, sha256 };
+  const reason = sources === 'none' ? 'no-package-source' : 'apt-update';
+  return { kind: 'ready', version, sha256, sourceFailure: { kind: 'refused', reason, values } };
+}
+
 function toStagingStatus({ cluster }: SshTarget, outcome: ExecOutcome, result: StepResult | null): StagingStatus {
   if (result?.kind === 'said') {
     const { status, values } = result;
-    if (status === 'done' || status === 'already') {
-      return { kind: 'ready', version: values['version'] ?? '', sha256: values['sha256'] ?? '' };
-    }
+    if (status === 'done' || status === 'already') return toReadyStatus(values);
     // The cluster's name is needed for the command that updates `lockstep-member`.
     return { kind: 'refused', reason: values['reason'] ?? status, values: { ...values, cluster } };
   }

@@ -369,7 +369,8 @@ function formatToolInstallation({ packages }: CommandOf<'install-packages'>, pkg
 export function formatAptCommand({ version, packages = [] }: AptInstall, pkg: Packaging): string {
   const names = packages.length > 0 ? packages : [pkg.package, `${pkg.product.toLowerCase()}-client`];
   const requests = names.map((name) => (version === null ? name : `${name}=${version}`));
-  const install = `sudo apt-get install -y --no-remove --only-upgrade ${requests.join(' ')}`;
+  const words = requests.map((request) => (request.endsWith('*') ? quote(request) : request));
+  const install = `sudo apt-get install -y --no-remove --only-upgrade ${words.join(' ')}`;
   return `sudo apt-get update; ${formatAwaitActive(pkg, HAS_NO_DAEMON)} && ${install}`;
 }
 

@@ -92,6 +92,8 @@ export function formatStopBlocker(member: string, blocker: StopBlocker, pkg: Pac
       return `No evacuation would move or stop ${listInstances(blocker.instances)}, so ${inflect(blocker.instances.length, 'it', 'they')} would go down with ${member}. Move or stop ${inflect(blocker.instances.length, 'it', 'them')} first.`;
     case 'target-unavailable':
       return `${pkg.product} may move instances of ${member} to ${listTruncated(blocker.members)}, where a storage pool or network that they use is unavailable.`;
+    case 'half-upgraded':
+      return `${pkg.product} on ${listTruncated(blocker.members)} is half upgraded, so instances may not start there. Finish the upgrade first.`;
     case 'inhibitor':
       return `A shutdown of ${member} is blocked by ${listTruncated(blocker.holders.map((holder) => quoteOutput(holder)))} (systemd-inhibit --list).`;
     case 'ceph-unclean':

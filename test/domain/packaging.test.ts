@@ -94,6 +94,11 @@ describe("the product's packages", () => {
     );
   });
 
+  test('are unfinished if apt has failed before it reached the daemon', () => {
+    const lines = ['incus-base incus 6.0.4-2 ii ', 'incus-client incus 7.0.2-4 iU '];
+    expect(readPackages('incus-base', lines)).toMatchObject({ isConfigured: false, pendingVersion: '7.0.2-4' });
+  });
+
   test('are known by their version alone from an older member program', () => {
     const bytes = Buffer.from('id deb-incus\nversion 6.0.4-2\nstatus iF \nshutdown-unit active\n');
     expect(parsePackageFacts(new Map([['packaging', { code: 0, bytes }]])).package).toEqual({

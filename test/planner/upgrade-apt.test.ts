@@ -154,5 +154,6 @@ test.for([
 
 test('a series is not older than its own releases', () => {
   expect(isOlderRelease('7.0', ['6.0.4-2', '7.0.2-4~bpo13+1'])).toBe(false);
+  expect(isOlderRelease('1:7.0.1-debian13-202611020202', ['1:7.0.2-debian13-202612030303'])).toBe(true);
   expect(isOlderRelease('7.0.1', ['6.0.4-2', '7.0.2-4~bpo13+1'])).toBe(true);
 });

@@ -6,6 +6,7 @@ import { checkMessage } from '../../chat/views/answers.ts';
 import type { CheckData } from '../../json/data.ts';
 import { checkVersionChange, type VersionCheckResult } from '../../domain/diagnosis/versions/check-version-change.ts';
 import { findChannelHead, parseChannel } from '../../domain/observation/channel.ts';
+import { compareBuildVersions } from '../../domain/observation/package-version.ts';
 import { parseReleaseVersion } from '../../domain/observation/release.ts';
 import { formatChannelRelease, formatPackageCheck, formatUpgradeTargetError } from '../../messages/answers/upgrade.ts';
 import { formatCheckReason } from '../../messages/check-reasons.ts';
@@ -130,8 +131,9 @@ async function checkPackage(ctx: CommandContext, inspection: ClusterInspection, 
   const listed = await fetchListedVersions(ctx, inspection);
   const revision = findPackageVersion(listed, to);
   if (revision === null) return buildOutcome(to, 'unknown', formatUpgradeTargetError({ of: 'no-package', to }));
-  const notNewer = listed.slice(listed.findIndex(({ version }) => version === revision));
-  const isOlder = !inspection.diagnosis.members.every((one) => notNewer.some(({ version }) => version === one.version));
+  const isOlder = inspection.diagnosis.members.some(
+    (member) => member.version === null || compareBuildVersions({ ...member, version: revision }, member) < 0,
+  );
   return { ...buildOutcome(to, isOlder ? 'unknown' : 'safe', formatPackageCheck(revision, isOlder)), revision };
 }
 

@@ -1,6 +1,7 @@
 /** Chooses the target of an upgrade with apt. Only `check` and a dry run use the member's existing package lists. */
 import { err, ok, type Result } from '../../domain/common/result.ts';
 import type { Diagnosis } from '../../domain/diagnosis/types.ts';
+import { matchesPackageVersion } from '../../domain/observation/package-version.ts';
 import { isPackageVersion } from '../../domain/observation/packaging.ts';
 import type { ChannelHead } from '../../domain/observation/snap-updates.ts';
 import type { UpgradeTargetError } from '../../messages/answers/upgrade.ts';
@@ -24,10 +25,9 @@ export function choosePackageTarget(
   return ok({ requestedChannel: null, revisions, version, to: version ?? '' });
 }
 
-/** Returns the version `to`, else the newest that begins with it, or apt's candidate. `member/lib/apt.sh` has the same rule. */
+/** Returns the version `to`, else the newest that begins with it, or apt's candidate. `member/lib/fetch-packages.sh` has the same rule. */
 export function findPackageVersion(listed: readonly ChannelHead[], to: string | null): string | null {
   if (to === null) return listed.find(({ channel }) => channel === 'candidate')?.version ?? null;
   const versions = listed.map(({ version }) => version);
-  const begins = (bare: string): boolean => bare.startsWith(to) && !/^\d/.test(bare.slice(to.length));
-  return versions.includes(to) ? to : (versions.find((version) => begins(version.replace(/^\d+:/, ''))) ?? null);
+  return versions.includes(to) ? to : (versions.find((version) => matchesPackageVersion(version, to)) ?? null);
 }

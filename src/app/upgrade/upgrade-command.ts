@@ -26,11 +26,9 @@ import {
   type UpgradeTargetError,
   formatUpgradeTargetHint,
   formatUpgradeTargetError,
-  formatStagedMismatch,
 } from '../../messages/answers/upgrade.ts';
 import { STAGING_CARD } from '../../messages/cards/staging.ts';
 import { formatPlannerResult } from '../../messages/planner-result.ts';
-import { formatStagingFailure } from '../../messages/staging.ts';
 import { formatScheduledTime } from '../../text/time.ts';
 import { raceWithAbort } from '../../ports/abortable.ts';
 import type { RenderedMessage } from '../../ports/chat.ts';
@@ -53,6 +51,7 @@ import { chooseTarget, type UpgradeCandidates, type UpgradeTarget } from './choo
 import { fetchListedVersions, fetchUpgradeCandidates } from './fetch-candidates.ts';
 import { beginPreparation, endPreparation } from './preparations.ts';
 import { createProgressCard } from './progress-card.ts';
+import { findSourceRefusal, findStagingRefusal, selectStagedVersion } from './staging-refusal.ts';
 import { shortVersion } from '../../text/grammar.ts';
 import { isOlderRelease } from '../../domain/observation/release.ts';
 import { type Direction, formatUpgradeRefusalTitle } from '../../procedures/upgrade/messages.ts';
@@ -181,7 +180,7 @@ async function chooseUpgrade(
   { to, isDryRun }: { readonly to: string | null; readonly isDryRun: boolean },
 ): Promise<UpgradeChoice | null> {
   const refusalFrom = (probed: ProbeResult): Refusal | null =>
-    findPreStagingRefusal(planForTarget(ctx, { ...probed, cluster }, { to, run: null }));
+    findPreStagingRefusal(planForTarget(ctx, { ...omitStagedFiles(probed), cluster }, { to, run: null }));
   const inspection = await inspectCluster(
     ctx,
     cluster,
@@ -212,6 +211,14 @@ async function chooseUpgrade(
 function findDirection({ diagnosis }: ClusterInspection, version: string | null): Direction {
   const installed = diagnosis.members.map((member) => member.version);
   return isOlderRelease(version, installed) ? 'downgrade' : 'upgrade';
+}
+
+/** Files from an earlier request are staged again, so they are no reason to refuse this one. */
+function omitStagedFiles({ observation, diagnosis }: ProbeResult): ProbeResult {
+  const members = observation.members.map((one) =>
+    one.facts === null ? one : { ...one, facts: { ...one.facts, staged: null } },
+  );
+  return { observation: { ...observation, members }, diagnosis };
 }
 
 /** Nothing is staged on a member that is no longer in the cluster. */
@@ -299,12 +306,13 @@ async function stageAndPlan(
   const staged =
     (aborted.aborted ? undefined : await deps.stager?.stage(staging)) ?? new Map<MemberName, StagingStatus>();
   if (aborted.aborted) return endAborted();
-  const failed = findStagingRefusal(inspection, staged);
+  const requested = request.to === null ? null : (target.requestedChannel ?? target.to);
+  const failed = findStagingRefusal(inspection, staged, requested);
   if (failed !== null) {
     await retainStagedFiles(deps.store, cluster.name, deps.clock.nowMs() + STAGED_RETENTION_MS);
     return refusePlan(ctx, cluster, failed, card.end, findDirection(inspection, target.version));
   }
-  const [version = ''] = [...staged.values()].flatMap((one) => (one.kind === 'ready' ? [one.version] : []));
+  const version = selectStagedVersion(staged, requested);
   const direction = findDirection(inspection, version);
   const tracking = chooseTracking(candidates, target, version, deps.releases);
   if (!tracking.ok) return refusePlan(ctx, cluster, noTargetRefusal(cluster, tracking.error), card.end, direction);
@@ -314,8 +322,17 @@ async function stageAndPlan(
     ...tracking.value,
     run,
   });
-  if (planned.kind === 'refusal')
-    return refusePlan(ctx, cluster, withFixHint(cluster, planned.refusal), card.end, direction);
+  if (planned.kind === 'refusal') {
+    const isUpToDate = listRefusalCodes(planned.refusal).includes('in-step');
+    const unverified = isUpToDate ? findSourceRefusal(inspection, staged, requested) : null;
+    return refusePlan(
+      ctx,
+      cluster,
+      unverified ?? withFixHint(cluster, planned.refusal, requested),
+      card.end,
+      direction,
+    );
+  }
   const plan = startsAt === null ? planned.plan : { ...planned.plan, startsAt };
   const sessions = (await deps.stager?.sessions(cluster)) ?? [];
   const earlier = await deps.store.listRuns({ cluster: cluster.name, states: ['succeeded'], limit: MAX_HISTORY_RUNS });
@@ -365,39 +382,9 @@ const FIXABLE_CODES: ReadonlySet<RefusalCode> = new Set([
   'zfs-unsupported',
 ]);
 
-function withFixHint(cluster: ClusterConfig, refusal: Refusal): Refusal {
+function withFixHint(cluster: ClusterConfig, refusal: Refusal, to: string | null): Refusal {
   const isFixable = refusal.reasons.every(({ code }) => FIXABLE_CODES.has(code));
-  return isFixable ? { ...refusal, next: formatFixAndRetryHint(cluster.name) } : refusal;
-}
-
-/**
- * Returns a refusal if staging failed on a member, or if members of the same architecture have different snap files.
- */
-function findStagingRefusal(
-  { cluster, diagnosis }: ClusterInspection,
-  staged: ReadonlyMap<MemberName, StagingStatus>,
-): Refusal | null {
-  const pkg = getPackaging(diagnosis);
-  const failures = [...staged].flatMap(([member, staging]) =>
-    staging.kind === 'refused' || staging.kind === 'no-answer' ? [formatStagingFailure(member, staging, pkg)] : [],
-  );
-  const [first] = failures;
-  if (first !== undefined) {
-    const reasons = failures.map(({ code, text }) => ({ code, text }));
-    return buildClusterRefusal(cluster, reasons, first.next);
-  }
-  const hashes = new Map<string, string>();
-  for (const { member, architecture } of diagnosis.members) {
-    const staging = staged.get(member);
-    if (staging?.kind !== 'ready') continue;
-    const key = architecture ?? '';
-    if ((hashes.get(key) ?? staging.sha256) !== staging.sha256)
-      return buildClusterRefusal(cluster, [
-        { code: 'not-staged', text: formatStagedMismatch(member, staging.version, pkg) },
-      ]);
-    hashes.set(key, staging.sha256);
-  }
-  return null;
+  return isFixable ? { ...refusal, next: formatFixAndRetryHint(cluster.name, to) } : refusal;
 }
 
 async function refusePlan(

@@ -105,6 +105,7 @@ function selectNextCommand({ cluster, scope, canPlan, assessment: { member, bloc
       : `status ${cluster}`;
   }
   if (first.kind === 'operations') return `operations ${cluster} ${member}`;
-  if (['only-voter', 'quorum', 'unknown', 'target-unavailable'].includes(first.kind)) return `status ${cluster}`;
+  if (['only-voter', 'quorum', 'unknown', 'target-unavailable', 'half-upgraded'].includes(first.kind))
+    return `status ${cluster}`;
   return `ok-to-stop ${cluster} ${member}`;
 }

@@ -140,6 +140,7 @@ const LEFTOVERS: ReadonlySet<RunEvent['code']> = new Set([
   'noout-left',
   'refreshes-held',
   'healing-left-off',
+  'apt-unfinished',
   'upgrade-split',
   'upgrade-left',
   'store-closed',

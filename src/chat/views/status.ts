@@ -3,7 +3,13 @@
  * and as null in the data.
  */
 import type { StatusData } from '../../json/data.ts';
-import { isHealthy, listDownHosts, listSlowHosts, listStaleEntries } from '../../domain/diagnosis/health.ts';
+import {
+  isHealthy,
+  listDownHosts,
+  listHalfUpgradedMembers,
+  listSlowHosts,
+  listStaleEntries,
+} from '../../domain/diagnosis/health.ts';
 import type { Diagnosis, MemberAssessment, Triage } from '../../domain/diagnosis/types.ts';
 import type { FindingKind } from '../../domain/finding/finding-kinds.ts';
 import { risksSecondCopy, type Finding } from '../../domain/finding/finding.ts';
@@ -237,11 +243,13 @@ function memberTableBlocks({ members, findings }: Diagnosis, { stated }: Finding
   const notSetUp = findings.flatMap((finding) => (SETUP_KINDS.has(finding.kind) ? finding.members : []));
   const leaderless = findings.flatMap((finding) => (finding.kind === 'quorum-lost' ? finding.members : []));
   const frozen = findings.flatMap((finding) => (finding.kind === 'daemon-hung' ? finding.members : []));
+  const halfUpgraded = listHalfUpgradedMembers({ findings });
   const labels = members.flatMap(({ member, reachable, phase }): readonly [string, string][] => {
     if (!reachable && notSetUp.includes(member)) return [[member, MEMBER_TABLE.notProbed()]];
     if (down.includes(member)) return [[member, MEMBER_TABLE.down()]];
     if (listSlowHosts({ findings }).some((host) => host.member === member)) return [[member, MEMBER_TABLE.slow()]];
     if (frozen.includes(member)) return [[member, MEMBER_TABLE.frozen()]];
+    if (halfUpgraded.includes(member)) return [[member, MEMBER_TABLE.halfUpgraded()]];
     return phase === 'serving' && leaderless.includes(member) ? [[member, MEMBER_TABLE.noQuorum()]] : [];
   });
   const grouped = memberRows(members, new Map(labels));

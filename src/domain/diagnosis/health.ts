@@ -43,6 +43,15 @@ export function listDownHosts({ findings }: Pick<Diagnosis, 'findings'>): readon
   return findings.flatMap((finding) => (finding.kind === 'member-unreachable' ? (finding.says.down ?? []) : []));
 }
 
+/** Lists the members whose daemon answers, but may be unable to start an instance because apt has replaced its binary. */
+export function listHalfUpgradedMembers({ findings }: Pick<Diagnosis, 'findings'>): readonly MemberName[] {
+  return findings.flatMap(({ kind, says, members }) =>
+    kind === 'running-differs-from-installed' && says.of === 'replaced' && says.affectsInstances === true
+      ? members
+      : [],
+  );
+}
+
 export function listSlowHosts({ findings }: Pick<Diagnosis, 'findings'>): readonly SlowHost[] {
   return findings.flatMap((one) => (one.kind === 'probe-incomplete' && one.says.of === 'slow' ? one.says.hosts : []));
 }

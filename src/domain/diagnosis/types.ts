@@ -64,7 +64,7 @@ export interface MemberAssessment {
 export type ChosenNodesTable = NodesTable & { readonly member: MemberName };
 
 export interface Diagnosis extends HasPackaging {
-  /** Sorted and never empty. `in-step` (healthy) never appears together with other findings. */
+  /** Sorted and never empty. `in-step` (healthy) appears with no other finding than `reboot-due`. */
   readonly findings: readonly Finding[];
   /** The result of every check, with one entry per configured member, in configuration order. */
   readonly checks: readonly MemberChecks[];

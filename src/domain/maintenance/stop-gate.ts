@@ -22,6 +22,7 @@ import type {
   Reading,
 } from '../observation/maintenance-facts.ts';
 import type { MemberFacts, RaftNode } from '../observation/observation.ts';
+import { isReplacedByOtherRelease } from '../diagnosis/facts/installed-binary.ts';
 import { getDaemonRules } from './daemon-rules.ts';
 import {
   crashesEvacuation,
@@ -57,7 +58,12 @@ export function assessStop(context: DiagnosisContext, input: StopGateInput): Sto
     input.scope === 'host'
       ? [checkInstances(context, input), checkCeph(input), checkOvn(input), checkHost(context, input)]
       : [];
-  const results = [checkQuorum(context, input.member), checkOperations(context, input), ...hostChecks];
+  const results = [
+    checkQuorum(context, input.member),
+    checkOperations(context, input),
+    { blockers: checkHalfUpgraded(context) },
+    ...hostChecks,
+  ];
   return {
     member: input.member,
     blockers: results.flatMap(({ blockers }) => blockers ?? []),
@@ -80,6 +86,7 @@ const BLOCKER_CHECKS: Record<Exclude<StopBlocker, { instances: unknown } | { kin
   operations: 'operations',
   'disabled-at-boot': 'host',
   'target-unavailable': 'instances',
+  'half-upgraded': 'instances',
   ceph: 'ceph',
   'ceph-unclean': 'ceph',
   ovn: 'ovn',
@@ -167,6 +174,12 @@ function checkOperations(context: DiagnosisContext, input: StopGateInput): Check
     blockers: tasks.length === 0 ? [] : [{ kind: 'operations', operations: tasks }],
     notes: sessions.length === 0 ? [] : [{ kind: 'sessions', operations: sessions }],
   };
+}
+
+/** Such a member may be unable to start an instance that is moved to it, or that is stopped on it. */
+export function checkHalfUpgraded({ reached }: DiagnosisContext): readonly StopBlocker[] {
+  const members = memberNames(reached.filter(({ facts }) => isReplacedByOtherRelease(facts)));
+  return members.length === 0 ? [] : [{ kind: 'half-upgraded', members }];
 }
 
 function checkInstances(context: DiagnosisContext, input: StopGateInput): CheckResult {

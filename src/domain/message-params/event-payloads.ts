@@ -240,6 +240,12 @@ interface LeftoverEvents {
   'quorum-unfinished': UnfinishedQuorumRecovery;
   'noout-left': { readonly member: MemberName; readonly osds: readonly number[] };
   'healing-left-off': { readonly thresholdS: number };
+  /** The daemon after an installation with apt that did not succeed. `replaced`: it runs a binary that is gone. */
+  'apt-unfinished': {
+    readonly run: RunId;
+    readonly member: MemberName;
+    readonly daemon: 'old' | 'new' | 'replaced' | 'unknown';
+  };
   /** A partial upgrade: the members that have and lack the new LXD, and the previous revision. */
   'upgrade-split': {
     readonly cluster: ClusterName;

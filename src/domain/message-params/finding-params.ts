@@ -440,6 +440,10 @@ interface MembershipFindingParams {
     readonly packages?: readonly string[];
     /** The newer members wait, and an older one cannot start. */
     readonly isBlocking: boolean;
+    /** The newer members that are waiting now. Absent in entries of Lockstep 0.4.0, as is `isMigrated`. */
+    readonly waiting?: readonly MemberName[];
+    /** The database already has the newer schema, so the older members were downgraded. */
+    readonly isMigrated?: boolean;
     /** An older member that can still dump the database before it is migrated. */
     readonly dumpOn: MemberName | null;
     /** The members on which apt has not finished. */

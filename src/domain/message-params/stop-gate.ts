@@ -43,6 +43,8 @@ export type StopBlocker =
   | { readonly kind: 'left-running'; readonly instances: readonly InstanceRef[] }
   /** LXD may move instances to these members, which lack a pool or network that they use. The evacuation would fail. */
   | { readonly kind: 'target-unavailable'; readonly members: readonly MemberName[] }
+  /** apt has replaced the binary of the running daemon on these members. */
+  | { readonly kind: 'half-upgraded'; readonly members: readonly MemberName[] }
   /** `holders` are the programs that block a shutdown. Untrusted member output. */
   | { readonly kind: 'inhibitor'; readonly holders: readonly string[] }
   | { readonly kind: 'ceph-unclean'; readonly clean: number; readonly total: number }

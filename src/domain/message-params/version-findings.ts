@@ -111,8 +111,8 @@ export interface VersionFindingParams {
     /** Members whose start fails or waits because of the incorrect rows in the nodes table. */
     readonly held: readonly MemberName[];
   };
-  'running-differs-from-installed':
-    | { readonly of: 'replaced'; readonly countsDiffer: boolean }
+  'running-differs-from-installed': /** `affectsInstances`: apt has overwritten the binary that the daemon calls to start an instance. */
+    | { readonly of: 'replaced'; readonly countsDiffer: boolean; readonly affectsInstances?: true }
     /** An LXD process is running outside systemd's control. */
     | { readonly of: 'orphan' }
     /** The snap's service is down, but the cluster still receives the member's heartbeats. */

@@ -178,7 +178,7 @@ export interface StagedFacts {
   /** The MicroCloud snaps that are installed alongside LXD. */
   readonly companions: readonly string[];
   /** Set for packages, whose version is their revision: how many apt would install, and whether it could go back. */
-  readonly apt?: { readonly packages: number; readonly offersInstalled: boolean };
+  readonly apt?: { readonly packages: number; readonly offersInstalled: boolean; readonly hasFailedSource: boolean };
 }
 
 interface ZfsFacts {
@@ -555,8 +555,10 @@ export interface PackageFacts {
   readonly version: string;
   /** The installed packages that are built from the same source. An older member program does not report them. */
   readonly names?: readonly string[];
-  /** False while apt is still working on it, which includes the wait for the new daemon. */
+  /** False while apt is still working on any of them, which includes the wait for the new daemon. */
   readonly isConfigured: boolean;
+  /** The version that apt was installing, if it has not reached the daemon's own package. */
+  readonly pendingVersion?: string;
   /** Whether the shutdown unit is active. Null if systemd did not answer. */
   readonly shutsDownInstances: boolean | null;
 }

@@ -118,10 +118,10 @@ export function compareVersions(a: string, b: string): number {
  */
 export function isOlderRelease(to: string | null, installed: readonly (string | null)[]): boolean {
   const target = parseReleaseVersion(to ?? '');
-  return (
-    target !== null &&
-    installed.some((version) => compareVersions(target, version ?? '') < 0 && !version?.startsWith(`${target}.`))
-  );
+  if (target === null) return false;
+  return installed
+    .map((version) => (version ?? '').replace(/^\d+:/, ''))
+    .some((version) => compareVersions(target, version) < 0 && !version.startsWith(`${target}.`));
 }
 
 function parseVersionNumbers(version: string): readonly number[] {

@@ -8,10 +8,22 @@ import type { MemberName } from '../common/ids.ts';
 export type StagingStatus =
   /** `bytes` of `of` bytes have been downloaded. `of` is 0 while the total size is unknown. */
   | { readonly kind: 'under-way'; readonly bytes: number; readonly of: number }
-  | { readonly kind: 'ready'; readonly version: string; readonly sha256: string }
-  /** The staging script refused with a reason code, such as `disk-low`, and related values. */
-  | { readonly kind: 'refused'; readonly reason: string; readonly values: Readonly<Record<string, string>> }
+  /** `sourceFailure` says why apt's package lists may lack a newer version. */
+  | {
+      readonly kind: 'ready';
+      readonly version: string;
+      readonly sha256: string;
+      readonly sourceFailure?: StagingRefusal;
+    }
+  | StagingRefusal
   | { readonly kind: 'no-answer'; readonly text: string };
+
+/** The staging script refused with a reason code, such as `disk-low`, and related values. */
+interface StagingRefusal {
+  readonly kind: 'refused';
+  readonly reason: string;
+  readonly values: Readonly<Record<string, string>>;
+}
 
 /** A user who is running the LXD client on a member. `user` and `command` are untrusted member output. */
 export interface ClientSession {

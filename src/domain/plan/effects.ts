@@ -54,7 +54,7 @@ export interface UpgradeFacts {
   /** The distinct LXD versions that the members have before the upgrade. */
   readonly from: readonly string[];
   readonly version: string;
-  /** One build per architecture. */
+  /** One build per architecture, and for packages also per OS release. */
   readonly builds: readonly { readonly architecture: string; readonly revision: string; readonly sha256: string }[];
   /** API extension counts. `before` is the highest count among the members. */
   readonly extensions: { readonly before: number; readonly after: number };
@@ -69,6 +69,8 @@ export interface UpgradeFacts {
   readonly hold?: boolean;
   /** The highest number of packages that apt installs or updates on a member, with dependencies. */
   readonly packages?: number;
+  /** The members on which an apt source could not be updated. */
+  readonly failedSourcesOn?: readonly MemberName[];
   /** Each member's snap settings after the upgrade. */
   readonly afterwards?: readonly {
     readonly member: MemberName;

@@ -2,10 +2,11 @@
 import type { StepKind } from '../enums/step-kinds.ts';
 import type { MemberName } from '../common/ids.ts';
 import type { RunEvent } from '../message-params/event-payloads.ts';
+import { getPackaging } from '../observation/packaging.ts';
 import { findPreviousRevision, type Plan } from '../plan/plan.ts';
 import { listHostLeftovers } from './host-progress.ts';
 import type { Run, StepRecord } from './run.ts';
-import { type RunStep, listRunSteps, mayHaveRun, listAffectedMembers } from './steps.ts';
+import { type RunStep, listRunSteps, mayHaveRun, mayHaveTakenEffect, listAffectedMembers } from './steps.ts';
 import { isTemporary, hasChangedNothing, listStepChanges } from './step-changes.ts';
 
 type StepsOfKind = (kind: StepKind) => readonly RunStep[];
@@ -19,6 +20,7 @@ export function listUnrevertedChanges(run: Run, { isEnding }: { readonly isEndin
     ...reportUnfinishedQuorumRecovery(run, { isEnding }),
     ...reportRemainingHolds(ofKind, { isEnding }),
     ...reportHealingDisabled(run.plan, ofKind),
+    ...ofKind('install-staged').flatMap((step) => reportUnfinishedApt(run, step)),
     ...reportPartialUpgrade(run.plan, ofKind).map((event) => (isEnding ? { ...event, hasEnded: true } : event)),
     ...listCleanupLeftovers(ofKind('tidy-upgrade').map(({ record }) => record)),
   ];
@@ -27,7 +29,7 @@ export function listUnrevertedChanges(run: Run, { isEnding }: { readonly isEndin
     if (isTemporary(change)) return !isEnding;
     if (change === 'stopped' || change === 'started') return !isReported('quorum-unfinished');
     if (change === 'rebooted') return isSure;
-    return change !== 'installed' || !isReported('upgrade-split');
+    return change !== 'installed' || !(isReported('upgrade-split') || isReported('apt-unfinished'));
   });
   const events = [...changes, ...reports];
   return events.length === 0 && run.startedAt !== null && hasChangedNothing(run)
@@ -88,12 +90,23 @@ function reportHealingDisabled({ healingS }: Plan, ofKind: StepsOfKind): readonl
 function reportPartialUpgrade(plan: Plan, ofKind: StepsOfKind): readonly RunEvent<'upgrade-split'>[] {
   const { cluster, to } = plan;
   const installing = ofKind('install-staged');
-  const have = installing.filter(isDone).map(({ member }) => member);
-  const lack = installing.filter((step) => !isDone(step)).map(({ member }) => member);
+  const isUpgraded = (step: RunStep): boolean => isDone(step) || findDaemonBuild(step) === 'new';
+  const have = installing.filter(isUpgraded).map(({ member }) => member);
+  const lack = installing.filter((step) => !isUpgraded(step)).map(({ member }) => member);
   const revision = findPreviousRevision(plan);
   return have.length === 0 || lack.length === 0
     ? []
     : [{ code: 'upgrade-split', cluster, have, lack, revision, to: to ?? null }];
+}
+
+function reportUnfinishedApt({ id, plan }: Run, step: RunStep): readonly RunEvent<'apt-unfinished'>[] {
+  if (getPackaging(plan).hasSnapd || isDone(step) || !mayHaveTakenEffect(step.record)) return [];
+  return [{ code: 'apt-unfinished', run: id, member: step.member, daemon: findDaemonBuild(step) }];
+}
+
+function findDaemonBuild({ record: { note } }: RunStep): RunEvent<'apt-unfinished'>['daemon'] {
+  const reported = note?.code === 'answer' ? note.values['daemon'] : undefined;
+  return reported === 'old' || reported === 'new' || reported === 'replaced' ? reported : 'unknown';
 }
 
 function isDone({ record }: RunStep): boolean {

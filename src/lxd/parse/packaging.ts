@@ -1,6 +1,6 @@
 /** Parses how LXD or Incus is installed. A probe without this part is from a member with the snap. */
 import { type MemberFacts, type PackageFacts, PACKAGING_IDS } from '../../domain/observation/observation.ts';
-import { getPackaging, type Packaging, SNAP_LXD } from '../../domain/observation/packaging.ts';
+import { getPackaging, isPackageVersion, type Packaging, SNAP_LXD } from '../../domain/observation/packaging.ts';
 import { findLineValue, parseCount, splitLines } from './bytes.ts';
 import type { ProbeFrame } from './frame.ts';
 import { getPartText, type ProbeParts } from './part.ts';
@@ -25,10 +25,16 @@ function parseInstalled(parts: ProbeParts): Omit<PackageFacts, 'shutsDownInstanc
   });
   const owner = readValue(parts, 'owner');
   const own = packages.find(({ name }) => name === owner);
+  if (own === undefined)
+    return { version: readValue(parts, 'version'), isConfigured: readValue(parts, 'status')[1] === 'i' };
+  const related = packages.filter(({ source }) => source === own.source);
+  const unconfigured = related.filter(({ status }) => status[1] !== 'i');
+  const pending = unconfigured.find(({ version }) => version !== own.version && isPackageVersion(version));
   return {
-    version: own?.version ?? readValue(parts, 'version'),
-    isConfigured: (own?.status ?? readValue(parts, 'status'))[1] === 'i',
-    ...(own !== undefined && { names: packages.filter(({ source }) => source === own.source).map(({ name }) => name) }),
+    version: own.version,
+    isConfigured: unconfigured.length === 0,
+    names: related.map(({ name }) => name),
+    ...(pending !== undefined && !unconfigured.includes(own) && { pendingVersion: pending.version }),
   };
 }
 

@@ -51,7 +51,13 @@ export function parseStaged(parts: ProbeParts): Parsed<StagedFacts> {
     },
     nvidiaRuntimeUses: parseCount(getValue('nvidia-runtime') ?? undefined),
     companions: getList('companions'),
-    ...(packages !== null && { apt: { packages, offersInstalled: getValue('previous') !== '0' } }),
+    ...(packages !== null && {
+      apt: {
+        packages,
+        offersInstalled: getValue('previous') !== '0',
+        hasFailedSource: getValue('sources') === 'failed',
+      },
+    }),
   });
 }
 

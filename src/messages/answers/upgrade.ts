@@ -1,8 +1,10 @@
 /** Errors and next steps for an upgrade that has no valid target or whose staged snap cannot be used. */
-import type { ClusterName, MemberName } from '../../domain/common/ids.ts';
+import { groupBy } from '../../domain/common/group-by.ts';
+import { type ClusterName, type MemberName, memberNames } from '../../domain/common/ids.ts';
 import { type RichText, lxdCommand, richText } from '../../domain/common/rich-text.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 import type { ChannelHead } from '../../domain/observation/snap-updates.ts';
+import { listTruncated } from '../../text/grammar.ts';
 import { formatSnapCommand } from '../../text/shell-commands.ts';
 
 export type UpgradeTargetError =
@@ -91,15 +93,25 @@ export function formatChannelNotSwitched(channel: string): string {
   return `Not every member tracks ${channel}, and an upgrade changes the channel only together with the revision.`;
 }
 
-export function formatStagedMismatch(member: MemberName, version: string, { hasSnapd }: Packaging): string {
-  return hasSnapd
-    ? `${member} received a snap file that differs from the other members' file for the same revision. The download will not be used.`
-    : `apt on ${member} selected ${version}, which differs from the other members' package. Check their apt sources, or name one version with --to.`;
+interface StagedBuild {
+  readonly member: MemberName;
+  readonly version: string;
+  readonly sha256: string;
 }
 
-/** The next step after a refusal whose reason already names the missing prerequisite and the command that fixes it. */
-export function formatFixAndRetryHint(cluster: ClusterName): RichText {
-  return richText`Fix this, then retry: ${lxdCommand(`upgrade ${cluster}`)}`;
+export function formatStagedMismatch(builds: readonly StagedBuild[], { hasSnapd }: Packaging): string {
+  const groups = groupBy(builds, ({ sha256 }) => sha256);
+  if (hasSnapd) {
+    const others = listTruncated(memberNames(groups.slice(1).flat()));
+    return `${others} received a snap file that differs from the other members' file for the same revision. The download will not be used.`;
+  }
+  const selections = groups.map((group) => `${group[0]?.version} on ${listTruncated(memberNames(group))}`);
+  return `apt selected different packages: ${selections.join('; ')}. A mirror may be behind, or the members' apt sources differ.`;
+}
+
+/** The next step after a refusal whose reason already says what to fix. */
+export function formatFixAndRetryHint(cluster: ClusterName, to: string | null): RichText {
+  return richText`Fix this, then retry: ${lxdCommand(`upgrade ${cluster}${to === null ? '' : ` --to ${to}`}`)}`;
 }
 
 export function formatChannelRelease(channel: string, { version, revision }: ChannelHead): string {

@@ -52,6 +52,7 @@ export const MEMBER_TABLE = {
   notProbed: () => '? not probed',
   slow: () => '? overloaded',
   frozen: () => '✗ hung',
+  halfUpgraded: () => '✗ half upgraded',
   noQuorum: () => '✗ no quorum',
   others: (count: number) => [plural(count, 'other member'), 'various states'],
   /** `recorded` is the count in the cluster database, or null if it is unknown or equals the installed count. */

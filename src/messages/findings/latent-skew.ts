@@ -32,6 +32,16 @@ export const LATENT_SKEW_MESSAGES: FindingMessages<'latent-skew' | 'running-diff
     const count = members.length;
     switch (says.of) {
       case 'replaced':
+        if (says.affectsInstances === true) {
+          return {
+            title: `${pkg.product} on ${names} is half upgraded: do not stop or restart instances there`,
+            cause: joinSentences(
+              `apt has installed another version, but the previous daemon is still running, and it calls the new binary to start an instance or run a command in one.`,
+              `Running instances are not affected, but a stopped one may not start again.`,
+              `Finish the upgrade instead of restarting ${pkg.product} by hand, because the new daemon may be incomplete or wait for the other members.`,
+            ),
+          };
+        }
         return {
           title: `The running ${pkg.product} on ${names} differs from the installed version`,
           cause: joinSentences(

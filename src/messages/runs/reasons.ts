@@ -11,7 +11,11 @@ function getReasonMessages(pkg: Packaging): Readonly<Record<string, string>> {
   return {
     'taken-over': "the run's lock on the member has expired, was removed, or was taken over by another Lockstep",
     ack: 'snapd rejected the assertions of the new snap',
-    apt: 'apt could not install the packages; see /var/lib/lockstep/upgrade/apt.log on the member',
+    apt: 'apt could not install the packages',
+    'apt-other': `${pkg.product} is installed, so a retry continues the upgrade, but apt failed on another package or a hook`,
+    'dpkg-unfinished': 'dpkg has not finished installing other packages, so repair what "dpkg --audit" lists and retry',
+    'dpkg-unreadable': "dpkg's database could not be read",
+    pinned: 'an apt pin forbids the new version or would undo the upgrade, so change it and retry',
     'apt-running': 'apt is still installing the packages',
     'dpkg-locked': "another program, such as unattended-upgrades, holds dpkg's lock, so retry once it has finished",
     archive: 'the database backup archive is empty',

@@ -369,6 +369,7 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
     `Ceph's noout flag is still set for ${member}. To clear it, run "${formatShellCommand({ of: 'unset-noout', osds }, pkg)}".`,
   'healing-left-off': ({ thresholdS }, pkg) =>
     `This run changed cluster.healing_threshold from ${thresholdS} s to 0. Once all members are online, restore it on any member: ${formatShellCommand({ of: 'set-healing', thresholdS }, pkg)} (a resumed run does this itself after verification).`,
+  'apt-unfinished': formatUnfinishedApt,
   'upgrade-split': formatPartialUpgrade,
   'settings-left': ({ cohort, branch }) =>
     [
@@ -416,6 +417,16 @@ function formatRequestSubject(strategy: string = ''): string {
 function formatReplanCommand({ cluster, strategy, request }: RunEventFields['draft-again']): string {
   if (request !== undefined) return formatRequestCommand(cluster, request);
   return `${strategy === 'upgrade' ? 'upgrade' : 'recover'} ${cluster}`;
+}
+
+function formatUnfinishedApt({ run, member, daemon }: RunEventFields['apt-unfinished'], pkg: Packaging): string {
+  const states = {
+    old: `${pkg.product} on ${member} still runs the previous version.`,
+    new: `${pkg.product} on ${member} runs the new version.`,
+    replaced: `Do not stop or restart instances or ${pkg.product} on ${member}: the running daemon's files were replaced, so they may not start again.`,
+    unknown: `Do not stop or restart instances on ${member} until the installation is complete, because they may not start again.`,
+  };
+  return `${states[daemon]} The log of apt is ${pkg.commonDir}/lockstep/${run}/apt.log.`;
 }
 
 function formatPartialUpgrade(event: RunEventFields['upgrade-split'], pkg: Packaging): RichText {

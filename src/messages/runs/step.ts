@@ -131,12 +131,13 @@ function summarizeAnswer({ status, values }: ScriptAnswer, pkg: Packaging): stri
   return `${explanation}${formatMemberError(values)}${lists.join('')}`;
 }
 
-/** The result values that list instances or resources. `stopped` is left to the engine, which sees all members. */
+/** The result values that list instances, resources or packages. `stopped` is left to the engine, which sees all members. */
 const LIST_LABELS: ReadonlyMap<string, string> = new Map([
   ['running', 'Running'],
   ['away', 'Not moved back'],
   ['unmoved', 'Not moved'],
   ['resources', 'Unavailable'],
+  ['packages', 'Packages'],
 ]);
 
 /** Whether the result names instances or resources that the step has left in a wrong state. */

@@ -29,7 +29,12 @@ import {
 import type { ProcedureRules } from '../procedure.ts';
 import { toStopReason } from '../shared/stop-reasons.ts';
 import { getDaemonRules } from '../../domain/maintenance/daemon-rules.ts';
-import { checkMoves, findMaintenanceFacts, getBlockerCheck } from '../../domain/maintenance/stop-gate.ts';
+import {
+  checkHalfUpgraded,
+  checkMoves,
+  findMaintenanceFacts,
+  getBlockerCheck,
+} from '../../domain/maintenance/stop-gate.ts';
 import type { EvacuationOptions, RestoreTypes, ReturningInstance } from '../../domain/message-params/evacuation.ts';
 import type { InstanceRef, Workload } from '../../domain/observation/maintenance-facts.ts';
 
@@ -150,6 +155,7 @@ function findRestoreBlockers(context: PlannerContext, member: MemberName): reado
     ({ name, how }) => name === context.input.ownHost?.hostname && how === 'restarted',
   );
   return [
+    ...checkHalfUpgraded(context).map((blocker) => toStopReason(member, blocker)),
     ...refuseIf(offline.length > 0, 'recover-first', { of: 'instances-stranded', member, locations: offline }),
     ...sources.flatMap((source) => guardInstances(context, source.member, workload.displaced)),
     ...sources.flatMap((source) => guardMoves(context, source, workload.displaced)),

@@ -20,7 +20,7 @@ import { getPackaging } from '../../domain/observation/packaging.ts';
 export const USUAL_DOWNTIME = 'up to 1 min';
 export const PATCHED_DOWNTIME = '1 to 2 min';
 
-export const NO_PREVIOUS_PACKAGE = 'None, because apt does not offer the previous version.';
+export const NO_PREVIOUS_PACKAGE = 'None, because apt offers no usable previous version.';
 
 const LAST_RESTART = `Each upgraded member is unavailable until the last member is upgraded. While the last member restarts, the whole API is unavailable for ${USUAL_DOWNTIME}.`;
 

@@ -5,6 +5,7 @@
  */
 import { getCommonFixStatus } from '../../domain/diagnosis/facts/installed-binary.ts';
 import type { TargetRefusalParams } from '../../domain/message-params/refusal-params.ts';
+import { getPlatform } from '../../domain/observation/package-version.ts';
 import { listInstalledSeries, parseReleaseVersion, type Release, findTrack } from '../../domain/observation/release.ts';
 import { findClusterTrack, isOffTrack } from './builds.ts';
 import type { PlannerContext, ReachedMember } from './planner-context.ts';
@@ -23,7 +24,7 @@ export interface TargetBuild {
   /** The release track, or null if the revision matches no release on the members' current tracks. */
   readonly series: string | null;
   readonly lts: boolean;
-  /** Maps each architecture to its revision. */
+  /** Maps each platform to its revision. For the snap, the platform is the architecture. */
   readonly revisions: ReadonlyMap<string, string>;
 }
 
@@ -132,11 +133,12 @@ export function toTargetBuild(context: PlannerContext, builds: readonly Availabl
     return unknownTarget({ of: 'several-binaries' });
   }
   const revisions = new Map<string, string>();
-  for (const { architecture, revision } of builds) {
-    if ((revisions.get(architecture) ?? revision) !== revision) {
+  for (const build of builds) {
+    const platform = getPlatform(build);
+    if ((revisions.get(platform) ?? build.revision) !== build.revision) {
       return unknownTarget({ of: 'several-revisions' });
     }
-    revisions.set(architecture, revision);
+    revisions.set(platform, build.revision);
   }
   const version = builds.find((build) => build.version !== null)?.version ?? null;
   const label = version === null ? null : findTrack(context.releases, version);

@@ -3,10 +3,11 @@
  * afterward. A refreshed daemon writes its own row at startup. Without the downgrade fix (canonical/lxd#15314, in LXD
  * 5.21.4 and 6.4), it can do so only if no other row records a newer version.
  */
-import { findInstalledBinary } from '../../domain/diagnosis/facts/installed-binary.ts';
+import { findInstalledBinary, isBinaryReplaced } from '../../domain/diagnosis/facts/installed-binary.ts';
 import type { PatchParams } from '../../domain/enums/step-kinds.ts';
 import type { TargetRefusalParams } from '../../domain/message-params/refusal-params.ts';
 import type { NodeRow } from '../../domain/observation/observation.ts';
+import { getPlatform } from '../../domain/observation/package-version.ts';
 import { uniqueAscending } from './patch.ts';
 import {
   listRowsAhead,
@@ -63,7 +64,7 @@ export function requireVersionChange(context: PlannerContext): VersionChange {
 export function buildVersionChange(context: PlannerContext, target: TargetBuild): VersionChange {
   const notOnTarget = context.reached.filter((member) => !hasTargetBuild(member, target));
   const changing = notOnTarget.flatMap((member) => {
-    const revision = target.revisions.get(member.architecture ?? '');
+    const revision = findTargetRevision(target, member);
     return revision === undefined ? [] : [{ member, revision }];
   });
   const rowsAhead = context.pkg.comparesExtensionCount ? listRowsAhead(context, target.extensions) : [];
@@ -76,15 +77,22 @@ export function buildVersionChange(context: PlannerContext, target: TargetBuild)
   };
 }
 
+function findTargetRevision({ revisions }: TargetBuild, member: ReachedMember): string | undefined {
+  return revisions.get(getStagedPlatform(member));
+}
+
+/** Members with the same result must stage the same file. */
+export function getStagedPlatform({ architecture, facts }: ReachedMember): string {
+  return getPlatform({ architecture, version: facts.staged?.version ?? null });
+}
+
 /** A package's daemon is restarted when the package is configured, so one that waits for the others is the new one. */
-function hasTargetBuild(
-  { revision, architecture, installed, running, facts, phase }: ReachedMember,
-  target: TargetBuild,
-): boolean {
+function hasTargetBuild(member: ReachedMember, target: TargetBuild): boolean {
+  const { revision, installed, facts, phase } = member;
   if (facts.package?.isConfigured === false && phase !== 'waiting') return false;
-  if (facts.package !== undefined && running !== null && running.extensions !== installed?.extensions) return false;
+  if (isBinaryReplaced(facts)) return false;
   const own = facts.package?.version ?? revision;
-  return target.revisions.get(architecture ?? '') === own && installed?.extensions === target.extensions;
+  return findTargetRevision(target, member) === own && installed?.extensions === target.extensions;
 }
 
 /** Returns the highest schema version of the installed binaries' local databases, or 0 if none is known. */

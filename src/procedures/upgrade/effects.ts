@@ -1,4 +1,6 @@
 /** The impact of an upgrade, as shown to approvers. */
+import { isReady } from '../../domain/cluster/liveness.ts';
+import { isBinaryReplaced } from '../../domain/diagnosis/facts/installed-binary.ts';
 import type { PlanEffects, UpgradeFacts } from '../../domain/plan/effects.ts';
 import type { DowntimeCause, IrreversibleParams, PlanWarningParams } from '../../domain/message-params/plan.ts';
 import { buildCommonWarnings, listRunningInstanceCounts } from '../shared/effects.ts';
@@ -13,7 +15,7 @@ import {
   listRemovedFeatures,
 } from './preflight.ts';
 import { isReleaseBroken, needsHold, requireStaged, requireStagedChange, listMembersToHold } from './target.ts';
-import { memberNames } from '../../domain/common/ids.ts';
+import { type MemberName, memberNames } from '../../domain/common/ids.ts';
 
 export function buildUpgradeEffects(context: PlannerContext): PlanEffects {
   const change = requireStagedChange(context);
@@ -36,7 +38,7 @@ export function buildUpgradeEffects(context: PlannerContext): PlanEffects {
     rollback: {
       code: 'old-file',
       isSchemaRaised: raisesSchema(context, change),
-      before: listPreviousRevisions(change),
+      before: listPreviousRevisions(context, change),
     },
     warnings: [
       ...(isReleaseBroken(context) ? [{ code: 'fix-unverified' } as const] : []),
@@ -61,7 +63,10 @@ export function buildUpgradeFacts(context: PlannerContext): UpgradeFacts {
     from: [...new Set(context.reached.flatMap(({ version }) => version ?? []))],
     version: target.version ?? '',
     builds: builds.filter(
-      (one, at) => builds.findIndex(({ architecture }) => architecture === one.architecture) === at,
+      (one, at) =>
+        builds.findIndex(
+          ({ architecture, revision }) => architecture === one.architecture && revision === one.revision,
+        ) === at,
     ),
     extensions: {
       before: Math.max(0, ...context.reached.map(({ installed }) => installed?.extensions ?? 0)),
@@ -73,9 +78,15 @@ export function buildUpgradeFacts(context: PlannerContext): UpgradeFacts {
     },
     ...(channel === null ? {} : { channel }),
     hold: needsHold(context),
-    ...(context.pkg.hasSnapd
-      ? { afterwards: predictSnapSettings(context) }
-      : { packages: Math.max(...context.reached.map((member) => requireStaged(member).apt?.packages ?? 0)) }),
+    ...(context.pkg.hasSnapd ? { afterwards: predictSnapSettings(context) } : summarizePackages(context)),
+  };
+}
+
+function summarizePackages({ reached }: PlannerContext): Pick<UpgradeFacts, 'packages' | 'failedSourcesOn'> {
+  const failed = reached.filter((member) => requireStaged(member).apt?.hasFailedSource === true);
+  return {
+    packages: Math.max(...reached.map((member) => requireStaged(member).apt?.packages ?? 0)),
+    ...(failed.length > 0 && { failedSourcesOn: memberNames(failed) }),
   };
 }
 
@@ -109,12 +120,13 @@ function warnExpiringHolds(context: PlannerContext): readonly PlanWarningParams[
 function classifyDowntime(context: PlannerContext, { target, changing, rowFix }: VersionChange): DowntimeCause {
   if (isReleaseBroken(context)) return 'down';
   if (rowFix === 'patch') return 'patch';
-  const staysOnline = context.reached.some(
-    ({ phase, installed }) =>
-      phase === 'serving' &&
-      installed?.schema === target.schema &&
-      (installed.extensions === target.extensions || !context.pkg.comparesExtensionCount),
-  );
+  const staysOnline = context.reached.filter(isReady).some(({ facts, installed, running }) => {
+    const daemon = isBinaryReplaced(facts) ? running : installed;
+    return (
+      daemon?.schema === target.schema &&
+      (daemon.extensions === target.extensions || !context.pkg.comparesExtensionCount)
+    );
+  });
   if (staysOnline && listVoters(context).length >= 3) return 'none';
   return changing.length === context.reached.length ? 'restart' : 'partial';
 }
@@ -142,13 +154,14 @@ function raisesSchema({ rows }: PlannerContext, { target }: VersionChange): bool
   return target.schema > (rows?.databaseSchema ?? 0);
 }
 
-/** A package's version is listed only if apt can still install it. */
-function listPreviousRevisions({
-  changing,
-  target,
-}: VersionChange): readonly { member: ReturnType<typeof memberNames>[number]; revision: string | null }[] {
-  return changing.map(({ member: { member, revision, version, facts } }) => ({
-    member,
-    revision: facts.staged?.apt?.offersInstalled === true && version !== target.version ? version : revision,
-  }));
+/** A package's version is listed only if apt can still install it, and if it supports the database's schema. */
+function listPreviousRevisions(
+  { rows }: PlannerContext,
+  { changing }: VersionChange,
+): readonly { member: MemberName; revision: string | null }[] {
+  return changing.map(({ member: { member, revision, version, installed, facts } }) => {
+    const isOffered = facts.staged?.apt?.offersInstalled === true && version !== facts.staged.version;
+    const isUsable = (installed?.schema ?? 0) >= (rows?.databaseSchema ?? 0);
+    return { member, revision: isOffered && isUsable ? version : revision };
+  });
 }

@@ -5,6 +5,7 @@
  */
 import { findNewestFatal, isSkewFailure } from '../../domain/diagnosis/facts/log-analysis.ts';
 import type { RefusalCode } from '../../domain/enums/refusal-codes.ts';
+import type { FindingKind } from '../../domain/finding/finding-kinds.ts';
 import { compareVersions, listLtsSeriesBetween, findTrack } from '../../domain/observation/release.ts';
 import { guardFindings, guardHealth } from '../shared/guard-health.ts';
 import { guardMembers } from '../shared/guard-members.ts';
@@ -69,33 +70,40 @@ function isFailedUpgradeRollback(context: PlannerContext): boolean {
   return serving.length > 0 && failing.length > 0 && serving.every(hasTarget) && !failing.some(hasTarget);
 }
 
+/** What installing a package repairs. `guardTargetSchema` refuses a target that is too old for that. */
+const REPAIRED_WITH_APT: readonly FindingKind[] = ['package-upgrade-unfinished', 'schema-newer', 'local-schema-newer'];
+
 /**
  * Returns the blockers that apply regardless of the target. Waiting members are allowed, because they are in the middle
  * of an upgrade.
  */
-function findGeneralBlockers(context: PlannerContext): readonly Reason[] {
+export function findGeneralBlockers(context: PlannerContext): readonly Reason[] {
   const down = inPhase(context, 'stopped', 'crash-looping');
   const isExpected = isFailedUpgradeRollback(context);
-  const isAptUnfinished = context.input.diagnosis.findings.some(({ kind }) => kind === 'package-upgrade-unfinished');
+  const isAptRepair =
+    !context.pkg.hasSnapd && context.input.diagnosis.findings.some(({ kind }) => REPAIRED_WITH_APT.includes(kind));
   const reasons = [
     ...guardMembers(context),
     ...refuseMembersIf(down, () => true, 'recover-first', 'not-up'),
     ...guardLatentSkew(context),
     ...guardCounts(context),
-    ...(isAptUnfinished ? [] : guardRunning(context)),
+    ...(isAptRepair ? [] : guardRunning(context)),
     ...guardHealth(context),
     ...guardFindings(context, [
       'mixed-binaries',
       'same-count-different-version',
-      'package-upgrade-unfinished',
-      ...(isAptUnfinished ? (['running-differs-from-installed'] as const) : []),
+      ...(isAptRepair ? [...REPAIRED_WITH_APT, 'running-differs-from-installed' as const] : []),
     ]),
   ];
-  // An older member that has restarted during an unfinished apt upgrade comes back with the new version.
-  const areBehind =
-    isAptUnfinished && down.length > 0 && down.every(({ facts }) => isSkewFailure(findNewestFatal(facts)));
+  const areBehind = isAptRepair && down.length > 0 && down.every(failsOnOldVersion);
   if (isReleaseBroken(context) || areBehind) return reasons.filter((reason) => !followsFromBrokenRelease(reason));
   return reasons.filter(({ code }) => !isExpected || !IGNORED_FOR_ROLLBACK.has(code));
+}
+
+/** Such a member comes back with the new version. */
+function failsOnOldVersion({ facts }: ReachedMember): boolean {
+  const fatal = findNewestFatal(facts);
+  return isSkewFailure(fatal) || fatal?.pattern === 'schema_too_new' || fatal?.pattern === 'schema_too_new_local';
 }
 
 /** A failing daemon is caught in any state, and systemd may have given up on it. Installing a snap starts it again. */

@@ -1,6 +1,14 @@
 /** Text of `upgrade`. */
 import type { UpgradeRefusals } from '../../domain/message-params/refusal-params.ts';
-import { listAll, inflect, truncateSentences, plural, shortVersion } from '../../text/grammar.ts';
+import {
+  listAll,
+  listTruncated,
+  inflect,
+  joinSentences,
+  truncateSentences,
+  plural,
+  shortVersion,
+} from '../../text/grammar.ts';
 import type { RefusalMessages } from '../../text/refusal-messages.ts';
 import type { IrreversibleParams, PlanWarningParams } from '../../domain/message-params/plan.ts';
 import type { ClientSession } from '../../domain/observation/snap-updates.ts';
@@ -20,6 +28,8 @@ import type { ProcedureMessages } from '../procedure.ts';
 import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
 import { formatSnapCommand } from '../../text/shell-commands.ts';
 
+const INSTALLATION_WINDOW = 'Do not restart any during the run: a start can fail while apt works on its member.';
+
 export const UPGRADE_MESSAGES: ProcedureMessages<'upgrade'> = {
   summary: 'move all members to another version together',
   refusalTitle: (cluster) => formatUpgradeRefusalTitle(cluster, 'upgrade'),
@@ -33,13 +43,17 @@ export const UPGRADE_MESSAGES: ProcedureMessages<'upgrade'> = {
     const irreversible = plan.irreversible.flatMap((one) =>
       typeof one === 'string' ? [truncateSentences(one, MAX_IRREVERSIBLE_LENGTH)] : summarizeIrreversible(one, pkg),
     );
+    const warnings = [
+      ...plan.warnings.flatMap((one) => (typeof one === 'string' ? [] : summarizeWarning(one))),
+      ...warnFailedSources(upgrade),
+    ];
     return {
       action: formatVersionChange(upgrade, pkg),
       channel: formatChannelSettings(upgrade),
       irreversible: irreversible.join('; '),
-      warnings: [plan.warnings.flatMap((one) => (typeof one === 'string' ? [] : summarizeWarning(one))).join('; ')],
+      warnings: [warnings.join('; ')],
       downtime: formatUpgradeDowntime(plan, lastGapMs),
-      instances: formatInstanceImpact(plan, pkg),
+      instances: joinSentences(formatInstanceImpact(plan, pkg), pkg.hasSnapd ? null : INSTALLATION_WINDOW),
       sessions: formatSessions(sessions),
       rollback: formatUpgradeRollback(plan),
     };
@@ -65,7 +79,7 @@ function requireUpgrade({ upgrade }: Plan): UpgradeFacts {
 export const UPGRADE_REFUSALS: RefusalMessages<keyof UpgradeRefusals> = {
   'not-staged': ({ members }, pkg) => `The new ${pkg.product} version is not staged on ${listAll(members)} yet.`,
   'staged-differs': ({ members }) =>
-    `The staged files on ${listAll(members)} differ. Members with the same architecture must have the same file.`,
+    `The staged files on ${listAll(members)} differ. All members need the same database schema and API extensions, and those with the same platform the same file.`,
   'base-missing': ({ members, base }) =>
     `The new LXD version requires ${base}, which is not installed on ${listAll(members)}. Run ${formatSnapCommand({ of: 'install-base', base })} there.`,
   'snapd-too-old': ({ members, wanted }) =>
@@ -136,13 +150,19 @@ function summarizeWarning(warning: PlanWarningParams): readonly string[] {
   return warning.code === 'microcloud' ? ['follow the MicroCloud upgrade order'] : [];
 }
 
+function warnFailedSources({ failedSourcesOn }: UpgradeFacts): readonly string[] {
+  if (failedSourcesOn === undefined) return [];
+  return [`An apt source failed on ${listTruncated(failedSourcesOn)}, so there may be a newer version`];
+}
+
 /** Formats the version change, such as `Change LXD from 5.21.2 to 5.21.3 (revision 32455).` */
 function formatVersionChange({ from, version, builds, packages, schema }: UpgradeFacts, pkg: Packaging): string {
   if (packages !== undefined) {
-    const older = from.filter((one) => one !== version).join(', ');
+    const versions = [...new Set(builds.map(({ revision }) => revision))];
+    const older = from.filter((one) => !versions.includes(one)).join(', ');
     const change = older === '' ? `Finish installing ${pkg.product}` : `Change ${pkg.product} from ${older} to`;
     const migration = schema.after > schema.before ? 'changes, so a dump is saved first' : 'does not change';
-    return `${change} ${version} with apt (${plural(packages, 'package')}). The database schema ${migration}.`;
+    return `${change} ${listAll(versions)} with apt (${plural(packages, 'package')}). The database schema ${migration}.`;
   }
   const [old, now] = [[...new Set(from.map(shortVersion))], shortVersion(version)];
   const names = old.includes(now) ? `${from.join(', ')} to ${version}` : `${old.join(', ')} to ${now}`;

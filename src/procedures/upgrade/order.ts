@@ -8,6 +8,8 @@ import { listApprovedMembers, type PlannerContext, type ReachedMember } from '..
 import type { RaftNode } from '../../domain/observation/observation.ts';
 import { isReleaseBroken } from './target.ts';
 import { findLeaderName, findRaftEntry, isVoter, countMajority } from '../../domain/cluster/raft.ts';
+import { isReady } from '../../domain/cluster/liveness.ts';
+import { isBinaryReplaced } from '../../domain/diagnosis/facts/installed-binary.ts';
 import { findClusterVoters } from '../../domain/cluster/history.ts';
 
 /** Members that are upgraded at the same time. */
@@ -36,7 +38,7 @@ export function planBatches(context: PlannerContext, { changing, rowFix }: Versi
   const isSame = approved.flat().length === members.length && approved.flat().every((one) => members.includes(one));
   if (isSame && approved.every((batch) => batch.filter((one) => voters.includes(one)).length <= size)) return approved;
 
-  const leader = members.filter((member) => member.phase === 'serving' && isLeader(context, member)).slice(0, 1);
+  const leader = members.filter((member) => isWorking(member) && isLeader(context, member)).slice(0, 1);
   const others = members
     .filter((member) => !leader.includes(member))
     .toSorted((a, b) => compareUpgradeOrder(context, voters, a, b));
@@ -53,15 +55,19 @@ export function planBatches(context: PlannerContext, { changing, rowFix }: Versi
   return batches.filter((batch) => batch.length > 0);
 }
 
-/** Sorts members that are already down first, then non-voters, then voters in Raft order. */
+/** A daemon whose binary was replaced may be unable to start instances. */
+function isWorking(member: ReachedMember): boolean {
+  return isReady(member) && !isBinaryReplaced(member.facts);
+}
+
+/** Sorts members that are not working first, then non-voters, then voters in Raft order. */
 function compareUpgradeOrder(
   context: PlannerContext,
   voters: readonly ReachedMember[],
   a: ReachedMember,
   b: ReachedMember,
 ): number {
-  const getRank = (member: ReachedMember): number =>
-    2 * Number(member.phase === 'serving') + Number(voters.includes(member));
+  const getRank = (member: ReachedMember): number => 2 * Number(isWorking(member)) + Number(voters.includes(member));
   return (
     getRank(a) - getRank(b) ||
     (findRaftEntry(a, getRaftNodes(context))?.id ?? 0) - (findRaftEntry(b, getRaftNodes(context))?.id ?? 0)

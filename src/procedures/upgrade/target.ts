@@ -1,10 +1,16 @@
 /**
- * Resolves the upgrade target from the snap files that are staged on the members. There is one file per architecture,
- * read on the member.
+ * Resolves the upgrade target from the files that are staged on the members. There is one file per platform, read on
+ * the member.
  */
 import type { MemberName } from '../../domain/common/ids.ts';
 import type { BinaryFacts } from '../../domain/observation/observation.ts';
-import { buildVersionChange, type VersionChange, includesDowngrade } from '../shared/version-change.ts';
+import { getUpstreamVersion } from '../../domain/observation/package-version.ts';
+import {
+  buildVersionChange,
+  getStagedPlatform,
+  type VersionChange,
+  includesDowngrade,
+} from '../shared/version-change.ts';
 import { toTargetBuild, type AvailableBuild } from '../shared/target-build.ts';
 import { groupBy } from '../shared/builds.ts';
 import type { PlannerContext, ReachedMember } from '../shared/planner-context.ts';
@@ -25,9 +31,9 @@ export function resolveStagedChange(context: PlannerContext): StagedChangeResult
   if (lacking.length > 0 || found.length === 0) {
     return { kind: 'not-staged', members: lacking.map(({ member }) => member) };
   }
-  const files = groupBy(reached, ({ architecture, facts }) => `${architecture ?? ''} ${facts.staged?.sha256 ?? ''}`);
-  const architectures = new Set(reached.map(({ architecture }) => architecture));
-  const result = files.length > architectures.size ? null : toTargetBuild(context, found);
+  const files = groupBy(reached, (member) => `${getStagedPlatform(member)} ${member.facts.staged?.sha256 ?? ''}`);
+  const platforms = new Set(reached.map(getStagedPlatform));
+  const result = files.length > platforms.size ? null : toTargetBuild(context, found);
   if (result?.kind !== 'target') return { kind: 'differs', members: reached.map(({ member }) => member) };
   return { kind: 'move', change: buildVersionChange(context, result.target) };
 }
@@ -65,7 +71,7 @@ function findStagedBuild({ architecture, facts }: ReachedMember, to: string | nu
   const staged = facts.staged ?? null;
   const binary = findStagedBinary(facts);
   if (staged === null || binary === undefined || binary.extensions === null || binary.schema === null) return [];
-  if (to !== null && to !== staged.revision && !matchesVersion(staged.version, to)) return [];
+  if (to !== null && !matchesRequest(staged, to)) return [];
   const { revision, version } = staged;
   const { extensions, schema, localSchema } = binary;
   return [{ architecture: architecture ?? '', revision, version, extensions, schema, localSchema }];
@@ -76,9 +82,10 @@ export function findStagedBinary({ staged, binaries }: ReachedMember['facts']): 
   return binaries.find(({ revision }) => revision === (staged?.apt === undefined ? staged?.revision : '1'));
 }
 
-/** Matches a version with or without its commit suffix, so `5.21.4` matches `5.21.4-1374f39`. */
-function matchesVersion(version: string, requested: string): boolean {
-  return version === requested || version.startsWith(`${requested}-`);
+/** `5.21.4` matches the snap `5.21.4-1374f39`, and a package matches the builds of its release for other platforms. */
+function matchesRequest({ revision, version, apt }: StagedSnapFacts, requested: string): boolean {
+  if (apt !== undefined) return getUpstreamVersion(version) === getUpstreamVersion(requested);
+  return revision === requested || version === requested || version.startsWith(`${requested}-`);
 }
 
 /** Whether the cluster is down because the installed release fails to start on every member. */

@@ -77,6 +77,19 @@ export function runsInstalledBinary(facts: MemberFacts): boolean | null {
   return revision === facts.snap.revision;
 }
 
+/** Whether apt has replaced the binary under the running daemon. The probe then lists the old one without a revision. */
+export function isBinaryReplaced(facts: MemberFacts): boolean {
+  if (facts.package === undefined || runsInstalledBinary(facts) !== true) return false;
+  return facts.binaries.some(({ revision }) => revision === null);
+}
+
+/** Whether the binary was replaced with another release. The daemon calls it to start an instance, which can then fail. */
+export function isReplacedByOtherRelease(facts: MemberFacts): boolean {
+  if (!isBinaryReplaced(facts)) return false;
+  const running = getRunningCount(facts)?.extensions ?? null;
+  return running === null || running !== findInstalledBinary(facts)?.extensions;
+}
+
 function countFromBinary(facts: MemberFacts): CountCandidate | null {
   const binary = findInstalledBinary(facts);
   if (binary === null || binary.extensions === null) return null;
@@ -87,7 +100,7 @@ function countFromBinary(facts: MemberFacts): CountCandidate | null {
 function countFromApi(facts: MemberFacts, releases: ReleaseTable): CountCandidate | null {
   if (facts.api === null || facts.api.extensions.length === 0 || runsInstalledBinary(facts) !== true) return null;
   // apt replaces the binary under the same path, and restarts the daemon only when it configures the package.
-  if (facts.package?.isConfigured === false) return null;
+  if (facts.package?.isConfigured === false || isBinaryReplaced(facts)) return null;
   const extensions = facts.api.extensions.length;
   const release = facts.snap === null ? null : findRelease(releases, facts.snap.version);
   const schema = release !== null && release.extensions === extensions ? release.schema : null;
@@ -131,6 +144,7 @@ function countFromReleaseTable(facts: MemberFacts, releases: ReleaseTable): Coun
 function findRunningBinary(facts: MemberFacts): BinaryFacts | null {
   const exe = facts.process?.exe ?? null;
   if (exe === null) return null;
+  if (isBinaryReplaced(facts)) return facts.binaries.find((binary) => binary.revision === null) ?? null;
   const revision = parseRevisionFromPath(exe);
   return (
     facts.binaries.find((binary) => binary.path === exe) ??

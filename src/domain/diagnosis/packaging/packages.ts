@@ -1,6 +1,8 @@
 /** Rules for members that differ in their packaging, and for the faults that only apt's packages have. */
 import { createFinding, type Finding } from '../../finding/finding.ts';
 import { getPackaging, listInstalledPackages } from '../../observation/packaging.ts';
+import { compareBuildVersions } from '../../observation/package-version.ts';
+import { isReplacedByOtherRelease } from '../facts/installed-binary.ts';
 import { fatalEvidence } from '../daemon/daemon.ts';
 import { type DiagnosisContext, hasNotJoined } from '../diagnosis-context.ts';
 import { binaryEvidence, rowEvidence, snapEvidence, unitEvidence } from '../rule-helpers.ts';
@@ -53,25 +55,34 @@ function checkShutdownUnit(context: DiagnosisContext): readonly Finding[] {
   ];
 }
 
+/** Whether apt has left a package unconfigured, or has not restarted the daemon. */
+export function isInstallationUnfinished({ facts }: MeasuredMember): boolean {
+  return facts.package?.isConfigured === false || isReplacedByOtherRelease(facts);
+}
+
 /** The binaries decide, because the cluster's own list calls a waiting member operational and the working ones blocked. */
 export function reportUnfinishedUpgrade(context: DiagnosisContext): Finding {
   const nodes = listMeasuredMembers(context);
-  const [newest] = nodes.toSorted((a, b) => compareBuilds(b, a));
-  const newer = nodes.filter((node) => newest !== undefined && compareBuilds(node, newest) === 0);
-  const older = nodes.filter((node) => !newer.includes(node));
-  const schemas = new Set(nodes.map(({ installed }) => installed.schema));
-  const unconfigured = nodes.filter(({ facts }) => facts.package?.isConfigured === false);
+  const older = nodes.filter((node) => nodes.some((other) => compareBuilds(node, other) < 0));
+  const newer = nodes.filter((node) => !older.includes(node));
+  const [newest] = newer;
+  const schemasDiffer = new Set(nodes.map(({ installed }) => installed.schema)).size > 1;
+  const isMigrated = schemasDiffer && context.rows?.databaseSchema === newest?.installed.schema;
+  const affected = older.length > 0 ? older : nodes.filter(isInstallationUnfinished);
+  const [pendingVersion] = newer.flatMap(({ facts }) => facts.package?.pendingVersion ?? []);
   return createFinding(
     {
       kind: 'package-upgrade-unfinished',
-      members: memberNames(older.length > 0 ? older : unconfigured),
+      members: memberNames(affected),
       says: {
         newer: older.length > 0 ? memberNames(newer) : [],
-        version: newest?.version ?? null,
-        packages: listInstalledPackages(older),
-        isBlocking: context.pkg.comparesExtensionCount || schemas.size > 1,
-        dumpOn: schemas.size > 1 ? (memberNames(older.filter(isReady))[0] ?? null) : null,
-        unconfigured: memberNames(unconfigured),
+        version: pendingVersion ?? newest?.version ?? null,
+        packages: listInstalledPackages(affected),
+        isBlocking: context.pkg.comparesExtensionCount || schemasDiffer,
+        waiting: memberNames(newer.filter(({ phase }) => phase === 'waiting')),
+        isMigrated,
+        dumpOn: schemasDiffer && !isMigrated ? (memberNames(older.filter(isReady))[0] ?? null) : null,
+        unconfigured: memberNames(nodes.filter(({ facts }) => facts.package?.isConfigured === false)),
       },
     },
     {
@@ -82,14 +93,10 @@ export function reportUnfinishedUpgrade(context: DiagnosisContext): Finding {
   );
 }
 
-/** The order of equal binaries approximates dpkg's, which is exact for updates of one release. */
-function compareBuilds(
-  { installed: a, version }: MeasuredMember,
-  { installed: b, version: other }: MeasuredMember,
-): number {
+function compareBuilds(a: MeasuredMember, b: MeasuredMember): number {
   return (
-    (a.schema ?? 0) - (b.schema ?? 0) ||
-    a.extensions - b.extensions ||
-    (version ?? '').localeCompare(other ?? '', 'en', { numeric: true })
+    (a.installed.schema ?? 0) - (b.installed.schema ?? 0) ||
+    a.installed.extensions - b.installed.extensions ||
+    compareBuildVersions(a, b)
   );
 }

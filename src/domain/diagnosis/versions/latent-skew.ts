@@ -4,7 +4,7 @@
  * (`running-differs-from-installed`). In both cases the cluster appears healthy until a daemon restarts.
  */
 import type { Finding } from '../../finding/finding.ts';
-import { runsInstalledBinary } from '../facts/installed-binary.ts';
+import { isReplacedByOtherRelease, runsInstalledBinary } from '../facts/installed-binary.ts';
 import type { ReachableMember, DiagnosisContext } from '../diagnosis-context.ts';
 import { listMissingExtensions, isBlockedBySkew } from './version-skew.ts';
 import { binaryEvidence, runningEvidence, snapEvidence, reportIfAny, ownRowEvidence } from '../rule-helpers.ts';
@@ -13,7 +13,12 @@ import { isPending, isLive } from '../../cluster/freshness.ts';
 import { memberNames } from '../../common/ids.ts';
 
 export function latentSkewRules(context: DiagnosisContext): readonly Finding[] {
-  return [...checkLatentSkew(context), ...checkRunningBinary(context), ...checkOrphanProcesses(context)];
+  return [
+    ...checkLatentSkew(context),
+    ...checkOverwrittenBinary(context),
+    ...checkRunningBinary(context),
+    ...checkOrphanProcesses(context),
+  ];
 }
 
 /**
@@ -69,9 +74,20 @@ function listLatentMissingExtensions(context: DiagnosisContext, skewed: readonly
   return listMissingExtensions(context, older, highest);
 }
 
+function checkOverwrittenBinary(context: DiagnosisContext): readonly Finding[] {
+  const affected = context.reached.filter(({ facts }) => isReplacedByOtherRelease(facts));
+  return reportIfAny(affected, {
+    kind: 'running-differs-from-installed',
+    says: { of: 'replaced', countsDiffer: true, affectsInstances: true },
+    severity: 'critical',
+    evidence: affected.flatMap((node) => [...runningEvidence(node), binaryEvidence(node)]),
+  });
+}
+
 function checkRunningBinary(context: DiagnosisContext): readonly Finding[] {
   const skewed = context.reached.filter(
-    (node) => node.facts.unit?.activeState !== 'inactive' && runsDifferentBinary(node),
+    (node) =>
+      node.facts.unit?.activeState !== 'inactive' && runsDifferentBinary(node) && !isReplacedByOtherRelease(node.facts),
   );
   const countsDiffer = skewed.some((node) => node.running?.extensions !== node.installed?.extensions);
   return reportIfAny(skewed, {

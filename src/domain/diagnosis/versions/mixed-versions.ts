@@ -8,6 +8,7 @@ import { type Evidence, type Finding, createFinding } from '../../finding/findin
 import type { FindingData } from '../../message-params/finding-params.ts';
 import type { BuildGroup as BuildGroupParams } from '../../message-params/version-findings.ts';
 import { UNREADABLE_VERSION } from '../../observation/observation.ts';
+import { areEquivalentBuilds } from '../../observation/package-version.ts';
 import { findTrack } from '../../observation/release.ts';
 import { isSkewFailure, findNewestLine, getWaitReason, WAITING_FOR_VERSIONS } from '../facts/log-analysis.ts';
 import { findCurrentFatal, type ReachableMember, type DiagnosisContext } from '../diagnosis-context.ts';
@@ -29,7 +30,7 @@ import {
   runningEvidence,
   lineEvidence,
 } from '../rule-helpers.ts';
-import { reportUnfinishedUpgrade } from '../packaging/packages.ts';
+import { isInstallationUnfinished, reportUnfinishedUpgrade } from '../packaging/packages.ts';
 import { listRemovedMembers } from '../membership/cluster-identity.ts';
 import { isDown, isReady } from '../../cluster/liveness.ts';
 import { memberNames } from '../../common/ids.ts';
@@ -41,8 +42,8 @@ export function mixedVersionRules(context: DiagnosisContext): readonly Finding[]
   const nodes = listMeasuredMembers(context).filter(({ member }) => !removed.includes(member));
   const waiting = listWaitingForUpgrade(context, nodes);
   const mixed = isMixed(nodes);
-  const isUnconfigured = nodes.some(({ facts }) => facts.package?.isConfigured === false);
-  if ((mixed || isUnconfigured) && !context.pkg.hasSnapd) return [reportUnfinishedUpgrade(context)];
+  if ((mixed || nodes.some(isInstallationUnfinished)) && !context.pkg.hasSnapd)
+    return [reportUnfinishedUpgrade(context)];
   const findings: Finding[] = [];
   if (mixed && !isUnfinishedUpgrade(nodes, waiting)) findings.push(reportMixedBinaries(context, nodes));
   if (waiting.length > 0 && context.pkg.hasSnapd) findings.push(reportUpgradeWaiting(context, nodes, waiting));
@@ -265,6 +266,7 @@ function checkSameCountBuilds(context: DiagnosisContext, all: readonly MeasuredM
     nodes.flatMap((node) => (node.installed.names === null ? [] : [node.installed.names.join('\n')])),
   );
   const differ = releases.size > 1 || lists.size > 1;
+  if (!differ && !context.pkg.hasSnapd && areEquivalentBuilds(nodes)) return [];
   const outliers = findOutliers(nodes, groups);
   return [
     createFinding(

@@ -54,6 +54,7 @@ export const DAEMON_STEPS = {
   'release-fails': draftReleaseChange,
   'running-differs-from-installed': ({ members, names, product, says }, context) => {
     if (says.of === 'replaced') {
+      if (says.affectsInstances === true) return draftSymptom(members, `Finish the upgrade on ${names}`);
       const text = 'Decide between the running and the installed version before that daemon restarts';
       return withTypedCommand(context, draftManual('investigate', members, text), 'explain');
     }

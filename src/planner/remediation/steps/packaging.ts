@@ -3,7 +3,6 @@ import { type MemberName, memberNames } from '../../../domain/common/ids.ts';
 import { buildNextCommand } from '../../../domain/finding/remediation.ts';
 import type { FindingData } from '../../../domain/message-params/finding-params.ts';
 import { buildRequest } from '../../../domain/message-params/operations.ts';
-import { findBlockers } from '../../../procedures/index.ts';
 import { runOn } from '../../../procedures/shared/manual-commands.ts';
 import type { PlannerContext } from '../../../procedures/shared/planner-context.ts';
 import { listTruncated } from '../../../text/grammar.ts';
@@ -20,6 +19,7 @@ import {
   type Subject,
   withTypedCommand,
 } from '../step-drafts.ts';
+import { draftUnfinishedUpgrade } from './apt-upgrade.ts';
 
 export const PACKAGING_STEPS = {
   'not-a-snap': ({ members }, context) =>
@@ -37,28 +37,7 @@ export const PACKAGING_STEPS = {
       `Start ${pkg.shutdownUnit} on ${names}`,
       runOn(members, { of: 'start-shutdown-unit' }),
     ),
-  'package-upgrade-unfinished': ({ members, names, product, says }, context) => {
-    const { version, packages, dumpOn, unconfigured } = says;
-    const together = members.length > 1 ? ' at the same time, because apt does not return before the last one' : '';
-    const upgrade = `${dumpOn === null ? 'Upgrade' : `Save a database dump on ${dumpOn}, and upgrade`} ${product} on ${names}${together}`;
-    const configure = `If apt is no longer running on ${listTruncated(unconfigured)}, finish its work`;
-    const finish = buildPart(`${configure} afterward`, unconfigured, { of: 'configure-packages' });
-    const request = buildRequest('upgrade');
-    const command = buildNextCommand('upgrade', context.input.cluster.name, version === null ? {} : { to: version });
-    const isPossible = findBlockers(context, request).every(({ code }) => code === 'not-staged');
-    const offer = isPossible ? ({ lockstep: { role: 'performs', command, request } } as const) : {};
-    if (says.newer.length === 0)
-      return { ...draftFix('change-version', members, configure, finish.commands), ...offer };
-    return {
-      ...draftManual('change-version', members, upgrade),
-      commands: [
-        ...runOn(dumpOn === null ? [] : [dumpOn], { of: 'dump' }),
-        ...runOn(members, { of: 'apt-install', version, packages }),
-      ],
-      choices: unconfigured.length === 0 ? [] : [finish],
-      ...offer,
-    };
-  },
+  'package-upgrade-unfinished': draftUnfinishedUpgrade,
   'refresh-in-progress': ({ members, says }, context) => {
     if (says.of === 'stuck') return draftAbortChanges(context, members);
     if (says.of === 'moving') return draftSnapdWait(members);

@@ -59,6 +59,10 @@ export const VERSION_STEPS = {
 } satisfies Partial<StepRules<FindingData['kind']>>;
 
 function draftUpgrade(context: PlannerContext, { members }: Subject, text: string, schema: number): StepDraft {
+  const hasNewerPackage = context.input.diagnosis.findings.some(
+    (one) => one.kind === 'package-upgrade-unfinished' && one.says.isMigrated === true,
+  );
+  if (hasNewerPackage) return draftSymptom(members, text);
   const to = findCompatibleRelease(context, schema);
   if (to === null) return draftManual('change-version', members, text);
   return withTypedCommand(
