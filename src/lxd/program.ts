@@ -2,6 +2,8 @@
  * Assembles the member program from the shell files in `member/`. A line `. lib/NAME.sh` at the top level of a file is
  * an include: the included file is placed before it, once. The same files give both forms of the program: the complete
  * `lockstep-member` that is installed on a member, and the short script for one call in `shell` access mode.
+ *
+ * A file `scripts/NAME.sh` is a script of its own. Including it defines the function `print_NAME_script`.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { sha256 } from '../domain/common/canonical-json.ts';
@@ -11,6 +13,7 @@ import { formatCallWords, PROGRAM_NAME } from './call.ts';
 export const PROGRAM_PATH = `/usr/local/bin/${PROGRAM_NAME}`;
 
 const SOURCE_DIR = new URL('./member/', import.meta.url);
+const SCRIPT_DIR = 'scripts/';
 const INCLUDE = /^\. ([a-z/-]+\.sh)\n/gm;
 const COMMENT_OR_INDENT = /^[ \t]*(?:#.*)?\n|^[ \t]+/gm;
 const SYSTEM_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
@@ -54,8 +57,14 @@ function loadProgram(): Program {
 
 function readSourceFile(name: string): SourceFile {
   const source = readFileSync(new URL(name, SOURCE_DIR), 'utf8').replaceAll('\r\n', '\n');
-  const text = source.replace(INCLUDE, '');
+  const text = name.startsWith(SCRIPT_DIR) ? embedScript(name, source) : source.replace(INCLUDE, '');
   return { name, includes: [...source.matchAll(INCLUDE)].map(([, path = '']) => path), text, code: minify(text) };
+}
+
+/** The interpreter line is printed separately, because it would be removed as a comment. */
+function embedScript(name: string, source: string): string {
+  const id = name.slice(SCRIPT_DIR.length, -'.sh'.length).replaceAll('-', '_');
+  return `print_${id}_script() {\n  echo '#!/bin/sh'\n  cat <<'END_OF_SCRIPT'\n${source}END_OF_SCRIPT\n}\n`;
 }
 
 /** Removes comment lines, blank lines and indentation. No string or here-document in `member/` may depend on them. */

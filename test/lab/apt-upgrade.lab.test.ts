@@ -1,6 +1,6 @@
 /**
- * `upgrade` with apt on Debian's unmodified packages, with real containers, in `restricted` mode. Every result is read on
- * the members.
+ * `upgrade` with apt on Debian's unmodified packages and on packages like Zabbly's, with real containers, in `restricted`
+ * mode. Every result is read on the members.
  */
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { STEP_GROUPS } from '../../src/domain/enums/step-groups.ts';
@@ -11,8 +11,8 @@ import { COLD_BUILD_MS, type Lab, preparePackaging, startLab } from './lab.ts';
 import type { LabPackaging } from './shell.ts';
 import { waitForHeartbeats } from './state.ts';
 import { setUpAccess } from './support/access.ts';
-import { installFullIncus, listPackages, offerIncus7, offerRebuild } from './support/apt.ts';
-import { waitForFinding } from './support/assertions.ts';
+import { installFullIncus, listPackages, offerIncus7, offerRebuild, offerVersions } from './support/apt.ts';
+import { expectExplained, readPlan, waitForFinding } from './support/assertions.ts';
 import { cleanUpTest, newDirectory, readMemberPids, type WorkloadPids } from './support/cluster.ts';
 import {
   type ConsoleResult,
@@ -27,6 +27,8 @@ import { LAB_PACKAGINGS } from './support/packagings.ts';
 
 const ALL = ['m1', 'm2', 'm3'];
 const APPROVE = ['/as bob', 'approve'];
+const INCUS_6 = /^(?:1:)?6\.0\./;
+const INCUS_7 = /^(?:1:)?7\.0\./;
 
 let lab: Lab;
 let pkg: Packaging;
@@ -101,6 +103,25 @@ async function readStatus() {
   return requireLastData(await type('status lab'), 'status');
 }
 
+async function readReason(command: string) {
+  return requireLastData(await type(command), 'refusal').reasons[0];
+}
+
+/** Offers the installed version and 7.0. */
+async function offerBothReleases(): Promise<void> {
+  await onEach('mkdir /opt/lab/kept && mv /opt/lab/newer/incus*_7*.deb /opt/lab/kept');
+  await offerRebuild(lab, pkg, '');
+  await onEach('mv /opt/lab/kept/* /opt/lab/newer');
+  await offerIncus7(lab);
+}
+
+function awaitFailedStart(member: string): Promise<void> {
+  return lab.waitUntil(`the start on ${member} has failed`, async () => {
+    const state = await lab.must(member, 'systemctl show -p MainPID -p SubState incus.service');
+    return state === 'MainPID=0\nSubState=start-post';
+  });
+}
+
 async function followStatus(kind: string): Promise<void> {
   const [step] = (await waitForFinding(lab, readStatus, kind)).remediation;
   expect(step.lockstep ?? '', JSON.stringify(step)).toMatch(/^upgrade lab --to /);
@@ -125,8 +146,15 @@ async function expectOn(version: RegExp | string, untouched: readonly string[] =
   expect(await onEach(`${pkg.client} exec c1 -- echo works`)).toEqual(ALL.map(() => 'works'));
 }
 
+/** Each member's own daemon can start a container and run a command in it. */
+async function expectLaunches(): Promise<void> {
+  const launch = `name=new-$(hostname); incus launch -q busybox $name --target $(hostname) </dev/null &&
+    incus exec $name -- echo works && incus delete -f $name`;
+  expect(await onEach(launch)).toEqual(ALL.map(() => 'works'));
+}
+
 async function expectCleanedUp(): Promise<void> {
-  const leftovers = `ls -d /var/cache/lockstep* /var/lib/lockstep/upgrade 2>/dev/null; systemctl list-units --all --no-legend 'lockstep*'`;
+  const leftovers = `ls -d /var/cache/lockstep* /var/lib/dpkg/lockstep* /var/lib/lockstep/upgrade 2>/dev/null; systemctl list-units --all --no-legend 'lockstep*'`;
   expect(await onEach(leftovers)).toEqual(['', '', '']);
   expect((await readStatus()).findings).toMatchObject([{ kind: 'in-step' }]);
 }
@@ -143,9 +171,8 @@ function findFirstMember(planned: ConsoleResult): string {
   return requireLastData(planned, 'plan').steps.find(({ id }) => id.endsWith('-install-staged')).member;
 }
 
-describe('Incus 6.0', () => {
-  useMembers('incus');
-
+/** The tests for both packagings of Incus. */
+function defineCommonTests({ packagesOfFullIncus }): void {
   test('to 7.0, which changes the schema, with the package incus and a changed configuration file', {
     tags: 'always',
   }, async () => {
@@ -153,23 +180,28 @@ describe('Incus 6.0', () => {
     await installFullIncus(lab, ['m1', 'm2']);
     await onEach("echo '# changed by the operator' >>/etc/default/incus");
     // needrestart does this from the same hook.
-    await onEach(`echo 'DPkg::Post-Invoke {"systemctl restart lxcfs";};' >/etc/apt/apt.conf.d/99restart`);
+    await onEach(`echo 'DPkg::Post-Invoke {"systemctl restart *lxcfs.service";};' >/etc/apt/apt.conf.d/99restart`);
     expect(requireLastData(await type('check lab --to 7.0'), 'check').verdict).toBe('safe');
-    expect(requireLastData(await type('upgrade lab --dry-run'), 'upgrade-preview').version).toMatch(/^7\.0\./);
+    expect(requireLastData(await type('upgrade lab --dry-run'), 'upgrade-preview').version).toMatch(INCUS_7);
 
     const planned = await type('upgrade lab --to 7.0');
-    expect(show(planned)).toMatch(/The database schema changes.*None, because apt does not offer the previous version/);
-    expect(await readVersion('m1')).toMatch(/^6\.0\./);
+    expect(show(planned)).toMatch(/The database schema changes.*None, because apt offers no usable previous version/);
+    expect(await readVersion('m1')).toMatch(INCUS_6);
     // The approval covers the staged version, although the mirror has dropped it since.
     await onEach('rm /opt/lab/newer/*.deb; : >/opt/lab/newer/Packages; apt-get update -qq');
     const end = await type(...APPROVE);
     expectState(end, 'succeeded');
 
-    await expectOn(/^7\.0\./);
+    await expectOn(INCUS_7);
+    await expectLaunches();
     const { backups } = requireLastData(await type(`runs ${requireLastData(end, 'run').run}`), 'run');
     expect(backups.map(({ member }) => member).toSorted()).toEqual(ALL);
     for (const { member, path } of backups) await lab.must(member, `tar -tzf ${path}`);
-    expect((await listPackages(lab, pkg)).map((lines) => lines.split('\n').length)).toEqual([4, 4, 2]);
+    expect((await listPackages(lab, pkg)).map((lines) => lines.split('\n').length)).toEqual([
+      packagesOfFullIncus,
+      packagesOfFullIncus,
+      2,
+    ]);
     expect(await onEach('tail -n 1 /etc/default/incus')).toEqual(ALL.map(() => '# changed by the operator'));
     const dumps = await onEach(
       'cat /var/lib/incus/lockstep/r*/global.sql 2>/dev/null | grep -c "INSERT INTO nodes " || :',
@@ -188,6 +220,7 @@ describe('Incus 6.0', () => {
     const [back] = /upgrade lab --to [\w.+~:-]+/.exec(show(await type(`runs ${requireLastData(planned, 'plan').run}`)));
     expectState(await type(...APPROVE), 'succeeded');
     await expectOn(`${before}+lab1`);
+    await expectLaunches();
     expect(requireLastData(await type('upgrade lab'), 'refusal').reasons).toMatchObject([{ code: 'in-step' }]);
 
     expectState(await type(back, ...APPROVE), 'succeeded');
@@ -195,10 +228,32 @@ describe('Incus 6.0', () => {
     await expectCleanedUp();
   });
 
+  test('a pin is refused, and status offers the repair for a member that it has downgraded', async () => {
+    await offerBothReleases();
+    const pin = String.raw`printf 'Package: incus*\nPin: version ${await readVersion('m2')}\nPin-Priority: 1001\n' >/etc/apt/preferences`;
+    await lab.must('m2', pin);
+    expect((await readReason('upgrade lab --to 7.0')).text).toMatch(/m2 pins incus-base .* 1001/);
+    await lab.must('m2', 'rm /etc/apt/preferences');
+    expectState(await type('upgrade lab --to 7.0', ...APPROVE), 'succeeded');
+
+    // This apt keeps its lock while it waits for the daemon.
+    await lab.must('m2', `${pin}; systemd-run -q apt-get install -y --allow-downgrades incus-base incus-client`);
+    await awaitFailedStart('m2');
+    await lab.must('m2', 'rm /etc/apt/preferences');
+    await followStatus('schema-newer');
+    await expectOn(INCUS_7);
+    await expectCleanedUp();
+  });
+}
+
+describe("Debian's Incus 6.0", () => {
+  useMembers('incus');
+
+  defineCommonTests({ packagesOfFullIncus: 4 });
+
   test('a missing group, a hold and an unknown version are refused, and a held dpkg lock pauses the run', async () => {
     await offerRebuild(lab, pkg, '+lab1');
     const before = await readVersion('m1');
-    const readReason = async (command: string) => requireLastData(await type(command), 'refusal').reasons[0];
     await setUpAccess(lab, 'restricted', { groups: STEP_GROUPS.filter((group) => group !== 'packages') });
     expect(await readReason('upgrade lab')).toMatchObject({
       code: 'group-not-allowed',
@@ -251,7 +306,7 @@ describe('Incus 6.0', () => {
       }
     }
     expectState(await type(...commands), 'succeeded');
-    await expectOn(/^7\.0\./);
+    await expectOn(INCUS_7);
     await expectCleanedUp();
   });
 
@@ -263,7 +318,7 @@ describe('Incus 6.0', () => {
     await held.continueTo({ failpoint: 'before-intent', step: 'install-staged' });
     const fire = 'systemctl is-active -q lockstep-upgrade.timer && systemctl start --wait lockstep-upgrade.service';
     await onEach(fire);
-    await expectOn(/^6\.0\./);
+    await expectOn(INCUS_6);
 
     await held.continueTo({ failpoint: 'after-outcome', step: 'check-upgraded' });
     await held.kill();
@@ -276,7 +331,7 @@ describe('Incus 6.0', () => {
     await onEach('incus admin waitready --timeout 90');
     // Until then, Incus forwards no request to a member that has waited for the others.
     await waitForHeartbeats(lab, ALL, pkg.admin);
-    await expectOn(/^7\.0\./);
+    await expectOn(INCUS_7);
     expectState(await type(), 'succeeded');
     await expectCleanedUp();
   });
@@ -299,7 +354,7 @@ describe('Incus 6.0', () => {
     expectState(end, 'accepted');
     await waitForHeartbeats(lab, ALL, pkg.admin);
     await expectOn(
-      /^7\.0\./,
+      INCUS_7,
       ALL.filter((member) => member !== first),
     );
     await expectCleanedUp();
@@ -307,10 +362,7 @@ describe('Incus 6.0', () => {
 
   test('an upgrade that was aborted after the first member is rolled back as its card says', async () => {
     const before = await readVersion('m1');
-    await onEach('mkdir /opt/lab/kept && mv /opt/lab/newer/incus*_7*.deb /opt/lab/kept');
-    await offerRebuild(lab, pkg, '');
-    await onEach('mv /opt/lab/kept/* /opt/lab/newer');
-    await offerIncus7(lab);
+    await offerBothReleases();
     expect(show(await type('upgrade lab'))).toContain('Possible only until the last member is upgraded');
     const held = await hold({ failpoint: 'after-outcome', step: 'install-staged' }, ...APPROVE);
     await onEach('rm /var/cache/lockstep-apt/archives/incus-client_*.deb');
@@ -332,13 +384,9 @@ describe('Incus 6.0', () => {
       /\b77\b/.test((await lab.sh('m2', 'timeout 20 incus admin sql global "SELECT MAX(schema) FROM nodes"')).stdout),
     );
     await lab.must('m3', 'systemctl restart --no-block incus.service');
-    await lab.waitUntil('the start on m3 has failed', async () =>
-      /^MainPID=0\nSubState=start-post$/.test(
-        await lab.must('m3', 'systemctl show -p MainPID -p SubState incus.service'),
-      ),
-    );
+    await awaitFailedStart('m3');
     await followStatus('package-upgrade-unfinished');
-    await expectOn(/^7\.0\./);
+    await expectOn(INCUS_7);
     await expectCleanedUp();
   });
 
@@ -361,8 +409,74 @@ describe('Incus 6.0', () => {
     await offerIncus7(lab);
     await lab.must('m2', 'dpkg --unpack /opt/lab/newer/incus-client_7*.deb /opt/lab/newer/incus-base_7*.deb');
     await followStatus('package-upgrade-unfinished');
-    await expectOn(/^7\.0\./);
+    await expectOn(INCUS_7);
     expect(await onEach('apt-mark showauto skopeo')).toEqual(ALL.map(() => 'skopeo'));
+  });
+});
+
+describe("packages like Zabbly's", () => {
+  useMembers('zabbly');
+  defineCommonTests({ packagesOfFullIncus: 3 });
+
+  test('a member that Lockstep 0.4.0 has left half upgraded is critical, and is repaired first', async () => {
+    await offerIncus7(lab);
+    await lab.must('m1', '! SYSTEMD_OFFLINE=1 apt-get install -qy --no-install-recommends incus-base');
+    expect((await lab.sh('m1', 'incus exec c1 -- true')).code).not.toBe(0);
+    const { findings, remediation } = await readStatus();
+    expect(findings[0]).toMatchObject({
+      kind: 'running-differs-from-installed',
+      severity: 'critical',
+      members: ['m1'],
+    });
+
+    const planned = await type(remediation[0].lockstep);
+    expect(findFirstMember(planned)).toBe('m1');
+    expect(readPlan(data).outage.downtime).toBe('restart');
+    expectState(await type(...APPROVE), 'succeeded');
+    await expectOn(INCUS_7);
+    await expectLaunches();
+    await expectCleanedUp();
+  });
+
+  test('a failing script pauses the run with its error and a working member, and the log outlives the abort', async () => {
+    const version = `${await readVersion('m1')}+lab1`;
+    await offerRebuild(lab, pkg, '+lab1');
+    const first = findFirstMember(await type('upgrade lab'));
+    const groupadd = '/usr/local/sbin/groupadd';
+    await lab.must(first, `echo 'echo cannot lock /etc/group >&2; exit 10' >${groupadd}; chmod +x ${groupadd}`);
+    const paused = await type(...APPROVE);
+    expectState(paused, 'paused');
+    expect(getRunCardJson(paused)).toContain('cannot lock /etc/group');
+    expectExplained(data, { code: 'apt-unfinished', member: first, daemon: 'new' });
+    await onEach('incus admin waitready --timeout 90');
+    await expectLaunches();
+
+    const log = findShownCommand(await type('abort'), /\/var\/[\w/]+\/apt\.log/);
+    await lab.must(first, `grep 'cannot lock' ${log} && rm ${groupadd}`);
+    await followStatus('package-upgrade-unfinished');
+    await expectOn(version);
+    await expectCleanedUp();
+  });
+
+  test('a dead and a lagging mirror are refused, and each OS release gets its own build', async () => {
+    const release = (await readVersion('m1')).replace(/-.*/, '');
+    const [debian, ubuntu] = [`${release}-debian13-202612040404`, `${release}-ubuntu24.04-202612040505`];
+    await onEach("rm -f /etc/apt/sources.list.d/*; echo 'deb [trusted=yes] copy:/gone ./' >/etc/apt/sources.list");
+    expect(await readReason('upgrade lab --to 6.0')).toMatchObject({
+      code: 'not-staged',
+      text: expect.stringContaining('/gone'),
+    });
+
+    await offerVersions(lab, 'm1', pkg, debian);
+    await offerVersions(lab, 'm2', pkg, await readVersion('m2'));
+    await offerVersions(lab, 'm3', pkg, ubuntu);
+    expect((await readReason('upgrade lab')).text).toContain(`${debian} on m1`);
+    await offerVersions(lab, 'm2', pkg, debian);
+    expectState(await type('upgrade lab', ...APPROVE), 'succeeded');
+    expect(await Promise.all(ALL.map(readVersion))).toEqual([debian, debian, ubuntu]);
+    await expectOn(/-20261204/);
+    expect((await readReason(`upgrade lab --to ${ubuntu}`)).code).toBe('in-step');
+    await expectCleanedUp();
   });
 });
 

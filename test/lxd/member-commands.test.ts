@@ -5,7 +5,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { buildCall } from '../../src/lxd/call.ts';
 import { MEMBER_COMMANDS } from '../../src/lxd/member-commands.ts';
-import { buildCallScript } from '../../src/lxd/program.ts';
+import { buildCallScript, buildInstalledProgram } from '../../src/lxd/program.ts';
 import { readShellConstant } from '../support/probe.ts';
 
 const SOURCE_DIR = new URL('../../src/lxd/member/', import.meta.url);
@@ -115,7 +115,9 @@ function listExternalCommands(scripts: readonly string[]): readonly string[] {
 }
 
 test('lists exactly the commands that the member program calls', () => {
-  const called = listExternalCommands(PROGRAM_FILES).filter((name) => !UNLISTED.includes(name));
+  // Some functions are defined only when the program is assembled.
+  const assembled = listFunctions(buildInstalledProgram({ version: '1' })).filter((name) => name.endsWith('_script'));
+  const called = listExternalCommands(PROGRAM_FILES).filter((name) => ![...UNLISTED, ...assembled].includes(name));
   expect(called).toEqual([...LISTED].sort());
 });
 

@@ -13,6 +13,7 @@ const PROGRAMS = {
   fish: 'fish',
   strace: 'strace',
   curl: 'curl',
+  'apt-get': 'apt',
   groff: 'groff-base',
 } as const;
 

@@ -1,50 +1,58 @@
-# The systemd unit that installs the staged packages and then restarts the daemon. It is detached, so that dpkg is not
-# interrupted when Lockstep or its connection goes away.
+# Writes and starts scripts/install-packages.sh, and reports its result.
 . lib/apt.sh
 . lib/saved-settings.sh
 . lib/upgrade-health.sh
+# ShellCheck checks these two on their own.
+# shellcheck source=/dev/null
+. scripts/install-packages.sh
+# shellcheck source=/dev/null
+. scripts/offline-systemctl.sh
 
 INSTALLER_UNIT=lockstep-upgrade
 INSTALLER_SCRIPT="$STAGING_DIR/install"
+# dpkg executes the packages' scripts from this file system, so it is not mounted with noexec.
+WRAPPER_DIR="$ROOT/var/lib/dpkg/lockstep-bin"
 # Nanoseconds since the epoch at which the installer restarted the daemon.
 RESTART_TIME_FILE="$STAGING_DIR/restarted"
+# Exists if the installer's last attempt had no error.
+SUCCESS_FILE="$STAGING_DIR/succeeded"
 # After this time, a member for which another one waits installs the packages by itself, even if Lockstep is gone.
 INSTALLER_DELAY_S=1800
+# dpkg can run a failed script twice, which must fit in the time that install-staged waits.
+SCRIPT_TIMEOUT_S=300
 
-# SYSTEMD_OFFLINE makes systemctl do nothing in the packages' scripts. Their restart would wait for the other members
-# while apt holds its lock. Masking the service is no alternative: the scripts then stop the socket, and with it every
-# instance. A daemon that is not ready would defer SIGTERM, so it is killed.
-#
-# A second unit restarts the daemon and watches its start. After a schema change all members apply their patches at
-# once, and one can exit with "database is locked". systemd would start it again, but only after ten minutes.
-write_installer() {
+# The log is in the run's directory, so it is kept for as long as the run's backup.
+print_install_log_path() { echo "$LOCKSTEP_DIR/${LOCK_OWNER#*:}/apt.log"; }
+
+# No value has a quote: each is a constant, a validated argument, or the names and versions of packages.
+print_installer_settings() {
   are_packages_installed
-  cat >"$INSTALLER_SCRIPT" <<END && sync "$INSTALLER_SCRIPT"
-if [ "\$1" = restart ]; then
-  systemctl restart $SERVICE_UNIT &
-  restarts=0
-  while kill -0 \$! && [ \$restarts -lt 2 ] && sleep 1; do
-    [ "\$(systemctl show --property=MainPID,SubState $SERVICE_UNIT | grep -cxE 'MainPID=0|SubState=start-post')" = 2 ] &&
-      restarts=\$((\$restarts + 1)) && systemctl restart --no-block $SERVICE_UNIT
-  done 2>/dev/null
-  exit 0
-fi
-[ "\$1" = now ] || $ADMIN sql global "SELECT 'waits' || '!' FROM nodes WHERE julianday('now') - julianday(heartbeat) < 0.001
-  AND schema + api_extensions > (SELECT MIN(schema + api_extensions) FROM nodes)" | grep -q 'waits!' || exit 0
-exec >'$APT_LOG' 2>&1
-export LC_ALL=C DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 SYSTEMD_OFFLINE=1
-dpkg --force-confold --configure -a >/dev/null 2>&1
-set -- $package_requests
-apt-get $APT_OPTIONS -o Debug::NoLocking=1 check >/dev/null 2>&1 || set -- --mark-auto "\$@" \$(cat '$APT_DEPENDENCIES')
-apt-get $APT_OPTIONS -o DPkg::Lock::Timeout=300 -o DPkg::Options::=--force-confold $APT_INSTALL --no-download "\$@" || exit
-unset SYSTEMD_OFFLINE
-systemctl daemon-reload
-pid=\$(systemctl show --value --property=MainPID $SERVICE_UNIT)
-[ '$PROC'/\$pid/exe -ef '$DAEMON_BINARY' ] && exit
-[ "\$pid" = 0 ] || [ "\$(systemctl show --value --property=SubState $SERVICE_UNIT)" != start-post ] || kill -KILL "\$pid"
-date +%s%N >'$RESTART_TIME_FILE'
-exec systemd-run --quiet --collect --unit=lockstep-restart-\$\$ sh "\$0" restart
-END
+  printf "%s='%s'\n" \
+    REQUESTS "$package_requests" \
+    DEPENDENCIES "$(cat "$APT_DEPENDENCIES")" \
+    APT_OPTIONS "$APT_OPTIONS" \
+    APT_INSTALL "$APT_INSTALL" \
+    SERVICE_UNIT "$SERVICE_UNIT" \
+    SHUTDOWN_UNIT "$SHUTDOWN_UNIT" \
+    ADMIN "$ADMIN" \
+    DAEMON "$DAEMON" \
+    DAEMON_BINARY "$DAEMON_BINARY" \
+    PROC "$PROC" \
+    WRAPPER_DIR "$WRAPPER_DIR" \
+    INSTALL_LOG "$(print_install_log_path)" \
+    RESTART_TIME_FILE "$RESTART_TIME_FILE" \
+    SUCCESS_FILE "$SUCCESS_FILE" \
+    SCRIPT_TIMEOUT_S "$SCRIPT_TIMEOUT_S"
+}
+
+write_installer() {
+  install_log=$(print_install_log_path)
+  mkdir -p "$WRAPPER_DIR" "${install_log%/*}" &&
+    print_offline_systemctl_script >"$WRAPPER_DIR/systemctl" &&
+    chmod 755 "$WRAPPER_DIR" "$WRAPPER_DIR/systemctl" &&
+    print_installer_settings >"$INSTALLER_SCRIPT.conf" &&
+    print_install_packages_script >"$INSTALLER_SCRIPT" &&
+    sync "$WRAPPER_DIR/systemctl" "$INSTALLER_SCRIPT.conf" "$INSTALLER_SCRIPT"
 }
 
 # Succeeds also if systemd does not answer.
@@ -64,29 +72,63 @@ start_installer() {
 }
 
 schedule_installer() {
-  write_installer && start_installer if-awaited "--on-active=$INSTALLER_DELAY_S" --timer-property=AccuracySec=1
+  write_installer || failed reason=write
+  start_installer if-awaited "--on-active=$INSTALLER_DELAY_S" --timer-property=AccuracySec=1
 }
 
 # shellcheck disable=SC3013 # dash and BusyBox have -ef, and POSIX has since 2024.
-is_new_daemon_responding() { is_daemon_responding && [ "$PROC/$pid/exe" -ef "$DAEMON_BINARY" ]; }
+runs_installed_binary() { [ "$PROC/$pid/exe" -ef "$DAEMON_BINARY" ]; }
+
+is_new_daemon_responding() { is_daemon_responding && runs_installed_binary; }
+
+# Prints what the daemon runs: the `old` version, which is still installed, the `new` one, or a binary that was
+# `replaced` on disk. It is `unknown` if no daemon was found.
+print_daemon_build() {
+  are_packages_installed
+  if ! read_daemon_pid; then
+    echo unknown
+  elif ! runs_installed_binary; then
+    echo replaced
+  elif [ "$installed_revision" = "$target_revision" ]; then
+    echo new
+  else
+    echo old
+  fi
+}
+
+# end_installation RESULT_FUNCTION REASON: ends an unsuccessful step with the state of the daemon and apt's error.
+end_installation() {
+  finish_with_apt_error "$(print_install_log_path)" "$1" "reason=$2" "daemon=$(print_daemon_build)"
+}
+
+await_installer() {
+  while is_installer_active; do
+    [ "$(date +%s)" -lt "$deadline" ] || end_installation waiting apt-running
+    sleep 0.3
+  done
+}
+
+await_new_daemon() {
+  until is_new_daemon_responding; do
+    has_start_failed && end_installation failed not-steady
+    [ "$(date +%s)" -lt "$deadline" ] || end_installation waiting not-there
+    sleep 0.1
+  done
+}
 
 install_packages() {
   ! is_installer_active && are_packages_installed && is_new_daemon_responding && already "revision=$installed_revision" served=no
   load_saved_settings || refused reason=not-prepared
   record_member_state
-  rm -f "$RESTART_TIME_FILE"
   start_installer now || failed reason=systemctl
   deadline=$(($(date +%s) + wait_s))
-  while is_installer_active; do
-    [ "$(date +%s)" -lt "$deadline" ] || waiting reason=apt-running
-    sleep 0.3
-  done
-  are_packages_installed || fail_with_apt_error apt
-  until is_new_daemon_responding; do
-    has_start_failed && failed reason=not-steady
-    [ "$(date +%s)" -lt "$deadline" ] || waiting reason=not-there
-    sleep 0.1
-  done
+  await_installer
+  if [ -e "$SUCCESS_FILE" ] || [ -e "$RESTART_TIME_FILE" ]; then await_new_daemon; fi
+  are_packages_installed || end_installation failed apt
+  if [ ! -e "$SUCCESS_FILE" ]; then
+    is_new_daemon_responding && end_installation failed apt-other
+    end_installation failed apt
+  fi
   restarted_at_ns=$(first_line "$RESTART_TIME_FILE")
   [ "$was_online" = yes ] && [ -n "$restarted_at_ns" ] || finish_done "revision=$installed_revision" served=no
   finish_done "revision=$installed_revision" "stopped-ms-ago=$((($(date +%s%N) - restarted_at_ns) / 1000000))"
@@ -102,5 +144,5 @@ check_packages_installed() {
 remove_staged_packages() {
   stop_installer_timer || failed reason=systemctl
   is_installer_active && waiting reason=apt-running
-  rm -rf "$APT_DIR" || failed reason=remove
+  rm -rf "$APT_DIR" "$WRAPPER_DIR" || failed reason=remove
 }

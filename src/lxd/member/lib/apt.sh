@@ -6,6 +6,7 @@
 APT_DIR="$ROOT/var/cache/lockstep-apt"
 APT_OPTIONS="-o Dir::State::Lists=$APT_DIR/lists -o Dir::Cache=$APT_DIR -o Dir::Cache::Archives=$APT_DIR/archives"
 APT_INSTALL='install -qy --no-remove --fix-broken --allow-downgrades'
+# The output of the last command of exec_apt.
 APT_LOG="$STAGING_DIR/apt.log"
 # NAME=VERSION of the other packages that the upgrade installs. After an interrupted installation, apt adds no missing
 # dependency to a request, so the request must name them.
@@ -18,11 +19,31 @@ exec_apt() {
   umask 022 && cd "$APT_DIR/archives" && exec apt-get $APT_OPTIONS -o Debug::NoLocking=1 "$@" >"$APT_LOG" 2>&1
 }
 
-# fail_with_apt_error REASON
-fail_with_apt_error() {
-  # shellcheck disable=SC2046 # The values have no spaces, and `set -f` prevents wildcard expansion.
-  set -f && failed "reason=$1" $(print_error_values "$(grep -aE -m 4 '^(E:|dpkg: error)|Depends:' "$APT_LOG")")
+# print_apt_error LOG: prints the first error of the log's last command. dpkg only says that a script has failed, so the
+# script's last two lines come before that.
+print_apt_error() {
+  awk '
+    /^== / { message = ""; count = 0; is_complete = 0 }
+    is_complete { next }
+    after_header { message = message earlier latest "[dpkg:" $0 "]"; after_header = 0; is_complete = 1; next }
+    /^dpkg: error processing/ { after_header = 1; next }
+    /^(E:|dpkg: error)|Depends:/ { if (!index(message, $0) && count++ < 4) message = message $0 "\n"; next }
+    /^(== |Preparing to unpack |Unpacking |Setting up |Processing triggers |dpkg: )/ { earlier = latest = ""; next }
+    /^Running in chroot/ || NF == 0 { next }
+    { earlier = latest; latest = $0 "\n" }
+    END { printf "%s", message }' "$1" | tr -s ' \n' ' '
 }
+
+# finish_with_apt_error LOG RESULT_FUNCTION [key=value...]
+finish_with_apt_error() {
+  apt_error=$(print_apt_error "$1")
+  shift
+  # shellcheck disable=SC2046 # The values have no spaces, and `set -f` prevents wildcard expansion.
+  set -f && "$@" $(print_error_values "$apt_error")
+}
+
+# fail_with_apt_error REASON
+fail_with_apt_error() { finish_with_apt_error "$APT_LOG" failed "reason=$1"; }
 
 # Sets $installed_revision to the version of the daemon's package, and $package_requests to NAME=VERSION for every
 # installed package from the same source. Succeeds if all of them are configured in the target version.
@@ -40,17 +61,3 @@ END
 
 # The hash covers the version and the daemon's binary, which is all that members with different packages have in common.
 print_staged_sha256() { { echo "$target_revision" && cat "$STAGED_DAEMON"; } | sha256sum | cut -c 1-64; }
-
-# A member that already has the version may still be running the apt that installed it, which waits for the others.
-# shellcheck disable=SC2046,SC2086 # The options and requests are split on purpose.
-check_staged_packages() {
-  [ -s "$STAGED_DAEMON" ] || refused reason=not-staged
-  [ "$(print_staged_sha256)" = "$approved_sha256" ] || refused reason=other-file
-  are_packages_installed
-  [ "$installed_revision" != "$target_revision" ] || already "revision=$installed_revision"
-  apt-get $APT_OPTIONS -o "DPkg::Lock::Timeout=$wait_s" check >"$APT_LOG" 2>&1
-  ! grep -qE '^E: (Could not get|Unable to acquire).* lock' "$APT_LOG" || fail_with_apt_error dpkg-locked
-  (exec_apt $APT_INSTALL --download-only --no-download $package_requests $(cat "$APT_DEPENDENCIES")) ||
-    fail_with_apt_error apt
-  finish_done "revision=$installed_revision"
-}

@@ -1,10 +1,12 @@
 # Downloads one version of the product's installed Debian packages with its dependencies, and extracts the daemon's binary.
 . lib/apt.sh
+. lib/apt-checks.sh
 . lib/fetch-snap.sh
 . lib/staging.sh
 
 # The free space that unpacking needs, with new dependencies such as QEMU: 512 MiB.
 UNPACK_BYTES=536870912
+APT_UPDATE_LOG="$STAGING_DIR/update.log"
 
 # run_apt ARGUMENT...: cancel-staging can end it.
 run_apt() {
@@ -13,15 +15,45 @@ run_apt() {
   return "$download_exit_code"
 }
 
-# Completes $target_revision, which may be the beginning of a version. Without one, it takes apt's candidate.
-resolve_package_version() {
+# Sets $sources to `current`, to `failed` if any source could not be updated, or to `none` if none has the package.
+# Only current lists show that there is no newer version.
+update_package_lists() {
   # shellcheck disable=SC2086 # The options are split on purpose.
-  package_version=$(apt-cache $APT_OPTIONS "-oAPT::Cache::AllVersions=$((${#target_revision} > 0))" show "$PACKAGE" |
-    awk -v wanted="$target_revision" '$1 != "Version:" { next }
+  if ! run_apt update --error-on=any; then
+    sources=failed
+  elif apt-cache $APT_OPTIONS madison "$PACKAGE" | grep -q ' Packages$'; then
+    sources=current
+  else
+    sources=none
+  fi
+  mv -f "$APT_LOG" "$APT_UPDATE_LOG" || failed reason=write
+}
+
+# print_package_version WANTED: prints that version, else the newest that begins with it. Without one, it prints apt's
+# candidate.
+print_package_version() {
+  # shellcheck disable=SC2086 # The options are split on purpose.
+  apt-cache $APT_OPTIONS "-oAPT::Cache::AllVersions=$((${#1} > 0))" show "$PACKAGE" |
+    awk -v wanted="$1" '$1 != "Version:" { next }
       { bare = $2; sub(/^[0-9]+:/, "", bare) }
       wanted == "" || $2 == wanted "" { found = $2; exit }
       found == "" && index(bare, wanted) == 1 && substr(bare, length(wanted) + 1, 1) !~ /[0-9]/ { found = $2 }
-      END { print found }')
+      END { print found }'
+}
+
+# Prints the newest build of the same release as $target_revision, if that is a full version.
+print_other_build() {
+  print_priorities "$PACKAGE" | awk -v release="${target_revision%%-*}-" 'index($1, release) == 1 { print $1; exit }'
+}
+
+# Completes $target_revision. A full version may be the build for another member's OS release, so this member then
+# takes its own build. Lockstep compares what the members have selected.
+resolve_package_version() {
+  package_version=$(print_package_version "$target_revision")
+  if [ "$sources" = failed ] && { [ -z "$target_revision" ] || [ -z "$package_version" ]; }; then
+    finish_with_apt_error "$APT_UPDATE_LOG" failed reason=apt-update
+  fi
+  [ -n "$package_version" ] || package_version=$(print_other_build)
   [ -n "$package_version" ] || refused reason=no-package-version
   target_revision=$package_version
 }
@@ -40,10 +72,11 @@ stage_packages() {
     cp -a "$ROOT/var/lib/apt/lists" "$APT_DIR" || failed reason=write
   require_staging_space "$ROOT/usr" "$UNPACK_BYTES" /usr
   find_package
-  # Stale lists would hide the newest version, but they do no harm if the version was requested.
-  run_apt update --error-on=any || [ -n "$target_revision" ] || fail_with_apt_error apt-update
+  update_package_lists
   resolve_package_version
   are_packages_installed
+  require_clean_dpkg
+  require_no_pin
   run_apt $APT_INSTALL --simulate
   save_dependencies
   run_apt $APT_INSTALL --simulate $package_requests $dependencies || fail_with_apt_error apt
@@ -57,9 +90,9 @@ stage_packages() {
     dpkg-deb --fsys-tarfile "$APT_DIR/archives/$PACKAGE"_*.deb | tar -xO ".${DAEMON_BINARY#"$ROOT"}" >"$STAGED_DAEMON"
   fi || failed reason=write
   set -- "revision=$target_revision" "version=$target_revision" "sha256=$(print_staged_sha256)" \
-    "bytes=$(stat -c %s "$STAGED_DAEMON")" has-base=yes "packages=$package_count" \
+    "bytes=$(stat -c %s "$STAGED_DAEMON")" has-base=yes "packages=$package_count" "sources=$sources" \
     "previous=$(apt-cache $APT_OPTIONS madison "$PACKAGE" | grep -cF " $installed_revision |")"
   printf '%s\n' "$@" >"$STAGING_DIR/.staged" && sync -f "$APT_DIR" "$STAGING_DIR" &&
     mv -f "$STAGING_DIR/.staged" "$STAGING_DIR/staged" || failed reason=write
-  finish_done "$@"
+  finish_with_apt_error "$APT_UPDATE_LOG" finish_done "$@"
 }

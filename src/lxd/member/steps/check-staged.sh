@@ -1,6 +1,6 @@
 # Makes the final check before an upgrade: the staged file is the approved one, and snapd or apt would accept it. It runs
 # on all members before any is changed, because a member that refused later would be left on the old version.
-. lib/apt.sh
+. lib/apt-checks.sh
 . lib/snap-change.sh
 . lib/upgrade-paths.sh
 

@@ -1,0 +1,18 @@
+# Replaces systemctl for the packages' scripts while install-packages.sh runs. Its directory is first in their PATH.
+#
+# SYSTEMD_OFFLINE makes the real systemctl ignore every start, stop and restart. That alone breaks two kinds of calls:
+# systemd 257 rejects `enable --now`, and an ignored query succeeds, so a script would wait for a daemon that is down.
+set -u
+export SYSTEMD_OFFLINE=1
+
+for word; do
+  shift
+  case $word in
+    --now) continue ;;
+    is-active | is-failed | show | status) unset SYSTEMD_OFFLINE ;;
+  esac
+  set -- "$@" "$word"
+done
+
+PATH=${PATH##*"${0%/*}:"}
+exec systemctl "$@"
