@@ -145,7 +145,8 @@ export class Session {
   async waitUntilHealthy(): Promise<void> {
     await this.waitUntilReady(...ALL);
     await this.waitFor('m1', `[ $(timeout 10 ${this.pkg.client} cluster list -f csv | grep -c ,ONLINE,) = 3 ]`);
-    await this.waitFor('m1', `[ $(${this.pkg.admin} sql local 'SELECT role FROM raft_nodes' | grep -c '| 0 ') = 3 ]`);
+    const countVoters = "SELECT 'voters=' || COUNT(*) FROM raft_nodes WHERE role=0";
+    await this.waitFor('m1', `${this.pkg.admin} sql local "${countVoters}" | grep -w voters=3`);
   }
 
   /** Leaves the member with a daemon that waits for the others, which it cannot reach until `reconnect` or a reboot. */
