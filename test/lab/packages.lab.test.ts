@@ -7,6 +7,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } fr
 import type { AccessMode } from '../../src/domain/observation/cluster-config.ts';
 import { getPackaging, type Packaging } from '../../src/domain/observation/packaging.ts';
 import { DAY_MS } from '../../src/domain/time/units.ts';
+import { formatShellCommand } from '../../src/text/shell-commands.ts';
 import { JOURNEYS } from '../journeys/journeys.ts';
 import { playJourney } from '../journeys/team.ts';
 import { createPair } from '../support/certificate-pair.ts';
@@ -382,10 +383,7 @@ describe('Incus 6.0', () => {
     await awaitFinding('in-step');
     await expectUntouched();
 
-    await lab.must(
-      'm3',
-      `systemctl disable --now ${pkg.shutdownUnit} && systemctl disable --now ${pkg.socket} ${pkg.service}`,
-    );
+    await lab.must('m3', formatShellCommand({ of: 'fence', kills: false, reboots: false }, pkg));
     await followAdvice('unit-failed-or-disabled');
     await awaitFinding('in-step');
 

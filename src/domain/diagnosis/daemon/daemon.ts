@@ -130,20 +130,24 @@ function checkDisabled(context: DiagnosisContext): readonly Finding[] {
   const disabled = context.reached.filter((node) => !isReady(node) && isDisabled(node) && !isStoppedByRefresh(node));
   return reportIfAny(disabled, {
     kind: 'unit-failed-or-disabled',
-    says: { of: 'switched-off', by: getDisabledComponent(disabled) },
+    says: { of: 'switched-off', by: getDisabledComponent(context, disabled) },
     severity: getOutageSeverity(context),
     evidence: disabled.map(unitEvidence),
   });
 }
 
 /**
- * Returns whether the LXD snap or its sockets must be re-enabled on these members. Null if the members differ or the
- * unit is masked.
+ * Returns whether the LXD snap or its sockets must be re-enabled on these members. Null if the members differ or a
+ * unit of the snap is masked. A fence masks a package's sockets, and the command that enables them unmasks them.
  */
-function getDisabledComponent(disabled: readonly ReachableMember[]): 'snap' | 'sockets' | null {
+function getDisabledComponent(
+  { pkg }: DiagnosisContext,
+  disabled: readonly ReachableMember[],
+): 'snap' | 'sockets' | null {
   if (disabled.every(({ facts }) => facts.snap?.disabled === true)) return 'snap';
+  const states = pkg.hasSnapd ? ['disabled'] : ['disabled', 'masked'];
   const areSocketsDisabled = disabled.every(
-    ({ facts }) => facts.snap?.disabled !== true && facts.unit?.unitFileState === 'disabled',
+    ({ facts }) => facts.snap?.disabled !== true && states.includes(facts.unit?.unitFileState ?? ''),
   );
   return areSocketsDisabled ? 'sockets' : null;
 }
