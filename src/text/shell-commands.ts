@@ -65,7 +65,8 @@ export const COMMAND_LINES: { readonly [K in CommandKind]: (command: CommandOf<K
 
   'apt-install': formatAptCommand,
   'install-packages': formatToolInstallation,
-  'configure-packages': (_, pkg) => `${formatAwaitActive(pkg)} && sudo dpkg --configure -a`,
+  'configure-packages': (_, pkg) => formatConfigureCommand(pkg),
+  'release-apt': (_, pkg) => formatReleaseCommand(pkg),
   purge: (_, pkg) => formatPurgeCommand(pkg),
 
   'enable-snap': () => 'sudo snap enable lxd',
@@ -353,6 +354,22 @@ function formatAwaitActive({ service }: Packaging, ...exemptions: readonly strin
   const announce = `[ $i != 1 ] || echo "Waiting up to ${ACTIVE_TIMEOUT_S} s for $u."`;
   const refuse = 'echo "$u is not active, so dpkg could restart instances. Run status again."; exit 1';
   return `sudo sh -c 'u=${service}; for i in $(seq ${ACTIVE_TIMEOUT_S}); do ${isSafe} && exit; ${announce}; sleep 1; done; ${refuse}'`;
+}
+
+/**
+ * Right after the daemon has become ready, the script's restart of the socket can still shut the instances down. So it
+ * is suppressed, and the service is restarted alone.
+ */
+function formatConfigureCommand(pkg: Packaging): string {
+  const wait = formatAwaitActive(pkg, HAS_NO_DAEMON);
+  if (!pkg.restartsSocketOnUpgrade) return `${wait} && sudo dpkg --configure -a`;
+  return `${wait} && sudo sh -ec 'SYSTEMD_OFFLINE=1 dpkg --configure -a; systemctl daemon-reload; systemctl try-restart ${pkg.service}'`;
+}
+
+/** Cancels the start jobs for which a package's script waits, one after the other. It stops no process. */
+function formatReleaseCommand({ service, shutdownUnit }: Packaging): string {
+  const cancel = 'j=$(systemctl show --value -p Job $u); [ -z "$j" ] || systemctl cancel $j';
+  return `sudo sh -c 'for i in $(seq 10); do for u in ${listUnits(service, shutdownUnit)}; do ${cancel}; done; sleep 1; done'`;
 }
 
 /** apt also configures every package whose installation is unfinished. */

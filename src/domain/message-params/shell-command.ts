@@ -43,7 +43,7 @@ export type ShellCommand =
   | { readonly of: 'unset-noout'; readonly osds: readonly number[] }
   | { readonly of: 'dump' | 'back-up-database' | 'defer-healing' | 'remove-lock' }
   /** `join` and `import-instances` ask questions. */
-  | { readonly of: 'purge' | 'join' | 'import-instances' | 'configure-packages' }
+  | { readonly of: 'purge' | 'join' | 'import-instances' | 'configure-packages' | 'release-apt' }
   | ({ readonly of: 'apt-install' } & AptInstall)
   | { readonly of: 'remount' | 'install-snap'; readonly revision: string }
   | { readonly of: 'abort-change' | 'show-change'; readonly change: string }

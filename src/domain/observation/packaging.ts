@@ -23,6 +23,8 @@ export interface Packaging extends PackagingTraits {
   readonly isTested: boolean;
   /** The leader refills an empty raft log only after an election. */
   readonly resyncNeedsLeaderChange: boolean;
+  /** The package's script restarts the socket, which also restarts the shutdown unit. */
+  readonly restartsSocketOnUpgrade: boolean;
   /** The LXD release whose database codes the product has kept. Its own rules for moves are in `daemon-rules.ts`. */
   readonly forkedFrom: string | null;
   readonly client: string;
@@ -53,6 +55,7 @@ export const SNAP_LXD: Packaging = {
   comparesExtensionCount: true,
   crashLoops: true,
   resyncNeedsLeaderChange: false,
+  restartsSocketOnUpgrade: false,
   forkedFrom: null,
   client: 'lxc',
   admin: 'lxd',
@@ -73,6 +76,7 @@ const DEB_LXD: Packaging = {
   id: 'deb-lxd',
   hasSnapd: false,
   crashLoops: false,
+  restartsSocketOnUpgrade: true,
   commonDir: '/var/lib/lxd',
   dataDir: '/var/lib/lxd',
   lxcfsDir: '/var/lib/lxcfs',
@@ -112,6 +116,7 @@ const PACKAGINGS: Readonly<Record<PackagingId, Packaging>> = {
     ...DEB_INCUS,
     id: 'zabbly-incus',
     isTested: false,
+    restartsSocketOnUpgrade: false,
     daemon: '/opt/incus/lib/systemd/incusd',
     lxcfsDir: '/var/lib/incus-lxcfs',
   },

@@ -39,10 +39,10 @@ test('the numbers of commands', () => {
     ...rows,
   ]).toMatchInlineSnapshot(`
     [
-      "66 commands with 102 lines",
+      "67 commands with 103 lines",
       "snap: 97 printed, 80 run, 17 cannot run",
-      "incus: 77 printed, 75 run, 2 cannot run",
-      "lxd: 78 printed, 69 run, 9 cannot run",
+      "incus: 78 printed, 76 run, 2 cannot run",
+      "lxd: 79 printed, 70 run, 9 cannot run",
     ]
   `);
 });

@@ -147,7 +147,8 @@ async function upgradePackages(s: Session): Promise<void> {
   await s.isolate('m3');
   const pinned = packages.map((name) => `${name}=${version}`).join(' ');
   await s.lab.must('m3', `systemd-run -q -u upgrade apt-get install -y ${pinned}`);
-  await s.waitFor('m3', `pgrep -f '[/]${s.pkg.package}.postinst configure' && pgrep -f '^[^ ]*systemctl .*start'`);
+  const waitsForDaemon = `pgrep -f '[/]${s.pkg.package}.postinst configure' && pgrep -f '^[^ ]*systemctl .*start'`;
+  await s.waitFor('m3', waitsForDaemon);
   await s.lab.must('m3', 'systemctl kill -s KILL upgrade');
   await configureWhenReady(s, version);
 
@@ -164,6 +165,10 @@ async function upgradePackages(s: Session): Promise<void> {
   // A daemon that has failed to start is not waited for, because it may need the upgrade.
   const removeCause = await s.breakStart('m2');
   await s.waitFor('m2', `systemctl show -P MainPID ${s.pkg.service} | grep -x 0`);
+  await s.lab.must('m2', `systemd-run -q -u upgrade apt-get install -y --reinstall ${pinned}`);
+  await s.waitFor('m2', waitsForDaemon);
+  await s.paste('m2', { of: 'release-apt' });
+  await s.waitFor('m2', '! systemctl is-active upgrade');
   await removeCause();
   await Promise.all(ALL.map((member) => s.paste(member, { of: 'apt-install', version: null })));
   await expectInstalled(newest);
@@ -196,7 +201,7 @@ export const PACKAGE_CASES: readonly CommandCase[] = [
   {
     name: 'apt: an interrupted upgrade, and a whole one',
     on: ['incus', 'lxd'],
-    variants: ['configure-packages', 'install-packages', 'apt-install', 'apt-install+version'],
+    variants: ['configure-packages', 'install-packages', 'release-apt', 'apt-install', 'apt-install+version'],
     run: upgradePackages,
   },
 ];

@@ -44,7 +44,7 @@ const SNAP_ONLY = [
 ];
 /** Incus does not compare API extension counts, and only the snap's daemon retries a failed start at once. */
 const NOT_PRINTED = { snap: [], lxd: ['write-patch+retryS'], incus: ['write-patch', 'write-patch+retryS'] };
-const PACKAGES_ONLY = ['apt-install', 'configure-packages', 'start-shutdown-unit'];
+const PACKAGES_ONLY = ['apt-install', 'configure-packages', 'release-apt', 'start-shutdown-unit'];
 
 /** Such as `reload`, `inspect:disk` or `fence+kills+reboots`. */
 export function nameVariant(command: ShellCommand): string {

@@ -43,12 +43,18 @@ function draftCatchUp({ members, product, says }: Unfinished, { reached }: Plann
     ...draftManual('change-version', dueNames, `${verb} ${product} on ${listTruncated(dueNames)}${together}`),
     commands: [
       ...runOn(dumpOn === null ? [] : [dumpOn], { of: 'dump' }),
+      ...runOn(memberNames(due.filter(mayHaveWaitingApt)), { of: 'release-apt' }),
       ...due.flatMap((one) =>
         runOn([one.member], members.includes(one.member) ? buildInstallation(one, version) : buildCompletion(one)),
       ),
     ],
     choices: later.length === 0 ? [] : [buildPart(finish, later, { of: 'configure-packages' })],
   };
+}
+
+/** apt keeps its lock while the package's script waits for a daemon that has failed to start. */
+function mayHaveWaitingApt({ facts, phase }: ReachedMember): boolean {
+  return facts.package?.isConfigured === false && phase === 'stopped';
 }
 
 function buildCompletion(member: ReachedMember): ShellCommand {
