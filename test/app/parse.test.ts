@@ -198,13 +198,14 @@ describe('an invalid line', () => {
     expect(refuse('recover prod --strategy ptach-in-place').text).toContain('Did you mean patch-in-place?');
   });
 
-  test('uses a configured cluster in the suggested command', () => {
+  test('suggests a configured cluster only for a read-only command', () => {
     const missing = (line: string) => {
       const parsed = parseLine(line, COMMANDS, ['lab-2', 'lab-3']);
       return parsed.ok ? null : richTextToString(parsed.error.next);
     };
-    expect(missing('recover')).toBe('recover lab-2');
-    expect(missing('upgrade --to 5.21.2')).toBe('upgrade lab-2 --to 5.21.2');
+    expect(missing('recover')).toBe('recover <cluster>');
+    expect(missing('recover --dry-run')).toBe('recover lab-2 --dry-run');
+    expect(missing('upgrade --to 5.21.2')).toBe('upgrade <cluster> --to 5.21.2');
   });
 
   test('lists the choices for a missing argument', () => {

@@ -4,6 +4,7 @@
  */
 import { COMMANDS } from '../../commands/index.ts';
 import { ASK } from '../../src/adapters/discord/slash-commands.ts';
+import { findFormCommand } from '../../src/adapters/slack/forms.ts';
 import type { AppDeps } from '../../src/app/context/deps.ts';
 import { createChatApi } from '../../src/app/inbound/create-chat-api.ts';
 import { createInbound } from '../../src/app/inbound/inbound.ts';
@@ -56,8 +57,15 @@ async function connectSlack(cleanup: Cleanup): Promise<Connection> {
     endpoints: { slackApiUrl: slack.apiUrl },
     async send(input, thread) {
       const line = typeof input === 'string' ? input : formatCommandLine(input.command, input.fields);
-      if (thread === undefined && !line.startsWith('@')) await slack.command(SLACK.ada, SLACK.channel, line).ack;
-      else await slack.mention(SLACK.ada, SLACK.channel, line.replace(/^@/, ''), thread).ack;
+      if (thread !== undefined || line.startsWith('@')) {
+        await slack.mention(SLACK.ada, SLACK.channel, line.replace(/^@/, ''), thread).ack;
+        return;
+      }
+      const views = slack.world.views.length;
+      await slack.command(SLACK.ada, SLACK.channel, line).ack;
+      if (findFormCommand(COMMANDS, line) === undefined) return;
+      await slack.until(() => slack.world.views.length > views);
+      await slack.submitView(SLACK.ada, {}).ack;
     },
   };
 }

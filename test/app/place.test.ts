@@ -1,6 +1,8 @@
 /** A command belongs to the thread or channel in which it was typed. */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { COMMANDS } from '../../commands/index.ts';
+import { recover } from '../../commands/recover.ts';
+import { reject } from '../../commands/reject.ts';
 import { createInbound } from '../../src/app/inbound/inbound.ts';
 import { formatCommandLine, type Command } from '../../src/app/parser/command-definition.ts';
 import { isMemberParam } from '../../src/app/parser/member-arguments.ts';
@@ -95,6 +97,11 @@ describe.each(['slack', 'discord'] as const)('three clusters with open runs in o
     return readReplies(await world.type(line, thread));
   }
 
+  async function askForNext(input: string | SlashCommand, thread?: string): Promise<string> {
+    const [reply] = await world.type(input, thread);
+    return (getLatestRevision(reply!).data as { next: string }).next;
+  }
+
   // Each run is the only one in its state: prod's is running, staging's is paused, and ci's awaits approval.
   beforeAll(async () => {
     world = await openPlaceWorld(cleanup, platform);
@@ -168,7 +175,10 @@ describe.each(['slack', 'discord'] as const)('three clusters with open runs in o
       endedAt: null,
     } as const;
     await world.deps.store.draftRun({ run, actions: [], cards: [], entries: [] });
-    for (const line of ['approve', 'reject', 'abort']) expect(await ask(line, thread)).toContain(`${line} ${run.id}`);
+    for (const line of ['approve', 'reject']) expect(await ask(line, thread)).toContain(`${line} ${run.id}`);
+    const refusal = await ask('abort', thread);
+    expect(refusal).toContain(run.id);
+    expect(refusal).toContain(kind === 'run' ? `belongs to run ${ended.id}` : `resolved incident ${ended.incident}`);
     expect(await ask('wait', thread)).toContain(ended.id);
     expect((await world.deps.store.findRun(run.id))?.state).toBe('awaiting-approval');
   });
@@ -180,10 +190,119 @@ describe.each(['slack', 'discord'] as const)('three clusters with open runs in o
     expect(await ask('restart c1', thread)).toContain('restart ci c1');
     expect(await ask('remove c1', thread)).toContain('remove ci c1');
     expect(await ask('incident open c1 is down', thread)).toContain('incident open ci c1 is down');
-    expect(await ask('reject ci is busy', thread)).toContain('Which run');
+    expect(await ask('reject ci is busy', thread)).toContain('Nothing to reject');
     expect(await ask('incident resolve ci was the cause', thread)).toContain('Which incident');
     expect(await snapshot(...CLUSTERS)).toEqual(before);
   });
+
+  test.each([
+    ['reject prdo', 'prod', 'reject prod'],
+    ['reject prof', 'prod', 'reject prod'],
+    ['reject stagin too late', 'staging', 'reject staging: too late'],
+    ['incident resolve prdo', 'prod', 'incident resolve prod'],
+    ['incident note on Prd: slow', 'prod', 'incident note prod: slow'],
+    ['incident severity minor prdo', 'prod', 'incident severity minor prod'],
+    ['incident open prd "slow"', 'prod', 'incident open prod: "slow"'],
+  ])('corrects the cluster in %s and changes nothing', async (line, meant, corrected) => {
+    const thread = await THREADS.run('ci');
+    const before = await snapshot(...CLUSTERS);
+    const own = await snapshot('ci');
+    expect(await ask(line, thread)).toContain(`Did you mean ${meant}?`);
+    expect(await askForNext(line, thread)).toContain(`${corrected} or, if you mean ci,`);
+    expect(await snapshot(...CLUSTERS)).toEqual(before);
+    expect(await ask(corrected, thread)).toContain(meant);
+    expect(await snapshot('ci')).toEqual(own);
+  });
+
+  test.each([
+    ['prod', 'no'],
+    ['prod', 'it'],
+    ['prod', 'cli'],
+    ['prod', 'staying on 5.21'],
+    ['prod', 'prdo'],
+    ['staging', 'pod restarted'],
+  ])('accepts a summary in the thread of %s: %s', async (cluster, text) => {
+    expect(await ask(`incident resolve ${text}`, await THREADS.incident(cluster))).toContain(
+      `on ${cluster} is resolved`,
+    );
+  });
+
+  test.each(['prod goes first', 'prod needs --help first'])(
+    "offers the thread's run for the reason: %s",
+    async (why) => {
+      const thread = await THREADS.run('ci');
+      const next = await askForNext({ command: reject, fields: { why } }, thread);
+      expect(await ask(next, thread)).toContain('Rejected run');
+      expect((await loadRun('ci')).approvals).toMatchObject([{ decision: 'reject', reason: why }]);
+    },
+  );
+
+  test.each([
+    ['note', 'ci is also affected', 'ci is also affected'],
+    ['note', 'ci failed --ago 20m', '--ago=20m ci failed'],
+    ['note', '"ci has --severity minor"', '-- ci has --severity minor'],
+    ['resolve', 'ci jobs caused the load', 'ci jobs caused the load'],
+  ])('keeps the text of incident %s %s', async (action, text, kept) => {
+    const thread = await THREADS.incident('staging');
+    const next = await askForNext(`incident ${action} ${text}`, thread);
+    expect(next).toBe(`incident ${action} ${(await loadRun('staging')).incident} ${kept}`);
+    expect(await ask(next, thread)).toMatch(/Added the note|on staging is resolved/);
+  });
+
+  test.each([
+    ['abort', 'abort <run>'],
+    ['watch mute 1h', 'watch mute <cluster> 1h'],
+    ['hold', 'hold <cluster>'],
+    ['incident open slow', 'incident open <cluster> slow'],
+    ['incident resolve fixed', 'incident resolve <incident> fixed'],
+  ])('lists the candidates for %s and picks none', async (line, next) => {
+    const reply = await ask(line);
+    for (const cluster of CLUSTERS) expect(reply).toMatch(new RegExp(`\\b${cluster}\\b`));
+    expect(await askForNext(line)).toBe(next);
+  });
+
+  test('lists every run elsewhere with its cluster and action', async () => {
+    await world.type('reject ci');
+    const next = await askForNext('abort', await THREADS.run('ci'));
+    expect(next).toContain('on prod (recovery, running)');
+    expect(next).toContain('on staging (recovery, paused)');
+    expect(next).toContain('abort <run>');
+  });
+
+  test("preselects the channel's only cluster in a form", async () => {
+    for (const name of ['prod', 'staging']) configure(name, { channels: { slack: null, discord: null } });
+    await world.type('reject');
+    await world.type({ command: recover, fields: {} });
+    expect([...world.contacted]).toEqual(['ci']);
+  });
+
+  test("applies a rollback to the thread's run", async () => {
+    await world.type('reject ci');
+    const reply = await ask('recover --strategy rollback', await THREADS.run('ci'));
+    expect(reply).toContain(`Cannot roll back run ${(await loadRun('ci')).id}`);
+  });
+
+  test.each([
+    ['succeeded', 73, '30131', '/lxd upgrade ci --to 30131'],
+    ['aborted', 74, '30131', '/lxd upgrade ci --to 30131'],
+    ['succeeded', 74, '30131', '/lxd runs r9upgra'],
+    ['succeeded', 73, null, '/lxd runs r9upgra'],
+  ] as const)(
+    'answers the rollback of an upgrade (%s, schema 73 to %i, previous revision %s)',
+    async (state, after, revision, next) => {
+      await world.type('reject ci');
+      const ended = await loadRun('ci');
+      const plan = {
+        ...ended.plan,
+        stages: [],
+        upgrade: { schema: { before: 73, after } },
+        rollback: { code: 'old-file', isSchemaRaised: after > 73, before: [{ member: 'm1', revision }] },
+      };
+      const run = { ...ended, id: requireRunId('r9upgra'), strategy: 'upgrade', state, plan };
+      await world.deps.store.draftRun({ run, actions: [], cards: [], entries: [] });
+      expect(await askForNext(`recover ci --strategy rollback --of ${run.id}`)).toBe(next);
+    },
+  );
 
   test("cancels only the staging of the thread's cluster", async () => {
     await world.type('reject ci');

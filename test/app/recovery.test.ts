@@ -268,7 +268,9 @@ describe('approve', () => {
   test('refuses --confirm-stop if the plan does not require it', async () => {
     setUp();
     await draft();
-    expect(only(await world.type('bob', 'approve --confirm-stop 3'), 'refusal').reasons[0]?.code).toBe('confirm-stop');
+    expect(only(await world.type('bob', 'approve --confirm-stop 3'), 'refusal').reasons).toMatchObject([
+      { code: 'confirm-stop', text: expect.stringContaining('The recovery on prod') },
+    ]);
     expect(world.started).toEqual([]);
   });
 

@@ -49,7 +49,9 @@ test('a scheduled run does not block immediate work, or the advice for it', asyn
   expect(only(await world.type('alice', 'status prod'), 'status').remediation[0].lockstep).toBe('recover prod');
   const urgent = only(await world.type('alice', 'recover prod'), 'plan');
   expect(only(await world.type('alice', 'recover prod'), 'refusal').reasons[0].text).toContain(urgent.run);
-  expect(only(await world.type('alice', 'abort'), 'refusal').reasons).toMatchObject([{ code: 'ambiguous-run' }]);
+  expect(only(await world.type('alice', 'abort'), 'refusal').reasons).toMatchObject([
+    { code: 'ambiguous-run', text: expect.stringMatching(/on prod \(recovery, approved, scheduled for .*02:00/) },
+  ]);
   expect(await world.store.findRun(scheduled.run as RunId)).toMatchObject({ state: 'approved' });
 });
 

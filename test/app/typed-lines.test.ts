@@ -41,7 +41,7 @@ test.each([
   ['why lab m1', /^runs: explain lab$/],
   ['why m1', /^suggests: status prod$/],
   ['why lab m2', /^suggests: /],
-  ['fix --reason "it hangs"', /^suggests: recover prod --reason "it hangs"$/],
+  ['fix --reason "it hangs"', /^suggests: recover <cluster> --reason "it hangs"$/],
   ['upgrade n2 --to 5.21.4', /^suggests: upgrade lab --to 5.21.4$/],
   ['recover --reason late lab', /^runs: recover lab --reason late$/],
   ['approve --break-glass it is lab', /^refused: /],

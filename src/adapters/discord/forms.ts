@@ -2,7 +2,14 @@
  * Builds Discord modals and parses their submissions. There are two kinds: the form for a command that was entered
  * without arguments, and the text prompt that a button opens.
  */
-import { LabelBuilder, ModalBuilder, StringSelectMenuBuilder, TextInputBuilder, TextInputStyle } from 'discord.js';
+import {
+  LabelBuilder,
+  ModalBuilder,
+  StringSelectMenuBuilder,
+  TextInputBuilder,
+  TextInputStyle,
+  type APISelectMenuOption,
+} from 'discord.js';
 import type { Fields as Given } from '../../app/parser/parse-fields.ts';
 import type { Param } from '../../app/parser/command-definition.ts';
 import type { Choice, CommandShape } from '../../app/inbound/chat-api.ts';
@@ -83,12 +90,13 @@ function buildField(name: string, param: Param, choices: readonly Choice[]): Lab
  * Lists the select menu options for a parameter. Returns none if they exceed Discord's limit, so that a text input is
  * shown instead of an incomplete menu.
  */
-function listMenuOptions(param: Param, choices: readonly Choice[]): readonly Choice[] {
+function listMenuOptions(param: Param, choices: readonly Choice[]): readonly APISelectMenuOption[] {
   const all = listSelectOptions(param, choices, COMPONENT_LIMITS.selectOptionValue);
   if (all.length > COMPONENT_LIMITS.selectOptions) return [];
-  return all.map(({ label, value }) => ({
+  return all.map(({ label, value, isDefault }) => ({
     label: truncate(toVisibleLine(label), COMPONENT_LIMITS.selectOptionLabel) || value,
     value,
+    ...(isDefault === true && { default: true }),
   }));
 }
 

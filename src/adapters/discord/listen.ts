@@ -138,7 +138,9 @@ async function handleCommand(deps: ListenerDeps, interaction: ChatInputCommandIn
   if (name === ASK.subcommand)
     return prepareDispatch(deps, interaction, { kind: 'line', text: String(args[ASK.option] ?? '') }, 'defer');
   if (command !== undefined && shouldOpenForm(command, args)) {
-    const choices = await fetchFormChoices(deps, command, getSender(interaction));
+    // A modal must open within 3 s, so the parent of a thread is not looked up. The submission resolves it.
+    const address = toAddress({ id: interaction.channelId, parentId: null });
+    const choices = await fetchFormChoices(deps, command, { person: getSender(interaction), address });
     const shown = interaction.channel?.isThread() === true ? withOptionalCluster(command) : command;
     await interaction.showModal(buildCommandForm(shown, choices));
     return null;

@@ -5,7 +5,6 @@
 import type { ApplicationCommandOptionChoiceData } from 'discord.js';
 import type { Choice, CommandShape, SuggestRequest, ChatApi } from '../../app/inbound/chat-api.ts';
 import { toVisibleLine } from '../../chat/visible.ts';
-import type { Person } from '../../domain/common/person.ts';
 import { withTimeout } from '../../ports/abortable.ts';
 import type { Log, Timers } from '../../ports/system.ts';
 import { truncate } from '../../domain/common/truncate.ts';
@@ -44,13 +43,13 @@ export function toAutocompleteChoices(choices: readonly Choice[]): ApplicationCo
 export async function fetchFormChoices(
   deps: SuggestDeps,
   command: CommandShape,
-  person: Person,
+  origin: Pick<SuggestRequest, 'person' | 'address'>,
 ): Promise<Readonly<Record<string, readonly Choice[]>>> {
   const names = (command.form ?? []).slice(0, COMPONENT_LIMITS.modalParts);
   const clusterParams = names.filter((name) => command.params[name]?.type.kind === 'cluster');
   const lists = await Promise.all(
     clusterParams.map(async (param) => {
-      const request = { person, command: command.name, param, typed: '' };
+      const request = { ...origin, command: command.name, param, typed: '' };
       return [param, await fetchSuggestions(deps, request)] as const;
     }),
   );

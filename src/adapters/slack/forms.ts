@@ -84,11 +84,16 @@ function buildInputBlock(name: string, param: Param, choices: readonly Choice[])
 }
 
 function buildInputElement(name: string, param: Param, choices: readonly Choice[]): Json {
-  const options = listSelectOptions(param, choices, MODAL_LIMITS.optionValue)
-    .slice(0, MODAL_LIMITS.options)
-    .map(buildOption);
+  const options = listSelectOptions(param, choices, MODAL_LIMITS.optionValue).slice(0, MODAL_LIMITS.options);
   if (options.length > 0) {
-    return { type: 'static_select', action_id: name, placeholder: plainTextObject('Choose…'), options };
+    const initial = options.find(({ isDefault }) => isDefault === true);
+    return {
+      type: 'static_select',
+      action_id: name,
+      placeholder: plainTextObject('Choose…'),
+      options: options.map(buildOption),
+      ...(initial !== undefined && { initial_option: buildOption(initial) }),
+    };
   }
   return {
     type: 'plain_text_input',

@@ -123,7 +123,7 @@ export function listen(options: ListenerDeps): Listener {
       // fields without choices become text inputs.
       const form = buildCommandForm(
         command,
-        await fetchFormChoices(chatApi, people.findCached(commandEvent.user), command),
+        await fetchFormChoices(chatApi, people.findCached(commandEvent.user), command, commandEvent),
         commandEvent,
       );
       if (await openForm(commandEvent.triggerId, form)) return;
@@ -230,14 +230,16 @@ async function fetchFormChoices(
   chatApi: ChatApi,
   person: Person,
   command: CommandShape,
+  { channel, thread }: FormOrigin,
 ): Promise<Readonly<Record<string, readonly Choice[]>>> {
+  const address = { platform: 'slack', channel, user: null, thread } as const;
   const lookups = (command.form ?? []).filter((name) => {
     const kind = command.params[name]?.type.kind;
     return kind === 'cluster' || kind === 'run' || kind === 'command';
   });
   const entries = await Promise.all(
     lookups.map(async (param) => {
-      const choices = await chatApi.suggest({ person, command: command.name, param, typed: '' });
+      const choices = await chatApi.suggest({ person, command: command.name, param, typed: '', address });
       return [param, choices] as const;
     }),
   );

@@ -4,7 +4,7 @@
  */
 import type { Message } from '../../chat/message.ts';
 import type { Person } from '../../domain/common/person.ts';
-import type { ChatPort } from '../../ports/chat.ts';
+import type { Address, ChatPort } from '../../ports/chat.ts';
 import type { DoctorCheck } from '../context/deps.ts';
 import type { HandleInbound } from './inbound.ts';
 import type { Command } from '../parser/command-definition.ts';
@@ -17,6 +17,8 @@ export interface Choice {
   readonly label: string;
   /** The value inserted when the user picks this choice. */
   readonly value: string;
+  /** Set on the choice that a form preselects. */
+  readonly isDefault?: true;
 }
 
 export interface SuggestRequest {
@@ -25,6 +27,8 @@ export interface SuggestRequest {
   readonly param: string;
   /** The unvalidated text that the user has typed so far. */
   readonly typed: string;
+  /** Where a form is opened. If that place has one cluster, it is the default. */
+  readonly address?: Address;
 }
 
 export interface ChatApi {

@@ -19,6 +19,8 @@ import { loadMemberStates } from '../status/member-states.ts';
 import { findCommand, type Command, type ParamType } from '../parser/command-definition.ts';
 import type { Choice, SuggestRequest, ChatApi } from './chat-api.ts';
 import { editDistance } from '../../domain/common/edit-distance.ts';
+import { includesCluster } from '../context/place.ts';
+import { resolvePlace } from '../routing/resolve-place.ts';
 
 /** Discord's limit on autocomplete choices, which `ChatApi` adopts. */
 const MAX_CHOICES = 25;
@@ -49,7 +51,7 @@ async function listChoices(
 ): Promise<readonly Choice[]> {
   switch (type.kind) {
     case 'cluster':
-      return clusterChoices(deps, request.person);
+      return clusterChoicesWithDefault(deps, request);
     case 'member':
     case 'members':
       return memberChoices(deps, request.person, type.kind === 'members' ? request.typed : '');
@@ -76,6 +78,19 @@ async function listChoices(
 
 function clusterChoices(deps: ChatApiDeps, person: Person): readonly Choice[] {
   return visibleClusters(person, deps.clusters).map(({ name, description }) => choice(name, description ?? ''));
+}
+
+/** The default comes first, so that the limit on choices never drops it. */
+async function clusterChoicesWithDefault(
+  deps: ChatApiDeps,
+  { person, address }: SuggestRequest,
+): Promise<readonly Choice[]> {
+  const all = clusterChoices(deps, person);
+  if (address === undefined) return all;
+  const place = await resolvePlace(deps, address);
+  const [implied, other] = all.filter(({ value }) => includesCluster(place, value));
+  if (implied === undefined || other !== undefined) return all;
+  return [{ ...implied, isDefault: true }, ...all.filter((each) => each !== implied)];
 }
 
 /** For a list of members, each choice repeats the names that are already typed, because it replaces the whole field. */

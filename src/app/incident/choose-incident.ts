@@ -34,6 +34,8 @@ import { suggest } from '../parser/suggest.ts';
 import { lxdCommand, unprefixedCommand } from '../../domain/common/rich-text.ts';
 import { includesCluster } from '../context/place.ts';
 import { findImpliedCluster, listLocalClusters } from '../context/cluster-lookup.ts';
+import { appendFreeText } from '../parser/free-text.ts';
+import { findMistypedCluster } from '../parser/mistyped-cluster.ts';
 
 export interface IncidentSelector {
   /** The incident ID or ID prefix, as typed. */
@@ -44,7 +46,9 @@ export interface IncidentSelector {
   /** The command to name in error replies, such as `incident ack`. */
   readonly command: string;
   /** What must follow the ID in a suggested command, such as the new severity. */
-  readonly rest?: string | null;
+  readonly rest?: string;
+  /** The user's text, which a suggested command keeps. */
+  readonly freeText?: string | null;
 }
 
 export async function listVisibleIncidents(ctx: {
@@ -77,8 +81,8 @@ export interface IncidentAndText {
 export async function chooseIncidentWithText(
   ctx: CommandContext,
   selector: IncidentSelector,
-  freeText: string | null,
 ): Promise<Result<IncidentAndText, RenderedMessage>> {
+  const { freeText = null } = selector;
   if (selector.id !== null || selector.cluster !== null || freeText === null) {
     return withText(await chooseIncident(ctx, selector), freeText);
   }
@@ -94,18 +98,40 @@ export async function chooseIncidentWithText(
     : findIdsInText('incident', freeText, listIds(all)).find((id) => !implied.ok || id !== implied.value.id);
   if (other !== undefined) return err(mentionedIncidentError(all, other, selector));
   const scope = parseScope(ctx, freeText, isNote);
-  if (scope === null) return withText(implied, freeText);
+  if (scope === null) return implied.ok ? acceptUnlessMistyped(ctx, selector, implied.value, freeText) : implied;
   const scoped = chooseAmong(ctx, all.filter(scope.includes), { ...selector, of: scope.name });
   if (selector.command === 'incident lead' || scope.rest === null) return withText(scoped, scope.rest);
   // In the thread of another cluster, `incident resolve lab was the cause` does not select the incident of lab.
   const leavesThread = scoped.ok && ctx.place.kind === 'thread' && !includesCluster(ctx.place, scoped.value.cluster);
   if (leavesThread && !scope.isLabel) {
-    return implied.ok ? err(ambiguousIncidentError([implied.value, scoped.value], selector)) : implied;
+    return implied.ok
+      ? err(ambiguousIncidentError([implied.value, scoped.value], selector, implied.value.id))
+      : implied;
   }
   if (!isNote) return withText(scoped, freeText);
   if (!scoped.ok) return withText(scope.isLabel ? scoped : implied, freeText);
   const isClear = scope.isLabel || !implied.ok || implied.value.id === scoped.value.id;
-  return isClear ? withText(scoped, freeText) : err(ambiguousIncidentError([implied.value, scoped.value], selector));
+  return isClear
+    ? withText(scoped, freeText)
+    : err(ambiguousIncidentError([implied.value, scoped.value], selector, implied.value.id));
+}
+
+function acceptUnlessMistyped(
+  ctx: CommandContext,
+  selector: IncidentSelector,
+  incident: Incident,
+  freeText: string,
+): Result<IncidentAndText, RenderedMessage> {
+  const typo = findMistypedCluster(visibleClusters(ctx.person, ctx.deps.clusters), freeText, {
+    cluster: incident.cluster,
+    line: buildLine(selector, ''),
+    explicitLine: buildLine(selector, incident.id),
+  });
+  return typo === null ? ok({ incident, freeText }) : err(renderProblem(typo));
+}
+
+function buildLine({ command, rest = '' }: IncidentSelector, id: string): string {
+  return [command, id, rest].filter((part) => part !== '').join(' ');
 }
 
 function withText(
@@ -189,11 +215,15 @@ function mentionedIncidentError(
   });
 }
 
-function ambiguousIncidentError(candidates: readonly Incident[], { command, rest }: IncidentSelector): RenderedMessage {
+function ambiguousIncidentError(
+  candidates: readonly Incident[],
+  selector: IncidentSelector,
+  suggestedId = '<incident>',
+): RenderedMessage {
   return renderRefusal(formatWhichIncidentTitle(), {
     cluster: null,
     reasons: [{ code: 'ambiguous-incident', text: formatAmbiguousIncident(candidates) }],
-    next: unprefixedCommand(`${command} ${candidates[0]?.id ?? ''} ${rest ?? ''}`.trim()),
+    next: unprefixedCommand(appendFreeText(buildLine(selector, suggestedId), selector.freeText ?? null)),
   });
 }
 
@@ -212,7 +242,7 @@ function findByPrefix(all: readonly Incident[], id: string, command: string): Re
   if (exact !== undefined && (matching.length === 1 || exact.id === id)) return ok(exact);
   if (exact !== undefined) {
     const text = formatAmbiguousIncidentPrefix(id, matching);
-    return err(renderProblem({ code: 'ambiguous-incident', text, next: unprefixedCommand(`${command} ${exact.id}`) }));
+    return err(renderProblem({ code: 'ambiguous-incident', text, next: unprefixedCommand(`${command} <incident>`) }));
   }
   return err(unknownIncidentError(id, suggest(id, listIds(all)), command));
 }

@@ -14,13 +14,13 @@ import {
   formatIncidentExpectsCluster,
 } from '../../messages/answers/incidents.ts';
 import { formatDefaultIncidentTitle } from '../../messages/incidents/lifecycle.ts';
-import { formatMissingArgument } from '../../messages/answers/parse-errors.ts';
+import { formatClusterChoice, formatMissingArgument } from '../../messages/answers/parse-errors.ts';
 import { SELF_WORDS } from '../../messages/input-words.ts';
 import { replyWithProblem } from '../context/error-replies.ts';
 import { visibleClusters } from '../context/role-checks.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import { stripFillerWords, isIdPrefix, matchName, trimPunctuation, getTextAfterName } from '../parser/match-name.ts';
-import type { ConfiguredNames } from '../parser/command-definition.ts';
+import { formatValue, type ConfiguredNames } from '../parser/command-definition.ts';
 import { findClustersOf } from '../parser/member-arguments.ts';
 import { isLoneDash } from '../parser/option-token.ts';
 import { chooseIncident, chooseIncidentWithText, type IncidentAndText } from './choose-incident.ts';
@@ -33,6 +33,8 @@ import {
   openIncident,
 } from './incidents.ts';
 import { findImpliedCluster, listLocalClusters } from '../context/cluster-lookup.ts';
+import { findMistypedCluster } from '../parser/mistyped-cluster.ts';
+import { appendFreeText } from '../parser/free-text.ts';
 
 export const INCIDENT_ACTIONS = [
   'open',
@@ -155,13 +157,18 @@ async function handleOpen(ctx: CommandContext, args: IncidentArgs): Promise<void
   // A member of a cluster outside the place selects neither that cluster nor the place's own.
   const implied = owner === undefined ? findImpliedCluster(ctx) : local.find((each) => each === owner);
   const cluster = args.cluster ?? named?.cluster ?? implied;
+  const line = `incident open ${formatOptions(args)}`.trim();
   if (cluster === undefined) {
+    const candidates = owner === undefined ? local.map(({ name }) => name) : [];
     return replyWithProblem(ctx, {
       code: 'missing-argument',
-      text: formatOpenRequiresCluster(),
-      next: unprefixedCommand(`incident open ${(owner ?? local[0])?.name ?? '<cluster>'} ${args.text ?? '<title>'}`),
+      text: formatOpenRequiresCluster() + formatClusterChoice(candidates),
+      next: unprefixedCommand(appendFreeText(`${line} ${owner?.name ?? '<cluster>'}`, args.text ?? '<title>')),
     });
   }
+  const target = { cluster: cluster.name, line, explicitLine: `${line} ${cluster.name}` };
+  const typo = args.cluster === null ? findMistypedCluster(visible, args.text ?? '', target) : null;
+  if (typo !== null) return replyWithProblem(ctx, typo);
   const title = (named === null ? args.text : named.title) ?? formatDefaultIncidentTitle(cluster.name);
   await openIncident(ctx, cluster, { title, severity: args.severity });
 }
@@ -240,12 +247,22 @@ async function resolveIncident(
     cluster: args.cluster?.name ?? null,
     acceptedStates,
     command: `incident ${args.act}`,
-    rest: args.act === 'severity' ? args.severity : args.severity && `--severity ${args.severity}`,
+    rest: formatOptions(args),
+    freeText: text,
   };
-  const chosen = await chooseIncidentWithText(ctx, selector, text);
+  const chosen = await chooseIncidentWithText(ctx, selector);
   if (chosen.ok) return chosen.value;
   await ctx.replyPrivately(chosen.error);
   return null;
+}
+
+/** Repeats the options for a suggested command. The `=` keeps the duration from extending into the text after it. */
+function formatOptions({ act, severity, ago, corrects }: IncidentArgs): string {
+  const options: string[] = [];
+  if (severity !== null) options.push(act === 'severity' ? severity : `--severity ${severity}`);
+  if (ago !== null) options.push(`--ago=${formatValue({ kind: 'duration' }, ago)}`);
+  if (corrects !== null) options.push(`--corrects ${corrects}`);
+  return options.join(' ');
 }
 
 /** For actions that need no text, treats a single word as an ID prefix even if it has no digit. */

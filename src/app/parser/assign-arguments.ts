@@ -7,6 +7,7 @@ import type { Problem } from '../../domain/common/problem.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
 import { unprefixedCommand } from '../../domain/common/rich-text.ts';
 import {
+  formatClusterChoice,
   formatMissingArgument,
   formatOptionWithoutEffect,
   formatUnexpectedArgument,
@@ -244,7 +245,8 @@ export function applyDefaults(
         type.kind === 'enum' ? { values: type.values } : { name: place === 'option' ? `--${name}` : name, help };
       return err({
         code: 'missing-argument',
-        text: formatMissingArgument(command.name, missing),
+        text:
+          formatMissingArgument(command.name, missing) + (type.kind === 'cluster' ? formatClusterChoice(clusters) : ''),
         next: unprefixedCommand(suggestCompleteLine(command, values, { ...vocabulary, clusters })),
       });
     }
@@ -268,13 +270,14 @@ export function validateLine({ command, values }: ParsedLine, names: ConfiguredN
   return null;
 }
 
-/** Keeps the typed values if only names are missing. A member is never guessed for a command that changes it. */
+/** Keeps the typed values if only names are missing. A name is never guessed for a command that makes a change. */
 function suggestCompleteLine(
   command: Command,
   values: Readonly<Record<string, Value>>,
   { clusters, listMembers }: Vocabulary,
 ): string {
-  const cluster = typeof values['cluster'] === 'string' ? values['cluster'] : (clusters[0] ?? '<cluster>');
+  const suggested = clusters.length === 1 || isReadOnlyCommand(command, values) ? clusters[0] : undefined;
+  const cluster = typeof values['cluster'] === 'string' ? values['cluster'] : (suggested ?? '<cluster>');
   const missing = Object.entries(command.params).filter(([name, { required }]) => required && values[name] == null);
   if (missing.every(([, param]) => param.type.kind === 'cluster' || isMemberParam(param))) {
     const member = (isReadOnlyCommand(command, values) ? listMembers(cluster)[0] : undefined) ?? '<member>';

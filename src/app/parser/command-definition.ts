@@ -223,7 +223,7 @@ const DURATION_UNITS = [
   ['m', MINUTE_MS],
 ] as const;
 
-function formatValue({ kind }: ParamType, value: string | number): string {
+export function formatValue({ kind }: ParamType, value: string | number): string {
   if (kind !== 'duration' || typeof value !== 'number') return String(value);
   const [unit, ms] = DURATION_UNITS.find(([, each]) => value % each === 0) ?? ['s', 1000];
   return `${Math.ceil(value / ms)}${unit}`;

@@ -3,6 +3,7 @@
  * bidirectional override characters are removed. If the text is a single quoted token, its quotes are stripped.
  */
 import type { Token } from './tokenize.ts';
+import { parseOptionToken } from './option-token.ts';
 
 /**
  * Bidirectional embedding and override characters, which would reorder the displayed text and are never typed on
@@ -29,4 +30,17 @@ export function extractFreeText(line: string, tokens: readonly Token[]): string 
     previous = token;
   }
   return stripBidiOverrides(text);
+}
+
+const MAX_REPEATED_LENGTH = 200;
+
+/**
+ * Adds the user's text to a suggested command, so that no part of it is read as an option. Text that does not fit in
+ * one line of inline code becomes a placeholder.
+ */
+export function appendFreeText(line: string, text: string | null): string {
+  if (text === null) return line;
+  if (text.length > MAX_REPEATED_LENGTH || /[`\n]/.test(text)) return `${line} <text>`;
+  const hasOption = text.split(/\s+/).some((word) => word.startsWith('-') || parseOptionToken(word) !== null);
+  return hasOption ? `${line} -- ${text}` : `${line} ${text}`;
 }

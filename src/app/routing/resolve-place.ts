@@ -17,7 +17,10 @@ const THREAD_SUBJECT = z.object({
 export type ThreadSubject = z.infer<typeof THREAD_SUBJECT>;
 
 /** A thread that is not about one cluster counts as its channel. */
-export async function resolvePlace({ store, clusters }: AppDeps, address: Address): Promise<Place> {
+export async function resolvePlace(
+  { store, clusters }: Pick<AppDeps, 'store' | 'clusters'>,
+  address: Address,
+): Promise<Place> {
   const { platform, channel } = address;
   const subject = await findThreadSubject(store, address);
   if (subject !== null) return loadThreadPlace(store, subject);

@@ -14,8 +14,8 @@ import {
   formatRunNotFound,
   formatNoRunTitle,
   formatNoMatchingRunHere,
-  formatOtherRunHint,
-  formatTextNamesOtherRun,
+  formatRunHint,
+  formatTextLeavesThread,
   formatRunMentionedInText,
   formatPlanIdentification,
   formatAmbiguousRunPrefix,
@@ -42,6 +42,8 @@ import { suggest } from '../parser/suggest.ts';
 import { unprefixedCommand } from '../../domain/common/rich-text.ts';
 import { expireOverdueRuns, findVisibleRun, listRecentRuns, listAllVisibleRuns } from './visible-runs.ts';
 import { includesCluster, includesRun, toReadingPlace, type Place } from '../context/place.ts';
+import { appendFreeText } from '../parser/free-text.ts';
+import { findMistypedCluster } from '../parser/mistyped-cluster.ts';
 
 /** The selected run, and the command's free text with any leading ID removed. */
 export interface RunAndText {
@@ -58,6 +60,8 @@ export interface RunSelector {
   readonly command: string;
   /** What must follow the ID in a suggested command, such as `retry`. */
   readonly rest?: string;
+  /** The user's text, which a suggested command keeps. */
+  readonly freeText?: string;
 }
 
 export async function chooseRun(ctx: CommandContext, selector: RunSelector): Promise<Result<Run, RenderedMessage>> {
@@ -110,16 +114,38 @@ export async function chooseRunWithText(
   const leadingRun = first?.kind === 'id' ? runs.find(({ id }) => id === first.id) : undefined;
   if (first?.kind === 'id' && leadingRun !== undefined) return ok({ run: leadingRun, freeText: first.rest });
   if (first?.kind === 'unknown') return err(unknownRunError(first.typed, first.near, selector.command));
-  const chosen = chooseOnlyMatch(ctx, runs, selector, parseScope(ctx, freeText));
+  const chosen = chooseByText(ctx, runs, selector, freeText);
   if (!chosen.ok) return chosen;
-  // In the thread of another run, `reject prod is busy` gives a reason and does not select the run of prod.
-  if (ctx.place.kind === 'thread' && !includesRun(ctx.place, chosen.value) && !isLeadingLabel(freeText))
-    return err(otherRunError(selector, chosen.value));
   const ids = runs.map(({ id }) => id);
   const other = findIdsInText('run', freeText, ids).find((id) => id !== chosen.value.id);
   return other === undefined
     ? ok({ run: chosen.value, freeText })
     : err(mentionedRunError(selector, chosen.value, other, ids));
+}
+
+/** Selects the run for text that does not start with a run ID, but may start with a cluster or an incident. */
+function chooseByText(
+  ctx: CommandContext,
+  runs: readonly Run[],
+  selector: RunSelector,
+  freeText: string,
+): Result<Run, RenderedMessage> {
+  const scope = parseScope(ctx, freeText);
+  // In a thread, `reject prod is busy` gives a reason and does not select the run of prod.
+  const selectsScope = scope !== null && (ctx.place.kind !== 'thread' || isLeadingLabel(freeText));
+  if (selectsScope) return chooseOnlyMatch(ctx, runs, selector, scope);
+
+  const withText = { ...selector, freeText };
+  const chosen = chooseOnlyMatch(ctx, runs, withText, null);
+  if (!chosen.ok) return chosen;
+  const run = chosen.value;
+  if (scope !== null && !scope.includes(run)) return err(leavesThreadError(withText, scope, run));
+  const typo = findMistypedCluster(visibleClusters(ctx.person, ctx.deps.clusters), freeText, {
+    cluster: run.cluster,
+    line: selector.command,
+    explicitLine: buildLine(selector, [run]),
+  });
+  return typo === null ? chosen : err(renderProblem(typo));
 }
 
 /** Builds the error for free text that mentions a run other than the one that the command would select. */
@@ -173,7 +199,7 @@ function findByPrefix(runs: readonly Run[], id: string, command: string): Result
       renderProblem({
         code: 'ambiguous-run',
         text: formatAmbiguousRunPrefix(id, matching),
-        next: unprefixedCommand(`${command} ${first.id}`),
+        next: unprefixedCommand(`${command} <run>`),
       }),
     );
   }
@@ -212,7 +238,7 @@ function chooseOnlyMatch(
       renderRefusal(formatWhichRunTitle(selector.command), {
         cluster: null,
         reasons: [{ code: 'ambiguous-run', text: formatNoMatchingRunInGroup(scope.name, all) }],
-        next: unprefixedCommand(buildLine(selector, all[0])),
+        next: unprefixedCommand(buildLine(selector, all)),
       }),
     );
   }
@@ -235,7 +261,7 @@ function chooseOnlyMatch(
     renderRefusal(formatWhichRunTitle(selector.command), {
       cluster: null,
       reasons: [{ code: 'ambiguous-run', text: formatAmbiguousRun(candidates) }],
-      next: unprefixedCommand(buildLine(selector, first)),
+      next: unprefixedCommand(buildLine(selector, candidates)),
     }),
   );
 }
@@ -248,24 +274,25 @@ function noRunHereError(
   elsewhere: readonly Run[],
 ): RenderedMessage {
   const text = formatNoMatchingRunHere(place, newest);
-  const other = elsewhere.find(({ cluster }) => includesCluster(place, cluster)) ?? elsewhere[0];
   return renderRefusal(formatNoRunTitle(selector.command), {
     cluster: null,
     reasons: [{ code: 'no-pending-run', text }],
-    next: other === undefined ? unprefixedCommand('runs') : formatOtherRunHint(other, buildLine(selector, other)),
+    next: elsewhere.length === 0 ? unprefixedCommand('runs') : formatRunHint(elsewhere, buildLine(selector, elsewhere)),
   });
 }
 
-function otherRunError(selector: RunSelector, other: Run): RenderedMessage {
+function leavesThreadError(selector: RunSelector, scope: RunScope, own: Run): RenderedMessage {
   return renderRefusal(formatWhichRunTitle(selector.command), {
     cluster: null,
-    reasons: [{ code: 'ambiguous-run', text: formatTextNamesOtherRun(other) }],
-    next: formatOtherRunHint(other, buildLine(selector, other)),
+    reasons: [{ code: 'ambiguous-run', text: formatTextLeavesThread(scope.name, own) }],
+    next: unprefixedCommand(buildLine(selector, [own])),
   });
 }
 
-function buildLine({ command, rest = '' }: RunSelector, { id }: Run): string {
-  return `${command} ${id} ${rest}`.trim();
+/** Builds the command to suggest. It has a placeholder if there are several candidates. */
+function buildLine({ command, rest = '', freeText }: RunSelector, [first, ...others]: readonly Run[]): string {
+  const id = first === undefined || others.length > 0 ? '<run>' : first.id;
+  return appendFreeText(`${command} ${id} ${rest}`.trim(), freeText ?? null);
 }
 
 const DECISION_COMMANDS: ReadonlySet<string> = new Set(['approve', 'reject']);
@@ -298,6 +325,6 @@ function ambiguousPlanError(selector: RunSelector, pending: Run, other: Run): Re
   return renderRefusal(formatWhichPlanTitle(selector.command), {
     cluster: pending.cluster,
     reasons: [...toReasons(pending), ...toReasons(other)],
-    next: unprefixedCommand(`${selector.command} ${pending.id}`),
+    next: unprefixedCommand(buildLine(selector, [pending])),
   });
 }

@@ -75,7 +75,7 @@ function findSelfApprovalReason(
 function checkStopConfirmation(run: Run, confirmed: number | null): RefusalReason | null {
   const stops = run.plan.instancesStopped;
   if (confirmed === stops || (stops === 0 && confirmed === null)) return null;
-  return { code: 'confirm-stop', text: formatConfirmStopRequired(stops) };
+  return { code: 'confirm-stop', text: formatConfirmStopRequired(run) };
 }
 
 function checkDeadConfirmation({ plan }: Run, typed: string | null): RefusalReason | null {

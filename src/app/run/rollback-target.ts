@@ -15,6 +15,7 @@ import { renderRefusal } from '../context/error-replies.ts';
 import { buildClusterRefusal } from '../context/role-checks.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import { chooseRunById } from './choose-run.ts';
+import { findPreviousRevision } from '../../domain/plan/plan.ts';
 
 const ROLLBACK_STATES = listPredecessorStates('rolled-back');
 
@@ -29,11 +30,10 @@ export async function findRollbackTarget(
   const blocker = findRollbackBlocker(run, cluster);
   if (blocker !== null) {
     const reason = { code: 'rollback-not-possible', text: formatRollbackBlocker(run, blocker) } as const;
+    const next =
+      blocker === 'upgrade' ? `upgrade ${cluster.name} --to ${findPreviousRevision(run.plan)}` : `runs ${run.id}`;
     return err(
-      renderRefusal(
-        formatRefusedActionTitle('undo', run.id),
-        buildClusterRefusal(cluster, [reason], lxdCommand(`runs ${run.id}`)),
-      ),
+      renderRefusal(formatRefusedActionTitle('undo', run.id), buildClusterRefusal(cluster, [reason], lxdCommand(next))),
     );
   }
   const { givenUp } = run.plan;
@@ -44,7 +44,15 @@ function findRollbackBlocker(run: Run, cluster: ClusterConfig): RollbackBlocker 
   if (run.cluster !== cluster.name) return 'other-cluster';
   if (!ROLLBACK_STATES.includes(run.state)) return 'not-over';
   if (getHighestReplacedCount(run) !== null) return null;
+  if (run.strategy === 'upgrade') return classifyUpgrade(run);
   return run.strategy === 'sql-live' ? 'rows-are-true' : 'no-patch';
+}
+
+/** An aborted upgrade may have stopped before the schema changed. `upgrade` checks that on the cluster. */
+function classifyUpgrade({ plan, state }: Run): RollbackBlocker {
+  const raisesSchema = plan.upgrade !== undefined && plan.upgrade.schema.after > plan.upgrade.schema.before;
+  if (raisesSchema && state !== 'aborted') return 'schema-raised';
+  return findPreviousRevision(plan) === null ? 'no-previous-version' : 'upgrade';
 }
 
 function getHighestReplacedCount({ plan }: Run): number | null {

@@ -47,6 +47,7 @@ import {
   type WatchSetting,
 } from './watch-settings.ts';
 import { findWatchState } from './watch-once.ts';
+import { formatClusterChoice } from '../../messages/answers/parse-errors.ts';
 
 export const WATCH_ACTIONS = ['on', 'off', 'list', 'mute', 'unmute'] as const;
 
@@ -95,10 +96,8 @@ export async function handleWatch(ctx: CommandContext, args: WatchArgs): Promise
   if (cluster === undefined) {
     return replyWithProblem(ctx, {
       code: 'missing-argument',
-      text: formatWatchNeedsCluster(args.act),
-      next: unprefixedCommand(
-        `watch ${args.act} ${listLocalClusters(ctx)[0]?.name ?? '<cluster>'} ${args.until ?? ''}`.trim(),
-      ),
+      text: formatWatchNeedsCluster(args.act) + formatClusterChoice(listLocalClusters(ctx).map(({ name }) => name)),
+      next: unprefixedCommand(`watch ${args.act} <cluster> ${args.until ?? ''}`.trim()),
     });
   }
   const refusal = findRoleRefusal(ctx.person, 'operate', cluster);

@@ -57,7 +57,14 @@ export function formatBlockingRunCommands(run: RunId, blockingState: BlockingRun
 }
 
 /** `rows-are-true` means that the run recorded the API extension count that each member's LXD really has. */
-export type RollbackBlocker = 'other-cluster' | 'not-over' | 'rows-are-true' | 'no-patch';
+export type RollbackBlocker =
+  | 'other-cluster'
+  | 'not-over'
+  | 'rows-are-true'
+  | 'no-patch'
+  | 'upgrade'
+  | 'schema-raised'
+  | 'no-previous-version';
 
 export function formatRollbackBlocker({ id, state }: Pick<Run, 'id' | 'state'>, reason: RollbackBlocker): string {
   switch (reason) {
@@ -67,6 +74,12 @@ export function formatRollbackBlocker({ id, state }: Pick<Run, 'id' | 'state'>, 
       return `The state of run ${id} is "${state}". Only a run that succeeded, was marked as complete or was aborted can be rolled back.`;
     case 'rows-are-true':
       return `Since run ${id}, the cluster database records the correct API extension count for each member. Restoring the old counts would block the cluster again.`;
+    case 'upgrade':
+      return `Run ${id} was planned with "upgrade". To roll it back, use that command with the previous version.`;
+    case 'schema-raised':
+      return `Run ${id} upgraded the database schema, so the previous version can no longer open the cluster database.`;
+    case 'no-previous-version':
+      return `When run ${id} was planned, no previous version was available to roll back to.`;
     case 'no-patch':
       return `Run ${id} did not write a database patch, so there is no patch to roll back. To change the LXD version, use --strategy planned-downgrade or align-revision with --to.`;
     default:

@@ -52,8 +52,9 @@ export function formatSelfApprovalDenied(): string {
   return 'You requested this run, so another approver must approve it.';
 }
 
-export function formatConfirmStopRequired(stops: number): string {
-  return `This plan stops ${stops} running instance${stops === 1 ? '' : 's'}. To approve it, confirm that number with --confirm-stop ${stops}.`;
+export function formatConfirmStopRequired(run: Run): string {
+  const stops = run.plan.instancesStopped;
+  return `The ${runNoun(run)} on ${run.cluster} stops ${stops} running instance${stops === 1 ? '' : 's'}. To approve it, confirm that number with --confirm-stop ${stops}.`;
 }
 
 export function formatConfirmDeadRequired(dead: readonly string[], typed: string | null): string {

@@ -1,6 +1,6 @@
 /** Errors for a chat or console command that cannot be parsed. Each states the problem and the expected input. */
 import type { Problem } from '../../domain/common/problem.ts';
-import { unprefixedCommand } from '../../domain/common/rich-text.ts';
+import { richText, unprefixedCommand, type RichText } from '../../domain/common/rich-text.ts';
 import type { TimeError } from '../../domain/time/duration.ts';
 import { listAll } from '../../text/grammar.ts';
 import { formatTimeError } from '../../text/time.ts';
@@ -52,6 +52,15 @@ export function formatUnknownCluster(typed: string, suggestion: string | null, c
   const all =
     configured.length === 0 ? 'No clusters are configured.' : `Configured clusters: ${formatNameList(configured)}.`;
   return `Unknown cluster ${quoteInput(typed)}.${suggestion === null ? ` ${all}` : didYouMean(suggestion)}${formatShellSyntaxNotice(typed)}`;
+}
+
+export function formatMistypedClusterHint(corrected: string, implied: string, asTyped: string): RichText {
+  return richText`${unprefixedCommand(corrected)} or, if you mean ${implied}, ${unprefixedCommand(asTyped)}`;
+}
+
+/** Returns a sentence to append to a request for a cluster name, or an empty string if there is no choice. */
+export function formatClusterChoice(clusters: readonly string[]): string {
+  return clusters.length > 1 ? ` Choose one of: ${formatNameList(clusters)}.` : '';
 }
 
 /** `owners` lists the clusters that have a member with the typed name. */

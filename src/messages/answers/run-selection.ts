@@ -4,11 +4,12 @@ import type { RunId } from '../../domain/common/ids.ts';
 import type { Run, RunState } from '../../domain/run/run.ts';
 import { formatStageTitle } from '../plans/stages.ts';
 import { didYouMean } from './parse-errors.ts';
-import { formatRunType } from '../cards/values.ts';
+import { formatRunType, runNoun } from '../cards/values.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
 import { lxdCommand, richText, type RichText } from '../../domain/common/rich-text.ts';
 import { listAll } from '../../text/grammar.ts';
 import { formatRunIdentity } from './decisions.ts';
+import { formatScheduledTime } from '../../text/time.ts';
 
 type RunRef = Pick<Run, 'id' | 'cluster' | 'state'>;
 
@@ -34,35 +35,46 @@ export function formatRunMentionedInText(named: string, matching: RunId): string
   return `Your text mentions run ${named}, but the command would apply to run ${matching}. Put the ID of the run you mean before the text.`;
 }
 
-export function formatAmbiguousRunPrefix(id: string, runs: readonly RunRef[]): string {
+export function formatAmbiguousRunPrefix(id: string, runs: readonly Run[]): string {
   return `Several run IDs start with ${id}: ${formatRunList(runs)}.`;
 }
 
-export function formatAmbiguousRun(runs: readonly RunRef[]): string {
+export function formatAmbiguousRun(runs: readonly Run[]): string {
   return `Several runs match: ${formatRunList(runs)}.`;
 }
 
 /** `group` is the cluster or incident that the user named. */
-export function formatNoMatchingRunInGroup(group: string, matching: readonly RunRef[]): string {
+export function formatNoMatchingRunInGroup(group: string, matching: readonly Run[]): string {
   return `This command does not apply to any run of ${group}. It applies to: ${formatRunList(matching)}.`;
+}
+
+interface PlaceRef {
+  readonly kind: string;
+  readonly clusters: readonly string[];
+  readonly run: RunId | null;
+  readonly incident: string | null;
+  readonly onlyRuns: readonly RunId[] | null;
 }
 
 /** `newest` is the latest run that belongs to the thread or channel. */
 export function formatNoMatchingRunHere(
-  { kind, clusters }: { readonly kind: string; readonly clusters: readonly string[] },
-  newest: RunRef | undefined,
+  { kind, clusters, run, incident, onlyRuns }: PlaceRef,
+  newest: Run | undefined,
 ): string {
   if (clusters.length === 0) return 'Cannot determine which cluster this channel or thread belongs to.';
+  if (run !== null)
+    return `This thread belongs to run ${newest === undefined ? run : formatCandidate(newest)}. The command does not apply to that run.`;
+  const owner = onlyRuns === null ? listAll(clusters) : `resolved incident ${incident} on ${listAll(clusters)}`;
   const latest = newest === undefined ? '' : ` Its latest run is ${newest.id} (${formatState(newest.state)}).`;
-  return `This ${kind} belongs to ${listAll(clusters)} and has no run that the command applies to.${latest}`;
+  return `This ${kind} belongs to ${owner} and has no run that the command applies to.${latest}`;
 }
 
-export function formatTextNamesOtherRun({ id, cluster }: RunRef): string {
-  return `The start of your text refers to run ${id} on ${cluster}, which does not belong to this thread. Put the ID of the run you mean before the text.`;
+export function formatTextLeavesThread(named: string, own: Run): string {
+  return `Your text starts with ${named}, but this thread is about ${formatRunIdentity(own)}. Put the ID of the run you mean before the text.`;
 }
 
-export function formatOtherRunHint(run: Run, line: string): RichText {
-  return richText`If you mean ${formatRunIdentity(run)}, enter ${lxdCommand(line)}`;
+export function formatRunHint(runs: readonly Run[], line: string): RichText {
+  return richText`If you mean ${runs.length === 1 ? 'run' : 'one of the runs'} ${formatRunList(runs)}, enter ${lxdCommand(line)}`;
 }
 
 export function formatRunNotFound(id: string, suggestion: string | null): string {
@@ -91,9 +103,13 @@ function formatState(state: RunState): string {
 
 const MAX_LISTED = 8;
 
-function formatRunList(runs: readonly RunRef[]): string {
-  return runs
-    .slice(0, MAX_LISTED)
-    .map(({ id, cluster, state }) => `${id} (${cluster}, ${state})`)
-    .join(', ');
+function formatRunList(runs: readonly Run[]): string {
+  const listed = runs.slice(0, MAX_LISTED).map(formatCandidate).join(', ');
+  return runs.length > MAX_LISTED ? `${listed} and ${runs.length - MAX_LISTED} more` : listed;
+}
+
+function formatCandidate(run: Run): string {
+  const { startsAt } = run.plan;
+  const schedule = startsAt === undefined ? '' : `, scheduled for ${formatScheduledTime(startsAt)}`;
+  return `${run.id} on ${run.cluster} (${runNoun(run)}, ${formatState(run.state)}${schedule})`;
 }

@@ -119,7 +119,9 @@ describe('watch list', () => {
     setUp([PROD, EDGE]);
     expect(await runCommand('watch list nope')).toContain('Unknown cluster "nope". Next: /lxd watch list');
     expect(await runCommand('watch on nope')).toContain('Unknown cluster "nope". Next: /lxd watch list');
-    expect(await runCommand('watch on')).toContain('watch on requires a cluster name. Next: /lxd watch on prod');
+    expect(await runCommand('watch on')).toContain(
+      'watch on requires a cluster name. Choose one of: prod, edge. Next: /lxd watch on <cluster>',
+    );
     expect(await runCommand('watch list')).toContain('Monitoring is on for 0 of 2 clusters');
   });
 });
@@ -235,7 +237,7 @@ describe('an incident opened by monitoring', () => {
     expect(only(await world.type('alice', 'timeline izzzzzz'), 'problem').code).toBe('unknown-incident');
   });
 
-  test('must be named if several incidents match, and the suggested command selects one', async () => {
+  test('must be named if several incidents match, and the suggested command picks none', async () => {
     setUp([PROD, EDGE], false);
     await world.type('alice', 'incident open prod m1 is down');
     await world.type('alice', 'incident open edge e1 is down');
@@ -248,7 +250,10 @@ describe('an incident opened by monitoring', () => {
     expect(withoutId.reasons.map(({ code }) => code)).toEqual(['ambiguous-incident']);
     expect(withPrefix.code).toBe('ambiguous-incident');
     expect(withPrefix.text).toMatch(both);
-    expect(only(await world.type('alice', withPrefix.next ?? ''), 'incident')).toMatchObject({ incident: first?.id });
+    expect(withPrefix.next).toBe('incident ack <incident>');
+    expect(only(await world.type('alice', `incident ack ${first?.id}`), 'incident')).toMatchObject({
+      incident: first?.id,
+    });
   });
 });
 

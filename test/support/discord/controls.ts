@@ -89,7 +89,8 @@ function fillModal(modal: Json, values: Readonly<Record<string, string>>): reado
   const filled = listInputs(modal).map(({ label, input, holder }, index) => {
     const id = asText(input['custom_id']);
     const key = id in values ? id : label;
-    const value = values[key] ?? asText(input['value']);
+    const preselected = (input['options'] as readonly Json[] | undefined)?.find((option) => option['default'] === true);
+    const value = values[key] ?? asText((preselected ?? input)['value']);
     unused.delete(key);
     if (value === '' && input['required'] !== false)
       throw new Error(`Discord would not submit: "${label}" is required`);
