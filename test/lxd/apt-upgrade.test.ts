@@ -33,7 +33,7 @@ function install(member: AptMember) {
 }
 
 function shortenScriptTimeout(member: AptMember): void {
-  member.must('echo SCRIPT_TIMEOUT_S=2 >>var/lib/lockstep/upgrade/install.conf');
+  member.must("sed -i 's/^SCRIPT_TIMEOUT_S=.*/SCRIPT_TIMEOUT_S=2/' var/lib/lockstep/upgrade/install");
 }
 
 function expectUpgraded(member: AptMember): void {

@@ -50,9 +50,9 @@ write_installer() {
   mkdir -p "$WRAPPER_DIR" "${install_log%/*}" &&
     print_offline_systemctl_script >"$WRAPPER_DIR/systemctl" &&
     chmod 755 "$WRAPPER_DIR" "$WRAPPER_DIR/systemctl" &&
-    print_installer_settings >"$INSTALLER_SCRIPT.conf" &&
-    print_install_packages_script >"$INSTALLER_SCRIPT" &&
-    sync "$WRAPPER_DIR/systemctl" "$INSTALLER_SCRIPT.conf" "$INSTALLER_SCRIPT"
+    print_installer_settings >"$INSTALLER_SCRIPT" &&
+    print_install_packages_script >>"$INSTALLER_SCRIPT" &&
+    sync "$WRAPPER_DIR/systemctl" "$INSTALLER_SCRIPT"
 }
 
 # Succeeds also if systemd does not answer.

@@ -1,5 +1,5 @@
 # Installs the staged packages and restarts the daemon. It runs in a systemd unit of its own, so that dpkg is not
-# interrupted when Lockstep or its connection goes away. lib/apt-installer.sh writes its uppercase settings.
+# interrupted when Lockstep or its connection goes away. lib/apt-installer.sh puts its uppercase settings before it.
 #
 #   install now          install
 #   install if-awaited   install only if an upgraded member is waiting for the others
@@ -10,8 +10,6 @@
 set -u
 umask 022
 export LC_ALL=C
-# shellcheck source=/dev/null
-. "$0.conf"
 
 show_unit() { systemctl show --value "--property=$2" "$1"; }
 
