@@ -388,7 +388,7 @@ export function formatAptCommand({ version, packages = [] }: AptInstall, pkg: Pa
   const requests = names.map((name) => (version === null ? name : `${name}=${version}`));
   const words = requests.map((request) => (request.endsWith('*') ? quote(request) : request));
   const install = `sudo apt-get install -y --no-remove --only-upgrade ${words.join(' ')}`;
-  return `sudo apt-get update; ${formatAwaitActive(pkg, HAS_NO_DAEMON)} && ${install}`;
+  return `sudo sh -c 'apt-get update || true' && ${formatAwaitActive(pkg, HAS_NO_DAEMON)} && ${install}`;
 }
 
 function formatDumpCommand(pkg: Packaging): string {

@@ -132,9 +132,11 @@ describe.for([
   test('is an outage, with what not to do', async () => {
     const { out } = assessDiagnosis(diagnose(observation, RELEASES), NOW);
     expect(out).toMatchObject([{ kind: 'running-differs-from-installed', severity: 'critical', members }]);
-    const card = JSON.stringify((await setUp(observation, {})('status prod')).map(({ message }) => message));
-    expect(card).toContain('do not stop or restart instances');
-    expect(card).not.toMatch(new RegExp(`${members[0]}","✓`));
+    const type = setUp(observation, {});
+    const status = JSON.stringify(await type('status prod'));
+    expect(status).toContain('do not stop or restart instances');
+    expect(status).not.toContain(`"${members[0]}","✓`);
+    expect(JSON.stringify(await type('members prod')).match(/✗ half upgraded/g)).toHaveLength(members.length);
   });
 
   test('makes it unsafe to stop or evacuate any member', async () => {

@@ -81,7 +81,7 @@ describe("the product's packages", () => {
     ]);
     expect([names, version]).toEqual([['incus', 'incus-base'], '6.0.4-2']);
     expect(formatAptCommand({ version: '7.0', packages: names }, getPackaging({ packaging: 'deb-incus' }))).toMatch(
-      /^sudo apt-get update; .* && sudo apt-get install -y --no-remove --only-upgrade incus=7\.0 incus-base=7\.0$/,
+      /^sudo sh -c 'apt-get update \|\| true' && .* && sudo apt-get install -y --no-remove --only-upgrade incus=7\.0 incus-base=7\.0$/,
     );
   });
 

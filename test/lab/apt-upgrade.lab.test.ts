@@ -458,6 +458,18 @@ describe("packages like Zabbly's", () => {
     await expectCleanedUp();
   });
 
+  test("status offers the repair for a daemon that has failed while the operator's apt waits for it", async () => {
+    await offerRebuild(lab, pkg, '');
+    const patch = `${pkg.dataDir}/database/patch.local.sql`;
+    await lab.must('m3', `echo 'SELECT nonsense;' >${patch}; apt-get update -qq`);
+    await lab.must('m3', 'systemd-run -q apt-get install -y --reinstall incus-base');
+    await awaitFailedStart('m3');
+    await lab.must('m3', `rm ${patch}`);
+    await followStatus('package-upgrade-unfinished');
+    await expectOn(INCUS_6);
+    await expectCleanedUp();
+  });
+
   test('a dead and a lagging mirror are refused, and each OS release gets its own build', async () => {
     const release = (await readVersion('m1')).replace(/-.*/, '');
     const [debian, ubuntu] = [`${release}-debian13-202612040404`, `${release}-ubuntu24.04-202612040505`];

@@ -88,6 +88,12 @@ test.for([
   },
 );
 
+test('the card promises no dump if the plan has none', () => {
+  const planned = requirePlan(plan({ schema: 4 }));
+  const stages = planned.stages.filter(({ steps }) => steps[0].call.kind !== 'dump-database');
+  expect(getMessages({ name: 'upgrade' }).describe({ ...planned, stages }, null).action).toContain('no dump');
+});
+
 test('only LXD compares API extension counts', () => {
   expect(expectedDowntime(requirePlan(plan({ extensions: 9 })))).toBe('none');
   expect(expectedDowntime(requirePlan(plan({ extensions: 9, packaging: 'deb-lxd' })))).toBe('restart');

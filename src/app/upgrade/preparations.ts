@@ -84,6 +84,8 @@ export async function abortOnlyPreparation(ctx: CommandContext): Promise<void> {
     code: 'ambiguous-run',
     text: STAGING_CARD.several([first, ...others].map(({ name }) => name).join(', ')),
   } as const;
-  const next = richText`${lxdCommand(`abort --staging ${first.name}`)}${open[0] === undefined ? '' : richText` or ${lxdCommand(`abort ${open[0].id}`)}`}`;
+  const staging = lxdCommand(`abort --staging ${others.length === 0 ? first.name : '<cluster>'}`);
+  const run = lxdCommand(`abort ${open.length === 1 ? open[0]?.id : '<run>'}`);
+  const next = open.length === 0 ? staging : richText`${staging} or ${run}`;
   return refuse(ctx, formatWhichRunTitle('abort'), buildClusterRefusal(first, [reason], next));
 }

@@ -27,6 +27,7 @@ import {
   type ListingSubject,
 } from '../../messages/cards/listings.ts';
 import { clockTime, DAEMON_LABELS, isoTime, orUnknown } from '../../messages/cards/values.ts';
+import { MEMBER_TABLE } from '../../messages/cards/status.ts';
 import { listTruncated, shortVersion } from '../../text/grammar.ts';
 import { heading, message, nextStepBlock, note, table, text } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
@@ -114,7 +115,11 @@ function toMemberRow(member: ListedMember, pkg: Packaging): readonly string[] {
 }
 
 /** Shows what Lockstep saw on the member, and the cluster's view where that says more. */
-function formatMemberState({ configured, reachable, daemon, status }: ListedMember, pkg: Packaging): string {
+function formatMemberState(
+  { configured, reachable, daemon, status, isHalfUpgraded }: ListedMember,
+  pkg: Packaging,
+): string {
+  if (isHalfUpgraded) return MEMBER_TABLE.halfUpgraded();
   const notProbed = configured ? getMembersCard(pkg).unreachable() : getMembersCard(pkg).notConfigured();
   const own = reachable ? DAEMON_LABELS[daemon] : notProbed;
   const isRedundant = reachable && (status === 'online' || (status === 'offline' && daemon !== 'serving'));
@@ -126,7 +131,7 @@ export function membersData({ cluster, source, members }: MembersView): MembersD
     kind: 'members',
     cluster,
     source: toSourceData(source),
-    members: members.map(({ heartbeatAgeMs, isHeartbeatLate: _late, ...member }) => ({
+    members: members.map(({ heartbeatAgeMs, isHeartbeatLate: _late, isHalfUpgraded: _half, ...member }) => ({
       ...member,
       heartbeatAgeSeconds: heartbeatAgeMs === null ? null : Math.round(heartbeatAgeMs / 1000),
     })),

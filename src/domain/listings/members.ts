@@ -1,4 +1,5 @@
 /** Combines what the members report about themselves with what the cluster has recorded about them. */
+import { listHalfUpgradedMembers } from '../diagnosis/health.ts';
 import type { Diagnosis, MemberAssessment } from '../diagnosis/types.ts';
 import type { ClusterObservation, DaemonPhase, MemberFacts, RaftNode, MemberRow } from '../observation/observation.ts';
 import { readHeartbeats, findLiveRow, isLive } from '../cluster/freshness.ts';
@@ -18,6 +19,7 @@ export interface ListedMember {
   readonly heartbeatAgeMs: number | null;
   /** Whether that age is above `cluster.offline_threshold`. The status does not show this for an evacuated member. */
   readonly isHeartbeatLate: boolean;
+  readonly isHalfUpgraded: boolean;
   readonly version: string | null;
   readonly revision: string | null;
   readonly instances: number | null;
@@ -39,6 +41,7 @@ export function listMembers(observation: ClusterObservation, diagnosis: Diagnosi
   const dead = listDeadMembers(observation);
   const living = observation.members.filter(({ member }) => !dead.includes(member));
   const heartbeats = readHeartbeats(living, rows);
+  const halfUpgraded: readonly string[] = listHalfUpgradedMembers(diagnosis);
 
   const describe = (name: string, row: MemberRow | null, own: MemberAssessment | null): ListedMember => {
     const address = row?.address ?? findFacts(name)?.clusterAddress ?? null;
@@ -56,6 +59,7 @@ export function listMembers(observation: ClusterObservation, diagnosis: Diagnosi
       status: isLive(rows) ? (LISTED_STATUSES.find((each) => each === (rowState ?? listed)) ?? null) : null,
       heartbeatAgeMs: heartbeat === undefined ? null : Math.max(0, heartbeat.ageMs),
       isHeartbeatLate: heartbeat?.isLate ?? (isLive(rows) && listed === 'offline'),
+      isHalfUpgraded: halfUpgraded.includes(name),
       version: own?.version ?? null,
       revision: own?.revision ?? null,
       instances: own?.instances ?? null,
@@ -81,5 +85,5 @@ export function isMemberDown({ reachable, daemon, isHeartbeatLate }: ListedMembe
 }
 
 export function needsAttention(member: ListedMember): boolean {
-  return isMemberDown(member) || !member.reachable || member.status !== 'online';
+  return isMemberDown(member) || !member.reachable || member.status !== 'online' || member.isHalfUpgraded;
 }

@@ -47,7 +47,9 @@ export const PACKAGE_FINDING_MESSAGES: FindingMessages<
         unconfigured.length === 0
           ? null
           : `apt on ${listTruncated(unconfigured)} has not finished. If it is still running, it holds its lock and finishes by itself after the last member.`,
-        isBlocking ? `The database is migrated without a backup, and there is no way back afterward.` : null,
+        isBlocking
+          ? `${pkg.product} itself makes no backup before it migrates the database, and there is no way back afterward.`
+          : null,
       ),
     };
   },

@@ -439,7 +439,7 @@ function formatPartialUpgrade(event: RunEventFields['upgrade-split'], pkg: Packa
       revision === null ? '' : richText` To roll back${hasEnded === true ? '' : ', abort and run'}: ${back}`;
     return hasEnded === true
       ? richText`${split} Finish with ${finish}.${choice}`
-      : richText`${split} Retry to upgrade the rest, which may otherwise upgrade themselves 30 min after the start.${choice}`;
+      : richText`${split} Retry to upgrade the rest. Members on which apt has not run yet may otherwise upgrade themselves 30 min after the start.${choice}`;
   }
   return hasEnded === true
     ? richText`${split} Within 30 min, finish with ${finish} or roll back with ${back}, or LXD may refresh itself.`

@@ -95,13 +95,14 @@ export function findGeneralBlockers(context: PlannerContext): readonly Reason[] 
       ...(isAptRepair ? [...REPAIRED_WITH_APT, 'running-differs-from-installed' as const] : []),
     ]),
   ];
-  const areBehind = isAptRepair && down.length > 0 && down.every(failsOnOldVersion);
-  if (isReleaseBroken(context) || areBehind) return reasons.filter((reason) => !followsFromBrokenRelease(reason));
+  const areRepaired = isAptRepair && down.length > 0 && down.every(isRepairedByInstallation);
+  if (isReleaseBroken(context) || areRepaired) return reasons.filter((reason) => !followsFromBrokenRelease(reason));
   return reasons.filter(({ code }) => !isExpected || !IGNORED_FOR_ROLLBACK.has(code));
 }
 
-/** Such a member comes back with the new version. */
-function failsOnOldVersion({ facts }: ReachedMember): boolean {
+/** The daemon has failed because it is too old, or while apt was waiting for it. The installation starts it again. */
+function isRepairedByInstallation({ facts }: ReachedMember): boolean {
+  if (facts.package?.isConfigured === false && facts.unit?.activeState === 'failed') return true;
   const fatal = findNewestFatal(facts);
   return isSkewFailure(fatal) || fatal?.pattern === 'schema_too_new' || fatal?.pattern === 'schema_too_new_local';
 }

@@ -48,7 +48,7 @@ export const UPGRADE_MESSAGES: ProcedureMessages<'upgrade'> = {
       ...warnFailedSources(upgrade),
     ];
     return {
-      action: formatVersionChange(upgrade, pkg),
+      action: pkg.hasSnapd ? formatVersionChange(upgrade) : formatPackageChange(plan, pkg),
       channel: formatChannelSettings(upgrade),
       irreversible: irreversible.join('; '),
       warnings: [warnings.join('; ')],
@@ -155,15 +155,26 @@ function warnFailedSources({ failedSourcesOn }: UpgradeFacts): readonly string[]
   return [`An apt source failed on ${listTruncated(failedSourcesOn)}, so there may be a newer version`];
 }
 
+function formatPackageChange(plan: Plan, { product }: Packaging): string {
+  const { from, builds, packages = 0 } = requireUpgrade(plan);
+  const versions = [...new Set(builds.map(({ revision }) => revision))];
+  const older = from.filter((one) => !versions.includes(one)).join(', ');
+  const change = older === '' ? `Finish installing ${product}` : `Change ${product} from ${older} to`;
+  const count = packages === 0 ? '' : ` (${plural(packages, 'package')})`;
+  return `${change} ${listAll(versions)} with apt${count}. ${formatMigration(plan)}`;
+}
+
+function formatMigration(plan: Plan): string {
+  const { schema } = requireUpgrade(plan);
+  if (schema.after <= schema.before) return 'The database schema does not change.';
+  const hasDump = plan.stages.some(({ steps }) => steps.some(({ call }) => call.kind === 'dump-database'));
+  return hasDump
+    ? 'The database schema changes, so a dump is saved first.'
+    : 'The database schema changes, and no dump can be saved, because no member is online.';
+}
+
 /** Formats the version change, such as `Change LXD from 5.21.2 to 5.21.3 (revision 32455).` */
-function formatVersionChange({ from, version, builds, packages, schema }: UpgradeFacts, pkg: Packaging): string {
-  if (packages !== undefined) {
-    const versions = [...new Set(builds.map(({ revision }) => revision))];
-    const older = from.filter((one) => !versions.includes(one)).join(', ');
-    const change = older === '' ? `Finish installing ${pkg.product}` : `Change ${pkg.product} from ${older} to`;
-    const migration = schema.after > schema.before ? 'changes, so a dump is saved first' : 'does not change';
-    return `${change} ${listAll(versions)} with apt (${plural(packages, 'package')}). The database schema ${migration}.`;
-  }
+function formatVersionChange({ from, version, builds }: UpgradeFacts): string {
   const [old, now] = [[...new Set(from.map(shortVersion))], shortVersion(version)];
   const names = old.includes(now) ? `${from.join(', ')} to ${version}` : `${old.join(', ')} to ${now}`;
   return `Change LXD from ${names} (revision ${builds.map(({ revision }) => revision).join(' and ')}).`;

@@ -24,30 +24,48 @@ export function draftUnfinishedUpgrade(finding: Unfinished, context: PlannerCont
 
 /** All members have the same daemon installed. */
 function draftCompletion({ members, names }: Unfinished, { reached }: PlannerContext): StepDraft {
-  const commands = reached
-    .filter(({ member }) => members.includes(member))
-    .flatMap((one) => runOn([one.member], buildCompletion(one)));
-  return draftFix('change-version', members, `If apt is no longer running on ${names}, finish its work`, commands);
+  const due = reached.filter(({ member }) => members.includes(member));
+  const stuck = memberNames(due.filter(mayHaveWaitingApt));
+  const text =
+    stuck.length > 0
+      ? `Finish the installation on ${names}`
+      : `If apt is no longer running on ${names}, finish its work`;
+  return draftFix('change-version', members, text, [
+    ...runOn(stuck, { of: 'release-apt' }),
+    ...due.flatMap((one) => runOn([one.member], buildCompletion(one))),
+  ]);
 }
 
 /** The members that are upgraded would wait for one that still runs its old daemon, so it is completed with them. */
 function draftCatchUp({ members, product, says }: Unfinished, { reached }: PlannerContext): StepDraft {
   const { version, dumpOn, unconfigured } = says;
-  const due = reached.filter(({ member, facts }) => members.includes(member) || isReplacedByOtherRelease(facts));
-  const dueNames = memberNames(due);
-  const verb = dumpOn === null ? 'Upgrade' : `Save a database dump on ${dumpOn}, and upgrade`;
-  const together = due.length > 1 ? ' at the same time, because apt does not return before the last one' : '';
-  const later = unconfigured.filter((member) => !dueNames.includes(member));
-  const finish = `If apt is no longer running on ${listTruncated(later)}, finish its work afterward`;
-  return {
-    ...draftManual('change-version', dueNames, `${verb} ${product} on ${listTruncated(dueNames)}${together}`),
+  const older = reached.filter(({ member }) => members.includes(member));
+  const replaced = reached.filter((one) => !older.includes(one) && isReplacedByOtherRelease(one.facts));
+  const due = memberNames([...replaced, ...older]);
+  const installation = {
+    text:
+      due.length > 1
+        ? 'Start these at the same time, in one terminal per member, because apt may not return before the last member is upgraded'
+        : 'Install the new version',
     commands: [
-      ...runOn(dumpOn === null ? [] : [dumpOn], { of: 'dump' }),
-      ...runOn(memberNames(due.filter(mayHaveWaitingApt)), { of: 'release-apt' }),
-      ...due.flatMap((one) =>
-        runOn([one.member], members.includes(one.member) ? buildInstallation(one, version) : buildCompletion(one)),
-      ),
+      ...replaced.flatMap((one) => runOn([one.member], buildCompletion(one))),
+      ...older.flatMap((one) => runOn([one.member], buildInstallation(one, version))),
     ],
+  };
+  const byHand = [
+    buildPart('Save a database dump', dumpOn === null ? [] : [dumpOn], { of: 'dump' }),
+    buildPart('Release an apt that waits for the failed daemon', memberNames(older.filter(mayHaveWaitingApt)), {
+      of: 'release-apt',
+    }),
+    installation,
+  ].filter(({ commands }) => commands.length > 0);
+  const later = unconfigured.filter((member) => !due.includes(member));
+  const finish = `If apt is no longer running on ${listTruncated(later)}, finish its work afterward`;
+  const together = due.length > 1 ? ' at the same time' : '';
+  return {
+    ...draftManual('change-version', due, `Upgrade ${product} on ${listTruncated(due)}${together}`),
+    byHand,
+    commands: byHand.flatMap(({ commands }) => commands),
     choices: later.length === 0 ? [] : [buildPart(finish, later, { of: 'configure-packages' })],
   };
 }
