@@ -442,7 +442,8 @@ describe("packages like Zabbly's", () => {
     const version = `${await readVersion('m1')}+lab1`;
     await offerRebuild(lab, pkg, '+lab1');
     const first = findFirstMember(await type('upgrade lab'));
-    const groupadd = '/usr/local/sbin/groupadd';
+    const groupadd = '/usr/sbin/groupadd';
+    await lab.must(first, `mv ${groupadd} /root`);
     await lab.must(first, `echo 'echo cannot lock /etc/group >&2; exit 10' >${groupadd}; chmod +x ${groupadd}`);
     const paused = await type(...APPROVE);
     expectState(paused, 'paused');
@@ -452,7 +453,7 @@ describe("packages like Zabbly's", () => {
     await expectLaunches();
 
     const log = findShownCommand(await type('abort'), /\/var\/[\w/]+\/apt\.log/);
-    await lab.must(first, `grep 'cannot lock' ${log} && rm ${groupadd}`);
+    await lab.must(first, `grep 'cannot lock' ${log} && mv /root/groupadd ${groupadd}`);
     await followStatus('package-upgrade-unfinished');
     await expectOn(version);
     await expectCleanedUp();

@@ -20,6 +20,7 @@ const PROGRAM_FILES: readonly string[] = [
 /** The commands that the program calls but `MEMBER_COMMANDS` omits, for the reasons given there. */
 const UNLISTED = [
   'apt-cache',
+  'apt-config',
   'apt-get',
   'dpkg',
   'dpkg-deb',

@@ -101,8 +101,10 @@ run_installation() {
   set -- $REQUESTS
   # While the dependencies are broken, apt adds none to a request.
   apt-get $APT_OPTIONS -o Debug::NoLocking=1 check >/dev/null 2>&1 || set -- --mark-auto "$@" $DEPENDENCIES
-  run_offline apt-get $APT_OPTIONS -o "DPkg::Path=$WRAPPER_DIR:$PATH" -o DPkg::Use-Pty=0 -o DPkg::Lock::Timeout=300 \
-    -o DPkg::Options::=--force-confold $APT_INSTALL --no-download "$@"
+  # apt gives the scripts a PATH of its own, unless this setting is empty.
+  script_path=$(apt-config dump --format %v DPkg::Path)
+  run_offline apt-get $APT_OPTIONS -o "DPkg::Path=$WRAPPER_DIR:${script_path:-$PATH}" -o DPkg::Use-Pty=0 \
+    -o DPkg::Lock::Timeout=300 -o DPkg::Options::=--force-confold $APT_INSTALL --no-download "$@"
 }
 
 # Tests that all files of the new version and its dependencies are in place, even if a package is not configured.
