@@ -66,7 +66,7 @@ describe.skipIf(process.platform !== 'linux')('an upgrade of a simulated cluster
       await killed.ended;
       const after = await run(as('alice'), 'status');
       expect(only(parseOutputLines(after), 'status').findings.map(({ kind }) => kind)).toEqual(['in-step']);
-      expect(after.stdout).toContain('the snap download was interrupted');
+      expect(after.stdout).toContain('the download was interrupted');
       expect(listStagedMembers(home.path)).toEqual([]);
     },
   );
