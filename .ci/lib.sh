@@ -10,7 +10,7 @@ INSTALL_AND_DEMO='cd / && rm -rf "$HOME/installed" && npm install -g --prefix "$
 APT_INSTALL='DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends'
 PACK='npm run --silent package >/dev/null && mv lockstep-*.tgz "$HOME"'
 # Log lines shown for a failed stage. With the heading and the totals they fit in the last 60 lines of output.
-# A failure report (test/support/failure-report.ts) is shorter than this.
+# A failure report (test/support/runner/failure-report.ts) is shorter than this.
 FAILURE_LINES=55
 
 PASSED=0 FAILED=0 SUMMARY='' FIRST_FAILED='' RUNNING=''

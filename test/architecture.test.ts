@@ -7,7 +7,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { findProse } from './support/prose.ts';
+import { findProse } from './support/text/prose.ts';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { openStore } from '../src/adapters/sqlite/open-store.ts';
 import { createLockstep } from '../src/bootstrap.ts';
-import { anEntry, T0 } from './contract/store-fixtures.ts';
+import { anEntry, T0 } from './support/contract/store-fixtures.ts';
 import { createMemoryLog } from './support/ssh/system.ts';
-import { makeTemporaryDirectory, type TemporaryDirectory } from './support/temporary-directory.ts';
+import { makeTemporaryDirectory, type TemporaryDirectory } from './support/system/temporary-directory.ts';
 
 let folder: TemporaryDirectory;
 

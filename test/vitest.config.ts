@@ -1,10 +1,10 @@
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
-import { TAGS } from './support/long.ts';
-import { formatMissingPrograms } from './support/programs.ts';
-import { SummaryReporter } from './support/reporter.ts';
-import { runFirst } from './support/sequencer.ts';
+import { TAGS } from './support/runner/long.ts';
+import { formatMissingPrograms } from './support/runner/programs.ts';
+import { SummaryReporter } from './support/runner/reporter.ts';
+import { runFirst } from './support/runner/sequencer.ts';
 
 /** The test files that start simulated clusters. */
 const CLUSTERS = /\/test\/(?:e2e\/|journeys\/|simulator\/contract-probes\.|docs\/commands\.)/;
@@ -27,8 +27,8 @@ export default defineConfig({
       }),
     ],
     sequence: { sequencer: runFirst(CLUSTERS) },
-    globalSetup: ['test/support/build.ts', 'test/support/ram-directory.ts'],
-    setupFiles: ['test/support/seed.ts'],
+    globalSetup: ['test/support/runner/build.ts', 'test/support/runner/ram-directory.ts'],
+    setupFiles: ['test/support/runner/seed.ts'],
     // Keeps the tests out of the user's cache directory, and keeps every child process from parsing a CA bundle.
     env: { XDG_CACHE_HOME: '/nonexistent', NODE_EXTRA_CA_CERTS: '' },
     // Load modules once per worker, because loading them per file would take longer than the tests. Test files must

@@ -1,8 +1,8 @@
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
-import { TAGS } from './support/long.ts';
-import { SummaryReporter } from './support/reporter.ts';
-import { runFirst } from './support/sequencer.ts';
+import { TAGS } from './support/runner/long.ts';
+import { SummaryReporter } from './support/runner/reporter.ts';
+import { runFirst } from './support/runner/sequencer.ts';
 
 /** Tests on real LXD daemons. They require root and Debian. Two files run at a time, each with its own lab cluster. */
 export default defineConfig({
@@ -10,8 +10,8 @@ export default defineConfig({
   test: {
     include: ['test/**/*.lab.test.ts'],
     tags: TAGS,
-    runner: 'test/support/pool-runner.ts',
-    globalSetup: ['test/matrix/build.ts'],
+    runner: 'test/support/runner/pool-runner.ts',
+    globalSetup: ['test/tools/matrix/build.ts'],
     reporters: [new SummaryReporter({ listsTests: true })],
     sequence: { sequencer: runFirst(/\/(?:apt-upgrade|real-members|kills|faults|quorum|reboot|remove)\.lab\./) },
     maxWorkers: 2,

@@ -2,8 +2,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
-import { TAGS } from './support/long.ts';
-import { SummaryReporter } from './support/reporter.ts';
+import { TAGS } from './support/runner/long.ts';
+import { SummaryReporter } from './support/runner/reporter.ts';
 
 /**
  * Test files that use tags. They are discovered and not listed, so that a test excluded from the short suite always
@@ -17,8 +17,8 @@ const FILES_WITH_TAGS = readdirSync(new URL('.', import.meta.url), { recursive: 
 const EACH_PROJECT = {
   root: fileURLToPath(new URL('..', import.meta.url)),
   tags: TAGS,
-  runner: 'test/support/pool-runner.ts',
-  setupFiles: ['test/support/seed.ts'],
+  runner: 'test/support/runner/pool-runner.ts',
+  setupFiles: ['test/support/runner/seed.ts'],
   env: { SUITE: 'long' },
   // This timeout only catches hung tests. The slowest recovery takes about 30 s on an idle machine.
   testTimeout: 600_000,
@@ -37,7 +37,7 @@ export default defineConfig({
       { test: { ...EACH_PROJECT, name: 'tagged', include: FILES_WITH_TAGS, tagsFilter: ['long || sampled'] } },
     ],
     tags: TAGS,
-    globalSetup: ['test/matrix/build.ts'],
+    globalSetup: ['test/tools/matrix/build.ts'],
     reporters: [
       new SummaryReporter({ isExcluded: ({ project, tags }) => project.name === 'tagged' && tags.length === 0 }),
     ],

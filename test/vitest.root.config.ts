@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
-import { SummaryReporter } from './support/reporter.ts';
+import { SummaryReporter } from './support/runner/reporter.ts';
 
 /** Tests that require root and Debian but not LXD. They install and start the package in a copy of this machine. */
 export default defineConfig({

@@ -45,7 +45,7 @@ const IS_DPKG_CLEAN = '[ -z "$(dpkg --audit)" ]';
 type CommandKind = ShellCommand['of'];
 type CommandOf<K extends CommandKind> = ShellCommand & { readonly of: K };
 
-/** A test lists these keys, and requires that each has run on real members (`test/lab/commands`). */
+/** A test lists these keys, and requires that each has run on real members (`test/suites/qualification/commands`). */
 export const COMMAND_LINES: { readonly [K in CommandKind]: (command: CommandOf<K>, pkg: Packaging) => string } = {
   inspect: ({ what }, pkg) => INSPECTION_LINES[what](pkg),
   expiring: ({ deadlineS, commands }, pkg) =>

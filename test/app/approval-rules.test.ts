@@ -5,9 +5,9 @@ import type { ApprovalPolicy, ClusterConfig } from '../../src/domain/observation
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import { getApprovalTerms } from '../../src/domain/policy/policy.ts';
 import type { Run } from '../../src/domain/run/run.ts';
-import { aCluster } from '../support/cluster.ts';
-import { buildObservation } from '../support/observation.ts';
-import { downgradedAll } from '../support/planning.ts';
+import { aCluster } from '../support/observation/cluster.ts';
+import { buildObservation } from '../support/observation/observation.ts';
+import { downgradedAll } from '../support/decisions/planning.ts';
 import { createWorld, type World } from './world.ts';
 
 const M2_STOPPED = buildObservation({ members: [{ name: 'm1' }, { name: 'm2', daemon: 'stopped' }, { name: 'm3' }] });

@@ -5,8 +5,8 @@
 import { afterEach, expect, test } from 'vitest';
 import { checkApprovals, buildApproverMeta } from '../../src/app/run/approvers.ts';
 import type { Run } from '../../src/domain/run/run.ts';
-import { aCluster, aPerson, type ClusterOptions } from '../support/cluster.ts';
-import { downgradedAll } from '../support/planning.ts';
+import { aCluster, aPerson, type ClusterOptions } from '../support/observation/cluster.ts';
+import { downgradedAll } from '../support/decisions/planning.ts';
 import { createWorld, type World } from './world.ts';
 
 let world: World;

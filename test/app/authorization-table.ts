@@ -12,8 +12,8 @@
  * - g: refused, a break-glass reason is required
  * - e: refused, the run has expired
  */
-import type { ClusterOptions } from '../support/cluster.ts';
-import { aPerson } from '../support/cluster.ts';
+import type { ClusterOptions } from '../support/observation/cluster.ts';
+import { aPerson } from '../support/observation/cluster.ts';
 import type { IncidentButton } from '../../src/app/incident/incident-actions.ts';
 import type { ActionRecord } from '../../src/ports/store.ts';
 import type { ApprovalPolicy, ClusterConfig, Roles } from '../../src/domain/observation/cluster-config.ts';

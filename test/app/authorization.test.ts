@@ -20,7 +20,7 @@ import {
   type PolicyName,
   type Row,
 } from './authorization-table.ts';
-import { IS_LONG_SUITE } from '../support/long.ts';
+import { IS_LONG_SUITE } from '../support/runner/long.ts';
 
 const people = Object.keys(PEOPLE) as PersonName[];
 const policies = Object.keys(POLICIES) as PolicyName[];

@@ -4,8 +4,8 @@
  */
 import { afterEach, describe, expect, test } from 'vitest';
 import type { RunId } from '../../src/domain/common/ids.ts';
-import { aCluster, type ClusterOptions } from '../support/cluster.ts';
-import { deadMemberAhead, downgradedAll } from '../support/planning.ts';
+import { aCluster, type ClusterOptions } from '../support/observation/cluster.ts';
+import { deadMemberAhead, downgradedAll } from '../support/decisions/planning.ts';
 import { createWorld, only, type World, type WorldOptions } from './world.ts';
 
 let world: World;

@@ -6,8 +6,8 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { COMMANDS } from '../../commands/index.ts';
 import { createInbound } from '../../src/app/inbound/inbound.ts';
 import type { Address, ChatPort, RenderedMessage } from '../../src/ports/chat.ts';
-import { aCluster, aPerson } from '../support/cluster.ts';
-import { downgradedAll } from '../support/planning.ts';
+import { aCluster, aPerson } from '../support/observation/cluster.ts';
+import { downgradedAll } from '../support/decisions/planning.ts';
 import { createWorld, type World } from './world.ts';
 
 const CLUSTER_CHANNELS = { slack: 'C0HOME', discord: '111' };

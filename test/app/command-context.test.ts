@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { createCommandContext, type CommandContext } from '../../src/app/context/command-context.ts';
 import type { DeliveryResult } from '../../src/ports/chat.ts';
-import { aPerson } from '../support/cluster.ts';
-import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
+import { aPerson } from '../support/observation/cluster.ts';
+import { buildObservation, threeMemberSpecs } from '../support/observation/observation.ts';
 import { createWorld, type World } from './world.ts';
 
 const RATE_LIMITED: DeliveryResult = { kind: 'retry', afterMs: 1_000, reason: 'rate limited' };

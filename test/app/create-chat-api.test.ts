@@ -6,8 +6,8 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { COMMANDS } from '../../commands/index.ts';
 import { createChatApi } from '../../src/app/inbound/create-chat-api.ts';
 import type { ChatApi } from '../../src/app/inbound/chat-api.ts';
-import { aCluster, aPerson } from '../support/cluster.ts';
-import { downgradedAll } from '../support/planning.ts';
+import { aCluster, aPerson } from '../support/observation/cluster.ts';
+import { downgradedAll } from '../support/decisions/planning.ts';
 import { createWorld, type World } from './world.ts';
 
 let world: World;

@@ -10,10 +10,10 @@ import type { Run } from '../../src/domain/run/run.ts';
 import { listRunSteps } from '../../src/domain/run/steps.ts';
 import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import type { Store } from '../../src/ports/store.ts';
-import { aCluster } from '../support/cluster.ts';
-import { LONG_SILENT, SILENT } from '../support/dead-members.ts';
-import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
-import { buildRemovalAnswers } from '../support/removal.ts';
+import { aCluster } from '../support/observation/cluster.ts';
+import { LONG_SILENT, SILENT } from '../support/observation/dead-members.ts';
+import { buildObservation, threeMemberSpecs } from '../support/observation/observation.ts';
+import { buildRemovalAnswers } from '../support/observation/removal.ts';
 import { createWorld, only, type World } from './world.ts';
 
 const M3_DEAD = buildObservation({ members: threeMemberSpecs({}, { m3: SILENT }), row: { m3: LONG_SILENT } });

@@ -3,10 +3,10 @@ import { describe, expect, test } from 'vitest';
 import { runDoctorChecks } from '../../src/app/status/doctor-checks.ts';
 import { doctorData } from '../../src/chat/views/doctor.ts';
 import type { ClusterObservation, Reachability } from '../../src/domain/observation/observation.ts';
-import { aCluster } from '../support/cluster.ts';
-import { PROGRAM_OF_0_3_0, withProgram } from '../support/program.ts';
-import { RELEASES } from '../support/releases.ts';
-import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
+import { aCluster } from '../support/observation/cluster.ts';
+import { PROGRAM_OF_0_3_0, withProgram } from '../support/observation/program.ts';
+import { RELEASES } from '../support/observation/releases.ts';
+import { buildObservation, threeMemberSpecs } from '../support/observation/observation.ts';
 
 async function check(observation: ClusterObservation, cluster = aCluster()) {
   const prober = { probe: () => Promise.resolve(observation) };

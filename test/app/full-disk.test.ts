@@ -1,7 +1,7 @@
 /** When Lockstep's own disk is full, users can still inspect their clusters, but no run is started. */
 import { afterEach, expect, test } from 'vitest';
 import { StoreError } from '../../src/ports/store.ts';
-import { downgradedAll } from '../support/planning.ts';
+import { downgradedAll } from '../support/decisions/planning.ts';
 import { createWorld, listData, only, type World } from './world.ts';
 
 let world: World;

@@ -4,9 +4,9 @@ import { COMMANDS } from '../../commands/index.ts';
 import { createInbound, type Inbound } from '../../src/app/inbound/inbound.ts';
 import { recordRestart } from '../../src/app/run/record-restart.ts';
 import type { IncidentId } from '../../src/domain/common/ids.ts';
-import { aCluster } from '../support/cluster.ts';
-import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
-import { downgradedAll } from '../support/planning.ts';
+import { aCluster } from '../support/observation/cluster.ts';
+import { buildObservation, threeMemberSpecs } from '../support/observation/observation.ts';
+import { downgradedAll } from '../support/decisions/planning.ts';
 import { createWorld, listData, only, type World } from './world.ts';
 
 let world: World;

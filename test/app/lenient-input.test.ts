@@ -7,9 +7,9 @@ import { COMMANDS } from '../../commands/index.ts';
 import { createInbound } from '../../src/app/inbound/inbound.ts';
 import { requireClusterName, type IncidentId, type RunId } from '../../src/domain/common/ids.ts';
 import type { ChatPort, RenderedMessage } from '../../src/ports/chat.ts';
-import { aCluster, aPerson } from '../support/cluster.ts';
-import { NOW } from '../support/observation.ts';
-import { downgradedAll } from '../support/planning.ts';
+import { aCluster, aPerson } from '../support/observation/cluster.ts';
+import { NOW } from '../support/observation/observation.ts';
+import { downgradedAll } from '../support/decisions/planning.ts';
 import { createWorld, listData, only, type World } from './world.ts';
 
 const MINUTE = 60_000;

@@ -5,7 +5,7 @@ import { renderMessage } from '../../src/adapters/slack/render.ts';
 import type { JsonOutput } from '../../src/json/data.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import { DATA_SCHEMA } from '../../src/json/data.ts';
-import { createStage, type SentMessage } from '../gallery/stage.ts';
+import { createStage, type SentMessage } from '../tools/gallery/stage.ts';
 import {
   anInstance,
   anOperation,
@@ -14,9 +14,9 @@ import {
   createFakeReader,
   DUMPED_AT,
   type FakeRecords,
-} from '../support/fake-reader.ts';
-import type { MemberSpec } from '../support/observation-spec.ts';
-import { buildObservation, NOW, threeMemberSpecs, UNREACHABLE } from '../support/observation.ts';
+} from '../support/engine/fake-reader.ts';
+import type { MemberSpec } from '../support/observation/observation-spec.ts';
+import { buildObservation, NOW, threeMemberSpecs, UNREACHABLE } from '../support/observation/observation.ts';
 
 const healthy = (overrides: Record<string, Omit<MemberSpec, 'name'>> = {}) =>
   buildObservation({ members: threeMemberSpecs({ build: '5.21.2' }, overrides) });

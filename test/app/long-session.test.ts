@@ -1,7 +1,7 @@
 /** A console session that stays open for a long time must not leak listeners, and must point to archived records. */
 import { getEventListeners } from 'node:events';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { downgradedAll } from '../support/planning.ts';
+import { downgradedAll } from '../support/decisions/planning.ts';
 import { createWorld, only } from './world.ts';
 
 let world;

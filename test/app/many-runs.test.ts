@@ -1,8 +1,8 @@
 /** With years of runs in the database, a command or button click must load only the runs it needs. */
 import { afterEach, expect, test } from 'vitest';
 import type { Store } from '../../src/ports/store.ts';
-import { aRun } from '../contract/store-fixtures.ts';
-import { downgradedAll } from '../support/planning.ts';
+import { aRun } from '../support/contract/store-fixtures.ts';
+import { downgradedAll } from '../support/decisions/planning.ts';
 import { createWorld, only, type World } from './world.ts';
 
 let world: World;

@@ -7,12 +7,12 @@ import { assessHealth } from '../../src/domain/diagnosis/health.ts';
 import { diagnose } from '../../src/planner/triage.ts';
 import { INITIAL_WATCH_STATE } from '../../src/domain/watch/watch-state.ts';
 import { formatMissingMembersYaml } from '../../src/messages/findings/inventory.ts';
-import { aCluster } from '../support/cluster.ts';
-import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
-import { downgradedAll, revertedWhileOnline } from '../support/planning.ts';
-import { PROGRAM_OF_0_3_0, withProgram } from '../support/program.ts';
-import { RELEASES } from '../support/releases.ts';
-import { anAvailableUpdate } from '../support/staging.ts';
+import { aCluster } from '../support/observation/cluster.ts';
+import { buildObservation, threeMemberSpecs } from '../support/observation/observation.ts';
+import { downgradedAll, revertedWhileOnline } from '../support/decisions/planning.ts';
+import { PROGRAM_OF_0_3_0, withProgram } from '../support/observation/program.ts';
+import { RELEASES } from '../support/observation/releases.ts';
+import { anAvailableUpdate } from '../support/engine/staging.ts';
 import { createWorld, only, type World } from './world.ts';
 
 const HEALTHY = buildObservation({ members: threeMemberSpecs({ build: '5.21.2' }) });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { approverNames } from '../../src/chat/views/plan.ts';
 import { listRemainingApprovers } from '../../src/domain/policy/policy.ts';
-import { aCluster } from '../support/cluster.ts';
+import { aCluster } from '../support/observation/cluster.ts';
 import { getApproverMentions, getIncidentMentions } from '../../src/app/run/mentions.ts';
 import { goodYaml, requireConfig } from '../config/support.ts';
 

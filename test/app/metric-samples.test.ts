@@ -2,8 +2,8 @@
 import { afterEach, expect, test } from 'vitest';
 import { toProbeSample, toStepSample } from '../../src/app/status/metric-samples.ts';
 import { diagnose } from '../../src/planner/triage.ts';
-import { buildObservation } from '../support/observation.ts';
-import { RELEASES } from '../support/releases.ts';
+import { buildObservation } from '../support/observation/observation.ts';
+import { RELEASES } from '../support/observation/releases.ts';
 import { createWorld } from './world.ts';
 
 const HEALTHY = { members: [{ name: 'm1' }, { name: 'm2' }, { name: 'm3' }] };

@@ -6,10 +6,10 @@ import fc from 'fast-check';
 import { afterEach, describe, expect, test } from 'vitest';
 import type { ClusterConfig } from '../../src/domain/observation/cluster-config.ts';
 import { requireClusterName, type IncidentId, type RunId } from '../../src/domain/common/ids.ts';
-import { aCluster } from '../support/cluster.ts';
-import { downgradedAll } from '../support/planning.ts';
+import { aCluster } from '../support/observation/cluster.ts';
+import { downgradedAll } from '../support/decisions/planning.ts';
 import { createWorld, listData, only, type World } from './world.ts';
-import { propertyRuns } from '../support/long.ts';
+import { propertyRuns } from '../support/runner/long.ts';
 
 let world: World;
 afterEach(() => world.close());

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { createCardRenderer } from '../../src/app/run/render-card.ts';
 import { processPendingApprovals } from '../../src/app/run/pending-approvals.ts';
-import { aCluster } from '../support/cluster.ts';
-import { downgradedAll } from '../support/planning.ts';
+import { aCluster } from '../support/observation/cluster.ts';
+import { downgradedAll } from '../support/decisions/planning.ts';
 import { createWorld, type World } from './world.ts';
 
 const MINUTE = 60_000;

@@ -13,10 +13,10 @@ import type { ClusterConfig } from '../../src/domain/observation/cluster-config.
 import type { Run } from '../../src/domain/run/run.ts';
 import { META_KEYS } from '../../src/ports/meta-keys.ts';
 import type { CardSubject } from '../../src/ports/store.ts';
-import { closeAll, DISCORD, SLACK, type Cleanup } from '../e2e/support/chat-world.ts';
-import { getLatestRevision, type RecordedMessage } from '../e2e/support/recorder.ts';
-import { aCluster, aPerson } from '../support/cluster.ts';
-import { NOW } from '../support/observation.ts';
+import { closeAll, DISCORD, SLACK, type Cleanup } from '../support/e2e/chat-world.ts';
+import { getLatestRevision, type RecordedMessage } from '../support/e2e/recorder.ts';
+import { aCluster, aPerson } from '../support/observation/cluster.ts';
+import { NOW } from '../support/observation/observation.ts';
 import { CLUSTERS, openPlaceWorld, type PlaceWorld, type SlashCommand } from './place-world.ts';
 
 /** What an action needs in order to take effect. */

@@ -4,9 +4,9 @@
  */
 import { afterEach, describe, expect, test } from 'vitest';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
-import { buildRaft } from '../support/dead-members.ts';
-import { buildObservation, logLine, threeMemberSpecs } from '../support/observation.ts';
-import { downgradedAll } from '../support/planning.ts';
+import { buildRaft } from '../support/observation/dead-members.ts';
+import { buildObservation, logLine, threeMemberSpecs } from '../support/observation/observation.ts';
+import { downgradedAll } from '../support/decisions/planning.ts';
 import { createWorld, only, type World } from './world.ts';
 
 let world: World;

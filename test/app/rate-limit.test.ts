@@ -2,8 +2,8 @@ import { afterEach, expect, test } from 'vitest';
 import { COMMANDS } from '../../commands/index.ts';
 import { createInbound } from '../../src/app/inbound/inbound.ts';
 import type { ChatPort, RenderedMessage } from '../../src/ports/chat.ts';
-import { aCluster, aPerson } from '../support/cluster.ts';
-import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
+import { aCluster, aPerson } from '../support/observation/cluster.ts';
+import { buildObservation, threeMemberSpecs } from '../support/observation/observation.ts';
 import { createWorld, type World } from './world.ts';
 
 let world: World;

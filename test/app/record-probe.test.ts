@@ -1,8 +1,8 @@
 /** Comparing findings between probes. A finding is identified by its kind and members, not by its title. */
 import { afterEach, expect, test } from 'vitest';
-import { aCluster } from '../support/cluster.ts';
-import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
-import { downgradedAll } from '../support/planning.ts';
+import { aCluster } from '../support/observation/cluster.ts';
+import { buildObservation, threeMemberSpecs } from '../support/observation/observation.ts';
+import { downgradedAll } from '../support/decisions/planning.ts';
 import { createWorld, type World } from './world.ts';
 
 const KEY = 'findings:prod';

@@ -1,8 +1,8 @@
 /** The command `recover-quorum` and its old spelling `recover --dead`: its names and options, and that nothing else plans a quorum recovery. */
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { RaftLogReader } from '../../src/probe/raft-log-reader.ts';
-import { buildCertificates, buildRaft, SILENT } from '../support/dead-members.ts';
-import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
+import { buildCertificates, buildRaft, SILENT } from '../support/observation/dead-members.ts';
+import { buildObservation, threeMemberSpecs } from '../support/observation/observation.ts';
 import { createWorld, only, type World } from './world.ts';
 
 const raft = buildRaft('voter', 'voter', 'voter');

@@ -5,11 +5,11 @@
 import { afterEach, describe, expect, test } from 'vitest';
 import type { RunId } from '../../src/domain/common/ids.ts';
 import type { RunEvent } from '../../src/domain/message-params/event-payloads.ts';
-import { aCluster, type ClusterOptions } from '../support/cluster.ts';
-import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
-import { downgradedAll } from '../support/planning.ts';
+import { aCluster, type ClusterOptions } from '../support/observation/cluster.ts';
+import { buildObservation, threeMemberSpecs } from '../support/observation/observation.ts';
+import { downgradedAll } from '../support/decisions/planning.ts';
 import { createWorld, listData, only, type World, type WorldOptions } from './world.ts';
-import { textExplanation, formatExplanation } from '../support/explanation.ts';
+import { textExplanation, formatExplanation } from '../support/engine/explanation.ts';
 
 let world: World;
 afterEach(() => world.close());

@@ -1,9 +1,9 @@
 /** An approver must approve the plan they have read, never a different plan that replaced it. */
 import { afterEach, expect, test } from 'vitest';
 import type { RunId } from '../../src/domain/common/ids.ts';
-import { aCluster } from '../support/cluster.ts';
-import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
-import { downgradedAll } from '../support/planning.ts';
+import { aCluster } from '../support/observation/cluster.ts';
+import { buildObservation, threeMemberSpecs } from '../support/observation/observation.ts';
+import { downgradedAll } from '../support/decisions/planning.ts';
 import { createWorld, only, type World } from './world.ts';
 
 let world: World;

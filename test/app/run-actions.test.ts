@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { buildRunActions, findButtonAction } from '../../src/app/run/run-actions.ts';
 import type { StepState } from '../../src/domain/run/run.ts';
-import { aRun } from '../contract/store-fixtures.ts';
+import { aRun } from '../support/contract/store-fixtures.ts';
 
 function pausedRun(state: StepState) {
   const run = aRun({ state: 'paused' });

@@ -12,13 +12,13 @@ import { getCanonicalPrincipal } from '../../src/domain/policy/policy.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import type { Address, ChatPort } from '../../src/ports/chat.ts';
 import { createSystem, type Disk } from '../engine/model/system.ts';
-import { aCluster, aPerson } from '../support/cluster.ts';
-import { createMemoryStore } from '../support/memory-store.ts';
-import { FOREIGN_LOCK } from '../support/observation.ts';
-import { deadMemberAhead, downgradedAll } from '../support/planning.ts';
-import { arrangeAllCrashLooping } from '../support/cluster-states.ts';
+import { aCluster, aPerson } from '../support/observation/cluster.ts';
+import { createMemoryStore } from '../support/sqlite/memory-store.ts';
+import { FOREIGN_LOCK } from '../support/observation/observation.ts';
+import { deadMemberAhead, downgradedAll } from '../support/decisions/planning.ts';
+import { arrangeAllCrashLooping } from '../support/engine/cluster-states.ts';
 import { createWorld } from './world.ts';
-import { propertyRuns } from '../support/long.ts';
+import { propertyRuns } from '../support/runner/long.ts';
 
 /** Alice has every role, and a second account (ally) that is linked to her own. */
 const CLUSTER = aCluster({

@@ -7,10 +7,10 @@ import { assessImpact } from '../../src/domain/diagnosis/impact.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import { INITIAL_WATCH_STATE } from '../../src/domain/watch/watch-state.ts';
 import { diagnose } from '../../src/planner/triage.ts';
-import { aCluster } from '../support/cluster.ts';
-import { buildRaft } from '../support/maintenance.ts';
-import { buildObservation, NOW, threeMemberSpecs } from '../support/observation.ts';
-import { RELEASES } from '../support/releases.ts';
+import { aCluster } from '../support/observation/cluster.ts';
+import { buildRaft } from '../support/observation/maintenance.ts';
+import { buildObservation, NOW, threeMemberSpecs } from '../support/observation/observation.ts';
+import { RELEASES } from '../support/observation/releases.ts';
 import { createWorld } from './world.ts';
 
 const LOAD = 'load 41.20 on 2 CPUs, memory pressure 63%';

@@ -1,8 +1,8 @@
 /** Scheduled runs: `recover … --at` is approved now and starts later. */
 import { afterEach, expect, test } from 'vitest';
 import type { RunId } from '../../src/domain/common/ids.ts';
-import { aCluster, type ClusterOptions } from '../support/cluster.ts';
-import { downgradedAll } from '../support/planning.ts';
+import { aCluster, type ClusterOptions } from '../support/observation/cluster.ts';
+import { downgradedAll } from '../support/decisions/planning.ts';
 import { createWorld, only, type World } from './world.ts';
 
 const NIGHT_WINDOW = { days: ['tue'], from: '01:00', to: '04:00', timezone: 'UTC' } as const;

@@ -1,8 +1,8 @@
 /** Tests `status` and `explain` through the console: the card, its thread, the progress message and role checks. */
 import { afterEach, describe, expect, test } from 'vitest';
-import { aCluster } from '../support/cluster.ts';
-import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
-import { downgradedAll } from '../support/planning.ts';
+import { aCluster } from '../support/observation/cluster.ts';
+import { buildObservation, threeMemberSpecs } from '../support/observation/observation.ts';
+import { downgradedAll } from '../support/decisions/planning.ts';
 import { createWorld, listData, only, type World } from './world.ts';
 import { assessHealth } from '../../src/domain/diagnosis/health.ts';
 import { diagnose } from '../../src/planner/triage.ts';

@@ -3,8 +3,8 @@ import { afterEach, expect, test } from 'vitest';
 import { COMMANDS } from '../../commands/index.ts';
 import { chooseDefaultName, CONSOLE_ADDRESS, toPerson } from '../../src/adapters/console/session.ts';
 import { createInbound } from '../../src/app/inbound/inbound.ts';
-import { aCluster } from '../support/cluster.ts';
-import { downgradedAll } from '../support/planning.ts';
+import { aCluster } from '../support/observation/cluster.ts';
+import { downgradedAll } from '../support/decisions/planning.ts';
 import { createWorld, type World } from './world.ts';
 
 let world: World | undefined;

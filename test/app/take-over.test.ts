@@ -5,9 +5,9 @@
 import { afterEach, expect, test } from 'vitest';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import { buildPatchHeader } from '../../src/domain/common/ids.ts';
-import { aCluster } from '../support/cluster.ts';
-import { FOREIGN_LOCK } from '../support/observation.ts';
-import { downgradedAll } from '../support/planning.ts';
+import { aCluster } from '../support/observation/cluster.ts';
+import { FOREIGN_LOCK } from '../support/observation/observation.ts';
+import { downgradedAll } from '../support/decisions/planning.ts';
 import { createWorld, only, type World } from './world.ts';
 
 let world: World;

@@ -1,7 +1,7 @@
 /** What the thread of an incident says in a chat, and what the cards with an Approve button show. */
 import { formatEventLine } from '../../src/messages/story/lines.ts';
 import { expect, test } from 'vitest';
-import { createStage } from '../gallery/stage.ts';
+import { createStage } from '../tools/gallery/stage.ts';
 
 const readLines = (sent) =>
   sent

@@ -5,8 +5,8 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { createImageRenderer } from '../../src/adapters/image/resvg.ts';
 import { err } from '../../src/domain/common/result.ts';
 import type { ImageRenderer } from '../../src/ports/image.ts';
-import { aCluster } from '../support/cluster.ts';
-import { downgradedAll } from '../support/planning.ts';
+import { aCluster } from '../support/observation/cluster.ts';
+import { downgradedAll } from '../support/decisions/planning.ts';
 import { createWorld, only, type Line, type World } from './world.ts';
 
 let world: World;

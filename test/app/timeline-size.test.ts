@@ -6,9 +6,9 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { TIMELINE_CARD } from '../../src/messages/cards/timeline.ts';
 import { requireClusterName } from '../../src/domain/common/ids.ts';
 import type { TimelineQuery } from '../../src/ports/store.ts';
-import { anEntry } from '../contract/store-fixtures.ts';
-import { createChatUser } from '../support/chat-user.ts';
-import { downgradedAll } from '../support/planning.ts';
+import { anEntry } from '../support/contract/store-fixtures.ts';
+import { createChatUser } from '../support/chat/chat-user.ts';
+import { downgradedAll } from '../support/decisions/planning.ts';
 import { createWorld, only, type World } from './world.ts';
 
 const ENTRIES = 2_500;

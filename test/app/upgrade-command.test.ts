@@ -12,10 +12,10 @@ import type {
   StagingStatus,
 } from '../../src/domain/observation/snap-updates.ts';
 import { formatRunHeadline } from '../../src/messages/cards/run.ts';
-import { BUILDS } from '../support/builds.ts';
-import { aCluster } from '../support/cluster.ts';
-import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
-import { anAvailableUpdate, SNAP_HASH, withStaged } from '../support/staging.ts';
+import { BUILDS } from '../support/observation/builds.ts';
+import { aCluster } from '../support/observation/cluster.ts';
+import { buildObservation, threeMemberSpecs } from '../support/observation/observation.ts';
+import { anAvailableUpdate, SNAP_HASH, withStaged } from '../support/engine/staging.ts';
 import { createWorld, only, type Line, type World } from './world.ts';
 
 let world: World;

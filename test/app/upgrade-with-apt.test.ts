@@ -3,10 +3,10 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { sha256 } from '../../src/domain/common/canonical-json.ts';
 import { assessDiagnosis } from '../../src/domain/watch/assessment.ts';
 import { diagnose } from '../../src/planner/triage.ts';
-import { buildObservation, NOW, threeMemberSpecs } from '../support/observation.ts';
-import { RELEASES } from '../support/releases.ts';
-import { repackage } from '../support/repackage.ts';
-import { stagedMemberSpec } from '../support/staged.ts';
+import { buildObservation, NOW, threeMemberSpecs } from '../support/observation/observation.ts';
+import { RELEASES } from '../support/observation/releases.ts';
+import { repackage } from '../support/observation/repackage.ts';
+import { stagedMemberSpec } from '../support/observation/staged.ts';
 import { createWorld, only } from './world.ts';
 
 const OLD = '1:6.0.4-debian13-202601010101';

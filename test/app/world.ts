@@ -22,11 +22,11 @@ import type { ImageRenderer } from '../../src/ports/image.ts';
 import type { Store } from '../../src/ports/store.ts';
 import type { Ids, Log } from '../../src/ports/system.ts';
 import { LINE_SCHEMA } from '../../src/json/documents.ts';
-import { aCluster } from '../support/cluster.ts';
-import { deliverCards } from '../support/deliver-cards.ts';
-import { NOW } from '../support/observation.ts';
-import { RELEASES } from '../support/releases.ts';
-import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
+import { aCluster } from '../support/observation/cluster.ts';
+import { deliverCards } from '../support/chat/deliver-cards.ts';
+import { NOW } from '../support/observation/observation.ts';
+import { RELEASES } from '../support/observation/releases.ts';
+import { makeTemporaryDirectory } from '../support/system/temporary-directory.ts';
 
 export interface Line {
   readonly kind: 'post' | 'edit';

@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { richTextParts } from '../../src/chat/build.ts';
 import { problemData, problemMessage } from '../../src/chat/views/answers.ts';
 import { progressBlocks } from '../../src/chat/views/run.ts';
-import { aRun } from '../contract/store-fixtures.ts';
+import { aRun } from '../support/contract/store-fixtures.ts';
 import { alertMessage, eventMessage } from '../../src/chat/views/thread.ts';
 import {
   unprefixedCommand,

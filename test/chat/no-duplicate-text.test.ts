@@ -6,8 +6,8 @@ import { eventMessage } from '../../src/chat/views/thread.ts';
 import { runMessage } from '../../src/chat/views/run.ts';
 import type { Message } from '../../src/chat/message.ts';
 import type { TimelineEntry } from '../../src/domain/timeline/timeline.ts';
-import { anApproval, anEntry, aRun, T0 } from '../contract/store-fixtures.ts';
-import { textExplanation } from '../support/explanation.ts';
+import { anApproval, anEntry, aRun, T0 } from '../support/contract/store-fixtures.ts';
+import { textExplanation } from '../support/engine/explanation.ts';
 import { unprefixedCommand } from '../../src/domain/common/rich-text.ts';
 import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 

@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import type { Message } from '../../src/chat/message.ts';
 import { gridLines } from '../../src/chat/table.ts';
-import { openScenario } from '../gallery/procedure-samples.ts';
-import { createStage } from '../gallery/stage.ts';
+import { openScenario } from '../tools/gallery/procedure-samples.ts';
+import { createStage } from '../tools/gallery/stage.ts';
 
 async function reply(stage, line: string, kind: string): Promise<Message> {
   const sent = await stage.say('ada', line);

@@ -6,8 +6,8 @@ import type { Message } from '../../src/chat/message.ts';
 import { compilePlan } from '../../src/lxd/compile.ts';
 import { getCodeHash } from '../../src/lxd/program.ts';
 import { listStepSql } from '../../src/lxd/step-sql.ts';
-import { aRun } from '../contract/store-fixtures.ts';
-import { downgradedAll, planAndFormat, requirePlan, RUN } from '../support/planning.ts';
+import { aRun } from '../support/contract/store-fixtures.ts';
+import { downgradedAll, planAndFormat, requirePlan, RUN } from '../support/decisions/planning.ts';
 
 const plan = requirePlan(planAndFormat(downgradedAll()));
 

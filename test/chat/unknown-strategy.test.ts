@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import { planDetailMessage, planMessage } from '../../src/chat/views/plan.ts';
 import { runDetailMessage } from '../../src/chat/views/run.ts';
-import { createStage } from '../gallery/stage.ts';
-import { downgradedAll } from '../support/planning.ts';
+import { createStage } from '../tools/gallery/stage.ts';
+import { downgradedAll } from '../support/decisions/planning.ts';
 
 test('an unknown strategy is shown by its name', async () => {
   const stage = createStage({ platform: 'slack', observation: downgradedAll() });

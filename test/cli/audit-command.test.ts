@@ -12,9 +12,9 @@ import { openStore } from '../../src/adapters/sqlite/open-store.ts';
 import { auditCommand } from '../../src/cli/audit-command.ts';
 import { requireIncidentId } from '../../src/domain/common/ids.ts';
 import type { NewTimelineEntry } from '../../src/domain/timeline/timeline.ts';
-import { anEntry, M1, M2, PROD, RUN_A, T0 } from '../contract/store-fixtures.ts';
-import { makeTemporaryDirectory, type TemporaryDirectory } from '../support/temporary-directory.ts';
-import { propertyRuns } from '../support/long.ts';
+import { anEntry, M1, M2, PROD, RUN_A, T0 } from '../support/contract/store-fixtures.ts';
+import { makeTemporaryDirectory, type TemporaryDirectory } from '../support/system/temporary-directory.ts';
+import { propertyRuns } from '../support/runner/long.ts';
 
 const INCIDENT = requireIncidentId('iaaaaaa');
 /** Together with the incident opened in the setup, these entries fill every column of the timeline table. */

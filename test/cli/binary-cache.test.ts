@@ -4,7 +4,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { createFileBinaryCache } from '../../src/cli/binary-cache.ts';
 import { findCacheDir } from '../../src/config/cache-dir.ts';
 import { createMemoryLog } from '../support/ssh/system.ts';
-import { makeTemporaryDirectory, type TemporaryDirectory } from '../support/temporary-directory.ts';
+import { makeTemporaryDirectory, type TemporaryDirectory } from '../support/system/temporary-directory.ts';
 
 const BINARIES = new Map([['502:1:2:3', { extensions: 2, schema: 73, localSchema: null, names: ['a', 'b'] }]]);
 

@@ -4,9 +4,9 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { listCompletions } from '../../src/cli/completion-command.ts';
-import { CLI } from '../support/build.ts';
-import { hasProgram } from '../support/programs.ts';
-import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
+import { CLI } from '../support/runner/build.ts';
+import { hasProgram } from '../support/runner/programs.ts';
+import { makeTemporaryDirectory } from '../support/system/temporary-directory.ts';
 
 const home = makeTemporaryDirectory();
 const config = join(home.path, 'clusters.yaml');

@@ -7,8 +7,8 @@ import type { RenderedMessage } from '../../src/ports/chat.ts';
 import { explanationMessage, FULL_DEPTH } from '../../src/chat/views/explanation.ts';
 import { diagnose } from '../../src/planner/triage.ts';
 import { releaseTable } from '../../src/lxd/data/index.ts';
-import { consoleVisible } from '../e2e/support/visible-text.ts';
-import { downgradedAll } from '../support/planning.ts';
+import { consoleVisible } from '../support/e2e/visible-text.ts';
+import { downgradedAll } from '../support/decisions/planning.ts';
 
 const ANSWER = { thread: null, isEdit: false, isScreen: false };
 const BUTTON = { label: 'Approve', style: 'primary', token: 't', confirm: null } as const;

@@ -13,8 +13,8 @@ import { type ConfigContent, renderClustersYaml } from '../../src/cli/init/rende
 import { listCandidateRoutes, type MemberHosts, resolveRoute } from '../../src/cli/init/routes.ts';
 import { MEMBER_NAME_PATTERN } from '../../src/domain/common/ids.ts';
 import { requireConfig } from '../config/support.ts';
-import { CLI } from '../support/build.ts';
-import { makeTemporaryDirectory, type TemporaryDirectory } from '../support/temporary-directory.ts';
+import { CLI } from '../support/runner/build.ts';
+import { makeTemporaryDirectory, type TemporaryDirectory } from '../support/system/temporary-directory.ts';
 
 let directory: TemporaryDirectory;
 const at = (name: string): string => join(directory.path, name);

@@ -3,9 +3,9 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { CLI, ensureBuilt } from '../support/build.ts';
-import { type IsolatedSystem, startIsolatedSystem } from '../support/own-system.ts';
-import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
+import { CLI, ensureBuilt } from '../support/runner/build.ts';
+import { type IsolatedSystem, startIsolatedSystem } from '../support/installation/own-system.ts';
+import { makeTemporaryDirectory } from '../support/system/temporary-directory.ts';
 
 const KEYS_FILE = '/var/lib/lockstep-member/.ssh/authorized_keys';
 const POLICY_FILE = '/etc/lockstep/member.conf';

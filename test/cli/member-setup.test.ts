@@ -7,7 +7,7 @@ import { readVersion } from '../../src/cli/installation.ts';
 import { memberSetupCommand } from '../../src/cli/member-setup-command.ts';
 import { derivePublicKeys } from '../../src/cli/member-setup/public-keys.ts';
 import { buildInstalledProgram } from '../../src/lxd/program.ts';
-import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
+import { makeTemporaryDirectory } from '../support/system/temporary-directory.ts';
 
 const directory = makeTemporaryDirectory();
 const at = (name: string): string => join(directory.path, name);

@@ -4,11 +4,11 @@ import { once } from 'node:events';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { openStore } from '../../src/adapters/sqlite/open-store.ts';
 import { startMonitoringServer } from '../../src/cli/monitoring.ts';
-import { aDraft, aRun, T0 } from '../contract/store-fixtures.ts';
-import { aCluster } from '../support/cluster.ts';
-import { listMetricSamples } from '../support/metrics.ts';
+import { aDraft, aRun, T0 } from '../support/contract/store-fixtures.ts';
+import { aCluster } from '../support/observation/cluster.ts';
+import { listMetricSamples } from '../support/records/metrics.ts';
 import { createManualTimers, createMemoryLog } from '../support/ssh/system.ts';
-import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
+import { makeTemporaryDirectory } from '../support/system/temporary-directory.ts';
 
 const cleanup = [];
 let now = 0;

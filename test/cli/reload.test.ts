@@ -1,12 +1,12 @@
 /** Reloading the configuration: a valid file takes effect immediately, and an invalid file changes nothing. */
 import { beforeEach, describe, expect, test } from 'vitest';
 import { reload } from '../../src/cli/reload.ts';
-import { createMemoryStore } from '../support/memory-store.ts';
-import { aDraft, aRun } from '../contract/store-fixtures.ts';
+import { createMemoryStore } from '../support/sqlite/memory-store.ts';
+import { aDraft, aRun } from '../support/contract/store-fixtures.ts';
 import { goodYaml, load, requireConfig } from '../config/support.ts';
 import { createReloadQueue } from '../../src/cli/reload-queue.ts';
-import { SILENT_LOG } from '../support/silent-log.ts';
-import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
+import { SILENT_LOG } from '../support/system/silent-log.ts';
+import { makeTemporaryDirectory } from '../support/system/temporary-directory.ts';
 
 const yamlWithClusters = (...names) =>
   names.map((name, at) => (at === 0 ? goodYaml() : goodYaml({ 1: '' })).replace('  prod:', `  ${name}:`)).join('');

@@ -11,9 +11,9 @@ import { archiveCommand } from '../../src/cli/archive-command.ts';
 import { auditCommand } from '../../src/cli/audit-command.ts';
 import { applyRetention } from '../../src/cli/retention.ts';
 import { requireIncidentId } from '../../src/domain/common/ids.ts';
-import { aDraft, anEntry, PROD, RUN_A, T0 } from '../contract/store-fixtures.ts';
+import { aDraft, anEntry, PROD, RUN_A, T0 } from '../support/contract/store-fixtures.ts';
 import { createMemoryLog } from '../support/ssh/system.ts';
-import { makeTemporaryDirectory, type TemporaryDirectory } from '../support/temporary-directory.ts';
+import { makeTemporaryDirectory, type TemporaryDirectory } from '../support/system/temporary-directory.ts';
 
 const DAY = 86_400_000;
 let folder: TemporaryDirectory;

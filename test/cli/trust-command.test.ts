@@ -5,7 +5,7 @@ import { createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, expect, test, vi } from 'vitest';
 import { trustCommand } from '../../src/cli/trust-command.ts';
-import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
+import { makeTemporaryDirectory } from '../support/system/temporary-directory.ts';
 
 const scratch = makeTemporaryDirectory();
 afterEach(() => {

@@ -9,8 +9,8 @@ import { ALL_COMMANDS } from '../../src/cli/service-syntax.ts';
 import { QUERIES } from '../../src/cli/query.ts';
 import { formatCliCommandHelp, formatCliOverview } from '../../src/cli/usage.ts';
 import { SCENARIOS } from '../../src/simulator/scenarios.ts';
-import { PAGES, ROOT } from '../docs/pages.ts';
-import { hasProgram } from '../support/programs.ts';
+import { PAGES, ROOT } from '../suites/docs/pages.ts';
+import { hasProgram } from '../support/runner/programs.ts';
 
 describe('the help text', () => {
   test('lists every command within 80 columns', () => {

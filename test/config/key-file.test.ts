@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { nodeFiles } from '../../src/config/files.ts';
 import { findKeyProblem } from '../../src/config/key-file.ts';
-import { makeTemporaryDirectory, type TemporaryDirectory } from '../support/temporary-directory.ts';
+import { makeTemporaryDirectory, type TemporaryDirectory } from '../support/system/temporary-directory.ts';
 import { loadErrors, goodYaml, load, PRIVATE_KEY } from './support.ts';
 
 describe('SSH key files on a real file system', () => {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterEach, describe, expect, test } from 'vitest';
 import { nodeFiles, listGroupMembers } from '../../src/config/files.ts';
 import { loadConfig } from '../../src/config/load.ts';
-import { makeTemporaryDirectory, type TemporaryDirectory } from '../support/temporary-directory.ts';
+import { makeTemporaryDirectory, type TemporaryDirectory } from '../support/system/temporary-directory.ts';
 import { goodYaml, load, requireConfig } from './support.ts';
 
 const EVERYBODY = { everybody: true, group: 'ops', people: [] };

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import type { ApprovalRecord } from '../../src/domain/run/run.ts';
 import { toApprovalStatus, evaluateApprovals, type GivenApproval } from '../../src/domain/policy/approval-validity.ts';
 import { formatValidApprovalCount } from '../../src/messages/access.ts';
-import { aCluster, aPerson } from '../support/cluster.ts';
+import { aCluster, aPerson } from '../support/observation/cluster.ts';
 
 const RUN = { plan: { strategy: 'patch-in-place' }, requestedBy: 'slack:UASK' } as never;
 const APPROVERS = ['slack:UBEN', 'discord:7', 'slack:group:S1', 'console:carl'];

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { foldRepeats } from '../../src/domain/listings/log.ts';
-import { buildCrashLoopLog } from '../support/fake-reader.ts';
+import { buildCrashLoopLog } from '../support/engine/fake-reader.ts';
 
 const toLines = (letters: string) => letters.split('').map((text, at) => ({ at, program: 'lxd.daemon', text }));
 

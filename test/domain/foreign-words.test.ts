@@ -16,24 +16,27 @@ import type { Run } from '../../src/domain/run/run.ts';
 import { listUnrevertedChanges } from '../../src/domain/run/unreverted-changes.ts';
 import { formatStageTitle } from '../../src/messages/plans/stages.ts';
 import { diagnose } from '../../src/planner/triage.ts';
-import { openScenario, REQUESTS } from '../gallery/procedure-samples.ts';
-import { createStage, type SentMessage } from '../gallery/stage.ts';
-import { listForeignWords } from '../support/foreign-words.ts';
-import { buildRaft, buildRecovered, buildSecondCluster, withDeclared } from '../support/dead-members.ts';
-import { ACTIVE, DAY_MS, NO_DATABASE, onM2, PROCESS, silentM2 } from '../support/fault-table.ts';
-import { sampleCases } from '../support/long.ts';
-import { NO_LEFTOVERS } from '../support/member-facts.ts';
-import { lxdLog } from '../support/member-logs.ts';
-import type { ObservationSpec } from '../support/observation-spec.ts';
-import { buildObservation, NOW, threeMemberSpecs, UNREACHABLE } from '../support/observation.ts';
-import { planAndFormat } from '../support/planning.ts';
-import { RELEASES } from '../support/releases.ts';
-import { repackage } from '../support/repackage.ts';
+import { openScenario, REQUESTS } from '../tools/gallery/procedure-samples.ts';
+import { createStage, type SentMessage } from '../tools/gallery/stage.ts';
+import { listForeignWords } from '../support/text/foreign-words.ts';
+import { buildRaft, buildRecovered, buildSecondCluster, withDeclared } from '../support/observation/dead-members.ts';
+import { ACTIVE, DAY_MS, NO_DATABASE, onM2, PROCESS, silentM2 } from '../support/decisions/fault-table.ts';
+import { sampleCases } from '../support/runner/long.ts';
+import { NO_LEFTOVERS } from '../support/observation/member-facts.ts';
+import { lxdLog } from '../support/observation/member-logs.ts';
+import type { ObservationSpec } from '../support/observation/observation-spec.ts';
+import { buildObservation, NOW, threeMemberSpecs, UNREACHABLE } from '../support/observation/observation.ts';
+import { planAndFormat } from '../support/decisions/planning.ts';
+import { RELEASES } from '../support/observation/releases.ts';
+import { repackage } from '../support/observation/repackage.ts';
 import { SCENARIOS } from './goldens/scenarios/index.ts';
 
-const INCIDENTS: readonly ClusterObservation[] = readdirSync('test/cases/incidents').flatMap((name) => {
+const INCIDENTS: readonly ClusterObservation[] = readdirSync('test/tools/cases/incidents').flatMap((name) => {
   if (!name.endsWith('.json')) return [];
-  const text = readFileSync(`test/cases/incidents/${name}`, 'utf8').replaceAll('/var/snap/lxd/common/lxd', '/data');
+  const text = readFileSync(`test/tools/cases/incidents/${name}`, 'utf8').replaceAll(
+    '/var/snap/lxd/common/lxd',
+    '/data',
+  );
   return JSON.parse(text).observation ?? [];
 });
 

@@ -4,8 +4,8 @@ import { runData, runMessage } from '../../src/chat/views/run.ts';
 import { compareInstances, listInterruptedInstances } from '../../src/domain/run/instance-outcome.ts';
 import { formatInstanceFate } from '../../src/messages/impact.ts';
 import { formatInstanceOutcome } from '../../src/messages/runs/verification.ts';
-import { aRun } from '../contract/store-fixtures.ts';
-import { buildObservation, UNREACHABLE } from '../support/observation.ts';
+import { aRun } from '../support/contract/store-fixtures.ts';
+import { buildObservation, UNREACHABLE } from '../support/observation/observation.ts';
 
 const MEMBERS = ['m1', 'm2', 'm3'];
 const WEB = { project: 'shop', name: 'web' };

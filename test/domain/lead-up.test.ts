@@ -4,7 +4,7 @@ import { requireIncidentId, requireMemberName } from '../../src/domain/common/id
 import { findLeadUp, MAX_LEAD_UP_MS, type IncidentCause } from '../../src/domain/incident/lead-up.ts';
 import type { TimelineEntry } from '../../src/domain/timeline/timeline.ts';
 import { anEntry } from '../report/subjects.ts';
-import { NOW } from '../support/observation.ts';
+import { NOW } from '../support/observation/observation.ts';
 
 const MINUTE = 60_000;
 const OWN = requireIncidentId('iaaaaaa');

@@ -8,7 +8,7 @@ import {
   parseLegacyStepNote,
 } from '../../src/domain/run/legacy-timeline-text.ts';
 import { formatTimelineEntry, formatRunEvents } from '../../src/messages/runs/run.ts';
-import { anEntry } from '../contract/store-fixtures.ts';
+import { anEntry } from '../support/contract/store-fixtures.ts';
 import type { TimelineEntry } from '../../src/domain/timeline/timeline.ts';
 import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 

@@ -4,7 +4,7 @@ import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { listManualOverrides, requiresApprover } from '../../src/domain/run/manual-override.ts';
 import { createRun } from '../../src/domain/run/new-run.ts';
 import type { Run, StepState } from '../../src/domain/run/run.ts';
-import { downgradedAll, planAndFormat, requirePlan, RUN } from '../support/planning.ts';
+import { downgradedAll, planAndFormat, requirePlan, RUN } from '../support/decisions/planning.ts';
 import { formatRunEvents } from '../../src/messages/runs/run.ts';
 import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 

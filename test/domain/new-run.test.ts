@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { computePlanDigest } from '../../src/domain/plan/digest.ts';
 import { createRun } from '../../src/domain/run/new-run.ts';
 import { requireMemberName } from '../../src/domain/common/ids.ts';
-import { downgradedAll, planAndFormat, requirePlan, RUN } from '../support/planning.ts';
+import { downgradedAll, planAndFormat, requirePlan, RUN } from '../support/decisions/planning.ts';
 
 test('creates a run that awaits approval, with all steps pending and a digest of its plan and scripts', () => {
   const recoveryPlan = requirePlan(planAndFormat(downgradedAll()));

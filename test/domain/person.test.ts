@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { formatPerson, toPrincipal } from '../../src/domain/common/person.ts';
-import { aPerson } from '../support/cluster.ts';
+import { aPerson } from '../support/observation/cluster.ts';
 
 test('identifies a person by platform and ID, as in the configuration', () => {
   expect(toPrincipal(aPerson('slack:U0123'))).toBe('slack:U0123');

@@ -5,11 +5,11 @@ import { computePlanDigest } from '../../src/domain/plan/digest.ts';
 import { listChangedFacts, collectPlanFacts } from '../../src/domain/plan/plan-facts.ts';
 import { diagnose } from '../../src/planner/triage.ts';
 import { formatPlanChange } from '../../src/messages/plan-changes.ts';
-import { aSnap, NO_LEFTOVERS } from '../support/member-facts.ts';
-import type { MemberSpec } from '../support/observation-spec.ts';
-import { logLine, NOW, UNREACHABLE } from '../support/observation.ts';
-import { downgradedAll, planAndFormat, requirePlan } from '../support/planning.ts';
-import { RELEASES } from '../support/releases.ts';
+import { aSnap, NO_LEFTOVERS } from '../support/observation/member-facts.ts';
+import type { MemberSpec } from '../support/observation/observation-spec.ts';
+import { logLine, NOW, UNREACHABLE } from '../support/observation/observation.ts';
+import { downgradedAll, planAndFormat, requirePlan } from '../support/decisions/planning.ts';
+import { RELEASES } from '../support/observation/releases.ts';
 import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 /**

@@ -6,7 +6,7 @@ import {
   type PolicyAction,
 } from '../../src/domain/policy/policy.ts';
 import { toAccessRefusalReason, formatAccessDenied } from '../../src/messages/access.ts';
-import { aCluster, aPerson, type ClusterOptions } from '../support/cluster.ts';
+import { aCluster, aPerson, type ClusterOptions } from '../support/observation/cluster.ts';
 
 /** Returns the denial message for an action, followed by the principals who may perform it, or `allowed`. */
 function formatAuthorization(principal: string, action: PolicyAction, options: ClusterOptions = {}): string {

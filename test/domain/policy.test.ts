@@ -7,7 +7,7 @@ import {
   checkBreakGlassReason,
   type PolicyAction,
 } from '../../src/domain/policy/policy.ts';
-import { aCluster, aPerson, type ClusterOptions } from '../support/cluster.ts';
+import { aCluster, aPerson, type ClusterOptions } from '../support/observation/cluster.ts';
 
 function checkAccess(
   principal: string,

@@ -4,7 +4,7 @@ import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { listStateObservations } from '../../src/domain/run/state-observation.ts';
 import type { Plan } from '../../src/domain/plan/plan.ts';
 import type { StepRecord } from '../../src/domain/run/run.ts';
-import { downgradedAll, planAndFormat, requirePlan } from '../support/planning.ts';
+import { downgradedAll, planAndFormat, requirePlan } from '../support/decisions/planning.ts';
 
 const STARTED_AT = 1_000_000;
 

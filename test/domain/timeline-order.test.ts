@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { LATE_THRESHOLD_MS, getRecordingDelayMs, orderTimeline } from '../../src/domain/timeline/timeline-order.ts';
 import type { TimelineEntry } from '../../src/domain/timeline/timeline.ts';
-import { anEntry, T0 } from '../contract/store-fixtures.ts';
+import { anEntry, T0 } from '../support/contract/store-fixtures.ts';
 
 /** Generates entries in recording order, including late entries, simultaneous entries and corrections. */
 const RECORDED = fc

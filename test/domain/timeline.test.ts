@@ -9,7 +9,7 @@ import {
   type TimelineEntry,
   type TimelineExtras,
 } from '../../src/domain/timeline/timeline.ts';
-import { anEntry } from '../support/timeline-entry.ts';
+import { anEntry } from '../support/records/timeline-entry.ts';
 import { formatEntryNumbers } from '../../src/messages/entries.ts';
 
 function entry(sequence: number, parts: Partial<TimelineEntry> = {}): TimelineEntry {

@@ -8,13 +8,13 @@ import { findBlockers } from '../../src/procedures/index.ts';
 import { OPERATIONS } from '../../src/domain/enums/operation-names.ts';
 import { STRATEGIES } from '../../src/domain/enums/strategy-names.ts';
 import { createWorld, only } from '../app/world.ts';
-import { aCluster } from '../support/cluster.ts';
-import { createOnlineIncusMember } from '../support/incus-member.ts';
-import { FakeMemberRoot } from '../support/member-root.ts';
-import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
-import { probe } from '../support/probe.ts';
-import { RELEASES } from '../support/releases.ts';
-import { repackage } from '../support/repackage.ts';
+import { aCluster } from '../support/observation/cluster.ts';
+import { createOnlineIncusMember } from '../support/member/incus-member.ts';
+import { FakeMemberRoot } from '../support/member/member-root.ts';
+import { buildObservation, threeMemberSpecs } from '../support/observation/observation.ts';
+import { probe } from '../support/member/probe.ts';
+import { RELEASES } from '../support/observation/releases.ts';
+import { repackage } from '../support/observation/repackage.ts';
 
 /** The daemon runs from Debian's path, and nothing answers at Debian's socket. */
 function probeWithDpkg(script: string): MemberFacts {

@@ -8,12 +8,12 @@ import { createVerifyHistory, updateVerifyHistory, verifyFinalState } from '../.
 import type { UnmetCondition } from '../../src/domain/verification/types.ts';
 import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { formatVerificationFailure } from '../../src/messages/runs/verification.ts';
-import { formatWording, type Golden, joinGoldens, withHeading } from '../support/golden.ts';
-import { NO_LEFTOVERS } from '../support/member-facts.ts';
-import type { ObservationSpec } from '../support/observation-spec.ts';
-import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../support/observation.ts';
-import { downgradedAll, planAndFormat, requirePlan, stoppedAll } from '../support/planning.ts';
-import { RELEASES } from '../support/releases.ts';
+import { formatWording, type Golden, joinGoldens, withHeading } from '../support/decisions/golden.ts';
+import { NO_LEFTOVERS } from '../support/observation/member-facts.ts';
+import type { ObservationSpec } from '../support/observation/observation-spec.ts';
+import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../support/observation/observation.ts';
+import { downgradedAll, planAndFormat, requirePlan, stoppedAll } from '../support/decisions/planning.ts';
+import { RELEASES } from '../support/observation/releases.ts';
 import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 const ONLINE = ['m1', 'm2', 'm3'].map((name) => ({ name, url: null, status: 'Online', message: '' }));

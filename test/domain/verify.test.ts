@@ -11,8 +11,8 @@ import {
   type StartRecord,
 } from '../../src/domain/verification/index.ts';
 import { STEP_TYPES } from '../../src/lxd/steps.ts';
-import type { ObservationSpec } from '../support/observation-spec.ts';
-import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../support/observation.ts';
+import type { ObservationSpec } from '../support/observation/observation-spec.ts';
+import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../support/observation/observation.ts';
 import {
   deadMemberAhead,
   downgradedAll,
@@ -21,8 +21,8 @@ import {
   revertedWhileOnline,
   requirePlan,
   stoppedAll,
-} from '../support/planning.ts';
-import { RELEASES } from '../support/releases.ts';
+} from '../support/decisions/planning.ts';
+import { RELEASES } from '../support/observation/releases.ts';
 
 const ONLINE = ['m1', 'm2', 'm3'].map((name) => ({ name, url: null, status: 'Online', message: '' }));
 const aPlan = (): Plan => requirePlan(planAndFormat(downgradedAll()));

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { RUN } from '../support/planning.ts';
-import { createEngineFixture, type EngineFixture } from '../support/engine-fixture.ts';
-import { formatExplanation } from '../support/explanation.ts';
+import { RUN } from '../support/decisions/planning.ts';
+import { createEngineFixture, type EngineFixture } from '../support/engine/engine-fixture.ts';
+import { formatExplanation } from '../support/engine/explanation.ts';
 
 async function abortAt(fixture: EngineFixture, text: string): Promise<void> {
   fixture.world.onExec = async (sent) => {

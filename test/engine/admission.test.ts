@@ -1,7 +1,7 @@
 /** Tests the admission check through commands and buttons, with the real runner and store and fake members. */
 import { afterEach, describe, expect, test } from 'vitest';
-import { aCluster } from '../support/cluster.ts';
-import { arrangeAllUpgraded, arrangeAllCrashLooping } from '../support/cluster-states.ts';
+import { aCluster } from '../support/observation/cluster.ts';
+import { arrangeAllUpgraded, arrangeAllCrashLooping } from '../support/engine/cluster-states.ts';
 import { inMemory } from './model/disks.ts';
 import { createSystem } from './model/system.ts';
 

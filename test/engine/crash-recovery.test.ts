@@ -3,10 +3,10 @@
  */
 import { describe, expect, test } from 'vitest';
 import type { Run } from '../../src/domain/run/run.ts';
-import { aCluster } from '../support/cluster.ts';
-import { createEngineFixture, type EngineFixture } from '../support/engine-fixture.ts';
-import { RUN } from '../support/planning.ts';
-import { formatExplanation } from '../support/explanation.ts';
+import { aCluster } from '../support/observation/cluster.ts';
+import { createEngineFixture, type EngineFixture } from '../support/engine/engine-fixture.ts';
+import { RUN } from '../support/decisions/planning.ts';
+import { formatExplanation } from '../support/engine/explanation.ts';
 
 const CLOSED_WINDOW = { days: ['sun'], from: '01:00', to: '01:01', timezone: 'UTC' } as const;
 

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { FAILPOINTS } from '../../src/engine/failpoints.ts';
-import { RUN } from '../support/planning.ts';
-import { createEngineFixture, createSinglePatchFixture } from '../support/engine-fixture.ts';
-import { formatExplanation } from '../support/explanation.ts';
+import { RUN } from '../support/decisions/planning.ts';
+import { createEngineFixture, createSinglePatchFixture } from '../support/engine/engine-fixture.ts';
+import { formatExplanation } from '../support/engine/explanation.ts';
 
 describe.each(['crash-looping', 'stopped'] as const)('after a Lockstep crash with %s members', (daemon) => {
   test.each(FAILPOINTS.filter((failpoint) => failpoint !== 'before-look'))(

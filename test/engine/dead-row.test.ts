@@ -5,9 +5,9 @@
 import { expect, test } from 'vitest';
 import type { BackupPolicy } from '../../src/domain/observation/cluster-config.ts';
 import { requireRunId } from '../../src/domain/common/ids.ts';
-import { createEngineFixture, type EngineFixture } from '../support/engine-fixture.ts';
-import { RUN } from '../support/planning.ts';
-import { formatExplanation } from '../support/explanation.ts';
+import { createEngineFixture, type EngineFixture } from '../support/engine/engine-fixture.ts';
+import { RUN } from '../support/decisions/planning.ts';
+import { formatExplanation } from '../support/engine/explanation.ts';
 
 /**
  * Creates a cluster in which m3 is dead and has a higher recorded API extension count. The rows of m1 and m2 match

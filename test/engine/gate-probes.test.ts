@@ -1,8 +1,8 @@
 /** Tests how often a gated stage probes the cluster. */
 import { expect, test } from 'vitest';
-import { createEngineFixture } from '../support/engine-fixture.ts';
-import { buildRaft } from '../support/maintenance.ts';
-import { RUN } from '../support/planning.ts';
+import { createEngineFixture } from '../support/engine/engine-fixture.ts';
+import { buildRaft } from '../support/observation/maintenance.ts';
+import { RUN } from '../support/decisions/planning.ts';
 
 test("the steps of a stage share one probe, so that none waits on its member behind the others' probes", async () => {
   const { runner, world, failpoints, time, run } = await createEngineFixture({

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { verifyChain } from '../../src/domain/timeline/timeline-chain.ts';
-import { RUN } from '../support/planning.ts';
-import { createEngineFixture } from '../support/engine-fixture.ts';
-import { formatExplanation } from '../support/explanation.ts';
+import { RUN } from '../support/decisions/planning.ts';
+import { createEngineFixture } from '../support/engine/engine-fixture.ts';
+import { formatExplanation } from '../support/engine/explanation.ts';
 
 describe('a run on crash-looping members', () => {
   test('backs up, patches, waits, cleans up and verifies, and ends with every member online', async () => {

@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import { formatRunHeadline } from '../../src/messages/cards/run.ts';
 import { formatRunExplanation } from '../../src/messages/runs/run.ts';
-import { createEngineFixture, type EngineFixture } from '../support/engine-fixture.ts';
-import { RUN } from '../support/planning.ts';
+import { createEngineFixture, type EngineFixture } from '../support/engine/engine-fixture.ts';
+import { RUN } from '../support/decisions/planning.ts';
 import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 function createHoldFixture(daemon: 'serving' | 'crash-looping' = 'serving'): Promise<EngineFixture> {

@@ -4,8 +4,8 @@ import { requireRunId } from '../../src/domain/common/ids.ts';
 import { formatRunEvents } from '../../src/messages/runs/run.ts';
 import { createLeaseClient, type LeaseClient } from '../../src/engine/lease/client.ts';
 import type { ExecOutcome } from '../../src/ports/transport.ts';
-import { aCluster } from '../support/cluster.ts';
-import { createFakeTime } from '../support/fake-clock.ts';
+import { aCluster } from '../support/observation/cluster.ts';
+import { createFakeTime } from '../support/system/fake-clock.ts';
 import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 const cluster = aCluster();

@@ -7,10 +7,10 @@ import { computePlanDigest } from '../../src/domain/plan/digest.ts';
 import { requireRunId } from '../../src/domain/common/ids.ts';
 import { createRun } from '../../src/domain/run/new-run.ts';
 import type { Run } from '../../src/domain/run/run.ts';
-import { createEngineFixture, createSinglePatchFixture, type EngineFixture } from '../support/engine-fixture.ts';
-import { createMemoryStore } from '../support/memory-store.ts';
-import { RUN } from '../support/planning.ts';
-import { formatExplanation } from '../support/explanation.ts';
+import { createEngineFixture, createSinglePatchFixture, type EngineFixture } from '../support/engine/engine-fixture.ts';
+import { createMemoryStore } from '../support/sqlite/memory-store.ts';
+import { RUN } from '../support/decisions/planning.ts';
+import { formatExplanation } from '../support/engine/explanation.ts';
 
 const HOUR_MS = 3_600_000;
 const FOREIGN_OWNER = 'there r999999';

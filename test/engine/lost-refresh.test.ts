@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { createEngineFixture, type EngineFixture } from '../support/engine-fixture.ts';
-import { RUN } from '../support/planning.ts';
-import { arrangeOneDowngraded } from '../support/cluster-states.ts';
-import { formatExplanation } from '../support/explanation.ts';
+import { createEngineFixture, type EngineFixture } from '../support/engine/engine-fixture.ts';
+import { RUN } from '../support/decisions/planning.ts';
+import { arrangeOneDowngraded } from '../support/engine/cluster-states.ts';
+import { formatExplanation } from '../support/engine/explanation.ts';
 
 const STEP_TIMEOUT_MS = 915_000;
 /** The refresh step on m3, which is the only downgraded member and is upgraded to match the others. */

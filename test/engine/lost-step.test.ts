@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import type { StepKind } from '../../src/domain/enums/step-kinds.ts';
-import { createEngineFixture, type EngineFixture } from '../support/engine-fixture.ts';
-import { formatExplanation } from '../support/explanation.ts';
-import type { DaemonState } from '../support/observation-spec.ts';
-import { RUN } from '../support/planning.ts';
+import { createEngineFixture, type EngineFixture } from '../support/engine/engine-fixture.ts';
+import { formatExplanation } from '../support/engine/explanation.ts';
+import type { DaemonState } from '../support/observation/observation-spec.ts';
+import { RUN } from '../support/decisions/planning.ts';
 
 /**
  * The step types of `patch-in-place` and `stop-patch-start`, each with the initial daemon state and a member on which

@@ -1,11 +1,11 @@
 /** The admission check refuses a run that the members no longer allow, before it locks any of them. */
 import { expect, test } from 'vitest';
-import { aCluster } from '../support/cluster.ts';
-import { createEngineFixture, type EngineFixture } from '../support/engine-fixture.ts';
-import { formatExplanation } from '../support/explanation.ts';
-import { NOW } from '../support/observation.ts';
-import { RUN } from '../support/planning.ts';
-import { withProgram } from '../support/program.ts';
+import { aCluster } from '../support/observation/cluster.ts';
+import { createEngineFixture, type EngineFixture } from '../support/engine/engine-fixture.ts';
+import { formatExplanation } from '../support/engine/explanation.ts';
+import { NOW } from '../support/observation/observation.ts';
+import { RUN } from '../support/decisions/planning.ts';
+import { withProgram } from '../support/observation/program.ts';
 
 /** Returns a runner for which the cluster has this access mode, and m2 has this program. */
 function restartWith(fixture: EngineFixture, access, m2 = {}) {

@@ -1,11 +1,11 @@
 /** Tests operator decisions on a paused run. A typed command and a button click must have the same effect. */
 import { afterEach, describe, expect, test } from 'vitest';
 import type { Run } from '../../src/domain/run/run.ts';
-import { aCluster } from '../support/cluster.ts';
-import { createMemoryStore } from '../support/memory-store.ts';
-import { arrangeAllCrashLooping } from '../support/cluster-states.ts';
+import { aCluster } from '../support/observation/cluster.ts';
+import { createMemoryStore } from '../support/sqlite/memory-store.ts';
+import { arrangeAllCrashLooping } from '../support/engine/cluster-states.ts';
 import { createSystem, type Disk, type System } from './model/system.ts';
-import { formatExplanation } from '../support/explanation.ts';
+import { formatExplanation } from '../support/engine/explanation.ts';
 
 let system: System;
 afterEach(() => system.close());

@@ -1,14 +1,14 @@
-import { anOpenRequest } from '../contract/store-incidents.ts';
+import { anOpenRequest } from '../support/contract/store-incidents.ts';
 import { describe, expect, test, vi } from 'vitest';
 import { formatRunHeadline } from '../../src/messages/cards/run.ts';
 import { createOutbox } from '../../src/outbox/outbox.ts';
 import type { Address, ChatPort, DeliveryResult, RenderedMessage } from '../../src/ports/chat.ts';
 import type { CardSubject, Store } from '../../src/ports/store.ts';
-import { aCard, aDraft, anEntry, aRun, RUN_A } from '../contract/store-fixtures.ts';
-import { SILENT_LOG } from '../support/silent-log.ts';
-import { createFakeTime, type FakeTime } from '../support/fake-clock.ts';
-import { createMemoryStore } from '../support/memory-store.ts';
-import { textExplanation } from '../support/explanation.ts';
+import { aCard, aDraft, anEntry, aRun, RUN_A } from '../support/contract/store-fixtures.ts';
+import { SILENT_LOG } from '../support/system/silent-log.ts';
+import { createFakeTime, type FakeTime } from '../support/system/fake-clock.ts';
+import { createMemoryStore } from '../support/sqlite/memory-store.ts';
+import { textExplanation } from '../support/engine/explanation.ts';
 
 interface ChatCall {
   readonly verb: 'post' | 'edit';

@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest';
 import { requireRunId } from '../../src/domain/common/ids.ts';
 import type { Run } from '../../src/domain/run/run.ts';
 import { listPrunableRuns } from '../../src/engine/completion/prune-backups.ts';
-import { createEngineFixture, type EngineFixture } from '../support/engine-fixture.ts';
-import { RUN } from '../support/planning.ts';
+import { createEngineFixture, type EngineFixture } from '../support/engine/engine-fixture.ts';
+import { RUN } from '../support/decisions/planning.ts';
 
 const DAY_MS = 86_400_000;
 const POLICY = { keep: 3, olderThanMs: 30 * DAY_MS };

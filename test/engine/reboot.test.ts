@@ -6,11 +6,11 @@ import { createFailpoints, type Failpoint } from '../../src/engine/failpoints.ts
 import { LXD_STEP_CATALOG } from '../../src/engine/step-catalog.ts';
 import { formatRunExplanation } from '../../src/messages/runs/run.ts';
 import type { ExecOutcome } from '../../src/ports/transport.ts';
-import { aCluster } from '../support/cluster.ts';
-import { createEngineFixture } from '../support/engine-fixture.ts';
-import { NEVER } from '../support/killable-port.ts';
-import { THREE_VOTERS } from '../support/maintenance.ts';
-import { RUN } from '../support/planning.ts';
+import { aCluster } from '../support/observation/cluster.ts';
+import { createEngineFixture } from '../support/engine/engine-fixture.ts';
+import { NEVER } from '../support/engine/killable-port.ts';
+import { THREE_VOTERS } from '../support/observation/maintenance.ts';
+import { RUN } from '../support/decisions/planning.ts';
 import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 const MINUTE_MS = 60_000;

@@ -11,8 +11,8 @@ import { BEGIN_LINE, buildEnvelope } from '../../src/lxd/envelope.ts';
 import { PROGRAM_PATH } from '../../src/lxd/program.ts';
 import { buildRemoveTransfersCall, TRANSFER_CHUNK_BYTES } from '../../src/lxd/transfer.ts';
 import type { ExecOutcome, ExecRequest } from '../../src/ports/transport.ts';
-import { installProgram } from '../support/installed-program.ts';
-import { FakeMemberRoot, SNAP_COMMON_DIR } from '../support/member-root.ts';
+import { installProgram } from '../support/member/installed-program.ts';
+import { FakeMemberRoot, SNAP_COMMON_DIR } from '../support/member/member-root.ts';
 
 const RUN = requireRunId('r123abc');
 const FILE = `${SNAP_COMMON_DIR}/lockstep/${RUN}/transfer-database`;

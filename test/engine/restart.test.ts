@@ -1,9 +1,9 @@
 /** Tests stage gates and crash recovery with a rolling restart. */
 import { expect, test } from 'vitest';
 import { FAILPOINTS } from '../../src/engine/failpoints.ts';
-import { createEngineFixture, type EngineFixture } from '../support/engine-fixture.ts';
-import { buildRaft } from '../support/maintenance.ts';
-import { RUN } from '../support/planning.ts';
+import { createEngineFixture, type EngineFixture } from '../support/engine/engine-fixture.ts';
+import { buildRaft } from '../support/observation/maintenance.ts';
+import { RUN } from '../support/decisions/planning.ts';
 
 const RETRY = { run: RUN, verdict: 'retry', step: null, member: null, by: 'bob' } as const;
 

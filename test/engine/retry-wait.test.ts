@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { createEngineFixture } from '../support/engine-fixture.ts';
-import { RUN } from '../support/planning.ts';
-import { arrangeAllUpgraded, arrangeTwoReverted } from '../support/cluster-states.ts';
-import { formatExplanation } from '../support/explanation.ts';
+import { createEngineFixture } from '../support/engine/engine-fixture.ts';
+import { RUN } from '../support/decisions/planning.ts';
+import { arrangeAllUpgraded, arrangeTwoReverted } from '../support/engine/cluster-states.ts';
+import { formatExplanation } from '../support/engine/explanation.ts';
 
 const BEHIND = { kind: 'waiting', reason: 'still-behind' };
 

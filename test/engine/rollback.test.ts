@@ -4,9 +4,9 @@
  */
 import { describe, expect, test } from 'vitest';
 import { requireRunId } from '../../src/domain/common/ids.ts';
-import { createEngineFixture, type EngineFixture } from '../support/engine-fixture.ts';
-import { RUN } from '../support/planning.ts';
-import { formatExplanation } from '../support/explanation.ts';
+import { createEngineFixture, type EngineFixture } from '../support/engine/engine-fixture.ts';
+import { RUN } from '../support/decisions/planning.ts';
+import { formatExplanation } from '../support/engine/explanation.ts';
 
 const ROLLBACK_RUN = requireRunId('rundo01');
 

@@ -4,9 +4,13 @@
  */
 import { describe, expect, test } from 'vitest';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
-import { createEngineFixture, type EngineFixture, type EngineFixtureOptions } from '../support/engine-fixture.ts';
-import { RUN } from '../support/planning.ts';
-import { formatExplanation } from '../support/explanation.ts';
+import {
+  createEngineFixture,
+  type EngineFixture,
+  type EngineFixtureOptions,
+} from '../support/engine/engine-fixture.ts';
+import { RUN } from '../support/decisions/planning.ts';
+import { formatExplanation } from '../support/engine/explanation.ts';
 
 /**
  * Calls `distort` before each probe with the probe's number, counted from 1. Its changes to the members are visible to

@@ -3,11 +3,11 @@ import { describe, expect, test } from 'vitest';
 import { requireRunId } from '../../src/domain/common/ids.ts';
 import type { Plan } from '../../src/domain/plan/plan.ts';
 import { findBlockingRun } from '../../src/domain/run/run.ts';
-import { aCluster } from '../support/cluster.ts';
-import { createEngineFixture, type EngineFixture } from '../support/engine-fixture.ts';
-import { NOW } from '../support/observation.ts';
-import { RUN } from '../support/planning.ts';
-import { formatExplanation } from '../support/explanation.ts';
+import { aCluster } from '../support/observation/cluster.ts';
+import { createEngineFixture, type EngineFixture } from '../support/engine/engine-fixture.ts';
+import { NOW } from '../support/observation/observation.ts';
+import { RUN } from '../support/decisions/planning.ts';
+import { formatExplanation } from '../support/engine/explanation.ts';
 import { formatRunHeadline } from '../../src/messages/cards/run.ts';
 
 const HOUR = 3_600_000;

@@ -7,11 +7,11 @@ import { recordProbe } from '../../src/app/status/record-probe.ts';
 import { buildSwimlanes } from '../../src/domain/incident/swimlanes.ts';
 import { diagnose } from '../../src/planner/triage.ts';
 import { aSubject } from '../report/subjects.ts';
-import { aCluster } from '../support/cluster.ts';
-import { createEngineFixture, type EngineFixture } from '../support/engine-fixture.ts';
-import { formatExplanation } from '../support/explanation.ts';
-import { RUN } from '../support/planning.ts';
-import { RELEASES } from '../support/releases.ts';
+import { aCluster } from '../support/observation/cluster.ts';
+import { createEngineFixture, type EngineFixture } from '../support/engine/engine-fixture.ts';
+import { formatExplanation } from '../support/engine/explanation.ts';
+import { RUN } from '../support/decisions/planning.ts';
+import { RELEASES } from '../support/observation/releases.ts';
 
 const CLUSTER = aCluster();
 

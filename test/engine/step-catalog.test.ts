@@ -5,7 +5,7 @@ import { buildCallScript } from '../../src/lxd/program.ts';
 import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { explainStepReason } from '../../src/messages/runs/reasons.ts';
 import { formatStepNote } from '../../src/messages/runs/step.ts';
-import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
+import { buildObservation, threeMemberSpecs } from '../support/observation/observation.ts';
 import {
   downgradedAll,
   downgradedOne,
@@ -13,8 +13,8 @@ import {
   revertedWhileOnline,
   requirePlan,
   stoppedAll,
-} from '../support/planning.ts';
-import { aSnap } from '../support/member-facts.ts';
+} from '../support/decisions/planning.ts';
+import { aSnap } from '../support/observation/member-facts.ts';
 import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 const unheld = aSnap({ version: '5.21.2-2f4ba6b', revision: '30131', tracking: '5.21/stable', held: false });

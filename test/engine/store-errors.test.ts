@@ -4,9 +4,9 @@
  */
 import { describe, expect, test } from 'vitest';
 import { StoreError, type Store } from '../../src/ports/store.ts';
-import { createEngineFixture, type EngineFixture } from '../support/engine-fixture.ts';
-import { RUN } from '../support/planning.ts';
-import { formatExplanation } from '../support/explanation.ts';
+import { createEngineFixture, type EngineFixture } from '../support/engine/engine-fixture.ts';
+import { RUN } from '../support/decisions/planning.ts';
+import { formatExplanation } from '../support/engine/explanation.ts';
 
 const WRITES: ReadonlySet<string> = new Set([
   'recordIntent',

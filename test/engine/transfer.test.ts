@@ -7,12 +7,12 @@ import { LXD_STEP_CATALOG } from '../../src/engine/step-catalog.ts';
 import { TRANSFER_CHUNK_BYTES } from '../../src/lxd/transfer.ts';
 import { formatRunEvents } from '../../src/messages/runs/run.ts';
 import type { ExecOutcome, Transport } from '../../src/ports/transport.ts';
-import { createEngineFixture } from '../support/engine-fixture.ts';
-import { rejected } from '../support/fake-cluster.ts';
-import { NEVER } from '../support/killable-port.ts';
-import { buildRaft } from '../support/maintenance.ts';
-import { NOW } from '../support/observation.ts';
-import { RUN } from '../support/planning.ts';
+import { createEngineFixture } from '../support/engine/engine-fixture.ts';
+import { rejected } from '../support/engine/fake-cluster.ts';
+import { NEVER } from '../support/engine/killable-port.ts';
+import { buildRaft } from '../support/observation/maintenance.ts';
+import { NOW } from '../support/observation/observation.ts';
+import { RUN } from '../support/decisions/planning.ts';
 import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 const CHUNK = Buffer.alloc(TRANSFER_CHUNK_BYTES, 'SECRET\n');

@@ -4,10 +4,10 @@
  */
 import { describe, expect, test } from 'vitest';
 import { FAILPOINTS } from '../../src/engine/failpoints.ts';
-import { createEngineFixture, type EngineFixture } from '../support/engine-fixture.ts';
-import { RUN } from '../support/planning.ts';
-import { stagedMemberSpec } from '../support/staged.ts';
-import { formatExplanation } from '../support/explanation.ts';
+import { createEngineFixture, type EngineFixture } from '../support/engine/engine-fixture.ts';
+import { RUN } from '../support/decisions/planning.ts';
+import { stagedMemberSpec } from '../support/observation/staged.ts';
+import { formatExplanation } from '../support/engine/explanation.ts';
 import { runMessage } from '../../src/chat/views/run.ts';
 
 /** Creates a cluster whose members are online on 5.21.2 and have 5.21.3 staged. */

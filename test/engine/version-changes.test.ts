@@ -12,11 +12,15 @@ import {
   arrangeOneDowngraded,
   arrangeManuallyPatched,
   arrangeTwoReverted,
-} from '../support/cluster-states.ts';
-import { createEngineFixture, type EngineFixture, type EngineFixtureOptions } from '../support/engine-fixture.ts';
-import { formatExplanation } from '../support/explanation.ts';
-import { sampleCases } from '../support/long.ts';
-import { RUN } from '../support/planning.ts';
+} from '../support/engine/cluster-states.ts';
+import {
+  createEngineFixture,
+  type EngineFixture,
+  type EngineFixtureOptions,
+} from '../support/engine/engine-fixture.ts';
+import { formatExplanation } from '../support/engine/explanation.ts';
+import { sampleCases } from '../support/runner/long.ts';
+import { RUN } from '../support/decisions/planning.ts';
 
 const ALL_DOWNGRADED = Array(3).fill(['5.21.2', 387, 'serving']);
 

@@ -1,8 +1,8 @@
 /** Staging and installing with the real apt and dpkg, and dummy packages whose scripts misbehave. */
 import { describe, expect, test } from 'vitest';
-import { AptMember, type MaintainerScripts } from '../support/apt-member.ts';
-import { readIncusState, setUnit } from '../support/incus-member.ts';
-import { hasProgram } from '../support/programs.ts';
+import { AptMember, type MaintainerScripts } from '../support/member/apt-member.ts';
+import { readIncusState, setUnit } from '../support/member/incus-member.ts';
+import { hasProgram } from '../support/runner/programs.ts';
 
 const OLD = '1:6.0.4-debian13-202601010101';
 const NEW = '1:7.0.2-debian13-202612030303';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { openDatabase } from '../../src/adapters/sqlite/driver.ts';
 import { MAX_AUTOSTART_INSTANCES, parseAutostart } from '../../src/lxd/parse/autostart.ts';
-import { readShellConstant } from '../support/probe.ts';
+import { readShellConstant } from '../support/member/probe.ts';
 
 const AUTOSTART_SQL = readShellConstant('AUTOSTART_SQL');
 

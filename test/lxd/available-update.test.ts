@@ -11,8 +11,8 @@ import { parseChannels } from '../../src/lxd/parse/channels.ts';
 import type { Parsed } from '../../src/lxd/parse/part.ts';
 import { buildCheckUpdatesCall, buildListChannelsCall, STORE_QUERY_TIMEOUT_S } from '../../src/lxd/probe-calls.ts';
 import { buildCallScript } from '../../src/lxd/program.ts';
-import { FakeMemberRoot } from '../support/member-root.ts';
-import { readShellConstant } from '../support/probe.ts';
+import { FakeMemberRoot } from '../support/member/member-root.ts';
+import { readShellConstant } from '../support/member/probe.ts';
 
 const roots: FakeMemberRoot[] = [];
 

@@ -4,8 +4,8 @@
  */
 import { afterEach, describe, expect, test } from 'vitest';
 import { MEMBER_COMMANDS } from '../../src/lxd/member-commands.ts';
-import { LXD_DATABASE_DIR, createOnlineMember, type FakeMemberRoot } from '../support/member-root.ts';
-import { probe } from '../support/probe.ts';
+import { LXD_DATABASE_DIR, createOnlineMember, type FakeMemberRoot } from '../support/member/member-root.ts';
+import { probe } from '../support/member/probe.ts';
 
 const ROWS = 'id,name,address,schema,api_extensions,heartbeat,state\r\n1,m1,10.0.0.1:8443,73,402,,0\r\n';
 /** A fake sqlite3 that writes the fixture rows to the file named by its `.output` command. */

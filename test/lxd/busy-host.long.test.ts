@@ -1,7 +1,7 @@
 /** Tests the probe on a host under heavy CPU load, where commands succeed but are slow. */
 import { afterEach, expect, test } from 'vitest';
-import { createOnlineMember, type FakeMemberRoot } from '../support/member-root.ts';
-import { probe } from '../support/probe.ts';
+import { createOnlineMember, type FakeMemberRoot } from '../support/member/member-root.ts';
+import { probe } from '../support/member/probe.ts';
 
 const roots: FakeMemberRoot[] = [];
 

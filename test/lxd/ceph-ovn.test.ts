@@ -8,10 +8,10 @@ import { z } from 'zod';
 import type { StepParams } from '../../src/domain/enums/step-kinds.ts';
 import { canClear } from '../../src/domain/maintenance/stop-gate.ts';
 import { buildCall } from '../../src/lxd/call.ts';
-import { readMaintenanceFacts } from '../support/maintenance-member.ts';
-import { assessM1, buildMaintenance } from '../support/maintenance.ts';
-import type { FakeMemberRoot } from '../support/member-root.ts';
-import { describeEachPackaging, RUN, runPostconditionCheck, runStep } from '../support/step-members.ts';
+import { readMaintenanceFacts } from '../support/member/maintenance-member.ts';
+import { assessM1, buildMaintenance } from '../support/observation/maintenance.ts';
+import type { FakeMemberRoot } from '../support/member/member-root.ts';
+import { describeEachPackaging, RUN, runPostconditionCheck, runStep } from '../support/member/step-members.ts';
 
 const OUTPUTS = z.record(z.string(), z.object({ code: z.number(), stdout: z.string(), stderr: z.string() }));
 const RECORDING = z.object({

@@ -11,10 +11,10 @@ import {
   createPair,
   HAS_OPENSSL,
   type PairOptions,
-} from '../support/certificate-pair.ts';
-import type { FakeMemberRoot } from '../support/member-root.ts';
-import { probe } from '../support/probe.ts';
-import { describeEachPackaging, RUN, runPostconditionCheck, runStep } from '../support/step-members.ts';
+} from '../support/system/certificate-pair.ts';
+import type { FakeMemberRoot } from '../support/member/member-root.ts';
+import { probe } from '../support/member/probe.ts';
+import { describeEachPackaging, RUN, runPostconditionCheck, runStep } from '../support/member/step-members.ts';
 
 const GENERATE: StepParams = { kind: 'stage-certificate', run: RUN, origin: 'generated', fingerprint: null };
 

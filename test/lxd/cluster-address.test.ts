@@ -1,7 +1,7 @@
 /** Every spelling of a cluster address that LXD accepts gives the same facts, from the probe to the parsers. */
 import { afterEach, expect, test } from 'vitest';
-import { probe } from '../support/probe.ts';
-import { createStepMembers } from '../support/step-members.ts';
+import { probe } from '../support/member/probe.ts';
+import { createStepMembers } from '../support/member/step-members.ts';
 
 const members = createStepMembers();
 afterEach(() => members.dispose());

@@ -10,7 +10,7 @@ import { buildCheckCall, buildStepCall, compilePlan } from '../../src/lxd/compil
 import { buildCallScript, getCodeHash } from '../../src/lxd/program.ts';
 import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { findUnprefixedPath } from '../../src/simulator/host/run-script.ts';
-import { BACKUP_STEP, createStepMembers, PATCH, RUN, WRITE_PATCH_STEP } from '../support/step-members.ts';
+import { BACKUP_STEP, createStepMembers, PATCH, RUN, WRITE_PATCH_STEP } from '../support/member/step-members.ts';
 
 const members = createStepMembers();
 afterEach(() => members.dispose());

@@ -1,8 +1,8 @@
 /** An AppArmor profile can deny curl the daemon's socket, which curl reports like a refused connection. */
 import { expect, onTestFinished, test } from 'vitest';
 import { buildCallScript } from '../../src/lxd/program.ts';
-import { createOnlineMember, type FakeMemberRoot, SNAP_COMMON_DIR } from '../support/member-root.ts';
-import { probe } from '../support/probe.ts';
+import { createOnlineMember, type FakeMemberRoot, SNAP_COMMON_DIR } from '../support/member/member-root.ts';
+import { probe } from '../support/member/probe.ts';
 
 function createMember(clientCode: number): FakeMemberRoot {
   const root = createOnlineMember({ current: new Uint8Array(), kept: new Uint8Array() });

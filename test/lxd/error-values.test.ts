@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { evaluateShell } from '../support/probe.ts';
+import { evaluateShell } from '../support/member/probe.ts';
 
 test.each([
   [String.raw`read tcp 10.0.0.1:58474-\u003e10.0.0.2:6641`, 'read~tcp~10.0.0.1:58474->10.0.0.2:6641'],

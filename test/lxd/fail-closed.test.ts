@@ -7,7 +7,7 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { parseStepResult } from '../../src/lxd/step-result.ts';
 import { buildAcquireLockCall } from '../../src/lxd/lock.ts';
 import { buildCall } from '../../src/lxd/call.ts';
-import { SNAP_COMMON_DIR } from '../support/member-root.ts';
+import { SNAP_COMMON_DIR } from '../support/member/member-root.ts';
 import {
   BACKUP_STEP,
   createStepMembers,
@@ -16,7 +16,7 @@ import {
   RUN,
   runStep,
   WRITE_PATCH_STEP,
-} from '../support/step-members.ts';
+} from '../support/member/step-members.ts';
 
 const TIMES_OUT = '#!/bin/sh\nexit 124\n';
 /** A fake `date` that advances by 20 seconds on each call. */

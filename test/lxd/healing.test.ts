@@ -1,8 +1,8 @@
 import { afterAll, describe, expect, test } from 'vitest';
 import { openDatabase } from '../../src/adapters/sqlite/driver.ts';
 import type { StepParams } from '../../src/domain/enums/step-kinds.ts';
-import { startApiThread } from '../support/api-thread.ts';
-import type { FakeMemberRoot } from '../support/member-root.ts';
+import { startApiThread } from '../support/member/api-thread.ts';
+import type { FakeMemberRoot } from '../support/member/member-root.ts';
 import {
   BACKUP_STEP,
   describeEachPackaging,
@@ -10,7 +10,7 @@ import {
   PATCH,
   RUN,
   runStep,
-} from '../support/step-members.ts';
+} from '../support/member/step-members.ts';
 
 /**
  * A fake LXD API. `/internal/sql` runs against a database, `/1.0` returns the daemon's cached config (the file `copy`),

@@ -1,7 +1,7 @@
 /** Runs the steps that depend on how systemd treats the units of Debian's Incus. */
 import { afterEach, describe, expect, test } from 'vitest';
-import { readIncusState, setUnit } from '../support/incus-member.ts';
-import type { FakeMemberRoot } from '../support/member-root.ts';
+import { readIncusState, setUnit } from '../support/member/incus-member.ts';
+import type { FakeMemberRoot } from '../support/member/member-root.ts';
 import {
   BACKUP_STEP,
   createStepMembers,
@@ -9,7 +9,7 @@ import {
   RUN,
   runPostconditionCheck,
   runStep,
-} from '../support/step-members.ts';
+} from '../support/member/step-members.ts';
 
 const members = createStepMembers(DEB_INCUS);
 afterEach(() => members.dispose());

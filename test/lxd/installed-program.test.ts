@@ -2,8 +2,8 @@
 import { chmodSync } from 'node:fs';
 import { afterEach, describe, expect, test } from 'vitest';
 import { getCodeHash } from '../../src/lxd/program.ts';
-import { installProgram, POLICY_FILE, runForced } from '../support/installed-program.ts';
-import { createStepMembers } from '../support/step-members.ts';
+import { installProgram, POLICY_FILE, runForced } from '../support/member/installed-program.ts';
+import { createStepMembers } from '../support/member/step-members.ts';
 
 const members = createStepMembers();
 afterEach(() => members.dispose());

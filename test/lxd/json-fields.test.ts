@@ -4,8 +4,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import fc from 'fast-check';
 import { afterEach, describe, expect, test } from 'vitest';
-import { propertyRuns } from '../support/long.ts';
-import { createStepMembers } from '../support/step-members.ts';
+import { propertyRuns } from '../support/runner/long.ts';
+import { createStepMembers } from '../support/member/step-members.ts';
 
 const MEMBER_DIR = fileURLToPath(new URL('../../src/lxd/member/', import.meta.url));
 const members = createStepMembers();

@@ -6,9 +6,9 @@ import { guardLegacyScript } from '../../src/lxd/legacy-script.ts';
 import { buildAcquireLockCall, buildReadLockCall, buildReleaseLockCall, type LockClaim } from '../../src/lxd/lock.ts';
 import { buildCallScript } from '../../src/lxd/program.ts';
 import { parseStepResult, type StepResult } from '../../src/lxd/step-result.ts';
-import { installProgram, runForced } from '../support/installed-program.ts';
-import type { FakeMemberRoot } from '../support/member-root.ts';
-import { describeEachPackaging } from '../support/step-members.ts';
+import { installProgram, runForced } from '../support/member/installed-program.ts';
+import type { FakeMemberRoot } from '../support/member/member-root.ts';
+import { describeEachPackaging } from '../support/member/step-members.ts';
 
 const OURS: LockClaim = {
   installation: 'ops1-aa',

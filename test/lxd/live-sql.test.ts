@@ -4,9 +4,9 @@ import type { StepParams } from '../../src/domain/enums/step-kinds.ts';
 import { buildStepCall } from '../../src/lxd/compile.ts';
 import { buildCallScript } from '../../src/lxd/program.ts';
 import { listStepSql } from '../../src/lxd/step-sql.ts';
-import { startApiThread } from '../support/api-thread.ts';
-import type { FakeMemberRoot } from '../support/member-root.ts';
-import { describeEachPackaging, runPostconditionCheck, RUN, runStep } from '../support/step-members.ts';
+import { startApiThread } from '../support/member/api-thread.ts';
+import type { FakeMemberRoot } from '../support/member/member-root.ts';
+import { describeEachPackaging, runPostconditionCheck, RUN, runStep } from '../support/member/step-members.ts';
 
 /**
  * A fake LXD SQL endpoint. Like LXD, it runs one statement per transaction and returns rows for a SELECT or else the

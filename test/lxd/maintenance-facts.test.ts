@@ -2,9 +2,9 @@
 import { afterEach, expect, test } from 'vitest';
 import { executeSql } from '../../src/simulator/model/sql.ts';
 import { buildWorkloadDatabase, type WorkloadRows } from '../../src/simulator/tools/workload.ts';
-import { MAINTENANCE_CALL, readMaintenanceFacts } from '../support/maintenance-member.ts';
-import type { FakeMemberRoot } from '../support/member-root.ts';
-import { createStepMembers } from '../support/step-members.ts';
+import { MAINTENANCE_CALL, readMaintenanceFacts } from '../support/member/maintenance-member.ts';
+import type { FakeMemberRoot } from '../support/member/member-root.ts';
+import { createStepMembers } from '../support/member/step-members.ts';
 import { parseRunningOperations } from '../../src/lxd/parse/workload.ts';
 
 const members = createStepMembers();

@@ -12,7 +12,7 @@ import { buildLayout } from '../../src/simulator/host/layout.ts';
 import { spawnScript } from '../../src/simulator/host/run-script.ts';
 import { requireMember } from '../../src/simulator/model/world.ts';
 import { runSimulator } from '../../src/simulator/run.ts';
-import { RUN } from '../support/step-members.ts';
+import { RUN } from '../support/member/step-members.ts';
 
 const EVACUATE: StepParams = { kind: 'evacuate', run: RUN, waitS: 60 };
 const RESTORE: StepParams = { kind: 'restore', run: RUN, waitS: 60 };

@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { buildCall } from '../../src/lxd/call.ts';
 import { MEMBER_COMMANDS } from '../../src/lxd/member-commands.ts';
 import { buildCallScript, buildInstalledProgram } from '../../src/lxd/program.ts';
-import { readShellConstant } from '../support/probe.ts';
+import { readShellConstant } from '../support/member/probe.ts';
 
 const SOURCE_DIR = new URL('../../src/lxd/member/', import.meta.url);
 /** Every file of the member program, and the script that starts it with a time limit in `shell` access mode. */

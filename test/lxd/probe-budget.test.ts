@@ -6,9 +6,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { buildProbeCall } from '../../src/lxd/probe-calls.ts';
 import { buildCallScript } from '../../src/lxd/program.ts';
-import { addSnapdApi, createOnlineMember, LXD_DATABASE_DIR, type FakeMemberRoot } from '../support/member-root.ts';
-import { PROBE_CALL, parseProbeOutput } from '../support/probe.ts';
-import { hasProgram } from '../support/programs.ts';
+import {
+  addSnapdApi,
+  createOnlineMember,
+  LXD_DATABASE_DIR,
+  type FakeMemberRoot,
+} from '../support/member/member-root.ts';
+import { PROBE_CALL, parseProbeOutput } from '../support/member/probe.ts';
+import { hasProgram } from '../support/runner/programs.ts';
 
 function createMember(): FakeMemberRoot {
   const root = createOnlineMember({ current: new Uint8Array(), kept: new Uint8Array() });

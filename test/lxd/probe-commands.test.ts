@@ -3,8 +3,8 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { releaseTable } from '../../src/lxd/data/index.ts';
 import { MEMBER_COMMANDS } from '../../src/lxd/member-commands.ts';
 import { buildLxdBinary } from '../../src/simulator/binary.ts';
-import { createOnlineMember, type FakeMemberRoot } from '../support/member-root.ts';
-import { PROBE_CALL, parseProbeOutput, probe } from '../support/probe.ts';
+import { createOnlineMember, type FakeMemberRoot } from '../support/member/member-root.ts';
+import { PROBE_CALL, parseProbeOutput, probe } from '../support/member/probe.ts';
 
 const NAMES = releaseTable.extensionNames('5.21.2');
 const BINARY = buildLxdBinary({ names: NAMES, globalSchema: 73, localSchema: 43, version: '5.21.2' });

@@ -7,8 +7,8 @@ import {
   addSnapdApi,
   createOnlineMember,
   type FakeMemberRoot,
-} from '../support/member-root.ts';
-import { PROBE_CALL, probe } from '../support/probe.ts';
+} from '../support/member/member-root.ts';
+import { PROBE_CALL, probe } from '../support/member/probe.ts';
 
 const roots: FakeMemberRoot[] = [];
 

@@ -5,10 +5,10 @@ import { formatCall } from '../../src/lxd/call.ts';
 import { parseProgram } from '../../src/lxd/parse/program.ts';
 import { buildCheckUpdatesCall, buildListChannelsCall, buildProbeCall } from '../../src/lxd/probe-calls.ts';
 import { buildCallScript, getCodeHash, PROGRAM_PATH } from '../../src/lxd/program.ts';
-import { installProgram, runForced } from '../support/installed-program.ts';
-import type { FakeMemberRoot } from '../support/member-root.ts';
-import { PROBE_CALL, parseProbeOutput, probe } from '../support/probe.ts';
-import { createStepMembers } from '../support/step-members.ts';
+import { installProgram, runForced } from '../support/member/installed-program.ts';
+import type { FakeMemberRoot } from '../support/member/member-root.ts';
+import { PROBE_CALL, parseProbeOutput, probe } from '../support/member/probe.ts';
+import { createStepMembers } from '../support/member/step-members.ts';
 
 const members = createStepMembers();
 afterEach(() => members.dispose());

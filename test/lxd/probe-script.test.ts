@@ -14,10 +14,10 @@ import {
   createOnlineMember,
   type FakeMemberRoot,
   type ShellRunResult,
-} from '../support/member-root.ts';
-import { PROBE_CALL, readShellConstant } from '../support/probe.ts';
-import { LOG_SAMPLES } from '../support/log-samples.ts';
-import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
+} from '../support/member/member-root.ts';
+import { PROBE_CALL, readShellConstant } from '../support/member/probe.ts';
+import { LOG_SAMPLES } from '../support/member/log-samples.ts';
+import { makeTemporaryDirectory } from '../support/system/temporary-directory.ts';
 
 const CURRENT = buildLxdBinary({
   names: releaseTable.extensionNames('5.21.2'),

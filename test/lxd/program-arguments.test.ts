@@ -8,9 +8,9 @@ import fc from 'fast-check';
 import { afterEach, expect, test } from 'vitest';
 import { STEP_GROUPS } from '../../src/domain/enums/step-groups.ts';
 import { getCodeHash, listProgramCommands, PROGRAM_PATH } from '../../src/lxd/program.ts';
-import { installProgram } from '../support/installed-program.ts';
-import type { FakeMemberRoot } from '../support/member-root.ts';
-import { createStepMembers } from '../support/step-members.ts';
+import { installProgram } from '../support/member/installed-program.ts';
+import type { FakeMemberRoot } from '../support/member/member-root.ts';
+import { createStepMembers } from '../support/member/step-members.ts';
 
 const members = createStepMembers();
 afterEach(() => members.dispose());

@@ -3,8 +3,8 @@ import { readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { buildCall } from '../../src/lxd/call.ts';
 import { parseStepResult, type StepResult } from '../../src/lxd/step-result.ts';
-import type { FakeMemberRoot } from '../support/member-root.ts';
-import { describeEachPackaging } from '../support/step-members.ts';
+import type { FakeMemberRoot } from '../support/member/member-root.ts';
+import { describeEachPackaging } from '../support/member/step-members.ts';
 
 const EXTERNAL_DIR = 'var/backups/lockstep';
 

@@ -1,12 +1,18 @@
-/** Runs the member steps of a quorum recovery on fake members. `test/lab/quorum.lab.test.ts` runs them on real LXD. */
+/** Runs the member steps of a quorum recovery on fake members. `test/suites/lab/quorum.lab.test.ts` runs them on real LXD. */
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { extendCall } from '../../src/lxd/call.ts';
 import { buildStepCall } from '../../src/lxd/compile.ts';
-import type { FakeMemberRoot } from '../support/member-root.ts';
-import { formatSegmentName } from '../support/raft-segment.ts';
-import { BACKUP_STEP, describeEachPackaging, RUN, runPostconditionCheck, runStep } from '../support/step-members.ts';
+import type { FakeMemberRoot } from '../support/member/member-root.ts';
+import { formatSegmentName } from '../support/member/raft-segment.ts';
+import {
+  BACKUP_STEP,
+  describeEachPackaging,
+  RUN,
+  runPostconditionCheck,
+  runStep,
+} from '../support/member/step-members.ts';
 import { openDatabase } from '../../src/adapters/sqlite/driver.ts';
 
 const LOCKOUT = { rowIds: [4, 5], certificates: ['a'.repeat(64), 'b'.repeat(64)], schema: 73 };

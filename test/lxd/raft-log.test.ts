@@ -1,12 +1,12 @@
-/** Runs `read-raft-log` on generated files. `test/lab/raft-log.lab.test.ts` compares it with the real dqlite. */
+/** Runs `read-raft-log` on generated files. `test/suites/qualification/raft-log.lab.test.ts` compares it with the real dqlite. */
 import fc from 'fast-check';
 import { afterAll, expect, test } from 'vitest';
 import { compareRaftPositions, type RaftLog } from '../../src/domain/observation/raft-log.ts';
 import { buildCall } from '../../src/lxd/call.ts';
 import { parseFrame } from '../../src/lxd/parse/frame.ts';
 import { parseRaftLog } from '../../src/lxd/parse/raft-log.ts';
-import { FakeMemberRoot, LXD_DATABASE_DIR } from '../support/member-root.ts';
-import { encodeSegment, formatSegmentName } from '../support/raft-segment.ts';
+import { FakeMemberRoot, LXD_DATABASE_DIR } from '../support/member/member-root.ts';
+import { encodeSegment, formatSegmentName } from '../support/member/raft-segment.ts';
 
 const RUNS = Number(process.env['LOCKSTEP_PROPERTY_RUNS'] ?? 40);
 const GLOBAL = `${LXD_DATABASE_DIR}/global`;

@@ -5,7 +5,7 @@ import { buildCall } from '../../src/lxd/call.ts';
 import { parseFrame } from '../../src/lxd/parse/frame.ts';
 import { parseMemberLog } from '../../src/lxd/parse/listings.ts';
 import { buildCallScript } from '../../src/lxd/program.ts';
-import { type IsolatedSystem, startIsolatedSystem } from '../support/own-system.ts';
+import { type IsolatedSystem, startIsolatedSystem } from '../support/installation/own-system.ts';
 
 const SECRET = 'c0ffee5ec2e7';
 const TIME = 'time="2026-11-23T03:01:25Z"';

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import type { StepParams } from '../../src/domain/enums/step-kinds.ts';
-import { describeEachPackaging, RUN, runPostconditionCheck, runStep } from '../support/step-members.ts';
+import { describeEachPackaging, RUN, runPostconditionCheck, runStep } from '../support/member/step-members.ts';
 
 const BOOT_FILE = 'proc/sys/kernel/random/boot_id';
 const BOOT = '0f0e0d0c-0000-4000-8000-000000000001';

@@ -4,8 +4,8 @@ import type { RunId } from '../../src/domain/common/ids.ts';
 import { buildCall, type CallArguments, formatCall } from '../../src/lxd/call.ts';
 import { buildStepCall } from '../../src/lxd/compile.ts';
 import { parseStepResult, type StepResult } from '../../src/lxd/step-result.ts';
-import { installProgram, runForced } from '../support/installed-program.ts';
-import type { FakeMemberRoot } from '../support/member-root.ts';
+import { installProgram, runForced } from '../support/member/installed-program.ts';
+import type { FakeMemberRoot } from '../support/member/member-root.ts';
 import {
   BACKUP_STEP,
   describeEachPackaging,
@@ -13,7 +13,7 @@ import {
   REMOVE_PATCH_STEP,
   RUN,
   WRITE_PATCH_STEP,
-} from '../support/step-members.ts';
+} from '../support/member/step-members.ts';
 
 interface Case {
   readonly valid: CallArguments;

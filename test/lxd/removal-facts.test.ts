@@ -1,7 +1,7 @@
 /** Tests the parser of `removal-facts`. */
 import { expect, test } from 'vitest';
 import { parseRemovalFacts } from '../../src/lxd/parse/removal.ts';
-import { hex, instanceEntries, parseRemovalText, recordEntry } from '../support/removal.ts';
+import { hex, instanceEntries, parseRemovalText, recordEntry } from '../support/observation/removal.ts';
 
 const FROM_LXD_5_0_2 = `row:3:130:11:6D33:10.77.2.3:8443
 port:silent:10.77.2.3:8443

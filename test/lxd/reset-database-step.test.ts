@@ -1,8 +1,14 @@
 /** Runs the member step `reset-database` on fake members. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import type { FakeMemberRoot } from '../support/member-root.ts';
-import { BACKUP_STEP, describeEachPackaging, RUN, runPostconditionCheck, runStep } from '../support/step-members.ts';
+import type { FakeMemberRoot } from '../support/member/member-root.ts';
+import {
+  BACKUP_STEP,
+  describeEachPackaging,
+  RUN,
+  runPostconditionCheck,
+  runStep,
+} from '../support/member/step-members.ts';
 
 const RESET = { kind: 'reset-database', run: RUN } as const;
 

@@ -1,15 +1,15 @@
 /** Runs the member steps `reload`, `restart-snapd` and `set-hold` on fake members. */
 import { afterEach, describe, expect, test } from 'vitest';
 import { requireRunId } from '../../src/domain/common/ids.ts';
-import { setUnit } from '../support/incus-member.ts';
-import { type FakeMemberRoot, SNAP_COMMON_DIR as COMMON } from '../support/member-root.ts';
+import { setUnit } from '../support/member/incus-member.ts';
+import { type FakeMemberRoot, SNAP_COMMON_DIR as COMMON } from '../support/member/member-root.ts';
 import {
   createStepMembers,
   describeEachPackaging,
   RUN,
   runPostconditionCheck,
   runStep,
-} from '../support/step-members.ts';
+} from '../support/member/step-members.ts';
 
 const RELOAD = { kind: 'reload', run: RUN, waitS: 1 } as const;
 const END_DAEMON = 'rm -r "$LOCKSTEP_ROOT/proc/4242"\n';

@@ -1,7 +1,7 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { classifyExecFailure } from '../../src/probe/reachability.ts';
-import { createOnlineMember, type FakeMemberRoot } from '../support/member-root.ts';
-import { PROBE_CALL, parseProbeOutput, probe } from '../support/probe.ts';
+import { createOnlineMember, type FakeMemberRoot } from '../support/member/member-root.ts';
+import { PROBE_CALL, parseProbeOutput, probe } from '../support/member/probe.ts';
 
 const CALM = {
   'proc/uptime': '100.00 50.00\n',

@@ -3,7 +3,7 @@ import { afterEach, expect, test } from 'vitest';
 import { buildCall } from '../../src/lxd/call.ts';
 import { encodeMemberName } from '../../src/lxd/snap-arguments.ts';
 import { parseStepResult } from '../../src/lxd/step-result.ts';
-import { createStepMembers } from '../support/step-members.ts';
+import { createStepMembers } from '../support/member/step-members.ts';
 
 const members = createStepMembers();
 afterEach(() => members.dispose());

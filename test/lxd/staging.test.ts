@@ -27,8 +27,8 @@ import {
 } from '../../src/lxd/staging.ts';
 import { parseStepResult, type StepResult } from '../../src/lxd/step-result.ts';
 import { buildLxdBinary } from '../../src/simulator/binary.ts';
-import type { FakeMemberRoot } from '../support/member-root.ts';
-import { createStepMembers } from '../support/step-members.ts';
+import type { FakeMemberRoot } from '../support/member/member-root.ts';
+import { createStepMembers } from '../support/member/step-members.ts';
 
 const members = createStepMembers();
 const UPGRADE = 'var/lib/lockstep/upgrade';

@@ -3,7 +3,7 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { buildPatchHeader } from '../../src/domain/common/ids.ts';
 import type { PatchParams } from '../../src/domain/enums/step-kinds.ts';
 import { listStepSql } from '../../src/lxd/step-sql.ts';
-import type { FakeMemberRoot } from '../support/member-root.ts';
+import type { FakeMemberRoot } from '../support/member/member-root.ts';
 import {
   BACKUP_STEP,
   createStepMembers,
@@ -14,7 +14,7 @@ import {
   RUN,
   runStep,
   WRITE_PATCH_STEP,
-} from '../support/step-members.ts';
+} from '../support/member/step-members.ts';
 
 /** The statement for `PATCH`, without its deadline. */
 const PATCH_STATEMENT =

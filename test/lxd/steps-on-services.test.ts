@@ -1,7 +1,12 @@
 import { afterEach, describe, expect, test } from 'vitest';
 import { buildCheckCall } from '../../src/lxd/compile.ts';
-import { SNAP_COMMON_DIR, type FakeMemberRoot } from '../support/member-root.ts';
-import { createStepMembers, describeEachPackaging, runPostconditionCheck, runStep } from '../support/step-members.ts';
+import { SNAP_COMMON_DIR, type FakeMemberRoot } from '../support/member/member-root.ts';
+import {
+  createStepMembers,
+  describeEachPackaging,
+  runPostconditionCheck,
+  runStep,
+} from '../support/member/step-members.ts';
 
 /** A fake `kill` handler: SIGTERM or SIGKILL ends the daemon and makes the unit inactive. */
 const EXIT_ON_SIGNAL = `case "$1 $2" in "-s TERM"|"-s KILL") rm -rf "$LOCKSTEP_ROOT/proc/$3"; echo "ActiveState=inactive" >"$LOCKSTEP_ROOT/answers/systemctl.show"; [ "$2" = TERM ] && echo shutdown >"$LOCKSTEP_ROOT/${SNAP_COMMON_DIR}/state" ;; esac\n`;

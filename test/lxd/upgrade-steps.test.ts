@@ -6,8 +6,8 @@ import { extendCall } from '../../src/lxd/call.ts';
 import { buildStepCall } from '../../src/lxd/compile.ts';
 import { buildCallScript } from '../../src/lxd/program.ts';
 import { buildUnstageCall } from '../../src/lxd/staging.ts';
-import type { FakeMemberRoot } from '../support/member-root.ts';
-import { createStepMembers, runPostconditionCheck, runStep } from '../support/step-members.ts';
+import type { FakeMemberRoot } from '../support/member/member-root.ts';
+import { createStepMembers, runPostconditionCheck, runStep } from '../support/member/step-members.ts';
 
 const members = createStepMembers();
 const UPGRADE = 'var/lib/lockstep/upgrade';

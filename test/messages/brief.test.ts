@@ -3,7 +3,7 @@
  */
 import { expect, test } from 'vitest';
 import { summarizePlan } from '../../src/messages/cards/plan-summary.ts';
-import { downgradedAll, planAndFormat, requirePlan } from '../support/planning.ts';
+import { downgradedAll, planAndFormat, requirePlan } from '../support/decisions/planning.ts';
 
 test.each([
   [['remove-patch'], 'Remove a patch file that LXD did not apply.'],

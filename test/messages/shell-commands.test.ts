@@ -15,7 +15,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { formatDeferHealingCommand, formatRestoreBackupCommand } from '../../src/text/shell-commands.ts';
-import { evaluateShell } from '../support/probe.ts';
+import { evaluateShell } from '../support/member/probe.ts';
 import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 const RUN = 'r4k2x9a';

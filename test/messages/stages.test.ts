@@ -1,7 +1,7 @@
 /** The display names of steps and stages. */
 import { expect, test } from 'vitest';
 import { formatStageTitle, formatStepTitle } from '../../src/messages/plans/stages.ts';
-import { downgradedAll, planAndFormat, requirePlan } from '../support/planning.ts';
+import { downgradedAll, planAndFormat, requirePlan } from '../support/decisions/planning.ts';
 import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 test('a step is shown with the title of its stage, or with its id if it is not in the plan', () => {

@@ -6,10 +6,10 @@ import { expect, onTestFinished, test } from 'vitest';
 import { createWebhook } from '../../src/adapters/webhook/http.ts';
 import { checkWebhook } from '../../src/cli/chats.ts';
 import { createOutbox } from '../../src/outbox/outbox.ts';
-import { anEntry } from '../contract/store-fixtures.ts';
-import { createFakeTime } from '../support/fake-clock.ts';
-import { createMemoryStore } from '../support/memory-store.ts';
-import { SILENT_LOG } from '../support/silent-log.ts';
+import { anEntry } from '../support/contract/store-fixtures.ts';
+import { createFakeTime } from '../support/system/fake-clock.ts';
+import { createMemoryStore } from '../support/sqlite/memory-store.ts';
+import { SILENT_LOG } from '../support/system/silent-log.ts';
 
 /** The receiver answers with `statuses` in turn, and then with 200. */
 async function setUp(statuses: number[] = []) {

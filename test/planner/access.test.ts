@@ -1,7 +1,7 @@
 /** The planner refuses what the cluster's access mode or a member's policy would not allow. */
 import { describe, expect, test } from 'vitest';
-import { aCluster } from '../support/cluster.ts';
-import { buildObservation, threeMemberSpecs, UNREACHABLE } from '../support/observation.ts';
+import { aCluster } from '../support/observation/cluster.ts';
+import { buildObservation, threeMemberSpecs, UNREACHABLE } from '../support/observation/observation.ts';
 import {
   deadMemberAhead,
   downgradedAll,
@@ -10,9 +10,9 @@ import {
   planAndFormat,
   revertedWhileOnline,
   stoppedAll,
-} from '../support/planning.ts';
-import { withProgram } from '../support/program.ts';
-import { withStaged } from '../support/staging.ts';
+} from '../support/decisions/planning.ts';
+import { withProgram } from '../support/observation/program.ts';
+import { withStaged } from '../support/engine/staging.ts';
 
 const RESTRICTED = aCluster({ access: 'restricted' });
 const READ_ONLY = aCluster({ access: 'read-only' });

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { RefusalCode } from '../../src/domain/enums/refusal-codes.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import type { PlanInput } from '../../src/planner/index.ts';
-import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
+import { buildObservation, threeMemberSpecs } from '../support/observation/observation.ts';
 import {
   getPlannedRefusalCodes,
   downgradedAll,
@@ -10,7 +10,7 @@ import {
   planAndFormat,
   revertedWhileOnline,
   requirePlan,
-} from '../support/planning.ts';
+} from '../support/decisions/planning.ts';
 
 /** Builds a cluster in which m1 was upgraded and is waiting, while m2 and m3 are online on the older version. */
 function upgradeWaiting(overrides: Parameters<typeof threeMemberSpecs>[1] = {}): ClusterObservation {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Strategy } from '../../src/domain/enums/strategy-names.ts';
 import type { ClusterObservation, MemberFacts } from '../../src/domain/observation/observation.ts';
-import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
+import { buildObservation, threeMemberSpecs } from '../support/observation/observation.ts';
 import { predictAutostarts } from '../../src/planner/autostart.ts';
 import { buildPlannerContext } from '../../src/procedures/shared/planner-context.ts';
 import {
@@ -11,7 +11,7 @@ import {
   revertedWhileOnline,
   requirePlan,
   stoppedAll,
-} from '../support/planning.ts';
+} from '../support/decisions/planning.ts';
 
 const rows = [
   { member: 'm1', project: 'default', name: 'web1' },

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { STRATEGIES } from '../../src/domain/enums/strategy-names.ts';
-import { diagnoseWithText } from '../support/diagnosis.ts';
-import { getPlannedRefusalCodes, downgradedAll, planAndFormat } from '../support/planning.ts';
+import { diagnoseWithText } from '../support/decisions/diagnosis.ts';
+import { getPlannedRefusalCodes, downgradedAll, planAndFormat } from '../support/decisions/planning.ts';
 
 const OTHER_CERTIFICATE = { facts: { clusterCertificate: 'bad'.padEnd(64, '0') } };
 

@@ -10,9 +10,9 @@ import { diagnose } from '../../src/planner/triage.ts';
 import { logPatterns } from '../../src/lxd/data/index.ts';
 import { parseLog } from '../../src/lxd/parse/log.ts';
 import { STEP_TYPES } from '../../src/lxd/steps.ts';
-import { NOW, buildObservation, threeMemberSpecs } from '../support/observation.ts';
-import { getPlannedRefusalCodes, aPlanInput, planAndFormat, requirePlan, RUN } from '../support/planning.ts';
-import { RELEASES } from '../support/releases.ts';
+import { NOW, buildObservation, threeMemberSpecs } from '../support/observation/observation.ts';
+import { getPlannedRefusalCodes, aPlanInput, planAndFormat, requirePlan, RUN } from '../support/decisions/planning.ts';
+import { RELEASES } from '../support/observation/releases.ts';
 
 const START = 'Failed to initialize global database';
 const LOST_LEADER = [

@@ -16,12 +16,12 @@ import {
   upgradedCluster,
   withDatabaseSchema,
   type MemberOverrides,
-} from '../support/version-changes.ts';
-import { logLine, NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../support/observation.ts';
-import type { ObservationSpec } from '../support/observation-spec.ts';
-import { deadMemberAhead, downgradedAll, planAndFormat, requirePlan } from '../support/planning.ts';
-import { expectPlannerGolden } from '../support/planner-golden.ts';
-import { NO_LEFTOVERS } from '../support/member-facts.ts';
+} from '../support/decisions/version-changes.ts';
+import { logLine, NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../support/observation/observation.ts';
+import type { ObservationSpec } from '../support/observation/observation-spec.ts';
+import { deadMemberAhead, downgradedAll, planAndFormat, requirePlan } from '../support/decisions/planning.ts';
+import { expectPlannerGolden } from '../support/decisions/planner-golden.ts';
+import { NO_LEFTOVERS } from '../support/observation/member-facts.ts';
 
 const HEALING = { settings: { offlineThresholdS: null, healingThresholdS: 300, shutdownTimeoutMin: null } };
 

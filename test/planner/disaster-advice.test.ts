@@ -7,11 +7,11 @@ import type { ClusterObservation } from '../../src/domain/observation/observatio
 import { adaptAdvice } from '../../src/planner/remediation/adapt-advice.ts';
 import { findFirstStepOperation } from '../../src/planner/remediation/first-step.ts';
 import { diagnose } from '../../src/planner/triage.ts';
-import { RUN_A } from '../contract/store-fixtures.ts';
-import { aCluster } from '../support/cluster.ts';
-import { buildRaft, buildRecovered, LONG_SILENT, SILENT, withDeclared } from '../support/dead-members.ts';
-import { buildObservation, logLine, NOW, threeMemberSpecs } from '../support/observation.ts';
-import { RELEASES } from '../support/releases.ts';
+import { RUN_A } from '../support/contract/store-fixtures.ts';
+import { aCluster } from '../support/observation/cluster.ts';
+import { buildRaft, buildRecovered, LONG_SILENT, SILENT, withDeclared } from '../support/observation/dead-members.ts';
+import { buildObservation, logLine, NOW, threeMemberSpecs } from '../support/observation/observation.ts';
+import { RELEASES } from '../support/observation/releases.ts';
 import type { Triage } from '../../src/domain/diagnosis/types.ts';
 import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 

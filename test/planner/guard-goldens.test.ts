@@ -9,10 +9,10 @@ import type {
 } from '../../src/domain/observation/observation.ts';
 import type { PlanResult } from '../../src/domain/plan/plan.ts';
 import type { PlanInput } from '../../src/planner/index.ts';
-import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../support/observation.ts';
-import { downgradedAll, planAndFormat, revertedWhileOnline, stoppedAll } from '../support/planning.ts';
-import { expectPlannerGolden } from '../support/planner-golden.ts';
-import { NO_LEFTOVERS } from '../support/member-facts.ts';
+import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../support/observation/observation.ts';
+import { downgradedAll, planAndFormat, revertedWhileOnline, stoppedAll } from '../support/decisions/planning.ts';
+import { expectPlannerGolden } from '../support/decisions/planner-golden.ts';
+import { NO_LEFTOVERS } from '../support/observation/member-facts.ts';
 
 /**
  * Plans a patch for a cluster that crash-loops on 5.21.2 with a recorded count of 402. The members in `names` get the

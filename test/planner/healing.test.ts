@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { Strategy } from '../../src/domain/enums/strategy-names.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import type { Plan } from '../../src/domain/plan/plan.ts';
-import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
+import { buildObservation, threeMemberSpecs } from '../support/observation/observation.ts';
 import {
   getPlannedRefusalCodes,
   downgradedAll,
@@ -11,7 +11,7 @@ import {
   requirePlan,
   stoppedAll,
   type FormattedPlan,
-} from '../support/planning.ts';
+} from '../support/decisions/planning.ts';
 
 const HEALING_ON = {
   facts: { settings: { offlineThresholdS: null, healingThresholdS: 300, shutdownTimeoutMin: null } },

@@ -6,12 +6,16 @@ import { describe, expect, test } from 'vitest';
 import type { Strategy } from '../../src/domain/enums/strategy-names.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import { diagnose } from '../../src/planner/triage.ts';
-import { aCluster } from '../support/cluster.ts';
-import { UNREACHABLE } from '../support/observation.ts';
-import { expectPlannerGolden } from '../support/planner-golden.ts';
-import { downgradedAll, downgradedOne, planAndFormat, revertedWhileOnline } from '../support/planning.ts';
-import { RELEASES } from '../support/releases.ts';
-import { alignRevisionCase, buildThreeMemberCluster, type MemberOverrides } from '../support/version-changes.ts';
+import { aCluster } from '../support/observation/cluster.ts';
+import { UNREACHABLE } from '../support/observation/observation.ts';
+import { expectPlannerGolden } from '../support/decisions/planner-golden.ts';
+import { downgradedAll, downgradedOne, planAndFormat, revertedWhileOnline } from '../support/decisions/planning.ts';
+import { RELEASES } from '../support/observation/releases.ts';
+import {
+  alignRevisionCase,
+  buildThreeMemberCluster,
+  type MemberOverrides,
+} from '../support/decisions/version-changes.ts';
 import { captureBaseline } from '../../src/planner/build-plan.ts';
 import { buildRequest } from '../../src/domain/message-params/operations.ts';
 

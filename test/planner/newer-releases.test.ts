@@ -7,10 +7,10 @@ import { checkVersionChange } from '../../src/domain/diagnosis/versions/check-ve
 import { listLtsSeriesBetween, findTrack } from '../../src/domain/observation/release.ts';
 import { diagnose } from '../../src/planner/triage.ts';
 import { releaseTable as releases } from '../../src/lxd/data/index.ts';
-import { BUILDS } from '../support/builds.ts';
-import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
-import { getPlannedRefusalCodes, planAndFormat, requirePlan } from '../support/planning.ts';
-import { stagedMemberSpec } from '../support/staged.ts';
+import { BUILDS } from '../support/observation/builds.ts';
+import { buildObservation, threeMemberSpecs } from '../support/observation/observation.ts';
+import { getPlannedRefusalCodes, planAndFormat, requirePlan } from '../support/decisions/planning.ts';
+import { stagedMemberSpec } from '../support/observation/staged.ts';
 
 const retaining = (build, kept) => ({
   build,

@@ -11,11 +11,11 @@ import {
   buildThreeMemberCluster,
   buildSnapFacts,
   type MemberOverrides,
-} from '../support/version-changes.ts';
-import { buildObservation } from '../support/observation.ts';
-import { buildBinaryFacts } from '../support/observation-spec.ts';
-import { downgradedAll, planAndFormat, revertedWhileOnline, stoppedAll } from '../support/planning.ts';
-import { expectPlannerGolden } from '../support/planner-golden.ts';
+} from '../support/decisions/version-changes.ts';
+import { buildObservation } from '../support/observation/observation.ts';
+import { buildBinaryFacts } from '../support/observation/observation-spec.ts';
+import { downgradedAll, planAndFormat, revertedWhileOnline, stoppedAll } from '../support/decisions/planning.ts';
+import { expectPlannerGolden } from '../support/decisions/planner-golden.ts';
 
 const instances = (count: number | null) => ({
   instances:

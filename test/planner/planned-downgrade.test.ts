@@ -2,9 +2,15 @@ import { describe, expect, test } from 'vitest';
 import type { RefusalCode } from '../../src/domain/enums/refusal-codes.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import type { PlanInput } from '../../src/planner/index.ts';
-import { aSnap } from '../support/member-facts.ts';
-import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
-import { getPlannedRefusalCodes, downgradedAll, planAndFormat, requirePlan, stoppedAll } from '../support/planning.ts';
+import { aSnap } from '../support/observation/member-facts.ts';
+import { buildObservation, threeMemberSpecs } from '../support/observation/observation.ts';
+import {
+  getPlannedRefusalCodes,
+  downgradedAll,
+  planAndFormat,
+  requirePlan,
+  stoppedAll,
+} from '../support/decisions/planning.ts';
 
 type MemberOverrides = Parameters<typeof threeMemberSpecs>[1];
 

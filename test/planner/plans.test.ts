@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Plan } from '../../src/domain/plan/plan.ts';
-import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
+import { buildObservation, threeMemberSpecs } from '../support/observation/observation.ts';
 import {
   downgradedAll,
   downgradedOne,
@@ -8,8 +8,8 @@ import {
   revertedWhileOnline,
   requirePlan,
   stoppedAll,
-} from '../support/planning.ts';
-import { aSnap } from '../support/member-facts.ts';
+} from '../support/decisions/planning.ts';
+import { aSnap } from '../support/observation/member-facts.ts';
 
 function outline(recoveryPlan: Plan): readonly string[] {
   return recoveryPlan.stages.map(

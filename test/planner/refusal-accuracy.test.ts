@@ -3,9 +3,9 @@ import { describe, expect, test } from 'vitest';
 import { commandsAfterExplanation, commandsAfterStatus } from '../../src/chat/views/next-commands.ts';
 import type { Reachability } from '../../src/domain/observation/observation.ts';
 import { diagnose } from '../../src/planner/triage.ts';
-import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
-import { getPlannedRefusalCodes, downgradedAll, planAndFormat } from '../support/planning.ts';
-import { RELEASES } from '../support/releases.ts';
+import { buildObservation, threeMemberSpecs } from '../support/observation/observation.ts';
+import { getPlannedRefusalCodes, downgradedAll, planAndFormat } from '../support/decisions/planning.ts';
+import { RELEASES } from '../support/observation/releases.ts';
 
 function getNextStep(planned: ReturnType<typeof planAndFormat>): string {
   return planned.kind === 'refusal' ? planned.refusal.next : '';

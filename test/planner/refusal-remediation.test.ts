@@ -10,11 +10,11 @@ import type { RefusalReason } from '../../src/domain/plan/refusal.ts';
 import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { planOperation } from '../../src/planner/plan-operation.ts';
 import { findFirstStepOperation } from '../../src/planner/remediation/first-step.ts';
-import { arbitraryObservationSpec } from '../support/arbitrary-observation.ts';
-import { buildStatusContext } from '../support/by-hand.ts';
-import { propertyRuns } from '../support/long.ts';
-import { buildObservation, FOREIGN_LOCK, threeMemberSpecs } from '../support/observation.ts';
-import { downgradedAll, planAndFormat, revertedWhileOnline } from '../support/planning.ts';
+import { arbitraryObservationSpec } from '../support/observation/arbitrary-observation.ts';
+import { buildStatusContext } from '../support/decisions/by-hand.ts';
+import { propertyRuns } from '../support/runner/long.ts';
+import { buildObservation, FOREIGN_LOCK, threeMemberSpecs } from '../support/observation/observation.ts';
+import { downgradedAll, planAndFormat, revertedWhileOnline } from '../support/decisions/planning.ts';
 
 const runs = { numRuns: Number(process.env['LOCKSTEP_PROPERTY_RUNS'] ?? propertyRuns(300)) };
 

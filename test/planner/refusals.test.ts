@@ -7,8 +7,14 @@ import type { ClusterObservation, MemberFacts } from '../../src/domain/observati
 import type { PlanInput } from '../../src/planner/index.ts';
 import { diagnose } from '../../src/planner/triage.ts';
 import { releaseTable } from '../../src/lxd/data/index.ts';
-import { aSnap, NO_LEFTOVERS } from '../support/member-facts.ts';
-import { logLine, buildObservation, FOREIGN_LOCK, threeMemberSpecs, UNREACHABLE } from '../support/observation.ts';
+import { aSnap, NO_LEFTOVERS } from '../support/observation/member-facts.ts';
+import {
+  logLine,
+  buildObservation,
+  FOREIGN_LOCK,
+  threeMemberSpecs,
+  UNREACHABLE,
+} from '../support/observation/observation.ts';
 import {
   getPlannedRefusalCodes,
   downgradedAll,
@@ -17,7 +23,7 @@ import {
   revertedWhileOnline,
   requirePlan,
   stoppedAll,
-} from '../support/planning.ts';
+} from '../support/decisions/planning.ts';
 
 function onM2(facts: Partial<MemberFacts>): ClusterObservation {
   return downgradedAll({ m2: { facts } });

@@ -1,8 +1,8 @@
 /** The order of the remediation list where several faults meet, and the commands of its steps. */
 import { draftAbortChanges } from '../../src/planner/remediation/step-drafts.ts';
-import { buildStatusContext } from '../support/by-hand.ts';
+import { buildStatusContext } from '../support/decisions/by-hand.ts';
 import { findPerformingCommand } from '../../src/domain/finding/remediation-step.ts';
-import { diagnoseWithText } from '../support/diagnosis.ts';
+import { diagnoseWithText } from '../support/decisions/diagnosis.ts';
 import { describe, expect, test } from 'vitest';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import { formatNextCommand } from '../../src/domain/finding/remediation.ts';
@@ -16,11 +16,11 @@ import {
   LEFTOVER_PATCH,
   OTHER_CERTIFICATE,
   SILENT_DATABASE,
-} from '../support/faulty-observation.ts';
-import type { MemberSpec, ObservationSpec } from '../support/observation-spec.ts';
-import { buildObservation, NOW, threeMemberSpecs } from '../support/observation.ts';
-import { downgradedAll, downgradedOne, getPlannedRefusalCodes, planAndFormat } from '../support/planning.ts';
-import { RELEASES } from '../support/releases.ts';
+} from '../support/observation/faulty-observation.ts';
+import type { MemberSpec, ObservationSpec } from '../support/observation/observation-spec.ts';
+import { buildObservation, NOW, threeMemberSpecs } from '../support/observation/observation.ts';
+import { downgradedAll, downgradedOne, getPlannedRefusalCodes, planAndFormat } from '../support/decisions/planning.ts';
+import { RELEASES } from '../support/observation/releases.ts';
 import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 type Faults = Readonly<Record<string, Omit<MemberSpec, 'name'>>>;

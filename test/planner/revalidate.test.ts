@@ -4,7 +4,7 @@ import { revalidatePlan } from '../../src/planner/revalidate.ts';
 import { diagnose } from '../../src/planner/triage.ts';
 import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { formatPlanChange } from '../../src/messages/plan-changes.ts';
-import { aCluster } from '../support/cluster.ts';
+import { aCluster } from '../support/observation/cluster.ts';
 import {
   downgradedAll,
   planAndFormat,
@@ -12,8 +12,8 @@ import {
   requirePlan,
   RUN,
   stoppedAll,
-} from '../support/planning.ts';
-import { RELEASES } from '../support/releases.ts';
+} from '../support/decisions/planning.ts';
+import { RELEASES } from '../support/observation/releases.ts';
 import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 /** Revalidates the plan that was approved for the observation `approved` against the observation `now`. */

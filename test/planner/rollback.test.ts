@@ -3,15 +3,15 @@ import type { RefusalCode } from '../../src/domain/enums/refusal-codes.ts';
 import { requireRunId } from '../../src/domain/common/ids.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import type { PlanInput } from '../../src/planner/index.ts';
-import { NO_LEFTOVERS } from '../support/member-facts.ts';
-import { buildObservation, threeMemberSpecs, UNREACHABLE } from '../support/observation.ts';
+import { NO_LEFTOVERS } from '../support/observation/member-facts.ts';
+import { buildObservation, threeMemberSpecs, UNREACHABLE } from '../support/observation/observation.ts';
 import {
   getPlannedRefusalCodes,
   deadMemberAhead,
   downgradedAll,
   planAndFormat,
   requirePlan,
-} from '../support/planning.ts';
+} from '../support/decisions/planning.ts';
 
 const UNDO = { run: requireRunId('rfirst1'), count: 402 };
 const ownPatchFile = {

@@ -1,8 +1,8 @@
 /** A step that takes its members down one at a time needs a majority without each of them, not without all. */
 import { expect, test } from 'vitest';
 import { diagnose } from '../../src/planner/triage.ts';
-import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
-import { RELEASES } from '../support/releases.ts';
+import { buildObservation, threeMemberSpecs } from '../support/observation/observation.ts';
+import { RELEASES } from '../support/observation/releases.ts';
 
 const DUE = { facts: { isRebootRequired: true } };
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { RefusalCode } from '../../src/domain/enums/refusal-codes.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
-import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
+import { buildObservation, threeMemberSpecs } from '../support/observation/observation.ts';
 import {
   getPlannedRefusalCodes,
   downgradedAll,
@@ -9,7 +9,7 @@ import {
   planAndFormat,
   revertedWhileOnline,
   requirePlan,
-} from '../support/planning.ts';
+} from '../support/decisions/planning.ts';
 
 /**
  * Builds the result of manually patching the database for one older member: m1 and m2 are online on 5.21.3 with a

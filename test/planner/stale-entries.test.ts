@@ -7,14 +7,14 @@ import { type PlanInput, planRecovery } from '../../src/planner/index.ts';
 import { planOperation } from '../../src/planner/plan-operation.ts';
 import { revalidatePlan } from '../../src/planner/revalidate.ts';
 import { STEP_TYPES } from '../../src/lxd/steps.ts';
-import { LONG_SILENT, SILENT, withDeclared } from '../support/dead-members.ts';
-import { buildMaintenance, THREE_VOTERS } from '../support/maintenance.ts';
-import { aSnap, NO_LXD } from '../support/member-facts.ts';
-import type { MemberSpec } from '../support/observation-spec.ts';
-import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
-import { aPlanInput, requirePlan } from '../support/planning.ts';
-import { buildRemovalAnswers } from '../support/removal.ts';
-import { stagedMemberSpec } from '../support/staged.ts';
+import { LONG_SILENT, SILENT, withDeclared } from '../support/observation/dead-members.ts';
+import { buildMaintenance, THREE_VOTERS } from '../support/observation/maintenance.ts';
+import { aSnap, NO_LXD } from '../support/observation/member-facts.ts';
+import type { MemberSpec } from '../support/observation/observation-spec.ts';
+import { buildObservation, threeMemberSpecs } from '../support/observation/observation.ts';
+import { aPlanInput, requirePlan } from '../support/decisions/planning.ts';
+import { buildRemovalAnswers } from '../support/observation/removal.ts';
+import { stagedMemberSpec } from '../support/observation/staged.ts';
 import { SCENARIOS } from '../domain/goldens/scenarios/index.ts';
 
 function buildHost(host: Omit<MemberSpec, 'name'>): MemberObservation {

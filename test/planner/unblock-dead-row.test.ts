@@ -3,15 +3,15 @@ import type { RefusalCode } from '../../src/domain/enums/refusal-codes.ts';
 import type { ClusterObservation, MemberFacts, Reachability } from '../../src/domain/observation/observation.ts';
 import type { Plan } from '../../src/domain/plan/plan.ts';
 import type { PlanInput } from '../../src/planner/index.ts';
-import type { MemberSpec } from '../support/observation-spec.ts';
-import { logLine, NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../support/observation.ts';
+import type { MemberSpec } from '../support/observation/observation-spec.ts';
+import { logLine, NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../support/observation/observation.ts';
 import {
   getPlannedRefusalCodes,
   deadMemberAhead,
   downgradedAll,
   planAndFormat,
   requirePlan,
-} from '../support/planning.ts';
+} from '../support/decisions/planning.ts';
 
 type MemberOverrides = Readonly<Record<string, Omit<MemberSpec, 'name'>>>;
 const STALE_HEARTBEAT = { heartbeatMs: NOW - 3_600_000 };

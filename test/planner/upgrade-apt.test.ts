@@ -12,12 +12,12 @@ import { planRecovery } from '../../src/planner/index.ts';
 import { listRefusalCodes } from '../../src/planner/planner-result.ts';
 import { diagnose } from '../../src/planner/triage.ts';
 import { getMessages } from '../../src/procedures/index.ts';
-import { aCluster } from '../support/cluster.ts';
-import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
-import { aPlanInput, requirePlan } from '../support/planning.ts';
-import { RELEASES } from '../support/releases.ts';
-import { repackage } from '../support/repackage.ts';
-import { stagedMemberSpec } from '../support/staged.ts';
+import { aCluster } from '../support/observation/cluster.ts';
+import { buildObservation, threeMemberSpecs } from '../support/observation/observation.ts';
+import { aPlanInput, requirePlan } from '../support/decisions/planning.ts';
+import { RELEASES } from '../support/observation/releases.ts';
+import { repackage } from '../support/observation/repackage.ts';
+import { stagedMemberSpec } from '../support/observation/staged.ts';
 
 const [OLD, NEW] = ['6.0.4-2', '7.0.2-4~bpo13+1'];
 

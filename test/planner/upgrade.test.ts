@@ -2,20 +2,20 @@
 import { describe, expect, test } from 'vitest';
 import type { ClusterObservation, SnapChange, StagedFacts } from '../../src/domain/observation/observation.ts';
 import { type PlanInput, planRecovery } from '../../src/planner/index.ts';
-import { BUILDS, type BuildName } from '../support/builds.ts';
-import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../support/observation.ts';
-import type { MemberSpec, ObservationSpec } from '../support/observation-spec.ts';
+import { BUILDS, type BuildName } from '../support/observation/builds.ts';
+import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../support/observation/observation.ts';
+import type { MemberSpec, ObservationSpec } from '../support/observation/observation-spec.ts';
 import {
   getPlannedRefusalCodes,
   aPlanInput,
   planAndFormat,
   requirePlan,
   type FormattedAnswer,
-} from '../support/planning.ts';
-import { stagedMemberSpec } from '../support/staged.ts';
+} from '../support/decisions/planning.ts';
+import { stagedMemberSpec } from '../support/observation/staged.ts';
 import { expectedDowntime, measuredDowntime, predictDowntime } from '../../src/domain/run/downtime.ts';
 import { STEP_TYPES } from '../../src/lxd/steps.ts';
-import { failedStart, journal } from '../support/member-logs.ts';
+import { failedStart, journal } from '../support/observation/member-logs.ts';
 
 type Member = Omit<MemberSpec, 'name'>;
 

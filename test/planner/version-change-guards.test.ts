@@ -1,7 +1,7 @@
 /** Golden tests for the preconditions of a version change (align-revision and planned-downgrade). */
 import { test } from 'vitest';
 import type { BinaryFacts, MemberFacts } from '../../src/domain/observation/observation.ts';
-import type { BuildName } from '../support/builds.ts';
+import type { BuildName } from '../support/observation/builds.ts';
 import {
   alignRevisionCase,
   binaryFactsWith,
@@ -11,10 +11,10 @@ import {
   upgradedCluster,
   withDatabaseSchema,
   type MemberOverrides,
-} from '../support/version-changes.ts';
-import { UNREACHABLE } from '../support/observation.ts';
-import type { MemberSpec, ObservationSpec } from '../support/observation-spec.ts';
-import { expectPlannerGolden } from '../support/planner-golden.ts';
+} from '../support/decisions/version-changes.ts';
+import { UNREACHABLE } from '../support/observation/observation.ts';
+import type { MemberSpec, ObservationSpec } from '../support/observation/observation-spec.ts';
+import { expectPlannerGolden } from '../support/decisions/planner-golden.ts';
 
 const refreshInProgress = { changes: [{ id: '8', status: 'Doing', summary: 'Refresh "lxd" snap', spawn: null }] };
 const refreshDone = { changes: [{ id: '8', status: 'Done', summary: 'Refresh "lxd" snap', spawn: null }] };

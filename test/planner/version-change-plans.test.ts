@@ -8,9 +8,9 @@ import {
   plannedDowngradeCase,
   buildSnapFacts,
   upgradedCluster,
-} from '../support/version-changes.ts';
-import { downgradedOne } from '../support/planning.ts';
-import { expectPlannerGolden } from '../support/planner-golden.ts';
+} from '../support/decisions/version-changes.ts';
+import { downgradedOne } from '../support/decisions/planning.ts';
+import { expectPlannerGolden } from '../support/decisions/planner-golden.ts';
 
 const PLANS: Readonly<Record<string, () => PlanResult>> = {
   'one member is upgraded': alignRevisionCase(() => downgradedOne()),

@@ -6,17 +6,23 @@ import { test } from 'vitest';
 import type { ClusterObservation, MemberFacts } from '../../src/domain/observation/observation.ts';
 import type { PlanResult } from '../../src/domain/plan/plan.ts';
 import type { PlanInput } from '../../src/planner/index.ts';
-import { BUILDS, type BuildName } from '../support/builds.ts';
+import { BUILDS, type BuildName } from '../support/observation/builds.ts';
 import {
   binaryFactsWith,
   buildSnapFacts,
   withDatabaseSchema,
   type MemberOverrides,
-} from '../support/version-changes.ts';
-import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../support/observation.ts';
-import { buildBinaryFacts, type MemberSpec, type ObservationSpec } from '../support/observation-spec.ts';
-import { downgradedAll, downgradedOne, planAndFormat, revertedWhileOnline, stoppedAll } from '../support/planning.ts';
-import { expectPlannerGolden } from '../support/planner-golden.ts';
+} from '../support/decisions/version-changes.ts';
+import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../support/observation/observation.ts';
+import { buildBinaryFacts, type MemberSpec, type ObservationSpec } from '../support/observation/observation-spec.ts';
+import {
+  downgradedAll,
+  downgradedOne,
+  planAndFormat,
+  revertedWhileOnline,
+  stoppedAll,
+} from '../support/decisions/planning.ts';
+import { expectPlannerGolden } from '../support/decisions/planner-golden.ts';
 
 function patch(
   overrides: MemberOverrides,

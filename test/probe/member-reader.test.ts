@@ -6,9 +6,9 @@ import type { ReadResult } from '../../src/domain/listings/records.ts';
 import { buildCall, formatCall } from '../../src/lxd/call.ts';
 import type { Transport } from '../../src/ports/transport.ts';
 import { createMemberReader, type MemberReader, type ReadTarget } from '../../src/probe/member-reader.ts';
-import { aCluster } from '../support/cluster.ts';
-import { installProgram, runForced } from '../support/installed-program.ts';
-import { FakeMemberRoot, LXD_DATABASE_DIR } from '../support/member-root.ts';
+import { aCluster } from '../support/observation/cluster.ts';
+import { installProgram, runForced } from '../support/member/installed-program.ts';
+import { FakeMemberRoot, LXD_DATABASE_DIR } from '../support/member/member-root.ts';
 
 const SECRET = 'c0ffee5ec2e7c0ffee5ec2e7';
 /** Answers from `answers/NAME`, where NAME is the last part of the path, followed by the project if there is one. */

@@ -7,7 +7,7 @@ import { diagnose } from '../../src/planner/triage.ts';
 import { logPatterns, releaseTable } from '../../src/lxd/data/index.ts';
 import type { ExecOutcome, ExecRequest, Transport } from '../../src/ports/transport.ts';
 import { createProber, type Prober } from '../../src/probe/prober.ts';
-import { SILENT_LOG } from '../support/silent-log.ts';
+import { SILENT_LOG } from '../support/system/silent-log.ts';
 
 const SERVING = readFileSync(new URL('../fixtures/probe/serving.frame', import.meta.url));
 const NONE = new Uint8Array();

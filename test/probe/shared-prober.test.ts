@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest';
 import type { ClusterObservation, MemberObservation } from '../../src/domain/observation/observation.ts';
 import type { ProbeOptions, Prober } from '../../src/probe/prober.ts';
 import { createSharedProber } from '../../src/probe/shared-prober.ts';
-import { aCluster } from '../support/cluster.ts';
-import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
+import { aCluster } from '../support/observation/cluster.ts';
+import { buildObservation, threeMemberSpecs } from '../support/observation/observation.ts';
 
 const CLUSTER = aCluster();
 const OBSERVATION = buildObservation({ members: threeMemberSpecs({ build: '5.21.2' }) });

@@ -6,8 +6,8 @@ import { formatCall } from '../../src/lxd/call.ts';
 import { getCodeHash, PROGRAM_PATH } from '../../src/lxd/program.ts';
 import { formatStagingFailure } from '../../src/messages/staging.ts';
 import { createStager } from '../../src/probe/stager.ts';
-import { installProgram, runForced } from '../support/installed-program.ts';
-import { createStepMembers } from '../support/step-members.ts';
+import { installProgram, runForced } from '../support/member/installed-program.ts';
+import { createStepMembers } from '../support/member/step-members.ts';
 
 const members = createStepMembers();
 afterEach(() => members.dispose());

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { createUpdateReader, type UpdateReader } from '../../src/probe/update-reader.ts';
 import type { ExecOutcome, ExecRequest, Transport } from '../../src/ports/transport.ts';
-import { aCluster } from '../support/cluster.ts';
+import { aCluster } from '../support/observation/cluster.ts';
 
 const CLUSTER = aCluster();
 const [MEMBER] = CLUSTER.members;

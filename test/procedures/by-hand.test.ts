@@ -14,11 +14,17 @@ import { getRules } from '../../src/procedures/index.ts';
 import { hasDatabase } from '../../src/domain/cluster/liveness.ts';
 import { formatShellCommand } from '../../src/text/shell-commands.ts';
 import { SCENARIOS } from '../domain/goldens/scenarios/index.ts';
-import { buildStatusContext, findStepsByHand } from '../support/by-hand.ts';
-import { createPair, HAS_OPENSSL } from '../support/certificate-pair.ts';
-import { buildRaft } from '../support/maintenance.ts';
-import { buildObservation, NOW, threeMemberSpecs } from '../support/observation.ts';
-import { deadMemberAhead, downgradedAll, downgradedOne, revertedWhileOnline, stoppedAll } from '../support/planning.ts';
+import { buildStatusContext, findStepsByHand } from '../support/decisions/by-hand.ts';
+import { createPair, HAS_OPENSSL } from '../support/system/certificate-pair.ts';
+import { buildRaft } from '../support/observation/maintenance.ts';
+import { buildObservation, NOW, threeMemberSpecs } from '../support/observation/observation.ts';
+import {
+  deadMemberAhead,
+  downgradedAll,
+  downgradedOne,
+  revertedWhileOnline,
+  stoppedAll,
+} from '../support/decisions/planning.ts';
 
 const STRATEGIES = ['sql-live', 'patch-in-place', 'stop-patch-start', 'align-revision', 'unblock-dead-row'] as const;
 const HARMLESS = ['back-up-database', 'back-up-certificate', 'await-ready', 'remove-patch'];

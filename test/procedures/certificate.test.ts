@@ -13,11 +13,11 @@ import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { summarizeLosses, summarizePlan } from '../../src/messages/cards/plan-summary.ts';
 import { CERTIFICATE_MESSAGES } from '../../src/procedures/renew-certificate/messages.ts';
 import { formatRefusalReason } from '../../src/messages/refusals/index.ts';
-import { buildMaintenance, buildRaft } from '../support/maintenance.ts';
-import { NO_LEFTOVERS } from '../support/member-facts.ts';
-import type { MemberSpec } from '../support/observation-spec.ts';
-import { buildObservation, logLine, NOW, UNREACHABLE } from '../support/observation.ts';
-import { aPlanInput, requirePlan } from '../support/planning.ts';
+import { buildMaintenance, buildRaft } from '../support/observation/maintenance.ts';
+import { NO_LEFTOVERS } from '../support/observation/member-facts.ts';
+import type { MemberSpec } from '../support/observation/observation-spec.ts';
+import { buildObservation, logLine, NOW, UNREACHABLE } from '../support/observation/observation.ts';
+import { aPlanInput, requirePlan } from '../support/decisions/planning.ts';
 import { richTextToString } from '../../src/domain/common/rich-text.ts';
 import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 

@@ -8,11 +8,17 @@ import { planOperation } from '../../src/planner/plan-operation.ts';
 import { listRefusalCodes, type PlannerResult } from '../../src/planner/planner-result.ts';
 import { revalidatePlan } from '../../src/planner/revalidate.ts';
 import { STEP_TYPES } from '../../src/lxd/steps.ts';
-import { buildDevice, buildInstance, buildMaintenance, buildRaft, buildWorkload } from '../support/maintenance.ts';
-import { aSnap, NO_LEFTOVERS } from '../support/member-facts.ts';
-import type { MemberSpec } from '../support/observation-spec.ts';
-import { buildObservation, UNREACHABLE } from '../support/observation.ts';
-import { aPlanInput, requirePlan } from '../support/planning.ts';
+import {
+  buildDevice,
+  buildInstance,
+  buildMaintenance,
+  buildRaft,
+  buildWorkload,
+} from '../support/observation/maintenance.ts';
+import { aSnap, NO_LEFTOVERS } from '../support/observation/member-facts.ts';
+import type { MemberSpec } from '../support/observation/observation-spec.ts';
+import { buildObservation, UNREACHABLE } from '../support/observation/observation.ts';
+import { aPlanInput, requirePlan } from '../support/decisions/planning.ts';
 import { getMessages, getRules } from '../../src/procedures/index.ts';
 import { buildPlannerContext } from '../../src/procedures/shared/planner-context.ts';
 

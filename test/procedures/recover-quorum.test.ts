@@ -15,13 +15,13 @@ import type { Run } from '../../src/domain/run/run.ts';
 import { listUnrevertedChanges } from '../../src/domain/run/unreverted-changes.ts';
 import { createVerifyHistory, updateVerifyHistory } from '../../src/domain/verification/index.ts';
 import { STEP_TYPES } from '../../src/lxd/steps.ts';
-import { lockOutSpares, buildCertificates, buildRaft, LONG_SILENT } from '../support/dead-members.ts';
-import { NO_LEFTOVERS } from '../support/member-facts.ts';
-import type { MemberSpec } from '../support/observation-spec.ts';
-import { buildObservation, NOW, UNREACHABLE } from '../support/observation.ts';
-import { aPlanInput, requirePlan } from '../support/planning.ts';
-import { RELEASES } from '../support/releases.ts';
-import { buildHealthyHistory } from '../support/verification.ts';
+import { lockOutSpares, buildCertificates, buildRaft, LONG_SILENT } from '../support/observation/dead-members.ts';
+import { NO_LEFTOVERS } from '../support/observation/member-facts.ts';
+import type { MemberSpec } from '../support/observation/observation-spec.ts';
+import { buildObservation, NOW, UNREACHABLE } from '../support/observation/observation.ts';
+import { aPlanInput, requirePlan } from '../support/decisions/planning.ts';
+import { RELEASES } from '../support/observation/releases.ts';
+import { buildHealthyHistory } from '../support/decisions/verification.ts';
 
 interface State extends Omit<MemberSpec, 'name'> {
   /** Null if the log was not read. */

@@ -19,11 +19,11 @@ import {
   LONG_SILENT,
   SILENT,
   withDeclared,
-} from '../support/dead-members.ts';
-import { aSnap, NO_LXD } from '../support/member-facts.ts';
-import type { MemberSpec, ObservationSpec } from '../support/observation-spec.ts';
-import { buildObservation, FOREIGN_LOCK, threeMemberSpecs } from '../support/observation.ts';
-import { aPlanInput, requirePlan } from '../support/planning.ts';
+} from '../support/observation/dead-members.ts';
+import { aSnap, NO_LXD } from '../support/observation/member-facts.ts';
+import type { MemberSpec, ObservationSpec } from '../support/observation/observation-spec.ts';
+import { buildObservation, FOREIGN_LOCK, threeMemberSpecs } from '../support/observation/observation.ts';
+import { aPlanInput, requirePlan } from '../support/decisions/planning.ts';
 import {
   buildRemovalAnswers,
   buildRemovalFacts,
@@ -32,8 +32,8 @@ import {
   parseRemovalText,
   recordEntry,
   type RemovalSpec,
-} from '../support/removal.ts';
-import { buildClusterList, buildHealthyHistory } from '../support/verification.ts';
+} from '../support/observation/removal.ts';
+import { buildClusterList, buildHealthyHistory } from '../support/decisions/verification.ts';
 import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 type Host = Omit<MemberSpec, 'name'>;

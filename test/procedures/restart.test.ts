@@ -14,13 +14,13 @@ import { revalidatePlan } from '../../src/planner/revalidate.ts';
 import { diagnose } from '../../src/planner/triage.ts';
 import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { summarizePlan } from '../../src/messages/cards/plan-summary.ts';
-import { buildRecovered, withDeclared } from '../support/dead-members.ts';
-import { buildMaintenance, buildRaft } from '../support/maintenance.ts';
-import { NO_LEFTOVERS } from '../support/member-facts.ts';
-import type { MemberSpec, ObservationSpec } from '../support/observation-spec.ts';
-import { buildObservation, NOW, UNREACHABLE, withSlowProbe } from '../support/observation.ts';
-import { aPlanInput, downgradedAll, requirePlan, stoppedAll } from '../support/planning.ts';
-import { RELEASES } from '../support/releases.ts';
+import { buildRecovered, withDeclared } from '../support/observation/dead-members.ts';
+import { buildMaintenance, buildRaft } from '../support/observation/maintenance.ts';
+import { NO_LEFTOVERS } from '../support/observation/member-facts.ts';
+import type { MemberSpec, ObservationSpec } from '../support/observation/observation-spec.ts';
+import { buildObservation, NOW, UNREACHABLE, withSlowProbe } from '../support/observation/observation.ts';
+import { aPlanInput, downgradedAll, requirePlan, stoppedAll } from '../support/decisions/planning.ts';
+import { RELEASES } from '../support/observation/releases.ts';
 
 type State = Omit<MemberSpec, 'name'>;
 

@@ -6,11 +6,11 @@ import { checkStageGate, planOperation } from '../../src/planner/plan-operation.
 import type { PlannerResult } from '../../src/planner/planner-result.ts';
 import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { summarizeLosses } from '../../src/messages/cards/plan-summary.ts';
-import { failedStart, journal } from '../support/member-logs.ts';
-import { buildRaft } from '../support/maintenance.ts';
-import type { MemberSpec } from '../support/observation-spec.ts';
-import { buildObservation, UNREACHABLE } from '../support/observation.ts';
-import { aPlanInput, requirePlan } from '../support/planning.ts';
+import { failedStart, journal } from '../support/observation/member-logs.ts';
+import { buildRaft } from '../support/observation/maintenance.ts';
+import type { MemberSpec } from '../support/observation/observation-spec.ts';
+import { buildObservation, UNREACHABLE } from '../support/observation/observation.ts';
+import { aPlanInput, requirePlan } from '../support/decisions/planning.ts';
 
 type State = Omit<MemberSpec, 'name'>;
 

@@ -5,7 +5,7 @@ import { renderCsvReport } from '../../src/report/csv.ts';
 import { buildReportFileName, renderReport, REPORT_FORMATS, TEXT_FORMATS } from '../../src/report/formats.ts';
 import { REPORT_SCHEMA } from '../../src/report/schema.ts';
 import type { ReportSubject } from '../../src/domain/incident/report-subject.ts';
-import { sampleSubject } from '../support/incident-sample.ts';
+import { sampleSubject } from '../support/records/incident-sample.ts';
 import { READERS } from './readers.ts';
 import { findNodes, anEntry, aSubject, readCsv, readMarkup, textContent, type ExportedEntry } from './subjects.ts';
 

@@ -17,8 +17,8 @@ import {
   FIRST_RUN,
   INCIDENT,
   SECOND_RUN,
-} from '../support/incident-records.ts';
-import { sampleSubject } from '../support/incident-sample.ts';
+} from '../support/records/incident-records.ts';
+import { sampleSubject } from '../support/records/incident-sample.ts';
 import { anEntry, aSubject, findNodes, M1, readMarkup, textContent } from './subjects.ts';
 
 type Event = readonly [minute: number, entry: Partial<TimelineEntry>];

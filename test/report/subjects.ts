@@ -6,8 +6,8 @@ import {
   type ReportSubject,
   type ReportSubjectInput,
 } from '../../src/domain/incident/report-subject.ts';
-import { anEntry as recorded } from '../support/timeline-entry.ts';
-import { NOW } from '../support/observation.ts';
+import { anEntry as recorded } from '../support/records/timeline-entry.ts';
+import { NOW } from '../support/observation/observation.ts';
 
 const HASH = 'a'.repeat(64);
 export const PROD = requireClusterName('prod');

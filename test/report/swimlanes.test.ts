@@ -6,8 +6,8 @@ import type { MemberState, TimelineEntry } from '../../src/domain/timeline/timel
 import { buildReportImpact } from '../../src/messages/report/sections.ts';
 import { computeTicks, computePlotRange } from '../../src/report/svg/frame.ts';
 import { renderSvgReport } from '../../src/report/svg/chart.ts';
-import { buildSampleIncident } from '../support/incident-records.ts';
-import { NOW } from '../support/observation.ts';
+import { buildSampleIncident } from '../support/records/incident-records.ts';
+import { NOW } from '../support/observation/observation.ts';
 import { anEntry, aSubject } from './subjects.ts';
 
 const MINUTE = 60_000;

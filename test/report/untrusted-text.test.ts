@@ -12,7 +12,7 @@ import { renderMarkdownReport } from '../../src/report/markdown.ts';
 import { renderSvgReport } from '../../src/report/svg/chart.ts';
 import { createIncident } from '../../src/domain/incident/incident.ts';
 import { requireIncidentId } from '../../src/domain/common/ids.ts';
-import { NOW } from '../support/observation.ts';
+import { NOW } from '../support/observation/observation.ts';
 import {
   findNodes,
   anEntry,

@@ -1,4 +1,4 @@
-import { testDiagnosisContract } from '../contract/cluster.ts';
+import { testDiagnosisContract } from '../support/contract/cluster.ts';
 import { simulatedClusterFactory } from './simulated-cluster.ts';
 
 // Use 5.0, the same series as the lab, so that the results can be compared directly.

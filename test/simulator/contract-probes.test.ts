@@ -1,4 +1,4 @@
-import { testDiagnosisContract } from '../contract/cluster.ts';
+import { testDiagnosisContract } from '../support/contract/cluster.ts';
 import { simulatedClusterFactory } from './simulated-cluster.ts';
 
 // Covers Lockstep's main use case and a healthy cluster with a warning. contract-probes.long.test.ts covers all

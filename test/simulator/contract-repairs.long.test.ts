@@ -1,4 +1,4 @@
-import { testRecoveryContract } from '../contract/cluster.ts';
+import { testRecoveryContract } from '../support/contract/cluster.ts';
 import { simulatedClusterFactory } from './simulated-cluster.ts';
 
 // Run the repair contract on 5.21, the series that new users see in the simulator.

@@ -1,4 +1,4 @@
-/** Everyday faults on simulated members, for the tests that follow Lockstep's advice. They mirror `test/lab/faults.ts`. */
+/** Everyday faults on simulated members, for the tests that follow Lockstep's advice. They mirror `test/tools/lab/faults.ts`. */
 import { expect } from 'vitest';
 import { killDaemon } from '../../src/simulator/model/advance.ts';
 import { writeKeyPair } from '../../src/simulator/model/certificates.ts';
@@ -12,7 +12,7 @@ import { startShutdownUnit, startSockets, startUnit } from '../../src/simulator/
 import { requireMember, type World } from '../../src/simulator/model/world.ts';
 import type { ScenarioActions } from '../../src/simulator/scenario-actions.ts';
 import { findScenario } from '../../src/simulator/scenarios.ts';
-import { FAULTS, type Fault, type ManualRepair } from '../contract/follow-advice.ts';
+import { FAULTS, type Fault, type ManualRepair } from '../support/contract/follow-advice.ts';
 
 type FaultInjector = (actions: ScenarioActions, member: SimulatedMember) => void;
 

@@ -17,8 +17,8 @@ import { ensureSimulator, stopSimulator } from '../../src/simulator/ensure.ts';
 import { findUnprefixedPath } from '../../src/simulator/host/run-script.ts';
 import { runSimulator, type Simulator } from '../../src/simulator/run.ts';
 import type { ExecOutcome, Transport } from '../../src/ports/transport.ts';
-import { SILENT_LOG } from '../support/silent-log.ts';
-import { CLI } from '../support/build.ts';
+import { SILENT_LOG } from '../support/system/silent-log.ts';
+import { CLI } from '../support/runner/build.ts';
 import ssh2 from 'ssh2';
 
 const COMMON = '"$LOCKSTEP_ROOT/var/snap/lxd/common"';

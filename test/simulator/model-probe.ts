@@ -17,7 +17,7 @@ import { listProcesses } from '../../src/simulator/processes.ts';
 import { sendApiRequest } from '../../src/simulator/tools/api.ts';
 import { handleToolCall } from '../../src/simulator/tools/index.ts';
 import type { ToolContext, ToolReply } from '../../src/simulator/tools/tool.ts';
-import { evaluateShell, readShellConstant } from '../support/probe.ts';
+import { evaluateShell, readShellConstant } from '../support/member/probe.ts';
 import type { ClusterConfig } from '../../src/domain/observation/cluster-config.ts';
 import type { Simulation } from './simulation.ts';
 import { canWrite } from '../../src/simulator/model/raft.ts';

@@ -13,7 +13,7 @@ import { listNodeRows } from '../../src/simulator/model/tables.ts';
 import type { SimulatedMember } from '../../src/simulator/model/types.ts';
 import { getGroup, listRecordedInstances, requireMember, type World } from '../../src/simulator/model/world.ts';
 import { sendApiRequest } from '../../src/simulator/tools/api.ts';
-import { evaluateShell } from '../support/probe.ts';
+import { evaluateShell } from '../support/member/probe.ts';
 import { createContext } from './model-probe.ts';
 import { getBootId } from '../../src/simulator/model/reboot.ts';
 

@@ -4,7 +4,7 @@ import { getPackaging } from '../../src/domain/observation/packaging.ts';
 import { killDaemon } from '../../src/simulator/model/advance.ts';
 import { removeMember } from '../../src/simulator/model/membership.ts';
 import { getGroup } from '../../src/simulator/model/world.ts';
-import type { CommandResult } from '../contract/follow-advice.ts';
+import type { CommandResult } from '../support/contract/follow-advice.ts';
 import { callTool } from './model-probe.ts';
 import { servesDatabase } from './model-readers.ts';
 import { restoreBackup } from './model-steps.ts';

@@ -1,7 +1,7 @@
 /**
  * A stand-in for the member program's steps, on the simulator's model and in simulated time. Each has the preconditions
  * and the effect of its script in `src/lxd/member/steps`, and takes any SQL from that script. The scripts themselves run
- * in `test/e2e` and `test/lab`.
+ * in `test/suites/e2e` and `test/tools/lab`.
  */
 import { createHash, X509Certificate } from 'node:crypto';
 import { getPackaging } from '../../src/domain/observation/packaging.ts';
@@ -37,7 +37,7 @@ import {
   type World,
 } from '../../src/simulator/model/world.ts';
 import { setConfig } from '../../src/simulator/tools/cluster-api.ts';
-import { evaluateShell } from '../support/probe.ts';
+import { evaluateShell } from '../support/member/probe.ts';
 import { callTool, createContext, getUnitState } from './model-probe.ts';
 import { getInstanceId, isReady, readRemovalFacts, servesDatabase } from './model-readers.ts';
 

@@ -17,8 +17,8 @@ import type { ChatPort } from '../../src/ports/chat.ts';
 import { createUpdateReader } from '../../src/probe/update-reader.ts';
 import { createProber } from '../../src/probe/prober.ts';
 import { runSimulator } from '../../src/simulator/run.ts';
-import { requireCluster } from '../contract/cluster.ts';
-import { SILENT_LOG } from '../support/silent-log.ts';
+import { requireCluster } from '../support/contract/cluster.ts';
+import { SILENT_LOG } from '../support/system/silent-log.ts';
 
 const PERIOD_MS = 500;
 

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { shellJoin, shellQuote } from '../../src/simulator/host/shell-quote.ts';
-import { propertyRuns } from '../support/long.ts';
+import { propertyRuns } from '../support/runner/long.ts';
 
 const word = fc.string({ unit: 'binary', maxLength: 60 }).filter((text) => !text.includes('\0') && text.isWellFormed());
 

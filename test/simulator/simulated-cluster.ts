@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { afterAll } from 'vitest';
 import type { Series } from '../../src/simulator/builds.ts';
 import { runSimulator } from '../../src/simulator/run.ts';
-import type { MakeCluster } from '../contract/cluster.ts';
+import type { MakeCluster } from '../support/contract/cluster.ts';
 
 /** Call this at the top level of a test file. The directory is removed after the file's tests have run. */
 export function simulatedClusterFactory(series: Series): MakeCluster {

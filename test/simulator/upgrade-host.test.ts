@@ -13,8 +13,8 @@ import { buildStageCall, buildStagingProgressCall } from '../../src/lxd/staging.
 import { createSshTransport } from '../../src/adapters/ssh/transport.ts';
 import { createClock } from '../../src/adapters/system/clock.ts';
 import { createTimers } from '../../src/adapters/system/timers.ts';
-import { requireCluster } from '../contract/cluster.ts';
-import { SILENT_LOG } from '../support/silent-log.ts';
+import { requireCluster } from '../support/contract/cluster.ts';
+import { SILENT_LOG } from '../support/system/silent-log.ts';
 
 const OLD = '38767';
 const NEXT = '39480';

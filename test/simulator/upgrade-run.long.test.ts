@@ -14,8 +14,8 @@ import { buildStageCall } from '../../src/lxd/staging.ts';
 import { parseStepResult } from '../../src/lxd/step-result.ts';
 import { runSimulator } from '../../src/simulator/run.ts';
 import type { Simulator } from '../../src/simulator/run.ts';
-import { repairCluster, requireCluster } from '../contract/cluster.ts';
-import { SILENT_LOG } from '../support/silent-log.ts';
+import { repairCluster, requireCluster } from '../support/contract/cluster.ts';
+import { SILENT_LOG } from '../support/system/silent-log.ts';
 
 const NEXT = '39480';
 const dir = mkdtempSync(join(tmpdir(), 'lockstep-upgrade-run-'));

@@ -1,4 +1,4 @@
-/** What each product and version does. `test/lab/forecast` compares the rules for moves with real daemons. */
+/** What each product and version does. `test/suites/qualification/forecast` compares the rules for moves with real daemons. */
 import type { Packaging } from '../observation/packaging.ts';
 import { isAtLeast } from '../observation/release.ts';
 

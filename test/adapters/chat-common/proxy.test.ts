@@ -6,8 +6,8 @@ import tls from 'node:tls';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { installProxy, matchesNoProxy } from '../../../src/adapters/chat-common/proxy.ts';
 import { message } from '../../../src/chat/build.ts';
-import { startProxy, type Proxy } from '../../support/http-proxy.ts';
-import { TLS } from '../../support/tls.ts';
+import { startProxy, type Proxy } from '../../support/system/http-proxy.ts';
+import { TLS } from '../../support/system/tls.ts';
 import { closeAll, OPS, ADA, startDiscordFixture } from '../discord/support/fixture.ts';
 import { startSlackFixture } from '../slack/support.ts';
 

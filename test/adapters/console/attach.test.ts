@@ -14,7 +14,7 @@ import { getConsoleSocketPaths } from '../../../src/adapters/console/socket.ts';
 import { createIds } from '../../../src/adapters/system/ids.ts';
 import type { Inbound } from '../../../src/app/inbound/inbound.ts';
 import { createMemoryLog } from '../../support/ssh/system.ts';
-import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
+import { makeTemporaryDirectory } from '../../support/system/temporary-directory.ts';
 
 const VERSION = '1.2.3';
 let dataDir = '';

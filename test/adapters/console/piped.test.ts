@@ -5,8 +5,8 @@ import { readInputLines } from '../../../src/adapters/console/piped.ts';
 import { complete } from '../../../src/adapters/console/complete.ts';
 import { COMMANDS } from '../../../commands/index.ts';
 import { createWorld, only, type World } from '../../app/world.ts';
-import { buildObservation, threeMemberSpecs } from '../../support/observation.ts';
-import { downgradedAll } from '../../support/planning.ts';
+import { buildObservation, threeMemberSpecs } from '../../support/observation/observation.ts';
+import { downgradedAll } from '../../support/decisions/planning.ts';
 
 async function split(...chunks: readonly (string | Buffer)[]): Promise<readonly string[]> {
   const lines: string[] = [];

@@ -7,7 +7,7 @@ import type { DiscordPayload } from '../../../src/adapters/discord/render.ts';
 import { createReplies, type InteractionResponder } from '../../../src/adapters/discord/replies.ts';
 import { heading, message, text } from '../../../src/chat/build.ts';
 import type { Address, RenderedMessage } from '../../../src/ports/chat.ts';
-import { createFakeTime } from '../../support/fake-clock.ts';
+import { createFakeTime } from '../../support/system/fake-clock.ts';
 import { apiError, createFakeApi, createRecordingLog, httpError, type RecordedApiCall } from './support/fakes.ts';
 
 const CHANNEL_ADDRESS: Address = { platform: 'discord', channel: '42', user: null, thread: null };

@@ -6,7 +6,7 @@ import type { RenderedMessage } from '../../../src/ports/chat.ts';
 import { DISCORD_CODES } from '../../support/discord/codes.ts';
 import { ADA, BEN, closeAll, OPS, startDiscordFixture } from './support/fixture.ts';
 import { apiError } from './support/fakes.ts';
-import { sampleCases } from '../../support/long.ts';
+import { sampleCases } from '../../support/runner/long.ts';
 
 afterEach(closeAll);
 

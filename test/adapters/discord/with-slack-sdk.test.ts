@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
 import { startDiscordServer } from '../../support/discord/server.ts';
-import { bundleScript } from '../../support/bundle-script.ts';
+import { bundleScript } from '../../support/system/bundle-script.ts';
 
 const SENDER = fileURLToPath(new URL('../../support/discord/send-beside-slack.ts', import.meta.url));
 const CHANNEL = '860000000000000001';

@@ -5,7 +5,7 @@
 import { inflateSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
 import { createImageRenderer } from '../../../src/adapters/image/resvg.ts';
-import { renderSample } from '../../support/incident-sample.ts';
+import { renderSample } from '../../support/records/incident-sample.ts';
 
 const SVG = (inner: string): string =>
   `<svg xmlns="http://www.w3.org/2000/svg" width="200" height="40"><style>.ink{fill:#ff0000}</style>${inner}</svg>`;

@@ -7,7 +7,7 @@ import {
   PROBED_AT,
   listMetricSamples,
   parseMetricTypes,
-} from '../../support/metrics.ts';
+} from '../../support/records/metrics.ts';
 
 describe('a metrics scrape', () => {
   let text = '';

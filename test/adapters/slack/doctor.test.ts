@@ -2,7 +2,7 @@
 import { afterEach, expect, test } from 'vitest';
 import { SCOPES } from '../../../src/adapters/slack/registration.ts';
 import type { ClusterConfig } from '../../../src/domain/observation/cluster-config.ts';
-import { aCluster } from '../../support/cluster.ts';
+import { aCluster } from '../../support/observation/cluster.ts';
 import { freePort, startSlackFixture, type SlackFixtureOptions } from './support.ts';
 
 const cleanup: (() => Promise<void>)[] = [];

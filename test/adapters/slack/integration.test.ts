@@ -6,7 +6,7 @@ import { afterEach, describe, expect, test } from 'vitest';
 import type { Inbound } from '../../../src/app/inbound/inbound.ts';
 import { SHORTCUT_CALLBACK_ID } from '../../../src/adapters/slack/registration.ts';
 import { homeMessage } from '../../../src/chat/views/home.ts';
-import { aCluster } from '../../support/cluster.ts';
+import { aCluster } from '../../support/observation/cluster.ts';
 import { freePort, HOME, headingMessage, startSlackFixture, type SlackFixture } from './support.ts';
 
 const cleanup: (() => Promise<void>)[] = [];

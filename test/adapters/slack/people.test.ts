@@ -6,8 +6,8 @@ import { webApi } from '@slack/bolt';
 import { expect, test } from 'vitest';
 import { createPeople, extractGroupIds } from '../../../src/adapters/slack/people.ts';
 import { mayView } from '../../../src/domain/policy/policy.ts';
-import { aCluster } from '../../support/cluster.ts';
-import { createFakeTime } from '../../support/fake-clock.ts';
+import { aCluster } from '../../support/observation/cluster.ts';
+import { createFakeTime } from '../../support/system/fake-clock.ts';
 import { createMemoryLog, type LoggedLine } from './support.ts';
 
 const ADA = { id: 'U1', name: 'ada', team: 'T1' };

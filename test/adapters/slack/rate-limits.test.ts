@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { expect, onTestFinished, test } from 'vitest';
 import { createApi } from '../../../src/adapters/slack/api.ts';
-import { createFakeTime } from '../../support/fake-clock.ts';
-import { SILENT_LOG } from '../../support/silent-log.ts';
+import { createFakeTime } from '../../support/system/fake-clock.ts';
+import { SILENT_LOG } from '../../support/system/silent-log.ts';
 import { createSdkLogger } from '../../../src/adapters/slack/sdk-logger.ts';
 import { toDeliveryFailure } from '../../../src/adapters/slack/errors.ts';
 

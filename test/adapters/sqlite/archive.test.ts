@@ -14,8 +14,8 @@ import { openAudit } from '../../../src/adapters/sqlite/audit.ts';
 import { openDatabase } from '../../../src/adapters/sqlite/driver.ts';
 import { openStore, type SqliteStore } from '../../../src/adapters/sqlite/open-store.ts';
 import { requireClusterName, requireIncidentId, requireRunId } from '../../../src/domain/common/ids.ts';
-import { ADDRESS, aDraft, anEntry, aRun, RUN_A, T0 } from '../../contract/store-fixtures.ts';
-import { makeTemporaryDirectory, type TemporaryDirectory } from '../../support/temporary-directory.ts';
+import { ADDRESS, aDraft, anEntry, aRun, RUN_A, T0 } from '../../support/contract/store-fixtures.ts';
+import { makeTemporaryDirectory, type TemporaryDirectory } from '../../support/system/temporary-directory.ts';
 import { archiveCommand } from '../../../src/cli/archive-command.ts';
 import { auditCommand } from '../../../src/cli/audit-command.ts';
 

@@ -5,8 +5,8 @@ import { openDatabase } from '../../../src/adapters/sqlite/driver.ts';
 import { openAudit } from '../../../src/adapters/sqlite/audit.ts';
 import { openStore, type SqliteStore } from '../../../src/adapters/sqlite/open-store.ts';
 import { computeEntryHash, GENESIS_HASH } from '../../../src/domain/timeline/timeline-chain.ts';
-import { anEntry, T0 } from '../../contract/store-fixtures.ts';
-import { makeTemporaryDirectory, type TemporaryDirectory } from '../../support/temporary-directory.ts';
+import { anEntry, T0 } from '../../support/contract/store-fixtures.ts';
+import { makeTemporaryDirectory, type TemporaryDirectory } from '../../support/system/temporary-directory.ts';
 
 let folder: TemporaryDirectory;
 let openStores: SqliteStore[];

@@ -3,9 +3,9 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { openStore, type SqliteStore } from '../../../src/adapters/sqlite/open-store.ts';
 import { requireRunId } from '../../../src/domain/common/ids.ts';
 import type { Run } from '../../../src/domain/run/run.ts';
-import { RUN_A, T0 } from '../../contract/store-fixtures.ts';
+import { RUN_A, T0 } from '../../support/contract/store-fixtures.ts';
 import { startStoreProcess, type StoreEvent, type StoreProcess } from '../../support/sqlite/start-store-process.ts';
-import { makeTemporaryDirectory, type TemporaryDirectory } from '../../support/temporary-directory.ts';
+import { makeTemporaryDirectory, type TemporaryDirectory } from '../../support/system/temporary-directory.ts';
 
 let folder: TemporaryDirectory;
 const started: StoreProcess[] = [];

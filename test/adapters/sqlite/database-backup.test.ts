@@ -18,10 +18,10 @@ import { restoreDatabase } from '../../../src/adapters/sqlite/restore.ts';
 import { openDatabase } from '../../../src/adapters/sqlite/driver.ts';
 import { openStore } from '../../../src/adapters/sqlite/open-store.ts';
 import { stopRestoredRuns } from '../../../src/app/run/stop-restored-runs.ts';
-import { aDraft, anApproval, anEntry, aRun, T0 } from '../../contract/store-fixtures.ts';
+import { aDraft, anApproval, anEntry, aRun, T0 } from '../../support/contract/store-fixtures.ts';
 import { startStoreProcess } from '../../support/sqlite/start-store-process.ts';
-import { makeTemporaryDirectory, type TemporaryDirectory } from '../../support/temporary-directory.ts';
-import { formatExplanation } from '../../support/explanation.ts';
+import { makeTemporaryDirectory, type TemporaryDirectory } from '../../support/system/temporary-directory.ts';
+import { formatExplanation } from '../../support/engine/explanation.ts';
 
 // Test files share their modules, and one that an earlier file has loaded would not get the mock.
 vi.hoisted(() => vi.resetModules());

@@ -2,9 +2,9 @@ import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, 
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { openStore, type OpenStoreOptions, type SqliteStore } from '../../../src/adapters/sqlite/open-store.ts';
-import { anEntry, T0 } from '../../contract/store-fixtures.ts';
+import { anEntry, T0 } from '../../support/contract/store-fixtures.ts';
 import { startStoreProcess, type StoreProcess } from '../../support/sqlite/start-store-process.ts';
-import { makeTemporaryDirectory, type TemporaryDirectory } from '../../support/temporary-directory.ts';
+import { makeTemporaryDirectory, type TemporaryDirectory } from '../../support/system/temporary-directory.ts';
 
 let folder: TemporaryDirectory;
 const started: StoreProcess[] = [];

@@ -5,8 +5,8 @@ import { openDatabase, type Database } from '../../../src/adapters/sqlite/driver
 import { openStore, type OpenStoreOptions, type SqliteStore } from '../../../src/adapters/sqlite/open-store.ts';
 import type { Problem } from '../../../src/domain/common/problem.ts';
 import { StoreError } from '../../../src/ports/store.ts';
-import { aDraft, anEntry, aRun, OTHER, RUN_A, RUN_B, T0 } from '../../contract/store-fixtures.ts';
-import { makeTemporaryDirectory, type TemporaryDirectory } from '../../support/temporary-directory.ts';
+import { aDraft, anEntry, aRun, OTHER, RUN_A, RUN_B, T0 } from '../../support/contract/store-fixtures.ts';
+import { makeTemporaryDirectory, type TemporaryDirectory } from '../../support/system/temporary-directory.ts';
 
 let folder: TemporaryDirectory;
 let database: string;

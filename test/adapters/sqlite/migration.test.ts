@@ -20,8 +20,8 @@ import { formatPlan, type PlanText } from '../../../src/messages/plans/index.ts'
 import { formatStageTitle } from '../../../src/messages/plans/stages.ts';
 import { formatStepNote } from '../../../src/messages/runs/step.ts';
 import { computePlanDigest } from '../../../src/domain/plan/digest.ts';
-import { ADDRESS, anEntry, T0 } from '../../contract/store-fixtures.ts';
-import { makeTemporaryDirectory, type TemporaryDirectory } from '../../support/temporary-directory.ts';
+import { ADDRESS, anEntry, T0 } from '../../support/contract/store-fixtures.ts';
+import { makeTemporaryDirectory, type TemporaryDirectory } from '../../support/system/temporary-directory.ts';
 import { SNAP_LXD } from '../../../src/domain/observation/packaging.ts';
 
 const FIXTURES = fileURLToPath(new URL('../../fixtures/data', import.meta.url));

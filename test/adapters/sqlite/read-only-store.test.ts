@@ -10,9 +10,9 @@ import { openReadOnlyStore } from '../../../src/adapters/sqlite/read-only-store.
 import type { Problem } from '../../../src/domain/common/problem.ts';
 import type { Result } from '../../../src/domain/common/result.ts';
 import type { Store } from '../../../src/ports/store.ts';
-import { aDraft, anEntry, aRun, RUN_A, T0 } from '../../contract/store-fixtures.ts';
-import { hashDirectory } from '../../support/directory-contents.ts';
-import { makeTemporaryDirectory, type TemporaryDirectory } from '../../support/temporary-directory.ts';
+import { aDraft, anEntry, aRun, RUN_A, T0 } from '../../support/contract/store-fixtures.ts';
+import { hashDirectory } from '../../support/system/directory-contents.ts';
+import { makeTemporaryDirectory, type TemporaryDirectory } from '../../support/system/temporary-directory.ts';
 
 const FIXTURES = fileURLToPath(new URL('../../fixtures/data', import.meta.url));
 

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { openStore } from '../../../src/adapters/sqlite/open-store.ts';
-import { storeContract } from '../../contract/store.ts';
+import { storeContract } from '../../support/contract/store.ts';
 import { requireMemberName } from '../../../src/domain/common/ids.ts';
 import { verifyChain } from '../../../src/domain/timeline/timeline-chain.ts';
-import { anEntry, T0 } from '../../contract/store-fixtures.ts';
-import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
+import { anEntry, T0 } from '../../support/contract/store-fixtures.ts';
+import { makeTemporaryDirectory } from '../../support/system/temporary-directory.ts';
 
 storeContract('SQLite', async () => {
   const directory = makeTemporaryDirectory();

@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { BEGIN_LINE, buildEnvelope } from '../../../src/lxd/envelope.ts';
 import { isSudoRefusal } from '../../../src/lxd/parse/sudo.ts';
 import { requireStderr, requireStdout, useSshHarness } from '../../support/ssh/harness.ts';
-import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
+import { makeTemporaryDirectory } from '../../support/system/temporary-directory.ts';
 
 const harness = useSshHarness();
 

@@ -13,7 +13,7 @@ import {
 } from '../../../src/adapters/ssh/known-hosts.ts';
 import { generateTestKey, getSharedRsaKey } from '../../support/ssh/keys.ts';
 import { OPENSSH_TOOLS } from '../../support/ssh/openssh.ts';
-import { propertyRuns } from '../../support/long.ts';
+import { propertyRuns } from '../../support/runner/long.ts';
 import * as fc from 'fast-check';
 
 const ed = generateTestKey();

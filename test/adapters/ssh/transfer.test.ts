@@ -6,8 +6,8 @@ import { requireMemberName, requireRunId } from '../../../src/domain/common/ids.
 import { relayFile } from '../../../src/engine/relay-file.ts';
 import { PROGRAM_PATH } from '../../../src/lxd/program.ts';
 import { TRANSFER_CHUNK_BYTES } from '../../../src/lxd/transfer.ts';
-import { installProgram } from '../../support/installed-program.ts';
-import { FakeMemberRoot, SNAP_COMMON_DIR } from '../../support/member-root.ts';
+import { installProgram } from '../../support/member/installed-program.ts';
+import { FakeMemberRoot, SNAP_COMMON_DIR } from '../../support/member/member-root.ts';
 import { describeEachClient } from '../../support/ssh/harness.ts';
 import { findSshdSkipReason, startSshd } from '../../support/ssh/sshd.ts';
 import { createMemoryLog } from '../../support/ssh/system.ts';

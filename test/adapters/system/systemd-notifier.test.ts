@@ -3,7 +3,7 @@ import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, onTestFinished, test } from 'vitest';
 import { createSystemdNotifier } from '../../../src/adapters/system/systemd-notifier.ts';
-import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
+import { makeTemporaryDirectory } from '../../support/system/temporary-directory.ts';
 
 let folder;
 let now;

@@ -6,9 +6,9 @@ import type { ClusterConfig } from '../../../src/domain/observation/cluster-conf
 import { requireClusterName } from '../../../src/domain/common/ids.ts';
 import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';
 import { INITIAL_WATCH_STATE } from '../../../src/domain/watch/watch-state.ts';
-import { aCluster } from '../../support/cluster.ts';
-import { buildObservation, threeMemberSpecs } from '../../support/observation.ts';
-import { downgradedAll } from '../../support/planning.ts';
+import { aCluster } from '../../support/observation/cluster.ts';
+import { buildObservation, threeMemberSpecs } from '../../support/observation/observation.ts';
+import { downgradedAll } from '../../support/decisions/planning.ts';
 import { createWorld, only, type World } from '../world.ts';
 
 const PROD = { ...aCluster(), watchEveryMs: 60_000 };

@@ -6,12 +6,12 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { watchOnce, type CachedWatchState } from '../../../src/app/watch/watch-once.ts';
 import type { FindingKind } from '../../../src/domain/finding/finding-kinds.ts';
 import { INITIAL_WATCH_STATE } from '../../../src/domain/watch/watch-state.ts';
-import { aCluster } from '../../support/cluster.ts';
-import { BUILDS } from '../../support/builds.ts';
-import type { ObservationSpec } from '../../support/observation-spec.ts';
-import { buildObservation, threeMemberSpecs } from '../../support/observation.ts';
+import { aCluster } from '../../support/observation/cluster.ts';
+import { BUILDS } from '../../support/observation/builds.ts';
+import type { ObservationSpec } from '../../support/observation/observation-spec.ts';
+import { buildObservation, threeMemberSpecs } from '../../support/observation/observation.ts';
 import { createWorld, type World } from '../world.ts';
-import { aSnap } from '../../support/member-facts.ts';
+import { aSnap } from '../../support/observation/member-facts.ts';
 
 const CLUSTER = { ...aCluster(), watchEveryMs: 60_000 };
 

@@ -3,9 +3,9 @@ import { expect, onTestFinished, test } from 'vitest';
 import { watchOnce, type CachedWatchState } from '../../../src/app/watch/watch-once.ts';
 import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';
 import { INITIAL_WATCH_STATE } from '../../../src/domain/watch/watch-state.ts';
-import { aCluster } from '../../support/cluster.ts';
-import { buildCrashLoopLog, createFakeReader } from '../../support/fake-reader.ts';
-import { buildObservation, threeMemberSpecs } from '../../support/observation.ts';
+import { aCluster } from '../../support/observation/cluster.ts';
+import { buildCrashLoopLog, createFakeReader } from '../../support/engine/fake-reader.ts';
+import { buildObservation, threeMemberSpecs } from '../../support/observation/observation.ts';
 import { createWorld } from '../world.ts';
 
 const CLUSTER = { ...aCluster(), watchEveryMs: 60_000 };

@@ -11,9 +11,9 @@ import type { ClusterObservation } from '../../../src/domain/observation/observa
 import { INITIAL_WATCH_STATE } from '../../../src/domain/watch/watch-state.ts';
 import { TEXT_FORMATS } from '../../../src/report/formats.ts';
 import { READERS } from '../../report/readers.ts';
-import { aCluster } from '../../support/cluster.ts';
-import { logLine, buildObservation, threeMemberSpecs } from '../../support/observation.ts';
-import { downgradedAll } from '../../support/planning.ts';
+import { aCluster } from '../../support/observation/cluster.ts';
+import { logLine, buildObservation, threeMemberSpecs } from '../../support/observation/observation.ts';
+import { downgradedAll } from '../../support/decisions/planning.ts';
 import { createWorld, only, type World } from '../world.ts';
 
 const CLUSTER = { ...aCluster(), watchEveryMs: 60_000 };

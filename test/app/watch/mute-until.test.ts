@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { parseMutePeriod, parseMuteUntil } from '../../../src/app/watch/watch-command.ts';
-import { replay } from '../../cases/replay.ts';
+import { replay } from '../../tools/cases/replay.ts';
 import { readFileSync } from 'node:fs';
 
 const NOW = Date.parse('2026-11-23T12:00:00Z');
@@ -43,7 +43,7 @@ test.each([
 });
 
 test('each line of a reported request for a planned window works, or is refused with the reason', () => {
-  const file = new URL('../../cases/typed/botkube199-mute-for-a-planned-window.json', import.meta.url);
+  const file = new URL('../../tools/cases/typed/botkube199-mute-for-a-planned-window.json', import.meta.url);
   const [later, repeated, oneMember] = replay('mute', readFileSync(file)).planned;
   expect(parseMutePeriod(later.values.until, NOON)).toMatchObject({ value: { from: Date.UTC(2026, 10, 24, 2) } });
   expect(parseMutePeriod(repeated.values.until, NOON)).toMatchObject({ error: { of: 'recurring' } });

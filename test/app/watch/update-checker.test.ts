@@ -11,10 +11,10 @@ import { findWatchState, watchOnce, type CachedWatchState } from '../../../src/a
 import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';
 import type { UpdateCheckResult } from '../../../src/domain/observation/snap-updates.ts';
 import { INITIAL_WATCH_STATE } from '../../../src/domain/watch/watch-state.ts';
-import { aCluster } from '../../support/cluster.ts';
-import { createFakeTime } from '../../support/fake-clock.ts';
-import { createMemoryStore } from '../../support/memory-store.ts';
-import { buildObservation, threeMemberSpecs } from '../../support/observation.ts';
+import { aCluster } from '../../support/observation/cluster.ts';
+import { createFakeTime } from '../../support/system/fake-clock.ts';
+import { createMemoryStore } from '../../support/sqlite/memory-store.ts';
+import { buildObservation, threeMemberSpecs } from '../../support/observation/observation.ts';
 import { createWorld, type World } from '../world.ts';
 
 const CLUSTER = { ...aCluster(), watchEveryMs: 60_000 };

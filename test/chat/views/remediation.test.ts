@@ -1,5 +1,5 @@
 /** The remediation list and the check matrix on the status card, the explanation, a refusal and an alert. */
-import { downgradedAll, planAndFormat } from '../../support/planning.ts';
+import { downgradedAll, planAndFormat } from '../../support/decisions/planning.ts';
 import { expect, test } from 'vitest';
 import type { Block, Message } from '../../../src/chat/message.ts';
 import { NO_IMPACT } from '../../../src/domain/message-params/impact.ts';
@@ -13,10 +13,10 @@ import { assessDiagnosis } from '../../../src/domain/watch/assessment.ts';
 import { decideNotifications } from '../../../src/domain/watch/decide.ts';
 import { INITIAL_WATCH_STATE } from '../../../src/domain/watch/watch-state.ts';
 import { formatAlert } from '../../../src/messages/watch.ts';
-import { combineFaults, FULL_DISK } from '../../support/faulty-observation.ts';
-import { buildObservation, NOW, threeMemberSpecs } from '../../support/observation.ts';
-import { cluster, READY_NO_DATABASE, STOPPED } from '../../support/fault-table.ts';
-import { RELEASES } from '../../support/releases.ts';
+import { combineFaults, FULL_DISK } from '../../support/observation/faulty-observation.ts';
+import { buildObservation, NOW, threeMemberSpecs } from '../../support/observation/observation.ts';
+import { cluster, READY_NO_DATABASE, STOPPED } from '../../support/decisions/fault-table.ts';
+import { RELEASES } from '../../support/observation/releases.ts';
 import { SNAP_LXD } from '../../../src/domain/observation/packaging.ts';
 
 const STOPPED_AND_FULL = buildObservation({

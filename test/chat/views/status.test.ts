@@ -5,10 +5,10 @@ import { memberRows } from '../../../src/chat/views/members.ts';
 import { statusMessage } from '../../../src/chat/views/status.ts';
 import { assessImpact } from '../../../src/domain/diagnosis/impact.ts';
 import { diagnose } from '../../../src/planner/triage.ts';
-import { countCardLines } from '../../gallery/budget.ts';
-import type { MemberSpec, ObservationSpec } from '../../support/observation-spec.ts';
-import { buildObservation, NOW, UNREACHABLE } from '../../support/observation.ts';
-import { RELEASES } from '../../support/releases.ts';
+import { countCardLines } from '../../tools/gallery/budget.ts';
+import type { MemberSpec, ObservationSpec } from '../../support/observation/observation-spec.ts';
+import { buildObservation, NOW, UNREACHABLE } from '../../support/observation/observation.ts';
+import { RELEASES } from '../../support/observation/releases.ts';
 
 const MEMBERS = ['m1', 'm2', 'm3'];
 const listOwn = (member: string): readonly string[] => [`db${member.slice(1)}`, `web${member.slice(1)}`];

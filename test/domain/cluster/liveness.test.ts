@@ -8,12 +8,18 @@ import { getOutageSeverity } from '../../../src/domain/diagnosis/versions/versio
 import { isMemberDown, listMembers } from '../../../src/domain/listings/members.ts';
 import type { MemberFacts, NodesTable } from '../../../src/domain/observation/observation.ts';
 import { diagnose } from '../../../src/planner/triage.ts';
-import { withDeclared } from '../../support/dead-members.ts';
-import { listFindingKinds, requireSingleFinding } from '../../support/diagnosis.ts';
-import { assessM1, buildInstance, buildMaintenance, buildWorkload, THREE_VOTERS } from '../../support/maintenance.ts';
-import type { MemberSpec, ObservationSpec } from '../../support/observation-spec.ts';
-import { buildObservation, NOW, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
-import { RELEASES } from '../../support/releases.ts';
+import { withDeclared } from '../../support/observation/dead-members.ts';
+import { listFindingKinds, requireSingleFinding } from '../../support/decisions/diagnosis.ts';
+import {
+  assessM1,
+  buildInstance,
+  buildMaintenance,
+  buildWorkload,
+  THREE_VOTERS,
+} from '../../support/observation/maintenance.ts';
+import type { MemberSpec, ObservationSpec } from '../../support/observation/observation-spec.ts';
+import { buildObservation, NOW, threeMemberSpecs, UNREACHABLE } from '../../support/observation/observation.ts';
+import { RELEASES } from '../../support/observation/releases.ts';
 import { ok } from '../../../src/domain/common/result.ts';
 
 const DUMP = buildObservation({ members: threeMemberSpecs({}), source: 'disk' }).members[0]!.facts!.nodes!;

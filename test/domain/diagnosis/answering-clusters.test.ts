@@ -7,11 +7,11 @@ import {
   listFindingKinds,
   requireSingleFinding,
   summarizeSpecFindings,
-} from '../../support/diagnosis.ts';
-import { NOW, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
-import { memberAddressAt } from '../../support/observation-spec.ts';
-import { buildRaft, THREE_VOTERS } from '../../support/maintenance.ts';
-import { crashLooping, failedDials, failedStart, lxdLog } from '../../support/member-logs.ts';
+} from '../../support/decisions/diagnosis.ts';
+import { NOW, threeMemberSpecs, UNREACHABLE } from '../../support/observation/observation.ts';
+import { memberAddressAt } from '../../support/observation/observation-spec.ts';
+import { buildRaft, THREE_VOTERS } from '../../support/observation/maintenance.ts';
+import { crashLooping, failedDials, failedStart, lxdLog } from '../../support/observation/member-logs.ts';
 import { SNAP_LXD } from '../../../src/domain/observation/packaging.ts';
 
 const HEALING = { facts: { settings: { offlineThresholdS: null, healingThresholdS: 60, shutdownTimeoutMin: null } } };

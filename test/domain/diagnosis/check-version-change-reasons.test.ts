@@ -6,9 +6,9 @@ import type { Finding } from '../../../src/domain/finding/finding.ts';
 import type { BinaryFacts } from '../../../src/domain/observation/observation.ts';
 import { diagnose } from '../../../src/planner/triage.ts';
 import { formatCheckReason } from '../../../src/messages/check-reasons.ts';
-import { buildBinaryFacts, type MemberSpec, type ObservationSpec } from '../../support/observation-spec.ts';
-import { buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
-import { RELEASES } from '../../support/releases.ts';
+import { buildBinaryFacts, type MemberSpec, type ObservationSpec } from '../../support/observation/observation-spec.ts';
+import { buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation/observation.ts';
+import { RELEASES } from '../../support/observation/releases.ts';
 import { SNAP_LXD } from '../../../src/domain/observation/packaging.ts';
 
 function check(spec: ObservationSpec, to: string) {

@@ -2,9 +2,9 @@ import { describe, expect, test } from 'vitest';
 import { checkVersionChange } from '../../../src/domain/diagnosis/versions/check-version-change.ts';
 import { diagnose } from '../../../src/planner/triage.ts';
 import { formatCheckReason } from '../../../src/messages/check-reasons.ts';
-import type { ObservationSpec } from '../../support/observation-spec.ts';
-import { buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
-import { RELEASES } from '../../support/releases.ts';
+import type { ObservationSpec } from '../../support/observation/observation-spec.ts';
+import { buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation/observation.ts';
+import { RELEASES } from '../../support/observation/releases.ts';
 import { SNAP_LXD } from '../../../src/domain/observation/packaging.ts';
 
 function check(spec: ObservationSpec, to: string) {

@@ -4,9 +4,9 @@
  */
 import { describe, expect, test } from 'vitest';
 import type { ClusterSettings, Reachability } from '../../../src/domain/observation/observation.ts';
-import { requireSingleFinding, summarizeSpecFindings } from '../../support/diagnosis.ts';
-import type { ObservationSpec } from '../../support/observation-spec.ts';
-import { NOW, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
+import { requireSingleFinding, summarizeSpecFindings } from '../../support/decisions/diagnosis.ts';
+import type { ObservationSpec } from '../../support/observation/observation-spec.ts';
+import { NOW, threeMemberSpecs, UNREACHABLE } from '../../support/observation/observation.ts';
 
 function settings(offlineThresholdS: number | null): ClusterSettings {
   return { offlineThresholdS, healingThresholdS: null, shutdownTimeoutMin: null };

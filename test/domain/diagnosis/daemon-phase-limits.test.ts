@@ -5,8 +5,8 @@
 import { expect, test } from 'vitest';
 import { getDaemonPhase } from '../../../src/domain/diagnosis/facts/daemon-phase.ts';
 import type { LogFact, MemberFacts, UnitFacts } from '../../../src/domain/observation/observation.ts';
-import type { DaemonState } from '../../support/observation-spec.ts';
-import { logLine, NOW, buildObservation } from '../../support/observation.ts';
+import type { DaemonState } from '../../support/observation/observation-spec.ts';
+import { logLine, NOW, buildObservation } from '../../support/observation/observation.ts';
 
 interface FactOverrides {
   readonly unit?: Partial<UnitFacts>;

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { getDaemonPhase } from '../../../src/domain/diagnosis/facts/daemon-phase.ts';
 import type { LogFact, MemberFacts, UnitFacts } from '../../../src/domain/observation/observation.ts';
-import type { DaemonState } from '../../support/observation-spec.ts';
-import { logLine, NOW, buildObservation } from '../../support/observation.ts';
+import type { DaemonState } from '../../support/observation/observation-spec.ts';
+import { logLine, NOW, buildObservation } from '../../support/observation/observation.ts';
 
 function facts(daemon: DaemonState, override: Partial<MemberFacts> = {}): MemberFacts {
   return buildObservation({ members: [{ name: 'm1', daemon, facts: override }] }).members[0]!.facts!;

@@ -9,10 +9,10 @@ import {
   requireSingleFinding,
   listFindingKinds,
   summarizeSpecFindings,
-} from '../../support/diagnosis.ts';
-import type { MemberSpec } from '../../support/observation-spec.ts';
-import { logLine, buildObservation, threeMemberSpecs } from '../../support/observation.ts';
-import { RELEASES } from '../../support/releases.ts';
+} from '../../support/decisions/diagnosis.ts';
+import type { MemberSpec } from '../../support/observation/observation-spec.ts';
+import { logLine, buildObservation, threeMemberSpecs } from '../../support/observation/observation.ts';
+import { RELEASES } from '../../support/observation/releases.ts';
 
 type Spec = Omit<MemberSpec, 'name'>;
 

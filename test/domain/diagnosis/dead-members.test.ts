@@ -12,14 +12,14 @@ import {
   LONG_SILENT,
   SILENT,
   withDeclared,
-} from '../../support/dead-members.ts';
-import { diagnoseWithText } from '../../support/diagnosis.ts';
-import { buildObservation, NOW } from '../../support/observation.ts';
-import { RELEASES } from '../../support/releases.ts';
+} from '../../support/observation/dead-members.ts';
+import { diagnoseWithText } from '../../support/decisions/diagnosis.ts';
+import { buildObservation, NOW } from '../../support/observation/observation.ts';
+import { RELEASES } from '../../support/observation/releases.ts';
 import { planOperation } from '../../../src/planner/plan-operation.ts';
-import { aPlanInput } from '../../support/planning.ts';
+import { aPlanInput } from '../../support/decisions/planning.ts';
 import { STEP_TYPES } from '../../../src/lxd/steps.ts';
-import { NO_LEFTOVERS } from '../../support/member-facts.ts';
+import { NO_LEFTOVERS } from '../../support/observation/member-facts.ts';
 
 const DEAD = ['m2', 'm3'];
 const REMOVED = { m2: null, m3: null };

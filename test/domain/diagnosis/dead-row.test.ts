@@ -2,12 +2,12 @@
  * Tests when an unreachable member's row in the nodes table blocks the other members, and which remediation is
  * suggested.
  */
-import { LONG_SILENT } from '../../support/dead-members.ts';
+import { LONG_SILENT } from '../../support/observation/dead-members.ts';
 import { describe, expect, test } from 'vitest';
 import type { SnapFacts } from '../../../src/domain/observation/observation.ts';
-import { requireSingleFinding, listFindingKinds } from '../../support/diagnosis.ts';
-import type { MemberSpec, ObservationSpec } from '../../support/observation-spec.ts';
-import { NOW, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
+import { requireSingleFinding, listFindingKinds } from '../../support/decisions/diagnosis.ts';
+import type { MemberSpec, ObservationSpec } from '../../support/observation/observation-spec.ts';
+import { NOW, threeMemberSpecs, UNREACHABLE } from '../../support/observation/observation.ts';
 
 const UNREACHABLE_MEMBER = { reach: UNREACHABLE } as const;
 

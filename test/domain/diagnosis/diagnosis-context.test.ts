@@ -9,9 +9,15 @@ import {
   buildDiagnosisContext,
 } from '../../../src/domain/diagnosis/diagnosis-context.ts';
 import type { LogFact, MemberFacts, MemberObservation } from '../../../src/domain/observation/observation.ts';
-import type { DaemonState } from '../../support/observation-spec.ts';
-import { logLine, NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
-import { RELEASES } from '../../support/releases.ts';
+import type { DaemonState } from '../../support/observation/observation-spec.ts';
+import {
+  logLine,
+  NOW,
+  buildObservation,
+  threeMemberSpecs,
+  UNREACHABLE,
+} from '../../support/observation/observation.ts';
+import { RELEASES } from '../../support/observation/releases.ts';
 import { getMemberTime } from '../../../src/domain/cluster/freshness.ts';
 
 function buildMember(daemon: DaemonState, facts: Partial<MemberFacts> = {}): DiagnosisContext['reached'][number] {

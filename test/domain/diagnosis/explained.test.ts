@@ -13,10 +13,10 @@ import {
   requireSingleFinding,
   listFindingKinds,
   summarizeSpecFindings,
-} from '../../support/diagnosis.ts';
-import { buildBinaryFacts, type ObservationSpec } from '../../support/observation-spec.ts';
-import { logLine, NOW, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
-import { aSnap, NO_LEFTOVERS } from '../../support/member-facts.ts';
+} from '../../support/decisions/diagnosis.ts';
+import { buildBinaryFacts, type ObservationSpec } from '../../support/observation/observation-spec.ts';
+import { logLine, NOW, threeMemberSpecs, UNREACHABLE } from '../../support/observation/observation.ts';
+import { aSnap, NO_LEFTOVERS } from '../../support/observation/member-facts.ts';
 
 const ACTIVATING: UnitFacts = {
   activeState: 'activating',

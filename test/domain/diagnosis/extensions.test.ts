@@ -4,8 +4,8 @@ import { buildDiagnosisContext } from '../../../src/domain/diagnosis/diagnosis-c
 import { listMissingExtensions } from '../../../src/domain/diagnosis/versions/version-skew.ts';
 import type { BinaryFacts, MemberFacts, SnapFacts } from '../../../src/domain/observation/observation.ts';
 import type { Release, ReleaseTable } from '../../../src/domain/observation/release.ts';
-import { buildBinaryFacts } from '../../support/observation-spec.ts';
-import { buildObservation } from '../../support/observation.ts';
+import { buildBinaryFacts } from '../../support/observation/observation-spec.ts';
+import { buildObservation } from '../../support/observation/observation.ts';
 
 /** A fake release table, which is the source of last resort. Each extension name is a single character. */
 const TABLE: ReleaseTable = {

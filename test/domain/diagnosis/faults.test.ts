@@ -21,10 +21,10 @@ import {
   silentM2,
   STOPPED,
   testFaults,
-} from '../../support/fault-table.ts';
-import { crashLooping, failedDials, failedStart, journal, lxdLog } from '../../support/member-logs.ts';
-import type { ObservationSpec } from '../../support/observation-spec.ts';
-import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
+} from '../../support/decisions/fault-table.ts';
+import { crashLooping, failedDials, failedStart, journal, lxdLog } from '../../support/observation/member-logs.ts';
+import type { ObservationSpec } from '../../support/observation/observation-spec.ts';
+import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation/observation.ts';
 
 testFaults('quorum arithmetic', [
   [

@@ -4,9 +4,9 @@ import { logPatterns } from '../../../src/lxd/data/index.ts';
 import { parseLogs } from '../../../src/lxd/parse/log-history.ts';
 import { parseServices } from '../../../src/lxd/parse/services.ts';
 import { diagnose } from '../../../src/planner/triage.ts';
-import { requireSingleFinding } from '../../support/diagnosis.ts';
-import { buildObservation, logLine, NOW, threeMemberSpecs } from '../../support/observation.ts';
-import { RELEASES } from '../../support/releases.ts';
+import { requireSingleFinding } from '../../support/decisions/diagnosis.ts';
+import { buildObservation, logLine, NOW, threeMemberSpecs } from '../../support/observation/observation.ts';
+import { RELEASES } from '../../support/observation/releases.ts';
 
 function listFindings(added: Record<string, object>, specs = {}) {
   const observation = buildObservation({ members: threeMemberSpecs({}, specs) });

@@ -4,9 +4,9 @@
  */
 import { describe, expect, test } from 'vitest';
 import type { LockFacts, MemberFacts } from '../../../src/domain/observation/observation.ts';
-import { requireSingleFinding, listFindingKinds, summarizeSpecFindings } from '../../support/diagnosis.ts';
-import type { ObservationSpec } from '../../support/observation-spec.ts';
-import { logLine, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
+import { requireSingleFinding, listFindingKinds, summarizeSpecFindings } from '../../support/decisions/diagnosis.ts';
+import type { ObservationSpec } from '../../support/observation/observation-spec.ts';
+import { logLine, threeMemberSpecs, UNREACHABLE } from '../../support/observation/observation.ts';
 
 const MIB = 1024 * 1024;
 

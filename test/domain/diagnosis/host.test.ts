@@ -1,10 +1,10 @@
 /** Positive and negative cases for findings about hosts, snapd, leftover files and incomplete probes. */
 import { describe, expect, test } from 'vitest';
 import type { MemberFacts, SnapChange } from '../../../src/domain/observation/observation.ts';
-import { requireSingleFinding, listFindingKinds, summarizeSpecFindings } from '../../support/diagnosis.ts';
-import { logLine, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
-import type { DaemonState } from '../../support/observation-spec.ts';
-import { aSnap, NO_LEFTOVERS } from '../../support/member-facts.ts';
+import { requireSingleFinding, listFindingKinds, summarizeSpecFindings } from '../../support/decisions/diagnosis.ts';
+import { logLine, threeMemberSpecs, UNREACHABLE } from '../../support/observation/observation.ts';
+import type { DaemonState } from '../../support/observation/observation-spec.ts';
+import { aSnap, NO_LEFTOVERS } from '../../support/observation/member-facts.ts';
 
 function withFacts(facts: Partial<MemberFacts>, daemon: DaemonState = 'serving') {
   return { members: threeMemberSpecs({}, { m2: { facts, daemon } }) };

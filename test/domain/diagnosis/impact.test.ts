@@ -6,10 +6,10 @@ import { IMPACT_GROUPS, NO_IMPACT, toInstanceGroup } from '../../../src/domain/m
 import type { DeadDeclaration, Reachability } from '../../../src/domain/observation/observation.ts';
 import { formatImpact } from '../../../src/messages/impact.ts';
 import { diagnose } from '../../../src/planner/triage.ts';
-import { withDeclared } from '../../support/dead-members.ts';
-import type { MemberSpec, ObservationSpec } from '../../support/observation-spec.ts';
-import { buildObservation, NOW, UNREACHABLE } from '../../support/observation.ts';
-import { RELEASES } from '../../support/releases.ts';
+import { withDeclared } from '../../support/observation/dead-members.ts';
+import type { MemberSpec, ObservationSpec } from '../../support/observation/observation-spec.ts';
+import { buildObservation, NOW, UNREACHABLE } from '../../support/observation/observation.ts';
+import { RELEASES } from '../../support/observation/releases.ts';
 
 type ByMember = Record<string, readonly string[]>;
 

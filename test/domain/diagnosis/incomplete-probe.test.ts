@@ -7,9 +7,9 @@ import {
   requireSingleFinding,
   listFindingKinds,
   summarizeSpecFindings,
-} from '../../support/diagnosis.ts';
-import type { ObservationSpec } from '../../support/observation-spec.ts';
-import { NOW, buildObservation, threeMemberSpecs } from '../../support/observation.ts';
+} from '../../support/decisions/diagnosis.ts';
+import type { ObservationSpec } from '../../support/observation/observation-spec.ts';
+import { NOW, buildObservation, threeMemberSpecs } from '../../support/observation/observation.ts';
 
 const LOADED = { service: 'loaded', socket: 'loaded' };
 const NODES_TIMEOUT = { part: 'nodes', reason: 'timed-out', text: 'no\nanswer' } as const;

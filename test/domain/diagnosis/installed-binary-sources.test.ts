@@ -12,9 +12,9 @@ import {
 import type { InstalledCount } from '../../../src/domain/diagnosis/types.ts';
 import type { BinaryFacts, MemberFacts, SnapFacts } from '../../../src/domain/observation/observation.ts';
 import type { Release, ReleaseTable } from '../../../src/domain/observation/release.ts';
-import { buildBinaryFacts, type MemberSpec } from '../../support/observation-spec.ts';
-import { buildObservation } from '../../support/observation.ts';
-import { listFakeExtensionNames, RELEASES } from '../../support/releases.ts';
+import { buildBinaryFacts, type MemberSpec } from '../../support/observation/observation-spec.ts';
+import { buildObservation } from '../../support/observation/observation.ts';
+import { listFakeExtensionNames, RELEASES } from '../../support/observation/releases.ts';
 
 function countOf(...members: readonly Omit<MemberSpec, 'name'>[]): InstalledCount | null {
   return getInstalledCountWith(RELEASES, ...members);

@@ -7,9 +7,9 @@ import {
 } from '../../../src/domain/diagnosis/facts/installed-binary.ts';
 import type { InstalledCount } from '../../../src/domain/diagnosis/types.ts';
 import type { MemberFacts } from '../../../src/domain/observation/observation.ts';
-import type { MemberSpec } from '../../support/observation-spec.ts';
-import { buildObservation } from '../../support/observation.ts';
-import { listFakeExtensionNames, RELEASES } from '../../support/releases.ts';
+import type { MemberSpec } from '../../support/observation/observation-spec.ts';
+import { buildObservation } from '../../support/observation/observation.ts';
+import { listFakeExtensionNames, RELEASES } from '../../support/observation/releases.ts';
 
 function countOf(...members: readonly Omit<MemberSpec, 'name'>[]): InstalledCount | null {
   const all = buildObservation({ members: members.map((one, index) => ({ ...one, name: `m${index + 1}` })) }).members;

@@ -1,13 +1,13 @@
 /** The comparison of running instances with the cluster's records, and the steps that follow from it. */
 import { describe, expect, test } from 'vitest';
 import { getPackaging } from '../../../src/domain/observation/packaging.ts';
-import { diagnoseWithText } from '../../support/diagnosis.ts';
-import { buildObservation, NOW, UNREACHABLE } from '../../support/observation.ts';
-import { memberAddressAt, type MemberSpec, type ObservationSpec } from '../../support/observation-spec.ts';
+import { diagnoseWithText } from '../../support/decisions/diagnosis.ts';
+import { buildObservation, NOW, UNREACHABLE } from '../../support/observation/observation.ts';
+import { memberAddressAt, type MemberSpec, type ObservationSpec } from '../../support/observation/observation-spec.ts';
 import { explanationMessage, FULL_DEPTH } from '../../../src/chat/views/explanation.ts';
-import { FULL_DISK } from '../../support/faulty-observation.ts';
+import { FULL_DISK } from '../../support/observation/faulty-observation.ts';
 import { diagnose } from '../../../src/planner/triage.ts';
-import { RELEASES } from '../../support/releases.ts';
+import { RELEASES } from '../../support/observation/releases.ts';
 import { formatShellCommand } from '../../../src/text/shell-commands.ts';
 import { assessHealth } from '../../../src/domain/diagnosis/health.ts';
 import { guardCopies } from '../../../src/procedures/shared/evacuation.ts';

@@ -9,9 +9,9 @@ import type {
   MemberObservation,
   RaftNode,
 } from '../../../src/domain/observation/observation.ts';
-import { diagnoseWithText, listFindingKinds } from '../../support/diagnosis.ts';
-import { memberAddressAt, type ObservationSpec } from '../../support/observation-spec.ts';
-import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
+import { diagnoseWithText, listFindingKinds } from '../../support/decisions/diagnosis.ts';
+import { memberAddressAt, type ObservationSpec } from '../../support/observation/observation-spec.ts';
+import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation/observation.ts';
 import { normalizeAddress } from '../../../src/domain/observation/cluster-address.ts';
 
 function findMismatch(observation: ClusterObservation) {

@@ -8,12 +8,12 @@ import { describe, expect, test } from 'vitest';
 import { assessHealth } from '../../../src/domain/diagnosis/health.ts';
 import { CHECK_IDS } from '../../../src/domain/enums/check-ids.ts';
 import type { MemberFacts } from '../../../src/domain/observation/observation.ts';
-import { arbitraryObservationSpec } from '../../support/arbitrary-observation.ts';
-import { diagnoseSpec, summarizeSpecFindings } from '../../support/diagnosis.ts';
-import { propertyRuns } from '../../support/long.ts';
-import type { ObservationSpec } from '../../support/observation-spec.ts';
-import { NOW, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
-import { realisticObservationSpec } from '../../support/realistic-observation.ts';
+import { arbitraryObservationSpec } from '../../support/observation/arbitrary-observation.ts';
+import { diagnoseSpec, summarizeSpecFindings } from '../../support/decisions/diagnosis.ts';
+import { propertyRuns } from '../../support/runner/long.ts';
+import type { ObservationSpec } from '../../support/observation/observation-spec.ts';
+import { NOW, threeMemberSpecs, UNREACHABLE } from '../../support/observation/observation.ts';
+import { realisticObservationSpec } from '../../support/observation/realistic-observation.ts';
 
 /** Returns the results of one member that are not `passed`, such as `blocked by ssh on m2`. */
 function listOpenChecks(spec: ObservationSpec, name: string): Record<string, string> {

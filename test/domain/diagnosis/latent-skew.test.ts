@@ -4,9 +4,9 @@
  */
 import { describe, expect, test } from 'vitest';
 import type { MemberFacts } from '../../../src/domain/observation/observation.ts';
-import { requireSingleFinding, listFindingKinds } from '../../support/diagnosis.ts';
-import { buildBinaryFacts, type MemberSpec, type ObservationSpec } from '../../support/observation-spec.ts';
-import { threeMemberSpecs } from '../../support/observation.ts';
+import { requireSingleFinding, listFindingKinds } from '../../support/decisions/diagnosis.ts';
+import { buildBinaryFacts, type MemberSpec, type ObservationSpec } from '../../support/observation/observation-spec.ts';
+import { threeMemberSpecs } from '../../support/observation/observation.ts';
 
 type Spec = Omit<MemberSpec, 'name'>;
 

@@ -11,7 +11,7 @@ import {
   getWaitReason,
 } from '../../../src/domain/diagnosis/facts/log-analysis.ts';
 import type { LogFact, MemberFacts } from '../../../src/domain/observation/observation.ts';
-import { logLine, NOW, buildObservation } from '../../support/observation.ts';
+import { logLine, NOW, buildObservation } from '../../support/observation/observation.ts';
 
 function withLog(...log: readonly LogFact[]): MemberFacts {
   return buildObservation({ members: [{ name: 'm1', facts: { log } }] }).members[0]!.facts!;

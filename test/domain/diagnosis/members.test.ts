@@ -6,8 +6,8 @@ import {
   requireSingleFinding,
   listFindingKinds,
   summarizeSpecFindings,
-} from '../../support/diagnosis.ts';
-import { logLine, NOW, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
+} from '../../support/decisions/diagnosis.ts';
+import { logLine, NOW, threeMemberSpecs, UNREACHABLE } from '../../support/observation/observation.ts';
 
 function withM2Reach(reach: Reachability) {
   return { members: threeMemberSpecs({}, { m2: { reach } }) };

@@ -1,9 +1,9 @@
 /** Tests the singular and plural messages of membership findings: standalone, LXD missing, evacuated and pending. */
 import { describe, expect, test } from 'vitest';
 import type { MemberFacts, NodeRow } from '../../../src/domain/observation/observation.ts';
-import { diagnoseSpec, requireSingleFinding, listFindingKinds } from '../../support/diagnosis.ts';
-import { logLine, threeMemberSpecs } from '../../support/observation.ts';
-import { NO_LXD } from '../../support/member-facts.ts';
+import { diagnoseSpec, requireSingleFinding, listFindingKinds } from '../../support/decisions/diagnosis.ts';
+import { logLine, threeMemberSpecs } from '../../support/observation/observation.ts';
+import { NO_LXD } from '../../support/observation/member-facts.ts';
 
 const api = (clustered: boolean | null): MemberFacts['api'] => ({
   version: '5.0.2',

@@ -1,8 +1,8 @@
 /** Positive and negative cases for inventory and membership findings. */
 import { describe, expect, test } from 'vitest';
-import { requireSingleFinding, listFindingKinds, summarizeSpecFindings } from '../../support/diagnosis.ts';
-import { logLine, threeMemberSpecs } from '../../support/observation.ts';
-import { NO_LXD } from '../../support/member-facts.ts';
+import { requireSingleFinding, listFindingKinds, summarizeSpecFindings } from '../../support/decisions/diagnosis.ts';
+import { logLine, threeMemberSpecs } from '../../support/observation/observation.ts';
+import { NO_LXD } from '../../support/observation/member-facts.ts';
 
 describe('inventory', () => {
   test('reports a configured member without a row, and a row without a configured member', () => {

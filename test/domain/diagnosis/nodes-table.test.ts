@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { chooseNodesTable, listConflictingReads } from '../../../src/domain/diagnosis/facts/nodes-table.ts';
 import type { ClusterObservation, MemberFacts, NodesTable } from '../../../src/domain/observation/observation.ts';
-import { NOW, buildObservation } from '../../support/observation.ts';
+import { NOW, buildObservation } from '../../support/observation/observation.ts';
 
 function table(override: Partial<NodesTable> = {}, count = 318): NodesTable {
   const base = buildObservation({ members: [{ name: 'm1' }, { name: 'm2' }], rows: count }).members[0]!.facts!.nodes!;

@@ -1,9 +1,9 @@
 /** Tests the detection of a member whose cluster address is in no row of the nodes table. */
 import { describe, expect, test } from 'vitest';
 import type { MemberFacts } from '../../../src/domain/observation/observation.ts';
-import { requireSingleFinding, summarizeSpecFindings } from '../../support/diagnosis.ts';
-import type { ObservationSpec } from '../../support/observation-spec.ts';
-import { logLine, threeMemberSpecs } from '../../support/observation.ts';
+import { requireSingleFinding, summarizeSpecFindings } from '../../support/decisions/diagnosis.ts';
+import type { ObservationSpec } from '../../support/observation/observation-spec.ts';
+import { logLine, threeMemberSpecs } from '../../support/observation/observation.ts';
 
 describe('own-row-missing', () => {
   const MISMATCH = logLine('address_mismatch', 'fatal_refuse', 'updated 0 rows instead of 1');

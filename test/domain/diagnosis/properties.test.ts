@@ -12,13 +12,13 @@ import { checkVersionChange } from '../../../src/domain/diagnosis/versions/check
 import type { FindingKind } from '../../../src/domain/finding/finding-kinds.ts';
 import { sortByCause } from '../../../src/domain/finding/checks.ts';
 import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';
-import { arbitraryObservationSpec } from '../../support/arbitrary-observation.ts';
-import { diagnoseWithText } from '../../support/diagnosis.ts';
-import { propertyRuns } from '../../support/long.ts';
-import { buildObservation } from '../../support/observation.ts';
-import { getPlannedRefusalCodes, planAndFormat } from '../../support/planning.ts';
-import { realisticObservationSpec } from '../../support/realistic-observation.ts';
-import { RELEASES } from '../../support/releases.ts';
+import { arbitraryObservationSpec } from '../../support/observation/arbitrary-observation.ts';
+import { diagnoseWithText } from '../../support/decisions/diagnosis.ts';
+import { propertyRuns } from '../../support/runner/long.ts';
+import { buildObservation } from '../../support/observation/observation.ts';
+import { getPlannedRefusalCodes, planAndFormat } from '../../support/decisions/planning.ts';
+import { realisticObservationSpec } from '../../support/observation/realistic-observation.ts';
+import { RELEASES } from '../../support/observation/releases.ts';
 
 /**
  * Finding kinds that may name an unreachable member, because they concern connectivity or the member's row as read from

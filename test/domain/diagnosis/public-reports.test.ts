@@ -19,9 +19,9 @@ import {
   silentM2,
   STOPPED,
   testFaults,
-} from '../../support/fault-table.ts';
-import { crashLooping, failedDials, failedStart, journal, lxdLog } from '../../support/member-logs.ts';
-import { NOW, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
+} from '../../support/decisions/fault-table.ts';
+import { crashLooping, failedDials, failedStart, journal, lxdLog } from '../../support/observation/member-logs.ts';
+import { NOW, threeMemberSpecs, UNREACHABLE } from '../../support/observation/observation.ts';
 
 const VOTERS = ['voter', 'voter', 'voter'] as const;
 const HOUR_S = 3600;

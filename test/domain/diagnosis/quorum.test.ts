@@ -1,9 +1,9 @@
 /** Tests the detection and the messages of quorum loss and stale heartbeats. */
 import { describe, expect, test } from 'vitest';
 import type { LogFact, MemberFacts, RaftNode, UnitFacts } from '../../../src/domain/observation/observation.ts';
-import { requireSingleFinding, listFindingKinds, summarizeSpecFindings } from '../../support/diagnosis.ts';
-import { memberAddressAt, type MemberSpec, type ObservationSpec } from '../../support/observation-spec.ts';
-import { logLine, NOW, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
+import { requireSingleFinding, listFindingKinds, summarizeSpecFindings } from '../../support/decisions/diagnosis.ts';
+import { memberAddressAt, type MemberSpec, type ObservationSpec } from '../../support/observation/observation-spec.ts';
+import { logLine, NOW, threeMemberSpecs, UNREACHABLE } from '../../support/observation/observation.ts';
 
 type Spec = Omit<MemberSpec, 'name'>;
 

@@ -4,10 +4,10 @@ import { assessHealth } from '../../../src/domain/diagnosis/health.ts';
 import { needsReboot } from '../../../src/domain/diagnosis/host/reboot-need.ts';
 import { DAY_MS } from '../../../src/domain/time/units.ts';
 import { diagnose } from '../../../src/planner/triage.ts';
-import { FakeMemberRoot } from '../../support/member-root.ts';
-import { buildObservation, NOW, threeMemberSpecs } from '../../support/observation.ts';
-import { probe } from '../../support/probe.ts';
-import { RELEASES } from '../../support/releases.ts';
+import { FakeMemberRoot } from '../../support/member/member-root.ts';
+import { buildObservation, NOW, threeMemberSpecs } from '../../support/observation/observation.ts';
+import { probe } from '../../support/member/probe.ts';
+import { RELEASES } from '../../support/observation/releases.ts';
 
 const RUNNING = '6.12.9+deb13-amd64';
 const NEWER = '6.12.10+deb13-amd64';

@@ -4,13 +4,13 @@
  */
 import { describe, expect, test } from 'vitest';
 import { mergeLogs } from '../../../src/lxd/parse/log.ts';
-import { diagnoseWithText } from '../../support/diagnosis.ts';
-import { BUILDS } from '../../support/builds.ts';
-import { memberAddressAt } from '../../support/observation-spec.ts';
-import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
-import { planAndFormat } from '../../support/planning.ts';
-import { crashLooping, failedStart, journal, lxdLog } from '../../support/member-logs.ts';
-import { aSnap } from '../../support/member-facts.ts';
+import { diagnoseWithText } from '../../support/decisions/diagnosis.ts';
+import { BUILDS } from '../../support/observation/builds.ts';
+import { memberAddressAt } from '../../support/observation/observation-spec.ts';
+import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation/observation.ts';
+import { planAndFormat } from '../../support/decisions/planning.ts';
+import { crashLooping, failedStart, journal, lxdLog } from '../../support/observation/member-logs.ts';
+import { aSnap } from '../../support/observation/member-facts.ts';
 
 const ZPOOL = "Required tool 'zpool' is missing";
 const BEHIND =

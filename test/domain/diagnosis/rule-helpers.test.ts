@@ -13,11 +13,11 @@ import { listTruncated } from '../../../src/text/grammar.ts';
 import { type DiagnosisContext, buildDiagnosisContext } from '../../../src/domain/diagnosis/diagnosis-context.ts';
 import type { MemberFacts, Reachability, SnapFacts } from '../../../src/domain/observation/observation.ts';
 import { formatBuild } from '../../../src/text/grammar.ts';
-import { buildBinaryFacts, type MemberSpec, type ObservationSpec } from '../../support/observation-spec.ts';
-import { logLine, NOW, buildObservation, threeMemberSpecs } from '../../support/observation.ts';
-import { RELEASES } from '../../support/releases.ts';
-import { aSnap } from '../../support/member-facts.ts';
-import { withEvidenceText } from '../../support/diagnosis.ts';
+import { buildBinaryFacts, type MemberSpec, type ObservationSpec } from '../../support/observation/observation-spec.ts';
+import { logLine, NOW, buildObservation, threeMemberSpecs } from '../../support/observation/observation.ts';
+import { RELEASES } from '../../support/observation/releases.ts';
+import { aSnap } from '../../support/observation/member-facts.ts';
+import { withEvidenceText } from '../../support/decisions/diagnosis.ts';
 import { toSingleLine } from '../../../src/domain/common/truncate.ts';
 
 function buildContext(spec: ObservationSpec): DiagnosisContext {

@@ -1,10 +1,10 @@
 /** Checks the findings and their order for observations that mirror the scenarios the lab creates with real daemons. */
 import { describe, expect, test } from 'vitest';
 import { diagnose } from '../../../src/planner/triage.ts';
-import { diagnoseSpec, requireSingleFinding, summarizeSpecFindings } from '../../support/diagnosis.ts';
-import { aSnap } from '../../support/member-facts.ts';
-import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
-import { RELEASES } from '../../support/releases.ts';
+import { diagnoseSpec, requireSingleFinding, summarizeSpecFindings } from '../../support/decisions/diagnosis.ts';
+import { aSnap } from '../../support/observation/member-facts.ts';
+import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation/observation.ts';
+import { RELEASES } from '../../support/observation/releases.ts';
 
 describe('scenarios', () => {
   test('reports only in-step for a healthy cluster', () => {

@@ -3,9 +3,9 @@
  * members.
  */
 import { describe, expect, test } from 'vitest';
-import { requireSingleFinding, listFindingKinds, summarizeSpecFindings } from '../../support/diagnosis.ts';
-import { logLine, NOW, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
-import { aSnap } from '../../support/member-facts.ts';
+import { requireSingleFinding, listFindingKinds, summarizeSpecFindings } from '../../support/decisions/diagnosis.ts';
+import { logLine, NOW, threeMemberSpecs, UNREACHABLE } from '../../support/observation/observation.ts';
+import { aSnap } from '../../support/observation/member-facts.ts';
 
 describe('schema findings', () => {
   test('detects schema-newer from a fatal line if the nodes table could not be read', () => {

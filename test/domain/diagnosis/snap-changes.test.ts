@@ -1,10 +1,10 @@
 /** Tests findings about current and past snapd changes to LXD, including each change's ID, age and outcome. */
 import { describe, expect, test } from 'vitest';
 import type { MemberFacts, SnapChange } from '../../../src/domain/observation/observation.ts';
-import { requireSingleFinding, listFindingKinds, summarizeSpecFindings } from '../../support/diagnosis.ts';
-import { NOW, buildObservation, threeMemberSpecs } from '../../support/observation.ts';
-import type { DaemonState } from '../../support/observation-spec.ts';
-import { getPlannedRefusalCodes, downgradedOne, planAndFormat, requirePlan } from '../../support/planning.ts';
+import { requireSingleFinding, listFindingKinds, summarizeSpecFindings } from '../../support/decisions/diagnosis.ts';
+import { NOW, buildObservation, threeMemberSpecs } from '../../support/observation/observation.ts';
+import type { DaemonState } from '../../support/observation/observation-spec.ts';
+import { getPlannedRefusalCodes, downgradedOne, planAndFormat, requirePlan } from '../../support/decisions/planning.ts';
 
 const HOUR = 3_600_000;
 

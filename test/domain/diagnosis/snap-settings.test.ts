@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import { diagnose } from '../../../src/planner/triage.ts';
 import { formatFindingTitle } from '../../../src/messages/findings/index.ts';
-import { NOW, buildObservation, threeMemberSpecs } from '../../support/observation.ts';
-import { RELEASES } from '../../support/releases.ts';
+import { NOW, buildObservation, threeMemberSpecs } from '../../support/observation/observation.ts';
+import { RELEASES } from '../../support/observation/releases.ts';
 import { SNAP_LXD } from '../../../src/domain/observation/packaging.ts';
 
 const diagnoseMembers = (member, overrides = {}) =>

@@ -1,10 +1,10 @@
 /** Tests the messages and evidence for snapd changes, missing refresh holds and leftover files on a host. */
 import { describe, expect, test } from 'vitest';
 import type { Leftovers, MemberFacts, SnapChange, SnapFacts } from '../../../src/domain/observation/observation.ts';
-import { requireSingleFinding, listFindingKinds, summarizeSpecFindings } from '../../support/diagnosis.ts';
-import type { MemberSpec } from '../../support/observation-spec.ts';
-import { logLine, threeMemberSpecs } from '../../support/observation.ts';
-import { aSnap, NO_LEFTOVERS } from '../../support/member-facts.ts';
+import { requireSingleFinding, listFindingKinds, summarizeSpecFindings } from '../../support/decisions/diagnosis.ts';
+import type { MemberSpec } from '../../support/observation/observation-spec.ts';
+import { logLine, threeMemberSpecs } from '../../support/observation/observation.ts';
+import { aSnap, NO_LEFTOVERS } from '../../support/observation/member-facts.ts';
 
 type Spec = Omit<MemberSpec, 'name'>;
 

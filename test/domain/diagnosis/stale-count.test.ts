@@ -1,10 +1,10 @@
 /** Tests findings for recorded API extension counts that are higher than that of any installed binary. */
 import { describe, expect, test } from 'vitest';
 import type { BinaryFacts, MemberFacts, SnapFacts } from '../../../src/domain/observation/observation.ts';
-import { requireSingleFinding, listFindingKinds, summarizeSpecFindings } from '../../support/diagnosis.ts';
-import { buildBinaryFacts, type MemberSpec, type ObservationSpec } from '../../support/observation-spec.ts';
-import { logLine, threeMemberSpecs } from '../../support/observation.ts';
-import { aSnap } from '../../support/member-facts.ts';
+import { requireSingleFinding, listFindingKinds, summarizeSpecFindings } from '../../support/decisions/diagnosis.ts';
+import { buildBinaryFacts, type MemberSpec, type ObservationSpec } from '../../support/observation/observation-spec.ts';
+import { logLine, threeMemberSpecs } from '../../support/observation/observation.ts';
+import { aSnap } from '../../support/observation/member-facts.ts';
 
 type Spec = Omit<MemberSpec, 'name'>;
 

@@ -2,10 +2,10 @@
 import { describe, expect, test } from 'vitest';
 import { buildDiagnosisContext } from '../../../src/domain/diagnosis/diagnosis-context.ts';
 import { checkUnexplainedOffline } from '../../../src/domain/diagnosis/daemon/unexplained.ts';
-import { withOwnStep } from '../../support/diagnosis.ts';
-import type { ObservationSpec } from '../../support/observation-spec.ts';
-import { logLine, buildObservation, threeMemberSpecs } from '../../support/observation.ts';
-import { RELEASES } from '../../support/releases.ts';
+import { withOwnStep } from '../../support/decisions/diagnosis.ts';
+import type { ObservationSpec } from '../../support/observation/observation-spec.ts';
+import { logLine, buildObservation, threeMemberSpecs } from '../../support/observation/observation.ts';
+import { RELEASES } from '../../support/observation/releases.ts';
 
 function unexplained(spec: ObservationSpec, ...named: readonly string[]) {
   const findings = checkUnexplainedOffline(buildDiagnosisContext(buildObservation(spec), RELEASES), new Set(named));

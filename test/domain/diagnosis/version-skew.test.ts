@@ -16,9 +16,9 @@ import {
   hasNewerSchema,
 } from '../../../src/domain/diagnosis/versions/version-skew.ts';
 import type { MemberFacts } from '../../../src/domain/observation/observation.ts';
-import { buildBinaryFacts, type ObservationSpec } from '../../support/observation-spec.ts';
-import { buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
-import { RELEASES } from '../../support/releases.ts';
+import { buildBinaryFacts, type ObservationSpec } from '../../support/observation/observation-spec.ts';
+import { buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation/observation.ts';
+import { RELEASES } from '../../support/observation/releases.ts';
 import { isDown } from '../../../src/domain/cluster/liveness.ts';
 
 function buildContext(spec: ObservationSpec): DiagnosisContext {

@@ -13,10 +13,10 @@ import {
 } from '../../../src/domain/diagnosis/versions/version-target.ts';
 import type { BinaryFacts, SnapFacts } from '../../../src/domain/observation/observation.ts';
 import { listInstalledSeries, type ReleaseTable } from '../../../src/domain/observation/release.ts';
-import { buildBinaryFacts, type MemberSpec, type ObservationSpec } from '../../support/observation-spec.ts';
-import { buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
-import { listFakeExtensionNames, RELEASES } from '../../support/releases.ts';
-import { aSnap } from '../../support/member-facts.ts';
+import { buildBinaryFacts, type MemberSpec, type ObservationSpec } from '../../support/observation/observation-spec.ts';
+import { buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation/observation.ts';
+import { listFakeExtensionNames, RELEASES } from '../../support/observation/releases.ts';
+import { aSnap } from '../../support/observation/member-facts.ts';
 
 function buildContext(members: ObservationSpec['members'], releases: ReleaseTable = RELEASES): DiagnosisContext {
   return buildDiagnosisContext(buildObservation({ members }), releases);

@@ -1,8 +1,8 @@
 /** Positive and negative cases for each kind of version finding. */
 import { describe, expect, test } from 'vitest';
-import { requireSingleFinding, listFindingKinds, summarizeSpecFindings } from '../../support/diagnosis.ts';
-import { logLine, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
-import { aSnap } from '../../support/member-facts.ts';
+import { requireSingleFinding, listFindingKinds, summarizeSpecFindings } from '../../support/decisions/diagnosis.ts';
+import { logLine, threeMemberSpecs, UNREACHABLE } from '../../support/observation/observation.ts';
+import { aSnap } from '../../support/observation/member-facts.ts';
 
 describe('stale-counter', () => {
   test('is also reported if the unit has failed or only one row is too high', () => {

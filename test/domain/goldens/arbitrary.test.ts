@@ -7,11 +7,11 @@ import { expect, test } from 'vitest';
 import { STRATEGIES } from '../../../src/domain/enums/strategy-names.ts';
 import { checkVersionChange } from '../../../src/domain/diagnosis/versions/check-version-change.ts';
 import { diagnose } from '../../../src/planner/triage.ts';
-import { arbitraryObservationSpec } from '../../support/arbitrary-observation.ts';
-import type { ObservationSpec } from '../../support/observation-spec.ts';
-import { buildObservation } from '../../support/observation.ts';
-import { getPlannedRefusalCodes, planAndFormat } from '../../support/planning.ts';
-import { RELEASES } from '../../support/releases.ts';
+import { arbitraryObservationSpec } from '../../support/observation/arbitrary-observation.ts';
+import type { ObservationSpec } from '../../support/observation/observation-spec.ts';
+import { buildObservation } from '../../support/observation/observation.ts';
+import { getPlannedRefusalCodes, planAndFormat } from '../../support/decisions/planning.ts';
+import { RELEASES } from '../../support/observation/releases.ts';
 
 function formatSummary(spec: ObservationSpec, index: number): string {
   const observation = buildObservation(spec);

@@ -1,6 +1,6 @@
 /** Compares every scenario with its decision golden, and their messages with one wording snapshot per topic. */
 import { expect, test } from 'vitest';
-import { formatWording, scenarioGolden } from '../../support/golden.ts';
+import { formatWording, scenarioGolden } from '../../support/decisions/golden.ts';
 import { SCENARIOS } from './scenarios/index.ts';
 
 const GOLDENS = SCENARIOS.map((scenario) => ({ ...scenario, ...scenarioGolden(scenario) }));

@@ -4,7 +4,7 @@ import { err, ok } from '../../../src/domain/common/result.ts';
 import { isInterrupted } from '../../../src/domain/maintenance/instance-fate.ts';
 import { canClear } from '../../../src/domain/maintenance/stop-gate.ts';
 import type { MemberInstance, RunningOperation, Workload } from '../../../src/domain/observation/maintenance-facts.ts';
-import { withDeclared } from '../../support/dead-members.ts';
+import { withDeclared } from '../../support/observation/dead-members.ts';
 import {
   assessM1,
   buildDevice,
@@ -13,8 +13,14 @@ import {
   buildRaft,
   buildWorkload,
   THREE_VOTERS,
-} from '../../support/maintenance.ts';
-import { buildObservation, NOW, threeMemberSpecs, UNREACHABLE, withSlowProbe } from '../../support/observation.ts';
+} from '../../support/observation/maintenance.ts';
+import {
+  buildObservation,
+  NOW,
+  threeMemberSpecs,
+  UNREACHABLE,
+  withSlowProbe,
+} from '../../support/observation/observation.ts';
 
 const HEALTHY = threeMemberSpecs(THREE_VOTERS);
 

@@ -10,9 +10,9 @@ import {
   buildHealthyHistory,
   buildClusterList,
   listUnmetConditions,
-} from '../../support/verification.ts';
-import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
-import { deadMemberAhead, downgradedAll, planAndFormat, requirePlan } from '../../support/planning.ts';
+} from '../../support/decisions/verification.ts';
+import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation/observation.ts';
+import { deadMemberAhead, downgradedAll, planAndFormat, requirePlan } from '../../support/decisions/planning.ts';
 import { permanent, temporary } from './matchers.ts';
 
 const ALL = ['m1', 'm2', 'm3'];

@@ -11,11 +11,11 @@ import {
   computeVerifyTimeoutMs,
   type VerifyHistory,
 } from '../../../src/domain/verification/index.ts';
-import type { ObservationSpec } from '../../support/observation-spec.ts';
-import { NOW, UNREACHABLE } from '../../support/observation.ts';
-import { downgradedAll, planAndFormat, requirePlan } from '../../support/planning.ts';
-import { RELEASES } from '../../support/releases.ts';
-import { buildFinalObservation } from '../../support/verification.ts';
+import type { ObservationSpec } from '../../support/observation/observation-spec.ts';
+import { NOW, UNREACHABLE } from '../../support/observation/observation.ts';
+import { downgradedAll, planAndFormat, requirePlan } from '../../support/decisions/planning.ts';
+import { RELEASES } from '../../support/observation/releases.ts';
+import { buildFinalObservation } from '../../support/decisions/verification.ts';
 
 const START = { heartbeats: { m1: 5, m2: 5, m3: null }, pids: {} };
 

@@ -2,10 +2,10 @@
 import { describe, expect, test } from 'vitest';
 import type { MemberFacts, SnapChange } from '../../../src/domain/observation/observation.ts';
 import type { Plan } from '../../../src/domain/plan/plan.ts';
-import { buildFinalObservation, listUnmetConditions } from '../../support/verification.ts';
-import { buildObservation, threeMemberSpecs } from '../../support/observation.ts';
-import { downgradedAll, downgradedOne, planAndFormat, requirePlan } from '../../support/planning.ts';
-import { stagedMemberSpec } from '../../support/staged.ts';
+import { buildFinalObservation, listUnmetConditions } from '../../support/decisions/verification.ts';
+import { buildObservation, threeMemberSpecs } from '../../support/observation/observation.ts';
+import { downgradedAll, downgradedOne, planAndFormat, requirePlan } from '../../support/decisions/planning.ts';
+import { stagedMemberSpec } from '../../support/observation/staged.ts';
 import { permanent, temporary } from './matchers.ts';
 
 function change(id: string, summary: string): SnapChange {

@@ -4,10 +4,14 @@ import type { MemberFacts, UnitFacts } from '../../../src/domain/observation/obs
 import type { Plan } from '../../../src/domain/plan/plan.ts';
 import { diagnose } from '../../../src/planner/triage.ts';
 import type { VerifyHistory } from '../../../src/domain/verification/index.ts';
-import { NOW, UNREACHABLE } from '../../support/observation.ts';
-import { planAndFormat, requirePlan, stoppedAll } from '../../support/planning.ts';
-import { RELEASES } from '../../support/releases.ts';
-import { buildFinalObservation, buildHealthyHistory, listUnmetConditions } from '../../support/verification.ts';
+import { NOW, UNREACHABLE } from '../../support/observation/observation.ts';
+import { planAndFormat, requirePlan, stoppedAll } from '../../support/decisions/planning.ts';
+import { RELEASES } from '../../support/observation/releases.ts';
+import {
+  buildFinalObservation,
+  buildHealthyHistory,
+  listUnmetConditions,
+} from '../../support/decisions/verification.ts';
 import { permanent, temporary } from './matchers.ts';
 
 const onM2 = (facts: Partial<MemberFacts>) => buildFinalObservation({ m2: { facts } });

@@ -4,9 +4,9 @@ import type { ClusterObservation } from '../../../src/domain/observation/observa
 import type { Baseline } from '../../../src/domain/plan/baseline.ts';
 import { listStartedInstances } from '../../../src/domain/verification/started-instances.ts';
 import { formatAutoStarted } from '../../../src/messages/runs/verification.ts';
-import { buildFinalObservation } from '../../support/verification.ts';
-import { UNREACHABLE } from '../../support/observation.ts';
-import { downgradedAll, planAndFormat, requirePlan } from '../../support/planning.ts';
+import { buildFinalObservation } from '../../support/decisions/verification.ts';
+import { UNREACHABLE } from '../../support/observation/observation.ts';
+import { downgradedAll, planAndFormat, requirePlan } from '../../support/decisions/planning.ts';
 import { SNAP_LXD } from '../../../src/domain/observation/packaging.ts';
 
 type Running = readonly (readonly [pid: number, name: string])[];

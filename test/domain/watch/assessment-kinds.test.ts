@@ -8,7 +8,7 @@ import { FINDING_KINDS, type FindingKind } from '../../../src/domain/finding/fin
 import type { Finding } from '../../../src/domain/finding/finding.ts';
 import { requireMemberName } from '../../../src/domain/common/ids.ts';
 import { isAdvisory, assessDiagnosis, type Assessment } from '../../../src/domain/watch/assessment.ts';
-import { aFinding } from '../../support/finding.ts';
+import { aFinding } from '../../support/decisions/finding.ts';
 
 type MemberOptions = Partial<Omit<MemberAssessment, 'member' | 'installed' | 'row'>> & {
   readonly count?: number | null;

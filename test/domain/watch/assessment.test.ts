@@ -2,9 +2,9 @@
 import { describe, expect, test } from 'vitest';
 import { diagnose } from '../../../src/planner/triage.ts';
 import { assessDiagnosis, type Assessment } from '../../../src/domain/watch/assessment.ts';
-import type { ObservationSpec } from '../../support/observation-spec.ts';
-import { buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
-import { RELEASES } from '../../support/releases.ts';
+import type { ObservationSpec } from '../../support/observation/observation-spec.ts';
+import { buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation/observation.ts';
+import { RELEASES } from '../../support/observation/releases.ts';
 
 function assess(spec: ObservationSpec): Assessment {
   const result = buildObservation(spec);

@@ -11,7 +11,7 @@ import {
   computeHistory,
   type HistoryOptions,
 } from '../../../src/domain/watch/availability.ts';
-import { anEntry } from '../../support/timeline-entry.ts';
+import { anEntry } from '../../support/records/timeline-entry.ts';
 
 /** Timestamps in this file are hours of one day, which keeps the sums readable. */
 const DAY: HistoryOptions = { from: 0, to: 24, lastProbeAt: 24, members: ['m1', 'm2'] };

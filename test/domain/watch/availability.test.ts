@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { requireMemberName } from '../../../src/domain/common/ids.ts';
 import { MEMBER_STATES, type MemberState, type TimelineEntry } from '../../../src/domain/timeline/timeline.ts';
 import { computeAvailability, computeHistory } from '../../../src/domain/watch/availability.ts';
-import { anEntry } from '../../support/timeline-entry.ts';
+import { anEntry } from '../../support/records/timeline-entry.ts';
 
 const HOUR = 3_600_000;
 const MEMBERS = ['m1', 'm2'];

@@ -3,7 +3,7 @@ import { parseWatchState, serializeWatchState } from '../../../src/app/watch/sto
 import type { Alert, Assessment } from '../../../src/domain/watch/assessment.ts';
 import { decideNotifications, type WatchConditions } from '../../../src/domain/watch/decide.ts';
 import { INITIAL_WATCH_STATE, toFindingConditions } from '../../../src/domain/watch/watch-state.ts';
-import { aFinding } from '../../support/finding.ts';
+import { aFinding } from '../../support/decisions/finding.ts';
 
 export const MINUTE = 60_000;
 const UNMUTED: WatchConditions = { isMuted: false, awaitsRun: false, holdsIncident: false, isMitigated: false };

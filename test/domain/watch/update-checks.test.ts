@@ -9,9 +9,9 @@ import {
   type UpdateCheckState,
   withUpdateCheck,
 } from '../../../src/domain/watch/update-checks.ts';
-import { aSnap } from '../../support/member-facts.ts';
-import type { MemberSpec } from '../../support/observation-spec.ts';
-import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
+import { aSnap } from '../../support/observation/member-facts.ts';
+import type { MemberSpec } from '../../support/observation/observation-spec.ts';
+import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation/observation.ts';
 
 const HOUR = 3_600_000;
 const UP_TO_DATE: UpdateCheckResult = { kind: 'up-to-date' };

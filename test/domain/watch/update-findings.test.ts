@@ -3,12 +3,12 @@ import { describe, expect, test } from 'vitest';
 import { diagnose } from '../../../src/planner/triage.ts';
 import { groupByChannel, type UpdateCheckState, withUpdateCheck } from '../../../src/domain/watch/update-checks.ts';
 import { listUpdateFindings, type UpdateFinding } from '../../../src/domain/watch/update-findings.ts';
-import { BUILDS, type BuildName } from '../../support/builds.ts';
-import { withOwnStep } from '../../support/diagnosis.ts';
-import type { MemberSpec } from '../../support/observation-spec.ts';
-import { NOW, buildObservation, threeMemberSpecs } from '../../support/observation.ts';
-import { RELEASES } from '../../support/releases.ts';
-import { buildSnapFacts } from '../../support/version-changes.ts';
+import { BUILDS, type BuildName } from '../../support/observation/builds.ts';
+import { withOwnStep } from '../../support/decisions/diagnosis.ts';
+import type { MemberSpec } from '../../support/observation/observation-spec.ts';
+import { NOW, buildObservation, threeMemberSpecs } from '../../support/observation/observation.ts';
+import { RELEASES } from '../../support/observation/releases.ts';
+import { buildSnapFacts } from '../../support/decisions/version-changes.ts';
 
 interface UpdateScenario {
   readonly members: readonly MemberSpec[];

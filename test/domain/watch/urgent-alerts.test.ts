@@ -5,9 +5,9 @@ import { diagnose } from '../../../src/planner/triage.ts';
 import { assessDiagnosis } from '../../../src/domain/watch/assessment.ts';
 import { decideNotifications, type WatchConditions } from '../../../src/domain/watch/decide.ts';
 import { INITIAL_WATCH_STATE } from '../../../src/domain/watch/watch-state.ts';
-import { buildRecovered, buildSecondCluster, SILENT, withDeclared } from '../../support/dead-members.ts';
-import { buildObservation, NOW, threeMemberSpecs } from '../../support/observation.ts';
-import { RELEASES } from '../../support/releases.ts';
+import { buildRecovered, buildSecondCluster, SILENT, withDeclared } from '../../support/observation/dead-members.ts';
+import { buildObservation, NOW, threeMemberSpecs } from '../../support/observation/observation.ts';
+import { RELEASES } from '../../support/observation/releases.ts';
 import { play, times } from './support.ts';
 
 const DEAD = ['m2', 'm3'];

@@ -7,9 +7,9 @@ import { backUpDatabase } from '../../../src/adapters/sqlite/database-backup.ts'
 import { openStore } from '../../../src/adapters/sqlite/open-store.ts';
 import { restoreDatabase } from '../../../src/adapters/sqlite/restore.ts';
 import type { Store } from '../../../src/ports/store.ts';
-import { createMemoryStore } from '../../support/memory-store.ts';
-import { NOW } from '../../support/observation.ts';
-import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
+import { createMemoryStore } from '../../support/sqlite/memory-store.ts';
+import { NOW } from '../../support/observation/observation.ts';
+import { makeTemporaryDirectory } from '../../support/system/temporary-directory.ts';
 
 export interface Disk {
   readonly store: Store;

@@ -5,7 +5,7 @@
 import type { Run, RunState } from '../../../src/domain/run/run.ts';
 import type { TimelineKind } from '../../../src/domain/timeline/timeline.ts';
 import type { Event } from './events.ts';
-import { formatExplanation } from '../../support/explanation.ts';
+import { formatExplanation } from '../../support/engine/explanation.ts';
 import { checkAdmissions } from './admissions.ts';
 
 type StateEvent = Extract<Event, { kind: 'state' }>;

@@ -14,9 +14,9 @@ import { getCodeHash } from '../../../src/lxd/program.ts';
 import type { Store } from '../../../src/ports/store.ts';
 import type { Clock } from '../../../src/ports/system.ts';
 import type { ExecOutcome, ExecRequest, SshTarget, Transport } from '../../../src/ports/transport.ts';
-import { requireFakeCall } from '../../support/fake-calls.ts';
-import type { FakeCluster } from '../../support/fake-cluster.ts';
-import type { FakeLocks } from '../../support/fake-locks.ts';
+import { requireFakeCall } from '../../support/engine/fake-calls.ts';
+import type { FakeCluster } from '../../support/engine/fake-cluster.ts';
+import type { FakeLocks } from '../../support/engine/fake-locks.ts';
 import type { Event } from './events.ts';
 import type { Gates } from './gates.ts';
 

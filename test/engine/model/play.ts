@@ -6,7 +6,7 @@ import fc from 'fast-check';
 import type { StepKind } from '../../../src/domain/enums/step-kinds.ts';
 import { isEnded } from '../../../src/domain/run/run.ts';
 import { verifyChain } from '../../../src/domain/timeline/timeline-chain.ts';
-import { aCluster } from '../../support/cluster.ts';
+import { aCluster } from '../../support/observation/cluster.ts';
 import { COMMANDS, getOpeningCommands, STEP_KINDS } from './choices.ts';
 import { APPROVERS, BREAK_GLASS, OPERATORS, type Model } from './commands.ts';
 import type { Disk } from './disks.ts';

@@ -9,7 +9,7 @@ import { createRunner, type Runner } from '../../../src/engine/runner.ts';
 import { createOutbox, type Outbox } from '../../../src/outbox/outbox.ts';
 import type { ChatPort } from '../../../src/ports/chat.ts';
 import type { Timers } from '../../../src/ports/system.ts';
-import { SILENT_LOG } from '../../support/silent-log.ts';
+import { SILENT_LOG } from '../../support/system/silent-log.ts';
 
 export const TOKEN_KEY = 'test key';
 

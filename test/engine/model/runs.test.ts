@@ -6,7 +6,7 @@
 import fc from 'fast-check';
 import { afterAll, expect, test } from 'vitest';
 import { STRATEGIES } from '../../../src/domain/enums/strategy-names.ts';
-import { IS_LONG_SUITE } from '../../support/long.ts';
+import { IS_LONG_SUITE } from '../../support/runner/long.ts';
 import { inMemory, onDisk } from './disks.ts';
 import { play, sequences, MODEL_SETUP } from './play.ts';
 

@@ -2,7 +2,7 @@
  * Starting points for the sequences. Each has a cluster state that a strategy handles and the arguments that request
  * that strategy.
  */
-import type { FakeCluster } from '../../support/fake-cluster.ts';
+import type { FakeCluster } from '../../support/engine/fake-cluster.ts';
 import {
   arrangeTwoUpgraded,
   arrangeAllUpgraded,
@@ -11,7 +11,7 @@ import {
   arrangeAllCrashLooping,
   arrangeTwoReverted,
   arrangeAllStopped,
-} from '../../support/cluster-states.ts';
+} from '../../support/engine/cluster-states.ts';
 
 export interface Scenario {
   readonly prepare: (cluster: FakeCluster) => void;

@@ -3,7 +3,7 @@
  * members. The test controls the clock and the gates. A crash discards the process, while the store, the members and
  * the clock persist.
  */
-import { createFakeLocks, type FakeLocks } from '../../support/fake-locks.ts';
+import { createFakeLocks, type FakeLocks } from '../../support/engine/fake-locks.ts';
 import type { HandleInbound } from '../../../src/app/inbound/inbound.ts';
 import { buildRunActions } from '../../../src/app/run/run-actions.ts';
 import type { ClusterConfig } from '../../../src/domain/observation/cluster-config.ts';
@@ -12,11 +12,11 @@ import { createFailpoints, FAILPOINTS } from '../../../src/engine/failpoints.ts'
 import type { ChatPort } from '../../../src/ports/chat.ts';
 import type { Store } from '../../../src/ports/store.ts';
 import type { Clock, Timers } from '../../../src/ports/system.ts';
-import { aPerson } from '../../support/cluster.ts';
-import { createFakeCluster, type FakeCluster } from '../../support/fake-cluster.ts';
-import { makeKillable } from '../../support/killable-port.ts';
-import { NOW } from '../../support/observation.ts';
-import { RELEASES } from '../../support/releases.ts';
+import { aPerson } from '../../support/observation/cluster.ts';
+import { createFakeCluster, type FakeCluster } from '../../support/engine/fake-cluster.ts';
+import { makeKillable } from '../../support/engine/killable-port.ts';
+import { NOW } from '../../support/observation/observation.ts';
+import { RELEASES } from '../../support/observation/releases.ts';
 import type { Event } from './events.ts';
 import { createGates, createManualTimers, flushEventLoop, type Gates } from './gates.ts';
 import { createGatedProber, createGatedTransport, buildProbeEvent, type Members } from './members.ts';

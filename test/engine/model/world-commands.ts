@@ -2,7 +2,7 @@
  * External events as commands of a model-based test: changes to members, connections, another installation and the
  * chat.
  */
-import { aCluster } from '../../support/cluster.ts';
+import { aCluster } from '../../support/observation/cluster.ts';
 import { requireRunId } from '../../../src/domain/common/ids.ts';
 import {
   approve,

@@ -3,8 +3,8 @@
  * docs.discord.com/developers/resources/{application,guild,user}, …/interactions/application-commands (bulk overwrite)
  * and …/events/gateway#get-gateway-bot.
  */
-import { asId, asJson } from '../chat-http.ts';
-import type { Json, Reply } from '../chat-http.ts';
+import { asId, asJson } from '../chat/chat-http.ts';
+import type { Json, Reply } from '../chat/chat-http.ts';
 import { checkCommands } from './check-forms.ts';
 import { UNKNOWN_GUILD, UNKNOWN_MEMBER, recordIssues, ok, discordErrorReply } from './route.ts';
 import type { Route, RouteContext } from './route.ts';

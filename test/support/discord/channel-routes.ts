@@ -5,8 +5,8 @@
  * Creating or updating a message in a locked thread requires MANAGE_THREADS, which the bot does not have. Unlike
  * Discord, the fake also rejects posts to an archived thread.
  */
-import { asId, asText } from '../chat-http.ts';
-import type { Reply } from '../chat-http.ts';
+import { asId, asText } from '../chat/chat-http.ts';
+import type { Reply } from '../chat/chat-http.ts';
 import { discordTextLength } from './check-message.ts';
 import { LIMITS } from './limits.ts';
 import { updateFromPayload, createFromPayload } from './message-body.ts';

@@ -3,8 +3,8 @@
  * docs.discord.com/developers/components/reference (text input, label), …/interactions/receiving-and-responding (modal,
  * autocomplete) and …/interactions/application-commands.
  */
-import { asJson, asList } from '../chat-http.ts';
-import type { Json } from '../chat-http.ts';
+import { asJson, asList } from '../chat/chat-http.ts';
+import type { Json } from '../chat/chat-http.ts';
 import { checkLength, checkSelect, discordTextLength } from './check-message.ts';
 import type { DiscordValidationIssue, ReportIssue } from './check-message.ts';
 import { LIMITS } from './limits.ts';

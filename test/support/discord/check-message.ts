@@ -3,8 +3,8 @@
  * Discord rejects `fatal` issues with error 50035. The others break only our own rule that mentions must be suppressed.
  * Source: docs.discord.com/developers/resources/message.
  */
-import { asId, asJson, asList, asText } from '../chat-http.ts';
-import type { Json } from '../chat-http.ts';
+import { asId, asJson, asList, asText } from '../chat/chat-http.ts';
+import type { Json } from '../chat/chat-http.ts';
 import { LIMITS } from './limits.ts';
 
 export interface DiscordValidationIssue {

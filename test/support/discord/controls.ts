@@ -4,8 +4,8 @@
  * Payload sources: docs.discord.com/developers/interactions/receiving-and-responding and `APIInteraction` in
  * discord-api-types v10.
  */
-import { asJson, asList, asText } from '../chat-http.ts';
-import type { Json } from '../chat-http.ts';
+import { asJson, asList, asText } from '../chat/chat-http.ts';
+import type { Json } from '../chat/chat-http.ts';
 import { listInputs } from './check-forms.ts';
 import { findCommand, findSlashCommand, buildCommandOptions } from './options.ts';
 import type { OptionValues } from './options.ts';

@@ -20,7 +20,7 @@ import {
 import type { ButtonInteraction, ChatInputCommandInteraction, Interaction } from 'discord.js';
 import { afterEach, describe, expect, test } from 'vitest';
 import { buildRestOptions } from '../../../src/adapters/discord/api.ts';
-import { asJson } from '../chat-http.ts';
+import { asJson } from '../chat/chat-http.ts';
 import { startDiscordServer } from './server.ts';
 import type { DiscordServer, DiscordServerOptions } from './server.ts';
 

@@ -4,8 +4,8 @@
  * `InteractionResponseType` in discord-api-types.
  */
 import { assertNever } from '../../../src/domain/common/assert-never.ts';
-import { asJson } from '../chat-http.ts';
-import type { Json, Reply } from '../chat-http.ts';
+import { asJson } from '../chat/chat-http.ts';
+import type { Json, Reply } from '../chat/chat-http.ts';
 import { checkChoices, checkModal } from './check-forms.ts';
 import { FLAGS, LIMITS } from './limits.ts';
 import { updateFromPayload, createFromPayload } from './message-body.ts';

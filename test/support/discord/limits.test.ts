@@ -3,7 +3,7 @@
  * rejected.
  */
 import { describe, expect, test } from 'vitest';
-import type { Json } from '../chat-http.ts';
+import type { Json } from '../chat/chat-http.ts';
 import { checkChoices, checkCommands, checkModal } from './check-forms.ts';
 import { checkMessage } from './check-message.ts';
 import type { DiscordValidationIssue } from './check-message.ts';

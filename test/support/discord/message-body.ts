@@ -3,8 +3,8 @@
  * creates or updates the message. Shared by the channel and interaction routes. Source:
  * docs.discord.com/developers/reference#uploading-files.
  */
-import { asId, asJson, asList, asText } from '../chat-http.ts';
-import type { Json, MultipartPart, Reply } from '../chat-http.ts';
+import { asId, asJson, asList, asText } from '../chat/chat-http.ts';
+import type { Json, MultipartPart, Reply } from '../chat/chat-http.ts';
 import { checkMessage } from './check-message.ts';
 import { EMPTY_MESSAGE, recordIssues } from './route.ts';
 import type { DiscordFile, DiscordMessage } from './types.ts';

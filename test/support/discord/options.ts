@@ -3,8 +3,8 @@
  * declared types. Input that the Discord client would not send causes an error. Source:
  * docs.discord.com/developers/interactions/application-commands.
  */
-import { asId, asJson, asList, asText } from '../chat-http.ts';
-import type { Json } from '../chat-http.ts';
+import { asId, asJson, asList, asText } from '../chat/chat-http.ts';
+import type { Json } from '../chat/chat-http.ts';
 import { GUILD_ID } from './world.ts';
 import type { World } from './world.ts';
 

@@ -3,8 +3,8 @@
  * docs.discord.com/developers/reference (authentication, API versions) and …/topics/rate-limits (headers, 429).
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { asJson, asList, tryParseJson, readBody, readParts, sendReply } from '../chat-http.ts';
-import type { Json, MultipartPart, Reply } from '../chat-http.ts';
+import { asJson, asList, tryParseJson, readBody, readParts, sendReply } from '../chat/chat-http.ts';
+import type { Json, MultipartPart, Reply } from '../chat/chat-http.ts';
 import { LIMITS } from './limits.ts';
 import { discordErrorReply } from './route.ts';
 import type { Route, RouteContext } from './route.ts';

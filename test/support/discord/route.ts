@@ -2,7 +2,7 @@
  * Route types for the fake Discord server, and Discord's error responses. Codes:
  * …/topics/opcodes-and-status-codes#json.
  */
-import type { Json, MultipartPart, Reply } from '../chat-http.ts';
+import type { Json, MultipartPart, Reply } from '../chat/chat-http.ts';
 import { buildFormErrors } from './check-message.ts';
 import type { DiscordValidationIssue } from './check-message.ts';
 import type { World } from './world.ts';

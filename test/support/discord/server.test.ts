@@ -6,8 +6,8 @@ import { REST } from 'discord.js';
 import { WebSocket } from 'ws';
 import { afterEach, describe, expect, test } from 'vitest';
 import { buildRestOptions } from '../../../src/adapters/discord/api.ts';
-import { asId, asJson, asText, tryParseJson } from '../chat-http.ts';
-import type { Json } from '../chat-http.ts';
+import { asId, asJson, asText, tryParseJson } from '../chat/chat-http.ts';
+import type { Json } from '../chat/chat-http.ts';
 import { startDiscordServer } from './server.ts';
 import type { DiscordServer, DiscordServerOptions } from './server.ts';
 

@@ -2,7 +2,7 @@
  * A small, strict fake of Discord with one guild. It serves REST v10 and the gateway on one loopback port. This file
  * only wires the parts together. The clock is injectable, so tests do not have to wait for the 3 s and 15 min limits.
  */
-import { listenOnLoopback } from '../chat-http.ts';
+import { listenOnLoopback } from '../chat/chat-http.ts';
 import { createAppRoutes } from './app-routes.ts';
 import { CHANNEL_ROUTES } from './channel-routes.ts';
 import { createControls } from './controls.ts';

@@ -3,7 +3,7 @@
  * `APIMessage` and `APIGuild` in discord-api-types v10
  * (docs.discord.com/developers/resources/{user,guild,channel,message}).
  */
-import type { Json } from '../chat-http.ts';
+import type { Json } from '../chat/chat-http.ts';
 import { FLAGS, PERMISSIONS } from './limits.ts';
 import type { DiscordChannel, DiscordMessage, DiscordRole } from './types.ts';
 import { APP_ID, BOT_ID, BOT_ROLE, GUILD_ID, permissionBits } from './world.ts';

@@ -1,5 +1,5 @@
 /** Types of the fake Discord server: its state, what it records, and the faults that tests can inject. */
-import type { Json } from '../chat-http.ts';
+import type { Json } from '../chat/chat-http.ts';
 import type { Permission } from './limits.ts';
 
 export interface DiscordUser {

@@ -2,8 +2,8 @@
  * The state of the fake guild: users, roles, channels, threads, messages, interactions, commands and recorded calls. It
  * contains no protocol logic; the wire formats are in `shapes.ts`.
  */
-import { createChangeSignal } from '../chat-http.ts';
-import type { Json, ChangeSignal } from '../chat-http.ts';
+import { createChangeSignal } from '../chat/chat-http.ts';
+import type { Json, ChangeSignal } from '../chat/chat-http.ts';
 import { PERMISSIONS } from './limits.ts';
 import type { Permission } from './limits.ts';
 import type {

@@ -3,8 +3,8 @@
  * chat.postEphemeral, chat.delete and chat.getPermalink (arguments and error codes), and `Chat*Response` in
  * `@slack/web-api` (response shapes).
  */
-import { asJson, asList, asText } from '../chat-http.ts';
-import type { Json } from '../chat-http.ts';
+import { asJson, asList, asText } from '../chat/chat-http.ts';
+import type { Json } from '../chat/chat-http.ts';
 import { checkMessage } from './check-message.ts';
 import { errorResponse } from './method.ts';
 import type { Method, MethodContext } from './method.ts';

@@ -3,8 +3,8 @@
  * means that Slack would accept the blocks. Sources: docs.slack.dev/reference/block-kit/blocks and the types in
  * `@slack/types`.
  */
-import { asJson, asList, isJson } from '../chat-http.ts';
-import type { Json } from '../chat-http.ts';
+import { asJson, asList, isJson } from '../chat/chat-http.ts';
+import type { Json } from '../chat/chat-http.ts';
 import { checkElement, checkText } from './check-elements.ts';
 import type { ReportProblem } from './check-elements.ts';
 import { LIMITS } from './limits.ts';

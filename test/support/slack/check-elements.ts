@@ -2,8 +2,8 @@
  * Validates Block Kit elements and composition objects against `LIMITS`: text objects, buttons, confirmation dialogs,
  * menus and inputs. Sources: docs.slack.dev/reference/block-kit/block-elements and …/composition-objects.
  */
-import { asJson, asList, isJson } from '../chat-http.ts';
-import type { Json } from '../chat-http.ts';
+import { asJson, asList, isJson } from '../chat/chat-http.ts';
+import type { Json } from '../chat/chat-http.ts';
 import { LIMITS } from './limits.ts';
 
 export type ReportProblem = (at: string, problem: string) => void;

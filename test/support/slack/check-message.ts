@@ -2,8 +2,8 @@
  * Validates a complete outgoing message or view, and returns each issue with the error that Slack would respond with.
  * Some issues, such as missing `text` or markup that looks injected, break only our own rules and have no error.
  */
-import { asJson, asList, isJson } from '../chat-http.ts';
-import type { Json } from '../chat-http.ts';
+import { asJson, asList, isJson } from '../chat/chat-http.ts';
+import type { Json } from '../chat/chat-http.ts';
 import { findBlockProblems } from './check-blocks.ts';
 import { LIMITS } from './limits.ts';
 import { findMrkdwnProblems } from './mrkdwn.ts';

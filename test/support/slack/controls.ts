@@ -3,8 +3,8 @@
  * confirmation dialog, submitting a modal, using a shortcut and opening the App Home. Actions work only on what the
  * user can currently see.
  */
-import { asJson, asList, asText } from '../chat-http.ts';
-import type { Json } from '../chat-http.ts';
+import { asJson, asList, asText } from '../chat/chat-http.ts';
+import type { Json } from '../chat/chat-http.ts';
 import { checkMessage } from './check-message.ts';
 import {
   appHomeOpened,

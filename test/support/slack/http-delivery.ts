@@ -5,8 +5,8 @@
  */
 import { createHmac } from 'node:crypto';
 import { assertNever } from '../../../src/domain/common/assert-never.ts';
-import { asJson, tryParseJson } from '../chat-http.ts';
-import type { Json } from '../chat-http.ts';
+import { asJson, tryParseJson } from '../chat/chat-http.ts';
+import type { Json } from '../chat/chat-http.ts';
 import { LIMITS } from './limits.ts';
 import type { Ack, Delivery } from './types.ts';
 import type { World } from './world.ts';

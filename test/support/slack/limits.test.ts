@@ -3,7 +3,7 @@
  * reported.
  */
 import { describe, expect, test } from 'vitest';
-import type { Json } from '../chat-http.ts';
+import type { Json } from '../chat/chat-http.ts';
 import { checkMessage, checkView } from './check-message.ts';
 import type { SlackValidationIssue } from './check-message.ts';
 

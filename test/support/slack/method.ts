@@ -1,5 +1,5 @@
 /** Types for the Web API methods of the fake Slack server. A method consists of its required scopes and a handler. */
-import type { Json } from '../chat-http.ts';
+import type { Json } from '../chat/chat-http.ts';
 import type { World } from './world.ts';
 
 export interface MethodContext {

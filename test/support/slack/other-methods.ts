@@ -3,8 +3,8 @@
  * docs.slack.dev/reference/methods/<name> (arguments and errors) and `<Name>Response` in `@slack/web-api` (response
  * shapes).
  */
-import { asJson, asList, asText } from '../chat-http.ts';
-import type { Json } from '../chat-http.ts';
+import { asJson, asList, asText } from '../chat/chat-http.ts';
+import type { Json } from '../chat/chat-http.ts';
 import { checkView } from './check-message.ts';
 import { errorResponse } from './method.ts';
 import type { Method, MethodContext } from './method.ts';

@@ -5,8 +5,8 @@
  * docs.slack.dev/reference/events/{app_mention,app_home_opened}, and the types `SlashCommand`, `BlockAction`,
  * `ViewSubmitAction` and `MessageShortcut` in `@slack/bolt`.
  */
-import { asJson, asList, asText } from '../chat-http.ts';
-import type { Json } from '../chat-http.ts';
+import { asJson, asList, asText } from '../chat/chat-http.ts';
+import type { Json } from '../chat/chat-http.ts';
 import { serializeView } from './other-methods.ts';
 import type { SlackMessage, SlackView } from './types.ts';
 import { APP_ID, BOT, TEAM, serializeSlackMessage } from './world.ts';

@@ -5,8 +5,8 @@
 import { LogLevel, webApi } from '@slack/bolt';
 import { WebSocket } from 'ws';
 import { afterEach, describe, expect, test } from 'vitest';
-import { asJson, tryParseJson } from '../chat-http.ts';
-import type { Json } from '../chat-http.ts';
+import { asJson, tryParseJson } from '../chat/chat-http.ts';
+import type { Json } from '../chat/chat-http.ts';
 import { startSlackServer } from './server.ts';
 import type { SlackServer, SlackServerOptions } from './server.ts';
 

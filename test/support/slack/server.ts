@@ -3,7 +3,7 @@
  * deliveries. This file only wires the parts together. The clock is injectable, so tests do not have to wait for the 3
  * s, 30 min and per-second limits.
  */
-import { listenOnLoopback } from '../chat-http.ts';
+import { listenOnLoopback } from '../chat/chat-http.ts';
 import { createControls } from './controls.ts';
 import type { SlackControls } from './controls.ts';
 import { createHttpDelivery } from './http-delivery.ts';

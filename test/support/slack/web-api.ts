@@ -4,8 +4,8 @@
  * …/interactivity/handling-user-interaction.
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { asJson, asList, asText, tryParseJson, readBody, readParts, sendReply } from '../chat-http.ts';
-import type { Json, Reply } from '../chat-http.ts';
+import { asJson, asList, asText, tryParseJson, readBody, readParts, sendReply } from '../chat/chat-http.ts';
+import type { Json, Reply } from '../chat/chat-http.ts';
 import { CHAT_METHODS } from './chat-methods.ts';
 import { checkMessage } from './check-message.ts';
 import { LIMITS } from './limits.ts';

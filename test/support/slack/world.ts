@@ -2,8 +2,8 @@
  * The state of the fake workspace: users, channels, messages, views, files, triggers, response URLs and recorded calls.
  * It contains no protocol logic and is shared by the Web API, the deliveries and the simulated user actions.
  */
-import { createChangeSignal } from '../chat-http.ts';
-import type { Json, ChangeSignal } from '../chat-http.ts';
+import { createChangeSignal } from '../chat/chat-http.ts';
+import type { Json, ChangeSignal } from '../chat/chat-http.ts';
 import { LIMITS } from './limits.ts';
 import type { MrkdwnPolicy } from './mrkdwn.ts';
 import type {

@@ -3,7 +3,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { bundleScript } from '../bundle-script.ts';
+import { bundleScript } from '../system/bundle-script.ts';
 
 export interface StoreEvent {
   readonly kind: string;

@@ -18,7 +18,7 @@ import { getDataFiles } from '../../../src/adapters/sqlite/data-files.ts';
 import { openStore, type SqliteStore } from '../../../src/adapters/sqlite/open-store.ts';
 import { insertDraftRun } from '../../../src/adapters/sqlite/runs.ts';
 import { requireClusterName, requireRunId } from '../../../src/domain/common/ids.ts';
-import { aDraft, anApproval, anEntry, aRun, M1, STEP, T0 } from '../../contract/store-fixtures.ts';
+import { aDraft, anApproval, anEntry, aRun, M1, STEP, T0 } from '../contract/store-fixtures.ts';
 
 const [mode = '', dataDir = '', lockWait = '0', user] = process.argv.slice(2);
 

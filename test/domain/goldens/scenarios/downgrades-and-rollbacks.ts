@@ -1,7 +1,7 @@
 /** Scenarios for planned downgrades, rollbacks and the exclusion of a dead member. */
-import type { Scenario } from '../../../support/golden.ts';
-import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../../../support/observation.ts';
-import { deadMemberAhead, downgradedAll } from '../../../support/planning.ts';
+import type { Scenario } from '../../../support/decisions/golden.ts';
+import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../../../support/observation/observation.ts';
+import { deadMemberAhead, downgradedAll } from '../../../support/decisions/planning.ts';
 import { instances, STALE_HEARTBEAT, buildSnapFacts } from './facts.ts';
 import {
   PATCH,

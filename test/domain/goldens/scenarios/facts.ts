@@ -1,8 +1,8 @@
 /** Member facts and builders shared by several scenarios. */
 import type { BinaryFacts, LogFact, MemberFacts, SnapFacts } from '../../../../src/domain/observation/observation.ts';
-import { logLine, NOW, buildObservation, threeMemberSpecs } from '../../../support/observation.ts';
-import type { DaemonState, ObservationSpec } from '../../../support/observation-spec.ts';
-import type { Scenario } from '../../../support/golden.ts';
+import { logLine, NOW, buildObservation, threeMemberSpecs } from '../../../support/observation/observation.ts';
+import type { DaemonState, ObservationSpec } from '../../../support/observation/observation-spec.ts';
+import type { Scenario } from '../../../support/decisions/golden.ts';
 
 export const STALE_HEARTBEAT = { heartbeatMs: NOW - 3_600_000 } as const;
 

@@ -1,8 +1,8 @@
 /** Scenarios for host problems: clocks, disks, snapd, leftover files, lock files and incomplete probes. */
-import type { Scenario } from '../../../support/golden.ts';
-import { logLine, NOW, FOREIGN_LOCK, threeMemberSpecs, UNREACHABLE } from '../../../support/observation.ts';
+import type { Scenario } from '../../../support/decisions/golden.ts';
+import { logLine, NOW, FOREIGN_LOCK, threeMemberSpecs, UNREACHABLE } from '../../../support/observation/observation.ts';
 import { instances, buildScenario, onM2, buildSnapFacts } from './facts.ts';
-import { NO_LEFTOVERS } from '../../../support/member-facts.ts';
+import { NO_LEFTOVERS } from '../../../support/observation/member-facts.ts';
 
 function change(status: string, summary = 'Refresh "lxd" snap from "5.0/stable" channel', spawn: string | null = null) {
   return { id: '42', status, summary, spawn };

@@ -1,5 +1,5 @@
 /** All scenarios that have a golden file. */
-import type { Scenario } from '../../../support/golden.ts';
+import type { Scenario } from '../../../support/decisions/golden.ts';
 import { HOST } from './host.ts';
 import { MEMBERS } from './members.ts';
 import { PLANS } from './plans.ts';

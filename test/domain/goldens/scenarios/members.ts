@@ -1,9 +1,9 @@
 /** Scenarios for members that are unreachable, down or inconsistent with the configuration. */
-import type { Scenario } from '../../../support/golden.ts';
-import { logLine, NOW, threeMemberSpecs, UNREACHABLE } from '../../../support/observation.ts';
+import type { Scenario } from '../../../support/decisions/golden.ts';
+import { logLine, NOW, threeMemberSpecs, UNREACHABLE } from '../../../support/observation/observation.ts';
 import type { Reachability } from '../../../../src/domain/observation/observation.ts';
 import { fatal, instances, buildScenario, onM2, STALE_HEARTBEAT } from './facts.ts';
-import { NO_LEFTOVERS, NO_LXD } from '../../../support/member-facts.ts';
+import { NO_LEFTOVERS, NO_LXD } from '../../../support/observation/member-facts.ts';
 
 const CONNECTION_FAILURES: readonly (readonly [string, Reachability])[] = [
   ['unreachable', UNREACHABLE],

@@ -2,7 +2,7 @@
 import { requireMemberName, requireRunId } from '../../../../src/domain/common/ids.ts';
 import type { MemberFacts } from '../../../../src/domain/observation/observation.ts';
 import { buildSnapFacts } from './facts.ts';
-import { NO_LEFTOVERS } from '../../../support/member-facts.ts';
+import { NO_LEFTOVERS } from '../../../support/observation/member-facts.ts';
 
 export const PATCH = { strategy: 'patch-in-place' } as const;
 export const STOP = { strategy: 'stop-patch-start' } as const;

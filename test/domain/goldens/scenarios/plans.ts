@@ -1,7 +1,7 @@
 /** Scenarios in which version skew can be fixed, each with the strategies to request. */
-import type { Scenario } from '../../../support/golden.ts';
-import { buildObservation, threeMemberSpecs } from '../../../support/observation.ts';
-import { downgradedAll, downgradedOne, revertedWhileOnline, stoppedAll } from '../../../support/planning.ts';
+import type { Scenario } from '../../../support/decisions/golden.ts';
+import { buildObservation, threeMemberSpecs } from '../../../support/observation/observation.ts';
+import { downgradedAll, downgradedOne, revertedWhileOnline, stoppedAll } from '../../../support/decisions/planning.ts';
 import { instances } from './facts.ts';
 import {
   PATCH,

@@ -1,10 +1,16 @@
 /** Scenarios in which the planner must refuse to exclude a dead member. */
 import type { ClusterObservation, MemberFacts, Reachability } from '../../../../src/domain/observation/observation.ts';
-import type { Scenario } from '../../../support/golden.ts';
-import { logLine, NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../../../support/observation.ts';
-import { deadMemberAhead, downgradedAll } from '../../../support/planning.ts';
+import type { Scenario } from '../../../support/decisions/golden.ts';
+import {
+  logLine,
+  NOW,
+  buildObservation,
+  threeMemberSpecs,
+  UNREACHABLE,
+} from '../../../support/observation/observation.ts';
+import { deadMemberAhead, downgradedAll } from '../../../support/decisions/planning.ts';
 import { STALE_HEARTBEAT } from './facts.ts';
-import { NO_LEFTOVERS } from '../../../support/member-facts.ts';
+import { NO_LEFTOVERS } from '../../../support/observation/member-facts.ts';
 
 const UNBLOCK = { strategy: 'unblock-dead-row' } as const;
 

@@ -1,16 +1,16 @@
 /** Scenarios in which the planner must refuse the requested strategy. */
 import type { ClusterObservation, MemberFacts } from '../../../../src/domain/observation/observation.ts';
-import type { Scenario } from '../../../support/golden.ts';
+import type { Scenario } from '../../../support/decisions/golden.ts';
 import {
   logLine,
   buildObservation,
   FOREIGN_LOCK,
   threeMemberSpecs,
   UNREACHABLE,
-} from '../../../support/observation.ts';
-import { downgradedAll, downgradedOne, revertedWhileOnline, stoppedAll } from '../../../support/planning.ts';
+} from '../../../support/observation/observation.ts';
+import { downgradedAll, downgradedOne, revertedWhileOnline, stoppedAll } from '../../../support/decisions/planning.ts';
 import { binary, buildSnapFacts } from './facts.ts';
-import { NO_LEFTOVERS, NO_LXD } from '../../../support/member-facts.ts';
+import { NO_LEFTOVERS, NO_LXD } from '../../../support/observation/member-facts.ts';
 
 const PATCH = { strategy: 'patch-in-place' } as const;
 const STOP = { strategy: 'stop-patch-start' } as const;

@@ -1,8 +1,8 @@
 /**
  * Scenarios in which the installed binaries do not match each other or the versions recorded in the cluster database.
  */
-import type { Scenario } from '../../../support/golden.ts';
-import { logLine, threeMemberSpecs, UNREACHABLE } from '../../../support/observation.ts';
+import type { Scenario } from '../../../support/decisions/golden.ts';
+import { logLine, threeMemberSpecs, UNREACHABLE } from '../../../support/observation/observation.ts';
 import { binary, fatal, buildScenario, buildSnapFacts } from './facts.ts';
 
 const DOWNGRADED = { build: '5.0.1', kept: ['5.0.2'], daemon: 'crash-looping' } as const;

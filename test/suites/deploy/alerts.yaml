@@ -1,0 +1,162 @@
+# Input for `promtool test rules`: each alert fires on its condition, and none fires on a healthy system.
+rule_files: [../../../deploy/prometheus-rules.yaml]
+evaluation_interval: 1m
+
+tests:
+  - name: no alert fires on a healthy system
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_build_info{instance="a"}', values: 1x60}
+      - {series: 'lockstep_cluster_in_step{instance="a", cluster="prod"}', values: 1x60}
+      - {series: 'lockstep_watch_period_seconds{instance="a", cluster="prod"}', values: 60x60}
+      - {series: 'lockstep_last_probe_timestamp_seconds{instance="a", cluster="prod"}', values: 0+60x60}
+      - {series: 'lockstep_runs_open{instance="a", strategy="rollback", state="paused"}', values: 0x60}
+      - {series: 'lockstep_runs_open{instance="a", strategy="rollback", state="running"}', values: 1x60}
+      - {series: 'lockstep_runs_ended_total{instance="a", strategy="rollback", outcome="failed"}', values: 7x60}
+      - {series: 'lockstep_chat_connected{instance="a", platform="slack"}', values: 1x60}
+      - {series: 'lockstep_oldest_waiting_card_seconds{instance="a", platform="slack"}', values: 2x60}
+      - {series: 'lockstep_nodejs_eventloop_lag_p99_seconds{instance="a"}', values: 0.02x60}
+      - {series: 'lockstep_config_last_reload_successful{instance="a"}', values: 1x60}
+    alert_rule_test:
+      - {eval_time: 50m, alertname: LockstepDown}
+      - {eval_time: 50m, alertname: LockstepClusterOutOfStep}
+      - {eval_time: 50m, alertname: LockstepNotLooking}
+      - {eval_time: 50m, alertname: LockstepRunPaused}
+      - {eval_time: 50m, alertname: LockstepRunFailed}
+      - {eval_time: 50m, alertname: LockstepChatDisconnected}
+      - {eval_time: 50m, alertname: LockstepCardsWaiting}
+      - {eval_time: 50m, alertname: LockstepSlow}
+      - {eval_time: 50m, alertname: LockstepConfigRefused}
+
+  - name: an unhealthy cluster alerts only after a normal snap refresh would have finished
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_cluster_in_step{instance="a", cluster="prod"}', values: 0x60}
+      - {series: 'lockstep_watch_period_seconds{instance="a", cluster="prod"}', values: 60x60}
+      - {series: 'lockstep_cluster_in_step{instance="a", cluster="unmonitored"}', values: 0x60}
+    alert_rule_test:
+      - {eval_time: 14m, alertname: LockstepClusterOutOfStep}
+      - eval_time: 16m
+        alertname: LockstepClusterOutOfStep
+        exp_alerts:
+          - exp_labels: {instance: a, cluster: prod, severity: critical}
+            exp_annotations:
+              summary: prod is unhealthy
+              description: "An LXD cluster member is offline or unreachable, or there is version skew. For a diagnosis, run `lockstep explain prod` on the Lockstep host."
+              runbook: docs/operation.md#alerts
+
+  - name: the service is down
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_build_info{instance="a"}', values: 1x10 stale}
+    alert_rule_test:
+      - {eval_time: 14m, alertname: LockstepDown}
+      - eval_time: 17m
+        alertname: LockstepDown
+        exp_alerts:
+          - exp_labels: {severity: critical}
+            exp_annotations:
+              summary: Lockstep is down or cannot be scraped
+              description: Prometheus has no metrics from Lockstep, so its LXD clusters may be unmonitored. Run `systemctl status lockstep` on the Lockstep host.
+              runbook: docs/operation.md#alerts
+
+  - name: monitoring completes no probes
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_watch_period_seconds{instance="a", cluster="prod"}', values: 60x60}
+      - {series: 'lockstep_last_probe_timestamp_seconds{instance="a", cluster="prod"}', values: 0x60}
+    alert_rule_test:
+      - {eval_time: 19m, alertname: LockstepNotLooking}
+      - eval_time: 21m
+        alertname: LockstepNotLooking
+        exp_alerts:
+          - exp_labels: {instance: a, cluster: prod, severity: warning}
+            exp_annotations:
+              summary: Lockstep has not probed prod for 21m 0s
+              description: "Monitoring is enabled, but no probe is completing, so the cluster's metrics are stale. Run `lockstep status prod` on the Lockstep host."
+              runbook: docs/operation.md#alerts
+
+  - name: paused and failed runs
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_runs_open{instance="a", strategy="align-revision", state="paused"}', values: 1x60}
+      - {series: 'lockstep_runs_ended_total{instance="a", strategy="rollback", outcome="failed"}', values: 0x5 1x90}
+    alert_rule_test:
+      - eval_time: 16m
+        alertname: LockstepRunPaused
+        exp_alerts:
+          - exp_labels: {instance: a, strategy: align-revision, severity: critical}
+            exp_annotations:
+              summary: A Lockstep run (align-revision) is paused and needs an operator decision
+              description: "The run's chat message shows the reason and the next steps. To find the run, run `lockstep runs` on the Lockstep host."
+              runbook: docs/operation.md#alerts
+      - eval_time: 16m
+        alertname: LockstepRunFailed
+        exp_alerts:
+          - exp_labels: {instance: a, strategy: rollback, outcome: failed, severity: warning}
+            exp_annotations:
+              summary: A Lockstep run (rollback) failed in the last hour
+              description: "To find the run and see which step failed, run `lockstep runs` on the Lockstep host."
+              runbook: docs/operation.md#alerts
+      - {eval_time: 80m, alertname: LockstepRunFailed}
+
+  - name: a disconnected chat platform, a slow host and an invalid configuration
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_chat_connected{instance="a", platform="discord"}', values: 0x60}
+      - {series: 'lockstep_oldest_waiting_card_seconds{instance="a", platform="discord"}', values: 0+60x60}
+      - {series: 'lockstep_nodejs_eventloop_lag_p99_seconds{instance="a"}', values: 3x60}
+      - {series: 'lockstep_config_last_reload_successful{instance="a"}', values: 0x60}
+    alert_rule_test:
+      - eval_time: 16m
+        alertname: LockstepConfigRefused
+        exp_alerts:
+          - exp_labels: {instance: a, severity: warning}
+            exp_annotations:
+              summary: Lockstep failed to reload its configuration
+              description: The previous configuration is still active. Run `lockstep config reload` on the Lockstep host to see the errors.
+              runbook: docs/operation.md#alerts
+      - eval_time: 16m
+        alertname: LockstepChatDisconnected
+        exp_alerts:
+          - exp_labels: {instance: a, platform: discord, severity: warning}
+            exp_annotations:
+              summary: Lockstep is not connected to discord
+              description: Approval requests and incidents cannot be posted to this platform. Run `lockstep doctor` on the Lockstep host.
+              runbook: docs/operation.md#alerts
+      - eval_time: 16m
+        alertname: LockstepCardsWaiting
+        exp_alerts:
+          - exp_labels: {instance: a, platform: discord, severity: warning}
+            exp_annotations:
+              summary: A Lockstep message to discord has been undelivered for 16m 0s
+              description: The bot may be missing a permission or may not be in the channel. Run `lockstep doctor` on the Lockstep host.
+              runbook: docs/operation.md#alerts
+      - eval_time: 16m
+        alertname: LockstepSlow
+        exp_alerts:
+          - exp_labels: {instance: a, severity: warning}
+            exp_annotations:
+              summary: Lockstep is responding slowly
+              description: Event loop lag (p99) is above 1 s. Check the Lockstep host for high CPU load or a slow disk.
+              runbook: docs/operation.md#alerts
+
+  - name: a critical finding alerts although its kind changes, and a silenced cluster does not
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_alerts{instance="a", cluster="prod", kind="disk-low", severity="critical"}', values: 1x1 stale}
+      - {series: 'lockstep_alerts{instance="a", cluster="prod", kind="quorum-lost", severity="critical"}', values: _x1 1x60}
+      - {series: 'lockstep_alerts{instance="a", cluster="other", kind="daemon-down", severity="warning"}', values: 1x60}
+      - {series: 'lockstep_cluster_in_step{instance="a", cluster="muted"}', values: 0x60}
+      - {series: 'lockstep_watch_period_seconds{instance="a", cluster="muted"}', values: 60x60}
+      - {series: 'lockstep_alerts_silenced{instance="a", cluster="muted"}', values: 1x60}
+    alert_rule_test:
+      - {eval_time: 50m, alertname: LockstepClusterOutOfStep}
+      - eval_time: 2m
+        alertname: LockstepCriticalFinding
+        exp_alerts:
+          - exp_labels: {instance: a, cluster: prod, severity: critical}
+            exp_annotations:
+              summary: prod has a critical finding
+              description: "For the finding and the next step, run `lockstep status prod` on the Lockstep host."
+              runbook: docs/operation.md#alerts

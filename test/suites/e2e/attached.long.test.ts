@@ -1,0 +1,47 @@
+/**
+ * Tests a recovery from a terminal that is attached to the service, while the chat in which it was requested is down.
+ */
+import { afterEach, describe, expect, test } from 'vitest';
+import { readVersion } from '../../../src/cli/installation.ts';
+import { runSimulator } from '../../../src/simulator/run.ts';
+import { makeTemporaryDirectory } from '../../support/system/temporary-directory.ts';
+import {
+  closeAll,
+  loadChatClusters,
+  openService,
+  openSlack,
+  SLACK,
+  type Cleanup,
+} from '../../support/e2e/chat-world.ts';
+import { openWindow } from '../../support/e2e/window.ts';
+
+const cleanup: Cleanup = [];
+afterEach(() => closeAll(cleanup));
+
+describe.skipIf(process.platform !== 'linux')('a terminal attached to the service', () => {
+  test('approves a run that was requested in chat and shows its live card', async () => {
+    const folder = makeTemporaryDirectory();
+    const simulator = await runSimulator({ scenario: 'downgraded-all', dir: folder.path, idleMs: 0 });
+    cleanup.push(async () => {
+      await simulator.close();
+      folder.remove();
+    });
+    const slack = await openSlack([], 'record');
+    const clusters = loadChatClusters(simulator.config, { slack: true, discord: false });
+    const { dataDir, recorder, service } = await openService(cleanup, { clusters, slack, codeVersion: readVersion() });
+    slack.command(SLACK.ada, SLACK.channel, 'recover rehearsal');
+    await recorder.untilHandled(1);
+    await service.lockstep.outboxIdle();
+    await slack.close();
+
+    const window = openWindow(['console', '--data', dataDir, '--as', 'ben'], { columns: 100, rows: 40 });
+    await window.shows(/Attached to the Lockstep \S+ service[^]*ben>$/);
+    window.type('approve\r');
+    await window.shows(/after this step/);
+    await window.shows(/(recovered|mitigated after|succeeded)[^]*ben>$/);
+    expect(window.terminal.everything).not.toMatch(/after this step/);
+    window.type('exit\r');
+    expect(await window.ended).toBe(0);
+    expect((await service.lockstep.store.listRuns({}))[0]?.state).toBe('succeeded');
+  });
+});

@@ -1,0 +1,72 @@
+/** A console that stays open, so that it monitors the cluster, and two people who act on what it shows. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { appendFileSync } from 'node:fs';
+import { createInterface } from 'node:readline';
+import { expect } from 'vitest';
+import { LINE_SCHEMA } from '../../../src/json/documents.ts';
+import { CLI } from '../../support/runner/build.ts';
+import type { Data, DataOf } from '../../support/lab/console.ts';
+
+export interface Answer<K extends Data['kind']> {
+  readonly data: DataOf<K>;
+  /** The message as JSON text. */
+  readonly card: string;
+}
+
+const IN_PROGRESS: readonly string[] = ['drafted', 'awaiting-approval', 'approved', 'running'];
+
+export class Operator {
+  readonly #child;
+  readonly #answers: Answer<Data['kind']>[] = [];
+  readonly #closed: Promise<unknown>;
+  #notify = (): void => undefined;
+
+  /** LOCKSTEP_LAB_TRANSCRIPT names a file that receives every line that the console prints. */
+  constructor(config: string, data: string) {
+    const args = [CLI, 'console', '--json', '--config', config, '--data', data, '--as', 'alice'];
+    this.#child = spawn(process.execPath, args, { stdio: ['pipe', 'pipe', 'inherit'] });
+    this.#closed = once(this.#child, 'close');
+    const transcript = process.env['LOCKSTEP_LAB_TRANSCRIPT'];
+    createInterface({ input: this.#child.stdout }).on('line', (text) => {
+      if (transcript !== undefined) appendFileSync(transcript, `${new Date().toISOString()} ${text}\n`);
+      const line = LINE_SCHEMA.parse(JSON.parse(text));
+      if (line.data !== null) this.#answers.push({ data: line.data, card: JSON.stringify(line.message) });
+      this.#notify();
+    });
+  }
+
+  /** Types a command, and expects an answer of this kind. */
+  async ask<K extends Data['kind']>(command: string, kind: K): Promise<Answer<K>> {
+    const answer = await this.#send(command, (data) => [kind, 'refusal', 'problem'].includes(data.kind));
+    expect(answer.data.kind, `${command}: ${answer.card}`).toBe(kind);
+    return answer as Answer<K>;
+  }
+
+  /** A second person approves with the command on the plan's card. The run must succeed without a pause. */
+  async approve({ data: { run }, card }: Answer<'plan'>, dead = ''): Promise<Answer<'run'>> {
+    const approval = new RegExp(`approve ${run}[\\w ,-]*`).exec(card)?.[0].replace('NAMES', dead) ?? 'approve';
+    const hasStopped = (data: Data): boolean =>
+      data.kind === 'run' ? data.run === run && !IN_PROGRESS.includes(data.state) : data.kind === 'problem';
+    const end = await this.#send(`/as bob\n${approval}\n/as alice`, hasStopped);
+    expect(end.data, end.card).toMatchObject({ state: 'succeeded' });
+    return end as Answer<'run'>;
+  }
+
+  async close(): Promise<void> {
+    this.#child.kill('SIGKILL');
+    await this.#closed;
+  }
+
+  #send(text: string, isAwaited: (data: Data) => boolean): Promise<Answer<Data['kind']>> {
+    const from = this.#answers.length;
+    this.#child.stdin.write(`${text}\n`);
+    return new Promise((resolve, reject) => {
+      void this.#closed.then(() => reject(new Error(`Lockstep exited before it answered: ${text}`)));
+      this.#notify = () => {
+        const answer = this.#answers.slice(from).find(({ data }) => isAwaited(data));
+        if (answer !== undefined) resolve(answer);
+      };
+    });
+  }
+}

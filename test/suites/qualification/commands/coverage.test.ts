@@ -1,0 +1,116 @@
+/** Checks, without a lab, that every shell command that Lockstep can print is run on real members or is known not to be. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { describe, expect, test } from 'vitest';
+import { COMMAND_LINES } from '../../../../src/text/shell-commands.ts';
+import { LAB_PACKAGINGS } from '../../../support/lab/packagings.ts';
+import { CANNOT_RUN, CASES, listRunnable, listVariants, RUN_BY_HAND, RUN_IN_PRODUCTION } from './cases.ts';
+import { type CommandPackaging, isPrinted, PACKAGINGS, SWITCHES, VARIANTS } from './variants.ts';
+
+const SOURCE = fileURLToPath(new URL('../../../../src', import.meta.url));
+
+function classify(packaging: CommandPackaging) {
+  return {
+    printed: VARIANTS.filter((variant) => isPrinted(variant, packaging)),
+    run: new Set([
+      ...CASES.flatMap((one) => listRunnable(one, packaging)),
+      ...[RUN_BY_HAND, RUN_IN_PRODUCTION].flatMap((entry) => listVariants(entry, packaging)),
+    ]),
+    cannotRun: CANNOT_RUN.flatMap((entry) => listVariants(entry, packaging)),
+  };
+}
+
+test.for(PACKAGINGS)(
+  'every command that is printed for %s has a lab case, or a reason why it cannot run',
+  (packaging) => {
+    const { printed, run, cannotRun } = classify(packaging);
+    expect([...run, ...cannotRun].toSorted()).toEqual(printed.toSorted());
+  },
+);
+
+test('the numbers of commands', () => {
+  const rows = PACKAGINGS.map((packaging) => {
+    const { printed, run, cannotRun } = classify(packaging);
+    return `${packaging}: ${printed.length} printed, ${run.size} run, ${cannotRun.length} cannot run`;
+  });
+  expect([
+    `${Object.keys(COMMAND_LINES).length} commands with ${VARIANTS.length} lines`,
+    ...rows,
+  ]).toMatchInlineSnapshot(`
+    [
+      "67 commands with 103 lines",
+      "snap: 97 printed, 80 run, 17 cannot run",
+      "incus: 78 printed, 76 run, 2 cannot run",
+      "lxd: 79 printed, 70 run, 9 cannot run",
+    ]
+  `);
+});
+
+test('every flag that a command reads counts as a variant', () => {
+  const unlisted: string[] = [];
+  for (const [of, format] of Object.entries(COMMAND_LINES)) {
+    const command = new Proxy(
+      {},
+      {
+        get(_, field) {
+          if (/^(?:is|has)[A-Z]/.test(String(field)) && SWITCHES[of]?.includes(String(field)) !== true)
+            unlisted.push(`${of}+${String(field)}`);
+          return 'value';
+        },
+      },
+    );
+    try {
+      format(command, LAB_PACKAGINGS.snap);
+    } catch (error) {
+      // A field that is a list or an object. The fields that were read before it have been seen.
+      if (!(error instanceof TypeError)) throw error;
+    }
+  }
+  expect(unlisted).toEqual([]);
+});
+
+test('the text of a finding has no sudo, except where it reports that sudo failed', () => {
+  const folder = join(SOURCE, 'messages/findings');
+  const lines = readdirSync(folder).flatMap((name) => readFileSync(join(folder, name), 'utf8').split('\n'));
+  expect(lines.length).toBeGreaterThan(1000);
+  expect(
+    lines.filter((line) =>
+      /\bsudo\b/.test(line.replaceAll(/'sudo-refused'|[Pp]asswordless sudo|sudo is not installed/g, '')),
+    ),
+  ).toEqual([]);
+});
+
+describe('a command line with sudo', () => {
+  /** `sudo` before an option, a path, an interpolated value or a program. In prose, other words follow it. */
+  const SUDO_LINE =
+    /\bsudo (?:-|\/|\$\{|(?:apt|apt-get|cat|ceph|chmod|chown|cp|dd|dpkg|find|grep|incus|ip|journalctl|kill|ln|lsof|lxc|lxd|micro\w+|mkdir|mount|mv|nft|openssl|reboot|rm|sh|snap|sqlite3|ss|systemctl|tar|tee|umount|zfs|zpool)\b)/;
+
+  const EXEMPT = [
+    'text/shell-commands.ts',
+    // Lockstep runs these itself.
+    'lxd/envelope.ts',
+    'simulator/',
+    // A list of program names.
+    'messages/input-words.ts',
+    // Setting up and testing the login, before Lockstep can read a member.
+    'messages/cli/init.ts',
+    'messages/cli/member-setup.ts',
+    'messages/answers/doctor-access.ts',
+    'messages/member-access.ts',
+  ];
+
+  test('is built only in shell-commands.ts', () => {
+    const files = readdirSync(SOURCE, { recursive: true, encoding: 'utf8' }).filter(
+      (path) => path.endsWith('.ts') && !EXEMPT.some((prefix) => path.startsWith(prefix)),
+    );
+    const lines = files.flatMap((path) =>
+      readFileSync(join(SOURCE, path), 'utf8')
+        .split('\n')
+        .filter((line) => !/^\s*(?:\/?\*|\/\/)/.test(line) && SUDO_LINE.test(line))
+        .map((line) => `${path}: ${line.trim()}`),
+    );
+    expect(files.length).toBeGreaterThan(100);
+    expect(lines).toEqual([]);
+  });
+});

@@ -1,0 +1,91 @@
+/**
+ * `npm run bench [-- NAME… [--rounds N]]` runs benchmarks. The default is `probe` and `memory`, which measure the cost
+ * of connecting to members. Exits 1 if a result exceeds its limit, and 2 if a prerequisite is missing.
+ */
+import { existsSync } from 'node:fs';
+import { parseArgs } from 'node:util';
+import { findSshd } from '../../support/ssh/sshd.ts';
+
+interface Prerequisite {
+  readonly what: string;
+  readonly there: () => boolean;
+  readonly from: string;
+}
+
+interface Bench {
+  readonly needs: readonly Prerequisite[];
+  /** Resolves to false if a limit was exceeded. */
+  readonly run: (rounds: number | null) => Promise<boolean>;
+}
+
+const SSHD: Prerequisite = { what: 'sshd', there: () => findSshd() !== null, from: 'openssh-server' };
+const CLUSH: Prerequisite = { what: 'clush', there: () => existsSync('/usr/bin/clush'), from: 'clustershell' };
+const ROOT: Prerequisite = { what: 'root', there: () => process.getuid?.() === 0, from: '' };
+const SUDO: Prerequisite = { what: 'sudo', there: () => existsSync('/usr/bin/sudo'), from: 'sudo' };
+const LXD: Prerequisite = { what: 'lxd', there: () => existsSync('/usr/bin/lxd'), from: 'lxd' };
+
+const BENCHES: Readonly<Record<string, Bench>> = {
+  probe: {
+    needs: ROOT.there() ? [SSHD, CLUSH, SUDO] : [SSHD, CLUSH],
+    run: async (rounds) => (await import('./probe-bench.ts')).benchProbe(16, rounds ?? 7),
+  },
+  'probe-cost': {
+    needs: [ROOT],
+    run: async (rounds) => (await import('./probe-cost-bench.ts')).benchProbeCost(rounds ?? 41),
+  },
+  status: {
+    needs: [ROOT, SSHD, LXD],
+    run: async (rounds) => (await import('./status-bench.ts')).benchStatus(rounds ?? 9),
+  },
+  memory: { needs: [SSHD], run: async () => (await import('./memory-bench.ts')).benchMemory() },
+  store: { needs: [], run: async () => (await import('./store-bench.ts')).benchStore() },
+  watch: { needs: [], run: async (rounds) => (await import('./watch-bench.ts')).benchWatch(rounds ?? 30) },
+  report: { needs: [], run: async () => (await import('./report-bench.ts')).benchReport() },
+  chat: { needs: [], run: async () => (await import('./chat-bench.ts')).benchChat() },
+  flood: { needs: [], run: async (rounds) => (await import('./flood-bench.ts')).benchFlood(rounds ?? 5) },
+  recovery: {
+    needs: [ROOT, SSHD, LXD],
+    run: async (rounds) => (await import('./recovery-bench.ts')).benchRecovery(rounds ?? 9),
+  },
+  upgrade: {
+    needs: [ROOT, SSHD, LXD],
+    run: async (rounds) => (await import('./upgrade-bench.ts')).benchUpgrade(rounds ?? 5),
+  },
+  reboot: {
+    needs: [ROOT, SSHD, LXD],
+    run: async (rounds) => (await import('./reboot-bench.ts')).benchReboot(rounds ?? 3),
+  },
+};
+const DEFAULT = ['probe', 'memory'];
+
+// An interrupted round may still be waiting for a lab that is gone.
+process.exit(await main(process.argv.slice(2)));
+
+async function main(args: string[]): Promise<number> {
+  const { positionals, values } = parseArgs({ args, options: { rounds: { type: 'string' } }, allowPositionals: true });
+  const rounds = values.rounds === undefined ? null : Number(values.rounds);
+  if (rounds !== null && !(Number.isInteger(rounds) && rounds > 0))
+    return printUsageError('--rounds must be a positive integer');
+  const names = positionals.length === 0 ? DEFAULT : positionals;
+  const unknown = names.filter((name) => !Object.hasOwn(BENCHES, name));
+  if (unknown.length > 0)
+    return printUsageError(`unknown benchmark ${unknown.join(', ')}; available: ${Object.keys(BENCHES).join(', ')}`);
+  const chosen = names.flatMap((name) => BENCHES[name] ?? []);
+  const missing = new Set(chosen.flatMap(({ needs }) => needs.filter(({ there }) => !there())));
+  if (missing.has(ROOT))
+    return printUsageError(
+      'the probe-cost, status, recovery, upgrade and reboot benchmarks use the lab, which requires root on Debian',
+    );
+  if (missing.size > 0) {
+    const what = [...missing].map((need) => need.what).join(' and ');
+    return printUsageError(`requires ${what}: apt-get install ${[...missing].map(({ from }) => from).join(' ')}`);
+  }
+  let met = true;
+  for (const bench of chosen) met = (await bench.run(rounds)) && met;
+  return met ? 0 : 1;
+}
+
+function printUsageError(text: string): number {
+  process.stderr.write(`bench: ${text}\n`);
+  return 2;
+}

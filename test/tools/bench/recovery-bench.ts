@@ -1,0 +1,225 @@
+/**
+ * Measures recoveries on real LXD daemons. Requires root, because it uses the lab.
+ *
+ * For `patch-in-place` it measures Lockstep's overhead: the time from approval until the patch is on a member, plus the
+ * time from the last member being ONLINE until the final card, minus the wait that verification requires. For
+ * `stop-patch-start` it compares how long members are stopped with an equivalent shell script, alternating in the same
+ * lab. LXD's own recovery time is informational.
+ */
+import { performance } from 'node:perf_hooks';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { buildPrograms } from '../matrix/build.ts';
+import { removeDirectories } from '../../support/lab/cluster.ts';
+import { type Lab, startLab } from '../lab/lab.ts';
+import { computeRecoveryTimes } from './recovery/recovery-times.ts';
+import { recover, type RecoveryResult } from './recovery/lockstep.ts';
+import { readFileTimes, stopToStart, readUnitCalls } from './recovery/member-times.ts';
+import { createOperator, type Operator } from './recovery/runbook.ts';
+import { createSshTransport } from '../../../src/adapters/ssh/transport.ts';
+import { createClock } from '../../../src/adapters/system/clock.ts';
+import { createIds } from '../../../src/adapters/system/ids.ts';
+import { createTimers } from '../../../src/adapters/system/timers.ts';
+import { loadConfig } from '../../../src/config/load.ts';
+import { logPatterns, releaseTable } from '../../../src/lxd/data/index.ts';
+import { raceWithAbort } from '../../../src/ports/abortable.ts';
+import { createProber } from '../../../src/probe/prober.ts';
+import { createMemoryLog } from '../../support/ssh/system.ts';
+import { withReleasedProbe } from './releases.ts';
+import { formatRatio, formatSeries, measureInTurns, median, type Series } from './stats.ts';
+import { startSampler } from './recovery/sampler.ts';
+
+/** Duration of one crash-loop cycle, most of which is a leader election. */
+const CYCLE_MS = 6_000;
+const MAX_OVERHEAD_MS = 3_000;
+const MAX_STOPPED_RATIO = 1.25;
+/**
+ * Limit for Lockstep's time from approval until all members are ready, relative to the script's time from its start.
+ */
+const MAX_READY_RATIO = 1;
+
+/** Limit for one probe of the crash-looping cluster, relative to the probe of 0.1.1. */
+const MAX_PROBE_RATIO = 0.8;
+const MAX_CARD_DELAY_MS = 1_000;
+
+/** Resolves to true if all limits were met. After Ctrl-C, it judges the rounds that are complete. */
+export async function benchRecovery(rounds: number): Promise<boolean> {
+  buildPrograms();
+  const interrupted = new AbortController();
+  for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => interrupted.abort());
+  const complete: Times[] = [];
+  const lab = await startLab();
+  const operator = await createOperator(lab);
+  try {
+    const measuring = measure(lab, operator, rounds, (times) => complete.push(times));
+    // Ctrl-C also ends the child processes, which fails the round in progress.
+    measuring.catch(() => undefined);
+    await raceWithAbort(measuring, interrupted.signal);
+    if (interrupted.signal.aborted)
+      process.stdout.write(`\nInterrupted after ${complete.length} of ${rounds} rounds.\n`);
+    return complete.length > 0 && report(complete);
+  } finally {
+    await operator.close();
+    await lab.down();
+    removeDirectories();
+  }
+}
+
+const OURS_PROBE = 'one probe';
+const OLD_PROBE = 'one probe of 0.1.1';
+const CARD_DELAY = 'all ready to "LXD is back"';
+const OURS_READY = 'patch-in-place: approval to all ready';
+const SCRIPT_READY = 'by script: start to all ready';
+
+type Times = readonly (readonly [name: string, ms: number])[];
+
+async function measure(lab: Lab, operator: Operator, rounds: number, onRound: (times: Times) => void): Promise<void> {
+  for (let round = 1; round <= rounds; round += 1) {
+    logProgress(`round ${round} of ${rounds}`);
+    // Alternate the order, because the second candidate benefits from warm caches.
+    const both = [() => measureStopPatchStart(lab), () => measureRunbook(lab, operator)];
+    const times = [...(await measurePatchInPlace(lab, (CYCLE_MS * (round - 1)) / rounds))];
+    for (const measureNext of round % 2 === 1 ? both : both.toReversed()) times.push(...(await measureNext()));
+    for (const [name, ms] of times) logProgress(`  ${name} ${ms.toFixed(0)} ms`);
+    onRound(times);
+  }
+}
+
+/** Times the second of two probes, which finds its connections open and the binaries measured. */
+async function measureProbes(lab: Lab): Promise<Times> {
+  const loaded = loadConfig({ cwd: '/', clusters: 'required', chats: 'ignore', clustersPath: lab.configPath });
+  if (!loaded.ok) throw new Error(JSON.stringify(loaded.error));
+  const system = { clock: createClock(), timers: createTimers(), ids: createIds(), log: createMemoryLog() };
+  const transports = {
+    [OURS_PROBE]: createSshTransport(system),
+    [OLD_PROBE]: await withReleasedProbe(createSshTransport(system), '0.1.1'),
+  };
+  const contestants = Object.entries(transports).map(([name, transport]) => {
+    const prober = createProber({ ...system, transport, releases: releaseTable, patterns: logPatterns });
+    const run = async (): Promise<void> => {
+      const { members } = await prober.probe(loaded.value.clusters[0]);
+      if (members.some(({ facts }) => facts === null))
+        throw new Error(`${name} failed: ${JSON.stringify(members.map(({ reach }) => reach))}`);
+    };
+    return { name, run };
+  });
+  const getSeries = await measureInTurns(contestants, 1);
+  await Promise.all(Object.values(transports).map((transport) => transport.close()));
+  return contestants.map((contestant) => [contestant.name, median(getSeries(contestant).ms)]);
+}
+
+/**
+ * Users approve at any time between two crashes. `delayMs` spreads the
+ * rounds over one crash-loop cycle.
+ */
+async function measurePatchInPlace(lab: Lab, delayMs: number): Promise<Times> {
+  await lab.scenario('downgraded-all');
+  const probes = await measureProbes(lab);
+  await sleep(delayMs);
+  const done = await recover(lab, 'patch-in-place');
+  const { markedAt, patchedAt, tarMs } = await readFileTimes(lab, done.run);
+  const names = lab.members.map(({ name }) => name);
+  const { readyAt, onlineAt, ruleAt } = computeRecoveryTimes(done.watched, names, done.approvedAt);
+  const backUp = requireStage(done, 'back-up');
+  const before = patchedAt - done.approvedAt - tarMs;
+  const end = done.shownAt - Math.max(onlineAt, ruleAt);
+  return [
+    ...probes,
+    [CARD_DELAY, done.backShownAt - readyAt],
+    ['acquire lock', markedAt - done.approvedAt],
+    ['probe', done.startedAt - markedAt],
+    ['backup, excluding tar', backUp.to - done.startedAt - tarMs],
+    ['write', patchedAt - backUp.to],
+    ['approval to patch, excluding tar', before],
+    ['verifiable to final card', end],
+    ['overhead', before + end],
+    [OURS_READY, readyAt - done.approvedAt],
+    ['tar', tarMs],
+    ['patch to all ready', readyAt - patchedAt],
+    ['wait: heartbeats', Math.max(0, ruleAt - onlineAt)],
+    ['approval to final card', done.shownAt - done.approvedAt],
+  ];
+}
+
+async function measureStopPatchStart(lab: Lab): Promise<Times> {
+  await lab.scenario('downgraded-all');
+  const begun = Date.now();
+  const done = await recover(lab, 'stop-patch-start --instances keep');
+  const stages = done.stages
+    .filter(({ title }) => /stop|back-up|write|start$/.test(title))
+    .map(({ title, from, to }) => [`Lockstep: ${title.replace(/^\d+-/, '')}`, to - from] as const);
+  return [['Lockstep: first stop to last start', stopToStart(readUnitCalls(lab, begun))], ...stages];
+}
+
+async function measureRunbook(lab: Lab, operator: Operator): Promise<Times> {
+  await lab.scenario('downgraded-all');
+  const begun = Date.now();
+  const { begunAt, stages } = await operator.runbook();
+  const watch = startSampler(lab);
+  await lab.waitUntil('all members are ready', async () => watch.isAllReady(), 120);
+  const { readyAt } = await watch.stop();
+  return [
+    [SCRIPT_READY, Math.max(...Object.values(readyAt)) - begunAt],
+    ['script: first stop to last start', stopToStart(readUnitCalls(lab, begun))],
+    ...stages.map(([stage, ms]) => [`script: ${stage}`, ms] as const),
+  ];
+}
+
+function requireStage(done: RecoveryResult, kind: string): RecoveryResult['stages'][number] {
+  const found = done.stages.find(({ title }) => title.endsWith(kind));
+  if (found === undefined) throw new Error(`${done.run} has no stage ${kind}`);
+  return found;
+}
+
+function report(rounds: readonly Times[]): boolean {
+  const times = rounds.flat();
+  const series = (name: string): Series => ({ name, ms: times.filter(([each]) => each === name).map(([, ms]) => ms) });
+  const probe = formatRatio('Lockstep / 0.1.1, one probe', series(OURS_PROBE), series(OLD_PROBE), MAX_PROBE_RATIO);
+  const isCardPrompt = median(series(CARD_DELAY).ms) <= MAX_CARD_DELAY_MS;
+  const line = (name: string): string => formatSeries(series(name));
+  const overhead = median(series('overhead').ms);
+  const met = overhead <= MAX_OVERHEAD_MS;
+  const ours = series('Lockstep: first stop to last start');
+  const script = series('script: first stop to last start');
+  const ratio = formatRatio('Lockstep / script', ours, script, MAX_STOPPED_RATIO);
+  const ready = formatRatio(
+    'Lockstep / script, until all are ready',
+    series(OURS_READY),
+    series(SCRIPT_READY),
+    MAX_READY_RATIO,
+  );
+  const split = [
+    'acquire lock',
+    'probe',
+    'backup, excluding tar',
+    'write',
+    'approval to patch, excluding tar',
+    'verifiable to final card',
+  ];
+  const informational = ['tar', 'patch to all ready', 'wait: heartbeats', 'approval to final card'];
+  const stages = [...new Set(times.map(([name]) => name))].filter(
+    (name) => /^(Lockstep|script): /.test(name) && !name.includes('first'),
+  );
+  const lines = [
+    `patch-in-place on 3 members, ${rounds.length} rounds: Lockstep's overhead`,
+    ...split.map(line),
+    `${line('overhead')}   (at most ${MAX_OVERHEAD_MS} ms)${met ? '' : '   OVER'}`,
+    'informational (no limit): backup archive, LXD startup and verification wait',
+    ...informational.map(line),
+    'the whole recovery',
+    ...[OURS_READY, SCRIPT_READY].map(line),
+    ready.text,
+    `${line(CARD_DELAY)}   (at most ${MAX_CARD_DELAY_MS} ms)${isCardPrompt ? '' : '   OVER'}`,
+    ...[OURS_PROBE, OLD_PROBE].map(line),
+    probe.text,
+    'stop-patch-start, members stopped',
+    ...[ours, script].map(formatSeries),
+    ratio.text,
+    ...stages.map(line),
+  ];
+  process.stdout.write(`\n${lines.join('\n  ')}\n`);
+  return met && ready.met && ratio.met && probe.met && isCardPrompt;
+}
+
+function logProgress(text: string): void {
+  process.stderr.write(`${(performance.now() / 1000).toFixed(0).padStart(4)} s  ${text}\n`);
+}

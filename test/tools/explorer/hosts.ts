@@ -1,0 +1,69 @@
+/** The simulated cluster of a story, and the faults of its hosts. */
+import { killDaemon } from '../../../src/simulator/model/advance.ts';
+import { isConnected, isPoweredOff } from '../../../src/simulator/model/network.ts';
+import { updateLeader } from '../../../src/simulator/model/raft.ts';
+import { closeLog, listClosedSegments } from '../../../src/simulator/model/raft-log.ts';
+import { powerOn } from '../../../src/simulator/model/reboot.ts';
+import type { SimulatedMember } from '../../../src/simulator/model/types.ts';
+import { bootCluster } from '../../../src/simulator/scenario-actions.ts';
+import { type Simulation, simulate } from '../../simulator/simulation.ts';
+import type { HostFault, Story } from './story.ts';
+
+const withoutSsh = new WeakSet<SimulatedMember>();
+
+/** Each member has one instance on shared storage and one on its own disk. */
+export function createHosts({ seed, size, series, hasHealing, yieldsToOldLeader }: Story): Simulation {
+  const product = series === 'incus' ? { packaging: 'deb-incus' } : { series };
+  const simulation = simulate({ seed, size, ...product, timing: { stopShutdownMs: 540_000 } });
+  for (const { instances, faults } of simulation.world.state.members) {
+    instances[0].devices = { root: { type: 'disk', path: '/', pool: 'remote' } };
+    faults.yieldsToOldLeader = yieldsToOldLeader;
+  }
+  bootCluster(simulation);
+  simulation.sql(`INSERT INTO storage_pools (id, name, driver, state) VALUES (2, 'remote', 'ceph', 1);
+    INSERT INTO storage_pools_nodes (storage_pool_id, node_id, state) SELECT 2, id, 1 FROM nodes`);
+  if (hasHealing) simulation.sql(`INSERT INTO config (key, value) VALUES ('cluster.healing_threshold', '60')`);
+  simulation.advanceSeconds(60);
+  return simulation;
+}
+
+export function hasSsh(member: SimulatedMember): boolean {
+  return !isPoweredOff(member) && !member.faults.partitioned && !withoutSsh.has(member);
+}
+
+/** Whether anything that Lockstep can ask could notice that the host is up. */
+export function isNoticeable({ world }: Simulation, member: SimulatedMember): boolean {
+  const hasWitness = world.state.members.some((other) => hasSsh(other) && isConnected(other));
+  return hasSsh(member) || (!isPoweredOff(member) && isConnected(member) && hasWitness);
+}
+
+export function injectFault(simulation: Simulation, member: SimulatedMember, fault: HostFault): void {
+  const { world } = simulation;
+  const { faults, name } = member;
+  const injectors: Record<HostFault, () => unknown> = {
+    'power loss': () => simulation.cutPower([name]),
+    partition: () => (faults.partitioned = true),
+    firewall: () => (faults.firewalled = true),
+    'ssh lost': () => withoutSsh.add(member),
+    'full disk': () => (faults.freeBytes = 0),
+    hang: () => killDaemon(world, member, 'STOP'),
+    crash() {
+      faults.restartOnFailure = false;
+      killDaemon(world, member, 'KILL');
+      faults.restartOnFailure = true;
+    },
+    'damaged log'() {
+      killDaemon(world, member, 'KILL');
+      closeLog(world.disk(member));
+      if (listClosedSegments(world.disk(member)).length > 0) simulation.truncateSegment(name);
+    },
+    return: () => (isPoweredOff(member) ? powerOn(world, member) : repairNetwork(member)),
+  };
+  injectors[fault]();
+  updateLeader(world);
+}
+
+export function repairNetwork(member: SimulatedMember): void {
+  Object.assign(member.faults, { partitioned: false, firewalled: false });
+  withoutSsh.delete(member);
+}
