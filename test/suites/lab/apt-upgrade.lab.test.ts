@@ -159,11 +159,10 @@ async function expectCleanedUp(): Promise<void> {
   expect((await readStatus()).findings).toMatchObject([{ kind: 'in-step' }]);
 }
 
-function awaitDpkg(member: string): Promise<void> {
-  return lab.waitUntil(`dpkg is unpacking on ${member}`, async () => {
-    const { stdout } = await lab.sh(member, 'tail -n 3 /var/log/dpkg.log');
-    return / (?:half-installed|unpacked) incus-/.test(stdout);
-  });
+/** Polls on the member, because the unpacking takes only a few seconds. */
+async function awaitDpkg(member: string): Promise<void> {
+  const isUnpacking = 'tail -n 3 /var/log/dpkg.log | grep -qE " (half-installed|unpacked) incus-"';
+  await lab.must(member, `timeout 120 sh -c 'until ${isUnpacking}; do sleep 0.15; done'`);
 }
 
 /** Returns the member that the run upgrades first. */

@@ -23,6 +23,9 @@ export const REVISIONS = {
 
 export type Revision = keyof typeof REVISIONS;
 
+const FIRST_POLL_MS = 250;
+const MAX_POLL_MS = 1500;
+
 const COMMON = '/var/snap/lxd/common';
 export const DATABASE = `${COMMON}/lxd/database`;
 
@@ -230,11 +233,12 @@ export class Machines {
   /** Polls until `check` returns true. On timeout, rejects with an error that includes `what`. */
   async waitUntil(what: string, check: () => Promise<boolean>, seconds = 120): Promise<void> {
     const end = Date.now() + seconds * 1000;
-    while (!(await check())) {
+    // A check starts several processes, so fast polling would take the CPU from the daemons that it waits for.
+    for (let delay = FIRST_POLL_MS; !(await check()); delay = Math.min(2 * delay, MAX_POLL_MS)) {
       if (Date.now() > end) {
         throw new Error(`timed out after ${seconds} s waiting until ${what}`);
       }
-      await pause(150);
+      await pause(delay);
     }
   }
 

@@ -30,21 +30,32 @@ ip_of() { echo "$NET.${1#m}"; }
 port_of() { echo "$BRIDGE-$1"; }
 
 # PIDs can be reused, so a PID file also records the process start time, and both must match.
-start_of() { sed 's/.*) //' "/proc/$1/stat" 2>/dev/null | cut -d' ' -f20; }
-note_process() { echo "$1 $(start_of "$1")" > "$2"; }
+# Every command on a member checks this, so it starts no process. `read_start` sets `started`.
+read_start() {
+  local stat fields
+  read -r stat 2> /dev/null < "/proc/$1/stat" && read -ra fields <<< "${stat##*) }" && started=${fields[19]}
+}
+
+note_process() {
+  local started=
+  read_start "$1" || true
+  echo "$1 $started" > "$2"
+}
+
 live_pid() {
-  local pid start
-  [ -s "$1" ] && read -r pid start < "$1" && [ -n "$start" ] && [ "$(start_of "$pid")" = "$start" ] && echo "$pid"
+  local pid noted started
+  [ -s "$1" ] && read -r pid noted < "$1" && read_start "$pid" && [ "$started" = "$noted" ] && echo "$pid"
 }
 
 child_of() { pgrep -P "$1" 2>/dev/null | head -1; }
 
 wait_for() { # SECONDS WHAT COMMAND...
-  local end=$((SECONDS + $1)) what=$2
+  local end=$((SECONDS + $1)) what=$2 delay=0.05
   shift 2
   until "$@" > /dev/null 2>&1; do
     [ "$SECONDS" -lt "$end" ] || fail "timed out waiting for $what"
-    sleep 0.05
+    sleep "$delay"
+    delay=0.25
   done
 }
 

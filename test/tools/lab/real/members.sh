@@ -36,7 +36,10 @@ has_file_system() { grep -qw "$1" /proc/filesystems || modprobe -q "$1" 2> /dev/
 make_store() { (cd "$LAB/store" && mkdir "${REVISIONS[@]}"); }
 
 # Some kernels number mount namespaces per CPU, and snap-confine then fails at random. A member therefore stays on one CPU.
-cpu_of() { /usr/bin/python3 -Ic 'import os, sys; cpus = sorted(os.sched_getaffinity(0)); print(cpus[int(sys.argv[1]) % len(cpus)])' "${1#m}"; }
+# The subnet shifts the choice, so that concurrent labs do not all put m1 and m3 on the same one.
+cpu_of() {
+  /usr/bin/python3 -Ic 'import os, sys; cpus = sorted(os.sched_getaffinity(0)); print(cpus[int(sys.argv[1]) % len(cpus)])' $((${1#m} + ${NET##*.}))
+}
 
 install_member() {
   local member=$1 upper=$LAB/$1/upper key=$LAB/$1/upper/etc/ssh/ssh_host_ed25519_key
