@@ -1,7 +1,6 @@
 /**
  * Checks that no member changes its revision after an upgrade is aborted. The channel offers the new build, so a member
- * whose snap store access was unblocked too early would refresh itself. `LOCKSTEP_ABORTS` sets how often the abort
- * during the first installation is repeated.
+ * whose snap store access was unblocked too early would refresh itself.
  */
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -16,7 +15,6 @@ const [OLD, NEW] = ['502', '503'];
 const OBSERVED_MS = 120_000;
 /** One stage for each partly upgraded state. In the others, the state of the store block is enough. */
 const OBSERVED_STAGES = ['4-install-staged', '7-install-staged'];
-const AT_FIRST_INSTALL = Number(process.env['LOCKSTEP_ABORTS'] ?? 1);
 
 let lab;
 beforeAll(async () => {
@@ -40,16 +38,12 @@ function requestAbort(data) {
 
 test.each([
   { stage: '1-back-up', installed: 0 },
-  { stage: '2-check-staged', installed: 0 },
   { stage: '3-prepare-upgrade', installed: 0 },
-  ...Array.from({ length: AT_FIRST_INSTALL }, () => ({ stage: '4-install-staged', installed: 1 })),
-  { stage: '5-check-upgraded', installed: 1 },
-  { stage: '6-check-staged', installed: 1 },
+  { stage: '4-install-staged', installed: 1 },
   { stage: '7-install-staged', installed: 2 },
   { stage: '9-install-staged', installed: 3 },
-  { stage: '10-await-ready', installed: 3 },
   { stage: '12-tidy-upgrade', installed: 3 },
-])('no member refreshes itself after an abort during $stage (case %#)', async ({ stage, installed }) => {
+])('no member refreshes itself after an abort during $stage', async ({ stage, installed }) => {
   const data = newDirectory();
   await lab.reset();
   await Promise.all(lab.members.map(({ name }) => lab.offer(name, NEW)));

@@ -4,6 +4,7 @@
  * the dead member on again.
  */
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { reachAndDiagnose } from '../../support/lab/diagnosis.ts';
 import { type Lab, startLab } from '../../tools/lab/lab.ts';
 import { allDaemonsReady, readNodeRows, isDaemonReady } from '../../tools/lab/state.ts';
 import { cleanUpTest, readMemberPids, newDirectory } from '../../support/lab/cluster.ts';
@@ -40,7 +41,7 @@ test.each([
   "$scenario: break-glass changes the dead member's API extension count from $dead to $count, and the others come online",
   async (testCase) => {
     data = newDirectory();
-    await lab.scenario(testCase.scenario);
+    await reachAndDiagnose(lab, testCase.scenario);
     const pids = await readMemberPids(lab, SURVIVORS);
 
     expect(refusalCodes(await runAs('alice', 'recover lab'))).toContain('member-unreachable');

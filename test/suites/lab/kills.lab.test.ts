@@ -5,10 +5,10 @@ import { listCases, type MatrixCase } from '../../tools/matrix/cases.ts';
 import { runLabCase } from '../../tools/matrix/lab-backend.ts';
 import { SITUATIONS } from '../../tools/matrix/situations.ts';
 
-/** `real-members.lab.test.ts` kills the two patch strategies. */
-const ALWAYS = ['sql-live', 'align-revision of one downgraded member', 'planned-downgrade', 'upgrade', 'rollback'];
+/** `real-members.lab.test.ts` kills these at the same point. */
+const ON_REAL_MEMBERS = ['patch-in-place', 'stop-patch-start of crash-looping members'];
 
-const AFTER_THE_CHANGE = SITUATIONS.map(
+const AFTER_THE_CHANGE = SITUATIONS.filter(({ name }) => !ON_REAL_MEMBERS.includes(name)).map(
   (situation): MatrixCase => ({
     number: 0,
     seed: 0,
@@ -30,8 +30,7 @@ beforeAll(async () => {
 afterAll(() => lab?.down());
 
 for (const item of [...AFTER_THE_CHANGE, ...AT_RANDOM]) {
-  const tags = AFTER_THE_CHANGE.includes(item) && ALWAYS.includes(item.situation.name) ? ['always'] : [];
-  test(`${item.situation.name}, killed ${item.name}`, { tags }, async ({ task }) => {
+  test(`${item.situation.name}, killed ${item.name}`, async ({ task }) => {
     const { wrong, blindRepeats, harm, timeline } = await runLabCase(item, lab);
     task.meta.timeline = timeline;
     expect({ wrong, blindRepeats, harm }).toEqual({ wrong: [], blindRepeats: [], harm: [] });

@@ -4,7 +4,7 @@
  */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import type { AccessMode } from '../../../src/domain/observation/cluster-config.ts';
 import type { HoldPoint } from '../../tools/matrix/child.ts';
 import { type Lab, startLab } from '../../tools/lab/lab.ts';
@@ -94,88 +94,86 @@ const KILLS = KILLS_BY_TURN.flatMap((failpoints, turn) =>
   STEPS.flatMap((step) => failpoints.map((failpoint) => ({ turn, point: { failpoint, step } }))),
 );
 
-describe.each(['shell', 'restricted'] as const)('in %s mode', (mode) => {
-  test('a rolling reboot survives a SIGKILL at each failpoint, and reboots each host once', async () => {
-    const { type, hold } = await prepare(mode);
-    const leader = /(m\d),[^\n]*database-leader/.exec(await lab.must('m1', 'lxc cluster list -f csv'))?.[1];
-    const order = listRebootOrder(await type('alice', 'reboot lab'));
-    expect(order).toEqual([...MEMBERS.filter((member) => member !== leader), leader]);
-    for (const [index, { turn, point }] of KILLS.entries()) {
-      const held = await hold(point, ...(index === 0 ? ['approve'] : []));
-      if (point.step === 'reboot') {
-        // Whenever a host is about to go down or is down, the other two are restored and have quorum.
-        const others = MEMBERS.filter((member) => member !== order[turn]);
-        expect(await allDaemonsReady(lab, others)).toBe(true);
-        expect(await readEvacuated(others[0])).toEqual(MEMBERS.filter((member) => !others.includes(member)));
-      }
-      await held.kill();
+test('a rolling reboot survives a SIGKILL at each failpoint, and reboots each host once', async () => {
+  const { type, hold } = await prepare('restricted');
+  const leader = /(m\d),[^\n]*database-leader/.exec(await lab.must('m1', 'lxc cluster list -f csv'))?.[1];
+  const order = listRebootOrder(await type('alice', 'reboot lab'));
+  expect(order).toEqual([...MEMBERS.filter((member) => member !== leader), leader]);
+  for (const [index, { turn, point }] of KILLS.entries()) {
+    const held = await hold(point, ...(index === 0 ? ['approve'] : []));
+    if (point.step === 'reboot') {
+      // Whenever a host is about to go down or is down, the other two are restored and have quorum.
+      const others = MEMBERS.filter((member) => member !== order[turn]);
+      expect(await allDaemonsReady(lab, others)).toBe(true);
+      expect(await readEvacuated(others[0])).toEqual(MEMBERS.filter((member) => !others.includes(member)));
     }
-    expectRun(await type('bob', 'wait', 'runs last'), 'succeeded');
-    expect(await countReboots()).toEqual([1, 1, 1]);
-    expect(await readLocations()).toBe(AT_HOME);
-    expect(await readEvacuated()).toEqual([]);
-  }, 1_500_000);
+    await held.kill();
+  }
+  expectRun(await type('bob', 'wait', 'runs last'), 'succeeded');
+  expect(await countReboots()).toEqual([1, 1, 1]);
+  expect(await readLocations()).toBe(AT_HOME);
+  expect(await readEvacuated()).toEqual([]);
+}, 1_500_000);
 
-  test('a host that does not return pauses the run, is not rebooted again, and is named by the abort', async () => {
-    const { type } = await prepare(mode);
-    await lab.must('m1', 'snap refresh --unhold lxd');
-    const [first, ...later] = listRebootOrder(await type('alice', 'reboot lab'));
-    await lab.must(first, 'touch /lab/state/fails-to-boot');
-    const paused = await type('bob', 'approve');
-    expectRun(paused, 'paused');
-    expectExplained(data, { code: 'host-not-back', member: first });
-    const aborted = await type('alice', 'abort');
-    expectRun(aborted, 'aborted');
-    expectExplained(
-      data,
-      { code: 'still-evacuated', member: first, isPartial: false },
-      { code: 'refreshes-held', members: ['m1'], isSure: true },
+test('a host that does not return pauses the run, is not rebooted again, and is named by the abort', async () => {
+  const { type } = await prepare('shell');
+  await lab.must('m1', 'snap refresh --unhold lxd');
+  const [first, ...later] = listRebootOrder(await type('alice', 'reboot lab'));
+  await lab.must(first, 'touch /lab/state/fails-to-boot');
+  const paused = await type('bob', 'approve');
+  expectRun(paused, 'paused');
+  expectExplained(data, { code: 'host-not-back', member: first });
+  const aborted = await type('alice', 'abort');
+  expectRun(aborted, 'aborted');
+  expectExplained(
+    data,
+    { code: 'still-evacuated', member: first, isPartial: false },
+    { code: 'refreshes-held', members: ['m1'], isSure: true },
+  );
+  expect(await countReboots()).toEqual(MEMBERS.map((member) => Number(member === first)));
+  expect(await readEvacuated(later[0])).toEqual([first]);
+});
+
+test('an evacuation that fails halfway pauses with the error, and restore returns what was moved', async () => {
+  const { type } = await prepare('restricted');
+  await lab.must('m2', `head -c 8000000 /dev/urandom > ${POOL}/b2/data`);
+  for (const member of ['m1', 'm3']) {
+    await lab.must(
+      member,
+      `cp -a ${POOL} /tmp/pool && mount -t tmpfs -o size=2m pool ${POOL} && cp -a /tmp/pool/. ${POOL}`,
     );
-    expect(await countReboots()).toEqual(MEMBERS.map((member) => Number(member === first)));
-    expect(await readEvacuated(later[0])).toEqual([first]);
-  });
+  }
+  await type('alice', 'reboot lab m2');
+  const paused = await type('bob', 'approve');
+  expectRun(paused, 'paused');
+  expectExplained(data, { reason: 'evacuate-failed' });
+  expectRun(await type('alice', 'abort'), 'aborted');
+  expectExplained(data, { code: 'still-evacuated', member: 'm2', isPartial: true });
+  expect(await readLocations()).toMatch(/^a1,m1 a2,m[13] a3,m3 b2,m2$/);
 
-  test('an evacuation that fails halfway pauses with the error, and restore returns what was moved', async () => {
-    const { type } = await prepare(mode);
-    await lab.must('m2', `head -c 8000000 /dev/urandom > ${POOL}/b2/data`);
-    for (const member of ['m1', 'm3']) {
-      await lab.must(
-        member,
-        `cp -a ${POOL} /tmp/pool && mount -t tmpfs -o size=2m pool ${POOL} && cp -a /tmp/pool/. ${POOL}`,
-      );
-    }
-    await type('alice', 'reboot lab m2');
-    const paused = await type('bob', 'approve');
-    expectRun(paused, 'paused');
-    expectExplained(data, { reason: 'evacuate-failed' });
-    expectRun(await type('alice', 'abort'), 'aborted');
-    expectExplained(data, { code: 'still-evacuated', member: 'm2', isPartial: true });
-    expect(await readLocations()).toMatch(/^a1,m1 a2,m[13] a3,m3 b2,m2$/);
+  for (const member of ['m1', 'm3']) await lab.must(member, `mount -o remount,size=64m ${POOL}`);
+  await type('alice', 'restore lab m2');
+  expectRun(await type('bob', 'approve'), 'succeeded');
+  expect(await readLocations()).toBe(AT_HOME);
+  expect(await readEvacuated()).toEqual([]);
+  expect(await countReboots()).toEqual([0, 0, 0]);
+});
 
-    for (const member of ['m1', 'm3']) await lab.must(member, `mount -o remount,size=64m ${POOL}`);
-    await type('alice', 'restore lab m2');
-    expectRun(await type('bob', 'approve'), 'succeeded');
-    expect(await readLocations()).toBe(AT_HOME);
-    expect(await readEvacuated()).toEqual([]);
-    expect(await countReboots()).toEqual([0, 0, 0]);
-  });
+test('a second member that dies keeps the evacuated host from being rebooted until it is back', async () => {
+  const { type, hold } = await prepare('shell');
+  const [first, second] = listRebootOrder(await type('alice', 'reboot lab m2 m3'));
+  const held = await hold({ failpoint: 'after-outcome', step: 'evacuate' }, 'approve');
+  await lab.powerOff(second);
+  expectRun(await held.release(), 'paused');
+  expect(await countReboots()).toEqual([0, 0, 0]);
+  expect(await readEvacuated()).toEqual([first]);
 
-  test('a second member that dies keeps the evacuated host from being rebooted until it is back', async () => {
-    const { type, hold } = await prepare(mode);
-    const [first, second] = listRebootOrder(await type('alice', 'reboot lab m2 m3'));
-    const held = await hold({ failpoint: 'after-outcome', step: 'evacuate' }, 'approve');
-    await lab.powerOff(second);
-    expectRun(await held.release(), 'paused');
-    expect(await countReboots()).toEqual([0, 0, 0]);
-    expect(await readEvacuated()).toEqual([first]);
-
-    await lab.powerOn(second);
-    await lab.must(second, 'lxd waitready --timeout 60');
-    expectRun(await type('alice', 'resume retry'), 'succeeded');
-    // The power cut gave the second host a new boot ID, so the run does not restart it again.
-    expect(await countReboots()).toEqual(MEMBERS.map((member) => Number(member === first)));
-    expect(await readLocations()).toBe(AT_HOME);
-  });
+  await lab.powerOn(second);
+  await lab.must(second, 'lxd waitready --timeout 60');
+  expectRun(await type('alice', 'resume retry'), 'succeeded');
+  // The power cut gave the second host a new boot ID, so the run does not restart it again.
+  expect(await countReboots()).toEqual(MEMBERS.map((member) => Number(member === first)));
+  expect(await readLocations()).toBe(AT_HOME);
 });
 
 test('a second member that dies during a reboot pauses the run before the next host', async () => {

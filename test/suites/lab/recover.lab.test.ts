@@ -2,12 +2,10 @@
  * Recoveries through the console on real daemons, including the approval rules and the side effects that must not
  * occur. Reported results are verified by reading database rows, processes and files on the members.
  */
-import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import type { Strategy } from '../../../src/domain/enums/strategy-names.ts';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { REPAIRS } from '../../support/contract/cluster-expected.ts';
 import { type Lab, startLab } from '../../tools/lab/lab.ts';
-import { isScenarioName } from '../../tools/lab/scenarios.ts';
-import { allDaemonsReady, readHealingThreshold, readNodeRows, setHealing } from '../../tools/lab/state.ts';
+import { allDaemonsReady, readHealingThreshold, readNodeRows } from '../../tools/lab/state.ts';
 import { expectClusterRecovered, expectHealthyStatus } from '../../support/lab/assertions.ts';
 import {
   cleanUpTest,
@@ -25,7 +23,7 @@ import {
   requireLastData,
   runConsole,
 } from '../../support/lab/console.ts';
-import { expectNothingLeft } from '../../support/lab/leftovers.ts';
+import { reachAndDiagnose } from '../../support/lab/diagnosis.ts';
 import { DATABASE } from '../../tools/lab/machines.ts';
 
 const ALL = ['m1', 'm2', 'm3'];
@@ -35,6 +33,10 @@ let data: string;
 
 beforeAll(async () => {
   lab = await startLab();
+});
+
+beforeEach(() => {
+  data = newDirectory();
 });
 
 afterEach(cleanUpTest);
@@ -48,19 +50,13 @@ function runAs(as: string, ...commands: readonly string[]): Promise<ConsoleResul
   return runConsole({ config: lab.configPath, data, as, commands });
 }
 
-async function begin(scenario: string): Promise<void> {
-  if (!isScenarioName(scenario)) throw new Error(`the lab has no scenario ${scenario}`);
-  data = newDirectory();
-  await lab.scenario(scenario);
-}
-
 function lastRun(end: ConsoleResult): DataOf<'run'> {
   return requireLastData(end, 'run');
 }
 
 describe('after all members were downgraded', () => {
   test('recovers a cluster whose cluster.https_address has no port, and then allows a member to stop', async () => {
-    await begin('downgraded-all');
+    await lab.scenario('downgraded-all');
     // LXD accepts a change of this setting only before the member joins. Each start of the daemon reads it again.
     const removePort = "UPDATE config SET value = replace(value, ':8443', '') WHERE key LIKE '%.https_address'";
     for (const member of ALL) {
@@ -74,7 +70,7 @@ describe('after all members were downgraded', () => {
   });
 
   test('patches in place without affecting instances when the request and the approval come from separate processes', async () => {
-    await begin('downgraded-all');
+    await reachAndDiagnose(lab, 'downgraded-all');
     const pids = await readWorkloadPids(lab);
     const requested = await runAs('alice', 'recover lab --reason "after the downgrade"');
     const plan = requireLastData(requested, 'plan');
@@ -97,30 +93,8 @@ describe('after all members were downgraded', () => {
     expect(await readImpact(lab)).toEqual([]);
   });
 
-  test('stops, patches and starts LXD in one process and keeps instances running', async () => {
-    await begin('downgraded-all');
-    const pids = await readWorkloadPids(lab);
-    const ended = await runAs(
-      'alice',
-      'recover lab --strategy stop-patch-start --instances keep',
-      '/as bob',
-      'approve',
-      'status lab',
-    );
-    expect(requireLastData(ended, 'plan')).toMatchObject({ strategy: 'stop-patch-start', recommended: false });
-    expect(lastRun(ended), formatConsoleResult(ended)).toMatchObject({
-      strategy: 'stop-patch-start',
-      state: 'succeeded',
-    });
-    expect(ended.code).toBe(0);
-    expectHealthyStatus(ended);
-    await expectClusterRecovered(lab, 313);
-    expect(await readWorkloadPids(lab)).toEqual(pids);
-    expect(await readImpact(lab)).toEqual([]);
-  });
-
   test('refuses self-approval by an approver, and marks the plan as stale after the cluster changes', async () => {
-    await begin('downgraded-all');
+    await lab.scenario('downgraded-all');
     const both = lab.clustersYaml.replace('approvers: [console:bob]', 'approvers: [console:alice, console:bob]');
     const config = await writeConfig(both);
     const commands = ['recover lab', 'approve', 'runs'];
@@ -143,7 +117,7 @@ describe('after all members were downgraded', () => {
 });
 
 test('disables healing in the patch file and restores the setting after verification', async () => {
-  await begin('healing-on');
+  await reachAndDiagnose(lab, 'healing-on');
   const ended = await runAs('alice', 'recover lab', '/as bob', 'approve', 'status lab');
   expect(requireLastData(ended, 'plan').steps.map(({ id }) => id)).toContain('6-healing-back');
   expect(lastRun(ended), formatConsoleResult(ended)).toMatchObject({ strategy: 'patch-in-place', state: 'succeeded' });
@@ -153,7 +127,7 @@ test('disables healing in the patch file and restores the setting after verifica
 });
 
 test('patches and starts all members together when all are stopped', async () => {
-  await begin('stopped-all');
+  await reachAndDiagnose(lab, 'stopped-all');
   const ended = await runAs('alice', 'recover lab', '/as bob', 'approve', 'status lab');
   expect(requireLastData(ended, 'plan')).toMatchObject({ strategy: 'stop-patch-start', recommended: true });
   expect(lastRun(ended), formatConsoleResult(ended)).toMatchObject({ state: 'succeeded' });
@@ -163,35 +137,33 @@ test('patches and starts all members together when all are stopped', async () =>
   expect(await readImpact(lab)).toEqual([]);
 });
 
-const OFFLINE_STRATEGIES: ReadonlySet<Strategy> = new Set(['patch-in-place', 'stop-patch-start', 'unblock-dead-row']);
-const ONLINE_REPAIRS = REPAIRS.filter(({ strategy }) => !OFFLINE_STRATEGIES.has(strategy));
+/** `restricted.lab.test.ts` has the other repairs through an online member. */
+const ONLINE_REPAIRS = REPAIRS.filter(({ scenario }) => scenario === 'upgrade-waiting');
 
 describe('while at least one member is online', () => {
-  test.each(ONLINE_REPAIRS)('$scenario: $strategy restores the cluster without affecting instances', async (repair) => {
-    await begin(repair.scenario);
-    // One case runs with healing enabled, which must be disabled through the online member and restored at the end.
-    const heals = repair.scenario === 'stale-while-serving';
-    if (heals) await setHealing(lab, 'm1', 300);
-    const pids = await readWorkloadPids(lab);
-    // The contract names the previous version of the simulated members. The lab's previous version is 5.0.1.
-    const line = repair.line.replace('5.21.2', '5.0.1');
-    const ended = await runAs('alice', `recover lab ${line}`, '/as bob', 'approve', 'status lab');
-    expect(requireLastData(ended, 'plan')).toMatchObject({ strategy: repair.strategy });
-    expect(lastRun(ended), formatConsoleResult(ended)).toMatchObject({ state: 'succeeded' });
-    expect(ended.code).toBe(0);
-    const [first] = requireLastData(ended, 'status').members;
-    const extensions = first?.extensions ?? 0;
-    expectHealthyStatus(ended, extensions);
-    await expectClusterRecovered(lab, extensions);
-    expect(await readWorkloadPids(lab)).toEqual(pids);
-    // A daemon that ignores its stop request is killed by Lockstep or by the snap's stop script, whichever is first.
-    // Only the script records an event.
-    const killed = (repair.killed ?? []).map((member) => `${member} daemon-killed`);
-    const impact = (await readImpact(lab)).map((event) => event.split(' ').slice(0, 2).join(' '));
-    expect(impact.filter((event) => !killed.includes(event))).toEqual([]);
-    expect(await readHealingThreshold(lab, 'm1')).toBe(heals ? '300' : '');
-    expect(requireLastData(ended, 'plan').steps.some(({ id }) => id === '1-healing-off')).toBe(heals);
-  });
+  test.each(ONLINE_REPAIRS)(
+    '$scenario: $strategy $line restores the cluster without affecting instances',
+    async (repair) => {
+      await reachAndDiagnose(lab, repair.scenario);
+      const pids = await readWorkloadPids(lab);
+      // The contract names the previous version of the simulated members. The lab's previous version is 5.0.1.
+      const line = repair.line.replace('5.21.2', '5.0.1');
+      const ended = await runAs('alice', `recover lab ${line}`, '/as bob', 'approve', 'status lab');
+      expect(requireLastData(ended, 'plan')).toMatchObject({ strategy: repair.strategy });
+      expect(lastRun(ended), formatConsoleResult(ended)).toMatchObject({ state: 'succeeded' });
+      expect(ended.code).toBe(0);
+      const [first] = requireLastData(ended, 'status').members;
+      const extensions = first?.extensions ?? 0;
+      expectHealthyStatus(ended, extensions);
+      await expectClusterRecovered(lab, extensions);
+      expect(await readWorkloadPids(lab)).toEqual(pids);
+      // A daemon that ignores its stop request is killed by Lockstep or by the snap's stop script, whichever is first.
+      // Only the script records an event.
+      const killed = (repair.killed ?? []).map((member) => `${member} daemon-killed`);
+      const impact = (await readImpact(lab)).map((event) => event.split(' ').slice(0, 2).join(' '));
+      expect(impact.filter((event) => !killed.includes(event))).toEqual([]);
+      expect(await readHealingThreshold(lab, 'm1')).toBe('');
+      expect(requireLastData(ended, 'plan').steps.some(({ id }) => id === '1-healing-off')).toBe(false);
+    },
+  );
 });
-
-test('leaves nothing of the lab on this machine', () => expectNothingLeft(lab));

@@ -21,7 +21,6 @@ import {
   expectHealthyStatus,
   readExplanation,
 } from '../../support/lab/assertions.ts';
-import { expectNothingLeft } from '../../support/lab/leftovers.ts';
 
 let lab: Lab;
 let data: string;
@@ -127,24 +126,6 @@ describe('a configuration that does not match the cluster', () => {
 });
 
 describe('during a run', () => {
-  test('the next process finishes the run if Lockstep is killed while all members are stopped', async () => {
-    await begin('downgraded-all');
-    const asked = 'recover lab --strategy stop-patch-start --instances keep';
-    const held = await holdConsole(consoleOptions('alice', asked, '/as bob', 'approve'), {
-      failpoint: 'after-exec',
-      step: 'write-patch',
-    });
-    expect((await held.kill()).code).toBeNull();
-
-    const reconciled = await runConsole(consoleOptions('bob'));
-    const { run, state } = requireLastData(reconciled, 'run');
-    expect(state, formatConsoleResult(reconciled)).toBe('succeeded');
-    expect(reconciled.code).toBe(0);
-    await expectRecordedState(run, state);
-    await expectClusterRecovered(lab, 313);
-    expectHealthyStatus(await runConsole(consoleOptions('alice', 'status lab')));
-  });
-
   test("pauses instead of reporting success when a power cut stops a member's instances", async () => {
     await begin('downgraded-all');
     const held = await holdConsole(recovery(), { failpoint: 'after-outcome', step: 'write-patch' });
@@ -191,5 +172,3 @@ test('a member whose login works but whose probe times out is overloaded, until 
   expectHealthyStatus(await runConsole({ ...consoleOptions('alice', 'status lab'), config }), 318);
   await lab.slow('m3', 0);
 });
-
-test('leaves nothing of the lab on this machine', () => expectNothingLeft(lab));

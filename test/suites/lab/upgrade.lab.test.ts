@@ -4,7 +4,6 @@
  * run must pause and report that.
  */
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { IS_LONG_SUITE } from '../../support/runner/long.ts';
 import { fetchPair, type Lab, startLab } from '../../tools/lab/lab.ts';
 import { REVISIONS, type Revision } from '../../tools/lab/machines.ts';
 import { allDaemonsReady, changesDone, waitUntilSettled } from '../../tools/lab/state.ts';
@@ -89,8 +88,7 @@ const approved = (line: string): ConsoleOptions => consoleOptions('alice', line,
 
 afterEach(cleanUpTest);
 
-// Five members keep two cores busy for minutes, so that case runs only with SUITE=long.
-describe.each(IS_LONG_SUITE ? [3, 5] : [3])('%i members', (members) => {
+describe.each([3, 5])('%i members', (members) => {
   beforeAll(() => startNewLab(members));
   afterAll(() => lab.down());
 

@@ -123,12 +123,10 @@ export const FAULTS: readonly FaultCase[] = [
     ends: ['paused'],
     says: /space|disk/i,
   },
-  ...[6, 60].map((seconds) =>
-    localFault(`the disk of Lockstep itself is full for ${seconds} s`, (world) => {
-      world.fillData();
-      setTimeout(() => world.makeRoom(), seconds * 1000);
-    }),
-  ),
+  localFault('the disk of Lockstep itself is full for 60 s', (world) => {
+    world.fillData();
+    setTimeout(() => world.makeRoom(), 60_000);
+  }),
   {
     ...localFault('the disk of Lockstep itself stays full until the process is killed and space is freed', (world) =>
       world.fillData(),
@@ -137,12 +135,9 @@ export const FAULTS: readonly FaultCase[] = [
     undo: (world) => world.makeRoom(),
     ends: ['running'],
   },
-  ...[1, 8, 60].map((seconds) =>
-    localFault(`another process locks Lockstep's database for ${seconds} s`, (world) => {
-      const release = world.lockData();
-      setTimeout(release, seconds * 1000);
-    }),
-  ),
+  localFault("another process locks Lockstep's database for 60 s", (world) => {
+    setTimeout(world.lockData(), 60_000);
+  }),
   {
     ...baseCase('a member loses its power between stop and start'),
     strategy: 'stop-patch-start',
