@@ -3,12 +3,8 @@
 ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 COMMIT=$(git -C "$ROOT" -c safe.directory='*' rev-parse HEAD)
 CI_USER=lockstep-ci
-# A fixed seed makes random kills and faults repeatable, so a commit always gets the same result.
-SEED=1
-INSTALL_AND_DEMO='cd / && rm -rf "$HOME/installed" && npm install -g --prefix "$HOME/installed" "$HOME"/lockstep-*.tgz &&
-  "$HOME/installed/bin/lockstep" demo'
 APT_INSTALL='DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends'
-PACK='npm run --silent package >/dev/null && mv lockstep-*.tgz "$HOME"'
+RUN_SUITE='npx vitest run --config test/vitest.config.ts --project'
 # Log lines shown for a failed stage. With the heading and the totals they fit in the last 60 lines of output.
 # A failure report (test/support/runner/failure-report.ts) is shorter than this.
 FAILURE_LINES=55
@@ -38,7 +34,8 @@ prepare() {
     g++ make python3 git sudo lxd lxd-client openssh-server openssh-client iproute2 nftables procps sqlite3 curl \
     faketime zsh fish tcsh prometheus systemd debhelper shellcheck groff-base strace openssl rsync" || exit
   create_clone || { echo "The clone for $CI_USER could not be created."; FAILED=1; exit 1; }
-  stage "npm ci" 900 as_user "npm ci" || exit
+  # Node.js 20 may have to compile the database driver, which takes minutes with full optimization.
+  stage "npm ci" 900 as_user "CFLAGS=-O1 CXXFLAGS=-O1 JOBS=max npm ci" || exit
 }
 
 create_clone() {
@@ -60,7 +57,8 @@ stage() { run_stage single "$@"; }
 test_stage() { run_stage counted "$@"; }
 
 run_stage() {
-  local kind=$1 name=$2 runner=$4 command=$5 started=$SECONDS status=0 passed=1 failed=0 skipped=0 log=$WORK/stage.log copier
+  local kind=$1 name=$2 runner=$4 command=$5 started=$SECONDS status=0 passed=1 failed=0 skipped=0 log=$WORK/stage.log copier cpu
+  cpu=$(read_cpu_seconds)
   LIMIT=$3
   printf '\n== %s\n' "$name"
   exec 3> >(tee "$log")
@@ -83,7 +81,7 @@ run_stage() {
   elif [ "$passed" = 0 ]; then problem="no test ran"
   fi
   PASSED=$((PASSED + passed))
-  SUMMARY+=$(printf '\n%5s s  %s: %s' $((SECONDS - started)) "$name" "${problem:-ok}")
+  SUMMARY+=$(printf '\n%5s s %6s CPU s  %s: %s' $((SECONDS - started)) $(($(read_cpu_seconds) - cpu)) "$name" "${problem:-ok}")
   [ -n "$problem" ] || return 0
   FAILED=$((FAILED + (failed > 0 ? failed : 1)))
   if [ -z "$FIRST_FAILED" ]; then
@@ -92,6 +90,9 @@ run_stage() {
   fi
   return 1
 }
+
+# The busy time of the whole machine, because a lab's daemons are not children of this script.
+read_cpu_seconds() { awk '/^cpu / { print int(($2 + $3 + $4 + $7 + $8) / 100) }' /proc/stat; }
 
 # Runs a command for at most $LIMIT seconds. Records its PID so that an interrupted run kills only what it started.
 supervise() {

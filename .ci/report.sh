@@ -1,50 +1,72 @@
-# Runs the parts of .ci/full, keeps their results per commit, and reports them. The caller defines PARTS, RESULTS, SHARE and run_part.
-# RESULTS/PART.attempts has one line per finished attempt: "PASSED FAILED SECONDS". RESULTS/PART.tests lists the last attempt's tests.
+# Runs the parts of .ci/full, keeps their results, and reports them. The caller defines PARTS, RESULTS and run_part.
+# A result belongs to a part and its two hashes, not to a commit or a machine. Each finished attempt leaves a file
+# RESULTS/PART-SOURCE-TESTS/TIME.result with "PASSED FAILED SECONDS", and TIME.tests with a line per test.
 # shellcheck shell=bash
+declare -A SOURCE_HASH TESTS_HASH STATE
 
-has_passed() { [[ $(tail -n 1 "$RESULTS/$1.attempts" 2> /dev/null) =~ ^[1-9][0-9]*\ 0\  ]]; }
+# Reads the output of test/tools/release/hashes.js.
+read_hashes() {
+  local part source tests state
+  while read -r part source tests state; do
+    SOURCE_HASH[$part]=$source TESTS_HASH[$part]=$tests STATE[$part]=$state
+  done
+}
 
+results_of() { echo "$RESULTS/$1-${SOURCE_HASH[$1]}-${TESTS_HASH[$1]}"; }
+list_attempts() { cat "$(results_of "$1")"/*.result 2> /dev/null; }
+has_passed() { [[ $(list_attempts "$1" | tail -n 1) =~ ^[1-9][0-9]*\ 0\  ]]; }
+# A failed attempt counts even if nothing required it.
+is_due() { [ "${STATE[$1]}" = due ] || [ -n "$(list_attempts "$1")" ]; }
+
+# Without arguments, runs the parts that are due.
 run_parts() {
-  local part passed failed started is_prepared=
+  local part passed failed started attempt is_prepared=
   REPORT=print_report
   begin
-  mkdir -p "$RESULTS"
-  for part; do
+  for part in "${@:-${PARTS[@]}}"; do
+    [ $# -gt 0 ] || is_due "$part" || continue
     if has_passed "$part"; then
-      echo "The part $part has already passed on this commit."
-      PASSED=$((PASSED + $(tail -n 1 "$RESULTS/$part.attempts" | cut -d' ' -f1)))
+      echo "The part $part has already passed with this source and these tests."
+      PASSED=$((PASSED + $(list_attempts "$part" | tail -n 1 | cut -d' ' -f1)))
       continue
     fi
     [ -n "$is_prepared" ] || prepare
-    is_prepared=yes passed=$PASSED failed=$FAILED started=$SECONDS RECORD=$RESULTS/$part.tests
-    : > "$RECORD"
+    printf '\n== Part %s: source %s, tests %s\n' "$part" "${SOURCE_HASH[$part]}" "${TESTS_HASH[$part]}"
+    mkdir -p "$(results_of "$part")"
+    attempt=$(results_of "$part")/$(date -u +%Y%m%dT%H%M%S.%N)
+    is_prepared=yes passed=$PASSED failed=$FAILED started=$SECONDS RECORD=$attempt.tests
     run_part "$part"
-    echo "$((PASSED - passed)) $((FAILED - failed)) $((SECONDS - started))" >> "$RESULTS/$part.attempts"
+    echo "$((PASSED - passed)) $((FAILED - failed)) $((SECONDS - started))" > "$attempt.result"
   done
 }
 
+# Fails if a part that is due has not passed.
 print_report() {
-  local part passed failed seconds attempts open=
-  printf '\n== Report on commit %s, pool %s\n' "$COMMIT" "$SHARE"
+  local part open='' row='%-14s %-13s %-13s %s\n'
+  printf "\n== Report on commit %s\n$row" "$COMMIT" Part Source Tests Result
   for part in "${PARTS[@]}"; do
-    has_passed "$part" || open="$open $part"
-    if [ ! -s "$RESULTS/$part.attempts" ]; then
-      printf '%-10s not finished\n' "$part"
-      continue
-    fi
-    read -r passed failed seconds < <(tail -n 1 "$RESULTS/$part.attempts")
-    attempts=$(wc -l < "$RESULTS/$part.attempts")
-    printf '%-10s %5s s  %s passed, %s failed' "$part" "$seconds" "$passed" "$failed"
-    [ "$attempts" = 1 ] || printf ', at attempt %s' "$attempts"
-    echo
+    if is_due "$part" && ! has_passed "$part"; then open="$open $part"; fi
+    # shellcheck disable=SC2059
+    printf "$row" "$part" "${SOURCE_HASH[$part]}" "${TESTS_HASH[$part]}" "$(describe_result "$part")"
   done
-  echo 'Slowest tests:'
-  list_tests | grep -v '^pool' | sort -t $'\t' -k 2,2gr | awk -F '\t' 'NR <= 10 { printf "%5.0f s  %.170s\n", $2, $3 }'
-  list_tests | awk -F '\t' '$1 == "pool" { split($3, name, " > "); sub(/.*\//, "", name[1]); sub(/\.test\.ts$/, "", name[1]); print name[1] }' |
-    sort | uniq -c | awk '{ all += $1; files = files (NR > 1 ? ", " : ": ") $2 " " $1 } END { print "Left in the pool: " all + 0 " tests" files }' |
-    fold -s -w 120
-  echo "Every test's name and time: $RESULTS"
-  if [ -z "$open" ]; then echo 'All parts have passed.'; else echo "Not passed yet:$open. Run .ci/full again to continue."; fi
+  for part in "${PARTS[@]}"; do cat "$(results_of "$part")"/*.tests 2> /dev/null; done | sort -t $'\t' -k 2,2gr |
+    awk -F '\t' 'NR == 1 { print "Slowest tests:" } !seen[$3]++ && shown++ < 10 { printf "%5.0f s  %.170s\n", $2, $3 }'
+  echo "Results, with every test's name and time: $RESULTS"
+  if [ -n "$open" ]; then
+    echo "Not passed yet:$open. Run .ci/full to continue."
+    return 1
+  fi
+  echo 'All parts that are due have passed.'
 }
 
-list_tests() { cat "$RESULTS"/*.tests 2> /dev/null; }
+describe_result() {
+  local passed failed seconds attempts
+  attempts=$(list_attempts "$1" | wc -l)
+  if [ "$attempts" = 0 ]; then
+    if is_due "$1"; then echo 'no result yet'; else echo 'not due'; fi
+    return
+  fi
+  read -r passed failed seconds < <(list_attempts "$1" | tail -n 1)
+  printf '%s passed, %s failed in %s s' "$passed" "$failed" "$seconds"
+  [ "$attempts" = 1 ] || printf ', at attempt %s' "$attempts"
+}

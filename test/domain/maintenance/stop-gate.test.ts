@@ -1,4 +1,4 @@
-/** Tests the stop gate's decisions. Those about Ceph and OVN are tested on real output in test/lxd/ceph-ovn.test.ts. */
+/** Tests the stop gate's decisions. Those about Ceph and OVN are tested on real output in test/lxd/ceph-ovn.integration.test.ts. */
 import { describe, expect, test } from 'vitest';
 import { err, ok } from '../../../src/domain/common/result.ts';
 import { isInterrupted } from '../../../src/domain/maintenance/instance-fate.ts';

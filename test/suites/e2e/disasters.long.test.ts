@@ -61,7 +61,7 @@ describe.skipIf(process.platform !== 'linux')('on the simulator', () => {
     expect(requireLastData(await typeAs(cluster, 'alice', 'restart rehearsal m1'), 'plan').run).not.toBeNull();
   });
 
-  test('remove moves and starts a virtual machine on shared storage', { tags: 'always' }, async () => {
+  test('remove moves and starts a virtual machine on shared storage', async () => {
     const cluster = await openSimulatedConsole('restricted', REMOVAL.scenario);
     const [web3] = requireMember(cluster.world.state, 'm3').instances;
     Object.assign(web3, { kind: 'virtual-machine' });

@@ -1,4 +1,3 @@
-/** @module-tag chained */
 import { testParity } from '../../support/e2e/parity-tests.ts';
 
 testParity('an upgrade on all four front ends', {

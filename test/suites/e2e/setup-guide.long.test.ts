@@ -1,8 +1,6 @@
 /**
  * Follows docs/setup.md from an empty home directory to a recovery in chat, with the built program and its `.env` file.
  * `HTTPS_PROXY` leads the requests for slack.com and discord.com to the test servers.
- *
- * @module-tag always
  */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -2,6 +2,8 @@
  * Break-glass recovery on real daemons: one member is dead, and its row in the nodes table keeps the others offline.
  * The requester and the approver use separate processes, and the result is read on the members. The last test powers
  * the dead member on again.
+ *
+ * @covers src/procedures/recover src/lxd/member/lib/nodes-update.sh src/lxd/member/steps/end-change.sh
  */
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { reachAndDiagnose } from '../../support/lab/diagnosis.ts';

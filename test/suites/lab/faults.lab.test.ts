@@ -1,4 +1,8 @@
-/** Faults during a recovery on real daemons over real SSH, and the failover scenarios. No run may falsely report success. */
+/**
+ * Faults during a recovery on real daemons over real SSH, and the failover scenarios. No run may falsely report success.
+ *
+ * @covers src/engine src/adapters/ssh src/adapters/sqlite
+ */
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { removeDirectories } from '../../support/lab/cluster.ts';
 import { killConsoles } from '../../support/lab/console.ts';

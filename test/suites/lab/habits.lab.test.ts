@@ -2,6 +2,8 @@
  * Recovery on real daemons with two quirks of real hosts: LXD starts a new LXCFS on every start (as it does since
  * 5.21), and root's `.curlrc` only works for internet requests. Neither may keep the recovery from succeeding or make
  * LXD panic.
+ *
+ * @covers src/lxd/member/probe src/domain/verification
  */
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { type Lab, startLab } from '../../tools/lab/lab.ts';

@@ -1,4 +1,8 @@
-/** What Lockstep reads from the processes of real containers and from logind, and the commands that it prints for them. */
+/**
+ * What Lockstep reads from the processes of real containers and from logind, and the commands that it prints for them.
+ *
+ * @covers src/domain/diagnosis src/lxd/member/probe/workload.sh src/lxd/member/lib/inhibitors.sh
+ */
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
 import { COLD_BUILD_MS, type Lab, prepareRealMembers, startLab } from '../../tools/lab/lab.ts';
 import { setUpAccess } from '../../support/lab/access.ts';

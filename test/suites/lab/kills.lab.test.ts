@@ -1,4 +1,8 @@
-/** Kills Lockstep during each strategy on real daemons: once right after the step that changes the cluster, and at random. */
+/**
+ * Kills Lockstep during each strategy on real daemons: once right after the step that changes the cluster, and at random.
+ *
+ * @covers src/engine src/procedures/recover src/procedures/upgrade
+ */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { fetchPair, type Lab, startLab } from '../../tools/lab/lab.ts';
 import { listCases, type MatrixCase } from '../../tools/matrix/cases.ts';

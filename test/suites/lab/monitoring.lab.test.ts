@@ -1,4 +1,8 @@
-/** What monitoring says about real daemons that crash, and that it says nothing about a healthy cluster in use. */
+/**
+ * What monitoring says about real daemons that crash, and that it says nothing about a healthy cluster in use.
+ *
+ * @covers src/domain/watch src/app/watch src/lxd/member/probe src/procedures/hold
+ */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync, rmSync } from 'node:fs';

@@ -1,6 +1,8 @@
 /**
  * Lockstep on Debian's unmodified Incus and LXD packages, with real containers, in `restricted` mode. Every result is
  * read on the members, and every card is checked for the words of another packaging.
+ *
+ * @covers src/*packaging* src/lxd/member/lib src/lxd/member/steps
  */
 import { readFile } from 'node:fs/promises';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
@@ -37,7 +39,6 @@ import { createWorkstation } from '../../support/lab/workstation.ts';
 
 const ALL = ['m1', 'm2', 'm3'];
 const AT_HOME = ['c1,RUNNING,m1', 'c2,RUNNING,m2', 'c3,RUNNING,m3'];
-const ALWAYS = { tags: 'always' };
 
 let lab: Lab;
 let pkg: Packaging;
@@ -207,7 +208,7 @@ async function setUpAndRead(): Promise<void> {
 describe('Incus 6.0', () => {
   useMembers('incus');
 
-  test('init, and the read-only commands in every access mode', ALWAYS, async () => {
+  test('init, and the read-only commands in every access mode', async () => {
     await setUpAndRead();
     const refused = await type('hold lab', 'restart lab --snapd', 'recover lab');
     expect(listData(refused, 'refusal').map(({ reasons }) => reasons[0].code)).toEqual(Array(3).fill('not-a-snap'));
@@ -243,7 +244,7 @@ describe('Incus 6.0', () => {
 
   test('reboot and evacuate stop the instances in place', rebootInPlace);
 
-  test('resync refills a damaged member, which takes a new leader', ALWAYS, async () => {
+  test('resync refills a damaged member, which takes a new leader', async () => {
     await lab.must('m3', `systemctl stop ${pkg.service}`);
     await lab.must(
       'm3',

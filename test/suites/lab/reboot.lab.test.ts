@@ -1,6 +1,10 @@
 /**
  * `evacuate`, `restore` and `reboot` on real LXD daemons. The lab cannot run containers, so LXD moves stopped ones. A
  * reboot ends the member's PID namespace and starts it again with a new boot ID.
+ *
+ * @covers src/procedures/reboot src/procedures/evacuate src/domain/maintenance src/lxd/member/lib/maintenance.sh
+ * @covers src/lxd/member/lib/reboot-request.sh src/lxd/member/steps/reboot.sh src/lxd/member/steps/evacuate.sh
+ * @covers src/lxd/member/steps/restore.sh
  */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';

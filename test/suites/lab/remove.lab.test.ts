@@ -1,4 +1,8 @@
-/** `remove` on real daemons, in `restricted` access mode. Every result is read on the members. */
+/**
+ * `remove` on real daemons, in `restricted` access mode. Every result is read on the members.
+ *
+ * @covers src/procedures/remove src/lxd/*remov* src/lxd/member/lib/dead-member.sh
+ */
 import { readFile } from 'node:fs/promises';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
 import { getPackaging } from '../../../src/domain/observation/packaging.ts';

@@ -1,6 +1,8 @@
 /**
  * What `remove` rescues, on the real schema of each packaging. A member cannot create a virtual machine without KVM, so
  * the test changes a container's rows, and the daemon confirms that it reads them as a virtual machine and its volume.
+ *
+ * @covers src/procedures/remove src/lxd/member/steps/rescue-instances.sh
  */
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { COLD_BUILD_MS, type Lab, preparePackaging, startLab } from '../../tools/lab/lab.ts';

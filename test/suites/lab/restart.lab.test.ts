@@ -1,6 +1,10 @@
 /**
  * `restart` in every state of a real daemon, and `hold`. The members run `lockstep-member` and allow only the step group
  * that each operation needs. Every result is read on the members.
+ *
+ * @covers src/procedures/restart src/procedures/hold src/lxd/member/steps/reload.sh src/lxd/member/steps/start.sh
+ * @covers src/lxd/member/steps/stop-*.sh src/lxd/member/steps/*hold*.sh src/lxd/member/steps/defer-healing.sh
+ * @covers src/lxd/member/lib/stopping.sh
  */
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
 import type { StepGroup } from '../../../src/domain/enums/step-groups.ts';
@@ -194,7 +198,7 @@ test('replaces all daemons together if all are ready and the database responds o
   expect((await readDaemonPids()).filter((pid, index) => pid === pids[index])).toEqual([]);
 });
 
-test('unhold and hold need the group snap, and change the hold on every member', { tags: 'always' }, async () => {
+test('unhold and hold need the group snap, and change the hold on every member', async () => {
   expect(listRefusalCodes(await runConsole(asAlice('unhold lab')))).toEqual(['group-not-allowed']);
   await allow('snap');
   const listHeld = async (): Promise<readonly boolean[]> =>

@@ -1,6 +1,8 @@
 /**
  * The access modes `restricted` and `read-only` on real daemons, with real sshd, sudo and logger. Members allow only the
  * step groups that a strategy needs, and every result is verified on the members.
+ *
+ * @covers src/lxd/member/core src/cli/member-setup src/procedures/recover src/lxd/*sql* src/lxd/*refresh*
  */
 import { spawnSync } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
@@ -195,7 +197,7 @@ describe('strategies in restricted mode', () => {
     await expectChangesLogged(end);
   });
 
-  test('unblock-dead-row survives a SIGKILL, and logs the break-glass approver', { tags: 'always' }, async () => {
+  test('unblock-dead-row survives a SIGKILL, and logs the break-glass approver', async () => {
     const survivors = ['m1', 'm2'];
     await begin('dead-row', 'openssh', ['database']);
     const pids = await readMemberPids(lab, survivors);
@@ -310,7 +312,7 @@ describe('read-only mode', () => {
   });
 });
 
-/** Commands, unknown steps and malformed arguments are covered by access.lab.test.ts. */
+/** Commands, unknown steps and malformed arguments are covered by access.qualification.test.ts. */
 describe.each(['read-only', 'restricted'] as const)('with the OpenSSH client, a %s key', (mode) => {
   let host: string;
 

@@ -1,4 +1,8 @@
-/** `resync` on real daemons, in `restricted` mode. Whether the member has a copy of its own is tested by an election. */
+/**
+ * `resync` on real daemons, in `restricted` mode. Whether the member has a copy of its own is tested by an election.
+ *
+ * @covers src/procedures/resync src/lxd/member/steps/reset-database.sh
+ */
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
 import { type Lab, startLab } from '../../tools/lab/lab.ts';
 import { DATABASE } from '../../tools/lab/machines.ts';

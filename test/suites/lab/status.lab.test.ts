@@ -1,4 +1,8 @@
-/** Checks the diagnosis of every scenario through the console. */
+/**
+ * Checks the diagnosis of every scenario through the console.
+ *
+ * @covers src/domain/diagnosis src/planner src/probe src/lxd/parse src/lxd/data src/lxd/member/probe
+ */
 import { afterAll, afterEach, beforeAll, test } from 'vitest';
 import { cleanUpTest } from '../../support/lab/cluster.ts';
 import { reachAndDiagnose } from '../../support/lab/diagnosis.ts';

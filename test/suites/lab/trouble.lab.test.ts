@@ -2,6 +2,8 @@
  * Failures during a recovery: members that do not match the configuration, power and network loss during a run, and a
  * killed Lockstep process. The reported outcome must be accurate in each case: healthy and verified, or paused with the
  * reason.
+ *
+ * @covers src/engine/execution src/domain/verification src/probe
  */
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { readFile } from 'node:fs/promises';

@@ -2,6 +2,9 @@
  * Tests `upgrade` on real daemons with two real builds of one series: upgrade, planned downgrade, upgrade again, and
  * interruptions. An upgrade must stop no instance and must unblock snap store access. If it leaves mixed versions, the
  * run must pause and report that.
+ *
+ * @covers src/procedures/upgrade src/app/upgrade src/lxd/*stag* src/lxd/*upgrade* src/lxd/*snap*
+ * @covers src/lxd/member/lib/store-access.sh
  */
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { fetchPair, type Lab, startLab } from '../../tools/lab/lab.ts';

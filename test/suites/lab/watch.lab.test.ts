@@ -2,6 +2,8 @@
  * Tests monitoring on real daemons. A member is downgraded while a console monitors the cluster at a short interval.
  * This must open one incident with the right finding, which is resolved automatically when the member is upgraded
  * again.
+ *
+ * @covers src/domain/watch src/app/watch src/app/incident
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';

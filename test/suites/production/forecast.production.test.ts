@@ -1,4 +1,8 @@
-/** The cases of `forecast.lab.test.ts` that need a virtual machine, RBD or OVN. The other production tests cover `remove`. */
+/**
+ * The cases of `forecast.qualification.test.ts` that need a virtual machine, RBD or OVN. The other production tests cover `remove`.
+ *
+ * @covers src/domain/maintenance src/lxd/parse/maintenance.ts src/lxd/member/commands/maintenance-facts.sh
+ */
 import { afterEach, expect, test } from 'vitest';
 import type { Case } from '../qualification/forecast/cases.ts';
 import { checkForecasts } from '../qualification/forecast/oracle.ts';

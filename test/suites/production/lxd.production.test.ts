@@ -1,4 +1,8 @@
-/** Lockstep on Debian's LXD with Ceph, AppArmor and a virtual machine. */
+/**
+ * Lockstep on Debian's LXD with Ceph, AppArmor and a virtual machine.
+ *
+ * @covers src/procedures/evacuate src/procedures/reboot src/domain/maintenance
+ */
 import { test } from 'vitest';
 import { ProductionCluster } from './cluster.ts';
 

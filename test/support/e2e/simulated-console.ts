@@ -1,7 +1,7 @@
 /** Runs the built console against a simulator in this process, whose members the test can inspect and change. */
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { onTestFinished } from 'vitest';
+import { expect, onTestFinished } from 'vitest';
 import type { PackagingId } from '../../../src/domain/observation/observation.ts';
 import type { AccessMode } from '../../../src/domain/observation/cluster-config.ts';
 import { buildLayout } from '../../../src/simulator/host/layout.ts';
@@ -9,7 +9,7 @@ import type { World } from '../../../src/simulator/model/world.ts';
 import { runSimulator } from '../../../src/simulator/run.ts';
 import type { Line } from '../../app/world.ts';
 import { makeTemporaryDirectory } from '../system/temporary-directory.ts';
-import { parseOutputLines, run } from './cli.ts';
+import { launch, parseOutputLines, run, type RunningProcess } from './cli.ts';
 
 export const MEMBERS = ['m1', 'm2', 'm3'];
 
@@ -75,4 +75,15 @@ export async function openSimulatedConsole(
 /** Returns the data of the last line of that kind. */
 export function findLastData(lines: readonly Line[], kind: string) {
   return lines.findLast(({ data }) => data?.kind === kind)?.data;
+}
+
+/** Starts the service on the same data directory. It is killed when the test finishes. */
+export async function startService({ config, dataDir }: SimulatedConsole): Promise<RunningProcess> {
+  const service = launch(['start', '--config', config, '--data', dataDir], '');
+  onTestFinished(async () => {
+    service.child.kill('SIGKILL');
+    await service.ended;
+  });
+  await expect.poll(async () => (await run(['whoami', '--data', dataDir])).code, { timeout: 60_000 }).toBe(0);
+  return service;
 }

@@ -95,8 +95,6 @@ interface PackagingSuite {
   readonly commonDir: string;
   readonly dataDir: string;
   readonly databaseDir: string;
-  /** Tags for slow tests of code that all packagings share, which `npm test` runs only on the snap. */
-  readonly longOnIncus: string[];
 }
 
 /** Defines the same tests for the snap and for Debian's Incus. Their members are removed after each test. */
@@ -106,8 +104,7 @@ export function describeEachPackaging(define: (suite: PackagingSuite) => void): 
       const members = createStepMembers(pkg);
       afterEach(() => members.dispose());
       const [commonDir, dataDir] = [pkg.commonDir.slice(1), pkg.dataDir.slice(1)];
-      const longOnIncus = pkg.hasSnapd ? [] : ['long'];
-      define({ pkg, members, commonDir, dataDir, databaseDir: `${dataDir}/database`, longOnIncus });
+      define({ pkg, members, commonDir, dataDir, databaseDir: `${dataDir}/database` });
     });
   }
 }

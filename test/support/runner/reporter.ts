@@ -8,16 +8,7 @@ import { appendFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import { DefaultReporter, type TestCase, type TestModule, type TestSuite } from 'vitest/node';
 import { type Failure, formatFailures, truncateLine } from './failure-report.ts';
-import { listUndrawn, readDraw } from './pool.ts';
-
-export interface ReporterOptions {
-  /** Prints a line for each test, and everything that the tests log. Intended for suites with a few slow tests. */
-  readonly listsTests?: boolean;
-  /** Identifies tests whose tags assign them to another suite. They are not counted as skipped. */
-  readonly isExcluded?: (test: TestCase) => boolean;
-  /** Notes on what the suite did not run, so that a passing result is not mistaken for full coverage. */
-  readonly notes?: readonly string[];
-}
+import { formatMissingPrograms } from './programs.ts';
 
 type TestError = NonNullable<ReturnType<TestCase['result']>['errors']>[number];
 type RunEnd = Parameters<DefaultReporter['onTestRunEnd']>;
@@ -25,20 +16,24 @@ type RunEnd = Parameters<DefaultReporter['onTestRunEnd']>;
 const PROGRESS_EVERY_MS = 20_000;
 
 export class SummaryReporter extends DefaultReporter {
-  readonly #options: ReporterOptions;
+  readonly #listedSuites: readonly string[];
+  #listsTests = false;
   #files = 0;
   #filesDone = 0;
   #progressAt = performance.now();
 
-  constructor(options: ReporterOptions = {}) {
-    super({ summary: false, silent: options.listsTests === true ? false : 'passed-only' });
-    this.#options = options;
+  /** For `listedSuites`, which have a few slow tests, it prints a line for each test and everything that they log. */
+  constructor(listedSuites: readonly string[]) {
+    super({ summary: false });
+    this.#listedSuites = listedSuites;
   }
 
   override onTestRunStart(specifications: Parameters<DefaultReporter['onTestRunStart']>[0]): void {
     super.onTestRunStart(specifications);
     this.#files = specifications.length;
     this.#filesDone = 0;
+    this.#listsTests = specifications.some(({ project }) => this.#listedSuites.includes(project.name));
+    this.silent = this.#listsTests ? false : 'passed-only';
   }
 
   override onTestCaseResult(test: TestCase): void {
@@ -50,36 +45,32 @@ export class SummaryReporter extends DefaultReporter {
       const { name, where, message } = this.#failureOf(formatTestName(test), test.result().errors ?? []);
       this.log([`FAIL ${name}`, message.split('\n')[0], where ?? []].flat().map(truncateLine).join('\n     '));
     }
-    if (state === 'passed' && this.#options.listsTests === true) {
+    if (state === 'passed' && this.#listsTests) {
       this.log(`ok   ${formatTestName(test)} (${formatSeconds(test.diagnostic()?.duration ?? 0)})`);
     }
   }
 
   protected override printTestModule(): void {
     this.#filesDone += 1;
-    if (this.#options.listsTests === true || performance.now() - this.#progressAt < PROGRESS_EVERY_MS) return;
+    if (this.#listsTests || performance.now() - this.#progressAt < PROGRESS_EVERY_MS) return;
     this.#progressAt = performance.now();
     this.log(`${this.#filesDone} of ${this.#files} test files done`);
   }
 
-  /** Suppresses vitest's summary, which counts the other suite's tests as skipped. */
+  /** The last line replaces vitest's summary. */
   override reportTestSummary(): void {}
 
   override onTestRunEnd(...[modules, unhandled, reason]: RunEnd): void {
     super.onTestRunEnd(modules, unhandled, reason);
-    const { isExcluded = () => false, notes = [] } = this.#options;
-    const listTests = (module: TestModule): readonly TestCase[] => [...module.children.allTests()];
-    const undrawn = new Set(modules.flatMap((one) => listUndrawn(one.relativeModuleId, listTests(one), readDraw())));
-    for (const test of undrawn) recordTest('pool', test);
-    const tests = modules.flatMap(listTests).filter((test) => !isExcluded(test) && !undrawn.has(test));
+    const tests = modules.flatMap((module) => [...module.children.allTests()]);
     const count = (state: string): number => tests.filter((test) => test.result().state === state).length;
     const failures = [
       ...modules.flatMap((module) => this.#failuresIn(module)),
       ...unhandled.map((error) => this.#failureOf('an error outside any test', [error])),
     ];
     const skipped = tests.length - count('passed') - count('failed');
+    const notes = skipped > 0 ? formatMissingPrograms() : [];
     this.log(failures.length > 0 ? formatFailures(failures) : ['', ...notes].join('\n'));
-    if (undrawn.size > 0) this.log(`Left in the pool: ${undrawn.size} tests.`);
     this.log(
       `Ran ${modules.length} test ${modules.length === 1 ? 'file' : 'files'} in ${formatSeconds(this.end - this.start)}.`,
     );
@@ -109,7 +100,7 @@ export class SummaryReporter extends DefaultReporter {
   }
 }
 
-function recordTest(result: 'passed' | 'failed' | 'pool', test: TestCase): void {
+function recordTest(result: 'passed' | 'failed', test: TestCase): void {
   const file = process.env['LOCKSTEP_TEST_RECORD'];
   if (file === undefined) return;
   const seconds = ((test.diagnostic()?.duration ?? 0) / 1000).toFixed(2);

@@ -1,7 +1,6 @@
 /**
  * Runs before each test file and fixes the seed of the property tests, so that a commit gets the same result on every
- * machine. `npm run test:properties` uses new seeds instead. A failure prints its seed; set `PROPERTY_SEED` to
- * reproduce it.
+ * machine. `PROPERTY_SEED=new` draws new seeds instead. A failure prints its seed, which the variable also takes.
  */
 import { configureGlobal } from 'fast-check';
 

@@ -1,7 +1,5 @@
 /**
  * Plays the gallery's three incidents, and checks what a reader of the channel and its thread sees on each platform.
- *
- * @module-tag chained
  */
 import { beforeAll, describe, expect, test } from 'vitest';
 import { findIncidentThread, formatTranscript, type Screen, type ShownFile } from './conversation-screens.ts';

@@ -21,7 +21,7 @@ interface Entry {
   readonly on?: readonly CommandPackaging[];
 }
 
-/** The commands that only `by-hand.lab.test.ts` runs. That file checks that it has. */
+/** The commands that only `by-hand.qualification.test.ts` runs. That file checks that it has. */
 export const RUN_BY_HAND: Entry = {
   variants: [
     'expiring',

@@ -1,4 +1,4 @@
-/** Checks Lockstep's rules and the simulator against what real daemons did in `forecast.lab.test.ts`. */
+/** Checks Lockstep's rules and the simulator against what real daemons did in `forecast.qualification.test.ts`. */
 import { describe, expect, test } from 'vitest';
 import { okToStopData } from '../../../../src/chat/views/ok-to-stop.ts';
 import { requireMemberName } from '../../../../src/domain/common/ids.ts';

@@ -1,0 +1,184 @@
+/** Takes whole runs through the service with shell commands, as separate processes of the built CLI. */
+import { spawnSync } from 'node:child_process';
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { userInfo } from 'node:os';
+import { describe, expect, test } from 'vitest';
+import { CLI } from '../../support/runner/build.ts';
+import { launch, run, runWith, type RunningProcess } from '../../support/e2e/cli.ts';
+import { openSimulatedConsole, startService } from '../../support/e2e/simulated-console.ts';
+
+/** Returns the arguments of the first command that the output suggests for this subcommand. */
+function findSuggested(output: string, name: string): string[] {
+  const line = new RegExp(`(?:lockstep|cli\\.js) (${name} .*)`).exec(output.replaceAll(/\n +(?![A-Z ])/g, ' '))?.[1];
+  expect(line, output).toBeDefined();
+  return line?.split(' ') ?? [];
+}
+
+describe.skipIf(process.platform !== 'linux')('commands at the shell', () => {
+  test('one user requests a reboot and waits, and only another can approve it', {
+    timeout: 300_000,
+  }, async () => {
+    const cluster = await openSimulatedConsole('restricted', 'reboot-required');
+    appendFileSync(cluster.config, '    reboot: {settleTime: 0s}\n');
+    await startService(cluster);
+    const request = ['reboot', 'rehearsal', '--needed', '--wait', '--as', 'alice', '--data', cluster.dataDir];
+    const requester = launch(request, '');
+    let output = '';
+    requester.child.stdout.on('data', (chunk) => (output += chunk));
+    await requester.printed(/ reject r\w{6}/);
+    const approve = findSuggested(output, 'approve');
+
+    const own = await run([...approve, '--as', 'alice', '--json']);
+    expect(own.code).toBe(1);
+    expect(JSON.parse(own.stdout).results[0].reasons[0].code).toBe('own-approval');
+
+    const approved = await run([...approve, '--as', 'bob', '--wait', '--json']);
+    expect(approved.code, approved.stderr).toBe(0);
+    expect(JSON.parse(approved.stdout)).toMatchObject({
+      command: 'approve',
+      results: [{ state: 'succeeded' }],
+      error: null,
+    });
+    expect(approved.stderr).toMatch(/Step \d+ of \d+ done: Reboot m3/);
+    expect(await requester.ended).toMatchObject({
+      code: 0,
+      stdout: expect.stringMatching(/Step \d+ of \d+ done: Reboot m3/),
+    });
+    expect(
+      cluster.world.state.members.map(({ impact }) => impact.some(({ event }) => event === 'reboot-requested')),
+    ).toEqual([true, false, true]);
+
+    const again = await run([...request, '--json']);
+    expect([again.code, JSON.parse(again.stdout).results[0].reasons[0].code]).toEqual([0, 'nothing-to-do']);
+  });
+
+  test('the exit code of --wait is the outcome', { timeout: 300_000 }, async () => {
+    const cluster = await openSimulatedConsole('restricted', 'evacuation-fails');
+    const service = await startService(cluster);
+    const as = (person: string, line: string) => [...line.split(' '), '--as', person, '--data', cluster.dataDir];
+    const request = async (line: string): Promise<RunningProcess> => {
+      const requester = launch(as('alice', `${line} --wait`), '');
+      await requester.printed(/ reject r\w{6}/);
+      return requester;
+    };
+
+    const rejected = await request('evacuate rehearsal m2');
+    expect((await run([...as('bob', 'reject'), `it's "late" now`])).code).toBe(0);
+    expect(await rejected.ended).toMatchObject({ code: 1, stdout: expect.stringContaining(`it's "late" now`) });
+
+    const interrupted = await request('evacuate rehearsal m2');
+    interrupted.child.kill('SIGINT');
+    const { code, stdout, stderr } = await interrupted.ended;
+    expect(code).toBe(130);
+    const follower = launch(findSuggested(stderr, 'wait'), '');
+    const approved = await run([...findSuggested(stdout, 'approve'), '--as', 'bob']);
+    expect(approved).toMatchObject({ code: 0, stderr: expect.stringContaining('continues in the service') });
+    expect(approved.stdout).not.toContain('abort');
+    expect((await follower.ended).code).toBe(3);
+    const aborted = await run(as('alice', 'abort --wait'));
+    expect(aborted.code).toBe(0);
+
+    const [name, ...args] = findSuggested(aborted.stdout, 'restore\\S*');
+    const orphaned = await request(`${name} ${args.slice(0, 2).join(' ')}`);
+    service.child.kill('SIGKILL');
+    expect(await orphaned.ended).toMatchObject({
+      code: 3,
+      stderr: expect.stringContaining('The service has stopped'),
+    });
+  });
+
+  test('under sudo, the requester does not become a second person', { timeout: 120_000 }, async () => {
+    const cluster = await openSimulatedConsole('restricted', 'healthy');
+    const osUser = userInfo().username;
+    const approvers = `[console:alice, console:bob, console:${osUser}]`;
+    writeFileSync(cluster.config, readFileSync(cluster.config, 'utf8').replace('[console:bob]', approvers));
+    await startService(cluster);
+    const sudo = (user: string, line: string) =>
+      runWith({ SUDO_USER: user, LOCKSTEP_DATA: cluster.dataDir }, line.split(' '));
+    const ask = async (user: string, line: string) =>
+      JSON.parse((await sudo(user, `${line} --json`)).stdout).results[0];
+
+    // `dsmith` has no role, so the default name is the OS user.
+    const approve = findSuggested((await sudo('dsmith', 'unhold rehearsal --as alice')).stdout, 'approve');
+    expect(approve.slice(2)).toEqual(['--as', 'alice']);
+    expect((await ask('dsmith', approve.join(' '))).reasons[0].code).toBe('own-approval');
+    expect((await ask('dsmith', 'approve')).reasons[0].code).toBe('own-approval');
+    expect((await sudo('bob', 'approve --wait')).code).toBe(0);
+    const { stdout } = await run([
+      'timeline',
+      'rehearsal',
+      '--format',
+      'json',
+      '--config',
+      cluster.config,
+      '--data',
+      cluster.dataDir,
+    ]);
+    expect(stdout).toContain(`"console:alice (OS user ${osUser}, sudo by dsmith)"`);
+    expect(stdout).toContain(`"console:bob (OS user ${osUser}, sudo by bob)"`);
+
+    // In a root shell, a second sudo sets SUDO_USER to root.
+    const pasted = findSuggested((await sudo('alice', 'hold rehearsal')).stdout, 'approve');
+    expect((await ask(osUser, pasted.join(' '))).reasons[0].code).toBe('own-approval');
+  });
+
+  test('under sudo, a command falls back to the roles of the OS user', { timeout: 120_000 }, async () => {
+    const cluster = await openSimulatedConsole('restricted', 'healthy');
+    const osUser = userInfo().username;
+    const roles = readFileSync(cluster.config, 'utf8')
+      .replace(/operators: .*/, `operators: [console:${osUser}, console:erin]`)
+      .replace(/approvers: .*/, `approvers: [console:${osUser}, console:dana, console:bob]`);
+    writeFileSync(cluster.config, roles);
+    await startService(cluster);
+    const sudo = (user: string, line: string) =>
+      runWith({ SUDO_USER: user, LOCKSTEP_DATA: cluster.dataDir }, line.split(' '));
+    const readRefusal = async (user: string, line: string) =>
+      JSON.parse((await sudo(user, `${line} --json`)).stdout).results[0].reasons[0].code;
+
+    expect(await readRefusal('dana', 'unhold rehearsal --as dana')).toBe('not-allowed');
+    const requested = await sudo('dana', 'unhold rehearsal');
+    expect(requested.code).toBe(0);
+    expect(requested.stdout).not.toContain('operator');
+    const approve = findSuggested(requested.stdout, 'approve').join(' ');
+    for (const user of ['dana', osUser, 'erin']) expect(await readRefusal(user, approve)).toBe('own-approval');
+    expect((await sudo('bob', 'approve --wait')).code).toBe(0);
+
+    expect((await sudo('erin', 'hold rehearsal')).code).toBe(0);
+    expect(await readRefusal('erin', 'approve')).toBe('own-approval');
+    const denied = await sudo('dana', 'approve --break-glass urgent');
+    expect(denied.code).toBe(1);
+    expect(denied.stdout).toBe((await sudo('dana', 'approve --break-glass urgent --as dana')).stdout);
+  });
+
+  test.each([
+    ['healthy', { recover: 0, upgrade: 0, hold: 0, 'upgrade --to 5.21.3': 0, 'unhold --dry-run': 0 }],
+    ['certificate-expiring', { recover: 1, upgrade: 0 }],
+  ])(
+    'in %s, --wait exits with 0 exactly if there is nothing to do',
+    { timeout: 120_000 },
+    async (scenario, expected) => {
+      const cluster = await openSimulatedConsole('restricted', scenario);
+      await startService(cluster);
+      const codes: Record<string, number | null> = {};
+      for (const line of Object.keys(expected))
+        codes[line] = (
+          await run([...line.split(' '), 'rehearsal', '--wait', '--as', 'alice', '--data', cluster.dataDir])
+        ).code;
+      expect(codes).toEqual(expected);
+    },
+  );
+
+  test('an upgrade that is aborted during the download exits with 1', { timeout: 120_000 }, async () => {
+    const cluster = await openSimulatedConsole('restricted', 'upgrade-due');
+    await startService(cluster);
+    const options = ['--wait', '--json', '--as', 'alice', '--data', cluster.dataDir];
+    // The members run in this process, so the download cannot proceed until the abort has returned.
+    let abortCode: number | null | undefined;
+    cluster.onReceived('m1', 'lockstep-member stage', () => {
+      abortCode ??= spawnSync(process.execPath, [CLI, 'abort', '--staging', 'rehearsal', ...options]).status;
+    });
+    const { code, stdout } = await run(['upgrade', 'rehearsal', ...options]);
+    expect([abortCode, code]).toEqual([0, 1]);
+    expect(JSON.parse(stdout).results).toMatchObject([{ kind: 'refusal', reasons: [{ code: 'not-staged' }] }]);
+  });
+});

@@ -1,0 +1,14 @@
+/** Sizes for a `*.sampled.test.ts` file, which `npm test` runs on a sample and `npm run test:long` in full. */
+import { inject } from 'vitest';
+
+export const IS_LONG_SUITE = inject('suite') === 'long';
+
+/** Returns the number of runs for an expensive property test. PROPERTY_RUNS overrides it. */
+export function propertyRuns(full: number, sample = Math.ceil(full / 10)): number {
+  return Number(process.env['PROPERTY_RUNS'] ?? (IS_LONG_SUITE ? full : sample));
+}
+
+/** Selects from a long list of similar cases: every tenth case in the short suite, and the rest in the long suite. */
+export function sampleCases<T>(all: readonly T[]): readonly T[] {
+  return all.filter((_, index) => (index % 10 === 0) !== IS_LONG_SUITE);
+}

@@ -1,0 +1,82 @@
+/**
+ * Finds the files that decide the result of a test. This folder is plain JavaScript without dependencies, because
+ * `.ci/full` runs it before anything is installed.
+ */
+import { spawnSync } from 'node:child_process';
+import { dirname, join } from 'node:path/posix';
+
+/** What the product is built from. */
+export const SOURCE = ['src', 'commands', 'deploy', 'package*.json', 'tsconfig*.json', '.npmrc'];
+
+/** A relative import, the path of a URL, or a path from the repository's root. */
+const REFERENCE = "(['`](\\.\\.?|test)/|URL\\(['`])[^'`$*]*";
+const CODE = /\.[jt]s$/;
+
+/** Returns the lines that git prints. Exit code 1 means that a search found nothing. */
+export function git(...args) {
+  const argv = ['-c', 'safe.directory=*', '-c', 'core.quotePath=false', ...args];
+  const { status, stdout, stderr, error } = spawnSync('git', argv, { encoding: 'utf8', maxBuffer: 2 ** 28 });
+  if (status !== 0 && status !== 1) throw new Error(`git ${args[0]} failed: ${error?.message ?? stderr.trim()}`);
+  return stdout.split('\n').filter((line) => line !== '');
+}
+
+/** A pattern names a file or a folder, and `*` matches any characters, including `/`. Manual pages never match. */
+export function selectFiles(files, patterns) {
+  const expressions = patterns.map((pattern) => pattern.replaceAll(/[^\w*/-]/g, '\\$&').replaceAll('*', '.*'));
+  const matcher = new RegExp(`^(?:${expressions.join('|')})(?:/|$)`);
+  return files.filter((file) => matcher.test(file) && !file.endsWith('.md'));
+}
+
+/** Reads a commit, or the working tree if `commit` is null. */
+export function readTree(commit) {
+  const files =
+    commit === null
+      ? git('ls-files', '--cached', '--others', '--exclude-standard')
+      : git('ls-tree', '-r', '--name-only', commit);
+  const testFiles = selectFiles(files, ['test']);
+  const data = testFiles.filter((file) => !CODE.test(file));
+  const references = searchTests(commit, REFERENCE);
+  const coverage = searchTests(commit, '^ \\* @covers .*');
+
+  /** Scripts and goldens are found at run time, so code depends on all data in its folder. */
+  function listDirectInputs(file) {
+    const paths = (references.get(file) ?? []).map((reference) => resolveReference(file, reference));
+    const folders = [dirname(file), ...paths].filter((path) => path.startsWith('test/') && !CODE.test(path));
+    return [...paths.filter((path) => testFiles.includes(path)), ...selectFiles(data, folders)];
+  }
+
+  return {
+    files,
+
+    /** Returns the patterns in the `@covers` lines of these test files. */
+    listCovered(tests) {
+      return tests.flatMap((file) => coverage.get(file) ?? []).flatMap((line) => line.trim().split(/\s+/).slice(2));
+    },
+
+    /** Returns these files, and everything under `test` that they use. */
+    listTestInputs(entries) {
+      const found = new Set(entries);
+      for (const file of found) {
+        if (CODE.test(file)) for (const input of listDirectInputs(file)) found.add(input);
+      }
+      return [...found];
+    },
+  };
+}
+
+function resolveReference(file, reference) {
+  const path = reference.replace(/^.*['`]/, '');
+  return join(path.startsWith('test/') ? '.' : dirname(file), path, '.');
+}
+
+/** Maps each TypeScript file under `test` to its matches. */
+function searchTests(commit, expression) {
+  const options = ['--null', '--only-matching', '--no-line-number', '--no-column', '--no-color', '-E'];
+  const matches = new Map();
+  for (const line of git('grep', ...options, '-e', expression, commit ?? '--untracked', '--', 'test/*.ts')) {
+    const [name, match] = line.split('\0');
+    const file = commit === null ? name : name.slice(commit.length + 1);
+    matches.set(file, [...(matches.get(file) ?? []), match]);
+  }
+  return matches;
+}
