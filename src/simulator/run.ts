@@ -28,6 +28,7 @@ import type { SimulatorInfo } from './host/saved-state.ts';
 import { openMemberServer } from './host/ssh-server.ts';
 import type { MemberServer } from './host/ssh-server.ts';
 import { isPoweredOff } from './model/network.ts';
+import { TIMING, type Timing } from './model/timing.ts';
 import type { SimulatedCluster, SimulatedMember } from './model/types.ts';
 import type { World } from './model/world.ts';
 import { findScenario } from './scenarios.ts';
@@ -54,6 +55,8 @@ export interface SimulatorOptions {
   readonly fresh?: boolean | undefined;
   /** The random seed. The same seed gives the same history. */
   readonly seed?: number;
+  /** The time between heartbeats. Tests shorten it, because every verification waits for a new heartbeat. */
+  readonly heartbeatMs?: number;
   /** Called with every script or command line that a member is about to run. For tests. */
   readonly onText?: (member: string, text: string) => void;
 }
@@ -105,6 +108,7 @@ export async function runSimulator(options: SimulatorOptions): Promise<Simulator
     state,
     before: saved?.places ?? [],
     idleMs: options.idleMs ?? IDLE_TIMEOUT_MS,
+    timing: { ...TIMING, heartbeatMs: options.heartbeatMs ?? TIMING.heartbeatMs },
     onText: options.onText ?? (() => undefined),
   });
 }
@@ -118,6 +122,7 @@ interface StartupContext {
   /** Where the members listened last time, in any scenario. The ports are reused if possible. */
   readonly before: readonly MemberEndpoint[];
   readonly idleMs: number;
+  readonly timing: Timing;
   readonly onText: (member: string, text: string) => void;
 }
 
@@ -131,7 +136,7 @@ async function startSimulator(startup: StartupContext): Promise<Simulator> {
   const endpoints = listEndpoints(state, servers);
   const saveState = (): void =>
     saveSimulation(layout, { version: 1, scenario: scenario.name, series, places: endpoints, state });
-  const simulation = startLiveSimulation(layout, state, () => {
+  const simulation = startLiveSimulation(layout, state, startup.timing, () => {
     const now = Date.now();
     if (servers.some((server) => server.running() > 0)) activeAt = now;
     if (now - savedAt > SAVE_INTERVAL_MS) {

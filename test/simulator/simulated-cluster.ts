@@ -15,7 +15,7 @@ export function simulatedClusterFactory(series: Series): MakeCluster {
   const dir = mkdtempSync(join(tmpdir(), 'lockstep-rehearsal-'));
   afterAll(() => rmSync(dir, { recursive: true, force: true }));
   return async (scenario) => {
-    const simulator = await runSimulator({ scenario, series, dir, idleMs: 0, fresh: true });
+    const simulator = await runSimulator({ scenario, series, dir, idleMs: 0, heartbeatMs: 1000, fresh: true });
     return { config: simulator.config, dispose: () => simulator.close() };
   };
 }

@@ -23,7 +23,7 @@ const transport = createSshTransport({ clock: createClock(), timers: createTimer
 let simulator: Simulator;
 
 beforeAll(async () => {
-  simulator = await runSimulator({ scenario: 'upgrade-due', dir, idleMs: 0 });
+  simulator = await runSimulator({ scenario: 'upgrade-due', dir, idleMs: 0, heartbeatMs: 1000 });
 });
 
 afterAll(async () => {

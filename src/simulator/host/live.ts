@@ -6,6 +6,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { resolve, sep } from 'node:path';
 import { advance, onDaemonProcessExit, onDaemonSignal } from '../model/advance.ts';
+import type { Timing } from '../model/timing.ts';
 import type { SimulatedCluster, SimulatedMember } from '../model/types.ts';
 import { nextEventTime } from '../model/world.ts';
 import type { World } from '../model/world.ts';
@@ -38,6 +39,7 @@ const MIN_TICK_MS = 2;
 export function startLiveSimulation(
   layout: SimulatorLayout,
   state: SimulatedCluster,
+  timing: Timing,
   onTick: () => void,
 ): LiveSimulation {
   let isRunning = true;
@@ -48,7 +50,7 @@ export function startLiveSimulation(
     onDeath: (member, pid) => step(() => onDaemonProcessExit(world, member, pid)),
   });
   const sockets = openSocketFiles(layout);
-  const world = createHostWorld(layout, state, processes);
+  const world: World = { ...createHostWorld(layout, state, processes), timing };
 
   function catchUp(): void {
     advance(world, Math.max(Date.now(), state.now));

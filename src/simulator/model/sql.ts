@@ -32,7 +32,7 @@ export interface SqlRun {
 export class SqlError extends Error {}
 
 /** Tokenizes SQL so that semicolons inside strings, quoted identifiers and comments do not end a statement. */
-const TOKEN = /'(?:[^']|'')*'|"(?:[^"]|"")*"|`(?:[^`]|``)*`|--[^\n]*|\/\*[\s\S]*?\*\/|;|[^;]/g;
+const TOKEN = /'(?:[^']|'')*'|"(?:[^"]|"")*"|`(?:[^`]|``)*`|--[^\n]*|\/\*[\s\S]*?\*\/|;|[^;'"`/-]+|[^;]/g;
 const COMMENT = /^(?:--|\/\*)/;
 /** Only queries and row changes are allowed. Other statements could access files on the host. */
 const ALLOWED_STATEMENT = /^(?:SELECT|WITH|UPDATE|DELETE|INSERT|REPLACE)\b/i;

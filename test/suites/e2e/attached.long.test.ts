@@ -21,7 +21,12 @@ afterEach(() => closeAll(cleanup));
 describe.skipIf(process.platform !== 'linux')('a terminal attached to the service', () => {
   test('approves a run that was requested in chat and shows its live card', async () => {
     const folder = makeTemporaryDirectory();
-    const simulator = await runSimulator({ scenario: 'downgraded-all', dir: folder.path, idleMs: 0 });
+    const simulator = await runSimulator({
+      scenario: 'downgraded-all',
+      dir: folder.path,
+      idleMs: 0,
+      heartbeatMs: 1000,
+    });
     cleanup.push(async () => {
       await simulator.close();
       folder.remove();

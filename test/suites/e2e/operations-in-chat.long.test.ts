@@ -37,7 +37,13 @@ afterEach(() => closeAll(cleanup));
 
 async function startCluster(scenario: string): Promise<string> {
   const folder = makeTemporaryDirectory();
-  const simulator = await runSimulator({ scenario, access: 'restricted', dir: folder.path, idleMs: 0 });
+  const simulator = await runSimulator({
+    scenario,
+    access: 'restricted',
+    dir: folder.path,
+    idleMs: 0,
+    heartbeatMs: 1000,
+  });
   cleanup.push(async () => {
     await simulator.close();
     folder.remove();

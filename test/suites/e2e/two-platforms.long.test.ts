@@ -22,7 +22,7 @@ afterEach(() => closeAll(cleanup));
 
 async function startSimulatedCluster(): Promise<string> {
   const folder = makeTemporaryDirectory();
-  const simulator = await runSimulator({ scenario: 'downgraded-all', dir: folder.path, idleMs: 0 });
+  const simulator = await runSimulator({ scenario: 'downgraded-all', dir: folder.path, idleMs: 0, heartbeatMs: 1000 });
   cleanup.push(async () => {
     await simulator.close();
     folder.remove();

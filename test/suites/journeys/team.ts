@@ -182,6 +182,7 @@ export async function runJourney(
       access,
       dir: folder.path,
       idleMs: 0,
+      heartbeatMs: 1000,
     });
     cleanup.push(() => simulator.close());
     appendFileSync(simulator.config, '    reboot: {settleTime: 0s}\n');

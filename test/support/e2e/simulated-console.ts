@@ -45,7 +45,7 @@ export async function openSimulatedConsole(
     received.push({ member, text });
     for (const hook of hooks) if (hook.member === member && text.startsWith(hook.prefix)) hook.action();
   };
-  const simulator = await runSimulator({ scenario, dir, access, packaging, idleMs: 0, onText });
+  const simulator = await runSimulator({ scenario, dir, access, packaging, idleMs: 0, heartbeatMs: 1000, onText });
   onTestFinished(async () => {
     await simulator.close();
     home.remove();
