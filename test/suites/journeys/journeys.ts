@@ -1,6 +1,7 @@
 /** The journeys: one for each command that plans a run, one for each scenario, and the decisions on a run. */
 import { expect } from 'vitest';
 import { SCENARIOS } from '../../../src/simulator/scenarios.ts';
+import { FRONT_ENDS } from './front-ends.ts';
 import { type Journey, PLANNING_COMMANDS } from './team.ts';
 
 /** Where the example of a command needs more than a healthy cluster. */
@@ -156,6 +157,13 @@ const DECISIONS: readonly Journey[] = [
 ];
 
 export const JOURNEYS: readonly Journey[] = [...FROM_HELP, ...FROM_STATUS, ...DECISIONS];
+
+/** The front ends take turns with the scenarios, because the other journeys cover their differences. */
+export function listJourneys(frontEnd: keyof typeof FRONT_ENDS): readonly Journey[] {
+  const names = Object.keys(FRONT_ENDS);
+  const scenarios = FROM_STATUS.filter((_, index) => names[index % names.length] === frontEnd);
+  return [...FROM_HELP, ...scenarios, ...DECISIONS];
+}
 
 /** The scenarios that change the version or use snapd. */
 const SNAP_SCENARIOS = [

@@ -1,4 +1,4 @@
-/** One journey per front end, and one on Incus. The long suite runs all of them on each. */
+/** One journey per front end, and one on Incus. The long suite runs all of them. */
 import { test } from 'vitest';
 import { JOURNEYS } from './journeys.ts';
 import { runJourney } from './team.ts';

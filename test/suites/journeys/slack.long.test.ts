@@ -1,5 +1,5 @@
 import { test } from 'vitest';
-import { JOURNEYS } from './journeys.ts';
+import { listJourneys } from './journeys.ts';
 import { runJourney } from './team.ts';
 
-for (const journey of JOURNEYS) test(journey.name, () => runJourney('Slack', journey));
+for (const journey of listJourneys('Slack')) test(journey.name, () => runJourney('Slack', journey));

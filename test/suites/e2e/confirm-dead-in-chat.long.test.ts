@@ -1,8 +1,6 @@
-/** Every operation from request to result through the real Slack and Discord adapters, on simulated clusters. */
-import { appendFileSync } from 'node:fs';
+/** The confirmation of dead members through the real Slack and Discord adapters, on simulated clusters. */
 import { afterEach, describe, expect, test } from 'vitest';
 import type { Lockstep } from '../../../src/bootstrap.ts';
-import type { Run } from '../../../src/domain/run/run.ts';
 import { runSimulator } from '../../../src/simulator/run.ts';
 import { makeTemporaryDirectory } from '../../support/system/temporary-directory.ts';
 import {
@@ -48,7 +46,6 @@ async function startCluster(scenario: string): Promise<string> {
     await simulator.close();
     folder.remove();
   });
-  appendFileSync(simulator.config, '    reboot: {settleTime: 0s}\n');
   return simulator.config;
 }
 
@@ -110,11 +107,10 @@ function showTranscript({ driver }: Chat): string {
   return driver.messages.map((message) => driver.visible(message)).join('\n---\n');
 }
 
-async function expectRun(chat: Chat, strategy: string, state: string): Promise<Run> {
+async function expectRun(chat: Chat, strategy: string, state: string): Promise<void> {
   const [run] = await chat.lockstep.deps.store.listRuns({ limit: 1 });
   expect(run, showTranscript(chat)).toMatchObject({ strategy, state });
   expect(chat.driver.violations()).toEqual([]);
-  return run;
 }
 
 function findLastRefusal({ driver }: Chat): readonly string[] {
@@ -126,35 +122,6 @@ describe.skipIf(process.platform !== 'linux').for([
   { platform: 'Slack', open: openSlackChat },
   { platform: 'Discord', open: openDiscordChat },
 ])('in $platform', { timeout: 600_000 }, ({ open }) => {
-  test.for([
-    ['member-stopped', 'restart', { members: 'm3' }],
-    ['auto-refresh-not-held', 'hold', {}],
-    ['healthy', 'unhold', {}],
-    ['database-damaged', 'resync', { member: 'm2' }],
-    ['certificate-expiring', 'renew-certificate', {}],
-  ] as const)('in scenario %s, %s is approved with the button', async ([scenario, command, args]) => {
-    const chat = await open(scenario);
-    await chat.enter('ada', command, { ...CLUSTER, ...args });
-    await expectRun(chat, command, 'awaiting-approval');
-    await chat.driver.click('ben', 'Approve');
-    await expectRun(chat, command, 'succeeded');
-  });
-
-  test('evacuate, restore and reboot are approved with the number of instances that they stop', async () => {
-    const chat = await open('reboot-required');
-    const requests = [
-      ['evacuate', { member: 'm3' }],
-      ['restore', { member: 'm3' }],
-      ['reboot', { members: 'm3' }],
-    ] as const;
-    for (const [command, args] of requests) {
-      await chat.enter('ada', command, { ...CLUSTER, ...args });
-      const { plan } = await expectRun(chat, command, 'awaiting-approval');
-      await chat.enter('ben', 'approve', {}, { 'confirm-stop': plan.instancesStopped });
-      await expectRun(chat, command, 'succeeded');
-    }
-  });
-
   test('a quorum recovery and a removal are approved only with the names of the dead members', async () => {
     const chat = await open('majority-dead');
     await chat.enter('ada', 'recover', CLUSTER, { dead: 'm2,m3' });
