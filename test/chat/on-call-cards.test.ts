@@ -1,7 +1,7 @@
 /** What a person on call reads at a glance: headlines, the timeline and tables on a phone. */
 import { expect, test } from 'vitest';
 import type { Message } from '../../src/chat/message.ts';
-import { gridLines } from '../../src/chat/table.ts';
+import { gridLines, singleGridLines } from '../../src/chat/table.ts';
 import { openScenario } from '../tools/gallery/procedure-samples.ts';
 import { createStage } from '../tools/gallery/stage.ts';
 
@@ -35,6 +35,12 @@ test('the timeline has the date once and one short line per event, without steps
   expect(events.filter((event) => event.length > 100)).toEqual([]);
   expect(JSON.stringify(blocks).match(/\d{4}-\d\d-\d\d/g)).toHaveLength(1);
   expect(JSON.stringify(blocks)).not.toMatch(/hash|write-patch/i);
+});
+
+test('a table keeps its symbols and remarks if it fits, and is compacted only if it does not', () => {
+  const layOut = (width) => singleGridLines(['Member', 'State'], [['m1', '✓ online (leader)']], width);
+  expect(layOut(25)).toEqual(['Member  State', 'm1      ✓ online (leader)']);
+  expect(layOut(24)).toEqual(['Member  State', 'm1      online', '  (leader)']);
 });
 
 test('a table that is too wide for a phone is split, and each part repeats the first column', () => {

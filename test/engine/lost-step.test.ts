@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { StepKind } from '../../src/domain/enums/step-kinds.ts';
+import { listAffectedMembers } from '../../src/domain/run/steps.ts';
 import { createEngineFixture, type EngineFixture } from '../support/engine/engine-fixture.ts';
 import { formatExplanation } from '../support/engine/explanation.ts';
 import type { DaemonState } from '../support/observation/observation-spec.ts';
@@ -139,6 +140,22 @@ describe('step attempts', () => {
     expect(run.state).toBe('paused');
     expect(formatExplanation(run)).toMatch(/sudo was denied.*not sent/);
     expect(world.sent.filter((text) => text === 'write-patch@m1')).toHaveLength(1);
+  });
+
+  test.each([
+    ['change nothing if none was sent', [], false],
+    [
+      'may have changed the member if one was sent before sudo denied the next',
+      [{ kind: 'lost', effect: false }],
+      true,
+    ],
+  ])('%s', async (_name, earlier, isAffected) => {
+    const { runner, world } = await createEngineFixture();
+    const denied = { kind: 'exit', code: 1, stderr: 'sudo: a password is required\n' };
+    world.injectFault('write-patch', 'm1', ...earlier, denied);
+    const run = await runner.start(RUN);
+    expect(formatExplanation(run)).toContain('sudo was denied');
+    expect(listAffectedMembers(run, 'write-patch').includes('m1')).toBe(isAffected);
   });
 
   test("that hit the script's own timeout count as unknown, not as failed", async () => {

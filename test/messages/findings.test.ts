@@ -4,6 +4,7 @@ import { createFinding, type Severity } from '../../src/domain/finding/finding.t
 import { requireMemberName } from '../../src/domain/common/ids.ts';
 import { buildNextCommand } from '../../src/domain/finding/remediation.ts';
 import { summarizeFindings } from '../../src/engine/completion/remaining-findings.ts';
+import { explainCrash } from '../../src/messages/findings/startup-errors.ts';
 import { formatRunEvents } from '../../src/messages/runs/run.ts';
 import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
@@ -20,4 +21,9 @@ test('the most severe findings are listed and the rest are counted', () => {
   expect(formatRunEvents([summarizeFindings([buildFinding('m6', 'info')], SNAP_LXD)], SNAP_LXD)).toContain(
     'no problems',
   );
+});
+
+test('a crash names its stack frame only if the log has one', () => {
+  expect(explainCrash('main.startDaemon', 1)).toMatch(/^the daemon crashes in \S*main\.startDaemon/);
+  expect(explainCrash(null, 1)).toMatch(/^the daemon crashes\. /);
 });
