@@ -1,7 +1,8 @@
 /**
  * Removes better-sqlite3 12 on Node.js 22 and later, which use version 13. npm installs every compatible optional package, and would
- * spend a minute or more compiling the unused driver if its binary cannot be downloaded. In a checkout, `engines` in the lockfile
- * excludes it. Other installs ignore the lockfile, so this script removes the package before npm builds anything.
+ * spend a minute or more compiling the unused driver if its binary cannot be downloaded. When Lockstep is installed as a package, this
+ * script runs before npm builds anything. In a checkout it does not, so the lockfile narrows that driver's `engines` to 20.x. That only
+ * saves time: npm resets the field when it updates that driver, and the install still works.
  */
 import { rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
