@@ -22,6 +22,8 @@ ENV CREDENTIALS_DIRECTORY=/etc/lockstep \
 VOLUME /var/lib/lockstep
 # Use a numeric ID so that Kubernetes can verify runAsNonRoot.
 USER 10001:10001
+# The database driver is an optional dependency, so npm succeeds without it. Fail the build if it is missing or does not load.
+RUN ["node", "-e", "import('/opt/lockstep/dist/src/adapters/sqlite/driver.js').then(({ openDatabase }) => openDatabase(':memory:').close())"]
 # The first start after an upgrade may have to migrate years of data. Lockstep does not respond during the migration.
 HEALTHCHECK --interval=60s --timeout=10s --start-period=600s \
   CMD ["node", "-e", "fetch('http://127.0.0.1:9464/healthz').then(({ ok }) => process.exit(ok ? 0 : 1), () => process.exit(1))"]
