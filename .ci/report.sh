@@ -18,14 +18,14 @@ has_passed() { [[ $(list_attempts "$1" | tail -n 1) =~ ^[1-9][0-9]*\ 0\  ]]; }
 # A failed attempt counts even if nothing required it.
 is_due() { [ "${STATE[$1]}" = due ] || [ -n "$(list_attempts "$1")" ]; }
 
-# Without arguments, runs the parts that are due.
+# Without arguments, runs the parts that are due and have not passed.
 run_parts() {
   local part passed failed started attempt is_prepared=
   REPORT=print_report
   begin
   for part in "${@:-${PARTS[@]}}"; do
     [ $# -gt 0 ] || is_due "$part" || continue
-    if has_passed "$part"; then
+    if [ $# = 0 ] && has_passed "$part"; then
       echo "The part $part has already passed with this source and these tests."
       PASSED=$((PASSED + $(list_attempts "$part" | tail -n 1 | cut -d' ' -f1)))
       continue
@@ -53,7 +53,7 @@ print_report() {
     awk -F '\t' 'NR == 1 { print "Slowest tests:" } !seen[$3]++ && shown++ < 10 { printf "%5.0f s  %.170s\n", $2, $3 }'
   echo "Results, with every test's name and time: $RESULTS"
   if [ -n "$open" ]; then
-    echo "Not passed yet:$open. Run .ci/full to continue."
+    echo "Not passed yet:$open. Run .ci/full${RELEASE:+ --since $RELEASE} to continue."
     return 1
   fi
   echo 'All parts that are due have passed.'

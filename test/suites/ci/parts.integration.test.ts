@@ -61,11 +61,12 @@ describe.skipIf(process.platform !== 'linux')('the report', () => {
     expect(second.stdout).toMatch(/\nAll parts that are due have passed\.\n6 passed, 0 failed\n$/);
   });
 
-  test('only the parts with another source or other tests run again', () => {
+  test('only the parts with another source or other tests run again, and those that are named', () => {
     const run = openResults();
     const commands = { a: PASS, b: PASS, c: PASS };
     run(commands);
     expect(run({ ...commands, HASHES: 'a s2 t1 due\nb s1 t2 due\nc s1 t4 due' }).ran).toEqual(['a', 'c']);
+    expect(run({ ...commands, CHOSEN: 'b' }).ran).toEqual(['b']);
   });
 
   test('the results of two machines add up, and a failure on one stays visible', () => {

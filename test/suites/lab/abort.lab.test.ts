@@ -2,7 +2,8 @@
  * Checks that no member changes its revision after an upgrade is aborted. The channel offers the new build, so a member
  * whose snap store access was unblocked too early would refresh itself.
  *
- * @covers src/procedures/upgrade src/lxd/member/lib/store-access.sh src/engine/completion
+ * @covers commands/abort.ts commands/upgrade.ts src/engine/completion src/lxd/member/lib/store-access.sh
+ * @covers src/procedures/upgrade
  */
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';

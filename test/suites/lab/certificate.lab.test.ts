@@ -2,7 +2,8 @@
  * `renew-certificate` on real daemons: a valid certificate, an expired one, and a member that missed a renewal. It also
  * covers the file transfer with both SSH clients and both access modes. Every result is read on the members.
  *
- * @covers src/procedures/renew-certificate src/*certificate*
+ * @covers commands/renew-certificate.ts src/*certificate* src/engine/relay-file.ts src/lxd/*transfer*
+ * @covers src/procedures/renew-certificate
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

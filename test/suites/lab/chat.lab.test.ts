@@ -2,7 +2,7 @@
  * Runs a recovery on real daemons with both chat platforms connected. It is requested on one platform and approved on
  * the other.
  *
- * @covers src/adapters/slack src/adapters/discord src/outbox
+ * @covers src/adapters/discord src/adapters/slack src/outbox
  */
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { closeAll, type Cleanup } from '../../support/e2e/chat-world.ts';

@@ -3,7 +3,8 @@
  * The requester and the approver use separate processes, and the result is read on the members. The last test powers
  * the dead member on again.
  *
- * @covers src/procedures/recover src/lxd/member/lib/nodes-update.sh src/lxd/member/steps/end-change.sh
+ * @covers commands/recover.ts src/lxd/member/lib/nodes-update.sh src/lxd/member/steps/end-change.sh
+ * @covers src/procedures/recover
  */
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { reachAndDiagnose } from '../../support/lab/diagnosis.ts';

@@ -1,7 +1,7 @@
 /**
  * Faults during a recovery on real daemons over real SSH, and the failover scenarios. No run may falsely report success.
  *
- * @covers src/engine src/adapters/ssh src/adapters/sqlite
+ * @covers src/adapters/sqlite src/adapters/ssh src/engine
  */
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { removeDirectories } from '../../support/lab/cluster.ts';

@@ -3,7 +3,7 @@
  * 5.21), and root's `.curlrc` only works for internet requests. Neither may keep the recovery from succeeding or make
  * LXD panic.
  *
- * @covers src/lxd/member/probe src/domain/verification
+ * @covers src/domain/verification src/lxd/member/probe
  */
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { type Lab, startLab } from '../../tools/lab/lab.ts';

@@ -1,7 +1,7 @@
 /**
  * Checks on real hosts with real sudo that another installation's lock file blocks a recovery until the lock expires.
  *
- * @covers src/engine/lease src/lxd/lock.ts src/lxd/member/lib/lock-file.sh src/lxd/member/commands/*-lock.sh
+ * @covers src/engine/lease src/lxd/lock.ts src/lxd/member/commands/*-lock.sh src/lxd/member/lib/lock-file.sh
  */
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { type Lab, startLab } from '../../tools/lab/lab.ts';

@@ -1,7 +1,7 @@
 /**
  * What Lockstep reads from the processes of real containers and from logind, and the commands that it prints for them.
  *
- * @covers src/domain/diagnosis src/lxd/member/probe/workload.sh src/lxd/member/lib/inhibitors.sh
+ * @covers src/domain/diagnosis src/lxd/member/lib/inhibitors.sh src/lxd/member/probe/workload.sh
  */
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
 import { COLD_BUILD_MS, type Lab, prepareRealMembers, startLab } from '../../tools/lab/lab.ts';

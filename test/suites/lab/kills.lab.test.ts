@@ -1,7 +1,7 @@
 /**
  * Kills Lockstep during each strategy on real daemons: once right after the step that changes the cluster, and at random.
  *
- * @covers src/engine src/procedures/recover src/procedures/upgrade
+ * @covers commands/recover.ts commands/upgrade.ts src/engine src/procedures/recover src/procedures/upgrade
  */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { fetchPair, type Lab, startLab } from '../../tools/lab/lab.ts';

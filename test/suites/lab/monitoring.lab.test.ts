@@ -1,7 +1,7 @@
 /**
  * What monitoring says about real daemons that crash, and that it says nothing about a healthy cluster in use.
  *
- * @covers src/domain/watch src/app/watch src/lxd/member/probe src/procedures/hold
+ * @covers commands/hold.ts src/app/watch src/domain/watch src/lxd/member/probe src/procedures/hold
  */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { once } from 'node:events';

@@ -2,8 +2,9 @@
  * `recover --dead` on real daemons, in `restricted` mode. Every result is read on the members. The file runs on any LXD
  * build: see LOCKSTEP_LAB_BASE.
  *
- * @covers src/procedures/recover-quorum src/*raft* src/lxd/member/lib/lockout.sh src/lxd/member/lib/transfer.sh
- * @covers src/lxd/member/steps/receive-file.sh
+ * @covers commands/recover-quorum.ts src/*raft* src/engine/relay-file.ts src/lxd/member/lib/lockout.sh
+ * @covers src/lxd/member/lib/transfer.sh src/lxd/member/steps/receive-file.sh src/lxd/transfer.ts
+ * @covers src/procedures/recover-quorum
  */
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import type { HoldPoint } from '../../tools/matrix/child.ts';

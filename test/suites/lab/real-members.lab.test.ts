@@ -3,7 +3,7 @@
  * `restricted` mode. Lockstep is killed once during each run, right after the step that changes the cluster. Every
  * result is read on the members.
  *
- * @covers src/procedures src/lxd
+ * @covers src/lxd src/procedures
  */
 import { readFile } from 'node:fs/promises';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';

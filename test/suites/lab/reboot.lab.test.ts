@@ -2,9 +2,10 @@
  * `evacuate`, `restore` and `reboot` on real LXD daemons. The lab cannot run containers, so LXD moves stopped ones. A
  * reboot ends the member's PID namespace and starts it again with a new boot ID.
  *
- * @covers src/procedures/reboot src/procedures/evacuate src/domain/maintenance src/lxd/member/lib/maintenance.sh
- * @covers src/lxd/member/lib/reboot-request.sh src/lxd/member/steps/reboot.sh src/lxd/member/steps/evacuate.sh
- * @covers src/lxd/member/steps/restore.sh
+ * @covers commands/evacuate.ts commands/reboot.ts commands/restore.ts src/domain/maintenance
+ * @covers src/lxd/member/lib/maintenance.sh src/lxd/member/lib/reboot-request.sh src/lxd/member/steps/evacuate.sh
+ * @covers src/lxd/member/steps/reboot.sh src/lxd/member/steps/restore.sh src/probe/maintenance-reader.ts
+ * @covers src/procedures/evacuate src/procedures/reboot
  */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -1,7 +1,7 @@
 /**
  * `remove` on real daemons, in `restricted` access mode. Every result is read on the members.
  *
- * @covers src/procedures/remove src/lxd/*remov* src/lxd/member/lib/dead-member.sh
+ * @covers commands/remove.ts src/lxd/*remov* src/lxd/member/lib/dead-member.sh src/procedures/remove
  */
 import { readFile } from 'node:fs/promises';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';

@@ -2,7 +2,8 @@
  * What `remove` rescues, on the real schema of each packaging. A member cannot create a virtual machine without KVM, so
  * the test changes a container's rows, and the daemon confirms that it reads them as a virtual machine and its volume.
  *
- * @covers src/procedures/remove src/lxd/member/steps/rescue-instances.sh
+ * @covers commands/remove.ts src/lxd/*remov* src/lxd/member/lib/dead-member.sh
+ * @covers src/lxd/member/steps/rescue-instances.sh src/procedures/remove
  */
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { COLD_BUILD_MS, type Lab, preparePackaging, startLab } from '../../tools/lab/lab.ts';

@@ -2,9 +2,9 @@
  * `restart` in every state of a real daemon, and `hold`. The members run `lockstep-member` and allow only the step group
  * that each operation needs. Every result is read on the members.
  *
- * @covers src/procedures/restart src/procedures/hold src/lxd/member/steps/reload.sh src/lxd/member/steps/start.sh
- * @covers src/lxd/member/steps/stop-*.sh src/lxd/member/steps/*hold*.sh src/lxd/member/steps/defer-healing.sh
- * @covers src/lxd/member/lib/stopping.sh
+ * @covers commands/hold.ts commands/restart.ts src/lxd/member/lib/stopping.sh src/lxd/member/steps/*hold*.sh
+ * @covers src/lxd/member/steps/defer-healing.sh src/lxd/member/steps/reload.sh src/lxd/member/steps/start.sh
+ * @covers src/lxd/member/steps/stop-*.sh src/procedures/hold src/procedures/restart
  */
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
 import type { StepGroup } from '../../../src/domain/enums/step-groups.ts';

@@ -2,7 +2,8 @@
  * The access modes `restricted` and `read-only` on real daemons, with real sshd, sudo and logger. Members allow only the
  * step groups that a strategy needs, and every result is verified on the members.
  *
- * @covers src/lxd/member/core src/cli/member-setup src/procedures/recover src/lxd/*sql* src/lxd/*refresh*
+ * @covers commands/recover.ts src/cli/member-setup src/lxd/*refresh* src/lxd/*sql* src/lxd/member/core
+ * @covers src/procedures/recover
  */
 import { spawnSync } from 'node:child_process';
 import { readFile } from 'node:fs/promises';

@@ -1,7 +1,7 @@
 /**
  * `resync` on real daemons, in `restricted` mode. Whether the member has a copy of its own is tested by an election.
  *
- * @covers src/procedures/resync src/lxd/member/steps/reset-database.sh
+ * @covers commands/resync.ts src/lxd/member/steps/reset-database.sh src/procedures/resync
  */
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
 import { type Lab, startLab } from '../../tools/lab/lab.ts';

@@ -1,7 +1,8 @@
 /**
  * Checks the diagnosis of every scenario through the console.
  *
- * @covers src/domain/diagnosis src/planner src/probe src/lxd/parse src/lxd/data src/lxd/member/probe
+ * @covers commands/explain.ts commands/status.ts src/domain/diagnosis src/lxd/data src/lxd/member/probe src/lxd/parse
+ * @covers src/planner src/probe
  */
 import { afterAll, afterEach, beforeAll, test } from 'vitest';
 import { cleanUpTest } from '../../support/lab/cluster.ts';

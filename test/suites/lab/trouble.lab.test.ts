@@ -3,7 +3,7 @@
  * killed Lockstep process. The reported outcome must be accurate in each case: healthy and verified, or paused with the
  * reason.
  *
- * @covers src/engine/execution src/domain/verification src/probe
+ * @covers commands/resume.ts src/domain/verification src/engine/execution src/probe
  */
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { readFile } from 'node:fs/promises';

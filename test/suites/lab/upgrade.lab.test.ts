@@ -3,8 +3,8 @@
  * interruptions. An upgrade must stop no instance and must unblock snap store access. If it leaves mixed versions, the
  * run must pause and report that.
  *
- * @covers src/procedures/upgrade src/app/upgrade src/lxd/*stag* src/lxd/*upgrade* src/lxd/*snap*
- * @covers src/lxd/member/lib/store-access.sh
+ * @covers commands/upgrade.ts src/app/upgrade src/lxd/*snap* src/lxd/*stag* src/lxd/*upgrade*
+ * @covers src/lxd/member/lib/store-access.sh src/procedures/upgrade
  */
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { fetchPair, type Lab, startLab } from '../../tools/lab/lab.ts';

@@ -3,7 +3,7 @@
  * This must open one incident with the right finding, which is resolved automatically when the member is upgraded
  * again.
  *
- * @covers src/domain/watch src/app/watch src/app/incident
+ * @covers commands/watch.ts src/app/incident src/app/watch src/domain/watch
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';

@@ -1,7 +1,7 @@
 /**
  * The cases of `forecast.qualification.test.ts` that need a virtual machine, RBD or OVN. The other production tests cover `remove`.
  *
- * @covers src/domain/maintenance src/lxd/parse/maintenance.ts src/lxd/member/commands/maintenance-facts.sh
+ * @covers src/domain/maintenance src/lxd/member/commands/maintenance-facts.sh src/lxd/parse/maintenance.ts
  */
 import { afterEach, expect, test } from 'vitest';
 import type { Case } from '../qualification/forecast/cases.ts';

@@ -1,10 +1,11 @@
 /**
  * Lockstep on Incus with Ceph, OVN, AppArmor and a virtual machine. Every result is read on the members.
  *
- * @covers src/procedures/evacuate src/procedures/reboot src/procedures/remove src/domain/maintenance src/lxd/*ceph*
- * @covers src/lxd/*ovn* src/lxd/*noout* src/lxd/*services* src/lxd/member/steps/evacuate.sh
- * @covers src/lxd/member/steps/restore.sh src/lxd/member/steps/reboot.sh src/lxd/member/steps/rescue-instances.sh
- * @covers src/lxd/member/lib/maintenance.sh
+ * @covers commands/evacuate.ts commands/reboot.ts commands/remove.ts src/domain/maintenance src/lxd/*ceph*
+ * @covers src/lxd/*noout* src/lxd/*ovn* src/lxd/*remov* src/lxd/*services* src/lxd/member/lib/dead-member.sh
+ * @covers src/lxd/member/lib/maintenance.sh src/lxd/member/steps/evacuate.sh src/lxd/member/steps/reboot.sh
+ * @covers src/lxd/member/steps/rescue-instances.sh src/lxd/member/steps/restore.sh src/probe/maintenance-reader.ts
+ * @covers src/procedures/evacuate src/procedures/reboot src/procedures/remove
  */
 import { expect, test } from 'vitest';
 import { formatShellCommand } from '../../../src/text/shell-commands.ts';

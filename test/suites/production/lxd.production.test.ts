@@ -1,7 +1,7 @@
 /**
  * Lockstep on Debian's LXD with Ceph, AppArmor and a virtual machine.
  *
- * @covers src/procedures/evacuate src/procedures/reboot src/domain/maintenance
+ * @covers commands/evacuate.ts commands/reboot.ts src/domain/maintenance src/procedures/evacuate src/procedures/reboot
  */
 import { test } from 'vitest';
 import { ProductionCluster } from './cluster.ts';

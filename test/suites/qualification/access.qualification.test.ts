@@ -1,7 +1,7 @@
 /**
  * What Lockstep's key can and cannot do on members that `lockstep member-setup` has set up, with real sshd and sudo.
  *
- * @covers src/lxd/member/core src/cli/member-setup
+ * @covers src/cli/member-setup src/lxd/member/core
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';

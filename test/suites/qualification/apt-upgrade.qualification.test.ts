@@ -2,9 +2,9 @@
  * `upgrade` with apt on Debian's unmodified packages and on packages like Zabbly's, with real containers, in `restricted`
  * mode. Every result is read on the members.
  *
- * @covers src/procedures/upgrade src/lxd/member/scripts src/lxd/member/lib/apt*.sh
- * @covers src/lxd/member/lib/fetch-packages.sh src/lxd/member/*stag* src/lxd/member/*upgrade*
- * @covers src/lxd/member/steps/dump-database.sh
+ * @covers commands/upgrade.ts src/lxd/member/*stag* src/lxd/member/*upgrade* src/lxd/member/lib/apt*.sh
+ * @covers src/lxd/member/lib/fetch-packages.sh src/lxd/member/scripts src/lxd/member/steps/dump-database.sh
+ * @covers src/procedures/upgrade
  */
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { STEP_GROUPS } from '../../../src/domain/enums/step-groups.ts';

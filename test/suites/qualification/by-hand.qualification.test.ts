@@ -2,7 +2,7 @@
  * Does each repair by hand on real members. Every line runs exactly as printed, one after the other, in an SSH login
  * of a user with sudo. Every result is read on the members.
  *
- * @covers src/text/shell-commands.ts src/procedures/*by-hand.ts src/procedures/shared/manual-commands.ts
+ * @covers src/procedures/*by-hand.ts src/procedures/shared/manual-commands.ts src/text/shell-commands.ts
  */
 import { requirePage } from '../docs/pages.ts';
 import { listVariants, RUN_BY_HAND } from './commands/cases.ts';

@@ -2,7 +2,7 @@
  * Runs every shell command that Lockstep can print on real members, exactly as printed and in the state for which it is
  * advised. `commands/coverage.test.ts` checks that none is left out.
  *
- * @covers src/text/shell-commands.ts src/domain/observation/packaging.ts
+ * @covers src/domain/observation/packaging.ts src/text/shell-commands.ts
  */
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { CASES, listRunnable } from './commands/cases.ts';

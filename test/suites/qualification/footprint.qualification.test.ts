@@ -3,8 +3,8 @@
  * four outages, this runs 30 probes and every read-only command, compares each member before and after, and prints the
  * figures.
  *
- * @covers src/probe src/lxd/member/probe src/lxd/member/commands src/lxd/member/lib/listing.sh
- * @covers src/lxd/member/lib/journal.sh
+ * @covers src/lxd/member/commands src/lxd/member/lib/journal.sh src/lxd/member/lib/listing.sh src/lxd/member/probe
+ * @covers src/probe
  */
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { COMMANDS } from '../../../commands/index.ts';

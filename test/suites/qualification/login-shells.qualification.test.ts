@@ -2,7 +2,7 @@
  * Checks that a probe works under every common login shell, with real sshd, real sudo with the rule from `deploy/`, and
  * startup files that print text without a trailing newline. Also prints how many bytes sudo writes to syslog per probe.
  *
- * @covers src/lxd/envelope.ts src/adapters/ssh deploy/sudoers
+ * @covers deploy/sudoers src/adapters/ssh src/lxd/envelope.ts
  */
 import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

@@ -3,7 +3,7 @@
  * version but have 318 and 334 API extensions. Each test covers one kind of version skew, from `status` to the verified
  * result, and starts from the state that the previous test left.
  *
- * @covers src/procedures/recover src/lxd/data/releases.json
+ * @covers commands/recover.ts src/lxd/data/releases.json src/procedures/recover
  */
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import type { Strategy } from '../../../src/domain/enums/strategy-names.ts';

@@ -1,7 +1,7 @@
 /**
  * Compares Lockstep's raft log reader with dqlite, on the files that real daemons wrote.
  *
- * @covers src/lxd/parse/raft-* src/lxd/member/commands/read-raft-log.sh
+ * @covers src/lxd/member/commands/read-raft-log.sh src/lxd/parse/raft-*
  */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { createSshTransport } from '../../../src/adapters/ssh/transport.ts';

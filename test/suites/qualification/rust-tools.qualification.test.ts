@@ -3,7 +3,7 @@
  * from `deploy/`. Together the recoveries cover every step type. Set `LOCKSTEP_LAB_RUST=forky` to use newer tools than
  * those of Debian 13.
  *
- * @covers src/lxd/member deploy/sudoers
+ * @covers deploy/sudoers src/lxd/compile.ts src/lxd/member src/lxd/program.ts
  */
 import { readFileSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';

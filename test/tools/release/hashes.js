@@ -3,13 +3,14 @@
  * its tests, and `due`, or `unchanged` if it need not run because both hashes are those of RELEASE.
  */
 import { createHash } from 'node:crypto';
-import { git, readTree, SOURCE, selectFiles } from './inputs.js';
+import { git, RUNNER, readTree, SOURCE, selectFiles } from './inputs.js';
 
-const RUNNER = 'test/vitest.config.ts';
+/** These define the commands of every part. */
+const SCRIPTS = ['.ci/full', '.ci/lib.sh'];
 
 /** `entries` are the files that a part starts. With `isConditional`, its source is only what those files cover. */
 const PARTS = {
-  gate: { entries: ['test', '.ci'] },
+  gate: { entries: ['test', '.ci', '*.json', '.env.example'] },
   long: { entries: [RUNNER, 'test/*.long.test.ts', 'test/*.sampled.test.ts'] },
   explorer: { entries: ['test/tools/explorer/cli.ts'] },
   kill: { entries: ['test/tools/matrix/cli.ts', 'test/tools/soak/cli.ts'] },
@@ -34,7 +35,7 @@ function openCommit(commit) {
   return ({ entries, isConditional }) => {
     const tests = selectFiles(tree.files, entries);
     const source = selectFiles(tree.files, isConditional ? tree.listCovered(tests) : SOURCE);
-    return `${hashFiles(source)} ${hashFiles(tree.listTestInputs(tests))}`;
+    return `${hashFiles(source)} ${hashFiles([...SCRIPTS, ...tree.listTestInputs(tests)])}`;
   };
 }
 

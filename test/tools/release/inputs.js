@@ -3,10 +3,13 @@
  * `.ci/full` runs it before anything is installed.
  */
 import { spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path/posix';
 
 /** What the product is built from. */
 export const SOURCE = ['src', 'commands', 'deploy', 'package*.json', 'tsconfig*.json', '.npmrc'];
+
+export const RUNNER = 'test/vitest.config.ts';
 
 /** A relative import, the path of a URL, or a path from the repository's root. */
 const REFERENCE = "(['`](\\.\\.?|test)/|URL\\(['`])[^'`$*]*";
@@ -31,18 +34,17 @@ export function selectFiles(files, patterns) {
 export function readTree(commit) {
   const files =
     commit === null
-      ? git('ls-files', '--cached', '--others', '--exclude-standard')
+      ? git('ls-files', '--cached', '--others', '--exclude-standard').filter((file) => existsSync(file))
       : git('ls-tree', '-r', '--name-only', commit);
-  const testFiles = selectFiles(files, ['test']);
-  const data = testFiles.filter((file) => !CODE.test(file));
+  const data = selectFiles(files, ['test']).filter((file) => !CODE.test(file));
   const references = searchTests(commit, REFERENCE);
   const coverage = searchTests(commit, '^ \\* @covers .*');
 
   /** Scripts and goldens are found at run time, so code depends on all data in its folder. */
   function listDirectInputs(file) {
     const paths = (references.get(file) ?? []).map((reference) => resolveReference(file, reference));
-    const folders = [dirname(file), ...paths].filter((path) => path.startsWith('test/') && !CODE.test(path));
-    return [...paths.filter((path) => testFiles.includes(path)), ...selectFiles(data, folders)];
+    const inTest = [dirname(file), ...paths].filter((path) => path.startsWith('test/'));
+    return [...inTest.filter((path) => CODE.test(path)), ...selectFiles(data, inTest)];
   }
 
   return {

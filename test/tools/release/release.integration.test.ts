@@ -57,7 +57,9 @@ test.for([
   ['test/tools/lab/host/up.sh', ['gate', 'lab'], [REBOOT]],
   ['test/fixtures/frames/one', ['gate', 'lab'], [REBOOT]],
   [SHELLS, ['gate', 'qualification'], [SHELLS]],
-])('a change of %s voids %j and affects %j', ([path, voided, affected]) => {
+  ['biome.json', ['gate'], []],
+  ['.ci/full', [...ALWAYS_DUE, 'qualification', 'production'], []],
+] as const)('a change of %s voids %j and affects %j', ([path, voided, affected]) => {
   const { change, commit, run } = createRepository();
   const before = run('hashes.js', 'main', 'main').lines;
   change(path);
@@ -77,6 +79,12 @@ test('a file that was moved affects the tests of its old path, and its new path 
   git('mv', 'src/reboot/rules.ts', 'src/rules.ts');
   commit();
   expect(run('affected.js')).toMatchObject({ lines: [REBOOT], stderr: expect.stringContaining('\n  src/rules.ts') });
+});
+
+test('a deleted helper affects the tests that use it', () => {
+  const { git, run } = createRepository();
+  git('rm', '--quiet', 'test/support/cluster.ts');
+  expect(run('affected.js').lines).toEqual([REBOOT]);
 });
 
 test('an unknown base is refused', () => {

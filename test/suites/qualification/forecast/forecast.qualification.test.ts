@@ -1,7 +1,7 @@
 /**
  * The real daemon is the oracle for what `ok-to-stop` and `remove` say about each instance.
  *
- * @covers src/domain/maintenance src/lxd/parse/maintenance.ts src/lxd/member/commands/maintenance-facts.sh
+ * @covers src/domain/maintenance src/lxd/member/commands/maintenance-facts.sh src/lxd/parse/maintenance.ts
  */
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
 import { COLD_BUILD_MS, type Lab, preparePackaging, startLab } from '../../../tools/lab/lab.ts';
