@@ -54,6 +54,7 @@ const REPAIRS: Readonly<Record<string, readonly string[]>> = {
   'auto-refresh-not-held': ['hold'],
   'left-behind': ['align-revision'],
   evacuated: ['restore'],
+  'reboot-required': ['reboot'],
   'dead-row': ['unblock-dead-row', 'remove'],
   'dead-row-waiting': ['unblock-dead-row', 'remove'],
   'self-healing': ['align-revision'],
