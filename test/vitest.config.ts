@@ -41,7 +41,9 @@ const WITHOUT_ROOT = {
 
 /** Each file has its own cluster. */
 const ON_REAL_DAEMONS = {
-  ...timeOutAfter(10),
+  ...timeOutAfter(20),
+  // More clusters would only slow each other down, and exceed the time limits of the probe.
+  maxWorkers: CORES + 1,
   globalSetup: [BUILD_WITH_FAILPOINTS],
   env: { NODE_EXTRA_CA_CERTS: '' },
 };
