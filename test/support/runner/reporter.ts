@@ -20,6 +20,7 @@ export class SummaryReporter extends DefaultReporter {
   #listsTests = false;
   #files = 0;
   #filesDone = 0;
+  #testsDone = 0;
   #progressAt = performance.now();
 
   /** For `listedSuites`, which have a few slow tests, it prints a line for each test and everything that they log. */
@@ -32,12 +33,15 @@ export class SummaryReporter extends DefaultReporter {
     super.onTestRunStart(specifications);
     this.#files = specifications.length;
     this.#filesDone = 0;
+    this.#testsDone = 0;
     this.#listsTests = specifications.some(({ project }) => this.#listedSuites.includes(project.name));
     this.silent = this.#listsTests ? false : 'passed-only';
   }
 
   override onTestCaseResult(test: TestCase): void {
     super.onTestCaseResult(test);
+    this.#testsDone += 1;
+    this.#printProgress();
     const { state } = test.result();
     if (state === 'passed' || state === 'failed') recordTest(state, test);
     // Printed at once, because a suite that is interrupted or times out never reaches its final report.
@@ -52,9 +56,12 @@ export class SummaryReporter extends DefaultReporter {
 
   protected override printTestModule(): void {
     this.#filesDone += 1;
+  }
+
+  #printProgress(): void {
     if (this.#listsTests || performance.now() - this.#progressAt < PROGRESS_EVERY_MS) return;
     this.#progressAt = performance.now();
-    this.log(`${this.#filesDone} of ${this.#files} test files done`);
+    this.log(`${this.#filesDone} of ${this.#files} test files done, ${this.#testsDone} tests`);
   }
 
   /** The last line replaces vitest's summary. */
