@@ -92,6 +92,8 @@ export default defineConfig({
     coverage: {
       provider: 'v8',
       include: ['src/**/*.ts', 'commands/**/*.ts'],
+      // The patterns also match a folder named commands elsewhere.
+      exclude: ['test/**'],
       reporter: ['text-summary'],
     },
   },
