@@ -126,7 +126,13 @@ test('every scenario with a critical finding reaches a receiver of Alertmanager,
 
 test('an incident reaches ntfy as one line of text', async () => {
   const [folder, address] = [createFolder(), await findFreeAddress()];
-  execFileSync('bash', ['-ec', '. "$1/test/lab/host/packages.sh"; unpack "$2" trixie ntfy', '-', ROOT, folder]);
+  execFileSync('bash', [
+    '-ec',
+    '. "$1"; unpack "$2" trixie ntfy',
+    '-',
+    join(ROOT, 'test/tools/lab/host/packages.sh'),
+    folder,
+  ]);
   writeFileSync(join(folder, 'ntfy.yaml'), stringify({ 'listen-http': address }));
   startServer(folder, 'root/usr/bin/ntfy', 'serve', '--config', 'ntfy.yaml');
   const read = async () => (await fetch(`http://${address}/oncall/json?poll=1`)).text();
