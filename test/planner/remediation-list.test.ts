@@ -1,4 +1,5 @@
 /** The order of the remediation list where several faults meet, and the commands of its steps. */
+import { failedStart, journal } from '../support/observation/member-logs.ts';
 import { draftAbortChanges } from '../../src/planner/remediation/step-drafts.ts';
 import { buildStatusContext } from '../support/decisions/by-hand.ts';
 import { findPerformingCommand } from '../../src/domain/finding/remediation-step.ts';
@@ -202,4 +203,13 @@ test('output from a member cannot add to a shell command', () => {
   expect(formatShellCommand({ of: 'remove-raft-node', address: "a'; reboot #" }, SNAP_LXD)).toBe(
     String.raw`echo yes | sudo /snap/bin/lxd cluster remove-raft-node 'a'\''; reboot #'`,
   );
+});
+
+test.for([
+  ['database is locked', 'start-daemon'],
+  ['no such table: nodes', 'fix-startup-failure'],
+])('after a patch has failed with "%s", the first step is %s', ([error, action]) => {
+  const log = journal(...failedStart(30, `Failed applying patch "db_json_columns": ${error}`));
+  const members = threeMemberSpecs({}, { m1: { daemon: 'failed', facts: { log } } });
+  expect(diagnoseWithText(buildObservation({ members })).remediation[0].action).toBe(action);
 });

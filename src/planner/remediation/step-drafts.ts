@@ -1,4 +1,5 @@
 /** Builders for remediation steps before they are ordered: an action, its members, one sentence and exact commands. */
+import { isRewritten, listLiving } from '../../domain/cluster/history.ts';
 import type { MemberName } from '../../domain/common/ids.ts';
 import { isNewChange } from '../../domain/diagnosis/packaging/snap-changes.ts';
 import type { RemediationAction } from '../../domain/enums/remediation-actions.ts';
@@ -120,6 +121,15 @@ export function buildRestartCommands(context: PlannerContext, members: Members):
       if (phase === 'serving') return runOn([member], { of: 'reload' });
       return phase === 'crash-looping' || facts.process === null ? [] : runOn([member], { of: 'kill' });
     });
+}
+
+export function isQuorumRecoveryHalfDone(context: PlannerContext): boolean {
+  return (
+    context.members.length > 1 &&
+    listLiving(context.reached).some(
+      (member) => member.phase !== 'serving' && member.facts.clustered !== false && isRewritten(member),
+    )
+  );
 }
 
 export function draftRestart(

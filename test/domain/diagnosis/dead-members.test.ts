@@ -14,11 +14,12 @@ import {
   withDeclared,
 } from '../../support/observation/dead-members.ts';
 import { diagnoseWithText } from '../../support/decisions/diagnosis.ts';
-import { buildObservation, NOW } from '../../support/observation/observation.ts';
+import { buildObservation, NOW, threeMemberSpecs } from '../../support/observation/observation.ts';
 import { RELEASES } from '../../support/observation/releases.ts';
 import { planOperation } from '../../../src/planner/plan-operation.ts';
 import { aPlanInput } from '../../support/decisions/planning.ts';
 import { STEP_TYPES } from '../../../src/lxd/steps.ts';
+import { lxdLog } from '../../support/observation/member-logs.ts';
 import { NO_LEFTOVERS } from '../../support/observation/member-facts.ts';
 
 const DEAD = ['m2', 'm3'];
@@ -430,4 +431,16 @@ test('a dump does not show that a member is evacuated', () => {
   expect(summarize(buildObservation({ members, row: { m1: { state: 'evacuated' } } }))).toEqual([
     'critical daemon-down m1,m2,m3',
   ]);
+});
+
+test('an aborted quorum recovery is finished first, whatever the killed daemon logged last', () => {
+  const log = lxdLog([30, 'error', 'msg="Failed getting instance snapshot schedule info" err="context canceled"']);
+  const m1 = { daemon: 'failed', facts: { raft: buildRaft('voter'), log } } as const;
+  const observation = withDeclared(
+    buildObservation({ members: threeMemberSpecs({}, { m1, m2: SILENT, m3: SILENT }) }),
+    DEAD,
+  );
+  const { findings, remediation } = diagnoseWithText(observation);
+  expect(findings).toContainEqual(expect.objectContaining({ says: expect.objectContaining({ why: 'line' }) }));
+  expect(remediation[0].action).toBe('recover-quorum');
 });

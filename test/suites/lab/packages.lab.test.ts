@@ -130,15 +130,31 @@ function awaitFailedStart(members: readonly string[]): Promise<void> {
   );
 }
 
-/** Runs the shell commands of the first step, on all of its members at the same time. */
 async function followAdvice(kind: string): Promise<void> {
-  const [{ commands }] = (await awaitFinding(kind)).remediation;
+  await runFirstStep(await awaitFinding(kind));
+}
+
+/** Runs the shell commands of the first step, on all of its members at the same time. */
+async function runFirstStep({ remediation: [{ commands }] }): Promise<void> {
   expect(commands).not.toEqual([]);
   await Promise.all(
     ALL.map(async (name) => {
       for (const { member, command } of commands) if (member === name) await lab.must(name, command);
     }),
   );
+}
+
+/** After a schema change, a daemon can exit because another is applying its patches. That takes further advice. */
+async function awaitEndOfUpgrade(): Promise<void> {
+  const isHealthy = async () => {
+    const status = await readStatus();
+    const { findings } = status;
+    const failed = findings.find(({ title }) => /Failed applying patch.*database is locked/.test(title));
+    const isOnlyProblem = findings.every(({ members }) => members.every((one) => failed?.members.includes(one)));
+    if (failed !== undefined && isOnlyProblem) await runFirstStep(status);
+    return findings[0].kind === 'in-step';
+  };
+  await lab.waitUntil('the upgraded cluster is healthy', isHealthy, 300);
 }
 
 async function evacuateAndRestore(): Promise<void> {
@@ -348,8 +364,7 @@ describe('Incus 6.0', () => {
 
     await lab.must('m3', `systemctl restart --no-block ${pkg.service}`);
     await awaitFailedStart(['m3']);
-    await followAdvice('package-upgrade-unfinished');
-    await awaitFinding('in-step');
+    await Promise.all([runFirstStep(await awaitFinding('package-upgrade-unfinished')), awaitEndOfUpgrade()]);
     expect(await lab.must('m2', 'grep -c "INSERT INTO nodes " /root/cluster.sql')).toBe('3');
     expect(await onEach("dpkg-query -W -f '${db:Status-Abbrev}${Version}' incus-base")).toEqual(
       ALL.map(() => expect.stringMatching(/^ii 7\.0/)),

@@ -20,6 +20,7 @@ import {
   draftSymptom,
   draftWait,
   inspectOn,
+  isQuorumRecoveryHalfDone,
   type StepDraft,
   type StepRules,
   type Subject,
@@ -139,9 +140,12 @@ function draftDaemonDown(finding: Subject<'daemon-down'>, context: PlannerContex
   }
 }
 
-/** The probe measures the disk, so if no finding reports that it is full, this cause is gone. */
-function isFullDiskError({ pattern, said }: FailureLine): boolean {
-  return pattern === 'no_space' || /disk is full/.test(said);
+/**
+ * Whether the next start needs no repair. The probe measures the disk, so it is no longer full unless a finding says so.
+ * After a schema change, the members apply their patches at once, and one can lose the race for the database.
+ */
+function isTransient({ pattern, said }: FailureLine): boolean {
+  return pattern === 'no_space' || /disk is full|Failed applying patch.*database is locked/.test(said);
 }
 
 function draftUnitRepair(
@@ -155,9 +159,12 @@ function draftUnitRepair(
       if (says.why === 'elsewhere') return draftSymptom(members);
       const start = draftStart(context, members);
       // A start that fails again leaves a log line with the cause.
-      if (says.line === null || isFullDiskError(says.line)) return start;
+      if (says.line === null || isTransient(says.line)) return start;
       // A crash in the daemon's own code may not happen again, and no file is at fault.
       if (says.line.frame !== undefined) return [start, draftBugReport(context, members)];
+      // A quorum recovery kills daemons that have no leader. Their last error is about that, and not about a start.
+      if (isQuorumRecoveryHalfDone(context) && STARTUP_FIXES[says.line.pattern] === undefined)
+        return [start, { ...draftLogReading(context, members, 'investigate'), isOptional: true }];
       const repair = draftStartupRepair(context, members, says.line);
       return [repair.isSymptom === true ? repair : { ...repair, action: 'fix-startup-failure' }, start];
     }

@@ -7,7 +7,7 @@ import { lowercaseFirst, listTruncated } from '../../../text/grammar.ts';
 import { listSlowHosts } from '../../../domain/diagnosis/health.ts';
 import { selectFence } from '../../../domain/diagnosis/facts/fence.ts';
 import { buildNextCommand } from '../../../domain/finding/remediation.ts';
-import { isDeclaredDead, isRewritten, listLiving } from '../../../domain/cluster/history.ts';
+import { isDeclaredDead } from '../../../domain/cluster/history.ts';
 import { assertNever } from '../../../domain/common/assert-never.ts';
 import { type MemberName, memberNames } from '../../../domain/common/ids.ts';
 import type { FindingKind } from '../../../domain/finding/finding-kinds.ts';
@@ -25,6 +25,7 @@ import {
   draftStart,
   draftSymptom,
   draftWait,
+  isQuorumRecoveryHalfDone,
   type StepDraft,
   type StepRules,
   type Subject,
@@ -162,12 +163,7 @@ function withQuorumRecovery(context: PlannerContext, draft: StepDraft, erased: M
  * are, that survivor and the others would have different logs.
  */
 export function withoutUnsafeStart(context: PlannerContext, draft: StepDraft): StepDraft {
-  const isHalfDone =
-    draft.action === 'start-daemon' &&
-    context.members.length > 1 &&
-    listLiving(context.reached).some(
-      (member) => member.phase !== 'serving' && member.facts.clustered !== false && isRewritten(member),
-    );
+  const isHalfDone = draft.action === 'start-daemon' && isQuorumRecoveryHalfDone(context);
   return isHalfDone ? draftQuorumRecovery(context, draft.members, []) : withHealingDeferred(context, draft);
 }
 
