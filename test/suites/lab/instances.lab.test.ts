@@ -46,7 +46,8 @@ test('the advised command kills the second copy of a container, and a namesake i
 
   // Without shared storage, this is the nearest to what healing does: the record moves, and the process stays.
   const own = "name='c3' AND node_id=3";
-  await lab.must('m1', `lxd sql global "DELETE FROM instances WHERE ${own}; DELETE FROM storage_volumes WHERE ${own}"`);
+  await lab.runSql('m1', `DELETE FROM instances WHERE ${own}`);
+  await lab.runSql('m1', `DELETE FROM storage_volumes WHERE ${own}`);
   expect(await listFindings()).toEqual(['instance-stray m3']);
   await launch('m1', '');
   const untouched = await readMemberPids(lab, ['m1', 'm2']);

@@ -369,7 +369,7 @@ describe('five members', () => {
     await lab.waitUntil('the others have a leader', hasLeader);
     const insert =
       "INSERT INTO profiles (name, description, project_id) VALUES ('newest', hex(randomblob(5000000)), 1)";
-    await lab.must(writer, `lxd sql global "${insert}"`);
+    await lab.runSql(writer, insert);
     // A commit does not wait for a stand-by.
     const hasEntry = async (): Promise<boolean> =>
       (await lab.sh('m5', `cat ${DATABASE}/global/* | tr -d '\\0' | wc -c`)).stdout.trim().length >= 8;
@@ -408,7 +408,8 @@ describe('five members', () => {
     const run = expectState(await held.release(), 'paused', { code: 'quorum-unfinished', phase: 'rewrite' });
     expect(await hashDatabase('m4')).toBe(files);
     expectState(await runConsole(asAlice(`abort ${run}`)), 'aborted');
-    expect((await readStatus()).remediation[0].instructions).toContain('recover-quorum lab m1 m2 m3');
+    const { findings, remediation } = await readStatus();
+    expect(remediation[0].instructions, JSON.stringify(findings)).toContain('recover-quorum lab m1 m2 m3');
     const points = [
       ...listPoints(AROUND_AN_UNSENT_STEP, 'publish-raft-log'),
       ...listPoints(['after-intent', 'mid-transfer', 'after-outcome'], 'receive-file'),

@@ -154,7 +154,7 @@ describe('with a SIGKILL', () => {
 
   test('resync repairs raft metadata that is damaged after a power cut', async () => {
     await lab.powerOff('m3');
-    await lab.must('m1', `lxd sql global "INSERT INTO projects (name, description) VALUES ('meanwhile', '')"`);
+    await lab.runSql('m1', "INSERT INTO projects (name, description) VALUES ('meanwhile', '')");
     await lab.runOnDisk(
       'm3',
       `cd ${DATABASE}/global && for file in metadata1 metadata2; do printf %032d 7 >$file; done`,
@@ -166,7 +166,7 @@ describe('with a SIGKILL', () => {
     await expectWorkloadsUntouched(['m1', 'm2']);
     // Without m2, a write needs the log of m3.
     await lab.partition('m2');
-    await lab.must('m3', `lxd sql global "UPDATE projects SET description='written' WHERE name='meanwhile'"`);
+    await lab.runSql('m3', "UPDATE projects SET description='written' WHERE name='meanwhile'");
     expect(await lab.must('m3', 'lxd sql global "SELECT description FROM projects"')).toContain('written');
   });
 

@@ -56,7 +56,7 @@ async function stopDaemon(member: string): Promise<void> {
 
 /** LXD 6 creates a project through the API only if it reaches every member. */
 async function addProject(member: string, name: string): Promise<void> {
-  await lab.must(member, `lxd sql global "INSERT INTO projects (name, description) VALUES ('${name}', '')"`);
+  await lab.runSql(member, `INSERT INTO projects (name, description) VALUES ('${name}', '')`);
 }
 
 /** Leaves the daemon crash-looping. The project `meanwhile` exists only on the other members. */

@@ -84,7 +84,7 @@ function awaitStatus(lab: Lab, pkg: Packaging, member: string, status: string): 
  * retry a failed start, so m2 and m3 stay down, and m1 waits for a quorum.
  */
 async function failStarts(lab: Lab, pkg: Packaging): Promise<void> {
-  await lab.must('m1', `${pkg.admin} sql global "UPDATE nodes SET api_extensions = api_extensions + 15"`);
+  await lab.runSql('m1', 'UPDATE nodes SET api_extensions = api_extensions + 15', pkg.admin);
   for (const member of ['m3', 'm2', 'm1']) {
     const wanted = member === 'm1' ? /^[1-9]\d* start-post$/ : /^0 start-post$/;
     const read = `echo $(systemctl show -P MainPID ${pkg.service}) $(systemctl show -P SubState ${pkg.service})`;

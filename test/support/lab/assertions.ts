@@ -44,9 +44,12 @@ function readNewestRun(data: string, column: 'plan' | 'says') {
 /** Repeats `status` until it has a finding of this kind, and returns that status. */
 export async function waitForFinding(lab: Lab, readStatus: () => Promise<DataOf<'status'>>, kind: string) {
   let status;
-  await lab.waitUntil(`status reports ${kind}`, async () => {
+  const isReported = async () => {
     status = await readStatus();
     return status.findings.some((one) => one.kind === kind);
+  };
+  await lab.waitUntil(`status reports ${kind}`, isReported).catch((error) => {
+    throw new Error(`${error.message}. The last findings: ${JSON.stringify(status?.findings)}`, { cause: error });
   });
   return status;
 }

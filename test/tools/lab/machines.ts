@@ -132,7 +132,22 @@ export class Machines {
   /** Ends the fake instances of stand-in members for good, and deletes their records. */
   async removeFakeInstances(): Promise<void> {
     for (const { name } of this.members) await this.must(name, ': > /lab/state/instances; labctl instances-stop');
-    await this.must('m1', `lxd sql global "DELETE FROM instances WHERE name GLOB 'c[1-7]'"`);
+    await this.runSql('m1', "DELETE FROM instances WHERE name GLOB 'c[1-7]'");
+  }
+
+  /**
+   * Runs one statement on the cluster database. Unlike the daemon's own transactions, `lxd sql` does not wait for the
+   * write lock, which the leader takes at every heartbeat. A statement that did not get the lock has changed nothing.
+   */
+  async runSql(member: string, statement: string, admin = 'lxd'): Promise<string> {
+    let output = '';
+    await this.waitUntil('the cluster database is not locked', async () => {
+      const { code, stdout, stderr } = await this.sh(member, `timeout 60 ${admin} sql global "${statement}"`);
+      if (code !== 0 && !stderr.includes('database is locked')) throw new Error(`${member}: ${statement}: ${stderr}`);
+      output = stdout.trim();
+      return code === 0;
+    });
+    return output;
   }
 
   async partition(member: string): Promise<void> {

@@ -141,7 +141,7 @@ async function staleWhileServing(lab: Machines, names: readonly string[], first:
   const others = names.slice(1);
   await downgradeCleanly(lab, names, '501');
   const list = others.map((name) => `'${name}'`).join(',');
-  await lab.must(first, `lxd sql global "UPDATE nodes SET api_extensions=318 WHERE name IN (${list})"`);
+  await lab.runSql(first, `UPDATE nodes SET api_extensions=318 WHERE name IN (${list})`);
   await Promise.all(others.map((name) => lab.must(name, 'systemctl reload snap.lxd.daemon.service')));
   await lab.waitUntil('the others crash-loop', () => areCrashLooping(lab, others, BEHIND));
   await lab.waitUntil(`${first} is online`, () => isDaemonReady(lab, first));

@@ -188,5 +188,5 @@ export async function readHealingThreshold(lab: Machines, from: string): Promise
 /** Sets `cluster.healing_threshold` with SQL, because the lab's LXD release rejects the key in its API. */
 export async function setHealing(lab: Machines, from: string, seconds: number): Promise<void> {
   const sql = `INSERT OR REPLACE INTO config (key, value) VALUES ('cluster.healing_threshold', '${seconds}')`;
-  await lab.must(from, `timeout 10 lxd sql global "${sql}"`);
+  await lab.runSql(from, sql);
 }
