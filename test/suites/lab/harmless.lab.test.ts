@@ -188,6 +188,7 @@ describe.each(['snap', 'incus'] as const)('%s', (packaging) => {
 
   test('the survivor of a quorum recovery is restarted although its dump is from before the others joined', async () => {
     await Promise.all(['m2', 'm3'].map((member) => lab.powerOff(member)));
+    await awaitFinding('quorum-lost');
     await run('recover-quorum lab m2 m3', 'approve --confirm-dead m2,m3');
     await lab.must('m1', `kill -STOP ${formatDaemonPid(pkg)}`);
     const { findings } = await awaitFinding('daemon-hung');

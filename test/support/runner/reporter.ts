@@ -47,7 +47,8 @@ export class SummaryReporter extends DefaultReporter {
     // Printed at once, because a suite that is interrupted or times out never reaches its final report.
     if (state === 'failed') {
       const { name, where, message } = this.#failureOf(formatTestName(test), test.result().errors ?? []);
-      this.log([`FAIL ${name}`, message.split('\n')[0], where ?? []].flat().map(truncateLine).join('\n     '));
+      const lines = message.split('\n').slice(0, this.#listsTests ? undefined : 1);
+      this.log([`FAIL ${name}`, lines, where ?? []].flat().map(truncateLine).join('\n     '));
     }
     if (state === 'passed' && this.#listsTests) {
       this.log(`ok   ${formatTestName(test)} (${formatSeconds(test.diagnostic()?.duration ?? 0)})`);
