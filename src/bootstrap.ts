@@ -2,7 +2,6 @@
  * The composition root. It wires up the store, SSH, prober, engine, app and chats, and shuts them down in reverse
  * order. It has no business logic, and apart from `cli` it is the only place that connects adapters to the app.
  */
-import { COMMANDS } from '../commands/index.ts';
 import { createImageRenderer } from './adapters/image/resvg.ts';
 import { openStore, type SqliteStore } from './adapters/sqlite/open-store.ts';
 import { createSshTransport } from './adapters/ssh/transport.ts';
@@ -19,7 +18,6 @@ import { createCardRenderer } from './app/run/render-card.ts';
 import { recordRestart } from './app/run/record-restart.ts';
 import { createRunNotifier } from './app/run/run-notifier.ts';
 import { cleanUpStagedFiles } from './app/staged-snaps/cleanup.ts';
-import { toStepSample } from './app/status/metric-samples.ts';
 import type { ClusterName, RunId } from './domain/common/ids.ts';
 import type { Problem } from './domain/common/problem.ts';
 import { ok, type Result } from './domain/common/result.ts';
@@ -47,6 +45,9 @@ import { createMemberReader } from './probe/member-reader.ts';
 import { createProber } from './probe/prober.ts';
 import { createSharedProber } from './probe/shared-prober.ts';
 import { createStager, type Stager } from './probe/stager.ts';
+import { recordProbeIfPossible } from './app/problems/record-probe.ts';
+import { COMMANDS } from '../commands/index.ts';
+import { toStepSample } from './app/problems/metric-samples.ts';
 
 export interface LockstepOptions {
   readonly clusters: readonly ClusterConfig[];
@@ -139,6 +140,7 @@ export async function createLockstep(options: LockstepOptions): Promise<Result<L
     codeVersion,
     failpoints: options.failpoints ?? createFailpoints(),
     checkApprovals: (run, scope) => checkApprovals({ store, clusters, chats, clock }, run, scope),
+    recordProbe: (cluster, result) => recordProbeIfPossible(deps, cluster, result),
     onChange: () => outbox.kick(),
     notify: createRunNotifier({ store, chats, ids, log }),
     onOrphaned: () => orphanedRuns.abort(),

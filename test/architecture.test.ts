@@ -4,7 +4,7 @@
  * renaming a folder cannot silently disable a rule.
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { dirname, join, relative, resolve } from 'node:path';
+import { basename, dirname, join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { findProse } from './support/text/prose.ts';
@@ -104,6 +104,7 @@ const APP_MODULES = [
   'context',
   'routing',
   'parser',
+  'problems',
   'status',
   'incident',
   'staged-snaps',
@@ -125,6 +126,7 @@ const DOMAIN_LAYERS = [
   'finding',
   'timeline',
   'diagnosis',
+  'problems',
   'maintenance',
   'listings',
   'plan',
@@ -360,6 +362,20 @@ describe('architecture rules', () => {
       moduleName.startsWith('adapters/') || moduleName === 'simulator' || COMPOSITION_ROOTS.includes(moduleName);
     const violations = SOURCES.filter((file) => !isExempt(getModule(file.path)) && NONDETERMINISM.test(file.text));
     expect(violations.map((file) => file.path)).toEqual([]);
+  });
+
+  test.for([
+    ['decide that a problem has ended', /\bcreateEndFinder\(/, ['problem-sources', 'unread-sources', 'advance']],
+    [
+      'advance the record of problems',
+      /\b(?:advanceRecord|closeRecord)\(/,
+      ['advance', 'record-probe', 'removed-clusters'],
+    ],
+    ['store the record', /\bsaveRecord\(|META_KEYS\.problems/, ['stored-record', 'record-probe', 'removed-clusters']],
+    ['write that a finding has cleared', /(?:kind:|,) 'finding-cleared',/, ['record-entries']],
+  ])('only these files %s', ([, pattern, names]) => {
+    const files = SOURCES.filter(({ text }) => pattern.test(text)).map(({ path }) => basename(path, '.ts'));
+    expect(files.toSorted()).toEqual(names.toSorted());
   });
 
   test('only cli imports bootstrap', () => {

@@ -9,6 +9,7 @@ import { reload, type ReloadResult, type ReloadInput } from './reload.ts';
 import { writeReloadStatus } from './reload-status.ts';
 import type { Service } from './service.ts';
 import type { Run } from '../domain/run/run.ts';
+import { closeRemovedClusters } from '../app/watch/removed-clusters.ts';
 
 export interface ReloadQueueOptions extends Omit<ReloadInput, 'store'> {
   readonly dataDir: string;
@@ -37,6 +38,7 @@ export function createReloadQueue(options: ReloadQueueOptions): ReloadQueue {
   async function reloadAfter(previous: Promise<void>, running: NonNullable<typeof service>): Promise<void> {
     await previous;
     try {
+      const before = clusters.map(({ name }) => name);
       const result = await reload({ read, config, clusters, store: running.lockstep.store });
       if (result.ok) {
         config = result.config;
@@ -44,7 +46,8 @@ export function createReloadQueue(options: ReloadQueueOptions): ReloadQueue {
       }
       options.onReload(result.ok ? config : null);
       const canceled = result.ok ? await reviewScheduled(running) : [];
-      report({ ok: result.ok, lines: [...result.lines, ...canceled.map(formatScheduledRunCanceled)] });
+      const closed = result.ok ? await closeRemovedClusters(running.lockstep.deps, before) : [];
+      report({ ok: result.ok, lines: [...result.lines, ...closed, ...canceled.map(formatScheduledRunCanceled)] });
     } catch (cause) {
       log.error('configuration reload failed', {}, cause);
       report({ ok: false, lines: [formatReloadFailed(true)] });

@@ -4,7 +4,6 @@
  * any run.
  */
 import { listMemberNames } from '../adapters/console/complete.ts';
-import { COMMANDS } from '../../commands/index.ts';
 import { computeProbeKey } from '../adapters/console/protocol.ts';
 import { createWebhook } from '../adapters/webhook/http.ts';
 import { ensureConsoleCard } from '../app/routing/card-link.ts';
@@ -38,6 +37,8 @@ import { type ChatAccess, checkChats, checkWebhook, type Endpoints, loadChats, s
 import { applyRetention } from './retention.ts';
 import type { MonitoringServer } from './monitoring.ts';
 import { CHATS } from '../domain/common/person.ts';
+import { COMMANDS } from '../../commands/index.ts';
+import { closeRemovedClusters } from '../app/watch/removed-clusters.ts';
 
 export interface ServiceOptions {
   readonly config: Pick<Config, 'clusters' | 'agentSocket'> & Partial<Pick<Config, 'clustersPath'>> & ChatAccess;
@@ -127,6 +128,9 @@ export async function startService(options: ServiceOptions): Promise<Result<Serv
     },
   });
   const chatsStarted = startChats(chats, api, options);
+  closeRemovedClusters(lockstep.deps).catch((cause: unknown) =>
+    log.error('failed to close removed clusters', {}, cause),
+  );
   const watch = startWatch(lockstep.deps);
   const schedule = { timers, log, signal: stopping.signal };
   const loops = runPeriodicTasks(lockstep, schedule, () => {

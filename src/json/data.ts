@@ -102,6 +102,10 @@ const status = z.strictObject({
   ),
   checks,
   remediation,
+  unchecked: z
+    .array(z.enum(['ceph', 'ovn', 'instances']))
+    .optional()
+    .describe('What the cluster uses and Lockstep could not check. Absent if there is nothing.'),
 });
 
 const explanation = z.strictObject({

@@ -1,5 +1,5 @@
 /**
- * Builds the read-only calls that answer in the probe's output format: the probe itself and the two snap store queries.
+ * Builds the read-only calls that answer in the probe's output format: the probe, and the queries of Ceph and the snap store.
  * Their code is in `member/commands` and `member/probe`, and `parse/` parses their output.
  *
  * These calls must work with every installed version of the member program, so they have no `code` argument and never
@@ -29,6 +29,11 @@ const MAX_KNOWN_BINARIES = 64;
 export function buildProbeCall({ nonce, knownBinaries = [] }: ProbeCallOptions): MemberCall {
   const binaries = knownBinaries.filter((key) => BINARY_KEY_PATTERN.test(key)).slice(0, MAX_KNOWN_BINARIES);
   return buildCall('probe', { nonce: requireNonce(nonce), binaries });
+}
+
+/** Only for a member whose probe has reported Ceph's client, which an older program does not. */
+export function buildCephHealthCall(nonce: string): MemberCall {
+  return buildCall('ceph-health', { nonce: requireNonce(nonce) });
 }
 
 /** Builds the call that checks for an update (`snap refresh --list`). */

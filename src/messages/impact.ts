@@ -8,6 +8,7 @@ import {
   type ImpactGroup,
   type InstanceGroup,
   type InstanceImpact,
+  NO_IMPACT,
 } from '../domain/message-params/impact.ts';
 import { inflect, joinSentences, listAll, listTruncated, formatReported } from '../text/grammar.ts';
 
@@ -31,7 +32,7 @@ const PREDICATES: Readonly<Record<ImpactGroup, Readonly<Record<Tense, readonly [
 /** Returns one sentence, such as `db3 and web3 are down.`, or null if no instance is affected. */
 export function formatImpact(impact: InstanceImpact, tense: Tense = 'present'): string | null {
   const clauses = IMPACT_GROUPS.filter((group) => impact[group].count > 0).map(
-    (group) => `${formatNames(impact[group])} ${inflect(impact[group].count, ...PREDICATES[group][tense])}`,
+    (group) => `${formatInstanceNames(impact[group])} ${inflect(impact[group].count, ...PREDICATES[group][tense])}`,
   );
   if (impact.unlisted !== undefined) {
     const subject = `${clauses.length === 0 ? 'The' : 'the'} instances on ${listTruncated(impact.unlisted)}`;
@@ -49,10 +50,18 @@ export function formatInstanceFate(run: Run): string | null {
 
 /** Sums up the impacts that were recorded during an incident, and what its runs did to the instances. */
 export function formatPastImpact(impacts: readonly InstanceImpact[], runs: readonly Run[]): string | null {
-  return joinSentences(formatImpact(mergeImpacts(impacts).impact, 'past'), ...runs.map(formatInstanceFate)) || null;
+  const past = formatImpact(mergeImpacts(impacts).impact, 'past');
+  return joinSentences(past, formatStillDown(impacts.at(-1)), ...runs.map(formatInstanceFate)) || null;
 }
 
-function formatNames({ names, count }: InstanceGroup): string {
+/** `impact` is the last one before an incident was resolved. */
+export function formatStillDown({ down, unknown }: InstanceImpact = NO_IMPACT): string | null {
+  const group = { names: [...down.names, ...unknown.names], count: down.count + unknown.count };
+  if (group.count === 0) return null;
+  return `${formatInstanceNames(group)} had not been seen running again when the incident was resolved.`;
+}
+
+export function formatInstanceNames({ names, count }: InstanceGroup): string {
   const shown = names
     .slice(0, count <= MAX_NAMES ? count : MAX_NAMES - 1)
     .map((name) => (/^[\w.-]{1,63}\/[\w.-]{1,63}$/.test(name) ? name : formatReported(name)));

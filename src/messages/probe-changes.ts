@@ -3,6 +3,9 @@ import type { InstanceImpact } from '../domain/message-params/impact.ts';
 import { formatImpact } from './impact.ts';
 import { formatDuration } from '../text/time.ts';
 import type { MemberState } from '../domain/timeline/timeline.ts';
+import { listTruncated, formatReported } from '../text/grammar.ts';
+import type { ProblemId } from '../domain/observation/known-problems.ts';
+import type { EndedProblem } from '../domain/problems/advance.ts';
 
 const MEMBER_STATE_MESSAGES: Readonly<Record<MemberState, string>> = {
   serving: 'is online',
@@ -38,9 +41,26 @@ export function formatProbeGap(cluster: string, forMs: number): string {
   return `${cluster} was not probed for ${formatDuration(forMs)}, so its state during that time is unknown.`;
 }
 
-/** `title` is the title that the finding had when it was recorded. */
-export function formatFindingCleared(title: string): string {
-  return `Cleared: ${title}`;
+const END_REASONS: Readonly<Record<Exclude<EndedProblem['end'], 'cleared'>, string>> = {
+  'member-removed': 'member removed',
+  deleted: 'deleted',
+  stopped: 'stopped on purpose',
+  obsolete: 'no longer applies',
+  unconfigured: 'cluster no longer configured',
+};
+
+/** `part` has the problems that have ended, unless they are all that the title is about. */
+export function formatProblemEnd({ end, title }: EndedProblem, part: readonly ProblemId[]): string {
+  const scope = part.length === 0 ? '' : ` for ${listTruncated([...new Set(part.map(formatSubject))])}`;
+  return end === 'cleared' ? `Cleared${scope}: ${title}` : `Closed${scope} (${END_REASONS[end]}): ${title}`;
+}
+
+/** The subjects of these kinds have names that a reader knows. */
+const NAMED_SUBJECTS = /^(?:instance|pool|network|ceph|ovn)-|^lxd-warning$/;
+
+function formatSubject({ kind, member, subject }: ProblemId): string {
+  if (subject === null || !NAMED_SUBJECTS.test(kind)) return member ?? 'the cluster';
+  return `${formatReported(subject)}${member === null ? '' : ` on ${member}`}`;
 }
 
 export function formatImpactChange(impact: InstanceImpact): string {

@@ -10,6 +10,7 @@ import { formatShellCommand } from '../text/shell-commands.ts';
 import { formatActiveRun } from './actions.ts';
 import { formatAccessFixes, formatAccessProblem } from './member-access.ts';
 import { formatRefusalReason } from './refusals/index.ts';
+import type { FindingKind } from '../domain/finding/finding-kinds.ts';
 
 /** `on` is ` on m1 and m2`, or empty for a step without members. */
 const STEP_TITLES: Readonly<Record<RemediationAction, (on: string, names: string, pkg: Packaging) => string>> = {
@@ -62,11 +63,19 @@ const STEP_TITLES: Readonly<Record<RemediationAction, (on: string, names: string
   wait: () => 'Check again in a minute',
 };
 
+const INVESTIGATION_TITLES: Readonly<Partial<Record<FindingKind, string>>> = {
+  'ceph-unhealthy': 'Repair Ceph',
+  'ovn-degraded': "Repair OVN's databases",
+  'source-unreadable': 'Check what Lockstep cannot read',
+};
+
 /** A few words for a step that is only named. */
 export function formatStepTitle(
-  { action, members }: Pick<RemediationStep, 'action' | 'members'>,
+  { action, members, findings: [finding] }: Pick<RemediationStep, 'action' | 'members' | 'findings'>,
   pkg: Packaging,
 ): string {
+  const specific = action === 'investigate' && finding !== undefined ? INVESTIGATION_TITLES[finding.kind] : undefined;
+  if (specific !== undefined) return specific;
   const names = members.length === 0 ? 'the members' : listTruncated(members);
   return STEP_TITLES[action](members.length === 0 ? '' : ` on ${names}`, names, pkg);
 }

@@ -5,7 +5,6 @@ import type { Problem } from '../domain/common/problem.ts';
 import { unprefixedCommand, richText, richTextToString } from '../domain/common/rich-text.ts';
 import type { WatchEvent } from '../domain/message-params/event-payloads.ts';
 import type { TimeError } from '../domain/time/duration.ts';
-import { FLAPPING_HOLD_MS, FLAPPING_STARTS } from '../domain/watch/alert-lifecycle.ts';
 import type { Alert } from '../domain/watch/assessment.ts';
 import type { StuckRefresh, WatchNotification } from '../domain/watch/decide.ts';
 import { quoteInput } from './answers/parse-errors.ts';
@@ -16,6 +15,11 @@ import { formatDuration, formatScheduledTime, formatTimeError } from '../text/ti
 import { type Run, toActiveRun } from '../domain/run/run.ts';
 import { formatRunName } from './actions.ts';
 import type { Packaging } from '../domain/observation/packaging.ts';
+import { FLAPPING_HOLD_MS, FLAPPING_STARTS } from '../domain/watch/notice-lifecycle.ts';
+import { formatInstanceNames } from './impact.ts';
+import { runNoun } from './cards/values.ts';
+import type { Incident } from '../domain/incident/incident.ts';
+import type { InstanceImpact } from '../domain/message-params/impact.ts';
 
 type NotificationOfKind<K extends WatchNotification['kind']> = Extract<WatchNotification, { readonly kind: K }>;
 
@@ -73,12 +77,40 @@ export function formatEarlyWarning(cluster: string, warning: Alert, pkg: Packagi
   return `${cluster}${isAvailableUpdate ? '' : ' (early warning)'}: ${formatAlert(warning, { stuck: null, isFlapping: false }, pkg)}`;
 }
 
-export function formatAlertResolved(): string {
-  return 'The cluster is healthy again, as two probes have confirmed.';
+const MAX_REMAINING = 3;
+
+export function formatAlertResolved(remaining: readonly string[]): string {
+  if (remaining.length === 0) return 'The cluster is healthy again, as two probes have confirmed.';
+  return `The problems that raised the alert have ended. ${formatRemaining(remaining)}`;
 }
 
-export function formatMembersBack(members: readonly string[]): string {
-  return `${listAll(members)} ${inflect(members.length, 'is', 'are')} online again. Other alerts are still firing.`;
+export function formatRemaining(titles: readonly string[]): string {
+  const more = titles.length > MAX_REMAINING ? [`and ${titles.length - MAX_REMAINING} more`] : [];
+  return `Still open: ${[...titles.slice(0, MAX_REMAINING), ...more].join('; ')}.`;
+}
+
+/** `run` is the last run that ended during the incident, if it had started. */
+export function formatRepair(run: Run | undefined): string {
+  if (run === undefined) return 'The cause went away by itself or was fixed outside Lockstep.';
+  const hasCompleted = run.state === 'succeeded' || run.state === 'accepted';
+  return `The alert ended after the ${hasCompleted ? '' : 'unfinished '}${runNoun(run)}.`;
+}
+
+export function formatAlertMitigated(impact: InstanceImpact): string {
+  const { down } = impact;
+  return `The alert has ended, but ${formatInstanceNames(down)} ${inflect(down.count, 'is', 'are')} still down, so the incident is not resolved yet.`;
+}
+
+export function formatRelapse({ cluster, id }: Incident, title: string): string {
+  return `${cluster}: incident ${id} was reopened, and continues in its thread. ${title}.`;
+}
+
+export function formatPartialRecovery(members: readonly string[], titles: readonly string[]): string {
+  return joinSentences(
+    members.length === 0 ? null : `${listAll(members)} ${inflect(members.length, 'is', 'are')} online again.`,
+    ...titles.map((title) => `This alert has ended: ${title}.`),
+    'Other alerts are still firing.',
+  );
 }
 
 export function formatRecordingFailed(cluster: string, { text, next }: Problem): string {
@@ -97,9 +129,11 @@ export function formatUnrecorded(cluster: string, notification: WatchNotificatio
     case 'warning':
       return notification.warnings.map((warning) => formatEarlyWarning(cluster, warning, pkg)).join(' ');
     case 'back':
-      return `${cluster}: ${formatMembersBack(notification.members)}`;
+      return `${cluster}: ${formatPartialRecovery(notification.members, notification.titles)}`;
+    case 'mitigated':
+      return `${cluster}: ${formatAlertMitigated(notification.impact)}`;
     case 'over':
-      return `${cluster}: ${formatAlertResolved()}`;
+      return `${cluster}: ${formatAlertResolved(notification.remaining)}`;
     default:
       return assertNever(notification);
   }

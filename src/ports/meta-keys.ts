@@ -20,9 +20,11 @@ export const META_KEYS = {
   /** The sequence number of the last timeline entry that the webhook has been given. */
   webhookCursor: 'webhook-cursor',
 
-  /** The findings of the last probe, to detect changes. */
+  /** The record of problems, and the member states of the last probe. */
+  problems: (cluster: ClusterName) => `problems:${cluster}`,
+  /** Up to 0.4.0: the findings of the last probe. */
   findings: (cluster: ClusterName) => `findings:${cluster}`,
-  /** The member states of the last probe. */
+  /** Up to 0.4.0: the member states of the last probe. */
   memberStates: (cluster: ClusterName) => `members:${cluster}`,
   /** The members that runs have declared dead. */
   declaredDead: (cluster: ClusterName) => `declared-dead:${cluster}`,
@@ -30,7 +32,7 @@ export const META_KEYS = {
   interruptedInstances: (cluster: ClusterName) => `interrupted:${cluster}`,
   /** The packaging that the last probe found, unless it is the snap. */
   packaging: (cluster: ClusterName) => `packaging:${cluster}`,
-  /** What monitoring has observed and reported. */
+  /** What monitoring has reported. */
   watchState: (cluster: ClusterName) => `watch:${cluster}`,
   /** Monitoring settings made with the `watch` command. */
   watchSetting: (cluster: ClusterName) => `watch-setting:${cluster}`,

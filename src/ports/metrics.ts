@@ -17,7 +17,7 @@ export interface ProbeMetrics {
   /** Whether every member responded. */
   readonly isComplete: boolean;
   /**
-   * Whether every member is online and no finding marks the cluster as unhealthy. Also false if the state is unknown.
+   * Whether every member is online and no open problem marks the cluster as unhealthy. Also false if the state is unknown.
    */
   readonly isHealthy: boolean;
   readonly members: readonly { readonly member: MemberName; readonly state: MemberState }[];

@@ -84,8 +84,8 @@ export interface ActionRecord {
 
 export interface OpenIncidentRequest {
   readonly incident: NewIncident;
-  /** If the cluster's last incident was resolved at most this long ago, it is reopened instead. */
-  readonly graceMs: number;
+  /** The last incident is reopened if it was resolved at most this long ago. Null if the problem is unrelated to it. */
+  readonly graceMs: number | null;
   /** The known cause, used to find the entries that led up to the incident. Absent if a user opens the incident. */
   readonly because?: IncidentCause;
   /** A card to add, unless the incident already has a public card in that channel. */
@@ -283,9 +283,14 @@ export interface Store {
 
   /**
    * Appends entries to the timeline. An entry without an incident is assigned its run's incident, or else its cluster's
-   * open incident, in the same transaction. This applies to every method that takes entries.
+   * open incident, in the same transaction. This applies to every method that takes entries. `meta` is stored in
+   * that transaction too.
    */
-  appendTimeline(entries: readonly NewTimelineEntry[], recordedAt: number): Promise<readonly TimelineEntry[]>;
+  appendTimeline(
+    entries: readonly NewTimelineEntry[],
+    recordedAt: number,
+    meta?: { readonly key: string; readonly value: string },
+  ): Promise<readonly TimelineEntry[]>;
   findTimelineEntry(sequence: number): Promise<TimelineEntry | null>;
   /**
    * Returns entries oldest first. With a limit, returns only the newest entries. An incident's entries include the

@@ -9,9 +9,11 @@ import type { ReleaseTable } from '../domain/observation/release.ts';
 import type { MeasuredBinary } from '../lxd/parse/binary.ts';
 import type { LogMatcher } from '../lxd/parse/log.ts';
 import { parseMember } from '../lxd/parse/member.ts';
-import { buildProbeCall } from '../lxd/probe-calls.ts';
+import { buildProbeCall, buildCephHealthCall } from '../lxd/probe-calls.ts';
 import type { Clock, Log } from '../ports/system.ts';
 import { readFrame, type ReaderDeps } from './read-frame.ts';
+import { parseCephHealth } from '../lxd/parse/services.ts';
+import { selectCephReaders } from '../domain/cluster/services.ts';
 
 export interface ProberDeps extends ReaderDeps {
   readonly clock: Clock;
@@ -80,12 +82,25 @@ async function probeMember(
   return { ...observation, reach: { kind: 'answered' }, facts: parsed.facts };
 }
 
+async function addCephHealth(
+  deps: ProberDeps,
+  cluster: ClusterConfig,
+  observed: MemberObservation,
+  { yields = false }: ProbeOptions,
+): Promise<MemberObservation> {
+  const member = cluster.members.find(({ name }) => name === observed.member);
+  if (member === undefined || observed.facts === null) return observed;
+  const limits = { timeoutMs: PROBE_TIMEOUT_MS, maxOutputBytes: MAX_OUTPUT_BYTES, yields };
+  const { frame } = await readFrame(deps, cluster, member, buildCephHealthCall, limits);
+  return frame.ok ? { ...observed, facts: { ...observed.facts, ceph: parseCephHealth(frame.value.parts) } } : observed;
+}
+
 export function createProber(deps: ProberDeps): Prober {
   const cache = deps.binaryCache ?? new Map<string, MemberBinaries>();
   return {
     async probe(cluster: ClusterConfig, options: ProbeOptions = {}): Promise<ClusterObservation> {
       const startedAt = deps.clock.nowMs();
-      const members = await Promise.all(
+      const probed = await Promise.all(
         cluster.members.map(async (member) => {
           const observation = await probeMember(deps, cache, cluster, member, options);
           deps.log.debug('member probed', {
@@ -96,6 +111,10 @@ export function createProber(deps: ProberDeps): Prober {
           options.onMember?.(observation);
           return observation;
         }),
+      );
+      const readers = selectCephReaders(probed);
+      const members = await Promise.all(
+        probed.map(async (one) => (readers.includes(one) ? addCephHealth(deps, cluster, one, options) : one)),
       );
       return { cluster: cluster.name, configured: cluster.members, startedAt, endedAt: deps.clock.nowMs(), members };
     },

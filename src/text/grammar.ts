@@ -63,9 +63,9 @@ export function plural(count: number, singular: string, pluralForm: string = `${
   return `${count} ${count === 1 ? singular : pluralForm}`;
 }
 
-/** Lowercases the first letter of a title for use inside a sentence. A leading acronym such as `LXD` is unchanged. */
+/** Lowercases the first letter of a title for use inside a sentence. A leading name such as `LXD` or `Ceph` is unchanged. */
 export function lowercaseFirst(title: string): string {
-  return /^[A-Z][a-z]/.test(title) ? title.charAt(0).toLowerCase() + title.slice(1) : title;
+  return /^(?!Ceph|Incus|Lockstep)[A-Z][a-z]/.test(title) ? title.charAt(0).toLowerCase() + title.slice(1) : title;
 }
 
 /**

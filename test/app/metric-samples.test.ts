@@ -1,10 +1,10 @@
 /** The metric samples that are recorded for a probe and for a step. */
 import { afterEach, expect, test } from 'vitest';
-import { toProbeSample, toStepSample } from '../../src/app/status/metric-samples.ts';
-import { diagnose } from '../../src/planner/triage.ts';
+import { toProbeSample, toStepSample } from '../../src/app/problems/metric-samples.ts';
 import { buildObservation } from '../support/observation/observation.ts';
-import { RELEASES } from '../support/observation/releases.ts';
 import { createWorld } from './world.ts';
+import { computeMemberStates } from '../../src/app/problems/member-states.ts';
+import { advanceBy } from '../support/decisions/problem-record.ts';
 
 const HEALTHY = { members: [{ name: 'm1' }, { name: 'm2' }, { name: 'm3' }] };
 const UNREACHABLE = {
@@ -18,7 +18,8 @@ afterEach(async () => {
 
 function computeSample(spec) {
   const observation = buildObservation(spec);
-  return toProbeSample(observation, diagnose(observation, RELEASES));
+  const { record, diagnosis } = advanceBy(observation);
+  return toProbeSample(observation, record, computeMemberStates(observation, diagnosis));
 }
 
 test('a cluster counts as healthy if every member is online and there is no version skew', () => {

@@ -343,6 +343,7 @@ describe.each(['slack', 'discord'] as const)('three clusters with open runs in o
     for (const line of ['approve', 'reject', 'resume retry', 'incident reopen', 'abort', 'restart m2', 'watch off'])
       expect(await ask(line), line).toContain('prod');
     expect(await snapshot('staging', 'ci')).toEqual(before);
+    world.contacted.clear();
     await world.type('status');
     expect([...world.contacted]).toEqual(CLUSTERS);
   });

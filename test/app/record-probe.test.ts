@@ -20,8 +20,10 @@ test('a finding whose title changed is not recorded again, and is cleared under 
   await world.type('alice', 'status');
   const first = await findingEntries();
   expect(first).toContain('finding-appeared stale-counter');
-  const stored = JSON.parse((await world.store.getMeta(KEY))!) as { kind: string; members: string[]; title: string }[];
-  await world.store.setMeta(KEY, JSON.stringify(stored.map((item) => ({ ...item, title: 'It had another name' }))));
+  world.observation = buildObservation({
+    members: threeMemberSpecs({ build: '5.0.1', daemon: 'crash-looping' }),
+    rows: 318,
+  });
   await world.type('alice', 'status');
   expect(await findingEntries()).toEqual(first);
   world.observation = buildObservation({ members: threeMemberSpecs({}) });
@@ -30,16 +32,17 @@ test('a finding whose title changed is not recorded again, and is cleared under 
   const cleared = (await world.store.listTimeline({ kind: 'finding-cleared' })).find(
     (item) => item.finding === 'stale-counter',
   );
-  expect(cleared).toMatchObject({ text: expect.stringMatching(/^Cleared: Version skew/), members: ['m1', 'm2', 'm3'] });
+  expect(cleared).toMatchObject({
+    text: expect.stringMatching(/^Cleared: Version skew.*318/),
+    members: ['m1', 'm2', 'm3'],
+  });
 });
 
 test('findings stored in the format of an older Lockstep version are recognized', async () => {
   world = createWorld({ observation: downgradedAll(), clusters: [aCluster()] });
+  const states = { m1: 'crash-looping', m2: 'crash-looping', m3: 'crash-looping' };
+  await world.store.setMeta('members:prod', JSON.stringify({ at: 0, states }));
+  await world.store.setMeta(KEY, JSON.stringify({ 'stale-counter@m1,m2,m3': 'Version skew' }));
   await world.type('alice', 'status');
-  const first = await findingEntries();
-  const stored = JSON.parse((await world.store.getMeta(KEY))!) as { kind: string; members: string[]; title: string }[];
-  const legacy = Object.fromEntries(stored.map(({ kind, members, title }) => [`${kind}@${members.join(',')}`, title]));
-  await world.store.setMeta(KEY, JSON.stringify(legacy));
-  await world.type('alice', 'status');
-  expect(await findingEntries()).toEqual(first);
+  expect(await findingEntries()).toEqual([]);
 });

@@ -3,7 +3,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { type CachedWatchState, watchOnce } from '../../src/app/watch/watch-once.ts';
 import { statusMessage } from '../../src/chat/views/status.ts';
 import { assessHealth } from '../../src/domain/diagnosis/health.ts';
-import { assessImpact } from '../../src/domain/diagnosis/impact.ts';
+import { assessImpact } from '../../src/domain/problems/instances.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import { INITIAL_WATCH_STATE } from '../../src/domain/watch/watch-state.ts';
 import { diagnose } from '../../src/planner/triage.ts';

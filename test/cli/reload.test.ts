@@ -96,7 +96,10 @@ test('a reload reports a scheduled run that the new configuration cancels', asyn
     print: (line) => output.push(line),
     onReload: () => undefined,
   });
-  reloading.begin({ lockstep: { store, reviewScheduled: async () => [canceled] }, reconfigured: () => undefined });
+  reloading.begin({
+    lockstep: { store, deps: { store, clusters }, reviewScheduled: async () => [canceled] },
+    reconfigured: () => undefined,
+  });
   reloading.request();
   await reloading.idle();
   directory.remove();

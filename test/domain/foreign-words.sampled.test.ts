@@ -2,7 +2,6 @@
  * No card about a cluster with Debian's packages has the commands, paths or names of another packaging. The lists come
  * from the finding kinds and the run types, so a new one fails here until it has a case.
  */
-import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { explanationMessage, FULL_DEPTH } from '../../src/chat/views/explanation.ts';
 import { runDetailData, runDetailMessage, runLineMessage, runMessage } from '../../src/chat/views/run.ts';
@@ -19,92 +18,12 @@ import { diagnose } from '../../src/planner/triage.ts';
 import { openScenario, REQUESTS } from '../tools/gallery/procedure-samples.ts';
 import { createStage, type SentMessage } from '../tools/gallery/stage.ts';
 import { listForeignWords } from '../support/text/foreign-words.ts';
-import { buildRaft, buildRecovered, buildSecondCluster, withDeclared } from '../support/observation/dead-members.ts';
-import { ACTIVE, DAY_MS, NO_DATABASE, onM2, PROCESS, silentM2 } from '../support/decisions/fault-table.ts';
 import { sampleCases } from '../support/runner/sampling.ts';
-import { NO_LEFTOVERS } from '../support/observation/member-facts.ts';
-import { lxdLog } from '../support/observation/member-logs.ts';
-import type { ObservationSpec } from '../support/observation/observation-spec.ts';
-import { buildObservation, NOW, threeMemberSpecs, UNREACHABLE } from '../support/observation/observation.ts';
+import { NOW } from '../support/observation/observation.ts';
 import { planAndFormat } from '../support/decisions/planning.ts';
 import { RELEASES } from '../support/observation/releases.ts';
 import { repackage } from '../support/observation/repackage.ts';
-import { SCENARIOS } from './goldens/scenarios/index.ts';
-
-const INCIDENTS: readonly ClusterObservation[] = readdirSync('test/tools/cases/incidents').flatMap((name) => {
-  if (!name.endsWith('.json')) return [];
-  const text = readFileSync(`test/tools/cases/incidents/${name}`, 'utf8').replaceAll(
-    '/var/snap/lxd/common/lxd',
-    '/data',
-  );
-  return JSON.parse(text).observation ?? [];
-});
-
-const NO_ANSWER = { ready: 'no-answer', api: null, nodes: null, unit: ACTIVE } as const;
-const PROGRAM = { uid: 0, code: 'a', isCurrent: true, groups: [], isForced: true };
-const WEB = { instances: { running: [{ pid: 7, name: 'web' }] } };
-const DEAD = ['m2', 'm3'];
-
-function validFor(days: number): ObservationSpec {
-  const validity = { notBefore: 0, notAfter: NOW + days * DAY_MS };
-  return { members: threeMemberSpecs({ facts: { certificates: { cluster: validity, server: validity } } }) };
-}
-
-function recordWeb(isMoving: boolean) {
-  return ['m1', 'm2', 'm3'].map((member) => ({ member, names: member === 'm1' ? ['web'] : [], isMoving }));
-}
-
-const SLOW = 'msg="Transaction timed out. Retrying once" err="context deadline exceeded" member=2';
-const WARNING = { type: 'autostart-failed', typeCode: 21, entity: 'web', project: 'default', count: 1, message: 'No' };
-
-/** The faults that neither the goldens nor the incidents have. */
-const OTHER_FAULTS: readonly ClusterObservation[] = [
-  ...[
-    onM2({ reach: { kind: 'program-missing', text: 'not found' } }),
-    onM2({ reach: { kind: 'program-refused', text: 'refused' } }),
-    onM2({ facts: { program: { ...PROGRAM, uid: 1000 } } }),
-    onM2({ facts: { program: { ...PROGRAM, isCurrent: false } } }),
-    onM2({ facts: { api: { ...buildObservation(onM2({})).members[1].facts.api, serverName: 'old' } } }),
-    onM2({ facts: { leftovers: { ...NO_LEFTOVERS, patchGlobal: "UPDATE nodes SET address = '10.0.0.9:8443';" } } }),
-    onM2({ facts: { networks: [{ name: 'br1', project: 'web', state: 'errored', error: null }] } }),
-    onM2({ facts: { warnings: [{ ...WARNING, isAcknowledged: false, lastSeenAt: NOW }] } }),
-    onM2({ facts: { log: lxdLog(...[400, 200, 20].map((ago) => [ago, 'warning', SLOW] as const)) } }),
-    onM2({ facts: { ...WEB, package: { version: '1', isConfigured: true, shutsDownInstances: false } } }),
-    silentM2({ facts: { ...NO_DATABASE, connectivity: { ownAddress: 'missing', peers: [] } } }),
-    silentM2({ facts: { ...NO_ANSWER, process: { ...PROCESS, state: 'suspended' } } }),
-    silentM2({ facts: { ...NO_ANSWER, unit: { ...ACTIVE, activeState: 'deactivating', stateAgeMs: 30_000 } } }),
-    { members: threeMemberSpecs({ facts: { ...WEB, records: recordWeb(true) } }) },
-    validFor(10),
-    validFor(-2),
-  ].map((spec) => buildObservation(spec)),
-  {
-    ...buildObservation({ members: threeMemberSpecs({ facts: { records: recordWeb(false) } }) }),
-    interrupted: [{ name: 'web', run: 'r000001' }],
-  },
-  buildSecondCluster(),
-  withDeclared(buildRecovered(), DEAD),
-  withDeclared(buildRecovered({ daemon: 'waiting' }, { reach: UNREACHABLE }, { m2: null, m3: null }), DEAD, {
-    isRemoved: true,
-  }),
-  withDeclared(
-    buildObservation({
-      members: threeMemberSpecs(
-        {},
-        {
-          m1: {
-            daemon: 'stopped',
-            facts: {
-              raft: buildRaft('voter', 'spare', 'spare'),
-              leftovers: { ...NO_LEFTOVERS, patchGlobal: '-- lockstep lockout r4k2x9a source\n' },
-            },
-          },
-        },
-      ),
-    }),
-    DEAD,
-    { unconfirmedSource: 'm1' },
-  ),
-];
+import { FAULT_CORPUS } from './fault-corpus.ts';
 
 /** These are about snapd or the snap's files, or name two packagings on purpose. */
 const SNAP_KINDS: readonly FindingKind[] = [
@@ -145,39 +64,9 @@ const NEEDS_SNAPD: readonly RunType[] = [
   'unhold',
 ];
 
-const LINE = {
-  pattern: 'aborted',
-  severity: 'fatal',
-  at: NOW,
-  text: 'boom',
-  said: 'boom',
-  captures: [],
-  source: 'journal',
-};
-const TROUBLED = buildObservation({
-  members: threeMemberSpecs(
-    {},
-    {
-      m1: {
-        facts: {
-          crashes: [{ at: NOW, cause: LINE, exit: LINE }],
-          logSeries: [
-            { key: 'boom', count: 60, firstAt: NOW - 600_000, lastAt: NOW, last: { ...LINE, pattern: 'trouble' } },
-          ],
-          ceph: { kind: 'silent' },
-          ovn: [{ name: 'northbound', hasLeader: false, servers: 3, silent: 0 }],
-        },
-      },
-    },
-  ),
-});
-
-const OBSERVATIONS = [
-  TROUBLED,
-  ...OTHER_FAULTS,
-  ...SCENARIOS.map(({ observation }) => observation),
-  ...INCIDENTS,
-].filter(({ members }) => members.every(({ facts }) => facts?.install !== 'not-a-snap'));
+const OBSERVATIONS = FAULT_CORPUS.filter(({ members }) =>
+  members.every(({ facts }) => facts?.install !== 'not-a-snap'),
+);
 
 function renderDiagnosis(observation: ClusterObservation) {
   const diagnosis = diagnose(observation, RELEASES);

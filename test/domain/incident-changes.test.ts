@@ -89,7 +89,7 @@ describe('an incident change', () => {
     [
       { kind: 'reopen', why: null },
       { state: 'resolved', acknowledged: NOON, mitigated: NOON, resolved: NOON, reopens: 1, lead: 'carol' },
-      { state: 'open', acknowledged: null, mitigated: null, resolved: null, reopens: 2, lead: 'carol' },
+      { state: 'open', acknowledged: NOON, mitigated: null, resolved: null, reopens: 2, lead: 'carol' },
     ],
     [{ kind: 'lead', who: 'carol' }, { state: 'mitigated' }, { state: 'mitigated', lead: 'carol' }],
   ])('%o updates the incident fields', (change, from, expected) => {

@@ -27,8 +27,8 @@ const CHANGE: fc.Arbitrary<IncidentChange> = fc.oneof(
 );
 
 /** Checks the invariant that the timestamps of an incident agree with its state. */
-function isConsistent({ state, acknowledged, mitigated, resolved }: Incident): boolean {
-  if (state === 'open') return acknowledged === null && mitigated === null && resolved === null;
+function isConsistent({ state, acknowledged, mitigated, resolved, reopens }: Incident): boolean {
+  if (state === 'open') return (acknowledged === null || reopens > 0) && mitigated === null && resolved === null;
   if (state === 'acknowledged') return acknowledged !== null && mitigated === null && resolved === null;
   if (state === 'mitigated') return mitigated !== null && resolved === null;
   return resolved !== null;

@@ -3,7 +3,7 @@
  * continue from them.
  */
 import { expect, test } from 'vitest';
-import { recordProbe } from '../../src/app/status/record-probe.ts';
+import { recordProbe } from '../../src/app/problems/record-probe.ts';
 import { buildSwimlanes } from '../../src/domain/incident/swimlanes.ts';
 import { diagnose } from '../../src/planner/triage.ts';
 import { aSubject } from '../report/subjects.ts';
@@ -17,7 +17,12 @@ const CLUSTER = aCluster();
 
 async function probeAndRecord({ world, store, time }: EngineFixture): Promise<void> {
   const observation = await world.prober.probe();
-  await recordProbe({ store, clock: time.clock }, CLUSTER, diagnose(observation, RELEASES), observation);
+  await recordProbe(
+    { store, clock: time.clock, releases: RELEASES },
+    CLUSTER,
+    diagnose(observation, RELEASES),
+    observation,
+  );
 }
 
 /** Returns the member's state changes as `state seconds`, counted from the first probe, such as `crash-looping 0`. */
@@ -73,7 +78,12 @@ test('a probe that began before the run saw the member ready does not override t
   fixture.time.advance(12_000);
   await fixture.runner.start(RUN);
   const late = { ...early, endedAt: fixture.time.clock.nowMs() };
-  await recordProbe({ store: fixture.store, clock: fixture.time.clock }, CLUSTER, diagnose(late, RELEASES), late);
+  await recordProbe(
+    { store: fixture.store, clock: fixture.time.clock, releases: RELEASES },
+    CLUSTER,
+    diagnose(late, RELEASES),
+    late,
+  );
   expect(await listStateChanges(fixture, 'm2', startMs)).toEqual(['crash-looping 0', 'serving 12']);
 });
 
@@ -86,6 +96,11 @@ test('nor does it if an overlapping probe has been recorded in between', async (
   await fixture.runner.start(RUN);
   await probeAndRecord(fixture);
   const late = { ...early, endedAt: fixture.time.clock.nowMs() };
-  await recordProbe({ store: fixture.store, clock: fixture.time.clock }, CLUSTER, diagnose(late, RELEASES), late);
+  await recordProbe(
+    { store: fixture.store, clock: fixture.time.clock, releases: RELEASES },
+    CLUSTER,
+    diagnose(late, RELEASES),
+    late,
+  );
   expect(await listStateChanges(fixture, 'm2', startMs)).toEqual(['crash-looping 0', 'serving 12']);
 });

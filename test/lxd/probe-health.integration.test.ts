@@ -37,7 +37,8 @@ describe('the records of the instances', () => {
     const database = openDatabase(':memory:').exec(`
 CREATE TABLE nodes (id, name);
 CREATE TABLE projects (id, name);
-CREATE TABLE instances (node_id, project_id, name);
+CREATE TABLE instances (node_id, project_id, name, id AS (project_id));
+CREATE TABLE instances_config (instance_id, key, value);
 CREATE TABLE operations (node_id, type);
 INSERT INTO nodes VALUES (1, 'm1'), (2, 'm2');
 INSERT INTO projects VALUES (1, 'default'), (2, 'shop');
@@ -49,10 +50,16 @@ ${setup}`);
   }
   const RECORDS_SQL = readShellConstant('RECORDS_SQL');
 
-  test('has the process names on each member', () => {
-    expect(readRecords("INSERT INTO instances VALUES (1, 1, 'web'), (1, 2, 'web')")).toEqual([
-      { member: 'm1', names: expect.toSatisfy((names) => names.toSorted().join() === 'shop_web,web'), isMoving: false },
-      { member: 'm2', names: [], isMoving: false },
+  test('has the process names on each member, and those that are not recorded as running', () => {
+    const running = "INSERT INTO instances_config VALUES (1, 'volatile.last_state.power', 'RUNNING')";
+    expect(readRecords(`INSERT INTO instances VALUES (1, 1, 'web'), (1, 2, 'web'); ${running}`)).toEqual([
+      {
+        member: 'm1',
+        names: expect.toSatisfy((names) => names.toSorted().join() === 'shop_web,web'),
+        stopped: ['shop_web'],
+        isMoving: false,
+      },
+      { member: 'm2', names: [], stopped: [], isMoving: false },
     ]);
   });
 
@@ -60,7 +67,7 @@ ${setup}`);
     ['a live migration', '5.21.3', 12, true],
     ['a launch', '5.21.3', 8, false],
     ['a deletion', '5.21.3', 15, false],
-    ['an exec session', '5.21.3', 17, false],
+    ['an exec session', '5.21.3', 20, false],
     ['an evacuation', '5.0.4', 54, true],
     ['an evacuation', '5.14', 54, true],
     ['a restore', '5.15', 56, true],

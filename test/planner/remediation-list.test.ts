@@ -213,3 +213,10 @@ test.for([
   const members = threeMemberSpecs({}, { m1: { daemon: 'failed', facts: { log } } });
   expect(diagnoseWithText(buildObservation({ members })).remediation[0].action).toBe(action);
 });
+
+test('version skew is diagnosed, and its repair refused, while snapd answers on no member', () => {
+  const { members, ...rest } = downgradedAll();
+  const observation = { ...rest, members: members.map((one) => ({ ...one, facts: { ...one.facts, snap: null } })) };
+  expect(diagnoseWithText(observation).findings[0].kind).toBe('stale-counter');
+  expect(getPlannedRefusalCodes(planAndFormat(observation))).toEqual(['probe-incomplete']);
+});

@@ -200,3 +200,28 @@ test('does not report a member that is busy with a step as unreachable', async (
   const { findings } = diagnose(await prober.probe(CLUSTER), releaseTable);
   expect(findings).toMatchObject([{ kind: 'probe-incomplete', severity: 'warning', says: { of: 'busy' } }]);
 });
+
+describe('Ceph', () => {
+  const toPart = (name, text, code = 0) => `part ${name} ${code} ${text.length}\n${text}\n`;
+  const columns = ['kind', 'member', 'project', 'name', 'state', 'type', 'count', 'seen', 'message', 'source'];
+  const rows = [['pool', '', '', 'remote', 1, 'ceph', 0, '', '', '']];
+  const resources = toPart('resources', JSON.stringify({ metadata: { Results: [{ type: 'select', columns, rows }] } }));
+  const health = toPart('ceph-health', '{"checks":{}}');
+
+  test.for([
+    ['no other member if the leader has an answer', health, [], 'm1'],
+    ['the member with a key if the leader has none', toPart('ceph-health', 'denied', 13), ['m3'], 'm3'],
+    ['another member if the leader times out', toPart('ceph-health', '', 124), ['m3'], 'm3'],
+  ])('asks %s', async ([, onLeader, asked, answering]) => {
+    const own = { m1: onLeader, m2: toPart('ceph-client', ''), m3: toPart('ceph-client', 'key') };
+    const { prober, sent } = setUp(({ call }, member) => {
+      const parts = call.command === 'probe' ? resources + own[member] : health;
+      return exited(Buffer.from(SERVING.toString('latin1').replace(/^end n1/m, `${parts}$&`), 'latin1'));
+    });
+    const { members } = await prober.probe(CLUSTER);
+    expect(sent.filter(({ request }) => request.call.command === 'ceph-health').map(({ member }) => member)).toEqual(
+      asked,
+    );
+    expect(members.filter(({ facts }) => facts.ceph.kind === 'answered')).toMatchObject([{ member: answering }]);
+  });
+});

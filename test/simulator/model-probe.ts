@@ -22,8 +22,14 @@ import type { ClusterConfig } from '../../src/domain/observation/cluster-config.
 import type { Simulation } from './simulation.ts';
 import { canWrite } from '../../src/simulator/model/raft.ts';
 import { parseCertificates, parseClusterFingerprint } from '../../src/lxd/parse/certificates.ts';
+import { parseCephHealth } from '../../src/lxd/parse/services.ts';
+import { collectServices, askCeph } from './model-services.ts';
+import { selectCephReaders } from '../../src/domain/cluster/services.ts';
 
 type Parts = Map<string, ProbePart>;
+
+/** Changes what a member has sent, before it is parsed. */
+export type AlterParts = (parts: Parts, member: string) => void;
 
 const SQL = '/internal/sql';
 const REQUESTS: readonly (readonly [part: string, path: string, body?: string])[] = [
@@ -105,7 +111,9 @@ function describeQueryInput({ world: { state }, member }: ToolContext, part: str
   return [
     rows,
     state.operations?.filter(({ endedAt }) => endedAt === null),
-    state.members.map(({ instances }) => instances.map((one) => [one.name, one.autostart, one.isStray])),
+    state.members.map(({ instances }) =>
+      instances.map((one) => [one.name, one.autostart, one.isStray, one.pid === null, one.config]),
+    ),
   ];
 }
 
@@ -228,7 +236,7 @@ function measureDirectly(world: World, member: SimulatedMember, facts: MemberFac
 }
 
 /** Returns a function that completes the probe. Call it a second later, so that a crash loop shows. */
-function startModelProbe(world: World, member: SimulatedMember): () => MemberFacts {
+function startModelProbe(world: World, member: SimulatedMember, alter: AlterParts): () => MemberFacts {
   const parts: Parts = new Map();
   const context = createContext(world, member, parts);
   const { service, socket, bootUnit } = getPackaging(member);
@@ -242,9 +250,11 @@ function startModelProbe(world: World, member: SimulatedMember): () => MemberFac
     capture(context, parts, 'journal', `journalctl -u ${service} -n 300 -o short-iso-precise --no-pager -q`);
     collectDatabaseFiles(context, parts);
   }
+  collectServices(world, member, parts);
   const measured = { ...member, daemon: member.daemon && { ...member.daemon } };
   return () => {
     if (!isReady) capture(context, parts, 'unit-later', showUnits);
+    alter(parts, member.name);
     const parsing = {
       sentAt: at,
       receivedAt: at,
@@ -262,17 +272,23 @@ export function probeModel(
   simulation: Simulation,
   { name: cluster, members: configured }: ClusterConfig,
   isReachable: (member: SimulatedMember) => boolean = () => true,
+  alter: AlterParts = () => undefined,
 ): ClusterObservation {
   const { world } = simulation;
   const at = world.state.now;
   const probes = configured
     .map(({ name }) => simulation.member(name))
-    .map((one) => (isReachable(one) ? startModelProbe(world, one) : null));
+    .map((one) => (isReachable(one) ? startModelProbe(world, one, alter) : null));
   simulation.advanceSeconds(1);
   const members = configured.map(({ name, host, port }, index) => {
     const facts = probes[index]?.() ?? null;
     const reach = facts === null ? { kind: 'unreachable', text: 'timed out' } : { kind: 'answered' };
     return { member: name, host, port, at, reach, facts };
   });
+  for (const { member, facts } of selectCephReaders(members)) {
+    const parts = new Map([['ceph-health', askCeph(world, member)]]);
+    alter(parts, member);
+    facts.ceph = parseCephHealth(parts);
+  }
   return { cluster, configured, startedAt: at, endedAt: at, members };
 }

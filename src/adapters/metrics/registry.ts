@@ -56,7 +56,7 @@ export function createRegistry(version: string): MetricsRegistry {
   const reloaded = gauge('config_last_reload_successful', 'Whether the last configuration reload succeeded');
   const healthy = gauge(
     'cluster_in_step',
-    'Whether the cluster is healthy: all members are online and reach one database, and there is no version skew',
+    'Whether the cluster is healthy: all members are online and reach one database, without version skew or a critical problem',
     'cluster',
   );
   const member = gauge(
@@ -66,7 +66,7 @@ export function createRegistry(version: string): MetricsRegistry {
     'member',
     'state',
   );
-  const findings = gauge('findings', 'Number of findings at the last probe', 'cluster', 'kind', 'severity');
+  const findings = gauge('findings', 'Number of findings that no probe has seen end', 'cluster', 'kind', 'severity');
   const alerts = gauge('alerts', 'Number of findings that monitoring alerts on', 'cluster', 'kind', 'severity');
   const silenced = gauge('alerts_silenced', 'Whether the cluster is muted, or a run accounts for its state', 'cluster');
   const lastProbeAt = probeGauge('last_probe_timestamp_seconds', 'Unix time at which the last probe finished');

@@ -272,6 +272,9 @@ CREATE UNIQUE INDEX run_exclusive ON run (cluster) WHERE state IN ('drafted','aw
 CREATE INDEX run_active ON run (cluster) WHERE state IN ('drafted','awaiting-approval','approved','running','paused');
 `;
 
+/** Changes no table. It locks out Lockstep 0.4.0, which knows neither the record of problems nor its findings. */
+const VERSION_10 = '';
+
 export const MIGRATIONS: readonly string[] = [
   VERSION_1,
   VERSION_2,
@@ -282,6 +285,7 @@ export const MIGRATIONS: readonly string[] = [
   VERSION_7,
   VERSION_8,
   VERSION_9,
+  VERSION_10,
 ];
 
 /** The file's `application_id`, ASCII "LkSt". It prevents Lockstep from migrating another application's database. */

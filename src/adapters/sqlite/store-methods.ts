@@ -77,9 +77,12 @@ export function createStoreMethods(connection: Connection, headFile?: HeadFile):
     findOpenIncident: (cluster) => read(() => findOpenIncidentRow(connection, cluster)),
     listIncidents: (query) => read(() => listIncidentRows(connection, query)),
 
-    appendTimeline: (entries, recordedAt) =>
+    appendTimeline: (entries, recordedAt, meta) =>
       commitWithHead(
-        () => insertEntries(connection, entries, recordedAt),
+        () => {
+          if (meta !== undefined) writeMeta(connection, meta.key, meta.value);
+          return insertEntries(connection, entries, recordedAt);
+        },
         (added) => added.at(-1) ?? null,
       ),
     findTimelineEntry: (sequence) => read(() => findEntry(connection, sequence)),

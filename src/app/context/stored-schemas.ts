@@ -2,6 +2,7 @@
 import * as z from 'zod';
 import type { MemberName } from '../../domain/common/ids.ts';
 import { PLATFORMS } from '../../domain/common/person.ts';
+import { FINDING_KINDS } from '../../domain/finding/finding-kinds.ts';
 
 /**
  * Schema for a stored member name. It accepts any string, because the Lockstep version that stored the name validated
@@ -9,6 +10,11 @@ import { PLATFORMS } from '../../domain/common/person.ts';
  */
 export const STORED_MEMBER = z.custom<MemberName>((name) => typeof name === 'string');
 export const STORED_PLATFORM = z.enum(PLATFORMS);
+export const STORED_PROBLEM_ID = {
+  kind: z.enum([...FINDING_KINDS, 'outage']),
+  member: STORED_MEMBER.nullable(),
+  subject: z.string().nullable(),
+};
 
 /** Schema for an array that drops invalid items and keeps the rest. */
 export function lenientArray<Item>(item: z.ZodType<Item>): z.ZodType<readonly Item[]> {

@@ -12,15 +12,14 @@ import { formatClusterStatusLabel, formatPendingPlanLabel } from '../../messages
 import { buildCommandActions, type CommandButton } from '../button-tokens/command-button.ts';
 import { visibleClusters } from '../context/role-checks.ts';
 import type { AppDeps } from '../context/deps.ts';
-import { findLastTitles } from '../status/record-probe.ts';
 import type { HandleInbound } from './inbound.ts';
 import { listVisibleIncidents } from '../incident/choose-incident.ts';
-import { loadMemberStates } from '../status/member-states.ts';
 import { findCommand, type Command, type ParamType } from '../parser/command-definition.ts';
 import type { Choice, SuggestRequest, ChatApi } from './chat-api.ts';
 import { editDistance } from '../../domain/common/edit-distance.ts';
 import { includesCluster } from '../context/place.ts';
 import { resolvePlace } from '../routing/resolve-place.ts';
+import { loadRecord } from '../problems/stored-record.ts';
 
 /** Discord's limit on autocomplete choices, which `ChatApi` adopts. */
 const MAX_CHOICES = 25;
@@ -157,12 +156,14 @@ async function renderHome(deps: ChatApiDeps, person: Person): Promise<Message> {
     listVisibleIncidents({ deps, person }),
     deps.store.listRuns({ states: ['awaiting-approval', 'running', 'paused'] }),
     Promise.all(
-      clusters.map(async ({ name, description }) => ({
-        name,
-        description,
-        memory: await loadMemberStates(deps.store, name),
-        titles: await findLastTitles(deps.store, name),
-      })),
+      clusters.map(async ({ name, description }) => {
+        const { record, members } = await loadRecord(deps.store, name);
+        const titles = [
+          ...new Set(record.problems.map(({ title }) => title)),
+          ...(record.allClear === null ? [] : [record.allClear]),
+        ];
+        return { name, description, memory: members, titles };
+      }),
     ),
   ]);
   const now = deps.clock.nowMs();

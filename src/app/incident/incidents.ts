@@ -4,7 +4,7 @@
  */
 import type { Part } from '../../chat/build.ts';
 import { incidentAnswer, incidentData, incidentsData, incidentsMessage } from '../../chat/views/incident.ts';
-import { requireIncidentId } from '../../domain/common/ids.ts';
+import { requireIncidentId, type ClusterName } from '../../domain/common/ids.ts';
 import { formatPerson } from '../../domain/common/person.ts';
 import { lxdCommand, unprefixedCommand } from '../../domain/common/rich-text.ts';
 import { truncate } from '../../domain/common/truncate.ts';
@@ -16,6 +16,7 @@ import {
   type Incident,
   type IncidentOrigin,
   type IncidentSeverity,
+  isRecurrence,
 } from '../../domain/incident/incident.ts';
 import type { IncidentCause } from '../../domain/incident/lead-up.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
@@ -47,6 +48,12 @@ import { listCardAddresses } from '../routing/card-addresses.ts';
 import { findCardLink } from '../routing/card-link.ts';
 import { probeAndPostIncidentLog } from './incident-log.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
+import { inspectCluster } from '../status/inspect-cluster.ts';
+import { joinSentences } from '../../text/grammar.ts';
+import { listProblemTitles, type OpenProblem } from '../../domain/problems/record.ts';
+import { formatRemaining } from '../../messages/watch.ts';
+import { REPORT_POLICY } from '../status/probe-cluster.ts';
+import { loadRecord } from '../problems/stored-record.ts';
 
 const MAX_LISTED = 50;
 export const MAX_TITLE_LENGTH = 200;
@@ -57,6 +64,21 @@ export interface IncidentDetails {
   readonly origin: IncidentOrigin;
   /** The findings that caused the incident. Absent if a user opened it manually. */
   readonly because?: IncidentCause;
+  /** None of its problems was part of the last incident, which therefore stays resolved. */
+  readonly isUnrelated?: boolean;
+}
+
+export async function findLastResolved(store: AppDeps['store'], cluster: ClusterName): Promise<Incident | undefined> {
+  return (await store.listIncidents({ cluster, states: ['resolved'], limit: 1 }))[0];
+}
+
+export async function isUnrelatedToLastIncident(
+  store: AppDeps['store'],
+  cluster: ClusterName,
+  problems: readonly OpenProblem[],
+): Promise<boolean> {
+  const last = await findLastResolved(store, cluster);
+  return last === undefined || !isRecurrence(last, (await loadRecord(store, cluster)).record, problems);
 }
 
 /** Builds the store request that opens an incident on behalf of the user, or joins the cluster's open one. */
@@ -72,7 +94,7 @@ export function buildOpenIncidentRequest(
 export function buildIncidentRequest(
   deps: Pick<AppDeps, 'ids' | 'clock'>,
   cluster: ClusterConfig,
-  { title, severity, origin, because }: IncidentDetails,
+  { title, severity, origin, because, isUnrelated = false }: IncidentDetails,
   by: string,
   [first, ...others]: readonly [Address, ...Address[]],
 ): OpenIncidentRequest {
@@ -87,7 +109,7 @@ export function buildIncidentRequest(
       place: { platform, channel, thread },
       opened: { at: deps.clock.nowMs(), by },
     },
-    graceMs: REOPEN_GRACE_MS,
+    graceMs: isUnrelated ? null : REOPEN_GRACE_MS,
     ...(because === undefined ? {} : { because }),
     card: { id: deps.ids.messageId(), address: { ...first, user: null } },
     mirrors: others.map((location) => ({ id: deps.ids.messageId(), address: location })),
@@ -176,11 +198,22 @@ export async function changeIncident(
   const action = change.kind === 'acknowledge' && severity === null ? 'intervene' : 'operate';
   const refusal = findRoleRefusal(ctx.person, action, requireCluster(ctx.deps, incident.cluster));
   if (refusal !== null) return refuse(ctx, formatRefusedActionTitle('change', incident.id), refusal);
+  const remaining =
+    change.kind === 'resolve' && incident.state !== 'resolved' ? await findRemaining(ctx, incident) : null;
   const moment = { at: ctx.deps.clock.nowMs(), by: formatPerson(ctx.person) };
-  const changed = await ctx.deps.store.changeIncident({ incident: incident.id, change, attribution: moment });
+  const changed = await ctx.deps.store.changeIncident({
+    incident: incident.id,
+    change: { ...change, ...(remaining !== null && { remaining }) },
+    attribution: moment,
+  });
   if (changed.kind === 'changed') {
     ctx.deps.outbox.kick();
-    await setSeverityAndReply(ctx, formatIncidentChanged(incident, change.kind), changed.incident, severity);
+    await setSeverityAndReply(
+      ctx,
+      joinSentences(formatIncidentChanged(incident, change.kind), remaining),
+      changed.incident,
+      severity,
+    );
     return;
   }
   const now = changed.incident;
@@ -193,6 +226,14 @@ export async function changeIncident(
     reasons: [{ code: 'already-decided', text }],
     next: lxdCommand(`timeline ${changed.kind === 'held' ? changed.holder.id : now.id}`),
   });
+}
+
+/** Probes once, so that a problem which has been repaired is news if it returns. Returns a sentence about the others. */
+async function findRemaining(ctx: CommandContext, { cluster }: Incident): Promise<string | null> {
+  const inspection = await inspectCluster(ctx, requireCluster(ctx.deps, cluster), { ...REPORT_POLICY, maxAttempts: 1 });
+  await inspection.closeProgress();
+  const titles = listProblemTitles((await loadRecord(ctx.deps.store, cluster)).record);
+  return titles.length === 0 ? null : formatRemaining(titles);
 }
 
 async function setSeverityAndReply(
@@ -291,16 +332,23 @@ async function replyWithIncident(
 }
 
 /** Derives the incident's title and severity from the most severe finding. */
-export function buildIncidentDetails(diagnosis: Diagnosis): IncidentDetails {
+export async function loadIncidentDetails(
+  store: AppDeps['store'],
+  cluster: ClusterName,
+  diagnosis: Diagnosis,
+): Promise<IncidentDetails> {
   const { findings } = diagnosis;
   const [worst] = findings;
   const severity = worst?.severity === 'critical' ? 'critical' : worst?.severity === 'warning' ? 'major' : 'minor';
   const causes = findings.filter((each) => each.severity === worst?.severity && each.severity !== 'info');
   const because = { findings: causes.map(({ kind }) => kind), since: null };
+  const { problems } = (await loadRecord(store, cluster)).record;
+  const own = problems.filter((problem) => causes.some(({ kind }) => kind === problem.kind));
   return {
     title: worst === undefined ? formatRecoveryIncidentTitle() : formatFindingTitle(worst, getPackaging(diagnosis)),
     severity,
     origin: 'recover',
     because,
+    isUnrelated: await isUnrelatedToLastIncident(store, cluster, own),
   };
 }

@@ -17,7 +17,7 @@ import {
 } from '../../domain/incident/report-subject.ts';
 import { renderSvgReport } from '../../report/svg/chart.ts';
 import type { AppDeps } from '../context/deps.ts';
-import { loadMemberStates } from '../status/member-states.ts';
+import { loadRecord } from '../problems/stored-record.ts';
 
 /**
  * Maximum number of entries in a file exported to a chat. Rendering blocks all other commands, so it must finish before
@@ -59,7 +59,7 @@ export async function loadReportSubject(deps: ExportDeps, scope: ExportScope): P
     entries,
     states: cluster === null ? [] : await loadStateEntries(deps, scope, found),
     members: deps.clusters.find((each) => each.name === cluster)?.members.map((member) => member.name) ?? [],
-    lastProbeAt: cluster === null ? undefined : (await loadMemberStates(deps.store, cluster))?.at,
+    lastProbeAt: cluster === null ? undefined : (await loadRecord(deps.store, cluster)).members?.at,
     runs: found,
     head: await deps.store.timelineHead(),
     madeAt: deps.clock.nowMs(),

@@ -12,7 +12,7 @@ import type { RunId } from '../../domain/common/ids.ts';
 import { getRules } from '../../procedures/index.ts';
 import type { ProbeResult } from '../../planner/inconclusive.ts';
 import type { PlannerResult } from '../../planner/planner-result.ts';
-import { buildIncidentDetails } from '../incident/incidents.ts';
+import { loadIncidentDetails } from '../incident/incidents.ts';
 
 /** The values of the options that every operation has. */
 export interface OperationValues {
@@ -36,10 +36,12 @@ export async function requestOperation<N extends Operation>(
     refusalTitle,
     // Routine work opens no incident, but joins an ongoing one if it ends with members online.
     async findIncident(diagnosis, { baseline }) {
-      if (declaresDead(request.name)) return buildIncidentDetails(diagnosis);
+      if (declaresDead(request.name)) return loadIncidentDetails(ctx.deps.store, cluster.name, diagnosis);
       const incident = await ctx.deps.store.findOpenIncident(cluster.name);
       const isOngoing = incident !== null && incident.state !== 'mitigated';
-      return isOngoing && baseline.targets.length > 0 ? buildIncidentDetails(diagnosis) : null;
+      return isOngoing && baseline.targets.length > 0
+        ? loadIncidentDetails(ctx.deps.store, cluster.name, diagnosis)
+        : null;
     },
     plan: (probed, run) => planRequestedOperation(ctx, cluster, request, probed, run),
   });

@@ -22,12 +22,12 @@ import { requireCluster } from '../context/cluster-lookup.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import { refuse, replyWithProblem } from '../context/error-replies.ts';
 import { buildClusterRefusal } from '../context/role-checks.ts';
-import { buildIncidentDetails } from '../incident/incidents.ts';
 import { type OperationValues, planRequestedOperation, requestOperation } from './operation.ts';
 import { findRecommendation } from './recommendation.ts';
 import { checkBeforeProbe, type PlanOptions, requestPlan } from './request-plan.ts';
 import { findRollbackTarget } from './rollback-target.ts';
 import { formatRefusedCommandTitle } from '../../messages/answers/refusal-titles.ts';
+import { loadIncidentDetails } from '../incident/incidents.ts';
 
 export interface RecoverRequest extends PlanOptions {
   readonly strategy: Strategy | null;
@@ -87,7 +87,7 @@ export async function recover(ctx: CommandContext, cluster: ClusterConfig, reque
   }
   await requestPlan(ctx, cluster, request, {
     refusalTitle: title,
-    findIncident: buildIncidentDetails,
+    findIncident: (diagnosis) => loadIncidentDetails(ctx.deps.store, cluster.name, diagnosis),
     async plan(probed, run) {
       const firstStep = isPlainRequest(request) ? await planFirstStep(ctx, cluster, probed, run) : null;
       if (firstStep !== null) return firstStep;

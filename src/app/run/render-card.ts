@@ -22,14 +22,17 @@ import type { RenderedMessage } from '../../ports/chat.ts';
 import { buildCommandActions } from '../button-tokens/command-button.ts';
 import { canChange, findCluster } from '../context/cluster-lookup.ts';
 import { buildIncidentActions } from '../incident/incident-actions.ts';
-import { loadMemberStates } from '../status/member-states.ts';
-import { findLastTitles } from '../status/record-probe.ts';
 import { loadPackaging } from '../status/run-history.ts';
 import { loadApprovalValidity } from './approvers.ts';
 import { getApproverMentions, getIncidentMentions } from './mentions.ts';
 import { findRecommendation } from './recommendation.ts';
 import { renderEntry, type RenderDeps } from './render-entry.ts';
 import { buildRunActions } from './run-actions.ts';
+import { listProblemTitles } from '../../domain/problems/record.ts';
+import { summarizeImpact } from '../../domain/problems/instances.ts';
+import { loadRecord } from '../problems/stored-record.ts';
+import { findWatchState } from '../problems/stored-notices.ts';
+import { selectOwnedAlerts } from '../../domain/watch/ownership.ts';
 
 export function createCardRenderer(deps: RenderDeps): CardPresenter {
   return {
@@ -125,19 +128,22 @@ async function loadIncidentView(deps: RenderDeps, incident: Incident, platform: 
   const newest = incident.runs.at(-1);
   const newestRun = newest === undefined ? null : await store.findRun(newest);
   const run = newestRun === null || isEnded(newestRun.state) ? null : newestRun;
-  const snapshot = await loadMemberStates(store, incident.cluster);
+  const { record, members: snapshot } = await loadRecord(store, incident.cluster);
   // A run that succeeded after the last probe has changed what that probe found.
   const isOutdated = newestRun?.state === 'succeeded' && (newestRun.endedAt ?? 0) > (snapshot?.at ?? 0);
   const probe = isOutdated || incident.state === 'resolved' ? null : snapshot;
+  const owned = selectOwnedAlerts(record, await findWatchState(store, incident.cluster), incident.id);
   const notes = await store.listTimeline({ incident: incident.id, kind: 'note' });
+  const [opening] = await store.listTimeline({ incident: incident.id, kind: 'incident-opened' });
   // A console prints the run's own approval card directly below.
   const isRepeated = platform === 'console' && run !== null && isPending(run);
   const actions = run === null ? buildIncidentCardActions(deps, incident) : buildRunActions(deps.tokenKey, run);
   return {
     incident,
+    openedFor: opening?.says?.find((event) => event.code === 'incident-opened')?.title,
     memberStates: Object.entries(probe?.states ?? {}).map(([member, state]) => ({ member, state })),
-    problem: probe === null ? null : ((await findLastTitles(store, incident.cluster, 'problems'))?.[0] ?? null),
-    impact: probe?.impact ?? null,
+    problem: probe === null ? null : (listProblemTitles(owned)[0] ?? listProblemTitles(record)[0] ?? null),
+    impact: probe === null ? null : summarizeImpact(record),
     impacts: notes.flatMap((entry) => findImpact(entry) ?? []),
     runs: incident.state === 'resolved' ? await loadRuns(store, [], incident.runs) : [],
     run,

@@ -12,6 +12,7 @@ import {
   formatInvalidLockFileHint,
   formatSnapMissingHint,
   formatSnapStoreBlockedHint,
+  UNCHECKED_HINTS,
 } from '../../messages/answers/doctor.ts';
 import {
   describeMemberMismatch,
@@ -25,6 +26,7 @@ import { checkAccess } from './doctor-access.ts';
 import { findClusterPackaging, getPackaging } from '../../domain/observation/packaging.ts';
 import { formatUntested } from '../../text/packaging.ts';
 import { findForeignLock } from '../../domain/cluster/host-state.ts';
+import { formatUnchecked } from '../../messages/cards/status.ts';
 
 /** `doctor` warns if a member's clock is off by this much, because log timestamps become hard to compare. */
 const CLOCK_WARN_MS = 5_000;
@@ -46,9 +48,11 @@ export async function runDoctorChecks(
     deps.localChecks(),
     ...clusters.map(async (cluster) => {
       const observation = await deps.prober.probe(cluster);
+      const diagnosis = runDiagnosisRules(observation, deps.releases);
       return [
         ...observation.members.flatMap((member) => checkMember(cluster, member)),
-        ...checkMemberList(cluster, observation, runDiagnosisRules(observation, deps.releases)),
+        ...checkMemberList(cluster, observation, diagnosis),
+        ...checkSources(cluster, diagnosis),
       ];
     }),
   ]);
@@ -89,6 +93,16 @@ function checkMemberList(
     rows?.source === 'disk' && observation.members.some(({ facts }) => (facts?.raft?.length ?? 0) > rows.rows.length);
   if (rows === null || isIncomplete) return [{ ...check, state: 'warn', ...describeUnreadMemberList() }];
   return [{ ...check, state: 'ok', next: null }];
+}
+
+function checkSources({ name }: ClusterConfig, { unchecked = [] }: Diagnosis): readonly DoctorCheck[] {
+  return unchecked.map((one) => ({
+    id: one.source,
+    target: name,
+    state: 'warn',
+    detail: formatUnchecked(one),
+    next: UNCHECKED_HINTS[one.source],
+  }));
 }
 
 function lxdCheck(member: MemberObservation, target: string): DoctorCheck {

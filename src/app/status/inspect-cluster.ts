@@ -7,13 +7,12 @@ import { probeFinishedMessage, probingMessage } from '../../chat/views/status.ts
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { ClusterObservation } from '../../domain/observation/observation.ts';
 import type { RenderedMessage } from '../../ports/chat.ts';
-import { isTransientStoreError } from '../../ports/store.ts';
 import type { ProbeAttempt } from '../../messages/cards/status.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import type { AppDeps } from '../context/deps.ts';
-import { recordProbe } from './record-probe.ts';
 import { probeCluster, type ProbePolicy, REPORT_POLICY } from './probe-cluster.ts';
 import type { Triage } from '../../domain/diagnosis/types.ts';
+import { recordProbeIfPossible } from '../problems/record-probe.ts';
 
 export interface ClusterInspection {
   readonly cluster: ClusterConfig;
@@ -47,9 +46,7 @@ export async function inspectCluster(
   });
   const card = await progress.end();
   if (deps.store.isReadOnly !== true) {
-    await recordOnce(deps, observation, () =>
-      recordIfPossible(() => recordProbe(deps, cluster, diagnosis, observation), deps),
-    );
+    await recordOnce(deps, observation, () => recordProbeIfPossible(deps, cluster, { diagnosis, observation }));
   }
   return {
     cluster,
@@ -76,22 +73,6 @@ function recordOnce(deps: AppDeps, observation: ClusterObservation, record: () =
   const recorded = all.get(observation) ?? record();
   all.set(observation, recorded);
   return recorded;
-}
-
-/**
- * Logs transient store errors instead of throwing, so that the user still gets the probe result. The store problem is
- * reported separately.
- */
-async function recordIfPossible(
-  record: () => Promise<void>,
-  { log }: Pick<CommandContext['deps'], 'log'>,
-): Promise<void> {
-  try {
-    await record();
-  } catch (error) {
-    if (!isTransientStoreError(error)) throw error;
-    log.warn('failed to record probe result', { code: error.problem.code });
-  }
 }
 
 interface Progress {

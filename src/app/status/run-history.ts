@@ -1,7 +1,8 @@
 /**
  * Adds what earlier runs have left to every probe: the members that they declared dead, and the instances that they
  * stopped. An instance is forgotten once it has been seen running, so a later stop is not blamed on the run. It
- * also remembers the packaging, so that the texts name the right product while no member answers.
+ * also remembers the packaging, so that the texts name the right product while no member answers, and adds the open
+ * problems.
  */
 import * as z from 'zod';
 import type { AppDeps } from '../context/deps.ts';
@@ -21,6 +22,7 @@ import {
   type Packaging,
 } from '../../domain/observation/packaging.ts';
 import type { ClusterName } from '../../domain/common/ids.ts';
+import { loadRecord } from '../problems/stored-record.ts';
 
 type Deps = Pick<AppDeps, 'store' | 'releases' | 'log'>;
 
@@ -37,9 +39,17 @@ const PACKAGING = z.object({ packaging: z.enum(PACKAGING_IDS) });
 export function withRunHistory(prober: AppDeps['prober'], deps: Deps): AppDeps['prober'] {
   const inner = withDeclaredDead(prober, deps);
   return {
-    probe: async (cluster, options) =>
-      addInterrupted(deps, await addPackaging(deps, await inner.probe(cluster, options))),
+    async probe(cluster, options) {
+      const observation = await addPackaging(deps, await inner.probe(cluster, options));
+      return addKnownProblems(deps, await addInterrupted(deps, observation));
+    },
   };
+}
+
+async function addKnownProblems({ store }: Deps, observation: ClusterObservation): Promise<ClusterObservation> {
+  const { record, members } = await loadRecord(store, observation.cluster);
+  const { problems, instances, sources } = record;
+  return members === null ? observation : { ...observation, known: { problems, instances, sources } };
 }
 
 /** Returns the packaging that the cluster's last probe found. */

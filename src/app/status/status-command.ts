@@ -8,7 +8,6 @@ import { explanationData, explanationMessage, THREAD_DEPTH, FULL_DEPTH } from '.
 import { commandsAfterExplanation, commandsAfterStatus } from '../../chat/views/next-commands.ts';
 import { historyMessage } from '../../chat/views/status-history.ts';
 import { statusData, statusMessage } from '../../chat/views/status.ts';
-import { assessImpact } from '../../domain/diagnosis/impact.ts';
 import type { Diagnosis, Triage } from '../../domain/diagnosis/types.ts';
 import { adaptAdvice } from '../../planner/remediation/adapt-advice.ts';
 import { computeHistory } from '../../domain/watch/availability.ts';
@@ -16,8 +15,9 @@ import { selectClusters } from '../context/cluster-lookup.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import { buildCommandActions, type CommandButton } from '../button-tokens/command-button.ts';
 import { inspectCluster, type ClusterInspection } from './inspect-cluster.ts';
-import { loadMemberStates } from './member-states.ts';
 import { findActiveRun } from './active-run.ts';
+import { assessImpact } from '../../domain/problems/instances.ts';
+import { loadRecord } from '../problems/stored-record.ts';
 
 /** Probes the clusters concurrently and posts their cards in configuration order. */
 export async function showStatus(ctx: CommandContext, name: string | null, sinceMs: number | null): Promise<void> {
@@ -73,23 +73,18 @@ export async function explain(ctx: CommandContext, name: string | null): Promise
   }
 }
 
-async function buildHistoryMessage(
-  ctx: CommandContext,
-  { cluster, observation }: ClusterInspection,
-  ms: number,
-): Promise<Message> {
+async function buildHistoryMessage(ctx: CommandContext, { cluster }: ClusterInspection, ms: number): Promise<Message> {
   const to = ctx.deps.clock.nowMs();
   const { store } = ctx.deps;
   const all = await store.listTimeline({ cluster: cluster.name });
-  // The state is known only up to the last recorded probe, and a read-only store has not recorded this one.
-  const lastProbeAt =
-    store.isReadOnly === true ? ((await loadMemberStates(store, cluster.name))?.at ?? null) : observation.endedAt;
+  const { record } = await loadRecord(store, cluster.name);
+  const incidents = await store.listIncidents({ cluster: cluster.name });
   const members = cluster.members.map(({ name }) => name);
   return historyMessage({
     cluster: cluster.name,
     ms,
-    entries: all.filter((entry) => entry.happenedAt >= to - ms),
-    history: computeHistory(all, { from: to - ms, to, lastProbeAt, members }),
+    incidents: incidents.filter(({ resolved }) => resolved === null || resolved.at >= to - ms).toReversed(),
+    history: computeHistory(all, { from: to - ms, to, record, members }),
   });
 }
 

@@ -24,22 +24,34 @@ import {
   formatAlertTitle,
   formatBriefAlert,
   formatEarlyWarning,
-  formatMembersBack,
+  formatPartialRecovery,
+  formatAlertMitigated,
+  formatRelapse,
+  formatRepair,
 } from '../../messages/watch.ts';
 import type { Address } from '../../ports/chat.ts';
-import { buildIncidentRequest, MAX_TITLE_LENGTH, type IncidentDetails } from '../incident/incidents.ts';
+import {
+  buildIncidentRequest,
+  MAX_TITLE_LENGTH,
+  type IncidentDetails,
+  isUnrelatedToLastIncident,
+} from '../incident/incidents.ts';
 import { listChannelAddresses } from '../routing/card-addresses.ts';
-import { loadMemberStates } from '../status/member-states.ts';
-import { dateFinding } from '../status/record-probe.ts';
 import type { WatchDeps } from './watch-deps.ts';
 import { loadPackaging } from '../status/run-history.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
+import { joinSentences } from '../../text/grammar.ts';
+import { dateFinding } from '../problems/record-entries.ts';
+import { loadRecord } from '../problems/stored-record.ts';
+import { formatUnchecked } from '../../messages/cards/status.ts';
 
 const ACTOR = 'lockstep';
 const MAX_EVIDENCE_LENGTH = 2_000;
 const MAX_EVIDENCE_LINES = 6;
 /** Number of recent timeline entries to search for a duplicate of a notification. */
 const DEDUPE_WINDOW = 200;
+/** Number of recent runs to search for the one that repaired the cluster. */
+const RECENT_RUNS = 5;
 
 type NotificationOfKind<K extends WatchNotification['kind']> = Extract<WatchNotification, { readonly kind: K }>;
 
@@ -57,6 +69,9 @@ export async function publishNotification(
       break;
     case 'back':
       await publishReturn(deps, cluster, notification);
+      break;
+    case 'mitigated':
+      await publishMitigation(deps, cluster, notification);
       break;
     case 'over':
       await publishAllClear(deps, cluster, notification);
@@ -90,6 +105,7 @@ async function publishAlert(
     severity: getIncidentSeverity(notification),
     origin: 'watch',
     because: { findings: notification.alerts.map(({ kind }) => kind), since: notification.badSince },
+    isUnrelated: await isUnrelatedToLastIncident(deps.store, cluster.name, notification.problems),
   };
   const joined = notification.isNew ? await openIncident(deps, cluster, details) : before;
   const incident = joined === null ? null : await escalateIncident(deps, joined, details);
@@ -115,6 +131,16 @@ async function publishAlert(
     };
   });
   await publishEntries(deps, cluster, entries);
+  if (incident === null || incident.reopens === (before?.reopens ?? 0)) return;
+  // The incident's card may have scrolled out of sight, and an edit notifies nobody.
+  const relapse = buildEntry(
+    cluster,
+    incident,
+    { code: 'relapse', since: interval.at },
+    formatRelapse(incident, details.title),
+  );
+  for (const entry of await appendOnce(deps, [{ ...relapse, happenedAt: deps.clock.nowMs() }]))
+    await postEntry(deps, cluster, entry);
 }
 
 /** Opens, joins or reopens an incident. Returns null if the cluster has no channel to post it in. */
@@ -161,7 +187,7 @@ function getIncidentSeverity({ alerts, anyServes }: NotificationOfKind<'trouble'
 async function publishWarnings(
   deps: WatchDeps,
   cluster: ClusterConfig,
-  { warnings }: NotificationOfKind<'warning'>,
+  { warnings, since }: NotificationOfKind<'warning'>,
 ): Promise<void> {
   const pkg = await loadPackaging(deps.store, cluster.name);
   const open = await deps.store.findOpenIncident(cluster.name);
@@ -169,7 +195,12 @@ async function publishWarnings(
   const entries = warnings.map((warning): NewTimelineEntry => {
     const code = findLastCommand(warning.next)?.name === 'upgrade' ? 'offer' : 'warning';
     return {
-      ...buildEntry(cluster, open, buildPayload(code, warning), formatEarlyWarning(cluster.name, warning, pkg)),
+      ...buildEntry(
+        cluster,
+        open,
+        { ...buildPayload(code, warning), since },
+        formatEarlyWarning(cluster.name, warning, pkg),
+      ),
       happenedAt: now,
       finding: warning.kind,
       members: warning.members,
@@ -181,14 +212,14 @@ async function publishWarnings(
 async function publishReturn(
   deps: WatchDeps,
   cluster: ClusterConfig,
-  { members, goodSince }: NotificationOfKind<'back'>,
+  { members, titles, goodSince }: NotificationOfKind<'back'>,
 ): Promise<void> {
   // A member that was removed from the cluster has not returned.
-  const online = Object.entries((await loadMemberStates(deps.store, cluster.name))?.states ?? {}).flatMap(
+  const online = Object.entries((await loadRecord(deps.store, cluster.name)).members?.states ?? {}).flatMap(
     ([member, state]) => (state === 'serving' && members.includes(member) ? member : []),
   );
-  if (online.length === 0) return;
-  const entry = buildEntry(cluster, null, { code: 'over', since: goodSince }, formatMembersBack(online));
+  if (online.length + titles.length === 0) return;
+  const entry = buildEntry(cluster, null, { code: 'over', since: goodSince }, formatPartialRecovery(online, titles));
   await publishEntries(deps, cluster, [{ ...entry, happenedAt: goodSince }]);
 }
 
@@ -211,6 +242,23 @@ export async function postEntry(deps: WatchDeps, cluster: ClusterConfig, { seque
   }
 }
 
+/** An incident that a user has opened keeps its state. */
+async function publishMitigation(
+  deps: WatchDeps,
+  cluster: ClusterConfig,
+  { impact, goodSince }: NotificationOfKind<'mitigated'>,
+): Promise<void> {
+  const incident = await deps.store.findOpenIncident(cluster.name);
+  if (incident === null) return;
+  const why = formatAlertMitigated(impact);
+  await appendOnce(deps, [
+    { ...buildEntry(cluster, incident, { code: 'over', since: goodSince }, why), happenedAt: goodSince },
+  ]);
+  if (incident.origin !== 'watch' || incident.state === 'mitigated') return;
+  const attribution = { at: deps.clock.nowMs(), by: ACTOR };
+  await deps.store.changeIncident({ incident: incident.id, change: { kind: 'mitigate', why }, attribution });
+}
+
 /**
  * Resolves an incident that monitoring opened or that is mitigated. Any other incident only gets a note, and is left
  * for a user to resolve.
@@ -222,7 +270,12 @@ async function publishAllClear(
 ): Promise<void> {
   const incident = await deps.store.findOpenIncident(cluster.name);
   if (incident === null) return;
-  const summary = formatAlertResolved();
+  const runs = await deps.store.listRuns({ cluster: cluster.name, limit: RECENT_RUNS });
+  const summary = joinSentences(
+    formatAlertResolved(notification.remaining),
+    formatRepair(runs.find(({ startedAt, endedAt }) => startedAt !== null && (endedAt ?? 0) >= incident.opened.at)),
+    ...notification.unchecked.map(formatUnchecked),
+  );
   if (incident.origin === 'watch' || incident.state === 'mitigated') {
     const moment = { at: deps.clock.nowMs(), by: ACTOR };
     await deps.store.changeIncident({

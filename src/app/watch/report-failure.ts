@@ -15,10 +15,13 @@ import { truncateSentences } from '../../text/grammar.ts';
 import { getIncidentMentions } from '../run/mentions.ts';
 import { listNotificationAddresses } from './publish-notification.ts';
 import type { WatchDeps } from './watch-deps.ts';
+import type { ProblemRecord } from '../../domain/problems/record.ts';
 
 export interface RecordingFailure {
   /** What has been reported directly. The stored state stays behind, so that the incident opens once it can. */
   readonly state: WatchState;
+  /** The record of problems as it would have been stored. */
+  readonly record: ProblemRecord;
   readonly isReported: boolean;
   readonly goodPasses: number;
 }
@@ -47,9 +50,9 @@ export async function reportUnrecorded(
   for (const notification of decision.notifications) {
     const tone = notification.kind === 'trouble' && notification.isNew ? 'danger' : 'neutral';
     if (!(await send(deps, cluster, formatUnrecorded(cluster.name, notification, pkg), tone)))
-      return { state: failure.state, isReported, goodPasses: 0 };
+      return { ...failure, isReported, goodPasses: 0 };
   }
-  return { state: decision.state, isReported, goodPasses: 0 };
+  return { ...failure, state: decision.state, isReported, goodPasses: 0 };
 }
 
 export async function noteRecorded(

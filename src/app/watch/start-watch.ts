@@ -11,8 +11,9 @@ import { computeNextProbeDelay } from '../../domain/watch/schedule.ts';
 import { findCluster } from '../context/cluster-lookup.ts';
 import { dropExpiredMute, findWatchSetting, getWatchPeriod, getWatchScope, isMuted } from './watch-settings.ts';
 import type { WatchDeps } from './watch-deps.ts';
-import { findWatchState, watchOnce, type CachedWatchState } from './watch-once.ts';
+import { watchOnce, type CachedWatchState } from './watch-once.ts';
 import { remindOfPausedRun } from './remind-paused.ts';
+import { findWatchState } from '../problems/stored-notices.ts';
 
 export interface WatchOptions {
   /** Called when a probe starts, with its delay relative to the schedule. */

@@ -3,6 +3,7 @@
  * persisted, so a restart repeats neither queries nor notifications. Probes never wait for a check, and use its result
  * the next time.
  */
+import * as z from 'zod';
 import pLimit from 'p-limit';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { ClusterName } from '../../domain/common/ids.ts';
@@ -14,9 +15,10 @@ import {
   withUpdateCheck,
 } from '../../domain/watch/update-checks.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
-import { parseUpdateState } from './stored-state.ts';
 import type { UpdateReader } from '../context/deps.ts';
 import type { WatchDeps } from './watch-deps.ts';
+import { lenientRecord } from '../context/stored-schemas.ts';
+import { parseJson } from '../../domain/common/json.ts';
 
 export interface UpdateChecker {
   /** Returns the results of the cluster's last update checks, including those from before a restart. */
@@ -83,4 +85,22 @@ export function createUpdateChecker(
       await Promise.all(inProgress.values());
     },
   };
+}
+
+const UPDATE = z.discriminatedUnion('kind', [
+  z.object({ kind: z.literal('up-to-date') }),
+  z.object({ kind: z.literal('offered'), version: z.string(), revision: z.string() }),
+]);
+
+const UPDATES = lenientRecord(
+  z.object({
+    tracking: z.string(),
+    revision: z.string(),
+    triedAt: z.number(),
+    answer: z.object({ offer: UPDATE, at: z.number() }).nullable().catch(null),
+  }),
+);
+
+export function parseUpdateState(text: string | null): UpdateCheckState {
+  return UPDATES.safeParse(parseJson(text)).data ?? {};
 }

@@ -36,7 +36,6 @@ import type { CommandContext } from '../context/command-context.ts';
 import { findImpliedCluster, listLocalClusters, selectClusters } from '../context/cluster-lookup.ts';
 import type { ConfiguredNames } from '../parser/command-definition.ts';
 import { findClustersOf } from '../parser/member-arguments.ts';
-import { loadMemberStates } from '../status/member-states.ts';
 import {
   findScheduledMute,
   findWatchSetting,
@@ -46,8 +45,10 @@ import {
   saveWatchSetting,
   type WatchSetting,
 } from './watch-settings.ts';
-import { findWatchState } from './watch-once.ts';
 import { formatClusterChoice } from '../../messages/answers/parse-errors.ts';
+import { applyRestart, listFiringAlerts } from '../../domain/watch/watch-state.ts';
+import { loadRecord } from '../problems/stored-record.ts';
+import { findWatchState } from '../problems/stored-notices.ts';
 
 export const WATCH_ACTIONS = ['on', 'off', 'list', 'mute', 'unmute'] as const;
 
@@ -151,8 +152,10 @@ async function updateSetting(
   summary: string,
 ): Promise<void> {
   const before = await findWatchSetting(ctx.deps.store, cluster.name);
+  const wasOff = getWatchPeriod(cluster, before, getWatchScope(ctx.deps.chats)) === null;
+  const onSince = wasOff && change.on === true ? ctx.deps.clock.nowMs() : before.onSince;
   // Turning monitoring on or off also ends a mute.
-  const setting = { on: before.on, mutedUntil: null, ...change, by: formatPerson(ctx.person) };
+  const setting = { on: before.on, onSince, mutedUntil: null, ...change, by: formatPerson(ctx.person) };
   await saveWatchSetting(ctx.deps.store, cluster.name, setting);
   await postSettings(ctx, summary, [cluster]);
 }
@@ -183,8 +186,8 @@ async function loadWatchStatus({ deps }: CommandContext, cluster: ClusterConfig)
     by: setting.by,
     mutedUntil: isMuted(setting, clock.nowMs()) ? setting.mutedUntil : null,
     scheduledMute: findScheduledMute(setting, clock.nowMs()),
-    lastProbeAt: (await loadMemberStates(store, cluster.name))?.at ?? null,
-    inTrouble: state.badSince !== null,
+    lastProbeAt: (await loadRecord(store, cluster.name)).members?.at ?? null,
+    inTrouble: listFiringAlerts(applyRestart(state, setting.onSince ?? null)).length > 0,
     flaps: state.flaps,
     incident: incident?.id ?? null,
   };

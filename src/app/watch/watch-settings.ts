@@ -18,6 +18,8 @@ const DEFAULT_PERIOD_MS = 60_000;
 const SETTING = z.object({
   /** Whether a user turned monitoring on or off, or null to follow the configuration. */
   on: z.boolean().nullable().catch(null),
+  /** When a user last turned monitoring on while it was off, in ms since the epoch. */
+  onSince: z.number().optional().catch(undefined),
   /** Start of a mute that was set in advance, in ms since the epoch. */
   mutedFrom: z.number().optional().catch(undefined),
   /** End of the mute, in ms since the epoch. */
@@ -76,7 +78,7 @@ export async function dropExpiredMute(
   { store, clock }: Pick<WatchDeps, 'store' | 'clock'>,
   cluster: ClusterName,
 ): Promise<void> {
-  const { on, by, mutedUntil } = await findWatchSetting(store, cluster);
+  const { on, onSince, by, mutedUntil } = await findWatchSetting(store, cluster);
   if (mutedUntil !== null && mutedUntil <= clock.nowMs())
-    await saveWatchSetting(store, cluster, { on, by, mutedUntil: null });
+    await saveWatchSetting(store, cluster, { on, onSince, by, mutedUntil: null });
 }

@@ -56,6 +56,8 @@ function toIsoTime(event: Attribution | null): string | null {
 
 export interface IncidentView {
   readonly incident: Incident;
+  /** The incident's first title, which an escalation replaces. */
+  readonly openedFor?: string | undefined;
   /** The state of each member at the last probe. Empty before the first probe. */
   readonly memberStates: readonly MemberStateEntry[];
   /** The title of the most severe problem at the last probe. Null if there was none, or if that probe is outdated. */
@@ -124,7 +126,7 @@ const MAX_EXPLANATION_LINES = 3;
  * omits what the headline says. Once a run has started, the problems make room for its progress.
  */
 function descriptionBlocks(view: IncidentView, headline: string, pkg: Packaging): readonly Block[] {
-  const { incident, run, problem, impact, impacts } = view;
+  const { incident, run, problem, impact, impacts, openedFor = incident.title } = view;
   const hasStarted = run !== null && !isPending(run);
   // A plan that gives members up is long, and its problem says more than the members' states.
   const outage =
@@ -132,12 +134,12 @@ function descriptionBlocks(view: IncidentView, headline: string, pkg: Packaging)
   const current = [outage, hasStarted ? null : problem]
     .flatMap((one) => (one === null || headline.includes(one) ? [] : [`${one.replace(/\.$/, '')}.`]))
     .join(' ');
-  const isTitleShown = run !== null || incident.title === problem || headline.includes(incident.title);
+  const isTitleShown = run !== null || openedFor === problem || headline.includes(openedFor);
   const instances =
     incident.state === 'resolved' ? formatPastImpact(impacts, view.runs) : impact && formatImpact(impact);
   return [
     truncateSentences(current, MAX_DESCRIPTION_LENGTH),
-    isTitleShown ? '' : truncateSentences(INCIDENT_CARD.openedFor(incident.title), MAX_DESCRIPTION_LENGTH),
+    isTitleShown ? '' : truncateSentences(INCIDENT_CARD.openedFor(openedFor), MAX_DESCRIPTION_LENGTH),
     instances ?? '',
   ].flatMap((line) => (line === '' ? [] : [text(line)]));
 }

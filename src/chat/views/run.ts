@@ -194,7 +194,10 @@ function outcomeBlocks(run: Run, now: number): readonly Block[] {
   if (!isEnded(run.state)) return [];
   const took = formatRunDuration(run, now);
   // A removal stops nothing, but starts the instances that it has rescued.
-  const isUntouched = run.plan.instancesStopped === 0 && run.strategy !== 'remove' && run.explanation === null;
+  const isUntouched =
+    run.plan.instancesStopped === 0 &&
+    run.strategy !== 'remove' &&
+    (run.explanation ?? []).every((event) => event.code === 'not-in-step');
   const parts = [
     formatRecordedCountChange(run),
     run.approvals.length === 0 ? null : `${formatRunDecision(run, '')}.`,
@@ -335,6 +338,7 @@ function commandsToContinue(run: Run): readonly string[] {
 export function getRunTone(run: Run): Tone {
   const tone = getStateTone(run.state);
   if (tone === 'good' && findInstanceOutcome(run)?.differing[0] !== undefined) return 'warning';
+  if (tone === 'good' && run.explanation?.some((event) => event.code === 'not-in-step') === true) return 'warning';
   if (!requiresBreakGlass(run.plan)) return tone;
   return tone === 'good' ? 'warning' : tone === 'info' ? 'danger' : tone;
 }

@@ -1,39 +1,42 @@
-/** The history that `status --since` adds: availability, unhealthy periods, revision changes and timeline entries. */
+/** The history that `status --since` adds: availability, unhealthy periods, revision changes and incidents. */
 import { truncate } from '../../domain/common/truncate.ts';
-import { orderTimeline } from '../../domain/timeline/timeline-order.ts';
-import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
 import type { AvailabilityHistory } from '../../domain/watch/availability.ts';
-import { formatEarlierEntries, HISTORY_CARD, formatAvailability } from '../../messages/cards/status.ts';
+import { HISTORY_CARD, formatAvailability } from '../../messages/cards/status.ts';
 import { shortTime } from '../../messages/cards/values.ts';
 import { formatDuration } from '../../text/time.ts';
 import { heading, message, note, table, text } from '../build.ts';
 import type { Block, Message } from '../message.ts';
+import type { Incident } from '../../domain/incident/incident.ts';
 
-/** Maximum number of entries listed. The `timeline` command shows all of them. */
-const MAX_ENTRIES = 30;
-
-const MAX_ENTRY_LENGTH = 160;
+const MAX_INCIDENTS = 20;
+const MAX_TITLE_LENGTH = 80;
 
 export interface HistoryView {
   readonly cluster: string;
   /** Length of the requested period, in ms. */
   readonly ms: number;
-  readonly entries: readonly TimelineEntry[];
+  /** The incidents that were open during the period, oldest first. */
+  readonly incidents: readonly Incident[];
   readonly history: AvailabilityHistory;
 }
 
 /** Builds the history message that is posted in the thread of the status card. */
-export function historyMessage({ cluster, ms, entries, history }: HistoryView): Message {
+export function historyMessage({ cluster, ms, incidents, history }: HistoryView): Message {
   const title = HISTORY_CARD.title(cluster, formatDuration(ms));
-  return message(title, 'neutral', [heading(title), ...historyBlocks(history), ...entryBlocks(cluster, entries)]);
+  return message(title, 'neutral', [heading(title), ...historyBlocks(history), ...incidentBlocks(cluster, incidents)]);
 }
 
-/** Lists entries in chronological order. Revision changes are skipped because they have their own table. */
-function entryBlocks(cluster: string, entries: readonly TimelineEntry[]): readonly Block[] {
-  const listed = orderTimeline(entries).filter(({ entry }) => entry.kind !== 'revision-changed');
-  if (listed.length === 0) return [note(HISTORY_CARD.noEntries())];
-  const rows = listed.map(({ entry }) => [shortTime(entry.happenedAt), truncate(entry.text, MAX_ENTRY_LENGTH)]);
-  return lastRowsBlocks(HISTORY_CARD.entryColumns(), rows, MAX_ENTRIES, (more) => formatEarlierEntries(more, cluster));
+function incidentBlocks(cluster: string, incidents: readonly Incident[]): readonly Block[] {
+  if (incidents.length === 0) return [note(HISTORY_CARD.noIncidents())];
+  const rows = incidents.map(({ id, opened, state, title }) => [
+    shortTime(opened.at),
+    id,
+    state,
+    truncate(title, MAX_TITLE_LENGTH),
+  ]);
+  return lastRowsBlocks(HISTORY_CARD.incidentColumns(), rows, MAX_INCIDENTS, (more) =>
+    HISTORY_CARD.moreIncidents(more, cluster),
+  );
 }
 
 const MAX_OUTAGES = 10;

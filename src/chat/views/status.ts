@@ -15,7 +15,7 @@ import type { FindingKind } from '../../domain/finding/finding-kinds.ts';
 import { risksSecondCopy, type Finding } from '../../domain/finding/finding.ts';
 import { parseReleaseVersion } from '../../domain/observation/release.ts';
 import { formatPlainFindingTitle, formatFindingTitle } from '../../messages/findings/index.ts';
-import { hasImpact, NO_IMPACT, type InstanceImpact } from '../../domain/message-params/impact.ts';
+import { hasImpact, NO_IMPACT, type InstanceImpact, type InstanceGroup } from '../../domain/message-params/impact.ts';
 import { formatImpact } from '../../messages/impact.ts';
 import { formatSilence } from '../../messages/findings/connectivity.ts';
 import { formatSlowHosts } from '../../messages/findings/incomplete-probe.ts';
@@ -30,7 +30,13 @@ import { formatOutageHeadline, isOffline, listMemberStates } from '../../message
 import { checksData } from './checks.ts';
 import { remediationData, remediationSummaryBlocks } from './remediation.ts';
 import { memberRows } from './members.ts';
-import { formatProbeProgress, MEMBER_TABLE, STATUS_CARD, type ProbeAttempt } from '../../messages/cards/status.ts';
+import {
+  formatProbeProgress,
+  MEMBER_TABLE,
+  STATUS_CARD,
+  type ProbeAttempt,
+  formatUnchecked,
+} from '../../messages/cards/status.ts';
 import type { ActiveRun } from '../../domain/message-params/actions.ts';
 import { formatRunName, formatActiveRun } from '../../messages/actions.ts';
 import { approverNames } from './plan.ts';
@@ -63,6 +69,7 @@ export function statusData(cluster: string, diagnosis: Triage): StatusData {
     members: diagnosis.members.map(memberData),
     checks: checksData(diagnosis.checks),
     remediation: remediationData(diagnosis.remediation, pkg),
+    ...(diagnosis.unchecked && { unchecked: diagnosis.unchecked.map(({ source }) => source) }),
   };
 }
 
@@ -96,6 +103,7 @@ export function statusMessage(view: StatusView): Message {
       ...impactBlocks(view, findingList),
       ...memberTableBlocks(diagnosis, findingList),
       ...adviceBlocks(diagnosis, run, pkg),
+      ...(diagnosis.unchecked ?? []).map((source) => note(formatUnchecked(source))),
       footerNote(view, findingList),
     ],
     actions,
@@ -216,8 +224,8 @@ function selectFindings(diagnosis: Diagnosis): FindingList {
 
 /** Says why a host counts as down, and names the affected instances, unless a finding's title already does. */
 function impactBlocks({ diagnosis, impact }: StatusView, { stated }: FindingList): readonly Block[] {
-  const omitIfStated = (group: 'down' | 'duplicated', kind: 'instance-left-stopped' | 'instance-duplicated') =>
-    stated.some((one) => one.kind === kind && one.says.count === impact[group].count)
+  const omitIfStated = (group: 'down' | 'duplicated', ...kinds: readonly FindingKind[]): InstanceGroup =>
+    stated.some(({ kind, says }) => kinds.includes(kind) && 'count' in says && says.count === impact[group].count)
       ? NO_IMPACT[group]
       : impact[group];
   const sentences = joinSentences(
@@ -225,7 +233,7 @@ function impactBlocks({ diagnosis, impact }: StatusView, { stated }: FindingList
     formatSlowHosts(listSlowHosts(diagnosis)) || null,
     formatImpact({
       ...impact,
-      down: omitIfStated('down', 'instance-left-stopped'),
+      down: omitIfStated('down', 'instance-left-stopped', 'instance-down'),
       duplicated: omitIfStated('duplicated', 'instance-duplicated'),
     }),
   );

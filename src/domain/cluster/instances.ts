@@ -3,6 +3,7 @@ import type { MemberName } from '../common/ids.ts';
 import type { MemberFacts, RunningInstance } from '../observation/observation.ts';
 import type { InstanceRef } from '../observation/maintenance-facts.ts';
 import { isLive } from './freshness.ts';
+import { toSingleLine } from '../common/truncate.ts';
 
 interface Host {
   readonly member: MemberName;
@@ -21,6 +22,12 @@ export function toProcessName({ project, name }: InstanceRef): string {
 export function fromProcessName(text: string): InstanceRef {
   const at = text.lastIndexOf('_');
   return { project: at === -1 ? 'default' : text.slice(0, at), name: text.slice(at + 1) };
+}
+
+/** Returns `NAME` in the default project, and otherwise `PROJECT/NAME`. */
+export function toInstanceLabel(processName: string): string {
+  const { project, name } = fromProcessName(toSingleLine(processName));
+  return project === 'default' ? name : `${project}/${name}`;
 }
 
 export function usesLxcfs({ isVm, lacksLxcfs }: RunningInstance): boolean {
@@ -44,6 +51,8 @@ export interface Placement {
   readonly locations: ReadonlyMap<string, string>;
   /** If false, only some of the instances that should run are listed, and nothing is known about operations. */
   readonly isComplete: boolean;
+  /** The instances that are not recorded as running. Null if that was not read. */
+  readonly stopped: ReadonlySet<string> | null;
   /** The members with an operation that can change where an instance runs. */
   readonly moving: ReadonlySet<string>;
   /** The members with an operation that adds or removes a record. */
@@ -53,7 +62,8 @@ export interface Placement {
 /** Reads the live database. An older member program reports only the instances that LXD would start. */
 export function readPlacement(hosts: readonly Host[]): Placement {
   const readers = hosts.flatMap(({ facts }) => (isLive(facts?.nodes) ? [facts] : []));
-  const records = readers.find((facts) => facts.records !== undefined)?.records;
+  const withPower = readers.find((facts) => facts.records?.some(({ stopped }) => stopped !== undefined) === true);
+  const records = (withPower ?? readers.find((facts) => facts.records !== undefined))?.records;
   const autostart = readers.find((facts) => facts.autostart !== null)?.autostart?.rows ?? [];
   // The members are read at slightly different times, so an operation that any of them saw counts.
   const seen = readers.flatMap((facts) => facts.records ?? []);
@@ -67,6 +77,7 @@ export function readPlacement(hosts: readonly Host[]): Placement {
         autostart.map((row) => [toProcessName(row), row.member] as const),
     ),
     isComplete: records !== undefined,
+    stopped: withPower === undefined ? null : new Set(records?.concat(own).flatMap(({ stopped = [] }) => stopped)),
     moving: new Set(seen.flatMap(({ member, isMoving }) => (isMoving ? [member] : []))),
     changing: new Set(seen.flatMap(({ member, isChanging }) => (isChanging === true ? [member] : []))),
   };

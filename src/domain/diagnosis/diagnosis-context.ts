@@ -33,6 +33,8 @@ import {
   readHeartbeats,
   findLiveRow,
   isLive,
+  findHealing,
+  MAX_CLOCK_SKEW_MS,
 } from '../cluster/freshness.ts';
 
 /** A configured member's assessment together with its raw observation. */
@@ -199,4 +201,17 @@ export function isStandalone(node: ReachableMember): boolean {
 /** A join that fails early leaves the cluster address set, but no raft configuration. */
 export function hasNotJoined({ rows }: DiagnosisContext, node: ReachableMember): boolean {
   return node.row === null && (isStandalone(node) || (isLive(rows) && node.facts.raft?.length === 0));
+}
+
+/**
+ * Whether the member's heartbeat proves that it was running after `time`. The last heartbeat of a host that has just lost
+ * its power is recent too. With automatic healing, a heartbeat may have been written to defer that.
+ */
+export function hasHeartbeatSince(
+  { rows, reached }: DiagnosisContext,
+  { heartbeat }: MemberContext,
+  time: number,
+): boolean {
+  if (rows === null || heartbeat === null || heartbeat.isLate || findHealing(reached) !== null) return false;
+  return heartbeat.ageMs >= -MAX_CLOCK_SKEW_MS && rows.at - heartbeat.ageMs > time;
 }

@@ -4,6 +4,7 @@ import type { SlowHost } from '../message-params/finding-params.ts';
 import type { Diagnosis } from './types.ts';
 import { getUrgency } from '../finding/checks.ts';
 import { isRunning } from '../cluster/liveness.ts';
+import type { Finding } from '../finding/finding.ts';
 
 /** From best to worst. `unknown` outranks `warning`, because a cluster that cannot be probed may be down. */
 const HEALTH_STATES = ['ok', 'warning', 'unknown', 'critical'] as const;
@@ -21,8 +22,13 @@ export function assessHealth(diagnosis: Diagnosis): Health {
   const isStateUnknown = members.every(({ phase }) => phase === 'unknown');
   const relevant = findings.filter(({ kind }) => kind !== 'not-root' || !isStateUnknown);
   if (relevant.some(({ severity }) => severity === 'critical')) return 'critical';
-  if (isStateUnknown) return 'unknown';
+  if (isStateUnknown || findings.some(mayBeCritical)) return 'unknown';
   return isHealthy(diagnosis) ? 'ok' : 'warning';
+}
+
+/** Whether the finding stands for a critical problem that is out of sight. */
+export function mayBeCritical({ kind, says }: Finding): boolean {
+  return kind === 'source-unreadable' && says.of === 'problem' && says.wasCritical;
 }
 
 /** A cluster is healthy if every check passed on every member, and all findings are informational. */

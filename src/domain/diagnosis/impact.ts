@@ -1,19 +1,13 @@
-/** Decides which instances a diagnosis affects, in time linear in their number. */
-import { fromProcessName, groupCopies, readPlacement, toProcessName } from '../cluster/instances.ts';
+/** Lists the instances that one probe shows to be affected, in time linear in their number. */
+import { type groupCopies, toProcessName, type Placement } from '../cluster/instances.ts';
 import type { FindingKind } from '../finding/finding-kinds.ts';
-import {
-  toInstanceGroup,
-  type ImpactGroup,
-  type InstanceGroup,
-  type InstanceImpact,
-} from '../message-params/impact.ts';
 import type { ClusterObservation } from '../observation/observation.ts';
 import { listDownHosts } from './health.ts';
 import type { Diagnosis, MemberAssessment } from './types.ts';
 import { isDown } from '../cluster/liveness.ts';
-import { getLastKnown, hasLiveRead, isLive } from '../cluster/freshness.ts';
+import { getLastKnown, hasLiveRead, isLive, findLiveRow } from '../cluster/freshness.ts';
 import { memberNames } from '../common/ids.ts';
-import { toSingleLine } from '../common/truncate.ts';
+import type { AffectedInstance } from '../observation/known-problems.ts';
 
 /** The daemons of these findings' members cannot serve requests, even if they report that they are ready. */
 const UNUSABLE_KINDS: readonly FindingKind[] = [
@@ -27,51 +21,55 @@ const UNUSABLE_KINDS: readonly FindingKind[] = [
 
 type Copies = ReturnType<typeof groupCopies>;
 
-export function assessImpact(observation: ClusterObservation, diagnosis: Diagnosis): InstanceImpact {
-  const copies = groupCopies(observation.members.filter(({ reach }) => reach.kind === 'answered'));
-  const { locations } = readPlacement(observation.members.filter(({ member }) => member === diagnosis.rows?.member));
-  const fates = new Map<string, Fate>(diagnosis.members.map((one) => [one.member, getFate(one, diagnosis)]));
-  const groups = new Map<string, ImpactGroup>();
+export type ShownInstance = Pick<AffectedInstance, 'member' | 'condition'>;
 
-  for (const { name, member, isCertain } of listExpected(observation, diagnosis, locations)) {
+/** Returns the affected instances by their process names. */
+export function findAffectedInstances(
+  observation: ClusterObservation,
+  diagnosis: Diagnosis,
+  { copies, placement }: { readonly copies: Copies; readonly placement: Placement },
+): ReadonlyMap<string, ShownInstance> {
+  const fates = new Map<string, Fate>(diagnosis.members.map((one) => [one.member, getFate(one, diagnosis)]));
+  const affected = new Map<string, ShownInstance>();
+
+  for (const { name, member, isCertain } of listExpected(observation, diagnosis, placement)) {
     const fate = fates.get(member) ?? null;
-    if (fate !== null && !copies.has(name)) groups.set(name, isCertain ? fate : 'unknown');
+    if (fate === null || copies.has(name) || (fate === 'changing' && placement.stopped === null)) continue;
+    affected.set(name, { member, condition: isCertain ? fate : 'unknown' });
   }
-  const leftStoppedOn = listMembers(diagnosis, 'instance-left-stopped');
-  for (const { name } of observation.interrupted ?? []) {
-    if (!copies.has(name) && leftStoppedOn.has(locations.get(name) ?? '')) groups.set(name, 'down');
+  const stopped = diagnosis.findings.filter(({ kind }) => kind === 'instance-left-stopped' || kind === 'instance-down');
+  for (const { member, subject } of stopped.flatMap(({ subjects = [] }) => subjects)) {
+    if (member !== null && subject !== null) affected.set(subject, { member, condition: 'down' });
   }
   const unusable = listMembers(diagnosis, ...UNUSABLE_KINDS);
   const reading = memberNames(observation.members.filter(hasLiveRead));
   const isCutOff = ({ member, isSilent }: MemberAssessment): boolean => isSilent === true && !reading.includes(member);
   const offline = new Set(memberNames(diagnosis.members.filter((one) => isDown(one) || isCutOff(one))));
+  const duplicated = new Set(listDuplicated(copies, diagnosis));
   for (const [name, all] of copies) {
-    if (all.some(({ member }) => offline.has(member) || unusable.has(member))) groups.set(name, 'unmanaged');
+    const copy = all.find(({ member }) => duplicated.has(name) || offline.has(member) || unusable.has(member));
+    if (copy !== undefined)
+      affected.set(name, { member: copy.member, condition: duplicated.has(name) ? 'duplicated' : 'unmanaged' });
   }
-  for (const name of listDuplicated(copies, diagnosis)) groups.set(name, 'duplicated');
+  return affected;
+}
 
+/** Lists the silent hosts whose instances cannot be named, because no copy of the database was read. */
+export function listUnlistedHosts(diagnosis: Diagnosis): readonly string[] {
   // If no member responds, the problem is more likely Lockstep's own connection.
   const lacksRecords = diagnosis.rows === null && diagnosis.members.some(({ reachable }) => reachable);
-  const unlisted = lacksRecords ? [...listMembers(diagnosis, 'member-unreachable', 'declared-dead')] : [];
-  const collect = (wanted: ImpactGroup): InstanceGroup =>
-    toInstanceGroup([...groups].flatMap(([name, group]) => (group === wanted ? [toDisplayName(name)] : [])));
-  return {
-    down: collect('down'),
-    unknown: collect('unknown'),
-    duplicated: collect('duplicated'),
-    unmanaged: collect('unmanaged'),
-    ...(unlisted.length > 0 && { unlisted }),
-  };
+  return lacksRecords ? [...listMembers(diagnosis, 'member-unreachable', 'declared-dead')] : [];
 }
 
 /** What it means if an instance that should run on a member runs on no host that was read. Null: nothing is wrong. */
-type Fate = 'down' | 'unknown' | null;
+type Fate = 'down' | 'unknown' | 'changing' | null;
 
 function getFate(assessment: MemberAssessment, diagnosis: Diagnosis): Fate {
   const { member, reachable, instances, isSilent, row } = assessment;
   if (listDownHosts(diagnosis).includes(member) || listMembers(diagnosis, 'declared-dead').has(member)) return 'down';
   if (reachable) {
-    if (!isDown(assessment) || instances === null) return null;
+    if (instances === null) return null;
+    if (!isDown(assessment)) return findLiveRow(diagnosis.rows, member)?.state === 'created' ? 'changing' : null;
     if (row !== null && getLastKnown(row).state === 'evacuated') return isLive(diagnosis.rows) ? null : 'unknown';
     // A database dump on disk can list instances that have since been stopped on purpose or deleted, unless none runs.
     return isLive(diagnosis.rows) || instances === 0 ? 'down' : 'unknown';
@@ -93,14 +91,17 @@ interface ExpectedInstance {
 }
 
 /**
- * Lists the instances that should run: those that LXD would start. The probe truncates that list, which is ordered by
- * member ID, so any recorded instance of the members from the cut onward may be one of them.
+ * Lists the instances that should run: those that are recorded as running or, if that was not read, those that LXD would
+ * start. The probe truncates the latter list, which is ordered by member ID, so any recorded instance of the members from
+ * the cut onward may be one of them.
  */
 function listExpected(
   { members }: ClusterObservation,
   { rows }: Diagnosis,
-  locations: ReadonlyMap<string, string>,
+  { locations, stopped }: Placement,
 ): readonly ExpectedInstance[] {
+  if (stopped !== null)
+    return [...locations].flatMap(([name, member]) => (stopped.has(name) ? [] : { name, member, isCertain: true }));
   const autostart = members.find(({ member }) => member === rows?.member)?.facts?.autostart ?? null;
   const listed = autostart?.rows ?? [];
   const ids = new Map(rows?.rows.map(({ name, id }) => [name, id]));
@@ -113,26 +114,18 @@ function listExpected(
   ];
 }
 
-/** A finding names only the first copies. The rules do not look at a member that was declared dead and runs again. */
+/** The rules do not look at a member that was declared dead and runs again. */
 function listDuplicated(copies: Copies, diagnosis: Diagnosis): readonly string[] {
-  const reported = diagnosis.findings.flatMap((one) => (one.kind === 'instance-duplicated' ? [one] : []));
-  const named = new Set(reported.flatMap(({ says }) => says.copies.map(({ name }) => name)));
-  const hosts = new Set<string>([
-    ...reported.flatMap(({ says, members }) =>
-      says.count > new Set(says.copies.map(({ name }) => name)).size ? members : [],
-    ),
-    ...listMembers(diagnosis, 'dead-member-running'),
-  ]);
+  const reported = diagnosis.findings.flatMap(({ kind, subjects = [] }) =>
+    kind === 'instance-duplicated' ? subjects : [],
+  );
+  const named = new Set(reported.map(({ subject }) => subject));
+  const returned = listMembers(diagnosis, 'dead-member-running');
   return [...copies].flatMap(([name, all]) =>
-    all.length > 1 && (named.has(toSingleLine(name)) || all.some(({ member }) => hosts.has(member))) ? [name] : [],
+    all.length > 1 && (named.has(name) || all.some(({ member }) => returned.has(member))) ? [name] : [],
   );
 }
 
 function listMembers({ findings }: Diagnosis, ...kinds: readonly FindingKind[]): ReadonlySet<string> {
   return new Set(findings.flatMap(({ kind, members }) => (kinds.includes(kind) ? members : [])));
-}
-
-function toDisplayName(processName: string): string {
-  const { project, name } = fromProcessName(toSingleLine(processName));
-  return project === 'default' ? name : `${project}/${name}`;
 }

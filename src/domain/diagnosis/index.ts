@@ -55,6 +55,7 @@ import { storePackaging } from '../observation/packaging.ts';
 import { servesDatabase } from '../cluster/liveness.ts';
 import { memberNames } from '../common/ids.ts';
 import { isBlockedBySkew } from './versions/version-skew.ts';
+import { checkLostSources, listUncheckedSources } from './sight/unread-sources.ts';
 
 export type { Diagnosis } from './types.ts';
 
@@ -102,12 +103,15 @@ export function runDiagnosisRules(observation: ClusterObservation, releases: Rel
   const found = addDuplicatesOnReturned(observation, releases, ruled);
   const { checks, incomplete } = evaluateChecks(context, found);
   // Every check that did not pass leads to a finding, so an empty list means that all of them passed.
-  const all = [...found, ...incomplete];
+  const shown = [...found, ...incomplete];
+  const all = [...shown, ...checkLostSources(context, { findings: shown, checks })];
+  const unchecked = listUncheckedSources(context, all);
   // A due reboot says nothing about the cluster, and scripts take `in-step` as its all-clear.
   const isInStep = all.every(({ kind }) => kind === 'reboot-due');
   return {
     ...storePackaging(context.pkg),
     findings: isInStep ? [...all, reportHealthy(context)] : sortByCause(all),
+    ...(unchecked.length > 0 && { unchecked }),
     checks,
     rows: context.rows,
     members: context.members.map(toAssessment),

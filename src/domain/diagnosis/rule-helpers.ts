@@ -5,7 +5,7 @@
 import { type MemberName, memberNames } from '../common/ids.ts';
 import { type Evidence, createFinding, type Finding } from '../finding/finding.ts';
 import type { EvidenceParams } from '../message-params/evidence.ts';
-import type { FindingKind } from '../finding/finding-kinds.ts';
+import { type FindingKind, getFindingTraits } from '../finding/finding-kinds.ts';
 import type { FindingData } from '../message-params/finding-params.ts';
 import type { InstalledBuild } from '../message-params/version-findings.ts';
 import type { LogFact, MemberRow } from '../observation/observation.ts';
@@ -174,4 +174,9 @@ export function unitEvidence(node: ReachableMember): Evidence {
     stateFile: stateFile?.trim() ?? null,
     ready,
   });
+}
+
+/** Whether a finding may be keeping a member offline or out of sight, which explains most symptoms. */
+export function hasRootCause(findings: readonly Finding[]): boolean {
+  return findings.some(({ kind, severity }) => severity !== 'info' && getFindingTraits(kind).role === 'root-cause');
 }

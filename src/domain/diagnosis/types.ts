@@ -8,6 +8,7 @@ import type { Finding } from '../finding/finding.ts';
 import type { NodesTable, DaemonPhase, MemberRow } from '../observation/observation.ts';
 import type { RemediationStep } from '../finding/remediation-step.ts';
 import type { HasPackaging } from '../observation/packaging.ts';
+import type { InstanceGroup } from '../message-params/impact.ts';
 
 /**
  * The source of an installed binary's API extension count, most reliable first: measured in the binary, reported by its
@@ -63,7 +64,14 @@ export interface MemberAssessment {
  */
 export type ChosenNodesTable = NodesTable & { readonly member: MemberName };
 
+/** Something that the cluster uses and the probe has not checked. `notRunning` are instances that LXD would start. */
+export type UncheckedSource =
+  | { readonly source: 'ceph' | 'ovn' }
+  | { readonly source: 'instances'; readonly notRunning: InstanceGroup };
+
 export interface Diagnosis extends HasPackaging {
+  /** Absent if there is none. It does not count for the cluster's health. */
+  readonly unchecked?: readonly UncheckedSource[];
   /** Sorted and never empty. `in-step` (healthy) appears with no other finding than `reboot-due`. */
   readonly findings: readonly Finding[];
   /** The result of every check, with one entry per configured member, in configuration order. */

@@ -478,13 +478,15 @@ const FINDING_TRAITS = {
   'ceph-unhealthy': { check: null, role: 'advisory', startHazard: null, recoverable: false },
   'ovn-degraded': { check: null, role: 'advisory', startHazard: null, recoverable: false },
   'microcloud-skew': { check: null, role: 'advisory', startHazard: null, recoverable: false },
+  'instance-down': { check: null, role: 'advisory', startHazard: null, recoverable: false },
+  'source-unreadable': { check: null, inconclusive: true, role: 'advisory', startHazard: null, recoverable: false },
 } as const satisfies Record<string, FindingTraits>;
 
 export type FindingKind = keyof typeof FINDING_TRAITS;
 
 export const FINDING_KINDS: readonly FindingKind[] = Object.keys(FINDING_TRAITS).filter(isFindingKind);
 
-function isFindingKind(kind: string): kind is FindingKind {
+export function isFindingKind(kind: string): kind is FindingKind {
   return Object.hasOwn(FINDING_TRAITS, kind);
 }
 
@@ -494,4 +496,9 @@ function isFindingKind(kind: string): kind is FindingKind {
  */
 export function getFindingTraits(kind: FindingKind): FindingTraits {
   return isFindingKind(kind) ? FINDING_TRAITS[kind] : { check: null, role: 'root-cause', startHazard: null };
+}
+
+/** Returns whether the finding kind is only an advisory, which by itself keeps no member offline. */
+export function isAdvisory(kind: FindingKind): boolean {
+  return getFindingTraits(kind).role === 'advisory';
 }

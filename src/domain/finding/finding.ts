@@ -2,6 +2,7 @@
 import type { MemberName } from '../common/ids.ts';
 import type { EvidenceParams } from '../message-params/evidence.ts';
 import type { FindingData } from '../message-params/finding-params.ts';
+import type { ProblemId } from '../observation/known-problems.ts';
 
 export type Severity = 'info' | 'warning' | 'critical';
 
@@ -13,8 +14,15 @@ export interface Evidence {
   readonly says: EvidenceParams;
 }
 
+/** One of the things that a finding is about. Without a severity, it has that of the finding. */
+export interface FindingSubject extends Omit<ProblemId, 'kind'> {
+  readonly severity?: Severity;
+}
+
 interface FindingDetails {
   readonly severity: Severity;
+  /** Absent if the finding is about its members themselves. Unlike the lists in `says`, it is never truncated. */
+  readonly subjects?: readonly FindingSubject[];
   /**
    * The members whose state this finding explains, if that differs from `members`: for example, members that wait for
    * those in `members` or would fail too.

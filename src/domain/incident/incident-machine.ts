@@ -2,8 +2,8 @@
  * The incident state machine: the allowed changes and the timeline entry that each one produces. Every incident change
  * goes through this module. A refused change leaves the incident unmodified.
  *
- * `mitigated` means that the impact has ended, and `resolved` that the incident is closed. Reopening clears who
- * acknowledged and mitigated the incident; the timeline retains that history.
+ * `mitigated` means that the impact has ended, and `resolved` that the incident is closed. A reopened incident keeps
+ * its first acknowledgment. Its earlier mitigation and resolution are only in the timeline.
  */
 import { assertNever } from '../common/assert-never.ts';
 import { err, ok, type Result } from '../common/result.ts';
@@ -23,7 +23,7 @@ export type IncidentChange =
   /** `why` is a sentence for the timeline, or null. */
   | { readonly kind: 'acknowledge'; readonly why?: string | null }
   | { readonly kind: 'mitigate'; readonly why: string | null }
-  | { readonly kind: 'resolve'; readonly summary: string | null }
+  | { readonly kind: 'resolve'; readonly summary: string | null; readonly remaining?: string }
   /** `title` and `severity` replace those of the incident if it is reopened for a more severe problem. */
   | {
       readonly kind: 'reopen';
@@ -72,7 +72,11 @@ function buildTransition(incident: Incident, change: IncidentChange, attribution
   switch (change.kind) {
     case 'acknowledge':
       return apply(
-        { state: 'acknowledged', acknowledged: attribution, lead: incident.lead ?? attribution.by },
+        {
+          state: 'acknowledged',
+          acknowledged: incident.acknowledged ?? attribution,
+          lead: incident.lead ?? attribution.by,
+        },
         { code: 'incident-acknowledged', incident: id, why: change.why ?? null },
       );
     case 'mitigate':
@@ -83,7 +87,12 @@ function buildTransition(incident: Incident, change: IncidentChange, attribution
     case 'resolve':
       return apply(
         { state: 'resolved', resolved: attribution, summary: change.summary ?? incident.summary },
-        { code: 'incident-resolved', incident: id, why: change.summary },
+        {
+          code: 'incident-resolved',
+          incident: id,
+          why: change.summary,
+          ...(change.remaining !== undefined && { remaining: change.remaining }),
+        },
       );
     case 'reopen':
       return apply(
@@ -91,7 +100,6 @@ function buildTransition(incident: Incident, change: IncidentChange, attribution
           title: change.title ?? incident.title,
           severity: change.severity ?? incident.severity,
           state: 'open',
-          acknowledged: null,
           mitigated: null,
           resolved: null,
           reopens: incident.reopens + 1,

@@ -7,6 +7,9 @@ import type { ClusterName, IncidentId, RunId } from '../common/ids.ts';
 import type { IncidentEvent } from '../message-params/event-payloads.ts';
 import type { Platform } from '../common/person.ts';
 import type { UnrenderedEntry } from '../timeline/timeline.ts';
+import { wasAlertBetween, type OpenProblem, type ProblemRecord } from '../problems/record.ts';
+import { isLossOfSight } from '../problems/sightings.ts';
+import { HOST_DOWN } from '../finding/subjects.ts';
 
 export const INCIDENT_STATES = ['open', 'acknowledged', 'mitigated', 'resolved'] as const;
 export type IncidentState = (typeof INCIDENT_STATES)[number];
@@ -23,7 +26,7 @@ export const INCIDENT_ORIGINS = ['person', 'recover', 'watch'] as const;
 export type IncidentOrigin = (typeof INCIDENT_ORIGINS)[number];
 
 /**
- * If a problem recurs within this time after an incident was resolved, that incident is reopened instead of creating a
+ * If one of its problems recurs within this time after an incident was resolved, that incident is reopened instead of creating a
  * new one.
  */
 export const REOPEN_GRACE_MS = 30 * 60_000;
@@ -85,7 +88,8 @@ export function createIncident(input: NewIncident): Incident {
  * that is requested without a critical finding, such as the removal of a dead member, only finishes the repair.
  */
 function isRelapse(incident: Pick<Incident, 'state'>, { severity, origin }: NewIncident): boolean {
-  return incident.state === 'mitigated' && (origin === 'recover' ? severity === 'critical' : severity !== 'minor');
+  if (incident.state !== 'mitigated') return false;
+  return origin === 'watch' || (origin === 'recover' ? severity === 'critical' : severity !== 'minor');
 }
 
 /** An incident keeps the title of its outage. Only a more severe problem replaces a generated title. */
@@ -94,8 +98,25 @@ export function isRenamedBy({ origin, severity }: Incident, problem: IncidentSev
 }
 
 /** Returns whether a problem at `now` should reopen this resolved incident instead of creating a new one. */
-export function isWithinReopenGrace(incident: Incident, now: number, graceMs: number): boolean {
-  return incident.resolved !== null && now - incident.resolved.at <= graceMs;
+export function isWithinReopenGrace(incident: Incident, now: number, graceMs: number | null): boolean {
+  return graceMs !== null && incident.resolved !== null && now - incident.resolved.at <= graceMs;
+}
+
+/**
+ * Whether one of the problems was part of this resolved incident. An outage with another cause is another problem, and
+ * a loss of sight counts only if there is nothing else.
+ */
+export function isRecurrence(
+  { opened, resolved }: Incident,
+  record: ProblemRecord,
+  problems: readonly OpenProblem[],
+): boolean {
+  if (resolved === null) return false;
+  const wasIncluded = (problem: OpenProblem): boolean => wasAlertBetween(record, problem, opened.at, resolved.at);
+  const causes = problems.filter(
+    ({ kind, subject }) => kind !== 'outage' && (!isLossOfSight(kind) || subject === HOST_DOWN),
+  );
+  return causes.length > 0 ? causes.some(wasIncluded) : problems.length > 0 && problems.every(wasIncluded);
 }
 
 export type IncidentMatch =
@@ -117,7 +138,7 @@ export type IncidentMatch =
 export function matchIncident(
   requested: NewIncident,
   { open, last }: { readonly open: Incident | null; readonly last: Incident | null },
-  graceMs: number,
+  graceMs: number | null,
 ): IncidentMatch {
   if (open !== null && !isRelapse(open, requested)) return { kind: 'joins', incident: open };
   const previous = open ?? last;

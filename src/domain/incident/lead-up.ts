@@ -3,17 +3,17 @@
  * timeline. These entries keep their position and hash. The entry that opens the incident lists them, so the hash chain
  * covers the link.
  *
- * The lead-up is everything recorded since the problem began. If the cause is known, it also includes the entry that
- * first reported the cause, regardless of its age.
+ * The lead-up is everything recorded since the problem began, or since the last resolution if that is later. If the
+ * cause is known, it also includes the entry that first reported the cause, regardless of its age.
  */
-import type { FindingKind } from '../finding/finding-kinds.ts';
+import { type FindingKind, isAdvisory } from '../finding/finding-kinds.ts';
 import type { IncidentId } from '../common/ids.ts';
 import { DAY_MS } from '../time/units.ts';
 import { getReportedState, type TimelineEntry } from '../timeline/timeline.ts';
 import { hasImpact, NO_IMPACT } from '../message-params/impact.ts';
 import { findImpact } from './incident-impact.ts';
 import { isDownState } from './swimlanes.ts';
-import { isAdvisory } from '../watch/assessment.ts';
+import { isAboutCluster } from '../finding/subjects.ts';
 
 /** What the caller that opens an incident knows about its cause. */
 export interface IncidentCause {
@@ -48,8 +48,9 @@ export function findLeadUp(entries: readonly TimelineEntry[], opening: IncidentO
     because === null ? !isAdvisory(kind) : because.findings.includes(kind);
   const { active, began } = findActiveProblems(entries, isCause);
   const isRecent = ({ recordedAt }: TimelineEntry): boolean => opening.at - recordedAt <= MAX_LEAD_UP_MS;
+  const lastEnd = entries.findLast(({ kind }) => kind === 'incident-resolved')?.sequence ?? 0;
   const isSinceOnset = ({ sequence, recordedAt }: TimelineEntry): boolean =>
-    (began !== null && sequence >= began) || (because?.since != null && recordedAt >= because.since);
+    (began !== null && sequence >= Math.max(began, lastEnd)) || (because?.since != null && recordedAt >= because.since);
   const isKnownCause = ({ kind }: TimelineEntry): boolean => because !== null && kind === 'finding-appeared';
   const impact = entries.findLast((entry) => findImpact(entry) !== undefined);
   const isOngoingImpact = (entry: TimelineEntry): boolean =>
@@ -117,7 +118,9 @@ function applyEntry(
   // A finding about a member that was removed never clears.
   if (finding === 'in-step') for (const [key, one] of active) if (one.kind === 'finding-appeared') active.delete(key);
   if (finding === undefined || finding === 'in-step') return;
-  const key = `${finding}@${members.join(',')}`;
-  if (kind === 'finding-cleared') active.delete(key);
-  if (kind === 'finding-appeared' && isCause(finding)) active.set(key, entry);
+  // A finding can clear on one member at a time.
+  for (const name of members.length === 0 || isAboutCluster(finding) ? [''] : members) {
+    if (kind === 'finding-cleared') active.delete(`${finding}@${name}`);
+    if (kind === 'finding-appeared' && isCause(finding)) active.set(`${finding}@${name}`, entry);
+  }
 }

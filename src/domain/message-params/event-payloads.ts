@@ -343,8 +343,11 @@ export type RemediationCode = keyof RemediationEvents;
 
 /** The payload of a monitoring entry. The finding and its members are separate fields of the timeline entry. */
 export interface WatchEvent {
-  /** `trouble`: an alert. `over`: the alert has cleared. `offer`: an update is available. */
-  readonly code: 'trouble' | 'warning' | 'offer' | 'over';
+  /**
+   * `trouble`: an alert. `over`: the alert has cleared. `offer`: an update is available. `relapse`: tells the channel
+   * that an incident was reopened.
+   */
+  readonly code: 'trouble' | 'warning' | 'offer' | 'over' | 'relapse';
   /** The suggested command at the end of the entry's text. */
   readonly advises?: string;
   /** The short form of an alert, for its thread. `next` also ends with `advises`. Absent if nothing may be left out. */
@@ -362,7 +365,13 @@ export interface ImpactEvent extends InstanceImpact {
   readonly isWorse: boolean;
 }
 
-export type EntryPayload = RunEvent | IncidentEvent | WatchEvent | ImpactEvent;
+/** A problem has ended without being repaired. */
+interface ProblemClosedEvent {
+  readonly code: 'problem-closed';
+  readonly reason: 'member-removed' | 'deleted' | 'stopped' | 'obsolete' | 'unconfigured';
+}
+
+export type EntryPayload = RunEvent | IncidentEvent | WatchEvent | ImpactEvent | ProblemClosedEvent;
 
 /** A copy of `IncidentSeverity`, which avoids an import cycle. */
 type IncidentEventSeverity = 'critical' | 'major' | 'minor';
@@ -372,6 +381,8 @@ export type IncidentEvent = { readonly incident: IncidentId } & (
   | {
       readonly code: 'incident-acknowledged' | 'incident-mitigated' | 'incident-resolved' | 'incident-reopened';
       readonly why: string | null;
+      /** A sentence about the problems that were still open when a user resolved the incident. */
+      readonly remaining?: string;
     }
   | { readonly code: 'incident-lead'; readonly who: string }
   | {

@@ -208,6 +208,8 @@ interface ResourceFindingParams {
     readonly servers: number;
     readonly missing: number;
     readonly hasQuorum: boolean;
+    /** Set if no server answers. */
+    readonly isSilent?: true;
   };
   'microcloud-skew': {
     readonly snap: string;
@@ -248,6 +250,12 @@ interface InstanceFindingParams {
     readonly of: 'moving' | 'unread';
     readonly instances: readonly Pick<MisplacedCopy, 'name'>[];
     readonly count: number;
+  };
+  'instance-down': {
+    readonly instances: readonly Pick<MisplacedCopy, 'name' | 'member'>[];
+    readonly count: number;
+    /** Why they must not simply be started. `unread`: a host that may run a copy was not read. */
+    readonly obstacle: 'evacuated' | 'moving' | 'unread' | null;
   };
   'instance-left-stopped': {
     readonly run: string;
@@ -307,6 +315,8 @@ interface DatabaseFindingParams {
     readonly areOthersFresh: boolean;
     /** Whether a recent start explains the stale heartbeats. */
     readonly isStart: boolean;
+    /** Set if this member is the leader and sends no heartbeats at all. */
+    readonly leader?: MemberName;
   };
   'database-silent': {
     /** The database error on one line. Untrusted member output. */
@@ -383,6 +393,10 @@ interface IncompleteProbeParams {
     /** The nodes table could not be read live. `hasCopy`: a dump on disk was read instead. */
     | { readonly of: 'table'; readonly hasCopy: boolean };
   'unknown-version': NoParams;
+  /** `ceph`: it has answered before. `problem`: a problem with this title was open when its source was last read. */
+  'source-unreadable':
+    | { readonly of: 'ceph' }
+    | { readonly of: 'problem'; readonly title: string; readonly wasCritical: boolean };
   'check-incomplete': { readonly check: CheckId };
 }
 
@@ -556,6 +570,8 @@ interface ConnectivityFindingParams {
      * Each member's last heartbeat, in seconds before the probe. `isLost`: the cluster considers the member offline.
      */
     readonly heard: readonly { readonly member: MemberName; readonly agoS: number; readonly isLost: boolean }[];
+    /** The members from which the cluster has had a heartbeat since SSH first failed. */
+    readonly alive?: readonly MemberName[];
     /** The members whose host shows no sign of life over SSH or to its peers, and that the cluster considers offline. */
     readonly down?: readonly MemberName[];
     /** Set if the cluster works, and has had no heartbeat from `members` either for an hour or more. */

@@ -6,6 +6,7 @@
 import type { ClusterName, MemberName } from '../common/ids.ts';
 import type { Member } from './cluster-config.ts';
 import type { ServiceFacts } from './service-facts.ts';
+import type { KnownProblems } from './known-problems.ts';
 
 /**
  * Whether a member responded to the probe, and if not, why. Only `answered` comes with facts. `garbled` means that the
@@ -329,6 +330,10 @@ export interface InstanceRecords {
   readonly isMoving: boolean;
   /** The member has an operation that creates, renames or deletes an instance. */
   readonly isChanging?: true;
+  /** The member has an operation that starts, stops or restarts an instance. */
+  readonly isSwitchingPower?: true;
+  /** Those of `names` that are not recorded as running. An older member program does not report them. */
+  readonly stopped?: readonly string[];
 }
 
 /** A run's lock file on a member, which keeps Lockstep installations from changing a cluster at the same time. */
@@ -654,6 +659,8 @@ export interface MemberFacts extends ServiceFacts {
   readonly clustered: boolean | null;
   /** Oldest first. */
   readonly log: readonly LogFact[];
+  /** Those of the parts `log`, `journal` and `store` that could not be read. Absent if there are none. */
+  readonly unreadParts?: readonly string[];
   /** The errors that the daemon's log repeats. Absent if there are none. */
   readonly logSeries?: readonly LogSeries[];
   /** Oldest first. Absent if the journal shows none, or was not read. */
@@ -692,6 +699,8 @@ export interface ClusterObservation {
   readonly declaredDead?: readonly DeadDeclaration[];
   /** The instances that an unfinished run stopped, and that no probe has seen running since. Absent if there are none. */
   readonly interrupted?: readonly { readonly name: string; readonly run: string; readonly isPaused?: true }[];
+  /** The open problems, from Lockstep's database. Absent if no probe has been recorded. */
+  readonly known?: KnownProblems;
 }
 
 /** A member that a run of `remove` or a quorum recovery has given up. */

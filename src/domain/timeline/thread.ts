@@ -58,8 +58,8 @@ const AUDIENCES: Readonly<Partial<Record<TimelineKind, AudienceRule>>> = {
   'run-paused': 'all',
   'run-resumed': 'all',
   'run-ended': 'chat',
-  // The reminder of a paused run is posted in the channel itself.
-  'watch-said': ({ run }) => (run === null ? 'all' : 'none'),
+  // The reminder of a paused run and the notice of a relapse are posted in the channel itself.
+  'watch-said': ({ run }, payload) => (run === null && payload?.code !== 'relapse' ? 'all' : 'none'),
   note: getNoteAudience,
 };
 

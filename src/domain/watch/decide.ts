@@ -3,16 +3,19 @@
  * is due, and which warnings to post.
  */
 import type { MemberName } from '../common/ids.ts';
-import { getFindingTraits } from '../finding/finding-kinds.ts';
-import { DAY_MS } from '../time/units.ts';
-import { advanceAlerts, fireAlert, isFlappingNow, isUrgent } from './alert-lifecycle.ts';
-import { type Alert, type Assessment, isAdvisory } from './assessment.ts';
-import { type AlertRecord, listKeyMembers, toOutageCondition, type WatchState } from './watch-state.ts';
+import { getFindingTraits, isAdvisory } from '../finding/finding-kinds.ts';
+import type { Alert, Assessment } from './assessment.ts';
+import { type WatchState, toConditionKey, listFiringAlerts, type Notice, type Condition } from './watch-state.ts';
+import { advanceNotices, fireNotice, isFlappingNow } from './notice-lifecycle.ts';
+import { summarizeImpact } from '../problems/instances.ts';
+import { selectOwnedAlerts, doesOwnDamage, selectOwnedInstances } from './ownership.ts';
+import { listProblemTitles, type OpenProblem, type ProblemRecord } from '../problems/record.ts';
+import { toProblemKey } from '../observation/known-problems.ts';
+import type { InstanceImpact } from '../message-params/impact.ts';
+import type { UncheckedSource } from '../diagnosis/types.ts';
 
 /** How long upgraded members may wait for the others during a rolling refresh before the refresh counts as stuck. */
 export const REFRESH_GRACE_MS = 10 * 60_000;
-/** A warning that recurs within this time is not reported again. */
-const WARNING_DEDUP_MS = DAY_MS;
 
 export interface StuckRefresh {
   readonly waiting: readonly MemberName[];
@@ -27,6 +30,8 @@ export type WatchNotification =
       readonly alerts: readonly Alert[];
       /** False if they only describe outages that were already reported, so that nobody is mentioned. */
       readonly isNew: boolean;
+      /** The problems that are reported now. */
+      readonly problems: readonly OpenProblem[];
       readonly isFlapping: boolean;
       /** The time of the last healthy probe, if this is the first problem since. It began between then and `badSince`. */
       readonly lastGood: number | null;
@@ -34,11 +39,26 @@ export type WatchNotification =
       readonly stuck: StuckRefresh | null;
       readonly anyServes: boolean;
     }
-  | { readonly kind: 'warning'; readonly warnings: readonly Alert[] }
-  /** These members work again, while other alerts are still firing. */
-  | { readonly kind: 'back'; readonly members: readonly string[]; readonly goodSince: number }
-  /** No alert is left. `badSince` is null if monitoring itself had reported no problem. */
-  | { readonly kind: 'over'; readonly badSince: number | null; readonly goodSince: number };
+  | { readonly kind: 'warning'; readonly warnings: readonly Alert[]; readonly since: number }
+  /** These members work again and the alerts with these titles have ended, while other alerts are still firing. */
+  | {
+      readonly kind: 'back';
+      readonly members: readonly string[];
+      readonly titles: readonly string[];
+      readonly goodSince: number;
+    }
+  /** The incident's alerts have ended, but these instances are still not running. */
+  | { readonly kind: 'mitigated'; readonly impact: InstanceImpact; readonly goodSince: number }
+  | {
+      /** All of the incident's problems have ended. */
+      readonly kind: 'over';
+      /** Null if monitoring itself had reported no problem. */
+      readonly badSince: number | null;
+      readonly goodSince: number;
+      /** The titles of the cluster's other open problems. */
+      readonly remaining: readonly string[];
+      readonly unchecked: readonly UncheckedSource[];
+    };
 
 export interface WatchConditions {
   readonly isMuted: boolean;
@@ -46,8 +66,10 @@ export interface WatchConditions {
   readonly awaitsRun: boolean;
   /** A run is executing, or a paused one belongs to the open incident, which therefore stays open. */
   readonly holdsIncident: boolean;
-  /** Whether the cluster has an incident that is mitigated but not resolved. */
-  readonly isMitigated: boolean;
+  /** The cluster's unresolved incident. */
+  readonly incident: { readonly id: string; readonly openedAt: number; readonly isMitigated: boolean } | null;
+  /** When the incident before it was resolved. Instances that were down by then belong to that one. */
+  readonly lastResolvedAt: number | null;
 }
 
 export interface WatchDecision {
@@ -57,15 +79,66 @@ export interface WatchDecision {
   readonly again: boolean;
 }
 
+/** One monitoring probe, with everything that decides what to say about it. */
+interface Pass extends WatchConditions {
+  readonly before: WatchState;
+  readonly assessment: Assessment;
+  readonly record: ProblemRecord;
+  /** The record's open problems, by key. */
+  readonly problems: ReadonlyMap<string, OpenProblem>;
+  /** The pending notices that this probe shows, and those of them that an earlier one has shown too. */
+  readonly pending: readonly Notice[];
+  readonly confirmed: ReadonlySet<Notice>;
+}
+
+/** `record` has been advanced by the assessed probe, or by a newer one. */
 export function decideNotifications(
   before: WatchState,
+  record: ProblemRecord,
   observed: Assessment,
   conditions: WatchConditions,
 ): WatchDecision {
-  const aheadSince = getRefreshStart(before, observed);
   const assessment = isInGracePeriod(before, observed) ? { ...observed, out: [], outages: [] } : observed;
-  const reported = reportAlerts({ ...before, aheadSince }, assessment, conditions);
-  return withWarnings(withAllClear(reported, before, assessment, conditions), observed, conditions);
+  const problems = new Map(record.problems.map((one) => [toProblemKey(one), one]));
+  const present = listConditions(assessment, observed).filter(
+    (one) => one.level === 'offer' || problems.has(toProblemKey(one)),
+  );
+  const notices = advanceNotices(before.notices, {
+    at: assessment.at,
+    present,
+    problems,
+    seesOffers: assessment.complete && assessment.anyServes && !conditions.awaitsRun,
+    isAttended: conditions.incident?.isMitigated === false,
+  });
+  const shown = new Set(present.map(toConditionKey));
+  const earlier = new Map(before.notices.map((one) => [toConditionKey(one), one]));
+  const pending = notices.filter((one) => one.state === 'pending' && shown.has(toConditionKey(one)));
+  const confirmed = new Set(pending.filter((one) => isConfirmed(one, earlier.get(toConditionKey(one)))));
+  const wasTransient = notices.some(
+    (one) => one.level === 'alert' && one.state === 'resolved' && earlier.get(toConditionKey(one))?.state === 'pending',
+  );
+  const state = {
+    ...before,
+    notices,
+    aheadSince: getRefreshStart(before, observed),
+    flaps: before.flaps + Number(wasTransient),
+  };
+  const pass = { ...conditions, before, assessment, record, problems, pending, confirmed };
+  return withWarnings(withAllClear(reportAlerts(state, pass), pass), pass);
+}
+
+function listConditions({ out, outages, warnings }: Assessment, observed: Assessment): readonly Condition[] {
+  return [
+    ...out.flatMap(({ conditions }) => conditions),
+    ...outages.map((member) => ({ kind: 'outage', member, subject: null, level: 'alert' }) as const),
+    ...warnings.flatMap((warning) => (isSymptom(warning, observed) ? [] : warning.conditions)),
+  ];
+}
+
+/** A flapping alert needs no second probe, which may never see it. */
+function isConfirmed(notice: Notice, earlier: Notice | undefined): boolean {
+  if (notice.level === 'alert' && isFlappingNow(notice)) return true;
+  return earlier?.state === 'pending' || (earlier?.state === 'firing' && earlier.isFlapping);
 }
 
 /** Whether a rolling refresh explains all alerts, and may still finish by itself. */
@@ -83,46 +156,77 @@ function getRefreshStart({ aheadSince }: WatchState, { rolling, complete, at }: 
 }
 
 /** Once one pending alert is confirmed by a second probe, the others are reported with it. */
-function reportAlerts(before: WatchState, assessment: Assessment, conditions: WatchConditions): WatchDecision {
-  const { out, outages, at } = assessment;
-  const present = [...out.flatMap((alert) => alert.conditions), ...outages.map(toOutageCondition)];
-  const alerts = advanceAlerts(before.alerts, present, assessment);
-  const wasIn = (state: AlertRecord['state'], { key }: AlertRecord): boolean =>
-    before.alerts.some((one) => one.key === key && one.state === state);
-  const pending = alerts.filter(({ key, state }) => state === 'pending' && present.some((one) => one.key === key));
-  const flaps = before.flaps + Number(alerts.some((one) => one.state === 'resolved' && wasIn('pending', one)));
-  const stuck = findStuckRefresh(before, assessment);
-  const isConfirmed =
-    stuck !== null || pending.some((one) => wasIn('pending', one) || wasIn('firing', one) || isFlappingNow(one));
-  if (pending.length === 0 || !isConfirmed || conditions.isMuted) {
-    const isClearing = alerts.some((one) => one.state === 'firing' && one.clearedAt === at && !one.isFlapping);
-    const again = isClearing || (pending.length > 0 && !isConfirmed);
-    return { state: { ...before, alerts, flaps }, notifications: [], again };
+function reportAlerts(state: WatchState, pass: Pass): WatchDecision {
+  const { assessment, confirmed, problems } = pass;
+  const { out, at } = assessment;
+  const pending = pass.pending.filter(({ level }) => level === 'alert');
+  const stuck = findStuckRefresh(state, assessment);
+  const isDue = stuck !== null || pending.some((one) => confirmed.has(one));
+  if (pending.length === 0 || !isDue || pass.isMuted) {
+    const isClearing = listFiringAlerts(state).some((one) => one.clearedAt === at && !one.isFlapping);
+    return { state, notifications: [], again: isClearing || (pending.length > 0 && !isDue) };
   }
-  const fresh = out.filter((alert) => pending.some((one) => describes(alert, one)));
-  const badSince = Math.min(at - (stuck?.forMs ?? 0), ...pending.map(({ since }) => since));
-  // An outage is news once. Its symptoms are not, unless they do damage of their own.
-  const news = pending.filter(
-    (one) => one.kind === null || isUrgent(one) || !outages.some((name) => name === one.member),
-  );
+  const fresh = selectDescribing(out, pending);
   const reported = fresh.length > 0 ? fresh : out.slice(0, 1);
+  const badSince = pending.reduce((first, { since }) => Math.min(first, since), at - (stuck?.forMs ?? 0));
+  const news = pending.filter((one) => isNews(one, pass));
+  const titles = new Map(
+    news
+      .filter(({ member }) => member === null || !assessment.outages.includes(member))
+      .map((one) => [one, problems.get(toProblemKey(one))?.title]),
+  );
   const notification: WatchNotification = {
     kind: 'trouble',
-    alerts: conditions.awaitsRun ? reported : withSteps(reported, assessment),
+    alerts: pass.awaitsRun ? reported : withSteps(reported, assessment),
     isNew: news.length > 0,
+    problems: pending.flatMap((one) => problems.get(toProblemKey(one)) ?? []),
     isFlapping: news.some(isFlappingNow),
-    lastGood: before.badSince === null ? before.lastGood : null,
+    lastGood: state.badSince === null ? state.lastGood : null,
     badSince,
     stuck,
     anyServes: assessment.anyServes,
   };
-  const fired = alerts.map((one) => (pending.includes(one) ? fireAlert(one) : one));
-  const state = { ...before, alerts: fired, flaps, badSince: before.badSince ?? badSince };
-  return { state, notifications: [notification], again: false };
+  return {
+    state: { ...fire(state, pending, titles), badSince: state.badSince ?? badSince },
+    notifications: [notification],
+    again: false,
+  };
 }
 
-function describes({ conditions }: Alert, { key, kind, member }: AlertRecord): boolean {
-  return conditions.some((one) => one.key === key || (kind === null && one.member === member));
+/** An outage is news once. Its symptoms are not, unless they do damage of their own. */
+function isNews(notice: Notice, { before, assessment: { outages }, problems }: Pass): boolean {
+  if (wasReportedLost(notice, before)) return false;
+  if (notice.kind === 'outage' || doesOwnDamage(notice)) return true;
+  const members = notice.member === null ? (problems.get(toProblemKey(notice))?.shownBy ?? []) : [notice.member];
+  return members.length === 0 || members.some((member) => !outages.includes(member));
+}
+
+/** People who were told that a host is unreachable and the quorum is lost already know that the host is missing. */
+function wasReportedLost({ kind, member }: Notice, before: WatchState): boolean {
+  if (kind !== 'outage' && kind !== 'member-unreachable') return false;
+  const firing = listFiringAlerts(before);
+  return (
+    firing.some((one) => one.kind === 'quorum-lost') &&
+    firing.some((one) => one.kind === 'member-unreachable' && one.member === member && one.clearedAt === null)
+  );
+}
+
+function fire(
+  state: WatchState,
+  notices: readonly Notice[],
+  titles?: ReadonlyMap<Notice, string | undefined>,
+): WatchState {
+  const due = new Set(notices);
+  return { ...state, notices: state.notices.map((one) => (due.has(one) ? fireNotice(one, titles?.get(one)) : one)) };
+}
+
+/** An outage is described by every alert about its member. */
+function selectDescribing(alerts: readonly Alert[], notices: readonly Notice[]): readonly Alert[] {
+  const keys = new Set(notices.map(toConditionKey));
+  const down = new Set(notices.flatMap(({ kind, member }) => (kind === 'outage' ? [member] : [])));
+  return alerts.filter(({ conditions }) =>
+    conditions.some((one) => keys.has(toConditionKey(one)) || down.has(one.member)),
+  );
 }
 
 /** A single step is already the next step of every alert. */
@@ -136,55 +240,79 @@ function findStuckRefresh({ aheadSince }: WatchState, { rolling, at }: Assessmen
   return { ...rolling, forMs: at - aheadSince };
 }
 
-function withAllClear(
-  decision: WatchDecision,
-  before: WatchState,
-  { at, out, rolling, complete, underRepair }: Assessment,
-  { isMuted, holdsIncident, isMitigated }: WatchConditions,
-): WatchDecision {
-  const { alerts, badSince, goodSince, lastGood } = decision.state;
-  const firing = alerts.filter(({ state }) => state === 'firing');
-  const isQuiet = out.length === 0 && rolling === null;
-  const state = { ...decision.state, lastGood: isQuiet && complete ? at : lastGood, goodSince: null };
-  const isDue = badSince !== null || (isMitigated && complete);
-  if (!isDue || !isQuiet || holdsIncident || firing.some((one) => one.clearedAt === null || one.isFlapping)) {
-    // A run reports the return of the members that it repairs.
-    const others = before.alerts.filter(({ member }) => member === null || !underRepair.includes(member));
-    const back = isMuted || firing.length === 0 ? [] : listReturns(others, alerts);
-    return { ...decision, state, notifications: [...back, ...decision.notifications] };
-  }
+function withAllClear(decision: WatchDecision, pass: Pass): WatchDecision {
+  const { record, incident, isMuted, holdsIncident, lastResolvedAt } = pass;
+  const { at, out, rolling, complete, unchecked } = pass.assessment;
+  const { badSince, goodSince, lastGood } = decision.state;
+  const owned = selectOwnedAlerts(record, decision.state, incident?.id ?? null);
+  const isGood = out.length === 0 && rolling === null && complete;
+  const state = { ...decision.state, lastGood: isGood ? at : lastGood, goodSince: null };
+  const isDue = badSince !== null || incident?.isMitigated === true;
+  const isOngoing = owned.problems.length > 0 || rolling !== null || owned.notices.some(({ isFlapping }) => isFlapping);
+  if (!isDue || isOngoing || holdsIncident)
+    return { ...decision, state, notifications: [...listReturns(state, pass), ...decision.notifications] };
   if (goodSince === null) return { ...decision, state: { ...state, goodSince: at }, again: true };
-  if (isMuted || firing.length > 0) return { ...decision, state: { ...state, goodSince } };
-  return { state: { ...state, badSince: null }, notifications: [{ kind: 'over', badSince, goodSince }], again: false };
+  const waiting = { ...decision, state: { ...state, goodSince } };
+  if (isMuted || owned.notices.length > 0) return waiting;
+
+  const instances = incident === null ? [] : selectOwnedInstances(record, incident.openedAt, lastResolvedAt);
+  if (instances.length > 0) {
+    if (badSince === null || instances.some(({ condition }) => condition === 'changing')) return waiting;
+    const mitigated = { kind: 'mitigated', impact: summarizeImpact({ instances, unlisted: [] }), goodSince } as const;
+    return { ...decision, state: { ...state, badSince: null }, notifications: [...decision.notifications, mitigated] };
+  }
+  const over = { kind: 'over', badSince, goodSince, remaining: listProblemTitles(record), unchecked } as const;
+  return { ...decision, state: { ...state, badSince: null }, notifications: [...decision.notifications, over] };
 }
 
-function listReturns(before: readonly AlertRecord[], after: readonly AlertRecord[]): readonly WatchNotification[] {
-  const back = before.filter(
-    ({ key, kind, state }) =>
-      kind === null && state === 'firing' && !after.some((one) => one.key === key && one.state !== 'resolved'),
-  );
-  const goodSince = Math.max(...back.map(({ clearedAt, since }) => clearedAt ?? since));
-  return back.length === 0 ? [] : [{ kind: 'back', members: back.flatMap(({ member }) => member ?? []), goodSince }];
-}
-
-function withWarnings(
-  { state, notifications, again }: WatchDecision,
-  assessment: Assessment,
-  { isMuted }: WatchConditions,
-): WatchDecision {
-  const warned = updateWarned(state.warned, assessment);
-  const fresh = assessment.warnings.filter((one) => !(one.key in warned) && !isSymptom(one, assessment));
-  const due = isMuted ? [] : fresh.filter(({ key }) => state.unconfirmedWarnings.includes(key));
-  const unconfirmed = fresh.filter((warning) => !due.includes(warning)).map(({ key }) => key);
-  const isFirst = unconfirmed.some((key) => !state.unconfirmedWarnings.includes(key));
-  return {
-    state: {
-      ...state,
-      unconfirmedWarnings: unconfirmed,
-      warned: { ...warned, ...Object.fromEntries(due.map(({ key }) => [key, null])) },
+/** A run reports the return of the members that it repairs. */
+function listReturns(state: WatchState, pass: Pass): readonly WatchNotification[] {
+  const { before, assessment, isMuted } = pass;
+  if (isMuted || listFiringAlerts(state).length === 0) return [];
+  const out = state.notices.filter((one) => one.kind === 'outage' && one.state !== 'resolved');
+  const away = [...out.map(({ member }) => member), ...assessment.underRepair];
+  const back = listFiringAlerts(before).filter(({ kind, member }) => kind === 'outage' && !away.includes(member));
+  const ended = listEndedAlerts(state, pass);
+  if (back.length + ended.length === 0) return [];
+  return [
+    {
+      kind: 'back',
+      members: back.flatMap(({ member }) => member ?? []),
+      titles: [...new Set(ended.flatMap(({ title }) => title ?? []))],
+      goodSince: [...back, ...ended].reduce((latest, { clearedAt }) => Math.max(latest, clearedAt ?? assessment.at), 0),
     },
-    notifications: due.length === 0 ? notifications : [...notifications, { kind: 'warning', warnings: due }],
-    again: again || (isFirst && !isMuted),
+  ];
+}
+
+/** One title can stand for several problems, all of which must have ended. */
+function listEndedAlerts(state: WatchState, { before, problems, awaitsRun }: Pass): readonly Notice[] {
+  if (awaitsRun) return [];
+  const titled = listFiringAlerts(before).filter(({ title }) => title !== undefined);
+  const ongoing = [
+    ...listFiringAlerts(state),
+    ...titled.filter((one) => problems.get(toProblemKey(one))?.isAlert === true),
+  ];
+  const titles = new Set(ongoing.map(({ title }) => title));
+  return titled.filter(({ title }) => !titles.has(title));
+}
+
+function withWarnings(decision: WatchDecision, { assessment, pending, confirmed, isMuted }: Pass): WatchDecision {
+  if (isMuted) return decision;
+  const unreported = pending.filter(({ level }) => level !== 'alert');
+  const due = unreported.filter((one) => confirmed.has(one));
+  // An alert describes its whole finding, including the parts that are only warnings.
+  const told = decision.notifications.flatMap((one) => (one.kind === 'trouble' ? one.alerts : []));
+  const warnings = selectDescribing(assessment.warnings, due).filter(
+    ({ finding }) => !told.some((one) => one.finding === finding),
+  );
+  const since = due.reduce((latest, one) => Math.max(latest, one.since), 0);
+  return {
+    state: fire(decision.state, due),
+    notifications: [
+      ...decision.notifications,
+      ...(warnings.length === 0 ? [] : [{ kind: 'warning', warnings, since } as const]),
+    ],
+    again: decision.again || due.length < unreported.length,
   };
 }
 
@@ -193,42 +321,4 @@ function isSymptom({ kind, members }: Alert, { outages, rolling }: Assessment): 
   const isExpected = getFindingTraits(kind).rolling === true;
   if (isExpected && rolling !== null) return true;
   return (isExpected || !isAdvisory(kind)) && members.length > 0 && members.every((one) => outages.includes(one));
-}
-
-/** A cleared warning is remembered for a day, so that one that comes and goes is reported only once. */
-function updateWarned(
-  warned: WatchState['warned'],
-  { at, warnings, notWorking, anyServes }: Assessment,
-): WatchState['warned'] {
-  return Object.fromEntries(
-    Object.entries(warned).flatMap(([key, since]): [string, number | null][] => {
-      if (since !== null && at - since >= WARNING_DEDUP_MS) return [];
-      if (warnings.some((one) => one.key === key)) return [[key, null]];
-      const isOutOfSight = !anyServes || listKeyMembers(key).some((member) => notWorking.includes(member));
-      return [[key, isOutOfSight ? since : Math.min(since ?? at, at)]];
-    }),
-  );
-}
-
-/** What a run has shown to work again, and when (epoch ms). */
-export interface Repair {
-  readonly at: number;
-  readonly members: readonly string[];
-  /** The run has repaired the cluster as a whole. Otherwise it has only ended the outages of `members`. */
-  readonly isRecovery: boolean;
-}
-
-/** Users believe that a repaired problem is gone, so it is reported again even if monitoring never saw it clear. */
-export function rearmAlerts(state: WatchState, { at, members, isRecovery }: Repair): WatchState {
-  const earlier = state.alerts.filter((one) => one.state === 'firing' && one.since < at && !one.isFlapping);
-  const isRepaired = ({ member }: AlertRecord): boolean =>
-    member === null
-      ? isRecovery
-      : members.includes(member) && (isRecovery || earlier.some((one) => one.kind === null && one.member === member));
-  const repaired = earlier.filter(isRepaired);
-  if (repaired.length === 0) return state;
-  const alerts = state.alerts.map((one) =>
-    repaired.includes(one) ? ({ ...one, state: 'resolved', clearedAt: at } as const) : one,
-  );
-  return { ...state, alerts, aheadSince: null };
 }

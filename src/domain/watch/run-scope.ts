@@ -107,6 +107,9 @@ export function isAnnounced(
   // The servers of Ceph and OVN go down with their host, and the run waits for them before it goes on.
   if (kind === 'ceph-unhealthy' || kind === 'ovn-degraded')
     return finding.severity !== 'critical' && [...members.values()].includes('host');
+  // An instance that the run has moved can be on any member. The run's result names those that it has left stopped.
+  if (kind === 'instance-down')
+    return finding.says.obstacle === 'moving' || finding.members.every((member) => members.has(member));
   const check = getFindingCheck(finding);
   if (changesVersions && (check === 'versions' || check === 'snap' || kind === 'patch-left-over')) return isAlone;
   if (CONSEQUENCES.has(kind) && isAlone && [...members.keys()].some((member) => covers(member, 'daemon'))) return true;

@@ -74,7 +74,7 @@ export function listUpdateFindings(input: UpdateFindingInput): readonly UpdateFi
 }
 
 function buildUpdateKey({ from, revision }: ReportedUpdate): string {
-  return `newer-in-channel@${from.snap.tracking}:${revision}`;
+  return `${from.snap.tracking}:${revision}`;
 }
 
 /**

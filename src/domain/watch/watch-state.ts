@@ -1,80 +1,82 @@
 /**
- * The monitoring state of a cluster, which persists across probes and restarts. The state transitions are in
- * `alert-lifecycle.ts` and `decide.ts`. Times are epoch ms.
+ * What monitoring has told people about a cluster's problems. Whether a problem exists is in the record of problems.
+ * The transitions are in `notice-lifecycle.ts` and `decide.ts`. Times are epoch ms.
  */
-import type { FindingKind } from '../finding/finding-kinds.ts';
+import { type ProblemId, toProblemKey } from '../observation/known-problems.ts';
+import type { ProblemKind } from '../diagnosis/sight/problem-sources.ts';
 
-/** One condition that monitoring follows by itself: a kind of finding on one member, or a member's outage. */
-export interface Condition {
-  readonly key: string;
-  /** Null for an outage, which lasts while the member does not work, whatever its symptoms are. */
-  readonly kind: FindingKind | null;
-  /** Null for a finding that names no member. */
-  readonly member: string | null;
+/** An `alert` warrants an incident. An `offer` is an available update, which is not in the record of problems. */
+export const NOTICE_LEVELS = ['alert', 'warning', 'offer'] as const;
+
+/** Something to tell people. A problem that gets worse has another level, and is told again. */
+export interface Condition extends ProblemId<ProblemKind> {
+  readonly level: (typeof NOTICE_LEVELS)[number];
 }
 
-export interface AlertRecord extends Condition {
-  /** `pending`: seen, but not reported. A resolved alert is kept only to notice flapping. */
+export interface Notice extends Condition {
+  /** `pending`: seen, but not reported. A resolved notice is kept only to recognize flapping. */
   readonly state: 'pending' | 'firing' | 'resolved';
-  /** When the condition last appeared. */
+  /** When monitoring last saw the condition appear. */
   readonly since: number;
-  /** When a probe first showed that it has cleared. Null while it lasts. */
+  /** The `since` of its problem, which changes if the problem ends and returns between two monitoring probes. */
+  readonly occurrence: number | null;
+  /** When monitoring first found that the problem has ended. Null while it lasts. */
   readonly clearedAt: number | null;
-  /** When it appeared in the last hour. */
+  /** When it has appeared lately. */
   readonly starts: readonly number[];
   readonly isFlapping: boolean;
+  /** The incident in which a firing alert was reported, or null if there was none. Absent until that is known. */
+  readonly incident?: string | null | undefined;
+  /** The title under which people were mentioned, unless the return of its member reports its end. */
+  readonly title?: string | undefined;
+  /** It was stored by Lockstep 0.4.0 or earlier, and stands for all subjects of its kind and member. */
+  readonly isLegacy?: true | undefined;
 }
 
 export interface WatchState {
   /** The time of the last probe in which every member responded and the cluster was healthy. */
   readonly lastGood: number | null;
-  readonly alerts: readonly AlertRecord[];
+  readonly notices: readonly Notice[];
   /** When the first reported problem began. Null once the all-clear has been given. */
   readonly badSince: number | null;
   /** The time of the first probe without alerts after a problem. */
   readonly goodSince: number | null;
   /** When the current rolling refresh was first observed. */
   readonly aheadSince: number | null;
-  /** The keys of the warnings that the last probe observed and that have not been sent yet. */
-  readonly unconfirmedWarnings: readonly string[];
-  /** The warnings already sent, by key. The value is null while the warning is active, and otherwise when it cleared. */
-  readonly warned: Readonly<Record<string, number | null>>;
   /** The number of problems that cleared before they were reported. */
   readonly flaps: number;
+  /** When a user last turned monitoring on. */
+  readonly onSince: number | null;
 }
 
 export const INITIAL_WATCH_STATE: WatchState = {
   lastGood: null,
-  alerts: [],
+  notices: [],
   badSince: null,
   goodSince: null,
   aheadSince: null,
-  unconfirmedWarnings: [],
-  warned: {},
   flaps: 0,
+  onSince: null,
 };
 
-export function toOutageCondition(member: string): Condition {
-  return { key: `outage@${member}`, kind: null, member };
+export function toConditionKey(condition: Condition): string {
+  return `${condition.level} ${toProblemKey(condition)}`;
 }
 
-/** A host that was only unreachable is a new condition once it is down. */
-export function toFindingConditions(
-  kind: FindingKind,
-  members: readonly string[],
-  downHosts: readonly string[],
-): readonly Condition[] {
-  if (members.length === 0) return [{ key: kind, kind, member: null }];
-  return members.map((member) => ({
-    key: `${kind}@${member}${downHosts.includes(member) ? ':down' : ''}`,
-    kind,
-    member,
-  }));
+export function listFiringAlerts({ notices }: Pick<WatchState, 'notices'>): readonly Notice[] {
+  return notices.filter(({ level, state }) => level === 'alert' && state === 'firing');
 }
 
-/** Returns the members of a key that has the form `KIND@MEMBER,MEMBER`. */
-export function listKeyMembers(key: string): readonly string[] {
-  return /@([^:]+)/.exec(key)?.[1]?.split(',') ?? [];
+/** Gives the firing alerts that belong to no incident yet to this one. */
+export function assignIncident(state: WatchState, incident: string | null): WatchState {
+  const unassigned = new Set(listFiringAlerts(state).filter((one) => one.incident === undefined));
+  return { ...state, notices: state.notices.map((one) => (unassigned.has(one) ? { ...one, incident } : one)) };
+}
+
+/** While monitoring was off, a problem may have ended and returned unseen, so whatever is present is reported again. */
+export function applyRestart(state: WatchState, onSince: number | null): WatchState {
+  if (onSince === state.onSince) return state;
+  return { ...state, notices: state.notices.filter(({ level }) => level === 'offer'), aheadSince: null, onSince };
 }
 
 /** Returns whether the state has changed enough to be saved. `lastGood` changes with every probe. */

@@ -9,7 +9,6 @@ import { listUnrevertedChanges } from '../../domain/run/unreverted-changes.ts';
 import { listManualOverrides } from '../../domain/run/manual-override.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { listStartedInstances } from '../../domain/verification/started-instances.ts';
-import { isAdvisory } from '../../domain/watch/assessment.ts';
 import { STEP_TYPES } from '../../lxd/steps.ts';
 import { formatFindingTitle } from '../../messages/findings/index.ts';
 import { formatMitigationReason } from '../../messages/runs/verification.ts';
@@ -24,6 +23,9 @@ import { summarizeFindings } from './remaining-findings.ts';
 import { formatExcludedFollowUp } from '../../procedures/shared/effect-messages.ts';
 import { getMessages } from '../../procedures/index.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
+import { isAdvisory } from '../../domain/finding/finding-kinds.ts';
+import { mayBeCritical } from '../../domain/diagnosis/health.ts';
+import type { Finding } from '../../domain/finding/finding.ts';
 
 /**
  * The run ends as `accepted` instead of `succeeded` if a significant step was marked as done manually. The final state
@@ -36,6 +38,7 @@ export async function completeVerifiedRun(
   const { diagnosis } = snapshot;
   const { journal, deps, id } = context;
   await deps.failpoints.hit('before-end');
+  await deps.recordProbe?.(context.cluster, snapshot);
   const seconds = Math.max(1, Math.round((deps.clock.nowMs() - (run.startedAt ?? run.createdAt)) / 1000));
   const remainingSettings = listUnrevertedChanges(run, { isEnding: true }).filter(
     ({ code }) => code === 'refreshes-held' || code === 'store-closed' || code === 'settings-left',
@@ -44,10 +47,12 @@ export async function completeVerifiedRun(
   const overrides = listManualOverrides(STEP_TYPES, run);
   const state = overrides.length === 0 ? 'succeeded' : 'accepted';
   const instances = compareInstances(run, snapshot.observation);
+  const remaining = reportRemainingProblem(run.plan, diagnosis);
   const summary = [
     ...buildVerifiedSummary(context, { ...run, explanation: instances }, holdsRefreshes),
     ...instances,
     ...buildSideNotes({ ...run.plan, baseline }, snapshot),
+    ...remaining,
     ...remainingSettings,
   ];
   // Skip backup pruning if a member was excluded or a step was marked as done manually. The next fully observed run on
@@ -55,13 +60,13 @@ export async function completeVerifiedRun(
   if (listSkippedMembers(run.plan).length === 0 && state === 'succeeded') await pruneBackups(context);
   const leftovers = await releaseMembers(context, run);
   const undone = run.plan.undoes === undefined ? null : await deps.store.findRun(run.plan.undoes.run);
-  const found = overrides.length === 0 ? [] : [summarizeFindings(diagnosis.findings, getPackaging(diagnosis))];
+  const found = overrides.length === 0 ? remaining : [summarizeFindings(diagnosis.findings, getPackaging(diagnosis))];
   const transition = await journal.transition({
     from: ['running'],
     to: state,
-    explanation: overrides.length + instances.length === 0 ? null : [...overrides, ...found, ...instances],
+    explanation: found.length + instances.length === 0 ? null : [...overrides, ...found, ...instances],
     // Mark the incident as mitigated only. An operator or monitoring decides when it is resolved.
-    mitigates: hasNoCriticalFindings(diagnosis) ? formatMitigationReason(id, state) : null,
+    mitigates: diagnosis.findings.some(isCritical) ? null : formatMitigationReason(id, state),
     undoes: undone === null ? null : buildRolledBackChange(context, undone),
     entries: [
       ...leftovers.map((one) => journal.entry('note', one)),
@@ -89,14 +94,13 @@ function buildVerifiedSummary({ cluster }: RunContext, run: Run, holdsRefreshes:
 }
 
 /** Builds informational notes that do not affect the run's result. */
-function buildSideNotes(plan: Plan, { observation, diagnosis }: RunSnapshot): readonly RunEvent[] {
+function buildSideNotes(plan: Plan, { observation }: RunSnapshot): readonly RunEvent[] {
   const started = listStartedInstances(plan, observation);
   return [
     ...(plan.healingS === undefined || !restoresHealing(plan)
       ? []
       : [{ code: 'healing-back', thresholdS: plan.healingS } as const]),
     ...(started.length === 0 ? [] : [{ code: 'instances-started', started } as const]),
-    ...reportRemainingProblem(plan, diagnosis),
   ];
 }
 
@@ -105,7 +109,9 @@ function buildSideNotes(plan: Plan, { observation, diagnosis }: RunSnapshot): re
  * LXD versions but leaves version skew, which needs another run.
  */
 function reportRemainingProblem(plan: Plan, { findings, remediation }: RunSnapshot['diagnosis']): readonly RunEvent[] {
-  const open = findings.find(({ kind, severity }) => severity !== 'info' && !isAdvisory(kind));
+  const open = findings.find(
+    (one) => isCritical(one) || one.kind === 'instance-down' || (one.severity !== 'info' && !isAdvisory(one.kind)),
+  );
   if (open === undefined || plan.givenUp !== undefined) return [];
   const pkg = getPackaging(plan);
   const [first] = remediation;
@@ -114,9 +120,8 @@ function reportRemainingProblem(plan: Plan, { findings, remediation }: RunSnapsh
   return [{ code: 'not-in-step', title: formatFindingTitle(open, pkg), next, command }];
 }
 
-/** Whether no finding keeps a member offline. Warnings are allowed. */
-function hasNoCriticalFindings({ findings }: RunSnapshot['diagnosis']): boolean {
-  return findings.every(({ severity }) => severity !== 'critical');
+function isCritical(finding: Finding): boolean {
+  return finding.severity === 'critical' || mayBeCritical(finding);
 }
 
 /** Builds the state change for the run that this run rolled back. */

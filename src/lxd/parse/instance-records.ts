@@ -9,6 +9,8 @@ const MAX_INSTANCES = 20_000;
 /** LXD's operation types for migrating an instance, and for creating, renaming and deleting one (`lxd/db/operationtype`). */
 const MIGRATIONS = [11, 12];
 const RECORD_CHANGES = [8, 10, 15];
+/** The same for starting, stopping and restarting one. */
+const POWER_CHANGES = [16, 17, 18];
 
 /** An evacuation and a restore, which LXD has renumbered twice. Healing moves only records, so it explains no copy. */
 function listMemberOperations(version: string | null): readonly number[] {
@@ -42,6 +44,7 @@ export function parseInstanceRecords(parts: ProbeParts, version: string | null):
         ]),
     );
   const operations = readLists('operations', ',');
+  const stopped = readLists('stopped', '/');
   const hasOperation = (member: string, types: readonly number[]): boolean =>
     operations.get(member)?.some((type) => types.includes(Number(type))) === true;
   const records = [...readLists('instances', '/')].map(([member, names]) => ({
@@ -49,6 +52,8 @@ export function parseInstanceRecords(parts: ProbeParts, version: string | null):
     names,
     isMoving: hasOperation(member, [...MIGRATIONS, ...listMemberOperations(version)]),
     ...(hasOperation(member, RECORD_CHANGES) && { isChanging: true as const }),
+    ...(hasOperation(member, POWER_CHANGES) && { isSwitchingPower: true as const }),
+    ...(stopped.has(member) && { stopped: stopped.get(member) ?? [] }),
   }));
   return records.reduce((sum, { names }) => sum + names.length, 0) > MAX_INSTANCES ? null : records;
 }

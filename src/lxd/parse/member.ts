@@ -134,6 +134,16 @@ function readLogs(parts: ProbeParts, patterns: readonly LogMatcher[]): ReturnTyp
   );
 }
 
+/** Without these parts, the facts look as if there were nothing to report. Only the log is always requested. */
+function listUnreadParts(parts: ProbeParts): readonly string[] {
+  return ['log', 'journal', 'store'].filter((name) => {
+    const part = parts.get(name);
+    if (part === undefined) return name === 'log';
+    // snap also fails for an option that is not set.
+    return part.code !== 0 && !decodeText(part.bytes).includes('configuration option');
+  });
+}
+
 function parseRecentChanges(parts: ProbeParts): Pick<MemberFacts, 'uptimeMs' | 'installedAt'> {
   const [uptimeMs, installed] = [computeAgeMs(parts, 0), getPartText(parts, 'installed')];
   const installedS = installed.ok ? parseCount(installed.value.trim()) : null;
@@ -148,6 +158,7 @@ function findOwnName({ api, nodes, clusterAddress, clustered }: MemberFacts): st
 
 /** Adds the facts that an older member program does not report. */
 function addOptionalFacts(facts: MemberFacts, parts: ProbeParts): MemberFacts {
+  const unreadParts = listUnreadParts(parts);
   const unitLoad = parseUnitLoad(parts);
   const notReadyReason = parseNotReadyReason(parts);
   const certificates = parseCertificates(parts);
@@ -156,6 +167,7 @@ function addOptionalFacts(facts: MemberFacts, parts: ProbeParts): MemberFacts {
   const resources = facts.nodes?.source === 'live' ? parseResources(parts, findOwnName(facts)) : null;
   return {
     ...facts,
+    ...(unreadParts.length === 0 ? {} : { unreadParts }),
     ...(unitLoad === null ? {} : { unitLoad }),
     ...(notReadyReason === null ? {} : { notReadyReason }),
     ...(certificates === null ? {} : { certificates }),

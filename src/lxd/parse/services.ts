@@ -6,6 +6,7 @@ import type {
   CompanionSnap,
   OvnQuorum,
   ServiceFacts,
+  OvnServerState,
 } from '../../domain/observation/service-facts.ts';
 import { clipText, splitLines } from './bytes.ts';
 import { readOvnDatabase } from './maintenance.ts';
@@ -13,22 +14,31 @@ import { getPartText, type ProbeParts } from './part.ts';
 import { isVersion } from './snap.ts';
 
 export function parseServices(parts: ProbeParts): ServiceFacts {
-  const ceph = parseCephHealth(parts);
+  const ceph = parts.has('ceph-health') ? parseCephHealth(parts) : parseCephClient(parts);
   const ovn = [...parseOvnQuorum(parts, 'ovn-nb', 'northbound'), ...parseOvnQuorum(parts, 'ovn-sb', 'southbound')];
-  const companions = parseCompanions(parts);
+  const [northbound, southbound] = [
+    parseOvnServer(parts, 'nb', 'northbound'),
+    parseOvnServer(parts, 'sb', 'southbound'),
+  ];
+  const ovnServers = { ...(northbound !== null && { northbound }), ...(southbound !== null && { southbound }) };
   return {
     ...(ceph !== null && { ceph }),
     ...(ovn.length > 0 && { ovn }),
-    ...(companions.length > 0 && { companions }),
+    ...(Object.keys(ovnServers).length > 0 && { ovnServers }),
+    ...(parts.has('companions') && { companions: parseCompanions(parts) }),
   };
 }
 
-/** A client without an administrator's key fails at once, which says nothing about Ceph. */
-function parseCephHealth(parts: ProbeParts): CephHealth | null {
+function parseCephClient(parts: ProbeParts): CephHealth | null {
+  const text = getPartText(parts, 'ceph-client');
+  return text.ok ? { kind: 'not-asked', hasKey: text.value.trim() === 'key' } : null;
+}
+
+export function parseCephHealth(parts: ProbeParts): CephHealth {
   const text = getPartText(parts, 'ceph-health');
-  if (!text.ok) return text.error.reason === 'timed-out' ? { kind: 'silent' } : null;
+  if (!text.ok) return { kind: text.error.reason === 'timed-out' ? 'silent' : 'failed' };
   const health = parseJson(text.value);
-  if (!isRecord(health) || !isRecord(health['checks'])) return null;
+  if (!isRecord(health) || !isRecord(health['checks'])) return { kind: 'failed' };
   const checks = Object.entries(health['checks']).flatMap(([code, check]): readonly CephCheck[] => {
     if (!isRecord(check) || check['muted'] === true) return [];
     const message = isRecord(check['summary']) ? check['summary']['message'] : null;
@@ -36,6 +46,21 @@ function parseCephHealth(parts: ProbeParts): CephHealth | null {
     return [{ code: clipText(code), isError, message: clipText(typeof message === 'string' ? message : code) }];
   });
   return { kind: 'answered', checks };
+}
+
+function parseOvnServer(parts: ProbeParts, database: 'nb' | 'sb', name: OvnQuorum['name']): OvnServerState | null {
+  const part = `ovn-${database}`;
+  if (!parts.has(part)) {
+    const absent = getPartText(parts, 'ovn-absent');
+    const lines = absent.ok ? splitLines(absent.value) : [];
+    return (['stopped', 'not-installed'] as const).find((state) => lines.includes(`${database} ${state}`)) ?? null;
+  }
+  const reading = readOvnDatabase(parts, part, name);
+  // The part is empty if the socket has vanished during the probe.
+  if (reading.ok) return reading.value === null ? 'stopped' : 'answered';
+  const text = getPartText(parts, part);
+  if (!text.ok && text.error.reason === 'timed-out') return 'timed-out';
+  return /Connection refused/.test(reading.error) ? 'refused' : 'failed';
 }
 
 /** The leader sends a heartbeat three times per election timer. */
@@ -49,12 +74,14 @@ function parseOvnQuorum(parts: ProbeParts, part: string, name: OvnQuorum['name']
   const silent = servers.filter(
     ({ id, lastMessageMs }) => leader === serverId && id !== serverId && (lastMessageMs ?? Infinity) > limitMs,
   );
-  return [{ name, hasLeader: isConnected && leader !== null, servers: servers.length, silent: silent.length }];
+  const quorum = { name, hasLeader: isConnected && leader !== null, servers: servers.length, silent: silent.length };
+  return [leader === serverId ? { ...quorum, isLeader: true } : quorum];
 }
 
-function parseCompanions(parts: ProbeParts): readonly CompanionSnap[] {
+function parseCompanions(parts: ProbeParts): readonly CompanionSnap[] | null {
   const text = getPartText(parts, 'companions');
-  return splitLines(text.ok ? text.value : '').flatMap((line) => {
+  if (!text.ok) return null;
+  return splitLines(text.value).flatMap((line) => {
     const [, name, version = ''] = /^(micro(?:ceph|ovn|cloud)) +(\S+)/.exec(line) ?? [];
     return name === undefined
       ? []

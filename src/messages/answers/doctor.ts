@@ -3,6 +3,7 @@ import { formatSeconds } from '../../text/time.ts';
 import { formatLockHolders } from '../lock-holders.ts';
 import { formatLockPath, formatShellCommand, formatSnapCommand } from '../../text/shell-commands.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
+import type { UncheckedSource } from '../../domain/diagnosis/types.ts';
 
 export function formatSnapMissingHint(member: string, install: 'not-a-snap' | 'absent', pkg: Packaging): string {
   return install === 'not-a-snap'
@@ -75,3 +76,9 @@ export function formatSnapStoreBlockedHint(member: string, opensAt: number | nul
     ? `${blocked} If this is not intended, run: ${formatSnapCommand({ of: 'unblock-store' })}`
     : `${blocked} An upgrade blocked access until ${new Date(opensAt).toISOString().slice(11, 16)} UTC.`;
 }
+
+export const UNCHECKED_HINTS: Readonly<Record<UncheckedSource['source'], string>> = {
+  ceph: `Make "ceph health" work as root on at least one member. It needs Ceph's client and an administrator's key.`,
+  ovn: "If OVN's database servers run on the members, make sure that root can run ovn-appctl there. Otherwise, monitor them separately.",
+  instances: 'Update lockstep-member if it is outdated. A cluster with more than 20,000 instances is not checked.',
+};

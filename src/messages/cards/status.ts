@@ -3,15 +3,19 @@ import type { CheckId } from '../../domain/enums/check-ids.ts';
 import type { CheckResult } from '../../domain/finding/checks.ts';
 import { computeAvailability, type AvailabilityHistory } from '../../domain/watch/availability.ts';
 import { formatDuration } from '../../text/time.ts';
-import { listAll, plural } from '../../text/grammar.ts';
+import { listAll, plural, inflect } from '../../text/grammar.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 import { formatPackageKind } from '../../text/packaging.ts';
+import { formatInstanceNames } from '../impact.ts';
+import type { UncheckedSource } from '../../domain/diagnosis/types.ts';
 
 export function formatAvailability(history: AvailabilityHistory): string {
   const { healthyMs, unhealthyMs, unknownMs } = history;
   const share = computeAvailability(history);
-  const unknown = unknownMs === 0 ? '' : ` It was not monitored for the other ${formatDuration(unknownMs)}.`;
+  const unknown = unknownMs === 0 ? '' : ` Its state is unknown for the other ${formatDuration(unknownMs)}.`;
   if (share === null) return 'No monitoring data for this period.';
+  if (unhealthyMs === 0 && history.outages.length > 0)
+    return `The cluster was healthy for ${formatDuration(healthyMs)}, and unhealthy at ${plural(history.outages.length, 'single probe')}.${unknown}`;
   const out = unhealthyMs === 0 ? '' : ` and unhealthy for ${formatDuration(unhealthyMs)}`;
   return `The cluster was healthy for ${formatPercent(share)} of the monitored time (${formatDuration(healthyMs + unhealthyMs)})${out}.${unknown}`;
 }
@@ -21,8 +25,16 @@ function formatPercent(share: number): string {
   return `${(Math.floor(share * 10_000) / 100).toString()}%`;
 }
 
-export function formatEarlierEntries(entries: number, cluster: string): string {
-  return `${plural(entries, 'earlier entry', 'earlier entries')} not shown: /lxd timeline ${cluster}`;
+export function formatUnchecked(unchecked: UncheckedSource): string {
+  if (unchecked.source !== 'instances') {
+    return unchecked.source === 'ceph'
+      ? 'Ceph is not checked, because "ceph health" worked on none of the members that were asked.'
+      : 'OVN is not checked, because no database server could be queried on the members.';
+  }
+  const { notRunning } = unchecked;
+  return notRunning.count === 0
+    ? 'Instances are not checked, because their recorded state was not read.'
+    : `${formatInstanceNames(notRunning)} ${inflect(notRunning.count, 'is', 'are')} not running, and Lockstep could not read whether that is intended.`;
 }
 
 export const STATUS_CARD = {
@@ -70,8 +82,10 @@ export const HISTORY_CARD = {
   revisionColumns: () => ['time', 'LXD snap revision change'],
   moreRevisions: (count: number) => `${plural(count, 'earlier change')} not shown.`,
   noRevisions: () => 'No change of the LXD snap revision was observed.',
-  entryColumns: () => ['time', 'event'],
-  noEntries: () => 'No other events were recorded.',
+  incidentColumns: () => ['opened', 'incident', 'state', 'title'],
+  moreIncidents: (count: number, cluster: string) =>
+    `${plural(count, 'earlier incident')} not shown: /lxd incident list ${cluster}`,
+  noIncidents: () => 'No incident was open.',
 } as const;
 
 export const WATCH_CARD = {

@@ -10,10 +10,11 @@ export const CONNECTIVITY_FINDING_MESSAGES: FindingMessages<
   'member-unreachable' | 'auth-failed' | 'sudo-refused' | 'host-key-changed'
 > = {
   'member-unreachable': ({ members, says }, pkg) => {
-    const { isEverybody, heard, down = [], longGone, answering } = says;
+    const { isEverybody, heard, alive = [], down = [], longGone, answering } = says;
     if (answering?.members.length === members.length) return formatAnsweringHosts(members, answering, pkg);
     const names = listTruncated(members);
     const others = members.filter((member) => !down.includes(member));
+    const uncertain = others.filter((member) => !alive.includes(member));
     const describe = (group: readonly string[], state: string): readonly string[] =>
       group.length === 0 ? [] : [`${listTruncated(group)} ${inflect(group.length, 'is', 'are')} ${state}`];
     return {
@@ -25,16 +26,18 @@ export const CONNECTIVITY_FINDING_MESSAGES: FindingMessages<
         down.length === 0
           ? null
           : `Neither Lockstep nor the cluster can reach ${listTruncated(down)}, so ${inflect(down.length, 'the host is', 'the hosts are')} probably off or disconnected. A network partition looks the same, and would leave the instances running.`,
-        others.length === 0
+        uncertain.length === 0
           ? null
-          : `Lockstep could not probe ${listTruncated(others)}, so ${pkg.product} there may or may not be running. The problem may be the host, the network or the SSH settings.`,
+          : `Lockstep could not probe ${listTruncated(uncertain)}, so ${pkg.product} there may or may not be running. The problem may be the host, the network or the SSH settings.`,
         ...heard
           .filter(({ member }) => down.length > 1 || others.includes(member))
-          .map(({ member, agoS, isLost }) =>
-            isLost
-              ? `The cluster has had no heartbeat from ${member} for ${formatSeconds(agoS)} either.`
-              : `The cluster had a heartbeat from ${member} ${formatSeconds(agoS)} before this check, so ${pkg.product} is running there and only the route from the Lockstep host is broken.`,
-          ),
+          .map(({ member, agoS, isLost }) => {
+            if (isLost) return `The cluster has had no heartbeat from ${member} for ${formatSeconds(agoS)} either.`;
+            const heartbeat = `The cluster had a heartbeat from ${member} ${formatSeconds(agoS)} before this check`;
+            return alive.includes(member)
+              ? `${heartbeat}, after SSH first failed, so ${pkg.product} is running there and only the route from the Lockstep host is broken.`
+              : `${heartbeat}, but the host may have failed since.`;
+          }),
         answering === undefined
           ? null
           : `The other members can still connect to ${pkg.product} on ${listTruncated(answering.members)}, so that host is up.`,

@@ -38,91 +38,104 @@ export function formatSlowHosts(hosts: readonly SlowHost[]): string {
   return joinSentences(...hosts.slice(0, 3).map(({ member, text }) => `${member}: ${text}.`));
 }
 
-export const INCOMPLETE_FINDING_MESSAGES: FindingMessages<'probe-incomplete' | 'unknown-version' | 'check-incomplete'> =
-  {
-    'probe-incomplete': ({ members, says }, pkg) => {
-      const names = listTruncated(members);
-      const count = members.length;
-      switch (says.of) {
-        case 'nobody':
-          return {
-            title: 'No members are configured for this cluster',
-            cause:
-              'The configuration lists no members for this cluster. Lockstep has no host to probe, so the state of the cluster is unknown.',
-          };
-        case 'garbled':
-          return {
-            title: `Invalid probe output from ${names}`,
-            cause:
-              `The SSH login to ${names} succeeded, but the output could not be parsed. Possible causes are a login banner, a forced command or a dropped connection. ` +
-              `The state of ${pkg.product} there is unknown.`,
-          };
-        case 'busy':
-          return {
-            title: `${names} ${inflect(count, 'was', 'were')} not probed: Lockstep is running a step there`,
-            cause: `Lockstep runs one command at a time on each member, and the probe timed out waiting for the current command on ${names}. This says nothing about the state of ${pkg.product} there.`,
-          };
-        case 'slow':
-          return {
-            title: `${names} ${inflect(count, 'is', 'are')} overloaded or slow`,
-            cause: `The SSH login succeeded, but the state of ${pkg.product} could not be read in time. ${formatSlowHosts(says.hosts)}`,
-          };
-        case 'parts':
-          return {
-            title: `Incomplete probe of ${names}: cannot read ${says.parts.map((part) => getPartLabels(pkg)[part]).join(', ')}`,
-            cause:
-              `${names} responded, but parts of the probe output are missing, so the other findings may be incomplete. ` +
-              `Possible causes are a slow or overloaded host, or a missing command.`,
-          };
-        case 'table':
-          return {
-            title: says.hasCopy
-              ? `${names} ${inflect(count, 'is', 'are')} online, but the live nodes table could not be read`
-              : `The nodes table could not be read from ${names}`,
-            cause:
-              `The versions recorded in the cluster database are ${says.hasCopy ? 'uncertain, because only an older copy on disk is available' : 'unknown'}. ` +
-              `Without them, Lockstep cannot predict what a member would do on restart, so it makes no changes.`,
-          };
-        case 'tables-differ':
-          return {
-            title: `${names} returned different nodes tables`,
-            cause:
-              `Lockstep read the nodes table through several members within seconds and got different results. ` +
-              `Either the table changed between the reads, which is normal while members start, or the members do not share the same database. ` +
-              `Check again before you change anything.`,
-          };
-        case 'behind':
-          return {
-            title: `${names} ${inflect(count, 'fails', 'fail')} with "version is behind", but the other members' versions are unknown`,
-            cause:
-              `${pkg.product} on ${names} finds a newer version recorded in the cluster database and exits on every start. ` +
-              `Lockstep could not read a member or the nodes table, so it cannot tell whether that record is stale or another member really has that version. ` +
-              `A change based on a guess could make things worse.`,
-          };
-        case 'daemon':
-          return {
-            title: `The state of ${pkg.product} on ${names} is unknown`,
-            cause:
-              `${names} responded, but the probe does not show whether ${pkg.product} is online, waiting or failing there. ` +
-              `${pkg.product} may be between two states, in which case another check in a minute usually gives a clear result.`,
-          };
-        default:
-          return assertNever(says);
-      }
-    },
+export const INCOMPLETE_FINDING_MESSAGES: FindingMessages<
+  'probe-incomplete' | 'unknown-version' | 'check-incomplete' | 'source-unreadable'
+> = {
+  'probe-incomplete': ({ members, says }, pkg) => {
+    const names = listTruncated(members);
+    const count = members.length;
+    switch (says.of) {
+      case 'nobody':
+        return {
+          title: 'No members are configured for this cluster',
+          cause:
+            'The configuration lists no members for this cluster. Lockstep has no host to probe, so the state of the cluster is unknown.',
+        };
+      case 'garbled':
+        return {
+          title: `Invalid probe output from ${names}`,
+          cause:
+            `The SSH login to ${names} succeeded, but the output could not be parsed. Possible causes are a login banner, a forced command or a dropped connection. ` +
+            `The state of ${pkg.product} there is unknown.`,
+        };
+      case 'busy':
+        return {
+          title: `${names} ${inflect(count, 'was', 'were')} not probed: Lockstep is running a step there`,
+          cause: `Lockstep runs one command at a time on each member, and the probe timed out waiting for the current command on ${names}. This says nothing about the state of ${pkg.product} there.`,
+        };
+      case 'slow':
+        return {
+          title: `${names} ${inflect(count, 'is', 'are')} overloaded or slow`,
+          cause: `The SSH login succeeded, but the state of ${pkg.product} could not be read in time. ${formatSlowHosts(says.hosts)}`,
+        };
+      case 'parts':
+        return {
+          title: `Incomplete probe of ${names}: cannot read ${says.parts.map((part) => getPartLabels(pkg)[part]).join(', ')}`,
+          cause:
+            `${names} responded, but parts of the probe output are missing, so the other findings may be incomplete. ` +
+            `Possible causes are a slow or overloaded host, or a missing command.`,
+        };
+      case 'table':
+        return {
+          title: says.hasCopy
+            ? `${names} ${inflect(count, 'is', 'are')} online, but the live nodes table could not be read`
+            : `The nodes table could not be read from ${names}`,
+          cause:
+            `The versions recorded in the cluster database are ${says.hasCopy ? 'uncertain, because only an older copy on disk is available' : 'unknown'}. ` +
+            `Without them, Lockstep cannot predict what a member would do on restart, so it makes no changes.`,
+        };
+      case 'tables-differ':
+        return {
+          title: `${names} returned different nodes tables`,
+          cause:
+            `Lockstep read the nodes table through several members within seconds and got different results. ` +
+            `Either the table changed between the reads, which is normal while members start, or the members do not share the same database. ` +
+            `Check again before you change anything.`,
+        };
+      case 'behind':
+        return {
+          title: `${names} ${inflect(count, 'fails', 'fail')} with "version is behind", but the other members' versions are unknown`,
+          cause:
+            `${pkg.product} on ${names} finds a newer version recorded in the cluster database and exits on every start. ` +
+            `Lockstep could not read a member or the nodes table, so it cannot tell whether that record is stale or another member really has that version. ` +
+            `A change based on a guess could make things worse.`,
+        };
+      case 'daemon':
+        return {
+          title: `The state of ${pkg.product} on ${names} is unknown`,
+          cause:
+            `${names} responded, but the probe does not show whether ${pkg.product} is online, waiting or failing there. ` +
+            `${pkg.product} may be between two states, in which case another check in a minute usually gives a clear result.`,
+        };
+      default:
+        return assertNever(says);
+    }
+  },
 
-    'check-incomplete': ({ members, says: { check } }, pkg) => ({
-      title: `Could not verify ${getCheckSubjects(pkg)[check]} on ${listTruncated(members)}`,
-      cause:
-        `The probe of ${listTruncated(members)} did not return the facts that the ${check} check needs, so the cluster is not reported as healthy. ` +
-        `No fault was found in this check. The evidence lists any parts of the probe that failed.`,
-    }),
+  'check-incomplete': ({ members, says: { check } }, pkg) => ({
+    title: `Could not verify ${getCheckSubjects(pkg)[check]} on ${listTruncated(members)}`,
+    cause:
+      `The probe of ${listTruncated(members)} did not return the facts that the ${check} check needs, so the cluster is not reported as healthy. ` +
+      `No fault was found in this check. The evidence lists any parts of the probe that failed.`,
+  }),
 
-    'unknown-version': ({ members }, pkg) => ({
-      title: `The API extension count of ${pkg.product} on ${listTruncated(members)} is unknown`,
-      cause:
-        `Lockstep could not get the count from the installed binary, the running daemon, other members with the same revision or its table of releases. ` +
-        `The count decides whether a member can start, and it cannot be inferred from the version label. ` +
-        `Lockstep does not plan a recovery until the count is known.`,
-    }),
-  };
+  'source-unreadable': ({ says }) =>
+    says.of === 'ceph'
+      ? {
+          title: 'Ceph can no longer be checked',
+          cause: `"ceph health" has worked before, but now gives no result on the members that were asked. It needs Ceph's client and an administrator's key.`,
+        }
+      : {
+          title: `Could not verify that this has ended: ${says.title}`,
+          cause:
+            'This probe could not read the source that showed the problem. The problem stays open until a probe does.',
+        },
+
+  'unknown-version': ({ members }, pkg) => ({
+    title: `The API extension count of ${pkg.product} on ${listTruncated(members)} is unknown`,
+    cause:
+      `Lockstep could not get the count from the installed binary, the running daemon, other members with the same revision or its table of releases. ` +
+      `The count decides whether a member can start, and it cannot be inferred from the version label. ` +
+      `Lockstep does not plan a recovery until the count is known.`,
+  }),
+};

@@ -4,7 +4,7 @@ import { inflect, listTruncated, formatReported } from '../../text/grammar.ts';
 import { formatInstances } from '../../text/stop-gate.ts';
 
 export const INSTANCE_FINDING_MESSAGES: FindingMessages<
-  'instance-duplicated' | 'instance-stray' | 'instance-unverified' | 'instance-left-stopped'
+  'instance-duplicated' | 'instance-stray' | 'instance-unverified' | 'instance-left-stopped' | 'instance-down'
 > = {
   'instance-duplicated': ({ members, says: { copies, count } }) => {
     const hosts = listTruncated([...new Set([...copies.flatMap(({ other }) => other ?? []), ...members])]);
@@ -42,6 +42,12 @@ export const INSTANCE_FINDING_MESSAGES: FindingMessages<
     cause:
       `${of === 'moving' ? 'A move is in progress there, but the cluster database does not say of which instance' : 'The instance records and running operations could not be read'}. ` +
       'Lockstep therefore cannot rule out a second copy, which would corrupt a shared volume. It refuses evacuations, restores and reboots until it can.',
+  }),
+  'instance-down': ({ members, says: { instances, count } }, pkg) => ({
+    title: `${formatInstances(instances, count)} ${inflect(count, 'is', 'are')} down on ${listTruncated(members)}`,
+    cause:
+      `${pkg.product} last recorded ${inflect(count, 'it as running, but it has', 'them as running, but they have')} no process. ` +
+      `This happens if an instance is killed, or is not started after its host returns. To keep one stopped, set its volatile.last_state.power to STOPPED.`,
   }),
   'instance-left-stopped': ({ says: { run, instances, count, paused } }, pkg) => {
     const them = inflect(count, 'it', 'them');

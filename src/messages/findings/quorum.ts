@@ -29,11 +29,14 @@ export const QUORUM_FINDING_MESSAGES: FindingMessages<'quorum-lost' | 'heartbeat
   'quorum-lost': ({ members, says }, pkg) =>
     says.of === 'apart' ? formatDisconnectedVoters(says, pkg) : formatMissingVoters(members, says),
 
-  'heartbeat-stale': ({ members, says: { ages, thresholdS, areOthersFresh, isStart } }, pkg) => {
+  'heartbeat-stale': ({ members, says: { ages, thresholdS, areOthersFresh, isStart, leader } }, pkg) => {
     const count = members.length;
     const ageLabels = ages.map(({ member, ageMs }) => `${member} ${formatDuration(ageMs)}`);
     return {
-      title: `${listTruncated(members)} ${inflect(count, 'is online but its heartbeat is', 'are online but their heartbeats are')} stale: ${listTruncated(ageLabels)}`,
+      title:
+        leader !== undefined
+          ? `The leader ${leader} sends no heartbeats, so ${pkg.product} treats every member as offline`
+          : `${listTruncated(members)} ${inflect(count, 'is online but its heartbeat is', 'are online but their heartbeats are')} stale: ${listTruncated(ageLabels)}`,
       cause: joinSentences(
         `The leader records the last heartbeat of each member, and shows a member as offline after ${thresholdS} s without one.`,
         `A stale heartbeat is normal for up to ${Math.round(thresholdS * 1.5) + 10} s after ${pkg.product} starts.`,

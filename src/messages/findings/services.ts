@@ -14,7 +14,14 @@ export const SERVICE_FINDING_MESSAGES: FindingMessages<'ceph-unhealthy' | 'ovn-d
           cause: `Ceph reports this to ${via}. Instances hang if their data is not available, and another failure can cause that while redundancy is reduced. A check that is muted in Ceph is not reported.`,
         },
 
-  'ovn-degraded': ({ says: { databases, servers, missing, hasQuorum } }) => {
+  'ovn-degraded': ({ says: { databases, servers, missing, hasQuorum, isSilent } }) => {
+    if (isSilent === true) {
+      return {
+        title: `No server of OVN's ${listTruncated(databases)} ${inflect(databases.length, 'database', 'databases')} answers`,
+        cause:
+          'The servers on the reachable members are stopped or hung. Existing traffic continues, but instances on OVN networks cannot start or move. If you have retired these servers, move their ovnnb_db.db and ovnsb_db.db away.',
+      };
+    }
     const subject = `OVN's ${listTruncated(databases)} ${inflect(databases.length, 'database has', 'databases have')}`;
     return hasQuorum
       ? {

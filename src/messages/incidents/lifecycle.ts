@@ -42,3 +42,11 @@ export function formatRecoveryIncidentTitle(): string {
 export function formatDefaultIncidentTitle(cluster: string): string {
   return `Unspecified problem on ${cluster}`;
 }
+
+export const REMOVED_CLUSTER = {
+  resolution: (cluster: string) => `The cluster ${cluster} is no longer in the configuration, so its state is unknown.`,
+  incidentResolved: (cluster: string, incident: string) =>
+    `Resolved incident ${incident}, because ${cluster} is no longer in the configuration.`,
+  monitoringEnded: (cluster: string) =>
+    `${cluster} was monitored through "watch on". If you renamed it, turn monitoring on again under its new name.`,
+} as const;

@@ -13,7 +13,7 @@ import { getMessages } from '../../procedures/index.ts';
 import { inflect, listAll, listTruncated, plural, quoteOutput } from '../../text/grammar.ts';
 import { formatDuration } from '../../text/time.ts';
 import { clockTime, runNoun, shortTime } from '../cards/values.ts';
-import { formatImpact, formatInstanceFate } from '../impact.ts';
+import { formatImpact, formatInstanceFate, formatStillDown } from '../impact.ts';
 import { listStoryEvents, type StoryEvent } from '../story/events.ts';
 import { formatDurationRange, STATE_LABELS } from './common.ts';
 import type { LabeledValue } from './sections.ts';
@@ -55,7 +55,7 @@ function formatOpening(subject: ReportSubject, { opened, severity, cluster }: In
 function formatState({ opened, mitigated, resolved, reopens }: Incident): string {
   const reopened = reopens === 0 ? '' : `was reopened ${reopens === 1 ? 'once' : `${reopens} times`} and `;
   if (resolved === null) return `it ${reopened}is ${mitigated === null ? '' : 'mitigated but '}not resolved yet`;
-  const by = resolved.by === 'lockstep' ? 'when monitoring found the cluster healthy' : `by ${formatName(resolved.by)}`;
+  const by = resolved.by === 'lockstep' ? 'by Lockstep' : `by ${formatName(resolved.by)}`;
   return `it ${reopened}was resolved at ${clockTime(resolved.at, opened.at)} ${by}`;
 }
 
@@ -69,8 +69,8 @@ function formatDowntime(subject: ReportSubject): string {
   const counted = total.length > 0 ? total : outages;
   const isAllKnown = !states.has('unknown') && lanes.every(({ segments }) => segments.length > 0);
   const down = lanes.filter(({ segments }) => segments.some(({ state }) => isDownState(state)));
-  const some = `${down.length > 1 ? 'one or more of ' : ''}${listTruncated(down.map(({ member }) => member))}`;
-  const where = total.length > 0 ? `all ${isAllKnown ? '' : 'observed '}members` : `only ${some}`;
+  const some = `${down.length > 1 ? 'at least one of' : 'only'} ${listTruncated(down.map(({ member }) => member))}`;
+  const where = total.length > 0 ? `all ${isAllKnown ? '' : 'observed '}members` : some;
   const duration = formatDurationRange(getOutageDuration(counted, subject.gaps));
   const end = counted.at(-1)?.isEndObserved === false ? ' and was not seen to return' : '';
   return `The API was down${states.has('unreachable') ? ' or unreachable' : ''} on ${where} for ${duration}${end}`;
@@ -87,6 +87,7 @@ function listInstanceClauses({ entries, runs }: ReportSubject, { resolved }: Inc
     !isExact && 'these counts are lower bounds',
     ...fates,
     resolved === null && hasImpact(last) && 'instances were still affected at the last probe',
+    resolved !== null && (formatStillDown(last)?.slice(0, -1) ?? false),
   ];
 }
 

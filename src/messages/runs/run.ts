@@ -137,7 +137,9 @@ const NON_RUN_CODES: Readonly<Record<Exclude<EntryPayload, RunEvent>['code'], tr
   warning: true,
   offer: true,
   over: true,
+  relapse: true,
   impact: true,
+  'problem-closed': true,
 };
 
 export function isRunEvent(payload: EntryPayload): payload is RunEvent {

@@ -26,7 +26,10 @@ const FOLDED_KINDS: ReadonlySet<TimelineEntry['kind']> = new Set([
 ]);
 
 function isFolded(entry: TimelineEntry): boolean {
-  return FOLDED_KINDS.has(entry.kind) || getEntryPayloads(entry).some((payload) => payload.code === 'still-waits');
+  return (
+    FOLDED_KINDS.has(entry.kind) ||
+    getEntryPayloads(entry).some(({ code }) => code === 'still-waits' || code === 'relapse')
+  );
 }
 
 /** An alert is dated like its finding, but by a later probe. They are matched in adjacent time slots of this length. */

@@ -43,6 +43,7 @@ export function formatEventLine(
   const line =
     payload === undefined ? null : formatPayload(entry, payload, rest.filter(isRunEvent), { who, what, run });
   if (line !== null) return line;
+  if (entry.kind === 'finding-cleared') return entry.text.replace(/(?<=: ).*/s, shorten);
   if (entry.kind === 'note' && !isByLockstep(entry)) return `${who}: ${toOneLine(entry.text, maxNoteLength)}`;
   const summary = shorten(entry.text.replace(`Run ${entry.run ?? ''}`, capitalize(what)));
   return isByLockstep(entry) ? summary : `${who}: ${summary}`;
@@ -56,7 +57,7 @@ function formatPayload(
 ): string | null {
   if ('incident' in payload) return formatIncidentEvent(entry, payload, subjects.who);
   if (payload.code === 'trouble') return formatDetected(shorten(entry.text));
-  if (payload.code === 'impact') return entry.text.replace(/\.$/, '');
+  if (payload.code === 'impact' || payload.code === 'over') return entry.text.replace(/\.$/, '');
   return isRunEvent(payload) ? formatRunLine(payload, subjects, details) : null;
 }
 
@@ -156,8 +157,10 @@ function formatIncidentEvent(entry: TimelineEntry, event: IncidentEvent, who: st
   const verb = event.code.replace('incident-', '');
   if (!isByLockstep(entry)) {
     const action = 'severity' in event ? `set the severity to ${event.severity}` : `${verb} the incident`;
-    return `${who} ${action}${quote(event.why)}`;
+    return `${who} ${action}${quote(event.why)}${'remaining' in event ? `. ${event.remaining}` : ''}`;
   }
+  if (event.code === 'incident-resolved' && event.why !== null)
+    return `The incident is resolved: ${lowercaseFirst(event.why)}`;
   // The end of the run, just before, is the reason for a mitigation.
   const why =
     event.why === null || event.code === 'incident-mitigated' ? '' : `: ${lowercaseFirst(shorten(event.why))}`;
@@ -208,6 +211,6 @@ function quote(text: string | null): string {
 /** Returns the first sentence, or only its lead if the rest follows a colon and is too long. */
 export function shorten(text: string): string {
   const sentence = (splitSentences(text)[0] ?? text).replace(/\.$/, '');
-  const lead = /^(.{20,}?): /.exec(sentence)?.[1] ?? sentence;
+  const lead = /^(.{20,}?)(?<!\(early warning\)): /.exec(sentence)?.[1] ?? sentence;
   return truncate(sentence.length <= MAX_EVENT_LENGTH ? sentence : lead, 2 * MAX_EVENT_LENGTH);
 }

@@ -84,8 +84,8 @@ function hasOwnHold(snap: SnapFacts | null): boolean {
   return snap?.held === true && snap.isHeldWithAll !== true;
 }
 
-function listCompanionsToChange({ companions = [] }: MemberFacts, name: HoldOperation): readonly string[] {
-  return companions.filter(({ isHeld }) => isHeld !== (name === 'hold')).map((one) => one.name);
+function listCompanionsToChange({ companions }: MemberFacts, name: HoldOperation): readonly string[] {
+  return (companions ?? []).filter(({ isHeld }) => isHeld !== (name === 'hold')).map((one) => one.name);
 }
 
 function isAsRequested(facts: MemberFacts, name: HoldOperation, now: number): boolean {

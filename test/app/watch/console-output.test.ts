@@ -1,7 +1,7 @@
 /** The console output of monitoring: `watch list`, muting, the life cycle of an incident and `status --since`. */
 import { afterEach, describe, expect, test } from 'vitest';
 import { findWatchSetting } from '../../../src/app/watch/watch-settings.ts';
-import { findWatchState, watchOnce, type CachedWatchState } from '../../../src/app/watch/watch-once.ts';
+import { watchOnce, type CachedWatchState } from '../../../src/app/watch/watch-once.ts';
 import type { ClusterConfig } from '../../../src/domain/observation/cluster-config.ts';
 import { requireClusterName } from '../../../src/domain/common/ids.ts';
 import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';
@@ -10,6 +10,7 @@ import { aCluster } from '../../support/observation/cluster.ts';
 import { buildObservation, threeMemberSpecs } from '../../support/observation/observation.ts';
 import { downgradedAll } from '../../support/decisions/planning.ts';
 import { createWorld, only, type World } from '../world.ts';
+import { findWatchState } from '../../../src/app/problems/stored-notices.ts';
 
 const PROD = { ...aCluster(), watchEveryMs: 60_000 };
 const EDGE = { ...aCluster(), name: requireClusterName('edge'), watchEveryMs: null };
@@ -267,19 +268,16 @@ describe('status --since', () => {
     expect(output).toContain(
       'last 5 min The cluster was healthy for 100% of the monitored time (5 min). No change of the LXD snap',
     );
-    expect(output).toContain('No other events');
+    expect(output).toContain('No incident was open');
   });
 
-  test('shows each revision change once, the unhealthy periods and the other events in chronological order', async () => {
+  test('shows each revision change once, the unhealthy periods and the incidents', async () => {
     setUp();
     for (const observation of [HEALTHY, downgradedAll(), downgradedAll(), HEALTHY]) await probe(observation);
     const output = await runCommand('status prod --since 1h');
     expect(output.split('m1 changed from 5.0.2-838e1b2 (revision 502) to 5.21.2').length - 1).toBe(1);
     expect(output).toContain('unhealthy from unhealthy until duration');
-    const list = output.slice(output.lastIndexOf('time event'));
-    const timestamps = [...list.matchAll(/2026-11-23 \d\d:\d\d:\d\dZ(?= [A-Zim])/g)].map(([timestamp]) => timestamp);
-    expect(timestamps.length).toBeGreaterThan(8);
-    expect(timestamps.slice(0, -1)).toEqual(timestamps.slice(0, -1).toSorted());
+    expect(output).toMatch(/opened incident state title .* open Version skew/);
   });
 
   test('reports that there is no data for a cluster that was never probed', async () => {

@@ -7,7 +7,7 @@ import { createCardRenderer } from '../../../src/app/run/render-card.ts';
 import { type UpdateChecker, createUpdateChecker } from '../../../src/app/watch/update-checker.ts';
 import type { WatchSetting } from '../../../src/app/watch/watch-settings.ts';
 import { startWatch } from '../../../src/app/watch/start-watch.ts';
-import { findWatchState, watchOnce, type CachedWatchState } from '../../../src/app/watch/watch-once.ts';
+import { watchOnce, type CachedWatchState } from '../../../src/app/watch/watch-once.ts';
 import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';
 import type { UpdateCheckResult } from '../../../src/domain/observation/snap-updates.ts';
 import { INITIAL_WATCH_STATE } from '../../../src/domain/watch/watch-state.ts';
@@ -16,6 +16,7 @@ import { createFakeTime } from '../../support/system/fake-clock.ts';
 import { createMemoryStore } from '../../support/sqlite/memory-store.ts';
 import { buildObservation, threeMemberSpecs } from '../../support/observation/observation.ts';
 import { createWorld, type World } from '../world.ts';
+import { findWatchState } from '../../../src/app/problems/stored-notices.ts';
 
 const CLUSTER = { ...aCluster(), watchEveryMs: 60_000 };
 const HEALTHY = buildObservation({ members: threeMemberSpecs({ build: '5.21.3' }) });

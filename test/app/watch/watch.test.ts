@@ -2,11 +2,10 @@
 import { expect, test } from 'vitest';
 import type { AppDeps } from '../../../src/app/context/deps.ts';
 import { createCardRenderer } from '../../../src/app/run/render-card.ts';
-import { loadMemberStates } from '../../../src/app/status/member-states.ts';
-import { recordProbe } from '../../../src/app/status/record-probe.ts';
+import { recordProbe } from '../../../src/app/problems/record-probe.ts';
 import { startWatch } from '../../../src/app/watch/start-watch.ts';
 import type { WatchDeps } from '../../../src/app/watch/watch-deps.ts';
-import { findWatchState, watchOnce, type CachedWatchState } from '../../../src/app/watch/watch-once.ts';
+import { watchOnce, type CachedWatchState } from '../../../src/app/watch/watch-once.ts';
 import {
   dropExpiredMute,
   findWatchSetting,
@@ -31,6 +30,8 @@ import { RELEASES } from '../../support/observation/releases.ts';
 import { SILENT_LOG } from '../../support/system/silent-log.ts';
 import { createManualTimers } from '../../support/ssh/system.ts';
 import { remindOfPausedRun } from '../../../src/app/watch/remind-paused.ts';
+import { loadRecord } from '../../../src/app/problems/stored-record.ts';
+import { findWatchState } from '../../../src/app/problems/stored-notices.ts';
 
 const CLUSTER = { ...aCluster(), watchEveryMs: 60_000, channels: { slack: 'C1', discord: null } };
 const HEALTHY = buildObservation({ members: threeMemberSpecs({}) });
@@ -54,6 +55,10 @@ function createFixture(chats: readonly ChatPort['platform'][] = ['slack']): Fixt
   const memory = createMemoryStore();
   const store: Store = {
     ...memory,
+    appendTimeline(entries, at, meta) {
+      if (meta !== undefined) writes.push(meta.key);
+      return memory.appendTimeline(entries, at, meta);
+    },
     setMeta(key, value) {
       writes.push(key);
       return memory.setMeta(key, value);
@@ -356,10 +361,10 @@ test('writes nothing for minutes while probe results are unchanged, but still tr
   fixture.writes.length = 0;
   for (let probeIndex = 0; probeIndex < 6; probeIndex += 1) await fixture.probe();
   expect(fixture.writes).toEqual([]);
-  const memory = await loadMemberStates(fixture.store, CLUSTER.name);
+  const { members: memory } = await loadRecord(fixture.store, CLUSTER.name);
   expect(memory?.at).toBe(fixture.deps.clock.nowMs() - 30_000);
   for (let probeIndex = 0; probeIndex < 6; probeIndex += 1) await fixture.probe();
-  expect(new Set(fixture.writes)).toEqual(new Set(['watch:prod', 'members:prod']));
+  expect(new Set(fixture.writes)).toEqual(new Set(['watch:prod', 'problems:prod']));
 });
 
 test('records revision changes and gaps in monitoring as separate timeline entries', async () => {
@@ -468,8 +473,8 @@ test.each(['mitigate', 'resolve'])(
     // A manual state change without a recovery does not reopen the incident, because the problem is already known.
     for (let probeIndex = 0; probeIndex < 3; probeIndex += 1) await fixture.probe();
     expect(await store.findIncident(id)).toMatchObject({ reopens: 0 });
-    const run = { ...aRun(), state: 'succeeded', endedAt: deps.clock.nowMs(), steps: [] };
-    store.listRuns = async () => [run];
+    const verified = { ...HEALTHY, startedAt: deps.clock.nowMs(), endedAt: deps.clock.nowMs() };
+    await recordProbe(deps, CLUSTER, diagnose(verified, RELEASES), verified);
     for (let probeIndex = 0; probeIndex < 5; probeIndex += 1) await fixture.probe();
     expect(await store.findIncident(id)).toMatchObject({ state: 'open', reopens: 1 });
   },
@@ -549,7 +554,8 @@ test('the same outage is reported again after the clock was set back', async () 
     await fixture.probe();
     await fixture.probe();
   }
-  expect(await fixture.store.listTimeline({ kind: 'watch-said' })).toHaveLength(2);
+  const said = await fixture.store.listTimeline({ kind: 'watch-said' });
+  expect(said.map(({ says }) => says[0].code)).toEqual(['trouble', 'trouble', 'relapse']);
 });
 
 test('wakes the outbox in the probe that changes the incident card', async () => {

@@ -10,14 +10,13 @@ import { commandsAfterStatus } from '../../../src/chat/views/next-commands.ts';
 import { statusData, statusMessage } from '../../../src/chat/views/status.ts';
 import { diagnose } from '../../../src/planner/triage.ts';
 import { assessDiagnosis } from '../../../src/domain/watch/assessment.ts';
-import { decideNotifications } from '../../../src/domain/watch/decide.ts';
-import { INITIAL_WATCH_STATE } from '../../../src/domain/watch/watch-state.ts';
 import { formatAlert } from '../../../src/messages/watch.ts';
 import { combineFaults, FULL_DISK } from '../../support/observation/faulty-observation.ts';
 import { buildObservation, NOW, threeMemberSpecs } from '../../support/observation/observation.ts';
 import { cluster, READY_NO_DATABASE, STOPPED } from '../../support/decisions/fault-table.ts';
 import { RELEASES } from '../../support/observation/releases.ts';
 import { SNAP_LXD } from '../../../src/domain/observation/packaging.ts';
+import { play, times } from '../../domain/watch/support.ts';
 
 const STOPPED_AND_FULL = buildObservation({
   members: threeMemberSpecs({}, { m2: combineFaults({ daemon: 'stopped' }, FULL_DISK) }),
@@ -92,10 +91,7 @@ test('status, explain and a refusal have the same list in JSON', () => {
 });
 
 test('the first alert of a notification names the steps in order', () => {
-  const assessment = assessDiagnosis(triage, NOW);
-  const conditions = { isMuted: false, awaitsRun: false, isMitigated: false };
-  const { state } = decideNotifications(INITIAL_WATCH_STATE, assessment, conditions);
-  const [notification] = decideNotifications(state, assessment, conditions).notifications;
+  const [notification] = play(times(2, assessDiagnosis(triage, NOW))).sent;
   const texts =
     notification?.kind === 'trouble'
       ? notification.alerts.map((alert) => formatAlert(alert, { stuck: null, isFlapping: false }, SNAP_LXD))

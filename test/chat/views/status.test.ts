@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { MAX_CARD_LINES } from '../../../src/chat/budget.ts';
 import { memberRows } from '../../../src/chat/views/members.ts';
 import { statusMessage } from '../../../src/chat/views/status.ts';
-import { assessImpact } from '../../../src/domain/diagnosis/impact.ts';
+import { assessImpact } from '../../../src/domain/problems/instances.ts';
 import { diagnose } from '../../../src/planner/triage.ts';
 import { countCardLines } from '../../tools/gallery/budget.ts';
 import type { MemberSpec, ObservationSpec } from '../../support/observation/observation-spec.ts';

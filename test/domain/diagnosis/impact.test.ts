@@ -1,7 +1,7 @@
 /** Which instances a diagnosis affects. */
 import { expect, test } from 'vitest';
 import { fromProcessName } from '../../../src/domain/cluster/instances.ts';
-import { assessImpact } from '../../../src/domain/diagnosis/impact.ts';
+import { assessImpact } from '../../../src/domain/problems/instances.ts';
 import { IMPACT_GROUPS, NO_IMPACT, toInstanceGroup } from '../../../src/domain/message-params/impact.ts';
 import type { DeadDeclaration, Reachability } from '../../../src/domain/observation/observation.ts';
 import { formatImpact } from '../../../src/messages/impact.ts';

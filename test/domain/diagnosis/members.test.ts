@@ -60,9 +60,9 @@ describe('connectivity', () => {
     expect(finding.cause).not.toContain('connect');
   });
 
-  test('reports that LXD is running on an unreachable member that still sends heartbeats', () => {
+  test('concludes nothing from a heartbeat that may be older than the failure', () => {
     const spec = { members: threeMemberSpecs({}, { m3: { reach: UNREACHABLE } }) };
-    expect(requireSingleFinding(spec, 'member-unreachable').cause).toContain('LXD is running there');
+    expect(requireSingleFinding(spec, 'member-unreachable').cause).toContain('may have failed since');
   });
 
   test('keeps the nodes table row of an unreachable member', () => {
@@ -197,8 +197,8 @@ describe('quorum and heartbeats', () => {
 
   test.each([
     [60_000, 'info'],
-    [2_700_000, 'warning'],
-  ])('tolerates old heartbeats on all members only for a few minutes after a start (%i ms: %s)', (ago, severity) => {
+    [61_000, 'warning'],
+  ])('tolerates old heartbeats on all members only for a minute (%i ms: %s)', (ago, severity) => {
     const old = { heartbeatMs: NOW - ago };
     expect(summarizeSpecFindings({ members: threeMemberSpecs({}), row: { m1: old, m2: old, m3: old } })).toEqual([
       `${severity} heartbeat-stale m1,m2,m3`,

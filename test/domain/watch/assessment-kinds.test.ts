@@ -4,10 +4,10 @@
  */
 import { describe, expect, test } from 'vitest';
 import type { MemberAssessment } from '../../../src/domain/diagnosis/types.ts';
-import { FINDING_KINDS, type FindingKind } from '../../../src/domain/finding/finding-kinds.ts';
+import { FINDING_KINDS, type FindingKind, isAdvisory } from '../../../src/domain/finding/finding-kinds.ts';
 import type { Finding } from '../../../src/domain/finding/finding.ts';
 import { requireMemberName } from '../../../src/domain/common/ids.ts';
-import { isAdvisory, assessDiagnosis, type Assessment } from '../../../src/domain/watch/assessment.ts';
+import { assessDiagnosis, type Assessment } from '../../../src/domain/watch/assessment.ts';
 import { aFinding } from '../../support/decisions/finding.ts';
 
 type MemberOptions = Partial<Omit<MemberAssessment, 'member' | 'installed' | 'row'>> & {
@@ -44,7 +44,7 @@ function assess(findings: readonly Finding[], members: readonly MemberAssessment
 const STOPPED_ONE = (): readonly MemberAssessment[] => [member('m1'), member('m2', { phase: 'stopped' })];
 
 function filterKinds(predicate: (kind: FindingKind) => boolean): readonly FindingKind[] {
-  return FINDING_KINDS.filter(predicate).toSorted();
+  return FINDING_KINDS.filter((kind) => kind !== 'in-step' && predicate(kind)).toSorted();
 }
 
 describe('an incident', () => {
@@ -53,12 +53,15 @@ describe('an incident', () => {
     const ignored = assessed.flatMap(({ out, warnings }, index) =>
       out.length === 0 && warnings.length === 0 ? [FINDING_KINDS[index]] : [],
     );
-    expect(ignored).toEqual([]);
+    expect(ignored).toEqual(['in-step']);
     expect(assessed.every(({ warnings }) => warnings.length === 0)).toBe(true);
   });
 
   test('is raised for a warning about an offline member, unless the finding is only an advisory', () => {
-    const advisories = filterKinds((kind) => assess([aFinding(kind, 'warning', 'm2')], STOPPED_ONE()).out.length === 0);
+    // A lost quorum is always critical.
+    const advisories = filterKinds(
+      (kind) => kind !== 'quorum-lost' && assess([aFinding(kind, 'warning', 'm2')], STOPPED_ONE()).out.length === 0,
+    );
     expect(advisories).toEqual([
       'auto-refresh-not-held',
       'ceph-unhealthy',
@@ -75,6 +78,7 @@ describe('an incident', () => {
       'healing-stopped-networks',
       'heartbeat-stale',
       'held-elsewhere',
+      'instance-down',
       'instance-left-stopped',
       'instance-stray',
       'instance-unverified',
@@ -91,6 +95,7 @@ describe('an incident', () => {
       'refresh-failed',
       'same-count-different-version',
       'shutdown-unit-inactive',
+      'source-unreadable',
       'stale-entry',
       'store-closed',
     ]);
@@ -136,9 +141,15 @@ describe('a monitoring warning', () => {
     const notHeld = aFinding('auto-refresh-not-held', 'info', 'm1', 'm2');
     const assessed = assess([disk, notHeld], [member('m1'), member('m2')]);
     expect(assessed.warnings).toMatchObject([
-      { key: 'disk-low@m1,m2', kind: 'disk-low', severity: 'warning', members: ['m1', 'm2'], finding: disk },
       {
-        key: 'auto-refresh-not-held',
+        conditions: [{ member: 'm1' }, { member: 'm2' }],
+        kind: 'disk-low',
+        severity: 'warning',
+        members: ['m1', 'm2'],
+        finding: disk,
+      },
+      {
+        conditions: [{ member: null }],
         kind: 'auto-refresh-not-held',
         severity: 'info',
         members: ['m1', 'm2'],

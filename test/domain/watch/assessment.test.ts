@@ -5,6 +5,7 @@ import { assessDiagnosis, type Assessment } from '../../../src/domain/watch/asse
 import type { ObservationSpec } from '../../support/observation/observation-spec.ts';
 import { buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation/observation.ts';
 import { RELEASES } from '../../support/observation/releases.ts';
+import { toProblemKey } from '../../../src/domain/observation/known-problems.ts';
 
 function assess(spec: ObservationSpec): Assessment {
   const result = buildObservation(spec);
@@ -66,7 +67,8 @@ describe('the assessment of a three-member cluster', () => {
     const facts = { snap: { ...snap, disabled: false, broken: false } };
     const one = assess({ members: threeMemberSpecs({}, { m1: { facts } }) });
     const all = assess({ members: threeMemberSpecs({ facts }) });
-    for (const { warnings } of [one, all]) expect(warnings.map(({ key }) => key)).toContain('auto-refresh-not-held');
+    for (const { warnings } of [one, all])
+      expect(warnings.flatMap(({ conditions }) => conditions.map(toProblemKey))).toContain('auto-refresh-not-held');
   });
 
   test('reports an incident before any restart if the recorded counts were changed manually', () => {

@@ -14,7 +14,7 @@ import {
 import { anEntry } from '../../support/records/timeline-entry.ts';
 
 /** Timestamps in this file are hours of one day, which keeps the sums readable. */
-const DAY: HistoryOptions = { from: 0, to: 24, lastProbeAt: 24, members: ['m1', 'm2'] };
+const DAY: HistoryOptions = { from: 0, to: 24, record: { periods: [], legacyUntil: 24 }, members: ['m1', 'm2'] };
 
 function entry(happenedAt: number, parts: Partial<TimelineEntry>): TimelineEntry {
   return anEntry({ happenedAt, ...parts });
@@ -128,11 +128,13 @@ describe('unknown time', () => {
 describe('the requested time range', () => {
   test('clips downtime that starts before it or ends after it', () => {
     const entries = [state(-5, 'm1', 'stopped'), state(-5, 'm2', 'serving'), state(30, 'm1', 'serving')];
-    expect(computeHistory(entries, { ...DAY, lastProbeAt: 40 }).outages).toEqual([{ from: 0, to: 24 }]);
+    expect(computeHistory(entries, { ...DAY, record: { periods: [], legacyUntil: 40 } }).outages).toEqual([
+      { from: 0, to: 24 },
+    ]);
   });
 
   test('has no zero-length downtime at its end', () => {
-    expect(buildHistory([state(24, 'm1', 'stopped')], { lastProbeAt: 40 })).toMatchObject({
+    expect(buildHistory([state(24, 'm1', 'stopped')], { record: { periods: [], legacyUntil: 40 } })).toMatchObject({
       outages: [],
       healthyMs: 24,
     });

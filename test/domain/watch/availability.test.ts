@@ -7,7 +7,7 @@ import { anEntry } from '../../support/records/timeline-entry.ts';
 
 const HOUR = 3_600_000;
 const MEMBERS = ['m1', 'm2'];
-const DAY = { from: 0, to: 24 * HOUR, lastProbeAt: 24 * HOUR, members: MEMBERS };
+const DAY = { from: 0, to: 24 * HOUR, record: { periods: [], legacyUntil: 24 * HOUR }, members: MEMBERS };
 
 function entry(happenedAt: number, parts: Partial<TimelineEntry>): TimelineEntry {
   return anEntry({ happenedAt, ...parts });
@@ -49,10 +49,10 @@ test('counts version skew as downtime even if all members are online', () => {
 test('counts the time before the first probe, after the last probe and in monitoring gaps as unknown', () => {
   const up = [state(2 * HOUR, 'm1', 'serving'), state(2 * HOUR, 'm2', 'serving')];
   const gap = entry(10 * HOUR, { kind: 'not-seen', since: 4 * HOUR });
-  const history = computeHistory([...up, gap], { ...DAY, lastProbeAt: 20 * HOUR });
+  const history = computeHistory([...up, gap], { ...DAY, record: { periods: [], legacyUntil: 20 * HOUR } });
   expect(history).toMatchObject({ healthyMs: 12 * HOUR, unhealthyMs: 0, unknownMs: 12 * HOUR });
   expect(computeAvailability(history)).toBe(1);
-  expect(computeAvailability(computeHistory([], { ...DAY, lastProbeAt: null }))).toBeNull();
+  expect(computeAvailability(computeHistory([], { ...DAY, record: { periods: [], legacyUntil: null } }))).toBeNull();
 });
 
 test('counts the time in which a member is unreachable as unknown', () => {
@@ -67,7 +67,10 @@ test('counts every millisecond exactly once for any entries', () => {
   const anyEnd = fc.option(fc.integer({ min: -2, max: 26 }));
   fc.assert(
     fc.property(fc.array(anyEntry, { maxLength: 30 }), anyEnd, (entries, end) => {
-      const history = computeHistory(entries, { ...DAY, lastProbeAt: end === null ? null : end * HOUR });
+      const history = computeHistory(entries, {
+        ...DAY,
+        record: { periods: [], legacyUntil: end === null ? null : end * HOUR },
+      });
       expect(history.healthyMs + history.unhealthyMs + history.unknownMs).toBe(24 * HOUR);
       for (const { from, to } of history.outages) expect(to).toBeGreaterThan(from);
     }),

@@ -1,8 +1,8 @@
 /** What monitoring says over a sequence of probes. `said` has the index of the probe and the notification. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { rearmAlerts, REFRESH_GRACE_MS } from '../../../src/domain/watch/decide.ts';
-import { buildAlert, down, MINUTE, play, type Probe, times } from './support.ts';
+import { REFRESH_GRACE_MS } from '../../../src/domain/watch/decide.ts';
+import { buildAlert, down, MINUTE, play, type Probe, times, buildWarning } from './support.ts';
 
 const DAY = 86_400_000;
 const HOUR = 3_600_000;
@@ -12,8 +12,8 @@ const M3 = down(buildAlert('daemon-down', 'm3'));
 const M1_HUNG = down(buildAlert('daemon-hung', 'm1'));
 const NO_QUORUM = { ...down(buildAlert('daemon-down', 'm2', 'm3'), buildAlert('quorum-lost', 'm1')), anyServes: false };
 const FULL = { out: [buildAlert('disk-low', 'm2')] };
-const SKEW = { warnings: [buildAlert('clock-skew', 'm1')] };
-const UNSEEN = { notWorking: ['m1'], complete: false };
+const SKEW = { warnings: [buildWarning('clock-skew', 'm1')] };
+const UNSEEN = { hidden: ['m1'], complete: false };
 const REFRESH = { ...down(buildAlert('upgrade-waiting', 'm2')), rolling: { waiting: ['m2'], waitingFor: ['m1'] } };
 const muted = (probe: Probe) => ({ ...probe, isMuted: true });
 const inRun = (probe: Probe) => ({ ...probe, awaitsRun: true, holdsIncident: true });
@@ -54,20 +54,23 @@ describe('an alert', () => {
     ],
     [
       'does not clear because a run has announced it',
-      [FULL, FULL, ...times(2, inRun({ announced: ['disk-low@m2'] })), FULL, FULL],
+      [FULL, FULL, ...times(2, inRun({ hidden: ['m2'] })), FULL, FULL],
       ['1: mention disk-low@m2'],
     ],
     ['waits for the end of a mute', [muted(M1), muted(M1), M1], ['2: mention daemon-down@m1']],
     ['is over after the mute', [M1, M1, muted(OK), muted(OK), OK], [FIRST, '4: over']],
-    ['that a run mitigated is over without having been sent', times(2, { isMitigated: true }), ['1: over']],
+    [
+      'that a run mitigated is over without having been sent',
+      times(2, { incident: { id: 'i1', isMitigated: true } }),
+      ['1: over'],
+    ],
   ])('%s', ([, probes, said]) => {
     expect(play(probes).said).toEqual(said);
   });
 
-  test('on a member that is down clears once its check passes', () => {
+  test('on a member that is down clears by itself', () => {
     const full = down(buildAlert('daemon-down', 'm1'), buildAlert('disk-low', 'm1'));
-    const freed = { ...M1, passedChecks: ['host@m1'] };
-    expect(play([M1, M1, full, full, freed, freed, full, full]).said).toEqual([
+    expect(play([M1, M1, full, full, M1, M1, full, full]).said).toEqual([
       FIRST,
       '3: update disk-low@m1',
       '7: update disk-low@m1',
@@ -90,20 +93,12 @@ describe('an alert', () => {
     expect(play([M1, OK, M3, OK]).state.flaps).toBe(2);
   });
 
-  test.for<[{ members: string[]; isRecovery: boolean }, string[]]>([
-    [{ members: ['m1'], isRecovery: false }, ['1: mention daemon-down@m1']],
-    [{ members: ['m2'], isRecovery: false }, []],
-  ])('is armed again by a run that has seen its member online: %j', ([repair, said]) => {
-    const state = rearmAlerts(play([M1, M1]).state, { at: HOUR, ...repair });
-    expect(
-      play(
-        [
-          { ...M1, at: HOUR + 1 },
-          { ...M1, at: HOUR + 2 },
-        ],
-        state,
-      ).said,
-    ).toEqual(said);
+  test('is armed again if another probe has seen its problem end', () => {
+    const relapse = [
+      { ...M1, at: HOUR + 1 },
+      { ...M1, at: HOUR + 2 },
+    ];
+    expect(play(relapse, play([M1, M1]).state).said).toEqual([FIRST]);
   });
 });
 
@@ -170,12 +165,13 @@ describe('a warning', () => {
 
   test.for<[string, Probe[], string[]]>([
     ['is sent at the second probe, and once', [SKEW, SKEW, at(3 * DAY, SKEW), at(4 * DAY, SKEW)], [WARNED]],
-    ['is not repeated within a day', [SKEW, SKEW, OK, at(DAY, SKEW), at(DAY + 1, SKEW)], [WARNED]],
+    ['survives one good probe', [SKEW, SKEW, OK, SKEW, SKEW], [WARNED]],
     [
-      'is repeated after a day',
-      [SKEW, SKEW, OK, at(2 * DAY, SKEW), at(2 * DAY + 1, SKEW)],
-      [WARNED, '4: warning clock-skew@m1'],
+      'is sent at most four times a day',
+      times(40, SKEW, SKEW, OK, OK),
+      [1, 5, 9, 13].map((index) => `${index}: warning clock-skew@m1`),
     ],
+    ['is never sent if no second probe confirms it', times(20, SKEW, OK), []],
     [
       'does not clear while its member is out of sight',
       [SKEW, SKEW, UNSEEN, at(2 * DAY, SKEW), at(3 * DAY, SKEW)],
@@ -190,7 +186,7 @@ describe('a warning', () => {
     ],
     [
       'is left out if it describes an outage',
-      times(3, { ...M1, warnings: [buildAlert('heartbeat-stale', 'm1')] }),
+      times(3, { ...M1, warnings: [buildWarning('heartbeat-stale', 'm1')] }),
       [FIRST],
     ],
   ])('%s', ([, probes, said]) => {

@@ -1,43 +1,64 @@
 /** Builds assessments by hand, and plays them through the monitoring decisions and the stored state. */
-import { parseWatchState, serializeWatchState } from '../../../src/app/watch/stored-state.ts';
+import { parseWatchState, serializeWatchState } from '../../../src/app/problems/stored-notices.ts';
 import type { Alert, Assessment } from '../../../src/domain/watch/assessment.ts';
 import { decideNotifications, type WatchConditions } from '../../../src/domain/watch/decide.ts';
-import { INITIAL_WATCH_STATE, toFindingConditions } from '../../../src/domain/watch/watch-state.ts';
+import { INITIAL_WATCH_STATE } from '../../../src/domain/watch/watch-state.ts';
 import { aFinding } from '../../support/decisions/finding.ts';
+import { toProblemKey } from '../../../src/domain/observation/known-problems.ts';
+import { EMPTY_RECORD } from '../../../src/domain/problems/record.ts';
 
 export const MINUTE = 60_000;
-const UNMUTED: WatchConditions = { isMuted: false, awaitsRun: false, holdsIncident: false, isMitigated: false };
+const UNMUTED: WatchConditions = {
+  isMuted: false,
+  awaitsRun: false,
+  holdsIncident: false,
+  incident: { id: 'i1', isMitigated: false },
+  lastResolvedAt: null,
+};
 
-export function buildAlert(kind, ...members: readonly string[]): Alert {
+function build(level, kind, members: readonly string[]): Alert {
   const finding = aFinding(kind, 'critical', ...members);
-  const conditions = toFindingConditions(kind, members, []);
-  return { key: `${kind}@${members.join(',')}`, conditions, kind, severity: 'critical', members, finding, next: null };
+  const conditions = members.map((member) => ({ kind, member, subject: null, level }));
+  return { conditions, kind, severity: 'critical', members, finding, next: null };
 }
+
+export const buildAlert = (kind, ...members: readonly string[]): Alert => build('alert', kind, members);
+export const buildWarning = (kind, ...members: readonly string[]): Alert => build('warning', kind, members);
+export const formatKey = ({ kind, members }: Alert): string => `${kind}@${members.join()}`;
 
 /** The members of these alerts are down. */
 export function down(...out: readonly Alert[]): Partial<Assessment> {
   const members = [...new Set(out.flatMap((alert) => alert.members))];
-  return { out, outages: members, notWorking: members };
+  return { out, outages: members };
 }
 
-export type Probe = Partial<Assessment> & Partial<WatchConditions>;
+/** The problems of the members in `hidden` stay open, although the probe does not show them. */
+export type Probe = Partial<Assessment> & Partial<WatchConditions> & { readonly hidden?: readonly string[] };
+
+function listProblems(before, { out, warnings, outages, hidden = [], at }) {
+  const conditions = [...out, ...warnings].flatMap((one) => one.conditions);
+  const shown = [
+    ...conditions,
+    ...outages.map((member) => ({ kind: 'outage', member, subject: null, level: 'alert' })),
+  ];
+  return [
+    ...before.filter(({ member }) => hidden.includes(member)),
+    ...shown.map((one) => {
+      const since = before.find((other) => toProblemKey(other) === toProblemKey(one))?.since ?? at;
+      return { ...one, isAlert: one.level === 'alert', since };
+    }),
+  ];
+}
 
 /** The probes are a minute apart, unless they have a time. */
 export function play(probes: readonly Probe[], from = INITIAL_WATCH_STATE) {
   let state = from;
+  let problems = [];
   const decisions = probes.map((probe, index) => {
-    const lists = {
-      out: [],
-      warnings: [],
-      remediation: [],
-      notWorking: [],
-      outages: [],
-      passedChecks: [],
-      announced: [],
-      underRepair: [],
-    };
+    const lists = { out: [], warnings: [], remediation: [], outages: [], underRepair: [] };
     const assessment = { at: index * MINUTE, rolling: null, complete: true, anyServes: true, ...lists, ...probe };
-    const decision = decideNotifications(state, assessment, { ...UNMUTED, ...probe });
+    problems = listProblems(problems, assessment);
+    const decision = decideNotifications(state, { ...EMPTY_RECORD, problems }, assessment, { ...UNMUTED, ...probe });
     state = parseWatchState(serializeWatchState(decision.state));
     return decision;
   });
@@ -51,7 +72,7 @@ export function play(probes: readonly Probe[], from = INITIAL_WATCH_STATE) {
 }
 
 function describe(notification): string {
-  const keys = (notification.alerts ?? notification.warnings ?? []).map(({ key }) => key);
+  const keys = (notification.alerts ?? notification.warnings ?? []).map(formatKey);
   const kind =
     notification.kind !== 'trouble'
       ? notification.kind

@@ -1,6 +1,5 @@
 /** Tests which member queries the snap store for updates, when it does so and how the result is cached. */
 import { describe, expect, test } from 'vitest';
-import { parseUpdateState } from '../../../src/app/watch/stored-state.ts';
 import type { UpdateCheckResult } from '../../../src/domain/observation/snap-updates.ts';
 import {
   listDueForUpdateCheck,
@@ -12,6 +11,7 @@ import {
 import { aSnap } from '../../support/observation/member-facts.ts';
 import type { MemberSpec } from '../../support/observation/observation-spec.ts';
 import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation/observation.ts';
+import { parseUpdateState } from '../../../src/app/watch/update-checker.ts';
 
 const HOUR = 3_600_000;
 const UP_TO_DATE: UpdateCheckResult = { kind: 'up-to-date' };

@@ -193,7 +193,7 @@ describe('the source of an update finding', () => {
   test('is the newer of two results for the same channel', () => {
     const results = [...available('5.21.4'), ['m2', BUILDS['5.21.5'].version, BUILDS['5.21.5'].revision] as const];
     const found = listUpdates({ members: threeMemberSpecs({ build: '5.21.3' }), results });
-    expect(found.map(({ key }) => key)).toEqual(['newer-in-channel@5.21/stable:38800']);
+    expect(found.map(({ key }) => key)).toEqual(['5.21/stable:38800']);
   });
 
   test('does not cover members of another channel or architecture', () => {

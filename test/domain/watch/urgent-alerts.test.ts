@@ -8,7 +8,9 @@ import { INITIAL_WATCH_STATE } from '../../../src/domain/watch/watch-state.ts';
 import { buildRecovered, buildSecondCluster, SILENT, withDeclared } from '../../support/observation/dead-members.ts';
 import { buildObservation, NOW, threeMemberSpecs } from '../../support/observation/observation.ts';
 import { RELEASES } from '../../support/observation/releases.ts';
-import { play, times } from './support.ts';
+import { play, times, formatKey } from './support.ts';
+import { advanceBy } from '../../support/decisions/problem-record.ts';
+import { EMPTY_RECORD } from '../../../src/domain/problems/record.ts';
 
 const DEAD = ['m2', 'm3'];
 const QUIET = withDeclared(buildRecovered(), DEAD);
@@ -18,20 +20,15 @@ const WHOLE_CLUSTER = { members: new Map(['m1', ...DEAD].map((member) => [member
 
 function watch(observations: readonly ClusterObservation[], conditions: Partial<WatchConditions> = {}) {
   let state = INITIAL_WATCH_STATE;
+  let record = EMPTY_RECORD;
   const sent = observations.flatMap((observation, index) => {
-    const assessment = assessDiagnosis(
-      diagnose(observation, RELEASES),
-      NOW + index * 60_000,
-      conditions.awaitsRun ? WHOLE_CLUSTER : null,
-    );
-    const decision = decideNotifications(state, assessment, {
-      isMuted: false,
-      awaitsRun: false,
-      isMitigated: false,
-      ...conditions,
-    });
+    const at = NOW + index * 60_000;
+    const change = advanceBy({ ...observation, endedAt: at }, record);
+    record = change.record;
+    const assessment = assessDiagnosis(change.diagnosis, at, conditions.awaitsRun ? WHOLE_CLUSTER : null);
+    const decision = decideNotifications(state, record, assessment, { incident: null, ...conditions });
     state = decision.state;
-    return decision.notifications.flatMap((one) => (one.alerts ?? one.warnings)?.map(({ key }) => key) ?? one.kind);
+    return decision.notifications.flatMap((one) => (one.alerts ?? one.warnings)?.map(formatKey) ?? one.kind);
   });
   return { sent, state };
 }
@@ -88,7 +85,7 @@ test.for([
     assessDiagnosis(diagnose(buildObservation({ members: threeMemberSpecs({}, overrides) }), RELEASES), NOW, scope);
   const stopped = { daemon: 'stopped' };
   const scope = { members: new Map(repaired.map((member) => [member, 'daemon'])), changesVersions: false };
-  const during = { ...assess({ m3: stopped }, scope), awaitsRun: true, holdsIncident: true };
+  const during = { ...assess({ m3: stopped }, scope), awaitsRun: true, holdsIncident: true, hidden: ['m3'] };
   const played = play([...times(2, assess({ m2: stopped, m3: stopped }, null)), ...times(2, during)]);
   expect(played.said).toEqual([expect.stringMatching(/^1: mention /), ...said]);
 });

@@ -1,6 +1,6 @@
 /** How the monitoring state is kept across restarts and updates. */
 import { expect, test } from 'vitest';
-import { parseWatchState, serializeWatchState } from '../../../src/app/watch/stored-state.ts';
+import { parseWatchState, serializeWatchState } from '../../../src/app/problems/stored-notices.ts';
 import { isRecord } from '../../../src/domain/common/json.ts';
 import { INITIAL_WATCH_STATE, shouldPersistState } from '../../../src/domain/watch/watch-state.ts';
 import { buildAlert, down, play, times } from './support.ts';
@@ -11,13 +11,12 @@ const FULL_STATE = {
   lastGood: 1,
   goodSince: 4,
   aheadSince: 5,
-  unconfirmedWarnings: ['disk-low@m1'],
-  warned: { 'clock-skew@m3': null, 'disk-low@m2': 6 },
+  onSince: 6,
   flaps: 7,
 };
 
 test('the state round-trips through JSON', () => {
-  expect(FULL_STATE.alerts).toHaveLength(2);
+  expect(FULL_STATE.notices).toHaveLength(2);
   expect(parseWatchState(serializeWatchState(FULL_STATE))).toEqual(FULL_STATE);
 });
 
@@ -29,7 +28,6 @@ test('an alert that 0.3.0 has sent is not sent again, and gets its all-clear', (
     silentLooks: 8,
   };
   const state = parseWatchState(JSON.stringify(stored));
-  expect(state.unconfirmedWarnings).toEqual(['disk-low@m1']);
   expect(play([...times(3, M3), {}, {}], state).said).toEqual(['4: over']);
 });
 
@@ -45,15 +43,14 @@ test('fields of the wrong type are dropped, and the rest is kept', () => {
   const damaged = {
     ...FULL_STATE,
     lastGood: '1',
-    alerts: [3, FULL_STATE.alerts[0], { key: 'a' }],
+    notices: [3, FULL_STATE.notices[0], { key: 'a' }],
     warned: ['x'],
     flaps: 'many',
   };
   expect(parseWatchState(serializeWatchState(damaged))).toEqual({
     ...FULL_STATE,
     lastGood: null,
-    alerts: [FULL_STATE.alerts[0]],
-    warned: {},
+    notices: [FULL_STATE.notices[0]],
     flaps: 0,
   });
 });

@@ -1,5 +1,4 @@
 /** One Lockstep process for the model-based tests: the commands, the runner and the outbox, on the ports that it is given. */
-import { COMMANDS } from '../../../commands/index.ts';
 import type { AppDeps } from '../../../src/app/context/deps.ts';
 import { createInbound, type HandleInbound } from '../../../src/app/inbound/inbound.ts';
 import { checkApprovals } from '../../../src/app/run/approvers.ts';
@@ -10,6 +9,8 @@ import { createOutbox, type Outbox } from '../../../src/outbox/outbox.ts';
 import type { ChatPort } from '../../../src/ports/chat.ts';
 import type { Timers } from '../../../src/ports/system.ts';
 import { SILENT_LOG } from '../../support/system/silent-log.ts';
+import { recordProbeIfPossible } from '../../../src/app/problems/record-probe.ts';
+import { COMMANDS } from '../../../commands/index.ts';
 
 export const TOKEN_KEY = 'test key';
 
@@ -54,6 +55,7 @@ export function composeProcess(ports: ProcessPorts): Process {
     findCluster: (name) => clusters.find((one) => one.name === name),
     log,
     checkApprovals: (run, scope) => checkApprovals({ store, clusters, chats, clock }, run, scope),
+    recordProbe: (cluster, result) => recordProbeIfPossible(deps, cluster, result),
     onChange: kick,
     notify: () => undefined,
     onOrphaned: () => undefined,

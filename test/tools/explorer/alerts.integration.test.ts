@@ -16,6 +16,12 @@ test('with one member out for repair, each loss of the quorum mentions people', 
   expect((await expectNoViolation({ seed: 1, size: 3, actions })).mentions).toHaveLength(3);
 });
 
+test('the return of one of two dead hosts mentions nobody', async () => {
+  const losses = ['m2', 'm1'].map((member) => ({ ...crash(member), fault: 'power loss' }));
+  const actions = [crash('m3'), ...losses, repair('m2')];
+  expect((await expectNoViolation({ seed: 1, size: 3, actions })).mentions).toHaveLength(3);
+});
+
 test('behind a paused run, each outage mentions people, and so does the reminder', { timeout: 120_000 }, async () => {
   const pause = { kind: 'run', line: 'evacuate prod m2', pauses: true, intervals: 1 };
   const actions = [

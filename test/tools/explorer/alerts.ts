@@ -1,23 +1,58 @@
 /**
- * Stories about monitoring: weeks of overlapping faults, mutes, resolved incidents and runs. They are judged only by
+ * Stories about monitoring: weeks of overlapping faults of hosts, Ceph, OVN and instances, mutes, resolved incidents and runs. They are judged only by
  * the messages that reach the channel, against the outages that the simulator really had.
  */
 import { servesDatabase } from '../../simulator/model-readers.ts';
-import { createHosts, injectFault, repairNetwork } from './hosts.ts';
+import { createHosts, injectFault, repairHost, repairNetwork } from './hosts.ts';
 import { startService } from './service.ts';
 import { createRandom } from './story.ts';
-import { powerOn } from '../../../src/simulator/model/reboot.ts';
-import { isPoweredOff } from '../../../src/simulator/model/network.ts';
-import { killDaemon } from '../../../src/simulator/model/advance.ts';
-import { callTool } from '../../simulator/model-probe.ts';
 import type { Exploration } from './explore.ts';
+import { setInstanceState, addServices } from '../../simulator/model-services.ts';
 
 const PERIOD_MS = 60_000;
 const DAY_MS = 86_400_000;
 
+const ALL_OVN = ['m1', 'm2', 'm3', 'm4', 'm5'];
+
+/** What can go wrong besides a member. `named` matches the message that must tell of it. */
+const TROUBLES = {
+  'standing warning': {
+    named: /application/,
+    set: ({ services }, isOn) => services.cephChecks[isOn ? 'add' : 'delete']('POOL_APP_NOT_ENABLED'),
+  },
+  'failed OSD': {
+    named: /osds down/,
+    set: ({ services }, isOn) => services.cephChecks[isOn ? 'add' : 'delete']('OSD_DOWN'),
+  },
+  'dead instance': {
+    named: /web1.* down/,
+    set: ({ simulation }, isOn) => setInstanceState(simulation, 'web1', isOn ? 'killed' : 'running'),
+  },
+  'silent Ceph': {
+    named: /Ceph does not answer/,
+    isOutage: true,
+    set: ({ services }, isOn) => (services.isCephSilent = isOn),
+  },
+  'dead OVN': {
+    named: /No server of OVN/,
+    isOutage: true,
+    set: ({ services }, isOn) =>
+      isOn ? ALL_OVN.forEach((name) => services.ovnFaults.set(name, 'killed')) : services.ovnFaults.clear(),
+  },
+  'cut link': {
+    named: /No member is reachable/,
+    isOutage: true,
+    set: ({ simulation }, isOn) =>
+      simulation.world.state.members.forEach((one) =>
+        isOn ? injectFault(simulation, one, 'ssh lost') : repairNetwork(one),
+      ),
+  },
+};
+
 type AlertAction =
   | { readonly kind: 'fault'; readonly fault: 'power loss' | 'crash' | 'hang'; readonly member: string }
   | { readonly kind: 'repair'; readonly member: string }
+  | { readonly kind: 'start' | 'end'; readonly trouble: keyof typeof TROUBLES }
   | { readonly kind: 'type'; readonly line: string }
   | { readonly kind: 'run'; readonly line: string; readonly pauses: boolean }
   | { readonly kind: 'days pass'; readonly days: number }
@@ -64,11 +99,28 @@ export function createAlertStory(seed: number): AlertStory {
       { kind: 'days pass', days: 1 + random(5) },
     ];
   };
-  const actions = [...(hasSpare ? [fault(names.at(-1))] : []), ...Array.from({ length: 5 }, episode).flat()];
+  // A host can fail behind another trouble. The instance dies first of all, before a run can move or stop it.
+  const behind = (trouble: string, member = pick(members)) => [
+    { kind: 'start', trouble },
+    ...(random(2) === 0 ? [{ kind: 'type', line: pick(['incident resolve prod', 'incident ack prod']) }] : []),
+    ...(trouble === 'dead instance' ? [] : [fault(member)]),
+    { kind: 'end', trouble },
+    { kind: 'repair', member },
+    { kind: 'days pass', days: 1 },
+  ];
+  const actions = [
+    ...(hasSpare ? [fault(names.at(-1))] : []),
+    ...(random(2) === 0 ? [{ kind: 'start', trouble: 'standing warning' }] : behind('dead instance')),
+    ...Array.from({ length: 3 }, episode).flat(),
+    ...behind(pick(['failed OSD', 'silent Ceph', 'dead OVN', 'cut link'])),
+  ];
   return {
     seed,
     size,
-    actions: actions.map((action) => ({ ...action, intervals: action.kind === 'days pass' ? 1 : pick([4, 5]) })),
+    actions: actions.map((action) => ({
+      ...action,
+      intervals: ['days pass', 'start'].includes(action.kind) ? 1 : pick([4, 5]),
+    })),
   };
 }
 
@@ -83,6 +135,8 @@ interface Outage {
 export async function exploreAlerts(story: AlertStory): Promise<Exploration> {
   const simulation = createHosts({ ...story, series: '5.21', hasHealing: false, yieldsToOldLeader: false });
   const { world } = simulation;
+  const services = Object.assign(addServices(simulation), { cephKeys: ['m1', 'm2'] });
+  const troubles = new Set<string>();
   const transcript = [`seed ${story.seed}: ${story.size} members`];
   const start = world.state.now;
   const log = (line: string): void =>
@@ -96,7 +150,7 @@ export async function exploreAlerts(story: AlertStory): Promise<Exploration> {
   };
 
   const NOTIFIED = 'slack:group:S1';
-  const now = { at: start, takenDown: new Set<string>() };
+  const now = { at: start, takenDown: new Set<string>(), hasNewFault: false };
 
   /** A member that the executing run has taken down has no outage. */
   async function onTurn(store): Promise<void> {
@@ -112,7 +166,7 @@ export async function exploreAlerts(story: AlertStory): Promise<Exploration> {
       const isOut = !isExcused && !servesDatabase(world, simulation.member(member));
       if (!isOut && open !== undefined) open.endedAt = now.at;
       if (isOut && open === undefined) outages.push({ member, audibleMs: 0, isMentioned: false, endedAt: null });
-      if (!isOut || open === undefined || open.isMentioned || isMuted()) continue;
+      if (!isOut || open === undefined || open.isMentioned || isMuted() || troubles.has('cut link')) continue;
       open.audibleMs += elapsedMs;
       if (open.audibleMs > 3 * PERIOD_MS && violation === null) violate('silent outage', member);
     }
@@ -128,7 +182,8 @@ export async function exploreAlerts(story: AlertStory): Promise<Exploration> {
     const current = outages.filter(({ endedAt }) => endedAt === null || world.state.now - endedAt < PERIOD_MS);
     const fresh = current.filter(({ isMentioned }) => !isMentioned);
     if (current.length === 0) violate('false alarm', text);
-    else if (fresh.length === 0 && !text.includes('escalated')) violate('mentioned twice', text);
+    else if (fresh.length === 0 && !now.hasNewFault && !text.includes('escalated')) violate('mentioned twice', text);
+    now.hasNewFault = false;
     reached.add(fresh.length < current.length ? 'outage during another' : 'outage');
     for (const outage of fresh) outage.isMentioned = true;
   }
@@ -138,6 +193,8 @@ export async function exploreAlerts(story: AlertStory): Promise<Exploration> {
     async post(_to, { message, calls = [] }, id) {
       if (calls.includes(NOTIFIED)) judge(message.summary);
       else log(`  ${message.summary}`);
+      const isWrong = troubles.size > 0 || outages.some(({ endedAt }) => endedAt === null);
+      if (isWrong && message.summary.includes('healthy again')) violate('false all-clear', message.summary);
       return { kind: 'delivered', externalId: id };
     },
     edit: async (_to, externalId) => ({ kind: 'delivered', externalId }),
@@ -153,15 +210,29 @@ export async function exploreAlerts(story: AlertStory): Promise<Exploration> {
   const cluster = { watchEveryMs: PERIOD_MS, channels: { slack: 'C1', discord: null }, notify: [NOTIFIED] };
   const service = startService(simulation, truth, { watchEveryS: null }, { cluster, slack, onTurn });
   const players = {
-    fault: ({ fault, member }) => injectFault(simulation, simulation.member(member), fault),
-    repair({ member: name }) {
-      const member = simulation.member(name);
-      repairNetwork(member);
-      if (isPoweredOff(member)) return powerOn(world, member);
-      if (member.daemon?.frozen === true) return killDaemon(world, member, 'CONT');
-      for (const verb of ['reset-failed', 'start'])
-        callTool(world, member, ['systemctl', verb, 'snap.lxd.daemon.service']);
+    // A fault is news even on a member that was already without a quorum.
+    fault({ fault, member }) {
+      now.hasNewFault = true;
+      injectFault(simulation, simulation.member(member), fault);
     },
+    async start({ trouble }) {
+      const { named, isOutage, set } = TROUBLES[trouble];
+      const outage = { member: trouble, audibleMs: 0, isMentioned: false, endedAt: null };
+      const from = transcript.length;
+      if (isOutage) outages.push(outage);
+      troubles.add(trouble);
+      set({ simulation, services }, true);
+      await service.wait((3 * PERIOD_MS) / 1000);
+      const isTold = transcript.slice(from).some((line) => named.test(line));
+      if (!isTold || (isOutage && !outage.isMentioned)) violate('silent trouble', trouble);
+      reached.add(trouble);
+    },
+    end({ trouble }) {
+      troubles.delete(trouble);
+      TROUBLES[trouble].set({ simulation, services }, false);
+      for (const outage of outages) if (outage.member === trouble) outage.endedAt = world.state.now;
+    },
+    repair: ({ member }) => repairHost(simulation, simulation.member(member)),
     async type({ line }) {
       const answers = await service.type('alice', line);
       const until = answers.find(({ data }) => data?.kind === 'watch')?.data.clusters[0].mutedUntil;

@@ -8,6 +8,7 @@ import type { SimulatedMember } from '../../../src/simulator/model/types.ts';
 import { bootCluster } from '../../../src/simulator/scenario-actions.ts';
 import { type Simulation, simulate } from '../../simulator/simulation.ts';
 import type { HostFault, Story } from './story.ts';
+import { callTool } from '../../simulator/model-probe.ts';
 
 const withoutSsh = new WeakSet<SimulatedMember>();
 
@@ -66,4 +67,14 @@ export function injectFault(simulation: Simulation, member: SimulatedMember, fau
 export function repairNetwork(member: SimulatedMember): void {
   Object.assign(member.faults, { partitioned: false, firewalled: false });
   withoutSsh.delete(member);
+}
+
+/** Ends a power loss, a hang or a crash, as an administrator would. */
+export function repairHost({ world }: Simulation, member: SimulatedMember): void {
+  repairNetwork(member);
+  if (isPoweredOff(member)) powerOn(world, member);
+  else if (member.daemon?.frozen === true) killDaemon(world, member, 'CONT');
+  else
+    for (const verb of ['reset-failed', 'start'])
+      callTool(world, member, ['systemctl', verb, 'snap.lxd.daemon.service']);
 }

@@ -30,6 +30,7 @@ import type { Truth } from './truth.ts';
 import { watchOnce } from '../../../src/app/watch/watch-once.ts';
 import { INITIAL_WATCH_STATE } from '../../../src/domain/watch/watch-state.ts';
 import type { Story } from './story.ts';
+import { toProblemKey } from '../../../src/domain/observation/known-problems.ts';
 
 /** Lockstep's pauses are at least this long, as on a slow network. It keeps the number of probes down. */
 const MIN_PAUSE_MS = 10_000;
@@ -175,30 +176,38 @@ export function startService(simulation: Simulation, truth: Truth, { watchEveryS
   let process = startProcess();
 
   const watch = { cached: { state: INITIAL_WATCH_STATE, writtenAt: null }, dueAt: 0 };
-  const watchDeps = {
-    store,
+  // The record of problems is cached per store object, so monitoring shares that of the current process.
+  const buildWatchDeps = ({ store: own }) => ({
+    store: own,
     clock,
     clusters,
     releases,
     log: SILENT_LOG,
     ids: { incidentId: () => `iw${nextId().padStart(5, '0')}`, messageId: nextId },
-    prober: withRunHistory({ probe }, { store, releases, log: SILENT_LOG }),
+    prober: withRunHistory({ probe }, { store: own, releases, log: SILENT_LOG }),
     outbox: { kick: () => undefined },
     chats: new Map(),
-  };
+  });
 
   /** Runs between two of Lockstep's actions, so that a story plays the same way every time. */
   async function monitor(): Promise<void> {
     if (watchEveryS === null || world.state.now < watch.dueAt) return;
     watch.dueAt = world.state.now + watchEveryS * 1000;
     const [cluster] = clusters;
-    watch.cached = await watchOnce(watchDeps, cluster, { on: true, mutedUntil: null, by: null }, watch.cached);
+    watch.cached = await watchOnce(
+      buildWatchDeps(process.deps),
+      cluster,
+      { on: true, mutedUntil: null, by: null },
+      watch.cached,
+    );
     const run = await store.findActiveRun(cluster.name);
     truth.checkMonitoring(
       cluster.members.map(({ name }) => name),
       run?.state ?? null,
       await store.findOpenIncident(cluster.name),
-      watch.cached.state.alerts.filter(({ state }) => state === 'pending').map(({ key }) => key),
+      watch.cached.state.notices
+        .filter(({ level, state }) => level === 'alert' && state === 'pending')
+        .map(toProblemKey),
     );
   }
 

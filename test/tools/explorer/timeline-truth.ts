@@ -98,10 +98,16 @@ function isStateTrue({ member, state, finding }: TimelineEntry, probe: Snapshot)
   return finding !== 'quorum-lost' || !probe.withQuorum.includes(member);
 }
 
-/** Nothing can be seen to end on a member that cannot be reached. */
-function hasEnded({ finding, members = [] }: TimelineEntry, probe: Snapshot): boolean {
-  if (!members.every((name) => probe.reachable.includes(name))) return false;
-  if (finding === 'quorum-lost') return members.every((name) => probe.withQuorum.includes(name));
+/** Any member can see these end, in the cluster database. */
+const SEEN_FROM_OTHERS = ['quorum-lost', 'healing-on', 'member-evacuated', 'dead-row-blocks'];
+
+/** Nothing else can be seen to end on a member that cannot be reached. */
+function hasEnded({ finding, members = [], says }: TimelineEntry, probe: Snapshot): boolean {
+  if (says?.[0].code === 'problem-closed') return true;
+  if (SEEN_FROM_OTHERS.includes(finding)) return probe.withQuorum.length > 0;
+  // A host that was down is also back once the cluster hears it.
+  const heard = finding === 'member-unreachable' ? probe.withDaemon : [];
+  if (!members.every((name) => probe.reachable.includes(name) || heard.includes(name))) return false;
   if (finding === 'daemon-down') return members.every((name) => probe.withDaemon.includes(name));
   return true;
 }

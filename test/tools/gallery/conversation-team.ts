@@ -3,8 +3,6 @@
  * buttons and type the commands that the test servers show them.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { loadMemberStates } from '../../../src/app/status/member-states.ts';
-import { findWatchState } from '../../../src/app/watch/watch-once.ts';
 import { getSeriesBuilds } from '../../../src/simulator/builds.ts';
 import { buildLayout } from '../../../src/simulator/host/layout.ts';
 import { writeFaults } from '../../../src/simulator/host/prepare.ts';
@@ -34,6 +32,8 @@ import {
 } from './conversation-screens.ts';
 import { getPeople } from './people.ts';
 import type { ChatPlatform } from './stage.ts';
+import { loadRecord } from '../../../src/app/problems/stored-record.ts';
+import { findWatchState } from '../../../src/app/problems/stored-notices.ts';
 
 export const PLATFORMS = ['slack', 'discord'] as const;
 export const APPROVE_BUTTON = /^(?:Approve|Confirm dead members)/;
@@ -194,7 +194,7 @@ export async function openTeam(cleanup: Cleanup) {
     violations: () => [...slack.violations, ...discord.violations],
     /** Lets monitoring see the healthy cluster, and then plays a fault that takes full effect between two probes. */
     async breakCluster(fault: (actions: ScenarioActions) => void, hasTakenEffect: () => boolean): Promise<void> {
-      await until('the first probe', () => loadMemberStates(lockstep.store, cluster.name));
+      await until('the first probe', async () => (await loadRecord(lockstep.store, cluster.name)).members);
       setProbeInterval(null);
       fault(actions);
       await until('the fault', hasTakenEffect);

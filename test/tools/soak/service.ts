@@ -13,8 +13,8 @@ import type { Log } from '../../../src/ports/system.ts';
 import { loadChatClusters } from '../../support/e2e/chat-world.ts';
 import { realClock, realTimers } from '../../support/ssh/system.ts';
 import { installJumpingClock } from './time.ts';
-import { findWatchState } from '../../../src/app/watch/watch-once.ts';
 import type { WatchState } from '../../../src/domain/watch/watch-state.ts';
+import { findWatchState } from '../../../src/app/problems/stored-notices.ts';
 
 export interface ServiceSetup {
   readonly configPath: string;

@@ -6,7 +6,7 @@
 import type { Finding } from '../../finding/finding.ts';
 import type { Reachability } from '../../observation/observation.ts';
 import { HOUR_MS } from '../../time/units.ts';
-import type { MemberContext, DiagnosisContext } from '../diagnosis-context.ts';
+import { type MemberContext, type DiagnosisContext, hasHeartbeatSince } from '../diagnosis-context.ts';
 import { getOutageSeverity } from '../versions/version-skew.ts';
 import { toAgoS, heartbeatEvidence, sshEvidence, reportIfAny } from '../rule-helpers.ts';
 import { pickNewestLine } from '../facts/log-analysis.ts';
@@ -14,6 +14,7 @@ import { isOnline } from '../../cluster/liveness.ts';
 import { findSilenceMs } from '../../cluster/freshness.ts';
 import { listLiving } from '../../cluster/history.ts';
 import { memberNames } from '../../common/ids.ts';
+import { findKnownProblem } from '../../observation/known-problems.ts';
 
 export function connectivityRules(context: DiagnosisContext): readonly Finding[] {
   return [
@@ -41,6 +42,7 @@ function checkUnreachable(context: DiagnosisContext): readonly Finding[] {
   const heard = affected.flatMap(({ member, heartbeat }) =>
     heartbeat === null ? [] : [{ member, agoS: toAgoS(heartbeat), isLost: heartbeat.isLate }],
   );
+  const alive = affected.filter((node) => hasHeartbeatSinceFailure(context, node));
   const answering = affected.filter((node) => findSilenceMs(node) !== null && answersPeers(context, node));
   const isStopping = answering.some((node) => rejectsHeartbeats(context, node));
   const down = affected.filter(
@@ -55,6 +57,7 @@ function checkUnreachable(context: DiagnosisContext): readonly Finding[] {
     says: {
       isEverybody: affected.length === context.members.length,
       heard,
+      ...(alive.length > 0 && { alive: memberNames(alive) }),
       ...(down.length > 0 && { down: memberNames(down) }),
       longGone,
       ...(answering.length > 0 && { answering: { members: memberNames(answering), isStopping } }),
@@ -62,6 +65,15 @@ function checkUnreachable(context: DiagnosisContext): readonly Finding[] {
     severity: getOutageSeverity(context),
     evidence: [...affected.map(sshEvidence), ...affected.flatMap((node) => heartbeatEvidence(context, node, null))],
   });
+}
+
+function hasHeartbeatSinceFailure(context: DiagnosisContext, node: MemberContext): boolean {
+  const failure = findKnownProblem(context.observation.known, {
+    kind: 'member-unreachable',
+    member: node.member,
+    subject: null,
+  });
+  return failure !== undefined && hasHeartbeatSince(context, node, failure.since);
 }
 
 /** A host that refuses the connection, or that accepts it and then stalls, may well be running its instances. */

@@ -3,12 +3,13 @@ import { getMemberTime } from '../../cluster/freshness.ts';
 import { isReady, servesDatabase } from '../../cluster/liveness.ts';
 import { groupBy } from '../../common/group-by.ts';
 import { memberNames } from '../../common/ids.ts';
-import { getFindingTraits } from '../../finding/finding-kinds.ts';
 import { createFinding, type Finding } from '../../finding/finding.ts';
 import type { LogSeries } from '../../observation/observation.ts';
 import { HOUR_MS } from '../../time/units.ts';
 import { type DiagnosisContext, getDaemonAgeMs, type ReachableMember } from '../diagnosis-context.ts';
-import { getErrorText, logEvidence } from '../rule-helpers.ts';
+import { getErrorText, logEvidence, hasRootCause } from '../rule-helpers.ts';
+import { findKnownProblem } from '../../observation/known-problems.ts';
+import { isWarning } from '../facts/log-analysis.ts';
 
 /** A single SIGKILL without a cause in the journal is usually an administrator's. */
 export function checkCrashes(context: DiagnosisContext): readonly Finding[] {
@@ -42,7 +43,6 @@ export function checkCrashes(context: DiagnosisContext): readonly Finding[] {
 
 const MIN_REPEATS = 4;
 const MIN_SPAN_MS = 3 * 60_000;
-const MAX_FINDINGS = 3;
 /** The checks of the peers and the heartbeats measure whether another member answers. */
 const NO_CONNECTION = /connection refused|no route|unreachable|timeout|deadline exceeded/i;
 /** What the absence of a member makes the others log. */
@@ -51,9 +51,7 @@ const ABOUT_MEMBERS = /offline|member|node|leader|heartbeat|connect|transaction|
 /** A line with a known pattern is left to the rule for that pattern. */
 export function checkRecurringErrors(context: DiagnosisContext, earlier: readonly Finding[]): readonly Finding[] {
   const online = context.reached.filter(servesDatabase);
-  const hasCause =
-    online.length < context.members.length ||
-    earlier.some(({ kind, severity }) => severity !== 'info' && getFindingTraits(kind).role === 'root-cause');
+  const hasCause = online.length < context.members.length || hasRootCause(earlier);
   const addresses = context.rows?.rows.map(({ address }) => address) ?? [];
   const isExplained = ({ last: { pattern, text, said } }: LogSeries): boolean => {
     const namesMember = addresses.some((address) => text.includes(address));
@@ -62,30 +60,32 @@ export function checkRecurringErrors(context: DiagnosisContext, earlier: readonl
   };
   // What was logged while a member was restarting says nothing about now.
   const quietMs = Math.min(...online.flatMap((node) => getDaemonAgeMs(node) ?? []));
+  const isKnown = ({ member }: ReachableMember, { key }: LogSeries): boolean =>
+    findKnownProblem(context.observation.known, { kind: 'error-recurring', member, subject: key }) !== undefined;
   const current = online.flatMap((node) =>
     (node.facts.logSeries ?? [])
-      .filter((series) => quietMs >= MIN_SPAN_MS && isOngoing(node, series) && !isExplained(series))
+      .filter((series) => quietMs >= MIN_SPAN_MS || isKnown(node, series))
+      .filter((series) => isOngoing(node, series) && !isExplained(series))
       .map((series) => ({ member: node.member, ...series })),
   );
-  return groupBy(current, ({ key }) => key)
-    .slice(0, MAX_FINDINGS)
-    .map((group) => {
-      const says = {
-        said: group[0] === undefined ? '' : getErrorText(group[0].last),
-        count: Math.max(...group.map(({ count }) => count)),
-        forMs: Math.max(...group.map(({ firstAt, lastAt }) => lastAt - firstAt)),
-        others: memberNames(online).filter((name) => !group.some(({ member }) => member === name)),
-      };
-      const evidence = group.map(({ member, last }) => logEvidence(member, last));
-      return createFinding(
-        { kind: 'error-recurring', members: memberNames(group), says },
-        { severity: 'warning', evidence },
-      );
-    });
+  const errorsFirst = current.toSorted((a, b) => Number(isWarning(a.last)) - Number(isWarning(b.last)));
+  return groupBy(errorsFirst, ({ key }) => key).map((group) => {
+    const says = {
+      said: group[0] === undefined ? '' : getErrorText(group[0].last),
+      count: Math.max(...group.map(({ count }) => count)),
+      forMs: Math.max(...group.map(({ firstAt, lastAt }) => lastAt - firstAt)),
+      others: memberNames(online).filter((name) => !group.some(({ member }) => member === name)),
+    };
+    const evidence = group.map(({ member, last }) => logEvidence(member, last));
+    return createFinding(
+      { kind: 'error-recurring', members: memberNames(group), says },
+      { severity: 'warning', subjects: group.map(({ member, key }) => ({ member, subject: key })), evidence },
+    );
+  });
 }
 
 /** A series has ended once its next line is overdue. Several lines can be logged at once, hence the minimum. */
-function isOngoing({ observation }: ReachableMember, { count, firstAt, lastAt }: LogSeries): boolean {
+export function isOngoing({ observation }: ReachableMember, { count, firstAt, lastAt }: LogSeries): boolean {
   const spanMs = lastAt - firstAt;
   const overdueMs = Math.max(75_000, (2 * spanMs) / (count - 1));
   return count >= MIN_REPEATS && spanMs >= MIN_SPAN_MS && getMemberTime(observation) - lastAt <= overdueMs;

@@ -21,7 +21,7 @@ import {
   type ReachableMember,
 } from '../diagnosis-context.ts';
 import { heartbeatEvidence, logEvidence, snapEvidence, reportIfAny, apiEvidence } from '../rule-helpers.ts';
-import { findRaftEntry, selectVoters } from '../../cluster/raft.ts';
+import { findRaftEntry, selectVoters, findLeaderName } from '../../cluster/raft.ts';
 import { findClusterVoters } from '../../cluster/history.ts';
 import { isRunning, isReady } from '../../cluster/liveness.ts';
 import { getMemberTime, isLive } from '../../cluster/freshness.ts';
@@ -202,7 +202,7 @@ function listVoters({ members }: DiagnosisContext): Voters {
 /**
  * Reports online members whose last heartbeat is older than `cluster.offline_threshold`. Offline members are covered by
  * other rules, and so are those in `explained`. LXD shows members as OFFLINE just after a start, so the finding is only informational after a recent
- * start, or while all heartbeats are stale.
+ * start or change of leader.
  */
 export function heartbeatRules(context: DiagnosisContext, explained: ReadonlySet<string>): readonly Finding[] {
   const thresholdS = context.offlineThresholdMs / 1000;
@@ -211,10 +211,13 @@ export function heartbeatRules(context: DiagnosisContext, explained: ReadonlySet
   );
   const stale = withHeartbeat.filter(({ member, isLate }) => isLate && !explained.has(member));
   const fresh = withHeartbeat.some(({ isLate }) => !isLate);
-  // A recent LXD start explains missing heartbeats, but only for a limited time.
-  const isExplainedByStart = stale.every(
-    (memberContext) => hasStartedRecently(memberContext) || (!fresh && memberContext.ageMs < HEARTBEAT_STARTUP_MS),
+  // Without any heartbeat, the start of any member may have brought a new leader.
+  const isLeaderNew = withHeartbeat.some(
+    (node) => hasStartedRecently(node) || node.ageMs <= context.offlineThresholdMs + NEW_LEADER_MS,
   );
+  const isExplainedByStart = fresh ? stale.every(hasStartedRecently) : isLeaderNew;
+  const leader =
+    fresh || isExplainedByStart ? undefined : withHeartbeat.find((node) => findLeaderName(node) === node.member);
   return reportIfAny(stale, {
     kind: 'heartbeat-stale',
     says: {
@@ -222,14 +225,15 @@ export function heartbeatRules(context: DiagnosisContext, explained: ReadonlySet
       thresholdS,
       areOthersFresh: fresh,
       isStart: isExplainedByStart,
+      ...(leader !== undefined && { leader: leader.member }),
     },
     severity: isExplainedByStart ? 'info' : 'warning',
     evidence: stale.flatMap((node) => heartbeatEvidence(context, node, thresholdS)),
   });
 }
 
-/** After a restart of the whole cluster, heartbeats resume within this time. */
-const HEARTBEAT_STARTUP_MS = 5 * 60_000;
+/** A new leader has sent heartbeats within this time after the old ones became stale. */
+const NEW_LEADER_MS = 40_000;
 
 /**
  * Returns whether the daemon started or logged a failed or blocked start within the last minute, or systemd's restart counter changed

@@ -1,8 +1,7 @@
 /** Rule for a database that answers the probe, but keeps timing out for LXD itself. */
 import { getDaemonAgeMs, type DiagnosisContext } from '../diagnosis-context.ts';
 import type { Finding } from '../../finding/finding.ts';
-import { getFindingTraits } from '../../finding/finding-kinds.ts';
-import { logEvidence, reportIfAny } from '../rule-helpers.ts';
+import { logEvidence, reportIfAny, hasRootCause } from '../rule-helpers.ts';
 import { isReady } from '../../cluster/liveness.ts';
 import { getMemberTime } from '../../cluster/freshness.ts';
 
@@ -13,10 +12,7 @@ const MIN_SPAN_MS = 2 * 60_000;
 
 /** An outage explains the timeouts, so the rule needs all members online, and ignores lines from before any start. */
 export function checkSlowDatabase(context: DiagnosisContext, earlier: readonly Finding[]): readonly Finding[] {
-  const isExplained = earlier.some(
-    ({ kind, severity }) => severity !== 'info' && getFindingTraits(kind).role === 'root-cause',
-  );
-  if (isExplained || !context.members.every(isReady)) return [];
+  if (hasRootCause(earlier) || !context.members.every(isReady)) return [];
   const windowMs = Math.min(WINDOW_MS, ...context.reached.flatMap((node) => getDaemonAgeMs(node) ?? []));
   const affected = context.reached.flatMap((node) => {
     const since = getMemberTime(node.observation) - windowMs;

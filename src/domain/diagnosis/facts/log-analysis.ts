@@ -127,7 +127,7 @@ function isExitError({ text }: LogFact): boolean {
   return /(?:^|\]: )Error: /.test(text);
 }
 
-function isWarning({ text }: LogFact): boolean {
+export function isWarning({ text }: LogFact): boolean {
   return /\b(?:level|lvl)=(?:warn|info)/.test(text);
 }
 

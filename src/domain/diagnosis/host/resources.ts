@@ -13,6 +13,7 @@ import { getMemberTime } from '../../cluster/freshness.ts';
 import { type MemberName, memberNames } from '../../common/ids.ts';
 import { toSingleLine } from '../../common/truncate.ts';
 import { groupBy } from '../../common/group-by.ts';
+import { toProcessName } from '../../cluster/instances.ts';
 
 export function resourceRules(context: DiagnosisContext): readonly Finding[] {
   return [...checkResources(context, POOLS), ...checkResources(context, NETWORKS), ...checkWarnings(context)];
@@ -44,13 +45,13 @@ function checkResources(context: DiagnosisContext, type: ResourceType): readonly
   const errored = new Set(
     online
       .flatMap((node) => node.facts[type.fact] ?? [])
-      .flatMap((one) => (one.state === 'errored' || one.hasFailed ? getKey(one) : [])),
+      .flatMap((one) => (one.state === 'errored' || one.hasFailed ? getResourceKey(one) : [])),
   );
   const failures = online.flatMap((node) => {
     const measured = node.facts[type.fact];
     return measured == null ? listLoggedFailures(node, type) : listMeasuredFailures(node, type, measured, errored);
   });
-  const summaries = groupBy(failures, ({ resource }) => getKey(resource)).map((all) => {
+  const summaries = groupBy(failures, ({ resource }) => getResourceKey(resource)).map((all) => {
     const pending = all.filter(({ isPending }) => isPending);
     const affected = pending.length > 0 ? pending : all;
     const attempts = Math.max(...all.map((one) => one.attempts));
@@ -67,12 +68,18 @@ function checkResources(context: DiagnosisContext, type: ResourceType): readonly
       ...(attempts >= LASTING_ATTEMPTS && { lasting: { attempts, isEverywhere } }),
     };
     const evidence = group.flatMap((one) => one.affected.map((failure) => failure.evidence));
-    return createFinding({ kind: type.kind, members: memberNames(affected), says }, { severity: 'warning', evidence });
+    const subjects = group.flatMap((one) =>
+      one.affected.map(({ member, resource }) => ({ member, subject: getResourceKey(resource) })),
+    );
+    return createFinding(
+      { kind: type.kind, members: memberNames(affected), says },
+      { severity: 'warning', subjects, evidence },
+    );
   });
 }
 
-function getKey({ project, name }: Pick<ResourceFacts, 'project' | 'name'>): string {
-  return `${project}/${name}`;
+export function getResourceKey({ project, name }: Pick<ResourceFacts, 'project' | 'name'>): string {
+  return project === null || project === 'default' ? name : `${project}/${name}`;
 }
 
 /** A pending pool or network is still being defined, unless the cluster has recorded that its creation failed. */
@@ -84,10 +91,10 @@ function listMeasuredFailures(
 ): readonly Failure[] {
   const warnings = (node.facts.warnings ?? []).filter(({ type }) => type === kind);
   const counts = new Map(
-    warnings.map(({ project, entity, count }) => [getKey({ project, name: entity ?? '' }), count]),
+    warnings.map(({ project, entity, count }) => [getResourceKey({ project, name: entity ?? '' }), count]),
   );
   return resources
-    .filter((one) => one.state === 'unavailable' || errored.has(getKey(one)))
+    .filter((one) => one.state === 'unavailable' || errored.has(getResourceKey(one)))
     .map(({ name, project, state, error, driver, source }) => ({
       member: node.member,
       resource: {
@@ -101,7 +108,7 @@ function listMeasuredFailures(
       isPending: state === 'pending',
       // The count includes earlier failures, but a start of the daemon ends a series of retries.
       attempts: Math.min(
-        counts.get(getKey({ project, name })) ?? 0,
+        counts.get(getResourceKey({ project, name })) ?? 0,
         Math.ceil((getDaemonAgeMs(node) ?? Infinity) / 60_000),
       ),
       evidence: apiEvidence(node, { shows: 'resource', name, state, text: error }),
@@ -163,6 +170,10 @@ function checkWarnings(context: DiagnosisContext): readonly Finding[] {
       },
       {
         severity: 'warning',
+        subjects: raised.map(({ node, warning: { project, entity } }) => ({
+          member: node.member,
+          subject: toProcessName({ project: project ?? 'default', name: entity ?? type }),
+        })),
         evidence: raised.map(({ node, warning }) => apiEvidence(node, { shows: 'quote', text: warning.message })),
       },
     );

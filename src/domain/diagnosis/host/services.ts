@@ -2,9 +2,13 @@
 import { groupBy } from '../../common/group-by.ts';
 import { memberNames } from '../../common/ids.ts';
 import { toSingleLine } from '../../common/truncate.ts';
-import { createFinding, type Finding } from '../../finding/finding.ts';
-import type { DiagnosisContext } from '../diagnosis-context.ts';
+import { createFinding, type Finding, type Severity } from '../../finding/finding.ts';
+import type { DiagnosisContext, ReachableMember } from '../diagnosis-context.ts';
 import { apiEvidence } from '../rule-helpers.ts';
+import { hasCephAnswer, OVN_DATABASES, hasOvnAnswer } from '../../cluster/services.ts';
+import { findKnownProblem, type ProblemId } from '../../observation/known-problems.ts';
+import type { OvnServerState, OvnQuorum, CephCheck } from '../../observation/service-facts.ts';
+import type { FindingData } from '../../message-params/finding-params.ts';
 
 export function serviceRules(context: DiagnosisContext): readonly Finding[] {
   return [...checkCeph(context), ...checkOvn(context), ...checkCompanions(context)];
@@ -14,50 +18,123 @@ export function serviceRules(context: DiagnosisContext): readonly Finding[] {
 const IGNORED_CHECK = 'OSD_FLAGS';
 /** Ceph only warns about data that can be neither read nor written. */
 const BLOCKING_CHECK = 'PG_AVAILABILITY';
+/** The warnings about lost redundancy or space. */
+const THREATENING_CHECK = /_DOWN$|DEGRADED|FULL/;
 
-/** On an overloaded host, a timeout says nothing about Ceph. */
-function checkCeph({ reached }: DiagnosisContext): readonly Finding[] {
-  const node = reached.find(
-    ({ facts }) => facts.ceph?.kind === 'answered' || (facts.ceph !== undefined && facts.overload === undefined),
+/** An election of Ceph's monitors or OVN's servers is over within this time. */
+const LASTING_SILENCE_MS = 30_000;
+
+/**
+ * One timeout may be a slow answer. It is critical if another member or an earlier probe got no answer either, or if it
+ * hides a critical problem.
+ */
+function assessSilence({ observation }: DiagnosisContext, id: ProblemId, timeouts: number): Severity {
+  const earlier = findKnownProblem(observation.known, id);
+  const wasCritical = observation.known?.problems.some(
+    ({ kind, severity }) => kind === id.kind && severity === 'critical',
   );
-  const health = node?.facts.ceph;
-  if (node === undefined || health === undefined) return [];
-  const checks = health.kind === 'silent' ? [] : health.checks.filter(({ code }) => code !== IGNORED_CHECK);
-  if (health.kind === 'answered' && checks.length === 0) return [];
-  const severe = checks.filter(({ code, isError }) => isError || code === BLOCKING_CHECK);
-  const problems = [...new Set([...severe, ...checks])].map(({ message }) => toSingleLine(message));
+  if (timeouts > 1 || wasCritical === true) return 'critical';
+  return earlier !== undefined && observation.endedAt - earlier.since >= LASTING_SILENCE_MS ? 'critical' : 'warning';
+}
+
+function checkCeph(context: DiagnosisContext): readonly Finding[] {
+  const node = context.reached.find(hasCephAnswer);
+  if (node?.facts.ceph?.kind !== 'answered') return checkCephSilence(context);
+  const checks = node.facts.ceph.checks
+    .filter(({ code }) => code !== IGNORED_CHECK)
+    .toSorted((a, b) => compareCephChecks(context, a, b));
+  if (checks.length === 0) return [];
+  const problems = checks.map(({ message }) => toSingleLine(message));
   return [
     createFinding(
       { kind: 'ceph-unhealthy', members: [], says: { via: node.member, problems } },
       {
-        severity: severe.length > 0 ? 'critical' : 'warning',
+        severity: checks.some(isSevere) ? 'critical' : 'warning',
+        subjects: checks.map((check) => ({
+          member: null,
+          subject: check.code,
+          severity: isSevere(check) ? 'critical' : 'warning',
+        })),
         evidence: checks.map(({ code, message }) => apiEvidence(node, { shows: 'quote', text: `${code}: ${message}` })),
       },
     ),
   ];
 }
 
-function checkOvn({ reached }: DiagnosisContext): readonly Finding[] {
-  const views = reached.flatMap(({ member, facts }) => (facts.ovn ?? []).map((view) => ({ member, ...view })));
-  const problems = groupBy(views, ({ name }) => name).flatMap((group) => {
-    const lost = group.filter(({ hasLeader }) => !hasLeader);
-    const missing = Math.max(lost.length, ...group.map(({ silent }) => silent));
-    const [first] = group;
-    if (first === undefined || missing === 0) return [];
-    return [
-      { via: first.member, name: first.name, servers: first.servers, missing, hasQuorum: lost.length < group.length },
-    ];
+function isSevere({ code, isError }: CephCheck): boolean {
+  return isError || code === BLOCKING_CHECK;
+}
+
+/** The more serious check comes first, and then the newer one, because a title has room for only a few. */
+function compareCephChecks({ observation }: DiagnosisContext, a: CephCheck, b: CephCheck): number {
+  const getWeight = (check: CephCheck): number => (isSevere(check) ? 2 : Number(THREATENING_CHECK.test(check.code)));
+  const getStart = ({ code }: CephCheck): number =>
+    findKnownProblem(observation.known, { kind: 'ceph-unhealthy', member: null, subject: code })?.since ??
+    observation.endedAt;
+  return getWeight(b) - getWeight(a) || getStart(b) - getStart(a);
+}
+
+/** On an overloaded host, a timeout says nothing about Ceph. */
+function checkCephSilence(context: DiagnosisContext): readonly Finding[] {
+  const silent = context.reached.filter(({ facts }) => facts.ceph?.kind === 'silent' && facts.overload === undefined);
+  const [first] = silent;
+  if (first === undefined) return [];
+  const severity = assessSilence(context, { kind: 'ceph-unhealthy', member: null, subject: null }, silent.length);
+  const says = { via: first.member, problems: [] };
+  return [createFinding({ kind: 'ceph-unhealthy', members: [], says }, { severity, evidence: [] })];
+}
+
+interface OvnFault extends Omit<FindingData<'ovn-degraded'>['says'], 'databases'> {
+  readonly name: OvnQuorum['name'];
+  readonly subject: string;
+  readonly severity: Severity;
+}
+
+function checkOvn(context: DiagnosisContext): readonly Finding[] {
+  const faults = OVN_DATABASES.flatMap((name) => findLostServers(context, name) ?? findOvnSilence(context, name) ?? []);
+  return groupBy(faults, ({ severity, isSilent }) => `${severity} ${isSilent}`).flatMap((group) => {
+    if (group[0] === undefined) return [];
+    const { name: _name, subject: _subject, severity, ...says } = group[0];
+    // Silent servers have no quorum either, so the return of the first one is not a new problem.
+    const subjects = new Set(
+      group.flatMap(({ name, subject }) => (severity === 'critical' ? [name, subject] : subject)),
+    );
+    return createFinding(
+      { kind: 'ovn-degraded', members: [], says: { ...says, databases: group.map(({ name }) => name) } },
+      { severity, subjects: [...subjects].map((subject) => ({ member: null, subject })), evidence: [] },
+    );
   });
-  const [worst] = problems.toSorted((a, b) => Number(a.hasQuorum) - Number(b.hasQuorum));
-  if (worst === undefined) return [];
-  const { via, servers, missing, hasQuorum } = worst;
-  const databases = problems.filter((one) => one.hasQuorum === hasQuorum).map(({ name }) => name);
-  return [
-    createFinding(
-      { kind: 'ovn-degraded', members: [], says: { via, databases, servers, missing, hasQuorum } },
-      { severity: hasQuorum ? 'warning' : 'critical', evidence: [] },
-    ),
-  ];
+}
+
+function findLostServers({ reached }: DiagnosisContext, name: OvnQuorum['name']): OvnFault | null {
+  const views = reached.flatMap(({ member, facts }) =>
+    (facts.ovn ?? []).flatMap((view) => (view.name === name ? { member, ...view } : [])),
+  );
+  const lost = views.filter(({ hasLeader }) => !hasLeader);
+  const missing = Math.max(lost.length, ...views.map(({ silent }) => silent));
+  const [first] = views;
+  if (first === undefined || missing === 0) return null;
+  const hasQuorum = lost.length < views.length;
+  const severity = hasQuorum ? 'warning' : 'critical';
+  return { name, subject: name, severity, via: first.member, servers: first.servers, missing, hasQuorum };
+}
+
+/** A stopped server counts only if the database has answered before, because installing OVN creates its files. */
+function findOvnSilence(context: DiagnosisContext, name: OvnQuorum['name']): OvnFault | null {
+  const { reached, observation } = context;
+  const select = (state: OvnServerState): readonly ReachableMember[] =>
+    reached.filter(({ facts }) => facts.ovnServers?.[name] === state);
+  if (reached.some((node) => hasOvnAnswer(node, name))) return null;
+  const dead = [...select('refused'), ...(observation.known?.sources.includes(name) === true ? select('stopped') : [])];
+  const slow = select('timed-out').filter(({ facts }) => facts.overload === undefined);
+  const [first] = [...dead, ...slow];
+  if (first === undefined) return null;
+  const [subject, servers] = [`${name} servers`, dead.length + slow.length];
+  const isCertain = slow.length + select('failed').length === 0 && reached.length === context.members.length;
+  const severity = isCertain
+    ? 'critical'
+    : assessSilence(context, { kind: 'ovn-degraded', member: null, subject }, slow.length);
+  return { name, subject, severity, via: first.member, servers, missing: servers, hasQuorum: false, isSilent: true };
 }
 
 /** Revisions differ between architectures, so the versions are compared. */

@@ -3,7 +3,7 @@ import type { FindingKind } from '../../finding/finding-kinds.ts';
 import { groupCopies, readPlacement, type InstanceCopy, type Placement } from '../../cluster/instances.ts';
 import { listLiving } from '../../cluster/history.ts';
 import { isStandalone, type DiagnosisContext, type ReachableMember } from '../diagnosis-context.ts';
-import { createFinding, risksSecondCopy, type Finding } from '../../finding/finding.ts';
+import { createFinding, risksSecondCopy, type Finding, type FindingSubject } from '../../finding/finding.ts';
 import { memberNames, type MemberName } from '../../common/ids.ts';
 import type { FindingData } from '../../message-params/finding-params.ts';
 import { isOnline } from '../../cluster/liveness.ts';
@@ -48,6 +48,7 @@ export function instanceRules(context: DiagnosisContext, earlier: readonly Findi
     ...checkUnverified(everywhere),
     ...checkStrays(survey),
     ...checkLeftStopped(survey),
+    ...checkDown(survey),
   ];
 }
 
@@ -103,6 +104,7 @@ function checkUnverified(survey: Survey): readonly Finding[] {
     kind: 'instance-unverified',
     says: { of: isComplete ? 'moving' : 'unread', instances, count: excused.length },
     severity: 'warning',
+    subjects: excused.flat().map(toSubject),
     evidence: [],
   });
 }
@@ -150,6 +152,7 @@ function report(
   return [
     createFinding(data, {
       severity: risksSecondCopy(data) ? 'critical' : 'warning',
+      subjects: copies.map(toSubject),
       evidence: ownRowEvidence(context, affected),
     }),
   ];
@@ -190,8 +193,68 @@ function checkLeftStopped({
       },
       {
         severity: 'warning',
+        subjects: group.map(toSubject),
         evidence: ownRowEvidence(context, affected),
       },
     );
   });
+}
+
+/**
+ * The database does not say which instance an operation is about, and a busy member always has one. So operations excuse
+ * a missing process only for this long.
+ */
+const MAX_CHANGE_MS = 5 * 60_000;
+
+/**
+ * Reports the instances that are recorded as running and have no process. LXD records every stop that it notices, also
+ * from inside, and is ready only after it has started its instances. An evacuation leaves them recorded as running.
+ */
+function checkDown(survey: Survey): readonly Finding[] {
+  const { context, hosts, cutOff, moving } = survey;
+  const { members, interrupted = [], known, endedAt } = context.observation;
+  const running = groupCopies(members);
+  const leftStopped = new Set(interrupted.map(({ name }) => name));
+  const earlier = new Map(known?.instances.map((one) => [one.name, one]));
+  const down = hosts.flatMap((node) => {
+    const { member, facts, liveRow } = node;
+    const own = facts.records?.find((one) => one.member === member);
+    if (own?.stopped === undefined || facts.instances === null || cutOff.has(member)) return [];
+    const stopped = new Set(own.stopped);
+    const hasOperation = moving.size > 0 || own.isChanging === true || own.isSwitchingPower === true;
+    const obstacle = findStartObstacle(survey, node);
+    return own.names.flatMap((name) => {
+      if (stopped.has(name) || running.has(name) || leftStopped.has(name)) return [];
+      const { condition, since = endedAt } = earlier.get(name) ?? {};
+      const isOverdue = condition === 'changing' && endedAt - since >= MAX_CHANGE_MS;
+      const isExcused = liveRow?.state !== 'created' || (hasOperation && !isOverdue);
+      return condition === 'down' || !isExcused ? [{ name, member, since, obstacle }] : [];
+    });
+  });
+  const newestFirst = down.toSorted((a, b) => b.since - a.since);
+  return groupBy(newestFirst, ({ obstacle }) => String(obstacle)).flatMap((group) => {
+    const owners = new Set(memberNames(group));
+    const affected = hosts.filter(({ member }) => owners.has(member));
+    const instances = group.slice(0, MAX_LISTED).map(({ name, member }) => ({ name: toSingleLine(name), member }));
+    return reportIfAny(affected, {
+      kind: 'instance-down',
+      says: { instances, count: group.length, obstacle: group[0]?.obstacle ?? null },
+      severity: 'warning',
+      subjects: group.map(toSubject),
+      evidence: ownRowEvidence(context, affected),
+    });
+  });
+}
+
+function findStartObstacle(
+  { context, moving }: Survey,
+  { liveRow }: ReachableMember,
+): FindingData<'instance-down'>['says']['obstacle'] {
+  if (moving.size > 0) return 'moving';
+  if (liveRow?.state !== 'created') return 'evacuated';
+  return context.members.every(({ instances }) => instances !== null) ? null : 'unread';
+}
+
+function toSubject({ member, name }: Pick<InstanceCopy, 'member' | 'name'>): FindingSubject {
+  return { member, subject: name };
 }

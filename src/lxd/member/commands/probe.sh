@@ -37,6 +37,7 @@ run_probe() {
   collect_daemon &
   collect_processes &
   start_ovn_queries
+  collect_ceph_client
   collect_binaries
   collect_files
   collect_log

@@ -12,6 +12,11 @@ find_ovn_socket() {
   [ -e "$ovn_socket" ]
 }
 
+# has_ovn_database DATABASE: the file stays when a server is stopped, unlike its socket.
+has_ovn_database() {
+  [ -e "$ROOT/var/snap/microovn/common/data/central/db/ovn$1_db.db" ] || [ -e "$ROOT/var/lib/ovn/ovn$1_db.db" ]
+}
+
 # print_ovn_status DATABASE: requires find_ovn_socket.
 print_ovn_status() {
   if [ "$1" = nb ]; then ovn_schema=OVN_Northbound; else ovn_schema=OVN_Southbound; fi

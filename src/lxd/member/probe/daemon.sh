@@ -54,7 +54,7 @@ collect_daemon() {
   fi
   if [ "$ready_code" = 200 ] && has_live_tables global; then
     if was_restarted_lately; then collect_journal crashes & fi
-    if has_ceph_client; then collect_ceph_health & fi
+    if has_ceph_client; then collect_ceph_health_on_leader & fi
     if lists_offline_member; then collect_connectivity; fi
   else
     if [ "$ready_code" != 200 ]; then

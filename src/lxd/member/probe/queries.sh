@@ -69,12 +69,18 @@ FROM networks JOIN projects ON projects.id = networks.project_id"
 # A single statement, because each statement costs LXD a transaction with the leader.
 RESOURCES_SQL="SELECT * FROM ($WARNINGS_SQL) UNION ALL $POOLS_SQL UNION ALL $NETWORKS_SQL LIMIT 2000"
 
-# Where the cluster records its instances, as one row per member, under the names that their processes have. A name
-# cannot contain `/`. The other rows are the types of the operations in progress. Newer releases keep finished operations
-# and have the column status_code. In older ones, that name resolves to the constant in the outer query.
-RECORDS_SQL="SELECT 'instances' AS kind, nodes.name AS member, COALESCE(GROUP_CONCAT(recorded.name, '/'), '') AS list \
+# The instances of each member as one list, under the names that their processes have. A name cannot contain `/`. A
+# condition can go between the two halves.
+NAMES_SQL="nodes.name AS member, COALESCE(GROUP_CONCAT(recorded.name, '/'), '') AS list \
 FROM nodes LEFT JOIN (SELECT node_id, CASE projects.name WHEN 'default' THEN '' ELSE projects.name || '_' END \
-|| instances.name AS name FROM instances JOIN projects ON projects.id = instances.project_id LIMIT 20001) AS recorded \
-ON recorded.node_id = nodes.id GROUP BY nodes.id \
+|| instances.name AS name FROM instances JOIN projects ON projects.id = instances.project_id"
+PER_MEMBER_SQL='LIMIT 20001) AS recorded ON recorded.node_id = nodes.id GROUP BY nodes.id'
+
+# Three rows per member: its instances, those that are not recorded as running, and the types of its operations in
+# progress. Newer releases keep finished operations and have the column status_code. In older ones, that name resolves
+# to the constant in the outer query.
+RECORDS_SQL="SELECT 'instances' AS kind, $NAMES_SQL $PER_MEMBER_SQL \
+UNION ALL SELECT 'stopped', $NAMES_SQL \
+WHERE ($INSTANCE_VALUE_SQL 'volatile.last_state.power') IS NOT 'RUNNING' $PER_MEMBER_SQL \
 UNION ALL SELECT 'operations', name, COALESCE((SELECT GROUP_CONCAT(DISTINCT type) FROM operations \
 WHERE node_id = members.id AND status_code < 200), '') FROM (SELECT id, name, 100 AS status_code FROM nodes) AS members"

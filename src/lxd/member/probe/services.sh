@@ -1,14 +1,27 @@
 # The health of Ceph and OVN. A host without them starts no process for this. Neither client may hold up the probe, so
-# both get a short limit, and Ceph's client, which costs more than the rest of the probe, runs on one member only.
+# both get a short limit, and Ceph's client, which costs more than the rest of the probe, runs on the database leader
+# only. If it gets no answer there, Lockstep sends `ceph-health` to other members.
 . lib/ceph.sh
 . lib/ovn.sh
 . probe/frame.sh
 
 has_ceph_client() { [ -e "$ROOT/etc/ceph/ceph.conf" ] || [ -e "$ROOT/snap/microceph" ]; }
 
+# The part `ceph-client` says that the host could be asked, and whether it has an administrator's key.
+collect_ceph_client() {
+  has_ceph_client || return 0
+  if [ -e "$ROOT/etc/ceph/ceph.client.admin.keyring" ] || [ -e "$ROOT/snap/microceph" ]; then
+    echo key >"$parts_dir/ceph-client"
+  fi
+  add_part ceph-client 0
+}
+
 # Requires the answers of a daemon that is ready.
+collect_ceph_health_on_leader() {
+  if grep -qs '"ceph[a-z]*"' "$parts_dir/resources" && is_database_leader; then collect_ceph_health; fi
+}
+
 collect_ceph_health() {
-  grep -qs '"ceph[a-z]*"' "$parts_dir/resources" && is_database_leader || return 0
   CEPH_TIMEOUT_S=$((4 + extra_s))
   call_ceph health -f json >"$parts_dir/ceph-health" 2>"$parts_dir/ceph-health.err"
   add_part ceph-health $?
@@ -19,11 +32,19 @@ is_database_leader() {
     select_json 'metadata/*' server_name roles <"$parts_dir/members" | grep -F "\"$own_name\"," | grep -q database-leader
 }
 
+# The part `ovn-absent` has a line for each database whose server has no socket here.
 start_ovn_queries() {
   OVN_TIMEOUT_S=$((2 + extra_s))
   for ovn_database in nb sb; do
-    if find_ovn_socket "$ovn_database"; then collect_ovn "$ovn_database" & fi
-  done
+    if find_ovn_socket "$ovn_database"; then
+      collect_ovn "$ovn_database" &
+    elif has_ovn_database "$ovn_database"; then
+      echo "$ovn_database stopped"
+    else
+      echo "$ovn_database not-installed"
+    fi
+  done >"$parts_dir/ovn-absent"
+  add_part ovn-absent 0
 }
 
 # collect_ovn DATABASE: the part is empty if the host has no server for the database. The output goes through a pipe,

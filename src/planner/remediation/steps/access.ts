@@ -44,6 +44,13 @@ export const ACCESS_STEPS = {
     return (isProbed ? deferRestart(context, members) : null) ?? draftManual('reach-host', members, text);
   },
   'check-incomplete': ({ members }) => draftWait(members),
+  'source-unreadable': ({ members, says }) => {
+    const text =
+      says.of === 'ceph'
+        ? 'Make "ceph health" work as root on at least one member'
+        : 'Check by hand whether the problem has ended, and find out what Lockstep cannot read';
+    return { ...draftManual('investigate', members, text), lockstep: THEN_DOCTOR };
+  },
 } satisfies Partial<StepRules<FindingData['kind']>>;
 
 function draftAccess(members: readonly MemberName[], text: string, commands: readonly MemberCommand[] = []): StepDraft {

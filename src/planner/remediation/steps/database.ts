@@ -74,14 +74,12 @@ export const DATABASE_STEPS = {
     const text = `${isDisk ? "Check every member's disk first. " : ''}${restart.text}`;
     return deferRestart(context, members) ?? { ...restart, text, choices: [otherwise] };
   },
-  'heartbeat-stale': ({ members, product, says }) =>
-    says.isStart
-      ? draftWait(members)
-      : draftManual(
-          'investigate',
-          members,
-          `Search the leader's log for "heartbeat" and check the network between the members, or restart ${product} on the leader to get a new one`,
-        ),
+  'heartbeat-stale': ({ members, product, says }, context) => {
+    if (says.isStart) return draftWait(members);
+    if (says.leader !== undefined) return deferRestart(context, [says.leader]) ?? draftRestart(context, [says.leader]);
+    const text = `Search the leader's log for "heartbeat" and check the network between the members, or restart ${product} on the leader to get a new one`;
+    return draftManual('investigate', members, text);
+  },
   'database-slow': ({ members }) =>
     draftManual(
       'investigate',

@@ -1,6 +1,6 @@
 /** The steps for evacuated members, and for instances that run twice, in the wrong place, or not at all. */
 import { formatInstances, formatProcessName } from '../../../text/stop-gate.ts';
-import type { MemberName } from '../../../domain/common/ids.ts';
+import { type MemberName, memberNames } from '../../../domain/common/ids.ts';
 import type { FindingData, MisplacedCopy } from '../../../domain/message-params/finding-params.ts';
 import type { ManualStep } from '../../../domain/message-params/shell-command.ts';
 import { runOn } from '../../../procedures/shared/manual-commands.ts';
@@ -64,10 +64,28 @@ export const INSTANCE_STEPS = {
       const text = `Resume or abort run ${run}, and do not start ${subject} during a move or while ${names} ${inflect(members.length, 'is', 'are')} evacuated or offline`;
       return draftManual('follow-run', members, text);
     }
-    const commands = instances.flatMap(({ member, name }) => runOn([member], { of: 'start-instance', name }));
-    return draftFix('start-instance', members, `Start ${subject}`, commands);
+    return draftFix('start-instance', members, `Start ${subject}`, listStarts(instances));
+  },
+  'instance-down': ({ members, names, says: { instances, count, obstacle } }, context) => {
+    const subject = formatInstances(instances, count);
+    if (obstacle === 'moving') return draftWait(members, `Wait for the move to end before you start ${subject}`);
+    if (obstacle === 'evacuated') return draftRestore(members, `Restore ${names}, which starts ${subject}`);
+    if (obstacle === null) return draftFix('start-instance', members, `Start ${subject}`, listStarts(instances));
+    const unread = listTruncated(memberNames(context.members.filter((one) => one.instances === null)));
+    return {
+      ...draftManual(
+        'start-instance',
+        members,
+        `Before you start ${subject}, make sure that no copy runs on ${unread}`,
+      ),
+      choices: [{ text: 'Only if none does', commands: listStarts(instances) }],
+    };
   },
 } satisfies Partial<StepRules<FindingData['kind']>>;
+
+function listStarts(instances: readonly Pick<MisplacedCopy, 'member' | 'name'>[]): StepDraft['commands'] {
+  return instances.flatMap(({ member, name }) => runOn([member], { of: 'start-instance', name }));
+}
 
 function draftRestore(members: readonly MemberName[], text: string): StepDraft {
   const commands = members.flatMap((member) => runOn([member], { of: 'restore', member }));

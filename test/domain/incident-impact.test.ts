@@ -1,49 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { CHECK_IDS } from '../../src/domain/enums/check-ids.ts';
 import { findUnreportedImpact, isWorseImpact, mergeImpacts } from '../../src/domain/incident/incident-impact.ts';
 import { NO_IMPACT, toInstanceGroup } from '../../src/domain/message-params/impact.ts';
-import { getFindingOutcome } from '../../src/domain/timeline/finding-history.ts';
-
-/** Each member passes the checks before the one that is named, or all of them. */
-const checks = (failing: Record<string, string | null>) =>
-  Object.entries(failing).map(([member, first]) => ({
-    member,
-    results: CHECK_IDS.map((check, at) => ({
-      check,
-      state: first === null || at < CHECK_IDS.indexOf(first) ? 'passed' : 'blocked',
-    })),
-  }));
-const finding = (kind, members, own?) => ({ kind, members, title: kind, checks: own });
-
-describe('a finding that a probe no longer reports', () => {
-  const unreachable = finding('member-unreachable', ['m2', 'm3']);
-
-  test.each([
-    ['both members respond', [], { m1: null, m2: null, m3: 'daemon' }, 'cleared'],
-    ['they were declared dead', [finding('declared-dead', ['m2', 'm3'])], { m1: null, m2: 'ssh', m3: 'ssh' }, 'hidden'],
-    ['only one is back', [finding('member-unreachable', ['m3'])], { m1: null, m2: null, m3: 'ssh' }, 'hidden'],
-    ['one was removed and the other is back', [], { m1: null, m3: null }, 'dropped'],
-  ])('unreachable members: if %s', (_, findings, failing, outcome) => {
-    expect(getFindingOutcome(unreachable, { findings, checks: checks(failing) })).toBe(outcome);
-  });
-
-  test('stays open while an earlier check hides its own', () => {
-    const skew = finding('stale-counter', ['m1'], ['versions']);
-    expect(getFindingOutcome(skew, { findings: [], checks: checks({ m1: 'daemon' }) })).toBe('hidden');
-    expect(getFindingOutcome(skew, { findings: [], checks: checks({ m1: 'storage' }) })).toBe('cleared');
-  });
-
-  test('needs a database that responds if it belongs to no check', () => {
-    const stopped = finding('instance-left-stopped', ['m1'], []);
-    expect(getFindingOutcome(stopped, { findings: [], checks: checks({ m1: 'quorum' }) })).toBe('hidden');
-    expect(getFindingOutcome(stopped, { findings: [], checks: checks({ m1: null }) })).toBe('cleared');
-  });
-
-  test('has not ended if it has only spread to more members', () => {
-    const probe = { findings: [finding('held-elsewhere', ['m1', 'm2'])], checks: checks({ m1: null, m2: null }) };
-    expect(getFindingOutcome(finding('held-elsewhere', ['m1']), probe)).toBe('hidden');
-  });
-});
 
 describe('the impact of an incident', () => {
   const impact = (groups) => ({

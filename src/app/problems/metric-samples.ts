@@ -1,27 +1,33 @@
 /** Converts probe results and step results to metric samples. */
-import type { Diagnosis } from '../../domain/diagnosis/types.ts';
-import { getFindingTraits } from '../../domain/finding/finding-kinds.ts';
 import type { ClusterObservation } from '../../domain/observation/observation.ts';
 import type { Run } from '../../domain/run/run.ts';
 import type { ProbeMetrics, StepMetrics } from '../../ports/metrics.ts';
 import type { StepChange } from '../../ports/store.ts';
-import { computeMemberStates } from './member-states.ts';
+import { groupBy } from '../../domain/common/group-by.ts';
+import type { OpenProblem, ProblemRecord } from '../../domain/problems/record.ts';
+import type { MemberStateSnapshot } from './member-states.ts';
 
-export function toProbeSample(observation: ClusterObservation, diagnosis: Diagnosis): ProbeMetrics {
-  const { states } = computeMemberStates(observation, diagnosis);
-  const members = diagnosis.members.map(({ member }) => ({ member, state: states[member] ?? 'unknown' }));
-  const findings = diagnosis.findings.filter(({ kind }) => kind !== 'in-step');
+export function toProbeSample(
+  observation: ClusterObservation,
+  record: ProblemRecord,
+  { states }: MemberStateSnapshot,
+): ProbeMetrics {
   return {
     cluster: observation.cluster,
     startedAt: observation.startedAt,
     endedAt: observation.endedAt,
-    isComplete: diagnosis.members.every(({ reachable }) => reachable),
-    isHealthy:
-      members.every(({ state }) => state === 'serving') &&
-      !findings.some(({ kind }) => getFindingTraits(kind).unhealthy),
-    members,
-    findings: findings.map(({ kind, severity }) => ({ kind, severity })),
+    isComplete: observation.members.every(({ facts }) => facts !== null),
+    isHealthy: record.periods.at(-1)?.health === 'healthy',
+    members: observation.members.map(({ member }) => ({ member, state: states[member] ?? 'unknown' })),
+    findings: toFindingSamples(record.problems),
   };
+}
+
+/** Returns one sample for the problems of each finding, with the severity of the first. */
+export function toFindingSamples(problems: readonly OpenProblem[]): ProbeMetrics['findings'] {
+  return groupBy(problems, ({ kind, title }) => `${kind} ${title}`).flatMap(([first]) =>
+    first === undefined || first.kind === 'outage' ? [] : { kind: first.kind, severity: first.severity },
+  );
 }
 
 /** Returns null for a step without a measured duration, because it was marked as done manually or never started. */

@@ -1,30 +1,15 @@
 /**
- * Stores each member's state and revision between probes, so that the timeline gets a `member-state` or
+ * Compares each member's state and revision between probes, so that the timeline gets a `member-state` or
  * `revision-changed` entry only when one of them changes. The timeline chart's swimlanes are drawn from these entries.
- *
- * A probe without changes only advances the last probe time, which is kept in memory and written every few minutes. A
- * restart can therefore widen a recorded interval, but cannot make it wrong.
  */
 import { hasLiveRead } from '../../domain/cluster/freshness.ts';
 import { listMembersWithoutQuorum, listSlowHosts } from '../../domain/diagnosis/health.ts';
-import { assessImpact } from '../../domain/diagnosis/impact.ts';
-import { NO_IMPACT, type InstanceImpact } from '../../domain/message-params/impact.ts';
-import * as z from 'zod';
-import type { ClusterName, MemberName } from '../../domain/common/ids.ts';
+import { type ClusterName, type MemberName, memberNames } from '../../domain/common/ids.ts';
 import type { ClusterObservation } from '../../domain/observation/observation.ts';
 import type { Diagnosis, MemberAssessment } from '../../domain/diagnosis/types.ts';
 import type { StateObservation } from '../../domain/run/state-observation.ts';
-import {
-  buildOwnEntry,
-  MEMBER_STATES,
-  type MemberState,
-  type NewTimelineEntry,
-} from '../../domain/timeline/timeline.ts';
-import { META_KEYS } from '../../ports/meta-keys.ts';
-import type { Store } from '../../ports/store.ts';
+import { buildOwnEntry, type MemberState, type NewTimelineEntry } from '../../domain/timeline/timeline.ts';
 import { formatMemberStateChange, formatRevisionChange } from '../../messages/probe-changes.ts';
-import { parseJson } from '../../domain/common/json.ts';
-import { lenientRecord } from '../context/stored-schemas.ts';
 
 export interface MemberStateSnapshot {
   /** End time of the probe, in ms since the epoch. */
@@ -35,7 +20,6 @@ export interface MemberStateSnapshot {
   readonly revisions: Readonly<Record<string, Installed>>;
   /** The members whose daemon runs but has no quorum. Their state is `waiting`. */
   readonly withoutQuorum: readonly string[];
-  readonly impact: InstanceImpact;
 }
 
 interface Installed {
@@ -43,12 +27,19 @@ interface Installed {
   readonly version: string | null;
 }
 
-export function computeMemberStates(observation: ClusterObservation, diagnosis: Diagnosis): MemberStateSnapshot {
+/** A member that is busy with a step keeps its state, and one that did not respond keeps its revision. */
+export function computeMemberStates(
+  observation: ClusterObservation,
+  diagnosis: Diagnosis,
+  before: MemberStateSnapshot | null = null,
+): MemberStateSnapshot {
+  const busy = memberNames(observation.members.filter(({ reach }) => reach.kind === 'busy'));
   const patched = new Set(observation.members.filter(({ facts }) => hasPatch(facts)).map(({ member }) => member));
   const leaderless = listMembersWithoutLeader(observation);
   // During a quorum recovery, a survivor can rejoin the old cluster, which has a quorum of its own.
   const withoutQuorum = listMembersWithoutQuorum(diagnosis).filter((member) => leaderless.includes(member));
   const states = diagnosis.members.map((each) => {
+    if (busy.includes(each.member)) return [each.member, before?.states[each.member] ?? 'unknown'] as const;
     if (listSlowHosts(diagnosis).some(({ member }) => member === each.member)) return [each.member, 'unknown'] as const;
     const state = withoutQuorum.includes(each.member) ? 'waiting' : getMemberState(each, patched);
     return [each.member, state === 'serving' && leaderless.includes(each.member) ? 'unknown' : state] as const;
@@ -59,9 +50,8 @@ export function computeMemberStates(observation: ClusterObservation, diagnosis: 
   return {
     at: observation.endedAt,
     states: Object.fromEntries(states),
-    revisions: Object.fromEntries(revisions),
+    revisions: { ...before?.revisions, ...Object.fromEntries(revisions) },
     withoutQuorum,
-    impact: assessImpact(observation, diagnosis),
   };
 }
 
@@ -154,73 +144,3 @@ export function revisionEntries(
     return [{ ...buildOwnEntry(cluster, 'revision-changed', now.at, text), member, since: before.at }];
   });
 }
-
-/** Maximum time for which the last probe time is kept only in memory. */
-const FLUSH_MS = 5 * 60_000;
-
-interface CachedSnapshot {
-  readonly snapshot: MemberStateSnapshot;
-  readonly writtenAt: number;
-}
-
-const caches = new WeakMap<object, Map<ClusterName, CachedSnapshot>>();
-
-function getCache(store: object): Map<ClusterName, CachedSnapshot> {
-  const cache = caches.get(store) ?? new Map<ClusterName, CachedSnapshot>();
-  caches.set(store, cache);
-  return cache;
-}
-
-export async function loadMemberStates(
-  store: Pick<Store, 'getMeta'>,
-  cluster: ClusterName,
-): Promise<MemberStateSnapshot | null> {
-  return getCache(store).get(cluster)?.snapshot ?? parseSnapshot(await store.getMeta(META_KEYS.memberStates(cluster)));
-}
-
-/**
- * Saves the member states if they have changed or the last write is older than `FLUSH_MS`. Members that did not respond
- * keep their last known revision.
- */
-export async function saveMemberStates(
-  store: Pick<Store, 'setMeta' | 'getMeta'>,
-  cluster: ClusterName,
-  snapshot: MemberStateSnapshot,
-): Promise<void> {
-  const before = await loadMemberStates(store, cluster);
-  const now = { ...snapshot, revisions: { ...before?.revisions, ...snapshot.revisions } };
-  const writtenAt = getCache(store).get(cluster)?.writtenAt ?? null;
-  const isSame = before !== null && JSON.stringify({ ...before, at: 0 }) === JSON.stringify({ ...now, at: 0 });
-  if (isSame && writtenAt !== null && Math.abs(now.at - writtenAt) < FLUSH_MS) {
-    getCache(store).set(cluster, { snapshot: now, writtenAt });
-    return;
-  }
-  await store.setMeta(META_KEYS.memberStates(cluster), JSON.stringify(now));
-  getCache(store).set(cluster, { snapshot: now, writtenAt: now.at });
-}
-
-/**
- * Parses the stored member states. An unreadable value counts as absent, which at worst causes a duplicate timeline
- * entry.
- */
-function parseSnapshot(text: string | null): MemberStateSnapshot | null {
-  return SNAPSHOT.safeParse(parseJson(text)).data ?? null;
-}
-
-const INSTANCE_GROUP = z.object({ names: z.array(z.string()).readonly(), count: z.number() });
-
-const SNAPSHOT = z.object({
-  withoutQuorum: z.array(z.string()).catch([]),
-  impact: z
-    .object({
-      down: INSTANCE_GROUP,
-      unknown: INSTANCE_GROUP,
-      duplicated: INSTANCE_GROUP,
-      unmanaged: INSTANCE_GROUP,
-      unlisted: z.array(z.string()).readonly().exactOptional(),
-    })
-    .catch(NO_IMPACT),
-  at: z.number(),
-  states: lenientRecord(z.enum(MEMBER_STATES)),
-  revisions: lenientRecord(z.object({ revision: z.string(), version: z.string().nullable().catch(null) })).catch({}),
-});

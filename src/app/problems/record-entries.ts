@@ -1,0 +1,94 @@
+/** Turns a change of the record of problems into timeline entries: one per finding, however many subjects it has. */
+import { canonicalJson } from '../../domain/common/canonical-json.ts';
+import { isWorseImpact } from '../../domain/incident/incident-impact.ts';
+import { formatImpactChange, formatProblemEnd } from '../../messages/probe-changes.ts';
+import { groupBy } from '../../domain/common/group-by.ts';
+import { formatFindingTitle } from '../../messages/findings/index.ts';
+import { buildOwnEntry, type NewTimelineEntry } from '../../domain/timeline/timeline.ts';
+import type { Packaging } from '../../domain/observation/packaging.ts';
+import type { Finding } from '../../domain/finding/finding.ts';
+import type { OpenProblem, ProblemRecord } from '../../domain/problems/record.ts';
+import type { ClusterName } from '../../domain/common/ids.ts';
+import type { InstanceImpact } from '../../domain/message-params/impact.ts';
+import type { EndedProblem } from '../../domain/problems/advance.ts';
+
+export interface ProbeInterval {
+  readonly cluster: ClusterName;
+  /** End times of this probe and of the previous one, in ms since the epoch. */
+  readonly at: number;
+  readonly since: number | null;
+}
+
+export function buildEndedEntries(
+  interval: ProbeInterval,
+  before: ProblemRecord,
+  ended: readonly EndedProblem[],
+): readonly NewTimelineEntry[] {
+  const toFindingKey = ({ kind, title }: OpenProblem): string => `${kind} ${title}`;
+  const sizes = new Map(
+    groupBy(before.problems, toFindingKey).flatMap((group) => group.map((one) => [toFindingKey(one), group.length])),
+  );
+  return groupBy(ended, (one) => `${one.end} ${toFindingKey(one)}`).flatMap((group) => {
+    const [first] = group;
+    // An outage has the entries of its member's state, and an unverified problem those of the problem itself.
+    if (
+      first === undefined ||
+      first.kind === 'outage' ||
+      (first.kind === 'source-unreadable' && first.end === 'obsolete')
+    )
+      return [];
+    const isWhole = sizes.get(toFindingKey(first)) === group.length;
+    const text = formatProblemEnd(first, isWhole ? [] : group);
+    return {
+      ...buildOwnEntry(interval.cluster, 'finding-cleared', interval.at, text),
+      ...sinceField({ since: first.lastSeenAt ?? interval.since }),
+      finding: first.kind,
+      members: [...new Set(group.flatMap(({ member, shownBy = [] }) => member ?? shownBy))],
+      ...(first.end !== 'cleared' && { says: [{ code: 'problem-closed', reason: first.end } as const] }),
+    };
+  });
+}
+
+export function buildAppearedEntry(interval: ProbeInterval, finding: Finding, pkg: Packaging): NewTimelineEntry {
+  return {
+    ...buildOwnEntry(interval.cluster, 'finding-appeared', interval.at, formatFindingTitle(finding, pkg)),
+    ...dateFinding(finding, interval),
+    finding: finding.kind,
+    members: finding.members,
+  };
+}
+
+/**
+ * How much older than the end of a probe a log line can be and still have been missed by it. The log is read earlier in
+ * the probe, and is dated by the member's clock.
+ */
+const LOG_TOLERANCE_MS = 60_000;
+
+/**
+ * Dates a finding by its earliest log line, or otherwise to the interval between the previous probe and this one. Log
+ * lines from before the previous probe are ignored, because they belong to an earlier occurrence.
+ */
+export function dateFinding(
+  { evidence }: Pick<Finding, 'evidence'>,
+  interval: Pick<ProbeInterval, 'at' | 'since'>,
+): Pick<NewTimelineEntry, 'happenedAt' | 'since'> {
+  const from = interval.since === null ? Number.NEGATIVE_INFINITY : interval.since - LOG_TOLERANCE_MS;
+  const logged = evidence.flatMap(({ source, at }) => (source === 'log' && at !== null && at >= from ? [at] : []));
+  if (logged.length > 0) return { happenedAt: Math.min(interval.at, ...logged) };
+  return { happenedAt: interval.at, ...sinceField(interval) };
+}
+
+export function buildImpactEntries(
+  interval: ProbeInterval,
+  before: InstanceImpact,
+  now: InstanceImpact,
+): readonly NewTimelineEntry[] {
+  if (canonicalJson(before) === canonicalJson(now)) return [];
+  const says = [{ code: 'impact', ...now, isWorse: isWorseImpact(before, now) }] as const;
+  const entry = buildOwnEntry(interval.cluster, 'note', interval.at, formatImpactChange(now));
+  return [{ ...entry, ...sinceField(interval), says }];
+}
+
+function sinceField({ since }: Pick<ProbeInterval, 'since'>): { readonly since?: number } {
+  return since === null ? {} : { since };
+}

@@ -1,0 +1,125 @@
+/**
+ * Stores each cluster's record of problems. A probe without changes only advances its times, which are kept in memory and
+ * written every few minutes. A restart can therefore widen a recorded interval, but cannot make it wrong.
+ */
+import * as z from 'zod';
+import { STORED_PROBLEM_ID, STORED_MEMBER, lenientRecord, lenientArray } from '../context/stored-schemas.ts';
+import { HEALTH_READINGS, EMPTY_RECORD, type ProblemRecord } from '../../domain/problems/record.ts';
+import { parseJson } from '../../domain/common/json.ts';
+import { MEMBER_STATES, type NewTimelineEntry } from '../../domain/timeline/timeline.ts';
+import { sha256 } from '../../domain/common/canonical-json.ts';
+import { OPTIONAL_SOURCES, INSTANCE_CONDITIONS } from '../../domain/observation/known-problems.ts';
+import { loadLegacyRecord } from './legacy-record.ts';
+import { META_KEYS } from '../../ports/meta-keys.ts';
+import type { Store } from '../../ports/store.ts';
+import type { AppDeps } from '../context/deps.ts';
+import type { ClusterName } from '../../domain/common/ids.ts';
+import type { MemberStateSnapshot } from './member-states.ts';
+
+export interface StoredRecord {
+  readonly record: ProblemRecord;
+  /** Null before the first probe. */
+  readonly members: MemberStateSnapshot | null;
+}
+
+/** Maximum time for which the time of the last probe is kept only in memory. */
+const FLUSH_MS = 5 * 60_000;
+
+interface Slot {
+  saved: { readonly value: StoredRecord; readonly content: string; readonly writtenAt: number } | null;
+  queue: Promise<unknown>;
+}
+
+const slots = new WeakMap<object, Map<ClusterName, Slot>>();
+
+function getSlot(store: object, cluster: ClusterName): Slot {
+  const all = slots.get(store) ?? new Map<ClusterName, Slot>();
+  const slot = all.get(cluster) ?? { saved: null, queue: Promise.resolve() };
+  slots.set(store, all.set(cluster, slot));
+  return slot;
+}
+
+/** Serializes the changes of one record, because two concurrent probes would both start from the same one. */
+export function withRecordLock<T>(store: object, cluster: ClusterName, work: () => Promise<T>): Promise<T> {
+  const slot = getSlot(store, cluster);
+  const result = slot.queue.then(work, work);
+  slot.queue = result;
+  return result;
+}
+
+/** An unreadable value counts as empty, which repeats the timeline entries of the problems that are present. */
+export async function loadRecord(store: Pick<Store, 'getMeta'>, cluster: ClusterName): Promise<StoredRecord> {
+  const { saved } = getSlot(store, cluster);
+  if (saved !== null) return saved.value;
+  const text = await store.getMeta(META_KEYS.problems(cluster));
+  if (text !== null) return STORED.safeParse(parseJson(text)).data ?? { record: EMPTY_RECORD, members: null };
+  const members = MEMBERS.safeParse(parseJson(await store.getMeta(META_KEYS.memberStates(cluster)))).data ?? null;
+  return { record: await loadLegacyRecord(store, cluster, members), members };
+}
+
+/** The record and its entries are written in one transaction. */
+export async function saveRecord(
+  { store, clock }: Pick<AppDeps, 'store' | 'clock'>,
+  cluster: ClusterName,
+  value: StoredRecord,
+  entries: readonly NewTimelineEntry[],
+): Promise<{ readonly hasChanged: boolean }> {
+  const slot = getSlot(store, cluster);
+  const [now, content] = [clock.nowMs(), describeContent(value)];
+  const hasChanged = entries.length > 0 || content !== slot.saved?.content;
+  if (!hasChanged && slot.saved !== null && Math.abs(now - slot.saved.writtenAt) < FLUSH_MS) {
+    slot.saved = { ...slot.saved, value };
+    return { hasChanged };
+  }
+  await store.appendTimeline(entries, now, { key: META_KEYS.problems(cluster), value: JSON.stringify(value) });
+  slot.saved = { value, content, writtenAt: now };
+  return { hasChanged };
+}
+
+/** Leaves out what can change with every probe: its times, and the numbers in the titles. */
+function describeContent({ record, members }: StoredRecord): string {
+  const problems = record.problems.map((one) => ({ ...one, title: one.title.replaceAll(/\d+/g, '') }));
+  return sha256(
+    JSON.stringify([
+      { ...record, problems, probe: null, periods: record.periods.at(-1)?.from },
+      { ...members, at: 0 },
+    ]),
+  );
+}
+
+const MEMBERS = z.object({
+  at: z.number(),
+  states: lenientRecord(z.enum(MEMBER_STATES)),
+  revisions: lenientRecord(z.object({ revision: z.string(), version: z.string().nullable().catch(null) })).catch({}),
+  withoutQuorum: z.array(z.string()).catch([]),
+});
+
+const PROBLEM = z.object({
+  ...STORED_PROBLEM_ID,
+  severity: z.enum(['info', 'warning', 'critical']),
+  isAlert: z.boolean(),
+  alertedAt: z.number().nullable(),
+  title: z.string(),
+  since: z.number(),
+  lastSeenAt: z.number().nullable(),
+  unseen: z.array(STORED_MEMBER),
+  shownBy: z.array(STORED_MEMBER).exactOptional(),
+  isLegacy: z.literal(true).exactOptional(),
+});
+
+const STORED = z.object({
+  record: z.object({
+    probe: z.object({ startedAt: z.number(), endedAt: z.number() }).nullable(),
+    problems: lenientArray(PROBLEM),
+    instances: lenientArray(
+      z.object({ name: z.string(), member: z.string(), condition: z.enum(INSTANCE_CONDITIONS), since: z.number() }),
+    ),
+    sources: lenientArray(z.enum(OPTIONAL_SOURCES)),
+    allClear: z.string().nullable(),
+    ended: lenientRecord(z.number()),
+    unlisted: z.array(z.string()),
+    periods: lenientArray(z.object({ health: z.enum(HEALTH_READINGS), from: z.number(), to: z.number() })),
+    legacyUntil: z.number().nullable(),
+  }),
+  members: MEMBERS.nullable(),
+});

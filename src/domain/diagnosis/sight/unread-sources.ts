@@ -1,0 +1,123 @@
+/** Rules for what a probe has not read. A source that has never answered is a note, and one that was lost a warning. */
+import { groupBy } from '../../common/group-by.ts';
+import { toInstanceGroup } from '../../message-params/impact.ts';
+import { isOnline, hasDatabase } from '../../cluster/liveness.ts';
+import { createEndFinder } from './problem-sources.ts';
+import { groupCopies, toInstanceLabel, toProcessName } from '../../cluster/instances.ts';
+import { OPTIONAL_SOURCES, toProblemKey, type OptionalSource } from '../../observation/known-problems.ts';
+import { getCephUse, isOvnUninstalled, hasCephAnswer, OVN_DATABASES, hasOvnAnswer } from '../../cluster/services.ts';
+import { isFindingKind, getFindingTraits, type FindingKind } from '../../finding/finding-kinds.ts';
+import { createFinding, type Finding } from '../../finding/finding.ts';
+import { listSubjects } from '../../finding/subjects.ts';
+import { memberNames } from '../../common/ids.ts';
+import type { MemberContext, DiagnosisContext } from '../diagnosis-context.ts';
+import type { UncheckedSource, Diagnosis } from '../types.ts';
+import { hasRootCause } from '../rule-helpers.ts';
+
+/** Returns the optional sources that have answered this probe or, unless they were removed since, one in `before`. */
+export function listAnsweredSources(
+  { members }: DiagnosisContext,
+  before: readonly OptionalSource[] = [],
+): readonly OptionalSource[] {
+  return OPTIONAL_SOURCES.filter((source) => {
+    const wasRead = before.includes(source);
+    if (source === 'instances') return wasRead || members.some(reportsPowerStates);
+    if (source === 'ceph') return members.some(hasCephAnswer) || (wasRead && getCephUse(members) !== 'unused');
+    return members.some((node) => hasOvnAnswer(node, source)) || (wasRead && !isOvnUninstalled(members, source));
+  });
+}
+
+function reportsPowerStates({ facts }: MemberContext): boolean {
+  return facts?.records?.some(({ stopped }) => stopped !== undefined) === true;
+}
+
+/** Lists what the cluster uses and the probe has not checked. A source that has a finding is left out. */
+export function listUncheckedSources(
+  context: DiagnosisContext,
+  findings: readonly Finding[],
+): readonly UncheckedSource[] {
+  const { reached } = context;
+  const hasFinding = (kind: FindingKind): boolean => findings.some((one) => one.kind === kind);
+  const unchecked: UncheckedSource[] = [];
+  if (getCephUse(reached) === 'used' && !reached.some(hasCephAnswer) && !hasFinding('ceph-unhealthy'))
+    unchecked.push({ source: 'ceph' });
+  const usesOvn = reached.some(({ facts }) => facts.networks?.some(({ isOvn }) => isOvn) === true);
+  const isOvnRead = OVN_DATABASES.every((name) => reached.some((node) => hasOvnAnswer(node, name)));
+  if (usesOvn && !isOvnRead && !hasFinding('ovn-degraded')) unchecked.push({ source: 'ovn' });
+  return [...unchecked, ...listUncheckedInstances(context)];
+}
+
+/** Without its recorded state, an instance with `boot.autostart` may have been stopped on purpose. */
+function listUncheckedInstances({ reached }: DiagnosisContext): readonly UncheckedSource[] {
+  const unread = reached.filter((node) => isOnline(node) && (node.instances === null || !reportsPowerStates(node)));
+  const expected = unread.flatMap(({ member, facts, liveRow }) =>
+    liveRow?.state === 'created' ? (facts.autostart?.rows.filter((row) => row.member === member) ?? []) : [],
+  );
+  if (expected.length === 0) return [];
+  const running = groupCopies(reached);
+  const listed = new Set<string>(memberNames(unread.filter(({ instances }) => instances !== null)));
+  const missing = expected.filter((row) => listed.has(row.member) && !running.has(toProcessName(row)));
+  return [
+    { source: 'instances', notRunning: toInstanceGroup(missing.map((row) => toInstanceLabel(toProcessName(row)))) },
+  ];
+}
+
+/** While no member is online, that explains everything that is out of sight. */
+export function checkLostSources(
+  context: DiagnosisContext,
+  diagnosis: Pick<Diagnosis, 'findings' | 'checks'>,
+): readonly Finding[] {
+  if (!hasDatabase(context)) return [];
+  return [...checkUnverified(context, diagnosis), ...checkLostCeph(context, diagnosis.findings)];
+}
+
+/** Keeps a cluster from being called healthy only because the source of an open problem was not read. */
+function checkUnverified(
+  context: DiagnosisContext,
+  diagnosis: Pick<Diagnosis, 'findings' | 'checks'>,
+): readonly Finding[] {
+  const { findings } = diagnosis;
+  const shown = new Set(
+    findings.flatMap((finding) =>
+      listSubjects(finding, findings).map((one) => toProblemKey({ kind: finding.kind, ...one })),
+    ),
+  );
+  const silent = findings.flatMap((finding) => (isSilence(finding) ? [finding.kind] : []));
+  // A member that is offline or cannot be probed explains what is out of sight, except for services that any can ask.
+  const isExplained = hasRootCause(findings) || findings.some(({ kind }) => kind === 'declared-dead');
+  const missing = (context.observation.known?.problems ?? []).filter((problem) => {
+    const { kind, severity } = problem;
+    if (severity === 'info' || !isFindingKind(kind) || getFindingTraits(kind).inconclusive === true) return false;
+    if (isExplained && kind !== 'ceph-unhealthy' && kind !== 'ovn-degraded') return false;
+    return !shown.has(toProblemKey(problem)) && !silent.includes(kind);
+  });
+  if (missing.length === 0) return [];
+  const findEnd = createEndFinder(context, diagnosis);
+  const unknown = missing.filter((problem) => findEnd(problem) === null);
+  return groupBy(unknown, ({ title }) => title).map((group) => {
+    const wasCritical = group.some(({ severity }) => severity === 'critical');
+    const members = memberNames(context.members).filter((member) => group.some((one) => one.member === member));
+    const subjects = group.map((problem) => ({ member: problem.member, subject: toProblemKey(problem) }));
+    return createFinding(
+      { kind: 'source-unreadable', members, says: { of: 'problem', title: group[0]?.title ?? '', wasCritical } },
+      { severity: 'warning', subjects, evidence: [] },
+    );
+  });
+}
+
+function isSilence({ kind, says }: Finding): boolean {
+  return (
+    (kind === 'ceph-unhealthy' && says.problems.length === 0) || (kind === 'ovn-degraded' && says.isSilent === true)
+  );
+}
+
+/** An older member program asks Ceph only on the database leader, so every change of leader could lose it. */
+function checkLostCeph(context: DiagnosisContext, findings: readonly Finding[]): readonly Finding[] {
+  if (context.observation.known?.sources.includes('ceph') !== true) return [];
+  // A member that is busy with a step may be the one with the key.
+  if (context.observation.members.some(({ reach }) => reach.kind === 'busy')) return [];
+  if (context.reached.some(({ facts }) => facts.program?.isCurrent === false)) return [];
+  if (!listUncheckedSources(context, findings).some(({ source }) => source === 'ceph')) return [];
+  const details = { severity: 'warning', subjects: [{ member: null, subject: 'ceph' }], evidence: [] } as const;
+  return [createFinding({ kind: 'source-unreadable', members: [], says: { of: 'ceph' } }, details)];
+}

@@ -1,0 +1,36 @@
+/** Splits a finding into its problems: one for each thing that it is about. */
+import type { Finding, FindingSubject } from './finding.ts';
+import { getFindingCheck } from './checks.ts';
+import type { FindingKind } from './finding-kinds.ts';
+
+/** These are one problem of the cluster, whichever members show it. */
+const CLUSTER_KINDS: ReadonlySet<FindingKind> = new Set(['quorum-lost', 'auto-refresh-not-held', 'program-outdated']);
+
+/** The subject of `member-unreachable` for a host that the cluster has lost too. */
+export const HOST_DOWN = 'down';
+
+export function isAboutCluster(kind: FindingKind): boolean {
+  return CLUSTER_KINDS.has(kind);
+}
+
+/** `all` are the findings of the same diagnosis. */
+export function listSubjects(finding: Finding, all: readonly Finding[]): readonly FindingSubject[] {
+  const { kind, members, says, subjects } = finding;
+  // A member that is busy with Lockstep's own step is unknown, which is not a problem of the cluster.
+  if (kind === 'in-step' || (kind === 'probe-incomplete' && says.of === 'busy')) return [];
+  if (subjects !== undefined) return subjects;
+  if (members.length === 0 || isAboutCluster(kind)) return [{ member: null, subject: null }];
+  const own = members.map((member) => ({ member, subject: findSharedSubject(finding) }));
+  if (kind !== 'member-unreachable') return own;
+  // Without a quorum there are no heartbeats, but the lost quorum shows that the cluster misses these hosts.
+  const down = all.some((one) => one.kind === 'quorum-lost') ? members : (says.down ?? []);
+  return [...own, ...down.map((member) => ({ member, subject: HOST_DOWN }))];
+}
+
+function findSharedSubject(finding: Finding): string | null {
+  const { kind, says } = finding;
+  if (kind === 'probe-incomplete' || kind === 'check-incomplete') return getFindingCheck(finding);
+  if (kind === 'certificate-expiring' || kind === 'certificate-expired') return says.certificate;
+  if (kind === 'daemon-crashed') return says.frame ?? says.pattern;
+  return kind === 'microcloud-skew' ? says.snap : null;
+}

@@ -1,0 +1,54 @@
+/**
+ * What earlier probes have found and no probe has seen end. It is the part of the record of problems that the diagnosis
+ * reads. Times are epoch ms.
+ */
+import type { MemberName } from '../common/ids.ts';
+
+/** A problem is a kind and a subject. Counts and wording are not part of its identity. */
+export interface ProblemId<Kind extends string = string> {
+  readonly kind: Kind;
+  /** Null if it concerns the whole cluster. */
+  readonly member: MemberName | null;
+  /** An instance, pool, network, Ceph check, OVN database or log message. Untrusted member output. */
+  readonly subject: string | null;
+}
+
+export interface KnownProblem<Kind extends string = string> extends ProblemId<Kind> {
+  readonly severity: 'info' | 'warning' | 'critical';
+  /** The title of the finding that last showed it. */
+  readonly title: string;
+  /** When a probe first showed it. */
+  readonly since: number;
+  /** The members that did not respond to the probe that last showed it. Its end does not depend on them. */
+  readonly unseen: readonly MemberName[];
+}
+
+/** `changing`: it has no process, which an operation in progress may explain. See `InstanceImpact` for the others. */
+export const INSTANCE_CONDITIONS = ['down', 'unknown', 'duplicated', 'unmanaged', 'changing'] as const;
+
+export interface AffectedInstance {
+  /** In the form of `RunningInstance.name`. */
+  readonly name: string;
+  readonly member: string;
+  readonly condition: (typeof INSTANCE_CONDITIONS)[number];
+  readonly since: number;
+}
+
+/** The sources that a working cluster need not have, or need not let Lockstep read. */
+export const OPTIONAL_SOURCES = ['ceph', 'northbound', 'southbound', 'instances'] as const;
+export type OptionalSource = (typeof OPTIONAL_SOURCES)[number];
+
+export interface KnownProblems<Problem extends KnownProblem = KnownProblem> {
+  readonly problems: readonly Problem[];
+  readonly instances: readonly AffectedInstance[];
+  /** The optional sources that have answered before. */
+  readonly sources: readonly OptionalSource[];
+}
+
+export function toProblemKey({ kind, member, subject }: ProblemId): string {
+  return `${kind}${member === null ? '' : `@${member}`}${subject === null ? '' : `:${subject}`}`;
+}
+
+export function findKnownProblem(known: KnownProblems | undefined, id: ProblemId): KnownProblem | undefined {
+  return known?.problems.find((one) => one.kind === id.kind && one.member === id.member && one.subject === id.subject);
+}

@@ -1,0 +1,122 @@
+/**
+ * Follows the affected instances from probe to probe, in time linear in their number.
+ *
+ * Invariant: an instance that was down stays down until it is seen running, or is recorded as stopped or deleted.
+ */
+import { memberNames } from '../common/ids.ts';
+import { listUnlistedHosts, findAffectedInstances } from '../diagnosis/impact.ts';
+import {
+  toInstanceGroup,
+  type InstanceGroup,
+  type ImpactGroup,
+  type InstanceImpact,
+} from '../message-params/impact.ts';
+import { hasLiveRead } from '../cluster/freshness.ts';
+import { groupCopies, readPlacement, toInstanceLabel, type Placement, toProcessName } from '../cluster/instances.ts';
+import { isReady } from '../cluster/liveness.ts';
+import { EMPTY_RECORD, type ProblemRecord } from './record.ts';
+import type { AffectedInstance, KnownProblems } from '../observation/known-problems.ts';
+import type { ClusterObservation } from '../observation/observation.ts';
+import type { Diagnosis } from '../diagnosis/types.ts';
+
+interface Survey {
+  readonly copies: ReturnType<typeof groupCopies>;
+  readonly placement: Placement;
+  /** The members that serve the database and whose processes were read. */
+  readonly online: ReadonlySet<string>;
+  /** The instances that a run has left stopped or that failed to start. They may be recorded as stopped. */
+  readonly unstarted: ReadonlySet<string | null>;
+  /** The instances that LXD would start. */
+  readonly autostart: ReadonlySet<string>;
+  /** False with an older member program, or beyond the limit of instances. */
+  readonly hasPowerStates: boolean;
+}
+
+export function advanceInstances(
+  before: KnownProblems,
+  observation: ClusterObservation,
+  diagnosis: Diagnosis,
+): readonly AffectedInstance[] {
+  const survey = buildSurvey(before, observation, diagnosis);
+  const busy = new Set<string>(memberNames(observation.members.filter(({ reach }) => reach.kind === 'busy')));
+  const evacuated = new Set<string | null>(
+    before.problems.flatMap(({ kind, member }) => (kind === 'member-evacuated' ? [member] : [])),
+  );
+  const earlier = new Map(before.instances.map((one) => [one.name, one]));
+  const next = new Map<string, AffectedInstance>();
+  for (const instance of before.instances) {
+    const kept =
+      busy.has(instance.member) && !survey.copies.has(instance.name) ? instance : carryOver(instance, survey);
+    if (kept !== null) next.set(kept.name, kept);
+  }
+  for (const [name, { member, condition }] of findAffectedInstances(observation, diagnosis, survey)) {
+    const previous = earlier.get(name);
+    const isInconclusive = condition === 'unknown' || condition === 'changing';
+    // What an evacuation has stopped is not affected when its host goes down afterward.
+    const isParked = !next.has(name) && evacuated.has(member) && !survey.online.has(member) && !survey.copies.has(name);
+    if (busy.has(member) || isParked || (isInconclusive && next.get(name)?.condition === 'down')) continue;
+    next.set(name, {
+      name,
+      member,
+      condition,
+      since: previous?.condition === condition ? previous.since : observation.endedAt,
+    });
+  }
+  return [...next.values()];
+}
+
+function buildSurvey(
+  before: KnownProblems,
+  { members, interrupted = [] }: ClusterObservation,
+  diagnosis: Diagnosis,
+): Survey {
+  const answered = members.filter(({ reach }) => reach.kind === 'answered');
+  const reading = memberNames(answered.filter(hasLiveRead));
+  const ready = diagnosis.members.filter((one) => isReady(one) && one.instances !== null);
+  const failed = diagnosis.findings.flatMap(({ kind, subjects = [] }) => (kind === 'lxd-warning' ? subjects : []));
+  const reader = answered.filter(({ member }) => member === diagnosis.rows?.member);
+  const placement = readPlacement(reader);
+  return {
+    copies: groupCopies(answered),
+    placement,
+    online: new Set(memberNames(ready).filter((member) => reading.includes(member))),
+    unstarted: new Set([...interrupted.map(({ name }) => name), ...failed.map(({ subject }) => subject)]),
+    autostart: new Set(reader[0]?.facts?.autostart?.rows.map(toProcessName)),
+    hasPowerStates: placement.stopped !== null || (before.sources.includes('instances') && !placement.isComplete),
+  };
+}
+
+/** Returns what is left of an instance's condition unless the probe shows another one, or null if it has ended. */
+function carryOver(instance: AffectedInstance, survey: Survey): AffectedInstance | null {
+  const { copies, placement, online, unstarted, autostart, hasPowerStates } = survey;
+  const { name, condition } = instance;
+  const member = copies.get(name)?.[0]?.member ?? placement.locations.get(name) ?? instance.member;
+  if (copies.has(name)) return condition === 'unmanaged' && !online.has(member) ? instance : null;
+  if (condition === 'changing' || (placement.isComplete && !placement.locations.has(name))) return null;
+  if (condition === 'down' && unstarted.has(name)) return instance;
+  if (placement.stopped?.has(name) === true) return null;
+  if (online.has(member))
+    return condition === 'down' && (hasPowerStates || autostart.has(name)) ? { ...instance, member } : null;
+  return { ...instance, member, condition: condition === 'down' ? 'down' : 'unknown' };
+}
+
+export function summarizeImpact({
+  instances,
+  unlisted,
+}: Pick<ProblemRecord, 'instances' | 'unlisted'>): InstanceImpact {
+  const collect = (wanted: ImpactGroup): InstanceGroup =>
+    toInstanceGroup(instances.flatMap(({ name, condition }) => (condition === wanted ? toInstanceLabel(name) : [])));
+  return {
+    down: collect('down'),
+    unknown: collect('unknown'),
+    duplicated: collect('duplicated'),
+    unmanaged: collect('unmanaged'),
+    ...(unlisted.length > 0 && { unlisted }),
+  };
+}
+
+/** Returns the impact as the record has it after this probe, whether or not the probe is recorded. */
+export function assessImpact(observation: ClusterObservation, diagnosis: Diagnosis): InstanceImpact {
+  const instances = advanceInstances(observation.known ?? EMPTY_RECORD, observation, diagnosis);
+  return summarizeImpact({ instances, unlisted: listUnlistedHosts(diagnosis) });
+}

@@ -1,0 +1,70 @@
+/**
+ * The one record of a cluster's problems. Only `advance.ts` changes it. The timeline, notifications, incidents,
+ * availability and metrics read it. Times are epoch ms.
+ */
+import type { MemberName } from '../common/ids.ts';
+import { toProblemKey, type KnownProblems, type KnownProblem } from '../observation/known-problems.ts';
+import type { ProblemKind } from '../diagnosis/sight/problem-sources.ts';
+
+export interface OpenProblem extends KnownProblem<ProblemKind> {
+  /** Whether it warrants an incident, because it is critical or keeps a member offline. */
+  readonly isAlert: boolean;
+  /** When it first did, if it ever has. */
+  readonly alertedAt: number | null;
+  /** When a probe last showed it. Null if the last probe did. Otherwise its state is unknown, and it stays open. */
+  readonly lastSeenAt: number | null;
+  /** For a problem of the whole cluster, the members that last showed it. */
+  readonly shownBy?: readonly MemberName[];
+  /** It was stored by Lockstep 0.4.0 or earlier, and stands for all subjects of its kind and member. */
+  readonly isLegacy?: true;
+}
+
+export const HEALTH_READINGS = ['healthy', 'unhealthy', 'unknown'] as const;
+
+/** The time from the first to the last of consecutive probes with the same result. */
+export interface HealthPeriod {
+  readonly health: (typeof HEALTH_READINGS)[number];
+  readonly from: number;
+  readonly to: number;
+}
+
+export interface ProblemRecord extends KnownProblems<OpenProblem> {
+  /** The last probe, or null if there was none. */
+  readonly probe: { readonly startedAt: number; readonly endedAt: number } | null;
+  /** The title of the last probe's all-clear, if it gave one and no problem is out of sight. */
+  readonly allClear: string | null;
+  /** When the alerts of the last day ended, by key. */
+  readonly ended: Readonly<Record<string, number>>;
+  /** See `InstanceImpact.unlisted`. */
+  readonly unlisted: readonly string[];
+  /** Oldest first. */
+  readonly periods: readonly HealthPeriod[];
+  /** The last probe of Lockstep 0.4.0 or earlier, up to which only the timeline knows the cluster's health. */
+  readonly legacyUntil: number | null;
+}
+
+export const EMPTY_RECORD: ProblemRecord = {
+  probe: null,
+  problems: [],
+  instances: [],
+  sources: [],
+  allClear: null,
+  ended: {},
+  unlisted: [],
+  periods: [],
+  legacyUntil: null,
+};
+
+/** Lists the titles of the open problems that are not merely informational. Those out of sight come last. */
+export function listProblemTitles({ problems }: Pick<ProblemRecord, 'problems'>): readonly string[] {
+  return [
+    ...new Set(
+      problems.flatMap(({ kind, severity, title }) => (severity === 'info' || kind === 'outage' ? [] : title)),
+    ),
+  ];
+}
+
+/** Whether the problem, or its previous occurrence, was an alert at some time between `from` and `to`. */
+export function wasAlertBetween({ ended }: ProblemRecord, problem: OpenProblem, from: number, to: number): boolean {
+  return (problem.alertedAt ?? Infinity) <= to || (ended[toProblemKey(problem)] ?? Number.NEGATIVE_INFINITY) >= from;
+}

@@ -1,0 +1,62 @@
+/** Lists the problems that one diagnosis shows to be present. */
+import { memberNames } from '../common/ids.ts';
+import { isAdvisory, getFindingTraits, type FindingKind } from '../finding/finding-kinds.ts';
+import { isDown, isReady } from '../cluster/liveness.ts';
+import { listStaleEntries } from '../diagnosis/health.ts';
+import { toProblemKey, type ProblemId } from '../observation/known-problems.ts';
+import { HOST_DOWN, listSubjects } from '../finding/subjects.ts';
+import type { Finding, Severity } from '../finding/finding.ts';
+import type { ProblemKind } from '../diagnosis/sight/problem-sources.ts';
+import type { MemberAssessment, Diagnosis } from '../diagnosis/types.ts';
+
+export interface Sighting extends ProblemId<ProblemKind> {
+  readonly key: string;
+  readonly severity: Severity;
+  /** See `OpenProblem.isAlert`. */
+  readonly isAlert: boolean;
+  readonly finding: Finding;
+}
+
+/** Returns the problems of the findings in their order, without outages. */
+export function listSightings(diagnosis: Diagnosis): readonly Sighting[] {
+  const { findings, members } = diagnosis;
+  const down = new Set(memberNames(members.filter((one) => isDown(one) || one.isSilent)));
+  return findings.flatMap((finding) => {
+    const { kind } = finding;
+    const keepsOffline = finding.severity !== 'info' && (!isAdvisory(kind) || kind === 'refresh-in-progress');
+    return listSubjects(finding, findings).map(({ member, subject, severity = finding.severity }) => {
+      const isAlert = severity === 'critical' || (keepsOffline && member !== null && down.has(member));
+      return { key: toProblemKey({ kind, member, subject }), kind, member, subject, severity, isAlert, finding };
+    });
+  });
+}
+
+/**
+ * Returns an outage for each member that is known not to work because of one of the sightings. A member that Lockstep
+ * cannot see has none, and neither has one that only lacks a quorum.
+ */
+export function listOutages(diagnosis: Diagnosis, sightings: readonly Sighting[]): readonly Sighting[] {
+  const causes = sightings.filter(({ isAlert }) => isAlert);
+  const removed = listStaleEntries(diagnosis);
+  return diagnosis.members.flatMap((assessment): readonly Sighting[] => {
+    const { member } = assessment;
+    const cause = causes.find(
+      (one) => (one.member === member || one.finding.covers?.includes(member) === true) && showsOutage(assessment, one),
+    );
+    if (cause === undefined || removed.includes(member)) return [];
+    const id = { kind: 'outage', member, subject: null } as const;
+    return [{ ...cause, ...id, key: toProblemKey(id) }];
+  });
+}
+
+function showsOutage(assessment: MemberAssessment, { finding, subject }: Sighting): boolean {
+  if (isDown(assessment) || assessment.isSilent === true) return true;
+  if (finding.kind === 'member-unreachable') return subject === HOST_DOWN;
+  return assessment.reachable && !isReady(assessment) && finding.kind !== 'quorum-lost' && !isLossOfSight(finding.kind);
+}
+
+/** Whether the kind describes what Lockstep could not read, rather than the cluster. */
+export function isLossOfSight(kind: FindingKind): boolean {
+  const { check, inconclusive } = getFindingTraits(kind);
+  return check === 'ssh' || inconclusive === true;
+}

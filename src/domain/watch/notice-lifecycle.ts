@@ -1,0 +1,131 @@
+/**
+ * The life of one alert or warning: pending when monitoring first sees its problem, firing once it is reported, and
+ * resolved when the problem has stayed away for two probes.
+ *
+ * Invariant: a notice clears only if the record of problems says so, and depends on no other notice.
+ */
+import { DAY_MS, HOUR_MS } from '../time/units.ts';
+import { toConditionKey, type Condition, type Notice } from './watch-state.ts';
+import { toProblemKey } from '../observation/known-problems.ts';
+import { HOST_DOWN } from '../finding/subjects.ts';
+import { getFindingTraits } from '../finding/finding-kinds.ts';
+import type { OpenProblem } from '../problems/record.ts';
+
+/** A problem that appears this often within its window is flapping. */
+export const FLAPPING_STARTS = 4;
+export const FLAPPING_HOLD_MS = 15 * 60_000;
+
+/** A flapping notice stays firing until its problem has been absent, or present, for `holdMs`. */
+const FLAPPING: Readonly<Record<Condition['level'], { readonly windowMs: number; readonly holdMs: number }>> = {
+  alert: { windowMs: HOUR_MS, holdMs: FLAPPING_HOLD_MS },
+  warning: { windowMs: DAY_MS, holdMs: DAY_MS },
+  offer: { windowMs: DAY_MS, holdMs: DAY_MS },
+};
+
+export interface NoticeInput {
+  readonly at: number;
+  /** The conditions that the probe shows and that no run has announced. */
+  readonly present: readonly Condition[];
+  /** The record's open problems, by key. */
+  readonly problems: ReadonlyMap<string, OpenProblem>;
+  /** Whether the probe would have shown an available update. */
+  readonly seesOffers: boolean;
+  /** The cluster has an incident that is neither mitigated nor resolved. */
+  readonly isAttended: boolean;
+}
+
+export function isUrgent({ kind }: Pick<Condition, 'kind'>): boolean {
+  return kind !== 'outage' && getFindingTraits(kind).watch === 'urgent';
+}
+
+/** Only `fireNotice` makes a notice fire. */
+export function advanceNotices(before: readonly Notice[], input: NoticeInput): readonly Notice[] {
+  const { at, present, problems } = input;
+  const notices = new Map(
+    adoptLegacyNotices(before, present).map((one) => [toConditionKey(one), expireTimes(one, at)]),
+  );
+  const shown = new Map(present.map((one) => [toConditionKey(one), one]));
+  for (const [key, condition] of shown) {
+    if (!notices.has(key))
+      notices.set(key, {
+        ...condition,
+        state: 'resolved',
+        since: at,
+        occurrence: null,
+        clearedAt: at,
+        starts: [],
+        isFlapping: false,
+      });
+  }
+  return [...notices]
+    .map(([key, notice]) => {
+      const problem = problems.get(toProblemKey(notice));
+      if (shown.has(key)) return markPresent(notice, problem?.since ?? null, input);
+      return notice.state !== 'resolved' && isWithdrawn(notice, problem, input) ? markCleared(notice, at) : notice;
+    })
+    .filter(({ state, starts }) => state !== 'resolved' || starts.length > 0);
+}
+
+function adoptLegacyNotices(notices: readonly Notice[], present: readonly Condition[]): readonly Notice[] {
+  return notices.flatMap((notice) => {
+    if (notice.isLegacy !== true) return notice;
+    const heirs = present.filter(
+      ({ kind, member, subject, level }) =>
+        kind === notice.kind &&
+        member === notice.member &&
+        subject !== HOST_DOWN &&
+        (level === notice.level || notice.level === 'alert'),
+    );
+    return heirs.length === 0 ? notice : heirs.map((heir) => ({ ...notice, ...heir, isLegacy: undefined }));
+  });
+}
+
+/** An urgent problem stays open while it is out of sight, but each time that it is seen again, people have to act. */
+function isWithdrawn(notice: Notice, problem: OpenProblem | undefined, { seesOffers }: NoticeInput): boolean {
+  if (notice.level === 'offer') return seesOffers;
+  return problem === undefined || (notice.level === 'alert' && !problem.isAlert) || isUrgent(notice);
+}
+
+/** Times in the future are from before the clock was set back. */
+function expireTimes(notice: Notice, at: number): Notice {
+  return {
+    ...notice,
+    since: Math.min(notice.since, at),
+    clearedAt: notice.clearedAt === null ? null : Math.min(notice.clearedAt, at),
+    starts: notice.starts.filter((start) => start <= at && at - start < FLAPPING[notice.level].windowMs),
+  };
+}
+
+function markPresent(notice: Notice, occurrence: number | null, { at, isAttended }: NoticeInput): Notice {
+  const { level, state, clearedAt, isFlapping } = notice;
+  const hasReturned = occurrence !== null && notice.occurrence !== null && occurrence > notice.occurrence;
+  if (clearedAt === null && !hasReturned) {
+    const isSteady = isFlapping && at - notice.since >= FLAPPING[level].holdMs;
+    return isSteady
+      ? { ...notice, occurrence, state: 'pending', starts: [], isFlapping: false }
+      : { ...notice, occurrence };
+  }
+  const starts = level === 'offer' ? [] : [...notice.starts, at].slice(-FLAPPING_STARTS);
+  // People believe that it is over if a command or a run has seen it end, or if its incident has ended.
+  const isRelapse = hasReturned && (clearedAt === null || (level === 'alert' && !isAttended));
+  const isNews = state === 'resolved' || (!isFlapping && (isRelapse || starts.length === FLAPPING_STARTS));
+  return { ...notice, state: isNews ? 'pending' : state, since: at, occurrence, clearedAt: null, starts };
+}
+
+function markCleared(notice: Notice, at: number): Notice {
+  const isHeld = notice.isFlapping || (notice.level === 'offer' && notice.state === 'firing');
+  const isConfirmed = isHeld
+    ? at - (notice.clearedAt ?? at) >= FLAPPING[notice.level].holdMs
+    : notice.clearedAt !== null || notice.state === 'pending' || isUrgent(notice);
+  const cleared = { ...notice, clearedAt: notice.clearedAt ?? at };
+  if (!isConfirmed) return cleared;
+  return { ...cleared, state: 'resolved', starts: notice.isFlapping ? [] : notice.starts, isFlapping: false };
+}
+
+export function isFlappingNow({ starts }: Notice): boolean {
+  return starts.length >= FLAPPING_STARTS;
+}
+
+export function fireNotice(notice: Notice, title?: string): Notice {
+  return { ...notice, state: 'firing', isFlapping: isFlappingNow(notice), incident: undefined, title };
+}

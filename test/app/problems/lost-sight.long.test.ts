@@ -1,0 +1,248 @@
+/**
+ * Property: losing sight clears nothing. For every kind of finding, each part of the probe is missing, fails or times
+ * out, and each member is unreachable or busy. The real parsers decide which facts are lost with a part.
+ */
+import { readdirSync, readFileSync } from 'node:fs';
+import { isDeepStrictEqual } from 'node:util';
+import { expect, onTestFinished, test } from 'vitest';
+import { parseFrame } from '../../../src/lxd/parse/frame.ts';
+import { diagnose } from '../../../src/planner/triage.ts';
+import { buildObservation, NOW, UNREACHABLE } from '../../support/observation/observation.ts';
+import { RELEASES } from '../../support/observation/releases.ts';
+import { FAULTS, play, startSimulated } from './simulated.ts';
+import { aCluster } from '../../support/observation/cluster.ts';
+import { getCodeHash } from '../../../src/lxd/program.ts';
+import { addServices } from '../../simulator/model-services.ts';
+import { logPatterns, releaseTable } from '../../../src/lxd/data/index.ts';
+import { FINDING_KINDS } from '../../../src/domain/finding/finding-kinds.ts';
+import { createMonitor } from './monitor.ts';
+import { FAULT_CORPUS, PACKAGING_FAULTS } from '../../domain/fault-corpus.ts';
+import { parseMember } from '../../../src/lxd/parse/member.ts';
+import { createHosts } from '../../tools/explorer/hosts.ts';
+import { probeModel } from '../../simulator/model-probe.ts';
+
+const EXEMPT_KINDS = {
+  'in-step': 'It is not a problem.',
+  'newer-in-channel': 'It comes from the snap store, and not from a probe.',
+};
+
+/** The member program sends these only if there is something to report, so being missing is an answer. */
+const OPTIONAL_PARTS = ['journal', 'companions', 'patch', 'store'];
+
+const EXEMPT_PARTS = {
+  'They replace other parts where curl is missing.':
+    'autostart-text global-text local-text records-text resources-text waitready curl-blocked',
+  'They only add details to a finding, or explain why a daemon is down.':
+    'cohort-due connectivity disk installed no-lxcfs staged store-timer unit-later uptime versions',
+  'They hold the same facts as the parts api, cluster.crt and snap.': 'api-fields certificate packaging',
+};
+
+/** Returns the parts of a member on which every source has something to say. */
+function collectParts() {
+  const simulation = createHosts({ seed: 1, size: 3, series: '5.21', hasHealing: false });
+  addServices(simulation);
+  const parts = new Map();
+  probeModel(simulation, aCluster(), undefined, (own, member) => {
+    if (member === 'm1') for (const [name, part] of own) parts.set(name, part);
+  });
+  const recorded = parseFrame(readFileSync('test/fixtures/probe/serving.frame'), 'n1').value.parts;
+  const readCertificate = (name) =>
+    simulation.file('m1', `var/snap/lxd/common/lxd/${name}`).replaceAll(/-----.*-----/g, '');
+  const texts = {
+    'cluster.crt': readCertificate('cluster.crt'),
+    'server.crt': readCertificate('server.crt'),
+    program: `uid 0\ncode ${getCodeHash()}`,
+    companions: 'microceph 19.2.0 1 squid/stable canonical** held',
+    patch: 'SELECT 1;',
+    store: 'offline',
+    log: 'time="2026-11-23T04:00:00Z" level=error msg="Failed" err="sour"\n'.repeat(9),
+    journal: [
+      'lxd.daemon[1]: => LXD is ready',
+      'systemd[1]: snap.lxd.daemon.service: Main process exited, code=killed, status=11/SEGV',
+    ]
+      .map((line) => `2026-11-23T04:00:00.000000+0000 m1 ${line}\n`)
+      .join(''),
+  };
+  for (const [name, text] of Object.entries(texts)) parts.set(name, { code: 0, bytes: Buffer.from(text) });
+  for (const name of ['binaries', 'binary-1']) parts.set(name, recorded.get(name));
+  return parts;
+}
+
+const PARTS = collectParts();
+const EXIT_CODES = { 'is missing': null, fails: 70, 'times out': 124 };
+const BREAKS = [...PARTS.keys()].flatMap((part) =>
+  Object.entries(EXIT_CODES)
+    .filter(([, code]) => code !== null || !OPTIONAL_PARTS.includes(part))
+    .map(([how, code]) => ({
+      name: `${part} ${how}`,
+      apply(parts) {
+        if (code === null) parts.delete(part);
+        else if (parts.has(part)) parts.set(part, { code, bytes: Buffer.alloc(0) });
+      },
+    })),
+);
+
+function parse(parts) {
+  const context = {
+    sentAt: NOW,
+    receivedAt: NOW,
+    knownBinaries: new Map(),
+    releases: releaseTable,
+    patterns: logPatterns,
+  };
+  return parseMember({ memberMs: NOW, elapsedMs: 0, parts }, context).facts;
+}
+
+const ALL_FACTS = parse(PARTS);
+
+/** Returns the facts that the parsers no longer have after the break, and what they say about it. */
+function findLostFacts({ name, apply }) {
+  const parts = new Map(PARTS);
+  apply(parts);
+  const facts = { ...parse(parts), ...(name.startsWith('log ') && { log: [] }) };
+  const lost = Object.keys({ ...ALL_FACTS, ...facts }).filter((key) => {
+    const isLoss =
+      facts[key] == null || facts[key].length === 0 || /Parts$|^(?:ceph|ovnServers|certificates)$/.test(key);
+    return isLoss && !isDeepStrictEqual(facts[key], ALL_FACTS[key]);
+  });
+  return Object.fromEntries(lost.map((key) => [key, facts[key]]));
+}
+
+function describeLoss({ failedParts = [], ...facts }) {
+  return [facts, failedParts.map(({ part }) => part)];
+}
+
+function withLoss(facts, lost) {
+  return { ...facts, ...lost, failedParts: [...facts.failedParts, ...(lost.failedParts ?? [])] };
+}
+
+const LOSSES = [
+  { name: 'unreachable', apply: (one) => ({ ...one, reach: UNREACHABLE, facts: null }) },
+  { name: 'busy', apply: (one) => ({ ...one, reach: { kind: 'busy', text: '' }, facts: null }) },
+  ...BREAKS.map((one) => ({ name: one.name, lost: findLostFacts(one) }))
+    // Breaks that lose the same facts are one case.
+    .filter(
+      ({ lost }, index, all) =>
+        all.findIndex((other) => isDeepStrictEqual(describeLoss(other.lost), describeLoss(lost))) === index,
+    )
+    .map(({ name, lost }) => ({ name, apply: (one) => ({ ...one, facts: one.facts && withLoss(one.facts, lost) }) })),
+];
+
+const { program, certificates, warnings, networks, ceph, ovn, ovnServers } = ALL_FACTS;
+
+function buildRepaired({ configured }) {
+  const records = configured.map(({ name }) => ({ member: name, names: [], stopped: [], isMoving: false }));
+  const facts = {
+    program,
+    certificates,
+    warnings,
+    pools: [],
+    networks,
+    ceph,
+    ovn,
+    ovnServers,
+    records,
+    clusterList: [],
+  };
+  return buildObservation({ members: configured.map(({ name }) => ({ name, facts })) });
+}
+
+const CORPUS = [...FAULT_CORPUS, ...PACKAGING_FAULTS]
+  .filter(({ members }) => members.length > 0)
+  .map(({ members, ...rest }) => ({
+    ...rest,
+    cluster: 'prod',
+    members: members.map((one) => ({ ...one, facts: one.facts && { program, ...one.facts } })),
+  }))
+  .map((observation) => ({ observation, findings: diagnose(observation, RELEASES).findings }))
+  .toSorted((a, b) => a.findings.length - b.findings.length);
+const findExample = (kind) => CORPUS.find(({ findings }) => findings.some((one) => one.kind === kind))?.observation;
+const KINDS = FINDING_KINDS.filter((kind) => !(kind in EXEMPT_KINDS));
+
+test('every kind of finding and every part of the probe has its cases', () => {
+  const files = readdirSync('src/lxd/member/probe').filter((name) => name !== 'workload.sh' && name !== 'store.sh');
+  const script = [...files.map((name) => `probe/${name}`), 'commands/probe.sh'].map((path) =>
+    readFileSync(`src/lxd/member/${path}`, 'utf8'),
+  );
+  const sent = script.join().match(/(?<=(?:add_part|capture_part|capture_unlimited|collect_units) )[a-z][\w.-]+/g);
+  const exempt = Object.values(EXEMPT_PARTS).join(' ').split(' ');
+  expect(sent.filter((part) => !PARTS.has(part) && !exempt.includes(part))).toEqual([]);
+  expect(KINDS.filter((kind) => findExample(kind) === undefined)).toEqual([]);
+});
+
+function isAllClear({ kind, finding }): boolean {
+  return kind === 'incident-resolved' || kind === 'incident-mitigated' || finding === 'in-step';
+}
+
+test.for(KINDS)('%s stays open out of sight, and ends with its repair', async (kind) => {
+  const fault = findExample(kind);
+  const members = fault.members.map(({ member }) => member);
+  const scene = { observation: fault, now: fault.endedAt };
+  const monitor = createMonitor({
+    members,
+    clock: { nowMs: () => scene.now, monotonicMs: () => scene.now },
+    releases: RELEASES,
+    probe: () => ({ ...scene.observation, startedAt: (scene.now += 1), endedAt: scene.now }),
+  });
+  onTestFinished(() => monitor.close());
+  async function show(observation, probes: number) {
+    const after = (await monitor.deps.store.timelineHead())?.sequence ?? 0;
+    scene.observation = observation;
+    await monitor.watch(probes);
+    return monitor.listEntries({ after });
+  }
+  const isEnd = (entry): boolean => entry.kind === 'finding-cleared' && entry.finding === kind;
+  const opening = await show(fault, 2);
+  const { severity, members: named } = diagnose(fault, RELEASES).findings.find((one) => one.kind === kind);
+  expect(opening).toContainEqual(expect.objectContaining({ kind: 'finding-appeared', finding: kind }));
+  const hasIncident = opening.some((entry) => entry.kind === 'incident-opened');
+  const isFalse = (entry): boolean =>
+    isEnd(entry) || (entry.finding === 'in-step' ? severity !== 'info' : hasIncident && isAllClear(entry));
+
+  const violations = [];
+  for (const [index, { name, apply }] of LOSSES.entries()) {
+    const scopes = index < 2 ? members.map((one) => [one]) : [[named[0] ?? members[0]]];
+    for (const scope of [members, ...scopes]) {
+      const blind = { ...fault, members: fault.members.map((one) => (scope.includes(one.member) ? apply(one) : one)) };
+      const entries = await show(blind, hasIncident ? 2 : 1);
+      // The problems of a removed member end once its host is silent, as it is after it has been powered off.
+      const wrong = entries.some(({ says }) => says?.[0].reason === 'member-removed')
+        ? undefined
+        : entries.find(isFalse);
+      if (wrong !== undefined) violations.push(`${name} on ${scope.join()}: ${wrong.text}`);
+      if (entries.length > 0) await show(fault, 1);
+    }
+  }
+  expect(violations).toEqual([]);
+
+  const repair = await show(buildRepaired(fault), 2);
+  expect(repair.some(isEnd)).toBe(true);
+  expect((await monitor.type('status prod'))[0].tone).toBe('good');
+});
+
+test.for(Object.keys(FAULTS))('on the simulator, no broken part gives an all-clear while %s', async (fault) => {
+  const world = await startSimulated();
+  const { monitor, sight } = world;
+  const after = (await monitor.deps.store.timelineHead()).sequence;
+  await play(world, 'start', fault);
+  const open = monitor.metrics.probe.findings.map(({ kind }) => expect.objectContaining({ kind }));
+  sight.stepS = 0;
+  for (const loss of BREAKS) {
+    const { name } = loss;
+    sight.alter = (...args) => loss.apply(...args);
+    await monitor.watch();
+    expect(monitor.metrics.probe.findings, name).toEqual(expect.arrayContaining(open));
+    const given = (await monitor.listEntries({ after })).filter((entry) =>
+      FAULTS[fault].isAlert ? isAllClear(entry) : entry.finding === 'in-step',
+    );
+    expect(
+      given.map(({ text }) => text),
+      name,
+    ).toEqual([]);
+  }
+  Object.assign(sight, { alter: undefined, stepS: 300 });
+  await play(world, 'end', fault);
+  await monitor.watch(2);
+  expect((await monitor.listIncidents()).filter(({ state }) => state !== 'resolved')).toEqual([]);
+  expect((await monitor.type('status prod'))[0].tone).toBe('good');
+});

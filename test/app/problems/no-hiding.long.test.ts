@@ -1,0 +1,58 @@
+/** Property: no problem hides another. With one standing, people hear of a second at least as loudly as without it. */
+import { expect, test } from 'vitest';
+import { FAULTS, play, startSimulated } from './simulated.ts';
+
+const CUT = "Lockstep's link is cut";
+
+/** Each first fault includes the second, or makes it impossible to see. */
+const EXEMPT: Readonly<Record<string, RegExp>> = {
+  'm3 loses power': /m3 crashes|one OVN/,
+  'a disk is full': /disk is low/,
+  'Ceph is silent': /Ceph|OSD|data/,
+  'two OVN servers are killed': /one OVN/,
+  'all OVN servers are stopped': /OVN/,
+};
+
+const STANDINGS = {
+  firing: () => undefined,
+  acknowledged: ({ monitor }) => monitor.type('incident ack prod'),
+  'resolved by hand': ({ monitor }) => monitor.type('incident resolve prod'),
+  async flapping(world, name) {
+    for (let round = 0; round < 3; round += 1) {
+      await play(world, 'end', name);
+      await play(world, 'start', name);
+    }
+  },
+};
+
+const NAMES = Object.keys(FAULTS);
+const CASES = NAMES.flatMap((first) => {
+  const standings = FAULTS[first].isAlert ? Object.keys(STANDINGS) : ['firing', 'flapping'];
+  const seconds = NAMES.filter((second) => second !== first && EXEMPT[first]?.test(second) !== true);
+  return standings.flatMap((standing) => seconds.map((second) => [first, standing, second]));
+});
+
+async function expectHeard(world, name: string, { mentions = FAULTS[name].isAlert } = {}): Promise<void> {
+  const { posts } = world.monitor;
+  posts.length = 0;
+  await play(world, 'start', name);
+  expect(posts.map(({ text }) => text).join('\n')).toMatch(FAULTS[name].named);
+  if (mentions) expect(posts).toContainEqual(expect.objectContaining({ mentions }));
+}
+
+test.for(NAMES)('people hear that %s, and are mentioned only for an alert', async (name) => {
+  const world = await startSimulated();
+  await expectHeard(world, name);
+  expect(world.monitor.posts.some(({ mentions }) => mentions)).toBe(FAULTS[name].isAlert);
+});
+
+test.for(CASES)('while %s (%s), people hear that %s', async ([first, standing, second]) => {
+  const world = await startSimulated();
+  await play(world, 'start', first);
+  await STANDINGS[standing](world, first);
+  // Nothing can be seen until the link returns.
+  if (first === CUT) FAULTS[CUT].end(world);
+  // A critical finding on a member that is down joins its outage without a mention.
+  const isSymptom = first === 'm2 hangs' && second === 'a disk is full';
+  await expectHeard(world, second, isSymptom ? { mentions: false } : {});
+});
