@@ -877,4 +877,24 @@ export const REGRESSIONS: readonly Regression[] = [
       ],
     },
   },
+  {
+    name: 'without a database, no copy of a duplicated instance is kept',
+    reaches: ['instance-duplicated', 'quorum-lost', 'end: healthy'],
+    story: {
+      seed: 8300348,
+      size: 3,
+      series: '5.21',
+      hasHealing: true,
+      watchEveryS: null,
+      yieldsToOldLeader: true,
+      neverReturning: [],
+      actions: [
+        { kind: 'fault', fault: 'partition', members: ['m1'], waitS: 30 },
+        { kind: 'fault', fault: 'partition', members: ['m2'], waitS: 30 },
+        { kind: 'fault', fault: 'return', members: ['m2'], waitS: 0 },
+        { kind: 'follow status', usesShell: false, steps: Infinity },
+        { kind: 'fault', fault: 'hang', members: ['m1', 'm2'], waitS: 5 },
+      ],
+    },
+  },
 ];

@@ -6,6 +6,7 @@ import type { ManualStep } from '../../../domain/message-params/shell-command.ts
 import { runOn } from '../../../procedures/shared/manual-commands.ts';
 import { inflect, listAll, listTruncated } from '../../../text/grammar.ts';
 import { buildPart, draftFix, draftManual, draftWait, type StepDraft, type StepRules } from '../step-drafts.ts';
+import { hasDatabase } from '../../../domain/cluster/liveness.ts';
 
 /** The stop hook of a copy ignores where the instance is recorded. */
 const EPHEMERAL_WARNING = 'For an ephemeral instance, power off, because a kill would delete it';
@@ -20,9 +21,13 @@ export const INSTANCE_STEPS = {
     const restored = empty.length === 0 ? members : empty;
     return draftRestore(restored, `Restore ${listTruncated(restored)} when ready to run instances`);
   },
-  'instance-duplicated': ({ members, names, says: { of, copies, count } }) => {
-    if (of === 'decided') {
-      const text = `Kill the ${inflect(count, 'copy', 'copies')} of ${formatInstances(copies, count)} on ${names} now or power ${names} off, because a clean shutdown would write to the volume. ${EPHEMERAL_WARNING}`;
+  'instance-duplicated': ({ members, names, product, says: { of, copies, count } }, context) => {
+    if (of === 'decided' || !hasDatabase(context)) {
+      const action =
+        of === 'decided'
+          ? `Kill the ${inflect(count, 'copy', 'copies')}`
+          : `The database cannot be read, and if you keep the wrong copy, ${product} starts the other one again. Kill all copies`;
+      const text = `${action} of ${formatInstances(copies, count)} on ${names} now or power ${names} off, because a clean shutdown would write to the volume. ${EPHEMERAL_WARNING}`;
       return {
         ...draftFix('stop-instance-copy', members, text, []),
         ...withParts(listKills(copies, members, 'Kill', true)),
