@@ -1,7 +1,7 @@
 /**
  * What monitoring says about real daemons that crash, and that it says nothing about a healthy cluster in use.
  *
- * @covers commands/hold.ts src/app/watch src/domain/watch src/lxd/member/probe src/procedures/hold
+ * @covers commands/hold.ts src/app/watch src/domain/problems src/domain/watch src/lxd/member/probe src/procedures/hold
  */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -94,7 +94,7 @@ async function installEmptySnap(member: string, name: string, version: string): 
 describe('Incus', () => {
   useLab('incus');
 
-  test('a healthy cluster in which instances come and go raises no alarm, and probing leaves no footprint', {
+  test('a healthy cluster in which instances are created, restarted, stopped, moved and deleted raises no alarm, and probing leaves no footprint', {
     timeout: SOAK_MS + 300_000,
   }, async () => {
     await enableProfiler(lab, session.pkg, 'm3');
@@ -102,9 +102,11 @@ describe('Incus', () => {
     // A daemon can keep goroutines of the instances that it has run, so the member that is measured gets none.
     const before = await sampleDaemon(lab, session.pkg, 'm3');
     for (let round = 0, end = Date.now() + SOAK_MS; Date.now() < end; round += 1) {
-      await session.client(`launch busybox t${round} --target m${1 + (round % 2)}`);
+      const [name, home, other] = [`t${round}`, `m${1 + (round % 2)}`, `m${2 - (round % 2)}`];
+      await session.client(`launch busybox ${name} --target ${home}`);
       await sleep(SOAK_MS / MAX_INSTANCES);
-      await session.client(`delete --force t${round}`);
+      for (const action of ['restart --force', 'stop --force', `move --target ${other}`, 'start', 'delete --force'])
+        await session.client(`${action} ${name}`);
     }
     expect(await readAlerts()).toEqual([]);
     const after = await sampleDaemon(lab, session.pkg, 'm3');

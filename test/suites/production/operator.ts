@@ -17,6 +17,8 @@ export interface Answer<K extends Data['kind']> {
 const IN_PROGRESS: readonly string[] = ['drafted', 'awaiting-approval', 'approved', 'running'];
 
 export class Operator {
+  /** The text of each message that is not a card with data, such as those in an incident's thread. */
+  readonly posts: string[] = [];
   readonly #child;
   readonly #answers: Answer<Data['kind']>[] = [];
   readonly #closed: Promise<unknown>;
@@ -32,6 +34,7 @@ export class Operator {
       if (transcript !== undefined) appendFileSync(transcript, `${new Date().toISOString()} ${text}\n`);
       const line = LINE_SCHEMA.parse(JSON.parse(text));
       if (line.data !== null) this.#answers.push({ data: line.data, card: JSON.stringify(line.message) });
+      else this.posts.push(JSON.stringify(line.message));
       this.#notify();
     });
   }
@@ -41,6 +44,18 @@ export class Operator {
     const answer = await this.#send(command, (data) => [kind, 'refusal', 'problem'].includes(data.kind));
     expect(answer.data.kind, `${command}: ${answer.card}`).toBe(kind);
     return answer as Answer<K>;
+  }
+
+  /** Waits for a message that matches, and forgets it and those before it. */
+  async awaitPost(pattern: RegExp): Promise<void> {
+    await expect.poll(() => this.posts.join('\n'), { timeout: 180_000, interval: 1000 }).toMatch(pattern);
+    this.posts.splice(0, 1 + this.posts.findIndex((text) => pattern.test(text)));
+  }
+
+  /** Waits until the incidents have these states, oldest first. */
+  async awaitIncidents(...states: readonly string[]): Promise<void> {
+    const list = async () => (await this.ask('incident list', 'incidents')).data.incidents.map(({ state }) => state);
+    await expect.poll(list, { timeout: 180_000, interval: 2000 }).toEqual(states.toReversed());
   }
 
   /** A second person approves with the command on the plan's card. The run must succeed without a pause. */
