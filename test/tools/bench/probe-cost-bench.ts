@@ -1,10 +1,10 @@
 /**
- * Measures the CPU time that one probe costs a real member, and compares it with the probe of 0.3.0 on the same members.
+ * Measures the CPU time that one probe costs a real member, and compares it with the probe of 0.4.0 on the same members.
  * The time is that of the members' cgroups, so it includes sshd, sudo, snapd and the daemon. It is averaged over the
  * members, because the leader answers the queries of all.
  */
 import { once } from 'node:events';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Lab, preparePackaging, startLab } from '../lab/lab.ts';
 import { setUpAccess } from '../../support/lab/access.ts';
@@ -19,9 +19,8 @@ const MAX_RATIO = 1.1;
 
 export async function benchProbeCost(rounds: number): Promise<boolean> {
   ensureBuilt();
-  const release = extractRelease('0.3.0');
+  const release = extractRelease('0.4.0');
   try {
-    fixTlsTest(release.path);
     await runProcess('npm', ['run', 'build'], release.path);
     const releasedCli = CLI.replace(join(ROOT, '/'), join(release.path, '/'));
     const isMetWithSnap = await compareOn('snap', releasedCli, rounds);
@@ -32,25 +31,19 @@ export async function benchProbeCost(rounds: number): Promise<boolean> {
   }
 }
 
-/** On a busy machine, the TLS test of 0.3.0 makes the daemons spin, which would be counted for both versions. */
-function fixTlsTest(checkout: string): void {
-  const path = join(checkout, 'src/lxd/member/probe/connectivity.sh');
-  writeFileSync(path, readFileSync(path, 'utf8').replaceAll(' --pinnedpubkey ', ' --no-alpn --pinnedpubkey '));
-}
-
 async function compareOn(packaging: 'snap' | 'incus', releasedCli: string, rounds: number): Promise<boolean> {
   await preparePackaging(packaging);
   const lab = await startLab({ kind: 'real', packaging });
   try {
     const config = await setUpAccess(lab, 'restricted');
     const present = await startVersion(lab, config, 'this version', CLI);
-    const released = await startVersion(lab, config, '0.3.0', releasedCli);
+    const released = await startVersion(lab, config, '0.4.0', releasedCli);
     const getSeries = await measureInTurns([present, released], rounds, () => readMeanCpuMs(lab)).finally(() => {
       for (const { service } of [present, released]) service.kill();
     });
     await Promise.all([present, released].map(({ service }) => once(service, 'close')));
     const title = `CPU time of one probe per member: ${packaging}, restricted access, open connections, ${rounds} rounds`;
-    const ratio = formatRatio('this version / 0.3.0', getSeries(present), getSeries(released), MAX_RATIO);
+    const ratio = formatRatio('this version / 0.4.0', getSeries(present), getSeries(released), MAX_RATIO);
     return printComparison(title, [present, released].map(getSeries), [ratio]);
   } finally {
     await lab.down();

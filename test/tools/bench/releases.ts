@@ -7,7 +7,7 @@ import type { Transport } from '../../../src/ports/transport.ts';
 import { ROOT } from '../../support/runner/build.ts';
 import { makeTemporaryDirectory } from '../../support/system/temporary-directory.ts';
 
-const COMMITS = { '0.1.1': 'fb9ee0e', '0.2.0': 'f098ce0', '0.3.0': '9f875d1a' } as const;
+const COMMITS = { '0.1.1': 'fb9ee0e', '0.2.0': 'f098ce0', '0.4.0': '093031d0' } as const;
 
 /** Extracts a release's source into a temporary folder, where it runs with the dependencies of this checkout. */
 export function extractRelease(version: keyof typeof COMMITS): ReturnType<typeof makeTemporaryDirectory> {
