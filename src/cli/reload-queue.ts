@@ -10,6 +10,7 @@ import { writeReloadStatus } from './reload-status.ts';
 import type { Service } from './service.ts';
 import type { Run } from '../domain/run/run.ts';
 import { closeRemovedClusters } from '../app/watch/removed-clusters.ts';
+import type { ClusterName } from '../domain/common/ids.ts';
 
 export interface ReloadQueueOptions extends Omit<ReloadInput, 'store'> {
   readonly dataDir: string;
@@ -46,7 +47,7 @@ export function createReloadQueue(options: ReloadQueueOptions): ReloadQueue {
       }
       options.onReload(result.ok ? config : null);
       const canceled = result.ok ? await reviewScheduled(running) : [];
-      const closed = result.ok ? await closeRemovedClusters(running.lockstep.deps, before) : [];
+      const closed = result.ok ? await closeRemoved(running, before) : [];
       report({ ok: result.ok, lines: [...result.lines, ...closed, ...canceled.map(formatScheduledRunCanceled)] });
     } catch (cause) {
       log.error('configuration reload failed', {}, cause);
@@ -61,6 +62,17 @@ export function createReloadQueue(options: ReloadQueueOptions): ReloadQueue {
   function reviewScheduled({ lockstep }: NonNullable<typeof service>): Promise<readonly Run[]> {
     return lockstep.reviewScheduled().catch((cause: unknown) => {
       log.error('failed to check scheduled runs after reload', {}, cause);
+      return [];
+    });
+  }
+
+  /** A failure does not undo the reload either. The next reload or start resolves the incidents that are left. */
+  function closeRemoved(
+    { lockstep }: NonNullable<typeof service>,
+    before: readonly ClusterName[],
+  ): Promise<readonly string[]> {
+    return closeRemovedClusters(lockstep.deps, before).catch((cause: unknown) => {
+      log.error('failed to close removed clusters', {}, cause);
       return [];
     });
   }

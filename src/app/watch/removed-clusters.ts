@@ -1,6 +1,6 @@
 /** Ends the problems and the incident of a cluster that has left the configuration, where no command can reach them. */
 import type { AppDeps } from '../context/deps.ts';
-import { findWatchSetting } from '../watch/watch-settings.ts';
+import { findWatchSetting } from './watch-settings.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import { REMOVED_CLUSTER } from '../../messages/incidents/lifecycle.ts';
 import { closeRecord } from '../../domain/problems/advance.ts';

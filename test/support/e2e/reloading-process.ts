@@ -13,15 +13,17 @@ const [dataDir = '', clustersPath = '', mode] = process.argv.slice(2);
 const printLine = (line: string): void => void process.stdout.write(`${line}\n`);
 const read = () => loadConfig({ cwd: dataDir, env: {}, clusters: 'required', clustersPath });
 
-const opened = openStore({ dataDir, command: 'lockstep start', clock: { nowMs: () => Date.now() } });
+const clock = { nowMs: () => Date.now() };
+const opened = openStore({ dataDir, command: 'lockstep start', clock });
 const loaded = read();
 if (!opened.ok || !loaded.ok) throw new Error(JSON.stringify([opened, loaded]));
 const store = opened.value;
 const config = loaded.value;
+const clusters = [...config.clusters];
 const log = createMemoryLog();
 const reloading = createReloadQueue({
   config,
-  clusters: [...config.clusters],
+  clusters,
   dataDir,
   read,
   log,
@@ -32,7 +34,7 @@ const stop = createShutdownSignal({ interrupts: true, onHangup: () => reloading.
 // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the part of the service that is used
 if (mode !== 'old')
   reloading.begin({
-    lockstep: { store, reviewScheduled: async () => [] },
+    lockstep: { store, deps: { store, clusters, clock }, reviewScheduled: async () => [] },
     reconfigured: () => printLine('reconfigured'),
   } as never);
 const keepAlive = setInterval(() => undefined, 1000);
