@@ -39,8 +39,9 @@ export function groupCopies(hosts: readonly Host[]): ReadonlyMap<string, readonl
   const copies = new Map<string, InstanceCopy[]>();
   for (const { member, facts } of hosts) {
     for (const instance of facts?.instances?.running ?? []) {
-      const others = copies.get(instance.name) ?? [];
-      if (others.at(-1)?.member !== member) copies.set(instance.name, [...others, { ...instance, member }]);
+      const others = copies.get(instance.name);
+      if (others === undefined) copies.set(instance.name, [{ member, ...instance }]);
+      else if (others.at(-1)?.member !== member) others.push({ member, ...instance });
     }
   }
   return copies;
@@ -71,11 +72,12 @@ export function readPlacement(hosts: readonly Host[]): Placement {
   const own = hosts.flatMap(
     ({ member, facts }) => (isLive(facts?.nodes) && facts.records?.find((one) => one.member === member)) || [],
   );
+  const locations = new Map(records === undefined ? autostart.map((row) => [toProcessName(row), row.member]) : []);
+  for (const { member, names } of records?.concat(own) ?? []) {
+    for (const name of names) locations.set(name, member);
+  }
   return {
-    locations: new Map(
-      records?.concat(own).flatMap(({ member, names }) => names.map((name) => [name, member] as const)) ??
-        autostart.map((row) => [toProcessName(row), row.member] as const),
-    ),
+    locations,
     isComplete: records !== undefined,
     stopped: withPower === undefined ? null : new Set(records?.concat(own).flatMap(({ stopped = [] }) => stopped)),
     moving: new Set(seen.flatMap(({ member, isMoving }) => (isMoving ? [member] : []))),
