@@ -79,9 +79,10 @@ export function formatEarlyWarning(cluster: string, warning: Alert, pkg: Packagi
 
 const MAX_REMAINING = 3;
 
-export function formatAlertResolved(remaining: readonly string[]): string {
-  if (remaining.length === 0) return 'The cluster is healthy again, as two probes have confirmed.';
-  return `The problems that raised the alert have ended. ${formatRemaining(remaining)}`;
+export function formatAlertResolved(remaining: readonly string[], repair: string | null = null): string {
+  if (remaining.length === 0)
+    return joinSentences('The cluster is healthy again, as two probes have confirmed.', repair);
+  return joinSentences('The problems that raised the alert have ended.', repair, formatRemaining(remaining));
 }
 
 export function formatRemaining(titles: readonly string[]): string {

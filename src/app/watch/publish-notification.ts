@@ -271,9 +271,9 @@ async function publishAllClear(
   const incident = await deps.store.findOpenIncident(cluster.name);
   if (incident === null) return;
   const runs = await deps.store.listRuns({ cluster: cluster.name, limit: RECENT_RUNS });
+  const run = runs.find(({ startedAt, endedAt }) => startedAt !== null && (endedAt ?? 0) >= incident.opened.at);
   const summary = joinSentences(
-    formatAlertResolved(notification.remaining),
-    formatRepair(runs.find(({ startedAt, endedAt }) => startedAt !== null && (endedAt ?? 0) >= incident.opened.at)),
+    formatAlertResolved(notification.remaining, formatRepair(run)),
     ...notification.unchecked.map(formatUnchecked),
   );
   if (incident.origin === 'watch' || incident.state === 'mitigated') {

@@ -1,5 +1,5 @@
 /**
- * Advances the record of problems by one probe, whoever made it.
+ * Advances the record of problems with a probe from monitoring, a command or a run.
  *
  * Invariants: a problem that the probe cannot see keeps its state, and an older probe never overwrites a newer one.
  */

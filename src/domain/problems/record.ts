@@ -57,11 +57,10 @@ export const EMPTY_RECORD: ProblemRecord = {
 
 /** Lists the titles of the open problems that are not merely informational. Those out of sight come last. */
 export function listProblemTitles({ problems }: Pick<ProblemRecord, 'problems'>): readonly string[] {
-  return [
-    ...new Set(
-      problems.flatMap(({ kind, severity, title }) => (severity === 'info' || kind === 'outage' ? [] : title)),
-    ),
-  ];
+  const keys = new Set<string | null>(problems.map(toProblemKey));
+  const repeatsAnother = ({ kind, subject }: OpenProblem): boolean =>
+    kind === 'outage' || (kind === 'source-unreadable' && keys.has(subject));
+  return [...new Set(problems.flatMap((one) => (one.severity === 'info' || repeatsAnother(one) ? [] : one.title)))];
 }
 
 /** Whether the problem, or its previous occurrence, was an alert at some time between `from` and `to`. */

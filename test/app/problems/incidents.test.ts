@@ -166,7 +166,7 @@ test('an instance that was down before an unrelated outage does not keep its inc
   await play(world, 'start', 'm3 crashes');
   await play(world, 'end', 'm3 crashes');
   expect(await listStates(world)).toEqual(['resolved']);
-  expect(readPosts(world)).toContain('Still open: web1 is down');
+  expect(readPosts(world)).toContain('fixed outside Lockstep. Still open: web1 is down');
 });
 
 test('a standing warning that turns critical does not reopen an unrelated incident', async () => {
@@ -212,6 +212,8 @@ test('status names a critical Ceph problem whose only reader cannot be reached',
   await play(world, 'start', 'an OSD is full');
   injectFault(world.simulation, world.simulation.member('m1'), 'ssh lost');
   expect((await readStatus(world)).text).toContain('full osd');
+  const [reply] = await world.monitor.type('incident resolve prod');
+  expect(reply.text.match(/full osd|and \d+ more/g)).toEqual(['full osd']);
 });
 
 test('the return of the first OVN server mentions nobody', async () => {
