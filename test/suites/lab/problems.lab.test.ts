@@ -40,7 +40,9 @@ describe.for(['snap', 'incus'] as const)('%s', (packaging) => {
   /** Kills the container's init process together with its monitor, which would otherwise tell the daemon. */
   async function killContainer(member: string, name: string): Promise<void> {
     const { pid } = JSON.parse(await client(`query /1.0/instances/${name}/state`));
-    await lab.must(member, `kill -KILL $(awk '/^PPid:/ { print $2 }' /proc/${pid}/status) ${pid}`);
+    const monitor = await lab.must(member, `awk '/^PPid:/ { print $2 }' /proc/${pid}/status`);
+    // The init process can die with its monitor, so it goes first.
+    await lab.must(member, `kill -STOP ${monitor} && kill -KILL ${pid} ${monitor}`);
   }
 
   async function startAsAdvised(member: string, instance: string): Promise<void> {
@@ -72,6 +74,10 @@ describe.for(['snap', 'incus'] as const)('%s', (packaging) => {
     await operator.awaitPost(/c3 is still down/);
     await operator.awaitIncidents('mitigated');
     expect(await lab.instances('m3')).toEqual([]);
+    // No start is advised on a member until the cluster has its heartbeat again.
+    await lab.waitUntil('m3 is online', async () =>
+      (await client('query /1.0/cluster/members/m3')).includes('"Online"'),
+    );
     await startAsAdvised('m3', 'c3');
     await operator.awaitIncidents('resolved');
   });
