@@ -8,6 +8,7 @@ import { aCluster } from '../../support/observation/cluster.ts';
 import { EMPTY_RECORD } from '../../../src/domain/problems/record.ts';
 
 const MAX_RATIO = 12;
+const SIZES = [20_000, 2_000];
 const MEMBERS = Array.from({ length: 10 }, (_, index) => `m${index + 1}`);
 
 /** With `hasFaults`, m9 has lost all of its instances, and m10 its power. */
@@ -25,18 +26,23 @@ function buildProbe(instances: number, { hasFaults }) {
   return { cluster: aCluster({ members: MEMBERS }), observation, diagnosis: diagnose(observation, RELEASES) };
 }
 
+/** Each sample handles as many instances in total. A single small pass would usually end before a garbage collection. */
 function createContestant(instances: number): Contestant {
   const probes = [false, true, true, false].map((hasFaults) => buildProbe(instances, { hasFaults }));
   const deps = { clock: { nowMs: () => NOW }, releases: RELEASES };
   return {
     name: `${instances} instances`,
-    run: async () => probes.reduce((record, probe) => applyProbe(deps, record, probe).record, EMPTY_RECORD),
+    async run() {
+      for (let pass = 0; pass < SIZES[0] / instances; pass += 1)
+        probes.reduce((record, probe) => applyProbe(deps, record, probe).record, EMPTY_RECORD);
+    },
   };
 }
 
 export async function benchProblems(rounds: number): Promise<boolean> {
-  const contestants = [20_000, 2_000].map(createContestant);
-  const [large, small] = contestants.map(await measureInTurns(contestants, rounds));
+  const contestants = SIZES.map(createContestant);
+  const [large, passes] = contestants.map(await measureInTurns(contestants, rounds));
+  const small = { ...passes, ms: passes.ms.map((ms) => (ms * SIZES[1]) / SIZES[0]) };
   const title = `Four probes, in which a fifth of the instances go down and return, ${rounds} rounds`;
   return printComparison(title, [large, small], [formatRatio('20,000 / 2,000', large, small, MAX_RATIO)]);
 }
