@@ -45,7 +45,7 @@ const SEVERITY_ALIASES = {
 
 export const incident = defineCommand({
   name: 'incident',
-  summary: 'Open, update, resolve or list incidents. Viewers can read them, and approvers can acknowledge.',
+  summary: 'Open, update, resolve or list incidents. Approvers can acknowledge them and add notes.',
   params: {
     act: requiredArgument(
       { kind: 'enum', values: INCIDENT_ACTIONS, aliases: ACTION_ALIASES, fallback: 'show' },

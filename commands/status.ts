@@ -1,7 +1,8 @@
-/** `status`: posts one health card per cluster, with an explanation in its thread if there are findings. */
+/** `status`: posts a cluster's health card, with an explanation in its thread, or an overview of several clusters. */
 import { argument, defineCommand, option } from '../src/app/parser/command-definition.ts';
 import { showMemberStatus } from '../src/app/status/member-status.ts';
 import { showStatus } from '../src/app/status/status-command.ts';
+import { showAllClusters } from '../src/app/watch/overview.ts';
 
 export const status = defineCommand({
   name: 'status',
@@ -38,6 +39,8 @@ export const status = defineCommand({
     'cluster health',
     'lxc info',
   ],
-  handle: (ctx, { cluster, member, since }) =>
-    cluster === null || member === null ? showStatus(ctx, cluster, since) : showMemberStatus(ctx, cluster, since),
+  handle(ctx, { cluster, member, since }) {
+    if (cluster === null) return showAllClusters(ctx, since);
+    return member === null ? showStatus(ctx, cluster, since) : showMemberStatus(ctx, cluster, since);
+  },
 });

@@ -1,6 +1,6 @@
-/** `watch`: lists, enables, disables or temporarily mutes background monitoring. */
+/** `watch`: lists, enables, disables or temporarily mutes background monitoring, and accepts warnings. */
 import { requireCluster } from '../src/app/context/cluster-lookup.ts';
-import { argument, defineCommand, requiredArgument, restOfLine } from '../src/app/parser/command-definition.ts';
+import { argument, defineCommand, requiredArgument, restOfLine, option } from '../src/app/parser/command-definition.ts';
 import { handleWatch, validateWatch, WATCH_ACTIONS } from '../src/app/watch/watch-command.ts';
 
 const ACTION_ALIASES = {
@@ -29,15 +29,31 @@ export const watch = defineCommand({
       { kind: 'cluster' },
       'Cluster name. Default: the cluster of this thread or channel, or all clusters for list.',
     ),
+    warning: argument(
+      { kind: 'text', placeholder: '<warning>' },
+      'The kind and subject, such as disk-low:m2. Without it, accept lists the warnings.',
+      { with: 'act', of: ['accept', 'unaccept'] },
+    ),
     until: restOfLine(
       'until',
-      'When to unmute, such as 2h or 18:00 (UTC), or a period: from 02:00 to 04:00 (mute only).',
+      'When a mute or acceptance ends, such as 2h or 18:00 (UTC). A mute can be: from 02:00 to 04:00.',
     ),
+    reason: option({ kind: 'text', placeholder: '"reason"' }, 'Why the warning is acceptable (accept only).', {
+      with: 'act',
+      of: ['accept'],
+    }),
   },
   help: { group: 'incidents', brief: 'Monitoring on, off or muted' },
   discordCommand: 'lxd',
   role: 'view',
-  examples: ['watch list', 'watch on prod', 'watch mute prod 2h', 'watch unmute prod', 'watch off prod'],
+  examples: [
+    'watch list',
+    'watch on prod',
+    'watch mute prod 2h',
+    'watch unmute prod',
+    'watch off prod',
+    'watch accept prod disk-low:m2 30d --reason "new disk is ordered"',
+  ],
   synonyms: [
     ['mute', 'watch mute'],
     ['silence', 'watch mute'],

@@ -33,6 +33,16 @@ groups:
           description: "For the finding and the next step, run `lockstep status {{ $labels.cluster }}` on the Lockstep host."
           runbook: docs/operation.md#alerts
 
+      - alert: LockstepWarning
+        # An accepted warning has the severity "info".
+        expr: lockstep_findings{severity="warning"} > 0 and on (instance, cluster) lockstep_alerts_silenced == 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.cluster }} has the warning {{ $labels.kind }}"
+          description: "For the finding and the next step, run `lockstep status {{ $labels.cluster }}` on the Lockstep host."
+          runbook: docs/operation.md#alerts
+
       - alert: LockstepNotLooking
         expr: time() - lockstep_last_probe_timestamp_seconds > 10 * lockstep_watch_period_seconds + 300
         for: 5m
@@ -74,6 +84,15 @@ groups:
         annotations:
           summary: "A Lockstep message to {{ $labels.platform }} has been undelivered for {{ $value | humanizeDuration }}"
           description: The bot may be missing a permission or may not be in the channel. Run `lockstep doctor` on the Lockstep host.
+          runbook: docs/operation.md#alerts
+
+      - alert: LockstepWebhookFailing
+        expr: lockstep_webhook_failing_since_timestamp_seconds > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Lockstep cannot deliver events to its webhook
+          description: The receiver is unreachable or rejects the events. Run `lockstep doctor` on the Lockstep host.
           runbook: docs/operation.md#alerts
 
       - alert: LockstepConfigRefused

@@ -48,6 +48,7 @@ import { createStager, type Stager } from './probe/stager.ts';
 import { recordProbeIfPossible } from './app/problems/record-probe.ts';
 import { COMMANDS } from '../commands/index.ts';
 import { toStepSample } from './app/problems/metric-samples.ts';
+import { recordWebhookResult } from './app/watch/webhook-health.ts';
 
 export interface LockstepOptions {
   readonly clusters: readonly ClusterConfig[];
@@ -115,6 +116,7 @@ export async function createLockstep(options: LockstepOptions): Promise<Result<L
     store,
     chats,
     webhook,
+    onWebhookResult: (result) => recordWebhookResult(deps, result),
     present: cardRenderer,
     clock,
     timers,

@@ -371,7 +371,11 @@ describe('architecture rules', () => {
       /\b(?:advanceRecord|closeRecord)\(/,
       ['advance', 'record-probe', 'removed-clusters'],
     ],
-    ['store the record', /\bsaveRecord\(|META_KEYS\.problems/, ['stored-record', 'record-probe', 'removed-clusters']],
+    [
+      'store the record',
+      /\bsaveRecord\(|META_KEYS\.problems/,
+      ['stored-record', 'record-probe', 'removed-clusters', 'accept-warning'],
+    ],
     ['write that a finding has cleared', /(?:kind:|,) 'finding-cleared',/, ['record-entries']],
   ])('only these files %s', ([, pattern, names]) => {
     const files = SOURCES.filter(({ text }) => pattern.test(text)).map(({ path }) => basename(path, '.ts'));

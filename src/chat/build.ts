@@ -16,19 +16,18 @@ export function strong(content: string): Inline {
   return { kind: 'strong', text: content };
 }
 
-/** Lists configured users and groups. Each is rendered as a mention if it has an account on the platform. */
-export function people(
-  principals: readonly string[],
-  maxShown: number = principals.length,
-  last: 'and' | 'or' = 'and',
-): readonly Part[] {
-  const shown = principals.slice(0, maxShown);
+const MAX_PEOPLE = 3;
+
+/** Lists configured users and groups as alternatives. It names only those of the first one's platform, and counts the rest. */
+export function people(principals: readonly string[]): readonly Part[] {
+  const [platform] = principals[0]?.split(':') ?? [];
+  const shown = principals.filter((one) => one.split(':')[0] === platform).slice(0, MAX_PEOPLE);
   const more = principals.length - shown.length;
   const named = shown.map((principal): Part => {
     return principal === '*' ? 'anyone' : { kind: 'user', principal, name: principal };
   });
   const all: readonly Part[] = more === 0 ? named : [...named, `${more} more`];
-  return all.flatMap((part, index) => (index === 0 ? [part] : [index === all.length - 1 ? ` ${last} ` : ', ', part]));
+  return all.flatMap((part, index) => (index === 0 ? [part] : [index === all.length - 1 ? ' or ' : ', ', part]));
 }
 
 /** Builds a timestamp from ms since the epoch. */

@@ -1,6 +1,6 @@
 /**
- * Lays out a table for a narrow screen: as a monospace grid if it fits, as several narrower grids if it is short, and
- * otherwise as a list with one wrappable line per row. Cells must already have their control characters escaped.
+ * Lays out a table for a narrow screen: as a monospace grid if it fits, and otherwise as a list with one wrappable line
+ * per row. Cells must already have their control characters escaped.
  */
 import { padTo, displayWidth } from './columns.ts';
 import type { Block } from './message.ts';
@@ -11,8 +11,6 @@ const LETTER = /\p{L}/u;
 type Row = readonly string[];
 type Table = Pick<Extract<Block, { kind: 'table' }>, 'columns' | 'rows' | 'chatColumns'>;
 
-/** The most lines that a table may take when it is split into several grids. */
-const MAX_SPLIT_LINES = 32;
 /** Width in characters of a code block that fits on a desktop without wrapping. */
 const DESKTOP_WIDTH = 56;
 const LEADING_SYMBOL = /^\p{So} /u;
@@ -25,15 +23,15 @@ export function toChatTable({ columns, rows, chatColumns }: Table, formatCell: (
 }
 
 /**
- * Returns the lines of a grid that is never split. If it is wider than `width`, the gaps shrink, status symbols are
+ * Returns the lines of a grid for a table with chosen columns. If it is wider than `width`, the gaps shrink, status symbols are
  * dropped and each remark in parentheses moves below its row. Returns null if that is too wide even for a desktop.
  */
 export function singleGridLines(columns: Row, rows: readonly Row[], width: number): readonly string[] | null {
-  const whole = layOutGrid(columns, rows, width);
+  const whole = gridLines(columns, rows, width);
   if (whole !== null) return whole;
   const split = rows.map((row) => row.map((cell) => cell.split(TRAILING_REMARK)));
   const bare = split.map((row) => row.map(([value = '']) => value.replace(LEADING_SYMBOL, '')));
-  const lines = layOutGrid(columns, bare, width) ?? layOutGrid(columns, bare, DESKTOP_WIDTH, 1);
+  const lines = gridLines(columns, bare, width) ?? gridLines(columns, bare, DESKTOP_WIDTH, 1);
   if (lines === null) return null;
   const headerLines = lines.length - rows.length;
   return lines.flatMap((line, at) => [
@@ -42,29 +40,13 @@ export function singleGridLines(columns: Row, rows: readonly Row[], width: numbe
   ]);
 }
 
-/**
- * Returns the lines of the grid, or null if it would be wider than `width`. A table whose first column has a name is
- * split if necessary, and each part repeats that column.
- */
-export function gridLines(columns: Row, rows: readonly Row[], width: number): readonly string[] | null {
-  const whole = layOutGrid(columns, rows, width);
-  if (whole !== null || (columns[0] ?? '') === '') return whole;
-  const layOut = (indexes: readonly number[]): readonly string[] | null => {
-    const select = (row: Row): Row => indexes.map((at) => row[at] ?? '');
-    return layOutGrid(select(columns), rows.map(select), width);
-  };
-  const parts: number[][] = [];
-  for (let at = 1; at < columns.length; at += 1) {
-    const part = parts.find((indexes) => layOut([...indexes, at]) !== null);
-    if (part !== undefined) part.push(at);
-    else if (layOut([0, at]) === null) return null;
-    else parts.push([0, at]);
-  }
-  const lines = parts.flatMap((indexes) => ['', ...(layOut(indexes) ?? [])]).slice(1);
-  return lines.length > 0 && lines.length <= MAX_SPLIT_LINES ? lines : null;
-}
-
-function layOutGrid(columns: Row, rows: readonly Row[], width: number, gap: number = GAP): readonly string[] | null {
+/** Returns the lines of the grid, or null if it would be wider than `width`. */
+export function gridLines(
+  columns: Row,
+  rows: readonly Row[],
+  width: number,
+  gap: number = GAP,
+): readonly string[] | null {
   const grid = columns.some((column) => column.trim() !== '') ? [columns, ...rows] : rows;
   const count = Math.max(0, ...grid.map((row) => row.length));
   const widths = Array.from({ length: count }, (_, at) =>

@@ -105,7 +105,10 @@ function toResult({ cards, health: clusterHealth }: Answer, paths: HintPaths): A
   const health = getResultHealth(data, clusterHealth);
   // `explain` has the explanation. `status` includes it only if it could not probe the cluster, to show the error.
   const shown = thread.filter((card) => card.data?.kind !== 'explanation' || health === 'unknown');
-  const messages = [message, ...shown.map((card) => card.message)];
+  // The first button of a status card is its next step. More would compete with it.
+  const main =
+    data.kind === 'status' && health !== 'ok' ? { ...message, actions: message.actions.slice(0, 1) } : message;
+  const messages = [main, ...shown.map((card) => card.message)];
   return {
     health,
     summary: message.summary,

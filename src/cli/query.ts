@@ -14,7 +14,7 @@ import type { Problem } from '../domain/common/problem.ts';
 import { ok, type Result } from '../domain/common/result.ts';
 import { assessHealth, type Health } from '../domain/diagnosis/health.ts';
 import type { ClusterObservation } from '../domain/observation/observation.ts';
-import { diagnose } from '../planner/triage.ts';
+import { diagnose, applyAcceptances } from '../planner/triage.ts';
 import type { Address, ChatPort, DeliveryResult, RenderedMessage } from '../ports/chat.ts';
 
 /** Each definition is loaded separately, because the registry in `commands/index.ts` would load every handler. */
@@ -119,5 +119,11 @@ async function collectAnswer(shared: AppDeps, query: Query, values: Readonly<Rec
   const context = { deps, person: PERSON, address: ADDRESS, detached: query.interrupted, trackRun: () => undefined };
   await query.command.run(createCommandContext(context), values);
   const last = observations.at(-1);
-  return { cards, health: last === undefined ? null : assessHealth(diagnose(last, deps.releases)) };
+  if (last === undefined) return { cards, health: null };
+  const found = diagnose(last, deps.releases);
+  // `check` is about a change, for which an accepted warning counts like any other.
+  return {
+    cards,
+    health: assessHealth(query.command.name === 'check' ? found : applyAcceptances(last, found, deps.releases)),
+  };
 }

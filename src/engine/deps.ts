@@ -15,6 +15,7 @@ import type { LeaseClient } from './lease/client.ts';
 import type { MaintenanceReader } from '../probe/maintenance-reader.ts';
 import type { RaftLogReader } from '../probe/raft-log-reader.ts';
 import type { ProbeResult } from '../planner/inconclusive.ts';
+import type { Triage } from '../domain/diagnosis/types.ts';
 
 /** The interpreted result of a step. */
 export interface StepVerdict {
@@ -56,7 +57,10 @@ export interface RunnerDeps {
   /** Evaluates the run's approvals against the current roles. */
   readonly checkApprovals: (run: Run, scope: ApprovalScope) => Promise<ApprovalStatus>;
   /** Adds the probe that has verified a run to the cluster's record of problems. */
-  readonly recordProbe?: (cluster: ClusterConfig, result: ProbeResult) => Promise<void>;
+  readonly recordProbe?: (
+    cluster: ClusterConfig,
+    result: ProbeResult & { readonly diagnosis: Triage },
+  ) => Promise<void>;
   /** Called after each commit that changes the content of a card. */
   readonly onChange: () => void;
   /**

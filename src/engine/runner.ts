@@ -9,7 +9,7 @@ import type { RunEvent } from '../domain/message-params/event-payloads.ts';
 import type { ResumeRequest } from '../domain/run/manual-override.ts';
 import { isEnded, type Run } from '../domain/run/run.ts';
 import { formatDatabaseRecovered, formatDatabaseBlocked } from '../messages/runs/database-writes.ts';
-import { awaitStart, isStartInFuture, reviewScheduled } from './admission/scheduled-start.ts';
+import { awaitStart, isStartInFuture, reviewScheduled, isWaitingForUpgrade } from './admission/scheduled-start.ts';
 import { releaseMembers } from './completion/clean-up.ts';
 import type { RunnerDeps } from './deps.ts';
 import { recoverApprovedRun, recoverRunningRun, type CrashRecoveryOptions } from './interruption/crash-recovery.ts';
@@ -123,7 +123,8 @@ export function createRunner(deps: RunnerDeps): Runner {
     const context = await loadRunContext(id);
     if ('state' in context) return context;
     const found = await context.journal.read();
-    if (found.state === 'approved' && found.abortRequestedBy === null && isStartInFuture(found, deps.clock.nowMs())) {
+    const isEarly = isStartInFuture(found, deps.clock.nowMs()) || (await isWaitingForUpgrade(context, found));
+    if (found.state === 'approved' && found.abortRequestedBy === null && isEarly) {
       scheduleStart(context);
       return found;
     }

@@ -29,7 +29,13 @@ const checkId = z.enum(CHECK_IDS).meta({ id: 'CheckId' });
 export const problemCode = z.enum(PROBLEM_CODES).meta({ id: 'ProblemCode' });
 const daemonState = z.enum(['serving', 'waiting', 'crash-looping', 'stopped', 'unknown']);
 const names = z.array(text);
-const findingFields = { kind: findingKind, severity, members: names, title: text };
+const findingFields = {
+  kind: findingKind,
+  severity,
+  members: names,
+  title: text,
+  accepted: z.literal(true).optional().describe('A warning that is informational because an operator has accepted it.'),
+};
 
 const checks = z
   .array(
@@ -420,6 +426,9 @@ const watch = z.strictObject({
       inTrouble: z.boolean().describe('An alert was sent and has not cleared.'),
       flaps: count.describe('The number of suspected problems that a second probe did not confirm.'),
       incident: incidentId.nullable(),
+      accepted: z.array(
+        z.strictObject({ warning: text, by: text, reason: text, at: timestamp, until: timestamp.nullable() }),
+      ),
     }),
   ),
 });

@@ -51,7 +51,7 @@ export function formatCheckReason(reason: VersionCheckReason, pkg: Packaging): s
     case 'lower-fails':
       return `The target has ${reason.extensions} API extensions, but the cluster database records ${reason.recorded}. Every member would consider itself outdated and crash-loop, and none could correct the recorded count for the others.`;
     case 'planned-downgrade':
-      return `If you must downgrade, use "recover ${reason.cluster} --strategy planned-downgrade --to ${reason.to}". It downgrades all members and corrects the recorded count in one approved run.`;
+      return `If you must downgrade, use "upgrade ${reason.cluster} --to ${reason.to}". It downgrades all members and corrects the recorded count in one approved run.`;
     case 'track-unknown':
       return 'Lockstep cannot tell whether the target is on the same track as the members.';
     case 'no-lts':

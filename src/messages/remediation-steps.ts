@@ -66,7 +66,7 @@ const STEP_TITLES: Readonly<Record<RemediationAction, (on: string, names: string
 const INVESTIGATION_TITLES: Readonly<Partial<Record<FindingKind, string>>> = {
   'ceph-unhealthy': 'Repair Ceph',
   'ovn-degraded': "Repair OVN's databases",
-  'source-unreadable': 'Check what Lockstep cannot read',
+  'source-unreadable': 'Find out why a check gets no answer',
 };
 
 /** A few words for a step that is only named. */

@@ -8,8 +8,8 @@ import type { TimeError } from '../domain/time/duration.ts';
 import type { Alert } from '../domain/watch/assessment.ts';
 import type { StuckRefresh, WatchNotification } from '../domain/watch/decide.ts';
 import { quoteInput } from './answers/parse-errors.ts';
-import { formatFindingCause, formatFindingTitle } from './findings/index.ts';
-import { inflect, joinSentences, listAll, lowercaseFirst, splitSentences } from '../text/grammar.ts';
+import { formatFindingCause, formatFindingTitle, formatPlainFindingTitle } from './findings/index.ts';
+import { inflect, joinSentences, listAll, lowercaseFirst, splitSentences, listTruncated } from '../text/grammar.ts';
 import { formatAdvice, formatStepOrder } from './remediation-steps.ts';
 import { formatDuration, formatScheduledTime, formatTimeError } from '../text/time.ts';
 import { type Run, toActiveRun } from '../domain/run/run.ts';
@@ -20,11 +20,17 @@ import { formatInstanceNames } from './impact.ts';
 import { runNoun } from './cards/values.ts';
 import type { Incident } from '../domain/incident/incident.ts';
 import type { InstanceImpact } from '../domain/message-params/impact.ts';
+import { isNote } from '../domain/finding/checks.ts';
+import { SHARED_OUTAGE } from './shared-outage.ts';
 
 type NotificationOfKind<K extends WatchNotification['kind']> = Extract<WatchNotification, { readonly kind: K }>;
 
 /** Returns the one-line title of an alert. */
-export function formatAlertTitle({ alerts: [first], stuck }: NotificationOfKind<'trouble'>, pkg: Packaging): string {
+export function formatAlertTitle(
+  { alerts: [first], stuck, shared }: NotificationOfKind<'trouble'>,
+  pkg: Packaging,
+): string {
+  if (shared !== undefined) return SHARED_OUTAGE.title(shared);
   if (stuck !== null) return formatStalledUpgrade(stuck);
   return first === undefined ? 'Cluster is unhealthy' : formatFindingTitle(first.finding, pkg);
 }
@@ -36,18 +42,28 @@ function formatStalledUpgrade({ waiting, waitingFor, forMs }: StuckRefresh): str
   return `${listAll(waiting)} ${waiting.length === 1 ? 'has' : 'have'} been waiting for ${others} for ${minutes}`;
 }
 
-type AlertCircumstances = Pick<NotificationOfKind<'trouble'>, 'stuck' | 'isFlapping'>;
+type AlertCircumstances = Pick<NotificationOfKind<'trouble'>, 'stuck' | 'isFlapping' | 'shared'>;
 
 const FLAPPING_NOTICE = `This is flapping: it has appeared ${FLAPPING_STARTS} times within an hour, and is not reported again until it has been steady for ${formatDuration(FLAPPING_HOLD_MS)}.`;
 
 function formatAlertParts(
   { kind, finding, next, steps }: Alert,
-  { stuck, isFlapping }: AlertCircumstances,
+  { stuck, isFlapping, shared }: AlertCircumstances,
   pkg: Packaging,
 ) {
+  const flapping = isFlapping ? ` ${FLAPPING_NOTICE}` : '';
+  if (shared !== undefined) {
+    const action = richTextToString(formatAdvice(next && { ...next, text: SHARED_OUTAGE.step(shared) }, pkg));
+    return {
+      title: `${SHARED_OUTAGE.title(shared)}.${flapping}`,
+      order: '',
+      cause: SHARED_OUTAGE.scope(shared),
+      action,
+    };
+  }
   const first = stuck === null || kind !== 'upgrade-waiting' ? '' : `${formatStalledUpgrade(stuck)}. `;
   return {
-    title: `${first}${formatFindingTitle(finding, pkg)}.${isFlapping ? ` ${FLAPPING_NOTICE}` : ''}`,
+    title: `${first}${formatFindingTitle(finding, pkg)}.${flapping}`,
     order: steps === undefined ? '' : `${formatStepOrder(steps, pkg)} `,
     cause: formatFindingCause(finding, pkg),
     action: richTextToString(formatAdvice(next, pkg)),
@@ -73,13 +89,23 @@ export function formatBriefAlert(
  * Formats an early warning. An available update that no member would install automatically is not labeled as a warning.
  */
 export function formatEarlyWarning(cluster: string, warning: Alert, pkg: Packaging): string {
+  if (isNote(warning))
+    return `${cluster} (note): ${formatPlainFindingTitle(warning.finding, pkg)}. ${formatFindingCause(warning.finding, pkg)}`;
   const isAvailableUpdate = warning.severity === 'info' && findLastCommand(warning.next)?.name === 'upgrade';
   return `${cluster}${isAvailableUpdate ? '' : ' (early warning)'}: ${formatAlert(warning, { stuck: null, isFlapping: false }, pkg)}`;
 }
 
 const MAX_REMAINING = 3;
 
-export function formatAlertResolved(remaining: readonly string[], repair: string | null = null): string {
+export function formatAlertResolved(
+  { remaining, accepted }: NotificationOfKind<'over'>,
+  repair: string | null = null,
+): string {
+  if (accepted.length > 0)
+    return joinSentences(
+      `The alert has ended without a repair, because an operator accepted ${listTruncated(accepted)}.`,
+      remaining.length === 0 ? null : formatRemaining(remaining),
+    );
   if (remaining.length === 0)
     return joinSentences('The cluster is healthy again, as two probes have confirmed.', repair);
   return joinSentences('The problems that raised the alert have ended.', repair, formatRemaining(remaining));
@@ -134,7 +160,7 @@ export function formatUnrecorded(cluster: string, notification: WatchNotificatio
     case 'mitigated':
       return `${cluster}: ${formatAlertMitigated(notification.impact)}`;
     case 'over':
-      return `${cluster}: ${formatAlertResolved(notification.remaining)}`;
+      return `${cluster}: ${formatAlertResolved(notification)}`;
     default:
       return assertNever(notification);
   }
@@ -181,7 +207,7 @@ export function buildMuteEndProblem(cluster: string, error: MuteEndError): Pick<
   };
 }
 
-function formatMuteEndError(error: MuteEndError): string {
+export function formatMuteEndError(error: MuteEndError): string {
   switch (error.of) {
     case 'missing':
       return 'watch mute requires a duration or an end time.';

@@ -15,6 +15,7 @@ import type { Card, Store, CardSubject } from '../ports/store.ts';
 import type { Clock, Log, Timers } from '../ports/system.ts';
 import type { Webhook } from '../ports/webhook.ts';
 import { createEditThrottle } from './edit-throttle.ts';
+import type { RateLimits } from './rate-limits.ts';
 
 const RETRY_BACKOFF_MS = 1_000;
 const MAX_RETRY_BACKOFF_MS = 60_000;
@@ -25,10 +26,15 @@ const MAX_RETRY_BACKOFF_MS = 60_000;
 const BLOCKED_BACKOFF_MS = 5_000;
 const MAX_BLOCKED_BACKOFF_MS = 10 * 60_000;
 
+/** Discord's client waits out a short rate limit by itself, which shows only as a slow post. */
+const SLOW_POST_MS = 2_000;
+
 export interface OutboxDeps {
   readonly store: Store;
   readonly chats: ReadonlyMap<Platform, ChatPort>;
   readonly webhook?: Webhook | undefined;
+  /** Called after each attempt to deliver an event. */
+  readonly onWebhookResult?: (result: DeliveryResult) => Promise<void>;
   readonly present: CardPresenter;
   readonly clock: Clock;
   readonly timers: Timers;
@@ -73,7 +79,7 @@ interface FailedAttempt extends Pick<Address, 'platform' | 'channel'> {
 
 const DONE: NextAttempt = { inMs: 0, isStuck: false };
 
-export function createDeliverer(deps: Omit<OutboxDeps, 'minEditMs'>, minEditMs: number): Deliverer {
+export function createDeliverer(deps: Omit<OutboxDeps, 'minEditMs'>, minEditMs: number, limits: RateLimits): Deliverer {
   const { store, chats, clock, log } = deps;
   const throttle = createEditThrottle(minEditMs);
   const failed = new Map<string, FailedAttempt>();
@@ -89,7 +95,7 @@ export function createDeliverer(deps: Omit<OutboxDeps, 'minEditMs'>, minEditMs: 
   async function deliver(card: Card, pending: readonly Card[], stuck: ReadonlySet<string>): Promise<NextAttempt> {
     const chat = chats.get(card.address.platform);
     if (chat === undefined) return { inMs: Number.MAX_SAFE_INTEGER, isStuck: false };
-    const wait = Math.max(getBackoffDelay(card), await loadEditDelay(card, chat));
+    const wait = Math.max(limits.getDelayMs(card), getBackoffDelay(card), await loadEditDelay(card, chat));
     if (wait > 0) return { inMs: wait, isStuck: isBlocked(card) };
     const destination = await resolveDestination(card, pending);
     if (destination.kind === 'later') return { inMs: Number.MAX_SAFE_INTEGER, isStuck: stuck.has(destination.parent) };
@@ -97,7 +103,11 @@ export function createDeliverer(deps: Omit<OutboxDeps, 'minEditMs'>, minEditMs: 
     if (card.externalId === null && !(await isStillRelevant(store, card.subject, clock.nowMs()))) {
       return dropCard(card, formatUndeliveredReason('outdated'));
     }
-    return recordResult(card, await send(card, chat, destination.address));
+    const startedAt = clock.monotonicMs();
+    const result = await send(card, chat, destination.address);
+    if (result?.kind === 'delivered' && card.externalId === null && clock.monotonicMs() - startedAt >= SLOW_POST_MS)
+      limits.pause(card, 0);
+    return recordResult(card, result);
   }
 
   /**
@@ -162,6 +172,11 @@ export function createDeliverer(deps: Omit<OutboxDeps, 'minEditMs'>, minEditMs: 
 
   async function recordResult(card: Card, delivery: DeliveryResult | null): Promise<NextAttempt> {
     if (delivery === null) return dropCard(card, formatUndeliveredReason('nothing-to-say'));
+    if (delivery.kind === 'retry' && delivery.isRateLimit === true) {
+      log.info('channel is rate-limited', { card: card.id, pause: delivery.afterMs });
+      limits.pause(card, delivery.afterMs);
+      return { inMs: delivery.afterMs, isStuck: false };
+    }
     switch (delivery.kind) {
       case 'delivered':
         if (failed.get(card.id)?.isBlocked === true) unblockChannel(card);

@@ -9,6 +9,7 @@ import type { Platform } from '../domain/common/person.ts';
 import type { Card } from '../ports/store.ts';
 import { createDeliverer, type Deliverer, type NextAttempt, type OutboxDeps } from './deliver.ts';
 import { createWebhookDeliverer } from './webhook-events.ts';
+import { createRateLimits } from './rate-limits.ts';
 
 export type { OutboxDeps } from './deliver.ts';
 
@@ -33,11 +34,12 @@ const STORE_RETRY_MS = 5_000;
 
 /** Creates one worker per platform, so that a hanging delivery on one platform does not delay the others. */
 export function createOutbox(deps: OutboxDeps): Outbox {
-  const deliverer = createDeliverer(deps, deps.minEditMs ?? MIN_EDIT_MS);
   const workers = new Map<Platform | 'webhook', Outbox>();
   for (const platform of deps.chats.keys()) {
+    const limits = createRateLimits(deps.clock, deps.present);
+    const deliverer = createDeliverer(deps, deps.minEditMs ?? MIN_EDIT_MS, limits);
     const deliverCards: Round = async (stopping) => {
-      const pending = await loadPendingCards(deps, platform);
+      const pending = await limits.order(await loadPendingCards(deps, platform));
       return pending.length === 0 ? null : deliverAll(deliverer, pending, stopping);
     };
     workers.set(platform, createWorker(deps, deliverCards));

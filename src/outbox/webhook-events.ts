@@ -9,10 +9,14 @@ import { formatWebhookText } from '../messages/webhook.ts';
 import { META_KEYS } from '../ports/meta-keys.ts';
 import type { Webhook, WebhookEvent, WebhookEventName } from '../ports/webhook.ts';
 import type { NextAttempt, OutboxDeps } from './deliver.ts';
+import { isEnded, RUN_STATES, type RunState, type Run } from '../domain/run/run.ts';
+import { isIncidentEvent } from '../messages/incidents/lifecycle.ts';
+import type { Store } from '../ports/store.ts';
+import type { IncidentSeverity, Incident } from '../domain/incident/incident.ts';
 
 const RETRY_BACKOFF_MS = 1_000;
 const MAX_RETRY_BACKOFF_MS = 5 * 60_000;
-/** An event that could not be delivered for this long is dropped. */
+/** An event that could not be delivered for this long is dropped, unless it is still needed. */
 const MAX_EVENT_AGE_MS = DAY_MS;
 
 const EVENTS: Readonly<Partial<Record<TimelineKind, WebhookEventName>>> = {
@@ -21,6 +25,8 @@ const EVENTS: Readonly<Partial<Record<TimelineKind, WebhookEventName>>> = {
   'incident-worsened': 'incident.updated',
   'incident-resolved': 'incident.resolved',
   'run-paused': 'run.paused',
+  rejected: 'run.ended',
+  expired: 'run.ended',
   'run-stale': 'run.ended',
   'run-ended': 'run.ended',
 };
@@ -30,12 +36,47 @@ function findEventName(entry: TimelineEntry): WebhookEventName | null {
   if (entry.kind === 'approval-asked') return isByLockstep(entry) ? null : 'approval.requested';
   if (entry.says?.some((payload) => 'mentions' in payload) === true)
     return entry.run === null ? 'incident.updated' : 'run.paused';
+  const [payload] = entry.says ?? [];
+  if (payload?.code === 'warning' || payload?.code === 'offer') return payload.isInformational ? 'notice' : 'warning';
   return EVENTS[entry.kind] ?? null;
+}
+
+/** A run that has succeeded can be rolled back before its event is delivered. */
+function findOutcome({ says = [] }: TimelineEntry, run: Run | null): RunState | null {
+  const stated = says.find((payload) => payload.code === 'ended' || payload.code === 'stands')?.as;
+  return RUN_STATES.find((state) => state === stated) ?? run?.state ?? null;
+}
+
+const SEVERITY_KINDS = ['incident-opened', 'incident-reopened', 'incident-worsened', 'incident-deescalated'] as const;
+
+/** Returns the severity that the entry's incident had at the time. */
+async function findSeverity(
+  store: Store,
+  { incident, sequence }: TimelineEntry,
+): Promise<IncidentSeverity | undefined> {
+  if (incident === null) return undefined;
+  const changes = await Promise.all(
+    SEVERITY_KINDS.map((kind) => store.listTimeline({ incident, kind, until: sequence })),
+  );
+  const payloads = changes
+    .flat()
+    .toSorted((a, b) => a.sequence - b.sequence)
+    .flatMap(({ says = [] }) => says);
+  return payloads
+    .filter(isIncidentEvent)
+    .flatMap((payload) => ('severity' in payload ? payload.severity : []))
+    .at(-1);
+}
+
+/** A warning is not repeated, and an end closes what the receiver may have opened. */
+function isStillNeeded(event: WebhookEventName, incident: Incident | null, run: Run | null): boolean {
+  if (event === 'warning' || event === 'incident.resolved' || event === 'run.ended') return true;
+  return (incident !== null && incident.state !== 'resolved') || (run !== null && !isEnded(run.state));
 }
 
 /** Returns a function that runs one delivery round, and resolves to null if nothing is left to deliver. */
 export function createWebhookDeliverer(
-  deps: Pick<OutboxDeps, 'store' | 'clock' | 'log'>,
+  deps: Pick<OutboxDeps, 'store' | 'clock' | 'log' | 'onWebhookResult'>,
   webhook: Webhook,
 ): (stopping: AbortSignal) => Promise<NextAttempt | null> {
   const { store, clock, log } = deps;
@@ -53,12 +94,24 @@ export function createWebhookDeliverer(
     return store.setMeta(META_KEYS.webhookCursor, String(sequence));
   }
 
-  async function toEvent(entry: TimelineEntry, event: WebhookEventName): Promise<WebhookEvent> {
-    const { hash, cluster, run, recordedAt: at } = entry;
+  /** Returns null if the event is outdated. */
+  async function toEvent(entry: TimelineEntry, event: WebhookEventName): Promise<WebhookEvent | null> {
+    const { hash, cluster, recordedAt: at } = entry;
     const incident = entry.incident === null ? null : await store.findIncident(entry.incident);
-    const text = formatWebhookText(entry, incident, (run === null ? null : await store.findRun(run)) ?? undefined);
-    const severity = incident?.severity ?? null;
-    return { id: hash.slice(0, 32), event, at, cluster, incident: entry.incident, severity, run, text };
+    const run = entry.run === null ? null : await store.findRun(entry.run);
+    if (clock.nowMs() - at > MAX_EVENT_AGE_MS && !isStillNeeded(event, incident, run)) return null;
+    return {
+      id: hash.slice(0, 32),
+      event,
+      at,
+      cluster,
+      incident: entry.incident,
+      severity: (await findSeverity(store, entry)) ?? incident?.severity ?? null,
+      run: entry.run,
+      outcome: event === 'run.ended' ? findOutcome(entry, run) : null,
+      finding: entry.finding ?? null,
+      text: formatWebhookText(entry, incident, run ?? undefined),
+    };
   }
 
   return async (stopping) => {
@@ -69,8 +122,16 @@ export function createWebhookDeliverer(
     for (const entry of entries) {
       if (stopping.aborted) return null;
       const name = findEventName(entry);
-      if (name === null || clock.nowMs() - entry.recordedAt > MAX_EVENT_AGE_MS) continue;
-      const result = await webhook.send(await toEvent(entry, name));
+      if (name === null) continue;
+      const event = await toEvent(entry, name);
+      if (event === null) {
+        log.warn('webhook event is outdated, dropping it', { entry: entry.sequence, event: name });
+        await saveCursor(entry.sequence);
+        continue;
+      }
+      const result = await webhook.send(event);
+      if (result.kind !== 'retry') await saveCursor(entry.sequence);
+      await deps.onWebhookResult?.(result);
       if (result.kind !== 'delivered')
         log.warn('webhook delivery failed', {
           entry: entry.sequence,
@@ -83,7 +144,6 @@ export function createWebhookDeliverer(
         Object.assign(progress, { attempts: progress.attempts + 1, retryAt: clock.monotonicMs() + inMs });
         return { inMs, isStuck: true };
       }
-      await saveCursor(entry.sequence);
     }
     progress.cursor = entries.at(-1)?.sequence ?? progress.cursor;
     return null;

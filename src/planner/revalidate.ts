@@ -62,9 +62,9 @@ export function revalidatePlan(approved: Plan, input: PlanInput, stepTypes: Step
   };
 }
 
-/** Whether a new request for the plan's operation would be refused. Always false for `recover`. */
+/** Whether a new request would be refused. `recover` and `upgrade` may choose another plan, if they reach every member. */
 export function isRepeatRefused({ operation }: Plan, input: PlanInput, stepTypes: StepTraitsByKind): boolean {
-  if (operation === undefined) return false;
+  if (operation === undefined) return input.diagnosis.findings.some(({ kind }) => kind === 'member-unreachable');
   return planOperation({ ...input, confirmStop: 'at-approval' }, operation, stepTypes).kind === 'refusal';
 }
 

@@ -5,6 +5,7 @@ import { findBlockers, getRules } from '../procedures/index.ts';
 import type { PlannerContext } from '../procedures/shared/planner-context.ts';
 import type { Reason } from '../procedures/shared/reasons.ts';
 import type { StrategyOption } from './planner-result.ts';
+import { isHealthy } from '../domain/diagnosis/health.ts';
 
 export function findStrategyBlockers(context: PlannerContext, name: Strategy): readonly Reason[] {
   return findBlockers(context, buildRequest(name));
@@ -31,5 +32,7 @@ export function listAlternatives(context: PlannerContext, planned: Strategy | nu
 
 /** Returns the blockers that explain a refusal if no strategy applies. */
 export function findDefaultBlockers(context: PlannerContext): readonly Reason[] {
+  if (!context.pkg.comparesExtensionCount && isHealthy(context.input.diagnosis))
+    return [{ code: 'in-step', says: { of: 'nothing-to-repair', stopped: [] } }];
   return findStrategyBlockers(context, context.pkg.crashLoops ? 'patch-in-place' : 'stop-patch-start');
 }

@@ -7,6 +7,7 @@ import type { ReleaseTable } from '../domain/observation/release.ts';
 import { buildPlannerContext, type PlannerContext } from '../procedures/shared/planner-context.ts';
 import { buildRemediationList } from './remediation/remediation-list.ts';
 import type { Diagnosis, Triage } from '../domain/diagnosis/types.ts';
+import { markAccepted } from '../domain/problems/acceptance.ts';
 
 /** Placeholder retention policy. Only blockers are computed here, and none of them depends on backup retention. */
 const NO_PRUNING = { keep: 0, olderThanMs: 0 };
@@ -17,6 +18,25 @@ export function diagnose(observation: ClusterObservation, releases: ReleaseTable
   const diagnosis = isHealthy(found) ? { ...found, findings: found.findings.map(markOtherwiseHealthy) } : found;
   const context = buildAdviceContext(observation, diagnosis, releases);
   return { ...diagnosis, remediation: buildRemediationList(context, diagnosis.findings) };
+}
+
+/** Returns the diagnosis as people see it: an accepted warning is informational and has no step. Never plan from it. */
+export function applyAcceptances(observation: ClusterObservation, triage: Triage, releases: ReleaseTable): Triage {
+  const known = observation.known?.problems.filter((one) => one.accepted !== undefined) ?? [];
+  if (known.length === 0) return triage;
+  const sightings = markAccepted(triage, known, observation.endedAt);
+  const isCovered = (finding: Finding): boolean => {
+    const own = sightings.filter((one) => one.finding === finding);
+    return finding.severity === 'warning' && own.length > 0 && own.every((one) => one.accepted !== undefined);
+  };
+  const covered = triage.findings.filter(isCovered);
+  const others = triage.findings.filter((finding) => !covered.includes(finding));
+  return {
+    ...triage,
+    findings: [...others, ...covered.map((finding): Finding => ({ ...finding, severity: 'info', isAccepted: true }))],
+    remediation: buildRemediationList(buildAdviceContext(observation, triage, releases), others),
+    accepted: sightings.filter((one) => one.accepted !== undefined),
+  };
 }
 
 export function buildAdviceContext(

@@ -45,7 +45,7 @@ export interface RenderedMessage {
 export type DeliveryResult =
   | { readonly kind: 'delivered'; readonly externalId: string }
   /** A transient error. Unrecognized errors are also treated as transient. */
-  | { readonly kind: 'retry'; readonly afterMs: number; readonly reason: string }
+  | { readonly kind: 'retry'; readonly afterMs: number; readonly reason: string; readonly isRateLimit?: true }
   /**
    * Delivery fails until an administrator fixes something, such as inviting the bot or granting a permission. `reason`
    * explains how.
@@ -63,6 +63,10 @@ export interface ChatPort {
   /** `nonce` deduplicates repeated posts of the same card on platforms that support it. */
   post(address: Address, rendered: RenderedMessage, nonce: string): Promise<DeliveryResult>;
   edit(address: Address, externalId: string, rendered: RenderedMessage): Promise<DeliveryResult>;
+  /** Deletes a public message of the bot. Returns whether that worked, and never rejects. */
+  remove?(address: Address, externalId: string): Promise<boolean>;
+  /** Fetches the name of a user who was mentioned at this address. Returns null if that fails, and never rejects. */
+  nameOf?(address: Address, id: string): Promise<string | null>;
   /**
    * Fetches a user's current groups from the platform. Returns null if the lookup fails, and never rejects. Absent if
    * the platform has no group lookup.

@@ -20,6 +20,10 @@ export const META_KEYS = {
   /** The sequence number of the last timeline entry that the webhook has been given. */
   webhookCursor: 'webhook-cursor',
 
+  /** Since when and why the webhook has been failing. */
+  webhookFailure: 'webhook-failure',
+  /** The groups of clusters that became unreachable together. */
+  sharedOutages: 'shared-outages',
   /** The record of problems, and the member states of the last probe. */
   problems: (cluster: ClusterName) => `problems:${cluster}`,
   /** Up to 0.4.0: the findings of the last probe. */

@@ -44,5 +44,7 @@ export interface AlertMetrics {
 export interface Metrics {
   recordAlerts(sample: AlertMetrics): void;
   recordProbe(probe: ProbeMetrics): void;
+  /** `failingSince` is in epoch ms, and null after a delivery. */
+  recordWebhook(failingSince: number | null): void;
   recordStep(step: StepMetrics): void;
 }

@@ -1,6 +1,7 @@
 /** Port for the outbound webhook. Errors are returned as values, and never contain its URL. */
 import type { IncidentSeverity } from '../domain/incident/incident.ts';
 import type { DeliveryResult } from './chat.ts';
+import type { RunState } from '../domain/run/run.ts';
 
 /** The names are public: receivers filter on them. */
 export type WebhookEventName =
@@ -11,6 +12,8 @@ export type WebhookEventName =
   | 'approval.requested'
   | 'run.paused'
   | 'run.ended'
+  | 'warning'
+  | 'notice'
   | 'monitoring.unrecorded'
   | 'test';
 
@@ -24,6 +27,10 @@ export interface WebhookEvent {
   readonly incident?: string | null;
   readonly severity?: IncidentSeverity | null;
   readonly run?: string | null;
+  /** The run's final state, for `run.ended`. */
+  readonly outcome?: RunState | null;
+  /** The kind of finding that monitoring has reported. */
+  readonly finding?: string | null;
   /** Can quote members and users. */
   readonly text: string;
 }

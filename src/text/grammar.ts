@@ -2,6 +2,7 @@
 import type { VersionMove } from '../domain/message-params/actions.ts';
 import type { InstalledBuild } from '../domain/message-params/version-findings.ts';
 import { parseReleaseVersion } from '../domain/observation/release.ts';
+import { shortenError, truncate } from '../domain/common/truncate.ts';
 
 /** Maximum number of names in a list. A longer list is cut and ends with "and N more". */
 const MAX_NAMES = 6;
@@ -48,11 +49,26 @@ export function formatCounts(counts: readonly number[]): string {
 }
 
 /** Maximum length of a quotation, in characters. */
-const MAX_QUOTE_LENGTH = 160;
+export const MAX_QUOTE_LENGTH = 160;
 
-/** Quotes output from a member, truncating it if it is too long. */
+/** A shorter quotation has no room for both what failed and why. */
+const MIN_QUOTE_LENGTH = 50;
+
+/** Quotes output from a member, shortening it if it is too long. */
 export function quoteOutput(output: string): string {
-  return `“${output.length > MAX_QUOTE_LENGTH ? `${output.slice(0, MAX_QUOTE_LENGTH - 1)}…` : output}”`;
+  return `“${shortenError(output, MAX_QUOTE_LENGTH)}”`;
+}
+
+/** Makes a sentence fit by shortening its quotation. Returns null if that is not enough. */
+function shortenQuotation(sentence: string, maxLength: number): string | null {
+  const quoted = /“([^“”]*)”/.exec(sentence)?.[1] ?? '';
+  const length = quoted.length - (sentence.length - maxLength);
+  return length < MIN_QUOTE_LENGTH ? null : sentence.replace(`“${quoted}”`, () => `“${shortenError(quoted, length)}”`);
+}
+
+/** Truncates a title or another single sentence, at the expense of its quotation's middle if it has one. */
+export function truncateTitle(title: string, maxLength: number): string {
+  return shortenQuotation(title, maxLength) ?? truncate(title, maxLength);
 }
 
 export function formatMebibytes(bytes: number): string {
@@ -81,6 +97,8 @@ export function truncateSentences(text: string, maxLength: number): string {
     result = extended;
   }
   if (result !== '') return result;
+  const shortened = shortenQuotation(splitSentences(text)[0] ?? '', maxLength);
+  if (shortened !== null) return shortened;
   // Cut at a word boundary.
   return `${text
     .slice(0, maxLength - 2)
@@ -98,7 +116,7 @@ const BEFORE_LOWERCASE_SENTENCE = /(?<=[^.\s]\.)(?<!\b(?:e\.g|i\.e|etc|vs|approx
 
 /** A quotation stays in one piece, so that a shortened text does not lose its closing quotation mark. */
 export function splitSentences(text: string): readonly string[] {
-  const masked = text.replace(/“[^“”]*”/g, (quote) => quote.replace(/[.!?](?= )/g, ','));
+  const masked = text.replace(/“[^“”]*”/g, (quote) => quote.replace(/[!?]|\.(?= )/g, ','));
   let end = 0;
   return [...SENTENCE_SEGMENTER.segment(masked)]
     .flatMap(({ segment }) => segment.trim().split(BEFORE_LOWERCASE_SENTENCE))

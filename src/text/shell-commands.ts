@@ -121,6 +121,7 @@ export const COMMAND_LINES: { readonly [K in CommandKind]: (command: CommandOf<K
     `${formatAdmin(pkg)} sql global "DELETE FROM nodes WHERE id=${id} AND state=1"`,
   'remove-raft-node': ({ address }, pkg) =>
     `echo yes | sudo ${locate('daemon', pkg)} cluster remove-raft-node ${quote(address)}`,
+  'mute-ceph-check': ({ code }) => `sudo ceph health mute ${quote(code)}`,
   'unset-noout': ({ osds }) => `sudo ceph osd unset-group noout ${osds.map((id) => `osd.${id}`).join(' ')}`,
 
   'kill-instance': formatInstanceKill,
@@ -129,6 +130,10 @@ export const COMMAND_LINES: { readonly [K in CommandKind]: (command: CommandOf<K
   'start-instance': (command, pkg) => {
     const { project, name } = fromProcessName(command.name);
     return `${formatClient(pkg)} start ${quote(name)} --project ${quote(project)}`;
+  },
+  'show-instance-log': (command, pkg) => {
+    const { project, name } = fromProcessName(command.name);
+    return `${formatClient(pkg)} info --show-log ${quote(name)} --project ${quote(project)}`;
   },
   'import-instances': (_, pkg) => `${formatAdmin(pkg)} recover`,
 

@@ -259,7 +259,7 @@ export const LINES: Readonly<Record<string, Row>> = {
   'incident severity minor': { stage: 'incident', effect: 'incident', ...OPERATE },
   'incident show': { stage: 'incident', effect: 'answer', ...viewOutcomes(VIEW_UNNAMED) },
   'incident lead carl': { stage: 'incident', effect: 'incident', ...OPERATE },
-  'incident note INCIDENT "the rack was moved"': { stage: 'incident', effect: 'incident', ...OPERATE },
+  'incident note INCIDENT "the rack was moved"': { stage: 'incident', effect: 'incident', ...INTERVENE },
   'watch list': { stage: 'none', effect: 'answer', ...viewOutcomes(VIEW_UNNAMED) },
   'watch on': { stage: 'none', effect: 'answer', ...OPERATE },
   'watch on prod': { stage: 'none', effect: 'answer', ...OPERATE_HIDDEN },

@@ -40,7 +40,7 @@ describe('an incident', () => {
       'Acknowledge',
       'Mark mitigated',
       'Resolve',
-      'Plan recovery',
+      'Status',
     ]);
     expect(lines.find((line) => line.data?.kind === 'incident')?.to.user).toBe('alice');
   });
@@ -77,6 +77,7 @@ describe('an incident', () => {
 
   test('can be acknowledged and can start a recovery through its buttons', async () => {
     setUp();
+    await world.type('alice', 'status prod');
     const id = await openIncident();
     expect(only(await world.type('alice', '1'), 'incident')).toMatchObject({ incident: id, state: 'acknowledged' });
     const lines = await world.type('alice', '3');

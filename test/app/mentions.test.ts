@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { approverNames } from '../../src/chat/views/plan.ts';
+import { people as formatPeople } from '../../src/chat/build.ts';
 import { listRemainingApprovers } from '../../src/domain/policy/policy.ts';
 import { aCluster } from '../support/observation/cluster.ts';
 import { getApproverMentions, getIncidentMentions } from '../../src/app/run/mentions.ts';
@@ -43,7 +43,7 @@ describe('the approvers that a card asks', () => {
   });
 
   test('are only counted if they are on another platform', () => {
-    expect(approverNames(list('discord'))).toEqual([
+    expect(formatPeople(list('discord'))).toEqual([
       { kind: 'user', principal: 'discord:2', name: 'discord:2' },
       ' or ',
       '2 more',

@@ -133,7 +133,8 @@ describe.each(['slack', 'discord'] as const)('three clusters with open runs in o
       const data = JSON.stringify(replies.map((reply) => getLatestRevision(reply).data));
       expect(await snapshot(...others), line).toEqual(before);
       expect(new Set(replies.map((reply) => reply.address.thread)), line).toEqual(new Set([thread]));
-      expect(data, line).not.toMatch(/"kind":"problem"|ambiguous-/);
+      if (/^watch (?:un)?accept/.test(line)) expect(data).toContain(`${cluster} has no warning`);
+      else expect(data, line).not.toMatch(/"kind":"problem"|ambiguous-/);
       if (input.command.role !== null) expect(data, line).not.toMatch(new RegExp(`"(?:${others.join('|')})"`));
       await reset();
     }
@@ -316,14 +317,22 @@ describe.each(['slack', 'discord'] as const)('three clusters with open runs in o
     endPreparation(world.deps, ci, signal);
   });
 
-  test('binds the thread of a notification, and of each card of a status for all clusters', async () => {
+  test('binds the thread of a notification, and of a status card', async () => {
     const [entry] = await world.deps.store.listTimeline({ cluster: requireClusterName('prod') });
     const notification = await postCard({ kind: 'timeline-entry', sequence: entry!.sequence });
-    const [status] = await world.type('status');
+    const [status] = await world.type('status prod');
     for (const thread of [notification, status!.id]) {
       await world.type('status ci', thread);
       expect(await ask('approve', thread)).toContain('This thread belongs to prod');
     }
+  });
+
+  test("the overview's thread belongs to no cluster, whichever was shown in it", async () => {
+    const [overview] = await world.type('status');
+    await world.type('status ci', overview!.id);
+    const before = await snapshot(...CLUSTERS);
+    expect(await ask('abort', overview!.id)).toMatch(/(?=.*prod)(?=.*staging)/);
+    expect(await snapshot(...CLUSTERS)).toEqual(before);
   });
 
   test('refuses in the thread of a cluster that has left the configuration', async () => {

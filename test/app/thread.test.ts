@@ -14,13 +14,13 @@ test('the thread has one line per event, with names, and ends with the report', 
   const say = async (role, line) => readLines(await stage.say(role, line));
   expect(await say('ada', 'recover prod --reason "rolled back"')).toEqual([
     expect.stringMatching(/^Ada opened a critical incident: Version skew/),
-    'Ada requested the recovery: “rolled back”',
   ]);
   expect(await say('ada', 'incident ack')).toEqual(['Ada acknowledged the incident']);
   expect(await say('ada', 'incident note customers report errors')).toEqual(['Ada: customers report errors']);
   expect(await say('ada', 'approve')).toEqual(['Ada tried to approve the recovery, but is not allowed to']);
   expect(await say('ada', 'approve')).toEqual([]);
-  expect(await say('ben', 'approve')).toEqual(['Ben approved the recovery']);
+  expect(await say('ben', 'approve')).toEqual([]);
+  expect(readText(await stage.runCard())).toMatch(/requested by Ada: “rolled back”.*by Ben/);
 
   const run = await stage.work();
   const posted = [];
@@ -28,7 +28,7 @@ test('the thread has one line per event, with names, and ends with the report', 
     const cards = await stage.store.listCards({ kind: 'timeline-entry', sequence: entry.sequence });
     posted.push(...cards.map(() => entry.kind));
   }
-  expect(posted).toEqual(['approval-asked', 'approval-refused', 'approval-given', 'run-ended']);
+  expect(posted).toEqual(['approval-refused', 'run-ended']);
 
   const sent = await stage.say('ada', 'incident resolve');
   expect(readLines(sent)).toEqual([expect.stringMatching(/^Ada resolved the incident/)]);

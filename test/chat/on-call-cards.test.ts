@@ -43,13 +43,7 @@ test('a table keeps its symbols and remarks if it fits, and is compacted only if
   expect(layOut(24)).toEqual(['Member  State', 'm1      online', '  (leader)']);
 });
 
-test('a table that is too wide for a phone is split, and each part repeats the first column', () => {
+test('a table that is too wide for a phone has no grid, so that it becomes one list', () => {
   const rows = [['m1', '10.0.0.1:8443', 'voter', 'crash-looping']];
-  expect(gridLines(['Member', 'Address', 'Role', 'State'], rows, 30)).toEqual([
-    'Member  Address        Role',
-    'm1      10.0.0.1:8443  voter',
-    '',
-    'Member  State',
-    'm1      crash-looping',
-  ]);
+  expect(gridLines(['Member', 'Address', 'Role', 'State'], rows, 30)).toBeNull();
 });

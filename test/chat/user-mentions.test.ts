@@ -6,6 +6,7 @@ import { refusalMessage } from '../../src/chat/views/answers.ts';
 import { message, people, text } from '../../src/chat/build.ts';
 import { requireClusterName } from '../../src/domain/common/ids.ts';
 import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
+import { withoutForeignIds } from '../../src/adapters/chat-common/foreign-ids.ts';
 
 const PRINCIPALS = [
   'slack:U0123ABC',
@@ -15,8 +16,8 @@ const PRINCIPALS = [
   'console:bob',
 ];
 
-function renderForSlack(principals: readonly string[], max?: number): string {
-  return JSON.stringify(renderMessage(message('x', 'info', [text('From ', ...people(principals, max), '.')])).blocks);
+function renderForSlack(principals: readonly string[]): string {
+  return JSON.stringify(renderMessage(message('x', 'info', [text('From ', ...people(principals), '.')])).blocks);
 }
 
 function renderForDiscord(principals: readonly string[]): string {
@@ -24,29 +25,29 @@ function renderForDiscord(principals: readonly string[]): string {
   return renderPayload({ message: shown, data: null }).content;
 }
 
-test('Slack renders Slack users and groups as mentions, and others as plain text', () => {
-  expect(renderForSlack(PRINCIPALS)).toMatch(
-    /From <@U0123ABC>, <!subteam\^S0456>, discord:10000000001, discord.role.20000000002 and console:bob\./,
-  );
+test('Slack renders Slack users and groups as mentions, and counts the others', () => {
+  expect(renderForSlack(PRINCIPALS)).toMatch(/From <@U0123ABC>, <!subteam\^S0456> or 3 more\./);
 });
 
-test('Discord renders Discord users and roles as mentions, and others as plain text', () => {
-  expect(renderForDiscord(PRINCIPALS)).toContain('<@10000000001>');
-  expect(renderForDiscord(PRINCIPALS)).toContain('<@&20000000002>');
-  expect(renderForDiscord(PRINCIPALS)).toContain('U0123ABC');
-  expect(renderForDiscord(PRINCIPALS)).not.toContain('(discord');
+test('Discord renders Discord users and roles as mentions, and counts the others', () => {
+  expect(renderForDiscord(PRINCIPALS.slice(2))).toContain('From <@10000000001>, <@&20000000002> or 1 more.');
+});
+
+test('an account of the other platform is described, and not shown as an ID', () => {
+  const card = { message: message('x', 'info', [text('Ask ', ...people(PRINCIPALS.slice(0, 2)), '.')]), data: null };
+  expect(renderPayload(withoutForeignIds(card, 'discord')).content).toContain('Ask an authorized user in Slack.');
 });
 
 test.each([
   [['*'], 'From anyone.'],
-  [['console:a', 'console:b'], 'From console:a and console:b.'],
+  [['console:a', 'console:b'], 'From console:a or console:b.'],
 ])('renders %o as: %s', (principals, expected) => {
   expect(renderForSlack(principals)).toContain(expected);
 });
 
 test('a long list shows the first names and counts the rest', () => {
-  expect(renderForSlack(['console:a', 'console:b', 'console:c', 'console:d'], 2)).toContain(
-    'console:a, console:b and 2 more.',
+  expect(renderForSlack(['console:a', 'console:b', 'console:c', 'console:d'])).toContain(
+    'console:a, console:b, console:c or 1 more.',
   );
 });
 

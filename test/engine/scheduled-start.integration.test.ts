@@ -81,7 +81,7 @@ test.for([
   ['a second scheduled run', { type: 'restart', isScheduled: true }, true],
   ['a restart once it is due', { type: 'restart', at: STARTS_AT }, true],
 ] as const)('whether a scheduled upgrade blocks %s', ([, request, isBlocked]) => {
-  const run = { state: 'approved', strategy: 'upgrade', plan: { startsAt: STARTS_AT } };
+  const run = { id: 'r000001', state: 'approved', strategy: 'upgrade', plan: { startsAt: STARTS_AT } };
   expect(findBlockingRun([run], { isScheduled: false, at: NOW, ...request })).toBe(isBlocked ? run : null);
 });
 

@@ -13,8 +13,8 @@ test('the heading of a refusal names the refused command', () => {
 test('the duration of a reopened incident is not presented as downtime', () => {
   const incident = { opened: { at: 0 }, mitigated: { at: 280_000 }, resolved: null, reopens: 0 };
   expect(INCIDENT_CARD.mitigated(incident)).toBe('incident mitigated after 4 min 40 s');
-  expect(INCIDENT_CARD.resolved({ ...incident, reopens: 1 })).toBe(
-    'incident resolved 4 min 40 s after it was first opened',
+  expect(INCIDENT_CARD.resolved({ ...incident, resolved: { at: 310_000 }, reopens: 1 })).toBe(
+    'incident resolved 5 min 10 s after it was first opened',
   );
 });
 

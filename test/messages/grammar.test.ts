@@ -10,7 +10,7 @@ test('an omitted sentence leaves no extra space', () => {
   expect(joinSentences('One.', null, 'Two.')).toBe('One. Two.');
 });
 
-test('a long quotation is truncated with an ellipsis', () => {
+test('a long quotation loses its middle', () => {
   expect(quoteOutput('x'.repeat(160))).toBe(`“${'x'.repeat(160)}”`);
-  expect(quoteOutput('x'.repeat(161))).toBe(`“${'x'.repeat(159)}…”`);
+  expect(quoteOutput('x'.repeat(161))).toBe(`“${'x'.repeat(64)} … ${'x'.repeat(93)}”`);
 });

@@ -88,7 +88,7 @@ test.each<[string, ClusterObservation, string]>([
   [
     'the API extension count is artificially bumped',
     buildObservation({ members: threeMemberSpecs({ build: '5.21.3', facts: { extensionBump: 5 } }), ...LATENT }),
-    'Remove the variable',
+    'Remove LXD_ARTIFICIALLY_BUMP_API_EXTENSIONS',
   ],
 ])('suggests no SQL statement while %s', (_why, observation, next) => {
   for (const strategy of [null, 'sql-live', 'align-revision', 'stop-patch-start'] as const) {

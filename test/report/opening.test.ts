@@ -63,6 +63,7 @@ describe('the five sentences', () => {
   test('describe a monitored incident with an aborted and a successful run', () => {
     expect(buildPostMortem(sampleSubject()).map((pair) => pair.join(': '))).toMatchInlineSnapshot(`
       [
+        "Notes: Bob Example: “Note: m5 had 11 GB free again at 02:42”; Bob Example: “Note: m5 has an old image cache on /. Deleting it now.”; Carla Example: “we rolled the image back at 01:10, sorry”.",
         "What happened: On 2026-11-23 at 01:17 UTC, Lockstep opened this major incident on prod, after m2 was found crash-looping; it was resolved at 04:10 UTC by Alice Example.",
         "Impact: The API was down or unreachable on all members for 1 h 16 min to 1 h 36 min; db1, db2, db3 and 4 more instances kept running but could not be managed.",
         "Cause: Lockstep found “Version skew: m2 has 387 API extensions, but the database records 402”; m2 changed from 5.21.3 (revision 503) to 5.21.2 (revision 502).",
@@ -204,8 +205,8 @@ describe('the key events', () => {
       [
         "member-state",
         "watch-said",
-        "incident-opened",
         "incident-acknowledged",
+        "approval-asked",
         "approval-given",
         "run-paused",
         "run-ended",
@@ -239,13 +240,13 @@ describe('the key events', () => {
   });
 });
 
-test('HTML and Markdown open with the five sentences, or with the summary if there is no incident', () => {
+test('HTML and Markdown open with the notes, or with the summary if there is no incident', () => {
   const firstLabels = (subject: ReportSubject) => [
     textContent(
       findNodes(readMarkup(renderReport(subject, 'html'), true), ({ name }) => name === 'dt')[0] ?? readMarkup(''),
     ),
     /^- \*\*(.+?):/m.exec(renderReport(subject, 'md'))?.[1],
   ];
-  expect(firstLabels(sampleSubject())).toEqual(['What happened', 'What happened']);
+  expect(firstLabels(sampleSubject())).toEqual(['Notes', 'Notes']);
   expect(firstLabels(aSubject([anEntry()]))).toEqual(['Cluster', 'Cluster']);
 });

@@ -16,6 +16,8 @@ const CEPH_CHECKS = {
 
 export interface Services {
   readonly cephChecks: Set<keyof typeof CEPH_CHECKS>;
+  /** How many things each check is about. */
+  cephCount?: number;
   /** The monitors have no quorum. */
   isCephSilent: boolean;
   /** The members that have an administrator's key. */
@@ -35,12 +37,12 @@ export function addServices({ world }: Simulation): Services {
 const toPart = (text: string, code = 0): ProbePart => ({ code, bytes: Buffer.from(text) });
 
 export function askCeph(world: World, member: string): ProbePart {
-  const { cephChecks, isCephSilent, cephKeys } = SERVICES.get(world);
+  const { cephChecks, isCephSilent, cephKeys, cephCount: count = 1 } = SERVICES.get(world);
   if (!cephKeys.includes(member)) return toPart('[errno 13] RADOS permission denied', 13);
   if (isCephSilent) return toPart('', 124);
   const checks = [...cephChecks].map((code) => {
     const [severity, message] = CEPH_CHECKS[code];
-    return [code, { severity, summary: { message }, muted: false }];
+    return [code, { severity, summary: { message, count }, muted: false }];
   });
   return toPart(JSON.stringify({ checks: Object.fromEntries(checks) }));
 }

@@ -40,6 +40,7 @@ import { setConfig } from '../../src/simulator/tools/cluster-api.ts';
 import { evaluateShell } from '../support/member/probe.ts';
 import { callTool, createContext, getUnitState } from './model-probe.ts';
 import { getInstanceId, isReady, readRemovalFacts, servesDatabase } from './model-readers.ts';
+import { addChange, buildRefreshSteps } from '../../src/simulator/model/snapd.ts';
 
 interface Call {
   readonly world: World;
@@ -206,7 +207,7 @@ const STEPS: Readonly<Record<string, Step>> = {
   'back-up': {
     writesFiles: true,
     run: (call) =>
-      isStopped(call)
+      isStopped(call) || call.args.consistent !== 'yes'
         ? call.disk.write(`${call.directory}/database.tgz`, pack(call.disk, listDatabaseFiles(call.disk)))
         : 'refused reason=running',
   },
@@ -316,6 +317,23 @@ const STEPS: Readonly<Record<string, Step>> = {
     isDone: (call) => isOnline(call) && servesDatabase(call.world, requireMember(call.world.state, call.args.member)),
   },
   settle: NO_EFFECT,
+  'check-staged': NO_EFFECT,
+  'prepare-upgrade': { run: ({ member }) => void (member.host.settings['store.access'] = 'offline') },
+  'install-staged': {
+    async run({ world, member, args, until }) {
+      addChange(world, member, {
+        kind: 'refresh-snap',
+        summary: 'Refresh "lxd" snap',
+        steps: buildRefreshSteps(args.revision),
+      });
+      return (await until(() => member.daemon?.revision === args.revision, Number(args.wait)))
+        ? undefined
+        : 'waiting reason=not-ready';
+    },
+  },
+  'check-upgraded': { isDone: ({ member, args }) => member.daemon?.revision === args.revision },
+  'check-resources': { isDone: isOnline },
+  'tidy-upgrade': { run: ({ member }) => void (member.host.settings['store.access'] = '') },
   'stage-certificate': {
     writesFiles: true,
     run(call) {

@@ -36,3 +36,7 @@ const DEFAULT_RETRY_DELAY_MS = 2_000;
 export function transientFailure(reason: string, afterMs: number = DEFAULT_RETRY_DELAY_MS): DeliveryFailure {
   return { kind: 'retry', afterMs, reason };
 }
+
+export function rateLimitFailure(reason: string, afterMs: number): DeliveryFailure {
+  return { kind: 'retry', afterMs, reason, isRateLimit: true };
+}

@@ -43,6 +43,7 @@ export interface DiscordApi {
     body: RESTPatchAPIChannelMessageJSONBody,
     files: readonly FileAttachment[],
   ): Promise<APIMessage>;
+  deleteMessage(channel: string, id: string): Promise<unknown>;
   getMessage(channel: string, id: string): Promise<APIMessage>;
   /** Starts a thread on a message. The thread gets the same ID as that message. */
   startThread(channel: string, message: string, name: string): Promise<void>;
@@ -125,6 +126,7 @@ export function createApi(token: string, options: RestOptions): DiscordApi {
       requireMessage(
         await selectClient(files).patch(Routes.channelMessage(channel, id), { body, ...buildUploadOptions(files) }),
       ),
+    deleteMessage: (channel, id) => rest().delete(Routes.channelMessage(channel, id)),
     getMessage: async (channel, id) => (await rest().get(Routes.channelMessage(channel, id))) as APIMessage,
     async startThread(channel, message, name) {
       await rest().post(Routes.threads(channel, message), {

@@ -18,6 +18,7 @@ import { createThreads, toPostedMessage, type PostedMessage } from './threads.ts
 import { createFallbacks } from './fallback.ts';
 import type { CommandShape } from '../../app/inbound/chat-api.ts';
 import { withRegisteredCommands } from './slash-commands.ts';
+import { withoutForeignIds } from '../chat-common/foreign-ids.ts';
 
 export interface MessageSenderDeps {
   readonly api: DiscordApi;
@@ -39,7 +40,7 @@ interface PostOptions {
 
 const MAX_TRACKED_MESSAGES = 2000;
 
-export function createMessageSender(deps: MessageSenderDeps): Pick<ChatPort, 'post' | 'edit' | 'linkTo'> {
+export function createMessageSender(deps: MessageSenderDeps): Pick<ChatPort, 'post' | 'edit' | 'remove' | 'linkTo'> {
   const { api, replies, log, commands, actions } = deps;
   const postedMessages = createBoundedMap<PostedMessage>(MAX_TRACKED_MESSAGES);
   const threads = createThreads({ api, log, postedMessages });
@@ -170,6 +171,10 @@ export function createMessageSender(deps: MessageSenderDeps): Pick<ChatPort, 'po
     }
   }
 
+  function adapt(rendered: RenderedMessage): RenderedMessage {
+    return withRegisteredCommands(withoutForeignIds(rendered, 'discord'), commands);
+  }
+
   function rememberActions({ message }: RenderedMessage): void {
     for (const action of message.actions) {
       if (action.confirm !== null || action.ask !== undefined) actions.set(action.token, action);
@@ -177,8 +182,18 @@ export function createMessageSender(deps: MessageSenderDeps): Pick<ChatPort, 'po
   }
 
   return {
-    post: (address, rendered, nonce) => post(address, withRegisteredCommands(rendered, commands), nonce),
-    edit: (address, id, rendered) => edit(address, id, withRegisteredCommands(rendered, commands)),
+    post: (address, rendered, nonce) => post(address, adapt(rendered), nonce),
+    edit: (address, id, rendered) => edit(address, id, adapt(rendered)),
+    async remove(_address, id) {
+      const channel = postedMessages.get(id)?.channel;
+      return (
+        channel !== undefined &&
+        api.deleteMessage(channel, id).then(
+          () => true,
+          () => false,
+        )
+      );
+    },
     async linkTo(address, id) {
       const channel = postedMessages.get(id)?.channel ?? address.thread ?? address.channel;
       const parentChannel = await api.getChannel(address.channel).catch(() => null);

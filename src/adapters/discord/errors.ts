@@ -6,7 +6,7 @@
 import { DiscordAPIError, HTTPError, RateLimitError } from 'discord.js';
 import { toVisibleLine } from '../../chat/visible.ts';
 import { truncate } from '../../domain/common/truncate.ts';
-import { transientFailure, type DeliveryFailure } from '../chat-common/error-table.ts';
+import { transientFailure, type DeliveryFailure, rateLimitFailure } from '../chat-common/error-table.ts';
 import { ERROR_RULES, type FallbackKind } from './error-codes.ts';
 import { TOKEN_REFUSED, type DeliveryAttempt } from '../../messages/discord/api-errors.ts';
 import { DISCORD_CONNECTION } from '../../messages/discord/connection.ts';
@@ -44,7 +44,7 @@ export function isRejected(error: unknown): boolean {
 export function toDeliveryFailure(error: unknown, attempt: DeliveryAttempt): DeliveryFailure {
   if (error instanceof RateLimitError) {
     const waitMs = Math.max(error.retryAfter, error.timeToReset, 1000);
-    return transientFailure(DISCORD_CONNECTION.rateLimit(Math.ceil(waitMs / 1000)), waitMs);
+    return rateLimitFailure(DISCORD_CONNECTION.rateLimit(Math.ceil(waitMs / 1000)), waitMs);
   }
   const status = getHttpStatus(error);
   if (status === 401) return transientFailure(TOKEN_REFUSED, TOKEN_RETRY_DELAY_MS);

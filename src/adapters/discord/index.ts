@@ -16,7 +16,7 @@ import { createMessageSender } from './deliver.ts';
 import { checkDiscord, type ConfiguredChannel } from './doctor.ts';
 import { toDeliveryFailure } from './errors.ts';
 import { createListener, type ListenerDeps, type Listener } from './listen.ts';
-import { fetchCurrentRoles } from './people.ts';
+import { fetchCurrentRoles, fetchDisplayName } from './people.ts';
 import { buildRegistrationJson } from './registration.ts';
 import { createReplies } from './replies.ts';
 import {
@@ -79,6 +79,7 @@ export function createDiscordChat(options: DiscordOptions): ChatAdapter {
   return {
     platform: 'discord',
     ...sender,
+    nameOf: ({ channel }, id) => fetchDisplayName(api, channel, id),
     ...(guildId === null ? {} : { groupsOf: (id: string) => fetchCurrentRoles(api, guildId, id) }),
     async start(chatApi: ChatApi) {
       const deps: ListenerDeps = {

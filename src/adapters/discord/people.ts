@@ -62,3 +62,19 @@ export async function fetchCurrentRoles(
     return getHttpStatus(error) === 404 ? [] : null;
   }
 }
+
+/** Fetches a user's name in the channel's server. Returns null if the lookup fails. */
+export async function fetchDisplayName(
+  api: Pick<DiscordApi, 'member' | 'getChannel'>,
+  channel: string,
+  id: string,
+): Promise<string | null> {
+  try {
+    const found = await api.getChannel(channel);
+    if (!('guild_id' in found) || found.guild_id === undefined) return null;
+    const { nick, user } = await api.member(found.guild_id, id);
+    return nick ?? user.global_name ?? user.username;
+  } catch {
+    return null;
+  }
+}

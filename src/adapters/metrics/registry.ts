@@ -81,6 +81,10 @@ export function createRegistry(version: string): MetricsRegistry {
   const cards = gauge('cards_waiting', 'Number of messages not yet delivered to the chat platform', 'platform');
   const cardAge = gauge('oldest_waiting_card_seconds', 'Age of the oldest undelivered message', 'platform');
   const chats = gauge('chat_connected', 'Whether the chat platform is connected', 'platform');
+  const webhook = gauge(
+    'webhook_failing_since_timestamp_seconds',
+    'Unix time since which the webhook has been failing, or 0',
+  );
   const endedRuns = new Counter({
     name: `${PREFIX}runs_ended_total`,
     help: 'Total number of finished runs by strategy and outcome',
@@ -170,6 +174,7 @@ export function createRegistry(version: string): MetricsRegistry {
     },
     recordAlerts: (sample) => void lastAlerts.set(sample.cluster, sample),
     recordStep: ({ kind, state, tookMs }) => stepDuration.observe({ step: kind, state }, Math.max(0, tookMs) / 1000),
+    recordWebhook: (failingSince) => webhook.set((failingSince ?? 0) / 1000),
     reloaded: (isApplied) => reloaded.set(isApplied ? 1 : 0),
     read(data) {
       updateGauges(data);

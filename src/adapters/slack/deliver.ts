@@ -22,14 +22,16 @@ import {
   type DeliveryDeps,
 } from './fallback.ts';
 import { SLACK_DELIVERY } from '../../messages/slack/delivery.ts';
+import { withoutForeignIds } from '../chat-common/foreign-ids.ts';
 
 const MAX_TRACKED_NONCES = 2_000;
 
-function adaptForThread({ thread }: Address, rendered: RenderedMessage): RenderedMessage {
+function adapt({ thread }: Address, original: RenderedMessage): RenderedMessage {
+  const rendered = withoutForeignIds(original, 'slack');
   return thread === null ? rendered : { ...rendered, message: withMentionCommands(rendered.message) };
 }
 
-export function createMessageSender(deps: DeliveryDeps): Pick<ChatPort, 'post' | 'edit' | 'linkTo'> {
+export function createMessageSender(deps: DeliveryDeps): Pick<ChatPort, 'post' | 'edit' | 'remove' | 'linkTo'> {
   const { api, log } = deps;
   const postedByNonce = createBoundedMap<string>(MAX_TRACKED_NONCES);
   const fallbacks = createFallbacks(deps);
@@ -132,8 +134,15 @@ export function createMessageSender(deps: DeliveryDeps): Pick<ChatPort, 'post' |
   }
 
   return {
-    post: (address, rendered, nonce) => post(address, adaptForThread(address, rendered), nonce),
-    edit: (address, externalId, rendered) => edit(address, externalId, adaptForThread(address, rendered)),
+    post: (address, rendered, nonce) => post(address, adapt(address, rendered), nonce),
+    edit: (address, externalId, rendered) => edit(address, externalId, adapt(address, rendered)),
+    async remove(address, externalId) {
+      if (isUneditable(externalId)) return false;
+      return api.call('chat.delete', parseExternalId(externalId, address.channel)).then(
+        () => true,
+        () => false,
+      );
+    },
     linkTo,
   };
 }

@@ -5,7 +5,7 @@
 import { webApi } from '@slack/bolt';
 import { toVisibleLine } from '../../chat/visible.ts';
 import { truncate } from '../../domain/common/truncate.ts';
-import { transientFailure, type DeliveryFailure } from '../chat-common/error-table.ts';
+import { transientFailure, type DeliveryFailure, rateLimitFailure } from '../chat-common/error-table.ts';
 import { getString } from './json.ts';
 import { ERROR_RULES, type FallbackKind } from './error-codes.ts';
 import { SLACK_CONNECTION } from '../../messages/slack/connection.ts';
@@ -32,7 +32,7 @@ export function isRejected(error: unknown): boolean {
 export function toDeliveryFailure(error: unknown): DeliveryFailure {
   if (error instanceof webApi.WebAPIRateLimitedError) {
     const seconds = Math.max(1, error.retryAfter);
-    return transientFailure(SLACK_CONNECTION.rateLimit(seconds), seconds * 1000);
+    return rateLimitFailure(SLACK_CONNECTION.rateLimit(seconds), seconds * 1000);
   }
   if (error instanceof webApi.WebAPIPlatformError) return classifyPlatformError(error.data.error, error.data);
   if (error instanceof webApi.WebAPIHTTPError) return transientFailure(formatHttpError(error.statusCode));

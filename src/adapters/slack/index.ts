@@ -60,6 +60,10 @@ export function createSlackChat(options: SlackChatOptions): ChatAdapter {
   return {
     platform: 'slack',
     ...sender,
+    async nameOf(_address, id) {
+      const name = await people.resolveName(id);
+      return name === id ? null : name;
+    },
     async groupsOf(id) {
       await people.warm();
       return people.findCached({ id, name: null, team: null }).groups;

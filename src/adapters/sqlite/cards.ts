@@ -49,15 +49,9 @@ export function insertCard(connection: Connection, card: NewCard): Card {
   return requireCard(connection, card.id);
 }
 
-/**
- * Queues a timeline entry in the thread of each public card of `parent`, if it is an event for that platform. By
- * default the parent is the entry's run, or else its incident.
- */
-export function insertThreadReplies(
-  connection: Connection,
-  entry: TimelineEntry,
-  parent: CardSubject | null = findParentSubject(entry),
-): void {
+/** Queues a timeline entry in the thread of each public card of its run or incident, if it is an event for that platform. */
+export function insertThreadReplies(connection: Connection, entry: TimelineEntry): void {
+  const parent = findParentSubject(entry);
   if (parent === null || !PLATFORMS.some((platform) => isPostedInThread(entry, platform))) return;
   const subject = { kind: 'timeline-entry', sequence: entry.sequence } as const;
   for (const { id, address } of listCardsBySubject(connection, parent)) {

@@ -12,7 +12,7 @@ import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { ActionRecord, DraftRun, StateChange, Store, RolledBackRun } from '../../ports/store.ts';
 import { addEntryText } from '../../messages/entries.ts';
-import { bumpIncidentCards, bumpRunCards, insertCard, insertThreadReplies } from './cards.ts';
+import { bumpIncidentCards, bumpRunCards, insertCard } from './cards.ts';
 import type { Connection } from './connection.ts';
 import { storeIncidentChange, openOrJoinIncident, threadUnderIncident } from './incidents.ts';
 import { writeMeta } from './meta.ts';
@@ -28,7 +28,9 @@ function listOpenRuns(connection: Connection, cluster: ClusterName): readonly Ru
 
 export function findActiveRunRow(connection: Connection, cluster: ClusterName): Run | null {
   const open = listOpenRuns(connection, cluster);
-  return open.find((run) => !isScheduled(run)) ?? open[0] ?? null;
+  return (
+    open.find((run) => !isScheduled(run)) ?? open.find(({ plan }) => plan.follows === undefined) ?? open[0] ?? null
+  );
 }
 
 export function listRuns(connection: Connection, query: Parameters<Store['listRuns']>[0]): readonly Run[] {
@@ -85,15 +87,18 @@ export function insertDraftRun(
   connection: Connection,
   { run, incident, actions, cards, entries }: DraftRun,
 ): Result<Run, Run> {
-  const request = { type: run.strategy, isScheduled: run.plan.startsAt !== undefined, at: run.createdAt };
+  const request = {
+    type: run.strategy,
+    isScheduled: run.plan.startsAt !== undefined,
+    at: run.createdAt,
+    follows: run.plan.follows,
+  };
   const blocking = findBlockingRun(listOpenRuns(connection, run.cluster), request);
   if (blocking !== null && !isEnded(run.state)) return err(blocking);
   const opened = incident === undefined ? null : openOrJoinIncident(connection, incident).incident;
   insertRun(connection, opened === null ? run : { ...run, incident: opened.id });
   insertActions(connection, actions);
-  // The request comes before the run's card in the incident's thread.
-  for (const entry of insertEntries(connection, entries, run.createdAt))
-    if (opened !== null) insertThreadReplies(connection, entry, { kind: 'incident', incident: opened.id });
+  insertEntries(connection, entries, run.createdAt);
   for (const card of cards)
     insertCard(connection, opened === null ? card : threadUnderIncident(connection, opened.id, card));
   if (opened !== null) bumpIncidentCards(connection, opened.id);

@@ -2,13 +2,14 @@
  * Sanitizes error text from a server or library for use in messages: a single line of limited length without control
  * characters.
  */
+import { shortenError } from '../../domain/common/truncate.ts';
 
 const MAX_LENGTH = 200;
 
 function sanitize(text: string): string {
   // oxlint-disable-next-line no-control-regex -- the pattern must match control characters
   const line = text.replaceAll(/[\u0000-\u001f\u007f-\u009f\u2028\u2029\u202a-\u202e\u2066-\u2069]+/g, ' ').trim();
-  return line.length > MAX_LENGTH ? `${line.slice(0, MAX_LENGTH)}…` : line;
+  return shortenError(line, MAX_LENGTH);
 }
 
 export function formatErrorMessage(error: unknown): string {

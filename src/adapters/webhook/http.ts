@@ -34,9 +34,31 @@ export function createWebhook(address: string): Webhook {
 }
 
 /** Chat systems that accept a field `text` would turn `<!channel>` or `@all` in a quoted log line into a mention. */
-function toBody({ id, event, at, cluster, incident = null, severity = null, run = null, text }: WebhookEvent): string {
+function toBody({
+  id,
+  event,
+  at,
+  cluster,
+  incident = null,
+  severity = null,
+  run = null,
+  outcome = null,
+  finding = null,
+  text,
+}: WebhookEvent): string {
   const inert = truncate(toVisibleLine(text), MAX_TEXT_LENGTH).replaceAll(/[<@]/g, '$&\u200b');
-  return JSON.stringify({ id, event, at: new Date(at).toISOString(), cluster, incident, severity, run, text: inert });
+  return JSON.stringify({
+    id,
+    event,
+    at: new Date(at).toISOString(),
+    cluster,
+    incident,
+    severity,
+    run,
+    outcome,
+    finding,
+    text: inert,
+  });
 }
 
 function toResult({ id }: WebhookEvent, { ok, status, headers }: Response): DeliveryResult {

@@ -2,8 +2,9 @@
  * Buttons that run a command, with the permissions of the user who clicks. The token contains the command text and this
  * installation's signature, so nothing is stored and old cards keep working.
  */
-import type { Action } from '../../chat/message.ts';
+import type { Action, InputPrompt } from '../../chat/message.ts';
 import { deriveToken } from './action-token.ts';
+import { ACCEPTANCE_TEXT } from '../../messages/acceptance.ts';
 
 /**
  * Maximum length of a button token. Discord allows 100 characters in a button ID, and the Discord adapter uses the
@@ -16,14 +17,48 @@ export interface CommandButton {
   readonly label: string;
   readonly line: string;
   readonly style?: Action['style'];
+  /** Asks for the value of `--reason`. */
+  readonly ask?: InputPrompt;
+}
+
+const BUTTON_LABELS: Readonly<Record<string, string>> = {
+  recover: 'Plan recovery',
+  explain: 'Explain',
+  doctor: 'Run doctor',
+  status: 'Refresh',
+  members: 'Members',
+  timeline: 'Timeline',
+  logs: 'Show log',
+  runs: 'Show run',
+};
+
+export function getCommandLabel(line: string): string {
+  return BUTTON_LABELS[line.split(' ')[0] ?? ''] ?? line;
 }
 
 /** Builds the actions for the buttons, omitting any whose command does not fit in a token. */
 export function buildCommandActions(key: string, buttons: readonly CommandButton[]): readonly Action[] {
-  return buttons.flatMap(({ label, line, style = 'plain' }) => {
+  return buttons.flatMap(({ label, line, style = 'plain', ask }) => {
     const token = `do:${signCommand(key, line)}:${line}`;
-    return token.length > MAX_TOKEN_LENGTH ? [] : [{ label, style, token, confirm: null, command: line }];
+    return token.length > MAX_TOKEN_LENGTH
+      ? []
+      : [{ label, style, token, confirm: null, command: line, ...(ask && { ask }) }];
   });
+}
+
+/** With several warnings, the button lists them. */
+export function buildAcceptActions(
+  key: string,
+  cluster: string,
+  [id, ...others]: readonly string[],
+): readonly Action[] {
+  if (id === undefined) return [];
+  const button = others.length === 0 ? toAcceptButton(cluster, id) : { line: `watch accept ${cluster}` };
+  return buildCommandActions(key, [{ ...button, label: 'Accept warning' }]);
+}
+
+export function toAcceptButton(cluster: string, id: string): Omit<CommandButton, 'label'> {
+  return { line: `watch accept ${cluster} ${id}`, ask: { ...ACCEPTANCE_TEXT.prompt(), required: true } };
 }
 
 /** Returns the command in a token, or null if the token is of another type or its signature is invalid. */

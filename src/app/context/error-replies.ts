@@ -6,6 +6,8 @@ import type { Refusal } from '../../domain/plan/refusal.ts';
 import type { RenderedMessage } from '../../ports/chat.ts';
 import type { CommandContext } from './command-context.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
+import { findCluster } from './cluster-lookup.ts';
+import { listOnePerPerson } from '../../domain/policy/policy.ts';
 
 export function renderRefusal(title: string, refusal: Refusal): RenderedMessage {
   const pkg = getPackaging(refusal);
@@ -34,7 +36,14 @@ const PRIVATE_REFUSALS: ReadonlySet<RefusalCode> = new Set([
 
 export async function refuse(ctx: CommandContext, title: string, refusal: Refusal): Promise<void> {
   const isPrivate = refusal.reasons.every(({ code }) => PRIVATE_REFUSALS.has(code));
-  await (isPrivate ? ctx.replyPrivately(renderRefusal(title, refusal)) : ctx.post(renderRefusal(title, refusal)));
+  const cluster = findCluster(ctx.deps, refusal.cluster ?? '');
+  const reasons = refusal.reasons.map((reason) =>
+    cluster === undefined || reason.named === undefined
+      ? reason
+      : { ...reason, named: listOnePerPerson(cluster, reason.named, ctx.address.platform) },
+  );
+  const rendered = renderRefusal(title, { ...refusal, reasons });
+  await (isPrivate ? ctx.replyPrivately(rendered) : ctx.post(rendered));
 }
 
 /** Posts internal and database errors publicly, and sends input errors only to the user who made them. */

@@ -29,6 +29,7 @@ import type { Command } from '../parser/command-definition.ts';
 import { UNBOUND, type Place } from '../context/place.ts';
 import { resolvePlace } from '../routing/resolve-place.ts';
 import { bindThreads, findTargetName, findThreadRefusal } from './command-threads.ts';
+import { withNames, withNamesInValues } from './mentioned-names.ts';
 
 export interface Inbound {
   /** The platform's ID for this event. A redelivery has the same ID. */
@@ -39,8 +40,9 @@ export interface Inbound {
   readonly startsThread?: boolean;
   /** Whether `address.channel` could not be looked up, so that it may be a thread of any cluster. */
   readonly isChannelUnknown?: boolean;
+  /** The `reason` of a line was entered in the form of a command button. */
   readonly body:
-    | { readonly kind: 'line'; readonly text: string }
+    | { readonly kind: 'line'; readonly text: string; readonly reason?: string | null | undefined }
     /** A slash command with named options, or a submitted form. */
     | { readonly kind: 'fields'; readonly command: string; readonly fields: Fields }
     /** A button click. `text` is the user's input if the button prompts for text. */
@@ -95,11 +97,15 @@ export function createInbound(deps: AppDeps, commands: readonly Command[]): Hand
         return outcome('handled');
       }
       if (inbound.body.kind === 'press') {
-        await handleButtonClick(ctx, inbound.body.token, inbound.body.text ?? null);
+        await handleButtonClick(
+          ctx,
+          inbound.body.token,
+          inbound.body.text == null ? null : await withNames(ctx, inbound.body.text),
+        );
         return outcome('handled');
       }
       if (inbound.body.kind === 'note') {
-        await addChatNote(ctx, inbound.body.note);
+        await addChatNote(ctx, { ...inbound.body.note, text: await withNames(ctx, inbound.body.note.text) });
         return outcome('handled');
       }
       const parsed = parseCommand(ctx, commands, inbound.body);
@@ -125,8 +131,10 @@ async function resolveInboundPlace(
 
 /** Converts a click on a command button into that command, as if the user had typed it. */
 function expandCommandButton({ tokenKey }: AppDeps, inbound: Inbound): Inbound {
-  const text = inbound.body.kind === 'press' ? parseCommandToken(tokenKey, inbound.body.token) : null;
-  return text === null ? inbound : { ...inbound, body: { kind: 'line', text } };
+  const { body } = inbound;
+  if (body.kind !== 'press') return inbound;
+  const text = parseCommandToken(tokenKey, body.token);
+  return text === null ? inbound : { ...inbound, body: { kind: 'line', text, reason: body.text } };
 }
 
 function getButtonMessageId({ body }: Inbound): string | null {
@@ -204,7 +212,9 @@ async function handleCommand(ctx: CommandContext, parsed: ParseResult, inbound: 
   }
   if (await refuseIfUnauthorized(ctx, parsed.value)) return false;
   const { command, values } = parsed.value;
-  await command.run(await bindThreads(ctx, parsed.value, inbound), values);
+  const reason = inbound.body.kind === 'line' ? inbound.body.reason : null;
+  const named = await withNamesInValues(ctx, reason ? { ...values, reason } : values);
+  await command.run(await bindThreads(ctx, parsed.value, inbound), named);
   return values['no-wait'] === true;
 }
 

@@ -46,7 +46,7 @@ export async function addChatNote(ctx: CommandContext, note: ChatNote): Promise<
   if (target === null) {
     return replyWithProblem(ctx, { code: 'bad-argument', ...formatMessageClusterUnknown() });
   }
-  const refusal = findRoleRefusal(ctx.person, 'operate', target.cluster);
+  const refusal = findRoleRefusal(ctx.person, 'intervene', target.cluster);
   if (refusal !== null) return refuse(ctx, formatNoteNotAddedTitle(), refusal);
   const { deps } = ctx;
   const author = note.author.slice(0, MAX_AUTHOR_LENGTH);

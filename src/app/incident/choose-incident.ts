@@ -3,7 +3,7 @@
  * it is the incident of the current thread, that of the channel's cluster, or the only one of the command's place
  * in a matching state. Incidents of clusters that the user may not view are treated as nonexistent.
  */
-import type { Incident, IncidentState } from '../../domain/incident/incident.ts';
+import { type Incident, type IncidentState, isResolvedAutomatically } from '../../domain/incident/incident.ts';
 import type { Person } from '../../domain/common/person.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
 import type { RenderedMessage } from '../../ports/chat.ts';
@@ -36,6 +36,8 @@ import { includesCluster } from '../context/place.ts';
 import { findImpliedCluster, listLocalClusters } from '../context/cluster-lookup.ts';
 import { appendFreeText } from '../parser/free-text.ts';
 import { findMistypedCluster } from '../parser/mistyped-cluster.ts';
+import { DAY_MS } from '../../domain/time/units.ts';
+import { groupBy } from '../../domain/common/group-by.ts';
 
 export interface IncidentSelector {
   /** The incident ID or ID prefix, as typed. */
@@ -43,6 +45,8 @@ export interface IncidentSelector {
   readonly cluster: string | null;
   /** The incident states that the command accepts when no incident ID is given. */
   readonly acceptedStates: readonly IncidentState[];
+  /** If no incident is in one of these states, one that monitoring has resolved within the last day matches. */
+  readonly orJustResolved?: boolean;
   /** The command to name in error replies, such as `incident ack`. */
   readonly command: string;
   /** What must follow the ID in a suggested command, such as the new severity. */
@@ -193,12 +197,20 @@ function chooseAmong(
   if (first !== undefined && (candidates.length === 1 || candidates.every(({ state }) => state === 'resolved')))
     return ok(first);
   if (first !== undefined) return err(ambiguousIncidentError(candidates, selector));
+  const recent = selector.orJustResolved === true ? listJustResolved(ofCluster, ctx.deps.clock.nowMs()) : [];
+  if (recent[0] !== undefined)
+    return recent.length === 1 ? ok(recent[0]) : err(ambiguousIncidentError(recent, selector));
   if (isNamed || ctx.place.kind === 'unbound') return err(noMatchingIncidentError(ofCluster, selector));
   const of = formatPlaceName(
     ctx.place.kind,
     listLocalClusters(ctx).map(({ name }) => name),
   );
   return err(noMatchingIncidentError(ofCluster, { ...selector, of }, findImpliedCluster(ctx)?.name));
+}
+
+function listJustResolved(incidents: readonly Incident[], now: number): readonly Incident[] {
+  const newest = groupBy(incidents, ({ cluster }) => cluster).flatMap((group) => group.slice(0, 1));
+  return newest.filter((one) => isResolvedAutomatically(one) && now - (one.resolved?.at ?? 0) < DAY_MS);
 }
 
 /** Builds the error for text that mentions an incident ID somewhere other than at its start. */

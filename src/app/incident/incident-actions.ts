@@ -2,15 +2,17 @@
 import type { Action } from '../../chat/message.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { INCIDENT_TRANSITIONS } from '../../domain/incident/incident-machine.ts';
-import type { Incident } from '../../domain/incident/incident.ts';
+import { type Incident, isResolvedAutomatically } from '../../domain/incident/incident.ts';
 import { buildResolveDialog } from '../../messages/answers/incidents.ts';
 import { deriveToken } from '../button-tokens/action-token.ts';
 
-export const INCIDENT_BUTTONS = ['acknowledge', 'mitigate', 'resolve', 'recover'] as const;
+const STATE_BUTTONS = ['acknowledge', 'mitigate', 'resolve'] as const;
+/** Cards that Lockstep 0.4.0 or earlier has posted also have `recover`. */
+export const INCIDENT_BUTTONS = [...STATE_BUTTONS, 'recover'] as const;
 export type IncidentButton = (typeof INCIDENT_BUTTONS)[number];
 
 export function buildIncidentActions(key: string, incident: Incident): readonly Action[] {
-  return INCIDENT_BUTTONS.filter((button) => isAvailable(button, incident)).map((button) => ({
+  return STATE_BUTTONS.filter((button) => isAvailable(button, incident)).map((button) => ({
     ...buildButton(button, incident),
     token: deriveIncidentToken(key, incident, button),
   }));
@@ -18,8 +20,11 @@ export function buildIncidentActions(key: string, incident: Incident): readonly 
 
 /** Returns the button that the token belongs to, if the incident currently shows that button. */
 export function findIncidentButton(key: string, incident: Incident, token: string): IncidentButton | undefined {
+  // Monitoring can resolve the incident while a user is typing its summary.
+  const isLate = (button: IncidentButton): boolean => button === 'resolve' && isResolvedAutomatically(incident);
   return INCIDENT_BUTTONS.find(
-    (button) => isAvailable(button, incident) && deriveIncidentToken(key, incident, button) === token,
+    (button) =>
+      (isAvailable(button, incident) || isLate(button)) && deriveIncidentToken(key, incident, button) === token,
   );
 }
 
@@ -36,7 +41,7 @@ function isAvailable(button: IncidentButton, incident: Incident): boolean {
   return INCIDENT_TRANSITIONS[button].includes(incident.state);
 }
 
-function buildButton(button: IncidentButton, incident: Incident): Omit<Action, 'token'> {
+function buildButton(button: (typeof STATE_BUTTONS)[number], incident: Incident): Omit<Action, 'token'> {
   switch (button) {
     case 'acknowledge':
       return { label: 'Acknowledge', style: 'plain', confirm: null, command: `incident ack ${incident.id}` };
@@ -46,8 +51,6 @@ function buildButton(button: IncidentButton, incident: Incident): Omit<Action, '
       const ask = { ...buildResolveDialog(incident), required: false };
       return { label: 'Resolve', style: 'plain', confirm: null, ask, command: `incident resolve ${incident.id}` };
     }
-    case 'recover':
-      return { label: 'Plan recovery', style: 'primary', confirm: null, command: `recover ${incident.cluster}` };
     default:
       return assertNever(button);
   }

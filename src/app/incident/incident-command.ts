@@ -130,7 +130,7 @@ export async function handleIncident(ctx: CommandContext, args: IncidentArgs): P
 
 /** `me`, or no name, is the user who typed the command. */
 function parseLead({ person }: CommandContext, text: string | null): string {
-  const name = text?.replace(/^to\s+/i, '') ?? null;
+  const name = text?.replace(/^(?:to\s+)?@?/i, '') ?? null;
   return name === null || SELF_WORDS.has(trimPunctuation(name).toLowerCase()) ? formatPerson(person) : name;
 }
 
@@ -246,6 +246,7 @@ async function resolveIncident(
     id,
     cluster: args.cluster?.name ?? null,
     acceptedStates,
+    orJustResolved: text !== null && (args.act === 'resolve' || args.act === 'note'),
     command: `incident ${args.act}`,
     rest: formatOptions(args),
     freeText: text,

@@ -7,7 +7,6 @@ import { incidentAnswer, incidentData, incidentsData, incidentsMessage } from '.
 import { requireIncidentId, type ClusterName } from '../../domain/common/ids.ts';
 import { formatPerson } from '../../domain/common/person.ts';
 import { lxdCommand, unprefixedCommand } from '../../domain/common/rich-text.ts';
-import { truncate } from '../../domain/common/truncate.ts';
 import type { Diagnosis } from '../../domain/diagnosis/types.ts';
 import type { IncidentChange } from '../../domain/incident/incident-machine.ts';
 import {
@@ -17,6 +16,7 @@ import {
   type IncidentOrigin,
   type IncidentSeverity,
   isRecurrence,
+  isResolvedAutomatically,
 } from '../../domain/incident/incident.ts';
 import type { IncidentCause } from '../../domain/incident/lead-up.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
@@ -49,7 +49,7 @@ import { findCardLink } from '../routing/card-link.ts';
 import { probeAndPostIncidentLog } from './incident-log.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
 import { inspectCluster } from '../status/inspect-cluster.ts';
-import { joinSentences } from '../../text/grammar.ts';
+import { joinSentences, truncateTitle } from '../../text/grammar.ts';
 import { listProblemTitles, type OpenProblem } from '../../domain/problems/record.ts';
 import { formatRemaining } from '../../messages/watch.ts';
 import { REPORT_POLICY } from '../status/probe-cluster.ts';
@@ -103,7 +103,7 @@ export function buildIncidentRequest(
     incident: {
       id: requireIncidentId(deps.ids.incidentId()),
       cluster: cluster.name,
-      title: truncate(title, MAX_TITLE_LENGTH),
+      title: truncateTitle(title, MAX_TITLE_LENGTH),
       severity,
       origin,
       place: { platform, channel, thread },
@@ -201,16 +201,17 @@ export async function changeIncident(
   const remaining =
     change.kind === 'resolve' && incident.state !== 'resolved' ? await findRemaining(ctx, incident) : null;
   const moment = { at: ctx.deps.clock.nowMs(), by: formatPerson(ctx.person) };
+  const effective = await adaptToResolution(ctx, incident, change);
   const changed = await ctx.deps.store.changeIncident({
     incident: incident.id,
-    change: { ...change, ...(remaining !== null && { remaining }) },
+    change: { ...effective, ...(remaining !== null && { remaining }) },
     attribution: moment,
   });
   if (changed.kind === 'changed') {
     ctx.deps.outbox.kick();
     await setSeverityAndReply(
       ctx,
-      joinSentences(formatIncidentChanged(incident, change.kind), remaining),
+      joinSentences(formatIncidentChanged(incident, effective.kind), remaining),
       changed.incident,
       severity,
     );
@@ -226,6 +227,17 @@ export async function changeIncident(
     reasons: [{ code: 'already-decided', text }],
     next: lxdCommand(`timeline ${changed.kind === 'held' ? changed.holder.id : now.id}`),
   });
+}
+
+/** Monitoring often resolves an incident before the person who fixed it can say how. */
+async function adaptToResolution(
+  { deps }: CommandContext,
+  { id }: Incident,
+  change: IncidentChange,
+): Promise<IncidentChange> {
+  if (change.kind !== 'resolve' || change.summary === null) return change;
+  const current = await deps.store.findIncident(id);
+  return current !== null && isResolvedAutomatically(current) ? { kind: 'summarize', summary: change.summary } : change;
 }
 
 /** Probes once, so that a problem which has been repaired is news if it returns. Returns a sentence about the others. */
@@ -259,7 +271,11 @@ export interface IncidentNote {
 
 export async function addIncidentNote(ctx: CommandContext, incident: Incident, note: IncidentNote): Promise<void> {
   const { deps } = ctx;
-  const refusal = findRoleRefusal(ctx.person, 'operate', requireCluster(deps, incident.cluster));
+  const refusal = findRoleRefusal(
+    ctx.person,
+    note.severity ? 'operate' : 'intervene',
+    requireCluster(deps, incident.cluster),
+  );
   if (refusal !== null) return refuse(ctx, formatNoteNotAddedTitle(), refusal);
   const corrected = note.corrects === null ? null : await deps.store.findTimelineEntry(note.corrects);
   if (note.corrects !== null && (corrected === null || !(await belongsToIncident(ctx, incident, corrected)))) {

@@ -23,10 +23,11 @@ export function toProbeSample(
   };
 }
 
-/** Returns one sample for the problems of each finding, with the severity of the first. */
+/** Returns one sample for the problems of each finding, with the severity of the first. An accepted warning is informational. */
 export function toFindingSamples(problems: readonly OpenProblem[]): ProbeMetrics['findings'] {
-  return groupBy(problems, ({ kind, title }) => `${kind} ${title}`).flatMap(([first]) =>
-    first === undefined || first.kind === 'outage' ? [] : { kind: first.kind, severity: first.severity },
+  const rated = problems.map((one): OpenProblem => (one.accepted ? { ...one, severity: 'info' } : one));
+  return groupBy(rated, ({ kind, title, accepted }) => `${kind} ${title} ${accepted !== undefined}`).flatMap(
+    ([first]) => (first === undefined || first.kind === 'outage' ? [] : { kind: first.kind, severity: first.severity }),
   );
 }
 

@@ -11,6 +11,9 @@ import type { OpenProblem, ProblemRecord } from '../../domain/problems/record.ts
 import type { ClusterName } from '../../domain/common/ids.ts';
 import type { InstanceImpact } from '../../domain/message-params/impact.ts';
 import type { EndedProblem } from '../../domain/problems/advance.ts';
+import { toProblemKey } from '../../domain/observation/known-problems.ts';
+import { listAccepted, findAcceptanceEnd } from '../../domain/problems/acceptance.ts';
+import { ACCEPTANCE_TEXT } from '../../messages/acceptance.ts';
 
 export interface ProbeInterval {
   readonly cluster: ClusterName;
@@ -47,6 +50,20 @@ export function buildEndedEntries(
       ...(first.end !== 'cleared' && { says: [{ code: 'problem-closed', reason: first.end } as const] }),
     };
   });
+}
+
+/** Says why warnings that are still open are no longer accepted. */
+export function buildLapsedEntries(
+  { cluster, at }: ProbeInterval,
+  before: ProblemRecord,
+  after: ProblemRecord,
+): readonly NewTimelineEntry[] {
+  const accepted = before.problems.filter((one) => one.accepted !== undefined);
+  if (accepted.length === 0) return [];
+  const unaccepted = new Set(after.problems.filter((one) => one.accepted === undefined).map(toProblemKey));
+  return listAccepted(accepted.filter((one) => unaccepted.has(toProblemKey(one)))).map((warning) =>
+    buildOwnEntry(cluster, 'note', at, ACCEPTANCE_TEXT.lapsed(warning.name, findAcceptanceEnd(warning, at) ?? 'worse')),
+  );
 }
 
 export function buildAppearedEntry(interval: ProbeInterval, finding: Finding, pkg: Packaging): NewTimelineEntry {

@@ -1,14 +1,14 @@
 /** Records a probe: advances the cluster's record of problems, and commits it together with its timeline entries. */
 import type { AppDeps } from '../context/deps.ts';
-import type { Diagnosis } from '../../domain/diagnosis/types.ts';
+import type { Diagnosis, Triage } from '../../domain/diagnosis/types.ts';
 import { STEP_TYPES } from '../../lxd/steps.ts';
 import { formatFindingTitle } from '../../messages/findings/index.ts';
 import { listStateObservations, type StateObservation } from '../../domain/run/state-observation.ts';
-import { loadRecord, saveRecord, withRecordLock } from './stored-record.ts';
+import { loadRecord, saveRecord, withRecordLock, type StoredRecord } from './stored-record.ts';
 import { getDiagnosisContext } from '../../domain/diagnosis/diagnosis-context.ts';
 import { formatProbeGap } from '../../messages/probe-changes.ts';
 import { summarizeImpact } from '../../domain/problems/instances.ts';
-import { buildImpactEntries, buildEndedEntries, buildAppearedEntry } from './record-entries.ts';
+import { buildImpactEntries, buildEndedEntries, buildAppearedEntry, buildLapsedEntries } from './record-entries.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
 import { buildOwnEntry, type NewTimelineEntry } from '../../domain/timeline/timeline.ts';
 import { advanceRecord, type RecordChange, type RecordedProbe } from '../../domain/problems/advance.ts';
@@ -26,6 +26,9 @@ import {
   type MemberStateSnapshot,
 } from './member-states.ts';
 import { toProbeSample } from './metric-samples.ts';
+import { formatStepTitle } from '../../messages/remediation-steps.ts';
+import { buildReportedTriage } from '../../planner/remediation/adapt-advice.ts';
+import { commandsAfterStatus } from '../../chat/views/next-commands.ts';
 
 type RecordingDeps = Pick<AppDeps, 'store' | 'clock' | 'releases' | 'metrics'> & Partial<Pick<AppDeps, 'outbox'>>;
 
@@ -33,7 +36,7 @@ type RecordingDeps = Pick<AppDeps, 'store' | 'clock' | 'releases' | 'metrics'> &
 export function recordProbe(
   deps: RecordingDeps,
   cluster: ClusterConfig,
-  diagnosis: Diagnosis,
+  diagnosis: Triage,
   observation: ClusterObservation,
 ): Promise<ProblemRecord> {
   return withRecordLock(deps.store, cluster.name, () => recordChanges(deps, cluster, diagnosis, observation));
@@ -61,7 +64,7 @@ export function applyProbe(
 async function recordChanges(
   deps: RecordingDeps,
   cluster: ClusterConfig,
-  diagnosis: Diagnosis,
+  diagnosis: Triage,
   observation: ClusterObservation,
 ): Promise<ProblemRecord> {
   const { store } = deps;
@@ -83,12 +86,17 @@ async function recordChanges(
   const entries = [
     ...buildGapEntries(cluster, members, states.at),
     ...buildEndedEntries(interval, before, ended),
+    ...buildLapsedEntries(interval, before, record),
     ...appeared.map((finding) => buildAppearedEntry(interval, finding, getPackaging(diagnosis))),
     ...memberStateEntries(cluster.name, { before: members, now: states, observations: stepObservations }, names),
     ...revisionEntries(cluster.name, members, states, names),
     ...buildImpactEntries(interval, summarizeImpact(before), summarizeImpact(record)),
   ];
-  const { hasChanged } = await saveRecord(deps, cluster.name, { record, members: states }, entries);
+  const next = findNextAction(
+    cluster,
+    buildReportedTriage({ cluster, observation, diagnosis, releases: deps.releases }, null),
+  );
+  const { hasChanged } = await saveRecord(deps, cluster.name, { record, members: states, next }, entries);
   if (hasChanged) {
     await refreshIncidentCards(store, cluster.name);
     deps.outbox?.kick();
@@ -96,8 +104,15 @@ async function recordChanges(
   return record;
 }
 
+function findNextAction({ name }: ClusterConfig, triage: Triage): StoredRecord['next'] {
+  const [step] = triage.remediation;
+  const [command] = commandsAfterStatus(name, triage);
+  if (step === undefined || step.isOptional || command === undefined) return undefined;
+  return { title: formatStepTitle(step, getPackaging(triage)), command };
+}
+
 /** Refreshes the cards of the open incident, which show the state of the cluster. */
-async function refreshIncidentCards(store: AppDeps['store'], cluster: ClusterName): Promise<void> {
+export async function refreshIncidentCards(store: AppDeps['store'], cluster: ClusterName): Promise<void> {
   const incident = await store.findOpenIncident(cluster);
   if (incident === null) return;
   for (const { id } of await store.listCards({ kind: 'incident', incident: incident.id })) await store.touchCard(id);
@@ -137,7 +152,7 @@ function buildGapEntries(
 export async function recordProbeIfPossible(
   deps: RecordingDeps & Pick<AppDeps, 'log'>,
   cluster: ClusterConfig,
-  { diagnosis, observation }: ProbeResult,
+  { diagnosis, observation }: ProbeResult & { readonly diagnosis: Triage },
 ): Promise<void> {
   try {
     await recordProbe(deps, cluster, diagnosis, observation);

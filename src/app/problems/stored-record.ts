@@ -20,6 +20,8 @@ export interface StoredRecord {
   readonly record: ProblemRecord;
   /** Null before the first probe. */
   readonly members: MemberStateSnapshot | null;
+  /** The first required step at the last probe, and the command that `status` offers for it. */
+  readonly next?: { readonly title: string; readonly command: string } | undefined;
 }
 
 /** Maximum time for which the time of the last probe is kept only in memory. */
@@ -77,12 +79,13 @@ export async function saveRecord(
 }
 
 /** Leaves out what can change with every probe: its times, and the numbers in the titles. */
-function describeContent({ record, members }: StoredRecord): string {
+function describeContent({ record, members, next }: StoredRecord): string {
   const problems = record.problems.map((one) => ({ ...one, title: one.title.replaceAll(/\d+/g, '') }));
   return sha256(
     JSON.stringify([
       { ...record, problems, probe: null, periods: record.periods.at(-1)?.from },
       { ...members, at: 0 },
+      next,
     ]),
   );
 }
@@ -92,6 +95,15 @@ const MEMBERS = z.object({
   states: lenientRecord(z.enum(MEMBER_STATES)),
   revisions: lenientRecord(z.object({ revision: z.string(), version: z.string().nullable().catch(null) })).catch({}),
   withoutQuorum: z.array(z.string()).catch([]),
+});
+
+const ACCEPTANCE = z.object({
+  by: z.string(),
+  reason: z.string(),
+  at: z.number(),
+  until: z.number().nullable(),
+  extent: z.number(),
+  wasAlert: z.boolean(),
 });
 
 const PROBLEM = z.object({
@@ -104,6 +116,7 @@ const PROBLEM = z.object({
   lastSeenAt: z.number().nullable(),
   unseen: z.array(STORED_MEMBER),
   shownBy: z.array(STORED_MEMBER).exactOptional(),
+  accepted: ACCEPTANCE.optional(),
   isLegacy: z.literal(true).exactOptional(),
 });
 
@@ -122,4 +135,5 @@ const STORED = z.object({
     legacyUntil: z.number().nullable(),
   }),
   members: MEMBERS.nullable(),
+  next: z.object({ title: z.string(), command: z.string() }).optional(),
 });

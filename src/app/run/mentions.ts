@@ -3,6 +3,9 @@ import { isChatPrincipal, limitMentions } from '../../domain/common/person.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { getApprovalTerms, getCanonicalPrincipal } from '../../domain/policy/policy.ts';
 import type { Run } from '../../domain/run/run.ts';
+import { findLedOutage } from '../problems/stored-outages.ts';
+import { isPartOf } from '../../domain/watch/shared-outage.ts';
+import type { AppDeps } from '../context/deps.ts';
 
 export function getIncidentMentions(cluster: ClusterConfig | undefined): readonly string[] {
   return limitMentions(cluster?.notify ?? []);
@@ -19,4 +22,16 @@ export function getApproverMentions(
   return limitMentions(
     approvers.filter((one) => isChatPrincipal(one) && getCanonicalPrincipal(cluster, one) !== requester),
   );
+}
+
+/** An incident that stands for several clusters mentions the people of all of them. */
+export async function loadIncidentMentions(
+  deps: Pick<AppDeps, 'store' | 'clusters'>,
+  cluster: string | null,
+): Promise<readonly string[]> {
+  const outage = await findLedOutage(deps.store, cluster);
+  const affected = deps.clusters.filter(
+    ({ name }) => name === cluster || (outage !== undefined && isPartOf(outage, name)),
+  );
+  return limitMentions(affected.flatMap(({ notify = [] }) => notify));
 }

@@ -29,7 +29,7 @@ export async function requestOperation<N extends Operation>(
 ): Promise<void> {
   const options = { at, reason, dryRun };
   const refusalTitle = formatRefusedCommandTitle(request.name, cluster.name);
-  const refusal = await checkBeforeProbe(ctx, cluster, options);
+  const refusal = await checkBeforeProbe(ctx, cluster, options, request.name);
   if (refusal !== null) return refuse(ctx, refusalTitle, refusal);
   await requestPlan(ctx, cluster, options, {
     operation: request.name,

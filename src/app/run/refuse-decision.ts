@@ -3,7 +3,7 @@ import { type RichText, lxdCommand } from '../../domain/common/rich-text.ts';
 import type { RunEventFields } from '../../domain/message-params/event-payloads.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { RefusalReason } from '../../domain/plan/refusal.ts';
-import { isReplanRefused, type Run } from '../../domain/run/run.ts';
+import { isReplanRefused, type Run, isPending } from '../../domain/run/run.ts';
 import {
   formatAlreadyApproved,
   formatReconfigureHint,
@@ -18,6 +18,7 @@ import type { CommandContext } from '../context/command-context.ts';
 import { refuse } from '../context/error-replies.ts';
 import { buildClusterRefusal } from '../context/role-checks.ts';
 import { buildUserEntry } from '../context/user-entry.ts';
+import { listRemainingApprovers } from '../../domain/policy/policy.ts';
 
 type DecisionKind = 'approve' | 'reject';
 
@@ -34,7 +35,11 @@ export async function refuseDecision(
 ): Promise<void> {
   const next = suggestNextCommand(run, reasons[0]);
   await recordRefusal(ctx, run, action, reasons);
-  await refuse(ctx, formatRefusedActionTitle(action, run.id), buildClusterRefusal(cluster, reasons, next));
+  const named = listRemainingApprovers(cluster, run, isPending(run) ? run.approvals : [], ctx.address.platform);
+  const shown = reasons.map((reason) =>
+    action === 'approve' && reason.named !== undefined ? { ...reason, named } : reason,
+  );
+  await refuse(ctx, formatRefusedActionTitle(action, run.id), buildClusterRefusal(cluster, shown, next));
 }
 
 function suggestNextCommand(run: Run, reason: RefusalReason | undefined): RichText | undefined {

@@ -19,12 +19,12 @@ import { findApprovalRequest } from '../../domain/run/admission.ts';
 import { isEnded, isPending, type Run } from '../../domain/run/run.ts';
 import type { CardPresenter } from '../../ports/card-presenter.ts';
 import type { RenderedMessage } from '../../ports/chat.ts';
-import { buildCommandActions } from '../button-tokens/command-button.ts';
-import { canChange, findCluster } from '../context/cluster-lookup.ts';
+import { buildCommandActions, getCommandLabel, type CommandButton } from '../button-tokens/command-button.ts';
+import { findCluster } from '../context/cluster-lookup.ts';
 import { buildIncidentActions } from '../incident/incident-actions.ts';
 import { loadPackaging } from '../status/run-history.ts';
 import { loadApprovalValidity } from './approvers.ts';
-import { getApproverMentions, getIncidentMentions } from './mentions.ts';
+import { getApproverMentions, loadIncidentMentions } from './mentions.ts';
 import { findRecommendation } from './recommendation.ts';
 import { renderEntry, type RenderDeps } from './render-entry.ts';
 import { buildRunActions } from './run-actions.ts';
@@ -33,6 +33,7 @@ import { summarizeImpact } from '../../domain/problems/instances.ts';
 import { loadRecord } from '../problems/stored-record.ts';
 import { findWatchState } from '../problems/stored-notices.ts';
 import { selectOwnedAlerts } from '../../domain/watch/ownership.ts';
+import { findLedOutage } from '../problems/stored-outages.ts';
 
 export function createCardRenderer(deps: RenderDeps): CardPresenter {
   return {
@@ -50,7 +51,7 @@ export function createCardRenderer(deps: RenderDeps): CardPresenter {
           // A console follows a run through the run's own card.
           const isFollowed =
             platform === 'console' && (view.run?.state === 'approved' || view.run?.state === 'running');
-          const mentioned = incident.state === 'open' ? getIncidentMentions(findCluster(deps, incident.cluster)) : [];
+          const mentioned = incident.state === 'open' ? await loadIncidentMentions(deps, incident.cluster) : [];
           return withTopic(
             deps,
             {
@@ -90,8 +91,8 @@ async function withTopic(
   return topic === null ? rendered : { ...rendered, message: { ...rendered.message, topic } };
 }
 
-/** On a read-only cluster, "Explain" replaces "Plan recovery", which could only be refused. */
-function buildIncidentCardActions(deps: RenderDeps, incident: Incident): readonly Action[] {
+/** The main button is the one that `status` offers. Without a current probe, it runs `status`. */
+function buildIncidentCardActions(deps: RenderDeps, incident: Incident, next: string | undefined): readonly Action[] {
   const { cluster, id, state } = incident;
   if (state === 'resolved') {
     return buildCommandActions(deps.tokenKey, [
@@ -99,11 +100,11 @@ function buildIncidentCardActions(deps: RenderDeps, incident: Incident): readonl
       { label: 'Timeline', line: `timeline ${id}` },
     ]);
   }
-  return buildIncidentActions(deps.tokenKey, incident).flatMap((action) =>
-    action.command === `recover ${cluster}` && !canChange(deps, cluster)
-      ? buildCommandActions(deps.tokenKey, [{ label: 'Explain', line: `explain ${cluster}`, style: 'primary' }])
-      : [action],
-  );
+  const main: CommandButton =
+    next === undefined
+      ? { label: 'Status', line: `status ${cluster}` }
+      : { label: getCommandLabel(next), line: next, style: 'primary' };
+  return [...buildIncidentActions(deps.tokenKey, incident), ...buildCommandActions(deps.tokenKey, [main])];
 }
 
 async function renderRun(deps: RenderDeps, run: Run, platform: Platform): Promise<RenderedMessage> {
@@ -128,22 +129,26 @@ async function loadIncidentView(deps: RenderDeps, incident: Incident, platform: 
   const newest = incident.runs.at(-1);
   const newestRun = newest === undefined ? null : await store.findRun(newest);
   const run = newestRun === null || isEnded(newestRun.state) ? null : newestRun;
-  const { record, members: snapshot } = await loadRecord(store, incident.cluster);
+  const { record, members: snapshot, ...stored } = await loadRecord(store, incident.cluster);
   // A run that succeeded after the last probe has changed what that probe found.
   const isOutdated = newestRun?.state === 'succeeded' && (newestRun.endedAt ?? 0) > (snapshot?.at ?? 0);
   const probe = isOutdated || incident.state === 'resolved' ? null : snapshot;
+  const next = probe === null || run !== null ? undefined : stored.next;
   const owned = selectOwnedAlerts(record, await findWatchState(store, incident.cluster), incident.id);
   const notes = await store.listTimeline({ incident: incident.id, kind: 'note' });
   const [opening] = await store.listTimeline({ incident: incident.id, kind: 'incident-opened' });
   // A console prints the run's own approval card directly below.
   const isRepeated = platform === 'console' && run !== null && isPending(run);
-  const actions = run === null ? buildIncidentCardActions(deps, incident) : buildRunActions(deps.tokenKey, run);
+  const actions =
+    run === null ? buildIncidentCardActions(deps, incident, next?.command) : buildRunActions(deps.tokenKey, run);
   return {
     incident,
     openedFor: opening?.says?.find((event) => event.code === 'incident-opened')?.title,
     memberStates: Object.entries(probe?.states ?? {}).map(([member, state]) => ({ member, state })),
     problem: probe === null ? null : (listProblemTitles(owned)[0] ?? listProblemTitles(record)[0] ?? null),
     impact: probe === null ? null : summarizeImpact(record),
+    nextStep: next?.title,
+    shared: probe === null ? undefined : await findLedOutage(store, incident.cluster),
     impacts: notes.flatMap((entry) => findImpact(entry) ?? []),
     runs: incident.state === 'resolved' ? await loadRuns(store, [], incident.runs) : [],
     run,

@@ -1,5 +1,5 @@
 /** Renders the message that posts a timeline entry, and chooses whom it mentions. */
-import type { Platform } from '../../domain/common/person.ts';
+import { type Platform, isChatPrincipal, limitMentions } from '../../domain/common/person.ts';
 import type { Action } from '../../chat/message.ts';
 import { alertMessage, eventMessage } from '../../chat/views/thread.ts';
 import { findImpact, findUnreportedImpact } from '../../domain/incident/incident-impact.ts';
@@ -8,12 +8,12 @@ import type { Run } from '../../domain/run/run.ts';
 import { isByLockstep, type TimelineEntry } from '../../domain/timeline/timeline.ts';
 import { formatImpact, formatPastImpact } from '../../messages/impact.ts';
 import type { FileAttachment, RenderedMessage } from '../../ports/chat.ts';
-import { buildCommandActions } from '../button-tokens/command-button.ts';
+import { buildCommandActions, buildAcceptActions } from '../button-tokens/command-button.ts';
 import { canChange, findCluster } from '../context/cluster-lookup.ts';
 import type { AppDeps } from '../context/deps.ts';
 import { loadReportSubject, loadRuns, MAX_FILE_ENTRIES, renderExportFile } from '../incident/timeline-export.ts';
 import { loadPackaging } from '../status/run-history.ts';
-import { getApproverMentions, getIncidentMentions } from './mentions.ts';
+import { getApproverMentions, getIncidentMentions, loadIncidentMentions } from './mentions.ts';
 
 export type RenderDeps = Pick<AppDeps, 'store' | 'clock' | 'clusters' | 'tokenKey' | 'codeVersion'>;
 
@@ -29,7 +29,7 @@ export async function renderEntry(
   return {
     message: entry.kind === 'watch-said' ? alertMessage(view, pkg) : eventMessage(view, pkg),
     data: null,
-    calls: getMentions(deps, entry, run),
+    calls: await loadMentions(deps, entry, run),
     ...(files.length === 0 ? {} : { files }),
     // The card of the run or the incident also shows the event.
     ...(entry.run === null && entry.incident === null ? {} : { interim: true }),
@@ -66,6 +66,8 @@ function buildActions(deps: RenderDeps, { cluster, says = [] }: TimelineEntry, p
   // In a console, the numbers belong to the last card with buttons, which must stay the incident's.
   if (payload?.code === 'trouble' && platform !== 'console')
     return buildCommandActions(deps.tokenKey, [{ label: 'Explain', line: `explain ${cluster}` }]);
+  if (payload?.code === 'warning' && platform !== 'console')
+    return buildAcceptActions(deps.tokenKey, cluster, payload.acceptable ?? []);
   if (payload?.code !== 'offer' || !canChange(deps, cluster)) return [];
   return buildCommandActions(deps.tokenKey, [{ label: 'Plan upgrade', line: `upgrade ${cluster}`, style: 'primary' }]);
 }
@@ -74,10 +76,15 @@ function buildActions(deps: RenderDeps, { cluster, says = [] }: TimelineEntry, p
  * A reminder mentions the approvers while approval is still pending. An incident that is escalated, reopened or
  * joined by a new alert mentions the cluster's `notify` list again, as does the reminder of a paused run.
  */
-function getMentions(deps: RenderDeps, entry: TimelineEntry, run: Run | undefined): readonly string[] {
+async function loadMentions(deps: RenderDeps, entry: TimelineEntry, run: Run | undefined): Promise<readonly string[]> {
   const cluster = entry.cluster === null ? undefined : findCluster(deps, entry.cluster);
-  if (entry.kind === 'incident-worsened' || entry.kind === 'incident-reopened') return getIncidentMentions(cluster);
-  if (entry.says?.some((payload) => 'mentions' in payload) === true) return getIncidentMentions(cluster);
+  if (entry.kind === 'incident-worsened' || entry.kind === 'incident-reopened')
+    return loadIncidentMentions(deps, entry.cluster);
+  if (entry.says?.some((payload) => 'mentions' in payload) === true) return loadIncidentMentions(deps, entry.cluster);
+  // Nobody is watching when a scheduled run fails to start. A reboot that ends with its upgrade is no further news.
+  const isSequel = entry.says?.some(({ code }) => code === 'upgrade-not-done') === true;
+  if (entry.kind === 'run-stale' && run?.plan.startsAt !== undefined && !isSequel)
+    return limitMentions([...getIncidentMentions(cluster), run.requestedBy].filter(isChatPrincipal));
   const isReminder = entry.kind === 'approval-asked' && isByLockstep(entry);
   const asksAgain = entry.says?.some(({ code }) => code === 'approve-again') === true;
   if (!(isReminder || asksAgain) || run === undefined) return [];

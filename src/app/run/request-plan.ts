@@ -12,7 +12,7 @@ import { computePlanDigest } from '../../domain/plan/digest.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
 import type { Refusal } from '../../domain/plan/refusal.ts';
 import type { CompiledStep } from '../../domain/plan/step.ts';
-import { findBlockingRun, OPEN_STATES } from '../../domain/run/run.ts';
+import { findBlockingRun, OPEN_STATES, findPrecedingUpgrade } from '../../domain/run/run.ts';
 import type { ProbeResult } from '../../planner/inconclusive.ts';
 import { type PlannerResult, listRefusalCodes } from '../../planner/planner-result.ts';
 import { compilePlan } from '../../lxd/compile.ts';
@@ -32,6 +32,8 @@ import { resolveStartTime } from './start-time.ts';
 import { expireOverdueRuns } from './visible-runs.ts';
 import type { ClusterObservation } from '../../domain/observation/observation.ts';
 import { getApprovalTerms } from '../../domain/policy/policy.ts';
+import { followUpgrade } from '../../planner/follow-upgrade.ts';
+import type { Store } from '../../ports/store.ts';
 
 export interface PlanOptions {
   /** The start time as typed, or null to start on approval. */
@@ -61,7 +63,9 @@ export async function checkBeforeProbe(
   if (roleRefusal !== null) return roleRefusal;
   await expireOverdueRuns(ctx);
   const open = dryRun ? [] : await ctx.deps.store.listRuns({ cluster: cluster.name, states: OPEN_STATES });
-  const blocking = findBlockingRun(open, { type, isScheduled: at !== null, at: ctx.deps.clock.nowMs() });
+  // The start times are compared when the run is stored.
+  const follows = at === null ? undefined : findPrecedingUpgrade(open, type, Infinity)?.id;
+  const blocking = findBlockingRun(open, { type, follows, isScheduled: at !== null, at: ctx.deps.clock.nowMs() });
   return blocking === null ? null : activeRunRefusal(cluster, blocking);
 }
 
@@ -89,7 +93,8 @@ export async function requestPlan(
   const inspection = await inspectCluster(ctx, cluster, policy);
   const answer = formatPlannerResult(await planFrom(inspection));
   if (answer.kind === 'refusal') return refusePlan(ctx, inspection, planning, answer.refusal);
-  const planned = startsAt.value === null ? answer : { ...answer, plan: { ...answer.plan, startsAt: startsAt.value } };
+  const planned =
+    startsAt.value === null ? answer : { ...answer, plan: await schedule(deps.store, answer.plan, startsAt.value) };
   const compiled = compilePlan(planned.plan);
   if (dryRun) return showDryRun(ctx, cluster, planned, compiled, reason, inspection.answer);
   await inspection.closeProgress();
@@ -100,6 +105,12 @@ export async function requestPlan(
   if (isSubmitted && incident !== null && ctx.address.platform !== 'console') {
     await postIncidentLog(deps, cluster, inspection.diagnosis, ctx.detached);
   }
+}
+
+async function schedule(store: Store, plan: Plan, startsAt: number): Promise<Plan> {
+  const open = await store.listRuns({ cluster: plan.cluster, states: OPEN_STATES });
+  const upgrade = findPrecedingUpgrade(open, plan.strategy, startsAt);
+  return { ...(upgrade === undefined ? plan : followUpgrade(plan, upgrade)), startsAt };
 }
 
 async function refusePlan(

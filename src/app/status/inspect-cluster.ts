@@ -25,7 +25,7 @@ export interface ClusterInspection {
    */
   readonly answer: (rendered: RenderedMessage) => Promise<string | null>;
   /**
-   * Finalizes the probe's progress card, if there is one. Use it when the command's reply is posted as a separate card.
+   * Deletes the probe's progress card, if there is one. Use it when the command's reply is posted as a separate card.
    */
   readonly closeProgress: () => Promise<void>;
 }
@@ -45,9 +45,7 @@ export async function inspectCluster(
     onRetry: (number, max) => progress.restart({ number, max }),
   });
   const card = await progress.end();
-  if (deps.store.isReadOnly !== true) {
-    await recordOnce(deps, observation, () => recordProbeIfPossible(deps, cluster, { diagnosis, observation }));
-  }
+  await recordOnce(deps, cluster, { diagnosis, observation });
   return {
     cluster,
     observation,
@@ -59,7 +57,8 @@ export async function inspectCluster(
       return card;
     },
     async closeProgress() {
-      if (card !== null) await ctx.edit(card, { message: probeFinishedMessage(cluster.name), data: null });
+      if (card === null || (await deps.chats.get(ctx.address.platform)?.remove?.(ctx.address, card)) === true) return;
+      await ctx.edit(card, { message: probeFinishedMessage(cluster.name), data: null });
     },
   };
 }
@@ -67,10 +66,16 @@ export async function inspectCluster(
 /** Concurrent commands can share one probe, which is recorded only once. */
 const RECORDED = new WeakMap<AppDeps, WeakMap<ClusterObservation, Promise<void>>>();
 
-function recordOnce(deps: AppDeps, observation: ClusterObservation, record: () => Promise<void>): Promise<void> {
+export function recordOnce(
+  deps: AppDeps,
+  cluster: ClusterConfig,
+  result: Pick<ClusterInspection, 'observation' | 'diagnosis'>,
+): Promise<void> {
+  if (deps.store.isReadOnly === true) return Promise.resolve();
+  const { observation } = result;
   const all = RECORDED.get(deps) ?? new WeakMap<ClusterObservation, Promise<void>>();
   RECORDED.set(deps, all);
-  const recorded = all.get(observation) ?? record();
+  const recorded = all.get(observation) ?? recordProbeIfPossible(deps, cluster, result);
   all.set(observation, recorded);
   return recorded;
 }

@@ -9,15 +9,22 @@ import { commandsAfterExplanation, commandsAfterStatus } from '../../chat/views/
 import { historyMessage } from '../../chat/views/status-history.ts';
 import { statusData, statusMessage } from '../../chat/views/status.ts';
 import type { Diagnosis, Triage } from '../../domain/diagnosis/types.ts';
-import { adaptAdvice } from '../../planner/remediation/adapt-advice.ts';
 import { computeHistory } from '../../domain/watch/availability.ts';
 import { selectClusters } from '../context/cluster-lookup.ts';
 import type { CommandContext } from '../context/command-context.ts';
-import { buildCommandActions, type CommandButton } from '../button-tokens/command-button.ts';
+import {
+  buildCommandActions,
+  type CommandButton,
+  buildAcceptActions,
+  getCommandLabel,
+} from '../button-tokens/command-button.ts';
 import { inspectCluster, type ClusterInspection } from './inspect-cluster.ts';
 import { findActiveRun } from './active-run.ts';
 import { assessImpact } from '../../domain/problems/instances.ts';
 import { loadRecord } from '../problems/stored-record.ts';
+import { buildReportedTriage } from '../../planner/remediation/adapt-advice.ts';
+import { listOfferedWarnings } from '../../domain/problems/acceptance.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 
 /** Probes the clusters concurrently and posts their cards in configuration order. */
 export async function showStatus(ctx: CommandContext, name: string | null, sinceMs: number | null): Promise<void> {
@@ -30,23 +37,28 @@ async function postStatus(ctx: CommandContext, inspection: ClusterInspection, si
   const { cluster } = inspection;
   const { tokenKey } = ctx.deps;
   const run = await findActiveRun(ctx, inspection.cluster);
-  const diagnosis = adaptAdvice({ ...inspection, releases: ctx.deps.releases }, run);
+  const diagnosis = buildReportedTriage({ ...inspection, releases: ctx.deps.releases }, run);
   const root = await inspection.answer({
     message: statusMessage({
       cluster: cluster.name,
       description: cluster.description,
       diagnosis,
-      impact: assessImpact(inspection.observation, diagnosis),
+      impact: assessImpact(inspection.observation, inspection.diagnosis),
       at: inspection.observation.endedAt,
       tookMs: inspection.tookMs,
       run,
-      actions: buildButtons(tokenKey, commandsAfterStatus(cluster.name, diagnosis, run), diagnosis),
+      actions: [
+        ...buildButtons(tokenKey, commandsAfterStatus(cluster.name, diagnosis, run), diagnosis),
+        ...(ctx.address.platform === 'console'
+          ? []
+          : buildAcceptActions(tokenKey, cluster.name, listOfferedWarnings(diagnosis))),
+      ],
     }),
     data: statusData(cluster.name, diagnosis),
   });
   const thread = ctx.address.thread ?? root;
   if (sinceMs !== null)
-    await ctx.post({ message: await buildHistoryMessage(ctx, inspection, sinceMs), data: null }, thread);
+    await ctx.post({ message: await buildHistoryMessage(ctx, cluster, sinceMs), data: null }, thread);
   if (hasNoFindings(diagnosis)) return;
   await ctx.post(
     {
@@ -64,7 +76,7 @@ export async function explain(ctx: CommandContext, name: string | null): Promise
     const inspection = await pending;
     const { name: cluster } = inspection.cluster;
     const run = await findActiveRun(ctx, inspection.cluster);
-    const diagnosis = adaptAdvice({ ...inspection, releases: ctx.deps.releases }, run);
+    const diagnosis = buildReportedTriage({ ...inspection, releases: ctx.deps.releases }, run);
     const actions = buildButtons(ctx.deps.tokenKey, commandsAfterExplanation(cluster, diagnosis, run), diagnosis);
     await inspection.answer({
       message: explanationMessage(cluster, diagnosis, FULL_DEPTH, { actions, run }),
@@ -73,7 +85,7 @@ export async function explain(ctx: CommandContext, name: string | null): Promise
   }
 }
 
-async function buildHistoryMessage(ctx: CommandContext, { cluster }: ClusterInspection, ms: number): Promise<Message> {
+export async function buildHistoryMessage(ctx: CommandContext, cluster: ClusterConfig, ms: number): Promise<Message> {
   const to = ctx.deps.clock.nowMs();
   const { store } = ctx.deps;
   const all = await store.listTimeline({ cluster: cluster.name });
@@ -89,26 +101,15 @@ async function buildHistoryMessage(ctx: CommandContext, { cluster }: ClusterInsp
 }
 
 function hasNoFindings(diagnosis: Diagnosis): boolean {
-  return diagnosis.findings.every((finding) => finding.kind === 'in-step');
+  return diagnosis.findings.every((finding) => finding.kind === 'in-step' || finding.isAccepted);
 }
-
-const BUTTON_LABELS: Readonly<Record<string, string>> = {
-  recover: 'Plan recovery',
-  explain: 'Explain',
-  doctor: 'Run doctor',
-  status: 'Refresh',
-  members: 'Members',
-  timeline: 'Timeline',
-  logs: 'Show log',
-  runs: 'Show run',
-};
 
 /** The button that performs the first step is the primary one. */
 function buildButtons(key: string, lines: readonly string[], { remediation: [first] }: Triage): readonly Action[] {
   const buttons = lines.map((line): CommandButton => {
     const [name = ''] = line.split(' ');
     return {
-      label: BUTTON_LABELS[name] ?? line,
+      label: getCommandLabel(line),
       line,
       style: name === (first && findPerformingCommand(first)?.name) ? 'primary' : 'plain',
     };

@@ -86,9 +86,8 @@ function isInstalledEverywhere({ members }: Diagnosis, target: string): boolean 
 
 /** Returns the command that makes the change safely, or null if there is none. */
 function findChangeCommand(cluster: string, to: string, { verdict, reasons }: VersionCheckResult): string | null {
-  if (verdict === 'safe') return `upgrade ${cluster} --to ${to}`;
   const isDowngrade = reasons.some(({ of }) => of === 'planned-downgrade');
-  return isDowngrade ? `recover ${cluster} --strategy planned-downgrade --to ${to} --dry-run` : null;
+  return verdict === 'safe' || isDowngrade ? `upgrade ${cluster} --to ${to}` : null;
 }
 
 interface CheckOutcome {

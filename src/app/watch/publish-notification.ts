@@ -40,10 +40,12 @@ import { listChannelAddresses } from '../routing/card-addresses.ts';
 import type { WatchDeps } from './watch-deps.ts';
 import { loadPackaging } from '../status/run-history.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
-import { joinSentences } from '../../text/grammar.ts';
+import { joinSentences, truncateTitle } from '../../text/grammar.ts';
 import { dateFinding } from '../problems/record-entries.ts';
 import { loadRecord } from '../problems/stored-record.ts';
 import { formatUnchecked } from '../../messages/cards/status.ts';
+import { nameWarnings, isAcceptable } from '../../domain/problems/acceptance.ts';
+import { isNote } from '../../domain/finding/checks.ts';
 
 const ACTOR = 'lockstep';
 const MAX_EVIDENCE_LENGTH = 2_000;
@@ -120,6 +122,7 @@ async function publishAlert(
       since: notification.badSince,
       ...(getFindingTraits(alert.kind).watch !== 'urgent' && { brief: formatBriefAlert(alert, lead, pkg) }),
       ...(index === 0 && notification.isNew && isUnchanged && { mentions: true }),
+      ...(index > 0 && isImpliedBy(alert, notification.alerts[0]) && { isImplied: true }),
     };
     return {
       ...buildEntry(cluster, incident, payload, formatAlert(alert, lead, pkg)),
@@ -133,14 +136,28 @@ async function publishAlert(
   await publishEntries(deps, cluster, entries);
   if (incident === null || incident.reopens === (before?.reopens ?? 0)) return;
   // The incident's card may have scrolled out of sight, and an edit notifies nobody.
-  const relapse = buildEntry(
+  await publishInChannel(
+    deps,
     cluster,
-    incident,
     { code: 'relapse', since: interval.at },
     formatRelapse(incident, details.title),
   );
-  for (const entry of await appendOnce(deps, [{ ...relapse, happenedAt: deps.clock.nowMs() }]))
-    await postEntry(deps, cluster, entry);
+}
+
+/** The step of the first alert, such as a lost quorum, is to bring these very hosts back. */
+function isImpliedBy({ kind, next }: Alert, first: Alert | undefined): boolean {
+  return kind === 'member-unreachable' && next !== null && next === first?.next;
+}
+
+/** Posts at the top level, even while the cluster has an incident. */
+export async function publishInChannel(
+  deps: WatchDeps,
+  cluster: ClusterConfig,
+  payload: WatchEvent,
+  line: string,
+): Promise<void> {
+  const entry = { ...buildEntry(cluster, null, payload, line), happenedAt: deps.clock.nowMs() };
+  for (const added of await appendOnce(deps, [entry])) await postEntry(deps, cluster, added);
 }
 
 /** Opens, joins or reopens an incident. Returns null if the cluster has no channel to post it in. */
@@ -172,7 +189,7 @@ async function escalateIncident(
   { title, severity }: IncidentDetails,
 ): Promise<Incident> {
   if (!isMoreSevere(severity, incident.severity)) return incident;
-  const change = { kind: 'worsen', severity, why: truncate(title, MAX_TITLE_LENGTH) } as const;
+  const change = { kind: 'worsen', severity, why: truncateTitle(title, MAX_TITLE_LENGTH) } as const;
   const moment = { at: deps.clock.nowMs(), by: ACTOR };
   const changed = await deps.store.changeIncident({ incident: incident.id, change, attribution: moment });
   return changed.incident;
@@ -194,13 +211,22 @@ async function publishWarnings(
   const now = deps.clock.nowMs();
   const entries = warnings.map((warning): NewTimelineEntry => {
     const code = findLastCommand(warning.next)?.name === 'upgrade' ? 'offer' : 'warning';
+    const { severity } = warning.finding;
+    const acceptable = warning.conditions.filter(
+      (one) => one.level === 'warning' && isAcceptable({ ...one, severity }),
+    );
+    const payload: WatchEvent = {
+      ...(isNote(warning) ? { code } : buildPayload(code, warning)),
+      since,
+      ...(warning.severity === 'info' && { isInformational: true }),
+      ...(acceptable.length > 0 && {
+        acceptable: nameWarnings(acceptable)
+          .slice(0, 2)
+          .map(({ id }) => id),
+      }),
+    };
     return {
-      ...buildEntry(
-        cluster,
-        open,
-        { ...buildPayload(code, warning), since },
-        formatEarlyWarning(cluster.name, warning, pkg),
-      ),
+      ...buildEntry(cluster, open, payload, formatEarlyWarning(cluster.name, warning, pkg)),
       happenedAt: now,
       finding: warning.kind,
       members: warning.members,
@@ -273,7 +299,7 @@ async function publishAllClear(
   const runs = await deps.store.listRuns({ cluster: cluster.name, limit: RECENT_RUNS });
   const run = runs.find(({ startedAt, endedAt }) => startedAt !== null && (endedAt ?? 0) >= incident.opened.at);
   const summary = joinSentences(
-    formatAlertResolved(notification.remaining, formatRepair(run)),
+    formatAlertResolved(notification, formatRepair(run)),
     ...notification.unchecked.map(formatUnchecked),
   );
   if (incident.origin === 'watch' || incident.state === 'mitigated') {

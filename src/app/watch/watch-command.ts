@@ -1,5 +1,5 @@
 /**
- * Implements `watch on|off|list|mute|unmute`, which persists users' monitoring settings and shows the current ones. A mute
+ * Implements `watch`, which persists users' monitoring settings and shows the current ones. A mute
  * ends after a duration (`2h`), at a time of day in UTC (`18:00`) or at a timestamp (`2026-11-23 18:00Z`).
  */
 import { watchData, watchMessage, type WatchedCluster } from '../../chat/views/watch.ts';
@@ -49,13 +49,16 @@ import { formatClusterChoice } from '../../messages/answers/parse-errors.ts';
 import { applyRestart, listFiringAlerts } from '../../domain/watch/watch-state.ts';
 import { loadRecord } from '../problems/stored-record.ts';
 import { findWatchState } from '../problems/stored-notices.ts';
+import { findAcceptanceEnd, listAccepted } from '../../domain/problems/acceptance.ts';
+import { acceptWarning, unacceptWarning, type AcceptArgs } from './accept-warning.ts';
+import type { Message } from '../../chat/message.ts';
+import { findWebhookFailure } from './webhook-health.ts';
 
-export const WATCH_ACTIONS = ['on', 'off', 'list', 'mute', 'unmute'] as const;
+export const WATCH_ACTIONS = ['on', 'off', 'list', 'mute', 'unmute', 'accept', 'unaccept'] as const;
 
-export interface WatchArgs {
+export interface WatchArgs extends AcceptArgs {
   readonly act: (typeof WATCH_ACTIONS)[number];
   readonly cluster: ClusterConfig | null;
-  readonly until: string | null;
 }
 
 /**
@@ -66,7 +69,7 @@ export function validateWatch(
   { act, cluster, until }: Omit<WatchArgs, 'cluster'> & { readonly cluster: string | null },
   names: ConfiguredNames,
 ): Problem | null {
-  if (until === null) return null;
+  if (until === null || act === 'accept') return null;
   const [first = '', ...others] = until.split(/\s+/);
   const buildNext = (action: string, rest: readonly string[]): RichText =>
     unprefixedCommand(['watch', action, ...(cluster === null ? [] : [cluster]), ...rest].join(' '));
@@ -98,7 +101,9 @@ export async function handleWatch(ctx: CommandContext, args: WatchArgs): Promise
     return replyWithProblem(ctx, {
       code: 'missing-argument',
       text: formatWatchNeedsCluster(args.act) + formatClusterChoice(listLocalClusters(ctx).map(({ name }) => name)),
-      next: unprefixedCommand(`watch ${args.act} <cluster> ${args.until ?? ''}`.trim()),
+      next: unprefixedCommand(
+        ['watch', args.act, '<cluster>', args.warning, args.until].filter((word) => word !== null).join(' '),
+      ),
     });
   }
   const refusal = findRoleRefusal(ctx.person, 'operate', cluster);
@@ -112,9 +117,17 @@ export async function handleWatch(ctx: CommandContext, args: WatchArgs): Promise
       return mute(ctx, cluster, args.until);
     case 'unmute':
       return unmute(ctx, cluster);
+    case 'accept':
+      return confirm(ctx, cluster, await acceptWarning(ctx, cluster, args));
+    case 'unaccept':
+      return confirm(ctx, cluster, await unacceptWarning(ctx, cluster, args.warning));
     default:
       return assertNever(args.act);
   }
+}
+
+async function confirm(ctx: CommandContext, cluster: ClusterConfig, reply: Message | null): Promise<void> {
+  if (reply !== null) await ctx.post({ message: reply, data: watchData([await loadWatchStatus(ctx, cluster)]) });
 }
 
 async function unmute(ctx: CommandContext, cluster: ClusterConfig): Promise<void> {
@@ -172,7 +185,8 @@ async function postSettings(
   clusters: readonly ClusterConfig[],
 ): Promise<void> {
   const shown = await Promise.all(clusters.map((cluster) => loadWatchStatus(ctx, cluster)));
-  await ctx.post({ message: watchMessage(summary, shown), data: watchData(shown) });
+  const failure = ctx.deps.webhook === undefined ? null : await findWebhookFailure(ctx.deps.store);
+  await ctx.post({ message: watchMessage(summary, shown, failure?.reason), data: watchData(shown) });
 }
 
 async function loadWatchStatus({ deps }: CommandContext, cluster: ClusterConfig): Promise<WatchedCluster> {
@@ -180,13 +194,15 @@ async function loadWatchStatus({ deps }: CommandContext, cluster: ClusterConfig)
   const setting = await findWatchSetting(store, cluster.name);
   const state = await findWatchState(store, cluster.name);
   const incident = await store.findOpenIncident(cluster.name);
+  const { record, members } = await loadRecord(store, cluster.name);
   return {
     cluster: cluster.name,
+    accepted: listAccepted(record.problems).filter((one) => findAcceptanceEnd(one, clock.nowMs()) === null),
     periodMs: getWatchPeriod(cluster, setting, getWatchScope(deps.chats)),
     by: setting.by,
     mutedUntil: isMuted(setting, clock.nowMs()) ? setting.mutedUntil : null,
     scheduledMute: findScheduledMute(setting, clock.nowMs()),
-    lastProbeAt: (await loadRecord(store, cluster.name)).members?.at ?? null,
+    lastProbeAt: members?.at ?? null,
     inTrouble: listFiringAlerts(applyRestart(state, setting.onSince ?? null)).length > 0,
     flaps: state.flaps,
     incident: incident?.id ?? null,

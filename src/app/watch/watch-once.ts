@@ -6,7 +6,7 @@ import { getPackaging } from '../../domain/observation/packaging.ts';
 import { noteRecorded, type RecordingFailure, reportUnrecorded } from './report-failure.ts';
 import type { ClusterName } from '../../domain/common/ids.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
-import { adaptAdvice } from '../../planner/remediation/adapt-advice.ts';
+import { adaptAdvice, buildReportedTriage } from '../../planner/remediation/adapt-advice.ts';
 import { buildRemediationList } from '../../planner/remediation/remediation-list.ts';
 import { buildAdviceContext, diagnose } from '../../planner/triage.ts';
 import { isRunInProgress, type Run, toActiveRun } from '../../domain/run/run.ts';
@@ -43,6 +43,7 @@ import type { ProblemRecord } from '../../domain/problems/record.ts';
 import type { AlertMetrics } from '../../ports/metrics.ts';
 import { toFindingSamples } from '../problems/metric-samples.ts';
 import { serializeWatchState } from '../problems/stored-notices.ts';
+import { correlateOutage } from './correlate-outages.ts';
 
 export interface CachedWatchState {
   readonly state: WatchState;
@@ -97,7 +98,7 @@ export async function watchOnce(
   const updateState = updateChecker === null ? {} : await updateChecker.loadState(cluster.name);
   const updates = listUpdateFindings({ observation, diagnosis, updateChecks: updateState, releases });
   const snapshot = { cluster, observation, diagnosis, releases };
-  const assessed = assessDiagnosis(adaptAdvice(snapshot, run && toActiveRun(run)), observation.endedAt, scope);
+  const assessed = assessDiagnosis(buildReportedTriage(snapshot, run && toActiveRun(run)), observation.endedAt, scope);
   const updateWarnings = (conditions.awaitsRun ? [] : updates).map(({ finding, key }): Alert => {
     const remediation = buildRemediationList(buildAdviceContext(observation, diagnosis, releases), [finding]);
     const [next = null] = adaptAdvice({ ...snapshot, diagnosis: { ...diagnosis, remediation } }, null).remediation;
@@ -121,8 +122,17 @@ export async function watchOnce(
     return decideNotifications(from, record, assessment, conditions);
   };
   try {
-    const { notifications, again, ...decided } = decide(told, await recordProbe(deps, cluster, diagnosis, observation));
-    for (const notification of notifications) await publishNotification(deps, cluster, notification);
+    const record = await recordProbe(deps, cluster, diagnosis, observation);
+    const own = decide(told, record);
+    const isAlertDue = own.notifications.some((one) => one.kind === 'trouble' && one.isNew);
+    const shared = await correlateOutage(deps, cluster, { isAlertDue, stopping });
+    // The incident of a shared outage stays open until the outage has ended, and the other clusters' alerts wait.
+    const held = shared?.lead === cluster.name ? { holdsIncident: true } : { isMuted: true };
+    const { notifications, again, ...decided } =
+      shared === null ? own : decideNotifications(told, record, assessment, { ...conditions, ...held });
+    const isShared = shared !== null && !diagnosis.members.some(({ reachable }) => reachable);
+    for (const one of notifications)
+      await publishNotification(deps, cluster, one.kind === 'trouble' && isShared ? { ...one, shared } : one);
     const state = assignIncident(decided.state, (await store.findOpenIncident(cluster.name))?.id ?? null);
     if (notifications.some(({ kind }) => kind === 'trouble')) await postIncidentLog(deps, cluster, diagnosis, stopping);
     // Do not query the members for updates while a run is executing on them.

@@ -35,9 +35,7 @@ export function refusalMessage(
     ? (refusal.reasons.find((reason) => (reason.named ?? []).length > 0)?.named ?? [])
     : [];
   const next =
-    authorized.length === 0
-      ? nextStepBlock(refusal.next)
-      : text(ANSWER_CARD.nextAsk(), ...people(authorized, MAX_NAMED_USERS, 'or'), '.');
+    authorized.length === 0 ? nextStepBlock(refusal.next) : text(ANSWER_CARD.nextAsk(), ...people(authorized), '.');
   const [only] = refusal.reasons;
   if (refusal.reasons.length === 1 && only?.code === 'nothing-to-do') {
     // The cluster is already as requested, which is not a failure.
@@ -59,7 +57,6 @@ export function refusalMessage(
   );
 }
 
-const MAX_NAMED_USERS = 3;
 /** Refusal codes that depend on who asked. For these, the card names users who are authorized. */
 const AUTHORIZATION_CODES: ReadonlySet<string> = new Set(['own-approval', 'not-allowed']);
 

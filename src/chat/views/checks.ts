@@ -61,6 +61,7 @@ function matrixTable(groups: readonly MemberGroup[], pkg: Packaging): Block {
       getCheckLabels(pkg)[check],
       ...groups.map(({ results }) => CHECK_MATRIX.state(results[index]?.state ?? 'unknown')),
     ]),
+    [0, ...groups.map((_, index) => index + 1)],
   );
 }
 

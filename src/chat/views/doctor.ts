@@ -86,7 +86,7 @@ function accessNotes(checks: Checks): readonly Block[] {
   );
 }
 
-/** Builds the full list of checks, with each result and any suggested fix. `next` replaces the last line. */
+/** Lists each problem with its fix, and then counts the checks that passed. `next` replaces the last line. */
 export function doctorDetailMessage(
   checks: Checks,
   next: Block = nextCommand(hasFailure(checks) ? 'doctor' : 'status'),
@@ -94,17 +94,28 @@ export function doctorDetailMessage(
   const title = formatTitle(checks);
   return message(title, getTone(checks), [
     heading(title),
-    table(
-      DOCTOR_CARD.columns(),
-      checks.map(({ state, id, target, detail }) => [
-        CHECK_SYMBOLS[state],
-        DOCTOR_CARD.name(id),
-        state === 'ok' && detail !== undefined ? `${target}: ${detail}` : target,
-      ]),
-    ),
     ...listProblems(checks).flatMap(problemBlocks),
+    ...passedBlocks(checks.filter(({ state }) => state === 'ok')),
     next,
   ]);
+}
+
+const MAX_NAMED_TARGETS = 3;
+
+/** Builds one row for each kind of check. */
+function passedBlocks(passed: Checks): readonly Block[] {
+  const rows = groupBy(passed, ({ id }) => id).flatMap((group) => {
+    const [first] = group;
+    if (first === undefined) return [];
+    const targets =
+      group.length > MAX_NAMED_TARGETS
+        ? DOCTOR_CARD.passedCount(group.length)
+        : group.map(({ target }) => target).join(', ');
+    const isUniform = first.detail !== undefined && group.every(({ detail }) => detail === first.detail);
+    return [[CHECK_SYMBOLS.ok, DOCTOR_CARD.name(first.id), isUniform ? `${targets}: ${first.detail}` : targets]];
+  });
+  const policies = accessNotes(passed);
+  return rows.length === 0 ? [] : [table(DOCTOR_CARD.columns(), rows), ...(policies.length > 1 ? policies : [])];
 }
 
 function problemBlocks(check: DoctorCheck): readonly Block[] {

@@ -45,6 +45,7 @@ export function explanationData(cluster: string, diagnosis: Triage): Explanation
       severity: finding.severity,
       members: finding.members,
       title: formatFindingTitle(finding, pkg),
+      ...(finding.isAccepted && { accepted: true }),
       cause: formatFindingCause(finding, pkg),
       evidence: finding.evidence.map((one) => ({
         member: one.member,

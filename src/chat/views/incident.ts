@@ -8,7 +8,7 @@ import { assertNever } from '../../domain/common/assert-never.ts';
 import type { Incident, Attribution } from '../../domain/incident/incident.ts';
 import { isPending, type Run } from '../../domain/run/run.ts';
 import { truncateSentences } from '../../text/grammar.ts';
-import { heading, message, nextCommand, note, table, text, type Part } from '../build.ts';
+import { heading, message, nextCommand, note, table, text, type Part, strong } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
 import { clockTime, isoTime, shortTime } from '../../messages/cards/values.ts';
 import { formatOutageHeadline, isOffline, type MemberStateEntry } from '../../messages/cards/headline.ts';
@@ -17,6 +17,9 @@ import { formatRunHeadline } from '../../messages/cards/run.ts';
 import { progressBlocks, getRunTone } from './run.ts';
 import { formatIncidentsTitle, INCIDENT_CARD } from '../../messages/cards/incident.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
+import { SHARED_OUTAGE } from '../../messages/shared-outage.ts';
+import { REMEDIATION_CARD } from '../../messages/remediation-steps.ts';
+import type { SharedOutage } from '../../domain/watch/shared-outage.ts';
 
 export function incidentData(incident: Incident): IncidentData {
   return { kind: 'incident', ...incidentFields(incident) };
@@ -62,6 +65,10 @@ export interface IncidentView {
   readonly memberStates: readonly MemberStateEntry[];
   /** The title of the most severe problem at the last probe. Null if there was none, or if that probe is outdated. */
   readonly problem: string | null;
+  /** The title of the step that `status` would show. */
+  readonly nextStep?: string | undefined;
+  /** Set while the incident stands for several clusters. */
+  readonly shared?: SharedOutage | undefined;
   /** The affected instances at the last probe, or null if that is outdated. */
   readonly impact: InstanceImpact | null;
   /** Every impact that was recorded during the incident. */
@@ -83,20 +90,37 @@ export interface IncidentView {
  */
 export function incidentMessage(view: IncidentView, pkg: Packaging): Message {
   const { incident, run, actions } = view;
+  if (view.shared !== undefined && run === null) return sharedOutageMessage(view, view.shared);
   const headline = formatIncidentHeadline(view, pkg);
   const title = `${incident.cluster}: ${headline}`;
   return message(
     title,
-    run === null ? getTone(incident) : view.plan !== null && isPending(run) ? getPlanTone(view.plan) : getRunTone(run),
+    run === null ? getCardTone(view) : view.plan !== null && isPending(run) ? getPlanTone(view.plan) : getRunTone(run),
     [
       heading(title),
       ...descriptionBlocks(view, headline, pkg),
       ...(run === null || isPending(run) ? [] : progressBlocks(run, view.now, MAX_EXPLANATION_LINES)),
       ...(view.plan === null ? [] : approvalCardBlocks(view.plan)),
+      ...(view.nextStep === undefined ? [] : [stepBlock(view.nextStep)]),
       ...footerBlocks(view),
     ],
     actions,
   );
+}
+
+function sharedOutageMessage(view: IncidentView, outage: SharedOutage): Message {
+  const title = SHARED_OUTAGE.title(outage);
+  const blocks = [
+    heading(title),
+    text(SHARED_OUTAGE.scope(outage)),
+    stepBlock(SHARED_OUTAGE.step(outage)),
+    ...footerBlocks(view),
+  ];
+  return message(title, getTone(view.incident), blocks, view.actions);
+}
+
+function stepBlock(title: string): Block {
+  return text(strong(REMEDIATION_CARD.now()), `${title}.`);
 }
 
 function formatIncidentHeadline(view: IncidentView, pkg: Packaging): string {
@@ -140,6 +164,7 @@ function descriptionBlocks(view: IncidentView, headline: string, pkg: Packaging)
   return [
     truncateSentences(current, MAX_DESCRIPTION_LENGTH),
     isTitleShown ? '' : truncateSentences(INCIDENT_CARD.openedFor(openedFor), MAX_DESCRIPTION_LENGTH),
+    incident.resolved === null || incident.mitigated === null ? '' : INCIDENT_CARD.mitigation(incident),
     instances ?? '',
   ].flatMap((line) => (line === '' ? [] : [text(line)]));
 }
@@ -198,6 +223,11 @@ export function incidentsMessage(
     ),
     nextCommand(`timeline ${newest.id}`),
   ]);
+}
+
+/** A mitigated incident is not green while instances are still down. */
+function getCardTone({ incident, impact }: IncidentView): Tone {
+  return incident.state === 'mitigated' && (impact?.down.count ?? 0) > 0 ? 'warning' : getTone(incident);
 }
 
 function getTone({ state, severity }: Incident): Tone {

@@ -3,7 +3,6 @@
  * `fitToChat` shortens it for a chat platform.
  */
 import { richTextToString } from '../../domain/common/rich-text.ts';
-import { truncate } from '../../domain/common/truncate.ts';
 import type {
   InstancesData,
   ListingData,
@@ -34,6 +33,7 @@ import type { Action, Block, Message, Tone } from '../message.ts';
 import { gridLines } from '../table.ts';
 import { toVisibleLine } from '../visible.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
+import { shortenError } from '../../domain/common/truncate.ts';
 
 export interface ListingView {
   readonly cluster: string;
@@ -347,7 +347,7 @@ export function fitToChat(card: Message): { readonly card: Message; readonly fil
   let length = 0;
   const rows = full.rows
     .slice(0, MAX_CHAT_ROWS)
-    .map((row) => row.map((cell) => truncate(cell, MAX_CHAT_CELL_LENGTH)))
+    .map((row) => row.map((cell) => shortenError(cell, MAX_CHAT_CELL_LENGTH)))
     .filter((row) => {
       length += row.join(' · ').length;
       return length <= MAX_CHAT_TABLE_LENGTH;

@@ -1,5 +1,4 @@
 /** The card of `logs`, its JSON data, and the log as text. */
-import { truncate } from '../../domain/common/truncate.ts';
 import type { LogsData } from '../../json/data.ts';
 import type { FoldedLine } from '../../domain/listings/log.ts';
 import type { ReadFailure } from '../../domain/listings/records.ts';
@@ -10,6 +9,7 @@ import type { Message } from '../message.ts';
 import { toVisibleLine } from '../visible.ts';
 import { toReadErrorData } from './listings.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
+import { shortenError } from '../../domain/common/truncate.ts';
 
 export interface LogsView {
   readonly cluster: string;
@@ -69,7 +69,7 @@ export function formatLog(lines: readonly FoldedLine[], maxLineLength: number = 
   const isSameSequence = (a: FoldedLine, b: FoldedLine | undefined): boolean =>
     a.count === b?.count && a.firstAt === b.firstAt;
   const formatted = lines.flatMap((line, index) => {
-    const entry = truncate(toVisibleLine(`${isoTime(line.at)} ${line.program}: ${line.text}`), maxLineLength);
+    const entry = shortenError(toVisibleLine(`${isoTime(line.at)} ${line.program}: ${line.text}`), maxLineLength);
     if (line.count === 1 || isSameSequence(line, lines[index - 1])) return [entry];
     let length = 1;
     while (isSameSequence(line, lines[index + length])) length += 1;

@@ -189,8 +189,10 @@ function formatTitle({ run, plan, approvals }: PlanView): string {
   return `${plan.cluster}: ${run === null ? PLAN_CARD.dryRun() : formatApprovalHeadline(plan, approvals.length > 0)}`;
 }
 
-function startFields({ startsAt }: Plan): readonly (readonly [string, string])[] {
-  return startsAt === undefined ? [] : [[PLAN_CARD.starts(), formatScheduledTime(startsAt)]];
+function startFields({ startsAt, follows }: Plan): readonly (readonly [string, string])[] {
+  return startsAt === undefined
+    ? []
+    : [[PLAN_CARD.starts(), PLAN_CARD.startTime(formatScheduledTime(startsAt), follows)]];
 }
 
 /** Builds the warnings about a takeover and about what is lost or given up, which go at the top of the card. */
@@ -339,20 +341,10 @@ function formatMinutesLeft(ms: number): string {
   return formatDuration(Math.max(1, Math.round(ms / 60_000)) * 60_000);
 }
 
-/** Maximum number of approvers named on the card. The rest are shown as a count. */
-const MAX_APPROVERS = 3;
-
-/** Names the approvers of the first platform in the list. An account elsewhere would be shown as a meaningless ID. */
-export function approverNames(approvers: readonly string[]): readonly Part[] {
-  const [platform] = approvers[0]?.split(':') ?? [];
-  const named = approvers.filter((one) => one.split(':')[0] === platform);
-  return people(approvers, Math.min(named.length, MAX_APPROVERS), 'or');
-}
-
 function approverParts({ approvers, plan, allowRequester }: PlanView): readonly Part[] {
   if (approvers.length === 0) return [formatNoApprovers(plan)];
   const mayIncludeRequester = !allowRequester && approvers.some((one) => one === '*' || one.split(':').length > 2);
-  return [...approverNames(approvers), ...(mayIncludeRequester ? [PLAN_CARD.notRequester()] : [])];
+  return [...people(approvers), ...(mayIncludeRequester ? [PLAN_CARD.notRequester()] : [])];
 }
 
 /**

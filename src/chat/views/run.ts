@@ -30,7 +30,7 @@ import {
   STEP_LABELS,
   formatStrategySummary,
 } from '../../messages/cards/values.ts';
-import { listTruncated, splitSentences } from '../../text/grammar.ts';
+import { listTruncated, splitSentences, quoteOutput } from '../../text/grammar.ts';
 import { formatHostProgress, HOST_PROGRESS_COLUMNS } from '../../procedures/reboot/messages.ts';
 import { formatStageTitle } from '../../messages/plans/stages.ts';
 import { formatRunEventsForCard } from '../../messages/runs/run.ts';
@@ -58,6 +58,7 @@ import { formatExcludedFollowUp } from '../../procedures/shared/effect-messages.
 import type { FollowUp } from '../../procedures/procedure.ts';
 import { getMessages } from '../../procedures/index.ts';
 import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
+import { toSingleLine } from '../../domain/common/truncate.ts';
 
 export function runData(run: Run): RunData {
   const found = findInstanceOutcome(run);
@@ -211,7 +212,12 @@ function outcomeBlocks(run: Run, now: number): readonly Block[] {
 }
 
 function footerNote(run: Run): Block {
-  return note(RUN_CARD.footnote(run.id, run.plan, run.requesterDescribedAs));
+  const request = RUN_CARD.footnote(run.id, run.plan, run.requesterDescribedAs);
+  // A paused run needs the room for its cause.
+  if (run.incident === null || run.state === 'paused') return note(request);
+  // An incident's thread has no lines for the request and the approval. An ended run's outcome names the approvers.
+  const reason = run.reason === null ? '' : `: ${quoteOutput(toSingleLine(run.reason))}`;
+  return note(request + reason + (isEnded(run.state) ? '' : formatRunDecision(run, ' · ')));
 }
 
 /** Builds a short reply with the state of a run. The run card has the rest. */
@@ -290,6 +296,7 @@ export function runsMessage(runs: readonly Run[]): Message {
         shortTime(run.createdAt),
         toDisplayName(run.requesterDescribedAs),
       ]),
+      [0, 1, 2, 3],
     ),
     nextCommand(`runs ${runs[0]?.id ?? ''}`),
   ]);

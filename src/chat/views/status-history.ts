@@ -1,5 +1,4 @@
 /** The history that `status --since` adds: availability, unhealthy periods, revision changes and incidents. */
-import { truncate } from '../../domain/common/truncate.ts';
 import type { AvailabilityHistory } from '../../domain/watch/availability.ts';
 import { HISTORY_CARD, formatAvailability } from '../../messages/cards/status.ts';
 import { shortTime } from '../../messages/cards/values.ts';
@@ -7,6 +6,7 @@ import { formatDuration } from '../../text/time.ts';
 import { heading, message, note, table, text } from '../build.ts';
 import type { Block, Message } from '../message.ts';
 import type { Incident } from '../../domain/incident/incident.ts';
+import { truncateTitle } from '../../text/grammar.ts';
 
 const MAX_INCIDENTS = 20;
 const MAX_TITLE_LENGTH = 80;
@@ -32,7 +32,7 @@ function incidentBlocks(cluster: string, incidents: readonly Incident[]): readon
     shortTime(opened.at),
     id,
     state,
-    truncate(title, MAX_TITLE_LENGTH),
+    truncateTitle(title, MAX_TITLE_LENGTH),
   ]);
   return lastRowsBlocks(HISTORY_CARD.incidentColumns(), rows, MAX_INCIDENTS, (more) =>
     HISTORY_CARD.moreIncidents(more, cluster),

@@ -22,7 +22,7 @@ import { formatSlowHosts } from '../../messages/findings/incomplete-probe.ts';
 import { formatMissingMembersYaml } from '../../messages/findings/inventory.ts';
 import { takeFitting, countPhoneLines, PHONE_WIDTH } from '../budget.ts';
 import { joinSentences, truncateSentences } from '../../text/grammar.ts';
-import { mono, verbatim, heading, message, note, richTextParts, table, text } from '../build.ts';
+import { mono, verbatim, heading, message, note, richTextParts, table, text, people } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
 import { clockTime, isoTime } from '../../messages/cards/values.ts';
 import { formatDuration } from '../../text/time.ts';
@@ -39,9 +39,11 @@ import {
 } from '../../messages/cards/status.ts';
 import type { ActiveRun } from '../../domain/message-params/actions.ts';
 import { formatRunName, formatActiveRun } from '../../messages/actions.ts';
-import { approverNames } from './plan.ts';
 import { getUrgency } from '../../domain/finding/checks.ts';
 import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
+import { findUnexplainedStops } from '../../domain/diagnosis/sight/unread-sources.ts';
+import { listAccepted } from '../../domain/problems/acceptance.ts';
+import { ACCEPTANCE_TEXT } from '../../messages/acceptance.ts';
 
 export interface StatusView {
   readonly cluster: string;
@@ -63,7 +65,13 @@ export function statusData(cluster: string, diagnosis: Triage): StatusData {
     cluster,
     findings: diagnosis.findings.map((finding) => {
       const { kind, severity, members } = finding;
-      return { kind, severity, members, title: formatFindingTitle(finding, pkg) };
+      return {
+        kind,
+        severity,
+        members,
+        title: formatFindingTitle(finding, pkg),
+        ...(finding.isAccepted && { accepted: true }),
+      };
     }),
     rows: rows === null ? null : { source: rows.source, member: rows.member, at: isoTime(rows.at) },
     members: diagnosis.members.map(memberData),
@@ -103,11 +111,20 @@ export function statusMessage(view: StatusView): Message {
       ...impactBlocks(view, findingList),
       ...memberTableBlocks(diagnosis, findingList),
       ...adviceBlocks(diagnosis, run, pkg),
+      ...acceptedBlocks(diagnosis),
       ...(diagnosis.unchecked ?? []).map((source) => note(formatUnchecked(source))),
       footerNote(view, findingList),
     ],
     actions,
   );
+}
+
+const MAX_ACCEPTED = 3;
+
+function acceptedBlocks({ accepted = [] }: Triage): readonly Block[] {
+  const lines = listAccepted(accepted).map(ACCEPTANCE_TEXT.describe);
+  const more = lines.length > MAX_ACCEPTED ? [ACCEPTANCE_TEXT.more(lines.length - MAX_ACCEPTED)] : [];
+  return [...lines.slice(0, MAX_ACCEPTED), ...more].map((line) => note(line));
 }
 
 /** Builds the one-line progress message that is shown while members are probed. */
@@ -119,7 +136,7 @@ export function probingMessage(
   return message(formatProbeProgress(cluster, members, retry), 'neutral', []);
 }
 
-/** Replaces the progress message when the probe result is posted as a separate card. */
+/** Replaces a progress message that cannot be deleted. */
 export function probeFinishedMessage(cluster: string): Message {
   return message(STATUS_CARD.probed(cluster), 'neutral', []);
 }
@@ -144,6 +161,7 @@ const PRECISE_KINDS: ReadonlySet<FindingKind> = new Set([...SETUP_KINDS, 'not-a-
  * severe finding makes the better headline: one about dead members, or a more precise one that accounts for all of them.
  */
 function findOutageHeadline(diagnosis: Diagnosis): string | null {
+  if (isHealthy(diagnosis)) return null;
   const pkg = getPackaging(diagnosis);
   const worst = findHeadlineFinding(diagnosis, pkg);
   const dead = diagnosis.findings.flatMap(({ kind, members }) => (kind === 'declared-dead' ? members : []));
@@ -163,13 +181,17 @@ function findOutageHeadline(diagnosis: Diagnosis): string | null {
     : outage;
 }
 
-function formatHeadline(diagnosis: Diagnosis): string {
+function formatHeadline(diagnosis: Triage): string {
   const pkg = getPackaging(diagnosis);
   const down = findOutageHeadline(diagnosis);
   if (down !== null) return down;
   const finding = findHeadlineFinding(diagnosis, pkg);
   if (finding !== null) return formatPlainFindingTitle(finding, pkg);
-  return getDiagnosisTone(diagnosis) === 'good' ? STATUS_CARD.healthy() : STATUS_CARD.needsAttention();
+  if (getDiagnosisTone(diagnosis) !== 'good') return STATUS_CARD.needsAttention();
+  const stopped = findUnexplainedStops(diagnosis.unchecked);
+  if (stopped !== undefined) return STATUS_CARD.notRunning(stopped.notRunning.count);
+  const { length: accepted } = listAccepted(diagnosis.accepted ?? []);
+  return accepted === 0 ? STATUS_CARD.healthy() : ACCEPTANCE_TEXT.healthy(accepted);
 }
 
 /** True if the cluster is healthy and there is no other finding, not even an advisory. */
@@ -289,7 +311,7 @@ function activeRunBlock(run: ActiveRun): Block {
   const approvers = run.waitsFor?.kind === 'approval' ? run.waitsFor.approvers : [];
   if (approvers.length === 0) return text(...richTextParts(formatActiveRun(run)));
   const lead = STATUS_CARD.awaitsApproval(formatRunName(run));
-  return text(lead, ...approverNames(approvers), ': ', mono(`/lxd runs ${run.id}`));
+  return text(lead, ...people(approvers), ': ', mono(`/lxd runs ${run.id}`));
 }
 
 /** Maximum number of missing members whose YAML is shown on the card. The explanation always has all of them. */

@@ -1,11 +1,14 @@
 /** The monitoring table and its JSON data: which clusters are monitored, how often, and their alert state. */
 import { toDisplayName } from '../../domain/common/person.ts';
 import type { WatchData } from '../../json/data.ts';
-import { heading, message, nextCommand, note, table } from '../build.ts';
+import { heading, message, nextCommand, note, table, text } from '../build.ts';
 import type { Message } from '../message.ts';
 import { formatDuration } from '../../text/time.ts';
 import { isoTime, shortTime } from '../../messages/cards/values.ts';
 import { WATCH_CARD } from '../../messages/cards/status.ts';
+import { ACCEPTANCE_TEXT } from '../../messages/acceptance.ts';
+import type { AcceptedWarning } from '../../domain/problems/acceptance.ts';
+import { WEBHOOK_TEXT } from '../../messages/webhook.ts';
 
 export interface WatchedCluster {
   readonly cluster: string;
@@ -21,6 +24,7 @@ export interface WatchedCluster {
   readonly lastProbeAt: number | null;
   readonly inTrouble: boolean;
   readonly flaps: number;
+  readonly accepted: readonly AcceptedWarning[];
   readonly incident: string | null;
 }
 
@@ -42,6 +46,13 @@ export function watchData(clusters: readonly WatchedCluster[]): WatchData {
       inTrouble: watched.inTrouble,
       flaps: watched.flaps,
       incident: watched.incident,
+      accepted: watched.accepted.map(({ name, by, reason, at, until }) => ({
+        warning: name,
+        by,
+        reason,
+        at: isoTime(at),
+        until: until === null ? null : isoTime(until),
+      })),
     })),
   };
 }
@@ -50,9 +61,14 @@ export function watchData(clusters: readonly WatchedCluster[]): WatchData {
  * Builds the monitoring table. The first argument confirms a change and becomes the title; it is null for a plain
  * listing.
  */
-export function watchMessage(confirmation: string | null, clusters: readonly WatchedCluster[]): Message {
+export function watchMessage(
+  confirmation: string | null,
+  clusters: readonly WatchedCluster[],
+  webhookFailure?: string,
+): Message {
   const on = clusters.filter(({ periodMs }) => periodMs !== null).length;
   const title = confirmation ?? WATCH_CARD.title(on, clusters.length);
+  const flaps = clusters.reduce((sum, watched) => sum + watched.flaps, 0);
   const isAlerting = clusters.some(({ inTrouble }) => inTrouble);
   return message(title, isAlerting ? 'warning' : 'neutral', [
     heading(title),
@@ -66,8 +82,13 @@ export function watchMessage(confirmation: string | null, clusters: readonly Wat
         WATCH_CARD.alert(watched.incident, watched.inTrouble),
         String(watched.flaps),
       ]),
+      [0, 1, 4],
     ),
-    note(WATCH_CARD.flap()),
+    ...clusters.flatMap(({ cluster, accepted }) =>
+      accepted.map((one) => text(`${cluster}: ${ACCEPTANCE_TEXT.describe(one)}`)),
+    ),
+    ...(webhookFailure === undefined ? [] : [text(WEBHOOK_TEXT.failing(webhookFailure))]),
+    ...(flaps === 0 ? [] : [note(WATCH_CARD.flaps(flaps))]),
     nextCommand(chooseNextCommand(clusters)),
   ]);
 }

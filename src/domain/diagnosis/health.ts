@@ -31,10 +31,14 @@ export function mayBeCritical({ kind, says }: Finding): boolean {
   return kind === 'source-unreadable' && says.of === 'problem' && says.wasCritical;
 }
 
-/** A cluster is healthy if every check passed on every member, and all findings are informational. */
+/**
+ * A cluster is healthy if every check passed on every member, and all findings are informational. Each check that did
+ * not pass has a finding, so an accepted one stands for its checks.
+ */
 export function isHealthy({ findings, checks }: Pick<Diagnosis, 'findings' | 'checks'>): boolean {
+  const hasPassed = checks.every(({ results }) => results.every(({ state }) => state === 'passed'));
   return (
-    checks.every(({ results }) => results.every(({ state }) => state === 'passed')) &&
+    (hasPassed || findings.some(({ isAccepted }) => isAccepted)) &&
     findings.every((finding) => getUrgency(finding) === 'info')
   );
 }

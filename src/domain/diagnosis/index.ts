@@ -4,7 +4,7 @@
  * It reports `in-step` (healthy) only if every check passed on every member and there is nothing else to report.
  */
 import type { CheckId } from '../enums/check-ids.ts';
-import { getFindingCheck, sortByCause } from '../finding/checks.ts';
+import { getFindingCheck, sortByCause, isNote } from '../finding/checks.ts';
 import { getFindingTraits } from '../finding/finding-kinds.ts';
 import { type Finding, createFinding } from '../finding/finding.ts';
 import { connectivityRules } from './access/connectivity.ts';
@@ -45,7 +45,7 @@ import { snapRules } from './packaging/snap.ts';
 import { staleCountRules } from './versions/stale-count.ts';
 import type { ClusterObservation } from '../observation/observation.ts';
 import type { ReleaseTable } from '../observation/release.ts';
-import type { Diagnosis, MemberAssessment } from './types.ts';
+import type { Diagnosis, MemberAssessment, UncheckedSource } from './types.ts';
 import { checkUnexplainedOffline } from './daemon/unexplained.ts';
 import { healingRules } from './host/healing.ts';
 import { checkSlowDatabase } from './database/slow-database.ts';
@@ -55,7 +55,7 @@ import { storePackaging } from '../observation/packaging.ts';
 import { servesDatabase } from '../cluster/liveness.ts';
 import { memberNames } from '../common/ids.ts';
 import { isBlockedBySkew } from './versions/version-skew.ts';
-import { checkLostSources, listUncheckedSources } from './sight/unread-sources.ts';
+import { checkLostSources, listUncheckedSources, findUnexplainedStops } from './sight/unread-sources.ts';
 
 export type { Diagnosis } from './types.ts';
 
@@ -106,11 +106,11 @@ export function runDiagnosisRules(observation: ClusterObservation, releases: Rel
   const shown = [...found, ...incomplete];
   const all = [...shown, ...checkLostSources(context, { findings: shown, checks })];
   const unchecked = listUncheckedSources(context, all);
-  // A due reboot says nothing about the cluster, and scripts take `in-step` as its all-clear.
-  const isInStep = all.every(({ kind }) => kind === 'reboot-due');
+  // A due reboot or a note says nothing about the cluster, and scripts take `in-step` as its all-clear.
+  const isInStep = all.every((finding) => finding.kind === 'reboot-due' || isNote(finding));
   return {
     ...storePackaging(context.pkg),
-    findings: isInStep ? [...all, reportHealthy(context)] : sortByCause(all),
+    findings: isInStep ? [...all, reportHealthy(context, unchecked)] : sortByCause(all),
     ...(unchecked.length > 0 && { unchecked }),
     checks,
     rows: context.rows,
@@ -191,12 +191,17 @@ function toAssessment(node: MemberContext): MemberAssessment {
   return heartbeat?.isLate === true ? { ...assessment, isSilent: true } : assessment;
 }
 
-function reportHealthy(context: DiagnosisContext): Finding {
+function reportHealthy(context: DiagnosisContext, unchecked: readonly UncheckedSource[]): Finding {
   const [first] = context.members;
   if (first === undefined) return reportNoMembers();
+  const stopped = findUnexplainedStops(unchecked);
   return createFinding(
     // No rule found a difference, so the first member's build represents all members.
-    { kind: 'in-step', members: memberNames(context.members), says: { runs: getInstalledBuild(first) } },
+    {
+      kind: 'in-step',
+      members: memberNames(context.members),
+      says: { runs: getInstalledBuild(first), ...(stopped && { stopped }) },
+    },
     {
       severity: 'info',
       evidence: [...context.members.map(binaryEvidence), ...rowEvidence(context)],

@@ -9,6 +9,7 @@ import type { NodesTable, DaemonPhase, MemberRow } from '../observation/observat
 import type { RemediationStep } from '../finding/remediation-step.ts';
 import type { HasPackaging } from '../observation/packaging.ts';
 import type { InstanceGroup } from '../message-params/impact.ts';
+import type { ProblemId, KnownProblem } from '../observation/known-problems.ts';
 
 /**
  * The source of an installed binary's API extension count, most reliable first: measured in the binary, reported by its
@@ -67,12 +68,12 @@ export type ChosenNodesTable = NodesTable & { readonly member: MemberName };
 /** Something that the cluster uses and the probe has not checked. `notRunning` are instances that LXD would start. */
 export type UncheckedSource =
   | { readonly source: 'ceph' | 'ovn' }
-  | { readonly source: 'instances'; readonly notRunning: InstanceGroup };
+  | { readonly source: 'instances'; readonly notRunning: InstanceGroup; readonly members: readonly string[] };
 
 export interface Diagnosis extends HasPackaging {
   /** Absent if there is none. It does not count for the cluster's health. */
   readonly unchecked?: readonly UncheckedSource[];
-  /** Sorted and never empty. `in-step` (healthy) appears with no other finding than `reboot-due`. */
+  /** Sorted and never empty. `in-step` (healthy) appears with no other finding than `reboot-due` and notes. */
   readonly findings: readonly Finding[];
   /** The result of every check, with one entry per configured member, in configuration order. */
   readonly checks: readonly MemberChecks[];
@@ -84,4 +85,6 @@ export interface Diagnosis extends HasPackaging {
 export interface Triage extends Diagnosis {
   /** The cluster's one ordered list of things to do. Empty if there is nothing to do. */
   readonly remediation: readonly RemediationStep[];
+  /** The accepted problems that are present. Only `applyAcceptances` sets it. */
+  readonly accepted?: readonly (ProblemId & Pick<KnownProblem, 'accepted'>)[];
 }

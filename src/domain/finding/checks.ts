@@ -5,7 +5,7 @@
 import type { MemberName } from '../common/ids.ts';
 import { CHECK_IDS, type CheckId } from '../enums/check-ids.ts';
 import type { DeadHostState, FindingData } from '../message-params/finding-params.ts';
-import { FINDING_KINDS, type FindingKind, getFindingTraits } from './finding-kinds.ts';
+import { FINDING_KINDS, type FindingKind, getFindingTraits, isFindingKind } from './finding-kinds.ts';
 import { risksSecondCopy, type Finding, type Severity } from './finding.ts';
 
 export type CheckResult =
@@ -105,4 +105,8 @@ function findCauseCheck(finding: Finding): CheckId | null {
   if (finding.kind === 'daemon-down' && finding.says.of === 'starting') return null;
   // LXD compares versions when it starts, so version skew is a reason for a daemon to be down.
   return check === 'versions' ? 'daemon' : check;
+}
+
+export function isNote({ kind, severity }: { readonly kind: string; readonly severity: Severity }): boolean {
+  return severity === 'info' && isFindingKind(kind) && getFindingTraits(kind).watch === 'note';
 }

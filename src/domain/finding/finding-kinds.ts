@@ -33,8 +33,9 @@ interface FindingTraits {
    * monitoring posts no warning, because it reflects deliberate work on the cluster.
    * `urgent`: monitoring reports it even
    * during a run, because no run causes it and the damage grows with every write.
+   * `note`: at `info` severity, monitoring posts it once, however often it comes and goes.
    */
-  readonly watch?: 'always' | 'never' | 'urgent';
+  readonly watch?: 'always' | 'never' | 'urgent' | 'note';
   /** The finding is expected while a rolling refresh is in progress. */
   readonly rolling?: true;
   /** The cluster counts as unhealthy while the finding is present, even if every member is online. */
@@ -474,7 +475,7 @@ const FINDING_TRAITS = {
   'instance-left-stopped': { check: null, role: 'advisory', startHazard: null },
   'database-slow': { check: null, role: 'advisory', startHazard: null, rolling: true },
   'daemon-crashed': { check: null, role: 'advisory', startHazard: null },
-  'error-recurring': { check: null, role: 'advisory', startHazard: null },
+  'error-recurring': { check: null, role: 'advisory', startHazard: null, watch: 'note' },
   'ceph-unhealthy': { check: null, role: 'advisory', startHazard: null, recoverable: false },
   'ovn-degraded': { check: null, role: 'advisory', startHazard: null, recoverable: false },
   'microcloud-skew': { check: null, role: 'advisory', startHazard: null, recoverable: false },

@@ -17,6 +17,8 @@ export interface Evidence {
 /** One of the things that a finding is about. Without a severity, it has that of the finding. */
 export interface FindingSubject extends Omit<ProblemId, 'kind'> {
   readonly severity?: Severity;
+  /** See `measureExtent`. */
+  readonly extent?: number;
 }
 
 interface FindingDetails {
@@ -33,6 +35,8 @@ interface FindingDetails {
   readonly extensionsMissing: readonly string[];
   /** Set if the cluster is otherwise healthy, so that an advisory on its own does not read like an alert. */
   readonly besides?: 'in-step';
+  /** Set on a warning that is shown as informational, because all of its problems are accepted. */
+  readonly isAccepted?: true;
 }
 
 /** A finding. Its `members` field lists the affected members in configuration order. */

@@ -2,6 +2,7 @@
 import type { Finding, FindingSubject } from './finding.ts';
 import { getFindingCheck } from './checks.ts';
 import type { FindingKind } from './finding-kinds.ts';
+import { DAY_MS } from '../time/units.ts';
 
 /** These are one problem of the cluster, whichever members show it. */
 const CLUSTER_KINDS: ReadonlySet<FindingKind> = new Set(['quorum-lost', 'auto-refresh-not-held', 'program-outdated']);
@@ -33,4 +34,17 @@ function findSharedSubject(finding: Finding): string | null {
   if (kind === 'certificate-expiring' || kind === 'certificate-expired') return says.certificate;
   if (kind === 'daemon-crashed') return says.frame ?? says.pattern;
   return kind === 'microcloud-skew' ? says.snap : null;
+}
+
+const CERTIFICATE_DUE_MS = 7 * DAY_MS;
+
+/** Returns a number that grows when a warning gets worse. Most have no degrees. */
+export function measureExtent({ kind, says }: Finding, member: string | null): number {
+  if (kind === 'daemon-crashed') return says.count;
+  if (kind === 'ovn-degraded') return says.missing;
+  if (kind === 'certificate-expiring') return Number(says.remainingMs < CERTIFICATE_DUE_MS);
+  if (kind !== 'disk-low') return 0;
+  const free = says.free.find((one) => one.member === member);
+  // Each halving adds one.
+  return -Math.log2(1 + (free?.inodes ?? free?.bytes ?? 0));
 }

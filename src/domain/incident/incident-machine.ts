@@ -31,6 +31,8 @@ export type IncidentChange =
       readonly title?: string;
       readonly severity?: IncidentSeverity;
     }
+  /** Replaces the summary of a resolved incident. */
+  | { readonly kind: 'summarize'; readonly summary: string }
   | { readonly kind: 'lead'; readonly who: string }
   /** Raises the severity for a new problem, whose title is `why`. Users who are notified of incidents are mentioned again. */
   | { readonly kind: 'worsen'; readonly severity: IncidentSeverity; readonly why: string }
@@ -42,6 +44,7 @@ export const INCIDENT_TRANSITIONS: Readonly<Record<IncidentChange['kind'], reado
   acknowledge: ['open'],
   mitigate: ['open', 'acknowledged'],
   resolve: ['open', 'acknowledged', 'mitigated'],
+  summarize: ['resolved'],
   reopen: ['mitigated', 'resolved'],
   lead: ['open', 'acknowledged', 'mitigated'],
   worsen: ['open', 'acknowledged'],
@@ -104,8 +107,15 @@ function buildTransition(incident: Incident, change: IncidentChange, attribution
           resolved: null,
           reopens: incident.reopens + 1,
         },
-        { code: 'incident-reopened', incident: id, why: change.why },
+        {
+          code: 'incident-reopened',
+          incident: id,
+          why: change.why,
+          ...(change.severity && { severity: change.severity }),
+        },
       );
+    case 'summarize':
+      return apply({ summary: change.summary }, { code: 'incident-summary', incident: id, why: change.summary });
     case 'lead':
       return apply({ lead: change.who }, { code: 'incident-lead', incident: id, who: change.who });
     case 'worsen':

@@ -92,6 +92,10 @@ function isRelapse(incident: Pick<Incident, 'state'>, { severity, origin }: NewI
   return origin === 'watch' || (origin === 'recover' ? severity === 'critical' : severity !== 'minor');
 }
 
+export function isResolvedAutomatically({ resolved }: Incident): boolean {
+  return resolved?.by === 'lockstep';
+}
+
 /** An incident keeps the title of its outage. Only a more severe problem replaces a generated title. */
 export function isRenamedBy({ origin, severity }: Incident, problem: IncidentSeverity): boolean {
   return origin !== 'person' && isMoreSevere(problem, severity);
@@ -164,7 +168,7 @@ export function buildIncidentEntry(
 ): UnrenderedEntry {
   return {
     happenedAt: attribution.at,
-    kind: payload.code,
+    kind: payload.code === 'incident-summary' ? 'note' : payload.code,
     cluster: incident.cluster,
     run: null,
     incident: incident.id,

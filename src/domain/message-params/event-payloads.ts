@@ -146,6 +146,7 @@ interface ReasonEvents {
   'other-code': { readonly by: string; readonly now: string };
   /** The run holds shell scripts, as stored by Lockstep version `by`, which the cluster's access mode cannot run. */
   'needs-shell': { readonly by: string; readonly access: AccessMode };
+  'upgrade-not-done': { readonly run: RunId };
   'other-run-open': { readonly run: RunId };
   'not-configured': { readonly cluster: ClusterName };
   /**
@@ -345,9 +346,9 @@ export type RemediationCode = keyof RemediationEvents;
 export interface WatchEvent {
   /**
    * `trouble`: an alert. `over`: the alert has cleared. `offer`: an update is available. `relapse`: tells the channel
-   * that an incident was reopened.
+   * that an incident was reopened. `reachable`: tells it that clusters which were lost together have returned.
    */
-  readonly code: 'trouble' | 'warning' | 'offer' | 'over' | 'relapse';
+  readonly code: 'trouble' | 'warning' | 'offer' | 'over' | 'relapse' | 'reachable';
   /** The suggested command at the end of the entry's text. */
   readonly advises?: string;
   /** The short form of an alert, for its thread. `next` also ends with `advises`. Absent if nothing may be left out. */
@@ -356,6 +357,12 @@ export interface WatchEvent {
   readonly since?: number;
   /** The message mentions the cluster's `notify` list. */
   readonly mentions?: true;
+  /** The alert before it says the same, so a chat thread leaves this one out. */
+  readonly isImplied?: true;
+  /** The finding does not count for the cluster's health. */
+  readonly isInformational?: true;
+  /** The IDs of the first two of its warnings that can be accepted. */
+  readonly acceptable?: readonly string[];
 }
 
 /** A probe found that other instances are affected than at the previous probe. */
@@ -383,7 +390,10 @@ export type IncidentEvent = { readonly incident: IncidentId } & (
       readonly why: string | null;
       /** A sentence about the problems that were still open when a user resolved the incident. */
       readonly remaining?: string;
+      /** The new severity, if reopening has raised it. */
+      readonly severity?: IncidentEventSeverity;
     }
+  | { readonly code: 'incident-summary'; readonly why: string }
   | { readonly code: 'incident-lead'; readonly who: string }
   | {
       readonly code: 'incident-worsened' | 'incident-deescalated';

@@ -124,6 +124,11 @@ interface DaemonFindingParams {
     readonly count: number;
     readonly forMs: number;
     readonly others: readonly MemberName[];
+    /** `name` is the process name. */
+    readonly instances: readonly { readonly member: MemberName; readonly name: string }[];
+    readonly images: readonly string[];
+    /** What shows that the error does harm. Without anything, the finding is a note. */
+    readonly support: 'peer' | 'starts' | null;
   };
   'crash-loop-other-cause': { readonly line: FailureLine | null };
   'raft-damaged': {
@@ -189,6 +194,7 @@ export interface UnavailableResource {
   readonly said: string | null;
   readonly driver: string | null;
   readonly source: string | null;
+  readonly isOvn?: true;
 }
 
 export interface ResourceFailure {
@@ -201,7 +207,12 @@ export interface ResourceFailure {
 
 interface ResourceFindingParams {
   /** `problems` is empty if Ceph did not answer. Untrusted member output. */
-  'ceph-unhealthy': { readonly via: MemberName; readonly problems: readonly string[] };
+  'ceph-unhealthy': {
+    readonly via: MemberName;
+    readonly problems: readonly string[];
+    /** `risksData`: the check is about data that is unavailable, or about lost redundancy or space. */
+    readonly checks: readonly { readonly code: string; readonly risksData: boolean }[];
+  };
   'ovn-degraded': {
     readonly via: MemberName;
     readonly databases: readonly string[];
@@ -221,6 +232,8 @@ interface ResourceFindingParams {
   'lxd-warning': {
     readonly type: 'autostart-failed' | 'certificate-update-failed';
     readonly entities: readonly string[];
+    /** The first instance that failed to start, with its process name. */
+    readonly instance?: { readonly member: MemberName; readonly name: string };
     readonly said: string;
   };
 }
@@ -426,15 +439,22 @@ export type InventoryMismatch =
       readonly members: readonly MemberName[];
     }
   /** `name` is what the member calls itself. Untrusted member output. */
-  | { readonly of: 'other-name'; readonly members: readonly MemberName[]; readonly name: string }
+  | {
+      readonly of: 'other-name';
+      readonly members: readonly MemberName[];
+      readonly name: string;
+      readonly isRenamed?: true;
+    }
   | { readonly of: 'unknown-rows'; readonly rows: readonly UnconfiguredMember[] };
 
 /** A member that is in the nodes table but not in the configuration. The strings are untrusted member output. */
 export interface UnconfiguredMember {
   readonly name: string;
+  /** The cluster has had no heartbeat from it within the offline threshold. */
+  readonly isOffline?: true;
   /** The cluster address, with LXD's port. */
   readonly address: string;
-  /** The likely SSH host: the cluster address without its port. */
+  /** The likely SSH host: its name if the others are reached by theirs, or else the cluster address without its port. */
   readonly host: string;
   /** The SSH port that all configured members share, or null if it is 22 or they differ. */
   readonly port: number | null;
@@ -466,6 +486,8 @@ interface MembershipFindingParams {
   'shutdown-unit-inactive': NoParams;
   'not-clustered':
     | { readonly of: 'alone' }
+    /** The only configured host, which no probe has found clustered. */
+    | { readonly of: 'standalone' }
     /** The other configured members form a cluster, which has no row for this one. */
     | {
         readonly of: 'not-joined';

@@ -40,6 +40,7 @@ export type ShellCommand =
   | { readonly of: 'install-base'; readonly base: string }
   | { readonly of: 'install-packages'; readonly packages: readonly string[] }
   | { readonly of: 'set-healing'; readonly thresholdS: number }
+  | { readonly of: 'mute-ceph-check'; readonly code: string }
   | { readonly of: 'unset-noout'; readonly osds: readonly number[] }
   | { readonly of: 'dump' | 'back-up-database' | 'defer-healing' | 'remove-lock' }
   /** `join` and `import-instances` ask questions. */
@@ -67,7 +68,7 @@ export type ShellCommand =
     }
   | { readonly of: 'link-instance'; readonly name: string; readonly isVm: boolean }
   | { readonly of: 'release-volumes'; readonly names: readonly string[]; readonly isShared: boolean }
-  | { readonly of: 'start-instance'; readonly name: string }
+  | { readonly of: 'start-instance' | 'show-instance-log'; readonly name: string }
   | { readonly of: 'delete-pending-row'; readonly id: number }
   | { readonly of: 'remove-raft-node'; readonly address: string }
   /** Runs the commands until one fails, but none after `deadlineS`, in Unix seconds. */

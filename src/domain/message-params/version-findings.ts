@@ -3,6 +3,7 @@
  * updates.
  */
 import type { MemberName } from '../common/ids.ts';
+import type { InstanceGroup } from './impact.ts';
 
 /** The LXD build installed on a member, as far as it is known. */
 export interface InstalledBuild {
@@ -49,7 +50,11 @@ export interface VersionFindingParams {
       }
     | { readonly of: 'some' };
   /** The cluster is healthy. `runs` is the build that all members run. */
-  'in-step': { readonly runs: InstalledBuild };
+  'in-step': {
+    readonly runs: InstalledBuild;
+    /** Set if instances are not running, and Lockstep could not read whether that is intended. */
+    readonly stopped?: { readonly notRunning: InstanceGroup; readonly members: readonly string[] };
+  };
   'mixed-binaries': {
     /** Sorted by API extension count, lowest first. */
     readonly groups: readonly BuildGroup[];

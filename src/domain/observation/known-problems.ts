@@ -13,6 +13,17 @@ export interface ProblemId<Kind extends string = string> {
   readonly subject: string | null;
 }
 
+/** An operator's decision to live with a warning. See `problems/acceptance.ts`. */
+export interface Acceptance {
+  readonly by: string;
+  readonly reason: string;
+  readonly at: number;
+  readonly until: number | null;
+  /** How bad the problem was, and whether it kept a member offline. */
+  readonly extent: number;
+  readonly wasAlert: boolean;
+}
+
 export interface KnownProblem<Kind extends string = string> extends ProblemId<Kind> {
   readonly severity: 'info' | 'warning' | 'critical';
   /** The title of the finding that last showed it. */
@@ -21,6 +32,7 @@ export interface KnownProblem<Kind extends string = string> extends ProblemId<Ki
   readonly since: number;
   /** The members that did not respond to the probe that last showed it. Its end does not depend on them. */
   readonly unseen: readonly MemberName[];
+  readonly accepted?: Acceptance | undefined;
 }
 
 /** `changing`: it has no process, which an operation in progress may explain. See `InstanceImpact` for the others. */

@@ -305,6 +305,9 @@ export interface LogSeries {
   readonly firstAt: number;
   readonly lastAt: number;
   readonly last: LogFact;
+  /** The instances, as process names, and the images that its newest lines are about. Untrusted member output. */
+  readonly instances?: readonly string[];
+  readonly images?: readonly string[];
 }
 
 /** An end of a daemon that was ready, and that nobody had asked systemd to stop. */

@@ -12,6 +12,8 @@ export type CephHealth =
 export interface CephCheck {
   readonly code: string;
   readonly isError: boolean;
+  /** How many OSDs, pools or other things the check is about. */
+  readonly count?: number;
   readonly message: string;
 }
 

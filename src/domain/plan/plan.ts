@@ -41,6 +41,8 @@ export interface Plan extends PlanEffects, HasPackaging {
   readonly takesOver?: readonly PreemptedRun[];
   /** Scheduled start time (ms UTC). If absent, the run starts as soon as it is approved. */
   readonly startsAt?: number;
+  /** The scheduled upgrade that must have succeeded before this reboot starts. */
+  readonly follows?: RunId;
   readonly instancesPolicy: 'keep' | 'stop';
   readonly stages: readonly PlanStage[];
   readonly baseline: Baseline;

@@ -17,7 +17,7 @@ import { isWithinWindow } from './change-window.ts';
 import { declaresDead } from '../enums/operation-names.ts';
 import { isRecovery } from '../enums/strategy-names.ts';
 
-/** To `intervene` is to abort a run or acknowledge an incident, which both operators and approvers may do. */
+/** To `intervene` is to abort a run, acknowledge an incident or add a note. Operators and approvers may. */
 export type PolicyAction = 'view' | 'operate' | 'intervene' | 'approve' | 'break-glass';
 
 export interface AuthorizationRequest {
@@ -249,9 +249,20 @@ export function listRemainingApprovers(
   const { approvers, allowRequester } = getApprovalTerms(cluster, run.plan);
   const identify = (principal: string): string => getCanonicalPrincipal(cluster, principal);
   const excluded = [...(allowRequester ? [] : [run.requestedBy]), ...given.map(({ by }) => by)].map(identify);
+  const accounts = approvers.filter(
+    (one) => !excluded.includes(identify(one)) && (cluster.approvals.console || !one.startsWith('console:')),
+  );
+  return listOnePerPerson(cluster, accounts, platform);
+}
+
+/** The accounts on `platform` come first. */
+export function listOnePerPerson(
+  cluster: ClusterConfig,
+  principals: readonly string[],
+  platform: Platform,
+): readonly string[] {
+  const identify = (principal: string): string => getCanonicalPrincipal(cluster, principal);
   const isElsewhere = (principal: string): boolean => principal !== '*' && !principal.startsWith(`${platform}:`);
-  const accounts = approvers
-    .filter((one) => !excluded.includes(identify(one)) && (cluster.approvals.console || !one.startsWith('console:')))
-    .toSorted((a, b) => Number(isElsewhere(a)) - Number(isElsewhere(b)));
+  const accounts = principals.toSorted((a, b) => Number(isElsewhere(a)) - Number(isElsewhere(b)));
   return accounts.filter((one) => accounts.find((other) => identify(other) === identify(one)) === one);
 }

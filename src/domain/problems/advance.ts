@@ -4,14 +4,14 @@
  * Invariants: a problem that the probe cannot see keeps its state, and an older probe never overwrites a newer one.
  */
 import { memberNames } from '../common/ids.ts';
-import { listSightings, isLossOfSight, listOutages } from './sightings.ts';
+import { isLossOfSight, listOutages } from './sightings.ts';
 import { listUnlistedHosts } from '../diagnosis/impact.ts';
 import { createEndFinder, type ProblemEnd } from '../diagnosis/sight/problem-sources.ts';
 import { servesDatabase, isDown } from '../cluster/liveness.ts';
 import { advanceInstances } from './instances.ts';
 import { getFindingTraits } from '../finding/finding-kinds.ts';
 import { HOST_DOWN, isAboutCluster } from '../finding/subjects.ts';
-import { toProblemKey } from '../observation/known-problems.ts';
+import { toProblemKey, type Acceptance } from '../observation/known-problems.ts';
 import { listStaleEntries } from '../diagnosis/health.ts';
 import { listAnsweredSources } from '../diagnosis/sight/unread-sources.ts';
 import { EMPTY_RECORD, type HealthPeriod, type ProblemRecord, type OpenProblem } from './record.ts';
@@ -19,6 +19,7 @@ import { DAY_MS } from '../time/units.ts';
 import type { Diagnosis } from '../diagnosis/types.ts';
 import type { DiagnosisContext } from '../diagnosis/diagnosis-context.ts';
 import type { Finding } from '../finding/finding.ts';
+import { markAccepted, findAcceptanceEnd } from './acceptance.ts';
 
 export interface RecordedProbe {
   readonly context: DiagnosisContext;
@@ -87,11 +88,15 @@ function advanceProblems(
   const earlier = new Map(before.problems.map((one) => [toProblemKey(one), one]));
   const titles = new Map(diagnosis.findings.map((finding) => [finding, formatTitle(finding)]));
   const unseen = memberNames(diagnosis.members.filter(({ reachable }) => !reachable));
-  const sightings = listSightings(diagnosis);
+  const sightings = markAccepted(diagnosis, before.problems, at);
+  // An outage is accepted only if every cause of it is.
+  const causes = sightings
+    .filter(({ isAlert }) => isAlert)
+    .toSorted((a, b) => Number(a.accepted !== undefined) - Number(b.accepted !== undefined));
   const present = new Map<string, OpenProblem>();
   const continued = new Set<OpenProblem>();
   const appeared = new Set<Finding>();
-  for (const { key, finding, ...shown } of [...sightings, ...listOutages(diagnosis, sightings)]) {
+  for (const { key, finding, extent: _extent, ...shown } of [...sightings, ...listOutages(diagnosis, causes)]) {
     // The findings are sorted, so the first one to show a problem is the most severe.
     if (present.has(key)) continue;
     const general = earlier.get(toProblemKey({ ...shown, subject: null }));
@@ -101,6 +106,7 @@ function advanceProblems(
     else if (shown.kind !== 'outage') appeared.add(finding);
     present.set(key, {
       ...shown,
+      isAlert: shown.isAlert && shown.accepted === undefined,
       title: titles.get(finding) ?? '',
       since: Math.min(previous?.since ?? at, at),
       alertedAt: previous?.alertedAt ?? (shown.isAlert ? at : null),
@@ -128,7 +134,10 @@ function judgeMissing(
   if (missing.length === 0) return { unknown: [], ended: [] };
   const findEnd = createEndFinder(context, diagnosis);
   const judged = missing.map((one) => ({
-    problem: { ...one, lastSeenAt: one.lastSeenAt ?? previousProbeAt },
+    problem: {
+      ...withoutExpiredAcceptance(one, context.observation.endedAt),
+      lastSeenAt: one.lastSeenAt ?? previousProbeAt,
+    },
     end: findEnd(one),
   }));
   return {
@@ -137,15 +146,39 @@ function judgeMissing(
   };
 }
 
+function withoutExpiredAcceptance(problem: OpenProblem, at: number): OpenProblem {
+  const { accepted } = problem;
+  return accepted === undefined || findAcceptanceEnd(accepted, at) === null
+    ? problem
+    : withAcceptance(problem, undefined);
+}
+
+function withAcceptance(problem: OpenProblem, accepted: Acceptance | undefined): OpenProblem {
+  return { ...problem, accepted, isAlert: accepted === undefined && (problem.accepted?.wasAlert ?? problem.isAlert) };
+}
+
+/** Sets or, with undefined, takes back the acceptance of the problems with these keys. */
+export function changeAcceptances(
+  record: ProblemRecord,
+  changes: ReadonlyMap<string, Acceptance | undefined>,
+): ProblemRecord {
+  const problems = record.problems.map((one) =>
+    changes.has(toProblemKey(one)) ? withAcceptance(one, changes.get(toProblemKey(one))) : one,
+  );
+  return { ...record, problems };
+}
+
 function readHealth(problems: readonly OpenProblem[], { context, diagnosis }: RecordedProbe): HealthPeriod['health'] {
-  const removed = listStaleEntries(diagnosis);
+  const retired = problems.flatMap(({ kind, member, accepted }) => (kind === 'outage' && accepted ? [member] : []));
+  const removed = [...listStaleEntries(diagnosis), ...retired];
   const members = context.members.filter(({ member }) => !removed.includes(member));
   const harmful = problems.filter(isHarmful);
   if (harmful.some(({ lastSeenAt }) => lastSeenAt === null) || members.some(isDown)) return 'unhealthy';
   return harmful.length === 0 && members.every(servesDatabase) ? 'healthy' : 'unknown';
 }
 
-function isHarmful({ kind, isAlert }: OpenProblem): boolean {
+function isHarmful({ kind, isAlert, accepted }: OpenProblem): boolean {
+  if (accepted !== undefined) return false;
   if (kind === 'outage' || kind === 'declared-dead') return true;
   return getFindingTraits(kind).unhealthy === true || (isAlert && !isLossOfSight(kind));
 }

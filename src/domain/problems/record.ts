@@ -55,12 +55,16 @@ export const EMPTY_RECORD: ProblemRecord = {
   legacyUntil: null,
 };
 
-/** Lists the titles of the open problems that are not merely informational. Those out of sight come last. */
+/** Lists the titles of the open problems that are neither informational nor accepted. Those out of sight come last. */
 export function listProblemTitles({ problems }: Pick<ProblemRecord, 'problems'>): readonly string[] {
   const keys = new Set<string | null>(problems.map(toProblemKey));
   const repeatsAnother = ({ kind, subject }: OpenProblem): boolean =>
     kind === 'outage' || (kind === 'source-unreadable' && keys.has(subject));
-  return [...new Set(problems.flatMap((one) => (one.severity === 'info' || repeatsAnother(one) ? [] : one.title)))];
+  return [
+    ...new Set(
+      problems.flatMap((one) => (one.severity === 'info' || one.accepted || repeatsAnother(one) ? [] : one.title)),
+    ),
+  ];
 }
 
 /** Whether the problem, or its previous occurrence, was an alert at some time between `from` and `to`. */

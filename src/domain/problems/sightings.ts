@@ -3,8 +3,8 @@ import { memberNames } from '../common/ids.ts';
 import { isAdvisory, getFindingTraits, type FindingKind } from '../finding/finding-kinds.ts';
 import { isDown, isReady } from '../cluster/liveness.ts';
 import { listStaleEntries } from '../diagnosis/health.ts';
-import { toProblemKey, type ProblemId } from '../observation/known-problems.ts';
-import { HOST_DOWN, listSubjects } from '../finding/subjects.ts';
+import { toProblemKey, type ProblemId, type Acceptance } from '../observation/known-problems.ts';
+import { HOST_DOWN, listSubjects, measureExtent } from '../finding/subjects.ts';
 import type { Finding, Severity } from '../finding/finding.ts';
 import type { ProblemKind } from '../diagnosis/sight/problem-sources.ts';
 import type { MemberAssessment, Diagnosis } from '../diagnosis/types.ts';
@@ -15,6 +15,9 @@ export interface Sighting extends ProblemId<ProblemKind> {
   /** See `OpenProblem.isAlert`. */
   readonly isAlert: boolean;
   readonly finding: Finding;
+  /** See `measureExtent`. */
+  readonly extent: number;
+  readonly accepted?: Acceptance | undefined;
 }
 
 /** Returns the problems of the findings in their order, without outages. */
@@ -24,10 +27,21 @@ export function listSightings(diagnosis: Diagnosis): readonly Sighting[] {
   return findings.flatMap((finding) => {
     const { kind } = finding;
     const keepsOffline = finding.severity !== 'info' && (!isAdvisory(kind) || kind === 'refresh-in-progress');
-    return listSubjects(finding, findings).map(({ member, subject, severity = finding.severity }) => {
-      const isAlert = severity === 'critical' || (keepsOffline && member !== null && down.has(member));
-      return { key: toProblemKey({ kind, member, subject }), kind, member, subject, severity, isAlert, finding };
-    });
+    return listSubjects(finding, findings).map(
+      ({ member, subject, severity = finding.severity, extent = measureExtent(finding, member) }) => {
+        const isAlert = severity === 'critical' || (keepsOffline && member !== null && down.has(member));
+        return {
+          key: toProblemKey({ kind, member, subject }),
+          kind,
+          member,
+          subject,
+          severity,
+          isAlert,
+          finding,
+          extent,
+        };
+      },
+    );
   });
 }
 

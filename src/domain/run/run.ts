@@ -117,19 +117,34 @@ export interface RunRequest {
   /** Absent for a recovery whose strategy is not selected yet. */
   readonly type?: RunType | undefined;
   readonly isScheduled: boolean;
+  /** See `Plan.follows`. */
+  readonly follows?: RunId | undefined;
   readonly at: number;
 }
 
 /**
  * Returns which of a cluster's open runs keeps a new one from being requested. A scheduled run lets immediate work go
- * first until its start time, except for a second upgrade, which would replace its staged files.
+ * first until its start time, except for a second upgrade, which would replace its staged files. Only a reboot can be
+ * scheduled beside it, if that follows it.
  */
 export function findBlockingRun(open: readonly Run[], request: RunRequest): Run | null {
   const yields = (run: Run): boolean =>
     !request.isScheduled &&
     request.at < (run.plan.startsAt ?? 0) &&
     (run.strategy !== 'upgrade' || request.type !== 'upgrade');
-  return open.find((run) => !isScheduled(run)) ?? open.find((run) => !yields(run)) ?? null;
+  return (
+    open.find((run) => !isScheduled(run)) ?? open.find((run) => !yields(run) && run.id !== request.follows) ?? null
+  );
+}
+
+/** Returns the scheduled upgrade that a run of this type and start time would follow. */
+export function findPrecedingUpgrade(
+  open: readonly Run[],
+  type: RunType | undefined,
+  startsAt: number,
+): Run | undefined {
+  if (type !== 'reboot') return undefined;
+  return open.find((run) => isScheduled(run) && run.strategy === 'upgrade' && (run.plan.startsAt ?? 0) <= startsAt);
 }
 
 /** Whether the run still needs one or more approvals. */

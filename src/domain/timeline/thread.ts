@@ -46,8 +46,11 @@ const AUDIENCES: Readonly<Partial<Record<TimelineKind, AudienceRule>>> = {
   'incident-mitigated': IF_BY_USER,
   'incident-resolved': 'chat',
   'incident-reopened': 'chat',
-  'approval-asked': (entry) => (isByLockstep(entry) ? 'all' : 'chat'),
-  'approval-given': 'all',
+  // The run's card says who requested it and why. Lockstep's own entries of this kind are reminders.
+  'approval-asked': (entry) => (isByLockstep(entry) ? 'all' : 'none'),
+  // In an incident, that card is in the thread too, and names the approvers.
+  'approval-given': ({ incident }, payload) =>
+    incident !== null && payload?.code === 'approved' && payload.glass === null ? 'console' : 'all',
   'approval-refused': (_, payload) =>
     payload?.code === 'refused' && lacksOnlyConfirmation(payload.reasons) ? 'none' : 'chat',
   rejected: 'all',
@@ -58,13 +61,19 @@ const AUDIENCES: Readonly<Partial<Record<TimelineKind, AudienceRule>>> = {
   'run-paused': 'all',
   'run-resumed': 'all',
   'run-ended': 'chat',
-  // The reminder of a paused run and the notice of a relapse are posted in the channel itself.
-  'watch-said': ({ run }, payload) => (run === null && payload?.code !== 'relapse' ? 'all' : 'none'),
+  'watch-said': getMonitoringAudience,
   note: getNoteAudience,
 };
 
+function getMonitoringAudience({ run }: TimelineEntry, payload: EntryPayload | undefined): Audience {
+  // The reminder of a paused run and the notices of a relapse and a return are posted in the channel itself.
+  if (run !== null || payload?.code === 'relapse' || payload?.code === 'reachable') return 'none';
+  return payload?.code === 'trouble' && payload.isImplied === true ? 'console' : 'all';
+}
+
 function getNoteAudience({ run, author }: TimelineEntry, payload: EntryPayload | undefined): Audience {
   if (payload?.code === 'starts-soon') return 'all';
+  if (payload?.code === 'incident-summary') return 'chat';
   if (payload?.code === 'impact') return payload.isWorse ? 'chat' : 'none';
   // A note with an author quotes a message that is in the chat already.
   return payload === undefined && run === null && author === undefined ? 'all' : 'none';

@@ -136,7 +136,7 @@ export interface TimelineEntry extends NewTimelineEntry {
 
 /** Builds an entry in which Lockstep itself reports on a cluster. It names no run, incident or member. */
 export function buildOwnEntry(
-  cluster: ClusterName,
+  cluster: ClusterName | null,
   kind: TimelineKind,
   happenedAt: number,
   text: string,

@@ -8,12 +8,13 @@ import { getFindingTraits, type FindingKind } from '../finding/finding-kinds.ts'
 import type { Finding, Severity } from '../finding/finding.ts';
 import { findNextStep, type RemediationStep } from '../finding/remediation-step.ts';
 import { type MemberName, memberNames } from '../common/ids.ts';
-import { getUrgency } from '../finding/checks.ts';
+import { getUrgency, isNote } from '../finding/checks.ts';
 import { isAnnounced, type RunScope } from './run-scope.ts';
 import { isPending } from '../cluster/freshness.ts';
 import type { Condition } from './watch-state.ts';
 import { isReady } from '../cluster/liveness.ts';
-import { listSightings, listOutages, type Sighting } from '../problems/sightings.ts';
+import { listOutages, type Sighting } from '../problems/sightings.ts';
+import { listUnaccepted } from '../problems/acceptance.ts';
 
 export interface Alert {
   readonly conditions: readonly Condition[];
@@ -63,11 +64,14 @@ export function assessDiagnosis(triage: Triage, at: number, scope: RunScope | nu
   const isExpected = (finding: Finding): boolean => scope !== null && isAnnounced(finding, scope, absent);
   const findings = triage.findings.filter((finding) => !isExpected(finding));
   // One finding can name a member that the run has stopped together with one that was down before.
-  const sightings = listSightings(triage).filter(
+  const sightings = listUnaccepted(triage).filter(
     ({ finding, member }) =>
       findings.includes(finding) && (member === null || !isExpected({ ...finding, members: [member] })),
   );
   const out = findings.flatMap((finding) => toAlert(finding, sightings, 'alert', remediation));
+  const excused = new Set(
+    triage.accepted?.flatMap(({ kind, member }) => (kind === 'member-unreachable' ? member : [])),
+  );
   const withoutQuorum = listMembersWithoutQuorum(triage);
   return {
     at,
@@ -77,7 +81,9 @@ export function assessDiagnosis(triage: Triage, at: number, scope: RunScope | nu
       .flatMap((finding) => toAlert(finding, sightings, 'warning', remediation)),
     rolling: scope === null ? detectRollingRefresh(findings, out, members) : null,
     remediation,
-    complete: members.every(({ reachable }) => reachable) && findings.length === triage.findings.length,
+    complete:
+      members.every(({ member, reachable }) => reachable || excused.has(member)) &&
+      findings.length === triage.findings.length,
     unchecked: triage.unchecked ?? [],
     anyServes: members.some(({ member }) => !absent.has(member) && !withoutQuorum.includes(member)),
     outages: listOutages(triage, sightings).flatMap(({ member }) => member ?? []),
@@ -85,11 +91,13 @@ export function assessDiagnosis(triage: Triage, at: number, scope: RunScope | nu
   };
 }
 
-function isWatched({ kind, severity }: Finding, scope: RunScope | null): boolean {
+function isWatched({ kind, severity, says }: Finding, scope: RunScope | null): boolean {
+  // The run that gave the member up has said what is left to do.
+  if ((kind === 'declared-dead' || kind === 'stale-entry') && says.run !== null) return false;
   const { watch, inconclusive } = getFindingTraits(kind);
   // A run loads the hosts and changes the tables while they are read. What lasts is reported after it.
   if (scope !== null && inconclusive === true) return false;
-  return severity === 'info' ? watch === 'always' : watch !== 'never';
+  return severity === 'info' ? watch === 'always' || watch === 'note' : watch !== 'never';
 }
 
 /** Returns the part of the finding that has this level, if any. */
@@ -104,7 +112,12 @@ function toAlert(
   const named = new Set(own.map(({ member }) => member));
   return [
     {
-      conditions: own.map(({ kind, member, subject }) => ({ kind, member, subject, level })),
+      conditions: own.map(({ kind, member, subject }) => ({
+        kind,
+        member,
+        subject,
+        level: isNote(finding) ? 'note' : level,
+      })),
       kind: finding.kind,
       severity: getUrgency(finding),
       members: finding.members.filter((member) => named.has(member) || named.has(null)),

@@ -13,6 +13,8 @@ import { listProblemTitles, type OpenProblem, type ProblemRecord } from '../prob
 import { toProblemKey } from '../observation/known-problems.ts';
 import type { InstanceImpact } from '../message-params/impact.ts';
 import type { UncheckedSource } from '../diagnosis/types.ts';
+import { listAccepted } from '../problems/acceptance.ts';
+import type { SharedOutage } from './shared-outage.ts';
 
 /** How long upgraded members may wait for the others during a rolling refresh before the refresh counts as stuck. */
 export const REFRESH_GRACE_MS = 10 * 60_000;
@@ -38,6 +40,8 @@ export type WatchNotification =
       readonly badSince: number;
       readonly stuck: StuckRefresh | null;
       readonly anyServes: boolean;
+      /** Set if the alert also stands for other clusters. */
+      readonly shared?: SharedOutage;
     }
   | { readonly kind: 'warning'; readonly warnings: readonly Alert[]; readonly since: number }
   /** These members work again and the alerts with these titles have ended, while other alerts are still firing. */
@@ -57,6 +61,8 @@ export type WatchNotification =
       readonly goodSince: number;
       /** The titles of the cluster's other open problems. */
       readonly remaining: readonly string[];
+      /** The names of the incident's problems that were accepted instead of repaired. */
+      readonly accepted: readonly string[];
       readonly unchecked: readonly UncheckedSource[];
     };
 
@@ -64,7 +70,7 @@ export interface WatchConditions {
   readonly isMuted: boolean;
   /** A run is executing or paused. */
   readonly awaitsRun: boolean;
-  /** A run is executing, or a paused one belongs to the open incident, which therefore stays open. */
+  /** The open incident must stay open, because a run is executing, or a paused run or a shared outage belongs to it. */
   readonly holdsIncident: boolean;
   /** The cluster's unresolved incident. */
   readonly incident: { readonly id: string; readonly openedAt: number; readonly isMitigated: boolean } | null;
@@ -261,7 +267,17 @@ function withAllClear(decision: WatchDecision, pass: Pass): WatchDecision {
     const mitigated = { kind: 'mitigated', impact: summarizeImpact({ instances, unlisted: [] }), goodSince } as const;
     return { ...decision, state: { ...state, badSince: null }, notifications: [...decision.notifications, mitigated] };
   }
-  const over = { kind: 'over', badSince, goodSince, remaining: listProblemTitles(record), unchecked } as const;
+  const accepted = listAccepted(record.problems).flatMap((one) =>
+    one.wasAlert && one.at >= (incident?.openedAt ?? 0) ? one.name : [],
+  );
+  const over = {
+    kind: 'over',
+    badSince,
+    goodSince,
+    accepted,
+    remaining: listProblemTitles(record),
+    unchecked,
+  } as const;
   return { ...decision, state: { ...state, badSince: null }, notifications: [...decision.notifications, over] };
 }
 
@@ -291,18 +307,23 @@ function listEndedAlerts(state: WatchState, { before, problems, awaitsRun }: Pas
   const ongoing = [
     ...listFiringAlerts(state),
     ...titled.filter((one) => problems.get(toProblemKey(one))?.isAlert === true),
+    ...titled.filter((one) => problems.get(toProblemKey(one))?.accepted !== undefined),
   ];
   const titles = new Set(ongoing.map(({ title }) => title));
   return titled.filter(({ title }) => !titles.has(title));
 }
 
-function withWarnings(decision: WatchDecision, { assessment, pending, confirmed, isMuted }: Pass): WatchDecision {
+function withWarnings(
+  decision: WatchDecision,
+  { before, assessment, pending, confirmed, isMuted }: Pass,
+): WatchDecision {
   if (isMuted) return decision;
   const unreported = pending.filter(({ level }) => level !== 'alert');
-  const due = unreported.filter((one) => confirmed.has(one));
+  const due = unreported.filter((one) => confirmed.has(one) && !awaitsHeartbeat(one, assessment));
   // An alert describes its whole finding, including the parts that are only warnings.
   const told = decision.notifications.flatMap((one) => (one.kind === 'trouble' ? one.alerts : []));
-  const warnings = selectDescribing(assessment.warnings, due).filter(
+  const news = due.filter((one) => !isKnownNote(one, before));
+  const warnings = selectDescribing(assessment.warnings, news).filter(
     ({ finding }) => !told.some((one) => one.finding === finding),
   );
   const since = due.reduce((latest, one) => Math.max(latest, one.since), 0);
@@ -314,6 +335,27 @@ function withWarnings(decision: WatchDecision, { assessment, pending, confirmed,
     ],
     again: decision.again || due.length < unreported.length,
   };
+}
+
+/** LXD's default offline threshold and one more heartbeat. */
+const HEARTBEAT_WAIT_MS = 30_000;
+
+/** Whether the cluster has yet to show if an unreachable host is down, or has only lost SSH. */
+function awaitsHeartbeat({ kind, member, since }: Notice, { warnings, at }: Assessment): boolean {
+  if (kind !== 'member-unreachable' || member === null || Math.abs(at - since) >= HEARTBEAT_WAIT_MS) return false;
+  return warnings.some(
+    ({ finding }) =>
+      finding.kind === kind &&
+      finding.says.heard.some((one) => one.member === member) &&
+      finding.says.alive?.includes(member) !== true,
+  );
+}
+
+/** A note is no news if it was posted for another member, or as a warning. */
+function isKnownNote({ level, kind, subject }: Notice, { notices }: WatchState): boolean {
+  return (
+    level === 'note' && notices.some((one) => one.state === 'firing' && one.kind === kind && one.subject === subject)
+  );
 }
 
 /** Whether a warning only describes an outage or a refresh that is in progress. */

@@ -10,6 +10,7 @@ import { toProblemKey } from '../observation/known-problems.ts';
 import { HOST_DOWN } from '../finding/subjects.ts';
 import { getFindingTraits } from '../finding/finding-kinds.ts';
 import type { OpenProblem } from '../problems/record.ts';
+import { isNote } from '../finding/checks.ts';
 
 /** A problem that appears this often within its window is flapping. */
 export const FLAPPING_STARTS = 4;
@@ -19,6 +20,7 @@ export const FLAPPING_HOLD_MS = 15 * 60_000;
 const FLAPPING: Readonly<Record<Condition['level'], { readonly windowMs: number; readonly holdMs: number }>> = {
   alert: { windowMs: HOUR_MS, holdMs: FLAPPING_HOLD_MS },
   warning: { windowMs: DAY_MS, holdMs: DAY_MS },
+  note: { windowMs: DAY_MS, holdMs: 30 * DAY_MS },
   offer: { windowMs: DAY_MS, holdMs: DAY_MS },
 };
 
@@ -57,7 +59,9 @@ export function advanceNotices(before: readonly Notice[], input: NoticeInput): r
         isFlapping: false,
       });
   }
+  // When an acceptance ends, its problem is news again.
   return [...notices]
+    .filter(([, notice]) => problems.get(toProblemKey(notice))?.accepted === undefined)
     .map(([key, notice]) => {
       const problem = problems.get(toProblemKey(notice));
       if (shown.has(key)) return markPresent(notice, problem?.since ?? null, input);
@@ -74,7 +78,7 @@ function adoptLegacyNotices(notices: readonly Notice[], present: readonly Condit
         kind === notice.kind &&
         member === notice.member &&
         subject !== HOST_DOWN &&
-        (level === notice.level || notice.level === 'alert'),
+        (level === notice.level || level === 'note' || notice.level === 'alert'),
     );
     return heirs.length === 0 ? notice : heirs.map((heir) => ({ ...notice, ...heir, isLegacy: undefined }));
   });
@@ -83,6 +87,7 @@ function adoptLegacyNotices(notices: readonly Notice[], present: readonly Condit
 /** An urgent problem stays open while it is out of sight, but each time that it is seen again, people have to act. */
 function isWithdrawn(notice: Notice, problem: OpenProblem | undefined, { seesOffers }: NoticeInput): boolean {
   if (notice.level === 'offer') return seesOffers;
+  if (notice.level === 'warning' && problem !== undefined && isNote(problem)) return true;
   return problem === undefined || (notice.level === 'alert' && !problem.isAlert) || isUrgent(notice);
 }
 
@@ -105,15 +110,20 @@ function markPresent(notice: Notice, occurrence: number | null, { at, isAttended
       ? { ...notice, occurrence, state: 'pending', starts: [], isFlapping: false }
       : { ...notice, occurrence };
   }
-  const starts = level === 'offer' ? [] : [...notice.starts, at].slice(-FLAPPING_STARTS);
+  const starts = isToldOnce(notice) ? [] : [...notice.starts, at].slice(-FLAPPING_STARTS);
   // People believe that it is over if a command or a run has seen it end, or if its incident has ended.
-  const isRelapse = hasReturned && (clearedAt === null || (level === 'alert' && !isAttended));
+  const isRelapse = hasReturned && !isToldOnce(notice) && (clearedAt === null || (level === 'alert' && !isAttended));
   const isNews = state === 'resolved' || (!isFlapping && (isRelapse || starts.length === FLAPPING_STARTS));
   return { ...notice, state: isNews ? 'pending' : state, since: at, occurrence, clearedAt: null, starts };
 }
 
+/** Its return is no news, unless it has been absent for `holdMs`. */
+function isToldOnce({ level }: Notice): boolean {
+  return level === 'note' || level === 'offer';
+}
+
 function markCleared(notice: Notice, at: number): Notice {
-  const isHeld = notice.isFlapping || (notice.level === 'offer' && notice.state === 'firing');
+  const isHeld = notice.isFlapping || (isToldOnce(notice) && notice.state === 'firing');
   const isConfirmed = isHeld
     ? at - (notice.clearedAt ?? at) >= FLAPPING[notice.level].holdMs
     : notice.clearedAt !== null || notice.state === 'pending' || isUrgent(notice);

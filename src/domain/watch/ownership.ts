@@ -26,7 +26,9 @@ export function selectOwnedAlerts(
   const isOwned = (problem: ProblemId<ProblemKind>): boolean =>
     !keys.has(toProblemKey(problem)) && (!down.has(problem.member) || doesOwnDamage(problem));
   // A member that was declared dead is an outage until it is removed, even if no probe was recorded before.
-  const alerts = record.problems.filter(({ isAlert, kind }) => isAlert || kind === 'declared-dead');
+  const alerts = record.problems.filter(
+    ({ isAlert, kind, accepted }) => isAlert || (kind === 'declared-dead' && !accepted),
+  );
   return { problems: alerts.filter(isOwned), notices: firing.filter(isOwned) };
 }
 

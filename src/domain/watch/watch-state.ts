@@ -6,7 +6,7 @@ import { type ProblemId, toProblemKey } from '../observation/known-problems.ts';
 import type { ProblemKind } from '../diagnosis/sight/problem-sources.ts';
 
 /** An `alert` warrants an incident. An `offer` is an available update, which is not in the record of problems. */
-export const NOTICE_LEVELS = ['alert', 'warning', 'offer'] as const;
+export const NOTICE_LEVELS = ['alert', 'warning', 'note', 'offer'] as const;
 
 /** Something to tell people. A problem that gets worse has another level, and is told again. */
 export interface Condition extends ProblemId<ProblemKind> {

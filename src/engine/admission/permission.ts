@@ -5,7 +5,7 @@
 import { computePlanDigest } from '../../domain/plan/digest.ts';
 import { checkChangeWindow } from '../../domain/policy/policy.ts';
 import type { ApprovalScope } from '../../domain/run/admission.ts';
-import type { Run } from '../../domain/run/run.ts';
+import { type Run, isEnded } from '../../domain/run/run.ts';
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import type { RunContext } from '../run-context.ts';
 import { checkAccessMode } from './member-access.ts';
@@ -35,10 +35,15 @@ export async function checkPermission(
 
 /** Returns null if the approved run may start, either now or at its scheduled time if that is in the future. */
 export async function checkStart(context: RunContext, run: Run, scope: 'start' | 'all'): Promise<RunEvent | null> {
-  const { codeVersion, clock } = context.deps;
-  const { startsAt } = run.plan;
+  const { codeVersion, clock, store } = context.deps;
+  const { startsAt, follows } = run.plan;
   const now = clock.nowMs();
-  if (startsAt !== undefined && now - startsAt > MAX_START_DELAY_MS) return { code: 'start-missed', at: startsAt };
+  const failure = await checkPrecedingUpgrade(context, run);
+  if (failure !== null) return failure;
+  const upgrade = follows === undefined ? null : await store.findRun(follows);
+  const readyAt = upgrade === null ? 0 : (upgrade.endedAt ?? now);
+  if (startsAt !== undefined && now - Math.max(startsAt, readyAt) > MAX_START_DELAY_MS)
+    return { code: 'start-missed', at: startsAt };
   if (startsAt === undefined && now - run.expiresAt > MAX_START_DELAY_MS) return { code: 'approval-expired' };
   if (run.codeVersion !== codeVersion) {
     return { code: 'other-version', did: 'drafted', by: run.codeVersion, now: codeVersion };
@@ -57,4 +62,11 @@ export async function checkStart(context: RunContext, run: Run, scope: 'start' |
 export function checkDigest({ deps }: RunContext, run: Run): RunEvent | null {
   const differs = run.codeVersion === deps.codeVersion && computePlanDigest(run.plan, run.compiled) !== run.digest;
   return differs ? { code: 'digest-differs' } : null;
+}
+
+/** Returns null unless the run follows an upgrade that has ended without success. */
+export async function checkPrecedingUpgrade({ deps }: RunContext, { plan }: Run): Promise<RunEvent | null> {
+  const upgrade = plan.follows === undefined ? null : await deps.store.findRun(plan.follows);
+  if (upgrade === null || !isEnded(upgrade.state) || upgrade.state === 'succeeded') return null;
+  return { code: 'upgrade-not-done', run: upgrade.id };
 }

@@ -6,14 +6,21 @@ import type { Run } from '../../domain/run/run.ts';
 import { getEntryPayloads } from '../../domain/run/legacy-timeline-text.ts';
 import type { RunContext } from '../run-context.ts';
 import { endAsStale } from '../completion/finish-run.ts';
-import { checkStart } from './permission.ts';
+import { checkStart, checkPrecedingUpgrade } from './permission.ts';
 
 const REMINDER_LEAD_MS = 60 * 60_000;
 /** Polling interval. It bounds how long a host suspend or a clock change goes unnoticed. */
 const POLL_INTERVAL_MS = 60_000;
+const UPGRADE_POLL_MS = 5_000;
 
 export function isStartInFuture({ plan }: Run, now: number): boolean {
   return plan.startsAt !== undefined && now < plan.startsAt;
+}
+
+/** Whether the run waits for an upgrade that has yet to end. A paused upgrade needs a person, and is not waited for. */
+export async function isWaitingForUpgrade({ deps }: RunContext, { plan }: Run): Promise<boolean> {
+  const upgrade = plan.follows === undefined ? null : await deps.store.findRun(plan.follows);
+  return upgrade?.state === 'approved' || upgrade?.state === 'running';
 }
 
 /**
@@ -48,7 +55,11 @@ async function pollTimeUntilStart(context: RunContext): Promise<number | null> {
   if (run.state !== 'approved') return null;
   const remainingMs = (run.plan.startsAt ?? 0) - context.deps.clock.nowMs();
   if (remainingMs > 0 && remainingMs <= REMINDER_LEAD_MS) await remindIfNeeded(context, run);
-  return remainingMs;
+  if (await isWaitingForUpgrade(context, run)) return Math.max(remainingMs, UPGRADE_POLL_MS);
+  const failure = await checkPrecedingUpgrade(context, run);
+  if (failure === null) return remainingMs;
+  await endAsStale(context, run, { why: [failure] });
+  return null;
 }
 
 /** Posts a reminder of the scheduled start once, unless the run was approved less than an hour before its start. */

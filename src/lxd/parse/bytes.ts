@@ -2,6 +2,7 @@
  * Decodes and truncates the raw output of a member for all parsers. These functions never throw, whatever the bytes
  * are.
  */
+import { shortenError } from '../../domain/common/truncate.ts';
 
 const DECODER = new TextDecoder('utf-8');
 
@@ -19,8 +20,7 @@ export function decodeLatin1(bytes: Uint8Array): string {
 }
 
 export function clipText(text: string): string {
-  const trimmed = text.trim();
-  return trimmed.length <= MAX_TEXT_LENGTH ? trimmed : `${trimmed.slice(0, MAX_TEXT_LENGTH - 1)}…`;
+  return shortenError(text.trim(), MAX_TEXT_LENGTH);
 }
 
 export function splitLines(text: string): readonly string[] {

@@ -13,6 +13,7 @@ import {
   parseLogLine,
   withFrame,
 } from './log.ts';
+import { toProcessName } from '../../domain/cluster/instances.ts';
 
 export function parseLogs(
   log: string,
@@ -38,6 +39,20 @@ const MAX_SERIES = 20;
 /** Quoted names, and words with a digit: addresses, IDs and numbers. */
 const VARIABLE_PARTS = /"[^"]*"|(?<![\w.:-])(?=[\w.:-]*\d)[\w.:-]+/g;
 
+const INSTANCE_FIELD = / instance="?([A-Za-z0-9][\w-]{0,62})/;
+const PROJECT_FIELD = / project="?([\w.-]{1,64})/;
+const ALIAS_FIELD = / alias="?([\w./-]{1,64})/;
+const FINGERPRINT_FIELD = /[Ii]mage.{0,1000}? fingerprint="?([0-9a-f]{12})/;
+const MAX_NAMES = 20;
+
+function readField(line: string, field: RegExp): string | null {
+  return field.exec(line)?.[1] ?? null;
+}
+
+function addName(known: readonly string[] | undefined, name: string): readonly string[] {
+  return [...new Set([...(known ?? []), name])].slice(0, MAX_NAMES);
+}
+
 function listSeries(log: string, patterns: readonly LogMatcher[]): readonly LogSeries[] {
   const keys = new Map<string, string>();
   const series = new Map<string, Omit<LogSeries, 'last'> & { readonly line: string }>();
@@ -45,11 +60,24 @@ function listSeries(log: string, patterns: readonly LogMatcher[]): readonly LogS
     const line = whole.slice(0, MAX_LINE_LENGTH);
     const [at, problem] = [parseLineTime(line, 'lxd.log'), extractProblem(line)];
     if (at === null || problem === null) continue;
-    const message = clipText(redactSecrets(problem.replaceAll(VARIABLE_PARTS, '#')));
+    const instance = readField(line, INSTANCE_FIELD);
+    const general = problem
+      .replaceAll(VARIABLE_PARTS, '#')
+      .replaceAll(/[A-Za-z-]+/g, (word) => (word === instance ? '#' : word));
+    const message = clipText(redactSecrets(general));
     const key = keys.get(message) ?? patterns.find(({ pattern }) => pattern.test(line))?.id ?? message;
     keys.set(message, key);
     const later = series.get(key) ?? { key, count: 0, firstAt: at, lastAt: at, line };
-    if (later.firstAt - at <= MAX_GAP_MS) series.set(key, { ...later, count: later.count + 1, firstAt: at });
+    if (later.firstAt - at > MAX_GAP_MS) continue;
+    const project = readField(line, PROJECT_FIELD) ?? 'default';
+    const image = readField(line, ALIAS_FIELD) ?? readField(line, FINGERPRINT_FIELD);
+    series.set(key, {
+      ...later,
+      count: later.count + 1,
+      firstAt: at,
+      ...(instance !== null && { instances: addName(later.instances, toProcessName({ project, name: instance })) }),
+      ...(image !== null && { images: addName(later.images, image) }),
+    });
   }
   return [...series.values()]
     .filter(({ count }) => count > 2)

@@ -41,9 +41,16 @@ export function parseCephHealth(parts: ProbeParts): CephHealth {
   if (!isRecord(health) || !isRecord(health['checks'])) return { kind: 'failed' };
   const checks = Object.entries(health['checks']).flatMap(([code, check]): readonly CephCheck[] => {
     if (!isRecord(check) || check['muted'] === true) return [];
-    const message = isRecord(check['summary']) ? check['summary']['message'] : null;
+    const { message, count } = isRecord(check['summary']) ? check['summary'] : {};
     const isError = check['severity'] === 'HEALTH_ERR';
-    return [{ code: clipText(code), isError, message: clipText(typeof message === 'string' ? message : code) }];
+    return [
+      {
+        code: clipText(code),
+        isError,
+        message: clipText(typeof message === 'string' ? message : code),
+        ...(typeof count === 'number' && { count }),
+      },
+    ];
   });
   return { kind: 'answered', checks };
 }

@@ -42,8 +42,10 @@ export function formatRunAlreadyActive(
     paused: 'is paused',
     appointed: `is scheduled for ${formatScheduledTime(blockingRun.plan.startsAt ?? 0)}`,
   }[blockingState];
+  const pair =
+    blockingState === 'appointed' ? ' A reboot can be scheduled after an upgrade, for the same time or later.' : '';
   const limit = blockingState === 'appointed' ? 'one scheduled run, and one upgrade,' : 'one run';
-  return `Run ${blockingRun.id}, requested by ${toDisplayName(blockingRun.requesterDescribedAs)}, ${status}. Cluster ${cluster} allows only ${limit} at a time.`;
+  return `Run ${blockingRun.id}, requested by ${toDisplayName(blockingRun.requesterDescribedAs)}, ${status}. Cluster ${cluster} allows only ${limit} at a time.${pair}`;
 }
 
 /** Suggests the commands that continue or end the blocking run. */
@@ -81,7 +83,7 @@ export function formatRollbackBlocker({ id, state }: Pick<Run, 'id' | 'state'>, 
     case 'no-previous-version':
       return `When run ${id} was planned, no previous version was available to roll back to.`;
     case 'no-patch':
-      return `Run ${id} did not write a database patch, so there is no patch to roll back. To change the LXD version, use --strategy planned-downgrade or align-revision with --to.`;
+      return `Run ${id} did not write a database patch, so there is no patch to roll back. To change the LXD version, use the upgrade command with --to.`;
     default:
       return assertNever(reason);
   }

@@ -23,6 +23,7 @@ const CHANGE_MESSAGES: Readonly<Record<IncidentChange['kind'], string>> = {
   acknowledge: 'is acknowledged',
   mitigate: 'is mitigated',
   resolve: 'is resolved',
+  summarize: 'was already resolved, and now has your summary',
   reopen: 'is reopened',
   lead: 'has a new lead',
   worsen: 'now has a higher severity',

@@ -23,6 +23,7 @@ export function platformName(platform: Platform): string {
 export const ANSWER_CARD = {
   noReason: () => 'no reason was recorded.',
   moreReasons: (count: number) => `${plural(count, 'more reason')} not shown.`,
+  userElsewhere: (platform: string) => `an authorized user in ${platform}`,
   nextAsk: () => 'Next: Ask ',
   checkTitle: (
     { cluster, to, verdict }: CheckData,
@@ -78,6 +79,7 @@ export const DOCTOR_CARD = {
   check: (sign: string, id: string, target: string, next: string | null) =>
     `${sign} ${id} (${target})${next === null ? '' : `: ${next}`}`,
   more: (count: number) => `${count} more listed below.`,
+  passedCount: (count: number) => `${count} passed`,
   passed: (count: number) => `${plural(count, 'other check')} passed.`,
   access: (members: readonly string[], access: string) => `Access to ${listTruncated(members)}: ${access}.`,
   moreAccess: (count: number) => `lockstep doctor lists ${plural(count, 'more policy', 'more policies')}.`,

@@ -1,7 +1,7 @@
 /** Text of the incident card and the incident list. */
 import { shorten } from '../story/lines.ts';
 import { toDisplayName } from '../../domain/common/person.ts';
-import type { Incident } from '../../domain/incident/incident.ts';
+import type { Incident, Attribution } from '../../domain/incident/incident.ts';
 import { formatDuration } from '../../text/time.ts';
 
 export function formatIncidentsTitle(count: number, open: number): string {
@@ -9,8 +9,9 @@ export function formatIncidentsTitle(count: number, open: number): string {
 }
 
 export const INCIDENT_CARD = {
-  mitigated: (incident: Incident) => `incident mitigated ${formatIncidentDuration(incident)}`,
-  resolved: (incident: Incident) => `incident resolved ${formatIncidentDuration(incident)}`,
+  mitigated: (incident: Incident) => `incident mitigated ${formatIncidentDuration(incident, incident.mitigated)}`,
+  resolved: (incident: Incident) => `incident resolved ${formatIncidentDuration(incident, incident.resolved)}`,
+  mitigation: (incident: Incident) => `It was mitigated ${formatIncidentDuration(incident, incident.mitigated)}.`,
   unassigned: (headline: string) => `${headline} (unassigned)`,
   resolution: (summary: string) => `Resolution: ${summary}`,
   openedFor: (title: string) => `Opened for: ${title}`,
@@ -24,8 +25,8 @@ export const INCIDENT_CARD = {
  * Formats the time from opening to mitigation or resolution. A reopened incident includes healthy periods, so its
  * duration is worded differently and does not read as downtime.
  */
-function formatIncidentDuration({ opened, mitigated, resolved, reopens }: Incident): string {
-  const duration = formatDuration((mitigated ?? resolved ?? opened).at - opened.at);
+function formatIncidentDuration({ opened, reopens }: Incident, end: Attribution | null): string {
+  const duration = formatDuration((end ?? opened).at - opened.at);
   return reopens === 0 ? `after ${duration}` : `${duration} after it was first opened`;
 }
 

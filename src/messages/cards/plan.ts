@@ -63,6 +63,8 @@ export const PLAN_CARD = {
   strategyLabel: (strategy: string) => (isOperation(strategy) ? 'Run type ' : 'Strategy '),
   footnote: (run: string, plan: Plan) => `Run ${run} · ${formatPlanLabel(plan)}`,
   fullScripts: () => 'Long scripts are not shown in full here. To read them, run ',
+  startTime: (at: string, follows: string | undefined) =>
+    follows === undefined ? at : `${at}, once upgrade ${follows} has succeeded`,
   starts: () => 'Starts',
   downtime: () => 'Downtime',
   instances: () => 'Instances',

@@ -3,7 +3,7 @@ import type { CheckId } from '../../domain/enums/check-ids.ts';
 import type { CheckResult } from '../../domain/finding/checks.ts';
 import { computeAvailability, type AvailabilityHistory } from '../../domain/watch/availability.ts';
 import { formatDuration } from '../../text/time.ts';
-import { listAll, plural, inflect } from '../../text/grammar.ts';
+import { listAll, plural, inflect, listTruncated } from '../../text/grammar.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 import { formatPackageKind } from '../../text/packaging.ts';
 import { formatInstanceNames } from '../impact.ts';
@@ -34,13 +34,14 @@ export function formatUnchecked(unchecked: UncheckedSource): string {
   const { notRunning } = unchecked;
   return notRunning.count === 0
     ? 'Instances are not checked, because their recorded state was not read.'
-    : `${formatInstanceNames(notRunning)} ${inflect(notRunning.count, 'is', 'are')} not running, and Lockstep could not read whether that is intended.`;
+    : `${formatInstanceNames(notRunning)} ${inflect(notRunning.count, 'is', 'are')} not running on ${listTruncated(unchecked.members)}, and Lockstep could not read whether that is intended.`;
 }
 
 export const STATUS_CARD = {
   awaitsApproval: (run: string) => `${run} awaits approval from `,
   probed: (cluster: string) => `${cluster}: probe finished.`,
   healthy: () => 'healthy',
+  notRunning: (count: number) => `online, but ${plural(count, 'instance is', 'instances are')} not running`,
   runPaused: () => 'online, but a run is paused',
   apiDown: (outage: string) => `the API is down; ${outage}`,
   allOnline: (total: number) => `${total} of ${plural(total, 'member')} online`,
@@ -99,7 +100,7 @@ export const WATCH_CARD = {
   neverChecked: () => 'never',
   alert: (incident: string | null, isAlerting: boolean) =>
     incident === null ? (isAlerting ? 'yes' : 'none') : `incident ${incident}`,
-  flap: () => 'A transient problem is one that was gone by the next check. It is counted but raises no alert.',
+  flaps: (count: number) => `${plural(count, 'transient problem')} ended without an alert.`,
 } as const;
 
 export const EXPLANATION_CARD = {

@@ -208,7 +208,8 @@ export const INIT_MESSAGES = {
 
 export const CONFIG_COMMENTS = {
   heading: 'Written by "lockstep init". docs/configuration.md describes every key.',
-  watch: 'To let "lockstep start" monitor the cluster and open incidents:',
+  watch: '"lockstep start" probes the cluster at this interval, and opens incidents.',
+  alerts: 'Alerts need a channel, or LOCKSTEP_WEBHOOK_URL. They mention the people in notify.',
   roles: (access: string): readonly string[] => [
     'Without roles, everyone has read access and no one can make changes. To allow recoveries and upgrades,',
     'name who requests and who approves them (console:NAME, slack:USER-ID or discord:USER-ID).',

@@ -3,9 +3,33 @@ import { inflect, joinSentences, listTruncated, quoteOutput } from '../../text/g
 import { formatDuration } from '../../text/time.ts';
 import { explainCrash, getStartupErrors } from './startup-errors.ts';
 import type { FindingMessages } from './types.ts';
+import { formatProcessName } from '../../text/stop-gate.ts';
+import type { FindingData } from '../../domain/message-params/finding-params.ts';
 
 function formatMinutes(ms: number): string {
   return formatDuration(Math.max(1, Math.round(ms / 60_000)) * 60_000);
+}
+
+const SUPPORT = {
+  peer: 'It concerns the connection to another member.',
+  starts: 'Several instances fail to start with it.',
+  none: "Nothing else points to a fault, so it does not count for the cluster's health.",
+} as const;
+
+function formatSubjects({
+  instances,
+  images,
+}: Pick<FindingData<'error-recurring'>['says'], 'instances' | 'images'>): string {
+  if (instances.length > 0)
+    return ` about ${listTruncated([...new Set(instances.map(({ name }) => formatProcessName(name)))])}`;
+  return images.length === 0 ? '' : ` about ${inflect(images.length, 'image', 'images')} ${listTruncated(images)}`;
+}
+
+function formatSpread(members: readonly string[], others: readonly string[]): string | null {
+  if (others.length > 0) return `${listTruncated(others)} ${inflect(others.length, 'does', 'do')} not log it.`;
+  return members.length > 1
+    ? 'Every online member logs it, which points to the release, or to a setting or service that they share.'
+    : null;
 }
 
 export const DAEMON_HISTORY_MESSAGES: FindingMessages<'daemon-crashed' | 'error-recurring'> = {
@@ -22,15 +46,12 @@ export const DAEMON_HISTORY_MESSAGES: FindingMessages<'daemon-crashed' | 'error-
     };
   },
 
-  'error-recurring': ({ members, says: { said, count, forMs, others } }, pkg) => ({
-    title: `${pkg.product} on ${listTruncated(members)} keeps logging an error: ${quoteOutput(said)}`,
+  'error-recurring': ({ members, says: { said, count, forMs, others, support, ...about } }, pkg) => ({
+    title: `${pkg.product} on ${listTruncated(members)} keeps logging an error${formatSubjects(about)}: ${quoteOutput(said)}`,
     cause: joinSentences(
       `The error has appeared at least ${count} times in ${formatMinutes(forMs)}, and Lockstep does not know its cause.`,
-      others.length > 0
-        ? `${listTruncated(others)} ${inflect(others.length, 'does', 'do')} not log it, so look for what differs.`
-        : members.length > 1
-          ? 'Every online member logs it, which points to the release, or to a setting or service that they share.'
-          : null,
+      SUPPORT[support ?? 'none'],
+      about.instances.length + about.images.length > 0 ? null : formatSpread(members, others),
     ),
   }),
 };

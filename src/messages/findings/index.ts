@@ -86,8 +86,9 @@ export function formatPlainFindingTitle(finding: FindingData, pkg: Packaging): s
 }
 
 /** The finding's title. An advisory about a healthy cluster says so, so that it does not read like an alert. */
-export function formatFindingTitle(finding: FindingTitleData, pkg: Packaging): string {
+export function formatFindingTitle(finding: FindingTitleData & Pick<Finding, 'isAccepted'>, pkg: Packaging): string {
   const title = formatPlainFindingTitle(finding, pkg);
+  if (finding.isAccepted === true) return `${title} (accepted)`;
   return finding.besides === 'in-step' ? `${title} (the cluster is otherwise healthy)` : title;
 }
 

@@ -32,11 +32,29 @@ const MAX_MISMATCHES_SHOWN = 4;
 function formatInventoryMismatch({ members, says }: FindingData<'inventory-mismatch'>): FindingText {
   const unconfigured = listUnconfigured(says.misfits);
   const noChanges = 'Lockstep makes no changes to this cluster until the mismatch is resolved.';
+  const offline = unconfigured.flatMap(({ name, isOffline }) => (isOffline ? formatReported(name) : []));
+  if (offline.length > 0) {
+    return {
+      title: `${listTruncated(offline)} ${inflect(offline.length, 'is', 'are')} offline, and not in the configuration`,
+      cause: joinSentences(`Instances on ${listTruncated(offline)} may be down.`, formatMismatches(says), noChanges),
+    };
+  }
   if (members.length === 0 && unconfigured.length > 0) {
     const count = unconfigured.length;
     return {
       title: `${listTruncated(unconfigured.map(({ name }) => formatReported(name)))} ${inflect(count, 'is', 'are')} in the cluster but not in the configuration`,
       cause: joinSentences(formatMismatches(says), noChanges),
+    };
+  }
+  const renames = says.misfits.flatMap((one) =>
+    one.of === 'other-name' && one.isRenamed === true
+      ? [`${listTruncated(one.members)} is named ${formatReported(one.name)}`]
+      : [],
+  );
+  if (renames.length === says.misfits.length) {
+    return {
+      title: `${listTruncated(renames)} in the cluster`,
+      cause: joinSentences('The address is the same, so only the name in the configuration has to change.', noChanges),
     };
   }
   return {

@@ -25,13 +25,19 @@ export const MEMBERSHIP_FINDING_MESSAGES: FindingMessages<MembershipFindingKind>
 
   'not-clustered': ({ members, says }, pkg) => {
     const names = listTruncated(members);
+    if (says.of === 'standalone') {
+      return {
+        title: `${pkg.product} on ${names} is not clustered`,
+        cause: 'Lockstep needs a cluster, and one member is enough. It cannot check or change a standalone server.',
+      };
+    }
     if (says.of === 'alone') {
       return {
         title: `${pkg.product} on ${names} is not part of a cluster`,
         cause:
           `${names} ${inflect(members.length, 'runs', 'run')} ${pkg.product} in standalone mode. ` +
-          `Versions have to match only within a cluster, so there is nothing to compare. ` +
-          `Either the member was removed from the cluster, or the configuration points to the wrong host.`,
+          `Lockstep needs a cluster, and one member is enough. ` +
+          `Either clustering was never enabled, the member was removed or reinstalled, or the configuration points to the wrong host.`,
       };
     }
     if (says.of === 'not-joined') {

@@ -1,9 +1,17 @@
 /** Messages for findings that compare the members' LXD versions with each other and with the cluster database. */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { BuildGroup } from '../../domain/message-params/version-findings.ts';
-import { formatBuild, formatChannels, inflect, joinSentences, listTruncated } from '../../text/grammar.ts';
+import {
+  formatBuild,
+  formatChannels,
+  inflect,
+  joinSentences,
+  listTruncated,
+  formatReported,
+} from '../../text/grammar.ts';
 import type { FindingMessages } from './types.ts';
 import { SELF_REFRESH_S } from '../../domain/observation/release.ts';
+import { formatInstanceNames } from '../impact.ts';
 
 /** Maximum number of version groups listed in a title. */
 const MAX_GROUPS_SHOWN = 4;
@@ -13,15 +21,24 @@ const MAX_NAMED_MEMBERS = 5;
 type VersionFindingKind = 'in-step' | 'mixed-binaries' | 'upgrade-waiting' | 'same-count-different-version';
 
 export const VERSION_FINDING_MESSAGES: FindingMessages<VersionFindingKind> = {
-  'in-step': ({ members: { length: count }, says: { runs } }, pkg) => ({
-    title:
-      count === 1
-        ? `Healthy: the only member runs ${formatBuild(runs)}`
-        : `Healthy: all ${count} members run ${formatBuild(runs)}`,
-    cause:
-      `All members are online and run the same ${pkg.product} version, which matches the cluster database. ` +
-      `No member would wait for another version after a restart.`,
-  }),
+  'in-step': ({ members: { length: count }, says: { runs, stopped } }, pkg) => {
+    if (stopped !== undefined) {
+      const { notRunning, members } = stopped;
+      return {
+        title: `All members are online, but ${formatInstanceNames(notRunning)} ${inflect(notRunning.count, 'is', 'are')} not running on ${listTruncated(members)}`,
+        cause: `${pkg.product} would start ${listTruncated(notRunning.names.map(formatReported))} automatically. Lockstep could not read the recorded state, so this may be intended.`,
+      };
+    }
+    return {
+      title:
+        count === 1
+          ? `Healthy: the only member runs ${formatBuild(runs)}`
+          : `Healthy: all ${count} members run ${formatBuild(runs)}`,
+      cause:
+        `All members are online and run the same ${pkg.product} version, which matches the cluster database. ` +
+        `No member would wait for another version after a restart.`,
+    };
+  },
 
   'mixed-binaries': ({ members, says }, pkg) => {
     const { groups, lower, lowerWait, higher, recorded, replaced, shortest } = says;
@@ -123,7 +140,9 @@ export const VERSION_FINDING_MESSAGES: FindingMessages<VersionFindingKind> = {
       ? `Members run different releases with the same API extension count (${extensions}): ${formatVersionGroups(groups)}`
       : `Versions are consistent, but ${listTruncated(members)} ${inflect(members.length, 'runs', 'run')} a different build of the same release`,
     cause: joinSentences(
-      `${pkg.product} compares API extension counts rather than versions, and these builds have the same count, so ${pkg.product} sees no difference.`,
+      pkg.comparesExtensionCount
+        ? `${pkg.product} compares API extension counts rather than versions, and these builds have the same count, so ${pkg.product} sees no difference.`
+        : `${pkg.product} compares only schema versions when it starts, so it sees no difference.`,
       namesDiffer
         ? `The extensions themselves differ, so a client may find a feature on one member but not on another.`
         : `The members can start and run together.`,

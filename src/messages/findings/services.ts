@@ -1,17 +1,30 @@
 /** Messages for findings about Ceph, OVN's databases and MicroCloud's snaps. */
-import { formatReported, inflect, listTruncated, quoteOutput } from '../../text/grammar.ts';
+import {
+  formatReported,
+  inflect,
+  listTruncated,
+  quoteOutput,
+  MAX_QUOTE_LENGTH,
+  joinSentences,
+} from '../../text/grammar.ts';
 import type { FindingMessages } from './types.ts';
+import { truncate } from '../../domain/common/truncate.ts';
 
 export const SERVICE_FINDING_MESSAGES: FindingMessages<'ceph-unhealthy' | 'ovn-degraded' | 'microcloud-skew'> = {
-  'ceph-unhealthy': ({ says: { via, problems } }) =>
+  'ceph-unhealthy': ({ says: { via, problems, checks } }) =>
     problems.length === 0
       ? {
           title: `Ceph does not answer ${via}`,
           cause: `"ceph health" timed out on ${via}, as it does if the monitors have no quorum or cannot be reached. Instances on Ceph may then hang.`,
         }
       : {
-          title: `Ceph is not healthy: ${quoteOutput(problems.join('; '))}`,
-          cause: `Ceph reports this to ${via}. Instances hang if their data is not available, and another failure can cause that while redundancy is reduced. A check that is muted in Ceph is not reported.`,
+          title: `Ceph is not healthy: ${quoteOutput(truncate(problems.join('; '), MAX_QUOTE_LENGTH))}`,
+          cause: joinSentences(
+            `Ceph reports ${listTruncated(checks.map(({ code }) => formatReported(code)))} to ${via}.`,
+            checks.some(({ risksData }) => risksData)
+              ? 'Instances hang if their data is not available, and another failure can cause that while redundancy is reduced.'
+              : null,
+          ),
         },
 
   'ovn-degraded': ({ says: { databases, servers, missing, hasQuorum, isSilent } }) => {

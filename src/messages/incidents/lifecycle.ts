@@ -19,6 +19,8 @@ export function formatIncidentEvent(event: IncidentEvent): string {
       return `Incident ${incident} was resolved${formatReasonSuffix(event.why)}`;
     case 'incident-reopened':
       return `Reopened incident ${incident}${formatReasonSuffix(event.why)}`;
+    case 'incident-summary':
+      return `Summary of incident ${incident}: ${event.why}`;
     case 'incident-lead':
       return `${event.who} is now the lead of incident ${incident}.`;
     case 'incident-worsened':

@@ -1,4 +1,4 @@
-/** The opening of a report: five sentences about its incident, and the key events. The caller escapes the text. */
+/** The opening of a report: what people have noted, five sentences about its incident, and the key events. The caller escapes the text. */
 import { mergeImpacts } from '../../domain/incident/incident-impact.ts';
 import { toDisplayName } from '../../domain/common/person.ts';
 import type { Incident } from '../../domain/incident/incident.ts';
@@ -8,7 +8,7 @@ import { buildSwimlanes, findOutages, getOutageDuration, isDownState } from '../
 import { hasImpact } from '../../domain/message-params/impact.ts';
 import { getEntryPayloads } from '../../domain/run/legacy-timeline-text.ts';
 import type { Run, RunState } from '../../domain/run/run.ts';
-import { MEMBER_STATES, type TimelineEntry, type TimelineKind } from '../../domain/timeline/timeline.ts';
+import { MEMBER_STATES, type TimelineEntry, type TimelineKind, isByLockstep } from '../../domain/timeline/timeline.ts';
 import { getMessages } from '../../procedures/index.ts';
 import { inflect, listAll, listTruncated, plural, quoteOutput } from '../../text/grammar.ts';
 import { formatDuration } from '../../text/time.ts';
@@ -17,19 +17,48 @@ import { formatImpact, formatInstanceFate, formatStillDown } from '../impact.ts'
 import { listStoryEvents, type StoryEvent } from '../story/events.ts';
 import { formatDurationRange, STATE_LABELS } from './common.ts';
 import type { LabeledValue } from './sections.ts';
+import { toSingleLine } from '../../domain/common/truncate.ts';
 
 /** Returns nothing for a report that is not about an incident. */
 export function buildPostMortem(subject: ReportSubject): readonly LabeledValue[] {
   const { incident } = subject;
   if (incident === null) return [];
   const sentence = (...clauses: readonly (string | false)[]): string => `${clauses.filter(Boolean).join('; ')}.`;
+  const notes = listPeoplesNotes(subject);
   return [
+    ...(notes.length === 0 ? [] : [['Notes', sentence(...notes)] as const]),
     ['What happened', sentence(formatOpening(subject, incident), formatState(incident))],
     ['Impact', sentence(formatDowntime(subject), ...listInstanceClauses(subject, incident))],
     ['Cause', sentence(...listCauseClauses(subject))],
     ['Fix', sentence(...listFixClauses(subject, incident)).replace(/^t/, 'T')],
     ['Duration', sentence(...listDurationClauses(subject, incident))],
   ];
+}
+
+const MAX_NOTES = 6;
+
+/** Lists summaries and notes, and then reasons, each newest first. A note that was corrected is left out. */
+function listPeoplesNotes({ entries }: ReportSubject): readonly string[] {
+  const written = entries.flatMap(({ entry, correctedBy }) =>
+    isByLockstep(entry) || correctedBy.length > 0 ? [] : entry,
+  );
+  const isReason = ({ kind }: TimelineEntry): boolean => kind !== 'note' && kind !== 'incident-resolved';
+  const notes = written
+    .toReversed()
+    .toSorted((a, b) => Number(isReason(a)) - Number(isReason(b)))
+    .flatMap((entry) => {
+      const words = findOwnWords(entry);
+      return words === null ? [] : `${formatName(entry.author ?? entry.actor)}: ${quoteOutput(toSingleLine(words))}`;
+    });
+  return notes.length > MAX_NOTES
+    ? [...notes.slice(0, MAX_NOTES), `the log has ${notes.length - MAX_NOTES} more`]
+    : notes;
+}
+
+function findOwnWords({ kind, says: [payload] = [], author, evidence, text }: TimelineEntry): string | null {
+  if (payload !== undefined) return 'why' in payload && typeof payload.why === 'string' ? payload.why : null;
+  if (kind !== 'note') return null;
+  return author === undefined ? text : evidence;
 }
 
 function formatName(actor: string): string {
@@ -214,8 +243,12 @@ export function selectKeyEvents({ entries, runs }: ReportSubject): { events: rea
   const detected = events.find(({ entry }) =>
     isFault(entry.kind === 'watch-said' ? { ...entry, kind: 'finding-appeared' } : entry),
   );
-  const ranked = events.map((event, index) => {
-    const distance = Math.min(index, events.length - 1 - index);
+  // The opening of the incident by monitoring would repeat the detection.
+  const isRepetition = ({ entry }: StoryEvent): boolean =>
+    detected?.entry.kind === 'watch-said' && entry.kind === 'incident-opened' && isByLockstep(entry);
+  const distinct = events.filter((event) => !isRepetition(event));
+  const ranked = distinct.map((event, index) => {
+    const distance = Math.min(index, distinct.length - 1 - index);
     const tier = KEY_KINDS.findIndex((kinds) => kinds.includes(event.entry.kind));
     const rank = tier === -1 ? KEY_KINDS.length : tier;
     return { event, distance, rank: distance === 0 || event === detected ? -1 : rank };

@@ -131,6 +131,7 @@ const NON_RUN_CODES: Readonly<Record<Exclude<EntryPayload, RunEvent>['code'], tr
   'incident-resolved': true,
   'incident-reopened': true,
   'incident-lead': true,
+  'incident-summary': true,
   'incident-worsened': true,
   'incident-deescalated': true,
   trouble: true,
@@ -138,6 +139,7 @@ const NON_RUN_CODES: Readonly<Record<Exclude<EntryPayload, RunEvent>['code'], tr
   offer: true,
   over: true,
   relapse: true,
+  reachable: true,
   impact: true,
   'problem-closed': true,
 };
@@ -291,6 +293,7 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
     `The approval covers the member scripts of Lockstep ${by}, but ${by === now ? 'this build' : `Lockstep ${now}`} has different ones, so the run needs a new plan.`,
   'needs-shell': ({ by, access }) =>
     `The run was planned by Lockstep ${by} as shell scripts, which cannot run with ssh.access: ${access}, so it needs a new plan.`,
+  'upgrade-not-done': ({ run }) => `The run was to follow upgrade ${run}, which did not succeed.`,
   'other-run-open': ({ run }) =>
     `Run ${run} had not ended at the scheduled start, and only one run may change a cluster at a time.`,
   'not-configured': ({ cluster }) => `Cluster ${cluster} is no longer configured.`,

@@ -14,7 +14,7 @@ import type { Run } from '../../domain/run/run.ts';
 import { listAffectedMembers } from '../../domain/run/steps.ts';
 import { lacksOnlyConfirmation } from '../../domain/timeline/thread.ts';
 import { BREAK_GLASS_PREFIX, isByLockstep, type TimelineEntry } from '../../domain/timeline/timeline.ts';
-import { inflect, listTruncated, lowercaseFirst, splitSentences } from '../../text/grammar.ts';
+import { inflect, listTruncated, lowercaseFirst, splitSentences, truncateTitle } from '../../text/grammar.ts';
 import { formatDuration } from '../../text/time.ts';
 import { runNoun } from '../cards/values.ts';
 import { formatRunEventsForCard, isRunEvent } from '../runs/run.ts';
@@ -128,7 +128,7 @@ function formatDenial({ reasons }: RunEvent<'refused'>): string {
 
 const RUN_STATES: Readonly<Record<RunEvent<'stands'>['as'], string>> = {
   paused: 'paused',
-  stale: 'was stopped',
+  stale: 'was canceled',
   failed: 'failed',
   aborted: 'was aborted',
   'aborted-before-start': 'was aborted before its first step',
@@ -141,7 +141,7 @@ const RUN_STATES: Readonly<Record<RunEvent<'stands'>['as'], string>> = {
 function formatCause(details: readonly RunEvent[], run: Run | undefined): string | null {
   const text = richTextToString(formatRunEventsForCard(details, getPackaging(run?.plan ?? {})));
   const [first] = splitSentences(text);
-  return first === undefined ? null : truncate(first, MAX_QUOTE_LENGTH);
+  return first === undefined ? null : truncateTitle(first, MAX_QUOTE_LENGTH);
 }
 
 /** A run that ends during an incident has verified the members that it waited for. */
@@ -154,6 +154,7 @@ function formatReturn(run: Run | undefined): string | null {
 function formatIncidentEvent(entry: TimelineEntry, event: IncidentEvent, who: string): string {
   if (event.code === 'incident-opened') return `${who} opened a ${event.severity} incident: ${shorten(event.title)}`;
   if (event.code === 'incident-lead') return `${toDisplayName(event.who)} leads the incident`;
+  if (event.code === 'incident-summary') return `${who} summarized the incident${quote(event.why)}`;
   const verb = event.code.replace('incident-', '');
   if (!isByLockstep(entry)) {
     const action = 'severity' in event ? `set the severity to ${event.severity}` : `${verb} the incident`;
@@ -164,7 +165,7 @@ function formatIncidentEvent(entry: TimelineEntry, event: IncidentEvent, who: st
   // The end of the run, just before, is the reason for a mitigation.
   const why =
     event.why === null || event.code === 'incident-mitigated' ? '' : `: ${lowercaseFirst(shorten(event.why))}`;
-  return `The incident is ${'severity' in event ? `now ${event.severity}` : verb}${why}`;
+  return `The incident is ${'severity' in event && event.code !== 'incident-reopened' ? `now ${event.severity}` : verb}${why}`;
 }
 
 const STATE_WORDS: Readonly<Record<NonNullable<TimelineEntry['state']>, string>> = {
@@ -211,6 +212,6 @@ function quote(text: string | null): string {
 /** Returns the first sentence, or only its lead if the rest follows a colon and is too long. */
 export function shorten(text: string): string {
   const sentence = (splitSentences(text)[0] ?? text).replace(/\.$/, '');
-  const lead = /^(.{20,}?)(?<!\(early warning\)): /.exec(sentence)?.[1] ?? sentence;
-  return truncate(sentence.length <= MAX_EVENT_LENGTH ? sentence : lead, 2 * MAX_EVENT_LENGTH);
+  const lead = /^(.{20,}?)(?<!\((?:early warning|note)\)): /.exec(sentence)?.[1] ?? sentence;
+  return truncateTitle(sentence.length <= MAX_EVENT_LENGTH ? sentence : lead, 2 * MAX_EVENT_LENGTH);
 }

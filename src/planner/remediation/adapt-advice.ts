@@ -6,7 +6,7 @@ import type { ActiveRun } from '../../domain/message-params/actions.ts';
 import type { ClusterAccess } from '../../domain/policy/member-access.ts';
 import type { PlannerContext, StrategyInput } from '../../procedures/shared/planner-context.ts';
 import { findRequestAccessProblems } from '../access.ts';
-import { buildAdviceContext } from '../triage.ts';
+import { buildAdviceContext, applyAcceptances } from '../triage.ts';
 import { getStepCommand } from './step-drafts.ts';
 
 interface Snapshot extends Pick<StrategyInput, 'observation' | 'releases'> {
@@ -22,6 +22,17 @@ export function adaptAdvice({ cluster, observation, releases, diagnosis }: Snaps
       ? steps.map((step) => applyAccess(context, cluster, step))
       : applyRun(context, steps, run);
   return { ...diagnosis, remediation: withUnblockingFirst(adapted) };
+}
+
+/** Returns what `status`, `explain` and monitoring report. */
+export function buildReportedTriage(snapshot: Snapshot, run: ActiveRun | null): Triage {
+  const { observation, diagnosis, releases } = snapshot;
+  const shown = applyAcceptances(observation, diagnosis, releases);
+  const { remediation } = adaptAdvice(
+    { ...snapshot, diagnosis: { ...diagnosis, remediation: shown.remediation } },
+    run,
+  );
+  return { ...shown, remediation };
 }
 
 /** These are a few commands, which a person can just as well run. */

@@ -6,7 +6,7 @@ import type { FindingKind } from '../../domain/finding/finding-kinds.ts';
 import type { FindingData } from '../../domain/message-params/finding-params.ts';
 import type { PlannerContext } from '../../procedures/shared/planner-context.ts';
 import { listTruncated } from '../../text/grammar.ts';
-import type { StepDraft, StepRules } from './step-drafts.ts';
+import { type StepDraft, type StepRules, draftManual } from './step-drafts.ts';
 import { ACCESS_STEPS } from './steps/access.ts';
 import { DAEMON_STEPS } from './steps/daemon.ts';
 import { DATABASE_STEPS, withoutUnsafeStart } from './steps/database.ts';
@@ -17,7 +17,10 @@ import { PACKAGING_STEPS } from './steps/packaging.ts';
 import { VERSION_STEPS } from './steps/versions.ts';
 
 const STEP_RULES: StepRules<FindingKind> = {
-  'in-step': () => [],
+  'in-step': ({ members, says }) =>
+    says.stopped === undefined
+      ? []
+      : draftManual('investigate', members, 'Find out whether these instances were stopped on purpose'),
   ...ACCESS_STEPS,
   ...HOST_STEPS,
   ...PACKAGING_STEPS,

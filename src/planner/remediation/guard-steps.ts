@@ -168,7 +168,8 @@ const installSnap = task('Install the required snap on those members');
 
 const STEP_RULES: Readonly<Partial<Record<RefusalCode, StepRule>>> = {
   'held-elsewhere': (context) => ({ ...draftUnlock(context, []), isExact: true }),
-  'not-a-snap': task(''),
+  'not-a-snap': (context) =>
+    withTypedCommand(context, draftManual('investigate', [], 'To see what the cluster needs, run'), 'status'),
   'marker-unreadable': sameAs('marker-unreadable'),
   'in-step': firstOf(start, (context) =>
     withTypedCommand(context, draftManual('investigate', [], 'Nothing to do. To confirm, run'), 'status'),

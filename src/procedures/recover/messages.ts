@@ -174,9 +174,9 @@ export const STRATEGY_REFUSALS: RefusalMessages<keyof StrategyRefusals> = {
     `The schema recorded for ${listAll(members)}, the schema of the LXD installed there and the database schema do not all match.`,
   'nothing-to-patch': ({ members }) =>
     `${listAll(members)} ${inflect(members.length, 'is', 'are')} waiting, but no recorded API extension count is too high, so there is nothing to patch.`,
-  'nothing-to-repair': ({ stopped }) =>
+  'nothing-to-repair': ({ stopped }, pkg) =>
     stopped.length === 0
-      ? 'No recorded API extension count is too high, so there is nothing to recover.'
+      ? `${pkg.comparesExtensionCount ? 'No recorded API extension count is too high' : 'The cluster is healthy'}, so there is nothing to recover.`
       : `No recorded API extension count is too high. LXD is just stopped on ${listAll(stopped)}.`,
   'live-instead': ({ members }) =>
     `${listAll(members)} ${inflect(members.length, 'is', 'are')} online, so the recorded counts can be corrected in the live database without a patch file.`,

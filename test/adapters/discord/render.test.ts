@@ -294,27 +294,11 @@ describe('Discord payloads', () => {
               },
               {
                 "name": "​",
-                "value": "\`\`\`
-      member  version         rev
-      m1      5.21.2-2f4ba6b  30131
-      m2      5.21.2-2f4ba6b  30131
-      m3      5.21.2-2f4ba6b  30131
+                "value": "-# member · version · rev · extensions · recorded · schema · daemon · instances
+      **m1**  5.21.2-2f4ba6b · rev 30131 · extensions 387 · recorded 402 ≠ · schema 73 · ✗ crash-looping · instances 2
+      **m2**  5.21.2-2f4ba6b · rev 30131 · extensions 387 · recorded 402 ≠ · schema 73 · ✗ crash-looping · instances 2
+      **m3**  5.21.2-2f4ba6b · rev 30131 · extensions 387 · recorded 402 ≠ · schema 73 · ✗ crash-looping · instances 2
 
-      member  extensions  recorded
-      m1      387         402 ≠
-      m2      387         402 ≠
-      m3      387         402 ≠
-
-      member  schema  instances
-      m1      73      2
-      m2      73      2
-      m3      73      2
-
-      member  daemon
-      m1      ✗ crash-looping
-      m2      ✗ crash-looping
-      m3      ✗ crash-looping
-      \`\`\`
       -# Records from a copy on the disk of \`m2\`
 
       Next: \`/lxd explain prod\`",

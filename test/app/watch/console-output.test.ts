@@ -102,6 +102,7 @@ describe('watch list', () => {
       inTrouble: false,
       flaps: 0,
       incident: null,
+      accepted: [],
     };
     expect(only(await world.type('alice', 'watch list'), 'watch').clusters).toEqual([
       {
@@ -181,7 +182,7 @@ describe('an incident opened by monitoring', () => {
     const output = await readNotifications();
     const id = (await world.store.findOpenIncident(PROD.name))?.id ?? '?';
     expect(output).toContain(
-      `● prod: LXD is down on all 3 members (unassigned) ${TITLE}. Incident ${id} · severity critical · opened 04:40 UTC`,
+      `● prod: LXD is down on all 3 members (unassigned) ${TITLE}. Now: Plan the recovery. Incident ${id} · severity critical · opened 04:40 UTC`,
     );
     expect(output).toContain('[4] Plan recovery');
     expect(output).toContain(`${TITLE}. All members were downgraded`);

@@ -151,7 +151,7 @@ test('posts each return of a dead member, even during a run', async () => {
     await fixture.probe();
   }
   const alert = { finding: 'dead-member-running', text: expect.stringContaining('snap stop --disable lxd') };
-  expect(await store.listTimeline({ kind: 'watch-said' })).toMatchObject([alert, { finding: 'declared-dead' }, alert]);
+  expect(await store.listTimeline({ kind: 'watch-said' })).toMatchObject([alert, alert]);
   expect(await store.listIncidents({})).toHaveLength(1);
 });
 

@@ -106,6 +106,15 @@ test.each([
 });
 
 test.each([
+  ['refused', undefined],
+  ['timed-out', ['m3']],
+])('if the peers of an unreachable member get %s, the hosts that are down are %j', (result, down) => {
+  const connectivity = { ownAddress: 'present', peers: [{ address: memberAddressAt(2), name: 'm3', result }] };
+  const members = threeMemberSpecs({ facts: { connectivity } }, { m3: { reach: UNREACHABLE } });
+  expect(requireSingleFinding({ members, row: { m3: silentFor(600) } }, 'member-unreachable').says.down).toEqual(down);
+});
+
+test.each([
   [[400, 200, 20], 'database-slow'],
   [[40, 30, 20], 'in-step'],
   [[4000, 3000, 20], 'in-step'],

@@ -30,7 +30,7 @@ describe('version change check', () => {
   test('rates a downgrade to a version without the upstream fix as unsafe, and suggests a planned downgrade', () => {
     const result = check({ members: threeMemberSpecs({ build: '5.21.4' }) }, '5.21.3');
     expect(result).toMatchObject({ verdict: 'unsafe', count: 402, schema: 73, fixedIn: '5.21.4', order: [] });
-    expect(result.reasons.join(' ')).toContain('recover prod --strategy planned-downgrade');
+    expect(result.reasons.join(' ')).toContain('upgrade prod --to');
   });
 
   test('does not suggest a planned downgrade across tracks or to an older schema', () => {

@@ -540,7 +540,7 @@ testFaults("pools, networks and LXD's warnings", [
       }),
     },
     ['warning network-unavailable m1,m2,m3'],
-    /br1 \(project web\).*create the network again/s,
+    /br1 \(project web\).*delete the network and create it again/s,
   ],
   [
     'a disk without inodes',

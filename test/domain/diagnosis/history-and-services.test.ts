@@ -77,12 +77,18 @@ function repeat(fields: (index: number) => string, fromS: number, toS = 0, every
   return parseLogs(lines.join('\n'), '', logPatterns);
 }
 
+const NOTE = ['info error-recurring m2', ...HEALTHY];
+const onInstances = (message: string, count: number) =>
+  repeat((index) => `level=error msg="${message}" instance=${'abc'[index % count]} project=default`, 600);
 const UNSEEN = (index: number) =>
   `level=error msg="Failed frobbing" err="widget \\"w${index}\\" at 0x${index}f is sour"`;
 
 test.for([
-  ['an error whose names and numbers vary', repeat(UNSEEN, 600), ['warning error-recurring m2']],
-  ['one that comes every minute', repeat(UNSEEN, 600, 0, 60), ['warning error-recurring m2']],
+  ['an error whose names and numbers vary', repeat(UNSEEN, 600), NOTE],
+  ['one that comes every minute', repeat(UNSEEN, 600, 0, 60), NOTE],
+  ['one instance that fails to start', onInstances('Failed starting instance', 1), NOTE],
+  ['several that do', onInstances('Failed starting instance', 3), ['warning error-recurring m2']],
+  ['another error about several', onInstances('Error getting disk usage', 3), NOTE],
   ['a burst', repeat(UNSEEN, 100), HEALTHY],
   ['one that has stopped', repeat(UNSEEN, 900, 200), HEALTHY],
   ['a notice', repeat(() => 'level=warning msg="Rejecting request from untrusted client"', 600), HEALTHY],
@@ -95,11 +101,20 @@ test.for([
   expect(listFindings({ m2: facts })).toEqual(expected);
 });
 
+test('names the image that an error is about', () => {
+  const facts = repeat(
+    () => `level=error msg="Failed to update the image" err="EOF" fingerprint=${'ab'.repeat(32)}`,
+    600,
+  );
+  const { title } = requireSingleFinding({ members: threeMemberSpecs({}, { m2: { facts } }) }, 'error-recurring');
+  expect(title).toContain('about image abababababab:');
+});
+
 test('a stopped member explains errors about members, and hides no other', () => {
   const about = repeat(() => 'level=error msg="Failed rebalancing" err="a member is offline"', 600);
   expect(listFindings({ m1: about, m2: repeat(UNSEEN, 600) }, { m3: { daemon: 'stopped' } })).toEqual([
     'warning daemon-down m3',
-    'warning error-recurring m2',
+    'info error-recurring m2',
   ]);
 });
 

@@ -183,7 +183,7 @@ describe('nodes table', () => {
   test('reports one or several rows of members that are not configured', () => {
     const one = findMismatch(
       buildObservation({
-        members: threeMemberSpecs({}).slice(0, 2),
+        members: threeMemberSpecs({}, { m2: { reach: UNREACHABLE } }).slice(0, 2),
         row: { m2: { name: 'x', address: memberAddressAt(1) } },
       }),
     );
@@ -277,8 +277,8 @@ describe('multiple mismatches', () => {
     expect(splitSentences(mismatchText(finding))).toEqual([
       expect.stringMatching(/^m1 and m2 .* same cluster address/),
       expect.stringContaining('m2 is named m1'),
+      expect.stringContaining('m3 is named x'),
       expect.stringContaining('m4 is named y'),
-      expect.stringMatching(/^m3 .* no row/),
     ]);
     expect(finding?.members).toEqual(['m1', 'm2', 'm3', 'm4']);
   });

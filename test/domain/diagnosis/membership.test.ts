@@ -5,13 +5,13 @@ import { logLine, threeMemberSpecs } from '../../support/observation/observation
 import { NO_LXD } from '../../support/observation/member-facts.ts';
 
 describe('inventory', () => {
-  test('reports a configured member without a row, and a row without a configured member', () => {
+  test('reports a configured member without a row, and a renamed one', () => {
     expect(summarizeSpecFindings({ members: threeMemberSpecs({}), row: { m3: null } })).toContain(
       'warning member-removed m3',
     );
     const spec = { members: threeMemberSpecs({}), row: { m3: { name: 'other' } } };
     const finding = requireSingleFinding(spec, 'inventory-mismatch');
-    expect(finding.cause).toContain('other (10.0.0.3:8443)');
+    expect(finding).toMatchObject({ severity: 'warning', title: 'm3 is named other in the cluster' });
     expect(finding.evidence.some((one) => one.text.startsWith('other: '))).toBe(true);
   });
 

@@ -182,7 +182,7 @@ describe('errors in the log take precedence', () => {
       members: [{ name: 'm1', daemon: 'crash-looping', facts: standalone }],
       rows: null,
     });
-    expect(kinds).toEqual(expect.arrayContaining(['critical not-clustered m1', 'critical crash-loop-other-cause m1']));
+    expect(kinds).toEqual(expect.arrayContaining(['warning not-clustered m1', 'critical crash-loop-other-cause m1']));
   });
 });
 

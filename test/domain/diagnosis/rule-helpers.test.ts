@@ -74,7 +74,7 @@ describe('remote text', () => {
 
   test('is truncated to 500 characters with an ellipsis', () => {
     expect(toSingleLine('x'.repeat(500))).toBe('x'.repeat(500));
-    expect(toSingleLine('x'.repeat(501))).toBe(`${'x'.repeat(499)}…`);
+    expect(toSingleLine('x'.repeat(501))).toBe(`${'x'.repeat(200)} … ${'x'.repeat(297)}`);
   });
 });
 

@@ -37,7 +37,7 @@ function member(name: string, options: MemberOptions = {}): MemberAssessment {
 }
 
 function assess(findings: readonly Finding[], members: readonly MemberAssessment[]): Assessment {
-  const complete = findings.map((one) => ({ ...one, says: { heard: [], ...one.says } }));
+  const complete = findings.map((one) => ({ ...one, says: { heard: [], free: [], run: null, ...one.says } }));
   return assessDiagnosis({ findings: complete, members, rows: null, checks: [], remediation: [] }, 7);
 }
 
@@ -121,9 +121,14 @@ describe('an incident', () => {
 });
 
 describe('a monitoring warning', () => {
-  test('is sent for an informational finding only if it predicts a problem', () => {
+  test('is sent for an informational finding only if it predicts a problem, or is a note', () => {
     const warned = filterKinds((kind) => assess([aFinding(kind, 'info', 'm1')], [member('m1')]).warnings.length > 0);
-    expect(warned).toEqual(['auto-refresh-not-held', 'program-outdated', 'same-count-different-version']);
+    expect(warned).toEqual([
+      'auto-refresh-not-held',
+      'error-recurring',
+      'program-outdated',
+      'same-count-different-version',
+    ]);
     expect(filterKinds((kind) => assess([aFinding(kind, 'info', 'm2')], STOPPED_ONE()).out.length > 0)).toEqual([]);
   });
 

@@ -51,19 +51,13 @@ test('a mute also holds during a run', () => {
 test('a member that returns a second time is reported again', () => {
   expect(watch([RETURNED, RETURNED, RETURNED, QUIET, RETURNED, RETURNED]).sent).toEqual([
     'dead-member-running@m2',
-    'declared-dead@m3',
     'dead-member-running@m2',
   ]);
 });
 
 test('stale entries do not hold back the all-clear', () => {
   const removed = withDeclared(buildRecovered(SILENT, SILENT, { m2: null, m3: null }), DEAD, { isRemoved: true });
-  expect(watch([RETURNED, RETURNED, removed, removed]).sent).toEqual([
-    'dead-member-running@m2',
-    'declared-dead@m3',
-    'over',
-    'stale-entry@m2,m3',
-  ]);
+  expect(watch([RETURNED, RETURNED, removed, removed]).sent).toEqual(['dead-member-running@m2', 'over']);
 });
 
 test('a probe that is incomplete on a member that works is reported only after the run', () => {

@@ -5,7 +5,7 @@ import { checkApprovals } from '../../../src/app/run/approvers.ts';
 import { createCardRenderer } from '../../../src/app/run/render-card.ts';
 import type { RunnerDeps } from '../../../src/engine/deps.ts';
 import { createRunner, type Runner } from '../../../src/engine/runner.ts';
-import { createOutbox, type Outbox } from '../../../src/outbox/outbox.ts';
+import { createOutbox, type Outbox, type OutboxDeps } from '../../../src/outbox/outbox.ts';
 import type { ChatPort } from '../../../src/ports/chat.ts';
 import type { Timers } from '../../../src/ports/system.ts';
 import { SILENT_LOG } from '../../support/system/silent-log.ts';
@@ -30,7 +30,9 @@ interface ProcessPorts {
   readonly app: Pick<AppDeps, 'prober' | 'timers'>;
   readonly chat: ChatPort;
   readonly slack?: ChatPort;
+  readonly discord?: ChatPort;
   readonly outboxTimers: Timers;
+  readonly outbox?: Partial<OutboxDeps>;
   /** If set, cards are delivered only when the test kicks the outbox. */
   readonly holdsCards?: true;
   readonly nextId: () => string;
@@ -45,9 +47,13 @@ export function composeProcess(ports: ProcessPorts): Process {
     ...SILENT_LOG,
     error: (_message: string, _fields: unknown, cause?: unknown) => void errors.push(cause),
   };
-  const chats = new Map([['console', chat], ...(ports.slack === undefined ? [] : [['slack', ports.slack]])]);
+  const chats = new Map(
+    Object.entries({ console: chat, slack: ports.slack, discord: ports.discord }).filter(
+      ([, port]) => port !== undefined,
+    ),
+  );
   const present = createCardRenderer({ store, clock, clusters, tokenKey: TOKEN_KEY });
-  const outbox = createOutbox({ store, chats, present, clock, timers: outboxTimers, log });
+  const outbox = createOutbox({ store, chats, present, clock, timers: outboxTimers, log, ...ports.outbox });
   const kick = (): void => (ports.holdsCards ? undefined : outbox.kick());
   const runner = createRunner({
     ...shared,

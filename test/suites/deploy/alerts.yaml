@@ -160,3 +160,32 @@ tests:
               summary: prod has a critical finding
               description: "For the finding and the next step, run `lockstep status prod` on the Lockstep host."
               runbook: docs/operation.md#alerts
+
+  - name: a lasting warning and a failing webhook alert, and an accepted or muted warning does not
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_findings{instance="a", cluster="prod", kind="certificate-expiring", severity="warning"}', values: 1x60}
+      - {series: 'lockstep_findings{instance="a", cluster="prod", kind="disk-low", severity="info"}', values: 1x60}
+      - {series: 'lockstep_findings{instance="a", cluster="muted", kind="disk-low", severity="warning"}', values: 1x60}
+      - {series: 'lockstep_alerts_silenced{instance="a", cluster="prod"}', values: 0x60}
+      - {series: 'lockstep_alerts_silenced{instance="a", cluster="muted"}', values: 1x60}
+      - {series: 'lockstep_webhook_failing_since_timestamp_seconds{instance="a"}', values: 1x20 0x40}
+    alert_rule_test:
+      - {eval_time: 10m, alertname: LockstepWarning}
+      - {eval_time: 25m, alertname: LockstepWebhookFailing}
+      - eval_time: 16m
+        alertname: LockstepWarning
+        exp_alerts:
+          - exp_labels: {instance: a, cluster: prod, kind: certificate-expiring, severity: warning}
+            exp_annotations:
+              summary: prod has the warning certificate-expiring
+              description: "For the finding and the next step, run `lockstep status prod` on the Lockstep host."
+              runbook: docs/operation.md#alerts
+      - eval_time: 16m
+        alertname: LockstepWebhookFailing
+        exp_alerts:
+          - exp_labels: {instance: a, severity: warning}
+            exp_annotations:
+              summary: Lockstep cannot deliver events to its webhook
+              description: The receiver is unreachable or rejects the events. Run `lockstep doctor` on the Lockstep host.
+              runbook: docs/operation.md#alerts

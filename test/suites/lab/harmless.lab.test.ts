@@ -121,7 +121,7 @@ describe.each(['snap', 'incus'] as const)('%s', (packaging) => {
     const { findings, remediation } = await readStatus();
     expect(findings).toMatchObject([{ kind: 'inventory-mismatch', members: ['m3'] }]);
     expect(remediation).toMatchObject([{ action: 'edit-configuration', commands: [] }]);
-    const [, from, to] = /rename (\S+) to ([\w-]+)/.exec(remediation[0].instructions);
+    const [, from, to] = /rename (\S+) to ([\w-]+)/i.exec(remediation[0].instructions);
     config = await writeConfig((await readFile(config, 'utf8')).replace(`name: ${from}`, `name: ${to}`));
     await awaitFinding('in-step');
     expect(await listInstances()).toEqual([...AT_HOME.slice(0, 2), 'fresh,RUNNING,m3-new']);

@@ -129,4 +129,10 @@ test('a standing warning of Ceph hides neither a stopped OSD nor a stopped monit
   await operator.awaitIncidents('resolved');
   const [incident] = (await operator.ask('incident list', 'incidents')).data.incidents;
   expect(incident.summary).toMatch(/Still open: Ceph is not healthy/);
+
+  const readAdvice = async () => JSON.stringify((await operator.ask('status lab', 'status')).data.remediation);
+  const mute = 'sudo ceph health mute POOL_APP_NOT_ENABLED';
+  await expect.poll(readAdvice, { timeout: 120_000 }).toContain(mute);
+  await lab.must(CEPH_HOST, mute);
+  await expect.poll(readAdvice, { timeout: 30_000 }).not.toContain('POOL_APP_NOT_ENABLED');
 });

@@ -17,7 +17,10 @@ export function aProbeSample(overrides: Partial<ProbeMetrics> = {}): ProbeMetric
       { member: requireMemberName('m1'), state: 'serving' },
       { member: requireMemberName('m2'), state: 'waiting' },
     ],
-    findings: [{ kind: 'stale-counter', severity: 'critical' }],
+    findings: [
+      { kind: 'stale-counter', severity: 'critical' },
+      { kind: 'disk-low', severity: 'warning' },
+    ],
     ...overrides,
   };
 }

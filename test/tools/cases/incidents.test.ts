@@ -14,9 +14,55 @@ interface Answer {
   readonly says: readonly RegExp[];
   /** Matches the next step of the first finding, which `recover` must also name. */
   readonly next: RegExp;
+  /** The cluster is healthy, so `recover` has nothing to do. */
+  readonly isHealthy?: true;
+  /** Matches a warning or note of monitoring. */
+  readonly posted?: RegExp;
 }
 
 const ANSWERS: Readonly<Record<string, Answer>> = {
+  '15254-disk-usage-of-a-stopped-container': {
+    findings: ['info error-recurring m1', 'info in-step m1,m2,m3'],
+    says: [/an error about old1/, /^(?!.*report it)/],
+    next: /info --show-log old1/,
+    isHealthy: true,
+  },
+  'incus-image-imports-succeed': {
+    findings: ['info error-recurring m1', 'info error-recurring m1', 'info in-step m1,m2,m3'],
+    says: [/^(?!.*report it)/],
+    next: /logs prod m1/,
+    isHealthy: true,
+  },
+  'incus-snapshots-fail-on-a-full-pool': {
+    findings: ['info error-recurring m1', 'info in-step m1,m2,m3'],
+    says: [/about db1: “Error creating snapshot[^”]*No space left on device/, /^(?!.*--sparse)/],
+    next: /info --show-log db1/,
+    isHealthy: true,
+    posted: /No space left on device/,
+  },
+  '4712-most-instances-are-down': {
+    findings: ['info in-step m1,m2,m3'],
+    says: [/are not running on m1, m2 and m3.*db1, db2, db3, web2 and web3/, /^(?!.*(?:Healthy|Nothing to do))/],
+    next: /stopped on purpose/,
+    isHealthy: true,
+  },
+  'ceph-1-standing-warning': {
+    findings: ['warning ceph-unhealthy '],
+    says: [/^(?!.*(?:hang|redundancy|repair))/],
+    next: /sudo ceph health mute AUTH_INSECURE_GLOBAL_ID_RECLAIM_ALLOWED/,
+    posted: /ceph health mute AUTH_INSECURE/,
+  },
+  'ceph-2-then-an-osd-fails': {
+    findings: ['warning ceph-unhealthy '],
+    says: [/OSD_DOWN/, /^(?!.*mute)/],
+    next: /repair that/,
+    posted: /not healthy: “1 osds down; Degraded/,
+  },
+  'incus3985-ovn-was-down-at-creation': {
+    findings: ['warning network-unavailable m1,m2,m3,m4'],
+    says: [/^(?!.*parent)/],
+    next: /check that OVN.*delete the network and create it again/,
+  },
   '5408-pool-has-no-source': {
     findings: ['critical crash-loop-other-cause m2'],
     says: [/no "source" property/, /debug output/, /report it with/, /^(?!.*problem named in the error)/],
@@ -30,7 +76,7 @@ const ANSWERS: Readonly<Record<string, Answer>> = {
   '8111-pool-creation-failed-on-one-member': {
     findings: ['warning pool-unavailable m3'],
     says: [/succeeded on m1 and m2 and is still pending on m3/],
-    next: /^Fix the source on m3, and create the storage pool again/,
+    next: /^On m3, check .* create the storage pool again/,
   },
   'incus1449-crashes-and-comes-back': {
     findings: ['warning daemon-crashed m2'],
@@ -73,8 +119,8 @@ const ANSWERS: Readonly<Record<string, Answer>> = {
   },
   '15644-restore-while-pool-is-down': {
     findings: ['warning pool-unavailable m3', 'info member-evacuated m3'],
-    says: [/On m3, restore the pool's source/],
-    next: /^On m3, restore the pool's source/,
+    says: [/On m3, check the pool's source/],
+    next: /^On m3, check the pool's source/,
   },
   '17170-evacuated-but-running': {
     findings: ['warning instance-stray m2', 'info member-evacuated m1,m2'],
@@ -155,7 +201,7 @@ test('every report has an answer', () => {
 });
 
 test.each(Object.entries(ANSWERS))('diagnoses %s', (name, answer) => {
-  const { findings, planned } = replay(name, readFileSync(new URL(`${name}.json`, DIRECTORY)));
+  const { health, posted, findings, planned } = replay(name, readFileSync(new URL(`${name}.json`, DIRECTORY)));
   expect(findings.map(({ severity, kind, members }) => `${severity} ${kind} ${members.join(',')}`)).toEqual(
     answer.findings,
   );
@@ -163,7 +209,11 @@ test.each(Object.entries(ANSWERS))('diagnoses %s', (name, answer) => {
   for (const pattern of answer.says) expect(text).toMatch(pattern);
   expect(text).not.toMatch(/Correct the member list|members in clusters\.yaml/);
   expect(findings[0].next).toMatch(answer.next);
+  expect(health === 'ok').toBe(answer.isHealthy === true);
+  expect(posted.join('\n')).toMatch(answer.posted ?? '');
   // If Lockstep can take the first step itself, `recover` plans it instead of refusing.
   const first = planned.next ?? planned.remediation[0].instructions;
-  expect(first.replaceAll('/lxd ', '')).toBe(findings[0].next.replaceAll('/lxd ', ''));
+  expect(first.replaceAll('/lxd ', '')).toBe(
+    answer.isHealthy ? 'Nothing to do. To confirm, run: status prod' : findings[0].next.replaceAll('/lxd ', ''),
+  );
 });

@@ -14,7 +14,7 @@ test('replays an observation and parses its log text again', () => {
     m2: { journal: ["2026-11-23T04:39:57.300000+0000 m2 lxd.daemon[208]: Error: Required tool 'zpool' is missing"] },
   };
   const line = replay('tools', toJsonBytes({ expected: 'names the tool', observation, logText }));
-  expect(Object.keys(line)).toEqual(['case', 'expected', 'findings', 'planned']);
+  expect(Object.keys(line)).toEqual(['case', 'expected', 'health', 'posted', 'findings', 'planned']);
   expect(line).toMatchObject({
     case: 'tools',
     expected: 'names the tool',

@@ -25,6 +25,9 @@ import { formatPlan } from '../../../src/messages/plans/index.ts';
 import { formatStageTitle } from '../../../src/messages/plans/stages.ts';
 import { aCluster } from '../../support/observation/cluster.ts';
 import { getPackaging } from '../../../src/domain/observation/packaging.ts';
+import { assessHealth } from '../../../src/domain/diagnosis/health.ts';
+import { assessDiagnosis } from '../../../src/domain/watch/assessment.ts';
+import { formatEarlyWarning } from '../../../src/messages/watch.ts';
 
 const RUN = requireRunId('rcase01');
 const EXPECTED = /^# EXPECTED: (.*)$/m;
@@ -86,6 +89,10 @@ function replayObservation(observation) {
   const planned = formatPlannerResult(result);
   const remediation = remediationData(diagnosis.remediation, pkg);
   return {
+    health: assessHealth(diagnosis),
+    posted: assessDiagnosis(diagnosis, observation.endedAt).warnings.map((one) =>
+      formatEarlyWarning(observation.cluster, one, pkg),
+    ),
     findings: diagnosis.findings.map((finding) => ({
       kind: finding.kind,
       severity: finding.severity,

@@ -16,6 +16,7 @@ const GRID_WIDTH = 36;
 const PROGRESS_TABLE_LINES = 4;
 
 const PROBLEM_LINES = 6;
+const NEXT_STEP_LINES = 2;
 
 const LINE_BUDGETS: Readonly<Record<string, number>> = {
   statusMessage: MAX_CARD_LINES.status,
@@ -34,6 +35,8 @@ export function getLineBudget({ id, views, rendered }: Pick<CardSample, 'id' | '
   const asksForApproval = rendered.message.actions.some(({ command }) => command?.startsWith('approve '));
   if (views[0] === 'incidentMessage' && asksForApproval) return MAX_CARD_LINES.plan + PROBLEM_LINES;
   const budget = LINE_BUDGETS[views[0] ?? ''] ?? null;
+  const hasNextStep = views[0] === 'incidentMessage' && JSON.stringify(rendered.message.blocks).includes('Now:');
+  if (hasNextStep) return budget + NEXT_STEP_LINES;
   // The progress table of a rolling reboot comes on top of the run card's budget.
   const hasProgressTable = views[0] === 'runMessage' && rendered.message.blocks.some(({ kind }) => kind === 'table');
   return hasProgressTable ? budget + PROGRESS_TABLE_LINES : budget;

@@ -30,14 +30,14 @@ const CASES: readonly Case[] = [
   {
     conversation: DOWNGRADE,
     runs: ['patch-in-place'],
-    lines: [ACKNOWLEDGED, `Ada: ${NOTE}`, 'Ada requested the recovery', 'Ben approved the recovery'],
+    lines: [ACKNOWLEDGED, `Ada: ${NOTE}`, 'requested by Ada: “rolled back after the upgrade”', 'Approved by Ben'],
     // All six are affected, and a card names only the first few.
     instances: [],
   },
   {
     conversation: DEAD_HOST,
     runs: ['remove'],
-    lines: [ACKNOWLEDGED, 'Ada requested the removal of m3', 'Ben approved the removal of m3'],
+    lines: [ACKNOWLEDGED, 'requested by Ada: “the mainboard is dead”', 'Approved by Ben'],
     instances: ['web3', 'db3'],
   },
   {
@@ -45,13 +45,10 @@ const CASES: readonly Case[] = [
     runs: ['recover-quorum', 'remove', 'remove'],
     lines: [
       ACKNOWLEDGED,
-      'Ada requested the quorum recovery',
-      'Ben approved the quorum recovery',
       'Ada resumed',
-      ...['m2', 'm3'].flatMap((name) => [
-        `Ada requested the removal of ${name}`,
-        `Ben approved the removal of ${name}`,
-      ]),
+      ...['the rack was flooded', 'm2 is beyond repair', 'm3 is beyond repair'].map(
+        (reason) => `requested by Ada: “${reason}”`,
+      ),
     ],
     instances: ['db2', 'db3'],
   },
@@ -168,6 +165,14 @@ describe.skipIf(process.platform !== 'linux')('an incident in chat', () => {
     test('the thread of a downgrade has at most 10 messages', () => {
       const { replies } = readThread(DOWNGRADE, platform);
       expect(replies.length, formatTranscript(replies)).toBeLessThanOrEqual(10);
+    });
+
+    test('the thread of a lost quorum has at most 14 messages, and no warning about its own repair', () => {
+      const { replies } = readThread(LOST_QUORUM, platform);
+      const text = formatTranscript(replies);
+      expect(replies.length, text).toBeLessThanOrEqual(14);
+      expect(text.match(/Approved by Ben/g)).toHaveLength(3);
+      expect(text).not.toContain('early warning');
     });
 
     test('a dead host is a major incident that says that it is down', () => {

@@ -11,7 +11,7 @@ const TONES: readonly (readonly [RegExp, Tone])[] = [
   [/^(?:plan-break-glass|procedure-(?:unblock-dead-row|remove|recover-quorum)-(?:plan|incident))$/, 'danger'],
   [/^(?:plan-dry|evacuate-plan|upgrade-(?:staging|approved)|incident-recovering)$|-running$/, 'info'],
   [/^(?:plan|plan-two|incident-asked|incidents)$|-(?:plan|incident)$/, 'warning'],
-  [/^status-(?:unreachable|partial|not-root|outdated)$/, 'warning'],
+  [/^status-(?:unreachable|partial|not-root|outdated|unconfigured)$/, 'warning'],
   [/^(?:status-|doctor)|^(?:explanation|cut|hostile|hostile-title|home|members-down|event|alert)$/, 'danger'],
   [/^incident-(?:open|acked|answer)$/, 'danger'],
   [

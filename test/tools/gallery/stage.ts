@@ -47,6 +47,8 @@ export interface StageOptions {
   /** The result of every probe. By default, the three-member fake cluster is probed. */
   readonly observation?: ClusterObservation;
   readonly members?: readonly string[];
+  /** What the probes of further clusters find, by their names. */
+  readonly others?: Readonly<Record<string, ClusterObservation>>;
   readonly access?: AccessMode;
   readonly approvals?: Partial<ApprovalPolicy>;
   readonly checks?: readonly DoctorCheck[];
@@ -104,7 +106,10 @@ export function createStage(options: StageOptions): Stage {
   const releases = options.realReleases === true ? releaseTable : GALLERY_RELEASES;
   const prober: AppDeps['prober'] = {
     async probe({ name }, { onMember } = {}) {
-      const snapshot = withRealExtensionNames({ ...(state.observation ?? fake.observe()), cluster: name });
+      const snapshot = withRealExtensionNames({
+        ...(options.others?.[name] ?? state.observation ?? fake.observe()),
+        cluster: name,
+      });
       time.advance(640);
       for (const member of snapshot.members) onMember?.(member);
       return snapshot;
@@ -130,7 +135,7 @@ export function createStage(options: StageOptions): Stage {
   });
   const approved: string[] = [];
   const deps: AppDeps = {
-    clusters: [cluster],
+    clusters: [cluster, ...Object.keys(options.others ?? {}).map((name) => ({ ...cluster, name }))],
     releases,
     store,
     clock: time.clock,

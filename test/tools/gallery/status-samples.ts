@@ -30,6 +30,7 @@ export async function buildStatusSamples(platform: ChatPlatform): Promise<readon
     await status(platform, 'status-partial', 'Status: incomplete probe of a member', partial()),
     ...progressSamples(),
     ...(await watchSamples(platform)),
+    await overviewSample(platform),
     ...(await historySamples(platform)),
     await truncatedSample(platform),
     await checkSample(platform, 'check-safe', 'Check: safe', healthy(), 'check prod --to 5.21.3'),
@@ -146,6 +147,12 @@ async function watchSamples(platform: ChatPlatform): Promise<readonly CardSample
   await stage.say('ada', 'status prod');
   const base = { id: 'watch', group: GROUP, title: 'Monitored clusters', views: ['watchMessage'] };
   return [pickSample(base, await stage.say('ada', 'watch list'), hasData('watch'))];
+}
+
+async function overviewSample(platform: ChatPlatform): Promise<CardSample> {
+  const stage = createStage({ platform, observation: healthy(), others: { ci: healthy(), staging: downgradedAll() } });
+  const base = { id: 'status-overview', group: GROUP, title: 'Several clusters', views: ['overviewMessage'] };
+  return pickSample(base, await stage.say('ada', 'status'), ({ rendered }) => rendered.interim !== true);
 }
 
 async function historySamples(platform: ChatPlatform): Promise<readonly CardSample[]> {

@@ -4,7 +4,7 @@
  * partition looks the same, so no procedure may take that for proof that it is off.
  */
 import type { Finding } from '../../finding/finding.ts';
-import type { Reachability } from '../../observation/observation.ts';
+import type { Reachability, ConnectionResult } from '../../observation/observation.ts';
 import { HOUR_MS } from '../../time/units.ts';
 import { type MemberContext, type DiagnosisContext, hasHeartbeatSince } from '../diagnosis-context.ts';
 import { getOutageSeverity } from '../versions/version-skew.ts';
@@ -46,7 +46,11 @@ function checkUnreachable(context: DiagnosisContext): readonly Finding[] {
   const answering = affected.filter((node) => findSilenceMs(node) !== null && answersPeers(context, node));
   const isStopping = answering.some((node) => rejectsHeartbeats(context, node));
   const down = affected.filter(
-    (node) => findSilenceMs(node) !== null && !answering.includes(node) && !reactsToSsh(node),
+    (node) =>
+      findSilenceMs(node) !== null &&
+      !answering.includes(node) &&
+      !reactsToSsh(node) &&
+      !listPeerResults(context, node).includes('refused'),
   );
   const gone = affected.filter((node) => !answering.includes(node) && (findSilenceMs(node) ?? 0) >= LONG_GONE_MS);
   const target = context.reached.find((node) => isOnline(node) && node.liveRow?.state === 'created');
@@ -81,10 +85,15 @@ function reactsToSsh({ observation: { reach } }: MemberContext): boolean {
   return reach.kind !== 'unreachable' || reach.sign !== undefined;
 }
 
-function answersPeers({ reached }: DiagnosisContext, { row }: MemberContext): boolean {
+function answersPeers(context: DiagnosisContext, node: MemberContext): boolean {
+  return listPeerResults(context, node).some((result) => result === 'connected' || result === 'no-handshake');
+}
+
+/** Returns the results of the other members' connections to this member's cluster address. */
+function listPeerResults({ reached }: DiagnosisContext, { row }: MemberContext): readonly ConnectionResult[] {
   return reached
     .flatMap(({ facts }) => facts.connectivity?.peers ?? [])
-    .some(({ address, result }) => address === row?.address && (result === 'connected' || result === 'no-handshake'));
+    .flatMap(({ address, result }) => (address === row?.address ? result : []));
 }
 
 /** LXD answers a heartbeat with status 503 while it shuts down. */

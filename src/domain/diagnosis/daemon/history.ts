@@ -10,6 +10,7 @@ import { type DiagnosisContext, getDaemonAgeMs, type ReachableMember } from '../
 import { getErrorText, logEvidence, hasRootCause } from '../rule-helpers.ts';
 import { findKnownProblem } from '../../observation/known-problems.ts';
 import { isWarning } from '../facts/log-analysis.ts';
+import type { FindingData } from '../../message-params/finding-params.ts';
 
 /** A single SIGKILL without a cause in the journal is usually an administrator's. */
 export function checkCrashes(context: DiagnosisContext): readonly Finding[] {
@@ -47,6 +48,7 @@ const MIN_SPAN_MS = 3 * 60_000;
 const NO_CONNECTION = /connection refused|no route|unreachable|timeout|deadline exceeded/i;
 /** What the absence of a member makes the others log. */
 const ABOUT_MEMBERS = /offline|member|node|leader|heartbeat|connect|transaction|role/i;
+const ABOUT_START = /^[^:]*start/i;
 
 /** A line with a known pattern is left to the rule for that pattern. */
 export function checkRecurringErrors(context: DiagnosisContext, earlier: readonly Finding[]): readonly Finding[] {
@@ -74,14 +76,34 @@ export function checkRecurringErrors(context: DiagnosisContext, earlier: readonl
       said: group[0] === undefined ? '' : getErrorText(group[0].last),
       count: Math.max(...group.map(({ count }) => count)),
       forMs: Math.max(...group.map(({ firstAt, lastAt }) => lastAt - firstAt)),
+      instances: group.flatMap(({ member, instances = [] }) => instances.map((name) => ({ member, name }))),
+      images: [...new Set(group.flatMap(({ images = [] }) => images))],
+      support: findSupport(context, group),
       others: memberNames(online).filter((name) => !group.some(({ member }) => member === name)),
     };
     const evidence = group.map(({ member, last }) => logEvidence(member, last));
     return createFinding(
       { kind: 'error-recurring', members: memberNames(group), says },
-      { severity: 'warning', subjects: group.map(({ member, key }) => ({ member, subject: key })), evidence },
+      {
+        severity: says.support === null ? 'info' : 'warning',
+        subjects: group.map(({ member, key }) => ({ member, subject: key })),
+        evidence,
+      },
     );
   });
+}
+
+/** A log line alone proves no harm, because clients cause errors all the time. */
+function findSupport(
+  { members }: DiagnosisContext,
+  group: readonly (LogSeries & { readonly member: string })[],
+): FindingData<'error-recurring'>['says']['support'] {
+  const namesPeer = group.some(({ member, last }) =>
+    members.some((peer) => peer.member !== member && peer.row !== null && last.text.includes(peer.row.address)),
+  );
+  if (namesPeer) return 'peer';
+  const unstarted = group.flatMap(({ last, instances = [] }) => (ABOUT_START.test(last.said ?? '') ? instances : []));
+  return new Set(unstarted).size > 1 ? 'starts' : null;
 }
 
 /** A series has ended once its next line is overdue. Several lines can be logged at once, hence the minimum. */

@@ -95,7 +95,7 @@ function listMeasuredFailures(
   );
   return resources
     .filter((one) => one.state === 'unavailable' || errored.has(getResourceKey(one)))
-    .map(({ name, project, state, error, driver, source }) => ({
+    .map(({ name, project, state, error, driver, source, isOvn }) => ({
       member: node.member,
       resource: {
         name: toSingleLine(name),
@@ -104,6 +104,7 @@ function listMeasuredFailures(
         said: error === null ? null : toSingleLine(error),
         driver: driver === undefined ? null : toSingleLine(driver),
         source: source === undefined ? null : toSingleLine(source),
+        ...(isOvn && { isOvn }),
       },
       isPending: state === 'pending',
       // The count includes earlier failures, but a start of the daemon ends a series of retries.
@@ -158,6 +159,7 @@ function checkWarnings(context: DiagnosisContext): readonly Finding[] {
     );
     const [first] = raised;
     if (first === undefined) return [];
+    const instance = type === 'autostart-failed' ? findInstance(first.node, first.warning) : null;
     return createFinding(
       {
         kind: 'lxd-warning',
@@ -165,6 +167,7 @@ function checkWarnings(context: DiagnosisContext): readonly Finding[] {
         says: {
           type,
           entities: [...new Set(raised.flatMap(({ warning }) => warning.entity ?? []))].map(toSingleLine),
+          ...(instance && { instance }),
           said: toSingleLine(first.warning.message),
         },
       },
@@ -178,6 +181,15 @@ function checkWarnings(context: DiagnosisContext): readonly Finding[] {
       },
     );
   });
+}
+
+function findInstance(
+  { member }: ReachableMember,
+  { project, entity }: LxdWarning,
+): { member: MemberName; name: string } | null {
+  return entity === null
+    ? null
+    : { member, name: toSingleLine(toProcessName({ project: project ?? 'default', name: entity })) };
 }
 
 /** LXD keeps the warning about a failed autostart after the instance was started manually. */

@@ -45,14 +45,19 @@ function checkCeph(context: DiagnosisContext): readonly Finding[] {
     .toSorted((a, b) => compareCephChecks(context, a, b));
   if (checks.length === 0) return [];
   const problems = checks.map(({ message }) => toSingleLine(message));
+  const codes = checks.map((check) => ({
+    code: check.code,
+    risksData: isSevere(check) || THREATENING_CHECK.test(check.code),
+  }));
   return [
     createFinding(
-      { kind: 'ceph-unhealthy', members: [], says: { via: node.member, problems } },
+      { kind: 'ceph-unhealthy', members: [], says: { via: node.member, problems, checks: codes } },
       {
         severity: checks.some(isSevere) ? 'critical' : 'warning',
         subjects: checks.map((check) => ({
           member: null,
           subject: check.code,
+          extent: check.count ?? 0,
           severity: isSevere(check) ? 'critical' : 'warning',
         })),
         evidence: checks.map(({ code, message }) => apiEvidence(node, { shows: 'quote', text: `${code}: ${message}` })),
@@ -80,7 +85,7 @@ function checkCephSilence(context: DiagnosisContext): readonly Finding[] {
   const [first] = silent;
   if (first === undefined) return [];
   const severity = assessSilence(context, { kind: 'ceph-unhealthy', member: null, subject: null }, silent.length);
-  const says = { via: first.member, problems: [] };
+  const says = { via: first.member, problems: [], checks: [] };
   return [createFinding({ kind: 'ceph-unhealthy', members: [], says }, { severity, evidence: [] })];
 }
 

@@ -18,7 +18,7 @@ import {
   type ReachableMember,
 } from '../diagnosis-context.ts';
 import { apiEvidence, rowEvidence, sshEvidence, reportIfAny, failureEvidence } from '../rule-helpers.ts';
-import { isPending, isLive } from '../../cluster/freshness.ts';
+import { isPending, isLive, findSilenceMs } from '../../cluster/freshness.ts';
 import { memberNames } from '../../common/ids.ts';
 import { toSingleLine } from '../../common/truncate.ts';
 
@@ -30,6 +30,12 @@ export function inventoryRules(context: DiagnosisContext): readonly Finding[] {
 interface MismatchWithEvidence {
   readonly mismatch: InventoryMismatch;
   readonly evidence: readonly Evidence[];
+}
+
+/** Whether a member was added or renamed and works, which leaves no doubt about which host is which. */
+export function isOrdinaryChange(mismatch: InventoryMismatch): boolean {
+  if (mismatch.of === 'unknown-rows') return !mismatch.rows.some(({ isOffline }) => isOffline);
+  return mismatch.of === 'other-name' && mismatch.isRenamed === true;
 }
 
 function checkInventory(context: DiagnosisContext): readonly Finding[] {
@@ -44,6 +50,7 @@ function checkInventory(context: DiagnosisContext): readonly Finding[] {
   ];
   if (mismatches.length === 0) return [];
   const mismatched = mismatches.flatMap(({ mismatch }) => (mismatch.of === 'unknown-rows' ? [] : mismatch.members));
+  const added = mismatches.flatMap(({ mismatch }) => (mismatch.of === 'unknown-rows' ? mismatch.rows : []));
   const affected = context.members.filter(({ member }) => mismatched.includes(member));
   return [
     createFinding(
@@ -53,7 +60,11 @@ function checkInventory(context: DiagnosisContext): readonly Finding[] {
         says: { misfits: mismatches.map(({ mismatch }) => mismatch), isOldCopy: context.rows?.source === 'disk' },
       },
       {
-        severity: 'critical',
+        severity: mismatches.every(({ mismatch }) => isOrdinaryChange(mismatch)) ? 'warning' : 'critical',
+        subjects: [
+          ...affected.map(({ member }) => ({ member, subject: null })),
+          ...added.map(({ name }) => ({ member: null, subject: name })),
+        ],
         evidence: mismatches.flatMap(({ evidence }) => evidence),
       },
     ),
@@ -115,13 +126,21 @@ function findDuplicateAddresses(context: DiagnosisContext): readonly MismatchWit
  */
 function findNameMismatches(context: DiagnosisContext): readonly MismatchWithEvidence[] {
   return context.reached.flatMap((memberContext) => {
-    const reported = getReportedName(memberContext);
+    const newName = findNewName(context, memberContext);
+    const reported = newName ?? getReportedName(memberContext);
     if (reported === null || !hasOtherName(context, memberContext)) return [];
     return [
       {
-        mismatch: { of: 'other-name', members: [memberContext.member], name: toSingleLine(reported) },
+        mismatch: {
+          of: 'other-name',
+          members: [memberContext.member],
+          name: toSingleLine(reported),
+          ...(newName !== null && { isRenamed: true }),
+        },
         evidence: [
-          apiEvidence(memberContext, { shows: 'other-name', configured: memberContext.member, name: reported }),
+          ...(reported === getReportedName(memberContext)
+            ? [apiEvidence(memberContext, { shows: 'other-name', configured: memberContext.member, name: reported })]
+            : [...ownAddressEvidence(memberContext), ...rowEvidence(context)]),
           sshEvidence(memberContext),
         ],
       },
@@ -131,7 +150,17 @@ function findNameMismatches(context: DiagnosisContext): readonly MismatchWithEvi
 
 /** The row with the configured name is then not the host's, so the name is the only mismatch to report. */
 function hasOtherName(context: DiagnosisContext, node: ReachableMember): boolean {
-  return (getReportedName(node) ?? node.member) !== node.member && !usesOldName(context, node);
+  const name = findNewName(context, node) ?? getReportedName(node) ?? node.member;
+  return name !== node.member && !usesOldName(context, node);
+}
+
+/** A renamed member's row keeps its address. Its daemon can report the old name until it restarts. */
+function findNewName(context: DiagnosisContext, node: ReachableMember): string | null {
+  if (node.row !== null || !isLive(context.rows) || listForeignMembers(context).includes(node)) return null;
+  const row = context.rows.rows.find(({ address }) => address === node.facts.clusterAddress);
+  return row === undefined || isPending(row) || context.members.some(({ member }) => member === row.name)
+    ? null
+    : row.name;
 }
 
 export function getReportedName(memberContext: ReachableMember): string | null {
@@ -213,13 +242,17 @@ function findUnknownRows(context: DiagnosisContext): readonly MismatchWithEviden
 
 const DEFAULT_SSH_PORT = 22;
 
-function toUnconfiguredMember({ members }: DiagnosisContext, row: MemberRow): UnconfiguredMember {
+function toUnconfiguredMember({ members, heartbeats }: DiagnosisContext, row: MemberRow): UnconfiguredMember {
   const address = toSingleLine(row.address);
   const [port = DEFAULT_SSH_PORT, ...otherPorts] = new Set(members.map(({ observation }) => observation.port));
+  const name = toSingleLine(row.name);
+  const usesNames = members.every(({ member, observation }) => observation.host === member);
+  const ip = /^\[(.+)\](?::\d+)?$/.exec(address)?.[1] ?? /^([^:]+):\d+$/.exec(address)?.[1] ?? address;
   return {
-    name: toSingleLine(row.name),
+    name,
+    ...(findSilenceMs({ heartbeat: heartbeats.get(row.name) ?? null }) !== null && { isOffline: true }),
     address,
-    host: /^\[(.+)\](?::\d+)?$/.exec(address)?.[1] ?? /^([^:]+):\d+$/.exec(address)?.[1] ?? address,
+    host: usesNames ? name : ip,
     port: port === DEFAULT_SSH_PORT || otherPorts.length > 0 ? null : port,
   };
 }
@@ -231,7 +264,10 @@ function toUnconfiguredMember({ members }: DiagnosisContext, row: MemberRow): Un
  */
 function listUnconfiguredRows(context: DiagnosisContext): readonly MemberRow[] {
   const identified = context.reached.filter((memberContext) => !usesOldName(context, memberContext));
-  const configured = new Set<string | null>([...memberNames(context.members), ...identified.map(getReportedName)]);
+  const configured = new Set<string | null>([
+    ...memberNames(context.members),
+    ...identified.map((node) => findNewName(context, node) ?? getReportedName(node)),
+  ]);
   return (context.rows?.rows ?? []).filter((row) => !isPending(row) && !configured.has(row.name));
 }
 

@@ -92,14 +92,25 @@ function findJoinObstacles(
   return { ...(differs !== null && { differs }), ...(error !== undefined && { said: getErrorText(error) }) };
 }
 
+/** A cluster of one that has lost its database looks the same, but earlier probes have found it clustered. */
+function isStandaloneServer({ members, rows, observation: { known } }: DiagnosisContext): boolean {
+  const wasStandalone = known?.problems.some(
+    ({ kind, severity }) => kind === 'not-clustered' && severity === 'warning',
+  );
+  return rows === null && members.length === 1 && wasStandalone !== false;
+}
+
 function reportNotJoined(context: DiagnosisContext, affected: readonly ReachableMember[]): readonly Finding[] {
+  const evidence = affected.map((node) => apiEvidence(node, { shows: 'not-clustered' }));
+  if (isStandaloneServer(context))
+    return reportIfAny(affected, { kind: 'not-clustered', says: { of: 'standalone' }, severity: 'warning', evidence });
   const serving = memberNames(listServing(context));
   return reportIfAny(affected, {
     kind: 'not-clustered',
     says:
       context.rows === null ? { of: 'alone' } : { of: 'not-joined', ...findJoinObstacles(context, affected), serving },
     severity: getOutageSeverity(context),
-    evidence: affected.map((node) => apiEvidence(node, { shows: 'not-clustered' })),
+    evidence,
   });
 }
 

@@ -47,6 +47,13 @@ export function listUncheckedSources(
   return [...unchecked, ...listUncheckedInstances(context)];
 }
 
+/** Returns the instances that are not running, if Lockstep cannot tell whether that is intended. */
+export function findUnexplainedStops(
+  unchecked: readonly UncheckedSource[] = [],
+): Extract<UncheckedSource, { source: 'instances' }> | undefined {
+  return unchecked.filter((one) => one.source === 'instances').find(({ notRunning }) => notRunning.count > 0);
+}
+
 /** Without its recorded state, an instance with `boot.autostart` may have been stopped on purpose. */
 function listUncheckedInstances({ reached }: DiagnosisContext): readonly UncheckedSource[] {
   const unread = reached.filter((node) => isOnline(node) && (node.instances === null || !reportsPowerStates(node)));
@@ -58,7 +65,11 @@ function listUncheckedInstances({ reached }: DiagnosisContext): readonly Uncheck
   const listed = new Set<string>(memberNames(unread.filter(({ instances }) => instances !== null)));
   const missing = expected.filter((row) => listed.has(row.member) && !running.has(toProcessName(row)));
   return [
-    { source: 'instances', notRunning: toInstanceGroup(missing.map((row) => toInstanceLabel(toProcessName(row)))) },
+    {
+      source: 'instances',
+      notRunning: toInstanceGroup(missing.map((row) => toInstanceLabel(toProcessName(row)))),
+      members: [...new Set(missing.map(({ member }) => member))],
+    },
   ];
 }
 
@@ -88,6 +99,7 @@ function checkUnverified(
   const missing = (context.observation.known?.problems ?? []).filter((problem) => {
     const { kind, severity } = problem;
     if (severity === 'info' || !isFindingKind(kind) || getFindingTraits(kind).inconclusive === true) return false;
+    if (problem.accepted !== undefined) return false;
     if (isExplained && kind !== 'ceph-unhealthy' && kind !== 'ovn-degraded') return false;
     return !shown.has(toProblemKey(problem)) && !silent.includes(kind);
   });

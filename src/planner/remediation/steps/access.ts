@@ -5,8 +5,19 @@ import type { FindingData } from '../../../domain/message-params/finding-params.
 import { buildRequest } from '../../../domain/message-params/operations.ts';
 import type { MemberCommand } from '../../../domain/message-params/shell-command.ts';
 import type { PlannerContext } from '../../../procedures/shared/planner-context.ts';
-import { buildPart, draftManual, draftWait, type StepDraft, type StepRules, type Subject } from '../step-drafts.ts';
+import {
+  buildPart,
+  draftManual,
+  draftWait,
+  type StepDraft,
+  type StepRules,
+  type Subject,
+  draftSymptom,
+} from '../step-drafts.ts';
 import { deferRestart } from './daemon.ts';
+import { listTruncated } from '../../../text/grammar.ts';
+import { formatDuration } from '../../../text/time.ts';
+import type { FindingKind } from '../../../domain/finding/finding-kinds.ts';
 
 const THEN_DOCTOR = { role: 'follows', command: buildNextCommand('doctor') } as const;
 
@@ -38,12 +49,12 @@ export const ACCESS_STEPS = {
   'program-outdated': draftProgramUpdate,
   'probe-incomplete': ({ members, names, says }, context) => {
     if (says.of === 'nobody') return draftManual('edit-configuration', members, 'Add the members to clusters.yaml');
-    if (says.of !== 'slow') return draftWait(members);
+    if (says.of !== 'slow') return draftRecheck(context, 'probe-incomplete', members);
     const text = `Reduce the load on ${names}, or raise ssh.timeout in clusters.yaml to give the probe more time`;
     const isProbed = members.every((member) => memberNames(context.reached).includes(member));
     return (isProbed ? deferRestart(context, members) : null) ?? draftManual('reach-host', members, text);
   },
-  'check-incomplete': ({ members }) => draftWait(members),
+  'check-incomplete': ({ members }, context) => draftRecheck(context, 'check-incomplete', members),
   'source-unreadable': ({ members, says }) => {
     const text =
       says.of === 'ceph'
@@ -52,6 +63,25 @@ export const ACCESS_STEPS = {
     return { ...draftManual('investigate', members, text), lockstep: THEN_DOCTOR };
   },
 } satisfies Partial<StepRules<FindingData['kind']>>;
+
+const LASTING_MS = 10 * 60_000;
+
+/** One incomplete probe is usually followed by a complete one. */
+function draftRecheck(
+  { input: { observation } }: PlannerContext,
+  kind: FindingKind,
+  members: readonly MemberName[],
+): StepDraft {
+  const isLasting = observation.known?.problems.some(
+    (one) =>
+      one.kind === kind &&
+      members.some((member) => member === one.member) &&
+      observation.endedAt - one.since > LASTING_MS,
+  );
+  if (isLasting !== true) return draftWait(members);
+  const text = `Find out what Lockstep cannot read on ${listTruncated(members)}, because this began more than ${formatDuration(LASTING_MS)} ago`;
+  return { ...draftSymptom(members, text), lockstep: THEN_DOCTOR };
+}
 
 function draftAccess(members: readonly MemberName[], text: string, commands: readonly MemberCommand[] = []): StepDraft {
   return { ...draftManual('fix-access', members, text), commands, lockstep: THEN_DOCTOR };

@@ -26,7 +26,8 @@ import {
   type Subject,
   withTypedCommand,
 } from '../step-drafts.ts';
-import { advisePool, draftFreeSpace } from './host.ts';
+import { advisePool, draftFreeSpace, draftInstanceLog } from './host.ts';
+import { formatProcessName } from '../../../text/stop-gate.ts';
 
 type Members = readonly MemberName[];
 
@@ -51,7 +52,21 @@ export const DAEMON_STEPS = {
       return draftManual('investigate', members, `Find out what is using the memory on ${names}`, 'memory');
     return draftLogReading(context, members, 'investigate');
   },
-  'error-recurring': ({ members }, context) => draftLogReading(context, members, 'investigate'),
+  'error-recurring': (
+    {
+      members,
+      says: {
+        instances: [instance],
+        support,
+      },
+    },
+    context,
+  ) => {
+    if (instance !== undefined)
+      return draftInstanceLog(members, `See the state and the log of ${formatProcessName(instance.name)}`, instance);
+    const draft = draftLogReading(context, members, 'investigate');
+    return support === null ? { ...draft, choices: [] } : draft;
+  },
   'release-fails': draftReleaseChange,
   'running-differs-from-installed': ({ members, names, product, says }, context) => {
     if (says.of === 'replaced') {
@@ -259,7 +274,7 @@ function draftStartupRepair(context: PlannerContext, members: Members, line: Fai
   const known: StartupFix | undefined =
     tool === null || /^z(?:pool|fs)$/.test(tool)
       ? STARTUP_FIXES[pattern]
-      : ['install the package that provides the missing tool'];
+      : [`install the package that provides ${formatReported(tool)}`];
   if (known === undefined) return draftLogReading(context, members, 'fix-startup-failure');
   const [clause, ...shown] = known;
   return {

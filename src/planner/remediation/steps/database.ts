@@ -227,9 +227,9 @@ function draftForDialError(context: PlannerContext, members: Members, trouble: D
     case 'names':
       return draftNameRepair(members);
     case 'own-address':
-      return draftAddressRepair(members);
+      return draftAddressRepair(context, members);
     case 'network': {
-      const text = `Open the cluster port (8443 by default) ${path}: check the firewall, routes, VLAN and MTU`;
+      const text = `Make ${formatClusterPort(context, link?.[1] ?? members)} reachable ${path}: check the firewall, routes, VLAN and MTU`;
       return draftManual('open-cluster-port', members, text, 'firewall');
     }
     case 'nobody': {
@@ -241,6 +241,14 @@ function draftForDialError(context: PlannerContext, members: Members, trouble: D
     default:
       return assertNever(trouble);
   }
+}
+
+function formatClusterPort(context: PlannerContext, members: Members): string {
+  const addresses = context.members.flatMap(({ member, row, facts }) =>
+    members.includes(member) ? (facts?.clusterAddress ?? row?.address ?? []) : [],
+  );
+  const ports = [...new Set(addresses.flatMap((address) => /:(\d{1,5})$/.exec(address)?.[1] ?? []))];
+  return ports.length === 0 ? 'the cluster port' : `the cluster port (${listTruncated(ports)})`;
 }
 
 const ONE_CERTIFICATE = 'Put one valid cluster certificate on all members';

@@ -6,28 +6,28 @@ import type { FindingData, UnavailableResource } from '../../../domain/message-p
 import type { Inspection } from '../../../domain/message-params/shell-command.ts';
 import { listForeignLocks } from '../../../procedures/shared/guard-members.ts';
 import type { PlannerContext } from '../../../procedures/shared/planner-context.ts';
-import { inflect, listTruncated, quoteOutput } from '../../../text/grammar.ts';
+import { inflect, listTruncated, quoteOutput, formatReported } from '../../../text/grammar.ts';
 import { formatScheduledTime } from '../../../text/time.ts';
 import { buildPart, draftManual, draftSymptom, type StepDraft, type StepRules, type Subject } from '../step-drafts.ts';
+import { runOn } from '../../../procedures/shared/manual-commands.ts';
 
 export const HOST_STEPS = {
   'disk-low': ({ members }, context) => draftFreeSpace(context, members),
   'clock-skew': ({ members, names }) =>
     draftManual('sync-clocks', members, `Synchronize the clock on ${names} with NTP`, 'clock'),
-  'address-missing': ({ members, says }) =>
-    says.of === 'missing' ? draftAddressRepair(members) : draftNameRepair(members),
+  'address-missing': ({ members, says }, context) =>
+    says.of === 'missing' ? draftAddressRepair(context, members) : draftNameRepair(members),
   'lxcfs-dead': ({ members, names }) =>
     draftManual('restart-containers', members, `Schedule a restart of the containers on ${names}`),
 
   'pool-unavailable': (finding) => draftResourceRepair(finding, 'fix-storage-pool', advisePool),
   'network-unavailable': (finding) => draftResourceRepair(finding, 'fix-network', adviseNetwork),
-  'ceph-unhealthy': ({ says: { via } }) =>
-    draftManual('investigate', [via], `See what Ceph reports on ${via}, and repair that`, 'ceph'),
-  'ovn-degraded': ({ says: { via } }) =>
+  'ceph-unhealthy': draftCephRepair,
+  'ovn-degraded': ({ says: { via, databases } }) =>
     draftManual(
       'investigate',
       [via],
-      'Start the OVN database servers that are down, and check the network between them',
+      `Check that all of OVN's ${listTruncated(databases)} database servers are running and can reach each other`,
     ),
   'microcloud-skew': ({ members, says: { snap } }) =>
     draftManual(
@@ -35,13 +35,7 @@ export const HOST_STEPS = {
       members,
       `Refresh ${snap} to the same version on all members, one at a time. The order of the snaps is MicroCeph, MicroOVN, LXD, MicroCloud`,
     ),
-  'lxd-warning': ({ members, says }) =>
-    draftManual(
-      'investigate',
-      members,
-      `Fix that error, ${says.type === 'autostart-failed' ? `start the ${inflect(Math.max(says.entities.length, 1), 'instance', 'instances')}` : 'renew the certificate while all members are online'}, and acknowledge the warning`,
-      'warnings',
-    ),
+  'lxd-warning': draftWarningRepair,
   'healing-on': ({ members }) => draftSymptom(members, 'Resolve the other findings first'),
   'healing-stopped-networks': ({ members, names, product }) => ({
     ...draftManual('fix-network', members, `Check whether the networks on ${names} are up`, 'networks'),
@@ -81,7 +75,11 @@ export const HOST_STEPS = {
   'lxd-debug': ({ members, names }, { pkg }) =>
     draftManual('remove-leftover', members, `Remove ${pkg.commonDir}/lxd.debug on ${names} if it is no longer needed`),
   'extension-bump-env': ({ members, names }) =>
-    draftManual('remove-leftover', members, `Remove the variable from the service's environment on ${names}`),
+    draftManual(
+      'remove-leftover',
+      members,
+      `Remove LXD_ARTIFICIALLY_BUMP_API_EXTENSIONS from the service's environment on ${names}`,
+    ),
   'held-elsewhere': ({ members }, context) => draftUnlock(context, members),
   'marker-unreadable': ({ members, names }) => ({
     ...draftManual('release-lock', members, `Find out who created the lock file on ${names}`),
@@ -96,9 +94,17 @@ export function draftFreeSpace({ pkg }: PlannerContext, members: Members): StepD
   return draftManual('free-disk-space', members, text, 'disk');
 }
 
-export function draftAddressRepair(members: Members): StepDraft {
-  const text = `Restore the cluster address on ${listTruncated(members)}, and make it static`;
+export function draftAddressRepair(context: PlannerContext, members: Members): StepDraft {
+  const text = `Restore the cluster address${formatRecordedAddresses(context, members)} on ${listTruncated(members)}, and make it static`;
   return draftManual('restore-address', members, text, 'addresses');
+}
+
+/** Returns the members' addresses from the nodes table in parentheses, or nothing if any is unknown. */
+export function formatRecordedAddresses(context: PlannerContext, members: Members): string {
+  const addresses = context.members.flatMap(({ member, row }) =>
+    members.includes(member) ? (row?.address ?? []) : [],
+  );
+  return addresses.length < members.length ? '' : ` (${listTruncated(addresses.map(formatReported))})`;
 }
 
 export function draftNameRepair(members: Members): StepDraft {
@@ -116,6 +122,45 @@ export function draftUnlock(context: PlannerContext, members: Members): StepDraf
   return { ...draftManual('release-lock', members, text), lockstep: { role: 'typed', command } };
 }
 
+/** A muted check is hidden from Lockstep too, so muting is never offered for one that puts data at risk. */
+function draftCephRepair({ says: { via, checks } }: Subject<'ceph-unhealthy'>): StepDraft {
+  if (checks.length === 0)
+    return draftManual(
+      'investigate',
+      [via],
+      `On ${via}, check that Ceph's monitors can be reached and have a quorum`,
+      'ceph',
+    );
+  if (checks.some(({ risksData }) => risksData))
+    return draftManual('investigate', [via], `See what Ceph reports on ${via}, and repair that`, 'ceph');
+  const codes = checks.map(({ code }) => code).filter((code) => /^[A-Z][A-Z0-9_]*$/.test(code));
+  return {
+    ...draftManual('investigate', [via], `See what Ceph reports on ${via}`, 'ceph'),
+    choices: codes.map((code) =>
+      buildPart(`If you accept ${code}, mute it on ${via}`, [via], { of: 'mute-ceph-check', code }),
+    ),
+  };
+}
+
+function draftWarningRepair({ members, says: { type, entities, instance } }: Subject<'lxd-warning'>): StepDraft {
+  if (type === 'certificate-update-failed') {
+    const text = 'Fix that error, renew the certificate while all members are online, and acknowledge the warning';
+    return draftManual('investigate', members, text, 'warnings');
+  }
+  const text = `Find the cause in the instance's log, fix it, and start the ${entities.length > 1 ? 'instances' : 'instance'}`;
+  return instance === undefined
+    ? draftManual('investigate', members, text, 'warnings')
+    : draftInstanceLog(members, text, instance);
+}
+
+export function draftInstanceLog(
+  members: Members,
+  text: string,
+  { member, name }: { readonly member: MemberName; readonly name: string },
+): StepDraft {
+  return { ...draftManual('investigate', members, text), commands: runOn([member], { of: 'show-instance-log', name }) };
+}
+
 /** What to check, as a clause that follows "On m1,", and the command that shows it. */
 type Hint = readonly [clause: string, inspection: Inspection];
 
@@ -124,15 +169,16 @@ function draftResourceRepair(
   action: 'fix-storage-pool' | 'fix-network',
   advise: (resource: UnavailableResource) => Hint,
 ): StepDraft {
-  const hints = new Map(says.resources.filter(({ isErrored }) => !isErrored).map(advise));
+  const hints = new Map(says.resources.map(advise));
+  const checks = `On ${names}, ${[...hints.keys()].join(', ')}`;
   const noun = `${action === 'fix-network' ? 'network' : 'storage pool'}${inflect(says.resources.length, '', 's')}`;
-  if (hints.size === 0) {
-    const source = action === 'fix-network' ? 'parent interface' : 'source';
-    return draftManual(
-      action,
-      members,
-      `Fix the ${source} on ${names}, and create the ${noun} again, after deleting ${inflect(says.resources.length, 'it', 'them')} if ${product} refuses`,
-    );
+  if (says.resources.every(({ isErrored }) => isErrored)) {
+    const them = inflect(says.resources.length, 'it', 'them');
+    const retry =
+      action === 'fix-network'
+        ? `delete the ${noun} and create ${them} again`
+        : `create the ${noun} again, after deleting ${them} if ${product} refuses`;
+    return draftManual(action, members, `${checks}. After that, ${retry}`, ...new Set(hints.values()));
   }
   const wait = says.lasting === undefined ? `, and wait a minute for ${product} to retry` : '';
   // Deleting a pool destroys its volumes, so that is never advised.
@@ -140,12 +186,7 @@ function draftResourceRepair(
     says.lasting?.isEverywhere === true && action === 'fix-network'
       ? `. If that is in order, save the configuration, and delete and recreate the ${noun}`
       : '';
-  return draftManual(
-    action,
-    members,
-    `On ${names}, ${[...hints.keys()].join(', ')}${wait}${recreate}`,
-    ...new Set(hints.values()),
-  );
+  return draftManual(action, members, `${checks}${wait}${recreate}`, ...new Set(hints.values()));
 }
 
 /** Each hint is selected by the pool's driver or, if that was not measured, by the tool that the error names. */
@@ -157,14 +198,18 @@ const POOL_HINTS: readonly (readonly [RegExp, Hint])[] = [
 
 export function advisePool({ driver, source, said }: Pick<UnavailableResource, 'driver' | 'source' | 'said'>): Hint {
   const what = source === null ? 'disk, directory or server behind the pool' : `pool's source, ${quoteOutput(source)}`;
-  return POOL_HINTS.find(([pattern]) => pattern.test(driver ?? said ?? ''))?.[1] ?? [`restore the ${what}`, 'storage'];
+  return POOL_HINTS.find(([pattern]) => pattern.test(driver ?? said ?? ''))?.[1] ?? [`check the ${what}`, 'storage'];
 }
 
-function adviseNetwork({ said }: UnavailableResource): Hint {
-  if (/\bov[ns]\b|openvswitch/i.test(said ?? '')) {
+const NAMES_OVN = /\bov[ns]\b|openvswitch/i;
+
+function adviseNetwork({ said, isOvn }: UnavailableResource): Hint {
+  const error = said ?? '';
+  if (/\b(?:parent|uplink)\b/i.test(error) && !NAMES_OVN.test(error))
+    return [`check that the network's ${isOvn ? '' : 'parent interface or '}uplink exists and is up`, 'networks'];
+  if (isOvn || NAMES_OVN.test(error))
     return ['check that OVN and Open vSwitch are running and can reach the OVN database', 'ovn'];
-  }
-  return /dnsmasq|address already in use/i.test(said ?? '')
+  return /dnsmasq|address already in use/i.test(error)
     ? ["check whether another DNS or DHCP server holds the bridge's ports", 'listeners']
-    : ["check that the network's parent interface or uplink exists and is up", 'networks'];
+    : ["check the network's configuration, and any host interface that it names", 'networks'];
 }

@@ -17,6 +17,8 @@ import {
   type StepRules,
   type Subject,
 } from '../step-drafts.ts';
+import { isOrdinaryChange } from '../../../domain/diagnosis/membership/inventory.ts';
+import { formatRecordedAddresses } from './host.ts';
 
 type Members = readonly MemberName[];
 
@@ -28,6 +30,12 @@ export const MEMBERSHIP_STEPS = {
       ? { ...draftManual('fix-membership', members, CHECK_HOST), operations: [buildRemoval(members)] }
       : draftManual('edit-configuration', members, CHECK_HOST),
   'not-clustered': ({ members, names, says }, context) => {
+    if (says.of === 'standalone')
+      return draftManual(
+        'fix-membership',
+        members,
+        `Enable clustering on ${names}, as ${context.pkg.product}'s manual describes, or delete it from clusters.yaml`,
+      );
     if (says.of === 'alone') return draftManual('edit-configuration', members, CHECK_HOST);
     if (says.of === 'not-joined') {
       const join =
@@ -84,24 +92,12 @@ export const MEMBERSHIP_STEPS = {
       choices: [buildPart(`To join again, reinstall ${product} on that host and use a new token`, [])],
     };
   },
-  'inventory-mismatch': ({ members, says: { misfits } }) => {
-    const renames = misfits.flatMap((one) =>
-      one.of === 'other-name' ? [`${listTruncated(one.members)} to ${formatReported(one.name)}`] : [],
-    );
-    const change =
-      members.length === 0
-        ? 'Add what is missing to the members'
-        : renames.length === misfits.length
-          ? `Unless the entry points to the wrong host, rename ${listTruncated(renames)}`
-          : 'Correct the members';
-    const text = `${change} in clusters.yaml, and have a running service read it with "lockstep config reload"`;
-    return draftManual('edit-configuration', members, text);
-  },
-  'own-row-missing': ({ members, names, product }) =>
+  'inventory-mismatch': draftInventoryFix,
+  'own-row-missing': ({ members, names, product }, context) =>
     draftManual(
       'fix-startup-failure',
       members,
-      `Give ${names} the address in the nodes table back, or follow ${product}'s procedure for changing a member's address`,
+      `Give ${names} the address in the nodes table${formatRecordedAddresses(context, members)} back, or follow ${product}'s procedure for changing a member's address`,
       'addresses',
     ),
   'name-outdated': ({ members }, context) => draftRestart(context, members),
@@ -143,6 +139,42 @@ export const MEMBERSHIP_STEPS = {
   ],
   'stale-entry': (finding, context) => ({ ...draftWayBack(finding, context), isOptional: true }),
 } satisfies Partial<StepRules<FindingData['kind']>>;
+
+const THEN_RELOAD = 'in clusters.yaml, and have a running service read it with "lockstep config reload"';
+
+function draftInventoryFix(
+  { members, says: { misfits } }: Subject<'inventory-mismatch'>,
+  context: PlannerContext,
+): StepDraft {
+  const renames = misfits.flatMap((one) =>
+    one.of === 'other-name' ? [`${listTruncated(one.members)} to ${formatReported(one.name)}`] : [],
+  );
+  const draft = (text: string): StepDraft => draftManual('edit-configuration', members, `${text} ${THEN_RELOAD}`);
+  const unconfigured = misfits.flatMap((one) => (one.of === 'unknown-rows' ? one.rows : []));
+  const offline = unconfigured.flatMap(({ name, isOffline }) => (isOffline ? formatReported(name) : []));
+  if (offline.length > 0)
+    return draft(`Check the host and network of ${listTruncated(offline)} first. Then correct the members`);
+  if (!misfits.every(isOrdinaryChange)) {
+    return draft(
+      renames.length === misfits.length
+        ? `Unless the entry points to the wrong host, rename ${listTruncated(renames)}`
+        : 'Correct the members',
+    );
+  }
+  if (renames.length > 0) return draft(`Rename ${listTruncated(renames)}`);
+  const added = unconfigured.map(({ name }) => formatReported(name));
+  const add = `add ${inflect(added.length, 'it', 'them')} to the members`;
+  const via = context.reached.find(({ facts }) => facts.program?.groups != null)?.observation;
+  if (via === undefined)
+    return draft(`Give Lockstep the same SSH access to ${listTruncated(added)} as to the others, ${add}`);
+  const init = { of: 'update-members', cluster: context.cluster, host: { host: via.host, port: via.port } } as const;
+  return {
+    ...draft(
+      `Set up ${listTruncated(added)} with "lockstep init" first. Then add the ${inflect(added.length, 'entry', 'entries')} that it prints to the members`,
+    ),
+    commands: [{ member: null, run: init }],
+  };
+}
 
 export function buildRemoval(members: Members): NonNullable<StepDraft['operations']>[number] {
   return buildRequest('remove', members.slice(0, 1));

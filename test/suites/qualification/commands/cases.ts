@@ -51,6 +51,9 @@ export const RUN_IN_PRODUCTION: Entry = {
   on: ['incus'],
 };
 
+/** `ceph-ovn.qualification.test.ts` runs this line, which is the same for every packaging. */
+export const RUN_WITH_CEPH: Entry = { variants: ['mute-ceph-check'] };
+
 export const CANNOT_RUN: readonly (Entry & { readonly reason: string })[] = [
   { variants: ['install-snap', 'install-base', 'refresh-snapd'], reason: 'There is no snap store.' },
   { variants: ['refresh'], reason: "The lab's snap is unsigned, so only the form with --devmode applies to it." },

@@ -5,7 +5,15 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { COMMAND_LINES } from '../../../../src/text/shell-commands.ts';
 import { LAB_PACKAGINGS } from '../../../support/lab/packagings.ts';
-import { CANNOT_RUN, CASES, listRunnable, listVariants, RUN_BY_HAND, RUN_IN_PRODUCTION } from './cases.ts';
+import {
+  CANNOT_RUN,
+  CASES,
+  listRunnable,
+  listVariants,
+  RUN_BY_HAND,
+  RUN_IN_PRODUCTION,
+  RUN_WITH_CEPH,
+} from './cases.ts';
 import { type CommandPackaging, isPrinted, PACKAGINGS, SWITCHES, VARIANTS } from './variants.ts';
 
 const SOURCE = fileURLToPath(new URL('../../../../src', import.meta.url));
@@ -15,7 +23,7 @@ function classify(packaging: CommandPackaging) {
     printed: VARIANTS.filter((variant) => isPrinted(variant, packaging)),
     run: new Set([
       ...CASES.flatMap((one) => listRunnable(one, packaging)),
-      ...[RUN_BY_HAND, RUN_IN_PRODUCTION].flatMap((entry) => listVariants(entry, packaging)),
+      ...[RUN_BY_HAND, RUN_IN_PRODUCTION, RUN_WITH_CEPH].flatMap((entry) => listVariants(entry, packaging)),
     ]),
     cannotRun: CANNOT_RUN.flatMap((entry) => listVariants(entry, packaging)),
   };
@@ -39,10 +47,10 @@ test('the numbers of commands', () => {
     ...rows,
   ]).toMatchInlineSnapshot(`
     [
-      "67 commands with 103 lines",
-      "snap: 97 printed, 80 run, 17 cannot run",
-      "incus: 78 printed, 76 run, 2 cannot run",
-      "lxd: 79 printed, 70 run, 9 cannot run",
+      "69 commands with 105 lines",
+      "snap: 99 printed, 82 run, 17 cannot run",
+      "incus: 80 printed, 78 run, 2 cannot run",
+      "lxd: 81 printed, 72 run, 9 cannot run",
     ]
   `);
 });

@@ -26,6 +26,7 @@ async function killAndStart(s: Session): Promise<void> {
   await s.expectUntouched(['m1']);
   await releaseVolume(s);
   await restoreLink(s, 'containers', false);
+  expect(await s.paste('m1', { of: 'show-instance-log', name: 'web_c1' })).toMatch(/Status: STOPPED.*Log/s);
   await s.paste('m1', { of: 'start-instance', name: 'web_c1' });
   expect(await s.lab.instances('m1')).toEqual(['c1', 'web_c1']);
 }
@@ -138,6 +139,7 @@ export const MEMBERSHIP_CASES: readonly CommandCase[] = [
       'link-instance',
       'link-instance+isVm',
       'release-volumes',
+      'show-instance-log',
       'start-instance',
       'import-instances',
       'delete-pending-row',

@@ -1,0 +1,35 @@
+/** Stores the groups of clusters that became unreachable together. If that is unreadable, each cluster alerts by itself. */
+import * as z from 'zod';
+import { META_KEYS } from '../../ports/meta-keys.ts';
+import { parseJson } from '../../domain/common/json.ts';
+import { lenientArray } from '../context/stored-schemas.ts';
+import type { Store } from '../../ports/store.ts';
+import type { SharedOutage } from '../../domain/watch/shared-outage.ts';
+
+const OUTAGES = lenientArray(
+  z.object({
+    lead: z.string(),
+    clusters: z.array(z.string()),
+    unchecked: z.array(z.string()),
+    elsewhere: z.array(z.string()),
+    jump: z.string().nullable(),
+    hasAnyAnswered: z.boolean(),
+    returnedAt: z.number().nullable(),
+  }),
+);
+
+export async function loadSharedOutages(store: Pick<Store, 'getMeta'>): Promise<readonly SharedOutage[]> {
+  const stored = await store.getMeta(META_KEYS.sharedOutages);
+  return stored === null ? [] : (OUTAGES.safeParse(parseJson(stored)).data ?? []);
+}
+
+/** Replaces the outage that this cluster leads, or deletes it. */
+export async function saveSharedOutage(store: Store, lead: string, outage: SharedOutage | null): Promise<void> {
+  const others = (await loadSharedOutages(store)).filter((one) => one.lead !== lead);
+  await store.setMeta(META_KEYS.sharedOutages, JSON.stringify(outage === null ? others : [...others, outage]));
+}
+
+/** Returns the outage that this cluster's incident stands for, until any cluster returns. */
+export async function findLedOutage(store: Store, cluster: string | null): Promise<SharedOutage | undefined> {
+  return (await loadSharedOutages(store)).find(({ lead, returnedAt }) => lead === cluster && returnedAt === null);
+}

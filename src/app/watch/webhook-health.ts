@@ -1,0 +1,51 @@
+/** Keeps track of whether the webhook works, and tells the chat channels once if it does not. */
+import * as z from 'zod';
+import { MINUTE_MS } from '../../domain/time/units.ts';
+import { parseJson } from '../../domain/common/json.ts';
+import { META_KEYS } from '../../ports/meta-keys.ts';
+import { WEBHOOK_TEXT } from '../../messages/webhook.ts';
+import { listChannelAddresses } from '../routing/card-addresses.ts';
+import { buildOwnEntry } from '../../domain/timeline/timeline.ts';
+import type { DeliveryResult } from '../../ports/chat.ts';
+import type { Store } from '../../ports/store.ts';
+import type { WatchDeps } from './watch-deps.ts';
+
+const FAILURE = z.object({ since: z.number(), reason: z.string(), isReported: z.boolean() });
+
+/** A receiver that is only restarting is back within this time. */
+const REPORT_AFTER_MS = 4 * MINUTE_MS;
+
+export async function findWebhookFailure(store: Pick<Store, 'getMeta'>): Promise<z.infer<typeof FAILURE> | null> {
+  return FAILURE.safeParse(parseJson(await store.getMeta(META_KEYS.webhookFailure))).data ?? null;
+}
+
+/** An event that the receiver has rejected is lost, so that is reported at once. */
+export async function recordWebhookResult(deps: WatchDeps, result: DeliveryResult): Promise<void> {
+  const { store, clock, metrics } = deps;
+  const before = await findWebhookFailure(store);
+  if (result.kind === 'delivered') {
+    metrics?.recordWebhook(null);
+    if (before?.isReported === true) await postInAllChannels(deps, WEBHOOK_TEXT.works());
+    if (before !== null) await store.setMeta(META_KEYS.webhookFailure, 'null');
+    return;
+  }
+  const since = Math.min(before?.since ?? Infinity, clock.nowMs());
+  metrics?.recordWebhook(since);
+  const isDue = result.kind !== 'retry' || clock.nowMs() - since >= REPORT_AFTER_MS;
+  if (isDue && before?.isReported !== true) await postInAllChannels(deps, WEBHOOK_TEXT.failing(result.reason));
+  const failure = { since, reason: result.reason, isReported: isDue || before?.isReported === true };
+  await store.setMeta(META_KEYS.webhookFailure, JSON.stringify(failure));
+}
+
+async function postInAllChannels({ store, clock, clusters, chats, outbox }: WatchDeps, line: string): Promise<void> {
+  const now = clock.nowMs();
+  const addresses = clusters.flatMap((cluster) => listChannelAddresses(chats, cluster));
+  for (const { sequence } of await store.appendTimeline([buildOwnEntry(null, 'watch-said', now, line)], now)) {
+    // Clusters that share a channel share the card's ID, and so the card.
+    for (const address of addresses) {
+      const id = `watch-t${sequence}-${address.platform}-${address.channel}`;
+      await store.addCard({ id, subject: { kind: 'timeline-entry', sequence }, address, parent: null });
+    }
+  }
+  outbox.kick();
+}

@@ -1,0 +1,120 @@
+/**
+ * An accepted warning counts for neither health nor alerts. The planner never sees an acceptance, so it lifts no refusal.
+ *
+ * Invariant: an acceptance covers one problem as it was. It ends with the problem, at its time, or when the problem gets worse.
+ */
+import { listSightings, type Sighting } from './sightings.ts';
+import { groupBy } from '../common/group-by.ts';
+import { sha256 } from '../common/canonical-json.ts';
+import { toProblemKey, type ProblemId, type Acceptance, type KnownProblem } from '../observation/known-problems.ts';
+import { isFindingKind, getFindingTraits } from '../finding/finding-kinds.ts';
+import type { Severity } from '../finding/finding.ts';
+import type { Diagnosis, Triage } from '../diagnosis/types.ts';
+
+export type AcceptanceEnd = 'expired' | 'worse';
+
+/** `sighting` is absent while the problem is out of sight. */
+export function findAcceptanceEnd(
+  { until, extent, wasAlert }: Acceptance,
+  at: number,
+  sighting?: Sighting,
+): AcceptanceEnd | null {
+  if (until !== null && at >= until) return 'expired';
+  if (sighting === undefined) return null;
+  const isWorse = sighting.severity === 'critical' || sighting.extent >= extent + 1 || (sighting.isAlert && !wasAlert);
+  return isWorse ? 'worse' : null;
+}
+
+/** Lists the problems that the diagnosis shows, each with its acceptance if that still holds. */
+export function markAccepted(diagnosis: Diagnosis, known: readonly KnownProblem[], at: number): readonly Sighting[] {
+  const acceptances = new Map(
+    known.flatMap((one) => (one.accepted ? [[toProblemKey(one), one.accepted] as const] : [])),
+  );
+  // While Lockstep reaches no member, an unreachable host is critical without being any worse.
+  const isBlind = !diagnosis.members.some(({ reachable }) => reachable);
+  return listSightings(diagnosis).map((sighting) => {
+    const accepted = acceptances.get(sighting.key);
+    const holds = accepted !== undefined && findAcceptanceEnd(accepted, at, isBlind ? undefined : sighting) === null;
+    return holds ? { ...sighting, accepted } : sighting;
+  });
+}
+
+/** What Lockstep could not read may hide anything. Only Ceph is a source that a team can choose to do without. */
+export function isAcceptable({ kind, severity, subject }: ProblemId & { readonly severity: Severity }): boolean {
+  return (
+    severity === 'warning' &&
+    isFindingKind(kind) &&
+    (getFindingTraits(kind).inconclusive !== true || subject === 'ceph')
+  );
+}
+
+/** A warning as operators name it: one kind and one subject, on all members that show it. */
+export interface NamedWarning<Problem extends ProblemId = ProblemId> {
+  /** Such as `ceph-unhealthy:OSD_DOWN` or `disk-low:m2`. It needs no quotes in a command. */
+  readonly name: string;
+  /** A short form of the name, for buttons. */
+  readonly id: string;
+  readonly problems: readonly [Problem, ...Problem[]];
+}
+
+const ID_LENGTH = 8;
+const PLAIN_SUBJECT = /^\w[\w./-]{0,62}$/;
+
+function toWarningName({ kind, member, subject }: ProblemId): string {
+  const about = kind === 'member-unreachable' ? member : (subject ?? member);
+  if (about === null) return kind;
+  return `${kind}:${PLAIN_SUBJECT.test(about) ? about : sha256(about).slice(0, ID_LENGTH)}`;
+}
+
+export function nameWarnings<Problem extends ProblemId>(
+  problems: readonly Problem[],
+): readonly NamedWarning<Problem>[] {
+  return groupBy(
+    problems.filter(({ kind }) => kind !== 'outage'),
+    toWarningName,
+  ).flatMap(([first, ...others]) => {
+    if (first === undefined) return [];
+    const name = toWarningName(first);
+    return { name, id: sha256(name).slice(0, ID_LENGTH), problems: [first, ...others] };
+  });
+}
+
+export function isWarningId(typed: string): boolean {
+  return typed.length === ID_LENGTH && /^[0-9a-f]+$/.test(typed);
+}
+
+/** The kind or the subject alone can match several warnings. */
+export function matchWarnings<Warning extends NamedWarning>(
+  warnings: readonly Warning[],
+  typed: string,
+): readonly Warning[] {
+  const exact = warnings.filter(({ name, id }) => name === typed || id === typed);
+  const matches = ({ name }: Warning): boolean =>
+    [name, ...name.split(':')].some((part) => part.toLowerCase() === typed.toLowerCase());
+  return exact.length > 0 ? exact : warnings.filter(matches);
+}
+
+export interface AcceptedWarning extends Acceptance {
+  readonly name: string;
+}
+
+export function listAccepted(
+  problems: readonly (ProblemId & Pick<KnownProblem, 'accepted'>)[],
+): readonly AcceptedWarning[] {
+  return nameWarnings(problems.filter(({ accepted }) => accepted !== undefined)).flatMap(
+    ({ name, problems: [{ accepted }] }) => (accepted === undefined ? [] : { ...accepted, name }),
+  );
+}
+
+export function listUnaccepted(triage: Triage): readonly Sighting[] {
+  const accepted = new Set(triage.accepted?.map(toProblemKey));
+  return listSightings(triage).filter(({ key }) => !accepted.has(key));
+}
+
+/** Returns the IDs of the warnings that a card offers to accept. An outage can be accepted only with the command. */
+export function listOfferedWarnings(triage: Triage): readonly string[] {
+  const sightings = listUnaccepted(triage);
+  return sightings.some(({ isAlert }) => isAlert)
+    ? []
+    : nameWarnings(sightings.filter(isAcceptable)).map(({ id }) => id);
+}

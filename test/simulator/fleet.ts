@@ -1,0 +1,227 @@
+/** Lockstep with several clusters on the simulator's model. It monitors them by its own schedule, in simulated time. */
+import { releaseTable } from '../../src/lxd/data/index.ts';
+import { composeProcess } from '../engine/model/process.ts';
+import { makeKillable } from '../support/engine/killable-port.ts';
+import { bootCluster } from '../../src/simulator/scenario-actions.ts';
+import { ok } from '../../src/domain/common/result.ts';
+import { createFakeLocks } from '../support/engine/fake-locks.ts';
+import { flushEventLoop } from '../engine/model/gates.ts';
+import { requireBuild } from '../../src/simulator/model/world.ts';
+import { callMember } from './model-steps.ts';
+import { SNAP_HASH } from '../support/engine/staging.ts';
+import { withRunHistory } from '../../src/app/status/run-history.ts';
+import { readMaintenanceFacts, readRaftLog } from './model-readers.ts';
+import { createFailpoints } from '../../src/engine/failpoints.ts';
+import { startWatch } from '../../src/app/watch/start-watch.ts';
+import { REBOOT_REQUIRED_FILE } from '../../src/simulator/model/reboot.ts';
+import { simulate } from './simulation.ts';
+import { recordWebhookResult } from '../../src/app/watch/webhook-health.ts';
+import { aCluster } from '../support/observation/cluster.ts';
+import { addServices } from './model-services.ts';
+import { hasSsh } from '../tools/explorer/hosts.ts';
+import { advance } from '../../src/simulator/model/advance.ts';
+import { SILENT_LOG } from '../support/system/silent-log.ts';
+import { createMemoryStore } from '../support/sqlite/memory-store.ts';
+import { LXD_STEP_CATALOG } from '../../src/engine/step-catalog.ts';
+import { probeModel } from './model-probe.ts';
+
+const LOST = {
+  kind: 'lost',
+  reason: 'reset',
+  stdout: Buffer.alloc(0),
+  stderr: Buffer.alloc(0),
+  truncated: false,
+  durationMs: 1,
+};
+const SSH_TIMEOUT_MS = 10_000;
+
+/** A cluster whose snaps are held, and which can be upgraded once its newer build is released. */
+function createSite(size: number, hasCeph: boolean) {
+  const simulation = simulate({ size, pair: 'fixed', from: 'lower' });
+  for (const member of simulation.world.state.members) member.held = true;
+  bootCluster(simulation);
+  simulation.release(simulation.builds.lower.revision);
+  if (hasCeph) simulation.sql("INSERT INTO storage_pools (id, name, driver, state) VALUES (2, 'remote', 'ceph', 1)");
+  simulation.advanceSeconds(300);
+  return { ...simulation, services: hasCeph ? addServices(simulation) : null, isCut: false, isStaged: false };
+}
+
+function createTime(sites) {
+  const states = sites.map(({ world }) => world.state);
+  const nowMs = () => Math.max(...states.map(({ now }) => now));
+  const sleepers = new Set<{ readonly at: number; wake(): void }>();
+  const advanceTo = (at: number) => sites.forEach(({ world }) => advance(world, at));
+  return {
+    clock: { nowMs, monotonicMs: nowMs },
+    advanceTo,
+    sleep: (ms: number, signal?: AbortSignal) =>
+      new Promise((resolve) => {
+        const wake = (): void => {
+          sleepers.delete(sleeper);
+          signal?.removeEventListener('abort', wake);
+          resolve(signal?.aborted ? 'aborted' : 'elapsed');
+        };
+        const sleeper = { at: nowMs() + Math.round(ms), wake };
+        sleepers.add(sleeper);
+        signal?.addEventListener('abort', wake);
+        if (signal?.aborted) wake();
+      }),
+    /** Goes to the next sleeper, or to `limit` if that is earlier. */
+    step(limit: number): void {
+      advanceTo(Math.min(limit, ...[...sleepers].map(({ at }) => at)));
+      for (const sleeper of [...sleepers].filter(({ at }) => at <= nowMs())) sleeper.wake();
+    },
+    /** Nothing happens in this time, on the members or in Lockstep. */
+    skip(ms: number): void {
+      for (const state of states) {
+        for (const event of state.agenda) event.at += ms;
+        state.now += ms;
+      }
+      advanceTo(nowMs() + 30_000);
+    },
+  };
+}
+
+function createMemberPorts(sites, { clock, sleep, advanceTo }) {
+  const isReachable = (site, member) => hasSsh(member) && !site.isCut;
+  const addHostParts = (site) => (parts, name) => {
+    const add = (part, text) => parts.set(part, { code: 0, bytes: Buffer.from(text) });
+    const { revision, version } = site.builds.higher;
+    if (site.isStaged)
+      add('staged', `revision=${revision}\nversion=${version}\nsha256=${SNAP_HASH}\nbytes=1\nhas-base=yes`);
+    if (site.file(name, REBOOT_REQUIRED_FILE) !== null)
+      add('files', `reboot-required yes\n${parts.get('files').bytes.toString()}`);
+  };
+  return {
+    probe: async (cluster) => {
+      const site = sites[cluster.name];
+      advanceTo(clock.nowMs());
+      const probed = probeModel(site, cluster, (member) => isReachable(site, member), addHostParts(site));
+      if (site.isCut) await sleep(SSH_TIMEOUT_MS);
+      return { ...probed, endedAt: clock.nowMs() };
+    },
+    exec: async (target, request) => {
+      const site = sites[target.member.host.split('.')[1]];
+      const member = site.member(target.member.name);
+      if (!isReachable(site, member)) return { kind: 'unreachable', reason: 'timed out' };
+      const until = async (condition, seconds) => {
+        const deadline = clock.nowMs() + seconds * 1000;
+        while (!condition() && clock.nowMs() < deadline) await sleep(2000);
+        return condition();
+      };
+      const outcome = await callMember(site.world, member, request, until);
+      await sleep(200);
+      return isReachable(site, member) ? outcome : LOST;
+    },
+    maintenance: {
+      read: async ({ name }, members) =>
+        members.map((member) => ({
+          member,
+          facts: ok(readMaintenanceFacts(sites[name].world, sites[name].member(member))),
+        })),
+    },
+    raftLogs: {
+      read: async ({ name }, members) =>
+        members.map((member) => ({ member, log: readRaftLog(sites[name].world, sites[name].member(member)) })),
+    },
+    offers: {
+      channels: async () => [],
+      async read(cluster, { name }) {
+        const site = sites[cluster.name];
+        const { revision, version } = requireBuild(site.world.state, site.world.state.channelHead);
+        return site.member(name).revision === revision
+          ? { kind: 'up-to-date' }
+          : { kind: 'offered', revision, version };
+      },
+    },
+    stager: {
+      sessions: async () => [],
+      unstage: async () => [],
+      async stage({ cluster, revisions }) {
+        const site = Object.assign(sites[cluster.name], { isStaged: true });
+        for (const [name, revision] of revisions) site.member(name).installed.push(revision);
+        const ready = { kind: 'ready', version: site.builds.higher.version, sha256: SNAP_HASH };
+        return new Map([...revisions.keys()].map((name) => [name, ready]));
+      },
+    },
+  };
+}
+
+/** Each spec has a `name`, and may have a `size`, `hasCeph`, and any setting of a cluster. */
+export function buildFleetClusters(specs) {
+  return specs.map(({ size = 3, ...spec }) => ({
+    ...aCluster(),
+    members: Array.from({ length: size }, (_, index) => ({
+      name: `m${index + 1}`,
+      host: `m${index + 1}.${spec.name}`,
+      port: 22,
+    })),
+    watchEveryMs: 60_000,
+    ...spec,
+  }));
+}
+
+/** `onTurn` is awaited whenever time has passed. */
+export function startFleet(clusters, { slack, discord, webhook, outbox, onTurn = async () => undefined }) {
+  const sites = Object.fromEntries(
+    clusters.map((one) => [one.name, createSite(one.members.length, one.hasCeph === true)]),
+  );
+  const time = createTime(Object.values(sites));
+  const { clock } = time;
+  const { probe, exec, maintenance, raftLogs, offers, stager } = createMemberPorts(sites, time);
+  const [database, locks, errors] = [createMemoryStore(), createFakeLocks(clock), []];
+  let ids = 0;
+
+  function start() {
+    const life = { isOver: false };
+    const [store, timers] = [makeKillable(database, life), makeKillable({ sleep: time.sleep }, life)];
+    const prober = withRunHistory({ probe }, { store, releases: releaseTable, log: SILENT_LOG });
+    const composed = composeProcess({
+      shared: { store, clock, clusters, releases: releaseTable, codeVersion: '0.0.0', maintenance, raftLogs },
+      engine: {
+        transport: { exec },
+        prober,
+        catalog: LXD_STEP_CATALOG,
+        leaseClient: locks.of('here'),
+        timers,
+        failpoints: createFailpoints(),
+      },
+      app: { prober, timers, offers, stager, webhook },
+      slack,
+      discord,
+      outboxTimers: timers,
+      outbox: { webhook, onWebhookResult: (result) => recordWebhookResult(composed.deps, result), ...outbox },
+      nextId: () => String((ids += 1)),
+      errors,
+    });
+    composed.runner.reconcile().catch((error: unknown) => errors.push(error));
+    composed.outbox.kick();
+    return { ...composed, life, watch: startWatch(composed.deps) };
+  }
+
+  const fleet = {
+    sites,
+    clusters,
+    clock,
+    store: database,
+    process: start(),
+    skip: (ms: number) => time.skip(ms),
+    async wait(seconds: number): Promise<void> {
+      const end = clock.nowMs() + seconds * 1000;
+      for (await flushEventLoop(); clock.nowMs() < end; await flushEventLoop()) {
+        await onTurn();
+        time.step(end);
+      }
+      if (errors.length > 0) throw errors[0];
+    },
+    restart(): void {
+      fleet.process.life.isOver = true;
+      fleet.process = start();
+    },
+    close(): Promise<void> {
+      fleet.process.life.isOver = true;
+      return database.close();
+    },
+  };
+  return fleet;
+}
