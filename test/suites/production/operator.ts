@@ -68,6 +68,11 @@ export class Operator {
     return end as Answer<'run'>;
   }
 
+  /** Returns once the run waits for its start time. */
+  async approveScheduled({ data: { run } }: Answer<'plan'>): Promise<void> {
+    await this.#send(`/as bob\napprove ${run}\n/as alice`, (data) => data.kind === 'run' && data.state === 'approved');
+  }
+
   async close(): Promise<void> {
     this.#child.kill('SIGKILL');
     await this.#closed;

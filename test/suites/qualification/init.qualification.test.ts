@@ -15,6 +15,7 @@ import {
   requireSudoPassword,
   type Workstation,
 } from '../../support/lab/workstation.ts';
+import { waitUntilSettled } from '../../tools/lab/state.ts';
 
 const MEMBERS = ['m1', 'm2', 'm3'];
 const INIT = 'lockstep init admin@m1 --yes';
@@ -103,6 +104,23 @@ test('sets up the others if a member is down or has a changed key, and completes
   await expectExit(0, workstation.run(`${INIT} --accept-new-host-keys`));
   expect(await listSetUpMembers(lab)).toEqual(MEMBERS);
   expect(workstation.read('clusters.yaml')).toBe(config);
+});
+
+test('a new member is a warning, and its steps lead to a healthy cluster', async () => {
+  workstation.trustMembers();
+  await lab.partition('m3');
+  await expectExit(1, workstation.run(INIT));
+  await lab.heal('m3');
+  await waitUntilSettled(lab);
+  await workstation.run("sed -i '/name: m3/d' clusters.yaml");
+
+  const card = await expectExit(1, workstation.run('lockstep status'));
+  const [init] = /lockstep init \S+ --name \S+/.exec(card) ?? [card];
+  const [entry] = /- \{name: m3.*\}/.exec(card) ?? [card];
+  await workstation.run(`${init.replace('init ', 'init admin@')} --yes --accept-new-host-keys`);
+  expect(await listSetUpMembers(lab), card).toEqual(MEMBERS);
+  await workstation.run(`sed -i '/name: m2/a\\      ${entry}' clusters.yaml`);
+  await expectExit(0, workstation.run('lockstep status'));
 });
 
 test('finds a member whose alias is wrong, and does not set up a host of another cluster', async () => {
