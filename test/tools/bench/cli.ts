@@ -40,6 +40,7 @@ const BENCHES: Readonly<Record<string, Bench>> = {
   memory: { needs: [SSHD], run: async () => (await import('./memory-bench.ts')).benchMemory() },
   store: { needs: [], run: async () => (await import('./store-bench.ts')).benchStore() },
   watch: { needs: [], run: async (rounds) => (await import('./watch-bench.ts')).benchWatch(rounds ?? 30) },
+  fleet: { needs: [], run: async (rounds) => (await import('./fleet-bench.ts')).benchFleet(rounds ?? 20) },
   problems: { needs: [], run: async (rounds) => (await import('./problems-bench.ts')).benchProblems(rounds ?? 21) },
   report: { needs: [], run: async () => (await import('./report-bench.ts')).benchReport() },
   chat: { needs: [], run: async () => (await import('./chat-bench.ts')).benchChat() },

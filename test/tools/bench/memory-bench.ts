@@ -8,7 +8,7 @@ import { type Farm, startFarm } from './farm.ts';
 const CLI = fileURLToPath(new URL('../../../dist/src/cli.js', import.meta.url));
 const IDLE_LIMIT_MB = 100;
 
-function residentMb(pid: number): number {
+export function residentMb(pid: number): number {
   const line = /^VmRSS:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'));
   return Number(line?.[1] ?? Number.NaN) / 1024;
 }
