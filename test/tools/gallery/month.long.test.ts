@@ -1,0 +1,39 @@
+/** Counts what a month with five clusters costs the people in the channel. */
+import { beforeAll, describe, expect, test } from 'vitest';
+import { PLATFORMS } from './conversation-team.ts';
+import { formatTranscript } from './conversation-screens.ts';
+import { playMonth } from './month.ts';
+
+let month;
+beforeAll(async () => void (month = await playMonth()), 900_000);
+
+test('every run succeeds, every incident is resolved, and the platforms reject nothing', () => {
+  expect(month.runs).toEqual(['upgrade succeeded', 'reboot succeeded', 'restart succeeded']);
+  expect(month.incidents).toEqual(['resolved', 'resolved', 'resolved']);
+  expect(month.violations).toEqual([]);
+});
+
+describe.for(PLATFORMS)('on %s', (platform) => {
+  const listDays = (matches) => month.posted[platform].filter(matches).map(({ day }) => day);
+  const mentions =
+    (name) =>
+    ({ html }) =>
+      html.includes(`class="mention">@${name}`);
+
+  test('the cut and each outage call the person on call once, and each plan its approver', () => {
+    expect(listDays(mentions('Cleo'))).toEqual([17, 22, 27]);
+    expect(listDays(mentions('Ben'))).toEqual([12, 12, 27]);
+    expect(listDays(mentions('Ada'))).toEqual([]);
+  });
+
+  test('a day without news has no message', () => {
+    expect([...new Set(listDays(() => true))]).toEqual([2, 4, 8, 12, 17, 22, 27]);
+    expect(listDays(({ thread }) => thread === null).length).toBeLessThanOrEqual(14);
+  });
+
+  test('shows nobody as an ID', () => {
+    const text = formatTranscript(month.end[platform]);
+    expect(text).toMatch(/Cleo says that PDU 4/);
+    expect(text).not.toMatch(/U02[A-Z]|\d{17}/);
+  });
+});
