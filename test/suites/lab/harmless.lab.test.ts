@@ -9,6 +9,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFin
 import { launch, runWith } from '../../support/e2e/cli.ts';
 import { COLD_BUILD_MS, type Lab, preparePackaging, startLab } from '../../tools/lab/lab.ts';
 import { reachScenario } from '../../tools/lab/scenarios.ts';
+import { waitUntilOffline } from '../../tools/lab/state.ts';
 import { setUpAccess } from '../../support/lab/access.ts';
 import { expectClusterRecovered, waitForFinding } from '../../support/lab/assertions.ts';
 import { cleanUpTest, newDirectory, readMemberPids, writeConfig } from '../../support/lab/cluster.ts';
@@ -73,7 +74,7 @@ describe.each(['snap', 'incus'] as const)('%s', (packaging) => {
   async function removeM3(): Promise<void> {
     await client('config set cluster.offline_threshold 11');
     await lab.powerOff('m3');
-    await lab.waitUntil('m3 is offline', async () => /m3.*OFFLINE/.test(await client('cluster list -f csv')));
+    await waitUntilOffline(lab, 'm3', 'm1', pkg);
     await run('remove lab m3', 'approve --confirm-dead m3');
   }
 

@@ -16,6 +16,7 @@ import { createPair } from '../../support/system/certificate-pair.ts';
 import { listForeignWords } from '../../support/text/foreign-words.ts';
 import { COLD_BUILD_MS, type Lab, preparePackaging, startLab } from '../../tools/lab/lab.ts';
 import type { LabPackaging } from '../../tools/lab/shell.ts';
+import { waitUntilOffline } from '../../tools/lab/state.ts';
 import { setUpAccess } from '../../support/lab/access.ts';
 import { offerIncus7 } from '../../support/lab/apt.ts';
 import { expectNoFalseAlarm, hasRecordedFinding, waitForFinding } from '../../support/lab/assertions.ts';
@@ -227,7 +228,8 @@ describe('Incus 6.0', () => {
   test('init, and the read-only commands in every access mode', async () => {
     await setUpAndRead();
     const refused = await type('hold lab', 'restart lab --snapd', 'recover lab');
-    expect(listData(refused, 'refusal').map(({ reasons }) => reasons[0].code)).toEqual(Array(3).fill('not-a-snap'));
+    const codes = listData(refused, 'refusal').map(({ reasons }) => reasons[0].code);
+    expect(codes).toEqual(['not-a-snap', 'not-a-snap', 'in-step']);
     await expectUntouched();
   });
 
@@ -300,9 +302,7 @@ describe('Incus 6.0', () => {
 
   test('remove deletes a member that has lost its power', async () => {
     await lab.powerOff('m3');
-    await lab.waitUntil('m3 is offline', async () =>
-      /m3.*OFFLINE/.test(await lab.must('m1', 'incus cluster list -f csv')),
-    );
+    await waitUntilOffline(lab, 'm3', 'm1', pkg);
     await run('remove lab m3');
     expect(await listInstances('m2')).toEqual(AT_HOME.slice(0, 2));
     await expectUntouched(['m1', 'm2']);

@@ -12,7 +12,14 @@ import { computeFingerprint, createPair } from '../../support/system/certificate
 import { COLD_BUILD_MS, type Lab, prepareRealMembers, startLab } from '../../tools/lab/lab.ts';
 import { DATABASE } from '../../tools/lab/machines.ts';
 import { reachScenario } from '../../tools/lab/scenarios.ts';
-import { allDaemonsReady, areCrashLooping, areListedAs, journalContains, readNodeRows } from '../../tools/lab/state.ts';
+import {
+  allDaemonsReady,
+  areCrashLooping,
+  areListedAs,
+  journalContains,
+  readNodeRows,
+  waitUntilOffline,
+} from '../../tools/lab/state.ts';
 import { setUpAccess } from '../../support/lab/access.ts';
 import { expectClusterRecovered, expectNoFalseAlarm } from '../../support/lab/assertions.ts';
 import {
@@ -191,7 +198,7 @@ describe('with a SIGKILL', () => {
 
   test('remove deletes a member that has lost its power', async () => {
     await lab.powerOff('m3');
-    await lab.waitUntil('m3 is offline', () => areListedAs(lab, 'm1', ['m3'], 'OFFLINE'));
+    await waitUntilOffline(lab, 'm3', 'm1');
     await runKilledAfter('remove-member', 'remove lab m3', 'approve --confirm-dead m3');
     expect((await readNodeRows(lab, 'm2')).map(({ name }) => name)).toEqual(['m1', 'm2']);
     expect(await listInstances('m2')).toEqual(AT_HOME.slice(0, 2));

@@ -8,7 +8,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest
 import { getPackaging } from '../../../src/domain/observation/packaging.ts';
 import type { HoldPoint } from '../../tools/matrix/child.ts';
 import { type Lab, startLab } from '../../tools/lab/lab.ts';
-import { allDaemonsReady, areListedAs, waitForHeartbeats } from '../../tools/lab/state.ts';
+import { allDaemonsReady, areListedAs, waitForHeartbeats, waitUntilOffline } from '../../tools/lab/state.ts';
 import { setUpAccess } from '../../support/lab/access.ts';
 import { expectExplained } from '../../support/lab/assertions.ts';
 import { cleanUpTest, newDirectory, readMemberPids, writeConfig } from '../../support/lab/cluster.ts';
@@ -109,16 +109,12 @@ async function powerOff(member: string): Promise<void> {
   const others = ALL.filter((name) => name !== member);
   const host = lab.members.find(({ name }) => name === member)?.host;
   await Promise.all(others.map((name) => lab.must(name, `ip route replace unreachable ${host}/32`)));
-  await waitUntilOffline(member, others[0] ?? '');
-}
-
-function waitUntilOffline(member: string, from: string): Promise<void> {
-  return lab.waitUntil(`${member} is offline`, () => areListedAs(lab, from, [member], 'OFFLINE'));
+  await waitUntilOffline(lab, member, others[0] ?? '');
 }
 
 async function fence(member: string, from: string): Promise<void> {
   await lab.must(member, 'snap stop --disable lxd');
-  await waitUntilOffline(member, from);
+  await waitUntilOffline(lab, member, from);
 }
 
 function listRefusals(end: ConsoleResult): readonly string[] {
@@ -205,7 +201,7 @@ test('is refused while the member shows a sign of life, before the run and durin
     'member-not-dead',
   ]);
   await lab.must('m3', 'systemctl stop snap.lxd.daemon.unix.socket && kill $(cat /var/snap/lxd/common/lxd.pid)');
-  await waitUntilOffline('m3', 'm1');
+  await waitUntilOffline(lab, 'm3', 'm1');
   expect(requireLastData(await runConsole(asAlice('remove lab m3')), 'refusal').reasons).toEqual([
     { code: 'member-not-dead', text: expect.stringMatching(/\bc3\b/) },
   ]);

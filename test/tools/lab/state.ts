@@ -1,5 +1,6 @@
 /** Helpers that read the state of lab members directly, and that change it to set up scenarios. */
 import { z } from 'zod';
+import { SNAP_LXD } from '../../../src/domain/observation/packaging.ts';
 import { type Machines, REVISIONS, type Revision } from './machines.ts';
 
 export interface NodeRow {
@@ -85,6 +86,18 @@ export async function waitForHeartbeats(lab: Machines, names: readonly string[],
   await lab.waitUntil('each member has a new heartbeat', async () =>
     (await lab.sh(from, `timeout 10 ${admin} sql global "${older}"`)).stdout.includes('older=0 '),
   );
+}
+
+/**
+ * Waits until `from` lists a member that has just gone down as OFFLINE for good. A round of heartbeats is recorded at its
+ * end, so the round that still reached the member can make it ONLINE again.
+ */
+export async function waitUntilOffline(lab: Machines, name: string, from: string, pkg = SNAP_LXD): Promise<void> {
+  await waitForHeartbeats(lab, [from], pkg.admin);
+  await lab.waitUntil(`${name} is offline`, async () => {
+    const { stdout } = await lab.sh(from, `timeout 5 ${pkg.client} cluster list -f csv`);
+    return stdout.split('\n').some((line) => line.startsWith(`${name},`) && line.includes(',OFFLINE,'));
+  });
 }
 
 /** Waits until snapd is idle and every member is online and has a new heartbeat, as read on the members. */
