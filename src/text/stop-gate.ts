@@ -68,6 +68,8 @@ export function formatStopBlocker(member: string, blocker: StopBlocker, pkg: Pac
       );
     case 'not-live':
       return `${formatOwners(blocker)} cluster.evacuate=live-migrate, but ${pkg.product} can move only a virtual machine with migration.stateful=true live, so the evacuation would fail. Set cluster.evacuate to migrate or auto.`;
+    case 'not-refreshable':
+      return `${formatOwners(blocker)} cluster.evacuate=refresh-migrate, but ${pkg.product} can do that only for a container on ZFS, Btrfs or shared storage, so the evacuation would fail. Set cluster.evacuate to migrate or auto.`;
     case 'has-backups':
       return (
         `${formatOwners(blocker)} stored backups (${listTruncated(blocker.backups)}), which ${pkg.product} cannot move: ` +
@@ -92,6 +94,12 @@ export function formatStopBlocker(member: string, blocker: StopBlocker, pkg: Pac
       return `No evacuation would move or stop ${listInstances(blocker.instances)}, so ${inflect(blocker.instances.length, 'it', 'they')} would go down with ${member}. Move or stop ${inflect(blocker.instances.length, 'it', 'them')} first.`;
     case 'target-unavailable':
       return `${pkg.product} may move instances of ${member} to ${listTruncated(blocker.members)}, where a storage pool or network that they use is unavailable.`;
+    case 'resources-unavailable':
+      return (
+        `This version of LXD refuses to evacuate ${member} while ${formatUnavailable(blocker)} unavailable there. Repair that first. ` +
+        `To take the host down anyway, stop each instance (lxc stop NAME), and move and start those that must keep running ` +
+        `(lxc move NAME --target MEMBER, lxc start NAME). Then ask ok-to-stop again, and shut down or reboot the host yourself.`
+      );
     case 'half-upgraded':
       return `${pkg.product} on ${listTruncated(blocker.members)} is half upgraded, so instances may not start there. Finish the upgrade first.`;
     case 'inhibitor':
@@ -111,6 +119,11 @@ export function formatStopBlocker(member: string, blocker: StopBlocker, pkg: Pac
 
 function formatOwners({ instances }: { readonly instances: readonly InstanceRef[] }): string {
   return `${listInstances(instances)} ${inflect(instances.length, 'has', 'have')}`;
+}
+
+function formatUnavailable({ pools, networks }: Extract<StopBlocker, { kind: 'resources-unavailable' }>): string {
+  const names = [...pools.map((name) => `storage pool ${name}`), ...networks.map((name) => `network ${name}`)];
+  return `${listTruncated(names)} ${inflect(names.length, 'is', 'are')}`;
 }
 
 function formatStayOption({ isRestore }: { readonly isRestore?: true }): string {

@@ -1,11 +1,12 @@
 /** Tests what `maintenance-facts` reads about LXD and the host. Its SQL runs in real SQLite. */
-import { afterEach, expect, test } from 'vitest';
+import { afterEach, describe, expect, test } from 'vitest';
 import { executeSql } from '../../src/simulator/model/sql.ts';
 import { buildWorkloadDatabase, type WorkloadRows } from '../../src/simulator/tools/workload.ts';
 import { MAINTENANCE_CALL, readMaintenanceFacts } from '../support/member/maintenance-member.ts';
 import type { FakeMemberRoot } from '../support/member/member-root.ts';
 import { createStepMembers } from '../support/member/step-members.ts';
 import { parseRunningOperations } from '../../src/lxd/parse/workload.ts';
+import { evaluateShell } from '../support/member/probe.ts';
 
 const members = createStepMembers();
 afterEach(() => members.dispose());
@@ -262,6 +263,42 @@ test("treats Incus's boot.autostart=last-state like an unset key", () => {
   respond(root, 'internal_sql', { Results: executeSql(database, JSON.parse(root.read('posted')).query, 0).results });
   expect(readMaintenanceFacts(root).workload).toMatchObject({
     value: { instances: [{ startsAutomatically: true }, { startsAutomatically: false }] },
+  });
+});
+
+describe("the server's instances.migration.stateful", () => {
+  const config = settings('id', 1, { 'instances.migration.stateful': 'true' });
+  const OFF = { 'migration.stateful': 'false' };
+  const ON = { 'migration.stateful': 'true' };
+
+  function readStateful(root: FakeMemberRoot, own: Record<string, string>, profile: Record<string, string>): boolean {
+    root.call(MAINTENANCE_CALL);
+    const database = buildWorkloadDatabase({
+      ...DATABASE,
+      config,
+      instances_config: settings('instance_id', 2, own),
+      profiles_config: settings('profile_id', 1, profile),
+    });
+    respond(root, 'internal_sql', { Results: executeSql(database, JSON.parse(root.read('posted')).query, 0).results });
+    return readMaintenanceFacts(root).workload.value.instances[1].isStateful;
+  }
+
+  test.each([
+    ['applies to an instance without a setting', {}, {}, true],
+    ['gives way to a profile', {}, OFF, false],
+    ['gives way to the instance', OFF, {}, false],
+    ['gives way to the instance, as its profile does', ON, OFF, true],
+  ])('%s', (_, own, profile, isStateful) => {
+    expect(readStateful(createMember(), own, profile)).toBe(isStateful);
+  });
+
+  test('is not read on Incus, which ignores it', () => {
+    const readsOption = (packaging: string) =>
+      evaluateShell(
+        'maintenance-facts',
+        `select_packaging ${packaging}; print_setting_sql migration.stateful`,
+      ).includes('instances.migration.stateful');
+    expect(['snap-lxd', 'deb-incus', 'zabbly-incus'].map(readsOption)).toEqual([true, false, false]);
   });
 });
 

@@ -132,7 +132,7 @@ describe.each(['evacuate m2', 'reboot m2'])('%s', (line) => {
     ['a protected instance on LXD 5.0.2', withInstances({ isDeleteProtected: true }), 'delete-protected'],
     [
       'an ephemeral instance whose fate is unknown',
-      withInstances({ type: 'virtual-machine', isStateful: true, isEphemeral: true, evacuateMode: 'refresh-migrate' }),
+      withInstances({ type: 'virtual-machine', isStateful: true, isEphemeral: true, evacuateMode: 'novel' }),
       'ephemeral',
     ],
     ['a running instance that may not be started', withInstances({ isStartProtected: true }), 'start-protected'],
@@ -153,6 +153,11 @@ describe.each(['evacuate m2', 'reboot m2'])('%s', (line) => {
     expect(listReasons(plan(line, { members: { m3: POOL_DOWN }, hosts: { m2: withInstances({}) } }))).toEqual([
       'target-unavailable',
     ]);
+  });
+
+  test.each(['', ' --stop-instances'])('refuses%s an empty member that LXD 5.21.4 would not evacuate', (option) => {
+    const members = { m1: { build: '5.21.4' }, m2: { build: '5.21.4', ...POOL_DOWN }, m3: { build: '5.21.4' } };
+    expect(listReasons(plan(line + option, { members }))).toContain('resources-unavailable');
   });
 
   test('refuses while an instance runs twice', () => {

@@ -1,7 +1,7 @@
 /** The `ok-to-stop` card and its JSON data: the verdict, the reasons against a stop, and the checks that passed. */
 import type { OkToStopData } from '../../json/data.ts';
 import { getBlockerCheck } from '../../domain/maintenance/stop-gate.ts';
-import type { StopAssessment, StopCheck } from '../../domain/message-params/stop-gate.ts';
+import type { StopAssessment, StopBlocker, StopCheck } from '../../domain/message-params/stop-gate.ts';
 import type { MaintenanceFacts } from '../../domain/observation/maintenance-facts.ts';
 import { OK_TO_STOP_CARD } from '../../messages/cards/ok-to-stop.ts';
 import {
@@ -29,6 +29,14 @@ export interface OkToStopView {
 const TONES = { yes: 'good', no: 'danger', unknown: 'warning' } as const;
 /** Each device that pins an instance has a line of its own, so the number of lines has no natural limit. */
 const MAX_FATE_LINES = 8;
+const EXPLAINED_BY_STATUS: readonly StopBlocker['kind'][] = [
+  'only-voter',
+  'quorum',
+  'unknown',
+  'target-unavailable',
+  'resources-unavailable',
+  'half-upgraded',
+];
 
 export function okToStopData({ cluster, scope, assessment, needsReboot }: OkToStopView, pkg: Packaging): OkToStopData {
   const { member, blockers, notes, quorum, fates } = assessment;
@@ -105,7 +113,6 @@ function selectNextCommand({ cluster, scope, canPlan, assessment: { member, bloc
       : `status ${cluster}`;
   }
   if (first.kind === 'operations') return `operations ${cluster} ${member}`;
-  if (['only-voter', 'quorum', 'unknown', 'target-unavailable', 'half-upgraded'].includes(first.kind))
-    return `status ${cluster}`;
+  if (EXPLAINED_BY_STATUS.includes(first.kind)) return `status ${cluster}`;
   return `ok-to-stop ${cluster} ${member}`;
 }

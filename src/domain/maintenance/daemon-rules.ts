@@ -5,11 +5,13 @@ import { isAtLeast } from '../observation/release.ts';
 const LXD_MODES = ['auto', 'stop', 'migrate', 'live-migrate'];
 const CEPH_DRIVERS = ['ceph', 'cephfs', 'cephobject'];
 export const LOCAL_DRIVERS = ['dir', 'btrfs', 'lvm', 'zfs'];
+/** The local drivers from which Incus can copy a running container, as `refresh-migrate` requires. */
+export const REFRESHABLE_DRIVERS = ['btrfs', 'zfs'];
 
 const PRODUCTS = {
   LXD: { modes: LXD_MODES, remoteDrivers: [...CEPH_DRIVERS, 'powerflex', 'powerstore', 'pure', 'alletra'] },
   Incus: {
-    modes: [...LXD_MODES, 'force-stop', 'stateful-stop'],
+    modes: [...LXD_MODES, 'force-stop', 'stateful-stop', 'refresh-migrate'],
     remoteDrivers: [...CEPH_DRIVERS, 'lvmcluster', 'linstor', 'truenas'],
   },
 };
@@ -34,6 +36,8 @@ const FIRST_RELEASES = {
   obeysGroupScheduler: { LXD: [], Incus: ['7.0.1', '7.2'] },
   /** Before, only an instance on Ceph can be moved away from an offline member. */
   rescuesOnAnyDriver: { LXD: ['5.21.3', '6.2'], Incus: ['0'] },
+  /** The daemon rejects an evacuation, in any mode, until all of the member's pools and networks have started. */
+  needsResourcesToEvacuate: { LXD: ['5.21.4', '6.5'], Incus: [] },
   evacuationEndsVote: { LXD: ['6.9'], Incus: [] },
   linksClusters: { LXD: ['6.8'], Incus: [] },
 };

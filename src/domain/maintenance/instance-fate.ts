@@ -1,7 +1,7 @@
 /** Predicts what an evacuation does to each instance, as the daemons' `evacuateInstances` and `CanMigrate` decide it. */
 import type { Fate, StopCause } from '../message-params/stop-gate.ts';
 import type { InstanceDevice, MemberInstance, SchedulerMember, Workload } from '../observation/maintenance-facts.ts';
-import { type DaemonRules, LOCAL_DRIVERS } from './daemon-rules.ts';
+import { type DaemonRules, LOCAL_DRIVERS, REFRESHABLE_DRIVERS } from './daemon-rules.ts';
 
 export interface EvacuationContext {
   readonly workload: Workload;
@@ -72,6 +72,16 @@ export function leavesVolume(instance: MemberInstance, context: EvacuationContex
   return instance.devices.some(({ holders }) => holders.length > 0 && targets.some((one) => !holders.includes(one)));
 }
 
+/** Incus's `refresh-migrate` copies a running container's root disk, and the local volumes that move with it. */
+export function failsToRefresh({ evacuateMode, type, devices }: MemberInstance, context: EvacuationContext): boolean {
+  if (evacuateMode !== 'refresh-migrate' || !context.rules.modes.includes(evacuateMode)) return false;
+  const drivers = devices
+    .filter(({ isRootDisk, holders }) => isRootDisk || holders.length === 0)
+    .map(({ pool }) => findDriver(pool, context));
+  const isUnfit = (driver: string): boolean => LOCAL_DRIVERS.includes(driver) && !REFRESHABLE_DRIVERS.includes(driver);
+  return type !== 'container' || drivers.some(isUnfit);
+}
+
 /** Only these can save their state. A container would need CRIU, which the snap leaves off and LXD 6.6 has dropped. */
 export function isStatefulVm({ type, isStateful }: MemberInstance): boolean {
   return type === 'virtual-machine' && isStateful;
@@ -102,9 +112,13 @@ function findRootPool({ devices }: MemberInstance): string {
 }
 
 /** Null if Lockstep does not know the pool's driver. */
-function isRemotePool(pool: string, { workload, rules }: EvacuationContext): boolean | null {
-  const driver = workload.pools.find(({ name }) => name === pool)?.driver ?? '';
-  return rules.remoteDrivers.includes(driver) || (LOCAL_DRIVERS.includes(driver) ? false : null);
+function isRemotePool(pool: string, context: EvacuationContext): boolean | null {
+  const driver = findDriver(pool, context);
+  return context.rules.remoteDrivers.includes(driver) || (LOCAL_DRIVERS.includes(driver) ? false : null);
+}
+
+function findDriver(pool: string | null, { workload }: EvacuationContext): string {
+  return workload.pools.find(({ name }) => name === pool)?.driver ?? '';
 }
 
 export function listTargets(instance: MemberInstance, { workload, targets, rules }: EvacuationContext): string[] {

@@ -27,6 +27,7 @@ import { getDaemonRules } from './daemon-rules.ts';
 import {
   crashesEvacuation,
   failsOnProtection,
+  failsToRefresh,
   failsWithoutTarget,
   isInterrupted,
   isStatefulVm,
@@ -48,6 +49,8 @@ export interface StopGateInput {
   readonly scope: 'daemon' | 'host';
   /** The evacuation stops every instance, whatever its `cluster.evacuate`. */
   readonly stopsInPlace?: boolean;
+  /** The caller evacuates the member even if no instance runs on it. */
+  readonly alwaysEvacuates?: boolean;
 }
 
 /** One check's share of the assessment. */
@@ -86,6 +89,7 @@ const BLOCKER_CHECKS: Record<Exclude<StopBlocker, { instances: unknown } | { kin
   operations: 'operations',
   'disabled-at-boot': 'host',
   'target-unavailable': 'instances',
+  'resources-unavailable': 'instances',
   'half-upgraded': 'instances',
   ceph: 'ceph',
   'ceph-unclean': 'ceph',
@@ -216,6 +220,7 @@ function checkInstances(context: DiagnosisContext, input: StopGateInput): CheckR
     ['ephemeral', stopped.filter(({ isEphemeral }) => isEphemeral)],
     ['evacuation-crash', inspected.filter((instance) => crashesEvacuation(instance, evacuation))],
     ['not-live', live.filter((instance) => !isStatefulVm(instance))],
+    ['not-refreshable', arriving.filter((instance) => failsToRefresh(instance, evacuation))],
     ['not-stateful', suspended.filter((instance) => !isStatefulVm(instance))],
     ['start-protected', stopped.filter(({ isRunning, isStartProtected }) => isRunning && isStartProtected)],
     ['local-volume', arriving.filter((instance) => leavesVolume(instance, evacuation))],
@@ -225,10 +230,26 @@ function checkInstances(context: DiagnosisContext, input: StopGateInput): CheckR
   const blockers = affected.flatMap(([kind, list]): readonly StopBlocker[] =>
     list.length === 0 ? [] : [{ kind, instances: list.map(toRef) }],
   );
+  const needsEvacuation = !isEvacuated && (input.alwaysEvacuates === true || instances.some((one) => one.isRunning));
   return {
     fates: instances.map(({ project, name, fate }) => ({ project, name, fate })),
-    blockers: [...blockers, ...checkMoves(moved, evacuation), ...checkTargets(context, evacuation, moved)],
+    blockers: [
+      ...(needsEvacuation ? checkOwnResources(own?.facts ?? null, evacuation) : []),
+      ...blockers,
+      ...checkMoves(moved, evacuation),
+      ...checkTargets(context, evacuation, moved),
+    ],
   };
+}
+
+function checkOwnResources(facts: MemberFacts | null, { rules }: EvacuationContext): readonly StopBlocker[] {
+  if (!rules.has('needsResourcesToEvacuate')) return [];
+  const [pools, networks] = [listUnavailable(facts?.pools), listUnavailable(facts?.networks)];
+  return pools.length + networks.length === 0 ? [] : [{ kind: 'resources-unavailable', pools, networks }];
+}
+
+function listUnavailable(resources: MemberFacts['pools']): readonly string[] {
+  return (resources ?? []).filter(({ state }) => state === 'unavailable').map(({ name }) => name);
 }
 
 type MoveBlocker = Extract<StopBlocker, { readonly kind: 'has-backups' | 'delete-protected' }>;
@@ -251,7 +272,7 @@ function checkTargets(
 ): readonly StopBlocker[] {
   const unfit = reached.filter(({ member, facts }) => {
     const lacks = (resources: MemberFacts['pools'], name: string | null): boolean =>
-      resources?.some((one) => one.name === name && one.state === 'unavailable') === true;
+      name !== null && listUnavailable(resources).includes(name);
     const isAffected = (instance: MemberInstance): boolean =>
       instance.devices.some(({ pool, network }) => lacks(facts.pools, pool) || lacks(facts.networks, network)) &&
       listTargets(instance, evacuation).includes(member);

@@ -24,6 +24,8 @@ export type StopBlocker =
   | { readonly kind: 'evacuation-crash'; readonly instances: readonly InstanceRef[] }
   /** These instances have `cluster.evacuate=live-migrate`, which LXD cannot do for them. The evacuation would fail. */
   | { readonly kind: 'not-live'; readonly instances: readonly InstanceRef[] }
+  /** These instances have `cluster.evacuate=refresh-migrate`, which Incus cannot do for them. */
+  | { readonly kind: 'not-refreshable'; readonly instances: readonly InstanceRef[] }
   /** A move deletes or strands the stored backups of these instances. A restore moves them whatever their settings. */
   | {
       readonly kind: 'has-backups';
@@ -43,6 +45,8 @@ export type StopBlocker =
   | { readonly kind: 'left-running'; readonly instances: readonly InstanceRef[] }
   /** LXD may move instances to these members, which lack a pool or network that they use. The evacuation would fail. */
   | { readonly kind: 'target-unavailable'; readonly members: readonly MemberName[] }
+  /** This version of LXD rejects every evacuation until these pools and networks of the member have started. */
+  | { readonly kind: 'resources-unavailable'; readonly pools: readonly string[]; readonly networks: readonly string[] }
   /** apt has replaced the binary of the running daemon on these members. */
   | { readonly kind: 'half-upgraded'; readonly members: readonly MemberName[] }
   /** `holders` are the programs that block a shutdown. Untrusted member output. */

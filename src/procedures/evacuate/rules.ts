@@ -38,7 +38,7 @@ import {
 import type { EvacuationOptions, RestoreTypes, ReturningInstance } from '../../domain/message-params/evacuation.ts';
 import type { InstanceRef, Workload } from '../../domain/observation/maintenance-facts.ts';
 
-const RESTORE_BLOCKERS = ['ephemeral', 'evacuation-crash', 'not-live', 'start-protected'];
+const RESTORE_BLOCKERS = ['ephemeral', 'evacuation-crash', 'not-live', 'not-refreshable', 'start-protected'];
 
 export const evacuate: ProcedureRules<'evacuate'> = {
   needsMaintenanceFacts: () => true,

@@ -34,7 +34,8 @@ export function assessHost(
   member: MemberName,
   options: EvacuationOptions = {},
 ): StopAssessment {
-  const assessment = assessMemberStop(context, member, 'host', { stopsInPlace: options['stop-instances'] });
+  const stopsInPlace = options['stop-instances'] === true;
+  const assessment = assessMemberStop(context, member, 'host', { stopsInPlace, alwaysEvacuates: true });
   return { ...assessment, blockers: assessment.blockers.filter(({ kind }) => kind !== 'left-running') };
 }
 

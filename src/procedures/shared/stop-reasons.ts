@@ -9,9 +9,9 @@ export function assessMemberStop(
   context: PlannerContext,
   member: MemberName,
   scope: StopGateInput['scope'],
-  { stopsInPlace = false } = {},
+  options: Pick<StopGateInput, 'stopsInPlace' | 'alwaysEvacuates'> = {},
 ): StopAssessment {
-  return assessStop(context, { maintenance: context.input.maintenance ?? [], member, scope, stopsInPlace });
+  return assessStop(context, { maintenance: context.input.maintenance ?? [], member, scope, ...options });
 }
 
 export function toStopReason(member: MemberName, blocker: StopBlocker): Reason {

@@ -22,6 +22,7 @@ const DEFAULT_DEVICES: Readonly<Record<string, Settings>> = {
 };
 
 const COLUMNS = {
+  config: 'id key value',
   nodes: 'id name arch',
   nodes_config: 'node_id key value',
   nodes_cluster_groups: 'node_id group_id',

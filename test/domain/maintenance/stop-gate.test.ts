@@ -237,7 +237,7 @@ describe('instances', () => {
   });
 
   test.each<[string, Partial<MemberInstance>, string, string]>([
-    ['mode', { evacuateMode: 'refresh-migrate' }, 'mode', 'refresh-migrate'],
+    ['mode', { evacuateMode: 'novel' }, 'mode', 'novel'],
     ["other product's mode", { evacuateMode: 'force-stop' }, 'mode', 'force-stop'],
     ['type of device', withDevice({ type: 'unknown' }), 'device', 'extra'],
     ['type of network', withDevice({ type: 'nic', network: 'novel' }), 'device', 'extra'],
@@ -287,6 +287,57 @@ describe('instances', () => {
   ])('on Incus %s, an instance that is alone in its group blocks with %o', (version, kinds) => {
     const { blockers } = assessM1(withInstance({ group: 'gpu' }), onVersion(version, 'deb-incus'));
     expect(blockers.map(({ kind }) => kind)).toEqual(kinds);
+  });
+
+  describe("Incus's refresh-migrate", () => {
+    const pools = ['zfs', 'btrfs', 'dir', 'lvm', 'ceph'].map((driver) => ({ name: driver, driver }));
+    const on = (pool: string, ...more) => ({ devices: [buildDevice({ isRootDisk: true, pool }), ...more] });
+    const STOPPED = { isRunning: false };
+    const FAILS = ['not-refreshable'];
+
+    test.each([
+      ['a container on ZFS', on('zfs'), COPIED, []],
+      ['a container on Btrfs', on('btrfs'), COPIED, []],
+      ['a container on Ceph', on('ceph'), { kind: 'migrated', copiesDisk: false }, []],
+      ['a container in a directory', on('dir'), COPIED, FAILS],
+      ['a container with a dependent volume on LVM', on('zfs', buildDevice({ pool: 'lvm' })), COPIED, FAILS],
+      ['a virtual machine', { ...on('zfs'), type: 'virtual-machine', isStateful: true }, COPIED, FAILS],
+      ['a stopped container', { ...on('dir'), ...STOPPED }, { kind: 'moved', isStarted: false }, []],
+      [
+        'a stopped container that the restore finds running',
+        { ...on('dir'), ...STOPPED, startsAutomatically: true },
+        { kind: 'moved', isStarted: true },
+        FAILS,
+      ],
+    ])('%s', (_, instance, fate, kinds) => {
+      const input = withInstance({ evacuateMode: 'refresh-migrate', ...instance }, { pools });
+      const { fates, blockers } = assessM1(input, onVersion('7.5.1', 'deb-incus'));
+      expect({ fate: fates[0].fate, kinds: blockers.map(({ kind }) => kind) }).toEqual({ fate, kinds });
+    });
+  });
+
+  describe('a pool and a network that have not started on the member', () => {
+    const BLOCKED = [{ kind: 'resources-unavailable', pools: ['data'], networks: ['UPLINK'] }];
+    const assess = (version: string, instance = {}, packaging?: 'deb-incus') => {
+      const [m1, ...others] = onVersion(version, packaging).members;
+      const down = (name: string) => [{ name, project: null, state: 'unavailable', error: null }];
+      const facts = { ...m1.facts, pools: down('data'), networks: down('UPLINK') };
+      return assessM1(withInstance(instance), { members: [{ ...m1, facts }, ...others] }).blockers;
+    };
+
+    test.each([
+      ['5.21.3', []],
+      ['5.21.4', BLOCKED],
+      ['6.4', []],
+      ['6.5', BLOCKED],
+    ])('on LXD %s block with %o', (version, blockers) => {
+      expect(assess(version)).toEqual(blockers);
+    });
+
+    test('do not block on Incus, or once no instance runs there', () => {
+      expect(assess('7.0.1', {}, 'deb-incus')).toEqual([]);
+      expect(assess('5.21.4', { isRunning: false })).toEqual([]);
+    });
   });
 
   test('blocks on a host path on Incus 6.0.0, which would crash too', () => {

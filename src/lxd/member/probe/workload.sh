@@ -68,10 +68,16 @@ print_operation_list() {
     select_json 'metadata/*/*' id class description created_at status_code location
 }
 
-# print_setting_sql KEY: a column with the instance's value of the key, after its profiles are applied.
+# print_setting_sql KEY: a column with the instance's value of the key, or else that of its profiles or of the server.
 print_setting_sql() {
-  printf "SUBSTR(COALESCE((%s '%s'), (%s '%s' %s), ''), 1, 255)" \
-    "$INSTANCE_VALUE_SQL" "$1" "$PROFILE_VALUE_SQL" "$1" "$LAST_PROFILE_SQL"
+  printf "SUBSTR(COALESCE((%s '%s'), (%s '%s' %s), %s''), 1, 255)" \
+    "$INSTANCE_VALUE_SQL" "$1" "$PROFILE_VALUE_SQL" "$1" "$LAST_PROFILE_SQL" "$(print_server_default_sql "$1")"
+}
+
+# Only one key has a server default, which MicroCloud turns on. Incus ignores that row in a database that came from LXD.
+print_server_default_sql() {
+  [ "$CLIENT $1" = 'lxc migration.stateful' ] || return 0
+  printf '%s' "(SELECT value FROM config WHERE key = 'instances.migration.stateful'), "
 }
 
 # print_devices_sql OWNER: the devices of each `instance` or `profile`, up to the WHERE clause. Of a source, only a prefix
