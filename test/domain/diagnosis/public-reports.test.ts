@@ -34,6 +34,21 @@ function heartbeatFails(error: string) {
   };
 }
 
+/** Incus logs no error for a failed heartbeat. */
+function heartbeatWarning(error: string, ageS: number) {
+  const message = `Failed to send heartbeat request: Put "https://${A2}/internal/database": ${error}`;
+  const warning = {
+    type: 'offline-member',
+    typeCode: 21,
+    entity: 'm2',
+    project: null,
+    isAcknowledged: false,
+    count: 3,
+  };
+  const warnings = [{ ...warning, lastSeenAt: NOW - ageS * 1000, message }];
+  return { members: threeMemberSpecs({}, { m1: { facts: { warnings } } }), row: { m2: SILENT } };
+}
+
 function failing(error: string) {
   return crashLooping(...failedStart(3, error));
 }
@@ -57,6 +72,12 @@ testFaults('public reports', [
   [
     'canonical/lxd#11461: heartbeats to one member time out',
     heartbeatFails('context deadline exceeded (Client.Timeout exceeded while awaiting headers)'),
+    ['warning peer-unreachable m2'],
+    /from m1 to m2: check the firewall/,
+  ],
+  [
+    'the same on Incus, which keeps the error in a warning',
+    heartbeatWarning('context deadline exceeded (Client.Timeout exceeded while awaiting headers)', 8),
     ['warning peer-unreachable m2'],
     /from m1 to m2: check the firewall/,
   ],

@@ -9,7 +9,7 @@ import { HOUR_MS } from '../../time/units.ts';
 import { type MemberContext, type DiagnosisContext, hasHeartbeatSince } from '../diagnosis-context.ts';
 import { getOutageSeverity } from '../versions/version-skew.ts';
 import { toAgoS, heartbeatEvidence, sshEvidence, reportIfAny } from '../rule-helpers.ts';
-import { pickNewestLine } from '../facts/log-analysis.ts';
+import { listHeartbeatErrors } from '../facts/dial-errors.ts';
 import { isOnline } from '../../cluster/liveness.ts';
 import { findSilenceMs } from '../../cluster/freshness.ts';
 import { listLiving } from '../../cluster/history.ts';
@@ -97,11 +97,11 @@ function listPeerResults({ reached }: DiagnosisContext, { row }: MemberContext):
 }
 
 /** LXD answers a heartbeat with status 503 while it shuts down. */
-function rejectsHeartbeats({ reached }: DiagnosisContext, { row }: MemberContext): boolean {
-  const failures = reached.flatMap(({ facts }) =>
-    facts.log.filter(({ pattern, text }) => pattern === 'heartbeat_failed' && text.includes(row?.address ?? '')),
-  );
-  return /\b503 Service/.test(pickNewestLine(failures)?.text ?? '');
+function rejectsHeartbeats({ reached }: DiagnosisContext, node: MemberContext): boolean {
+  const [newest] = reached
+    .flatMap((from) => listHeartbeatErrors(from, node, node.row?.address ?? ''))
+    .toSorted((a, b) => (b.at ?? 0) - (a.at ?? 0));
+  return /\b503 Service/.test(newest?.text ?? '');
 }
 
 function checkAccess(

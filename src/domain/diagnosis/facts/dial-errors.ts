@@ -5,7 +5,7 @@
 import type { Evidence } from '../../finding/finding.ts';
 import type { DialErrorKind } from '../../message-params/finding-params.ts';
 import type { ConnectionResult, LogFact } from '../../observation/observation.ts';
-import type { DiagnosisContext, ReachableMember } from '../diagnosis-context.ts';
+import type { DiagnosisContext, MemberContext, ReachableMember } from '../diagnosis-context.ts';
 import { isRecentLine, pickNewestLine } from './log-analysis.ts';
 import { apiEvidence, logEvidence } from '../rule-helpers.ts';
 import { normalizeAddress } from '../../observation/cluster-address.ts';
@@ -56,20 +56,43 @@ export function listFailedDials(node: ReachableMember): readonly FailedDial[] {
   });
 }
 
-function listFailedHeartbeats(node: ReachableMember): readonly FailedDial[] {
-  const now = getMemberTime(node.observation);
-  return node.facts.log
-    .filter(({ pattern, at }) => pattern === 'heartbeat_failed' && at !== null && now - at < HEARTBEAT_ERROR_MAX_AGE_MS)
-    .map((line) => ({
-      line,
-      server: normalizeAddress(/https:\/\/([^/\s]+)\/|remote="?([^"\s]+)/.exec(line.text)?.findLast(Boolean) ?? ''),
-    }))
-    .toReversed();
+interface ReportedError {
+  /** Untrusted member output. */
+  readonly text: string;
+  /** On the member's clock. */
+  readonly at: number | null;
+  readonly evidence: Evidence;
+}
+
+function toReportedError({ member }: ReachableMember, line: LogFact): ReportedError {
+  return { text: line.said ?? line.text, at: line.at, evidence: logEvidence(member, line) };
+}
+
+/**
+ * Returns the errors of the heartbeats that `from` has sent to a member, newest first. LXD logs them. Incus records
+ * only the latest one, in a warning that names the member.
+ */
+export function listHeartbeatErrors(
+  from: ReachableMember,
+  to: MemberContext,
+  address: string,
+): readonly ReportedError[] {
+  const logged = from.facts.log
+    .filter(({ pattern, text }) => pattern === 'heartbeat_failed' && findHeartbeatTarget(text) === address)
+    .map((line) => toReportedError(from, line));
+  if (logged.length > 0) return logged.toReversed();
+  return (from.facts.warnings ?? [])
+    .filter(({ type, entity }) => type === 'offline-member' && entity === (to.row?.name ?? to.member))
+    .map(({ message: text, lastSeenAt: at }) => ({ text, at, evidence: apiEvidence(from, { shows: 'quote', text }) }));
+}
+
+function findHeartbeatTarget(line: string): string {
+  return normalizeAddress(/https:\/\/([^/\s]+)\/|remote="?([^"\s]+)/.exec(line)?.findLast(Boolean) ?? '');
 }
 
 /** Returns the last clause of an error chain, such as `x509: certificate has expired or is not yet valid`. */
-function getInnermostError(line: LogFact): string {
-  const text = toSingleLine(line.said ?? line.text).replace(/^.*: dial: /, '');
+function getInnermostError(chain: string): string {
+  const text = toSingleLine(chain).replace(/^.*: dial: /, '');
   const x509 = /x509: .+$/.exec(text)?.[0];
   return x509 ?? text.split(': ').at(-1) ?? text;
 }
@@ -109,12 +132,20 @@ function findBrokenLink(from: ReachableMember, to: ReachableMember): BrokenLink 
 }
 
 function findLoggedFailure(from: ReachableMember, to: ReachableMember, address: string): BrokenLink | null {
-  // A member that reads the database has got past its failed dials.
-  const failures = hasLiveRead(from) ? listFailedHeartbeats(from) : listFailedDials(from);
-  const line = failures.find(({ server }) => server === address)?.line;
-  if (line === undefined) return null;
-  const trouble = DIAL_ERROR_PATTERNS.find(([, pattern]) => pattern.test(line.said ?? line.text))?.[0] ?? null;
-  return { from, to, trouble, said: getInnermostError(line), evidence: logEvidence(from.member, line) };
+  const error = findLatestError(from, to, address);
+  if (error === undefined) return null;
+  const trouble = DIAL_ERROR_PATTERNS.find(([, pattern]) => pattern.test(error.text))?.[0] ?? null;
+  return { from, to, trouble, said: getInnermostError(error.text), evidence: error.evidence };
+}
+
+/** A member that reads the database has got past its failed dials. */
+function findLatestError(from: ReachableMember, to: ReachableMember, address: string): ReportedError | undefined {
+  if (!hasLiveRead(from)) {
+    const dial = listFailedDials(from).find(({ server }) => server === address);
+    return dial && toReportedError(from, dial.line);
+  }
+  const now = getMemberTime(from.observation);
+  return listHeartbeatErrors(from, to, address).find(({ at }) => at !== null && now - at < HEARTBEAT_ERROR_MAX_AGE_MS);
 }
 
 /** Returns the link whose error best explains the failures. Null if no error is of a known category. */
