@@ -95,7 +95,9 @@ export const COMMAND_LINES: { readonly [K in CommandKind]: (command: CommandOf<K
 
   sql: ({ statement }, pkg) => `${formatAdmin(pkg)} sql global "${buildUpdateStatement(statement)}"`,
   dump: (_, pkg) => formatDumpCommand(pkg),
-  'back-up-database': (_, { dataDir }) => `sudo cp -aT ${dataDir}/database ${dataDir}/database.saved-$(date +%s)`,
+  // A daemon that keeps restarting deletes files during the copy.
+  'back-up-database': (_, { dataDir }) =>
+    `sudo sh -c 'cd ${dataDir} || exit; d=database.saved-$(date +%s); for try in 1 2 3 4 5; do cp -aT database $d && exit; rm -rf $d; done; exit 1'`,
   'discard-database': (_, pkg) => formatDiscardDatabase(pkg),
   'write-patch': ({ patch, retryS }, pkg) => formatWritePatch(patch, retryS, pkg),
   'remove-patch': (_, { dataDir }) =>
@@ -114,6 +116,8 @@ export const COMMAND_LINES: { readonly [K in CommandKind]: (command: CommandOf<K
   join: (_, pkg) => formatJoinCommand(pkg),
   'force-remove': ({ member }, pkg) => `${formatClient(pkg)} cluster remove ${quote(member)} --force --yes`,
   'remove-from-microcloud': ({ member }) => `sudo /snap/bin/microcloud remove ${quote(member)} --force`,
+  'remove-from-ceph': ({ member }) => formatCephRemoval(member),
+  'remove-from-microceph': ({ member }) => `sudo /snap/bin/microceph cluster remove ${quote(member)} --force`,
   // The chassis is named after Open vSwitch's system ID, and each OVN network has a group of gateway candidates.
   'remove-chassis': ({ member }) =>
     `sudo env OVN_NBCTL_OPTIONS=--no-leader-only OVN_SBCTL_OPTIONS=--no-leader-only sh -c 'c=$(ovn-sbctl --bare --columns=name find chassis "hostname=$1"); for g in $(ovn-nbctl --bare --columns=name list ha_chassis_group); do ovn-nbctl ha-chassis-group-remove-chassis $g $c; done; ovn-sbctl chassis-del $c' - ${quote(member)}`,
@@ -378,6 +382,24 @@ function formatReleaseCommand({ service, shutdownUnit }: Packaging): string {
 }
 
 /** apt also configures every package whose installation is unfinished. */
+/**
+ * `microceph disk remove` sends its request to the dead host. Ceph purges only an OSD that is down, and its own check
+ * never passes without a spare host, so this one requires that no placement group waits for the host's data.
+ */
+function formatCephRemoval(member: string): string {
+  const script = [
+    'c=/snap/bin/microceph.ceph',
+    'size=$($c config get mon osd_pool_default_size)',
+    'stuck=$($c pg ls down incomplete stale unknown peered peering recovery_unfound backfill_unfound)',
+    '[ -z "$stuck" ] || { echo "Nothing was removed, because Ceph has placement groups that are not active."; exit 1; }',
+    'for id in $($c osd ls-tree "$1"); do $c osd purge $id --yes-i-really-mean-it; done',
+    '$c osd crush rm "$1"',
+    '$c mon rm "$1"',
+    'echo "After microcloud remove, run: sudo $c config set global osd_pool_default_size $size"',
+  ];
+  return `sudo sh -ec '${script.join('; ')}' - ${quote(member)}`;
+}
+
 function formatToolInstallation({ packages }: CommandOf<'install-packages'>, pkg: Packaging): string {
   const install = `sudo apt-get install -y ${packages.map(quote).join(' ')}`;
   return pkg.hasSnapd ? install : `${formatAwaitActive(pkg, HAS_NO_DAEMON, IS_DPKG_CLEAN)} && ${install}`;

@@ -59,6 +59,13 @@ describeEachPackaging(({ members, commonDir }) => {
         assessM1({ maintenance: buildMaintenance({ m1: { ceph: readMaintenanceFacts(root).ceph } }) });
       const listChanges = (root: FakeMemberRoot) => root.calls().filter((call) => call.includes('set'));
 
+      test('gives a confined client only pipes to write to', () => {
+        const root = createHost('healthy', { program: 'unconfined' });
+        const guard = '[ -p /dev/stdout ] && [ -p /dev/stderr ] || exit 13';
+        root.standIn('microceph.ceph', `#!/bin/sh\n${guard}\nexec unconfined "$@"\n`);
+        expect(readMaintenanceFacts(root).ceph).toMatchObject({ value: { osds: [0], osdVerdict: { isOk: true } } });
+      });
+
       test.each([{}, { program: 'microceph.ceph' }, { hostname: 'm1.example.com' }])(
         'lets a healthy host stop: %o',
         (host) => {

@@ -211,6 +211,12 @@ const READERS: [string, string, Record<string, unknown>, string][] = [
     ',network:br0,',
   ],
   [
+    'lib/saved-settings.sh',
+    'SNAPD_API_SOCKET=lxd; print_tracking_details',
+    { lxd: { result: { 'tracking-channel': '5.21/stable/fix', 'cohort-key': '+' } } },
+    'tracking: 5.21/stable/fix\ncohort: +',
+  ],
+  [
     'lib/ceph.sh',
     'ceph_nodes=$(cat nodes) ceph_host=m1.example; print_ceph_ids osd',
     { nodes: { mon: { m1: ['a'] }, osd: { m2: [2], m1: [0, 1] } } },

@@ -90,6 +90,36 @@ describe("snapd's API", () => {
     expect(listSnapCalls(root)).toEqual([]);
   });
 
+  test('takes a hold that ends in centuries for an indefinite one', () => {
+    const { snap } = probe(createMemberWithSnapd({ snap: { hold: '2319-03-01T00:00:00Z' } }));
+    expect(snap.held).toBe(true);
+    expect(snap).not.toHaveProperty('heldUntil');
+  });
+
+  test('reports the next refresh, unless refreshes are held', () => {
+    const system = { refresh: { next: '2030-01-01T09:12:00+02:00' } };
+    expect(probe(createMemberWithSnapd({ system })).snap.nextRefreshAt).toBe(Date.UTC(2030, 0, 1, 7, 12));
+    const held = createMemberWithSnapd({ system, hold: { 'refresh.hold': 'forever' } });
+    expect(probe(held).snap).not.toHaveProperty('nextRefreshAt');
+  });
+
+  test("tells an expiring hold on MicroCloud's other snaps from an indefinite one", () => {
+    const root = createMemberWithSnapd({
+      companions: [
+        { name: 'microceph', version: '19.2.0', revision: '1', hold: '2030-01-01T00:00:00Z' },
+        { name: 'microcloud', version: '2.1.0', revision: '2' },
+        { name: 'microovn', version: '24.03', revision: '3', hold: '2319-03-01T00:00:00Z' },
+      ],
+    });
+    root.put('snap/microceph/current', '');
+    expect(probe(root).companions).toEqual([
+      { name: 'microceph', version: '19.2.0', isHeld: true, heldUntil: Date.UTC(2030, 0, 1) },
+      { name: 'microcloud', version: '2.1.0', isHeld: false },
+      { name: 'microovn', version: '24.03', isHeld: true },
+    ]);
+    expect(listSnapCalls(root)).toEqual([]);
+  });
+
   test('reports a system-wide hold', () => {
     const root = createMemberWithSnapd({ hold: { 'refresh.hold': 'forever' } });
     expect(probe(root).snap).toMatchObject({ held: true, isHeldWithAll: true });

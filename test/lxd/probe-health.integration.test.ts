@@ -101,7 +101,7 @@ microcloud  2.1.0    1144  2/stable      canonical✓  in-cohort,held
 microovn    24.03.2  667   24.03/stable  canonical✓  -
 `;
   const parts = new Map([['companions', { name: 'companions', code: 0, bytes: Buffer.from(text) }]]);
-  expect(parseServices(parts).companions).toEqual([
+  expect(parseServices(parts, 0).companions).toEqual([
     { name: 'microceph', version: '19.2.0', isHeld: false },
     { name: 'microcloud', version: '2.1.0', isHeld: true },
     { name: 'microovn', version: '24.03.2', isHeld: false },

@@ -34,6 +34,9 @@ case $1 in
     case "$(cat notes) $*" in *devmode*--devmode*) ;; *devmode*) echo 'error: The publisher of snap "lxd" has indicated' >&2; exit 1 ;; esac
     [ -e refuse ] && { echo 'error: no such revision' >&2; exit 1; }
     echo 2 >change; echo 32455 >end; echo 8 ;;
+  install) echo held >notes; echo 2 >change; echo 32455 >end; echo 8 ;;
+  info) echo 'cohort: KEY' ;;
+  switch) echo in-cohort,held >notes ;;
 esac
 `;
 
@@ -52,6 +55,13 @@ function onRevision(revision: string, change = 'none'): FakeMemberRoot {
   return root;
 }
 
+function withRetainedTarget(): FakeMemberRoot {
+  const root = onRevision('30131');
+  root.put('snap/lxd/32455/meta/snap.yaml', '');
+  root.put('var/lib/snapd/snaps/lxd_32455.snap', 'hsqs');
+  return root;
+}
+
 function listRefreshCalls(root: FakeMemberRoot): readonly string[] {
   return root.calls().filter((call) => call.startsWith('snap refresh'));
 }
@@ -65,6 +75,28 @@ describe('refresh step', () => {
     expect(runPostconditionCheck(root, REFRESH)).toBe('done');
     expect(runStep(root, REFRESH)).toMatchObject({ status: 'already' });
     expect(listRefreshCalls(root).length).toBe(1);
+  });
+
+  test('installs a retained revision from its file, which needs no store, and rejoins the cohort', () => {
+    const root = withRetainedTarget();
+    root.put('notes', 'in-cohort,held\n');
+    expect(runStep(root, PREFLIGHT)).toMatchObject({ status: 'done' });
+    expect(runStep(root, REFRESH)).toMatchObject({ status: 'done', values: { revision: '32455' } });
+    expect(root.calls().filter((call) => /^snap (?:refresh|install|switch)/.test(call))).toEqual([
+      `snap install --no-wait ${root.at('var/lib/snapd/snaps/lxd_32455.snap')}`,
+      'snap switch lxd --cohort=KEY',
+    ]);
+    expect(runPostconditionCheck(root, REFRESH)).toBe('done');
+  });
+
+  test('is not done while the cohort of an interrupted attempt is missing', () => {
+    const root = onRevision('32455');
+    root.put('var/lib/lockstep/cohort', 'KEY\n');
+    expect(runPostconditionCheck(root, REFRESH)).toBe('not-done');
+    expect(runStep(root, REFRESH)).toMatchObject({ status: 'done' });
+    expect(root.calls().filter((call) => /^snap (?:refresh|install|switch)/.test(call))).toEqual([
+      'snap switch lxd --cohort=KEY',
+    ]);
   });
 
   test('passes --devmode for a snap in devmode, which snapd otherwise refuses to refresh', () => {

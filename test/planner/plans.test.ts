@@ -1,9 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import type { Plan } from '../../src/domain/plan/plan.ts';
+import { summarizePlan } from '../../src/messages/cards/plan-summary.ts';
 import { buildObservation, threeMemberSpecs } from '../support/observation/observation.ts';
 import {
   downgradedAll,
   downgradedOne,
+  getPlannedRefusalCodes,
   planAndFormat,
   revertedWhileOnline,
   requirePlan,
@@ -20,6 +22,25 @@ function outline(recoveryPlan: Plan): readonly string[] {
 function running(count: number) {
   return { running: Array.from({ length: count }, (_, index) => ({ pid: 2000 + index, name: `c${index}` })) };
 }
+
+describe('with the snap store blocked on a downgraded member', () => {
+  const storeClosed = { opensAt: null };
+
+  test('align-revision is planned if the member has retained the revision', () => {
+    expect(requirePlan(planAndFormat(downgradedOne({ m3: { facts: { storeClosed } } }))).strategy).toBe(
+      'align-revision',
+    );
+  });
+
+  test('it is otherwise refused before the approval, and the advice is to unblock the store', () => {
+    const binaries = downgradedOne().members[2].facts.binaries.filter(({ revision }) => revision !== '32455');
+    const observation = downgradedOne({ m3: { facts: { storeClosed, binaries } } });
+    const named = planAndFormat(observation, { strategy: 'align-revision' });
+    expect(getPlannedRefusalCodes(named)).toEqual(['store-closed']);
+    for (const { refusal } of [named, planAndFormat(observation)])
+      expect(refusal.next).toMatch(/on m3.*snap unset system store.access/);
+  });
+});
 
 describe('patch-in-place', () => {
   test('is recommended when all members crash-loop after a downgrade, writes a patch file on each and stops nothing', () => {
@@ -78,10 +99,16 @@ describe('patch-in-place', () => {
     expect(recoveryPlan.irreversible.join(' ')).toContain('from 402 to 387');
   });
 
-  test('warns when refreshes are not held', () => {
-    const snap = aSnap({ version: '5.21.2-2f4ba6b', revision: '30131', tracking: '5.21/stable', held: false });
-    const recoveryPlan = requirePlan(planAndFormat(downgradedAll({ m2: { facts: { snap } } })));
-    expect(recoveryPlan.warnings.join(' ')).toContain('not held on m2');
+  test('says on its card when snapd would undo the downgrade, and offers the hold', () => {
+    const unheld = (hour: number) => {
+      const snap = aSnap({ version: '5.21.2-2f4ba6b', revision: '30131', tracking: '5.21/stable', held: false });
+      return { facts: { snap: { ...snap, nextRefreshAt: Date.UTC(2026, 10, 23, hour) } } };
+    };
+    const { raw } = planAndFormat(downgradedAll({ m2: unheld(9), m3: unheld(7) }));
+    expect(Object.fromEntries(summarizePlan(requirePlan(raw))).Warning).toMatch(
+      /2026-11-23 07:00Z.*undo the downgrade on m2 and m3.*hold prod$/,
+    );
+    expect(Object.fromEntries(summarizePlan(requirePlan(planAndFormat(downgradedAll()).raw))).Warning).toBeUndefined();
   });
 
   test('is not blocked by a refresh that is stuck on the crash loop', () => {

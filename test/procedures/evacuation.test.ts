@@ -405,6 +405,16 @@ test("hold covers MicroCloud's other snaps, even where LXD is held already", () 
   expect(result.plan.stages[0].steps.find(({ member }) => member === 'm3').call).toMatchObject({ also: ['microceph'] });
 });
 
+test("hold replaces an expiring hold on one of MicroCloud's other snaps", () => {
+  const holding = (hold: object) => ({
+    members: { m3: { facts: { companions: [{ name: 'microovn', version: '24.03', isHeld: true, ...hold }] } } },
+  });
+  expect(listStages(plan('hold', holding({})))).toEqual(['nothing-to-do']);
+  expect(plan('hold', holding({ heldUntil: Date.UTC(2027, 0, 1) })).plan.stages[0].steps).toMatchObject([
+    { member: 'm3', call: { also: ['microovn'] } },
+  ]);
+});
+
 test.each([
   [{ backups: ['web1/daily'] }, 'has-backups'],
   [{ isDeleteProtected: true }, 'delete-protected'],

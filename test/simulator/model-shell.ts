@@ -23,7 +23,7 @@ const RESTORE_BACKUP = /^sudo sh -c '.*\/lockstep\/(\w+)\b.*database\.tgz/;
 const STOP_AND_KILL = /^sudo sh -c '.*kill -STOP \$p; \(sleep (\d+); kill -9 \$p\) & (snap stop .*?) && exit;/;
 const FREEZE_AND_STOP = /^sudo sh -c 'u=(\S+); .*kill -STOP \$p; .* echo crashed >state /;
 const SCRIPT = /^sudo sh -c 'u=(\S+); (.*)'$/;
-const BACKUP = /^sudo cp -aT |sql global \.dump|-cf certificate\.saved/;
+const BACKUP = /database\.saved-|sql global \.dump|-cf certificate\.saved/;
 const EXPIRING = /^if \[ \$\(date \+%s\) -lt (\d+) \]; then (.*); else echo 'Expired\..*; fi$/;
 const END_DAEMON = /^sudo sh -c 'u=(\S+); .* timeout (\d+) tail .*kill -9 \$p'$/;
 /** An operator gives up on a command after this long. */

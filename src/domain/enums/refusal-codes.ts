@@ -27,6 +27,7 @@ export const REFUSAL_CODES = [
   'self-healing-version',
   'crash-loop-other-cause',
   'refresh-in-progress',
+  'store-closed',
   'member-pending',
   'running-differs-from-installed',
   'clock-skew',

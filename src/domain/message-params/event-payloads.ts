@@ -285,7 +285,13 @@ interface OutcomeEvents {
   'instances-started': { readonly started: readonly StartedInstances[] };
   /** `stopped` have no process on any member that was read, and `unread` are the other members. */
   instances: { readonly differing: readonly InstanceDifference[] } & Record<'stopped' | 'unread', readonly string[]>;
-  'not-in-step': { readonly title: string; readonly next: string; readonly command?: NextCommand };
+  'not-in-step': {
+    readonly title: string;
+    readonly next: string;
+    readonly command?: NextCommand;
+    /** The cluster is healthy, but will not stay so unless someone acts. */
+    readonly isHealthy?: true;
+  };
   vouched: { readonly by: string; readonly steps: readonly StepKey[] };
   found: {
     readonly findings: readonly { readonly title: string; readonly severity: string }[];

@@ -647,6 +647,8 @@ interface SnapFindingParams {
   'store-closed': { readonly opensAt: number | null; readonly isOverdue: boolean };
   'auto-refresh-not-held':
     | { readonly of: 'free'; readonly allServe: boolean }
+    /** The members were downgraded, which the next automatic refresh would undo. `at` is its time, if that is known. */
+    | { readonly of: 'downgraded'; readonly allServe: boolean; readonly at: number | null }
     /** Refreshes are held only until `until` (epoch ms). */
     | { readonly of: 'for-now'; readonly until: number };
 }

@@ -121,10 +121,18 @@ export type RollbackParams =
       readonly before: readonly { readonly member: MemberName; readonly revision: string | null }[];
     };
 
+/** The plan keeps a downgrade that snapd's next refresh would undo. `at` is the time of that refresh, if known. */
+export interface DowngradeWarning {
+  readonly code: 'downgrade-unheld';
+  readonly members: Members;
+  readonly at: number | null;
+}
+
 export type PlanWarningParams =
   /** Warns about the instances that LXD will start automatically. The plan lists them. */
   | { readonly code: 'starts' }
   | { readonly code: 'unheld'; readonly members: Members }
+  | DowngradeWarning
   | {
       readonly code:
         | 'lower-refreshes'

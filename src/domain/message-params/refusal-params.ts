@@ -69,6 +69,8 @@ export interface HealthRefusals {
   /** Members whose newest fatal log line does not show version skew as the cause. */
   'not-behind': WithMembers;
   'snapd-at-work': WithMembers;
+  /** These members would have to download the target revision. */
+  'store-needed': WithMembers;
   'voters-unreached': WithoutMembers;
   'voters-stopped': { readonly stopped: number; readonly voters: number };
   /**

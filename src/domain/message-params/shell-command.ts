@@ -57,7 +57,8 @@ export type ShellCommand =
   | { readonly of: 'resume'; readonly pid: number }
   | { readonly of: 'copy-certificate'; readonly from: HostAddress; readonly to: HostAddress }
   | { readonly of: 'restore' | 'create-token' | 'force-remove'; readonly member: MemberName }
-  | { readonly of: 'remove-from-microcloud' | 'remove-chassis'; readonly member: string }
+  | { readonly of: 'remove-from-microcloud' | 'remove-from-microceph'; readonly member: string }
+  | { readonly of: 'remove-from-ceph' | 'remove-chassis'; readonly member: string }
   /** `name` is the instance's name in the process table. `isShared`: another member may use its volumes too. */
   | {
       readonly of: 'kill-instance';

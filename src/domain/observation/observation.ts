@@ -80,6 +80,8 @@ export interface SnapFacts {
   readonly brokenWhy?: string | null;
   /** When the refresh hold expires (epoch ms), if it is known to expire. */
   readonly heldUntil?: number | null;
+  /** When snapd will next refresh the snap automatically (epoch ms), if refreshes are not held and it has said so. */
+  readonly nextRefreshAt?: number;
   /** Set if refreshes are held only by a system-wide hold, not by a hold on the LXD snap. */
   readonly isHeldWithAll?: true;
 }

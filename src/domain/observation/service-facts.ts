@@ -42,6 +42,8 @@ export interface CompanionSnap {
   readonly name: string;
   readonly version: string;
   readonly isHeld: boolean;
+  /** When the refresh hold expires (epoch ms), if it is known to expire. */
+  readonly heldUntil?: number;
 }
 
 /** A field is absent if the probe has no part for it. */

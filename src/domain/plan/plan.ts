@@ -14,6 +14,7 @@ import type { PlanStage } from './step.ts';
 import type { PreemptedRun } from './take-over.ts';
 import { type RunType, declaresDead } from '../enums/operation-names.ts';
 import { type PlannedOperation, type PlannedProcedure, buildRequest } from '../message-params/operations.ts';
+import type { DowngradeWarning } from '../message-params/plan.ts';
 import type { HasPackaging } from '../observation/packaging.ts';
 
 export interface Plan extends PlanEffects, HasPackaging {
@@ -115,4 +116,8 @@ export function restoresHealing({ stages }: Pick<Plan, 'stages'>): boolean {
 /** Lists the members that the run neither locks nor expects to respond. */
 export function listSkippedMembers({ givenUp, operation }: Plan): readonly MemberName[] {
   return [...(givenUp === undefined ? [] : [givenUp.member]), ...(operation?.skipped ?? [])];
+}
+
+export function findDowngradeWarning({ warnings }: Plan): DowngradeWarning | undefined {
+  return warnings.filter((one) => typeof one !== 'string').find((one) => one.code === 'downgrade-unheld');
 }

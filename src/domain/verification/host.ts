@@ -25,18 +25,23 @@ function checkLeftovers(member: MemberName, { leftovers }: MemberFacts): readonl
 function checkChanges(
   input: VerificationInput,
   member: MemberName,
-  { changes }: MemberFacts,
+  { changes, snap }: MemberFacts,
 ): readonly UnmetCondition[] {
   if (changes === null) return [{ code: 'changes-unknown', member, lasting: false }];
   const before = input.plan.baseline.changes.find((one) => one.member === member)?.ids ?? [];
-  const refreshed = isRefreshed(input, member);
+  const target = findTargetRevision(input, member);
+  const refreshed = target !== null;
   const since = changes.filter(
     (change) => !before.includes(change.id) && !isRunSideEffect(change) && !(refreshed && isUndone(change)),
   );
-  const revisionChanges = refreshed ? since.filter(({ summary }) => REVISION_CHANGE_SUMMARY.test(summary)) : [];
-  // An upgrade installs from a file, whereas LXD's own refresh, which may come first, uses the snap store.
-  const isUpgrade = input.plan.upgrade !== undefined;
-  const ours = revisionChanges.find(({ summary }) => summary.startsWith('Install') === isUpgrade) ?? revisionChanges[0];
+  // An automatic refresh can get to the target before the run does.
+  const revisionChanges = since.filter(
+    ({ summary }) =>
+      (refreshed && REVISION_CHANGE_SUMMARY.test(summary)) ||
+      (snap?.revision === target && AUTO_REFRESH_SUMMARY.test(summary)),
+  );
+  // A run installs from a file if it can, whereas LXD's own refresh, which may come first, uses the snap store.
+  const ours = revisionChanges.find(({ summary }) => summary.startsWith('Install')) ?? revisionChanges[0];
   const foreign = since.filter((change) => change !== ours);
   if (foreign.length === 0) return [];
   return [{ code: 'snap-change', member, changes: foreign.map(({ id }) => id), lasting: true }];
@@ -45,16 +50,19 @@ function checkChanges(
 /** Matches the summary of a snapd change that installs another revision, from the snap store or from a file. */
 const REVISION_CHANGE_SUMMARY = /^(?:Refresh "lxd"|Install "lxd" snap)/;
 
-/** Whether the plan changes this member's revision, in which case one new refresh or install is expected. */
-function isRefreshed({ plan }: VerificationInput, member: MemberName): boolean {
-  return plan.stages.some(({ steps }) =>
-    steps.some(({ member: on, call }) => on === member && (call.kind === 'refresh' || call.kind === 'install-staged')),
-  );
+/** snapd names up to three snaps in it, and otherwise counts them. */
+const AUTO_REFRESH_SUMMARY = /^Auto-refresh /;
+
+/** Returns the revision to which the plan changes this member, in which case one new refresh or install is expected. */
+function findTargetRevision({ plan }: VerificationInput, member: MemberName): string | null {
+  const calls = plan.stages.flatMap(({ steps }) => steps).flatMap((step) => (step.member === member ? step.call : []));
+  return calls.find((call) => call.kind === 'refresh' || call.kind === 'install-staged')?.revision ?? null;
 }
 
 /** Whether snapd itself reverted the revision change, after which the run's refresh or install step retries it. */
 function isUndone({ status, summary }: SnapChange): boolean {
-  return (status === 'Error' || status === 'Undone') && REVISION_CHANGE_SUMMARY.test(summary);
+  const isRevisionChange = REVISION_CHANGE_SUMMARY.test(summary) || AUTO_REFRESH_SUMMARY.test(summary);
+  return (status === 'Error' || status === 'Undone') && isRevisionChange;
 }
 
 /**

@@ -3,7 +3,7 @@ import { findPerformingCommand } from '../../domain/finding/remediation-step.ts'
 import { buildNextCommand } from '../../domain/finding/remediation.ts';
 import { formatStepTitle } from '../../messages/remediation-steps.ts';
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
-import { listSkippedMembers, type Plan, restoresHealing } from '../../domain/plan/plan.ts';
+import { findDowngradeWarning, listSkippedMembers, type Plan, restoresHealing } from '../../domain/plan/plan.ts';
 import { compareInstances, readAchievedProcedure } from '../../domain/run/instance-outcome.ts';
 import { listUnrevertedChanges } from '../../domain/run/unreverted-changes.ts';
 import { listManualOverrides } from '../../domain/run/manual-override.ts';
@@ -20,7 +20,11 @@ import type { RunContext } from '../run-context.ts';
 import { releaseMembers } from './clean-up.ts';
 import { pruneBackups } from './prune-backups.ts';
 import { summarizeFindings } from './remaining-findings.ts';
-import { formatExcludedFollowUp } from '../../procedures/shared/effect-messages.ts';
+import {
+  formatDowngradeRisk,
+  formatExcludedFollowUp,
+  HOLD_STEP_TITLE,
+} from '../../procedures/shared/effect-messages.ts';
 import { getMessages } from '../../procedures/index.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
 import { isAdvisory } from '../../domain/finding/finding-kinds.ts';
@@ -109,15 +113,24 @@ function buildSideNotes(plan: Plan, { observation }: RunSnapshot): readonly RunE
  * LXD versions but leaves version skew, which needs another run.
  */
 function reportRemainingProblem(plan: Plan, { findings, remediation }: RunSnapshot['diagnosis']): readonly RunEvent[] {
-  const open = findings.find(
+  const problem = findings.find(
     (one) => isCritical(one) || one.kind === 'instance-down' || (one.severity !== 'info' && !isAdvisory(one.kind)),
   );
-  if (open === undefined || plan.givenUp !== undefined) return [];
+  if (problem === undefined) return reportUnheldDowngrade(plan);
+  if (plan.givenUp !== undefined) return [];
   const pkg = getPackaging(plan);
   const [first] = remediation;
   const next = first === undefined ? '' : formatStepTitle(first, pkg);
   const command = (first && findPerformingCommand(first)) ?? buildNextCommand('status', plan.cluster);
-  return [{ code: 'not-in-step', title: formatFindingTitle(open, pkg), next, command }];
+  return [{ code: 'not-in-step', title: formatFindingTitle(problem, pkg), next, command }];
+}
+
+/** This goes by the plan, because the verification can still see the temporary hold of the run itself. */
+function reportUnheldDowngrade(plan: Plan): readonly RunEvent[] {
+  const risk = findDowngradeWarning(plan);
+  if (risk === undefined) return [];
+  const [title, command] = [formatDowngradeRisk(risk.members, risk.at), buildNextCommand('hold', plan.cluster)];
+  return [{ code: 'not-in-step', title, next: HOLD_STEP_TITLE, command, isHealthy: true }];
 }
 
 function isCritical(finding: Finding): boolean {

@@ -157,7 +157,7 @@ function findOwnName({ api, nodes, clusterAddress, clustered }: MemberFacts): st
 }
 
 /** Adds the facts that an older member program does not report. */
-function addOptionalFacts(facts: MemberFacts, parts: ProbeParts): MemberFacts {
+function addOptionalFacts(facts: MemberFacts, parts: ProbeParts, nowMs: number): MemberFacts {
   const unreadParts = listUnreadParts(parts);
   const unitLoad = parseUnitLoad(parts);
   const notReadyReason = parseNotReadyReason(parts);
@@ -173,7 +173,7 @@ function addOptionalFacts(facts: MemberFacts, parts: ProbeParts): MemberFacts {
     ...(certificates === null ? {} : { certificates }),
     ...(connectivity === null ? {} : { connectivity }),
     ...(records === null ? {} : { records }),
-    ...parseServices(parts),
+    ...parseServices(parts, nowMs),
     ...(resources?.ok === true ? resources.value : {}),
     ...(resources?.ok === false
       ? { warnings: null, pools: null, networks: null, failedParts: [...facts.failedParts, resources.error] }
@@ -248,5 +248,5 @@ export function parseMember(frame: ProbeFrame, context: ParseContext): ParsedMem
     extensionBump: table?.extensionBump ?? null,
     failedParts: failed,
   };
-  return { facts: addOptionalFacts(facts, parts), measured: binaries.measured };
+  return { facts: addOptionalFacts(facts, parts, context.receivedAt), measured: binaries.measured };
 }

@@ -12,8 +12,9 @@ import { clipText, splitLines } from './bytes.ts';
 import { readOvnDatabase } from './maintenance.ts';
 import { getPartText, type ProbeParts } from './part.ts';
 import { isVersion } from './snap.ts';
+import { parseCompanionsResponse } from './snapd.ts';
 
-export function parseServices(parts: ProbeParts): ServiceFacts {
+export function parseServices(parts: ProbeParts, nowMs: number): ServiceFacts {
   const ceph = parts.has('ceph-health') ? parseCephHealth(parts) : parseCephClient(parts);
   const ovn = [...parseOvnQuorum(parts, 'ovn-nb', 'northbound'), ...parseOvnQuorum(parts, 'ovn-sb', 'southbound')];
   const [northbound, southbound] = [
@@ -25,7 +26,7 @@ export function parseServices(parts: ProbeParts): ServiceFacts {
     ...(ceph !== null && { ceph }),
     ...(ovn.length > 0 && { ovn }),
     ...(Object.keys(ovnServers).length > 0 && { ovnServers }),
-    ...(parts.has('companions') && { companions: parseCompanions(parts) }),
+    ...((parts.has('companions') || parts.has('snapd-companions')) && { companions: parseCompanions(parts, nowMs) }),
   };
 }
 
@@ -85,7 +86,23 @@ function parseOvnQuorum(parts: ProbeParts, part: string, name: OvnQuorum['name']
   return [leader === serverId ? { ...quorum, isLeader: true } : quorum];
 }
 
-function parseCompanions(parts: ProbeParts): readonly CompanionSnap[] | null {
+const COMPANION_NAMES = ['microceph', 'microcloud', 'microovn'];
+
+function parseCompanions(parts: ProbeParts, nowMs: number): readonly CompanionSnap[] | null {
+  const fromApi = parseCompanionsResponse(parts, nowMs);
+  if (fromApi === null) return parseCompanionTable(parts);
+  return COMPANION_NAMES.flatMap((name) => {
+    const snap = fromApi.get(name);
+    if (snap === undefined) return [];
+    const { heldUntil } = snap;
+    const version = snap.row !== null && isVersion(snap.row.version) ? snap.row.version : '-';
+    const expires = heldUntil !== null && Number.isFinite(heldUntil);
+    return [{ name, version, isHeld: heldUntil !== null, ...(expires && { heldUntil }) }];
+  });
+}
+
+/** `snap list` marks a hold that expires like one that does not. */
+function parseCompanionTable(parts: ProbeParts): readonly CompanionSnap[] | null {
   const text = getPartText(parts, 'companions');
   if (!text.ok) return null;
   return splitLines(text.value).flatMap((line) => {

@@ -6,7 +6,14 @@ import { UNREADABLE_VERSION, type SnapChange, type SnapFacts } from '../../domai
 import { err, ok } from '../../domain/common/result.ts';
 import { clipText, splitLines } from './bytes.ts';
 import { getPartText, unparsable, type Parsed, type ProbeParts } from './part.ts';
-import { parseChangesResponse, parseOptionResponse, parseSnapResponse, type SnapRow } from './snapd.ts';
+import {
+  normalizeHoldEnd,
+  parseChangesResponse,
+  parseNextRefresh,
+  parseOptionResponse,
+  parseSnapResponse,
+  type SnapRow,
+} from './snapd.ts';
 import { parseTime } from './times.ts';
 
 const VERSION = /^[A-Za-z0-9][A-Za-z0-9.+~_-]{0,63}$/;
@@ -68,8 +75,7 @@ function getSystemOption(parts: ProbeParts, name: string, key: string): string {
  */
 function parseSystemHold(parts: ProbeParts, nowMs: number): number | null {
   const value = getSystemOption(parts, 'hold', 'refresh.hold');
-  const until = value === 'forever' ? Number.POSITIVE_INFINITY : (parseTime(value) ?? 0);
-  return until > nowMs ? until : null;
+  return value === 'forever' ? Number.POSITIVE_INFINITY : normalizeHoldEnd(parseTime(value), nowMs);
 }
 
 /**
@@ -80,11 +86,13 @@ export function withHolds(snap: SnapFacts, parts: ProbeParts, nowMs: number): Sn
   const [all, answer] = [parseSystemHold(parts, nowMs), parseSnapResponse(parts, nowMs)];
   const own = snap.held ? (answer?.heldUntil ?? Number.POSITIVE_INFINITY) : null;
   const until = Math.max(all ?? 0, own ?? 0);
+  const nextRefreshAt = until > 0 ? null : parseNextRefresh(parts);
   return {
     ...snap,
     held: snap.held || all !== null,
     ...(!snap.held && all !== null ? { isHeldWithAll: true } : {}),
     ...(until > 0 && Number.isFinite(until) ? { heldUntil: until } : {}),
+    ...(nextRefreshAt === null ? {} : { nextRefreshAt }),
     ...(answer?.brokenWhy == null ? {} : { brokenWhy: answer.brokenWhy }),
   };
 }

@@ -1,11 +1,14 @@
-/** Parses responses of snapd's REST API: the LXD snap, its changes with their times and errors, and system options. */
+/** Parses responses of snapd's REST API: snaps, changes with their times and errors, and system options. */
 import type { SnapChange } from '../../domain/observation/observation.ts';
 import { clipText, decodeText } from './bytes.ts';
 import type { ProbeParts } from './part.ts';
 import { isRecord, parseJson } from '../../domain/common/json.ts';
 import { parseTime } from './times.ts';
+import { DAY_MS } from '../../domain/time/units.ts';
 
 const MAX_CHANGES = 1000;
+/** snapd reports an indefinite hold as one that ends in about 290 years. */
+const INDEFINITE_HOLD_MS = 100 * 365 * DAY_MS;
 
 function parseSyncResult(parts: ProbeParts, name: string): unknown {
   const part = parts.get(name);
@@ -52,10 +55,7 @@ export function parseChangesResponse(parts: ProbeParts): readonly SnapChange[] |
 interface SnapDetails {
   /** The columns of `snap list` after the name, or null if the response has no revision. */
   readonly row: SnapRow | null;
-  /**
-   * The end of the refresh hold in ms since the epoch, or null if there is no hold. An indefinite hold ends centuries
-   * in the future.
-   */
+  /** The end of the refresh hold in ms since the epoch, Infinity if it is indefinite, or null if there is no hold. */
   readonly heldUntil: number | null;
   /** The reason why snapd considers the snap broken, or null if it is not broken. */
   readonly brokenWhy: string | null;
@@ -70,14 +70,36 @@ export interface SnapRow {
 
 export function parseSnapResponse(parts: ProbeParts, nowMs: number): SnapDetails | null {
   const result = parseSyncResult(parts, 'snapd-snap');
-  if (!isRecord(result) || result['name'] !== 'lxd') return null;
+  return isRecord(result) && result['name'] === 'lxd' ? toSnapDetails(result, nowMs) : null;
+}
+
+/** Returns MicroCloud's other snaps by name. Null means that the caller must fall back to `snap list`. */
+export function parseCompanionsResponse(parts: ProbeParts, nowMs: number): ReadonlyMap<string, SnapDetails> | null {
+  const result = parseSyncResult(parts, 'snapd-companions');
+  if (!Array.isArray(result)) return null;
+  return new Map(result.filter(isRecord).map((snap) => [getText(snap, 'name') ?? '', toSnapDetails(snap, nowMs)]));
+}
+
+/** Returns the time of snapd's next automatic refresh, or null if it has not scheduled one. */
+export function parseNextRefresh(parts: ProbeParts): number | null {
+  const result = parseSyncResult(parts, 'snapd-system');
+  return isRecord(result) && isRecord(result['refresh']) ? getTime(result['refresh'], 'next') : null;
+}
+
+/** Returns the end of a hold that is in effect, Infinity for an indefinite one, or null. */
+export function normalizeHoldEnd(until: number | null, nowMs: number): number | null {
+  if (until === null || until <= nowMs) return null;
+  return until - nowMs > INDEFINITE_HOLD_MS ? Number.POSITIVE_INFINITY : until;
+}
+
+function toSnapDetails(result: Readonly<Record<string, unknown>>, nowMs: number): SnapDetails {
   const [revision, heldUntil, brokenWhy] = [
     getText(result, 'revision'),
-    getTime(result, 'hold'),
+    normalizeHoldEnd(getTime(result, 'hold'), nowMs),
     getText(result, 'broken'),
   ];
   const notes = Object.entries({
-    held: (heldUntil ?? 0) > nowMs,
+    held: heldUntil !== null,
     'in-cohort': getText(result, 'cohort-key') !== null,
     disabled: result['status'] !== 'active',
     broken: brokenWhy !== null,

@@ -1,5 +1,6 @@
 /** Messages for findings about snapd: holds, channels and snap store access. */
 import { listTruncated, joinSentences, inflect } from '../../text/grammar.ts';
+import { formatDowngradeRisk } from '../../procedures/shared/effect-messages.ts';
 import type { FindingMessages } from './types.ts';
 
 type SnapFindingKind = 'channel-differs' | 'channel-mismatch' | 'store-closed' | 'auto-refresh-not-held';
@@ -46,6 +47,14 @@ export const SNAP_FINDING_MESSAGES: FindingMessages<SnapFindingKind> = {
         cause:
           `Once the hold expires, snapd may refresh LXD on ${names} at any time, ` +
           `causing version skew until all members have the same version. An indefinite hold lets you choose when to upgrade.`,
+      };
+    }
+    if (says.of === 'downgraded') {
+      return {
+        title: formatDowngradeRisk(members, says.at),
+        cause:
+          `LXD was downgraded, but its automatic refreshes are not held on ${names}. ` +
+          `snapd will install the latest revision in the channel there, and the API can be down until all members have it.`,
       };
     }
     const count = members.length;

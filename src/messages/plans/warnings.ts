@@ -3,6 +3,7 @@ import type { MemberAutostart } from '../../domain/plan/effects.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
 import type { PlanWarningParams } from '../../domain/message-params/plan.ts';
 import { listAll } from '../../text/grammar.ts';
+import { formatHoldAdvice } from '../../procedures/shared/effect-messages.ts';
 import { formatUnknownCode } from '../../text/unknown-code.ts';
 import { formatShellCommand, formatSnapCommand } from '../../text/shell-commands.ts';
 import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
@@ -15,6 +16,8 @@ export function formatPlanWarning(plan: Plan, warning: PlanWarningParams): strin
       return formatAutoStarts(starts, pkg);
     case 'unheld':
       return `Snap refreshes are not held on ${listAll(warning.members)}, so snapd may refresh LXD to the latest revision in its channel again.`;
+    case 'downgrade-unheld':
+      return formatHoldAdvice(cluster, warning);
     case 'lower-refreshes':
       return 'A member with an older LXD than its peers refreshes itself to the latest revision in its channel, even if refreshes are held. Keep all members on the same revision.';
     case 'evidence-only':

@@ -12,6 +12,8 @@ export const HEALTH_REFUSALS: RefusalMessages<keyof HealthRefusals> = {
   'not-behind': ({ members }) =>
     `Lockstep cannot confirm that ${listAll(members)} ${inflect(members.length, 'is failing because its version is behind', 'are failing because their versions are behind')}: the latest fatal log line shows a different error, or none was found.`,
   'snapd-at-work': ({ members }) => `A snap change of LXD is in progress on ${listAll(members)}.`,
+  'store-needed': ({ members }) =>
+    `The target revision is not on the disk of ${listAll(members)}, and snapd cannot download it there, because store.access is set to offline.`,
   'voters-unreached': () => 'Lockstep cannot reach a majority of the database voters.',
   'voters-stopped': ({ stopped, voters }, pkg) =>
     `${pkg.product} is stopped on ${stopped} of ${voters} database voters, so there is no quorum and no leader.`,

@@ -120,7 +120,7 @@ function getReasonMessages(pkg: Packaging): Readonly<Record<string, string>> {
     'still-held': 'snapd accepted the release of the refresh hold, but the hold is still in effect',
     'still-there': `the patch file was still there, and ${pkg.product} had not applied it`,
     'stop-script': `this ${pkg.product} version cannot be stopped during a crash loop without harming instances`,
-    store: 'the snap store is not responding, and snapd needs it for every revision change',
+    store: 'snapd cannot use the snap store, which is not responding or is blocked by the setting store.access',
     systemctl: 'systemd did not respond',
     'systemctl-reload': `systemd refused to reload ${pkg.product}`,
     'systemctl-start': `systemd refused to start ${pkg.product}`,

@@ -399,8 +399,8 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
   'healing-back': ({ thresholdS }) => `cluster.healing_threshold was restored to ${thresholdS} s.`,
   'instances-started': ({ started }, pkg) => formatAutoStarted(started, pkg),
   instances: formatInstanceOutcome,
-  'not-in-step': ({ title, next, command }) =>
-    richText`The cluster is not healthy yet: ${title}. ${command === undefined ? next : richText`${next}: ${lxdCommand(formatNextCommand(command))}`}.`,
+  'not-in-step': ({ title, next, command, isHealthy }) =>
+    richText`${isHealthy ? '' : 'The cluster is not healthy yet: '}${title}. ${command === undefined ? next : richText`${next}: ${lxdCommand(formatNextCommand(command))}`}.`,
   vouched: ({ by, steps }) =>
     `Marked as done by ${by}, not verified by Lockstep: ${steps.map(({ id, member }) => `${id} on ${member}`).join(', ')}.`,
   found: ({ findings, more }) => {

@@ -117,9 +117,19 @@ const unreachable = sameAs(
 );
 const slow: StepRule = ({ input }) =>
   deferTo(input.diagnosis.findings.find((one) => one.kind === 'probe-incomplete' && one.says.of === 'slow'));
+/** A block with a deadline belongs to an unfinished upgrade, and keeps LXD from refreshing itself. */
+const unblockStore: StepRule = ({ reached }) => {
+  const members = memberNames(reached.filter(({ facts }) => facts.storeClosed?.opensAt === null));
+  if (members.length === 0) return null;
+  const text = `Unblock the snap store on ${listAll(members)}, so that snapd can download the revision`;
+  return { ...draftFix('unblock-store', members, text, runOn(members, { of: 'unblock-store' })), isExact: true };
+};
 const rollForward: StepRule = (context) => {
   const move = findRollForward(context);
   if (move === null) return null;
+  const needsStore = findStrategyBlockers(context, 'align-revision').some(({ code }) => code === 'store-closed');
+  const unblock = needsStore ? unblockStore(context) : null;
+  if (unblock !== null) return unblock;
   const commands = move.refreshes.flatMap(({ members, revision, isDevmode }) =>
     revision === null ? [] : runOn(members, { of: 'refresh', revision, isDevmode }),
   );
@@ -206,6 +216,7 @@ const STEP_RULES: Readonly<Partial<Record<RefusalCode, StepRule>>> = {
   'disk-low': task('Free up disk space on the affected members'),
   'clock-skew': task('Synchronize the clocks with NTP', 'sync-clocks'),
   'refresh-in-progress': task('Wait for snapd to finish'),
+  'store-closed': firstOf(unblockStore, sameAs('store-closed')),
   'quorum-lost': firstOf(start, task('Start the members that are down')),
   'upgrade-waiting': firstOf(rollForward, waitMinute),
   'self-healing-version': firstOf(start, waitMinute),

@@ -9,14 +9,10 @@ import type { MemberFacts, MemberObservation, SnapFacts } from '../../domain/obs
 import { guardHosts } from '../shared/guard-members.ts';
 import type { PlannerContext, ReachedMember } from '../shared/planner-context.ts';
 import { type Reason, refuseMembersIf } from '../shared/reasons.ts';
-import { DAY_MS } from '../../domain/time/units.ts';
 import type { UnmetCondition } from '../../domain/verification/index.ts';
 import type { ProcedureRules } from '../procedure.ts';
 
 type HoldOperation = 'hold' | 'unhold';
-
-/** snapd reports an indefinite hold as one that ends in about 290 years. */
-const INDEFINITE_MS = 100 * 365 * DAY_MS;
 
 export const hold: ProcedureRules<'hold'> = buildRules('hold');
 export const unhold: ProcedureRules<'unhold'> = buildRules('unhold');
@@ -76,8 +72,8 @@ function listHeldSystemWide({ reached }: PlannerContext): readonly MemberName[] 
   return memberNames(reached.filter(({ facts }) => facts.snap?.isHeldWithAll === true));
 }
 
-function listMembersToChange({ reached, input }: PlannerContext, name: HoldOperation): readonly ReachedMember[] {
-  return reached.filter(({ facts }) => !isAsRequested(facts, name, input.observation.endedAt));
+function listMembersToChange({ reached }: PlannerContext, name: HoldOperation): readonly ReachedMember[] {
+  return reached.filter(({ facts }) => !isAsRequested(facts, name));
 }
 
 function hasOwnHold(snap: SnapFacts | null): boolean {
@@ -85,22 +81,24 @@ function hasOwnHold(snap: SnapFacts | null): boolean {
 }
 
 function listCompanionsToChange({ companions }: MemberFacts, name: HoldOperation): readonly string[] {
-  return (companions ?? []).filter(({ isHeld }) => isHeld !== (name === 'hold')).map((one) => one.name);
+  return (companions ?? [])
+    .filter(({ isHeld, heldUntil }) => (name === 'hold' ? !isHeld || heldUntil !== undefined : isHeld))
+    .map((one) => one.name);
 }
 
-function isAsRequested(facts: MemberFacts, name: HoldOperation, now: number): boolean {
+function isAsRequested(facts: MemberFacts, name: HoldOperation): boolean {
   const { snap } = facts;
   if (listCompanionsToChange(facts, name).length > 0) return false;
   if (name === 'unhold') return !hasOwnHold(snap);
-  return hasOwnHold(snap) && (snap?.heldUntil ?? Infinity) - now > INDEFINITE_MS;
+  return hasOwnHold(snap) && snap?.heldUntil == null;
 }
 
-function checkHold({ member, facts, at }: MemberObservation, name: HoldOperation): readonly UnmetCondition[] {
+function checkHold({ member, facts }: MemberObservation, name: HoldOperation): readonly UnmetCondition[] {
   if (facts === null) return [{ code: 'unreachable', member, lasting: false }];
   if (facts.snap === null) {
     return [{ code: 'operation', member, says: { of: 'hold-unread', members: [member] }, lasting: false }];
   }
-  if (isAsRequested(facts, name, at)) return [];
+  if (isAsRequested(facts, name)) return [];
   return [
     { code: 'operation', member, says: { of: 'hold-differs', member, isHeld: name === 'unhold' }, lasting: true },
   ];

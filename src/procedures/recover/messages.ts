@@ -4,11 +4,11 @@ import { getStoredFacts } from '../../domain/plan/plan-facts.ts';
 import type { RunType } from '../../domain/enums/operation-names.ts';
 import type { PatchParams, StepParams, StepKind } from '../../domain/enums/step-kinds.ts';
 import type { MemberName } from '../../domain/common/ids.ts';
-import type { Plan } from '../../domain/plan/plan.ts';
+import { findDowngradeWarning, type Plan } from '../../domain/plan/plan.ts';
 import type { StepParamsOf } from '../../domain/plan/step-type.ts';
 import type { PlanStep } from '../../domain/plan/step.ts';
 import { truncateSentences, plural, listAll, inflect } from '../../text/grammar.ts';
-import { PATCHED_DOWNTIME, formatStoredEffects } from '../shared/effect-messages.ts';
+import { PATCHED_DOWNTIME, formatHoldAdvice, formatStoredEffects } from '../shared/effect-messages.ts';
 import { MAX_IRREVERSIBLE_LENGTH, formatInstanceImpact } from '../shared/messages.ts';
 import type { ProcedureMessages } from '../procedure.ts';
 import type { Recovery } from '../../domain/enums/strategy-names.ts';
@@ -30,11 +30,13 @@ export const RECOVERY_MESSAGES: ProcedureMessages<RunType> = {
   describe(plan) {
     const pkg = getPackaging(plan);
     const steps = plan.stages.flatMap((stage) => stage.steps);
+    const downgrade = findDowngradeWarning(plan);
     return {
       action: formatAction(plan, steps),
       downtime: formatRecoveryDowntime(steps),
       instances: formatInstanceImpact(plan, pkg),
       rollback: formatRecoveryRollback(plan, steps),
+      warnings: downgrade === undefined ? [] : [formatHoldAdvice(plan.cluster, downgrade)],
     };
   },
   formatEffects: formatStoredEffects,

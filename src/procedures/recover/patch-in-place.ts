@@ -45,7 +45,7 @@ function buildPatchInPlaceEffects(context: PlannerContext): PlanEffects {
     instances: buildUntouchedInstances(context),
     instancesStopped: 0,
     ...buildPatchEffects(context),
-    warnings: buildCommonWarnings(context),
+    warnings: buildCommonWarnings(context, { keepsVersion: true }),
   };
 }
 

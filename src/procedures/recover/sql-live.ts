@@ -57,7 +57,7 @@ function buildSqlLiveEffects(context: PlannerContext): PlanEffects {
     instancesStopped: 0,
     irreversible: [{ code: 'live-rows', rows }],
     rollback: { code: 'live' },
-    warnings: [...warnRemainingProblems(context), ...buildCommonWarnings(context)],
+    warnings: [...warnRemainingProblems(context), ...buildCommonWarnings(context, { keepsVersion: true })],
   };
 }
 

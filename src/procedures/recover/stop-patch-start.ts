@@ -87,7 +87,7 @@ function buildStopPatchStartEffects(context: PlannerContext): PlanEffects {
     instances: buildInstanceImpact(context),
     instancesStopped: countInstancesToStop(context) ?? 0,
     ...buildPatchEffects(context),
-    warnings: buildCommonWarnings(context, { isStopped: true }),
+    warnings: buildCommonWarnings(context, { isStopped: true, keepsVersion: true }),
   };
 }
 

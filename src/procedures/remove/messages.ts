@@ -203,10 +203,13 @@ function formatResult(member: string, { rescued, lost, via, isConfigured, isHand
   if (isHandedOver) {
     return joinSentences(
       moves || null,
-      `${via} has a dump of the database. To finish, run "${formatSnapCommand({ of: 'remove-from-microcloud', member })}" there.`,
+      `${via} has a dump of the database. Finish the removal there. After a loss of quorum, first recover MicroCloud, MicroCeph and MicroOVN.`,
+      `With MicroCeph, start by removing the OSDs and the monitor of ${member}: "${formatSnapCommand({ of: 'remove-from-ceph', member })}".`,
+      `Then run "${formatSnapCommand({ of: 'remove-from-microcloud', member })}".`,
       lost.length === 0 ? null : `That deletes the records of ${listAll(lost.map(countRecords))}.`,
-      `It leaves ${member} in Ceph and OVN: remove its OSDs before that command, and its Ceph monitor and OVN database servers after it.`,
-      'It can also lower the size of Ceph pools. After a loss of quorum, first recover MicroCloud, MicroCeph and MicroOVN.',
+      'It also changes osd_pool_default_size, so set that back with the line that the first command has printed. It can lower the size of pools too.',
+      `If it fails on Ceph, run "${formatSnapCommand({ of: 'remove-from-microceph', member })}" and repeat it.`,
+      `Finally, remove the OVN database servers of ${member}.`,
     );
   }
   return joinSentences(

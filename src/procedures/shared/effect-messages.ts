@@ -1,5 +1,6 @@
 /** Formats the effects that the plans of `recover` and `upgrade` store: downtime, instances, what is lost, and rollback. */
 import type {
+  DowngradeWarning,
   DowntimeCause,
   DowntimeParams,
   InstanceImpactParams,
@@ -8,7 +9,8 @@ import type {
   IrreversibleParams,
   RollbackParams,
 } from '../../domain/message-params/plan.ts';
-import { listAll, inflect } from '../../text/grammar.ts';
+import { listAll, inflect, listTruncated } from '../../text/grammar.ts';
+import { formatScheduledTime } from '../../text/time.ts';
 import { formatUnknownCode } from '../../text/unknown-code.ts';
 import type { ExcludedMember } from '../../domain/plan/effects.ts';
 import { findPreviousRevision, type Plan } from '../../domain/plan/plan.ts';
@@ -217,4 +219,15 @@ function formatRollback(plan: Plan, rollback: RollbackParams): string {
     default:
       return formatUnknownCode(rollback);
   }
+}
+
+export const HOLD_STEP_TITLE = 'Hold refreshes to keep this version';
+
+export function formatDowngradeRisk(members: readonly string[], at: number | null): string {
+  const when = at === null ? 'can come at any time' : `is due at ${formatScheduledTime(at)}`;
+  return `snapd's next refresh ${when}, and would undo the downgrade on ${listTruncated(members)}`;
+}
+
+export function formatHoldAdvice(cluster: string, { members, at }: DowngradeWarning): string {
+  return `${formatDowngradeRisk(members, at)}. After this run: /lxd hold ${cluster}`;
 }

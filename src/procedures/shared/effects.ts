@@ -2,6 +2,7 @@
  * Plan effects that several strategies share: the impact on instances, common warnings, and the row changes and
  * rollback of a patch file. These are structured values, which `effect-messages.ts` formats.
  */
+import type { Finding } from '../../domain/finding/finding.ts';
 import type {
   InstanceImpactParams,
   PlanWarningParams,
@@ -28,22 +29,35 @@ export function buildUntouchedInstances(context: PlannerContext): InstanceImpact
 interface WarningOptions {
   /** LXD is stopped while its database is backed up. */
   readonly isStopped?: boolean;
+  /** The members stay on their installed LXD. */
+  readonly keepsVersion?: boolean;
   /** Members on which the plan sets a refresh hold and leaves it in place. */
   readonly heldFromNow?: readonly ReachedMember[];
 }
 
 export function buildCommonWarnings(
   context: PlannerContext,
-  { isStopped = false, heldFromNow = [] }: WarningOptions = {},
+  { isStopped = false, keepsVersion = false, heldFromNow = [] }: WarningOptions = {},
 ): readonly PlanWarningParams[] {
   const unheld = context.reached.filter((member) => member.facts.snap?.held === false && !heldFromNow.includes(member));
+  const members = memberNames(unheld);
+  const downgrade = keepsVersion ? findUnheldDowngrade(context.input.diagnosis.findings) : null;
+  const holdWarning: PlanWarningParams =
+    downgrade === null ? { code: 'unheld', members } : { code: 'downgrade-unheld', members, at: downgrade.at };
   return [
     { code: 'starts' },
-    ...(unheld.length === 0 ? [] : [{ code: 'unheld', members: memberNames(unheld) } as const]),
+    ...(unheld.length === 0 ? [] : [holdWarning]),
     { code: 'lower-refreshes' },
     ...buildHealingWarnings(context),
     ...(isStopped ? [] : [{ code: 'evidence-only' } as const]),
   ];
+}
+
+function findUnheldDowngrade(findings: readonly Finding[]): { readonly at: number | null } | null {
+  const [says] = findings.flatMap((one) =>
+    one.kind === 'auto-refresh-not-held' && one.says.of === 'downgraded' ? one.says : [],
+  );
+  return says ?? null;
 }
 
 export function buildPatchEffects(context: PlannerContext): Pick<PlanEffects, 'irreversible' | 'rollback'> {

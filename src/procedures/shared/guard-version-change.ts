@@ -24,6 +24,7 @@ export function guardVersionChange(context: PlannerContext, change: VersionChang
     ...guardSeries(context, change),
     ...guardHealth(context),
     ...guardSnapd(context, change),
+    ...guardStore(change),
     ...guardFindings(context, ['mixed-binaries', 'same-count-different-version']),
   ];
 }
@@ -50,6 +51,14 @@ export function guardSnapd({ input }: PlannerContext, { changing }: VersionChang
       .filter((finding) => unusable.some(({ member }) => finding.members.includes(member)))
       .map((finding): Reason => ({ code: 'lxd-missing', says: { of: 'finding', finding, as: 'title' } })),
   ];
+}
+
+/** Only a revision that snapd has retained can be installed without the snap store. */
+function guardStore({ changing }: VersionChange): readonly Reason[] {
+  const downloading = changing
+    .filter(({ member, revision }) => !member.facts.binaries.some((one) => one.revision === revision))
+    .map(({ member }) => member);
+  return refuseMembersIf(downloading, ({ facts }) => facts.storeClosed !== undefined, 'store-closed', 'store-needed');
 }
 
 export function guardTargetSchema(

@@ -143,7 +143,7 @@ test('a daemon without a quorum is not shown as online', () => {
 test('explain gives the founding case by hand, and the releases that correct the count themselves', () => {
   const lines = listLines(explanationMessage('prod', diagnose(downgradedAll(), RELEASES), FULL_DEPTH));
   expect(lines.filter((line) => line.startsWith('$ ')).slice(0, 3)).toEqual([
-    expect.stringMatching(/cp -aT \S+\/database /),
+    expect.stringMatching(/cp -aT database /),
     expect.stringMatching(/SET api_extensions=387 .*patch\.global\.sql/),
     expect.stringMatching(/waitready.*\n.*rm /),
   ]);

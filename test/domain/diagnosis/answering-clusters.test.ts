@@ -177,7 +177,7 @@ test.for(['crash-looping', 'failed'])(
     const m2 = { daemon, facts: { ...THREE_VOTERS.facts, ...damaged.facts } };
     const [first] = diagnoseSpec({ members: threeMemberSpecs({}, { m1, m2, m3: { reach: UNREACHABLE } }) }).remediation;
     expect(formatInstructions(first, SNAP_LXD)).toMatch(
-      /^Bring m3 back.*give up the damaged log on m2.*sudo cp .*snap stop --disable.*gone for good: recover-quorum prod m2 m3$/,
+      /^Bring m3 back.*give up the damaged log on m2.*cp -aT .*snap stop --disable.*gone for good: recover-quorum prod m2 m3$/,
     );
   },
 );

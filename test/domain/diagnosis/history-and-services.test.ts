@@ -131,7 +131,7 @@ test.for<[string, object, RegExp]>([
 });
 
 const read = (name: string, text: string, code = 0) =>
-  parseServices(new Map([[name, { code, bytes: Buffer.from(text) }]]));
+  parseServices(new Map([[name, { code, bytes: Buffer.from(text) }]]), 0);
 const ceph = (code: string, more = {}) =>
   read(
     'ceph-health',

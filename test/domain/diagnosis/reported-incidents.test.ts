@@ -41,7 +41,7 @@ describe('errors in the log take precedence', () => {
     ['Bind network address: listen tcp 192.168.1.90:8443: bind: cannot assign requested address', /ip -br address/],
     [
       'failed to apply update 55: UNIQUE constraint failed: storage_volumes.node_id',
-      /back up the database.*sudo cp -aT \S+\/database /,
+      /back up the database.*sudo sh .*cp -aT database /,
     ],
     ['Failed initializing storage pool "local": Required tool \'lvm\' is missing', /install the package/],
     ['Failed applying patch "storage_rename": database is locked', /wait a minute/],
@@ -154,7 +154,7 @@ describe('errors in the log take precedence', () => {
     );
     const { titles, ways } = diagnoseAndPlan({ members: threeMemberSpecs({}, { m2 }) });
     expect(titles[0]).toContain('Assertion `chunk_size <= lz4_max_block_size');
-    expect(ways[0]).toMatch(/before any other member gets this release: sudo cp -aT \S+\/database /);
+    expect(ways[0]).toMatch(/before any other member gets this release: sudo sh .*cp -aT database /);
   });
 
   test('ignores a request panic that the daemon survives', () => {

@@ -89,7 +89,23 @@ describe('the snapd change check', () => {
     expect(refreshes('m1', 'Refresh "lxd" snap')).toEqual(['change 41']);
   });
 
-  test("reports the change whose type differs from the run's own, even if it came first", () => {
+  test('accepts an automatic refresh only if it has installed the target', () => {
+    const recoveryPlan = requirePlan(planAndFormat(downgradedOne()));
+    const listReported = (build, ...summaries) => {
+      const changes = summaries.map((summary, index) => change(String(41 + index), summary));
+      const members = threeMemberSpecs({ build: '5.21.3' }, { m3: { build, facts: { changes } } });
+      const unmet = listUnmetConditions({ plan: recoveryPlan, end: buildObservation({ members }) });
+      return unmet.filter((line) => line.startsWith('snap-change'));
+    };
+    const automatic = 'Auto-refresh snap "lxd"';
+    const first = [permanent('snap-change m3', '(change 41)')];
+    expect(listReported('5.21.3', automatic)).toEqual([]);
+    expect(listReported('5.21.3', 'Auto-refresh snaps "core22", "lxd"')).toEqual([]);
+    expect(listReported('5.21.4', automatic)).toEqual(first);
+    expect(listReported('5.21.3', automatic, 'Install "lxd" snap from file')).toEqual(first);
+  });
+
+  test('reports a refresh beside an installation from a file, even if it came first', () => {
     const listReported = (recoveryPlan, first, second) => {
       const changes = [change('41', first), change('42', second)];
       const end = buildObservation({ members: threeMemberSpecs({ build: '5.21.3' }, { m3: { facts: { changes } } }) });
@@ -103,7 +119,7 @@ describe('the snapd change check', () => {
     expect(listReported(requirePlan(planAndFormat(stagedCluster, { strategy: 'upgrade' })), refresh, install)).toEqual(
       first,
     );
-    expect(listReported(requirePlan(planAndFormat(downgradedOne())), install, refresh)).toEqual(first);
+    expect(listReported(requirePlan(planAndFormat(downgradedOne())), refresh, install)).toEqual(first);
   });
 
   test('ignores a failed refresh on a member that the run refreshes, because the run retries it', () => {

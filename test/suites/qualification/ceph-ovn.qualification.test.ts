@@ -6,6 +6,7 @@
 import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { formatSnapCommand } from '../../../src/text/shell-commands.ts';
 import { setUpAccess } from '../../support/lab/access.ts';
 import { cleanUpTest, newDirectory, writeConfig } from '../../support/lab/cluster.ts';
 import { type Lab, startLab } from '../../tools/lab/lab.ts';
@@ -135,4 +136,36 @@ test('a standing warning of Ceph hides neither a stopped OSD nor a stopped monit
   await expect.poll(readAdvice, { timeout: 120_000 }).toContain(mute);
   await lab.must(CEPH_HOST, mute);
   await expect.poll(readAdvice, { timeout: 30_000 }).not.toContain('POOL_APP_NOT_ENABLED');
+});
+
+test("the printed command removes a dead host from Ceph, unless data waits for that host's OSDs", async () => {
+  await lab.reset();
+  await createCeph();
+  const ceph = (command: string) => lab.must(CEPH_HOST, `/usr/bin/ceph ${command}`);
+  const remove = () => lab.sh(CEPH_HOST, formatSnapCommand({ of: 'remove-from-ceph', member: 'm2' }));
+  const awaitGroups = (state: RegExp) =>
+    lab.waitUntil(`Ceph has ${state}`, async () => state.test(await ceph('pg stat')));
+  await lab.must(CEPH_HOST, 'ln -s /usr/bin/ceph /snap/bin/microceph.ceph');
+  await ceph('osd crush move osd.2 root=default host=m2');
+  // The monitor of m2 never starts, so the quorum needs a second one.
+  await ceph('mon getmap -o /run/monmap && ceph-mon --mkfs -i b --monmap /run/monmap');
+  await start(CEPH_HOST, 'monb', 'ceph-mon -f -i b --public-addr v2:127.0.0.1:3301');
+  await lab.waitUntil('two monitors vote', async () => /quorum 0,1 /.test(await ceph('mon stat')));
+  await ceph('mon add m2 127.0.0.1:3302');
+
+  for (const id of ['1', '2']) await signal(CEPH_HOST, `osd${id}`);
+  await awaitGroups(/peered/);
+  expect(await remove()).toMatchObject({ code: 1, stdout: expect.stringContaining('Nothing was removed') });
+  expect(await ceph('osd ls')).toBe('0\n1\n2');
+
+  await startCeph('osd', '1');
+  await awaitGroups(/^\d+ pgs: (?:\d+ active\S*[,;] ?)+ \d+ \S*B data/);
+  const { code, stdout, stderr } = await remove();
+  expect(code, stderr).toBe(0);
+  expect(await ceph('osd ls')).toBe('0\n1');
+  expect(`${await ceph('osd tree')} ${await ceph('mon dump')}`).not.toContain('m2');
+
+  await ceph('config set global osd_pool_default_size 8');
+  await lab.must(CEPH_HOST, /run: (.+)/.exec(stdout)[1]);
+  expect(await ceph('config get mon osd_pool_default_size')).toBe('3');
 });

@@ -292,6 +292,6 @@ export function answerAsOnline(root: FakeMemberRoot): void {
 export function addSnapdApi(root: FakeMemberRoot, results: Readonly<Record<string, object>> = {}): void {
   const snap = { name: 'lxd', version: '5.21.2-2f4ba6b', revision: '30131', status: 'active', ...results['snap'] };
   root.put('run/snapd.socket', '');
-  for (const [name, result] of Object.entries({ changes: [], hold: {}, store: {}, ...results, snap }))
+  for (const [name, result] of Object.entries({ changes: [], hold: {}, store: {}, system: {}, ...results, snap }))
     root.answer(`curl.snapd-${name}`, JSON.stringify({ type: 'sync', result }));
 }

@@ -148,12 +148,15 @@ function checkSnapStoreBlocked(context: DiagnosisContext): readonly Finding[] {
 function checkRefreshNotHeld(context: DiagnosisContext): readonly Finding[] {
   const affected = context.reached.filter((node) => node.facts.snap?.held === false);
   if (affected.length === 0) return [];
+  const allServe = context.members.every(isReady);
+  const times = affected.flatMap(({ facts }) => facts.snap?.nextRefreshAt ?? []);
+  const at = times.length === 0 ? null : Math.min(...times);
   return [
     createFinding(
       {
         kind: 'auto-refresh-not-held',
         members: memberNames(affected),
-        says: { of: 'free', allServe: context.members.every(isReady) },
+        says: isDowngraded(context, affected) ? { of: 'downgraded', allServe, at } : { of: 'free', allServe },
       },
       {
         severity: 'info',
@@ -163,6 +166,14 @@ function checkRefreshNotHeld(context: DiagnosisContext): readonly Finding[] {
       },
     ),
   ];
+}
+
+/** Whether one of these members retains a newer LXD than any member has installed. */
+function isDowngraded({ reached }: DiagnosisContext, members: readonly ReachableMember[]): boolean {
+  const newest = Math.max(...reached.map(({ installed }) => installed?.extensions ?? Number.POSITIVE_INFINITY));
+  return members
+    .filter(isFromSnapStore)
+    .some(({ facts }) => facts.binaries.some(({ extensions }) => (extensions ?? 0) > newest));
 }
 
 /** A refresh hold that expires within this time is reported, because it does not protect the coming days. */

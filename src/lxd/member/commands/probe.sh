@@ -50,9 +50,6 @@ run_probe() {
 
 start_snap_queries() {
   collect_snap &
-  if [ -e "$ROOT/snap/microceph" ] || [ -e "$ROOT/snap/microovn" ] || [ -e "$ROOT/snap/microcloud" ]; then
-    capture_part companions "$SNAP_QUERY_TIMEOUT_S" snap list microceph microovn microcloud &
-  fi
   ! has_several_clusters || collect_packaging
 }
 

@@ -16,10 +16,21 @@ has_ceph_process() {
   return 1
 }
 
-# call_ceph ARGUMENT...: without a quorum of monitors the client would wait for minutes.
+# call_ceph ARGUMENT...: both outputs go through pipes, because AppArmor can keep MicroCeph's confined client from writing
+# to an inherited file.
 call_ceph() {
+  { ceph_errors=$(relay_ceph_output "$@" 2>&1 >&3 3>&-); ceph_code=$?; } 3>&1
+  [ -z "$ceph_errors" ] || printf '%s\n' "$ceph_errors" >&2
+  return "$ceph_code"
+}
+
+# Without a quorum of monitors the client would wait for minutes.
+relay_ceph_output() {
   ceph_client=$(command -v microceph.ceph || echo ceph)
-  timeout -k 1 "$CEPH_TIMEOUT_S" "$ceph_client" "$@" </dev/null
+  ceph_output=$(timeout -k 1 "$CEPH_TIMEOUT_S" "$ceph_client" "$@" </dev/null)
+  ceph_code=$?
+  [ -z "$ceph_output" ] || printf '%s\n' "$ceph_output"
+  return "$ceph_code"
 }
 
 # Sets $ceph_osds and $ceph_monitors to the IDs that Ceph lists for this host, running or not, separated by spaces.

@@ -9,7 +9,6 @@
 
 # The number of attempts for each of the two download methods.
 MAX_DOWNLOAD_ATTEMPTS=3
-SNAPD_API_SOCKET="$ROOT/run/snapd.socket"
 DOWNLOAD_OUTPUT_FILE="$STAGING_DIR/.said"
 DOWNLOAD_HEADERS_FILE="$STAGING_DIR/.heads"
 DOWNLOAD_TOKEN_FILE="$STAGING_DIR/.token"

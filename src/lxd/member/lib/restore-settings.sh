@@ -1,5 +1,6 @@
 # Restores the settings that prepare-upgrade saved, whether the upgrade finished or not.
 . lib/apt-installer.sh
+. lib/cohort.sh
 . lib/daemon.sh
 . lib/sql.sh
 . lib/snapd.sh
@@ -74,16 +75,4 @@ restore_channel() {
 restore_refresh_hold() {
   [ "$saved_hold" = no ] && [ -e "$OWN_HOLD_FILE" ] || return 0
   timeout -k 1 60 snap refresh --unhold lxd && rm -f "$OWN_HOLD_FILE" || failed reason=snap-refresh-unhold
-}
-
-# Rejoins the cohort in $COHORT_FILE, if there is one. That requires `snap switch`, which snapd rejects during a change.
-# The function then fails and keeps the file, so that `unstage` can try again.
-restore_cohort() {
-  [ -f "$COHORT_FILE" ] || return 0
-  read_snap_state || return 1
-  if ! has_snap_note in-cohort; then
-    is_snapd_idle || return 1
-    timeout -k 1 60 snap switch lxd --cohort="$(first_line "$COHORT_FILE")" || failed reason=snap-switch
-  fi
-  rm -f "$COHORT_FILE"
 }

@@ -1,4 +1,6 @@
 # The member's settings from before an upgrade, which prepare-upgrade saves so that they can be restored.
+. lib/json.sh
+. lib/snapd.sh
 . lib/upgrade-paths.sh
 
 SAVED_SETTINGS_FILE="$STAGING_DIR/prepared"
@@ -29,8 +31,7 @@ load_saved_settings() {
 }
 
 # Sets $tracked_channel, and $tracked_cohort to the cohort key, `+` if the key is unknown, or `no`. `snap list`
-# abbreviates a channel's branch to an ellipsis and omits the key, so `snap info` is used in those cases only. That
-# command contacts the snap store and takes 30 s if the snap store is unreachable.
+# abbreviates a channel's branch to an ellipsis and omits the key, so the details are read in those cases only.
 read_snap_tracking() {
   tracked_channel='' tracked_cohort=no
   snap_table=$(timeout -k 1 15 snap list lxd) || return 1
@@ -42,7 +43,7 @@ read_snap_tracking() {
 $snap_table
 END
   case $tracked_cohort:$tracked_channel in
-    +:* | *…) snap_table=$(timeout -k 1 45 snap info --verbose lxd) || snap_table= ;;
+    +:* | *…) snap_table=$(print_tracking_details) || snap_table= ;;
     *) snap_table= ;;
   esac
   while read -r key value _; do
@@ -55,4 +56,15 @@ END
 $snap_table
 END
   [ -n "$tracked_channel" ]
+}
+
+# snapd's API comes first, because `snap info` contacts the snap store and takes 30 s if that is unreachable.
+print_tracking_details() {
+  if [ -e "$SNAPD_API_SOCKET" ] && command -v curl >/dev/null &&
+    snap_json=$(timeout -k 1 10 curl -q -s -f --unix-socket "$SNAPD_API_SOCKET" http://localhost/v2/snaps/lxd); then
+    echo "tracking: $(select_json_in "$snap_json" result/tracking-channel)"
+    echo "cohort: $(select_json_in "$snap_json" result/cohort-key)"
+  else
+    timeout -k 1 45 snap info --verbose lxd
+  fi
 }

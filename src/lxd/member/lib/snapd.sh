@@ -2,6 +2,7 @@
 
 # Holds the file of each revision that snapd keeps.
 SNAPD_SNAPS_DIR="$ROOT/var/lib/snapd/snaps"
+SNAPD_API_SOCKET="$ROOT/run/snapd.socket"
 
 # Sets $change_id to the ID of a snapd change in progress, then $installed_revision and $snap_notes from `snap list`.
 # Because of this order, the revision reflects any change that ends between the two queries. A change in status Wait
@@ -24,6 +25,13 @@ END
 $snap_table
 END
   [ -n "$installed_revision" ]
+}
+
+# Tests that snapd keeps the signed file of $target_revision. Unlike a refresh to that revision, an installation of the
+# file needs no snap store. An unsigned revision, such as x1, would get a new number.
+is_target_retained() {
+  case $target_revision in x*) return 1 ;; esac
+  [ -d "$SNAP_DIR/$target_revision" ] && [ -s "$SNAPD_SNAPS_DIR/lxd_$target_revision.snap" ]
 }
 
 # The following tests use the result of the last read_snap_state.

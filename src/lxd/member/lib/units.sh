@@ -17,7 +17,16 @@ control_units() {
 
 # shellcheck disable=SC2086 # A unit that the packaging lacks is left out.
 start_lxd_units() {
-  control_units 'start --no-block' "$SOCKET_UNIT" $USER_SOCKET_UNIT "$SERVICE_UNIT" $SHUTDOWN_UNIT
+  control_units 'start --no-block' "$SOCKET_UNIT" $USER_SOCKET_UNIT "$SERVICE_UNIT" $SHUTDOWN_UNIT || return 1
+  if is_snap && [ -d "$COMMON_DIR/lxd-user" ]; then restore_user_socket_group; fi
+}
+
+# systemd creates the snap's socket for unprivileged users with the group root. The snap's activation service would
+# correct that, but it also starts the daemon again if a later step stops it. As in the snap, the group need not exist.
+restore_user_socket_group() {
+  control_units start "$USER_SOCKET_UNIT" || return 0
+  user_group=$(awk -F = '$1 == "daemon_user_group" { print $2 }' "$COMMON_DIR/config" 2>/dev/null)
+  chgrp -h -- "${user_group:-lxd}" "$COMMON_DIR/lxd-user/unix.socket" 2>/dev/null || true
 }
 
 # Afterwards, a connection to one of LXD's sockets no longer starts the daemon.

@@ -1,6 +1,6 @@
-# What snapd knows about the LXD snap. One curl process asks its REST API, whose JSON also has details that the tables of
-# the `snap` command omit, such as when a change started, why it failed, and when a refresh hold ends. The `snap` command
-# is the fallback for each answer that the API did not give.
+# What snapd knows about the LXD snap and MicroCloud's other snaps. One curl process asks its REST API, whose JSON also has
+# details that the tables of the `snap` command omit, such as when a change started, why it failed, and when a refresh hold
+# ends. The `snap` command is the fallback for each answer that the API did not give, except the time of the next refresh.
 . probe/frame.sh
 
 # A query takes 2 to 3 s on a host that is busy with a crash loop, and no plan can be made without the answer.
@@ -15,19 +15,25 @@ collect_snap() {
   fall_back_to_snap changes changes lxd
   fall_back_to_snap hold get system refresh.hold
   fall_back_to_snap store get system store.access
+  if has_companion_snaps; then fall_back_to_snap companions list microceph microovn microcloud; fi
   wait
 }
 
+has_companion_snaps() { [ -e "$ROOT/snap/microceph" ] || [ -e "$ROOT/snap/microovn" ] || [ -e "$ROOT/snap/microcloud" ]; }
+
 # Adds the parts snapd-NAME and sets $snapd_code. snapd answers 400 for an option that is not set.
 collect_snapd_api() {
-  set -- -s --unix-socket "$ROOT/run/snapd.socket"
-  snapd_result='%{http_code} %{size_download}\n' snapd_conf='http://localhost/v2/snaps/system/conf?keys'
-  timeout -k 1 "$SNAP_QUERY_TIMEOUT_S" curl -q --fail-early \
-    "$@" -o "$parts_dir/snapd-snap" -w "snap $snapd_result" http://localhost/v2/snaps/lxd \
-    --next "$@" -o "$parts_dir/snapd-changes" -w "changes $snapd_result" 'http://localhost/v2/changes?select=all&for=lxd' \
-    --next "$@" -o "$parts_dir/snapd-hold" -w "hold $snapd_result" "$snapd_conf=refresh.hold" \
-    --next "$@" -o "$parts_dir/snapd-store" -w "store $snapd_result" "$snapd_conf=store.access" \
-    >"$parts_dir/snapd-results" 2>/dev/null </dev/null
+  snapd_requests='snap:snaps/lxd changes:changes?select=all&for=lxd hold:snaps/system/conf?keys=refresh.hold'
+  snapd_requests="$snapd_requests store:snaps/system/conf?keys=store.access system:system-info"
+  if has_companion_snaps; then snapd_requests="$snapd_requests companions:snaps?snaps=microceph,microovn,microcloud"; fi
+  set -f --
+  for snapd_request in $snapd_requests; do
+    name=${snapd_request%%:*}
+    set -- "$@" ${1:+--next} -s --unix-socket "$ROOT/run/snapd.socket" -o "$parts_dir/snapd-$name" \
+      -w "$name %{http_code} %{size_download}\\n" "http://localhost/v2/${snapd_request#*:}"
+  done
+  set +f
+  timeout -k 1 "$SNAP_QUERY_TIMEOUT_S" curl -q --fail-early "$@" >"$parts_dir/snapd-results" 2>/dev/null </dev/null
   snapd_code=$?
   [ "$snapd_code" = 0 ] || return 0
   while read -r name http_code size; do

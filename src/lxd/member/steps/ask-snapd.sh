@@ -1,6 +1,6 @@
 # Checks whether snapd would accept a revision change. snapd refuses while an LXD client session is open, while another
-# change is in progress, and while the snap store is unreachable, even for a revision that is on disk. The step retries
-# for a while, so that a short-lived command does not fail it.
+# change is in progress, and while the snap store is unreachable, unless it has retained the revision's file. The step
+# retries for a while, so that a short-lived command does not fail it.
 . lib/snap-change.sh
 
 define_ask_snapd() {
@@ -15,7 +15,7 @@ run_ask_snapd() {
   deadline=$(($(date +%s) + wait_s))
   while :; do
     find_change_blocker
-    [ -n "$blocker" ] || timeout -k 1 50 snap refresh --list >/dev/null || blocker=store
+    [ -n "$blocker" ] || is_target_retained || timeout -k 1 50 snap refresh --list >/dev/null || blocker=store
     [ -n "$blocker" ] || finish_done "revision=$installed_revision"
     [ "$(date +%s)" -lt "$deadline" ] || refused "reason=$blocker"
     sleep 1

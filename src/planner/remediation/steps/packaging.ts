@@ -66,9 +66,11 @@ export const PACKAGING_STEPS = {
         }
       : draftManual('investigate', members, `Finish or roll back the upgrade before ${formatScheduledTime(opensAt)}`);
   },
-  'auto-refresh-not-held': ({ members, names }) => ({
+  'auto-refresh-not-held': ({ members, names, says }) => ({
     ...draftFix('hold-refreshes', members, `Hold LXD refreshes on ${names}`, runOn(members, { of: 'hold-refreshes' })),
     operations: [buildRequest('hold')],
+    // During an outage, the repair comes first.
+    isOptional: says.of !== 'downgraded' || !says.allServe,
   }),
   'newer-in-channel': draftUpdate,
 } satisfies Partial<StepRules<FindingData['kind']>>;

@@ -51,14 +51,14 @@ export const RUN_IN_PRODUCTION: Entry = {
   on: ['incus'],
 };
 
-/** `ceph-ovn.qualification.test.ts` runs this line, which is the same for every packaging. */
-export const RUN_WITH_CEPH: Entry = { variants: ['mute-ceph-check'] };
+/** `ceph-ovn.qualification.test.ts` runs these lines, which are the same for every packaging. */
+export const RUN_WITH_CEPH: Entry = { variants: ['mute-ceph-check', 'remove-from-ceph'] };
 
 export const CANNOT_RUN: readonly (Entry & { readonly reason: string })[] = [
   { variants: ['install-snap', 'install-base', 'refresh-snapd'], reason: 'There is no snap store.' },
   { variants: ['refresh'], reason: "The lab's snap is unsigned, so only the form with --devmode applies to it." },
   { variants: ['debug', 'debug+isOn'], on: ['snap'], reason: "The lab's snap has no settings." },
-  { variants: ['remove-from-microcloud'], reason: 'MicroCloud comes from the snap store.' },
+  { variants: ['remove-from-microcloud', 'remove-from-microceph'], reason: 'MicroCloud comes from the snap store.' },
   {
     variants: ['inspect:zfs', 'use-host-zfs', 'inspect:lvm'],
     reason: 'No lab has ZFS or LVM.',

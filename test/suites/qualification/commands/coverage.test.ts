@@ -47,8 +47,8 @@ test('the numbers of commands', () => {
     ...rows,
   ]).toMatchInlineSnapshot(`
     [
-      "69 commands with 105 lines",
-      "snap: 99 printed, 82 run, 17 cannot run",
+      "71 commands with 107 lines",
+      "snap: 101 printed, 83 run, 18 cannot run",
       "incus: 80 printed, 78 run, 2 cannot run",
       "lxd: 81 printed, 72 run, 9 cannot run",
     ]

@@ -41,6 +41,8 @@ const SNAP_ONLY = [
   'refresh-snapd',
   'use-host-zfs',
   'remove-from-microcloud',
+  'remove-from-microceph',
+  'remove-from-ceph',
 ];
 /** Incus does not compare API extension counts, and only the snap's daemon retries a failed start at once. */
 const NOT_PRINTED = { snap: [], lxd: ['write-patch+retryS'], incus: ['write-patch', 'write-patch+retryS'] };
