@@ -91,8 +91,9 @@ const approved = (line: string): ConsoleOptions => consoleOptions('alice', line,
 
 afterEach(cleanUpTest);
 
-describe.each([3, 5])('%i members', (members) => {
-  beforeAll(() => startNewLab(members));
+/** `store.lab.test.ts` does this with three members and the real snapd. */
+describe('5 members', () => {
+  beforeAll(() => startNewLab(5));
   afterAll(() => lab.down());
 
   test('upgrades, downgrades and upgrades again without affecting instances or raising an alarm', async () => {

@@ -4,6 +4,7 @@ import type { LabPackaging } from '../../tools/lab/shell.ts';
 
 export const LAB_PACKAGINGS: Readonly<Record<LabPackaging, Packaging>> = {
   snap: getPackaging({ packaging: 'snap-lxd' }),
+  signed: getPackaging({ packaging: 'snap-lxd' }),
   lxd: getPackaging({ packaging: 'deb-lxd' }),
   incus: getPackaging({ packaging: 'deb-incus' }),
   'incus-7': getPackaging({ packaging: 'deb-incus' }),

@@ -4,7 +4,7 @@
  *
  * A method that needs a stand-in's cooperation, such as `slow` or `offer`, throws on real members.
  */
-import { readdirSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -85,13 +85,13 @@ export class Machines {
   }
 
   /**
-   * Starts a refresh to a revision on these members in parallel, without waiting for it to finish. Real members have no
-   * store, so they install the revision's file, and snapd gives it a number such as x2.
+   * Starts a refresh to a revision on these members in parallel, without waiting for it to finish. Real members with
+   * the unsigned snap have no store, so they install the revision's file, and snapd gives it a number such as x2.
    */
   async refresh(members: string | readonly string[], revision: string): Promise<void> {
     const names = typeof members === 'string' ? [members] : members;
-    const command =
-      this.kind === 'real' ? `install --devmode /opt/lab/${revision}.snap` : `refresh lxd --revision=${revision}`;
+    const hasStore = this.kind !== 'real' || existsSync(join(this.place.dir, 'store.pid'));
+    const command = hasStore ? `refresh lxd --revision=${revision}` : `install --devmode /opt/lab/${revision}.snap`;
     await Promise.all(names.map((name) => this.must(name, `snap ${command} --no-wait`)));
   }
 

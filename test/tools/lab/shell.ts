@@ -30,8 +30,11 @@ export interface LabSlot {
  */
 export type MemberKind = 'stand-in' | 'real' | 'emulated';
 
-/** Real members can also have Debian's Incus 6.0, Incus 7.0 or LXD in place of the snap, or packages like Zabbly's. */
-export type LabPackaging = 'snap' | 'incus' | 'incus-7' | 'lxd' | 'zabbly';
+/**
+ * Real members can also have a signed snap from the lab's own store, Debian's Incus 6.0, Incus 7.0 or LXD, or packages
+ * like Zabbly's.
+ */
+export type LabPackaging = 'snap' | 'signed' | 'incus' | 'incus-7' | 'lxd' | 'zabbly';
 
 export interface ShellResult {
   readonly code: number;

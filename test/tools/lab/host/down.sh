@@ -4,9 +4,15 @@
 down() {
   local member
   dismiss_guard
+  stop_store
   for member in $(members); do remove_member "$member"; done
   ! owns_bridge || ip link del "$BRIDGE" 2> /dev/null || true
   rm -rf --one-file-system "$LAB"
+}
+
+stop_store() {
+  local pid
+  for pid in $(live_pid "$LAB/store.pid"); do kill -KILL "$pid"; done
 }
 
 remove_member() {

@@ -1,12 +1,15 @@
 # Members with the real systemd, sshd, sudo and snapd, and one running container each. lab.sh lists the functions that a kind of member
-# defines. The packaging is in snap.sh, deb.sh or zabbly.sh, which define `prepare_layers`, LAYERS and REVISIONS.
+# defines. The packaging is in snap.sh, signed.sh, deb.sh or zabbly.sh, which define `prepare_layers`, LAYERS and REVISIONS.
 # shellcheck shell=bash
 # shellcheck source=/dev/null
 . "$HERE/real/debian-root.sh"
 MEMBER_ROOT=$(cache_of snapd-root "$HERE/real/debian-root.sh")
+# A packaging may run a service on the lab's bridge, and name it in the members' /etc/hosts.
+start_services() { :; }
+list_service_hosts() { :; }
 # shellcheck source=/dev/null
 case $PACKAGING in
-  snap | zabbly) . "$HERE/real/$PACKAGING.sh" ;;
+  snap | signed | zabbly) . "$HERE/real/$PACKAGING.sh" ;;
   *) . "$HERE/real/deb.sh" ;;
 esac
 # shellcheck source=/dev/null
@@ -33,7 +36,10 @@ require_member_support() {
 
 has_file_system() { grep -qw "$1" /proc/filesystems || modprobe -q "$1" 2> /dev/null; }
 
-make_store() { (cd "$LAB/store" && mkdir "${REVISIONS[@]}"); }
+make_store() {
+  (cd "$LAB/store" && mkdir "${REVISIONS[@]}")
+  start_services
+}
 
 # Some kernels number mount namespaces per CPU, and snap-confine then fails at random. A member therefore stays on one CPU.
 # The subnet shifts the choice, so that concurrent labs do not all put m1 and m3 on the same one.
@@ -46,6 +52,7 @@ install_member() {
   mkdir -p "$upper/etc/ssh"
   echo "$member" > "$upper/etc/hostname"
   printf '127.0.0.1 localhost\n127.0.1.1 %s\n' "$member" > "$upper/etc/hosts"
+  list_service_hosts >> "$upper/etc/hosts"
   # The key outlives a reset, as known_hosts does.
   if [ ! -e "$LAB/$member.key" ]; then
     ssh-keygen -q -t ed25519 -N '' -C "$member" -f "$LAB/$member.key"

@@ -20,11 +20,25 @@ build_template() (
   local files=$LAB/m1/upper/opt/lab
   rm -rf --one-file-system "$LAB"
   mkdir -p "$files"
-  trap 'remove_member m1; rm -rf --one-file-system "$LAB"' EXIT
+  trap 'stop_store; remove_member m1; rm -rf --one-file-system "$LAB"' EXIT
   pack_snaps "$files"
   build_container_image "$files/busybox.tar.gz" "$BASE_ROOT/bin/busybox"
+  prepare_template "$LAB/m1/upper"
   start_unplugged m1 "$MEMBER_ROOT" "$(cpu_of m1)"
   wait_for 120 'the template to boot' boot_seen m1
+  install_snaps
+  on m1 sh -ec 'systemctl stop snap.lxd.daemon.unix.socket snap.lxd.daemon.service snapd.socket snapd.service
+    rm -rf /opt/lab/snapd.snap /opt/lab/core22.snap /var/snap/lxd/common/lxd/*' > /dev/null
+  power_off m1
+  remove_member m1
+  rm -rf "$LAB"/m1/upper/{etc/machine-id,etc/ssh,var/log/journal}
+  mv "$LAB/m1/upper" "$1"
+)
+
+# signed.sh replaces these three functions.
+adapt_lxd_snap() { :; }
+prepare_template() { :; }
+install_snaps() {
   # Without a store, snapd would wait for one at every installation.
   on m1 sh -ec 'cd /opt/lab
     snap wait system seed.loaded
@@ -34,14 +48,8 @@ build_template() (
     snap install --devmode 502.snap
     snap alias lxd.lxc lxc
     snap refresh --hold lxd
-    snap unset system store.access
-    systemctl stop snap.lxd.daemon.unix.socket snap.lxd.daemon.service snapd.socket snapd.service
-    rm -rf snapd.snap core22.snap /var/snap/lxd/common/lxd/*' > /dev/null
-  power_off m1
-  remove_member m1
-  rm -rf "$LAB"/m1/upper/{etc/machine-id,etc/ssh,var/log/journal}
-  mv "$LAB/m1/upper" "$1"
-)
+    snap unset system store.access' > /dev/null
+}
 
 pack_snaps() { # DIRECTORY
   local work=$LAB/snaps
@@ -61,6 +69,7 @@ pack_snaps() { # DIRECTORY
   pack_snap "$work/base" "$1/core22.snap"
 
   cp -a "$HERE/real/snap" "$work/lxd"
+  adapt_lxd_snap "$work/lxd"
   mkdir "$work/lxd/bin"
   cp "$BASE_ROOT/usr/bin/lxd" "$work/lxd/bin/"
   pack_snap "$work/lxd" "$1/502.snap"
