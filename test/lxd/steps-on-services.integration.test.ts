@@ -147,6 +147,18 @@ describeEachPackaging(({ pkg, members, commonDir }) => {
       ]);
     });
 
+    test("gives only the snap's socket for unprivileged users its configured group", () => {
+      const root = members.stopped();
+      root.answer('systemctl.start.sh', ON_START);
+      root.standIn('chgrp', '#!/bin/sh\necho "chgrp $*" >>"$LOCKSTEP_ROOT/calls"\n');
+      root.put(`${commonDir}/lxd-user/unix.socket`, '');
+      root.put(`${commonDir}/config`, 'daemon_group=lxd\ndaemon_user_group=users\n');
+      expect(runStep(root, { kind: 'start' })).toMatchObject({ status: 'done' });
+      expect(root.calls().filter((call) => call.startsWith('chgrp'))).toEqual(
+        pkg.hasSnapd ? [`chgrp -h -- users ${root.at(`${commonDir}/lxd-user/unix.socket`)}`] : [],
+      );
+    });
+
     test('fails immediately if systemd refuses the start', () => {
       const root = members.stopped();
       root.answer('systemctl.start.sh', 'exit 1\n');

@@ -2,6 +2,7 @@
  * Guards for the strategies that bring members to one build. Mixed binaries are allowed, because these strategies fix
  * them. The schema can never be downgraded, and LXD can be downgraded only within an LTS track.
  */
+import { listRetainedBinaries } from '../../domain/diagnosis/facts/installed-binary.ts';
 import { listInstalledSeries, findTrack } from '../../domain/observation/release.ts';
 import { findClusterTrack, isOffTrack } from './builds.ts';
 import { guardFindings, guardHealth } from './guard-health.ts';
@@ -56,7 +57,7 @@ export function guardSnapd({ input }: PlannerContext, { changing }: VersionChang
 /** Only a revision that snapd has retained can be installed without the snap store. */
 function guardStore({ changing }: VersionChange): readonly Reason[] {
   const downloading = changing
-    .filter(({ member, revision }) => !member.facts.binaries.some((one) => one.revision === revision))
+    .filter(({ member, revision }) => !listRetainedBinaries(member.facts).some((one) => one.revision === revision))
     .map(({ member }) => member);
   return refuseMembersIf(downloading, ({ facts }) => facts.storeClosed !== undefined, 'store-closed', 'store-needed');
 }

@@ -1,10 +1,16 @@
 /** Tests the messages and evidence for snapd changes, missing refresh holds and leftover files on a host. */
 import { describe, expect, test } from 'vitest';
 import type { Leftovers, MemberFacts, SnapChange, SnapFacts } from '../../../src/domain/observation/observation.ts';
-import { requireSingleFinding, listFindingKinds, summarizeSpecFindings } from '../../support/decisions/diagnosis.ts';
+import {
+  diagnoseSpec,
+  requireSingleFinding,
+  listFindingKinds,
+  summarizeSpecFindings,
+} from '../../support/decisions/diagnosis.ts';
 import type { MemberSpec } from '../../support/observation/observation-spec.ts';
 import { logLine, threeMemberSpecs } from '../../support/observation/observation.ts';
 import { aSnap, NO_LEFTOVERS } from '../../support/observation/member-facts.ts';
+import { stagedMemberSpec } from '../../support/observation/staged.ts';
 
 type Spec = Omit<MemberSpec, 'name'>;
 
@@ -101,6 +107,18 @@ describe('missing refresh hold', () => {
   test('mentions the risk to a recovery while a member is not online', () => {
     const members = threeMemberSpecs({ facts: { snap: snap() } }, { m3: { daemon: 'stopped', facts: {} } });
     expect(requireSingleFinding({ members }, 'auto-refresh-not-held').cause).toContain('during a recovery');
+  });
+
+  test('makes the hold due after a downgrade, but not while an upgrade is only staged', () => {
+    const diagnose = (spec: Spec) => {
+      const facts = { ...spec.facts, snap: snap({ version: '5.21.2-2f4ba6b', revision: '30131' }) };
+      const { findings, remediation } = diagnoseSpec({
+        members: threeMemberSpecs({ build: '5.21.2', ...spec, facts }),
+      });
+      return { severity: findings[0].severity, of: findings[0].says.of, isOptional: remediation[0].isOptional };
+    };
+    expect(diagnose({ kept: ['5.21.3'] })).toEqual({ severity: 'info', of: 'downgraded', isOptional: false });
+    expect(diagnose(stagedMemberSpec('5.21.3'))).toEqual({ severity: 'info', of: 'free', isOptional: true });
   });
 
   test('is not reported if the snap could not be read', () => {

@@ -276,6 +276,11 @@ describe('tables', () => {
 });
 
 describe('log lines', () => {
+  test.each(['incus.service - Incus - Daemon...', 'Incus - Daemon...'])('takes "Starting %s" for a start', (unit) => {
+    const line = `2026-11-23T04:24:05.123456+0000 m1 systemd[1]: Starting ${unit}`;
+    expect(parseLog(line, 'journal', logPatterns)).toMatchObject([{ pattern: 'start_begins' }]);
+  });
+
   test.each([
     ['time="2026-11-23T04:24:05Z" level=warning msg="Failed heartbeat"', 'lxd.log', Date.UTC(2026, 10, 23, 4, 24, 5)],
     ['t=2020-05-19T12:07:56+0200 lvl=warn msg="Failed heartbeat"', 'lxd.log', Date.UTC(2020, 4, 19, 10, 7, 56)],

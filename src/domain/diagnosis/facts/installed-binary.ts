@@ -54,6 +54,13 @@ export function findInstalledBinary(facts: MemberFacts): BinaryFacts | null {
   return facts.binaries.find((binary) => binary.revision === revision) ?? null;
 }
 
+/** Lists the binaries of the revisions that snapd has on disk. One that is only staged for an upgrade is not among them. */
+export function listRetainedBinaries({ binaries, staged, keptVersions = {} }: MemberFacts): readonly BinaryFacts[] {
+  return binaries.filter(
+    ({ revision }) => revision !== null && (revision !== staged?.revision || revision in keptVersions),
+  );
+}
+
 /**
  * Returns the API extension count of the running daemon: from its API if it is ready, otherwise as measured in its
  * executable.

@@ -8,6 +8,7 @@ import { HOUR_MS } from '../../time/units.ts';
 import { type ReachableMember, type DiagnosisContext } from '../diagnosis-context.ts';
 import { getMemberTime } from '../../cluster/freshness.ts';
 import { listMeasuredMembers } from '../versions/version-skew.ts';
+import { listRetainedBinaries } from '../facts/installed-binary.ts';
 import { snapEvidence } from '../rule-helpers.ts';
 import { groupBy } from '../../common/group-by.ts';
 import { toSingleLine } from '../../common/truncate.ts';
@@ -173,7 +174,7 @@ function isDowngraded({ reached }: DiagnosisContext, members: readonly Reachable
   const newest = Math.max(...reached.map(({ installed }) => installed?.extensions ?? Number.POSITIVE_INFINITY));
   return members
     .filter(isFromSnapStore)
-    .some(({ facts }) => facts.binaries.some(({ extensions }) => (extensions ?? 0) > newest));
+    .some(({ facts }) => listRetainedBinaries(facts).some(({ extensions }) => (extensions ?? 0) > newest));
 }
 
 /** A refresh hold that expires within this time is reported, because it does not protect the coming days. */
