@@ -16,7 +16,7 @@ const RAM_DIRECTORY = 'test/support/runner/ram-directory.ts';
 /** The files that take the longest in their suites. */
 const SLOW_FILES = [
   /\/(?:faults|packages|quorum|harmless|real-members|kills|status|reboot|abort|dead-row|monitoring)\.lab\./,
-  /\/(?:apt-upgrade|footprint|commands|by-hand|forecast)\.qualification\./,
+  /\/(?:cluster-sizes|apt-upgrade|footprint|commands|by-hand|forecast)\.qualification\./,
   /\/(?:journeys|explorer)\/|\/apt-upgrade\.integration\.|\/(?:disasters|contract-\w+)\.long\./,
 ];
 

@@ -381,7 +381,6 @@ function formatReleaseCommand({ service, shutdownUnit }: Packaging): string {
   return `sudo sh -c 'for i in $(seq 10); do for u in ${listUnits(service, shutdownUnit)}; do ${cancel}; done; sleep 1; done'`;
 }
 
-/** apt also configures every package whose installation is unfinished. */
 /**
  * `microceph disk remove` sends its request to the dead host. Ceph purges only an OSD that is down, and its own check
  * never passes without a spare host, so this one requires that no placement group waits for the host's data.
@@ -400,6 +399,7 @@ function formatCephRemoval(member: string): string {
   return `sudo sh -ec '${script.join('; ')}' - ${quote(member)}`;
 }
 
+/** apt also configures every package whose installation is unfinished. */
 function formatToolInstallation({ packages }: CommandOf<'install-packages'>, pkg: Packaging): string {
   const install = `sudo apt-get install -y ${packages.map(quote).join(' ')}`;
   return pkg.hasSnapd ? install : `${formatAwaitActive(pkg, HAS_NO_DAEMON, IS_DPKG_CLEAN)} && ${install}`;

@@ -1,13 +1,12 @@
 /**
- * `restart` in every state of a real daemon, and `hold`. The members run `lockstep-member` and allow only the step group
- * that each operation needs. Every result is read on the members.
+ * `restart` in every state of a real daemon. The members run `lockstep-member` and allow only the step group `service`.
+ * Every result is read on the members.
  *
- * @covers commands/hold.ts commands/restart.ts src/lxd/member/lib/stopping.sh src/lxd/member/steps/*hold*.sh
- * @covers src/lxd/member/steps/defer-healing.sh src/lxd/member/steps/reload.sh src/lxd/member/steps/start.sh
- * @covers src/lxd/member/steps/stop-*.sh src/procedures/hold src/procedures/restart
+ * @covers commands/restart.ts src/lxd/member/lib/stopping.sh src/lxd/member/steps/defer-healing.sh
+ * @covers src/lxd/member/steps/reload.sh src/lxd/member/steps/start.sh src/lxd/member/steps/stop-*.sh
+ * @covers src/procedures/restart
  */
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
-import type { StepGroup } from '../../../src/domain/enums/step-groups.ts';
 import { type Lab, startLab } from '../../tools/lab/lab.ts';
 import { allDaemonsReady, areListedAs } from '../../tools/lab/state.ts';
 import { setUpAccess } from '../../support/lab/access.ts';
@@ -46,17 +45,13 @@ beforeAll(async () => {
 beforeEach(async () => {
   data = newDirectory();
   await lab.scenario('healthy');
-  await allow('service');
+  config = await setUpAccess(lab, 'restricted', { groups: ['service'] });
   workloads = await readWorkloadPids(lab);
 });
 
 afterEach(cleanUpTest);
 
 afterAll(() => lab?.down());
-
-async function allow(group: StepGroup): Promise<void> {
-  config = await setUpAccess(lab, 'restricted', { groups: [group] });
-}
 
 function asAlice(...commands: readonly string[]): ConsoleOptions {
   return { config, data, as: 'alice', commands };
@@ -196,17 +191,4 @@ test('replaces all daemons together if all are ready and the database responds o
   await expectRestarted(end);
   expect(listSteps(end).slice(0, 3)).toEqual(ALL.map((member) => `reload@${member}`));
   expect((await readDaemonPids()).filter((pid, index) => pid === pids[index])).toEqual([]);
-});
-
-test('unhold and hold need the group snap, and change the hold on every member', async () => {
-  expect(listRefusalCodes(await runConsole(asAlice('unhold lab')))).toEqual(['group-not-allowed']);
-  await allow('snap');
-  const listHeld = async (): Promise<readonly boolean[]> =>
-    (await onEach('snap list lxd')).map((table) => table.includes('held'));
-  expect(requireLastData(await runConsole(asAlice('unhold lab', ...APPROVE)), 'run').state).toBe('succeeded');
-  expect(await listHeld()).toEqual([false, false, false]);
-  const held = await holdConsole(asAlice('hold lab', ...APPROVE), { failpoint: 'after-exec', step: 'set-hold' });
-  await held.kill();
-  expect(requireLastData(await runConsole(asAlice()), 'run').state).toBe('succeeded');
-  expect(await listHeld()).toEqual([true, true, true]);
 });

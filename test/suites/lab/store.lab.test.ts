@@ -4,6 +4,7 @@
  *
  * @covers commands/upgrade.ts src/app/upgrade src/domain/verification/host.ts src/lxd/*cohort* src/lxd/*refresh*
  * @covers src/lxd/*snap* src/lxd/*stag* src/lxd/*upgrade* src/lxd/member/lib/saved-settings.sh
+ * @covers commands/hold.ts src/lxd/member/steps/*hold*.sh
  * @covers src/lxd/member/lib/store-access.sh src/lxd/member/lib/units.sh src/procedures/hold src/procedures/upgrade
  */
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
@@ -13,17 +14,9 @@ import { REVISIONS, type Revision } from '../../tools/lab/machines.ts';
 import { reachScenario } from '../../tools/lab/scenarios.ts';
 import { isDaemonWaiting, waitUntilSettled } from '../../tools/lab/state.ts';
 import { setUpAccess } from '../../support/lab/access.ts';
-import { expectClusterRecovered, readPlan } from '../../support/lab/assertions.ts';
-import { cleanUpTest, newDirectory, readWorkloadPids, type WorkloadPids } from '../../support/lab/cluster.ts';
-import {
-  type ConsoleResult,
-  formatConsoleResult,
-  getRunCardJson,
-  holdConsole,
-  listData,
-  requireLastData,
-  runConsole,
-} from '../../support/lab/console.ts';
+import { expectClusterRecovered, expectSucceeded, readPlan } from '../../support/lab/assertions.ts';
+import { cleanUpTest, newDirectory, readContainers } from '../../support/lab/cluster.ts';
+import { getRunCardJson, holdConsole, requireLastData, runConsole } from '../../support/lab/console.ts';
 
 const ALL = ['m1', 'm2', 'm3'];
 const APPROVE = ['/as bob', 'approve'];
@@ -32,7 +25,7 @@ const USER_SOCKET = '/var/snap/lxd/common/lxd-user/unix.socket';
 let lab: Lab;
 let config: string;
 let data: string;
-let workloads: readonly WorkloadPids[];
+let containers: readonly (readonly string[])[];
 
 beforeAll(() => preparePackaging('signed'), COLD_BUILD_MS);
 beforeAll(async () => {
@@ -42,8 +35,7 @@ beforeEach(async () => {
   await lab.reset();
   data = newDirectory();
   config = await setUpAccess(lab, 'restricted');
-  workloads = await readWorkloadPids(lab);
-  expect(workloads).toMatchObject(ALL.map(() => ({ instances: [expect.any(String)] })));
+  containers = await readContainers(lab);
   await onEach('snap switch lxd --cohort=+');
 });
 afterEach(cleanUpTest);
@@ -53,10 +45,6 @@ const asAlice = (...commands: readonly string[]) => ({ config, data, as: 'alice'
 const type = (...commands: readonly string[]) => runConsole(asAlice(...commands));
 const onEach = (command: string) => Promise.all(ALL.map((member) => lab.must(member, command)));
 
-function expectSucceeded(end: ConsoleResult): void {
-  expect(listData(end, 'run').at(-1)?.state, `${formatConsoleResult(end)}\n${getRunCardJson(end)}`).toBe('succeeded');
-}
-
 /** Asserts that each member has the revision, its channel, cohort and instance, and nothing that a run has left. */
 async function expectRevision(revision: Revision, notes: readonly string[] = ALL.map(() => 'in-cohort,held')) {
   await expectClusterRecovered(lab, REVISIONS[revision].extensions);
@@ -65,7 +53,7 @@ async function expectRevision(revision: Revision, notes: readonly string[] = ALL
   );
   const leftovers = 'ls -d /var/lib/lockstep/* /etc/systemd/system/lockstep* 2>/dev/null';
   expect(await onEach(`snap get system store.access 2>/dev/null; ${leftovers}; true`)).toEqual(['', '', '']);
-  expect(await readWorkloadPids(lab)).toEqual(workloads);
+  expect(await readContainers(lab)).toEqual(containers);
 }
 
 /** The link is missing while snapd changes the revision. */
@@ -133,7 +121,9 @@ test('recovers a downgraded member without the store, and refuses a revision tha
 test("after the founding repair without a hold, the cards give snapd's next refresh, and the hold is set", async () => {
   const tomorrow = new Date(Date.now() + DAY_MS);
   const weekday = tomorrow.toUTCString().slice(0, 3);
-  await onEach(`snap set system refresh.timer=${weekday.toLowerCase()},23:00 && snap refresh --unhold lxd`);
+  await onEach(`snap set system refresh.timer=${weekday.toLowerCase()},23:00`);
+  await onEach('snap set lxd daemon.user.group=users');
+  expectSucceeded(await type('unhold lab', ...APPROVE));
   await reachScenario(lab, 'downgraded-all');
 
   const due = `${weekday} ${tomorrow.toISOString().slice(0, 10)} 23:00Z`;
@@ -142,9 +132,14 @@ test("after the founding repair without a hold, the cards give snapd's next refr
   const end = await type(...APPROVE);
   expectSucceeded(end);
   expect(getRunCardJson(end)).toMatch(new RegExp(`${due}.*hold lab`));
-  expect(await onEach(`stat -c %G ${USER_SOCKET}`)).toEqual(['lxd', 'lxd', 'lxd']);
+  expect(await onEach(`stat -c %G ${USER_SOCKET}`)).toEqual(['users', 'users', 'users']);
 
-  expectSucceeded(await type('hold lab', ...APPROVE));
+  config = await setUpAccess(lab, 'restricted', { groups: ['service'] });
+  expect(requireLastData(await type('hold lab'), 'refusal').reasons).toMatchObject([{ code: 'group-not-allowed' }]);
+  config = await setUpAccess(lab, 'restricted', { groups: ['snap'] });
+  const holding = await holdConsole(asAlice('hold lab', ...APPROVE), { failpoint: 'after-exec', step: 'set-hold' });
+  await holding.kill();
+  expectSucceeded(await type());
   await expectRevision('501');
 
   // A hold does not keep LXD from following a newer member.

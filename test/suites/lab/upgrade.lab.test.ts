@@ -1,7 +1,6 @@
 /**
- * Tests `upgrade` on real daemons with two real builds of one series: upgrade, planned downgrade, upgrade again, and
- * interruptions. An upgrade must stop no instance and must unblock snap store access. If it leaves mixed versions, the
- * run must pause and report that.
+ * Interruptions of `upgrade` that need the stand-in snapd, with two real builds of one series. If an upgrade leaves mixed
+ * versions, the run must pause and report that. `store.lab.test.ts` has the upgrades on the real snapd.
  *
  * @covers commands/upgrade.ts src/app/upgrade src/lxd/*snap* src/lxd/*stag* src/lxd/*upgrade*
  * @covers src/lxd/member/lib/store-access.sh src/procedures/upgrade
@@ -10,7 +9,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { fetchPair, type Lab, startLab } from '../../tools/lab/lab.ts';
 import { REVISIONS, type Revision } from '../../tools/lab/machines.ts';
 import { allDaemonsReady, changesDone, waitUntilSettled } from '../../tools/lab/state.ts';
-import { cleanUpTest, readImpact, readWorkloadPids, newDirectory, writeConfig } from '../../support/lab/cluster.ts';
+import { cleanUpTest, newDirectory } from '../../support/lab/cluster.ts';
 import {
   type ConsoleResult,
   type ConsoleOptions,
@@ -37,9 +36,9 @@ function consoleOptions(as: string, ...commands: readonly string[]): ConsoleOpti
 const onEachMember = (command: string): Promise<readonly string[]> =>
   Promise.all(lab.members.map(({ name }) => lab.must(name, command)));
 
-async function startNewLab(members: number): Promise<void> {
+async function startNewLab(): Promise<void> {
   await fetchPair();
-  lab = await startLab({ members });
+  lab = await startLab();
 }
 
 /** Resets to a healthy cluster on the older build, with the newer build in the channel. */
@@ -91,29 +90,8 @@ const approved = (line: string): ConsoleOptions => consoleOptions('alice', line,
 
 afterEach(cleanUpTest);
 
-/** `store.lab.test.ts` does this with three members and the real snapd. */
-describe('5 members', () => {
-  beforeAll(() => startNewLab(5));
-  afterAll(() => lab.down());
-
-  test('upgrades, downgrades and upgrades again without affecting instances or raising an alarm', async () => {
-    await begin();
-    const pids = await readWorkloadPids(lab);
-    const config = await writeConfig(`${lab.clustersYaml}    watch: {every: 10s}\n`);
-    await runConsole({ ...consoleOptions('alice', 'watch on lab'), config });
-    await expectUpgradedTo(NEWER, await runConsole({ ...approved('upgrade lab'), config }));
-    const monitored = await runConsole({ ...consoleOptions('alice', 'watch list', 'timeline lab'), config });
-    expect(requireLastData(monitored, 'watch').clusters).toMatchObject([{ lastProbeAt: expect.any(String) }]);
-    expect(requireLastData(monitored, 'timeline').entries.filter(({ kind }) => kind === 'watch-said')).toEqual([]);
-    await expectUpgradedTo(OLDER, await runConsole(approved(`upgrade lab --to ${OLDER}`)));
-    await expectUpgradedTo(NEWER, await runConsole(approved(`upgrade lab --to ${NEWER}`)));
-    expect(await readWorkloadPids(lab)).toEqual(pids);
-    expect((await readImpact(lab)).filter((event) => !event.includes('daemon-killed'))).toEqual([]);
-  });
-});
-
 describe('interruptions', () => {
-  beforeAll(() => startNewLab(3));
+  beforeAll(startNewLab);
   afterAll(() => lab.down());
 
   test('names the member that has an open session and changes nothing until the session is closed', async () => {

@@ -6,7 +6,14 @@ import type { TimelineData } from '../../../src/json/data.ts';
 import type { Lab } from '../../tools/lab/lab.ts';
 import { allDaemonsReady, readNodeRows } from '../../tools/lab/state.ts';
 import { listLockstepFiles } from './cluster.ts';
-import { type ConsoleResult, type DataOf, formatConsoleResult, requireLastData } from './console.ts';
+import {
+  type ConsoleResult,
+  type DataOf,
+  formatConsoleResult,
+  getRunCardJson,
+  listData,
+  requireLastData,
+} from './console.ts';
 
 /**
  * Asserts that the recorded API extension counts match, every member is online, and Lockstep left only its own
@@ -32,6 +39,10 @@ export function expectHealthyStatus(end: ConsoleResult, extensions = 313): void 
   expect(members.map(({ daemon, row }) => [daemon, row?.apiExtensions])).toEqual(
     members.map(() => ['serving', extensions]),
   );
+}
+
+export function expectSucceeded(end: ConsoleResult): void {
+  expect(listData(end, 'run').at(-1)?.state, `${formatConsoleResult(end)}\n${getRunCardJson(end)}`).toBe('succeeded');
 }
 
 function readNewestRun(data: string, column: 'plan' | 'says') {

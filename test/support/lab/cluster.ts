@@ -92,3 +92,19 @@ export async function listLockstepFiles(lab: Lab): Promise<readonly string[]> {
 function onEach<T>(lab: Lab, action: (member: string) => Promise<T>): Promise<readonly T[]> {
   return Promise.all(lab.members.map(({ name }) => action(name)));
 }
+
+/**
+ * Returns each member's instances with their PIDs. Every start of the signed snap launches a new LXCFS, so instead of
+ * comparing its PID, this throws if a container cannot read from the one that it started with.
+ */
+export async function readContainers(lab: Lab): Promise<readonly (readonly string[])[]> {
+  const workloads = await readWorkloadPids(lab);
+  for (const { member, instances } of workloads) {
+    const init = instances[0]?.split(' ')[2];
+    await lab.must(
+      member,
+      `grep -q '/proc/meminfo .*lxcfs' /proc/${init}/mountinfo && lxc exec c${member.slice(1)} -- cat /proc/meminfo`,
+    );
+  }
+  return workloads.map(({ instances }) => instances);
+}

@@ -101,8 +101,18 @@ export async function reachScenario(lab: Machines, name: ScenarioName): Promise<
 
 async function downgradedAll(lab: Machines, names: readonly string[]): Promise<string> {
   await withShortStops(lab, names, () => lab.refresh(names, '501'));
+  await repeatUndoneDowngrades(lab, names);
   await lab.waitUntil('all members crash-loop', () => areCrashLooping(lab, names, BEHIND));
   return `${names.join(', ')} run 501 and crash-loop ("${BEHIND}"); the database records 318 API extensions for every member`;
+}
+
+/** As with the official snap, snapd undoes a downgrade if the crash loop disturbs the signed snap's `configure` hook. */
+async function repeatUndoneDowngrades(lab: Machines, names: readonly string[]): Promise<void> {
+  for (const name of names) {
+    if ((await lab.must(name, 'readlink /snap/lxd/current')) !== '502') continue;
+    await lab.must(name, "snap tasks --last=refresh | grep -q '^Error.*configure hook'");
+    await withShortStops(lab, [name], () => lab.refresh(name, '501'));
+  }
 }
 
 async function upgraded(lab: Machines, names: readonly string[]): Promise<string> {
@@ -116,6 +126,7 @@ async function downgradedOne(lab: Machines, names: readonly string[], _first: st
   await lab.refresh(last, '501');
   await lab.waitUntil(`${last} crash-loops`, () => areCrashLooping(lab, [last], BEHIND));
   await lab.waitUntil('the refresh has finished', () => changesDone(lab, [last]));
+  await repeatUndoneDowngrades(lab, [last]);
   await lab.waitUntil('the other members are online', () => allDaemonsReady(lab, names.slice(0, -1)));
   return `${last} runs 501 and crash-loops ("${BEHIND}"); the others are online on 502`;
 }

@@ -43,6 +43,12 @@ export async function journalContains(lab: Machines, name: string, text: string)
   return stdout.includes(text);
 }
 
+/** Empties the journals of real members, so that a line of an earlier round is not taken for a new one. */
+export async function clearJournals(lab: Machines): Promise<void> {
+  const command = 'journalctl --rotate && rm -f /var/log/journal/*/*@*.journal /run/log/journal/*/*@*.journal';
+  await Promise.all(lab.members.map(({ name }) => lab.must(name, command)));
+}
+
 /** Returns true if the daemon is not ready and has logged that it is waiting for other members. */
 export async function isDaemonWaiting(lab: Machines, name: string): Promise<boolean> {
   return !(await isDaemonReady(lab, name)) && (await journalContains(lab, name, 'Wait for other cluster'));

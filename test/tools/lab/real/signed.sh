@@ -3,18 +3,25 @@
 # shellcheck shell=bash
 # shellcheck source=/dev/null
 . "$HERE/real/snap.sh"
-TEMPLATE=$(cache_of signed-template "$HERE"/real/{debian-root,snap,signed}.sh "$HERE"/real/{snap,signed}/*/* "$HERE"/store/* "$HERE/older.py")
+TEMPLATE=$(cache_of signed-template "$HERE"/real/{debian-root,snap,signed}.sh "$HERE"/real/snap/*/* \
+  "$HERE"/real/signed/{commands,meta/hooks}/* "$HERE"/store/* "$HERE/older.py")
 LAYERS=$TEMPLATE:$MEMBER_ROOT
 # The URL has the length of the real store's.
 STORE_HOST=store.lab.test STORE_PORT=80
 STORE_URL=http://$STORE_HOST:$STORE_PORT/
 
 adapt_lxd_snap() { # DIRECTORY
+  mv "$1/commands/daemon.start" "$1/commands/daemon.run"
   cp -a "$HERE/real/signed/." "$1"
-  # The official start script takes seconds before LXD runs, so a crash loop never reaches systemd's start limit.
-  sed -i '/^: > "$SNAP_COMMON\/state"$/a sleep 2' "$1/commands/daemon.start"
   # A plug at the top level applies to every app and hook.
   sed -i 's/^confinement: .*/confinement: strict\nplugs: {lxd-support: null, network-bind: null}/; /^ *plugs: \[/d' "$1/meta/snap.yaml"
+}
+
+# As from LXD 5.21.3 on, the newer revision has the daemon in sbin, and a script in its old place.
+adapt_newer_revision() { # DIRECTORY
+  mkdir "$1/sbin"
+  mv "$1/bin/lxd" "$1/sbin/"
+  install <(printf '#!/bin/sh\nexec "$SNAP/sbin/lxd" "$@"\n') "$1/bin/lxd"
 }
 
 prepare_template() { # UPPER_LAYER

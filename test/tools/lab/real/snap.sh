@@ -35,8 +35,9 @@ build_template() (
   mv "$LAB/m1/upper" "$1"
 )
 
-# signed.sh replaces these three functions.
+# signed.sh replaces these four functions.
 adapt_lxd_snap() { :; }
+adapt_newer_revision() { :; }
 prepare_template() { :; }
 install_snaps() {
   # Without a store, snapd would wait for one at every installation.
@@ -72,7 +73,9 @@ pack_snaps() { # DIRECTORY
   adapt_lxd_snap "$work/lxd"
   mkdir "$work/lxd/bin"
   cp "$BASE_ROOT/usr/bin/lxd" "$work/lxd/bin/"
-  pack_snap "$work/lxd" "$1/502.snap"
+  cp -a "$work/lxd" "$work/newer"
+  adapt_newer_revision "$work/newer"
+  pack_snap "$work/newer" "$1/502.snap"
   /usr/bin/python3 -B "$HERE/older.py" "$BASE_ROOT/usr/bin/lxd" "$work/lxd/bin/lxd" 313 5.0.2 5.0.1
   sed -i 's/^version: .*/version: 5.0.1-9dcf35b/' "$work/lxd/meta/snap.yaml"
   pack_snap "$work/lxd" "$1/501.snap"
