@@ -8,6 +8,7 @@ export const LAB_PACKAGINGS: Readonly<Record<LabPackaging, Packaging>> = {
   lxd: getPackaging({ packaging: 'deb-lxd' }),
   incus: getPackaging({ packaging: 'deb-incus' }),
   'incus-7': getPackaging({ packaging: 'deb-incus' }),
+  'incus-next': getPackaging({ packaging: 'deb-incus' }),
   zabbly: getPackaging({ packaging: 'zabbly-incus' }),
 };
 

@@ -16,7 +16,8 @@
 # Environment: LOCKSTEP_LAB_DIR, LOCKSTEP_LAB_NET (first three octets of a /24), LOCKSTEP_LAB_TAG (part of network link names).
 # Two labs can run concurrently if all three differ. LOCKSTEP_LAB_OWNER: PID of a process that the lab must not outlive.
 # LOCKSTEP_LAB_PACKAGING, for real members: snap (default), signed (the snap from the lab's own store), Debian's packages incus (6.0),
-# incus-7 or lxd, or zabbly, which imitates Zabbly's packages of Incus 6.0. Emulated: incus or lxd.
+# incus-7, incus-next (the newest) or lxd, or zabbly, which imitates Zabbly's packages of Incus 6.0. Emulated: incus or lxd.
+# LOCKSTEP_LAB_BARE=yes, for real members: the daemons are left as installed, without a cluster or an instance.
 # For stand-in members only:
 # LOCKSTEP_LAB_STOP_SECONDS: stop timeout before the daemon is killed. LOCKSTEP_LAB_BUILDS: a directory of real builds, each as
 # REVISION/lxd and REVISION/version with its libraries next to it. LOCKSTEP_LAB_TOOLS: a directory overlaid on each member's /usr.
@@ -31,7 +32,7 @@ done
 # Each kind of member has a directory whose members.sh defines require_member_support, make_store, install_member, has_booted,
 # finish_cluster, reset, release_member, on and in_hardware. One that replaces start_cluster needs no finish_cluster.
 case $KIND:$PACKAGING in
-  stand-in:snap | real:snap | real:signed | real:incus | real:incus-7 | real:lxd | real:zabbly | emulated:incus | emulated:lxd) ;;
+  stand-in:snap | real:snap | real:signed | real:incus | real:incus-7 | real:incus-next | real:lxd | real:zabbly | emulated:incus | emulated:lxd) ;;
   *) fail "LOCKSTEP_LAB_KIND=$KIND and LOCKSTEP_LAB_PACKAGING=$PACKAGING are no known combination: see the top of $0" ;;
 esac
 # shellcheck source=/dev/null

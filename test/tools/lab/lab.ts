@@ -33,6 +33,8 @@ export interface LabOptions {
   readonly kind?: MemberKind;
   /** Defaults to LOCKSTEP_LAB_PACKAGING, or else to the snap. */
   readonly packaging?: LabPackaging;
+  /** Leaves the daemons of real members as installed, without a cluster or an instance. */
+  readonly isBare?: boolean;
   /** Candidate slots, of which the first free one is used. Defaults to `candidateSlots()`. */
   readonly places?: Iterable<LabSlot>;
   /** A directory to overlay on each member's `/usr`, such as the one from `fetchRustTools`. */
@@ -44,6 +46,7 @@ interface UpOptions {
   readonly owner?: number;
   readonly tools?: string;
   readonly packaging?: LabPackaging | undefined;
+  readonly isBare?: boolean | undefined;
   readonly showsProgress?: boolean;
 }
 
@@ -63,6 +66,7 @@ async function startInFreeSlot(options: LabOptions): Promise<Lab> {
       await lab.up({
         owner: process.pid,
         packaging: options.packaging,
+        isBare: options.isBare,
         ...(options.tools === undefined ? {} : { tools: options.tools }),
       });
       return lab;
@@ -126,10 +130,11 @@ export class Lab extends Machines {
     this.clustersYaml = renderClustersYaml(this);
   }
 
-  async up({ owner, tools, packaging, showsProgress = false }: UpOptions = {}): Promise<void> {
+  async up({ owner, tools, packaging, isBare = false, showsProgress = false }: UpOptions = {}): Promise<void> {
     const env = {
       LOCKSTEP_LAB_KIND: this.kind,
       ...(packaging === undefined ? {} : { LOCKSTEP_LAB_PACKAGING: packaging }),
+      ...(isBare && { LOCKSTEP_LAB_BARE: 'yes' }),
       ...(owner === undefined ? {} : { LOCKSTEP_LAB_OWNER: String(owner) }),
       ...(tools === undefined ? {} : { LOCKSTEP_LAB_TOOLS: tools }),
     };

@@ -34,7 +34,7 @@ export type MemberKind = 'stand-in' | 'real' | 'emulated';
  * Real members can also have a signed snap from the lab's own store, Debian's Incus 6.0, Incus 7.0 or LXD, or packages
  * like Zabbly's.
  */
-export type LabPackaging = 'snap' | 'signed' | 'incus' | 'incus-7' | 'lxd' | 'zabbly';
+export type LabPackaging = 'snap' | 'signed' | 'incus' | 'incus-7' | 'incus-next' | 'lxd' | 'zabbly';
 
 export interface ShellResult {
   readonly code: number;

@@ -26,6 +26,7 @@ start_cluster() {
   local member
   for member in $(members); do install_member "$member"; done
   for member in $(members); do wait_for "$BOOT_SECONDS" "$member to boot" boot_seen "$member"; done
+  [ -z "${LOCKSTEP_LAB_BARE:-}" ] || return 0
   form_cluster
   finish_cluster
 }

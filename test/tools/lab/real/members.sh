@@ -1,5 +1,5 @@
 # Members with the real systemd, sshd, sudo and snapd, and one running container each. lab.sh lists the functions that a kind of member
-# defines. The packaging is in snap.sh, signed.sh, deb.sh or zabbly.sh, which define `prepare_layers`, LAYERS and REVISIONS.
+# defines. The packaging is in snap.sh, signed.sh, deb.sh, incus-next.sh or zabbly.sh, which define `prepare_layers`, LAYERS and REVISIONS.
 # shellcheck shell=bash
 # shellcheck source=/dev/null
 . "$HERE/real/debian-root.sh"
@@ -9,7 +9,7 @@ start_services() { :; }
 list_service_hosts() { :; }
 # shellcheck source=/dev/null
 case $PACKAGING in
-  snap | signed | zabbly) . "$HERE/real/$PACKAGING.sh" ;;
+  snap | signed | zabbly | incus-next) . "$HERE/real/$PACKAGING.sh" ;;
   *) . "$HERE/real/deb.sh" ;;
 esac
 # shellcheck source=/dev/null
