@@ -40,3 +40,11 @@ body:
         The output of `lockstep explain` and `lockstep doctor`, and for a run also of `lockstep runs RUN`.
         It has host names, addresses and log lines, so remove what must not be public.
       render: text
+  - type: textarea
+    id: answers
+    attributes:
+      label: The members' answers
+      description: >-
+        For a wrong diagnosis or wrong advice, run `lockstep explain CLUSTER --save answers.json` while the problem lasts,
+        and attach the file. It lets us replay the diagnosis. What looks like a credential is redacted, but names,
+        addresses and log lines are not, so read it first.

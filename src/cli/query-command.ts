@@ -16,7 +16,7 @@ import { err, ok, type Result } from '../domain/common/result.ts';
 import type { LogsData } from '../json/data.ts';
 import { ARGUMENT_ERRORS } from '../messages/cli/arguments.ts';
 import { formatShellUsage } from '../messages/cli/manual.ts';
-import { formatProbingWithoutDatabase, QUERY_ERRORS } from '../messages/cli/query.ts';
+import { formatAnswersSaved, formatProbingWithoutDatabase, QUERY_ERRORS } from '../messages/cli/query.ts';
 import { STORAGE_ERRORS } from '../messages/storage.ts';
 import { raceWithAbort } from '../ports/abortable.ts';
 import type { RenderedMessage } from '../ports/chat.ts';
@@ -78,6 +78,8 @@ interface Invocation extends PathOptions {
   readonly command: Command;
   readonly subjects: readonly string[];
   readonly options: Fields;
+  /** The file for the members' answers. */
+  readonly save: string | undefined;
 }
 
 async function runAndPrint(name: QueryName, args: readonly string[], signals: Signals): Promise<number> {
@@ -152,6 +154,7 @@ async function produceReport(
   const report = store.ok
     ? await answer(invocation, { config: loaded.value, store: store.value, paths }, signals)
     : store;
+  if (report.ok && invocation.save !== undefined) warnings.push(toVisibleLine(formatAnswersSaved(invocation.save)));
   return report.ok ? report.value : buildErrorReport(name, toReportError(report.error, paths));
 }
 
@@ -160,6 +163,7 @@ function parseInvocation(name: QueryName, command: Command, args: readonly strin
   const own = Object.entries(command.params).filter(([, { place }]) => place === 'option');
   const types: OptionTypes = {
     ...Object.fromEntries(own.map(([option, { type }]) => [option, type.kind === 'flag' ? 'boolean' : 'string'])),
+    ...(name === 'explain' && { save: 'string' }),
     json: 'boolean',
     config: 'string',
     data: 'string',
@@ -182,6 +186,7 @@ function parseInvocation(name: QueryName, command: Command, args: readonly strin
     // An empty argument, as from an unset shell variable, is the same as none.
     subjects: rest.filter((word) => word.trim() !== ''),
     options: Object.fromEntries(own.map(([option]) => [option, values[option] ?? ''])),
+    save: getText('save'),
     config: getText('config'),
     data: getText('data'),
   });
@@ -218,8 +223,11 @@ async function answer(
   { config, store, paths }: Environment,
   { interrupted, crashed }: Signals,
 ): Promise<Result<Report, Problem>> {
-  const { name, subjects, options } = invocation;
-  const opened = await createQueryDeps(config, store, { usesService: name === 'status' && paths.hasService === true });
+  const { name, subjects, options, save } = invocation;
+  const opened = await createQueryDeps(config, store, {
+    usesService: name === 'status' && paths.hasService === true,
+    keepsAnswers: save !== undefined,
+  });
   const progress = createProgressLine();
   try {
     const wantsImage = String(options['format']).toLowerCase() === 'png';
@@ -235,6 +243,10 @@ async function answer(
     if (stop.aborted) return err({ code: 'ending', ...QUERY_ERRORS.interrupted() });
     const answers = await running;
     if (!answers.ok) return answers;
+    if (save !== undefined) {
+      const saved = await (await import('./save-answers.ts')).saveAnswers(save, opened, answers.value);
+      if (!saved.ok) return saved;
+    }
     const forShell = answers.value.map((each) => ({
       ...each,
       cards: each.cards.map((card) => withShellError(card, paths)),

@@ -20,12 +20,14 @@ import type { Store } from '../ports/store.ts';
 import type { Log } from '../ports/system.ts';
 import type { Transport } from '../ports/transport.ts';
 import type { MemberReader } from '../probe/member-reader.ts';
-import { createProber } from '../probe/prober.ts';
+import { type BinaryCache, createProber, type MemberAnswer } from '../probe/prober.ts';
 import { createFileBinaryCache } from './binary-cache.ts';
 import { readVersion } from './installation.ts';
 
 export interface QueryDeps {
   readonly deps: AppDeps;
+  /** What the members sent in each cluster's last probe. It stays empty without `keepsAnswers`. */
+  readonly answers: ReadonlyMap<string, readonly MemberAnswer[]>;
   /** Closes the SSH connections and the store. */
   close(): Promise<void>;
 }
@@ -46,7 +48,11 @@ function isMissing(path: string): boolean {
   }
 }
 
-export async function createQueryDeps(config: Config, store: Store, { usesService = false } = {}): Promise<QueryDeps> {
+export async function createQueryDeps(
+  config: Config,
+  store: Store,
+  { usesService = false, keepsAnswers = false } = {},
+): Promise<QueryDeps> {
   const clock = createClock();
   const ids = createIds();
   const timers = createTimers();
@@ -57,6 +63,7 @@ export async function createQueryDeps(config: Config, store: Store, { usesServic
   const version = readVersion();
   const cacheDir = findCacheDir();
   const probeOptions = { releases: releaseTable, patterns: logPatterns };
+  const answers = new Map<string, readonly MemberAnswer[]>();
   const prober = createProber({
     transport,
     clock,
@@ -65,6 +72,7 @@ export async function createQueryDeps(config: Config, store: Store, { usesServic
     ...probeOptions,
     ...(installation === null ? {} : { installation }),
     ...(cacheDir === null ? {} : { binaryCache: createFileBinaryCache({ directory: cacheDir, version, log }) }),
+    ...(keepsAnswers && { binaryCache: NO_CACHE, onAnswers: ({ name }, sent) => answers.set(name, sent) }),
   });
   const own = withRunHistory(prober, { store, releases: releaseTable, log });
   const service = usesService
@@ -110,6 +118,7 @@ export async function createQueryDeps(config: Config, store: Store, { usesServic
   };
   return {
     deps,
+    answers,
     async close() {
       service?.close();
       await transport.close();
@@ -117,6 +126,9 @@ export async function createQueryDeps(config: Config, store: Store, { usesServic
     },
   };
 }
+
+/** A member leaves out the measurements that are cached, and its answer could then not be replayed. */
+const NO_CACHE: BinaryCache = { get: () => undefined, set: () => undefined };
 
 function refuseChange(): never {
   throw new Error('a query cannot control runs');

@@ -39,6 +39,8 @@ export interface Answer {
   readonly cards: readonly RenderedMessage[];
   /** The health of the probed cluster, or null if the command probes none. */
   readonly health: Health | null;
+  /** The last probe, if the command made one. */
+  readonly observation?: ClusterObservation;
 }
 
 export interface Query {
@@ -89,7 +91,7 @@ export function listArguments({ params }: Command): readonly string[] {
   return Object.entries(params).flatMap(([name, { place }]) => (place === 'argument' ? [name] : []));
 }
 
-const ADDRESS: Address = { platform: 'console', channel: 'console', user: null, thread: null };
+export const SHELL_ADDRESS: Address = { platform: 'console', channel: 'console', user: null, thread: null };
 const PERSON: Person = { platform: 'console', id: 'cli', displayName: 'cli', groups: [], osUser: null };
 
 async function collectAnswer(shared: AppDeps, query: Query, values: Readonly<Record<string, Value>>): Promise<Answer> {
@@ -116,7 +118,13 @@ async function collectAnswer(shared: AppDeps, query: Query, values: Readonly<Rec
       },
     },
   };
-  const context = { deps, person: PERSON, address: ADDRESS, detached: query.interrupted, trackRun: () => undefined };
+  const context = {
+    deps,
+    person: PERSON,
+    address: SHELL_ADDRESS,
+    detached: query.interrupted,
+    trackRun: () => undefined,
+  };
   await query.command.run(createCommandContext(context), values);
   const last = observations.at(-1);
   if (last === undefined) return { cards, health: null };
@@ -124,6 +132,7 @@ async function collectAnswer(shared: AppDeps, query: Query, values: Readonly<Rec
   // `check` is about a change, for which an accepted warning counts like any other.
   return {
     cards,
+    observation: last,
     health: assessHealth(query.command.name === 'check' ? found : applyAcceptances(last, found, deps.releases)),
   };
 }

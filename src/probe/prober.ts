@@ -4,11 +4,13 @@
  * in `src/lxd`, and the transport handles connections.
  */
 import type { ClusterConfig, Member } from '../domain/observation/cluster-config.ts';
-import type { ClusterObservation, MemberObservation } from '../domain/observation/observation.ts';
+import type { ClusterObservation, FailedReach, MemberObservation } from '../domain/observation/observation.ts';
 import type { ReleaseTable } from '../domain/observation/release.ts';
 import type { MeasuredBinary } from '../lxd/parse/binary.ts';
 import type { LogMatcher } from '../lxd/parse/log.ts';
-import { parseMember } from '../lxd/parse/member.ts';
+import type { Result } from '../domain/common/result.ts';
+import type { ProbeFrame } from '../lxd/parse/frame.ts';
+import { type ParseContext, parseMember } from '../lxd/parse/member.ts';
 import { buildProbeCall, buildCephHealthCall } from '../lxd/probe-calls.ts';
 import type { Clock, Log } from '../ports/system.ts';
 import { readFrame, type ReaderDeps } from './read-frame.ts';
@@ -24,6 +26,23 @@ export interface ProberDeps extends ReaderDeps {
   readonly installation?: string;
   /** Defaults to a cache in memory. */
   readonly binaryCache?: BinaryCache;
+  /** Called after each probe with what the members sent. */
+  readonly onAnswers?: (cluster: ClusterConfig, answers: readonly MemberAnswer[]) => void;
+}
+
+/** What one member sent during a probe, before it is parsed. */
+export interface MemberAnswer {
+  readonly member: Member;
+  readonly sentAt: number;
+  readonly receivedAt: number;
+  readonly frame: Result<ProbeFrame, FailedReach>;
+  /** Present if the member was then asked for Ceph's health, and answered. */
+  readonly cephFrame?: ProbeFrame;
+}
+
+interface ProbedMember {
+  readonly answer: MemberAnswer;
+  readonly observation: MemberObservation;
 }
 
 export interface ProbeOptions {
@@ -59,40 +78,53 @@ export interface BinaryCache {
   set(address: string, binaries: MemberBinaries): void;
 }
 
+/** `measured` is null if the member did not answer. */
+export function parseAnswer(
+  { member, sentAt, receivedAt, frame, cephFrame }: MemberAnswer,
+  context: Omit<ParseContext, 'sentAt' | 'receivedAt'>,
+): { readonly observation: MemberObservation; readonly measured: MemberBinaries | null } {
+  const common = { member: member.name, host: member.host, port: member.port, at: receivedAt };
+  if (!frame.ok) return { observation: { ...common, reach: frame.error, facts: null }, measured: null };
+  const { facts, measured } = parseMember(frame.value, { ...context, sentAt, receivedAt });
+  return { observation: withCephHealth({ ...common, reach: { kind: 'answered' }, facts }, cephFrame), measured };
+}
+
+function withCephHealth(observation: MemberObservation, frame: ProbeFrame | undefined): MemberObservation {
+  if (frame === undefined || observation.facts === null) return observation;
+  return { ...observation, facts: { ...observation.facts, ceph: parseCephHealth(frame.parts) } };
+}
+
 async function probeMember(
   deps: ProberDeps,
   cache: BinaryCache,
   cluster: ClusterConfig,
   member: Member,
   { timeoutMs = PROBE_TIMEOUT_MS, yields = false }: ProbeOptions,
-): Promise<MemberObservation> {
+): Promise<ProbedMember> {
   const cacheKey = `${member.host}:${String(member.port)}`;
   const knownBinaries = cache.get(cacheKey) ?? new Map<string, MeasuredBinary>();
   const buildCall = (nonce: string) => buildProbeCall({ nonce, knownBinaries: [...knownBinaries.keys()] });
   const limits = { timeoutMs, maxOutputBytes: MAX_OUTPUT_BYTES, yields };
   const sentAt = deps.clock.nowMs();
   const { frame } = await readFrame(deps, cluster, member, buildCall, limits);
-  const receivedAt = deps.clock.nowMs();
-  const observation = { member: member.name, host: member.host, port: member.port, at: receivedAt };
-  if (!frame.ok) return { ...observation, reach: frame.error, facts: null };
+  const answer = { member, sentAt, receivedAt: deps.clock.nowMs(), frame };
   const { releases, patterns, installation } = deps;
-  const context = { receivedAt, sentAt, knownBinaries, releases, patterns };
-  const parsed = parseMember(frame.value, installation === undefined ? context : { ...context, installation });
-  cache.set(cacheKey, parsed.measured);
-  return { ...observation, reach: { kind: 'answered' }, facts: parsed.facts };
+  const context = { knownBinaries, releases, patterns, ...(installation !== undefined && { installation }) };
+  const { observation, measured } = parseAnswer(answer, context);
+  if (measured !== null) cache.set(cacheKey, measured);
+  return { answer, observation };
 }
 
 async function addCephHealth(
   deps: ProberDeps,
   cluster: ClusterConfig,
-  observed: MemberObservation,
+  { answer, observation }: ProbedMember,
   { yields = false }: ProbeOptions,
-): Promise<MemberObservation> {
-  const member = cluster.members.find(({ name }) => name === observed.member);
-  if (member === undefined || observed.facts === null) return observed;
+): Promise<ProbedMember> {
   const limits = { timeoutMs: PROBE_TIMEOUT_MS, maxOutputBytes: MAX_OUTPUT_BYTES, yields };
-  const { frame } = await readFrame(deps, cluster, member, buildCephHealthCall, limits);
-  return frame.ok ? { ...observed, facts: { ...observed.facts, ceph: parseCephHealth(frame.value.parts) } } : observed;
+  const { frame } = await readFrame(deps, cluster, answer.member, buildCephHealthCall, limits);
+  if (!frame.ok) return { answer, observation };
+  return { answer: { ...answer, cephFrame: frame.value }, observation: withCephHealth(observation, frame.value) };
 }
 
 export function createProber(deps: ProberDeps): Prober {
@@ -102,20 +134,25 @@ export function createProber(deps: ProberDeps): Prober {
       const startedAt = deps.clock.nowMs();
       const probed = await Promise.all(
         cluster.members.map(async (member) => {
-          const observation = await probeMember(deps, cache, cluster, member, options);
+          const { answer, observation } = await probeMember(deps, cache, cluster, member, options);
           deps.log.debug('member probed', {
             cluster: cluster.name,
             member: member.name,
             reach: observation.reach.kind,
           });
           options.onMember?.(observation);
-          return observation;
+          return { answer, observation };
         }),
       );
-      const readers = selectCephReaders(probed);
-      const members = await Promise.all(
-        probed.map(async (one) => (readers.includes(one) ? addCephHealth(deps, cluster, one, options) : one)),
+      const readers = selectCephReaders(probed.map(({ observation }) => observation));
+      const completed = await Promise.all(
+        probed.map(async (one) =>
+          readers.includes(one.observation) ? addCephHealth(deps, cluster, one, options) : one,
+        ),
       );
+      const answers = completed.map(({ answer }) => answer);
+      deps.onAnswers?.(cluster, answers);
+      const members = completed.map(({ observation }) => observation);
       return { cluster: cluster.name, configured: cluster.members, startedAt, endedAt: deps.clock.nowMs(), members };
     },
   };

@@ -56,7 +56,8 @@ describe('the manual', () => {
   test.each(Object.entries(QUERIES))('lists exactly the options of the chat command %s', async (name, load) => {
     const own = Object.entries((await load()).params).filter(([, { place }]) => place === 'option');
     const listed = CLI_COMMANDS.find((command) => command.name === name)?.options.map((option) => option.name);
-    expect(listed).toEqual([...own.map(([option]) => `--${option}`), '--json', '--config', '--data']);
+    const shellOnly = name === 'explain' ? ['--save'] : [];
+    expect(listed).toEqual([...own.map(([option]) => `--${option}`), ...shellOnly, '--json', '--config', '--data']);
   });
 });
 

@@ -7,7 +7,7 @@ import { isPending, isScheduled, toActiveRun } from '../../domain/run/run.ts';
 import type { CommandContext } from '../context/command-context.ts';
 
 export async function findActiveRun(
-  { deps, address }: CommandContext,
+  { deps, address }: Pick<CommandContext, 'deps' | 'address'>,
   cluster: ClusterConfig,
 ): Promise<ActiveRun | null> {
   const run = await deps.store.findActiveRun(cluster.name);

@@ -45,3 +45,26 @@ export function redactLines(lines: readonly string[]): readonly string[] {
     return isBody ? REDACTED : redactSecrets(line);
   });
 }
+
+/** Matches each line after the prefix that the journal gives it. A NUL also ends a line. */
+// oxlint-disable-next-line no-control-regex -- the process table is separated by NUL
+const OUTPUT_LINE = /(\S{1,40} \S{1,255} [^\s[]{1,80}\[\d+\]: )?([^\0\r\n]+)/g;
+
+/** Redacts the output of a command, and keeps its line ends. */
+export function redactOutput(text: string): string {
+  const messages = redactLines([...text.matchAll(OUTPUT_LINE)].map(([, , message = '']) => message)).values();
+  return text.replace(
+    OUTPUT_LINE,
+    (_line, prefix: string | undefined) => `${prefix ?? ''}${messages.next().value ?? ''}`,
+  );
+}
+
+const SECRET_FIELD = new RegExp(`${SECRET_KEY}$`, 'i');
+
+/** Redacts every string in a value, and the whole string if the name of its field says that it is a secret. */
+export function redactJson(value: object): unknown {
+  return JSON.parse(JSON.stringify(value), (key, field: unknown) => {
+    if (typeof field !== 'string') return field;
+    return SECRET_FIELD.test(key) ? REDACTED : redactOutput(field);
+  });
+}

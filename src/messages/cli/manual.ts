@@ -50,8 +50,9 @@ export const MANUAL = {
     options: { '--since': 'Also show the recorded history for a duration, such as 7d, or since a given time.' },
   },
   explain: {
-    usage: `[CLUSTER] ${QUERY_OPTIONS}`,
+    usage: `[CLUSTER] [--save FILE] ${QUERY_OPTIONS}`,
     brief: 'Explain each problem: its cause, evidence and fix.',
+    options: { '--save': "Also save the members' answers to a new file, for a report of a wrong diagnosis." },
   },
   members: {
     usage: `[CLUSTER] ${QUERY_OPTIONS}`,

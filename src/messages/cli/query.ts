@@ -40,12 +40,28 @@ export const QUERY_ERRORS = {
     text: 'A PNG image cannot be written to a terminal.',
     next: `${command} > timeline.png`,
   }),
+  answersNotSaved: (reason: string): Hint => ({
+    text: `The members' answers could not be saved: ${reason}`,
+    next: 'Give --save the name of a new file in a directory that you can write to.',
+  }),
+  answersTooLarge: (limitMib: number): Hint => ({
+    text: `The members' answers were not saved, because they exceed ${limitMib} MiB.`,
+    next: 'Name one cluster, and run the command again.',
+  }),
   interrupted: (): Hint => ({ text: 'The command was interrupted.', next: 'Run it again.' }),
   internal: (error: string): Hint => ({
     text: `Internal error: ${error}`,
     next: 'Run "lockstep doctor". If the error persists, report it with this output.',
   }),
 } as const;
+
+export function formatAnswersSaved(path: string): string {
+  return (
+    `Saved the members' answers to ${path}. Nothing was sent anywhere. What looks like a credential is redacted. ` +
+    'The file still has addresses, log lines, public certificates, and the names of hosts, instances, projects and ' +
+    'people, so read it before you share it.'
+  );
+}
 
 /** `reason` is a sentence that says why the database is not available. */
 export function formatProbingWithoutDatabase(reason: string): string {

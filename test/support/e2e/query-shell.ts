@@ -31,7 +31,7 @@ export function useQueryShell() {
   async function query(args: string): Promise<JsonDocument & ProcessResult> {
     const result = await shell(`lockstep ${args} --json`);
     const document = DOCUMENT_SCHEMA.parse(JSON.parse(result.stdout));
-    expect(result.stdout).not.toMatch(/(?<!\/bin)\/lxd /);
+    expect(result.stdout).not.toMatch(/(?<!\/bin|\/common)\/lxd /);
     return { ...result, ...document };
   }
 

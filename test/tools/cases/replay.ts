@@ -1,7 +1,7 @@
 /**
- * Replays a reported incident through the production parser, diagnosis and planner. A case file holds one of three
- * things: a cluster observation (with raw member logs in the optional `logText`), the captured probe response of one
- * member, or a list of typed commands.
+ * Replays a reported incident through the production parser, diagnosis and planner. A case file holds one of four
+ * things: the answers that `lockstep explain --save` wrote, a cluster observation (with raw member logs in the optional
+ * `logText`), the captured probe response of one member, or a list of typed commands.
  */
 import { findNextStep } from '../../../src/domain/finding/remediation-step.ts';
 import { formatInstructions, remediationData } from '../../../src/chat/views/remediation.ts';
@@ -28,18 +28,32 @@ import { getPackaging } from '../../../src/domain/observation/packaging.ts';
 import { assessHealth } from '../../../src/domain/diagnosis/health.ts';
 import { assessDiagnosis } from '../../../src/domain/watch/assessment.ts';
 import { formatEarlyWarning } from '../../../src/messages/watch.ts';
+import { replaySavedAnswers } from './saved-answers.ts';
 
 const RUN = requireRunId('rcase01');
+const NOT_A_CASE = 'It is not a case file. "lockstep explain --save FILE" writes one.';
 const EXPECTED = /^# EXPECTED: (.*)$/m;
 
-/** Replays one case file and returns `{case, expected, findings, planned}`, which `npm run case` prints as one line. */
+/** Replays one case file, and returns what `npm run case` prints as one line. Throws if the file is not a case. */
 export function replay(name, bytes) {
-  const text = bytes.toString('utf8');
+  const text = bytes.toString('utf8').trimStart();
   if (!text.startsWith('{')) return replayFrame(name, bytes);
-  const file = JSON.parse(text);
+  const file = parseCaseFile(text);
+  if (file.format !== undefined) return { case: name, ...replaySavedAnswers(file) };
+  if (file.typed === undefined && file.observation === undefined) throw new Error(NOT_A_CASE);
   const header = { case: name, expected: file.expected ?? null };
   if (file.typed !== undefined) return { ...header, findings: [], planned: file.typed.map(replayLine) };
   return { ...header, ...replayObservation(reparseLogs(file.observation, file.logText ?? {})) };
+}
+
+function parseCaseFile(text) {
+  try {
+    return JSON.parse(text);
+  } catch (error) {
+    throw new Error('It is truncated or damaged, because it is not complete JSON. Ask for the file again.', {
+      cause: error,
+    });
+  }
 }
 
 function replayLine(line) {
@@ -121,6 +135,7 @@ function replayObservation(observation) {
 function replayFrame(name, bytes) {
   const head = bytes.subarray(0, 2000).toString('utf8');
   const [, nonce = '', nanos = '0'] = /^lockstep-probe \d+ (\S+) (\d+)/m.exec(head) ?? [];
+  if (nonce === '') throw new Error(NOT_A_CASE);
   const header = { case: name, expected: EXPECTED.exec(head)?.[1] ?? null };
   const frame = parseFrame(bytes, nonce);
   if (!frame.ok) return { ...header, findings: [], planned: { problem: frame.error } };
