@@ -32,7 +32,7 @@ test('the explanation shows the cause, its effect, one next step and evidence, i
   const full = explanationMessage('prod', diagnose(downgradedAll(), releaseTable), FULL_DEPTH);
   const shown = consoleVisible(trimForDemo({ message: full, data: explanation }, ANSWER).message).replace(/\s+/g, ' ');
   expect(shown).toMatch(
-    /^✗ prod: Version skew .* were downgraded .* API is down .* Now: .* Evidence .* version is behind/,
+    /^✗ prod: Version skew .* exits at every start, .* API is down .* Now: .* Evidence .* version is behind/,
   );
   expect(shown.match(/\/lxd \w+/g)).toEqual(['/lxd recover']);
 });

@@ -1,6 +1,7 @@
 /** The timeline card, and the message that accompanies an export. */
 import { toIsoDate } from '../../domain/time/parse-time.ts';
 import { listStoryEvents } from '../../messages/story/events.ts';
+import { dropRepetitions } from '../../messages/story/repetitions.ts';
 import type { Run } from '../../domain/run/run.ts';
 import type { TimelineData } from '../../json/data.ts';
 import { orderTimeline } from '../../domain/timeline/timeline-order.ts';
@@ -61,7 +62,7 @@ export function timelineMessage(view: TimelineView): Message {
   if (events.length === 0) {
     return message(title, 'neutral', [text(TIMELINE_CARD.empty(view.about)), nextCommand(view.next)]);
   }
-  const shown = events.slice(-MAX_EVENTS);
+  const shown = dropRepetitions(events.slice(-MAX_EVENTS));
   const days = [...new Set(shown.map(({ at }) => toIsoDate(at)))];
   return message(title, 'neutral', [
     heading(title),
@@ -72,7 +73,7 @@ export function timelineMessage(view: TimelineView): Message {
         shown.filter(({ at }) => toIsoDate(at) === day).map(({ at, line }) => [isoTime(at).slice(11, 16), line]),
       ),
     ]),
-    note(TIMELINE_CARD.more(view.isPartial || shown.length < events.length)),
+    note(TIMELINE_CARD.more(view.isPartial || events.length > MAX_EVENTS)),
     nextCommand(view.next),
   ]);
 }

@@ -19,9 +19,9 @@ export const STALE_COUNT_FINDING_MESSAGES: FindingMessages<
     return {
       title: `Version skew after a downgrade: all members run ${formatBuild(runs)}, but the database expects ${recordedCounts}`,
       cause:
-        `All members were downgraded to an LXD with fewer API extensions, but the cluster database still records the higher count. ` +
+        `LXD exits at every start, so restarting it does not help. ` +
         `At startup, each member finds ${inflect(rows, 'a row', 'rows')} with ${recordedCounts} API extensions in the nodes table, considers itself outdated, rolls back the update of its own row and exits. ` +
-        `Every restart therefore fails the same way, and no member can correct the table for the others. ` +
+        `No member can therefore correct the table for the others. ` +
         `No data is lost and running instances are not affected, but the LXD API is down until the recorded count is lowered to ${extensions}. ` +
         'LXD corrects the count by itself from 5.21.4 and 6.4 on.',
     };

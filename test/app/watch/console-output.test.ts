@@ -185,7 +185,7 @@ describe('an incident opened by monitoring', () => {
       `● prod: LXD is down on all 3 members (unassigned) ${TITLE}. Now: Plan the recovery. Incident ${id} · severity critical · opened 04:40 UTC`,
     );
     expect(output).toContain('[4] Plan recovery');
-    expect(output).toContain(`${TITLE}. All members were downgraded`);
+    expect(output).toContain(`${TITLE}. LXD exits at every start`);
     expect(output).toMatch(/Next: Lower the recorded API extension count: .*recover prod/);
     const [alert] = await world.store.listTimeline({ kind: 'watch-said' });
     expect(alert.evidence).toContain('m1 [row] m1: schema 73, api_extensions 402');
@@ -206,7 +206,7 @@ describe('an incident opened by monitoring', () => {
     await readNotifications();
     const all = printed.join('\n').replace(/[\s┊]+/g, ' ');
     expect(all.split('(unassigned)').length - 1).toBe(1);
-    expect(all.split('All members were downgraded').length - 1).toBe(1);
+    expect(all.split('LXD exits at every start').length - 1).toBe(1);
     for (const observation of [HEALTHY, HEALTHY, HEALTHY]) {
       await probe(observation);
       await restart();

@@ -47,7 +47,7 @@ describe.skipIf(process.platform !== 'linux')('the console with a simulated clus
     expect(result.code, result.stdout.slice(-2000) + result.stderr).toBe(0);
     expect(result.stdout).toContain('is healthy again');
     const [answer] = result.stdout.split('> explain rehearsal')[1].replace(/\s+/g, ' ').split('──');
-    expect(answer).toMatch(/Version skew .* 402 .* were downgraded .* API is down .* Now: .* Evidence/);
+    expect(answer).toMatch(/Version skew .* 402 .* exits at every start, .* API is down .* Now: .* Evidence/);
     expect(result.stdout).not.toMatch(/Press any key|\.png/);
     expect(result.stdout.split('> timeline')[1].replace(/\s+/g, ' ')).toMatch(
       /alice requested the recovery.*rolled back after the upgrade.* bob approved the recovery.* alice resolved/,
