@@ -7,7 +7,9 @@ import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vite
 import { COLD_BUILD_MS, type Lab, preparePackaging, startLab } from '../../../tools/lab/lab.ts';
 import type { LabPackaging } from '../../../tools/lab/shell.ts';
 import { setUpAccess } from '../../../support/lab/access.ts';
-import { cleanUpTest } from '../../../support/lab/cluster.ts';
+import { requireLastData, runConsole } from '../../../support/lab/console.ts';
+import { waitForHeartbeats } from '../../../tools/lab/state.ts';
+import { cleanUpTest, newDirectory } from '../../../support/lab/cluster.ts';
 import { LAB_PACKAGINGS } from '../../../support/lab/packagings.ts';
 import { drawCases, drawRemovalCases, isPossible, type Need, RISKY_CASES } from './cases.ts';
 import { checkForecasts } from './oracle.ts';
@@ -61,3 +63,70 @@ describe.for(DAEMONS)('$name', ({ name, packaging, features: own, build }) => {
     expect(wrong).toEqual([]);
   });
 });
+
+// Debian's LXD has neither behavior.
+if (BUILD !== undefined) {
+  describe('LXD 5.21.4 or later', () => {
+    let lab: Lab;
+
+    const type = (line: string) =>
+      runConsole({ config: lab.configPath, data: newDirectory(), as: 'alice', commands: [line] });
+    const askOkToStop = async () => requireLastData(await type('ok-to-stop lab m2'), 'ok-to-stop');
+
+    beforeAll(() => preparePackaging('lxd'), COLD_BUILD_MS);
+    beforeAll(async () => {
+      vi.stubEnv('LOCKSTEP_LAB_LXD', BUILD);
+      lab = await startLab({ kind: 'real', packaging: 'lxd', members: 2 });
+    });
+    afterEach(cleanUpTest);
+    afterAll(() => lab?.down());
+
+    /** These members cannot run a virtual machine, so a container is recorded as one, and nothing is moved. */
+    test('takes migration.stateful from the instance, its profiles and the server, as the daemon does', async () => {
+      const setType = (code: number) => lab.runSql('m1', `UPDATE instances SET type = ${code} WHERE name = 'c2'`);
+      async function expectLive(isLive: boolean): Promise<void> {
+        await setType(1);
+        const { expanded_config: config } = JSON.parse(await lab.must('m2', 'lxc query /1.0/instances/c2'));
+        const { instances } = await askOkToStop();
+        await setType(0);
+        expect(config['migration.stateful'] === 'true').toBe(isLive);
+        expect(instances).toMatchObject([{ name: 'c2', fate: isLive ? 'live-migrated' : 'migrated' }]);
+      }
+
+      await expectLive(false);
+      await lab.must('m2', 'lxc config set instances.migration.stateful=true');
+      await expectLive(true);
+      await lab.must('m2', 'lxc profile set default migration.stateful=false');
+      await expectLive(false);
+      const own = "SELECT id, 'migration.stateful', 'true' FROM instances WHERE name = 'c2'";
+      await lab.runSql('m1', `INSERT INTO instances_config (instance_id, key, value) ${own}`);
+      await expectLive(true);
+      await lab.runSql('m1', "DELETE FROM instances_config WHERE key = 'migration.stateful'");
+    });
+
+    test('refuses an evacuation while a pool is unavailable, as the daemon does, and its advice works', async () => {
+      for (const { name } of lab.members) {
+        await lab.must(name, `mkdir /srv/extra && lxc storage create extra dir source=/srv/extra --target ${name}`);
+      }
+      await lab.must('m2', 'lxc storage create extra dir');
+      await lab.must(
+        'm2',
+        'umount /var/lib/lxd/storage-pools/extra && mv /srv/extra /srv/gone && systemctl restart lxd && lxd waitready',
+      );
+      await waitForHeartbeats(lab, ['m1', 'm2']);
+
+      const { code, stderr } = await lab.sh('m2', 'lxc cluster evacuate m2 --force');
+      expect({ code, stderr }).toEqual({ code: 1, stderr: expect.stringContaining('storage pools') });
+      const reason = { text: expect.stringContaining('storage pool extra') };
+      expect((await askOkToStop()).reasons).toMatchObject([{ code: 'resources-unavailable', ...reason }]);
+      for (const command of ['evacuate', 'reboot']) {
+        const { reasons } = requireLastData(await type(`${command} lab m2`), 'refusal');
+        expect(reasons).toContainEqual(expect.objectContaining(reason));
+      }
+
+      await lab.must('m2', 'lxc stop c2 && lxc move c2 --target m1 && lxc start c2');
+      expect(await lab.instances('m1')).toEqual(['c1', 'c2']);
+      expect((await askOkToStop()).reasons).toEqual([]);
+    });
+  });
+}
