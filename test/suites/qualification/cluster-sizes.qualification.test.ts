@@ -6,7 +6,7 @@
  * @covers src/procedures/upgrade
  */
 import { readFileSync } from 'node:fs';
-import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
 import { setUpAccess } from '../../support/lab/access.ts';
 import { expectClusterRecovered, expectSucceeded } from '../../support/lab/assertions.ts';
 import { cleanUpTest, newDirectory, readContainers, writeConfig } from '../../support/lab/cluster.ts';
@@ -53,9 +53,9 @@ describe.each(SIZES)('$members members', ({ members, roles, recoveries }) => {
   }
 
   beforeAll(async () => {
+    vi.stubEnv('LOCKSTEP_LAB_STANDBYS', '1');
     lab = await startLab({ kind: 'real', packaging: 'signed', members });
     names = lab.members.map(({ name }) => name);
-    await lab.must('m1', 'lxc config set cluster.max_standby=1');
     config = await setUpAccess(lab, 'restricted');
     containers = await readContainers(lab);
   });

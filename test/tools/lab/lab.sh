@@ -17,6 +17,7 @@
 # Two labs can run concurrently if all three differ. LOCKSTEP_LAB_OWNER: PID of a process that the lab must not outlive.
 # LOCKSTEP_LAB_PACKAGING, for real members: snap (default), signed (the snap from the lab's own store), Debian's packages incus (6.0),
 # incus-7, incus-next (the newest) or lxd, or zabbly, which imitates Zabbly's packages of Incus 6.0. Emulated: incus or lxd.
+# LOCKSTEP_LAB_STANDBYS: cluster.max_standby, set before the members join, because lowering it demotes no online member.
 # LOCKSTEP_LAB_BARE=yes, for real members: the daemons are left as installed, without a cluster or an instance.
 # For stand-in members only:
 # LOCKSTEP_LAB_STOP_SECONDS: stop timeout before the daemon is killed. LOCKSTEP_LAB_BUILDS: a directory of real builds, each as

@@ -12,6 +12,7 @@ cluster:
   server_name: m1
   enabled: true
 S
+  [ -z "${LOCKSTEP_LAB_STANDBYS:-}" ] || on m1 "$CLIENT" config set "cluster.max_standby=$LOCKSTEP_LAB_STANDBYS"
   for member in $(members | tail -n +2); do
     token=$(on m1 "$CLIENT" cluster add "$member" 2> /dev/null | tail -1)
     seed "$member" <<S
