@@ -3,9 +3,16 @@
  * `upgrade` with the manual methods in one lab, for the snap and for Incus with apt. Requires root, because it uses the lab.
  */
 import { performance } from 'node:perf_hooks';
-import { fetchPair, type Lab, preparePackaging, startLab } from '../lab/lab.ts';
-import type { Revision } from '../lab/machines.ts';
-import { allDaemonsReady, changesDone, isDaemonWaiting } from '../lab/state.ts';
+import { type Lab, preparePackaging, startLab } from '../lab/lab.ts';
+import { REVISIONS, type Revision } from '../lab/machines.ts';
+import {
+  allDaemonsReady,
+  changesDone,
+  clearJournals,
+  isDaemonWaiting,
+  waitUntilSettled,
+  withShortStops,
+} from '../lab/state.ts';
 import { offerIncus7 } from '../../support/lab/apt.ts';
 import { ensureBuilt } from '../../support/runner/build.ts';
 import { newDirectory, removeDirectories } from '../../support/lab/cluster.ts';
@@ -13,9 +20,7 @@ import { formatConsoleResult, requireLastData, runConsole } from '../../support/
 import { formatRatio, formatSeries, median, type Series } from './stats.ts';
 import { type ApiDowntime, monitorDowntime } from './upgrade/downtime.ts';
 
-const TARGET_REVISION: Revision = '503';
-/** Seconds that snapd needs between stopping and starting LXD, as measured on a single real member. */
-const COPY_S = 4;
+const TARGET_REVISION: Revision = '502';
 
 type UpgradeMethod = (lab: Lab, names: readonly string[]) => Promise<void>;
 
@@ -35,20 +40,23 @@ const SNAP_METHODS: Comparison['methods'] = {
   'one by one': async (lab, names) => {
     for (const name of names) {
       await lab.refresh(name, TARGET_REVISION);
-      const isUpgraded = async () => (await isDaemonWaiting(lab, name)) || (await allDaemonsReady(lab, names));
-      await lab.waitUntil(`${name} is upgraded`, isUpgraded, 120);
+      if (name !== names.at(-1)) await lab.waitUntil(`${name} waits for the others`, () => isDaemonWaiting(lab, name));
     }
   },
 };
 
 const SNAP: Comparison = {
-  title: `LXD snap on 3 members; snapd needs ${COPY_S} s between stop and start`,
+  title: 'LXD snap on 3 real members, with the real snapd and a store',
   maxRatio: 1,
   methods: SNAP_METHODS,
-  start: () => fetchPair().then(() => startLab()),
+  start: () => preparePackaging('signed').then(() => startLab({ kind: 'real', packaging: 'signed' })),
+  /** Goes back to the older revision, and removes the newer one, so that every method has to download it. */
   async prepare(lab, names) {
-    await Promise.all(names.map((name) => lab.offer(name, TARGET_REVISION)));
-    await Promise.all(names.map((name) => lab.must(name, `echo ${COPY_S} > /lab/state/copy-seconds`)));
+    await lab.runSql('m1', `UPDATE nodes SET api_extensions=${REVISIONS['501'].extensions}`);
+    await withShortStops(lab, names, () => lab.refresh(names, '501'));
+    await Promise.all(names.map((name) => lab.must(name, `snap remove lxd --revision=${TARGET_REVISION}`)));
+    await waitUntilSettled(lab);
+    await clearJournals(lab);
   },
   async awaitEnd(lab, names) {
     await lab.waitUntil('all snapd changes have finished', () => changesDone(lab, names), 180);
@@ -71,7 +79,10 @@ const APT: Comparison = {
     },
   },
   start: () => preparePackaging('incus').then(() => startLab({ kind: 'real', packaging: 'incus' })),
-  prepare: offerIncus7,
+  async prepare(lab) {
+    await lab.reset();
+    await offerIncus7(lab);
+  },
   async awaitEnd(lab, names) {
     await Promise.all(
       names.map((name) =>
@@ -109,7 +120,6 @@ async function compare(comparison: Comparison, rounds: number): Promise<boolean>
 
 async function measure(lab: Lab, { prepare, awaitEnd }: Comparison, method: UpgradeMethod): Promise<ApiDowntime> {
   const names = lab.members.map(({ name }) => name);
-  await lab.reset();
   await prepare(lab, names);
   const watch = monitorDowntime(lab.members);
   await method(lab, names);
