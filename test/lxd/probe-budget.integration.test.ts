@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { getDaemonPhase } from '../../src/domain/diagnosis/facts/daemon-phase.ts';
 import { buildProbeCall } from '../../src/lxd/probe-calls.ts';
 import { buildCallScript } from '../../src/lxd/program.ts';
 import {
@@ -171,19 +172,49 @@ while read -r word path; do
 done
 `;
 
+function createMemberFor({ answers = {}, curl }: Pick<Scenario, 'answers' | 'curl'>): FakeMemberRoot {
+  const root = createMember();
+  root.remove(`${LXD_DATABASE_DIR}/global`);
+  root.answer('curl.local', root.read('answers/curl.local').replace('"m1"]', '"m1"],[2,"10.0.0.2:8443",0,"m2"]'));
+  for (const [key, text] of Object.entries(answers)) root.answer(key, text);
+  root.standIn('timeout', '#!/bin/sh\n[ "$1" != -k ] || shift 2\nshift\nexec "$@"\n');
+  root.standIn('sqlite3', FAKE_SQLITE);
+  root.standIn('curl-api', root.read('bin/curl'));
+  root.standIn('curl', `#!/bin/sh\ncase $* in\n${curl}\nesac\nexec curl-api "$@"\n`);
+  return root;
+}
+
+const FAILED = `lxd.daemon[42]: level=error msg="Failed to start the daemon" err="This cluster member's version is behind, please upgrade"`;
+const RESTARTED = 'systemd[1]: snap.lxd.daemon.service: Scheduled restart job, restart counter is at 7.';
+const WAITS =
+  'lxd.daemon[42]: level=warning msg="Wait for other cluster nodes to upgrade their versions, cluster not started yet"';
+
 describe.skipIf(process.platform !== 'linux')('the timeouts that a probe waits out in sequence', () => {
   test.each(Object.entries(SCENARIOS))('on a member that is %s', async (name, scenario) => {
-    const root = createMember();
-    root.remove(`${LXD_DATABASE_DIR}/global`);
-    root.answer('curl.local', root.read('answers/curl.local').replace('"m1"]', '"m1"],[2,"10.0.0.2:8443",0,"m2"]'));
-    for (const [key, text] of Object.entries(scenario.answers ?? {})) root.answer(key, text);
-    root.standIn('timeout', '#!/bin/sh\n[ "$1" != -k ] || shift 2\nshift\nexec "$@"\n');
-    root.standIn('sqlite3', FAKE_SQLITE);
-    root.standIn('curl-api', root.read('bin/curl'));
-    root.standIn('curl', `#!/bin/sh\ncase $* in\n${scenario.curl}\nesac\nexec curl-api "$@"\n`);
-    const { seconds, facts } = await probeInVirtualTime(root);
+    const { seconds, facts } = await probeInVirtualTime(createMemberFor(scenario));
     expect(facts).toMatchObject(scenario.facts);
     expect(facts.connectivity === undefined).toBe(name.startsWith('healthy'));
     expect(seconds).toBe(scenario.seconds);
+  });
+
+  test.each([
+    ['has failed its previous start', [FAILED, RESTARTED], 3, 0, 'crash-looping'],
+    ['is exiting after a failed start', [RESTARTED, FAILED], 3, 0, 'crash-looping'],
+    ['has failed only an earlier start', [FAILED, RESTARTED, RESTARTED], 3, 1, 'crash-looping'],
+    ['has been starting for 40 s', [FAILED, RESTARTED], 40, 1, 'crash-looping'],
+    ['waits for the others after a failed start', [FAILED, RESTARTED, WAITS], 3, 1, 'waiting'],
+    ['has logged no failure', [RESTARTED], 3, 1, 'unknown'],
+  ])('on a restarted daemon that %s', async (_, journal, ageS, expectedSeconds, phase) => {
+    const answers = {
+      ...NOT_READY,
+      'systemctl.show': `LoadState=loaded\nActiveState=active\nNRestarts=7\nStateChangeTimestampMonotonic=1000000\n`,
+      'journalctl.-u': journal.map((line, index) => `2026-11-23T04:35:5${index}.000000+0000 m1 ${line}\n`).join(''),
+    };
+    const root = createMemberFor({ answers, curl: PEER_STARTS });
+    root.put('proc/uptime', `${1 + ageS}.00 0.00\n`);
+    const { seconds, facts } = await probeInVirtualTime(root);
+    expect(seconds).toBe(expectedSeconds);
+    expect(getDaemonPhase(facts)).toBe(phase);
+    expect(facts).toMatchObject({ unit: { restartsLater: 7 }, connectivity: { peers: [{ result: 'connected' }] } });
   });
 });

@@ -53,12 +53,12 @@ collect_daemon() {
     filter_api_response
   fi
   if [ "$ready_code" = 200 ] && has_live_tables global; then
-    if was_restarted_lately; then collect_journal crashes & fi
+    if was_restarted_within 3600; then collect_journal crashes & fi
     if has_ceph_client; then collect_ceph_health_on_leader & fi
     if lists_offline_member; then collect_connectivity; fi
   else
     if [ "$ready_code" != 200 ]; then
-      { await_second_sample; collect_units unit-later; } &
+      { is_crash_loop_evident || await_second_sample; collect_units unit-later; } &
       # dpkg keeps a file's modification time, so only the change time shows when the package was installed.
       is_snap || capture_unlimited installed stat -c %Z "$DAEMON_BINARY"
     fi
@@ -70,10 +70,10 @@ collect_daemon() {
   wait
 }
 
-# Tests whether systemd has restarted the daemon by itself in the last hour.
-was_restarted_lately() {
+# was_restarted_within SECONDS: tests whether systemd has restarted the daemon by itself in that time.
+was_restarted_within() {
   case $restart_count:$state_changed_us in 0:* | :* | *: | *[!0-9:]*) return 1 ;; esac
-  [ $((first_sample_cs - state_changed_us / 10000)) -lt 360000 ]
+  [ $((first_sample_cs - state_changed_us / 10000)) -lt $(($1 * 100)) ]
 }
 
 collect_api() {
@@ -92,8 +92,18 @@ collect_api() {
   collect_api_with_cli
 }
 
-# The samples of the restart counter are at least one second apart. A daemon that gave no answer may have just died, so
-# its second starts now, which gives systemd the time to count the restart.
+# Tests whether systemd has just restarted a starting daemon, and this start or the one before it has failed. That
+# already counts as a crash loop, so waiting for the restart counter to rise would only delay the repair.
+is_crash_loop_evident() {
+  [ "$ready_code" = 503 ] && was_restarted_within 30 || return 1
+  awk '/Failed (to start the|starting) daemon/ { has_failed = 1; restarts = 0 }
+    /restart counter is at/ { restarts++ }
+    /Wait for other cluster/ { has_failed = 0 }
+    END { exit !(has_failed && restarts <= 1) }' "$parts_dir/journal"
+}
+
+# Keeps the samples of the restart counter one second apart. A daemon that gave no answer may have just died, so its
+# second starts now, which gives systemd the time to count the restart.
 await_second_sample() {
   read_uptime
   remaining_cs=$((100 - uptime_cs + first_sample_cs))
