@@ -27,16 +27,14 @@ export interface Farm {
 export interface FarmOptions {
   /** Defaults to `shell`, in which the current user logs in. The other modes require root. */
   readonly access?: AccessMode;
-  /** `NAME=value` pairs that every server sets for the commands it runs. By default, the hosts have no LXD. */
-  readonly environment?: readonly string[];
 }
 
-export async function startFarm(count: number, { access = 'shell', environment }: FarmOptions = {}): Promise<Farm> {
+export async function startFarm(count: number, { access = 'shell' }: FarmOptions = {}): Promise<Farm> {
   const world = createSshWorld();
   const member = access === 'shell' ? null : await installMember(access, world.clientKey);
   const user = member === null ? userInfo().username : DEFAULT_USER;
   const config = [
-    `SetEnv ${[`HOME=${world.directory}`, ...(environment ?? [`LOCKSTEP_ROOT=${world.directory}`])].join(' ')}`,
+    `SetEnv HOME=${world.directory} LOCKSTEP_ROOT=${world.directory}`,
     // Only the key file that the setup wrote has the forced command.
     ...(member === null ? [] : ['AuthorizedKeysFile .ssh/authorized_keys', `AllowUsers ${user}`]),
   ];

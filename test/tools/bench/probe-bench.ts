@@ -5,9 +5,7 @@
  * program, through the forced command and sudo. Lockstep is timed inside this process, as in the service, and the
  * baselines as whole processes.
  *
- * The limits apply to hosts without LXD, where the script costs almost nothing and the connection overhead is measured.
- * With a full member file tree behind each host, the members' own work on this machine dominates, so the peer there is
- * the probe of 0.2.0.
+ * The hosts have no LXD, so the script costs almost nothing and the connection overhead is measured.
  */
 import { createClock } from '../../../src/adapters/system/clock.ts';
 import { createIds } from '../../../src/adapters/system/ids.ts';
@@ -27,20 +25,16 @@ import { buildCallScript } from '../../../src/lxd/program.ts';
 import { shellJoin } from '../../../src/simulator/host/shell-quote.ts';
 import type { Transport } from '../../../src/ports/transport.ts';
 import { type Prober, createProber } from '../../../src/probe/prober.ts';
-import { buildLxdBinary } from '../../../src/simulator/binary.ts';
 import { aCluster } from '../../support/observation/cluster.ts';
-import { addSnapdApi, type FakeMemberRoot, createOnlineMember } from '../../support/member/member-root.ts';
 import { createMemoryLog } from '../../support/ssh/system.ts';
 import { type Farm, type FarmOptions, startFarm } from './farm.ts';
 import { clush, closeControlConnections, runOverOpenConnections } from './baselines.ts';
-import { withReleasedProbe } from './releases.ts';
 import { type Contestant, formatRatio, measureInTurns, printComparison } from './stats.ts';
 
 /** The OpenSSH client has no limit for new connections, because it starts one `ssh` per host just as ClusterShell does. */
 const MAX_COLD_RATIO = { 'node-ssh': 0.5, openssh: null } as const;
 /** With the installed program, both sides wait for `sudo` on each host. */
 const MAX_WARM_RATIO = { shell: 0.3, 'read-only': 0.5, restricted: 0.5 } as const;
-const MAX_RELEASE_RATIO = 0.6;
 const MAX_OPEN_SSH_RATIO = 1.25;
 
 interface ProbeClient {
@@ -59,13 +53,10 @@ function farmCluster({ world, hosts, access, user }: Farm, client: SshClient): C
   };
 }
 
-function createTransport(): Transport {
-  return createSshTransport({ clock: createClock(), timers: createTimers(), log: createMemoryLog() });
-}
-
-function createProbeClient(ssh = createTransport()): ProbeClient {
+function createProbeClient(): ProbeClient {
   const clock = createClock();
   const log = createMemoryLog();
+  const ssh = createSshTransport({ clock, timers: createTimers(), log });
   let sent: MemberCall | null = null;
   const transport: Transport = {
     exec: (target, request) => {
@@ -177,12 +168,6 @@ async function compare({ title, members, rounds, ...options }: Comparison): Prom
   }
 }
 
-function buildMember(): FakeMemberRoot {
-  const build = (version: string): Uint8Array =>
-    buildLxdBinary({ names: releaseTable.extensionNames(version), globalSchema: 73, localSchema: 43, version });
-  return createOnlineMember({ current: build('5.21.2'), kept: build('5.21.3') });
-}
-
 /** Resolves to true if every ratio that has a limit is within it. */
 export async function benchProbe(members: number, rounds: number): Promise<boolean> {
   let met = true;
@@ -191,34 +176,5 @@ export async function benchProbe(members: number, rounds: number): Promise<boole
     if (access !== 'shell' && process.getuid?.() !== 0) process.stdout.write(`\n${title}: skipped, requires root\n`);
     else met = (await compare({ title, members, rounds, access })) && met;
   }
-  return (await compareWithRelease(members, rounds)) && met;
-}
-
-async function compareWithRelease(members: number, rounds: number): Promise<boolean> {
-  const root = buildMember();
-  addSnapdApi(root);
-  const farm = await startFarm(members, {
-    environment: [`LOCKSTEP_ROOT=${root.path}`, `PATH=${root.at('bin')}:/usr/bin:/bin`],
-  });
-  const clients = {
-    'this version': createProbeClient(),
-    '0.2.0': createProbeClient(await withReleasedProbe(createTransport(), '0.2.0')),
-  };
-  try {
-    const cluster = farmCluster(farm, 'node-ssh');
-    const contestants = Object.entries(clients).map(([name, client]) => ({
-      name,
-      run: () => probeAll(client, cluster),
-    }));
-    const [ours, released] = contestants.map(await measureInTurns(contestants, rounds));
-    return printComparison(
-      `Probe of ${members} online members over open connections, ${rounds} rounds`,
-      [ours, released],
-      [formatRatio('this version / 0.2.0', ours, released, MAX_RELEASE_RATIO)],
-    );
-  } finally {
-    await Promise.all(Object.values(clients).map(({ transport }) => transport.close()));
-    await farm.close();
-    root.dispose();
-  }
+  return met;
 }

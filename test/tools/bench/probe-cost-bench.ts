@@ -3,23 +3,25 @@
  * The time is that of the members' cgroups, so it includes sshd, sudo, snapd and the daemon. It is averaged over the
  * members, because the leader answers the queries of all.
  */
+import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
+import { readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Lab, preparePackaging, startLab } from '../lab/lab.ts';
 import { setUpAccess } from '../../support/lab/access.ts';
 import { removeDirectories } from '../../support/lab/cluster.ts';
 import { CLI, ensureBuilt, ROOT } from '../../support/runner/build.ts';
+import { makeTemporaryDirectory } from '../../support/system/temporary-directory.ts';
 import { runProcess } from './baselines.ts';
-import { extractRelease } from './releases.ts';
 import { formatRatio, measureInTurns, printComparison } from './stats.ts';
 import { createStatus, startService } from './status-bench.ts';
 
 const MAX_RATIO = 1.1;
+const RELEASE_COMMIT = '093031d0';
 
 export async function benchProbeCost(rounds: number): Promise<boolean> {
   ensureBuilt();
-  const release = extractRelease('0.4.0');
+  const release = extractRelease();
   try {
     await runProcess('npm', ['run', 'build'], release.path);
     const releasedCli = CLI.replace(join(ROOT, '/'), join(release.path, '/'));
@@ -29,6 +31,15 @@ export async function benchProbeCost(rounds: number): Promise<boolean> {
     release.remove();
     removeDirectories();
   }
+}
+
+/** Extracts the release's source into a temporary folder, where it runs with the dependencies of this checkout. */
+function extractRelease(): ReturnType<typeof makeTemporaryDirectory> {
+  const folder = makeTemporaryDirectory('lockstep-bench-release-');
+  const archive = execFileSync('git', ['archive', RELEASE_COMMIT], { cwd: ROOT, maxBuffer: 1e9 });
+  execFileSync('tar', ['-x', '-C', folder.path], { input: archive });
+  symlinkSync(join(ROOT, 'node_modules'), join(folder.path, 'node_modules'));
+  return folder;
 }
 
 async function compareOn(packaging: 'snap' | 'incus', releasedCli: string, rounds: number): Promise<boolean> {

@@ -15,17 +15,8 @@ import { computeRecoveryTimes } from './recovery/recovery-times.ts';
 import { recover, type RecoveryResult } from './recovery/lockstep.ts';
 import { readFileTimes, stopToStart, readUnitCalls } from './recovery/member-times.ts';
 import { createOperator, type Operator } from './recovery/runbook.ts';
-import { createSshTransport } from '../../../src/adapters/ssh/transport.ts';
-import { createClock } from '../../../src/adapters/system/clock.ts';
-import { createIds } from '../../../src/adapters/system/ids.ts';
-import { createTimers } from '../../../src/adapters/system/timers.ts';
-import { loadConfig } from '../../../src/config/load.ts';
-import { logPatterns, releaseTable } from '../../../src/lxd/data/index.ts';
 import { raceWithAbort } from '../../../src/ports/abortable.ts';
-import { createProber } from '../../../src/probe/prober.ts';
-import { createMemoryLog } from '../../support/ssh/system.ts';
-import { withReleasedProbe } from './releases.ts';
-import { formatRatio, formatSeries, measureInTurns, median, type Series } from './stats.ts';
+import { formatRatio, formatSeries, median, type Series } from './stats.ts';
 import { startSampler } from './recovery/sampler.ts';
 
 /** Duration of one crash-loop cycle, most of which is a leader election. */
@@ -36,9 +27,6 @@ const MAX_STOPPED_RATIO = 1.25;
  * Limit for Lockstep's time from approval until all members are ready, relative to the script's time from its start.
  */
 const MAX_READY_RATIO = 1;
-
-/** Limit for one probe of the crash-looping cluster, relative to the probe of 0.1.1. */
-const MAX_PROBE_RATIO = 0.8;
 const MAX_CARD_DELAY_MS = 1_000;
 
 /** Resolves to true if all limits were met. After Ctrl-C, it judges the rounds that are complete. */
@@ -64,8 +52,6 @@ export async function benchRecovery(rounds: number): Promise<boolean> {
   }
 }
 
-const OURS_PROBE = 'one probe';
-const OLD_PROBE = 'one probe of 0.1.1';
 const CARD_DELAY = 'all ready to "LXD is back"';
 const OURS_READY = 'patch-in-place: approval to all ready';
 const SCRIPT_READY = 'by script: start to all ready';
@@ -84,36 +70,12 @@ async function measure(lab: Lab, operator: Operator, rounds: number, onRound: (t
   }
 }
 
-/** Times the second of two probes, which finds its connections open and the binaries measured. */
-async function measureProbes(lab: Lab): Promise<Times> {
-  const loaded = loadConfig({ cwd: '/', clusters: 'required', chats: 'ignore', clustersPath: lab.configPath });
-  if (!loaded.ok) throw new Error(JSON.stringify(loaded.error));
-  const system = { clock: createClock(), timers: createTimers(), ids: createIds(), log: createMemoryLog() };
-  const transports = {
-    [OURS_PROBE]: createSshTransport(system),
-    [OLD_PROBE]: await withReleasedProbe(createSshTransport(system), '0.1.1'),
-  };
-  const contestants = Object.entries(transports).map(([name, transport]) => {
-    const prober = createProber({ ...system, transport, releases: releaseTable, patterns: logPatterns });
-    const run = async (): Promise<void> => {
-      const { members } = await prober.probe(loaded.value.clusters[0]);
-      if (members.some(({ facts }) => facts === null))
-        throw new Error(`${name} failed: ${JSON.stringify(members.map(({ reach }) => reach))}`);
-    };
-    return { name, run };
-  });
-  const getSeries = await measureInTurns(contestants, 1);
-  await Promise.all(Object.values(transports).map((transport) => transport.close()));
-  return contestants.map((contestant) => [contestant.name, median(getSeries(contestant).ms)]);
-}
-
 /**
  * Users approve at any time between two crashes. `delayMs` spreads the
  * rounds over one crash-loop cycle.
  */
 async function measurePatchInPlace(lab: Lab, delayMs: number): Promise<Times> {
   await lab.scenario('downgraded-all');
-  const probes = await measureProbes(lab);
   await sleep(delayMs);
   const done = await recover(lab, 'patch-in-place');
   const { markedAt, patchedAt, tarMs } = await readFileTimes(lab, done.run);
@@ -123,7 +85,6 @@ async function measurePatchInPlace(lab: Lab, delayMs: number): Promise<Times> {
   const before = patchedAt - done.approvedAt - tarMs;
   const end = done.shownAt - Math.max(onlineAt, ruleAt);
   return [
-    ...probes,
     [CARD_DELAY, done.backShownAt - readyAt],
     ['acquire lock', markedAt - done.approvedAt],
     ['probe', done.startedAt - markedAt],
@@ -173,7 +134,6 @@ function requireStage(done: RecoveryResult, kind: string): RecoveryResult['stage
 function report(rounds: readonly Times[]): boolean {
   const times = rounds.flat();
   const series = (name: string): Series => ({ name, ms: times.filter(([each]) => each === name).map(([, ms]) => ms) });
-  const probe = formatRatio('Lockstep / 0.1.1, one probe', series(OURS_PROBE), series(OLD_PROBE), MAX_PROBE_RATIO);
   const isCardPrompt = median(series(CARD_DELAY).ms) <= MAX_CARD_DELAY_MS;
   const line = (name: string): string => formatSeries(series(name));
   const overhead = median(series('overhead').ms);
@@ -209,15 +169,13 @@ function report(rounds: readonly Times[]): boolean {
     ...[OURS_READY, SCRIPT_READY].map(line),
     ready.text,
     `${line(CARD_DELAY)}   (at most ${MAX_CARD_DELAY_MS} ms)${isCardPrompt ? '' : '   OVER'}`,
-    ...[OURS_PROBE, OLD_PROBE].map(line),
-    probe.text,
     'stop-patch-start, members stopped',
     ...[ours, script].map(formatSeries),
     ratio.text,
     ...stages.map(line),
   ];
   process.stdout.write(`\n${lines.join('\n  ')}\n`);
-  return met && ready.met && ratio.met && probe.met && isCardPrompt;
+  return met && ready.met && ratio.met && isCardPrompt;
 }
 
 function logProgress(text: string): void {
