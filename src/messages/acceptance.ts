@@ -23,6 +23,7 @@ export const ACCEPTANCE_TEXT = {
   lapsed: (name: string, end: AcceptanceEnd) =>
     `The warning ${name} is no longer accepted, because ${end === 'worse' ? 'it got worse' : 'its end time has passed'}.`,
   choose: (cluster: string) => `Which warning of ${cluster}?`,
+  chooseByName: (cluster: string, names: readonly string[]) => `Name one warning of ${cluster}: ${names.join(', ')}.`,
   more: (count: number) => `${plural(count, 'more warning')} not shown.`,
   notFound: (cluster: string, typed: string | null, state: 'open' | 'accepted') =>
     typed === null

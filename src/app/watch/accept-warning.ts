@@ -72,10 +72,12 @@ export async function acceptWarning(
       text: ACCEPTANCE_TEXT.choose(cluster.name),
       next: buildLine('<warning>'),
     } as const;
+    const names = choices.map(({ name }) => name);
     const blocks = [heading(problem.text), ...lines, ...more, nextStepBlock(problem.next)];
     await ctx.replyPrivately({
       message: message(problem.text, 'neutral', blocks, buildCommandActions(tokenKey, buttons)),
-      data: problemData(problem),
+      // The shell prints only the data of an error, without the card's list.
+      data: problemData({ ...problem, text: ACCEPTANCE_TEXT.chooseByName(cluster.name, names) }),
     });
     return null;
   }

@@ -87,6 +87,13 @@ describe.skipIf(process.platform !== 'linux')('commands at the shell', () => {
     });
   });
 
+  test('watch accept names the warnings to choose from', async () => {
+    const cluster = await openSimulatedConsole('restricted', 'member-stopped');
+    await startService(cluster);
+    const answer = await run(['watch', 'accept', 'rehearsal', '--as', 'alice', '--data', cluster.dataDir]);
+    expect(answer).toMatchObject({ code: 2, stderr: expect.stringContaining('daemon-down:m3') });
+  });
+
   test('under sudo, the requester does not become a second person', { timeout: 120_000 }, async () => {
     const cluster = await openSimulatedConsole('restricted', 'healthy');
     const osUser = userInfo().username;
