@@ -16,7 +16,7 @@ import { err, ok, type Result } from '../domain/common/result.ts';
 import type { LogsData } from '../json/data.ts';
 import { ARGUMENT_ERRORS } from '../messages/cli/arguments.ts';
 import { formatShellUsage } from '../messages/cli/manual.ts';
-import { formatAnswersSaved, formatProbingWithoutDatabase, QUERY_ERRORS } from '../messages/cli/query.ts';
+import { formatProbingWithoutDatabase, QUERY_ERRORS } from '../messages/cli/query.ts';
 import { STORAGE_ERRORS } from '../messages/storage.ts';
 import { raceWithAbort } from '../ports/abortable.ts';
 import type { RenderedMessage } from '../ports/chat.ts';
@@ -152,9 +152,8 @@ async function produceReport(
   const paths = { config, data, clustersPath: loaded.value.clustersPath ?? 'clusters.yaml', hasService };
   const store = await openStore(invocation, loaded.value, warnings);
   const report = store.ok
-    ? await answer(invocation, { config: loaded.value, store: store.value, paths }, signals)
+    ? await answer(invocation, { config: loaded.value, store: store.value, paths, warnings }, signals)
     : store;
-  if (report.ok && invocation.save !== undefined) warnings.push(toVisibleLine(formatAnswersSaved(invocation.save)));
   return report.ok ? report.value : buildErrorReport(name, toReportError(report.error, paths));
 }
 
@@ -216,11 +215,13 @@ interface Environment {
   readonly config: Config;
   readonly store: Store;
   readonly paths: HintPaths;
+  /** Collects the lines for standard error. */
+  readonly warnings: string[];
 }
 
 async function answer(
   invocation: Invocation,
-  { config, store, paths }: Environment,
+  { config, store, paths, warnings }: Environment,
   { interrupted, crashed }: Signals,
 ): Promise<Result<Report, Problem>> {
   const { name, subjects, options, save } = invocation;
@@ -246,6 +247,7 @@ async function answer(
     if (save !== undefined) {
       const saved = await (await import('./save-answers.ts')).saveAnswers(save, opened, answers.value);
       if (!saved.ok) return saved;
+      warnings.push(toVisibleLine(saved.value));
     }
     const forShell = answers.value.map((each) => ({
       ...each,

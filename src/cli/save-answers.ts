@@ -3,17 +3,18 @@ import { open, rm } from 'node:fs/promises';
 import { findActiveRun } from '../app/status/active-run.ts';
 import type { Problem } from '../domain/common/problem.ts';
 import { err, ok, type Result } from '../domain/common/result.ts';
-import { QUERY_ERRORS } from '../messages/cli/query.ts';
+import { formatAnswersSaved, QUERY_ERRORS } from '../messages/cli/query.ts';
 import { META_KEYS } from '../ports/meta-keys.ts';
 import { formatSavedAnswers, MAX_SAVED_ANSWERS_MIB, type ProbedCluster } from '../probe/saved-answers.ts';
 import type { QueryDeps } from './query-deps.ts';
 import { type Answer, SHELL_ADDRESS } from './query.ts';
 
+/** Returns the sentence that tells the user what was saved. */
 export async function saveAnswers(
   path: string,
   { deps, answers }: QueryDeps,
   replies: readonly Answer[],
-): Promise<Result<null, Problem>> {
+): Promise<Result<string, Problem>> {
   const probed: ProbedCluster[] = [];
   for (const { observation } of replies) {
     const cluster = deps.clusters.find(({ name }) => name === observation?.cluster);
@@ -28,7 +29,8 @@ export async function saveAnswers(
   }
   try {
     await writeNewFile(path, text);
-    return ok(null);
+    const clusters = probed.map(({ observation }) => observation.cluster);
+    return ok(formatAnswersSaved(path, clusters));
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
     return err({ code: 'bad-argument', ...QUERY_ERRORS.answersNotSaved(reason) });

@@ -25,8 +25,8 @@ interface Origin {
   readonly installation: string | null;
 }
 
-/** Parts are text where possible, so that people can read what they are about to share. */
-type SavedPart = Pick<ProbePart, 'code'> & ({ readonly text: string } | { readonly base64: string });
+/** Parts are lines of text where possible, so that people can read what they are about to share. */
+type SavedPart = Pick<ProbePart, 'code'> & ({ readonly lines: readonly string[] } | { readonly base64: string });
 type SavedFrame = Omit<ProbeFrame, 'parts'> & { readonly parts: Readonly<Record<string, SavedPart>> };
 
 /** These parts hold bytes of the daemon's binary, from which its API extensions are read. */
@@ -58,7 +58,7 @@ function toSavedFrame({ parts, ...head }: ProbeFrame): SavedFrame {
 function toSavedPart(name: string, { code, bytes }: ProbePart): SavedPart {
   const content = Buffer.from(bytes);
   if (BINARY_PART.test(name)) return { code, base64: content.toString('base64') };
-  return { code, text: redactPart(content.toString()) };
+  return { code, lines: redactPart(content.toString()).split('\n') };
 }
 
 /** JSON must stay valid. A certificate is public and is diagnosed, but its lines look like those of a private key. */

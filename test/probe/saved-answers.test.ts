@@ -11,7 +11,7 @@ function save(frame: object, context = {}) {
 
 function savePart(text: string): string {
   const parts = new Map([['any', { code: 0, bytes: Buffer.from(text) }]]);
-  return save({ ok: true, value: { parts } }).answers[0].frame.value.parts.any.text;
+  return save({ ok: true, value: { parts } }).answers[0].frame.value.parts.any.lines.join('\n');
 }
 
 test.each([

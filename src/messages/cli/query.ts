@@ -1,6 +1,6 @@
 /** Text of the commands that run once and exit: `lockstep status`, the other queries and `config validate`. */
 import type { Health } from '../../domain/diagnosis/health.ts';
-import { plural } from '../../text/grammar.ts';
+import { listTruncated, plural } from '../../text/grammar.ts';
 import type { Hint } from '../hint.ts';
 
 /** Returns the first line of a monitoring plugin's output. A `|` would start its performance data, so it is replaced. */
@@ -55,11 +55,11 @@ export const QUERY_ERRORS = {
   }),
 } as const;
 
-export function formatAnswersSaved(path: string): string {
+export function formatAnswersSaved(path: string, clusters: readonly string[]): string {
   return (
-    `Saved the members' answers to ${path}. Nothing was sent anywhere. What looks like a credential is redacted. ` +
+    `Saved the members' answers of ${listTruncated(clusters)} to the file ${path}. Nothing was sent anywhere. What looks like a credential is redacted. ` +
     'The file still has addresses, log lines, public certificates, and the names of hosts, instances, projects and ' +
-    'people, so read it before you share it.'
+    "people, so read it before you share it. Its base64 values are excerpts of the daemon's binary."
   );
 }
 

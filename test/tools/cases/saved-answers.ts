@@ -8,10 +8,10 @@ import { parseAnswer } from '../../../src/probe/prober.ts';
 import { SAVED_ANSWERS_FORMAT } from '../../../src/probe/saved-answers.ts';
 
 const PART = z
-  .union([z.object({ code: z.int(), text: z.string() }), z.object({ code: z.int(), base64: z.string() })])
-  .transform(({ code, text, base64 }) => ({
+  .union([z.object({ code: z.int(), lines: z.array(z.string()) }), z.object({ code: z.int(), base64: z.string() })])
+  .transform(({ code, lines, base64 }) => ({
     code,
-    bytes: text === undefined ? Buffer.from(base64, 'base64') : Buffer.from(text),
+    bytes: lines === undefined ? Buffer.from(base64, 'base64') : Buffer.from(lines.join('\n')),
   }));
 
 const FRAME = z.looseObject({
