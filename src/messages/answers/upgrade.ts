@@ -65,7 +65,7 @@ export function formatUpgradeTargetHint(cluster: ClusterName, error: UpgradeTarg
     case 'several-architectures':
       return richText`Specify a version, for example ${lxdCommand(`upgrade ${cluster} --to 5.21.4`)}`;
     case 'no-version':
-      return richText`Specify its snap revision, for example ${lxdCommand(`upgrade ${cluster} --to 32455`)}`;
+      return richText`If you know its snap revision, specify that: ${lxdCommand(`upgrade ${cluster} --to <revision>`)}`;
     case 'no-package':
     case 'package-installed':
       return richText`To update the lists and plan the upgrade to apt's candidate: ${lxdCommand(`upgrade ${cluster}`)}`;

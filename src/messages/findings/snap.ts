@@ -54,7 +54,7 @@ export const SNAP_FINDING_MESSAGES: FindingMessages<SnapFindingKind> = {
         title: formatDowngradeRisk(members, says.at),
         cause:
           `LXD was downgraded, but its automatic refreshes are not held on ${names}. ` +
-          `snapd will install the latest revision in the channel there, and the API can be down until all members have it.`,
+          `If the channel still has a newer revision, snapd will install it there, and the API can be down until all members have it.`,
       };
     }
     const count = members.length;

@@ -37,7 +37,10 @@ export const UNHOLD_MESSAGES: ProcedureMessages<'unhold'> = {
     ...NO_IMPACT,
     action: `Release the snap refresh hold of ${listSnaps(details)} on ${formatScope(details, 'Not held')}`,
     rollback: lxdCommand(`hold ${cluster}`),
-    warnings: ['snapd will refresh each member at its own time, and the API can be down until all have refreshed.'],
+    warnings: [
+      "snapd will install the channel's latest release, even if you have downgraded from it. " +
+        'Each member refreshes at its own time, and the API can be down until all have done so.',
+    ],
     details: ['A hold on all snaps stays in effect. "snap refresh --time" shows whether a member has one.'],
   }),
   verified: () => 'snapd reports no refresh hold on the LXD snap on any member.',

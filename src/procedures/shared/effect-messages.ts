@@ -225,7 +225,7 @@ export const HOLD_STEP_TITLE = 'Hold refreshes to keep this version';
 
 export function formatDowngradeRisk(members: readonly string[], at: number | null): string {
   const when = at === null ? 'can come at any time' : `is due at ${formatScheduledTime(at)}`;
-  return `snapd's next refresh ${when}, and would undo the downgrade on ${listTruncated(members)}`;
+  return `snapd's next refresh ${when}, and may undo the downgrade on ${listTruncated(members)}`;
 }
 
 export function formatHoldAdvice(cluster: string, { members, at }: DowngradeWarning): string {
