@@ -13,7 +13,12 @@ import type { Baseline } from '../domain/plan/baseline.ts';
 import type { RunSnapshot } from './reprobe.ts';
 import { hasSentChange } from '../domain/run/admission.ts';
 import type { LeaseLost, LeaseRefused } from './lease/client.ts';
-import { formatVerificationFailure } from '../messages/runs/verification.ts';
+import { isFault } from './completion/remaining-findings.ts';
+import type { Finding } from '../domain/finding/finding.ts';
+import { buildNextCommand } from '../domain/finding/remediation.ts';
+import type { Plan } from '../domain/plan/plan.ts';
+import { formatFindingTitle } from '../messages/findings/index.ts';
+import { formatVerificationFailure, REPAIR_BEFORE_RESUME } from '../messages/runs/verification.ts';
 import { getPackaging, type Packaging } from '../domain/observation/packaging.ts';
 
 /** The run may not enter or remain in `running`. */
@@ -81,7 +86,12 @@ function toOpenStepEvent({ plan }: Run, { id, member, state, note }: StepRecord)
 
 const MAX_UNMET_SHOWN = 5;
 
-export function buildVerifyFailureOutcome(unmet: readonly UnmetCondition[], pkg: Packaging): RunOutcome {
+export function buildVerifyFailureOutcome(
+  plan: Plan,
+  unmet: readonly UnmetCondition[],
+  findings: readonly Finding[],
+): RunOutcome {
+  const pkg = getPackaging(plan);
   // If any condition has failed permanently, omit those that are merely pending, which would look like additional
   // problems.
   const permanent = unmet.filter((one) => one.lasting);
@@ -89,11 +99,27 @@ export function buildVerifyFailureOutcome(unmet: readonly UnmetCondition[], pkg:
   const shown = relevant.slice(0, MAX_UNMET_SHOWN);
   const more = relevant.length - shown.length;
   const why: readonly RunEvent[] = [
+    ...(permanent.length > 0 ? [] : explainTimeout(plan, unmet, findings)),
     { code: 'end-missed' },
     ...shown.map((one) => toUnmetEvent(one, pkg)),
     ...(more > 0 ? [{ code: 'more', count: more } as const] : []),
   ];
   return { kind: 'end-missed', why };
+}
+
+/** Conditions that timed out are only symptoms. If their members have a fault, a retry would time out again. */
+function explainTimeout(
+  plan: Plan,
+  unmet: readonly UnmetCondition[],
+  findings: readonly Finding[],
+): readonly RunEvent[] {
+  const waitedFor = new Set(unmet.map(({ member }) => member));
+  const fault = findings.find((one) => isFault(one) && one.members.some((member) => waitedFor.has(member)));
+  if (fault === undefined) return [];
+  const title = formatFindingTitle(fault, getPackaging(plan));
+  return [
+    { code: 'not-in-step', title, next: REPAIR_BEFORE_RESUME, command: buildNextCommand('status', plan.cluster) },
+  ];
 }
 
 /** An operation's condition is stored as text, so that its params may change between Lockstep versions. */

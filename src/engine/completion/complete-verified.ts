@@ -19,7 +19,7 @@ import type { RunSnapshot } from '../reprobe.ts';
 import type { RunContext } from '../run-context.ts';
 import { releaseMembers } from './clean-up.ts';
 import { pruneBackups } from './prune-backups.ts';
-import { summarizeFindings } from './remaining-findings.ts';
+import { isFault, summarizeFindings } from './remaining-findings.ts';
 import {
   formatDowngradeRisk,
   formatExcludedFollowUp,
@@ -27,7 +27,6 @@ import {
 } from '../../procedures/shared/effect-messages.ts';
 import { getMessages } from '../../procedures/index.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
-import { isAdvisory } from '../../domain/finding/finding-kinds.ts';
 import { mayBeCritical } from '../../domain/diagnosis/health.ts';
 import type { Finding } from '../../domain/finding/finding.ts';
 
@@ -113,9 +112,7 @@ function buildSideNotes(plan: Plan, { observation }: RunSnapshot): readonly RunE
  * LXD versions but leaves version skew, which needs another run.
  */
 function reportRemainingProblem(plan: Plan, { findings, remediation }: RunSnapshot['diagnosis']): readonly RunEvent[] {
-  const problem = findings.find(
-    (one) => isCritical(one) || one.kind === 'instance-down' || (one.severity !== 'info' && !isAdvisory(one.kind)),
-  );
+  const problem = findings.find(isFault);
   if (problem === undefined) return reportUnheldDowngrade(plan);
   if (plan.givenUp !== undefined) return [];
   const pkg = getPackaging(plan);

@@ -1,8 +1,6 @@
-/**
- * Summarizes the remaining findings for a run that ended without full verification. The titles are stored as formatted
- * text.
- */
+/** Describes the findings that remain after a run's last step. The titles are stored as formatted text. */
 import type { Finding } from '../../domain/finding/finding.ts';
+import { isAdvisory } from '../../domain/finding/finding-kinds.ts';
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import { formatFindingTitle } from '../../messages/findings/index.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
@@ -15,4 +13,10 @@ export function summarizeFindings(findings: readonly Finding[], pkg: Packaging):
     .slice(0, MAX_FINDINGS_SHOWN)
     .map((finding) => ({ title: formatFindingTitle(finding, pkg), severity: finding.severity }));
   return { code: 'found', findings: shown, more: significant.length - shown.length };
+}
+
+/** Whether the finding shows that something is broken now, unlike a risk such as a certificate that will expire. */
+export function isFault({ kind, severity }: Finding): boolean {
+  if (severity === 'info') return false;
+  return severity === 'critical' || !isAdvisory(kind) || kind === 'instance-down' || kind === 'heartbeat-stale';
 }

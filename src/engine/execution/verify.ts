@@ -17,7 +17,6 @@ import {
   buildVerifyFailureOutcome,
   buildLeaseFailureOutcome,
 } from '../outcome.ts';
-import { getPackaging } from '../../domain/observation/packaging.ts';
 
 /** Interval between probes while members are starting. */
 const PROBE_INTERVAL_MS = 2_000;
@@ -74,7 +73,7 @@ export async function verifyRun(context: RunContext, run: Run): Promise<RunOutco
       return buildStepFailureOutcome(after, due);
     }
     if (unmet.some(({ lasting }) => lasting) || hasTimedOut(context, times, snapshot))
-      return buildVerifyFailureOutcome(unmet, getPackaging(run.plan));
+      return buildVerifyFailureOutcome(run.plan, unmet, snapshot.diagnosis.findings);
     const delayMs = history.allReadyAt === null ? PROBE_INTERVAL_MS : READY_PROBE_INTERVAL_MS;
     await deps.timers.sleep(delayMs, draining);
   }

@@ -12,6 +12,8 @@ import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import { formatRefusalReason } from '../refusals/index.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 
+export const REPAIR_BEFORE_RESUME = 'Fix that before you resume';
+
 /** Describes one failed verification check in one sentence. */
 export function formatVerificationFailure(unmet: UnmetCheckParams, pkg: Packaging): string {
   const { member } = unmet;

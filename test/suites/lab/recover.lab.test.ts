@@ -8,8 +8,8 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { REPAIRS } from '../../support/contract/cluster-expected.ts';
 import { type Lab, startLab } from '../../tools/lab/lab.ts';
-import { allDaemonsReady, readHealingThreshold, readNodeRows } from '../../tools/lab/state.ts';
-import { expectClusterRecovered, expectHealthyStatus } from '../../support/lab/assertions.ts';
+import { allDaemonsReady, readHealingThreshold, readNodeRows, waitForHeartbeats } from '../../tools/lab/state.ts';
+import { expectClusterRecovered, expectHealthyStatus, expectSucceeded } from '../../support/lab/assertions.ts';
 import {
   cleanUpTest,
   readImpact,
@@ -23,10 +23,12 @@ import {
   listData,
   type DataOf,
   formatConsoleResult,
+  holdConsole,
   requireLastData,
   runConsole,
 } from '../../support/lab/console.ts';
 import { reachAndDiagnose } from '../../support/lab/diagnosis.ts';
+import { electSilentLeader, resumeAfterSilentLeader } from '../../support/lab/silent-leader.ts';
 import { DATABASE } from '../../tools/lab/machines.ts';
 
 const ALL = ['m1', 'm2', 'm3'];
@@ -93,6 +95,20 @@ describe('after all members were downgraded', () => {
     expectHealthyStatus(ended);
     await expectClusterRecovered(lab, 313);
     expect(await readWorkloadPids(lab)).toEqual(pids);
+    expect(await readImpact(lab)).toEqual([]);
+  });
+
+  test('pauses if the new leader sends no heartbeats, names it, and succeeds after the advised restart', async () => {
+    await lab.scenario('downgraded-all');
+    const options = { config: lab.configPath, data, as: 'alice' };
+    const commands = ['recover lab', '/as bob', 'approve'];
+    const held = await holdConsole({ ...options, commands }, { failpoint: 'before-verify' });
+    await electSilentLeader(lab);
+    const paused = await held.release();
+    expect(lastRun(paused).state).toBe('paused');
+
+    expectSucceeded(await resumeAfterSilentLeader(lab, paused, options));
+    await waitForHeartbeats(lab, ALL);
     expect(await readImpact(lab)).toEqual([]);
   });
 

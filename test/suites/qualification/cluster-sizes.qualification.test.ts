@@ -6,15 +6,16 @@
  * @covers src/procedures/upgrade
  */
 import { readFileSync } from 'node:fs';
-import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
 import { setUpAccess } from '../../support/lab/access.ts';
 import { expectClusterRecovered, expectSucceeded } from '../../support/lab/assertions.ts';
 import { cleanUpTest, newDirectory, readContainers, writeConfig } from '../../support/lab/cluster.ts';
 import { requireLastData, runConsole } from '../../support/lab/console.ts';
+import { resumeAfterSilentLeader } from '../../support/lab/silent-leader.ts';
 import { COLD_BUILD_MS, type Lab, preparePackaging, startLab } from '../../tools/lab/lab.ts';
 import { REVISIONS, type Revision } from '../../tools/lab/machines.ts';
 import { reachScenario } from '../../tools/lab/scenarios.ts';
-import { clearJournals, waitForHeartbeats, waitUntilSettled, withShortStops } from '../../tools/lab/state.ts';
+import { waitForHeartbeats } from '../../tools/lab/state.ts';
 
 /** `roles` has the code of each raft role: 0 for a voter, 1 for a stand-by and 2 for a spare. */
 const SIZES = [
@@ -56,13 +57,18 @@ describe.each(SIZES)('$members members', ({ members, roles, recoveries }) => {
     vi.stubEnv('LOCKSTEP_LAB_STANDBYS', '1');
     lab = await startLab({ kind: 'real', packaging: 'signed', members });
     names = lab.members.map(({ name }) => name);
+  });
+
+  // LXD reassigns the roles whenever members stop, so only a new cluster is sure to have a stand-by and a spare.
+  beforeEach(async () => {
+    await lab.reset();
+    await waitForRoles();
     config = await setUpAccess(lab, 'restricted');
     containers = await readContainers(lab);
   });
   afterAll(() => lab?.down());
 
   test('restarts, downgrades and upgrades without raising an alarm', async () => {
-    await waitForRoles();
     const monitored = {
       config: await writeConfig(`${readFileSync(config, 'utf8')}    watch: {every: 10s}\n`),
       data: newDirectory(),
@@ -89,15 +95,13 @@ describe.each(SIZES)('$members members', ({ members, roles, recoveries }) => {
 
   test.each(Array.from({ length: recoveries }, (_, index) => index + 1))(
     'recovers after all members were downgraded, round %i',
-    async (round) => {
-      if (round > 1) {
-        await withShortStops(lab, names, () => lab.refresh(names, '502'));
-        await waitUntilSettled(lab);
-      }
-      await waitForRoles();
-      await clearJournals(lab);
+    async () => {
       await reachScenario(lab, 'downgraded-all');
-      await runApproved('recover lab');
+      const options = { config, data: newDirectory(), as: 'alice' };
+      const end = await runConsole({ ...options, commands: ['recover lab', '/as bob', 'approve'] });
+      // Now and then, LXD elects a leader that sends no heartbeats. A pause for any other reason fails the test.
+      const isPaused = requireLastData(end, 'run').state === 'paused';
+      expectSucceeded(isPaused ? await resumeAfterSilentLeader(lab, end, options) : end);
       await expectWorking('501');
     },
   );
