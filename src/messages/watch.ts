@@ -116,7 +116,7 @@ export function formatRemaining(titles: readonly string[]): string {
   return `Still open: ${[...titles.slice(0, MAX_REMAINING), ...more].join('; ')}.`;
 }
 
-/** `run` is the last run that ended during the incident, if it had started. */
+/** `run` is the last run during the incident that could have repaired something. */
 export function formatRepair(run: Run | undefined): string {
   if (run === undefined) return 'The cause went away by itself or was fixed outside Lockstep.';
   const hasCompleted = run.state === 'succeeded' || run.state === 'accepted';

@@ -297,7 +297,10 @@ async function publishAllClear(
   const incident = await deps.store.findOpenIncident(cluster.name);
   if (incident === null) return;
   const runs = await deps.store.listRuns({ cluster: cluster.name, limit: RECENT_RUNS });
-  const run = runs.find(({ startedAt, endedAt }) => startedAt !== null && (endedAt ?? 0) >= incident.opened.at);
+  // A refresh hold often follows the repair, and is never the repair itself.
+  const run = runs
+    .filter(({ strategy }) => strategy !== 'hold' && strategy !== 'unhold')
+    .find(({ startedAt, endedAt }) => startedAt !== null && (endedAt ?? 0) >= incident.opened.at);
   const summary = joinSentences(
     formatAlertResolved(notification, formatRepair(run)),
     ...notification.unchecked.map(formatUnchecked),

@@ -54,3 +54,17 @@ test('a slow probe leaves no progress message behind', async () => {
   await team.watch();
   expect(listTopLevel(await team.type('Ada', 'incident resolve'))).toEqual([]);
 });
+
+test('a change of the refresh hold is not credited with the repair', async () => {
+  const team = await startTeam('prod');
+  const { prod } = team.sites;
+  injectFault(prod, prod.member('m3'), 'firewall');
+  const [card] = await team.watch();
+  await team.type('Ada', 'unhold prod');
+  await team.type('Ben', 'approve');
+  await team.watch();
+  expect(await team.store.listRuns({})).toMatchObject([{ strategy: 'unhold', state: 'succeeded' }]);
+  repairHost(prod, prod.member('m3'));
+  await team.watch(4);
+  expect(card.text).toMatch(/incident resolved.*fixed outside Lockstep/s);
+});
