@@ -20,6 +20,7 @@ const STEP_TITLES: Readonly<Record<RemediationAction, (on: string, names: string
   'sync-clocks': (on) => `Synchronize the clock${on}`,
   'restore-address': (on) => `Restore the cluster address${on}`,
   'fix-name-resolution': (on) => `Fix name resolution${on}`,
+  'restart-snapd': (on) => `Restart snapd${on}`,
   'wait-for-snapd': (on) => `Wait for the snap change${on}`,
   'abort-snap-change': (on) => `Abort the stuck snap change${on}`,
   'repair-snap': (on) => `Repair the LXD snap${on}`,
@@ -63,10 +64,14 @@ const STEP_TITLES: Readonly<Record<RemediationAction, (on: string, names: string
   wait: () => 'Check again in a minute',
 };
 
-const INVESTIGATION_TITLES: Readonly<Partial<Record<FindingKind, string>>> = {
-  'ceph-unhealthy': 'Repair Ceph',
-  'ovn-degraded': "Repair OVN's databases",
-  'source-unreadable': 'Find out why a check gets no answer',
+/** Replaces the title of a general action where its finding has a more specific one. */
+const TITLES_BY_FINDING: Partial<Record<RemediationAction, Partial<Record<FindingKind, string>>>> = {
+  'fix-access': { 'program-outdated': 'Update lockstep-member on the members' },
+  investigate: {
+    'ceph-unhealthy': 'Repair Ceph',
+    'ovn-degraded': "Repair OVN's databases",
+    'source-unreadable': 'Find out why a check gets no answer',
+  },
 };
 
 /** A few words for a step that is only named. */
@@ -74,7 +79,7 @@ export function formatStepTitle(
   { action, members, findings: [finding] }: Pick<RemediationStep, 'action' | 'members' | 'findings'>,
   pkg: Packaging,
 ): string {
-  const specific = action === 'investigate' && finding !== undefined ? INVESTIGATION_TITLES[finding.kind] : undefined;
+  const specific = finding && TITLES_BY_FINDING[action]?.[finding.kind];
   if (specific !== undefined) return specific;
   const names = members.length === 0 ? 'the members' : listTruncated(members);
   return STEP_TITLES[action](members.length === 0 ? '' : ` on ${names}`, names, pkg);

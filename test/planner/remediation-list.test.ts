@@ -128,6 +128,12 @@ test('no refresh is planned or advised on a member whose snap change the plan wo
   ]);
 });
 
+test('a snapd that does not answer is restarted instead of awaited', () => {
+  const observation = downgradedOne({ m3: { facts: { changes: null } } });
+  expect(listSteps(observation)[0]).toBe('restart-snapd m3');
+  expect(listFirstCommands(observation)).toEqual(['m3$ sudo systemctl restart snapd']);
+});
+
 test('a snap start that waits for the daemon is ended by a kill, because its failure would shut the instances down', () => {
   const changes = [
     { id: '7', status: 'Doing', summary: 'Running service command', spawn: null, begun: NOW - 7_200_000 },

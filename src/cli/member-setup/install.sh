@@ -159,7 +159,7 @@ install_keys() {
   if [ "$OTHER_KEYS" = remove ]; then
     echo "revoked keys: $count. Their open connections stay open until you run: loginctl terminate-user $ACCOUNT"
   else
-    echo "other keys kept in $KEYS_FILE: $count. To revoke them, use --public-key."
+    echo "other keys kept in $KEYS_FILE: $count. To revoke them, use lockstep member-setup --public-key."
   fi
 }
 

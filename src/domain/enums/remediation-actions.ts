@@ -6,6 +6,7 @@ export const REMEDIATION_ACTIONS = [
   'sync-clocks',
   'restore-address',
   'fix-name-resolution',
+  'restart-snapd',
   'wait-for-snapd',
   'abort-snap-change',
   'repair-snap',

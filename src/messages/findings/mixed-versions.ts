@@ -58,7 +58,7 @@ export const VERSION_FINDING_MESSAGES: FindingMessages<VersionFindingKind> = {
         `The members have different ${pkg.product} versions, and ${pkg.product} starts only when all members have the same API extension count.`,
         count === 0
           ? equalCountsNote
-          : `${listTruncated(lower)} ${inflect(count, 'has', 'have')} an older version and will ${fails} after ${inflect(count, 'its', 'their')} next restart.`,
+          : `${listTruncated(lower)} ${inflect(count, 'has', 'have')} an older version and will ${fails} whenever ${inflect(count, 'it starts', 'they start')}.`,
         count === 0 ? null : newerMembersNote,
         `Changing the database would only move the failure to the other members, so the installed versions must match first.`,
         shortest === null

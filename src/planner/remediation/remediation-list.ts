@@ -9,7 +9,7 @@ import type { PlannerContext } from '../../procedures/shared/planner-context.ts'
 import { draftFindingSteps } from './finding-steps.ts';
 import { explain } from './guard-steps.ts';
 import { type ListedStep, offerOperations } from './offer-operations.ts';
-import { draftAbortChanges, draftWait, getStepCommand, type StepDraft } from './step-drafts.ts';
+import { draftIdleSnapd, draftWait, getStepCommand, type StepDraft } from './step-drafts.ts';
 import { type EvaluatedNeed, evaluateNeeds } from './step-needs.ts';
 
 /** A step while the list is being built. */
@@ -166,7 +166,7 @@ function draftMissingEntry(
 ): readonly Entry[] {
   const { isOptional } = entry;
   if (need !== 'heartbeat' && (need !== 'idle-snapd' || isOptional)) return [];
-  const draft = need === 'heartbeat' ? draftWait(members) : draftAbortChanges(context, members);
+  const draft = need === 'heartbeat' ? draftWait(members) : draftIdleSnapd(context, members);
   return [{ ...draft, findings: [], isOptional }];
 }
 

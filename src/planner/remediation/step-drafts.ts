@@ -1,6 +1,6 @@
 /** Builders for remediation steps before they are ordered: an action, its members, one sentence and exact commands. */
 import { isRewritten, listLiving } from '../../domain/cluster/history.ts';
-import type { MemberName } from '../../domain/common/ids.ts';
+import { type MemberName, memberNames } from '../../domain/common/ids.ts';
 import { isNewChange } from '../../domain/diagnosis/packaging/snap-changes.ts';
 import type { RemediationAction } from '../../domain/enums/remediation-actions.ts';
 import type { FindingKind } from '../../domain/finding/finding-kinds.ts';
@@ -146,6 +146,16 @@ export function draftRestart(
 export function draftSnapdWait(members: Members): StepDraft {
   const text = `Wait for the snap change on ${listTruncated(members)} to finish`;
   return draftManual('wait-for-snapd', members, text, 'snap-changes');
+}
+
+/** Drafts the first step toward an idle snapd. One that does not answer has no change that could be awaited. */
+export function draftIdleSnapd(context: PlannerContext, members: Members): StepDraft {
+  const silent = memberNames(
+    context.reached.filter(({ member, facts }) => members.includes(member) && facts.changes === null),
+  );
+  if (silent.length === 0) return draftAbortChanges(context, members);
+  const text = `Restart snapd on ${listTruncated(silent)}, because it does not answer (instances keep running)`;
+  return draftFix('restart-snapd', silent, text, runOn(silent, { of: 'restart-snapd' }));
 }
 
 /**

@@ -30,6 +30,7 @@ const NEEDS_BY_ACTION: Readonly<Record<RemediationAction, readonly Need[]>> = {
   'sync-clocks': ['ssh'],
   'restore-address': ['ssh'],
   'fix-name-resolution': ['ssh'],
+  'restart-snapd': ['free-disk'],
   'wait-for-snapd': ['free-disk'],
   'abort-snap-change': ['ssh'],
   'repair-snap': ['ssh', 'free-disk', 'idle-snapd'],
