@@ -81,6 +81,7 @@ export interface HealthRefusals {
   clocks: { readonly spreadMs: number; readonly limitMs: number };
   /** `factor` is the required free space as a multiple of the database size. */
   'disk-low': WithMembers & { readonly factor: number };
+  'address-unread': WithMembers;
   'disk-unread': WithMembers;
   'changes-unread': WithMembers;
   'processes-unread': WithMembers;

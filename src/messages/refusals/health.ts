@@ -26,6 +26,8 @@ export const HEALTH_REFUSALS: RefusalMessages<keyof HealthRefusals> = {
     `The members' clocks differ by ${(spreadMs / 1000).toFixed(1)} s. Clock skew of more than ${limitMs / 1000} s makes heartbeats and the patch deadline unreliable.`,
   'disk-low': ({ members, factor }) =>
     `Not enough disk space on ${listAll(members)}: the backup requires more than ${factor} times the database size.`,
+  'address-unread': ({ members }) =>
+    `The cluster address of ${listAll(members)} could not be read, so the quorum is unknown.`,
   'disk-unread': ({ members }) => `The free disk space on ${listAll(members)} could not be read.`,
   'changes-unread': ({ members }) =>
     `The snap changes on ${listAll(members)} could not be read, so a refresh may be in progress.`,

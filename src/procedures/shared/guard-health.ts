@@ -98,24 +98,26 @@ function isUnsettled(change: SnapChange): boolean {
 /** SQL needs a database leader, so LXD must be running, or be started by the plan, on a majority of the voters. */
 function guardQuorum(context: PlannerContext): readonly Reason[] {
   const voters = findClusterVoters(context.members);
-  // A change to the database needs each voter to have confirmed its own address.
-  const confirmed = listLiving(context.reached).filter(
-    ({ facts }) => voters.raft === null || facts.clusterAddress !== null,
-  );
-  const reachableVoters = selectVoters(voters, confirmed);
+  const reachableVoters = selectVoters(voters, listLiving(context.reached));
   const { needed } = voters;
   if (reachableVoters.length < needed) return [{ code: 'quorum-lost', says: { of: 'voters-unreached' } }];
-  const down = reachableVoters.filter(({ phase }) => phase === 'stopped').length;
+  // A change to the database needs each voter to have confirmed its own address.
+  const confirmed = reachableVoters.filter(({ facts }) => voters.raft === null || facts.clusterAddress !== null);
+  if (confirmed.length < needed) {
+    return refuseMembersIf(
+      reachableVoters,
+      (voter) => !confirmed.includes(voter),
+      'probe-incomplete',
+      'address-unread',
+    );
+  }
+  const down = confirmed.filter(({ phase }) => phase === 'stopped').length;
   const nothingToPatch = context.stale.length === 0;
-  return refuseIf(
-    nothingToPatch && down < context.reached.length && reachableVoters.length - down < needed,
-    'quorum-lost',
-    {
-      of: 'voters-stopped',
-      stopped: down,
-      voters: reachableVoters.length,
-    },
-  );
+  return refuseIf(nothingToPatch && down < context.reached.length && confirmed.length - down < needed, 'quorum-lost', {
+    of: 'voters-stopped',
+    stopped: down,
+    voters: confirmed.length,
+  });
 }
 
 function guardClocks(context: PlannerContext): readonly Reason[] {

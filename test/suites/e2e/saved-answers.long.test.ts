@@ -25,7 +25,7 @@ test('saves several clusters privately, also with cached binaries, and never ove
   writeConfig('two.yaml', ['prod', 'dark']);
   await query('status');
   const live = await query('explain --config two.yaml --save two.json');
-  expect(live).toMatchObject({ code: 0, stderr: expect.stringMatching(/of rehearsal.*still has addresses/) });
+  expect(live).toMatchObject({ code: 0, stderr: expect.stringMatching(/of prod and dark.*still has addresses/) });
   expect(statSync(join(home, 'two.json')).mode & 0o777).toBe(0o600);
 
   const again = await query('explain --save two.json');

@@ -107,7 +107,8 @@ class Team {
     for (let step = 0; step < MAX_STEPS; step += 1) {
       const cards = await this.status();
       // On a busy machine, a probe of many members can time out.
-      if (cards.some(({ text }) => /Incomplete probe.*Now:\s+Check again/s.test(text))) continue;
+      const shown = cards.map(({ text }) => text).join('\n');
+      if (shown.includes('Incomplete probe') && /Now:\s+(?:Check again|Wait a few seconds)/.test(shown)) continue;
       const offered = cards.flatMap(({ commands }) => commands.map(getCommandName));
       const name = offered.find((one) => PLANNING_COMMANDS.includes(one));
       if (name === undefined) return;
