@@ -39,7 +39,8 @@ const SNAP_METHODS: Comparison['methods'] = {
   'all at once': (lab, names) => lab.refresh(names, TARGET_REVISION),
   'one by one': async (lab, names) => {
     for (const name of names) {
-      await lab.refresh(name, TARGET_REVISION);
+      // A member that sees a newer one may already be refreshing itself, and snapd then exits with 10.
+      await lab.must(name, `snap refresh lxd --revision=${TARGET_REVISION} --no-wait || [ $? = 10 ]`);
       if (name !== names.at(-1)) await lab.waitUntil(`${name} waits for the others`, () => isDaemonWaiting(lab, name));
     }
   },
