@@ -88,11 +88,11 @@ describe('mixed-binaries', () => {
     const cause = (...lower: readonly Spec[]): string =>
       requireSingleFinding({ members: buildMembers({ build: '5.21.5' }, ...lower) }, 'mixed-binaries').cause;
     expect(cause({ build: '5.21.4' }, { build: '5.21.4' })).toMatch(
-      /m2 and m3 have an older version and will wait .* their next/,
+      /m2 and m3 have an older version and will wait .* they start/,
     );
     expect(cause({ build: '5.21.4' }, { build: '5.21.3' })).toContain('will crash-loop');
     expect(cause({ build: '5.21.3' }, { build: '5.21.3' })).toContain('will crash-loop');
-    expect(cause({ build: '5.21.3' })).toMatch(/m2 has an older version and will crash-loop .* its next/);
+    expect(cause({ build: '5.21.3' })).toMatch(/m2 has an older version and will crash-loop .* it starts/);
     expect(cause({ build: '5.21.4' })).toContain('m2 has an older version and will wait');
   });
 
