@@ -151,7 +151,9 @@ export function draftSnapdWait(members: Members): StepDraft {
 /** Drafts the first step toward an idle snapd. One that does not answer has no change that could be awaited. */
 export function draftIdleSnapd(context: PlannerContext, members: Members): StepDraft {
   const silent = memberNames(
-    context.reached.filter(({ member, facts }) => members.includes(member) && facts.changes === null),
+    context.reached.filter(
+      ({ member, facts }) => members.includes(member) && facts.install === 'snap' && facts.changes === null,
+    ),
   );
   if (silent.length === 0) return draftAbortChanges(context, members);
   const text = `Restart snapd on ${listTruncated(silent)}, because it does not answer (instances keep running)`;
