@@ -53,6 +53,10 @@ const BENCHES: Readonly<Record<string, Bench>> = {
     needs: [ROOT, SSHD, LXD],
     run: async (rounds) => (await import('./upgrade-bench.ts')).benchUpgrade(rounds ?? 5),
   },
+  alert: {
+    needs: [ROOT, SSHD, LXD],
+    run: async (rounds) => (await import('./alert-bench.ts')).benchAlert(rounds ?? 9),
+  },
   reboot: {
     needs: [ROOT, SSHD, LXD],
     run: async (rounds) => (await import('./reboot-bench.ts')).benchReboot(rounds ?? 3),
@@ -76,7 +80,7 @@ async function main(args: string[]): Promise<number> {
   const missing = new Set(chosen.flatMap(({ needs }) => needs.filter(({ there }) => !there())));
   if (missing.has(ROOT))
     return printUsageError(
-      'the probe-cost, status, recovery, upgrade and reboot benchmarks use the lab, which requires root on Debian',
+      'the probe-cost, status, recovery, upgrade, alert and reboot benchmarks use the lab, which requires root on Debian',
     );
   if (missing.size > 0) {
     const what = [...missing].map((need) => need.what).join(' and ');
