@@ -81,7 +81,9 @@ async function stopDaemons(...members: readonly string[]): Promise<void> {
 
 /** Lockstep leaves a daemon alone for its first minute. */
 function waitUntilDaemonIsOld(member: string): Promise<void> {
-  const isOld = async (): Promise<boolean> => Number(await lab.must(member, `ps -o etimes= -p ${DAEMON_PID}`)) > 60;
+  // Just after a start, the PID file still names the previous daemon.
+  const isOld = async (): Promise<boolean> =>
+    Number((await lab.sh(member, `ps -o etimes= -p ${DAEMON_PID}`)).stdout) > 60;
   return lab.waitUntil(`LXD on ${member} has run for a minute`, isOld);
 }
 
