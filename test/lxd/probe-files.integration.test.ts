@@ -181,18 +181,18 @@ exit 0
     );
   }
 
-  test('is read again until it is complete', () => {
+  test('is read again', () => {
     const root = createCrashingMember();
-    writeDumpOnSleep(root, 2);
+    writeDumpOnSleep(root, 1);
     expect(probe(root).nodes).toMatchObject({ source: 'disk', rows: [{ id: 1, apiExtensions: 402 }] });
-    expect(root.read('sleeps').trim().split('\n')).toHaveLength(2);
+    expect(root.read('sleeps')).toBe('slept\n');
   });
 
-  test('leaves the rows unknown after about a second of retries', () => {
+  test('leaves the rows unknown if it is still empty after one short wait', () => {
     const root = createCrashingMember();
     writeDumpOnSleep(root, 99);
     expect(probe(root).nodes).toBeNull();
-    expect(root.read('sleeps').trim().split('\n')).toHaveLength(3);
+    expect(root.read('sleeps')).toBe('slept\n');
   });
 
   test('is not waited for if the member has no dump', () => {

@@ -67,13 +67,14 @@ print_sqlite_script() {
   done
 }
 
-# A failing start truncates the dump before rewriting it, so an empty dump is retried for up to one second.
+# A failing start truncates the dump and rewrites it at once, so an empty dump is read a second time. If it is still
+# empty, that start had no leader, and the dump stays empty until the next start fails, which takes seconds.
 query_global_copy() {
   print_sqlite_script disk-nodes "$NODES_SQL" disk-schema "$SCHEMA_SQL" disk-settings "$SETTINGS_SQL" \
     disk-autostart "$AUTOSTART_SQL" >"$parts_dir/global.sql"
-  for attempt in 1 2 3 4; do
+  for attempt in 1 2; do
     query_database_copy "$DATABASE_DIR/global" db.bin db.bin-wal <"$parts_dir/global.sql"
-    if [ -s "$parts_dir/disk-nodes" ] || [ ! -e "$DATABASE_DIR/global/db.bin" ] || [ "$attempt" = 4 ]; then break; fi
+    if [ -s "$parts_dir/disk-nodes" ] || [ ! -e "$DATABASE_DIR/global/db.bin" ] || [ "$attempt" = 2 ]; then break; fi
     sleep 0.3
   done
 }
