@@ -183,7 +183,7 @@ function writeConnectionFiles(
   const changed = new Set(state.members.filter((one) => one.faults.hostKeyChanged).map((one) => one.name));
   writeKnownHosts(layout, endpoints, changed);
   writeClustersConfig(layout, CLUSTER_NAME, endpoints, {
-    description: `Simulated cluster "${scenario.name}", not production; --fresh resets it`,
+    description: `Simulated cluster "${scenario.name}", not production`,
     access,
   });
   const info: SimulatorInfo = {

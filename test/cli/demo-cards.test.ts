@@ -35,6 +35,7 @@ test('the explanation shows the cause, its effect, one next step and evidence, i
     /^✗ prod: Version skew .* exits at every start, .* API is down .* Now: .* Evidence .* version is behind/,
   );
   expect(shown.match(/\/lxd \w+/g)).toEqual(['/lxd recover']);
+  expect(shown).toContain('m1 [log] ');
 });
 
 test('the timeline is shown without its chart and its next steps', () => {

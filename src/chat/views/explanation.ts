@@ -155,7 +155,8 @@ function findingBlocks(
 }
 
 function evidenceLine(evidence: Evidence, pkg: Packaging): string {
-  const at = evidence.at === null ? '' : `${evidence.source === 'log' ? '' : ' as of'} ${shortTime(evidence.at)}`;
+  // A log line has its own timestamp.
+  const at = evidence.at === null || evidence.source === 'log' ? '' : ` as of ${shortTime(evidence.at)}`;
   return `${evidence.member} [${formatEvidenceSource(evidence, pkg)}${at}] ${formatEvidence(evidence, pkg)}`;
 }
 

@@ -178,7 +178,7 @@ export function formatFileNotSaved(name: string): string {
 }
 
 export function formatSimulatorStillRunning(pid: number): string {
-  return `The simulated cluster keeps running for the next console, and ends after 30 idle minutes. To end it now, run: kill ${pid}`;
+  return `The next console continues with this simulated cluster, unless you pass --fresh. It ends after 30 idle minutes. To end it now, run: kill ${pid}`;
 }
 
 export function formatSimulatorReset(): string {

@@ -12,7 +12,7 @@ test('it says how to end the simulator, and --fresh is not blocked by its plan',
     data.remove();
   });
   const args = ['console', '--data', data.path, '--scenario', 'downgraded-all'];
-  expect((await run(args, 'recover rehearsal')).stderr).toMatch(/kill \d+/);
+  expect((await run(args, 'recover rehearsal')).stderr).toMatch(/--fresh.*kill \d+/);
   const fresh = await run([...args, '--fresh', '--json'], 'recover rehearsal');
   expect(listDataKinds(parseOutputLines(fresh))).toContain('plan');
 });
