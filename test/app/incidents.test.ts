@@ -3,10 +3,12 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { COMMANDS } from '../../commands/index.ts';
 import { createInbound, type Inbound } from '../../src/app/inbound/inbound.ts';
 import { recordRestart } from '../../src/app/run/record-restart.ts';
+import { createCardRenderer } from '../../src/app/run/render-card.ts';
 import type { IncidentId } from '../../src/domain/common/ids.ts';
 import { aCluster } from '../support/observation/cluster.ts';
 import { buildObservation, threeMemberSpecs } from '../support/observation/observation.ts';
 import { downgradedAll } from '../support/decisions/planning.ts';
+import { consoleVisible } from '../support/e2e/visible-text.ts';
 import { createWorld, listData, only, type World } from './world.ts';
 
 let world: World;
@@ -108,6 +110,50 @@ describe('a recovery', () => {
     expect(incident).toMatchObject({ origin: 'recover', severity: 'critical', runs: [only(lines, 'plan').run] });
     const later = await world.type('bob', 'approve');
     expect(later.find((line) => line.message.summary.includes('bob approved the recovery'))?.thread).toBe(card?.id);
+  });
+
+  test('that has brought LXD back removes the outage from the incident card, until a later probe finds it again', async () => {
+    setUp();
+    const { run: id } = only(await world.type('alice', 'recover prod'), 'plan');
+    await world.type('bob', 'approve');
+    const { store, clock, deps } = world;
+    const run = await store.findRun(id);
+    const readCard = async () =>
+      consoleVisible(
+        (await createCardRenderer(deps).render({ kind: 'incident', incident: run.incident }, 'slack')).message,
+      );
+    await store.changeState({
+      run: id,
+      from: ['approved'],
+      to: 'running',
+      at: clock.now,
+      explanation: null,
+      entries: [],
+    });
+    expect(await readCard()).toMatch(/LXD is down on all 3 members/);
+
+    clock.now += 5_000;
+    for (const { id: step, member } of run.steps) {
+      const sent = { run: id, step, member, at: clock.now, entries: [] };
+      await store.recordIntent(sent);
+      await store.recordOutcome({ ...sent, state: 'done', note: null, output: null, exitCode: 0 });
+    }
+    expect(await readCard()).toContain('LXD is back');
+    expect(await readCard()).not.toMatch(/is down|cannot be managed/);
+
+    await store.changeState({
+      run: id,
+      from: ['running'],
+      to: 'paused',
+      at: clock.now,
+      explanation: null,
+      entries: [],
+    });
+    expect(await readCard()).not.toMatch(/is down|cannot be managed/);
+    clock.now += 20_000;
+    world.observation = { ...downgradedAll(), startedAt: clock.now, endedAt: clock.now };
+    await world.type('alice', 'status prod');
+    expect(await readCard()).toMatch(/LXD is down on all 3 members/);
   });
 
   test('joins the open incident', async () => {

@@ -28,6 +28,7 @@ import { getApproverMentions, loadIncidentMentions } from './mentions.ts';
 import { findRecommendation } from './recommendation.ts';
 import { renderEntry, type RenderDeps } from './render-entry.ts';
 import { buildRunActions } from './run-actions.ts';
+import { findDaemonBackTime } from '../../domain/run/steps.ts';
 import { listProblemTitles } from '../../domain/problems/record.ts';
 import { summarizeImpact } from '../../domain/problems/instances.ts';
 import { loadRecord } from '../problems/stored-record.ts';
@@ -130,8 +131,9 @@ async function loadIncidentView(deps: RenderDeps, incident: Incident, platform: 
   const newestRun = newest === undefined ? null : await store.findRun(newest);
   const run = newestRun === null || isEnded(newestRun.state) ? null : newestRun;
   const { record, members: snapshot, ...stored } = await loadRecord(store, incident.cluster);
-  // A run that succeeded after the last probe has changed what that probe found.
-  const isOutdated = newestRun?.state === 'succeeded' && (newestRun.endedAt ?? 0) > (snapshot?.at ?? 0);
+  // A run that succeeded or brought LXD back after the last probe has changed what that probe found.
+  const repairedAt = newestRun?.state === 'succeeded' ? newestRun.endedAt : newestRun && findDaemonBackTime(newestRun);
+  const isOutdated = (repairedAt ?? 0) > (snapshot?.at ?? 0);
   const probe = isOutdated || incident.state === 'resolved' ? null : snapshot;
   const next = probe === null || run !== null ? undefined : stored.next;
   const owned = selectOwnedAlerts(record, await findWatchState(store, incident.cluster), incident.id);

@@ -82,11 +82,18 @@ export function getWorstStepState(steps: readonly StepRecord[]): StepState {
 }
 
 /**
- * Whether a running run has seen LXD become ready for the last time in its plan, so that only cleanup and verification
- * remain. A step that someone marked as done proves nothing.
+ * Returns when the run saw LXD become ready for the last time in its plan, or null if it has not yet. A step that someone
+ * marked as done proves nothing.
  */
-export function isDaemonBack(run: Run): boolean {
+export function findDaemonBackTime(run: Run): number | null {
   const waits = run.plan.stages.findLast(({ steps }) => steps.some(({ call }) => call.kind === 'await-ready'));
-  if (run.state !== 'running' || waits === undefined) return false;
-  return listStageRecords(run, waits).every(({ state, note }) => state === 'done' && note?.code !== 'word');
+  if (waits === undefined) return null;
+  const records = listStageRecords(run, waits);
+  if (!records.every(({ state, note }) => state === 'done' && note?.code !== 'word')) return null;
+  return Math.max(0, ...records.map(({ endedAt }) => endedAt ?? 0));
+}
+
+/** Whether only cleanup and verification remain of a running run. */
+export function isDaemonBack(run: Run): boolean {
+  return run.state === 'running' && findDaemonBackTime(run) !== null;
 }
