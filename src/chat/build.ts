@@ -1,6 +1,7 @@
 /** Builders for the platform-neutral message model. A bare string is plain text, which the renderer escapes. */
 import type { Action, Block, Inline, Message, Tone } from './message.ts';
 import { type RichText, toSegments } from '../domain/common/rich-text.ts';
+import { inflect } from '../text/grammar.ts';
 
 export type Part = string | Inline;
 
@@ -26,7 +27,7 @@ export function people(principals: readonly string[]): readonly Part[] {
   const named = shown.map((principal): Part => {
     return principal === '*' ? 'anyone' : { kind: 'user', principal, name: principal };
   });
-  const all: readonly Part[] = more === 0 ? named : [...named, `${more} more`];
+  const all: readonly Part[] = more === 0 ? named : [...named, `${more} ${inflect(more, 'other', 'others')}`];
   return all.flatMap((part, index) => (index === 0 ? [part] : [index === all.length - 1 ? ' or ' : ', ', part]));
 }
 

@@ -46,7 +46,7 @@ describe('the approvers that a card asks', () => {
     expect(formatPeople(list('discord'))).toEqual([
       { kind: 'user', principal: 'discord:2', name: 'discord:2' },
       ' or ',
-      '2 more',
+      '2 others',
     ]);
   });
 });

@@ -26,11 +26,11 @@ function renderForDiscord(principals: readonly string[]): string {
 }
 
 test('Slack renders Slack users and groups as mentions, and counts the others', () => {
-  expect(renderForSlack(PRINCIPALS)).toMatch(/From <@U0123ABC>, <!subteam\^S0456> or 3 more\./);
+  expect(renderForSlack(PRINCIPALS)).toMatch(/From <@U0123ABC>, <!subteam\^S0456> or 3 others\./);
 });
 
 test('Discord renders Discord users and roles as mentions, and counts the others', () => {
-  expect(renderForDiscord(PRINCIPALS.slice(2))).toContain('From <@10000000001>, <@&20000000002> or 1 more.');
+  expect(renderForDiscord(PRINCIPALS.slice(2))).toContain('From <@10000000001>, <@&20000000002> or 1 other.');
 });
 
 test('an account of the other platform is described, and not shown as an ID', () => {
@@ -47,7 +47,7 @@ test.each([
 
 test('a long list shows the first names and counts the rest', () => {
   expect(renderForSlack(['console:a', 'console:b', 'console:c', 'console:d'])).toContain(
-    'console:a, console:b, console:c or 1 more.',
+    'console:a, console:b, console:c or 1 other.',
   );
 });
 
