@@ -67,6 +67,7 @@ async function monitor(scenario, name: string, mutedUntil: number | null, ports)
   const prober = { probe: async () => probeModel(simulation, cluster, hasSsh) };
   const outbox = { kick: () => undefined };
   const deps = {
+    clusters: [cluster],
     store: createMemoryStore(),
     clock,
     prober,
