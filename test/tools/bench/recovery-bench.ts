@@ -3,8 +3,8 @@
  *
  * For `patch-in-place` it measures Lockstep's overhead: the time from approval until the patch is on a member, plus the
  * time from the last member being ONLINE until the final card, minus the wait that verification requires. For
- * `stop-patch-start` it compares how long members are stopped with an equivalent shell script, alternating in the same
- * lab. LXD's own recovery time is informational.
+ * `stop-patch-start` it compares how long members are stopped with an equivalent shell script, in every third round
+ * and in the same lab. LXD's own recovery time is informational.
  */
 import { performance } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -61,10 +61,12 @@ type Times = readonly (readonly [name: string, ms: number])[];
 async function measure(lab: Lab, operator: Operator, rounds: number, onRound: (times: Times) => void): Promise<void> {
   for (let round = 1; round <= rounds; round += 1) {
     logProgress(`round ${round} of ${rounds}`);
-    // Alternate the order, because the second candidate benefits from warm caches.
-    const both = [() => measureStopPatchStart(lab), () => measureRunbook(lab, operator)];
+    const others = [() => measureRunbook(lab, operator)];
+    // This strategy's time varies little, but measuring it takes a third of a round.
+    if (round % 3 === 1) others.unshift(() => measureStopPatchStart(lab));
     const times = [...(await measurePatchInPlace(lab, (CYCLE_MS * (round - 1)) / rounds))];
-    for (const measureNext of round % 2 === 1 ? both : both.toReversed()) times.push(...(await measureNext()));
+    // Alternate the order, because the second candidate benefits from warm caches.
+    for (const measureNext of round % 2 === 1 ? others : others.toReversed()) times.push(...(await measureNext()));
     for (const [name, ms] of times) logProgress(`  ${name} ${ms.toFixed(0)} ms`);
     onRound(times);
   }
