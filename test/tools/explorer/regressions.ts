@@ -897,4 +897,23 @@ export const REGRESSIONS: readonly Regression[] = [
       ],
     },
   },
+  {
+    name: 'a member is dated online by the check that completes its interrupted step',
+    reaches: ['quorum-lost', 'recover-quorum paused', 'recover-quorum aborted'],
+    story: {
+      seed: 729107,
+      size: 3,
+      series: '5.0',
+      hasHealing: false,
+      watchEveryS: null,
+      yieldsToOldLeader: false,
+      neverReturning: ['m1', 'm2', 'm3'],
+      actions: [
+        { kind: 'fault', fault: 'partition', members: ['m1', 'm2'], waitS: 30 },
+        { kind: 'follow status', usesShell: false, steps: 5 },
+        { kind: 'fault', fault: 'partition', members: ['m3'], waitS: 0 },
+        { kind: 'kill Lockstep' },
+      ],
+    },
+  },
 ];

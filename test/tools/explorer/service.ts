@@ -94,7 +94,8 @@ export function startService(simulation: Simulation, truth: Truth, { watchEveryS
     const outcome = await (isStep ? truth.watchStep(member, request.call, send) : send());
     if (isStep) counts.steps += 1;
     await sleep(200);
-    if (isStep) timeline.noteStep(world.state.now);
+    // After a kill, the postcondition check makes the step's observation.
+    if (isStep || request.call.args.mode === 'check') timeline.noteStep(world.state.now);
     return isConnected() ? outcome : LOST;
   }
 
