@@ -62,7 +62,7 @@ async function measure(lab: Lab, operator: Operator, rounds: number, onRound: (t
   for (let round = 1; round <= rounds; round += 1) {
     logProgress(`round ${round} of ${rounds}`);
     const others = [() => measureRunbook(lab, operator)];
-    // This strategy's time varies little, but measuring it takes a third of a round.
+    // Measuring this fallback strategy in every round would make the benchmark a third longer.
     if (round % 3 === 1) others.unshift(() => measureStopPatchStart(lab));
     const times = [...(await measurePatchInPlace(lab, (CYCLE_MS * (round - 1)) / rounds))];
     // Alternate the order, because the second candidate benefits from warm caches.
