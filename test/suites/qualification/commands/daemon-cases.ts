@@ -89,6 +89,8 @@ async function restartFailed(s: Session): Promise<void> {
 async function replaceDatabase(s: Session): Promise<void> {
   const database = `${s.pkg.dataDir}/database`;
   const damage = `cd ${database}/global; for file in metadata1 metadata2; do printf %032d 7 >$file; done`;
+  // Until a package's unit has seen the daemon ready, systemd would wait ten minutes before it starts another.
+  await s.waitFor('m3', `systemctl is-active ${s.pkg.service}`);
   await s.lab.must('m3', `kill -STOP ${await s.readPid('m3')}; ${damage}`);
   // Some builds name the file, and others abort with a stack trace.
   await s.crashInto('m3', 'metadata|goroutine');
