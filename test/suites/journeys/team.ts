@@ -3,7 +3,7 @@
  * approves. Lockstep's store and the simulator's state are read only to judge the end.
  */
 import { execFile } from 'node:child_process';
-import { appendFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { expect } from 'vitest';
 import { COMMANDS } from '../../../commands/index.ts';
@@ -20,6 +20,8 @@ export const PLANNING_COMMANDS = COMMANDS.filter(({ params }) => 'dry-run' in pa
 
 const APPROVE_BUTTON = /^(?:Approve|Confirm dead members|Break glass)/;
 const MAX_STEPS = 6;
+const MAX_MEMBERS_WITH_SHORT_TIMEOUT = 5;
+const SSH_TIMEOUT_LINE = /^ +timeout: .*\n/m;
 
 export interface Journey {
   readonly name: string;
@@ -168,6 +170,17 @@ export async function playJourney(
   }
 }
 
+/**
+ * The simulator shortens the SSH timeout to 3 s. All of its members share one process, so on a busy machine the
+ * handshakes of a large cluster take longer than that. Such a cluster gets the default timeout.
+ */
+function configureJourney(config: string, memberCount: number): void {
+  const yaml = readFileSync(config, 'utf8');
+  expect(yaml).toMatch(SSH_TIMEOUT_LINE);
+  const adjusted = memberCount > MAX_MEMBERS_WITH_SHORT_TIMEOUT ? yaml.replace(SSH_TIMEOUT_LINE, '') : yaml;
+  writeFileSync(config, `${adjusted}    reboot: {settleTime: 0s}\n`);
+}
+
 export async function runJourney(
   frontEnd: keyof typeof FRONT_ENDS,
   journey: Journey,
@@ -186,7 +199,7 @@ export async function runJourney(
       heartbeatMs: 1000,
     });
     cleanup.push(() => simulator.close());
-    appendFileSync(simulator.config, '    reboot: {settleTime: 0s}\n');
+    configureJourney(simulator.config, simulator.world.state.members.length);
     const cards = await playJourney(frontEnd, journey, simulator.config);
     const pkg = getPackaging({ packaging });
     if (!pkg.hasSnapd) expect(listForeignWords(pkg, cards)).toEqual([]);
