@@ -37,9 +37,12 @@ export const INSPECTION_LINES: Readonly<Record<Inspection, (pkg: Packaging) => s
 };
 
 const ACTIVE_TIMEOUT_S = 60;
-/** A stopped or failed daemon is not about to become active, and may need the installation in order to start. */
+/**
+ * A stopped or failed daemon is not about to become active, and may need the installation in order to start. The unit
+ * passes through the same states during a restart, but then has a queued job.
+ */
 const HAS_NO_DAEMON =
-  '[ $(systemctl show -p MainPID,SubState $u | grep -cxE "MainPID=0|SubState=(start-post|dead|failed)") = 2 ]';
+  'systemctl show -p Job,MainPID,SubState $u | sort | xargs | grep -qE "MainPID=0 SubState=start-post|Job= MainPID=0 SubState=(dead|failed)"';
 const IS_DPKG_CLEAN = '[ -z "$(dpkg --audit)" ]';
 
 type CommandKind = ShellCommand['of'];

@@ -108,6 +108,17 @@ async function refreshSnap(s: Session): Promise<void> {
   for (const member of ALL) expect(await s.lab.must(member, 'readlink /snap/lxd/current')).toBe('x1');
 }
 
+/**
+ * The package's script restarts the service and its socket. While the socket starts, the service has no daemon and a
+ * queued start job. This extends that moment to seconds, and returns a function that removes the delay.
+ */
+async function delaySocket(s: Session, member: string): Promise<() => Promise<unknown>> {
+  const directory = `/run/systemd/system/${s.pkg.socket}.d`;
+  const write = `printf '[Socket]\\nExecStartPre=/bin/sleep 5\\n' >${directory}/delay.conf`;
+  await s.lab.must(member, `mkdir ${directory} && ${write} && systemctl daemon-reload`);
+  return () => s.lab.must(member, `rm -r ${directory} && systemctl daemon-reload`);
+}
+
 /** The package's script must not run while the daemon of m3 is starting, whichever command would run it. */
 async function configureWhenReady(s: Session, version: string): Promise<void> {
   const readDpkgLog = () => s.lab.must('m3', 'cat /var/log/dpkg.log');
@@ -145,12 +156,14 @@ async function upgradePackages(s: Session): Promise<void> {
 
   // apt is killed on m3 while it waits for a daemon that cannot reach the others.
   await s.isolate('m3');
+  const removeDelay = await delaySocket(s, 'm3');
   const pinned = packages.map((name) => `${name}=${version}`).join(' ');
   await s.lab.must('m3', `systemd-run -q -u upgrade apt-get install -y ${pinned}`);
   const waitsForDaemon = `pgrep -f '[/]${s.pkg.package}.postinst configure' && pgrep -f '^[^ ]*systemctl .*start'`;
   await s.waitFor('m3', waitsForDaemon);
   await s.lab.must('m3', 'systemctl kill -s KILL upgrade');
   await configureWhenReady(s, version);
+  await removeDelay();
 
   // The lists do not have the version yet, and another source is dead.
   for (const member of ALL) {
