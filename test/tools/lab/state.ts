@@ -54,8 +54,10 @@ export async function isDaemonWaiting(lab: Machines, name: string): Promise<bool
   return !(await isDaemonReady(lab, name)) && (await journalContains(lab, name, 'Wait for other cluster'));
 }
 
+/** Returns true if no change is in progress. A failed change is in progress until snapd has undone it. */
 export function changesDone(lab: Machines, names: readonly string[]): Promise<boolean> {
-  return every(names, async (name) => !(await lab.sh(name, 'snap changes lxd')).stdout.includes('Doing'));
+  const inProgress = /^\d+ +(?:Do|Doing|Undo|Undoing|Abort) /m;
+  return every(names, async (name) => !inProgress.test((await lab.sh(name, 'snap changes lxd')).stdout));
 }
 
 /**
