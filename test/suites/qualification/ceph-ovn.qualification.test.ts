@@ -55,6 +55,8 @@ async function createCeph(): Promise<void> {
     'osd_objectstore=memstore osd_crush_chooseleaf_type=0 osd_pool_default_pg_autoscale_mode=off',
     `mon_data_avail_warn=1 mon_data_avail_crit=1 mgr_initial_modules= mgr_module_path=${HOST_TOOLS}/share/ceph/mgr`,
   ];
+  // A reset of the lab leaves an earlier test's Ceph on the member's disk.
+  await lab.must(CEPH_HOST, 'rm -rf /var/lib/ceph');
   await lab.must(
     CEPH_HOST,
     `set -e; mkdir -p /etc/ceph /var/lib/ceph/mon /var/lib/ceph/mgr/ceph-a; cd /var/lib/ceph
