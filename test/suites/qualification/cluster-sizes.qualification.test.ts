@@ -35,7 +35,11 @@ describe.each(SIZES)('$members members', ({ members, roles, recoveries }) => {
   const onEach = (command: string) => Promise.all(names.map((name) => lab.must(name, command)));
 
   async function runApproved(line: string, options = { config, data: newDirectory() }): Promise<void> {
-    expectSucceeded(await runConsole({ ...options, as: 'alice', commands: [line, '/as bob', 'approve'] }));
+    const session = { ...options, as: 'alice' };
+    const end = await runConsole({ ...session, commands: [line, '/as bob', 'approve'] });
+    // Now and then, LXD elects a leader that sends no heartbeats. A pause for any other reason fails the test.
+    const isPaused = requireLastData(end, 'run').state === 'paused';
+    expectSucceeded(isPaused ? await resumeAfterSilentLeader(lab, end, session) : end);
   }
 
   async function waitForRoles(): Promise<void> {
@@ -97,11 +101,7 @@ describe.each(SIZES)('$members members', ({ members, roles, recoveries }) => {
     'recovers after all members were downgraded, round %i',
     async () => {
       await reachScenario(lab, 'downgraded-all');
-      const options = { config, data: newDirectory(), as: 'alice' };
-      const end = await runConsole({ ...options, commands: ['recover lab', '/as bob', 'approve'] });
-      // Now and then, LXD elects a leader that sends no heartbeats. A pause for any other reason fails the test.
-      const isPaused = requireLastData(end, 'run').state === 'paused';
-      expectSucceeded(isPaused ? await resumeAfterSilentLeader(lab, end, options) : end);
+      await runApproved('recover lab');
       await expectWorking('501');
     },
   );

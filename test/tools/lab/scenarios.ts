@@ -100,8 +100,13 @@ export async function reachScenario(lab: Machines, name: ScenarioName): Promise<
 }
 
 async function downgradedAll(lab: Machines, names: readonly string[]): Promise<string> {
-  await withShortStops(lab, names, () => lab.refresh(names, '501'));
-  await repeatUndoneDowngrades(lab, names);
+  // Of two members, only the first votes. Once downgraded, it exits so soon after its election that the second would
+  // wait for a leader, and its refresh could hang.
+  const groups = names.length === 2 ? [names.slice(1), names.slice(0, 1)] : [names];
+  for (const group of groups) {
+    await withShortStops(lab, group, () => lab.refresh(group, '501'));
+    await repeatUndoneDowngrades(lab, group);
+  }
   await lab.waitUntil('all members crash-loop', () => areCrashLooping(lab, names, BEHIND));
   return `${names.join(', ')} run 501 and crash-loop ("${BEHIND}"); the database records 318 API extensions for every member`;
 }
