@@ -162,12 +162,20 @@ function listAdded(before: readonly string[], after: readonly string[]): readonl
   return after.filter((item) => !known.has(item));
 }
 
+/** A daemon without a leader also dials itself. If it gives up during the handshake, it logs both ends of that. */
+function isOwnHandshake(line: string, index: number, lines: readonly string[]): boolean {
+  const nearby = lines.slice(Math.max(0, index - 2), index + 3);
+  const from = /TLS handshake error from ([\d.]+):/.exec(line)?.[1];
+  const timeout = `"${from}:8443\\": context deadline exceeded`;
+  return from !== undefined && nearby.some((other) => other.includes('Dqlite') && other.includes(timeout));
+}
+
 /** Returns the new lines that are neither about the outage nor, in a crash loop, those of an earlier start. */
 function listUnexplained(before: readonly string[], after: readonly string[], crashLoops: boolean): readonly string[] {
   const normalize = (line: string): string => line.replaceAll(/\d+/g, '');
   const repeated = new Set(crashLoops ? before.map(normalize) : []);
   return after
-    .slice(before.length)
+    .filter((line, index) => index >= before.length && !isOwnHandshake(line, index, after))
     .filter((line) => !repeated.has(normalize(line)) && !OUTAGE_MESSAGES.some((pattern) => pattern.test(line)));
 }
 
