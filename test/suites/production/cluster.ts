@@ -127,7 +127,7 @@ export class ProductionCluster {
   async evacuateAndRestore(): Promise<void> {
     const { operator } = this;
     const { data: forecast } = await operator.ask('ok-to-stop lab m2', 'ok-to-stop');
-    expect(forecast).toMatchObject({
+    expect(forecast, JSON.stringify(forecast)).toMatchObject({
       verdict: 'yes',
       instances: [
         { name: 'vm1', fate: 'live-migrated' },
