@@ -11,7 +11,10 @@ import { setUpAccess } from '../../support/lab/access.ts';
 import { removeDirectories } from '../../support/lab/cluster.ts';
 import { LAB_PACKAGINGS } from '../../support/lab/packagings.ts';
 
-/** A running virtual machine takes about three minutes, so the cases are chosen and not drawn. */
+/**
+ * A running virtual machine takes minutes, so the cases are chosen and not drawn. Each evacuation has only one, because
+ * several overload the guest's single CPU until it misses heartbeats, and the daemon then refuses to move instances to it.
+ */
 const DAEMONS: readonly { name: string; packaging: 'incus' | 'lxd'; evacuations: Case[][] }[] = [
   {
     name: 'incus-6.0',
@@ -19,15 +22,15 @@ const DAEMONS: readonly { name: string; packaging: 'incus' | 'lxd'; evacuations:
     evacuations: [
       [
         ['vm'],
-        ['vm', 'on-ceph'],
-        ['stateful-vm'],
-        ['stateful-vm', 'on-ceph', 'nic-ovn'],
-        ['stateful-vm', 'on-ceph', 'migrate'],
-        ['stateful-vm', 'on-ceph', 'stateful-stop'],
         ['vm', 'stopped', 'cloud-init-disk'],
         ['vm', 'stopped', 'agent-disk'],
         ['on-ceph', 'stopped', 'ceph-volume'],
       ],
+      [['vm', 'on-ceph']],
+      [['stateful-vm']],
+      [['stateful-vm', 'on-ceph', 'nic-ovn']],
+      [['stateful-vm', 'on-ceph', 'migrate']],
+      [['stateful-vm', 'on-ceph', 'stateful-stop']],
       [['stateful-vm', 'group-alone']],
       [['vm', 'stateful-stop']],
       [['vm', 'live-migrate']],
@@ -37,7 +40,9 @@ const DAEMONS: readonly { name: string; packaging: 'incus' | 'lxd'; evacuations:
     name: 'lxd-5.0',
     packaging: 'lxd',
     evacuations: [
-      [['vm'], ['stateful-vm', 'on-ceph', 'migrate'], ['stateful-vm'], ['on-ceph', 'stopped', 'ceph-volume']],
+      [['vm'], ['on-ceph', 'stopped', 'ceph-volume']],
+      [['stateful-vm', 'on-ceph', 'migrate']],
+      [['stateful-vm']],
       [['vm', 'live-migrate']],
     ],
   },
