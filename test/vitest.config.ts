@@ -48,11 +48,13 @@ const ON_REAL_DAEMONS = {
   env: { NODE_EXTRA_CA_CERTS: '' },
 };
 
+const ON_EMULATED_MEMBERS = { ...timeOutAfter(30), globalSetup: [BUILD], maxWorkers: 1 };
+
 const SUITES = {
   unit: {
     ...WITHOUT_ROOT,
     include: ['test/**/*.test.ts'],
-    exclude: ['test/**/*.{integration,long,smoke,lab,qualification,production,root}.test.ts'],
+    exclude: ['test/**/*.{integration,long,smoke,lab,qualification,production,vm,root}.test.ts'],
     maxWorkers: CORES + 1,
   },
   integration: WITHOUT_ROOT,
@@ -66,7 +68,8 @@ const SUITES = {
   smoke: { ...ON_REAL_DAEMONS, env: { ...ON_REAL_DAEMONS.env, LOCKSTEP_LAB_BUILDS: '/nonexistent' } },
   lab: ON_REAL_DAEMONS,
   qualification: ON_REAL_DAEMONS,
-  production: { ...timeOutAfter(30), globalSetup: [BUILD], maxWorkers: 1 },
+  production: ON_EMULATED_MEMBERS,
+  vm: ON_EMULATED_MEMBERS,
   root: { ...timeOutAfter(15), maxWorkers: 1 },
 };
 
@@ -87,7 +90,7 @@ export default defineConfig({
     })),
     // Most tests wait half of their time for a child process, a socket or a heartbeat.
     maxWorkers: 2 * CORES,
-    reporters: [new SummaryReporter(['smoke', 'lab', 'qualification', 'production', 'root'])],
+    reporters: [new SummaryReporter(['smoke', 'lab', 'qualification', 'production', 'vm', 'root'])],
     sequence: { sequencer: runFirst(SLOW_FILES) },
     coverage: {
       provider: 'v8',

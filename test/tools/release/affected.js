@@ -6,7 +6,7 @@ const USAGE = `Usage: npm run affected -- [BASE]
 Lists the test files on real daemons that cover a changed source file, or whose own code has changed.
 It compares the working tree with the commit at which this branch left BASE. Default: origin/main, or else main.`;
 
-const SUITES = ['lab', 'qualification', 'production'];
+const SUITES = ['lab', 'qualification', 'production', 'vm'];
 
 function refuse(reason) {
   console.error(`${reason}\n${USAGE}`);

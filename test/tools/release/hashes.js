@@ -18,6 +18,7 @@ const PARTS = {
   lab: { entries: [RUNNER, 'test/*.lab.test.ts'] },
   qualification: { entries: [RUNNER, 'test/*.qualification.test.ts'], isConditional: true },
   production: { entries: [RUNNER, 'test/*.production.test.ts'], isConditional: true },
+  vm: { entries: [RUNNER, 'test/*.vm.test.ts'], isConditional: true },
 };
 
 /** Returns a function that computes a part's two hashes on this commit. */

@@ -58,7 +58,7 @@ test.for([
   ['test/fixtures/frames/one', ['gate', 'lab'], [REBOOT]],
   [SHELLS, ['gate', 'qualification'], [SHELLS]],
   ['biome.json', ['gate'], []],
-  ['.ci/full', [...ALWAYS_DUE, 'qualification', 'production'], []],
+  ['.ci/full', [...ALWAYS_DUE, 'qualification', 'production', 'vm'], []],
 ] as const)('a change of %s voids %j and affects %j', ([path, voided, affected]) => {
   const { change, commit, run } = createRepository();
   const before = run('hashes.js', 'main', 'main').lines;
@@ -71,7 +71,7 @@ test.for([
 });
 
 test('without a release to compare with, every part is due', () => {
-  expect(createRepository().run('hashes.js', 'HEAD').lines).toEqual(Array(8).fill(expect.stringMatching(/ due$/)));
+  expect(createRepository().run('hashes.js', 'HEAD').lines).toEqual(Array(9).fill(expect.stringMatching(/ due$/)));
 });
 
 test('a file that was moved affects the tests of its old path, and its new path is reported as not covered', () => {
@@ -94,7 +94,7 @@ test('an unknown base is refused', () => {
 describe.skipIf(!existsSync(join(ROOT, '.git')))('in this repository', () => {
   test('every test file on real daemons covers something, and only paths that exist', () => {
     const tree = readTree(null);
-    const tests = tree.files.filter((file) => /\.(?:lab|qualification|production)\.test\.ts$/.test(file));
+    const tests = tree.files.filter((file) => /\.(?:lab|qualification|production|vm)\.test\.ts$/.test(file));
     expect(tests).not.toEqual([]);
     expect(tests.filter((file) => tree.listCovered([file]).length === 0)).toEqual([]);
     expect(tree.listCovered(tests).filter((pattern) => selectFiles(tree.files, [pattern]).length === 0)).toEqual([]);

@@ -1,5 +1,5 @@
 /**
- * The cases of `forecast.qualification.test.ts` that need a virtual machine, RBD or OVN. The other production tests cover `remove`.
+ * The cases of `forecast.qualification.test.ts` that need a virtual machine, RBD or OVN. The production tests cover `remove`.
  *
  * @covers src/domain/maintenance src/lxd/member/commands/maintenance-facts.sh src/lxd/parse/maintenance.ts
  */
