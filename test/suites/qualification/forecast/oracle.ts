@@ -89,11 +89,10 @@ async function observeEvacuation(cluster: Cluster, config: string, traits: reado
   const cases = nameCases(prefix, traits);
   const survey = () => surveyMembers(cluster, [member, ...others]);
   await createCases(cluster, cases);
-  const [forecast, parts, before] = await Promise.all([
-    askForecast(config, member),
-    readParts(cluster, member, 'maintenance-facts'),
-    survey(),
-  ]);
+  // One after the other, because together they can exceed the time limits on an emulated member.
+  const forecast = await askForecast(config, member);
+  const parts = await readParts(cluster, member, 'maintenance-facts');
+  const before = await survey();
   const processes = parseProcesses(parts);
   if (!processes.ok) throw new Error(processes.error.text);
   const evacuationError = await changeState(cluster, 'evacuate');
