@@ -67,6 +67,20 @@ test('lists the cluster links if LXD supports them', () => {
   expect(readMaintenanceFacts(root).clusterLinks).toEqual(['standby']);
 });
 
+test.for([
+  { host: 'an idle host', pressure: 0, readinessS: 2, requestS: 10 },
+  { host: 'an overloaded host', pressure: 63, readinessS: 10, requestS: 18 },
+])('on $host, LXD has $readinessS s to report that it is ready', ({ pressure, readinessS, requestS }) => {
+  const root = createMember();
+  root.put('proc/pressure/memory', `some avg10=${pressure}.00 avg60=0.00 avg300=0.00 total=0\n`);
+  root.standIn('timeout', '#!/bin/sh\necho "timeout $*" >>"$LOCKSTEP_ROOT/calls"\nexec /usr/bin/timeout "$@"\n');
+  readMaintenanceFacts(root);
+  const calls = root.calls().join('\n');
+  const limits = [...calls.matchAll(/timeout -k 1 (\d+) curl .*?-m (\d+)/g)];
+  expect(limits.map(([, , inner]) => Number(inner))).toEqual([readinessS, requestS, requestS, requestS]);
+  for (const [, outer, inner] of limits) expect(Number(outer)).toBeGreaterThan(Number(inner));
+});
+
 test('sends no request to a stopped LXD, which the socket would start', () => {
   const root = members.stopped();
   const unread = { ok: false, error: 'LXD is not ready' };

@@ -1,6 +1,9 @@
 # The state of the LXD daemon: its systemd unit, its process and its readiness.
 . lib/processes.sh
 
+# The seconds that are added to a request's limit. Only read-only commands on a slow host raise it (probe/load.sh).
+extra_s=0
+
 # Sets $state to the ActiveState of LXD's service. Fails if systemd does not answer.
 read_unit_state() {
   is_snap || { read_package_unit_state; return; }
@@ -55,13 +58,13 @@ print_lxcfs_pid() {
 # online but overloaded LXD also times out. Connecting to the socket starts a stopped LXD, so check the unit first.
 query_readiness() {
   if command -v curl >/dev/null; then
-    answer=$(timeout -k 1 3 curl -q -s -o /dev/null -m 2 -w '%{http_code}' --unix-socket "$LXD_SOCKET" \
-      http://lxd/internal/ready)
+    answer=$(timeout -k 1 3 curl -q -s -o /dev/null -m $((2 + extra_s)) -w '%{http_code}' \
+      --unix-socket "$LXD_SOCKET" http://lxd/internal/ready)
     case $?:$answer in 0:200) return 0 ;; 0:503 | 52:* | 55:* | 56:*) return 1 ;; 7:*) ;; *) return 2 ;; esac
     [ -e "$LXD_SOCKET" ] || return 1
   fi
   # The client also confirms a refused connection, because AppArmor can deny curl the socket.
-  run_admin 5 waitready --timeout 1 >/dev/null 2>&1
+  run_admin 5 waitready --timeout $((1 + extra_s)) >/dev/null 2>&1
   case $? in 0) return 0 ;; 1) return 1 ;; esac
   return 2
 }

@@ -26,7 +26,8 @@ collect_workload() {
 # another server.
 request_lxd() {
   if command -v curl >/dev/null; then
-    timeout -k 1 12 curl -q -sS -f -m 10 --unix-socket "$LXD_SOCKET" ${2:+-d "$2"} "http://lxd$1" </dev/null
+    timeout -k 1 12 curl -q -sS -f -m $((10 + extra_s)) --unix-socket "$LXD_SOCKET" ${2:+-d "$2"} \
+      "http://lxd$1" </dev/null
   else
     timeout -k 1 12 "$CLIENT" query --raw ${2:+-X POST -d "$2"} "local:$1" </dev/null
   fi
