@@ -39,6 +39,13 @@ start_cluster() {
   (wait_for 300 'Ceph to be healthy' is_ceph_clean) || fail "$(run_native timeout 30 ceph status 2>&1)"
   on "$NATIVE" systemctl restart "$PACKAGING"
   await_cluster
+  # After a restart, a daemon is listed as online before it has its event connections, which forwarded requests need.
+  for member in $(members); do wait_for 300 "$member to forward requests" can_forward "$member"; done
+}
+
+can_forward() {
+  local target
+  for target in $(members); do on "$1" "$CLIENT" query "/1.0?target=$target" || return; done
 }
 
 install_member() {
