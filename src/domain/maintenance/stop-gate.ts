@@ -37,7 +37,7 @@ import {
   type EvacuationContext,
 } from './instance-fate.ts';
 import { findLeaderName, countMajority, isRaftEntryOf, isVoter } from '../cluster/raft.ts';
-import { isReady } from '../cluster/liveness.ts';
+import { isDown, isReady } from '../cluster/liveness.ts';
 import { findSilenceMs } from '../cluster/freshness.ts';
 import { isDisabledAtBoot } from '../cluster/host-state.ts';
 
@@ -168,6 +168,12 @@ function isHeard(context: DiagnosisContext, node: MemberContext): boolean {
   return listed?.status === 'Online';
 }
 
+/** The daemon chooses targets by their heartbeats, so it also moves instances to a member that Lockstep cannot probe. */
+function isTarget(context: DiagnosisContext, node: MemberContext): boolean {
+  if (node.liveRow?.state !== 'created' || isDown(node)) return false;
+  return node.heartbeat?.isLate === false || isHeard(context, node);
+}
+
 function checkOperations(context: DiagnosisContext, input: StopGateInput): CheckResult {
   if (context.members.some(({ member, phase }) => member === input.member && phase === 'stopped')) return {};
   const reading = readOwn(input, ({ operations }) => operations);
@@ -192,9 +198,7 @@ function checkInstances(context: DiagnosisContext, input: StopGateInput): CheckR
   const own = context.members.find(({ member }) => member === input.member);
   const evacuation = {
     workload: reading.value,
-    targets: context.members
-      .filter((one) => one !== own && one.liveRow?.state === 'created' && isHeard(context, one))
-      .map(({ member }) => member),
+    targets: memberNames(context.members.filter((one) => one !== own && isTarget(context, one))),
     rules: getDaemonRules(context.pkg, own?.facts?.api?.version ?? null, own?.version ?? null),
   };
   // An evacuated member is not evacuated again, so whatever still runs there stops with the host.

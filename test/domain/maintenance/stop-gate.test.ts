@@ -354,6 +354,20 @@ describe('instances', () => {
     expect(fates?.[0]?.fate).toMatchObject({ kind: 'stopped', cause: 'no-target' });
   });
 
+  test.each([
+    ['cannot be probed, but answers heartbeats', { reach: UNREACHABLE }, 1000, 'migrated', ['has-backups']],
+    ['cannot be probed, and is offline', { reach: UNREACHABLE }, 25_000, 'stopped', []],
+    ['has just stopped', { daemon: 'stopped' }, 1000, 'stopped', []],
+  ] as const)('checks the move to a spare that is the only target and %s', (_, m4, ageMs, fate, kinds) => {
+    const spec = { facts: { raft: buildRaft('voter', 'voter', 'voter', 'spare') } };
+    const members = [{ ...buildWorkload().members[0], name: 'm4' }];
+    const { fates, blockers } = assessM1(withInstance({ backups: ['web1/daily'] }, { members }), {
+      members: [...threeMemberSpecs(spec), { name: 'm4', ...spec, ...m4 }],
+      row: { m4: { heartbeatMs: NOW - ageMs } },
+    });
+    expect({ fate: fates[0].fate.kind, kinds: blockers.map(({ kind }) => kind) }).toEqual({ fate, kinds });
+  });
+
   test('blocks on an instance that would move live but has no target', () => {
     expect(assessM1(withInstance({ ...LIVE, architecture: 4 }))).toMatchObject({
       fates: [{ fate: { kind: 'left-running' } }],
