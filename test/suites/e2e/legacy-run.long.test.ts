@@ -9,6 +9,7 @@ import { describe, expect, test } from 'vitest';
 import { openDatabase } from '../../../src/adapters/sqlite/driver.ts';
 import type { AccessMode } from '../../../src/domain/observation/cluster-config.ts';
 import { findLastData, MEMBERS, openSimulatedConsole } from '../../support/e2e/simulated-console.ts';
+import { restoreDefaultSshTimeout } from '../../support/e2e/ssh-timeout.ts';
 
 const FIXTURE = new URL('../../fixtures/paused-run-0.1.1/', import.meta.url);
 const RUN = 'r1uz7ol';
@@ -16,6 +17,7 @@ const RUN = 'r1uz7ol';
 /** With `rewound`, the run's step records are reset so that it paused at its first stage, which matches the cluster. */
 async function openWithPausedRun(access: AccessMode, progress: 'as-stored' | 'rewound') {
   const cluster = await openSimulatedConsole(access);
+  restoreDefaultSshTimeout(cluster.config);
   const file = join(cluster.dataDir, 'lockstep.db');
   writeFileSync(file, gunzipSync(readFileSync(new URL('lockstep.db.gz', FIXTURE))), { mode: 0o600 });
   copyFileSync(new URL('timeline-head.json', FIXTURE), join(cluster.dataDir, 'timeline-head.json'));
@@ -69,9 +71,9 @@ describe.skipIf(process.platform !== 'linux')('a paused run of Lockstep 0.1.1', 
     );
     const scripts = shown.message.blocks.filter(({ kind }) => kind === 'code').map(({ text }) => text);
     expect(scripts).toEqual([...new Set(compiled.map(({ text }) => text))]);
-    await type('alice', `abort ${RUN}`);
+    const answer = JSON.stringify(await type('alice', `abort ${RUN}`));
     expect(findLastData(await type('alice', 'runs'), 'runs').runs).toMatchObject([{ state: 'aborted' }]);
     for (const member of MEMBERS)
-      expect(readJournal(member)).toEqual([expect.stringMatching(`^release-lock .* run=${RUN} `)]);
+      expect(readJournal(member), answer).toEqual([expect.stringMatching(`^release-lock .* run=${RUN} `)]);
   });
 });

@@ -35,7 +35,8 @@ test('saves several clusters privately, also with cached binaries, and never ove
 });
 
 test('refuses a truncated, oversized, newer or foreign file, and still replays the others', async () => {
-  await query('explain --save whole.json');
+  const live = await query('explain --save whole.json');
+  expect(live.health, live.stdout).toBe('ok');
   const whole = readFileSync(join(home, 'whole.json'), 'utf8');
   const files = { cut: whole.slice(0, -100), huge: whole, newer: whole.replace('answers-1', 'answers-2'), blank: '' };
   for (const [name, text] of Object.entries(files)) writeFileSync(join(home, name), text);

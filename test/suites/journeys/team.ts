@@ -3,13 +3,14 @@
  * approves. Lockstep's store and the simulator's state are read only to judge the end.
  */
 import { execFile } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { expect } from 'vitest';
 import { COMMANDS } from '../../../commands/index.ts';
 import { getPackaging } from '../../../src/domain/observation/packaging.ts';
 import { runSimulator, type SimulatorOptions } from '../../../src/simulator/run.ts';
 import { type Cleanup, closeAll, loadChatClusters, type Person } from '../../support/e2e/chat-world.ts';
+import { restoreDefaultSshTimeout } from '../../support/e2e/ssh-timeout.ts';
 import { listForeignWords } from '../../support/text/foreign-words.ts';
 import { makeTemporaryDirectory } from '../../support/system/temporary-directory.ts';
 import { type Card, FRONT_ENDS, type FrontEnd } from './front-ends.ts';
@@ -19,9 +20,9 @@ import { isPoweredOff } from '../../../src/simulator/model/network.ts';
 export const PLANNING_COMMANDS = COMMANDS.filter(({ params }) => 'dry-run' in params).map(({ name }) => name);
 
 const APPROVE_BUTTON = /^(?:Approve|Confirm dead members|Break glass)/;
+const ADVICE_TO_WAIT = /Now:\s+(?:Wait|Check again)/;
 const MAX_STEPS = 6;
 const MAX_MEMBERS_WITH_SHORT_TIMEOUT = 5;
-const SSH_TIMEOUT_LINE = /^ +timeout: .*\n/m;
 
 export interface Journey {
   readonly name: string;
@@ -110,7 +111,7 @@ class Team {
       const cards = await this.status();
       // On a busy machine, a probe of many members can time out.
       const shown = cards.map(({ text }) => text).join('\n');
-      if (shown.includes('Incomplete probe') && /Now:\s+(?:Check again|Wait a few seconds)/.test(shown)) continue;
+      if (shown.includes('Incomplete probe') && ADVICE_TO_WAIT.test(shown)) continue;
       const offered = cards.flatMap(({ commands }) => commands.map(getCommandName));
       const name = offered.find((one) => PLANNING_COMMANDS.includes(one));
       if (name === undefined) return;
@@ -124,7 +125,7 @@ class Team {
   /** Checks again for as long as `status` says to wait. */
   async waitAsTold(): Promise<void> {
     const readStatus = async () => (await this.status()).map(({ text }) => text).join('\n');
-    await expect.poll(readStatus, { interval: 2000, timeout: 180_000 }).not.toMatch(/Now:\s+(?:Wait|Check again)/);
+    await expect.poll(readStatus, { interval: 2000, timeout: 180_000 }).not.toMatch(ADVICE_TO_WAIT);
   }
 
   /** Pastes the whole line below "On MEMBER" into a shell there. */
@@ -170,15 +171,9 @@ export async function playJourney(
   }
 }
 
-/**
- * The simulator shortens the SSH timeout to 3 s. All of its members share one process, so on a busy machine the
- * handshakes of a large cluster take longer than that. Such a cluster gets the default timeout.
- */
 function configureJourney(config: string, memberCount: number): void {
-  const yaml = readFileSync(config, 'utf8');
-  expect(yaml).toMatch(SSH_TIMEOUT_LINE);
-  const adjusted = memberCount > MAX_MEMBERS_WITH_SHORT_TIMEOUT ? yaml.replace(SSH_TIMEOUT_LINE, '') : yaml;
-  writeFileSync(config, `${adjusted}    reboot: {settleTime: 0s}\n`);
+  if (memberCount > MAX_MEMBERS_WITH_SHORT_TIMEOUT) restoreDefaultSshTimeout(config);
+  appendFileSync(config, '    reboot: {settleTime: 0s}\n');
 }
 
 export async function runJourney(

@@ -8,6 +8,7 @@ import { runSimulator, type Simulator } from '../../../src/simulator/run.ts';
 import { CLI } from '../runner/build.ts';
 import { makeTemporaryDirectory } from '../system/temporary-directory.ts';
 import type { ProcessResult } from './cli.ts';
+import { restoreDefaultSshTimeout } from './ssh-timeout.ts';
 
 /** Sets the directory up for the calling test file, with the healthy cluster `prod` and the unreachable `dark`. */
 export function useQueryShell() {
@@ -43,6 +44,7 @@ export function useQueryShell() {
   async function addCluster(name: string, scenario: string): Promise<void> {
     const simulator = await runSimulator({ scenario, dir: join(folder.path, name), idleMs: 0 });
     simulators.push(simulator);
+    restoreDefaultSshTimeout(simulator.config);
     clusters.set(name, readFileSync(simulator.config, 'utf8').split('  rehearsal:\n')[1] ?? '');
   }
 
