@@ -40,7 +40,8 @@ const DAEMONS: readonly { name: string; packaging: 'incus' | 'lxd'; evacuations:
     name: 'lxd-5.0',
     packaging: 'lxd',
     evacuations: [
-      [['vm'], ['on-ceph', 'stopped', 'ceph-volume']],
+      // The container moves first, because LXD kills an `rbd info` that a starting virtual machine slows down.
+      [['on-ceph', 'stopped', 'ceph-volume'], ['vm']],
       [['stateful-vm', 'on-ceph', 'migrate']],
       [['stateful-vm']],
       [['vm', 'live-migrate']],

@@ -62,7 +62,8 @@ export async function checkForecasts(lab: Lab, options: ForecastOptions): Promis
     const diesWithMember = options.removal !== undefined && cases === options.evacuations.at(-1) && seen.error === null;
     if (!diesWithMember) await cleanUp();
     evacuations.push(seen);
-    wrong.push(...compareEvacuation(member, seen, forecast));
+    const reasons = JSON.stringify(forecast.reasons);
+    wrong.push(...compareEvacuation(member, seen, forecast).map((line) => `${line}; reasons not to stop: ${reasons}`));
   }
   const removal = options.removal && (await observeRemoval(cluster, config, options.removal));
   if (removal) wrong.push(...compareRemoval(removal.seen, removal.forecast));
@@ -119,11 +120,12 @@ async function observeEvacuation(cluster: Cluster, config: string, traits: reado
   return { seen, forecast, cleanUp };
 }
 
-async function askForecast(config: string, member: string): Promise<Forecast> {
+async function askForecast(config: string, member: string): Promise<Forecast & { reasons: unknown }> {
   const end = await runConsole({ config, data: newDirectory(), as: 'alice', commands: [`ok-to-stop lab ${member}`] });
   const { instances, reasons } = requireLastData(end, 'ok-to-stop');
   if (instances === null) throw new Error(`no forecast: ${JSON.stringify(reasons)}`);
-  return { instances, refusals: reasons.filter(({ check }) => check === 'instances').map(({ code }) => code) };
+  const refusals = reasons.filter(({ check }) => check === 'instances').map(({ code }) => code);
+  return { instances, refusals, reasons };
 }
 
 /** Returns the daemon's error. If the daemon has crashed, it is started again. */
