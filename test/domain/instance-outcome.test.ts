@@ -105,6 +105,36 @@ test('names an instance that was created after the plan only if the evacuation s
   expect(compareInstances(run({}), observe('m2', null))).toEqual([]);
 });
 
+describe('with a member that the plan skips', () => {
+  const skipping = (member: string, run) => ({
+    ...run,
+    plan: { ...run.plan, operation: { ...run.plan.operation, skipped: [member] } },
+  });
+  const evacuation = skipping('m3', evacuate(LIVE));
+
+  test('an instance that has moved there is not called stopped', () => {
+    expect(compareInstances(evacuation, observe('m3', 'm3', { unreachable: 'm3' }))).toEqual([
+      { code: 'instances', differing: [], stopped: [], unread: ['m3'] },
+    ]);
+  });
+
+  test('the instance is checked if that member responds again', () => {
+    expect(compareInstances(evacuation, observe('m3', 'm3'))).toEqual([]);
+    expect(compareInstances(evacuation, observe('m3', null))).toMatchObject([{ stopped: ['shop_web'], unread: [] }]);
+  });
+
+  test('the member is not mentioned if nothing has moved there', () => {
+    expect(compareInstances(evacuation, observe('m1', 'm1', { unreachable: 'm3' }))).toEqual([]);
+  });
+
+  test('an instance that a removal has left on the dead member is not rescued', () => {
+    const removal = skipping('m2', remove('started'));
+    expect(compareInstances(removal, observe('m2', null, { unreachable: 'm2' }))).toMatchObject([
+      { differing: [{ name: 'shop_web', recordedOn: 'm2' }], unread: [] },
+    ]);
+  });
+});
+
 describe('after a failed step', () => {
   const note = { code: 'answer', status: 'failed', values: { stopped: 'shop/web' } };
   const failed = evacuate(LIVE, { state: 'failed', note });

@@ -24,7 +24,7 @@ export function listInterruptedInstances(run: Run): readonly string[] {
 /** Until all steps are done, only an instance that runs where it is not recorded differs from the plan. */
 export function compareInstances(run: Run, { members }: ClusterObservation): readonly RunEvent<'instances'>[] {
   const hosts = members.filter(({ member }) => !listSkippedMembers(run.plan).includes(member));
-  const planned = new Map(listPlanned(run, memberNames(hosts)).map((one) => [toProcessName(one), one]));
+  const planned = new Map(listPlanned(run, memberNames(members)).map((one) => [toProcessName(one), one]));
   // A step also knows the instances that were created after the plan, and names them `PROJECT/NAME`.
   const labels = run.steps.flatMap(({ note }) => (note?.code === 'answer' && note.values['stopped']?.split(',')) || []);
   const wanted = new Set(labels.map((label) => label.replace('/', '_')));
@@ -32,7 +32,12 @@ export function compareInstances(run: Run, { members }: ClusterObservation): rea
   // The daemon may still be moving instances for a step whose outcome is unknown.
   if (planned.size + wanted.size === 0 || listOpenSteps(run).some(({ state }) => state !== 'failed')) return [];
   const [copies, { locations, isComplete }] = [groupCopies(members), readPlacement(hosts)];
-  const unread: Members = memberNames(hosts.filter(({ facts }) => !isComplete || facts?.instances == null));
+  // The daemon can move instances to a member that the plan skips. A removal skips only members that are dead.
+  const holders = new Set(
+    run.strategy === 'remove' ? [] : [...planned.keys(), ...wanted].map((name) => locations.get(name)),
+  );
+  const involved = members.filter((one) => hosts.includes(one) || holders.has(one.member));
+  const unread: Members = memberNames(involved.filter(({ facts }) => !isComplete || facts?.instances == null));
   const isRead = (name: string): boolean => isComplete && !unread.includes(locations.get(name) ?? '');
   const isFinal = run.steps.every(({ state }) => state === 'done');
   const differing = [...planned].flatMap(([name, { isRunning, on }]) => {
