@@ -52,8 +52,10 @@ export function formatStopBlocker(member: string, blocker: StopBlocker, pkg: Pac
     case 'quorum': {
       const { voters, remaining, needed, offline } = blocker;
       const cause =
-        offline.length === 0 ? '' : ` ${listTruncated(offline)} ${inflect(offline.length, 'is', 'are')} offline.`;
-      return `Without ${member}, ${remaining} of ${voters} database voters would be online, and quorum needs ${needed}.${cause}`;
+        offline.length === 0
+          ? ''
+          : ` ${listTruncated(offline)} ${inflect(offline.length, 'is', 'are')} offline or could not be probed.`;
+      return `Without ${member}, ${remaining} of ${voters} database voters ${inflect(remaining, 'is', 'are')} known to be online, and quorum needs ${needed}.${cause}`;
     }
     case 'only-voter':
       return `${member} is the only database voter, so the ${pkg.product} API is down on all members while it is stopped.`;
@@ -87,7 +89,11 @@ export function formatStopBlocker(member: string, blocker: StopBlocker, pkg: Pac
     case 'local-volume':
       return `${formatOwners(blocker)} a custom volume that another member lacks, so the start after the move that cluster.evacuate demands would fail. Set cluster.evacuate to auto or stop.`;
     case 'no-target':
-      return `No other member can take ${listInstances(blocker.instances)}, so the evacuation would fail in this version of ${pkg.product}. Set cluster.evacuate=stop.`;
+      return (
+        `No other member can take ${listInstances(blocker.instances)}, so the evacuation would fail in this version of ${pkg.product}. ` +
+        `A target must be online and not evacuated, and its architecture, scheduler.instance and cluster groups must allow the instance. ` +
+        `Make one available, or set cluster.evacuate=stop until the restore has finished.`
+      );
     case 'disabled-at-boot':
       return `${pkg.product} and the instances on ${member} would not start after a reboot, because a unit is disabled. Run there: ${formatEnableCommand(pkg)}`;
     case 'left-running':
@@ -140,6 +146,11 @@ export function formatStopNote(member: string, note: StopNote, pkg: Packaging): 
         : `OVN was not checked: ${pkg.product} has an OVN network, but no member runs an OVN database on its host.`;
     case 'companions-not-held':
       return formatUnheldCompanions(note.snaps);
+    case 'targets-unchecked':
+      return (
+        `${pkg.product} may move instances of ${member} to ${listTruncated(note.members)}, which could not be probed. ` +
+        `Until that is fixed, Lockstep cannot check the pools, networks and instances there, or move the instances back.`
+      );
     case 'noout-set':
       return 'The Ceph flag noout is set. Lockstep never clears a flag that it did not set.';
     default:

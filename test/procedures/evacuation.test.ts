@@ -251,6 +251,29 @@ describe('restore', () => {
   });
 });
 
+describe('with a member that answers heartbeats but cannot be probed', () => {
+  const state = { members: { m3: { reach: UNREACHABLE } }, hosts: { m2: withInstances({}) } };
+
+  function listWarnings(line: string): readonly string[] {
+    const planned = requirePlan(plan(line, state));
+    return getMessages(planned.operation).describe(planned, planned.operation).warnings;
+  }
+
+  test('an evacuation warns that instances may move there, and does not claim that it is offline', () => {
+    expect(listWarnings('evacuate m2')).toEqual([
+      expect.stringContaining('may move instances of m2 to m3, which could not be probed'),
+      expect.stringContaining('m3 is offline or could not be probed'),
+    ]);
+  });
+
+  test('an evacuation that moves nothing warns only about the quorum', () => {
+    const result = plan('evacuate m2', { ...state, hosts: { m2: withInstances({ evacuateMode: 'stop' }) } });
+    const { details } = requirePlan(result).operation;
+    expect(details.notes).toBeUndefined();
+    expect(details.hostBlockers).toMatchObject([{ kind: 'quorum' }]);
+  });
+});
+
 describe('reboot', () => {
   const M2_STAGES = [
     'evacuate m2 if ok-to-stop',

@@ -38,7 +38,7 @@ import {
 } from './instance-fate.ts';
 import { findLeaderName, countMajority, isRaftEntryOf, isVoter } from '../cluster/raft.ts';
 import { isDown, isReady } from '../cluster/liveness.ts';
-import { findSilenceMs } from '../cluster/freshness.ts';
+import { findLiveRow, findSilenceMs } from '../cluster/freshness.ts';
 import { isDisabledAtBoot } from '../cluster/host-state.ts';
 
 export interface StopGateInput {
@@ -168,10 +168,13 @@ function isHeard(context: DiagnosisContext, node: MemberContext): boolean {
   return listed?.status === 'Online';
 }
 
-/** The daemon chooses targets by their heartbeats, so it also moves instances to a member that Lockstep cannot probe. */
-function isTarget(context: DiagnosisContext, node: MemberContext): boolean {
-  if (node.liveRow?.state !== 'created' || isDown(node)) return false;
-  return node.heartbeat?.isLate === false || isHeard(context, node);
+/** The daemon chooses targets by their heartbeats, so a member counts even if it is not configured or cannot be probed. */
+function isTarget(context: DiagnosisContext, name: string): boolean {
+  if (findLiveRow(context.rows, name)?.state !== 'created') return false;
+  const hasHeartbeat = context.heartbeats.get(name)?.isLate === false;
+  const node = context.members.find(({ member }) => member === name);
+  if (node === undefined) return hasHeartbeat;
+  return !isDown(node) && (hasHeartbeat || isHeard(context, node));
 }
 
 function checkOperations(context: DiagnosisContext, input: StopGateInput): CheckResult {
@@ -198,7 +201,9 @@ function checkInstances(context: DiagnosisContext, input: StopGateInput): CheckR
   const own = context.members.find(({ member }) => member === input.member);
   const evacuation = {
     workload: reading.value,
-    targets: memberNames(context.members.filter((one) => one !== own && isTarget(context, one))),
+    targets: reading.value.members
+      .map(({ name }) => name)
+      .filter((name) => name !== input.member && isTarget(context, name)),
     rules: getDaemonRules(context.pkg, own?.facts?.api?.version ?? null, own?.version ?? null),
   };
   // An evacuated member is not evacuated again, so whatever still runs there stops with the host.
@@ -243,6 +248,7 @@ function checkInstances(context: DiagnosisContext, input: StopGateInput): CheckR
       ...checkMoves(moved, evacuation),
       ...checkTargets(context, evacuation, moved),
     ],
+    notes: noteUncheckedTargets(context, evacuation, moved),
   };
 }
 
@@ -283,6 +289,17 @@ function checkTargets(
     return moved.some(isAffected);
   });
   return unfit.length === 0 ? [] : [{ kind: 'target-unavailable', members: memberNames(unfit) }];
+}
+
+function noteUncheckedTargets(
+  { reached }: DiagnosisContext,
+  evacuation: EvacuationContext,
+  moved: readonly MemberInstance[],
+): readonly StopNote[] {
+  const members = evacuation.targets
+    .filter((name) => !reached.some(({ member }) => member === name))
+    .filter((name) => moved.some((instance) => listTargets(instance, evacuation).includes(name)));
+  return members.length === 0 ? [] : [{ kind: 'targets-unchecked', members }];
 }
 
 /** systemd lets root reboot despite an inhibitor lock. */

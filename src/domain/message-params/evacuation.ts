@@ -14,6 +14,8 @@ export interface EvacuateTypes {
     readonly fates: readonly InstanceFate[];
     /** Why the host could not be stopped now. They do not prevent the evacuation, which leaves LXD running. */
     readonly hostBlockers: readonly StopBlocker[];
+    /** The stop gate's notes about the targets. */
+    readonly notes?: readonly StopNote[];
   };
 }
 

@@ -68,6 +68,8 @@ export type StopNote =
   /** LXD uses Ceph or OVN, but no member runs its daemons, so the gate did not check it. */
   | { readonly kind: 'not-covered'; readonly service: 'ceph' | 'ovn' }
   | { readonly kind: 'noout-set' }
+  /** The daemon may move instances to these members, which answer heartbeats but could not be probed. */
+  | { readonly kind: 'targets-unchecked'; readonly members: readonly string[] }
   /** These MicroCloud snaps may refresh themselves on some member. */
   | { readonly kind: 'companions-not-held'; readonly snaps: readonly string[] };
 

@@ -1,7 +1,7 @@
 /** Text of the operations `evacuate` and `restore`. */
 import type { RestoreTypes, ReturningInstance } from '../../domain/message-params/evacuation.ts';
 import type { InstanceRef } from '../../domain/observation/maintenance-facts.ts';
-import { formatFates, formatInstance, formatStopBlocker, listInstances } from '../../text/stop-gate.ts';
+import { formatFates, formatInstance, formatStopBlocker, formatStopNote, listInstances } from '../../text/stop-gate.ts';
 import { lxdCommand } from '../../domain/common/rich-text.ts';
 import { formatEveryFate, formatHostStageTitle, formatStopCount, formatTargetChoice } from '../shared/messages.ts';
 import type { ProcedureMessages } from '../procedure.ts';
@@ -17,7 +17,7 @@ export const EVACUATE_MESSAGES: ProcedureMessages<'evacuate'> = {
   noun: ({ members }) => `evacuation of ${members.join()}`,
   progress: ({ members }) => `evacuating ${members.join()}`,
   success: ({ members }) => `${members.join()} evacuated`,
-  describe(plan, { members: [member = ''], details: { fates, hostBlockers }, options }) {
+  describe(plan, { members: [member = ''], details: { fates, hostBlockers, notes = [] }, options }) {
     const { cluster } = plan;
     const pkg = getPackaging(plan);
     return {
@@ -28,7 +28,10 @@ export const EVACUATE_MESSAGES: ProcedureMessages<'evacuate'> = {
           ? `${member} has no instances.`
           : `${formatStopCount(plan, options)}${formatFates(fates).join(' ')}`,
       rollback: lxdCommand(`restore ${cluster} ${member}`),
-      warnings: hostBlockers.map((blocker) => `Do not stop the host yet. ${formatStopBlocker(member, blocker, pkg)}`),
+      warnings: [
+        ...notes.map((note) => formatStopNote(member, note, pkg)),
+        ...hostBlockers.map((blocker) => `Do not stop the host yet. ${formatStopBlocker(member, blocker, pkg)}`),
+      ],
       details: [
         ...formatEveryFate(member, fates),
         ...(fates.length === 0 || options['stop-instances'] ? [] : [formatTargetChoice(pkg)]),

@@ -48,9 +48,14 @@ export const evacuate: ProcedureRules<'evacuate'> = {
     buildEvacuateStage(context, requireReached(context, requireOnlyMember(request)), request.options),
   ],
   details(context, request) {
-    const { member, fates, blockers } = assessHost(context, requireOnlyMember(request), request.options);
+    const { member, fates, blockers, notes } = assessHost(context, requireOnlyMember(request), request.options);
     const own = requireReached(context, member);
-    return { fates: fates ?? [], hostBlockers: blockers.filter((blocker) => !preventsEvacuation(blocker, own)) };
+    const targetNotes = notes.filter(({ kind }) => kind === 'targets-unchecked');
+    return {
+      fates: fates ?? [],
+      hostBlockers: blockers.filter((blocker) => !preventsEvacuation(blocker, own)),
+      ...(targetNotes.length === 0 ? {} : { notes: targetNotes }),
+    };
   },
   targets: (context, request) => buildInstalledTargets(context, [requireReached(context, requireOnlyMember(request))]),
   skippedMembers: listUnreachable,

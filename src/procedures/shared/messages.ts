@@ -70,7 +70,7 @@ export const EVACUATION_REFUSALS: RefusalMessages<keyof EvacuationRefusals> = {
   'only-voter-stays': ({ member }) =>
     `${member} is the only database voter, which LXD 6.9 and later refuse to evacuate. Leave it out, and reboot it by hand, which stops its instances and the LXD API.`,
   'instances-stranded': ({ member, locations }, pkg) =>
-    `Instances of ${member} are on ${listTruncated(locations)}, where ${pkg.product} is not online, so they cannot be moved back.`,
+    `Instances of ${member} are on ${listTruncated(locations)}, where ${pkg.product} is offline or could not be probed, so Lockstep cannot move them back.`,
   'runs-lockstep': ({ member, instance }) =>
     instance === null
       ? `Lockstep itself runs on ${member}, so it cannot supervise that reboot. Name only the other members.`

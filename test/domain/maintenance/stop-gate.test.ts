@@ -368,6 +368,22 @@ describe('instances', () => {
     expect({ fate: fates[0].fate.kind, kinds: blockers.map(({ kind }) => kind) }).toEqual({ fate, kinds });
   });
 
+  test.each([
+    [1000, 'migrated', [{ kind: 'targets-unchecked', members: ['m4'] }]],
+    [25_000, 'stopped', []],
+  ])('goes by the heartbeat, %i ms old, of a target that is not configured', (ageMs, kind, notes) => {
+    const spec = { facts: { raft: buildRaft('voter', 'voter', 'voter', 'spare') } };
+    const members = [{ ...buildWorkload().members[0], name: 'm4' }];
+    const cluster = buildObservation({
+      members: [...threeMemberSpecs(spec), { name: 'm4', ...spec }],
+      row: { m4: { heartbeatMs: NOW - ageMs } },
+    });
+    const observation = { ...cluster, members: cluster.members.slice(0, 3) };
+    const assessment = assessM1({ ...withInstance({}, { members }), observation });
+    expect(assessment.fates).toMatchObject([{ fate: { kind } }]);
+    expect(assessment.notes.filter((note) => note.kind === 'targets-unchecked')).toEqual(notes);
+  });
+
   test('blocks on an instance that would move live but has no target', () => {
     expect(assessM1(withInstance({ ...LIVE, architecture: 4 }))).toMatchObject({
       fates: [{ fate: { kind: 'left-running' } }],
