@@ -3,6 +3,7 @@
  * `revision-changed` entry only when one of them changes. The timeline chart's swimlanes are drawn from these entries.
  */
 import { hasLiveRead } from '../../domain/cluster/freshness.ts';
+import { listOldClusterMembers } from '../../domain/cluster/history.ts';
 import { listMembersWithoutQuorum, listSlowHosts } from '../../domain/diagnosis/health.ts';
 import { type ClusterName, type MemberName, memberNames } from '../../domain/common/ids.ts';
 import type { ClusterObservation } from '../../domain/observation/observation.ts';
@@ -37,7 +38,10 @@ export function computeMemberStates(
   const patched = new Set(observation.members.filter(({ facts }) => hasPatch(facts)).map(({ member }) => member));
   const leaderless = listMembersWithoutLeader(observation);
   // During a quorum recovery, a survivor can rejoin the old cluster, which has a quorum of its own.
-  const withoutQuorum = listMembersWithoutQuorum(diagnosis).filter((member) => leaderless.includes(member));
+  const inOldCluster = listOldClusterMembers(observation);
+  const withoutQuorum = listMembersWithoutQuorum(diagnosis).filter(
+    (member) => leaderless.includes(member) && !inOldCluster.includes(member),
+  );
   const states = diagnosis.members.map((each) => {
     if (busy.includes(each.member)) return [each.member, before?.states[each.member] ?? 'unknown'] as const;
     if (listSlowHosts(diagnosis).some(({ member }) => member === each.member)) return [each.member, 'unknown'] as const;

@@ -3,11 +3,11 @@
  * dead members keep the old one. Both can have a leader, so a working database alone does not make a member part of the
  * cluster.
  */
-import type { MemberName } from '../common/ids.ts';
+import { type MemberName, memberNames } from '../common/ids.ts';
 import type { ClusterObservation, MemberFacts, MemberObservation } from '../observation/observation.ts';
 import { findVoters, type Voters, type ClusterMember, findRaftEntry, isLockedOut } from './raft.ts';
 import { findUnusedRewrite } from './start-patch.ts';
-import { isLive } from './freshness.ts';
+import { hasLiveRead, isLive } from './freshness.ts';
 
 /**
  * - `current`: the member shares the cluster's history, as far as the probe shows.
@@ -56,6 +56,13 @@ function countsOn(facts: MemberFacts | null, dead: MemberObservation, { declared
   const rowId = declaredDead?.find(({ member }) => member === dead.member)?.rowId ?? null;
   if (entry?.role !== 'voter' || (rowId !== null && entry.id > rowId)) return false;
   return !isLive(facts?.nodes) || facts.nodes.rows.some(({ address }) => address === entry.address);
+}
+
+/** Lists the members that have the old history, if its database answers on any of them. */
+export function listOldClusterMembers(observation: ClusterObservation): readonly MemberName[] {
+  const histories = assignHistories(observation);
+  const old = observation.members.filter(({ member }) => histories.get(member) !== 'current');
+  return old.some(hasLiveRead) ? memberNames(old) : [];
 }
 
 export function isDeclaredDead({ history }: PlacedMember): boolean {

@@ -92,7 +92,7 @@ export function formatUnfinishedRecovery(state: UnfinishedQuorumRecovery, pkg: P
     case 'stop':
       return `No database was changed, but this run has stopped ${pkg.product} on ${listTruncated(stopped)}, or tried to.`;
     case 'rewrite':
-      return `${pkg.product} is stopped on ${listTruncated(stopped)}, and the raft log on ${listTruncated(changed)} may already be rewritten. Do not start ${pkg.product} by hand.`;
+      return `This run stopped ${pkg.product} on ${listTruncated(stopped)}, and the raft log on ${listTruncated(changed)} may already be rewritten. Do not start ${pkg.product} by hand.`;
     case 'start':
       return `The rewritten database may be in use, so do not restore a backup unless status says so. ${listTruncated(dead)} must stay switched off or fenced.`;
     default:

@@ -916,4 +916,26 @@ export const REGRESSIONS: readonly Regression[] = [
       ],
     },
   },
+  {
+    name: 'a starting survivor is not said to lack a quorum while the old cluster has one',
+    reaches: ['quorum-lost', 'recover-quorum paused', 'recover-quorum aborted'],
+    story: {
+      seed: 2477784,
+      size: 5,
+      series: 'incus',
+      hasHealing: false,
+      watchEveryS: null,
+      yieldsToOldLeader: false,
+      neverReturning: ['m1', 'm2', 'm4'],
+      actions: [
+        { kind: 'fault', fault: 'partition', members: ['m1', 'm2', 'm4'], waitS: 5 },
+        { kind: 'follow status', usesShell: true, steps: 5 },
+        { kind: 'fault', fault: 'power loss', members: ['m5'], waitS: 5 },
+        { kind: 'fault', fault: 'return', members: ['m5'], waitS: 30 },
+        { kind: 'fault', fault: 'return', members: ['m1', 'm2', 'm4'], waitS: 0 },
+        { kind: 'abort' },
+        { kind: 'request', line: 'restart prod', steps: Infinity },
+      ],
+    },
+  },
 ];
