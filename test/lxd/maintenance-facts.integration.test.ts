@@ -68,24 +68,35 @@ test('lists the cluster links if LXD supports them', () => {
 });
 
 test.for([
-  { host: 'an idle host', pressure: 0, readinessS: 2, requestS: 10 },
-  { host: 'an overloaded host', pressure: 63, readinessS: 10, requestS: 18 },
-])('on $host, LXD has $readinessS s to report that it is ready', ({ pressure, readinessS, requestS }) => {
+  { host: 'an idle host', pressure: 0, requestS: 10 },
+  { host: 'an overloaded host', pressure: 63, requestS: 18 },
+])('on $host, LXD has 10 s to report that it is ready, and $requestS s per request', ({ pressure, requestS }) => {
   const root = createMember();
   root.put('proc/pressure/memory', `some avg10=${pressure}.00 avg60=0.00 avg300=0.00 total=0\n`);
   root.standIn('timeout', '#!/bin/sh\necho "timeout $*" >>"$LOCKSTEP_ROOT/calls"\nexec /usr/bin/timeout "$@"\n');
   readMaintenanceFacts(root);
   const calls = root.calls().join('\n');
   const limits = [...calls.matchAll(/timeout -k 1 (\d+) curl .*?-m (\d+)/g)];
-  expect(limits.map(([, , inner]) => Number(inner))).toEqual([readinessS, requestS, requestS, requestS]);
+  expect(limits.map(([, , inner]) => Number(inner))).toEqual([10, requestS, requestS, requestS]);
   for (const [, outer, inner] of limits) expect(Number(outer)).toBeGreaterThan(Number(inner));
 });
 
 test('sends no request to a stopped LXD, which the socket would start', () => {
   const root = members.stopped();
-  const unread = { ok: false, error: 'LXD is not ready' };
+  const unread = { ok: false, error: 'the daemon is not ready' };
   expect(readMaintenanceFacts(root)).toMatchObject({ operations: unread, workload: unread });
   expect(root.calls().filter((call) => /^(?:curl|lx[cd]) /.test(call))).toEqual([]);
+});
+
+test.for([
+  { tool: 'systemctl', script: 'exit 124', error: 'systemd did not answer' },
+  { tool: 'curl', script: 'exit 28', error: 'the daemon did not answer' },
+  { tool: 'curl', script: 'echo 503', error: 'the daemon is not ready' },
+])('reports that $error', ({ tool, script, error }) => {
+  const root = createMember();
+  root.standIn(tool, `#!/bin/sh\n${script}\n`);
+  const unread = { ok: false, error };
+  expect(readMaintenanceFacts(root)).toMatchObject({ operations: unread, workload: unread });
 });
 
 test("lists this member's unfinished tasks and sessions, and sends no secret", () => {

@@ -1,7 +1,7 @@
 # The state of the LXD daemon: its systemd unit, its process and its readiness.
 . lib/processes.sh
 
-# The seconds that are added to a request's limit. Only read-only commands on a slow host raise it (probe/load.sh).
+# The seconds that are added to a request's limit. Only read-only commands raise it (probe/load.sh).
 extra_s=0
 
 # Sets $state to the ActiveState of LXD's service. Fails if systemd does not answer.

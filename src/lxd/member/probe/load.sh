@@ -18,8 +18,12 @@ measure_load() {
     IFS=' =.' read -r _ _ memory_pressure _ <"$PROC/pressure/memory"
     [ "$spawn_ms" -ge 30 ] || [ "${load_average%.*}" -ge $((4 * ${cpu_count:-9999})) ] || [ "$memory_pressure" -ge 20 ]
   } 2>/dev/null || return 0
+  extend_time_limits
+}
+
+extend_time_limits() {
   extra_s=8
-  # The function costs a process in some calls, so only a slow host has it.
+  # The function costs a process in some calls, so it is defined only when needed.
   timeout() {
     [ "$1" != -k ] || shift 2
     extended_s=$(($1 + extra_s))

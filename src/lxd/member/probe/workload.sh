@@ -3,6 +3,7 @@
 . lib/daemon.sh
 . lib/server-info.sh
 . probe/frame.sh
+. probe/load.sh
 . probe/queries.sh
 
 collect_workload() {
@@ -36,9 +37,24 @@ request_lxd() {
 # Sets $server_info, $server_name, and $server_name_hex, which is safe inside SQL and JSON. A request would start a
 # stopped LXD and hang on a waiting one, so readiness comes first.
 read_server_name() {
-  is_ready || { echo 'LXD is not ready' >&2; return 1; }
+  (confirm_readiness) >&2 || return 1
   server_info=$(request_lxd /1.0) || return 1
-  read_name_from "$server_info" || { echo 'LXD reports no usable member name' >&2; return 1; }
+  read_name_from "$server_info" || { echo 'the daemon reports no usable member name' >&2; return 1; }
+}
+
+# Prints the reason if it fails. A burst of load can begin after the load was measured, so it always extends the limits.
+# Call it in a subshell.
+confirm_readiness() {
+  extend_time_limits
+  read_unit_state || { echo 'systemd did not answer'; return 1; }
+  [ "$state" = active ] || { echo 'the daemon is not ready'; return 1; }
+  query_readiness
+  case $? in
+    0) return 0 ;;
+    1) echo 'the daemon is not ready' ;;
+    *) echo 'the daemon did not answer' ;;
+  esac
+  return 1
 }
 
 # The part `operations` gets one JSON object per line.
