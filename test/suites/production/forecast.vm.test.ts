@@ -59,6 +59,8 @@ test.for(DAEMONS)('$name does what Lockstep says', { timeout: 3_600_000 }, async
   const pkg = LAB_PACKAGINGS[packaging];
   lab = await startProductionLab(packaging);
   await lab.must('m1', `${pkg.client} delete --force web vm1`);
+  // QEMU shares the high CPU weight that the lab gives the daemon, so a network boot would starve the SSH sessions.
+  await lab.must('m2', `systemctl set-property ssh.service CPUWeight=$(systemctl show -P CPUWeight ${pkg.service})`);
   const wrong = await checkForecasts(lab, {
     pkg,
     config: await setUpAccess(lab, 'restricted'),
