@@ -110,6 +110,17 @@ export async function setReserved(cluster: Cluster, scheduler: 'group' | 'all'):
   await runLines(cluster, others[0], lines);
 }
 
+/**
+ * A busy emulated member loses heartbeats, and the daemon moves nothing to a member that is offline. This waits for a
+ * heartbeat that is younger than half of that lab's offline threshold.
+ */
+export async function waitForHeartbeat(cluster: Cluster, member: string): Promise<void> {
+  const { lab } = cluster;
+  if (lab.kind !== 'emulated') return;
+  const sql = `SELECT name FROM nodes WHERE name = '${member}' AND strftime('%s', 'now') - strftime('%s', heartbeat) < 30`;
+  await lab.waitUntil(`${member} has a recent heartbeat`, async () => (await select(cluster, sql)).length === 1);
+}
+
 export function nameCases(prefix: string, cases: readonly Case[]): readonly RecordedCase[] {
   return cases.map((traits, index) => ({
     project: traits.map((name) => TRAITS[name].project).find(Boolean) ?? 'default',

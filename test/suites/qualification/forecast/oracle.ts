@@ -18,6 +18,7 @@ import {
   type Survey,
   setReserved,
   surveyMembers,
+  waitForHeartbeat,
 } from './cluster.ts';
 import { compareEvacuation, compareRemoval, type Forecast, type RemovalForecast } from './compare.ts';
 import { type RecordedCase, type RecordedEvacuation, type RecordedRemoval, writeRecording } from './recording.ts';
@@ -129,7 +130,9 @@ async function askForecast(config: string, member: string): Promise<Forecast & {
 }
 
 /** Returns the daemon's error. If the daemon has crashed, it is started again. */
-async function changeState({ lab, pkg, member }: Cluster, action: 'evacuate' | 'restore'): Promise<string | null> {
+async function changeState(cluster: Cluster, action: 'evacuate' | 'restore'): Promise<string | null> {
+  const { lab, pkg, member, others } = cluster;
+  await waitForHeartbeat(cluster, action === 'restore' ? member : others[0]);
   const request = `${pkg.client} query --wait -X POST -d '{"action":"${action}"}' /1.0/cluster/members/${member}/state`;
   const { stdout, stderr } = await lab.sh(
     member,
