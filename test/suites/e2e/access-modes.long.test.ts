@@ -59,10 +59,15 @@ describe.skipIf(process.platform !== 'linux')('a cluster that is down after a do
         members: members.map(({ name, version, extensions, row }) => ({ name, version, extensions, row })),
       };
     };
+    const withShell = await openSimulatedConsole('shell');
+    const expected = await diagnose(withShell);
+    // On a busy machine, the crash loops of two simulators block this process for longer than the SSH timeout.
+    await withShell.close();
+
     const cluster = await openSimulatedConsole('read-only');
     const diagnosis = await diagnose(cluster);
     expect(diagnosis.findings[0]).toEqual({ kind: 'stale-counter', severity: 'critical', affected: MEMBERS });
-    expect(diagnosis).toEqual(await diagnose(await openSimulatedConsole('shell')));
+    expect(diagnosis).toEqual(expected);
 
     expect(findLastData(await cluster.type('alice', RECOVER), 'refusal')).toBeDefined();
     expect(cluster.received.filter(({ text }) => !text.startsWith('lockstep-member probe '))).toEqual([]);

@@ -28,6 +28,8 @@ export interface SimulatedConsole {
   /** Returns where a member's absolute path is on this machine. */
   readonly locate: (member: string, path: string) => string;
   readonly readJournal: (member: string) => readonly string[];
+  /** Stops the simulator before the test finishes. */
+  readonly close: () => Promise<void>;
 }
 
 /** Starts a cluster, by default one that is down after a downgrade. It is removed when the test finishes. */
@@ -69,6 +71,7 @@ export async function openSimulatedConsole(
       const file = join(layout.ipcDirOf(member), 'syslog');
       return existsSync(file) ? readFileSync(file, 'utf8').trimEnd().split('\n') : [];
     },
+    close: () => simulator.close(),
   };
 }
 
