@@ -9,7 +9,6 @@ import { describe, expect, test } from 'vitest';
 import { openDatabase } from '../../../src/adapters/sqlite/driver.ts';
 import type { AccessMode } from '../../../src/domain/observation/cluster-config.ts';
 import { findLastData, MEMBERS, openSimulatedConsole } from '../../support/e2e/simulated-console.ts';
-import { restoreDefaultSshTimeout } from '../../support/e2e/ssh-timeout.ts';
 
 const FIXTURE = new URL('../../fixtures/paused-run-0.1.1/', import.meta.url);
 const RUN = 'r1uz7ol';
@@ -17,7 +16,6 @@ const RUN = 'r1uz7ol';
 /** With `rewound`, the run's step records are reset so that it paused at its first stage, which matches the cluster. */
 async function openWithPausedRun(access: AccessMode, progress: 'as-stored' | 'rewound') {
   const cluster = await openSimulatedConsole(access);
-  restoreDefaultSshTimeout(cluster.config);
   const file = join(cluster.dataDir, 'lockstep.db');
   writeFileSync(file, gunzipSync(readFileSync(new URL('lockstep.db.gz', FIXTURE))), { mode: 0o600 });
   copyFileSync(new URL('timeline-head.json', FIXTURE), join(cluster.dataDir, 'timeline-head.json'));

@@ -10,6 +10,7 @@ import { runSimulator } from '../../../src/simulator/run.ts';
 import type { Line } from '../../app/world.ts';
 import { makeTemporaryDirectory } from '../system/temporary-directory.ts';
 import { launch, parseOutputLines, run, type RunningProcess } from './cli.ts';
+import { restoreDefaultSshTimeout } from './ssh-timeout.ts';
 
 export const MEMBERS = ['m1', 'm2', 'm3'];
 
@@ -52,12 +53,14 @@ export async function openSimulatedConsole(
     await simulator.close();
     home.remove();
   });
-  const { config } = simulator;
+  const { config, world } = simulator;
+  const hasSilentMember = world.state.members.some(({ faults, power }) => faults.partitioned || power === 'lost');
+  if (!hasSilentMember) restoreDefaultSshTimeout(config);
   const layout = buildLayout(dir);
   return {
     dataDir,
     config,
-    world: simulator.world,
+    world,
     endpoints: simulator.info.members,
     received,
     onReceived: (member, prefix, action) => void hooks.push({ member, prefix, action }),
