@@ -208,6 +208,7 @@ export interface UpgradeRefusals {
 
 export interface VersionRefusals {
   'count-unmeasured': WithMembers;
+  'release-unread': WithMembers;
   'counts-disagree': WithMembers;
   'count-bumped': WithMembers;
   'lxd-debug': WithMembers;

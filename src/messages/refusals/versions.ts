@@ -12,6 +12,8 @@ export const VERSION_REFUSALS: RefusalMessages<keyof VersionRefusals> = {
     `${pkg.product} on ${listAll(members)} runs with LXD_ARTIFICIALLY_BUMP_API_EXTENSIONS, so its recorded count deliberately differs from its binary.`,
   'lxd-debug': ({ members }) =>
     `An lxd.debug file on ${listAll(members)} overrides the snap's binary, so the installed revision does not show what is running.`,
+  'release-unread': ({ members }, pkg) =>
+    `The installed ${pkg.product} version on ${listAll(members)} could not be read, so Lockstep cannot confirm that all members have the same one.`,
   'binaries-differ': ({ builds }, pkg) => {
     const labels = builds.map(
       ({ version, extensions, members }) =>

@@ -150,12 +150,17 @@ export function draftSnapdWait(members: Members): StepDraft {
 
 /** Drafts the first step toward an idle snapd. One that does not answer has no change that could be awaited. */
 export function draftIdleSnapd(context: PlannerContext, members: Members): StepDraft {
+  return draftSnapdRestart(context, members) ?? draftAbortChanges(context, members);
+}
+
+/** Null if snapd answers on all of these members. */
+export function draftSnapdRestart(context: PlannerContext, members: Members): StepDraft | null {
   const silent = memberNames(
     context.reached.filter(
       ({ member, facts }) => members.includes(member) && facts.install === 'snap' && facts.changes === null,
     ),
   );
-  if (silent.length === 0) return draftAbortChanges(context, members);
+  if (silent.length === 0) return null;
   const text = `Restart snapd on ${listTruncated(silent)}, because it does not answer (instances keep running)`;
   return draftFix('restart-snapd', silent, text, runOn(silent, { of: 'restart-snapd' }));
 }

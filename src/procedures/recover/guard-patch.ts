@@ -36,16 +36,8 @@ function findCommonBlockers(context: PlannerContext): readonly Reason[] {
     ...guardHealth(context),
     ...guardFindings(context),
   ]);
-  if (found.length === 0 && context.binary === null) return guardUnreadInstallation(context);
   // Omit "nothing to repair" when another reason reports a problem.
   return found.length > 0 ? [...found, ...need.filter(({ code }) => code !== 'in-step')] : need;
-}
-
-/** If snapd does not answer, the binaries can be measured, but nothing shows that they are the same release. */
-function guardUnreadInstallation({ input }: PlannerContext): readonly Reason[] {
-  return input.diagnosis.findings
-    .filter(({ kind }) => kind === 'probe-incomplete')
-    .map((finding) => ({ code: 'probe-incomplete', says: { of: 'finding', finding, as: 'sentence' } }));
 }
 
 /**

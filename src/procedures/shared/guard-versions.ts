@@ -9,7 +9,7 @@ import type { RefusalParams } from '../../domain/message-params/refusal-params.t
 import { groupBy } from './builds.ts';
 import { listLatentSkewRows } from './live-rows.ts';
 import { refuseMembersIf, refuseIf, type Reason } from './reasons.ts';
-import { inPhase, isSameBinary, type PlannerContext, type ReachedMember } from './planner-context.ts';
+import { haveSameMeasurements, inPhase, type PlannerContext, type ReachedMember } from './planner-context.ts';
 import { findRollForward } from './manual-commands.ts';
 
 export function guardVersions(context: PlannerContext): readonly Reason[] {
@@ -58,14 +58,15 @@ export function guardCounts(context: PlannerContext): readonly Reason[] {
   ];
 }
 
+/** If snapd does not answer, a binary can be measured, but nothing shows whether it is the same release as the others. */
 function guardEquality(context: PlannerContext): readonly Reason[] {
-  const first = context.reached[0];
-  const differ =
-    first !== undefined && context.reached.some((member) => isMeasured(member) && !isSameBinary(first, member));
-  return refuseIf(differ && isMeasured(first), 'mixed-binaries', {
-    of: 'binaries-differ',
-    builds: groupMembersByBuild(context),
-  });
+  const measured = context.reached.filter(isMeasured);
+  const [first] = measured;
+  if (first === undefined) return [];
+  const versions = new Set(measured.flatMap(({ version }) => version ?? []));
+  if (versions.size > 1 || measured.some((member) => !haveSameMeasurements(first, member)))
+    return [{ code: 'mixed-binaries', says: { of: 'binaries-differ', builds: groupMembersByBuild(context) } }];
+  return refuseMembersIf(measured, ({ version }) => version === null, 'probe-incomplete', 'release-unread');
 }
 
 /**

@@ -132,13 +132,16 @@ export function listApprovedMembers(
     .map(({ steps }) => reached.filter(({ member }) => steps.some((step) => step.member === member)));
 }
 
-/** Compares the API extension count, schema and version, and also the extension names if they could be read. */
 export function isSameBinary(a: MemberAssessment, b: MemberAssessment): boolean {
+  return a.version === b.version && haveSameMeasurements(a, b);
+}
+
+/** Compares the API extension count and schema, and also the extension names if they could be read. */
+export function haveSameMeasurements(a: MemberAssessment, b: MemberAssessment): boolean {
   if (a.installed === null || b.installed === null) return false;
   return (
     a.installed.extensions === b.installed.extensions &&
     a.installed.schema === b.installed.schema &&
-    a.version === b.version &&
     haveSameNames(a.installed, b.installed)
   );
 }

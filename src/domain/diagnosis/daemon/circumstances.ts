@@ -19,7 +19,9 @@ export function findCircumstances(
   const isAlone =
     changed?.what !== 'boot' &&
     differs !== null &&
-    context.reached.every((one) => one.member === node.member || one.version !== node.version);
+    context.reached.every(
+      (one) => one.member === node.member || (one.version !== null && one.version !== node.version),
+    );
   return { ...(changed !== null && { changed: { ...changed, isAlone } }), ...(differs !== null && { differs }) };
 }
 

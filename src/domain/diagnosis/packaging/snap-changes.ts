@@ -166,10 +166,9 @@ export function changeEvidence(node: ReachableMember, { id, status, summary }: S
 function checkFailedRefresh(context: DiagnosisContext): readonly Finding[] {
   const affected = context.reached.flatMap((node) => {
     const change = findFailedRefresh(node.facts);
-    const hasOtherRevision = context.reached.some(
-      (other) => other.architecture === node.architecture && other.revision !== node.revision,
-    );
-    return change === null || (isReady(node) && !hasOtherRevision) ? [] : [{ ...node, change }];
+    const peers = context.reached.filter(({ architecture }) => architecture === node.architecture);
+    const revisions = new Set(peers.flatMap(({ revision }) => revision ?? []));
+    return change === null || (isReady(node) && revisions.size < 2) ? [] : [{ ...node, change }];
   });
   return affected.map((node) => {
     const { member, change } = node;

@@ -257,7 +257,7 @@ const SOURCES: Readonly<Record<FindingKind, Source>> = {
   'shutdown-unit-inactive': onMember(hasInstallation, has('instances'), isReady),
   'refresh-in-progress': INSTALLATION,
   'refresh-blocked-by-lxd': INSTALLATION,
-  'refresh-failed': INSTALLATION,
+  'refresh-failed': acrossMembers(hasInstallation, has('leftovers')),
   'reboot-due': INSTALLATION,
   'store-closed': onMember(hasInstallation, hasPart('store')),
   'newer-in-channel': INSTALLATION,

@@ -7,7 +7,6 @@
 import { type Evidence, type Finding, createFinding } from '../../finding/finding.ts';
 import type { FindingData } from '../../message-params/finding-params.ts';
 import type { BuildGroup as BuildGroupParams } from '../../message-params/version-findings.ts';
-import { UNREADABLE_VERSION } from '../../observation/observation.ts';
 import { areEquivalentBuilds } from '../../observation/package-version.ts';
 import { findTrack } from '../../observation/release.ts';
 import { isSkewFailure, findNewestLine, getWaitReason, WAITING_FOR_VERSIONS } from '../facts/log-analysis.ts';
@@ -256,9 +255,7 @@ function reportWaitingForFailing(
 
 function checkSameCountBuilds(context: DiagnosisContext, all: readonly MeasuredMember[]): readonly Finding[] {
   // A version that could not be read does not count as a different version. That has its own finding.
-  const nodes = all.filter(({ facts, version }) =>
-    context.pkg.hasSnapd ? facts.snap?.version !== UNREADABLE_VERSION : version !== null,
-  );
+  const nodes = all.filter(({ version }) => version !== null);
   const groups = groupByBuild(nodes);
   if (groups.length < 2) return [];
   const releases = new Set(nodes.map(getInstalledRelease));

@@ -1,10 +1,11 @@
 /** The steps for members that Lockstep cannot reach, log in to or read completely. */
 import { type MemberName, memberNames } from '../../../domain/common/ids.ts';
 import { buildNextCommand } from '../../../domain/finding/remediation.ts';
-import type { FindingData } from '../../../domain/message-params/finding-params.ts';
+import type { EssentialPart, FindingData } from '../../../domain/message-params/finding-params.ts';
 import { buildRequest } from '../../../domain/message-params/operations.ts';
 import type { MemberCommand } from '../../../domain/message-params/shell-command.ts';
 import type { PlannerContext } from '../../../procedures/shared/planner-context.ts';
+import { suggestsRecovery } from '../explaining-findings.ts';
 import {
   buildPart,
   draftManual,
@@ -12,6 +13,7 @@ import {
   type StepDraft,
   type StepRules,
   type Subject,
+  draftSnapdRestart,
   draftSymptom,
 } from '../step-drafts.ts';
 import { deferRestart } from './daemon.ts';
@@ -49,6 +51,8 @@ export const ACCESS_STEPS = {
   'program-outdated': draftProgramUpdate,
   'probe-incomplete': ({ members, names, says }, context) => {
     if (says.of === 'nobody') return draftManual('edit-configuration', members, 'Add the members to clusters.yaml');
+    const restart = says.of === 'parts' ? draftSilentSnapd(context, members, says.parts) : null;
+    if (restart !== null) return restart;
     if (says.of !== 'slow') return draftRecheck(context, 'probe-incomplete', members);
     const text = `Reduce the load on ${names}, or raise ssh.timeout in clusters.yaml to give the probe more time`;
     const isProbed = members.every((member) => memberNames(context.reached).includes(member));
@@ -121,4 +125,16 @@ function draftReach({ members, names, product, says }: Subject<'member-unreachab
   const lost = heard.find(({ member, isLost }) => isLost && answering?.members.includes(member) !== true);
   const operations = lost === undefined ? [] : [buildRequest('remove', [lost.member])];
   return { ...draftManual('reach-host', members, text), lockstep: THEN_DOCTOR, operations };
+}
+
+/** A recovery cannot be planned without snapd. If more is unread, or a host is overloaded, the fault is not in snapd. */
+function draftSilentSnapd(
+  context: PlannerContext,
+  members: readonly MemberName[],
+  unread: readonly EssentialPart[],
+): StepDraft | null {
+  if (!context.input.diagnosis.findings.some(suggestsRecovery)) return null;
+  if (unread.some((part) => part !== 'snap')) return null;
+  if (context.reached.some(({ facts }) => facts.overload !== undefined)) return null;
+  return draftSnapdRestart(context, members);
 }
