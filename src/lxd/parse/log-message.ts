@@ -45,9 +45,11 @@ const ANY_LEVEL = /\b(?:level|lvl)=[a-z]+ /;
 const ERROR_KEYWORDS =
   /\b(?:fail(?:ed|ure|s)?|error|can(?:not|'t)|could not|unable|denied|missing|not found|no such|refused|invalid|abort(?:ed)?|fatal|unsupported|too many|expired|no space|read-only|not permitted|segmentation fault)\b/i;
 /**
- * Lines to ignore: stack traces, progress output of the snap's scripts, and a failed request that the daemon survives.
+ * Lines to ignore: stack traces, progress output of the snap's scripts, a failed request that the daemon survives, and
+ * notices such as the one that LXCFS prints at every start.
  */
-const NOISE = /^\s|^goroutine |^created by |\.go:\d+|^[\w./*()-]+\(.*\)$|^=+> |^\+ |^http: panic serving|^- |^WARNING:/;
+const NOISE =
+  /^\s|^goroutine |^created by |\.go:\d+|^[\w./*()-]+\(.*\)$|^=+> |^\+ |^http: panic serving|^- |^WARNING:|^Ignoring /;
 
 /** Returns whether a log line that matches no known pattern looks like an error. */
 export function looksLikeError(line: string, source: 'lxd.log' | 'journal'): boolean {

@@ -282,6 +282,14 @@ describe('log lines', () => {
   });
 
   test.each([
+    ['Ignoring invalid max threads value 4294967295 > max (100000).', []],
+    ['fuse: invalid argument', ['trouble']],
+  ])('tells a notice from an unknown error in "%s"', (text, patterns) => {
+    const line = `2026-11-23T04:24:05.123456+0000 m1 lxd.daemon[12]: ${text}`;
+    expect(parseLog(line, 'journal', logPatterns).map(({ pattern }) => pattern)).toEqual(patterns);
+  });
+
+  test.each([
     ['time="2026-11-23T04:24:05Z" level=warning msg="Failed heartbeat"', 'lxd.log', Date.UTC(2026, 10, 23, 4, 24, 5)],
     ['t=2020-05-19T12:07:56+0200 lvl=warn msg="Failed heartbeat"', 'lxd.log', Date.UTC(2020, 4, 19, 10, 7, 56)],
     ['WARN  [2026-11-23T04:24:05Z] Failed heartbeat', 'lxd.log', Date.UTC(2026, 10, 23, 4, 24, 5)],
