@@ -99,7 +99,7 @@ export const LOGIN_MESSAGES = {
   }),
   loginFailed: (label: string, error: string, sshCommand: string): Hint => ({
     text: `Cannot log in to ${label}: ${error}`,
-    next: sshCommand,
+    next: `If your login there has another name, give the host as USER@HOST. Otherwise, check why this fails: ${sshCommand}`,
   }),
   notRoot: (user: string, label: string, error: string, sshCommand: string): Hint => ({
     text: `${user} cannot run a shell as root on ${label}: ${error}`,
