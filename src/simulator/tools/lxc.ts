@@ -1,4 +1,4 @@
-/** A fake `lxc` that supports `query`, `cluster list|evacuate|restore` and setting one configuration key. */
+/** A fake `lxc` that supports `query`, `start`, `cluster list|evacuate|restore` and setting one configuration key. */
 import { hasKeys, parseJsonAs } from '../json.ts';
 import { mapReply, toolOutput, toolError } from './tool.ts';
 import type { ToolCall, ToolReply, ToolContext, ToolResult } from './tool.ts';
@@ -9,6 +9,7 @@ import { formatCsv, formatTable } from './format-rows.ts';
 export function lxc(context: ToolContext, call: ToolCall): ToolReply {
   const [subcommand = '', ...rest] = call.argv;
   if (subcommand === 'query') return query(context, call, rest);
+  if (subcommand === 'start') return start(context, call, rest);
   if (subcommand === 'cluster' && (rest[0] === 'list' || rest[0] === 'ls')) return clusterList(context, call, rest);
   if (subcommand === 'cluster' && (rest[0] === 'evacuate' || rest[0] === 'restore')) {
     return changeMemberState(context, call, rest[0], rest.slice(1));
@@ -29,6 +30,16 @@ export function lxc(context: ToolContext, call: ToolCall): ToolReply {
 function changeMemberState(context: ToolContext, call: ToolCall, action: string, args: readonly string[]): ToolReply {
   const name = args.find((arg) => !arg.startsWith('-')) ?? '';
   const request = callApi(context, call, 'POST', `/1.0/cluster/members/${name}/state`, JSON.stringify({ action }));
+  return awaitOperation(context, call, request);
+}
+
+function start(context: ToolContext, call: ToolCall, args: readonly string[]): ToolReply {
+  const [name = ''] = parseToolArgs(args, ['--project']).positional;
+  const request = callApi(context, call, 'PUT', `/1.0/instances/${name}/state`, JSON.stringify({ action: 'start' }));
+  return awaitOperation(context, call, request);
+}
+
+function awaitOperation(context: ToolContext, call: ToolCall, request: ToolReply): ToolReply {
   const poll = (reply: ToolReply): ToolResult | null => (typeof reply === 'function' ? reply() : reply);
   let wait: ToolReply | null = null;
   return () => {

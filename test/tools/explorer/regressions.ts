@@ -938,4 +938,22 @@ export const REGRESSIONS: readonly Regression[] = [
       ],
     },
   },
+  {
+    name: 'the advice starts an instance that two evacuations have left stopped',
+    reaches: ['evacuate succeeded', 'restore succeeded', 'instance-down'],
+    story: {
+      seed: 13037083,
+      size: 3,
+      series: '5.21',
+      hasHealing: false,
+      watchEveryS: null,
+      yieldsToOldLeader: true,
+      neverReturning: ['m3'],
+      actions: [
+        { kind: 'fault', fault: 'crash', members: ['m3'], waitS: 90 },
+        { kind: 'request', line: 'evacuate prod m1', steps: 6 },
+        { kind: 'request', line: 'evacuate prod m2', steps: 2 },
+      ],
+    },
+  },
 ];
