@@ -1,6 +1,8 @@
 /**
  * Tests one installation on Slack and Discord at once: cross-platform approval, simultaneous clicks, and an outage of
  * one platform.
+ *
+ * @covers src/adapters/discord src/adapters/slack src/outbox
  */
 import { afterEach, describe, expect, test } from 'vitest';
 import { runSimulator } from '../../../src/simulator/run.ts';
@@ -31,10 +33,13 @@ async function startSimulatedCluster(): Promise<string> {
 }
 
 describe.skipIf(process.platform !== 'linux')('Slack and Discord at once', () => {
-  test('shows the cards and the outcome on both when a run is requested on Slack and approved on Discord', async () => {
-    const both = await openBothPlatforms(cleanup, await startSimulatedCluster());
-    await recoverAcross(both, 'slack', 'rehearsal');
-  });
+  test.each(['slack', 'discord'] as const)(
+    'shows the cards and the outcome on both when a run is requested on %s and approved on the other',
+    async (platform) => {
+      const both = await openBothPlatforms(cleanup, await startSimulatedCluster());
+      await recoverAcross(both, platform, 'rehearsal');
+    },
+  );
 
   test('records one decision when Approve is clicked on both platforms at the same time', async () => {
     const both = await openBothPlatforms(cleanup, await startSimulatedCluster());

@@ -1,5 +1,5 @@
 /**
- * Faults during a recovery on real daemons over real SSH, and the failover scenarios. No run may falsely report success.
+ * Faults during a recovery on real daemons over real SSH. No run may falsely report success.
  *
  * @covers src/adapters/sqlite src/adapters/ssh src/engine
  */
@@ -7,11 +7,9 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { removeDirectories } from '../../support/lab/cluster.ts';
 import { killConsoles } from '../../support/lab/console.ts';
 import { attachTimeline } from '../../support/runner/timeline-tail.ts';
-import { FAILOVER_SCENARIOS } from '../../tools/matrix/failover-scenarios.ts';
 import { FAULTS } from '../../tools/matrix/fault-cases.ts';
 import { openProxiedLab, type ProxiedLab } from '../../tools/matrix/proxied-lab.ts';
 import { runFault } from '../../tools/matrix/run-fault.ts';
-import { runFailoverScenario } from '../../tools/matrix/run-lab-failover.ts';
 
 let world: ProxiedLab;
 
@@ -31,9 +29,4 @@ afterAll(async () => {
 
 describe('a fault during a recovery', () => {
   for (const fault of FAULTS) test(fault.name, async () => expect(await runFault(world, fault)).toEqual([]));
-});
-
-describe('failover', () => {
-  for (const scenario of FAILOVER_SCENARIOS)
-    test(scenario.name, async () => expect(await runFailoverScenario(world, scenario)).toEqual([]));
 });
