@@ -4,25 +4,30 @@ ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 COMMIT=$(git -C "$ROOT" -c safe.directory='*' rev-parse HEAD)
 CI_USER=lockstep-ci
 APT_INSTALL='DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends'
-RUN_SUITE='npx vitest run --config test/vitest.config.ts --project'
+RUN_TESTS='npx vitest run --config test/vitest.config.ts'
 # Log lines shown for a failed stage. With the heading and the totals they fit in the last 60 lines of output.
 # A failure report (test/support/runner/failure-report.ts) is shorter than this.
 FAILURE_LINES=55
 
 PASSED=0 FAILED=0 SUMMARY='' FIRST_FAILED='' RUNNING=''
-# A file that collects the result and time of every test, and a command that prints a report at the end.
-RECORD=/dev/null REPORT=true
+# The number of failed stages for which failed test files do not account, such as those that timed out.
+UNEXPLAINED=0
+# A command that prints more before the totals.
+EPILOGUE=true
 
 # From here on, every exit prints the results.
 begin() {
   WORK=$(mktemp -d)
   chmod 755 "$WORK"
   USER_HOME=$WORK/home CLONE=$WORK/home/lockstep
+  # The result, the seconds and the path of each test file that has run, separated by tabs.
+  RECORD=$WORK/files
+  : > "$RECORD"
   trap finish EXIT
   trap 'FAILED=$((FAILED + 1)); echo "Interrupted."; exit 1' INT TERM
 }
 
-# Installs the packages, then clones the committed HEAD for an unprivileged user and runs the only `npm ci`.
+# Installs the packages, then clones the committed HEAD for an unprivileged user.
 prepare() {
   if [ "$(id -u)" != 0 ]; then
     echo "Real LXD daemons require root. Run this as root on a dedicated Debian 12 machine." >&2
@@ -34,8 +39,11 @@ prepare() {
     g++ make python3 git sudo lxd lxd-client openssh-server openssh-client iproute2 nftables procps sqlite3 curl \
     faketime zsh fish tcsh prometheus systemd debhelper shellcheck groff-base strace openssl rsync" || exit
   create_clone || { echo "The clone for $CI_USER could not be created."; FAILED=1; exit 1; }
+}
+
+install_dependencies() {
   # Node.js 20 may have to compile the database driver, which takes minutes with full optimization.
-  stage "npm ci" 900 as_user "CFLAGS=-O1 CXXFLAGS=-O1 JOBS=max npm ci" || exit
+  stage "npm ci on Node.js $(node --version)" 900 as_user "CFLAGS=-O1 CXXFLAGS=-O1 JOBS=max npm ci"
 }
 
 create_clone() {
@@ -58,6 +66,7 @@ test_stage() { run_stage counted "$@"; }
 
 run_stage() {
   local kind=$1 name=$2 runner=$4 command=$5 started=$SECONDS status=0 passed=1 failed=0 skipped=0 log=$WORK/stage.log copier cpu
+  local failed_files=0
   cpu=$(read_cpu_seconds)
   LIMIT=$3
   printf '\n== %s\n' "$name"
@@ -66,7 +75,10 @@ run_stage() {
   "$runner" "$command" >&3 2>&1 3>&- || status=$?
   exec 3>&-
   wait "$copier"
-  if [ -e "$USER_HOME/tests" ]; then cat "$USER_HOME/tests" >> "$RECORD" && rm "$USER_HOME/tests"; fi
+  if [ -e "$USER_HOME/tests" ]; then
+    failed_files=$(grep -c ^failed "$USER_HOME/tests")
+    cat "$USER_HOME/tests" >> "$RECORD" && rm "$USER_HOME/tests"
+  fi
   if [ "$kind" = counted ]; then
     read -r passed failed skipped < <(sed -nE 's/^[a-z]+: ([0-9]+) passed, ([0-9]+) failed(, ([0-9]+) skipped)?$/\1 \2 \4/p' "$log" |
       awk '{ passed += $1; failed += $2; skipped += $3 } END { print passed + 0, failed + 0, skipped + 0 }')
@@ -84,6 +96,7 @@ run_stage() {
   SUMMARY+=$(printf '\n%5s s %6s CPU s  %s: %s' $((SECONDS - started)) $(($(read_cpu_seconds) - cpu)) "$name" "${problem:-ok}")
   [ -n "$problem" ] || return 0
   FAILED=$((FAILED + (failed > 0 ? failed : 1)))
+  [[ $problem == *failed && $failed_files != 0 && $skipped == 0 ]] || UNEXPLAINED=$((UNEXPLAINED + 1))
   if [ -z "$FIRST_FAILED" ]; then
     FIRST_FAILED="$name ($problem)"
     cp "$log" "$WORK/failed.log"
@@ -111,8 +124,9 @@ on_host() { supervise bash -c "$1"; }
 
 # Runs a command in the clone as the unprivileged user. Uses local Node.js headers, if present, to avoid a download.
 as_user() {
-  local node_dir=
-  [ -e /usr/include/node/node.h ] && node_dir=/usr
+  local node_dir
+  node_dir=$(dirname "$(dirname "$(realpath "$(command -v node)")")")
+  [ -e "$node_dir/include/node/node.h" ] || node_dir=
   contained runuser -u "$CI_USER" -- env -C "$CLONE" HOME="$USER_HOME" LOGNAME="$CI_USER" USER="$CI_USER" \
     ${node_dir:+npm_config_nodedir=$node_dir} npm_config_yes=true NO_COLOR=1 LOCKSTEP_TEST_RECORD="$USER_HOME/tests" bash -c "$1"
 }
@@ -126,18 +140,28 @@ as_root() {
   return "$status"
 }
 
+# Files run in parallel, so their times add up to more than that of their stage.
+print_file_times() {
+  sort -t $'\t' -k 2,2gr "$RECORD" | awk -F '\t' '
+    NR == 1 { print "\n== Test files" }
+    $1 == "passed" && $2 < 5 { quick += 1; seconds += $2; next }
+    { printf "%5.0f s  %s%s\n", $2, $3, ($1 == "passed" ? "" : ": failed") }
+    END { if (quick > 0) printf "%5.0f s  %d files of less than 5 s each\n", seconds, quick }'
+}
+
 # The last line is always "N passed, N failed".
 finish() {
   if [ -n "$RUNNING" ]; then
     kill "$RUNNING" 2>/dev/null
     wait "$RUNNING"
   fi
+  print_file_times
   printf '\n== Stages%s\n%5s s  total\n' "$SUMMARY" "$SECONDS"
-  "$REPORT"
   if [ -n "$FIRST_FAILED" ]; then
     printf '\n== First failed stage: %s\n' "$FIRST_FAILED"
     tail -n "$FAILURE_LINES" "$WORK/failed.log" | awk '{ print }'
   fi
+  "$EPILOGUE"
   rm -rf "$WORK"
   printf '%s passed, %s failed\n' "$PASSED" "$FAILED"
   if [ "$FAILED" = 0 ] && [ "$PASSED" != 0 ]; then exit 0; fi

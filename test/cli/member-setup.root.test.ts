@@ -1,4 +1,8 @@
-/** Runs the script from `lockstep member-setup` in a copy of this machine, with its real useradd, sudo, PAM and sshd. */
+/**
+ * Runs the script from `lockstep member-setup` in a copy of this machine, with its real useradd, sudo, PAM and sshd.
+ *
+ * @covers src/cli/member-setup src/lxd/member/core
+ */
 import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

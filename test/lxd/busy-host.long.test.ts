@@ -1,4 +1,8 @@
-/** Tests the probe on a host under heavy CPU load, where commands succeed but are slow. */
+/**
+ * Tests the probe on a host under heavy CPU load, where commands succeed but are slow.
+ *
+ * @covers src/lxd/member/probe
+ */
 import { afterEach, expect, test } from 'vitest';
 import { createOnlineMember, type FakeMemberRoot } from '../support/member/member-root.ts';
 import { probe } from '../support/member/probe.ts';

@@ -1,4 +1,8 @@
-/** Runs the steps of an evacuation, a restore and a reboot on simulated members, without the engine. */
+/**
+ * Runs the steps of an evacuation, a restore and a reboot on simulated members, without the engine.
+ *
+ * @covers src/lxd/member/steps
+ */
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

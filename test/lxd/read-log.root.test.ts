@@ -1,4 +1,8 @@
-/** `read-log` with the real journald, which the lab and the simulator only imitate. */
+/**
+ * `read-log` with the real journald, which the lab and the simulator only imitate.
+ *
+ * @covers src/lxd/member/commands/read-log.sh src/lxd/member/lib/journal.sh
+ */
 import { writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { buildCall } from '../../src/lxd/call.ts';

@@ -1,4 +1,8 @@
-/** Tests staging a snap revision on a directory-backed member, with fakes for snapd and unsquashfs. */
+/**
+ * Tests staging a snap revision on a directory-backed member, with fakes for snapd and unsquashfs.
+ *
+ * @covers src/lxd/*stag*
+ */
 import { createHash } from 'node:crypto';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

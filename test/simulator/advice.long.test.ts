@@ -1,6 +1,8 @@
 /**
  * Follows the advice of `status` for each single fault on a running simulator, with the member program, a real shell
  * and the engine. The faults are played in simulated time beforehand, so the test never waits for one to show.
+ *
+ * @covers src/planner/remediation src/simulator src/text/shell-commands.ts
  */
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,3 +1,4 @@
+/** @covers src/lxd/member/probe src/lxd/parse src/simulator */
 import { testDiagnosisContract } from '../support/contract/cluster.ts';
 import { simulatedClusterFactory } from './simulated-cluster.ts';
 

@@ -1,3 +1,4 @@
+/** @covers src/lxd/member/steps src/simulator */
 import { testRecoveryContract } from '../support/contract/cluster.ts';
 import { simulatedClusterFactory } from './simulated-cluster.ts';
 

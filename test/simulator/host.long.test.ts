@@ -1,4 +1,8 @@
-/** Tests the simulator as an SSH host. Scripts run under the real `sh` and must not affect the test machine. */
+/**
+ * Tests the simulator as an SSH host. Scripts run under the real `sh` and must not affect the test machine.
+ *
+ * @covers src/simulator/host
+ */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

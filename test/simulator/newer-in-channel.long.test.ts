@@ -1,6 +1,8 @@
 /**
  * End-to-end test on a simulated cluster: a new revision is released to the snap channel, and monitoring announces it
  * in chat.
+ *
+ * @covers src/app/watch src/domain/watch
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,6 +1,8 @@
 /**
  * Tests a complete upgrade on simulated members: staging, planning, approval by a second user, execution, verification
  * and cleanup.
+ *
+ * @covers src/app/upgrade src/procedures/upgrade
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

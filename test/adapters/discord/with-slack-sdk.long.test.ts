@@ -1,3 +1,4 @@
+/** @covers package-lock.json src/adapters/discord/api.ts */
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';

@@ -1,3 +1,4 @@
+/** @covers src/adapters/sqlite */
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { openStore, type SqliteStore } from '../../../src/adapters/sqlite/open-store.ts';
 import { requireRunId } from '../../../src/domain/common/ids.ts';

@@ -1,6 +1,8 @@
 /**
  * Hardened servers and company setups, against a real sshd. The OpenSSH client logs in to each. The built-in client
  * either does too, or names the cause and the setting.
+ *
+ * @covers src/adapters/ssh src/messages/ssh
  */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';

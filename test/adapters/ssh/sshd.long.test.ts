@@ -1,3 +1,4 @@
+/** @covers src/adapters/ssh */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

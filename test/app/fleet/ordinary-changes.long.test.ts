@@ -1,4 +1,8 @@
-/** Planned work and changes of the member list call nobody, unless they fail. */
+/**
+ * Planned work and changes of the member list call nobody, unless they fail.
+ *
+ * @covers src/app/problems src/app/watch src/domain/problems src/domain/watch
+ */
 import { expect, test } from 'vitest';
 import { listCalls, ON_CALL, saying, startTeam } from './team.ts';
 import { injectFault } from '../../tools/explorer/hosts.ts';

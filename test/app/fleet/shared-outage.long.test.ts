@@ -1,4 +1,8 @@
-/** Clusters that vanish together call people once, and that hides no outage of its own. */
+/**
+ * Clusters that vanish together call people once, and that hides no outage of its own.
+ *
+ * @covers src/app/incident src/app/watch src/domain/watch
+ */
 import { expect, test } from 'vitest';
 import { listCalls, listTopLevel, ON_CALL, saying, startTeam } from './team.ts';
 import { aCluster } from '../../support/observation/cluster.ts';

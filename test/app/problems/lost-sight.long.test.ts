@@ -1,6 +1,8 @@
 /**
  * Property: losing sight clears nothing. For every kind of finding, each part of the probe is missing, fails or times
  * out, and each member is unreachable or busy. The real parsers decide which facts are lost with a part.
+ *
+ * @covers src/domain/diagnosis src/domain/problems src/lxd/parse
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';

@@ -1,4 +1,8 @@
-/** Property: no problem hides another. With one standing, people hear of a second at least as loudly as without it. */
+/**
+ * Property: no problem hides another. With one standing, people hear of a second at least as loudly as without it.
+ *
+ * @covers src/app/watch src/domain/problems src/domain/watch
+ */
 import { expect, test } from 'vitest';
 import { FAULTS, play, startSimulated } from './simulated.ts';
 

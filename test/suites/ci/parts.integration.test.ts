@@ -1,97 +1,73 @@
-/** Tests the parts of `.ci/full`: their list in the docs, the report, and continuing after an interruption. */
+/** Tests `.ci/full`: what it runs, its report, and the command that repeats a failure. */
 import { spawnSync } from 'node:child_process';
-import { cpSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { describe, expect, onTestFinished, test } from 'vitest';
-import { requirePage, ROOT } from '../docs/pages.ts';
-import { listFirstColumnCodes, findTableRows } from '../docs/tables.ts';
-import { makeTemporaryDirectory } from '../../support/system/temporary-directory.ts';
+import { describe, expect, test } from 'vitest';
+import { ROOT } from '../../support/runner/build.ts';
 
-const FULL = join(ROOT, '.ci/full');
-const script = readFileSync(FULL, 'utf8');
+const QUORUM = 'test/suites/lab/quorum.lab.test.ts';
+const STORE = 'test/suites/lab/store.lab.test.ts';
+const STORIES = 'test/app/problems/stories.sampled.test.ts';
 
-test('the docs list every CI part', () => {
-  const parts = /^PARTS=\((.*)\)$/m.exec(script)?.[1].split(' ');
-  expect(listFirstColumnCodes(findTableRows(requirePage('development.md'), 'part'))).toEqual(parts);
-});
+/** Runs `.ci/full` with these commands in place of its parts, of which all others pass. */
+function runFull(args: readonly string[], commands: Readonly<Record<string, string>> = {}) {
+  const script = `. .ci/full
+    prepare() { mkdir "$USER_HOME"; export RECORDED=$USER_HOME/tests; }
+    run_part() { local name=PART_\${1%:*}; test_stage "$*" 60 on_host "\${!name:-echo tests: 2 passed, 0 failed}"; }
+    main "$@"`;
+  const variables = Object.fromEntries(Object.entries(commands).map(([part, command]) => [`PART_${part}`, command]));
+  const options = { cwd: ROOT, encoding: 'utf8', env: { ...process.env, ...variables } } as const;
+  const { status, stdout, stderr } = spawnSync('bash', ['-c', script, 'test', ...args], options);
+  const ran = stdout.match(/(?<=^== )[a-z].*/gm) ?? [];
+  return { status, stdout, stderr, ran, repeat: /^\.ci\/full (.*)/m.exec(stdout)?.[1].split(' ') ?? [] };
+}
 
-test('rejects an unknown part before installing anything', () => {
-  const { status, stdout, stderr } = spawnSync('bash', [FULL, 'long', 'labs'], { encoding: 'utf8' });
-  expect({ status, stdout }).toEqual({ status: 2, stdout: '' });
-  expect(stderr).toContain('There is no part "labs".');
-});
+function record(result: string, seconds: number, file: string): string {
+  return `printf '${result}\\t${seconds}\\t${file}\\n' >> "$RECORDED";`;
+}
 
-describe.skipIf(process.platform !== 'linux')('the report', () => {
-  const PASS = 'echo tests: 2 passed, 0 failed';
+const ONE_FILE_FAILS = `${record('failed', 90, QUORUM)} ${record('passed', 300, STORE)} echo tests: 3 passed, 1 failed`;
 
-  /** Returns a function that runs the parts a, b and c with these commands and hashes. */
-  function openResults() {
-    const results = makeTemporaryDirectory();
-    onTestFinished(() => results.remove());
-    const parts = `set -u; . .ci/lib.sh; . .ci/report.sh; PARTS=(a b c); read_hashes <<< "$HASHES"; export RUNNER=$$
-      prepare() { mkdir "$USER_HOME"; export TESTS=$USER_HOME/tests; }
-      run_part() { test_stage "$1" 60 on_host "\${!1}"; }
-      run_parts $CHOSEN`;
-    return (variables) => {
-      const env = {
-        ...process.env,
-        HASHES: 'a s1 t1 due\nb s1 t2 due\nc s1 t3 due',
-        CHOSEN: '',
-        ...variables,
-        RESULTS: results.path,
-      };
-      const { status, stdout } = spawnSync('bash', ['-c', parts], { cwd: ROOT, encoding: 'utf8', env });
-      return { status, stdout, folder: results.path, ran: stdout.match(/(?<=^== )[abc]$/gm) ?? [] };
-    };
-  }
-
-  test('a run continues with the parts that failed or were interrupted, and shows that one needed a second attempt', () => {
-    const run = openResults();
-    const first = run({ a: PASS, b: 'echo tests: 1 passed, 1 failed', c: 'kill $RUNNER; exec sleep 60' });
-    expect(first).toMatchObject({ status: 1, ran: ['a', 'b', 'c'] });
-    expect(first.stdout).toMatch(/^c +s1 +t3 +no result yet$.*^Not passed yet: b c\./ms);
-
-    const second = run({ a: 'false', b: PASS, c: PASS });
-    expect(second).toMatchObject({ status: 0, ran: ['b', 'c'] });
-    expect(second.stdout.replaceAll(/ in \d+ s/g, '').match(/(?<=^[abc] +s1 +t\d +)\d.*/gm)).toEqual([
-      '2 passed, 0 failed',
-      '2 passed, 0 failed, at attempt 2',
-      '2 passed, 0 failed',
-    ]);
-    expect(second.stdout).toMatch(/\nAll parts that are due have passed\.\n6 passed, 0 failed\n$/);
+describe.skipIf(process.platform !== 'linux')('.ci/full', () => {
+  test.each([
+    'labs',
+    '--since',
+    'lab vm',
+    'explorer:x',
+    'test/suites/lab/none.lab.test.ts',
+    'test/architecture.test.ts',
+  ])('rejects "%s" before it runs anything', (name) => {
+    const stderr = expect.stringContaining(`There is no part or test file "${name}".`);
+    expect(runFull(['long', name])).toMatchObject({ status: 2, stdout: '', stderr });
   });
 
-  test('only the parts with another source or other tests run again, and those that are named', () => {
-    const run = openResults();
-    const commands = { a: PASS, b: PASS, c: PASS };
-    run(commands);
-    expect(run({ ...commands, HASHES: 'a s2 t1 due\nb s1 t2 due\nc s1 t4 due' }).ran).toEqual(['a', 'c']);
-    expect(run({ ...commands, CHOSEN: 'b' }).ran).toEqual(['b']);
+  test('without arguments, runs the release check and nothing else', () => {
+    const explorer = expect.stringMatching(/^explorer:\d+$/);
+    const ran = ['gate', 'debian', 'tarball', explorer, 'matrix', 'simulated', 'daemons'];
+    expect(runFull([])).toMatchObject({ status: 0, ran, repeat: [] });
   });
 
-  test('the results of two machines add up, and a failure on one stays visible', () => {
-    const [here, there] = [openResults(), openResults()];
-    const own = here({ a: PASS, b: 'false', CHOSEN: 'a b' });
-    cpSync(there({ b: PASS, c: PASS, CHOSEN: 'b c' }).folder, own.folder, { recursive: true });
-    expect(here({})).toMatchObject({ status: 0, ran: [], stdout: expect.stringMatching(/^b .*at attempt 2$/m) });
+  test('runs the named files of a suite together', () => {
+    const { ran } = runFull([QUORUM, STORIES, STORE]);
+    expect(ran.toSorted()).toEqual([`lab ${QUORUM} ${STORE}`, `long ${STORIES}`]);
   });
 
-  test('a part that is not due runs only on request, and is due once it has failed', () => {
-    const run = openResults();
-    const variables = { a: PASS, b: PASS, c: 'false', HASHES: 'a s t due\nb s t due\nc s t unchanged' };
-    expect(run(variables)).toMatchObject({
-      status: 0,
-      ran: ['a', 'b'],
-      stdout: expect.stringMatching(/^c .*not due$/m),
-    });
-    expect(run({ ...variables, CHOSEN: 'c' }).stdout).toContain('Not passed yet: c.');
-    expect(run(variables)).toMatchObject({ status: 1, ran: ['c'] });
+  test('continues after a failure, and ends with a command that repeats it with the same seeds', () => {
+    const gate = `${record('failed', 1, 'test/architecture.test.ts')} echo tests: 0 passed, 1 failed`;
+    const first = runFull([], { gate, explorer: 'echo tests: 1 passed, 1 failed', daemons: ONE_FILE_FAILS });
+    expect(first).toMatchObject({ status: 1, repeat: ['gate', first.ran[3], QUORUM] });
+    expect(first.stdout).toMatch(/\n\.ci\/full .*\n\n12 passed, 3 failed\n$/);
+    expect(runFull(first.repeat)).toMatchObject({ status: 0, ran: ['gate', first.ran[3], `lab ${QUORUM}`] });
   });
 
-  test('names the ten slowest tests of all parts', () => {
-    const record = (numbers) =>
-      `for n in ${numbers}; do printf 'passed\\t%s\\tx.test.ts > %s\\n' $n $n; done >> "$TESTS"; ${PASS}`;
-    const { stdout } = openResults()({ a: record('$(seq 9)'), b: record('10.2 100'), c: PASS });
-    expect(stdout.match(/\d+(?= s {2}x\.test)/g).join()).toBe('100,10,9,8,7,6,5,4,3,2');
+  test('repeats everything that was named if the run ended early, because some files have no result', () => {
+    const crash = `${record('failed', 90, QUORUM)} exit 137`;
+    expect(runFull(['daemons'], { daemons: crash }).repeat).toEqual(['daemons']);
+    expect(runFull([QUORUM, STORE], { lab: crash }).repeat).toEqual([QUORUM, STORE]);
+  });
+
+  test("prints each file's time, the slowest first", () => {
+    const daemons = `${record('passed', 1, 'a')} ${record('passed', 2, 'b')} ${ONE_FILE_FAILS}`;
+    expect(runFull(['daemons'], { daemons }).stdout).toContain(
+      `== Test files\n  300 s  ${STORE}\n   90 s  ${QUORUM}: failed\n    3 s  2 files of less than 5 s each\n`,
+    );
   });
 });

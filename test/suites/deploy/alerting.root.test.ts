@@ -1,4 +1,8 @@
-/** Alerts on their way to people: through Debian's Prometheus and Alertmanager, and through the webhook to ntfy. */
+/**
+ * Alerts on their way to people: through Debian's Prometheus and Alertmanager, and through the webhook to ntfy.
+ *
+ * @covers deploy/prometheus-rules.yaml src/adapters/metrics src/adapters/webhook
+ */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';

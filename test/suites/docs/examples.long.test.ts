@@ -2,6 +2,8 @@
  * Runs the commands in the README and the docs verbatim, as a new user would: with a fresh home directory, the files
  * that the docs mention, and one simulated cluster named prod. Blocks annotated with `needs=…` after the language are
  * skipped.
+ *
+ * @covers commands src/cli src/config
  */
 import { spawn } from 'node:child_process';
 import { chmodSync, cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,8 @@
-/** Runs the built console against simulated members in each access mode. */
+/**
+ * Runs the built console against simulated members in each access mode.
+ *
+ * @covers src/lxd/member/core src/lxd/program.ts src/probe
+ */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { getCodeHash } from '../../../src/lxd/program.ts';

@@ -1,5 +1,7 @@
 /**
  * Tests the built console attached to a running service, where an operator can view and decide runs without using chat.
+ *
+ * @covers src/cli/console-command.ts src/adapters/console src/cli/attached-console.ts
  */
 import { existsSync } from 'node:fs';
 import { userInfo } from 'node:os';

@@ -1,5 +1,7 @@
 /**
  * Tests a recovery from a terminal that is attached to the service, while the chat in which it was requested is down.
+ *
+ * @covers src/cli/attached-console.ts src/outbox
  */
 import { afterEach, describe, expect, test } from 'vitest';
 import { readVersion } from '../../../src/cli/installation.ts';

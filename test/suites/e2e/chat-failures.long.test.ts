@@ -1,6 +1,8 @@
 /**
  * Tests complete recoveries while the chat platform rejects, loses or delays messages. Users must still be notified,
  * and every card must show the run's outcome.
+ *
+ * @covers src/adapters/chat-common src/adapters/discord src/adapters/slack src/outbox
  */
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { ClusterConfig } from '../../../src/domain/observation/cluster-config.ts';

@@ -1,4 +1,8 @@
-/** The confirmation of dead members through the real Slack and Discord adapters, on simulated clusters. */
+/**
+ * The confirmation of dead members through the real Slack and Discord adapters, on simulated clusters.
+ *
+ * @covers src/app/run/decide.ts src/app/run/decision-checks.ts src/procedures/recover-quorum src/procedures/remove
+ */
 import { afterEach, describe, expect, test } from 'vitest';
 import type { Lockstep } from '../../../src/bootstrap.ts';
 import { runSimulator } from '../../../src/simulator/run.ts';

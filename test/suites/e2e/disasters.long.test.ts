@@ -1,4 +1,8 @@
-/** Runs each disaster operation from the request to its verified end, from the built console against simulated members. */
+/**
+ * Runs each disaster operation from the request to its verified end, from the built console against simulated members.
+ *
+ * @covers src/procedures/recover-quorum src/procedures/remove src/procedures/renew-certificate src/procedures/resync
+ */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { getSeriesBuilds } from '../../../src/simulator/builds.ts';

@@ -1,4 +1,8 @@
-/** Tests the built console in a real terminal with `TERM=dumb`. */
+/**
+ * Tests the built console in a real terminal with `TERM=dumb`.
+ *
+ * @covers src/adapters/console src/cli/console-terminal.ts
+ */
 import { describe, expect } from 'vitest';
 import { consoleTest } from '../../support/e2e/console-fixtures.ts';
 import { openWindow } from '../../support/e2e/window.ts';

@@ -1,6 +1,8 @@
 /**
  * Continues a paused run from a data directory that Lockstep 0.1.1 wrote. Its steps are stored as shell scripts. The run
  * had paused during verification, with every step done.
+ *
+ * @covers src/adapters/sqlite/migrations.ts src/engine/admission src/lxd/legacy-script.ts
  */
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

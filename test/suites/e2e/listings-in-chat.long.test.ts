@@ -1,4 +1,8 @@
-/** `logs` and `members` through the real Slack and Discord adapters, on a simulated cluster that is down. */
+/**
+ * `logs` and `members` through the real Slack and Discord adapters, on a simulated cluster that is down.
+ *
+ * @covers src/app/status/listing-commands.ts src/app/status/logs-command.ts src/chat
+ */
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { runSimulator, type Simulator } from '../../../src/simulator/run.ts';
 import { makeTemporaryDirectory } from '../../support/system/temporary-directory.ts';

@@ -1,4 +1,8 @@
-/** Runs `restart`, `hold` and an upgrade from a broken release from the built console, on simulated members. */
+/**
+ * Runs `restart`, `hold` and an upgrade from a broken release from the built console, on simulated members.
+ *
+ * @covers src/procedures/hold src/procedures/restart src/procedures/upgrade
+ */
 import { describe, expect, test } from 'vitest';
 import type { Line } from '../../app/world.ts';
 import { findLastData, MEMBERS, openSimulatedConsole } from '../../support/e2e/simulated-console.ts';

@@ -2,6 +2,8 @@
  * Parity tests: play the same scenario through Slack (Socket Mode and HTTP), Discord and the console, over real SSH to
  * simulated clusters. Message order, threading, data, buttons and visible text must match, except for the differences
  * listed in parity.ts.
+ *
+ * @covers src/adapters/chat-common src/adapters/console src/adapters/discord src/adapters/slack src/chat
  */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { runSimulator } from '../../../src/simulator/run.ts';

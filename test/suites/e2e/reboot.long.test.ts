@@ -1,4 +1,8 @@
-/** Runs `evacuate`, `restore` and `reboot` from the built console against simulated members. */
+/**
+ * Runs `evacuate`, `restore` and `reboot` from the built console against simulated members.
+ *
+ * @covers src/domain/maintenance src/procedures/evacuate src/procedures/reboot src/procedures/shared
+ */
 import { appendFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { endInstances, startInstance } from '../../../src/simulator/model/daemon.ts';

@@ -1,4 +1,8 @@
-/** Tests `lockstep reload` against a process that locks the data directory as the service does. */
+/**
+ * Tests `lockstep reload` against a process that locks the data directory as the service does.
+ *
+ * @covers src/cli/reload*
+ */
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';

@@ -1,6 +1,8 @@
 /**
  * Members that were declared dead return before, during and after a run. Either the run stops before it has changed
  * the database, or the second cluster is a critical finding.
+ *
+ * @covers src/domain/diagnosis/database src/procedures/recover-quorum src/procedures/remove
  */
 import { afterEach, describe, expect, test } from 'vitest';
 import { powerOn } from '../../../src/simulator/model/reboot.ts';

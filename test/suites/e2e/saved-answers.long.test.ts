@@ -1,4 +1,8 @@
-/** `lockstep explain --save` on simulated clusters, and `npm run case` on its file. */
+/**
+ * `lockstep explain --save` on simulated clusters, and `npm run case` on its file.
+ *
+ * @covers src/cli/save-answers.ts src/probe
+ */
 import { readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';

@@ -1,4 +1,8 @@
-/** Takes whole runs through the service with shell commands, as separate processes of the built CLI. */
+/**
+ * Takes whole runs through the service with shell commands, as separate processes of the built CLI.
+ *
+ * @covers src/cli/service*
+ */
 import { spawnSync } from 'node:child_process';
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { userInfo } from 'node:os';

@@ -1,4 +1,8 @@
-/** What a console leaves behind when it has started the simulator. */
+/**
+ * What a console leaves behind when it has started the simulator.
+ *
+ * @covers src/cli/console-command.ts src/simulator/ensure.ts
+ */
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { stopSimulator } from '../../../src/simulator/ensure.ts';

@@ -1,4 +1,8 @@
-/** Every kind of run succeeds on simulated members while clusters.yaml still lists a member that was removed. */
+/**
+ * Every kind of run succeeds on simulated members while clusters.yaml still lists a member that was removed.
+ *
+ * @covers src/domain/cluster src/procedures
+ */
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';

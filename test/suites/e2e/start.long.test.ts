@@ -1,6 +1,8 @@
 /**
  * Tests `lockstep start` while another process has locked the data directory. The service makes no connections, because
  * it opens the directory first.
+ *
+ * @covers src/adapters/sqlite/directory-lock.ts src/cli/start-command.ts
  */
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';

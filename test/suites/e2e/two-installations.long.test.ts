@@ -1,6 +1,8 @@
 /**
  * Tests two Lockstep installations with separate data directories on one simulated cluster. While one runs a recovery,
  * the other reports who holds the lock and when it expires.
+ *
+ * @covers src/engine/lease src/lxd/lock.ts src/lxd/member/commands/*-lock.sh src/lxd/member/lib/lock-file.sh
  */
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,8 @@
-/** A healthy cluster whose Incus comes from an RPM: it has Debian's daemon path, another socket and no dpkg. */
+/**
+ * A healthy cluster whose Incus comes from an RPM: it has Debian's daemon path, another socket and no dpkg.
+ *
+ * @covers src/*packaging*
+ */
 import { rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';

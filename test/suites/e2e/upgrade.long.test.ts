@@ -1,6 +1,8 @@
 /**
  * Tests upgrades from the built console over real SSH to a simulated cluster: a complete upgrade, a scheduled one, and
  * a kill during staging.
+ *
+ * @covers src/app/upgrade src/procedures/upgrade
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,8 @@
-/** The journeys on Debian's Incus. The front ends take turns, because the other files cover their differences. */
+/**
+ * The journeys on Debian's Incus. The front ends take turns, because the other files cover their differences.
+ *
+ * @covers commands src/app src/chat src/planner src/procedures src/*packaging*
+ */
 import { test } from 'vitest';
 import { INCUS_JOURNEYS } from './journeys.ts';
 import { runJourney } from './team.ts';

@@ -2,7 +2,7 @@
  * The reporter for all vitest suites. It prints progress, vitest's own report of each failure, a bounded failure
  * report, and a line of counts that `.ci/lib.sh` parses. Use `--reporter=default` to list every file instead.
  *
- * If LOCKSTEP_TEST_RECORD names a file, it gets one line per test: the result, the seconds and the name, separated by tabs.
+ * If LOCKSTEP_TEST_RECORD names a file, it gets one line per test file: the result, the seconds and the path, separated by tabs.
  */
 import { appendFileSync } from 'node:fs';
 import { relative } from 'node:path';
@@ -18,6 +18,8 @@ const PROGRESS_EVERY_MS = 20_000;
 export class SummaryReporter extends DefaultReporter {
   readonly #listedSuites: readonly string[];
   #listsTests = false;
+  /** The names of the tests to run, for each file of which only some were asked for. */
+  #namePatterns = new Map<string, RegExp | undefined>();
   #files = 0;
   #filesDone = 0;
   #testsDone = 0;
@@ -34,6 +36,7 @@ export class SummaryReporter extends DefaultReporter {
     this.#files = specifications.length;
     this.#filesDone = 0;
     this.#testsDone = 0;
+    this.#namePatterns = new Map(specifications.map(({ moduleId, testNamePattern }) => [moduleId, testNamePattern]));
     this.#listsTests = specifications.some(({ project }) => this.#listedSuites.includes(project.name));
     this.silent = this.#listsTests ? false : 'passed-only';
   }
@@ -43,7 +46,6 @@ export class SummaryReporter extends DefaultReporter {
     this.#testsDone += 1;
     this.#printProgress();
     const { state } = test.result();
-    if (state === 'passed' || state === 'failed') recordTest(state, test);
     // Printed at once, because a suite that is interrupted or times out never reaches its final report.
     if (state === 'failed') {
       const { name, where, message } = this.#failureOf(formatTestName(test), test.result().errors ?? []);
@@ -55,8 +57,9 @@ export class SummaryReporter extends DefaultReporter {
     }
   }
 
-  protected override printTestModule(): void {
+  protected override printTestModule(module: TestModule): void {
     this.#filesDone += 1;
+    recordFile(module);
   }
 
   #printProgress(): void {
@@ -70,7 +73,7 @@ export class SummaryReporter extends DefaultReporter {
 
   override onTestRunEnd(...[modules, unhandled, reason]: RunEnd): void {
     super.onTestRunEnd(modules, unhandled, reason);
-    const tests = modules.flatMap((module) => [...module.children.allTests()]);
+    const tests = modules.flatMap((module) => [...module.children.allTests()]).filter((test) => this.#isChosen(test));
     const count = (state: string): number => tests.filter((test) => test.result().state === state).length;
     const failures = [
       ...modules.flatMap((module) => this.#failuresIn(module)),
@@ -83,6 +86,11 @@ export class SummaryReporter extends DefaultReporter {
       `Ran ${modules.length} test ${modules.length === 1 ? 'file' : 'files'} in ${formatSeconds(this.end - this.start)}.`,
     );
     this.log(`tests: ${count('passed')} passed, ${failures.length} failed${skipped > 0 ? `, ${skipped} skipped` : ''}`);
+  }
+
+  /** Vitest reports the tests that a name pattern leaves out as skipped. */
+  #isChosen(test: TestCase): boolean {
+    return this.#namePatterns.get(test.module.moduleId)?.test(formatMatchedName(test)) ?? true;
   }
 
   /** Lists the failed tests, and the errors of files or suites that failed to load or had a failing hook. */
@@ -108,11 +116,17 @@ export class SummaryReporter extends DefaultReporter {
   }
 }
 
-function recordTest(result: 'passed' | 'failed', test: TestCase): void {
+function recordFile(module: TestModule): void {
   const file = process.env['LOCKSTEP_TEST_RECORD'];
   if (file === undefined) return;
-  const seconds = ((test.diagnostic()?.duration ?? 0) / 1000).toFixed(2);
-  appendFileSync(file, `${result}\t${seconds}\t${formatTestName(test).replaceAll(/\s/g, ' ')}\n`);
+  const { collectDuration, duration } = module.diagnostic();
+  const seconds = ((collectDuration + duration) / 1000).toFixed(1);
+  appendFileSync(file, `${module.ok() ? 'passed' : 'failed'}\t${seconds}\t${module.relativeModuleId}\n`);
+}
+
+/** The name that a name pattern is matched against. */
+export function formatMatchedName(test: TestCase): string {
+  return test.fullName.replaceAll(' > ', ' ');
 }
 
 function formatTestName(entity: TestCase | TestSuite | TestModule): string {

@@ -1,4 +1,8 @@
-/** Counts what a month with five clusters costs the people in the channel. */
+/**
+ * Counts what a month with five clusters costs the people in the channel.
+ *
+ * @covers src/app/watch src/domain/watch
+ */
 import { beforeAll, describe, expect, test } from 'vitest';
 import { PLATFORMS } from './conversation-team.ts';
 import { formatTranscript } from './conversation-screens.ts';

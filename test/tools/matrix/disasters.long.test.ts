@@ -1,6 +1,8 @@
 /**
  * Kills Lockstep with SIGKILL during each disaster operation: after every step that changes a member, before the step
  * that must not be repeated blindly, and in the middle of a file transfer. The run must still reach its verified end.
+ *
+ * @covers src/engine src/procedures/recover-quorum src/procedures/remove src/procedures/renew-certificate src/procedures/resync
  */
 import { randomBytes } from 'node:crypto';
 import { existsSync, statSync, truncateSync, writeFileSync } from 'node:fs';

@@ -1,15 +1,12 @@
-/**
- * Finds the files that decide the result of a test. This folder is plain JavaScript without dependencies, because
- * `.ci/full` runs it before anything is installed.
- */
+/** Finds the files that decide the result of a test. */
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path/posix';
 
-/** What the product is built from. */
-export const SOURCE = ['src', 'commands', 'deploy', 'package*.json', 'tsconfig*.json', '.npmrc'];
-
-export const RUNNER = 'test/vitest.config.ts';
+/** The test files that the gate does not run. */
+const SLOW_TESTS = ['long', 'root', 'lab', 'qualification', 'production', 'vm'].map(
+  (suite) => `test/*.${suite}.test.ts`,
+);
 
 /** A relative import, the path of a URL, or a path from the repository's root. */
 const REFERENCE = "(['`](\\.\\.?|test)/|URL\\(['`])[^'`$*]*";
@@ -30,29 +27,37 @@ export function selectFiles(files, patterns) {
   return files.filter((file) => matcher.test(file) && !file.endsWith('.md'));
 }
 
-/** Reads a commit, or the working tree if `commit` is null. */
-export function readTree(commit) {
-  const files =
-    commit === null
-      ? git('ls-files', '--cached', '--others', '--exclude-standard').filter((file) => existsSync(file))
-      : git('ls-tree', '-r', '--name-only', commit);
+export function readWorkingTree() {
+  const files = git('ls-files', '--cached', '--others', '--exclude-standard').filter((file) => existsSync(file));
   const data = selectFiles(files, ['test']).filter((file) => !CODE.test(file));
-  const references = searchTests(commit, REFERENCE);
-  const coverage = searchTests(commit, '^ \\* @covers .*');
+  const references = searchTests(REFERENCE);
+  const coverage = searchTests('^( |/\\*)\\* @covers .*');
+  const directInputs = new Map();
 
   /** Scripts and goldens are found at run time, so code depends on all data in its folder. */
   function listDirectInputs(file) {
-    const paths = (references.get(file) ?? []).map((reference) => resolveReference(file, reference));
-    const inTest = [dirname(file), ...paths].filter((path) => path.startsWith('test/'));
-    return [...inTest.filter((path) => CODE.test(path)), ...selectFiles(data, inTest)];
+    if (!directInputs.has(file)) {
+      const paths = (references.get(file) ?? []).map((reference) => resolveReference(file, reference));
+      const inTest = [dirname(file), ...paths].filter((path) => path.startsWith('test/'));
+      directInputs.set(file, [...inTest.filter((path) => CODE.test(path)), ...selectFiles(data, inTest)]);
+    }
+    return directInputs.get(file);
   }
 
   return {
     files,
+    slowTests: selectFiles(files, SLOW_TESTS),
 
     /** Returns the patterns in the `@covers` lines of these test files. */
     listCovered(tests) {
-      return tests.flatMap((file) => coverage.get(file) ?? []).flatMap((line) => line.trim().split(/\s+/).slice(2));
+      const lines = tests.flatMap((file) => coverage.get(file) ?? []);
+      return lines.flatMap((line) =>
+        line
+          .replace(/ \*\/$/, '')
+          .trim()
+          .split(/\s+/)
+          .slice(2),
+      );
     },
 
     /** Returns these files, and everything under `test` that they use. */
@@ -72,12 +77,11 @@ function resolveReference(file, reference) {
 }
 
 /** Maps each TypeScript file under `test` to its matches. */
-function searchTests(commit, expression) {
+function searchTests(expression) {
   const options = ['--null', '--only-matching', '--no-line-number', '--no-column', '--no-color', '-E'];
   const matches = new Map();
-  for (const line of git('grep', ...options, '-e', expression, commit ?? '--untracked', '--', 'test/*.ts')) {
-    const [name, match] = line.split('\0');
-    const file = commit === null ? name : name.slice(commit.length + 1);
+  for (const line of git('grep', ...options, '-e', expression, '--untracked', '--', 'test/*.ts')) {
+    const [file, match] = line.split('\0');
     matches.set(file, [...(matches.get(file) ?? []), match]);
   }
   return matches;
