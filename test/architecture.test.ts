@@ -144,12 +144,19 @@ const ADAPTER_IMPORTS = ['ports', 'domain', 'json', 'lxd', 'chat', 'app', 'messa
 /** Code shared by the Slack and Discord adapters. */
 const CHAT_COMMON = 'adapters/chat-common';
 const CHAT_ADAPTERS = ['adapters/slack', 'adapters/discord'];
+const HTTP_CLIENT = 'adapters/http';
+const HTTP_ADAPTERS = [...CHAT_ADAPTERS, 'adapters/webhook'];
 const COMPOSITION_ROOTS = ['bootstrap', 'cli'];
 
 function getAllowedImports(moduleName: string): readonly string[] | 'everything' {
   if (COMPOSITION_ROOTS.includes(moduleName)) return 'everything';
   if (moduleName.startsWith('adapters/'))
-    return [...ADAPTER_IMPORTS, moduleName, ...(CHAT_ADAPTERS.includes(moduleName) ? [CHAT_COMMON] : [])];
+    return [
+      ...ADAPTER_IMPORTS,
+      moduleName,
+      ...(CHAT_ADAPTERS.includes(moduleName) ? [CHAT_COMMON] : []),
+      ...(HTTP_ADAPTERS.includes(moduleName) ? [HTTP_CLIENT] : []),
+    ];
   return ALLOWED_IMPORTS[moduleName] ?? [];
 }
 
@@ -160,6 +167,7 @@ const SDK_MODULES: Readonly<Record<string, readonly string[]>> = {
   'node-ssh': ['adapters/ssh'],
   ssh2: ['adapters/ssh', 'simulator'],
   'better-sqlite3': ['adapters/sqlite'],
+  undici: [HTTP_CLIENT],
   pino: ['adapters/system'],
   yaml: ['config'],
   'prom-client': ['adapters/metrics'],
@@ -347,6 +355,11 @@ describe('architecture rules', () => {
         PURE_MODULES.includes(getModule(file.path)) &&
         /\basync\s+function|\basync\s*\(|\bPromise\s*[<.(]|\bawait\s+[a-z]+[.(]/.test(file.text),
     );
+    expect(violations.map((file) => file.path)).toEqual([]);
+  });
+
+  test('no module calls the built-in fetch, which reuses dead connections after a timeout', () => {
+    const violations = SOURCES.filter(({ text }) => /(?<!async |undici\.)\bfetch\(/.test(text));
     expect(violations.map((file) => file.path)).toEqual([]);
   });
 

@@ -21,6 +21,7 @@ import {
 } from 'discord.js';
 import { MAX_UPLOAD_TIMEOUT_MS, computeUploadTimeoutMs } from '../../chat/upload.ts';
 import type { FileAttachment } from '../../ports/chat.ts';
+import { fetchResponse, type HttpRequest } from '../http/client.ts';
 import { THREAD_LIMITS } from './limits.ts';
 import type { CommandJson } from './registration.ts';
 
@@ -69,7 +70,7 @@ const MAX_RATE_LIMIT_WAIT_MS = 5_000;
 const TIMEOUT_MS = 10_000;
 
 /**
- * Builds REST client options that use Node's built-in `fetch`. By default, discord.js shares a process-wide connection
+ * Builds REST client options that use Lockstep's HTTP client. By default, discord.js shares a process-wide connection
  * pool with the Slack SDK, which uses a different version of the same HTTP library. If Slack is loaded first, every
  * upload through that pool fails with "action is not a function".
  */
@@ -79,18 +80,17 @@ export function buildRestOptions(
   return {
     ...(options.api === undefined ? {} : { api: options.api }),
     version: options.version ?? '10',
-    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the same interface, declared by two versions of one library
-    makeRequest: fetchUnwrapped as unknown as RESTOptions['makeRequest'],
+    makeRequest: fetchUnwrapped,
   };
 }
 
 /**
- * Calls `fetch` and unwraps its generic "fetch failed" error, because discord.js and `errors.ts` expect the underlying
- * network error code.
+ * Sends the request and unwraps the generic "fetch failed" error, because discord.js and `errors.ts` expect the
+ * underlying network error code.
  */
-async function fetchUnwrapped(url: string, init: RequestInit): Promise<Response> {
+async function fetchUnwrapped(url: string, request: HttpRequest): ReturnType<typeof fetchResponse> {
   try {
-    return await fetch(url, init);
+    return await fetchResponse(url, request);
   } catch (error) {
     throw error instanceof TypeError && error.cause instanceof Error ? error.cause : error;
   }

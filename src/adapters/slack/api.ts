@@ -9,6 +9,7 @@ import { computeUploadTimeoutMs } from '../../chat/upload.ts';
 import type { FileAttachment } from '../../ports/chat.ts';
 import type { Clock } from '../../ports/system.ts';
 import { isRecord } from '../../domain/common/json.ts';
+import { fetchResponse } from '../http/client.ts';
 import { getString, type Json } from './json.ts';
 
 export interface SlackApi {
@@ -36,6 +37,7 @@ const TIMEOUT_MS = 8_000;
 export function buildClientOptions({ apiUrl, logger }: Pick<ApiOptions, 'apiUrl' | 'logger'>): webApi.WebClientOptions {
   return {
     logger,
+    fetch: fetchResponse,
     retryConfig: { retries: 0 },
     rejectRateLimitedCalls: true,
     timeout: TIMEOUT_MS,
@@ -50,7 +52,7 @@ export function createApi(options: ApiOptions): SlackApi {
   const client = new webApi.WebClient(botToken, {
     ...buildClientOptions(options),
     async fetch(input, init) {
-      const response = await fetch(input, init);
+      const response = await fetchResponse(input, init);
       const date = Date.parse(response.headers.get('date') ?? '');
       if (!Number.isNaN(date)) clockOffset = clock.nowMs() - date;
       return response;
@@ -106,14 +108,13 @@ export async function fetchPermalink(api: SlackApi, channel: string, ts: string)
 }
 
 async function postResponse(url: string, body: Json): Promise<void> {
-  const response = await fetch(url, {
+  const response = await fetchResponse(url, {
     method: 'POST',
     headers: { 'content-type': 'application/json; charset=utf-8' },
     body: JSON.stringify(body),
     redirect: 'error',
     signal: AbortSignal.timeout(TIMEOUT_MS),
   });
-  await response.arrayBuffer();
   if (response.status === 429)
     throw new webApi.WebAPIRateLimitedError(Number(response.headers.get('retry-after')) || 1);
   if (!response.ok) throw new Error(`response_url returned HTTP ${response.status}`);

@@ -5,6 +5,7 @@ import { truncate } from '../../domain/common/truncate.ts';
 import { WEBHOOK_TEXT } from '../../messages/webhook.ts';
 import type { DeliveryResult } from '../../ports/chat.ts';
 import type { Webhook, WebhookEvent } from '../../ports/webhook.ts';
+import { fetchResponseHead, type ResponseHead } from '../http/client.ts';
 
 const TIMEOUT_MS = 10_000;
 const MAX_TEXT_LENGTH = 500;
@@ -23,9 +24,8 @@ export function createWebhook(address: string): Webhook {
     async send(event) {
       try {
         const signal = AbortSignal.timeout(TIMEOUT_MS);
-        const response = await fetch(url, { method: 'POST', headers, body: toBody(event), redirect: 'manual', signal });
-        await response.body?.cancel();
-        return toResult(event, response);
+        const request = { method: 'POST', headers, body: toBody(event), redirect: 'manual', signal } as const;
+        return toResult(event, await fetchResponseHead(url, request));
       } catch (error) {
         return { kind: 'retry', afterMs: 0, reason: WEBHOOK_TEXT.unreachable(getErrorCode(error)) };
       }
@@ -61,7 +61,7 @@ function toBody({
   });
 }
 
-function toResult({ id }: WebhookEvent, { ok, status, headers }: Response): DeliveryResult {
+function toResult({ id }: WebhookEvent, { ok, status, headers }: ResponseHead): DeliveryResult {
   if (ok) return { kind: 'delivered', externalId: id };
   const reason = WEBHOOK_TEXT.refused(status);
   if (REJECTED_BODY.includes(status)) return { kind: 'gone', reason };

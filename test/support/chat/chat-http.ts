@@ -23,6 +23,8 @@ export interface Listener {
   close(): Promise<void>;
 }
 
+export type Listen = typeof listenOnLoopback;
+
 export function isJson(value: unknown): value is Json {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

@@ -2,7 +2,7 @@
  * A small, strict fake of Discord with one guild. It serves REST v10 and the gateway on one loopback port. This file
  * only wires the parts together. The clock is injectable, so tests do not have to wait for the 3 s and 15 min limits.
  */
-import { listenOnLoopback } from '../chat/chat-http.ts';
+import { listenOnLoopback, type Listen } from '../chat/chat-http.ts';
 import { createAppRoutes } from './app-routes.ts';
 import { CHANNEL_ROUTES } from './channel-routes.ts';
 import { createControls } from './controls.ts';
@@ -29,6 +29,8 @@ export interface DiscordServerOptions {
   readonly privilegedIntents?: number;
   /** Serves everything over TLS, as Discord does. */
   readonly tls?: { readonly key: string; readonly cert: string };
+  /** Replaces the HTTP/1.1 listener. */
+  readonly listen?: Listen;
 }
 
 export interface DiscordServer extends DiscordControls {
@@ -181,7 +183,8 @@ export async function startDiscordServer(options: DiscordServerOptions = {}): Pr
   });
   const routes = [...createAppRoutes(gatewayUrl), ...CHANNEL_ROUTES, ...INTERACTION_ROUTES];
   const rest = createRest(world, { token: TOKEN, routes });
-  const listener = await listenOnLoopback((request, response) => rest.handle(request, response), options.tls);
+  const listen = options.listen ?? listenOnLoopback;
+  const listener = await listen((request, response) => rest.handle(request, response), options.tls);
   listener.server.on('upgrade', (request, socket, head) => gateway.upgrade(request, socket, head));
   let copies = 1;
   return {

@@ -3,7 +3,7 @@
  * deliveries. This file only wires the parts together. The clock is injectable, so tests do not have to wait for the 3
  * s, 30 min and per-second limits.
  */
-import { listenOnLoopback } from '../chat/chat-http.ts';
+import { listenOnLoopback, type Listen } from '../chat/chat-http.ts';
 import { createControls } from './controls.ts';
 import type { SlackControls } from './controls.ts';
 import { createHttpDelivery } from './http-delivery.ts';
@@ -40,6 +40,8 @@ export interface SlackServerOptions {
   readonly rates?: 'record' | 'enforce';
   /** Serves everything over TLS, as Slack does. */
   readonly tls?: { readonly key: string; readonly cert: string };
+  /** Replaces the HTTP/1.1 listener. */
+  readonly listen?: Listen;
 }
 
 export interface SlackServer extends SlackControls {
@@ -170,7 +172,8 @@ export async function startSlackServer(options: SlackServerOptions = {}): Promis
     origin,
     newSocketUrl: () => `${listener.url('ws')}/link/?ticket=${socketMode.newTicket()}`,
   });
-  const listener = await listenOnLoopback((request, response) => api.handle(request, response), options.tls);
+  const listen = options.listen ?? listenOnLoopback;
+  const listener = await listen((request, response) => api.handle(request, response), options.tls);
   listener.server.on('upgrade', (request, socket, head) => socketMode.upgrade(request, socket, head));
   const use = (transport: Transport): void => {
     http = transport.kind === 'http' ? createHttpDelivery(world, transport.url, () => signing) : undefined;
