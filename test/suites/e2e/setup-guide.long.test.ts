@@ -11,6 +11,7 @@ import { join } from 'node:path';
 import { afterEach, expect, test } from 'vitest';
 import { requirePage, ROOT } from '../docs/pages.ts';
 import { CLI } from '../../support/runner/build.ts';
+import { createChatCertificate } from '../../support/chat/certificate.ts';
 import { startDiscordServer } from '../../support/discord/server.ts';
 import { startProxy } from '../../support/system/http-proxy.ts';
 import { startSlackServer } from '../../support/slack/server.ts';
@@ -50,13 +51,6 @@ const PLATFORMS = {
   },
 };
 
-function createCertificate(home) {
-  const request = 'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=test -keyout key -out cert';
-  const names = 'subjectAltName=DNS:slack.com,DNS:discord.com,IP:127.0.0.1';
-  execFileSync('openssl', [...request.split(' '), '-addext', names], { cwd: home, stdio: 'ignore' });
-  return { key: readFileSync(join(home, 'key'), 'utf8'), cert: readFileSync(join(home, 'cert'), 'utf8') };
-}
-
 /** Runs a block in a terminal of its own until it prints `ready`. Returns its output, and a function that presses Ctrl-C. */
 async function openTerminal(block, options, ready) {
   const child = spawn('bash', ['-ec', block], { ...options, detached: true });
@@ -79,11 +73,13 @@ test.each(Object.keys(PLATFORMS))('the trial leads to a card and then to a recov
   const edit = (name, change) => writeFileSync(join(home, name), change(readFileSync(join(home, name), 'utf8')));
   copyFileSync(join(ROOT, '.env.example'), join(home, '.env.example'));
   writeFileSync(join(home, 'lockstep'), `#!/bin/sh\nexec '${process.execPath}' '${CLI}' "$@"\n`, { mode: 0o755 });
-  const { server, user, variables, enter } = await PLATFORMS[platform](createCertificate(home));
+  const certificate = createChatCertificate(home);
+  const { server, user, variables, enter } = await PLATFORMS[platform](certificate.tls);
   cleanup.push(() => server.close());
-  const proxy = await startProxy(cleanup, { port: Number(new URL(server.apiUrl).port) });
+  const port = Number(new URL(server.apiUrl).port);
+  const proxy = await startProxy(cleanup, { ports: { 'slack.com': port, 'discord.com': port } });
   const env = { PATH: `${home}:${process.env['PATH']}`, HOME: home, HTTPS_PROXY: proxy.url };
-  const options = { cwd: home, env: { ...env, NODE_EXTRA_CA_CERTS: join(home, 'cert') } };
+  const options = { cwd: home, env: { ...env, NODE_EXTRA_CA_CERTS: certificate.path } };
   const readChannel = () => JSON.stringify([...server.world.messages.values()]);
 
   execFileSync('bash', ['-ec', createEnvFile], options);

@@ -7,8 +7,11 @@ export interface Proxy {
   readonly requests: { readonly target: string; readonly login: string }[];
 }
 
-/** Starts a proxy that tunnels to `port`, or else the requested one, on 127.0.0.1, regardless of the requested host. */
-export async function startProxy(cleanup, { status = 200, port = 0 } = {}): Promise<Proxy> {
+/**
+ * Starts a proxy that tunnels to 127.0.0.1, regardless of the requested host. It connects to that host's entry in
+ * `ports`, or else to the requested port.
+ */
+export async function startProxy(cleanup, { status = 200, ports = {} } = {}): Promise<Proxy> {
   const requests: Proxy['requests'] = [];
   const open = new Set<Socket>();
   const server = createServer();
@@ -22,7 +25,8 @@ export async function startProxy(cleanup, { status = 200, port = 0 } = {}): Prom
       client.end(`HTTP/1.1 ${status} No\r\n\r\n`);
       return;
     }
-    const upstream = connect(port || Number(request.url?.split(':')[1]), '127.0.0.1', () => {
+    const [host, port] = (request.url ?? '').split(':');
+    const upstream = connect(ports[host] ?? Number(port), '127.0.0.1', () => {
       client.write('HTTP/1.1 200 Connection established\r\n\r\n');
       upstream.write(head);
       upstream.pipe(client).pipe(upstream);
