@@ -21,6 +21,8 @@ jobs:
       fail-fast: false
       matrix:
         node: [20, 22, 24]
+        include:
+          - {node: 26, npm: 12}
     steps:
       - uses: actions/checkout@v5
         with:
@@ -29,5 +31,7 @@ jobs:
         with:
           node-version: ${{ matrix.node }}
           cache: npm
+      - if: matrix.npm
+        run: npm install -g npm@${{ matrix.npm }}
       - run: npm ci
       - run: npm run check
