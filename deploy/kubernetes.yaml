@@ -1,5 +1,5 @@
-# Runs a single Lockstep instance: kubectl apply -f kubernetes.yaml. Requires a Secret named lockstep with the files clusters.yaml,
-# known_hosts and key, plus one file per token, named after its environment variable. docs/deployment.md shows how to create it.
+# Runs a single Lockstep instance: kubectl apply -f kubernetes.yaml. Requires a Secret named lockstep with clusters.yaml and the files
+# that it names, plus one file per token, named after its environment variable. docs/deployment.md shows how to create it.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -8,6 +8,8 @@ metadata:
 spec:
   # Do not scale up: only one process can use the data directory, and a second one would wait for it.
   replicas: 1
+  # With the default policy, a restart or a new image does not replace a pod that is not ready, for example after a token was revoked.
+  podManagementPolicy: Parallel
   serviceName: lockstep
   selector:
     matchLabels: {app.kubernetes.io/name: lockstep}

@@ -1,12 +1,19 @@
 /**
  * Validates `deploy/kubernetes.yaml` against the Kubernetes schemas, and against Lockstep's health endpoints and
- * shutdown timeout.
+ * shutdown timeout. Checks the manual's Secret against the files of `lockstep init`.
  */
 import { readFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { z } from 'zod';
+import { parseInitOptions } from '../../../src/cli/init/options.ts';
+import { chooseTarget } from '../../../src/cli/init/target.ts';
+import { renderConfigFiles } from '../../../src/cli/init/write-config.ts';
 import { VARIABLES } from '../../../src/config/variables.ts';
+import { PRIVATE_KEY, requireConfig } from '../../config/support.ts';
+import { requirePage } from '../docs/pages.ts';
 
 const read = (path) => readFileSync(new URL(`../../../${path}`, import.meta.url), 'utf8');
 const { $defs } = JSON.parse(read('test/fixtures/kubernetes/schemas.json'));
@@ -52,4 +59,43 @@ test('probes the health endpoints on the metrics port and sets only known enviro
   const env = new Map(container.env.map(({ name, value }) => [name, value]));
   expect([...env.keys()].filter((name) => name !== 'CREDENTIALS_DIRECTORY' && !VARIABLES.includes(name))).toEqual([]);
   expect(container.ports).toEqual([{ name: 'metrics', containerPort: Number(env.get('LOCKSTEP_METRICS_PORT')) }]);
+});
+
+test('a rollout does not wait for a broken pod to become ready', () => {
+  expect(statefulSet.spec.podManagementPolicy).toBe('Parallel');
+});
+
+const findBlock = (page, mark) => requirePage(page).blocks.find(({ marks }) => marks.includes(mark)).text;
+
+/** Maps the name of each file that the manual's `lockstep init` writes for the service to its content. */
+async function renderInitFiles() {
+  const options = parseInitOptions(findBlock('setup.md', 'for=init').split(' ').slice(2)).value;
+  const route = { destination: options.seed, hostName: 'm1', port: 22, proxy: null, hasKeyAlias: false };
+  const configPath = join(tmpdir(), 'clusters.yaml');
+  const target = (await chooseTarget(null, options, route, { configPath, clusters: null })).value;
+  const files = [
+    { path: target.keyPath, text: PRIVATE_KEY },
+    { path: target.knownHostsPath, text: '' },
+    ...renderConfigFiles(target, [{ name: 'm1', route }], 'node-ssh', null),
+  ];
+  return Object.fromEntries(files.map(({ path, text }) => [basename(path), text]));
+}
+
+test("the manual's Secret has the files of lockstep init, and the pod can load them", async () => {
+  const token = `${'a'.repeat(24)}.test.${'b'.repeat(24)}`;
+  const available = { ...(await renderInitFiles()), DISCORD_BOT_TOKEN: token };
+  const recipe = findBlock('deployment.md', 'for=kubernetes');
+  const names = [...recipe.matchAll(/--from-file=(\S+)/g)].map(([, name]) => name);
+  expect(new Set(names)).toEqual(new Set(Object.keys(available)));
+
+  const { name: volume, secret } = pod.volumes.find((candidate) => 'secret' in candidate);
+  expect(recipe).toContain(`create secret generic ${secret.secretName} `);
+  const { mountPath } = container.volumeMounts.find(({ name }) => name === volume);
+  const mounted = { mode: secret.defaultMode, own: false, fixed: true };
+  const config = requireConfig({
+    files: Object.fromEntries(names.map((name) => [join(mountPath, name), { ...mounted, text: available[name] }])),
+    env: Object.fromEntries(container.env.map(({ name, value }) => [name, value])),
+    options: { cwd: '/', clusters: 'required' },
+  });
+  expect(config).toMatchObject({ clusters: [{ name: 'prod' }], discord: { token }, warnings: [] });
 });
