@@ -4,6 +4,8 @@ ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 COMMIT=$(git -C "$ROOT" -c safe.directory='*' rev-parse HEAD)
 CI_USER=lockstep-ci
 APT_INSTALL='DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends'
+# Node.js 20 may have to compile the database driver, which takes minutes with full optimization.
+NPM_CI='CFLAGS=-O1 CXXFLAGS=-O1 JOBS=max npm ci'
 RUN_TESTS='npx vitest run --config test/vitest.config.ts'
 # Log lines shown for a failed stage. With the heading and the totals they fit in the last 60 lines of output.
 # A failure report (test/support/runner/failure-report.ts) is shorter than this.
@@ -39,11 +41,6 @@ prepare() {
     g++ make python3 git sudo lxd lxd-client openssh-server openssh-client iproute2 nftables procps sqlite3 curl \
     faketime zsh fish tcsh prometheus systemd debhelper shellcheck groff-base strace openssl rsync" || exit
   create_clone || { echo "The clone for $CI_USER could not be created."; FAILED=1; exit 1; }
-}
-
-install_dependencies() {
-  # Node.js 20 may have to compile the database driver, which takes minutes with full optimization.
-  stage "npm ci on Node.js $(node --version)" 900 as_user "CFLAGS=-O1 CXXFLAGS=-O1 JOBS=max npm ci"
 }
 
 create_clone() {

@@ -1,4 +1,8 @@
-/** Node.js reads `NODE_EXTRA_CA_CERTS` only at startup, so the request is sent by a child process. */
+/**
+ * Node.js reads `NODE_EXTRA_CA_CERTS` only at startup, so the request is sent by a child process.
+ *
+ * @covers src/adapters/http
+ */
 import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -28,6 +28,8 @@ const SIMULATED: Selection = {
     'test/app/fleet/shared-outage.long.test.ts': WHOLE,
     'test/tools/gallery/conversations.long.test.ts': WHOLE,
     'test/suites/e2e/legacy-run.long.test.ts': WHOLE,
+    // Only Node.js 26 would choose HTTP/2 by itself.
+    'test/adapters/http/lost-connections.long.test.ts': WHOLE,
   },
 };
 
