@@ -83,12 +83,13 @@ export function captureBaseline(input: StrategyInput, request: ProcedureRequest)
 function buildBaseline(context: PlannerContext, request: ProcedureRequest): Baseline {
   return {
     ...(getRules(request).targets?.(context, request) ?? withCurrentSchema(context, [])),
-    instances: context.reached.map(({ member, facts }) => ({
-      member,
-      pids: facts.instances?.running.map(({ pid }) => pid) ?? [],
-    })),
+    instances: context.reached.flatMap(({ member, facts: { instances } }) =>
+      instances === null ? [] : [{ member, pids: instances.running.map(({ pid }) => pid) }],
+    ),
     lxcfs: context.reached.flatMap(({ member, facts }) => captureLxcfs(member, facts)),
-    changes: context.reached.map(({ member, facts }) => ({ member, ids: facts.changes?.map(({ id }) => id) ?? [] })),
+    changes: context.reached.flatMap(({ member, facts: { changes } }) =>
+      changes === null ? [] : [{ member, ids: changes.map(({ id }) => id) }],
+    ),
   };
 }
 

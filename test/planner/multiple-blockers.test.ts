@@ -138,7 +138,7 @@ describe('the verification baseline', () => {
     expect(listTargets(latentSkew(), 'sql-live')).toEqual(['m1 402', 'm2 402']);
   });
 
-  test('records instances, LXCFS and snapd changes for each reachable member, with empty values for unreadable facts', () => {
+  test('records instances, LXCFS and snapd changes for each reachable member, except for unreadable lists', () => {
     const running = [7, 8].map((pid) => ({ pid, name: `c${pid}` }));
     const changes = [{ id: '5', status: 'Done', summary: 'x', spawn: null }];
     const probed = downgradedAll({
@@ -147,18 +147,12 @@ describe('the verification baseline', () => {
       m3: { reach: UNREACHABLE },
     });
     expect(buildTestBaseline(probed)).toMatchObject({
-      instances: [
-        { member: 'm1', pids: [7, 8] },
-        { member: 'm2', pids: [] },
-      ],
+      instances: [{ member: 'm1', pids: [7, 8] }],
       lxcfs: [
         { member: 'm1', pid: 77 },
         { member: 'm2', pid: null },
       ],
-      changes: [
-        { member: 'm1', ids: ['5'] },
-        { member: 'm2', ids: [] },
-      ],
+      changes: [{ member: 'm1', ids: ['5'] }],
     });
   });
 });

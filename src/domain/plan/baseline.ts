@@ -10,7 +10,7 @@ export interface MemberTarget {
 
 /**
  * Each member's expected API extension count and schema version, and the pre-run state that verification compares the
- * cluster with.
+ * cluster with. A member has no entry in a list that could not be read from it.
  */
 export interface Baseline {
   readonly targets: readonly MemberTarget[];

@@ -76,12 +76,12 @@ function checkStatus(
 ): readonly UnmetCondition[] {
   const { member } = target;
   const evacuated = findLiveRow(diagnosis.rows, member)?.state === 'evacuated';
-  const wanted = evacuated ? 'evacuated' : 'online';
+  const wanted = isLive(diagnosis.rows) ? [evacuated ? 'evacuated' : 'online'] : ['evacuated', 'online'];
   const lists = observation.members.flatMap(({ facts }) => (facts?.clusterList ? [facts.clusterList] : []));
   const statuses = lists.map((list) => list.find(({ name }) => name === member)?.status.toLowerCase() ?? 'missing');
   const counts = new Set(diagnosis.rows?.rows.map(({ apiExtensions }) => apiExtensions));
   const mayBlock = plan.strategy === 'sql-live' && counts.size > 1;
-  const isAcceptable = (status: string): boolean => status === wanted || (mayBlock && status === 'blocked');
+  const isAcceptable = (status: string): boolean => wanted.includes(status) || (mayBlock && status === 'blocked');
   const unexpected = statuses.find((status) => !isAcceptable(status));
   if (statuses.length > 0 && unexpected === undefined) return [];
   return [{ code: 'status', member, listed: unexpected ?? null, lasting: false }];

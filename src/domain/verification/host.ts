@@ -28,7 +28,8 @@ function checkChanges(
   { changes, snap }: MemberFacts,
 ): readonly UnmetCondition[] {
   if (changes === null) return [{ code: 'changes-unknown', member, lasting: false }];
-  const before = input.plan.baseline.changes.find((one) => one.member === member)?.ids ?? [];
+  const before = input.plan.baseline.changes.find((one) => one.member === member)?.ids;
+  if (before === undefined) return [];
   const target = findTargetRevision(input, member);
   const refreshed = target !== null;
   const since = changes.filter(

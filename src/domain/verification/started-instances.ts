@@ -20,7 +20,8 @@ export function listStartedInstances(
   );
   if (instancesStopped > 0 || moves) return [];
   return observation.members.flatMap(({ member, facts }) => {
-    const before = instances.find((one) => one.member === member)?.pids ?? [];
+    const before = instances.find((one) => one.member === member)?.pids;
+    if (before === undefined) return [];
     const names = (facts?.instances?.running ?? []).filter(({ pid }) => !before.includes(pid)).map(({ name }) => name);
     const shown = names.slice(0, MAX_NAMES).map((name) => name.slice(0, MAX_NAME_LENGTH));
     return names.length === 0 ? [] : [{ member, names: shown, all: names.length }];

@@ -55,11 +55,10 @@ describe('the snapd change check', () => {
     ).toEqual([permanent('snap-change m1', '(change 7)')]);
   });
 
-  test('checks all changes on a member that has no baseline', () => {
+  test('takes no change for new on a member whose earlier changes are unknown', () => {
     const recoveryPlan = patchPlan();
     const withoutBaseline: Plan = { ...recoveryPlan, baseline: { ...recoveryPlan.baseline, changes: [] } };
-    expect(unmetAfter('Refresh "lxd" snap', withoutBaseline)).toEqual(foreign);
-    expect(unmetAfter('Hold general refreshes for "lxd"', withoutBaseline)).toEqual([]);
+    expect(unmetAfter('Refresh "lxd" snap', withoutBaseline)).toEqual([]);
   });
 
   test('reports several changes in one message', () => {
