@@ -38,7 +38,7 @@ import {
 } from './instance-fate.ts';
 import { findLeaderName, countMajority, isRaftEntryOf, isVoter } from '../cluster/raft.ts';
 import { isDown, isReady } from '../cluster/liveness.ts';
-import { findLiveRow, findSilenceMs } from '../cluster/freshness.ts';
+import { findLiveRow, findSilenceMs, isLive } from '../cluster/freshness.ts';
 import { isDisabledAtBoot } from '../cluster/host-state.ts';
 
 export interface StopGateInput {
@@ -198,6 +198,8 @@ export function checkHalfUpgraded({ reached }: DiagnosisContext): readonly StopB
 function checkInstances(context: DiagnosisContext, input: StopGateInput): CheckResult {
   const reading = readOwn(input, ({ workload }) => workload);
   if (!reading.ok) return { blockers: [{ kind: 'unknown', check: 'instances', text: reading.error }] };
+  // Only the live rows say which members can take instances.
+  if (!isLive(context.rows)) return { blockers: [{ kind: 'unknown', check: 'instances', text: null }] };
   const own = context.members.find(({ member }) => member === input.member);
   const evacuation = {
     workload: reading.value,
@@ -304,12 +306,13 @@ function noteUncheckedTargets(
 
 /** systemd lets root reboot despite an inhibitor lock. */
 function checkHost({ reached }: DiagnosisContext, { maintenance, member }: StopGateInput): CheckResult {
-  const holders = findMaintenanceFacts(maintenance, member)?.inhibitors ?? [];
+  const { inhibitors: holders = [], inhibitorsError: text } = findMaintenanceFacts(maintenance, member) ?? {};
   const snaps = listUnheldCompanions(reached);
   const isDisabled = reached.some((one) => one.member === member && one.phase === 'serving' && isDisabledAtBoot(one));
   return {
     blockers: [
       ...(holders.length === 0 ? [] : [{ kind: 'inhibitor', holders } as const]),
+      ...(text === undefined ? [] : [{ kind: 'unknown', check: 'host', text } as const]),
       ...(isDisabled ? [{ kind: 'disabled-at-boot' } as const] : []),
     ],
     notes: snaps.length === 0 ? [] : [{ kind: 'companions-not-held', snaps }],

@@ -137,6 +137,8 @@ export interface MaintenanceFacts {
   readonly bootId: string | null;
   /** The programs that hold a blocking shutdown inhibitor lock. Absent if there are none. Untrusted member output. */
   readonly inhibitors?: readonly string[];
+  /** Why the inhibitors could not be listed. Untrusted member output. */
+  readonly inhibitorsError?: string;
   /** The names of the cluster's links to other clusters. Absent if LXD was not asked. Untrusted member output. */
   readonly clusterLinks?: readonly string[];
   /** The operations on this member, in all projects. */

@@ -116,7 +116,7 @@ describe('a dump on disk', () => {
       assessM1({ maintenance }, { members: threeMemberSpecs(THREE_VOTERS), source, row: EVACUATED }).fates?.map(
         ({ fate }) => fate.kind,
       );
-    expect([listFates('live'), listFates('disk')]).toEqual([['left-running'], ['stopped']]);
+    expect([listFates('live'), listFates('disk')]).toEqual([['left-running'], undefined]);
   });
 });
 

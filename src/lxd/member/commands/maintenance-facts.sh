@@ -20,7 +20,7 @@ run_maintenance_facts() {
   collect_ceph &
   collect_ovn nb &
   collect_ovn sb &
-  { print_inhibitors >"$parts_dir/inhibitors"; add_part inhibitors 0; } &
+  { print_inhibitors >"$parts_dir/inhibitors"; add_part inhibitors $?; } &
   echo "boot-id $(first_line "$PROC/sys/kernel/random/boot_id")" >"$parts_dir/boot"
   add_part boot 0
   wait
