@@ -50,7 +50,7 @@ function parseSuppliedCertificate(parts: ProbeParts): SuppliedPairFacts['certifi
 
 /** Returns null if the probe did not read the certificates. */
 export function parseCertificates(parts: ProbeParts): NonNullable<MemberFacts['certificates']> | null {
-  if (!parts.has('cluster.crt')) return null;
+  if (['cluster.crt', 'server.crt'].some((name) => parts.get(name)?.code !== 0)) return null;
   const files = splitLines(getText(parts, 'files'));
   const server = decodeCertificate(parts, 'server.crt');
   return {

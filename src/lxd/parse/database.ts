@@ -90,7 +90,7 @@ function parseGlobalDatabase(parts: ProbeParts, at: number): Pick<DatabaseFacts,
 
 function parseLocalDatabase(parts: ProbeParts): Pick<DatabaseFacts, 'raft' | 'clusterAddress' | 'localSchema'> {
   const live = parseLiveTables(parts, 'local');
-  const disk = parts.get('sqlite-local.db')?.code === 0;
+  const disk = ['sqlite-local.db', 'disk-raft', 'disk-address'].every((name) => parts.get(name)?.code === 0);
   const raft = live?.[0] ?? parseDiskTable(parts, 'disk-raft');
   const wasRead = live !== null || disk;
   const address = parseConfigTable(live === null ? parseDiskTable(parts, 'disk-address') : live[2]).get(

@@ -47,7 +47,7 @@ test('treats a recent fatal line after a restart as a crash loop, even if the co
     'crash-looping',
   );
   expect(getDaemonPhase(facts('waiting', { unit: { restarts: 0, restartsLater: 0 }, log }), NOW)).toBe('waiting');
-  expect(getDaemonPhase(facts('waiting', { unit: { restarts: null, restartsLater: null }, log }), NOW)).toBe('waiting');
+  expect(getDaemonPhase(facts('waiting', { unit: { restarts: null, restartsLater: null }, log }), NOW)).toBe('unknown');
 });
 
 test('ignores an hour-old fatal line, even if the daemon has restarted', () => {

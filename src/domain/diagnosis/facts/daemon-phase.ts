@@ -57,8 +57,8 @@ function getNotReadyPhase(facts: MemberFacts, unit: UnitFacts | null, now: numbe
   const fatal = newest !== null && isRecentLine(newest, now) ? newest : null;
   const wait = findNewestLine(facts, [...WAITING_FOR_VERSIONS, ...WAITING_FOR_LEADER]);
   if (facts.stateFile === 'crashed') return 'crash-looping';
-  if (fatal !== null && restarts !== null && restarts > 0 && !isFailureSuperseded(facts, fatal, now))
-    return 'crash-looping';
+  if (fatal !== null && restarts !== 0 && !isFailureSuperseded(facts, fatal, now))
+    return restarts === null ? 'unknown' : 'crash-looping';
   if (facts.ready !== 'not-ready' || facts.notReadyReason === 'shutting-down') return 'unknown';
   // The daemon is not ready, has restarted before, and has logged no reason to wait. It could be waiting or about to
   // fail.
