@@ -190,7 +190,7 @@ test.each<[RefusalCode, string, ClusterObservation, Partial<PlanInput>]>([
     { strategy: 'stop-patch-start' },
   ],
   [
-    'stop-unsafe',
+    'probe-incomplete',
     'it is unknown whether the stop script can handle a crashed daemon',
     onM2({ stopKnowsCrashed: null }),
     { strategy: 'stop-patch-start' },

@@ -197,7 +197,8 @@ test.for<[string, readonly State[], string, string?]>([
   ['a repair of a sound member', [{}, {}, {}], 'certificate-in-place', 'm1'],
   ['a repair of the wrong member', [{}, {}, RENEWED], 'certificate-not-only', 'm1'],
   ['a repair without a valid certificate', [LOCKED_OUT, LOCKED_OUT, LOCKED_OUT], 'certificate-not-only', 'm1'],
-  ['a repair of an unidentified host', [{}, {}, { ...LOCKED_OUT, facts: { raft: null } }], 'certificate-stranger'],
+  ['a repair of an unidentified host', [{}, {}, { ...LOCKED_OUT, facts: { raft: [] } }], 'certificate-stranger'],
+  ['a repair of a host whose database is unread', [{}, {}, { ...LOCKED_OUT, facts: { raft: null } }], 'address-unread'],
   [
     'a repair of a host from another cluster',
     [{}, {}, { ...LOCKED_OUT, facts: { raft: [{ id: 1, address: '10.9.9.9:8443', name: 'x', role: 'voter' }] } }],

@@ -1,5 +1,5 @@
 /** Questions about one member's host that rules, guards and gates share. */
-import type { LockFacts, MemberFacts } from '../observation/observation.ts';
+import { isSupported, type LockFacts, type MemberFacts } from '../observation/observation.ts';
 
 type HeldLock = Extract<LockFacts, { kind: 'held' }>;
 
@@ -22,4 +22,11 @@ export function isDisabledAtBoot({ facts: { unit } }: { readonly facts: MemberFa
 export function isStarved({ facts, phase }: { readonly facts: MemberFacts | null; readonly phase: string }): boolean {
   const isSilent = facts?.ready === 'no-answer' && (facts.notReadyReason ?? 'timed-out') === 'timed-out';
   return isSilent && phase === 'unknown' && facts.overload !== undefined && facts.process?.state !== 'suspended';
+}
+
+/** Whether the daemon may be ready, but the probe did not ask it. It asks only after systemd has said that it runs. */
+export function isUnasked({ facts, phase }: { readonly facts: MemberFacts; readonly phase: string }): boolean {
+  const mayRun = facts.unit === null ? facts.unitLoad === undefined : facts.unit.activeState === 'active';
+  const isUnknown = phase === 'unknown' && facts.process?.state !== 'suspended';
+  return isSupported(facts.install) && facts.ready === 'not-asked' && mayRun && isUnknown;
 }

@@ -85,6 +85,8 @@ export interface HealthRefusals {
   'disk-unread': WithMembers;
   'changes-unread': WithMembers;
   'processes-unread': WithMembers;
+  'log-unread': WithMembers;
+  'stop-script-unread': WithMembers;
   'buckets-unread': WithoutMembers;
   'heartbeat-unread': WithMembers;
   'daemon-unclear': WithMembers;

@@ -28,6 +28,10 @@ export const HEALTH_REFUSALS: RefusalMessages<keyof HealthRefusals> = {
     `Not enough disk space on ${listAll(members)}: the backup requires more than ${factor} times the database size.`,
   'address-unread': ({ members }) =>
     `The cluster address of ${listAll(members)} could not be read, so the quorum is unknown.`,
+  'stop-script-unread': ({ members }) =>
+    `The snap's stop script on ${listAll(members)} could not be read, so a stop may also kill LXCFS.`,
+  'log-unread': ({ members }) =>
+    `The log on ${listAll(members)} could not be read, so the cause of the crash loop is unknown.`,
   'disk-unread': ({ members }) => `The free disk space on ${listAll(members)} could not be read.`,
   'changes-unread': ({ members }) =>
     `The snap changes on ${listAll(members)} could not be read, so a refresh may be in progress.`,

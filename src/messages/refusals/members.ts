@@ -31,7 +31,7 @@ export const MEMBER_REFUSALS: RefusalMessages<keyof MemberRefusals> = {
     `${PROBE_FAILURES[why](listAll(members))}. Lockstep must probe every member before it makes a change.`,
   'not-root': ({ members }) => `The probe did not run as root on ${listAll(members)}, and every change needs root.`,
   'no-table': () =>
-    'The nodes table could not be read from any member, so Lockstep does not know which rows to change.',
+    'The nodes table could not be read from any member, so Lockstep does not know which versions the cluster database expects.',
   'no-row-in-copy': ({ members }) =>
     `The cluster database timed out, and the copy on disk, which may be outdated, has no row for ${listAll(members)}.`,
   'no-row': ({ members }, pkg) =>

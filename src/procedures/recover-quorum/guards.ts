@@ -4,7 +4,7 @@ import { findHostLife } from '../../domain/maintenance/signs-of-life.ts';
 import type { OperationRequest, PlannedOperation } from '../../domain/message-params/operations.ts';
 import type { ConnectionResult, MemberObservation, RaftNode } from '../../domain/observation/observation.ts';
 import type { StageGate } from '../../domain/plan/step.ts';
-import { guardDisk } from '../shared/guard-health.ts';
+import { guardDisk, guardStopScript } from '../shared/guard-health.ts';
 import { guardHosts } from '../shared/guard-members.ts';
 import { isSameBinary, type PlannerContext, type ReachedMember } from '../shared/planner-context.ts';
 import { type Reason, refuseIf, refuseMembersIf } from '../shared/reasons.ts';
@@ -202,12 +202,7 @@ function guardSurvivors(survivors: PlannerContext): readonly Reason[] {
       'strategy-not-available',
       'restart-unit-unusable',
     ),
-    ...refuseMembersIf(
-      reached,
-      ({ phase, facts }) => phase !== 'stopped' && facts.stopKnowsCrashed !== true,
-      'stop-unsafe',
-      'stop-ends-lxcfs',
-    ),
+    ...guardStopScript(reached.filter(({ phase }) => phase !== 'stopped')),
     ...refuseMembersIf(
       reached,
       ({ facts, installed }) =>

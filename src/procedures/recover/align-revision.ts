@@ -32,7 +32,8 @@ function findAlignRevisionBlockers(context: PlannerContext): readonly Reason[] {
   const result = resolveVersionChange(context);
   const common = [...guardMembers(context), ...guardLatentSkew(context), ...guardCounts(context)];
   if (result.kind === 'unknown') {
-    const code = to === undefined || to === null ? 'mixed-binaries' : 'unknown-version';
+    const isMixed = (to === undefined || to === null) && result.reason.of !== 'nobody-measured';
+    const code = isMixed ? 'mixed-binaries' : 'unknown-version';
     return dedupeReasons([...common, { code, says: result.reason }]);
   }
   const { change } = result;

@@ -168,7 +168,7 @@ function formatRollbackHint({ rollback }: Plan): string {
 
 export const STRATEGY_REFUSALS: RefusalMessages<keyof StrategyRefusals> = {
   'target-not-taken': () => '--to requires --strategy planned-downgrade or --strategy align-revision.',
-  'nobody-serves': () => 'No member is online, so there is no live database to write to.',
+  'nobody-serves': () => 'No member is known to be online, so there is no live database to write to.',
   'live-unread': ({ members }) =>
     `${listAll(members)} ${inflect(members.length, 'is', 'are')} online, but the live database could not be read through ${inflect(members.length, 'it', 'them')}.`,
   'no-row-wrong': () => 'All API extension counts in the nodes table are correct.',

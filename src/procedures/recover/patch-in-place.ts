@@ -57,7 +57,7 @@ function guardPhases(context: PlannerContext): readonly Reason[] {
   return [
     ...guardNoneOnline(context),
     ...guardSelfHealing(context),
-    ...refuseIf(inPhase(context, 'crash-looping').length === 0, 'nobody-crash-loops', {
+    ...refuseIf(inPhase(context, 'crash-looping', 'unknown').length === 0, 'nobody-crash-loops', {
       of: 'nobody-loops',
       waiting: memberNames(inPhase(context, 'waiting')),
     }),

@@ -16,7 +16,7 @@ import {
   type StageDraft,
 } from '../shared/stage-drafts.ts';
 import { buildUntouchedInstances, buildCommonWarnings } from '../shared/effects.ts';
-import { guardFindings, guardHealth } from '../shared/guard-health.ts';
+import { guardFindings, guardHealth, guardUnasked } from '../shared/guard-health.ts';
 import { guardMembers } from '../shared/guard-members.ts';
 import { guardCounts, guardRunning, guardTrack } from '../shared/guard-versions.ts';
 import { withHealingDisabled } from '../shared/healing.ts';
@@ -81,7 +81,10 @@ function warnRemainingProblems(context: PlannerContext): readonly PlanWarningPar
 
 function findSqlLiveBlockers(context: PlannerContext): readonly Reason[] {
   const serving = inPhase(context, 'serving');
-  if (serving.length === 0) return [notApplicable({ of: 'nobody-serves' })];
+  if (serving.length === 0) {
+    const unasked = guardUnasked(context.reached);
+    return unasked.length > 0 ? unasked : [notApplicable({ of: 'nobody-serves' })];
+  }
   if (findLiveWriter(context) === null) return [notApplicable({ of: 'live-unread', members: memberNames(serving) })];
   if (listIncorrectRows(context).length === 0) return [notApplicable({ of: 'no-row-wrong' })];
   return dedupeReasons([

@@ -6,6 +6,7 @@
 import type { StepParams } from '../../domain/enums/step-kinds.ts';
 import type { InstanceImpactParams } from '../../domain/message-params/plan.ts';
 import type { PlanEffects } from '../../domain/plan/effects.ts';
+import { guardStopScript } from '../shared/guard-health.ts';
 import { listRunningInstanceCounts, buildCommonWarnings, buildPatchEffects } from '../shared/effects.ts';
 import { guardSelfHealing, findPatchBlockers } from './guard-patch.ts';
 import { withHealingDisabled } from '../shared/healing.ts';
@@ -104,11 +105,7 @@ function findStopPatchStartBlockers(context: PlannerContext): readonly Reason[] 
 
 function guardStop(context: PlannerContext): readonly Reason[] {
   const notReady = inPhase(context, 'crash-looping', 'waiting');
-  return [
-    ...guardSelfHealing(context),
-    ...refuseMembersIf(notReady, ({ facts }) => facts.stopKnowsCrashed !== true, 'stop-unsafe', 'stop-ends-lxcfs'),
-    ...guardInstances(context),
-  ];
+  return [...guardSelfHealing(context), ...guardStopScript(notReady), ...guardInstances(context)];
 }
 
 /**

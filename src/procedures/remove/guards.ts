@@ -9,6 +9,7 @@ import { type Reason, refuseIf } from '../shared/reasons.ts';
 import { findRemovalFacts, type RemovalSubject } from './subject.ts';
 import { selectFence } from '../../domain/diagnosis/facts/fence.ts';
 import { isOnline } from '../../domain/cluster/liveness.ts';
+import { guardUnasked } from '../shared/guard-health.ts';
 
 /** Returns the context in which only the survivors are configured. Other members may be dead as well. */
 export function toSurvivorContext(context: PlannerContext, survivors: readonly ReachedMember[]): PlannerContext {
@@ -21,7 +22,10 @@ export function guardSurvivors(context: PlannerContext, { member, survivors }: R
     .filter(({ kind }) => kind === 'cluster-split')
     .map((finding): Reason => ({ code: 'inventory-mismatch', says: { of: 'finding', finding, as: 'sentence' } }));
   if (splits.length > 0) return splits;
-  if (survivors.length === 0) return [{ code: 'quorum-lost', says: { of: 'removal-needs-leader', member } }];
+  if (survivors.length === 0) {
+    const unasked = guardUnasked(context.reached);
+    return unasked.length > 0 ? unasked : [{ code: 'quorum-lost', says: { of: 'removal-needs-leader', member } }];
+  }
   const own = toSurvivorContext(context, survivors);
   return [...guardHosts(own), ...guardAddresses(own), ...guardCertificates(own)];
 }

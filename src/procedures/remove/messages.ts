@@ -280,7 +280,7 @@ export const REMOVAL_REFUSALS: RefusalMessages<keyof RemovalRefusals> = {
   'member-alive': ({ member, sign, fence }, pkg) =>
     joinSentences(formatLifeSign(member, sign, pkg), fence ? formatFenceChoice(fence, pkg) : null),
   'removal-needs-leader': ({ member }) =>
-    `Removing ${member} needs a database leader, but no other member is online with a working database.`,
+    `Removing ${member} needs a database leader, but no other member is known to be online with a working database.`,
   'removal-not-read': ({ member }) => `The records of ${member} have not been read.`,
   'removal-unread': ({ member, reader, error }) =>
     `${reader} did not report the records of ${member}${error === '' ? '' : `: ${quoteOutput(error)}`}.`,

@@ -88,6 +88,14 @@ function guardUpdate(context: PlannerContext): readonly Reason[] {
 function guardRestart(context: PlannerContext, { source, members }: Renewal): readonly Reason[] {
   const hazards = guardStartHazards(context, members);
   if (hazards.length > 0) return hazards;
+  const unmatched = members.filter((one) => !isSameCluster(source, one));
+  const unread = refuseMembersIf(
+    unmatched.length === 0 ? [] : [source, ...unmatched],
+    ({ facts }) => facts.raft === null || facts.clusterAddress === null,
+    'probe-incomplete',
+    'address-unread',
+  );
+  if (unread.length > 0) return unread;
   return [
     ...refuseMembersIf(
       members,

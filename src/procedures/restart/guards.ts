@@ -12,6 +12,7 @@ import { findClusterVoters, isRewritten, listLiving } from '../../domain/cluster
 import { selectVoters } from '../../domain/cluster/raft.ts';
 import { hasFinding, guardRequestedHosts, guardStart } from '../shared/start.ts';
 import { hasDatabase, isOnline } from '../../domain/cluster/liveness.ts';
+import { guardUnasked } from '../shared/guard-health.ts';
 
 export function findRestartBlockers(context: PlannerContext, request: OperationRequest): readonly Reason[] {
   const inaccessible = guardRequestedHosts(context, request);
@@ -67,6 +68,8 @@ function guardMajority(context: PlannerContext, selection: RestartSelection): re
   const revived = listRevived(selection);
   const living = listLiving(context.reached);
   const left = living.filter((member) => !revived.includes(member));
+  const unasked = guardUnasked(left);
+  if (unasked.length > 0) return unasked;
   const voters = findClusterVoters(context.members);
   const down = left.filter(
     ({ member, phase, facts }) =>

@@ -3,7 +3,7 @@ import type { OperationRequest } from '../../domain/message-params/operations.ts
 import { listApprovedMembers, type PlannerContext, type ReachedMember } from '../shared/planner-context.ts';
 import { listLiving } from '../../domain/cluster/history.ts';
 import { hasFinding, listRequestedMembers } from '../shared/start.ts';
-import { isStarved } from '../../domain/cluster/host-state.ts';
+import { isStarved, isUnasked } from '../../domain/cluster/host-state.ts';
 import { hasDatabase, isOnline } from '../../domain/cluster/liveness.ts';
 import { findLeaderName } from '../../domain/cluster/raft.ts';
 
@@ -53,7 +53,7 @@ function classify(context: PlannerContext, member: ReachedMember): DaemonState {
   const isRunning = facts.unit?.activeState === 'active' && facts.process !== null;
   if (isRunning && facts.process.state === 'suspended') return 'hung';
   if (phase === 'crash-looping') return 'crash-looping';
-  if (!isRunning || isStarved(member)) return 'unclear';
+  if (!isRunning || isStarved(member) || isUnasked(member)) return 'unclear';
   if ((facts.process.ageMs ?? Infinity) < STARTUP_MS) return 'starting';
   return canStopWhileNotReady(member) ? 'not-ready' : 'hung';
 }

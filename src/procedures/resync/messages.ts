@@ -67,7 +67,7 @@ function formatStageTitle(member: string, { steps, gate }: PlanStage, pkg: Packa
 export const RESYNC_REFUSALS: RefusalMessages<keyof ResyncRefusals> = {
   'resync-online': ({ member }, pkg) => `${pkg.product} on ${member} is ready, so it could load its database files.`,
   'resync-no-majority': ({ member }) =>
-    `The other members have no quorum without ${member}, so its files may hold changes that exist nowhere else.`,
+    `The other members are not known to have a quorum without ${member}, so its files may hold changes that exist nowhere else.`,
   'resync-other-cause': ({ member }) =>
     `The error on ${member} does not come from the content of its database files, so a new copy would fail in the same way.`,
   'resync-no-source': ({ members }) => `No intact raft log could be read on ${listTruncated(members)}.`,

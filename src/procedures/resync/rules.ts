@@ -6,12 +6,12 @@ import { memberNames, type MemberName } from '../../domain/common/ids.ts';
 import type { StepParams } from '../../domain/enums/step-kinds.ts';
 import { getBlockerCheck } from '../../domain/maintenance/stop-gate.ts';
 import type { OperationRequest, PlannedOperation } from '../../domain/message-params/operations.ts';
-import { guardDisk } from '../shared/guard-health.ts';
+import { guardDisk, guardStopScript, guardUnasked } from '../shared/guard-health.ts';
 import type { PlannerContext, ReachedMember } from '../shared/planner-context.ts';
 import { type Reason, refuseIf, refuseMembersIf } from '../shared/reasons.ts';
 import { getPlanRunId, READY_AFTER_START_TIMEOUT_S, type StageDraft } from '../shared/stage-drafts.ts';
 import type { ProcedureRules } from '../procedure.ts';
-import { assessMemberStop } from '../shared/stop-reasons.ts';
+import { assessMemberStop, toStopReason } from '../shared/stop-reasons.ts';
 import {
   guardRequestedHosts,
   guardStart,
@@ -59,12 +59,7 @@ function findBlockers(context: PlannerContext, request: OperationRequest): reado
   return [
     ...requested.flatMap(({ member }) => guardCause(context, member)),
     ...guardDisk({ ...context, reached: requested }),
-    ...refuseMembersIf(
-      requested,
-      ({ phase, facts }) => phase !== 'stopped' && facts.stopKnowsCrashed !== true,
-      'stop-unsafe',
-      'stop-ends-lxcfs',
-    ),
+    ...guardStopScript(requested.filter(({ phase }) => phase !== 'stopped')),
     ...refuseMembersIf(requested, ({ facts }) => facts.instances === null, 'probe-incomplete', 'processes-unread'),
     ...refuseIf(findNewestIndex(context) === null, 'probe-incomplete', {
       of: 'resync-no-source',
@@ -78,10 +73,14 @@ function guardDiscard(context: PlannerContext, member: MemberName): readonly Rea
     return [{ code: 'strategy-not-available', says: { of: 'resync-online', member } }];
   }
   const { blockers } = assessMemberStop(context, member, 'daemon');
-  if (listOnline(context).length === 0 || blockers.some((blocker) => getBlockerCheck(blocker) === 'quorum')) {
-    return [{ code: 'quorum-lost', says: { of: 'resync-no-majority', member } }];
-  }
-  return guardHazards(context, member);
+  const quorum = blockers.find((blocker) => getBlockerCheck(blocker) === 'quorum');
+  const hasOnline = listOnline(context).length > 0;
+  const hasQuorum = hasOnline && quorum === undefined;
+  const unasked = guardUnasked(context.reached.filter((one) => !hasQuorum || one.member === member));
+  if (unasked.length > 0) return unasked;
+  if (hasQuorum) return guardHazards(context, member);
+  if (hasOnline && quorum?.kind === 'unknown') return [toStopReason(member, quorum)];
+  return [{ code: 'quorum-lost', says: { of: 'resync-no-majority', member } }];
 }
 
 /** Damaged files are the one hazard of a start that the run removes. */

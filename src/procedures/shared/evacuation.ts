@@ -19,6 +19,7 @@ import { getDaemonRules } from '../../domain/maintenance/daemon-rules.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
 import { isOnline } from '../../domain/cluster/liveness.ts';
 import { findLiveRow } from '../../domain/cluster/freshness.ts';
+import { guardUnasked } from './guard-health.ts';
 
 /** How long a gate may stay closed, in seconds. Heartbeats lag after a start, and LXD runs short background tasks. */
 export const GATE_WAIT_S = 120;
@@ -64,13 +65,19 @@ export function guardOneMember(context: PlannerContext, name: MemberName): reado
 }
 
 /** LXD would start an instance although a copy that it does not know about is running. */
-export function guardCopies({ input }: PlannerContext): readonly Reason[] {
-  return input.diagnosis.findings
+export function guardCopies({ input, reached }: PlannerContext): readonly Reason[] {
+  const copies = input.diagnosis.findings
     .filter((one) => risksSecondCopy(one) || one.kind === 'instance-unverified')
-    .map((finding) => ({ code: 'recover-first', says: { of: 'finding', finding, as: 'sentence' } }));
+    .map((finding): Reason => ({ code: 'recover-first', says: { of: 'finding', finding, as: 'sentence' } }));
+  return [
+    ...copies,
+    ...refuseMembersIf(reached, ({ facts }) => facts.instances === null, 'probe-incomplete', 'processes-unread'),
+  ];
 }
 
 export function guardOnline(members: readonly ReachedMember[]): readonly Reason[] {
+  const unasked = guardUnasked(members);
+  if (unasked.length > 0) return unasked;
   return refuseMembersIf(members, (member) => !isOnline(member), 'recover-first', 'members-offline');
 }
 

@@ -8,10 +8,11 @@ import { getFindingTraits, type FindingKind } from '../../domain/finding/finding
 import { isSupported, type MemberFacts, type SnapChange } from '../../domain/observation/observation.ts';
 import { guardHealing } from './healing.ts';
 import { refuseMembersIf, refuseIf, type Reason } from './reasons.ts';
-import { inPhase, type PlannerContext } from './planner-context.ts';
+import { inPhase, type PlannerContext, type ReachedMember } from './planner-context.ts';
 import { selectVoters } from '../../domain/cluster/raft.ts';
 import { findClusterVoters, listLiving } from '../../domain/cluster/history.ts';
 import { getClockSpreadMs, MAX_CLOCK_SKEW_MS } from '../../domain/cluster/freshness.ts';
+import { isUnasked } from '../../domain/cluster/host-state.ts';
 
 /** Required free disk space, as a multiple of the size of the database directory. */
 const DISK_FACTOR = 3;
@@ -39,8 +40,36 @@ export function guardHealth(context: PlannerContext): readonly Reason[] {
 function guardUnread(context: PlannerContext): readonly Reason[] {
   const snaps = context.reached.filter(({ facts }) => isSupported(facts.install));
   return [
-    ...refuseMembersIf(snaps, ({ facts }) => facts.changes === null, 'probe-incomplete', 'changes-unread'),
+    ...guardUnreadChanges(context),
     ...refuseMembersIf(snaps, ({ facts }) => facts.instances === null, 'probe-incomplete', 'processes-unread'),
+  ];
+}
+
+/** Comes before any guard that would count these members as offline. */
+export function guardUnasked(members: readonly ReachedMember[]): readonly Reason[] {
+  return refuseMembersIf(members, isUnasked, 'probe-incomplete', 'daemon-unclear');
+}
+
+/** Without the list of snapd's changes, a refresh may be in progress. */
+export function guardUnreadChanges({ reached }: PlannerContext): readonly Reason[] {
+  return refuseMembersIf(
+    reached,
+    ({ facts }) => isSupported(facts.install) && facts.changes === null,
+    'probe-incomplete',
+    'changes-unread',
+  );
+}
+
+/** Refuses unless the snap's stop script is known to leave LXCFS running on these members, whose daemons are not ready. */
+export function guardStopScript(members: readonly ReachedMember[]): readonly Reason[] {
+  return [
+    ...refuseMembersIf(members, ({ facts }) => facts.stopKnowsCrashed === false, 'stop-unsafe', 'stop-ends-lxcfs'),
+    ...refuseMembersIf(
+      members,
+      ({ facts }) => facts.stopKnowsCrashed === null,
+      'probe-incomplete',
+      'stop-script-unread',
+    ),
   ];
 }
 
@@ -65,12 +94,13 @@ export function guardLeftovers(
  * patched, and the subsequent restart would do harm.
  */
 function guardCrashCause(context: PlannerContext): readonly Reason[] {
-  return refuseMembersIf(
-    inPhase(context, 'crash-looping'),
-    ({ facts }) => !isSkewFailure(findNewestFatal(facts)),
-    'crash-loop-other-cause',
-    'not-behind',
-  );
+  const unexplained = inPhase(context, 'crash-looping').filter(({ facts }) => !isSkewFailure(findNewestFatal(facts)));
+  const isUnread = ({ facts }: ReachedMember): boolean =>
+    findNewestFatal(facts) === null && (facts.unreadParts ?? []).some((part) => part === 'log' || part === 'journal');
+  return [
+    ...refuseMembersIf(unexplained, (member) => !isUnread(member), 'crash-loop-other-cause', 'not-behind'),
+    ...refuseMembersIf(unexplained, isUnread, 'probe-incomplete', 'log-unread'),
+  ];
 }
 
 /**

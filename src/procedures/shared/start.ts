@@ -1,10 +1,10 @@
 /** The guards, targets and verification of the procedures that start daemons. */
 import { memberNames, type MemberName } from '../../domain/common/ids.ts';
 import type { OperationRequest } from '../../domain/message-params/operations.ts';
-import { guardLeftovers } from './guard-health.ts';
+import { guardLeftovers, guardUnreadChanges } from './guard-health.ts';
 import { guardCertificates, guardHosts } from './guard-members.ts';
 import type { PlannerContext, ReachedMember } from './planner-context.ts';
-import { dedupeReasons, type Reason, refuseMembersIf } from './reasons.ts';
+import { dedupeReasons, type Reason, refuseMembersIf, refuseIf } from './reasons.ts';
 import { listLiving, isDeclaredDead } from '../../domain/cluster/history.ts';
 import { getFindingTraits, type FindingKind } from '../../domain/finding/finding-kinds.ts';
 import { hasUnknownPatch } from '../../domain/cluster/start-patch.ts';
@@ -49,7 +49,15 @@ export function guardStart(context: PlannerContext, members: readonly MemberName
   return dedupeReasons([
     ...findings,
     ...guardLeftovers(living, hasUnknownPatch),
+    ...guardUnreadChanges(living),
+    ...guardUnreadTable(living),
     ...guardCertificates(living),
+    ...refuseMembersIf(
+      living.reached,
+      ({ facts }) => facts.certificates === undefined && facts.clusterCertificate === null && facts.clustered === true,
+      'probe-incomplete',
+      'certificate-unread',
+    ),
     ...refuseMembersIf(
       living.reached,
       ({ facts: { certificates } }) =>
@@ -58,6 +66,16 @@ export function guardStart(context: PlannerContext, members: readonly MemberName
       'restart-certificate-expired',
     ),
   ]);
+}
+
+/**
+ * Without the nodes table, a version skew does not show. A member may have no dump at all, which must not prevent its
+ * start, so only a timeout refuses.
+ */
+function guardUnreadTable({ rows, reached }: PlannerContext): readonly Reason[] {
+  const failures = reached.flatMap(({ facts }) => facts.failedParts);
+  const hasTimedOut = failures.some(({ part, reason }) => part === 'nodes' && reason === 'timed-out');
+  return refuseIf(rows === null && hasTimedOut, 'probe-incomplete', { of: 'no-table' });
 }
 
 export function listRequestedMembers(context: PlannerContext, { members }: OperationRequest): readonly ReachedMember[] {
