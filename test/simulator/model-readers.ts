@@ -42,9 +42,8 @@ export function readRaftLog(world: World, member: SimulatedMember): RaftLog {
   return log.index === 0 ? { kind: 'empty' } : { kind: 'intact', term, index: log.index };
 }
 
-export function readMaintenanceFacts(world: World, member: SimulatedMember): MaintenanceFacts {
-  const host = { bootId: getBootId(world, member), ceph: ok(null), ovn: ok([]) };
-  if (!servesDatabase(world, member)) return { ...host, operations: err('no answer'), workload: err('no answer') };
+/** Returns the daemon's answer to the query of the part `workload`. */
+export function readWorkloadResponse(world: World, member: SimulatedMember): string {
   const hex = Buffer.from(member.name).toString('hex').toUpperCase();
   const query = evaluateShell('maintenance-facts', `server_name_hex=${hex}; print_workload_sql`);
   const request = {
@@ -53,6 +52,12 @@ export function readMaintenanceFacts(world: World, member: SimulatedMember): Mai
     body: JSON.stringify({ database: 'global', query }),
     root: true,
   };
+  return sendApiRequest(createContext(world, member), request)()?.body ?? '';
+}
+
+export function readMaintenanceFacts(world: World, member: SimulatedMember): MaintenanceFacts {
+  const host = { bootId: getBootId(world, member), ceph: ok(null), ovn: ok([]) };
+  if (!servesDatabase(world, member)) return { ...host, operations: err('no answer'), workload: err('no answer') };
   const running = new Set(member.instances.filter(({ pid }) => pid !== null).map(({ name }) => name));
   const operations = listMemberOperations(world).filter((one) => one.member === member.name && one.endedAt === null);
   let workload: MaintenanceFacts['workload'] | undefined;
@@ -63,11 +68,7 @@ export function readMaintenanceFacts(world: World, member: SimulatedMember): Mai
     ),
     // The query is slow, and a restart does not use it.
     get workload() {
-      workload ??= parseWorkload(
-        sendApiRequest(createContext(world, member), request)()?.body ?? '',
-        member.name,
-        running,
-      );
+      workload ??= parseWorkload(readWorkloadResponse(world, member), member.name, running);
       return workload;
     },
   };

@@ -4,32 +4,21 @@
  *
  * @covers src/domain/diagnosis src/domain/problems src/lxd/parse
  */
-import { readdirSync, readFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
-import { parseFrame } from '../../../src/lxd/parse/frame.ts';
 import { diagnose } from '../../../src/planner/triage.ts';
-import { buildObservation, NOW, UNREACHABLE } from '../../support/observation/observation.ts';
+import { buildObservation, UNREACHABLE } from '../../support/observation/observation.ts';
 import { RELEASES } from '../../support/observation/releases.ts';
 import { FAULTS, play, startSimulated } from './simulated.ts';
-import { aCluster } from '../../support/observation/cluster.ts';
-import { getCodeHash } from '../../../src/lxd/program.ts';
-import { addServices } from '../../simulator/model-services.ts';
-import { logPatterns, releaseTable } from '../../../src/lxd/data/index.ts';
 import { FINDING_KINDS } from '../../../src/domain/finding/finding-kinds.ts';
 import { createMonitor } from './monitor.ts';
 import { FAULT_CORPUS, PACKAGING_FAULTS } from '../../domain/fault-corpus.ts';
-import { parseMember } from '../../../src/lxd/parse/member.ts';
-import { createHosts } from '../../tools/explorer/hosts.ts';
-import { probeModel } from '../../simulator/model-probe.ts';
+import { collectParts, EXIT_CODES, listProbeParts, OPTIONAL_PARTS, parseParts } from './probe-parts.ts';
 
 const EXEMPT_KINDS = {
   'in-step': 'It is not a problem.',
   'newer-in-channel': 'It comes from the snap store, and not from a probe.',
 };
-
-/** The member program sends these only if there is something to report, so being missing is an answer. */
-const OPTIONAL_PARTS = ['journal', 'companions', 'patch', 'store'];
 
 const EXEMPT_PARTS = {
   'They replace other parts where curl is missing.':
@@ -39,39 +28,7 @@ const EXEMPT_PARTS = {
   'They hold the same facts as the parts api, cluster.crt and snap.': 'api-fields certificate packaging',
 };
 
-/** Returns the parts of a member on which every source has something to say. */
-function collectParts() {
-  const simulation = createHosts({ seed: 1, size: 3, series: '5.21', hasHealing: false });
-  addServices(simulation);
-  const parts = new Map();
-  probeModel(simulation, aCluster(), undefined, (own, member) => {
-    if (member === 'm1') for (const [name, part] of own) parts.set(name, part);
-  });
-  const recorded = parseFrame(readFileSync('test/fixtures/probe/serving.frame'), 'n1').value.parts;
-  const readCertificate = (name) =>
-    simulation.file('m1', `var/snap/lxd/common/lxd/${name}`).replaceAll(/-----.*-----/g, '');
-  const texts = {
-    'cluster.crt': readCertificate('cluster.crt'),
-    'server.crt': readCertificate('server.crt'),
-    program: `uid 0\ncode ${getCodeHash()}`,
-    companions: 'microceph 19.2.0 1 squid/stable canonical** held',
-    patch: 'SELECT 1;',
-    store: 'offline',
-    log: 'time="2026-11-23T04:00:00Z" level=error msg="Failed" err="sour"\n'.repeat(9),
-    journal: [
-      'lxd.daemon[1]: => LXD is ready',
-      'systemd[1]: snap.lxd.daemon.service: Main process exited, code=killed, status=11/SEGV',
-    ]
-      .map((line) => `2026-11-23T04:00:00.000000+0000 m1 ${line}\n`)
-      .join(''),
-  };
-  for (const [name, text] of Object.entries(texts)) parts.set(name, { code: 0, bytes: Buffer.from(text) });
-  for (const name of ['binaries', 'binary-1']) parts.set(name, recorded.get(name));
-  return parts;
-}
-
 const PARTS = collectParts();
-const EXIT_CODES = { 'is missing': null, fails: 70, 'times out': 124 };
 const BREAKS = [...PARTS.keys()].flatMap((part) =>
   Object.entries(EXIT_CODES)
     .filter(([, code]) => code !== null || !OPTIONAL_PARTS.includes(part))
@@ -84,24 +41,13 @@ const BREAKS = [...PARTS.keys()].flatMap((part) =>
     })),
 );
 
-function parse(parts) {
-  const context = {
-    sentAt: NOW,
-    receivedAt: NOW,
-    knownBinaries: new Map(),
-    releases: releaseTable,
-    patterns: logPatterns,
-  };
-  return parseMember({ memberMs: NOW, elapsedMs: 0, parts }, context).facts;
-}
-
-const ALL_FACTS = parse(PARTS);
+const ALL_FACTS = parseParts(PARTS);
 
 /** Returns the facts that the parsers no longer have after the break, and what they say about it. */
 function findLostFacts({ name, apply }) {
   const parts = new Map(PARTS);
   apply(parts);
-  const facts = { ...parse(parts), ...(name.startsWith('log ') && { log: [] }) };
+  const facts = { ...parseParts(parts), ...(name.startsWith('log ') && { log: [] }) };
   const lost = Object.keys({ ...ALL_FACTS, ...facts }).filter((key) => {
     const isLoss =
       facts[key] == null || facts[key].length === 0 || /Parts$|^(?:ceph|ovnServers|certificates)$/.test(key);
@@ -162,13 +108,8 @@ const findExample = (kind) => CORPUS.find(({ findings }) => findings.some((one) 
 const KINDS = FINDING_KINDS.filter((kind) => !(kind in EXEMPT_KINDS));
 
 test('every kind of finding and every part of the probe has its cases', () => {
-  const files = readdirSync('src/lxd/member/probe').filter((name) => name !== 'workload.sh' && name !== 'store.sh');
-  const script = [...files.map((name) => `probe/${name}`), 'commands/probe.sh'].map((path) =>
-    readFileSync(`src/lxd/member/${path}`, 'utf8'),
-  );
-  const sent = script.join().match(/(?<=(?:add_part|capture_part|capture_unlimited|collect_units) )[a-z][\w.-]+/g);
   const exempt = Object.values(EXEMPT_PARTS).join(' ').split(' ');
-  expect(sent.filter((part) => !PARTS.has(part) && !exempt.includes(part))).toEqual([]);
+  expect(listProbeParts().filter((part) => !PARTS.has(part) && !exempt.includes(part))).toEqual([]);
   expect(KINDS.filter((kind) => findExample(kind) === undefined)).toEqual([]);
 });
 

@@ -1,0 +1,94 @@
+/** Everything that Lockstep concludes from one scene, as codes and values. */
+import { getDiagnosisContext } from '../../../../src/domain/diagnosis/diagnosis-context.ts';
+import { runDiagnosisRules } from '../../../../src/domain/diagnosis/index.ts';
+import type { Diagnosis } from '../../../../src/domain/diagnosis/types.ts';
+import { declaresDead, RUN_TYPES } from '../../../../src/domain/enums/operation-names.ts';
+import { assessStop } from '../../../../src/domain/maintenance/stop-gate.ts';
+import { buildRequest, type ProcedureRequest } from '../../../../src/domain/message-params/operations.ts';
+import type { StopAssessment } from '../../../../src/domain/message-params/stop-gate.ts';
+import type { Plan } from '../../../../src/domain/plan/plan.ts';
+import {
+  buildStartRecord,
+  createVerifyHistory,
+  updateVerifyHistory,
+} from '../../../../src/domain/verification/index.ts';
+import { listStartedInstances } from '../../../../src/domain/verification/started-instances.ts';
+import { STEP_TYPES } from '../../../../src/lxd/steps.ts';
+import { buildPlan } from '../../../../src/planner/build-plan.ts';
+import { findBlockers, listUnmetConditions } from '../../../../src/procedures/index.ts';
+import { buildPlannerContext } from '../../../../src/procedures/shared/planner-context.ts';
+import type { Reason } from '../../../../src/procedures/shared/reasons.ts';
+import { aCluster } from '../../../support/observation/cluster.ts';
+import type { Scene } from './scenes.ts';
+
+const CLUSTER = aCluster();
+
+interface Decision {
+  readonly reasons: readonly Reason[];
+  /** Null if there are reasons against it. */
+  readonly plan: Plan | null;
+}
+
+export interface Conclusions {
+  readonly scene: Scene;
+  readonly diagnosis: Diagnosis;
+  /** By request. */
+  readonly decisions: ReadonlyMap<string, Decision>;
+  readonly stops: readonly StopAssessment[];
+}
+
+/** Every procedure, with the members that its command takes. The scenarios put their faults on the last members. */
+function listRequests({ observation }: Scene): readonly ProcedureRequest[] {
+  const names = observation.members.map(({ member }) => member);
+  const [first, last] = [names.slice(0, 1), names.slice(-1)];
+  const targets = {
+    restart: [[], first, last],
+    reboot: [[], first],
+    evacuate: [first, last],
+    restore: [names.slice(1, 2), last],
+    resync: [last],
+    remove: [last],
+    'recover-quorum': [names.slice(Math.floor(names.length / 2))],
+  };
+  return RUN_TYPES.flatMap((name) => (targets[name] ?? [[]]).map((members) => buildRequest(name, members)));
+}
+
+export function conclude(scene: Scene): Conclusions {
+  const { observation, releases, maintenance, raftLogs } = scene;
+  const diagnosis = runDiagnosisRules(observation, releases);
+  const context = buildPlannerContext({
+    observation,
+    diagnosis,
+    releases,
+    maintenance,
+    raftLogs,
+    cluster: CLUSTER,
+    instances: 'keep',
+    confirmStop: 'at-approval',
+    run: null,
+  });
+  const decisions = listRequests(scene).map((request) => {
+    // The planner refuses a request that names a stale entry before it asks the procedure.
+    const stale = diagnosis.findings.find(
+      ({ kind, members }) => kind === 'stale-entry' && members.includes(request.members[0]),
+    );
+    const reasons =
+      stale === undefined || declaresDead(request.name)
+        ? findBlockers(context, request)
+        : [{ code: 'inventory-mismatch', says: { of: 'finding', finding: stale } }];
+    const plan = reasons.length === 0 ? buildPlan(context, request, STEP_TYPES) : null;
+    return [[request.name, ...request.members].join(' '), { reasons, plan }] as const;
+  });
+  const stops = observation.members.map(({ member }) =>
+    assessStop(getDiagnosisContext(observation, releases), { maintenance, member, scope: 'host' }),
+  );
+  return { scene, diagnosis, decisions: new Map(decisions), stops };
+}
+
+/** Verifies a plan that was admitted at `start` against what Lockstep sees at `end`. */
+export function verifyRun(plan: Plan, start: Conclusions, { scene: { observation }, diagnosis }: Conclusions) {
+  const before = createVerifyHistory(buildStartRecord(start.scene.observation, start.diagnosis));
+  const history = updateVerifyHistory(before, observation, diagnosis, plan.baseline.targets);
+  const input = { stepTypes: STEP_TYPES, plan, observation, diagnosis, history, areSettingsRestored: true };
+  return { unmet: listUnmetConditions(input), started: listStartedInstances(plan, observation) };
+}
