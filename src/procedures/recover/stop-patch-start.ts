@@ -12,7 +12,7 @@ import { guardSelfHealing, findPatchBlockers } from './guard-patch.ts';
 import { withHealingDisabled } from '../shared/healing.ts';
 import { requirePatchParams } from '../shared/patch.ts';
 import { inPhase, type PlannerContext, type ReachedMember } from '../shared/planner-context.ts';
-import { refuseMembersIf, refuseIf, type Reason } from '../shared/reasons.ts';
+import { refuseIf, type Reason } from '../shared/reasons.ts';
 import {
   buildAwaitConsumedStage,
   buildAwaitReadyStage,

@@ -82,10 +82,8 @@ test('counts instances across members and skips members that are unreachable or 
   expect(formatStartedSince(buildBaseline(), partial)).toMatch(/ 1 instance [^:]*: m1: web\.$/);
 });
 
-test('treats all instances as new on a member that has no baseline', () => {
-  expect(formatStartedSince({ ...buildBaseline(), instances: [] }, running({ m1: [[7, 'web']] }))).toContain(
-    'm1: web.',
-  );
+test('takes no instance for new on a member whose earlier instances are unknown', () => {
+  expect(formatStartedSince({ ...buildBaseline(), instances: [] }, running({ m1: [[7, 'web']] }))).toBe('');
 });
 
 test('shows ten names per member and counts the rest', () => {
