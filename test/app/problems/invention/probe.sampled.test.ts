@@ -21,7 +21,7 @@ const EXEMPT_PARTS = {
 };
 
 /** Healthy, down with a repair at hand, and with a dead member. */
-const SAMPLE = ['healthy with Ceph and OVN', 'downgraded-all', 'member-dead on Incus'];
+const SAMPLE = ['healthy with Ceph and OVN', 'downgraded-all', 'member-dead'];
 
 const SCENES = IS_LONG_SUITE
   ? [...SIMULATED_SCENES, ...listCorpusScenes()]
