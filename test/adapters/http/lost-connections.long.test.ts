@@ -2,7 +2,7 @@
  * A firewall loses its state while Lockstep has several connections open to a server that offers HTTP/2. The adapters
  * run with their real timeouts. Only Node.js 26 and later would choose HTTP/2 by themselves.
  *
- * @covers src/adapters/http src/adapters/chat-common/proxy.ts src/adapters/*/api.ts src/adapters/webhook
+ * @covers src/adapters/http src/adapters/chat-common/proxy.ts src/adapters/*api.ts src/adapters/webhook
  */
 import { afterEach, describe, expect, test } from 'vitest';
 import { createWebhook } from '../../../src/adapters/webhook/http.ts';
