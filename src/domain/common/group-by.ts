@@ -8,3 +8,9 @@ export function groupBy<T>(items: readonly T[], key: (item: T) => string): reado
   }
   return [...groups.values()];
 }
+
+/** Returns the items outside the largest group. If several groups are the largest, nothing says which is right, so it returns all. */
+export function listOutliers<T>(groups: readonly (readonly T[])[]): readonly T[] {
+  const [largest, ...others] = groups.toSorted((a, b) => b.length - a.length);
+  return largest?.length === others[0]?.length ? groups.flat() : others.flat();
+}

@@ -9,7 +9,10 @@ export const PACKAGE_FINDING_MESSAGES: FindingMessages<
   'packaging-differs' | 'package-upgrade-unfinished' | 'shutdown-unit-inactive'
 > = {
   'packaging-differs': ({ members, says: { found } }, pkg) => ({
-    title: `${listTruncated(members)} ${inflect(members.length, 'is', 'are')} not installed like the rest of the cluster`,
+    title:
+      new Set(found.map(({ has }) => has.join())).size > 1
+        ? `${listTruncated(members)} are installed in different ways`
+        : `${listTruncated(members)} ${inflect(members.length, 'is', 'are')} not installed like the rest of the cluster`,
     cause: joinSentences(
       ...found.map(
         ({ member, has }) =>

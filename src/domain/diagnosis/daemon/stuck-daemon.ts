@@ -22,7 +22,7 @@ export function stuckDaemonRules(context: DiagnosisContext): readonly Finding[] 
     ...reportStopping(context, stopping),
     ...reportSocket(
       context,
-      silent.filter((node) => !hung.includes(node)),
+      silent.filter((node) => !hung.includes(node) && !mayBeSuspended(node)),
     ),
   ];
 }
@@ -48,6 +48,11 @@ function isHung(context: DiagnosisContext, node: ReachableMember): boolean {
   const ageMs = getDaemonAgeMs(node);
   if (ageMs !== null && ageMs < FIRST_RESPONSE_MS) return false;
   return notReadyReason === undefined ? findSilenceMs(node) !== null : notReadyReason === 'timed-out';
+}
+
+/** Only the state of its process tells a frozen daemon from one that is not listening yet. */
+function mayBeSuspended({ facts }: ReachableMember): boolean {
+  return facts.process?.state === undefined && facts.notReadyReason === 'timed-out';
 }
 
 function reportHung(context: DiagnosisContext, node: ReachableMember): Finding {

@@ -1,5 +1,5 @@
 /** Rules for what a cluster stands on: Ceph, OVN's databases, and MicroCloud's other snaps. */
-import { groupBy } from '../../common/group-by.ts';
+import { groupBy, listOutliers } from '../../common/group-by.ts';
 import { memberNames } from '../../common/ids.ts';
 import { toSingleLine } from '../../common/truncate.ts';
 import { createFinding, type Finding, type Severity } from '../../finding/finding.ts';
@@ -154,7 +154,7 @@ function checkCompanions({ reached }: DiagnosisContext): readonly Finding[] {
     const groups = groupBy(all, ({ version }) => version).toSorted((a, b) => b.length - a.length);
     if (groups.length < 2) return [];
     const versions = groups.map((group) => ({ version: group[0]?.version ?? '', members: memberNames(group) }));
-    const members = memberNames(all.filter((one) => !groups[0]?.includes(one)));
+    const members = memberNames(listOutliers(groups));
     const says = { snap: all[0]?.name ?? '', versions };
     return createFinding({ kind: 'microcloud-skew', members, says }, { severity: 'warning', evidence: [] });
   });

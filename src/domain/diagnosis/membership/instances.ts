@@ -6,7 +6,7 @@ import { isStandalone, type DiagnosisContext, type ReachableMember } from '../di
 import { createFinding, risksSecondCopy, type Finding, type FindingSubject } from '../../finding/finding.ts';
 import { memberNames, type MemberName } from '../../common/ids.ts';
 import type { FindingData } from '../../message-params/finding-params.ts';
-import { isOnline } from '../../cluster/liveness.ts';
+import { isDown, isOnline } from '../../cluster/liveness.ts';
 import { findSilenceMs } from '../../cluster/freshness.ts';
 import { toSingleLine } from '../../common/truncate.ts';
 import { groupBy } from '../../common/group-by.ts';
@@ -27,8 +27,10 @@ interface Survey extends Placement {
   readonly context: DiagnosisContext;
   readonly hosts: readonly ReachableMember[];
   readonly copies: ReadonlyMap<string, readonly InstanceCopy[]>;
-  /** The members that the cluster does not hear, whose instances no operation can be moving. */
+  /** The members that the cluster is not known to hear. */
   readonly cutOff: ReadonlySet<string>;
+  /** The members with a current heartbeat, even if their daemon has not answered the probe. They can be moving instances. */
+  readonly withHeartbeat: ReadonlySet<string>;
 }
 
 export function instanceRules(context: DiagnosisContext, earlier: readonly Finding[]): readonly Finding[] {
@@ -39,8 +41,17 @@ export function instanceRules(context: DiagnosisContext, earlier: readonly Findi
   const cutOff = new Set(memberNames(living.filter((node) => !heard.includes(node))));
   const placement = readPlacement(hosts);
   // The operations of a member that has died stay in the database.
-  const moving = new Set(memberNames(heard).filter((member) => placement.moving.has(member)));
-  const survey = { ...placement, moving, context, hosts, copies: groupCopies(hosts), cutOff };
+  const withHeartbeat = hosts.filter((node) => !isDown(node) && node.heartbeat?.isLate === false);
+  const moving = new Set(memberNames([...heard, ...withHeartbeat]).filter((member) => placement.moving.has(member)));
+  const survey = {
+    ...placement,
+    moving,
+    context,
+    hosts,
+    copies: groupCopies(hosts),
+    cutOff,
+    withHeartbeat: new Set(memberNames(withHeartbeat)),
+  };
   // A survivor that a quorum recovery has not reached has outdated records, but its instances run all the same.
   const everywhere = { ...survey, hosts: living, copies: groupCopies(living) };
   return [
@@ -53,8 +64,9 @@ export function instanceRules(context: DiagnosisContext, earlier: readonly Findi
 }
 
 /** A live migration runs the instance on both members. Without records, any virtual machine may be in one. */
-function mayBeMoving({ moving, cutOff, isComplete, locations }: Survey, copies: readonly InstanceCopy[]): boolean {
-  if (copies.some(({ member }) => cutOff.has(member))) return false;
+function mayBeMoving(survey: Survey, copies: readonly InstanceCopy[]): boolean {
+  const { moving, cutOff, withHeartbeat, isComplete, locations } = survey;
+  if (copies.some(({ member }) => cutOff.has(member) && !withHeartbeat.has(member))) return false;
   if (!isComplete) return copies.every(({ isVm }) => isVm === true);
   return copies.some(({ member, name }) => moving.has(member) || moving.has(locations.get(name) ?? ''));
 }

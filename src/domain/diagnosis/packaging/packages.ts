@@ -9,6 +9,7 @@ import { binaryEvidence, rowEvidence, snapEvidence, unitEvidence } from '../rule
 import { getOutageSeverity, listMeasuredMembers, type MeasuredMember } from '../versions/version-skew.ts';
 import { isSupported } from '../../observation/observation.ts';
 import { isReady } from '../../cluster/liveness.ts';
+import { groupBy, listOutliers } from '../../common/group-by.ts';
 import { memberNames } from '../../common/ids.ts';
 
 export function packageRules(context: DiagnosisContext): readonly Finding[] {
@@ -16,11 +17,14 @@ export function packageRules(context: DiagnosisContext): readonly Finding[] {
 }
 
 function checkPackagings(context: DiagnosisContext): readonly Finding[] {
+  const joined = context.reached.filter((node) => isSupported(node.facts.install) && !hasNotJoined(context, node));
+  const outliers = listOutliers(groupBy(joined, ({ facts }) => getPackaging(facts).id));
   const affected = context.reached.flatMap((node) => {
-    const { install, clusteredPackagings } = node.facts;
+    const { clusteredPackagings } = node.facts;
     const { id } = getPackaging(node.facts);
-    const differs = isSupported(install) && id !== context.pkg.id && !hasNotJoined(context, node);
-    return clusteredPackagings !== undefined || differs ? [{ ...node, has: clusteredPackagings ?? [id] }] : [];
+    return clusteredPackagings !== undefined || outliers.includes(node)
+      ? [{ ...node, has: clusteredPackagings ?? [id] }]
+      : [];
   });
   if (affected.length === 0) return [];
   return [

@@ -33,7 +33,7 @@ import { isInstallationUnfinished, reportUnfinishedUpgrade } from '../packaging/
 import { listRemovedMembers } from '../membership/cluster-identity.ts';
 import { isDown, isReady } from '../../cluster/liveness.ts';
 import { memberNames } from '../../common/ids.ts';
-import { groupBy } from '../../common/group-by.ts';
+import { groupBy, listOutliers } from '../../common/group-by.ts';
 
 export function mixedVersionRules(context: DiagnosisContext): readonly Finding[] {
   // The version of a removed member affects no other member, and a refresh there would never finish.
@@ -264,7 +264,9 @@ function checkSameCountBuilds(context: DiagnosisContext, all: readonly MeasuredM
   );
   const differ = releases.size > 1 || lists.size > 1;
   if (!differ && !context.pkg.hasSnapd && areEquivalentBuilds(nodes)) return [];
-  const outliers = findOutliers(nodes, groups);
+  // A member whose version is unread may be the one that breaks a tie.
+  const isComplete = nodes.length === context.members.length;
+  const outliers = isComplete ? findOutliers(nodes, groups) : nodes.filter((one) => listOutliers(groups).includes(one));
   return [
     createFinding(
       {
