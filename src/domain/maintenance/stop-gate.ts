@@ -38,8 +38,8 @@ import {
 } from './instance-fate.ts';
 import { findLeaderName, countMajority, isRaftEntryOf, isVoter } from '../cluster/raft.ts';
 import { isDown, isReady } from '../cluster/liveness.ts';
-import { findLiveRow, findSilenceMs, isLive } from '../cluster/freshness.ts';
-import { isDisabledAtBoot } from '../cluster/host-state.ts';
+import { findLiveRow, findSilenceMs, hasLiveRead } from '../cluster/freshness.ts';
+import { isDisabledAtBoot, isUnasked } from '../cluster/host-state.ts';
 
 export interface StopGateInput {
   /** Scope `daemon` needs only the member's own facts. */
@@ -125,6 +125,10 @@ function checkQuorum(context: DiagnosisContext, member: MemberName): CheckResult
   if (own?.facts?.clustered === false) {
     return { blockers: [{ kind: 'only-voter' }], quorum: { voters: 1, remaining: 0, needed: 1, isVoter: true } };
   }
+  // The member may be the leader of a cluster that the others know nothing about.
+  if (context.reached.some((one) => one.member === member && isUnasked(one))) {
+    return { blockers: [{ kind: 'unknown', check: 'quorum', text: null }] };
+  }
   const online = context.reached.filter(
     (one) => one.history === 'current' && isReady(one) && one.facts.raft?.some(isVoter),
   );
@@ -198,18 +202,19 @@ export function checkHalfUpgraded({ reached }: DiagnosisContext): readonly StopB
 function checkInstances(context: DiagnosisContext, input: StopGateInput): CheckResult {
   const reading = readOwn(input, ({ workload }) => workload);
   if (!reading.ok) return { blockers: [{ kind: 'unknown', check: 'instances', text: reading.error }] };
-  // Only the live rows say which members can take instances.
-  if (!isLive(context.rows)) return { blockers: [{ kind: 'unknown', check: 'instances', text: null }] };
-  const own = context.members.find(({ member }) => member === input.member);
+  const own = context.reached.find(({ member }) => member === input.member);
+  // Only the rows of its own database say which members can take its instances.
+  if (own === undefined || !hasLiveRead(own))
+    return { blockers: [{ kind: 'unknown', check: 'instances', text: null }] };
   const evacuation = {
     workload: reading.value,
     targets: reading.value.members
       .map(({ name }) => name)
       .filter((name) => name !== input.member && isTarget(context, name)),
-    rules: getDaemonRules(context.pkg, own?.facts?.api?.version ?? null, own?.version ?? null),
+    rules: getDaemonRules(context.pkg, own.facts.api?.version ?? null, own.version),
   };
   // An evacuated member is not evacuated again, so whatever still runs there stops with the host.
-  const isEvacuated = own?.liveRow?.state === 'evacuated';
+  const isEvacuated = own.liveRow?.state === 'evacuated';
   const instances = reading.value.instances.map((original) => {
     const instance = isEvacuated || input.stopsInPlace === true ? { ...original, evacuateMode: 'stop' } : original;
     const fate = predictFate(instance, evacuation);
@@ -245,7 +250,7 @@ function checkInstances(context: DiagnosisContext, input: StopGateInput): CheckR
   return {
     fates: instances.map(({ project, name, fate }) => ({ project, name, fate })),
     blockers: [
-      ...(needsEvacuation ? checkOwnResources(own?.facts ?? null, evacuation) : []),
+      ...(needsEvacuation ? checkOwnResources(own.facts, evacuation) : []),
       ...blockers,
       ...checkMoves(moved, evacuation),
       ...checkTargets(context, evacuation, moved),
@@ -254,9 +259,9 @@ function checkInstances(context: DiagnosisContext, input: StopGateInput): CheckR
   };
 }
 
-function checkOwnResources(facts: MemberFacts | null, { rules }: EvacuationContext): readonly StopBlocker[] {
+function checkOwnResources(facts: MemberFacts, { rules }: EvacuationContext): readonly StopBlocker[] {
   if (!rules.has('needsResourcesToEvacuate')) return [];
-  const [pools, networks] = [listUnavailable(facts?.pools), listUnavailable(facts?.networks)];
+  const [pools, networks] = [listUnavailable(facts.pools), listUnavailable(facts.networks)];
   return pools.length + networks.length === 0 ? [] : [{ kind: 'resources-unavailable', pools, networks }];
 }
 
@@ -299,7 +304,7 @@ function noteUncheckedTargets(
   moved: readonly MemberInstance[],
 ): readonly StopNote[] {
   const members = evacuation.targets
-    .filter((name) => !reached.some(({ member }) => member === name))
+    .filter((name) => !reached.some((one) => one.member === name && isReady(one)))
     .filter((name) => moved.some((instance) => listTargets(instance, evacuation).includes(name)));
   return members.length === 0 ? [] : [{ kind: 'targets-unchecked', members }];
 }

@@ -82,6 +82,8 @@ export interface HealthRefusals {
   /** `factor` is the required free space as a multiple of the database size. */
   'disk-low': WithMembers & { readonly factor: number };
   'address-unread': WithMembers;
+  'identity-unread': WithMembers;
+  'binary-unread': WithMembers;
   'disk-unread': WithMembers;
   'changes-unread': WithMembers;
   'processes-unread': WithMembers;

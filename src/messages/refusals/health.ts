@@ -28,6 +28,10 @@ export const HEALTH_REFUSALS: RefusalMessages<keyof HealthRefusals> = {
     `Not enough disk space on ${listAll(members)}: the backup requires more than ${factor} times the database size.`,
   'address-unread': ({ members }) =>
     `The cluster address of ${listAll(members)} could not be read, so the quorum is unknown.`,
+  'identity-unread': ({ members }) =>
+    `The name, raft configuration or cluster certificate of ${listAll(members)} could not be read, so Lockstep cannot confirm that all hosts form one cluster.`,
+  'binary-unread': ({ members }) =>
+    `The installed or the running version on ${listAll(members)} could not be read, so a start may change the version.`,
   'stop-script-unread': ({ members }) =>
     `The snap's stop script on ${listAll(members)} could not be read, so a stop may also kill LXCFS.`,
   'log-unread': ({ members }) =>

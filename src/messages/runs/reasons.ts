@@ -29,6 +29,7 @@ function getReasonMessages(pkg: Packaging): Readonly<Record<string, string>> {
     'evacuate-failed': `${pkg.product} could not complete the evacuation`,
     'evacuate-stuck': `${pkg.product} cannot repeat a failed evacuation, so fix the cause, abort, restore the member and plan again`,
     inhibited: 'a program on the host blocks a shutdown (systemd-inhibit --list), so retry once it has finished',
+    'inhibitors-unread': 'logind did not say whether a program blocks a shutdown (systemd-inhibit --list)',
     interrupted: `the process that waited for ${pkg.product} ended without a result, for example because the host restarted`,
     'maintenance-running': 'another evacuation or restore is in progress',
     'no-heartbeat': `the leader has not recorded a heartbeat of the member since ${pkg.product} started`,

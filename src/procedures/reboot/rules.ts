@@ -12,7 +12,7 @@ import type { OperationRequest, PlannedOperation } from '../../domain/message-pa
 import type { InstanceFate } from '../../domain/message-params/stop-gate.ts';
 import type { InstanceRef, MaintenanceFacts, OvnDatabaseName } from '../../domain/observation/maintenance-facts.ts';
 import { guardHealth } from '../shared/guard-health.ts';
-import { guardMembers } from '../shared/guard-members.ts';
+import { guardIdentities, guardMembers } from '../shared/guard-members.ts';
 import { buildHealingWarnings, withHealingDisabled } from '../shared/healing.ts';
 import { listApprovedMembers, type PlannerContext, type ReachedMember } from '../shared/planner-context.ts';
 import { dedupeReasons, type Reason, refuseIf, refuseMembersIf } from '../shared/reasons.ts';
@@ -102,6 +102,7 @@ function guardCluster(context: PlannerContext): readonly Reason[] {
   const unavailable = [...guardMembers(context), ...guardOnline(context.reached)];
   if (unavailable.length > 0) return dedupeReasons(unavailable);
   return dedupeReasons([
+    ...guardIdentities(context),
     ...guardCopies(context),
     ...guardStart(context, memberNames(context.reached)),
     // The run makes no backup.

@@ -171,7 +171,7 @@ export const STRATEGY_REFUSALS: RefusalMessages<keyof StrategyRefusals> = {
   'nobody-serves': () => 'No member is known to be online, so there is no live database to write to.',
   'live-unread': ({ members }) =>
     `${listAll(members)} ${inflect(members.length, 'is', 'are')} online, but the live database could not be read through ${inflect(members.length, 'it', 'them')}.`,
-  'no-row-wrong': () => 'All API extension counts in the nodes table are correct.',
+  'no-row-wrong': () => 'No API extension count in the nodes table is known to be wrong.',
   'row-schemas-differ': ({ members }) =>
     `The schema recorded for ${listAll(members)}, the schema of the LXD installed there and the database schema do not all match.`,
   'nothing-to-patch': ({ members }) =>

@@ -107,7 +107,8 @@ function guardSchemas(context: PlannerContext): readonly Reason[] {
     ...refuseIf(database === null, 'probe-incomplete', { of: 'schema-unread' }),
     ...refuseIf(highest > schema, 'schema-newer', { of: 'anything-newer', schema: highest, known: schema }),
     ...refuseIf(
-      highest <= schema && (database !== schema || context.rows?.rows.some((row) => row.schema !== schema) === true),
+      highest <= schema &&
+        ((database ?? schema) !== schema || context.rows?.rows.some((row) => row.schema !== schema) === true),
       'schema-inconsistent',
       { of: 'schemas-differ', schema },
     ),

@@ -22,10 +22,9 @@ export function guardSurvivors(context: PlannerContext, { member, survivors }: R
     .filter(({ kind }) => kind === 'cluster-split')
     .map((finding): Reason => ({ code: 'inventory-mismatch', says: { of: 'finding', finding, as: 'sentence' } }));
   if (splits.length > 0) return splits;
-  if (survivors.length === 0) {
-    const unasked = guardUnasked(context.reached);
-    return unasked.length > 0 ? unasked : [{ code: 'quorum-lost', says: { of: 'removal-needs-leader', member } }];
-  }
+  const unasked = guardUnasked(context.reached.filter((one) => one.member !== member));
+  if (unasked.length > 0) return unasked;
+  if (survivors.length === 0) return [{ code: 'quorum-lost', says: { of: 'removal-needs-leader', member } }];
   const own = toSurvivorContext(context, survivors);
   return [...guardHosts(own), ...guardAddresses(own), ...guardCertificates(own)];
 }

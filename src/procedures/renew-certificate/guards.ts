@@ -2,6 +2,7 @@
 import type { SuppliedPairProblem } from '../../domain/message-params/certificate.ts';
 import type { OperationRequest, PlannedOperation } from '../../domain/message-params/operations.ts';
 import type { StageGate } from '../../domain/plan/step.ts';
+import { guardUnasked } from '../shared/guard-health.ts';
 import { guardHosts, guardMembers } from '../shared/guard-members.ts';
 import type { PlannerContext, ReachedMember } from '../shared/planner-context.ts';
 import { type Reason, refuseIf, refuseMembersIf } from '../shared/reasons.ts';
@@ -43,6 +44,7 @@ function guardOtherFaults(context: PlannerContext): readonly Reason[] {
   );
   if (wrongClocks.length > 0) return wrongClocks;
   return [
+    ...guardUnasked(context.reached),
     ...refuseMembersIf(
       context.reached,
       ({ facts }) => facts.certificates === undefined || facts.lacks === null,

@@ -92,6 +92,8 @@ function guardMajority(context: PlannerContext, selection: RestartSelection): re
 
 /** Predicts the gate of each reload, on the assumption that the members that are restarted first are online by then. */
 function guardReloads(context: PlannerContext, selection: RestartSelection): readonly Reason[] {
+  const unasked = causesOutage(context, selection) ? guardUnasked(context.reached) : [];
+  if (unasked.length > 0) return unasked;
   const revived = memberNames(listRevived(selection));
   const reasons = selection.online.flatMap(({ member }) =>
     listStopReasons(context, member, (blocker) => blocker.kind === 'only-voter' || endsWith(blocker, revived)),

@@ -7,7 +7,7 @@ import type { OperationRequest } from '../../domain/message-params/operations.ts
 import type { InstanceFate, StopAssessment } from '../../domain/message-params/stop-gate.ts';
 import { DEFAULT_REBOOT_SETTINGS, type RebootSettings } from '../../domain/observation/cluster-config.ts';
 import type { Suggestion } from '../procedure.ts';
-import { guardMembers } from './guard-members.ts';
+import { guardIdentities, guardMembers } from './guard-members.ts';
 import { inPhase, type PlannerContext, type ReachedMember } from './planner-context.ts';
 import { type Reason, refuseIf, refuseMembersIf } from './reasons.ts';
 import { getPlanRunId, type StageDraft } from './stage-drafts.ts';
@@ -61,7 +61,9 @@ export function listUnreachable({ members }: PlannerContext): readonly MemberNam
 export function guardOneMember(context: PlannerContext, name: MemberName): readonly Reason[] {
   const isReached = context.reached.some(({ member }) => member === name);
   const reasons = guardMembers(context).filter(({ code }) => !isReached || code !== 'member-unreachable');
-  return reasons.length > 0 ? reasons : [...guardCopies(context), ...guardOnline([requireReached(context, name)])];
+  return reasons.length > 0
+    ? reasons
+    : [...guardIdentities(context), ...guardCopies(context), ...guardOnline([requireReached(context, name)])];
 }
 
 /** LXD would start an instance although a copy that it does not know about is running. */

@@ -7,6 +7,7 @@ import { refuseMembersIf, refuseIf, type Reason } from './reasons.ts';
 import type { PlannerContext, ReachedMember } from './planner-context.ts';
 import { getLastKnown, isLive } from '../../domain/cluster/freshness.ts';
 import type { MemberRow } from '../../domain/observation/observation.ts';
+import { isOnline } from '../../domain/cluster/liveness.ts';
 import { isUnprivileged, findForeignLock } from '../../domain/cluster/host-state.ts';
 
 export function guardMembers(context: PlannerContext): readonly Reason[] {
@@ -17,6 +18,16 @@ export function guardMembers(context: PlannerContext): readonly Reason[] {
     ...guardAddresses(context),
     ...guardCertificates(context),
   ];
+}
+
+/** `guardMembers` compares only what could be read, which a recovery must make do with. Planned work can wait for all. */
+export function guardIdentities({ reached }: PlannerContext): readonly Reason[] {
+  return refuseMembersIf(reached, lacksIdentity, 'probe-incomplete', 'identity-unread');
+}
+
+function lacksIdentity(member: ReachedMember): boolean {
+  const { api, raft, clusterCertificate } = member.facts;
+  return isOnline(member) && (api === null || raft === null || clusterCertificate === null);
 }
 
 /** The guards that need no answer from LXD or its database. */

@@ -51,6 +51,12 @@ export function guardStart(context: PlannerContext, members: readonly MemberName
     ...guardLeftovers(living, hasUnknownPatch),
     ...guardUnreadChanges(living),
     ...guardUnreadTable(living),
+    ...refuseMembersIf(
+      living.reached.filter(({ member }) => members.includes(member)),
+      ({ facts }) => facts.failedParts.some(({ part }) => part === 'snap' || part === 'binaries'),
+      'probe-incomplete',
+      'binary-unread',
+    ),
     ...guardCertificates(living),
     ...refuseMembersIf(
       living.reached,

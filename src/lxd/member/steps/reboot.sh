@@ -35,7 +35,8 @@ run_reboot() {
   percent_encode_hex "$own_name_hex"
   find_unavailable_resources "$percent_encoded" || refused reason=no-answer
 
-  [ -z "$(print_inhibitors)" ] || refused reason=inhibited
+  inhibitors=$(print_inhibitors) || refused reason=inhibitors-unread
+  [ -z "$inhibitors" ] || refused reason=inhibited
   echo "$run_id $planned_boot $unavailable" >"$REBOOT_REQUEST_FILE" && sync "$REBOOT_REQUEST_FILE" || failed reason=write
   # The path is absolute, so that a simulated member can never reach the systemctl of the machine that simulates it.
   reboot_output=$(timeout -k 1 30 "$ROOT/bin/systemctl" --no-block reboot 2>&1 9<&-)
