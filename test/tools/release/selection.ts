@@ -17,6 +17,7 @@ const SIMULATED: Selection = {
     'test/suites/journeys/slack.long.test.ts': WHOLE,
     'test/suites/journeys/console.long.test.ts': ['status in '],
     'test/suites/journeys/discord.long.test.ts': ['status in '],
+    'test/app/problems/invention/probe.sampled.test.ts': WHOLE,
     'test/app/problems/lost-sight.long.test.ts': WHOLE,
     'test/app/problems/no-hiding.long.test.ts': WHOLE,
     'test/app/problems/stories.sampled.test.ts': WHOLE,

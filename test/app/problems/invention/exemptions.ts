@@ -1,4 +1,5 @@
 /** The silences that are a fault of the cluster, and what Lockstep may therefore conclude from them. */
+import type { FindingData } from '../../../../src/domain/message-params/finding-params.ts';
 import type { Plan } from '../../../../src/domain/plan/plan.ts';
 import type { BlindScene } from './cases.ts';
 
@@ -17,6 +18,8 @@ const SYMPTOMS = [
     parts: DAEMON_REQUESTS,
     conclusions: [
       'socket-missing',
+      'daemon-hung',
+      'not-ready',
       'member-unresponsive',
       'database-silent',
       'members-offline',
@@ -27,6 +30,26 @@ const SYMPTOMS = [
     reason: 'These say what is not known about the quorum or the live database.',
     parts: ['ssh', ...DAEMON_REQUESTS],
     conclusions: ['resync-no-majority', 'removal-needs-leader', 'nobody-serves', 'healing'],
+  },
+  {
+    reason: 'No daemon gets an answer from the database.',
+    parts: ['global', 'global-text'],
+    conclusions: ['quorum-lost'],
+  },
+  {
+    reason: "snapd's change is in progress, and only the daemon's answer would show that it just waits for LXD.",
+    parts: ['unit', 'http'],
+    conclusions: ['snapd-at-work'],
+  },
+  {
+    reason: "The members are on different tracks, and only a complete reading shows which is the cluster's.",
+    parts: ['ssh', 'snap', 'host', 'unit', ...DAEMON_REQUESTS],
+    conclusions: ['several-highest', 'tracks-crossed'],
+  },
+  {
+    reason: 'It says only that no count is known to be wrong.',
+    parts: ['ssh', 'snap', 'unit', 'packaging', ...DAEMON_REQUESTS],
+    conclusions: ['no-row-wrong'],
   },
   {
     reason: 'It says that the cause of a crash loop is unknown if no log line shows one.',
@@ -54,6 +77,48 @@ export function isSymptom(conclusion: string, lost: string): boolean {
   return SYMPTOMS.some(({ parts, conclusions }) => parts.includes(lost) && conclusions.includes(conclusion));
 }
 
+/**
+ * Findings that rest on a successful reading and are true, by the findings that replace them when a second reading says
+ * more. For example, the binaries differ whether or not the newer daemon is known to wait.
+ */
+const LESS_SPECIFIC: Readonly<Record<string, readonly string[]>> = {
+  'upgrade-waiting': ['mixed-binaries', 'dead-row-blocks'],
+  'mixed-binaries': ['dead-row-blocks'],
+  'latent-skew': ['dead-row-blocks', 'stale-counter-while-serving'],
+  'stale-counter-while-serving': ['stale-counter'],
+  'dead-row-blocks': ['upgrade-waiting'],
+  'refresh-blocked-by-lxd': ['refresh-in-progress moving'],
+  'self-healing-version': ['daemon-down starting'],
+  'address-missing': ['member-unresponsive'],
+  'name-outdated': ['inventory-mismatch'],
+  'member-removed': ['inventory-mismatch', 'own-row-missing', 'stale-entry'],
+  'dead-member-running': ['stale-entry'],
+  'recovery-unfinished': ['dead-member-running', 'declared-dead'],
+  'instance-duplicated': ['instance-duplicated undecided'],
+  'instance-unverified': ['instance-duplicated undecided'],
+};
+
+export function isLessSpecific({ kind, says }: FindingData, sighted: FindingData): boolean {
+  return (LESS_SPECIFIC[sighted.kind] ?? []).some((name) => name === kind || name === `${kind} ${says.of}`);
+}
+
+/** These say that members differ. Without a majority, they name both sides. */
+export const COMPARISONS = new Set([
+  'certificate-mismatch',
+  'clock-skew',
+  'microcloud-skew',
+  'packaging-differs',
+  'same-count-different-version',
+]);
+
+/** These are facts of the cluster database, and name the members that report them. */
+export const CLUSTER_FACTS = new Set(['raft-node-left-over', 'pool-unavailable']);
+
+/** A daemon that is asked and gives no answer counts as offline, which changes what a run would do. */
+export function mayChangeForecast({ lost }: BlindScene): boolean {
+  return DAEMON_REQUESTS.includes(lost);
+}
+
 /** Refusals that rest on a successful reading. With sight, an earlier guard refuses the request first. */
 const UNCOVERED_REFUSALS = new Set([
   'restart-crash-looping',
@@ -68,6 +133,13 @@ const UNCOVERED_REFUSALS = new Set([
   'member-alive',
   'no-run-named',
   'no-target-named',
+  'not-held-back',
+  'resync-online',
+  'nothing-to-repair',
+  'packaging-lacks',
+  'quorum-unconfigured',
+  'hold-as-requested',
+  'nothing-to-remove',
 ]);
 
 export function isUncovered(refusal: string): boolean {
@@ -83,6 +155,21 @@ const EXEMPT_PLANS: readonly { reason: string; matches: (plan: Plan, scene: Blin
     reason: 'A request that names its members does without unreachable ones, and the plan lists them as skipped.',
     matches: ({ operation }, { lost, scope }) =>
       lost === 'ssh' && scope.every((name) => operation?.skipped?.includes(name)),
+  },
+  {
+    reason: 'A hold needs only snapd, so it does without the answers of the daemon.',
+    matches: ({ strategy }, { lost }) => strategy === 'unhold' && ['unit', ...DAEMON_REQUESTS].includes(lost),
+  },
+  {
+    reason: 'A host that was removed from the cluster is expected to be off, so it blocks no run.',
+    matches: (_plan, { lost, scope, observation }) =>
+      lost === 'ssh' &&
+      scope.every((name) => observation.declaredDead?.some((one) => one.member === name && one.isRemoved)),
+  },
+  {
+    reason: 'The daemon already serves nothing, and a restart is the repair unless a cause is known.',
+    matches: ({ strategy, operation }, { lost }) =>
+      strategy === 'restart' && lost === 'connectivity' && operation.details.hung.length > 0,
   },
   {
     reason: 'A member may have no dump of the database, and a cluster without any must still be able to start.',

@@ -8,7 +8,15 @@ import type { UnmetCondition } from '../../../../src/domain/verification/index.t
 import type { Reason } from '../../../../src/procedures/shared/reasons.ts';
 import type { BlindScene } from './cases.ts';
 import { type Conclusions, verifyRun } from './conclusions.ts';
-import { isPlanExempt, isSymptom, isUncovered } from './exemptions.ts';
+import {
+  CLUSTER_FACTS,
+  COMPARISONS,
+  isLessSpecific,
+  isPlanExempt,
+  isSymptom,
+  isUncovered,
+  mayChangeForecast,
+} from './exemptions.ts';
 
 type Blind = Conclusions & { readonly scene: BlindScene };
 
@@ -28,9 +36,14 @@ function isSilenceFinding({ kind }: FindingData, { lost }: BlindScene): boolean 
   return getFindingTraits(kind).inconclusive === true || isSymptom(kind, lost);
 }
 
-function isKnownFinding({ kind, members }: FindingData, sighted: Conclusions): boolean {
-  const known = sighted.diagnosis.findings.filter((finding) => finding.kind === kind);
-  return known.length > 0 && members.every((member) => known.some((finding) => finding.members.includes(member)));
+function isKnownFinding(finding: FindingData, { diagnosis }: Conclusions): boolean {
+  const { kind, members } = finding;
+  if (diagnosis.findings.some((sighted) => isLessSpecific(finding, sighted))) return true;
+  const known = diagnosis.findings.filter((sighted) => sighted.kind === kind);
+  if (known.length === 0) return false;
+  const named = known.flatMap((sighted) => sighted.members);
+  if (COMPARISONS.has(kind) && named.some((member) => members.includes(member))) return true;
+  return CLUSTER_FACTS.has(kind) || members.every((member) => named.includes(member));
 }
 
 function compareFindings(sighted: Conclusions, { diagnosis, scene }: Blind): readonly string[] {
@@ -80,6 +93,14 @@ function readForecast({ instancesStopped, operation }: Plan): unknown {
   ];
 }
 
+/** The daemon moves instances to a member that has a heartbeat, so the forecast does too, and says what it could not check. */
+function warnsOfTargets(forecast: Partial<StopAssessment> | undefined, { scope }: BlindScene): boolean {
+  const notes = forecast?.notes ?? [];
+  return notes.some(
+    ({ kind, members }) => kind === 'targets-unchecked' && members.some((name) => scope.includes(name)),
+  );
+}
+
 function compareDecisions(request: string, sighted: Conclusions, blind: Blind): readonly string[] {
   const [before, after] = [sighted.decisions.get(request), blind.decisions.get(request)];
   if (after.plan === null) {
@@ -97,13 +118,15 @@ function compareDecisions(request: string, sighted: Conclusions, blind: Blind): 
     const hazards = before.reasons.filter(({ code }) => !NOT_FOR_SAFETY.has(code));
     return hazards.map((reason) => `plan despite ${nameReason(reason)}`);
   }
+  if (mayChangeForecast(blind.scene) || warnsOfTargets(after.plan.operation?.details, blind.scene)) return [];
   return isDeepStrictEqual(readForecast(before.plan), readForecast(after.plan)) ? [] : ['plan with another forecast'];
 }
 
 function compareStops(before: StopAssessment, after: StopAssessment, scene: BlindScene): readonly string[] {
-  const known = new Set(before.blockers.map(({ kind }) => kind));
+  // The only voter is a special case of a quorum without a margin.
+  const known = new Set(before.blockers.flatMap(({ kind }) => (kind === 'quorum' ? [kind, 'only-voter'] : kind)));
   const blockers = after.blockers.filter((blocker) => !isSilenceBlocker(blocker, scene) && !known.has(blocker.kind));
-  const fates = (after.fates ?? []).filter(
+  const fates = (warnsOfTargets(after, scene) ? [] : (after.fates ?? [])).filter(
     ({ fate }, index) => fate.kind !== 'unknown' && !isDeepStrictEqual(fate, before.fates?.[index].fate),
   );
   return [
@@ -145,7 +168,8 @@ function compareResults(request: string, sighted: Conclusions, blind: Blind): re
   };
   return Object.entries(results).flatMap(([when, { unmet, started }]) => [
     ...unmet
-      .filter((condition) => !isSilenceCondition(condition) && !known.includes(nameCondition(condition)))
+      .filter((condition) => !isSilenceCondition(condition) && !isSymptom(condition.code, blind.scene.lost))
+      .filter((condition) => !known.includes(nameCondition(condition)))
       .map((condition) => `result ${nameCondition(condition)}, blind at the ${when}`),
     ...(started.length > truth.started.length ? [`result with started instances, blind at the ${when}`] : []),
     ...(when === 'end' && unmet.length === 0 && known.length > 0 ? [`success despite ${known[0]}`] : []),

@@ -3,25 +3,26 @@
  * member and on all. The only new findings, refusals, forecasts and results of a run are then about that silence, and no
  * refusal for safety becomes a plan.
  */
-import { describe, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { IS_LONG_SUITE } from '../../../support/runner/sampling.ts';
 import { listProbeParts } from '../probe-parts.ts';
 import { listBlindScenes } from './cases.ts';
 import { conclude } from './conclusions.ts';
 import { listInventions } from './inventions.ts';
-import { OPEN_FAULTS } from './open-faults.ts';
 import { listCorpusScenes, SIMULATED_SCENES } from './scenes.ts';
-import { PROBE_BREAKS } from './silences.ts';
+import { INFALLIBLE_PARTS, PROBE_BREAKS } from './silences.ts';
 
 const EXEMPT_PARTS = {
   'Only their presence is read.': 'cohort-due curl-blocked disk store-timer',
   'No recording has them. They replace the parts autostart, records and resources where curl is missing.':
     'autostart-text records-text resources-text',
   'It holds the fields of the part api, and has no exit code of its own.': 'api-fields',
+  'They have no time limit and no exit code. Only an outdated member program omits them, and it may run no plan.':
+    INFALLIBLE_PARTS.join(' '),
 };
 
 /** Healthy, down with a repair at hand, and with a dead member. */
-const SAMPLE = ['healthy with Ceph and OVN', 'downgraded-all', 'member-dead'];
+const SAMPLE = ['healthy with Ceph and OVN', 'downgraded-all', 'member-dead on Incus'];
 
 const SCENES = IS_LONG_SUITE
   ? [...SIMULATED_SCENES, ...listCorpusScenes()]
@@ -32,16 +33,11 @@ test('every part of the probe has its cases', () => {
   expect(listProbeParts().filter((part) => !covered.includes(part))).toEqual([]);
 });
 
-describe.for(SCENES)('$name', ({ name, build }) => {
-  const open = OPEN_FAULTS[name] ?? [];
-  if (open.length > 0) test.todo(`losing ${open.join(', ')} invents nothing`);
-
-  test('losing sight invents nothing', () => {
-    const scene = build();
-    const sighted = conclude(scene);
-    const inventions = listBlindScenes(scene)
-      .filter(({ lost }) => !open.includes(lost))
-      .flatMap((blind) => listInventions(sighted, conclude(blind)).map((invention) => `${blind.title}: ${invention}`));
-    expect(inventions).toEqual([]);
-  });
+test.for(SCENES)('losing sight invents nothing: $name', ({ build }) => {
+  const scene = build();
+  const sighted = conclude(scene);
+  const inventions = listBlindScenes(scene).flatMap((blind) =>
+    listInventions(sighted, conclude(blind)).map((invention) => `${blind.title}: ${invention}`),
+  );
+  expect(inventions).toEqual([]);
 });

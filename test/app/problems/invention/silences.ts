@@ -16,7 +16,7 @@ export interface Break {
   readonly how: keyof typeof EXIT_CODES;
 }
 
-const DAEMON_ANSWERS = ['http', 'not-ready', 'api', 'local', 'global', 'members', 'autostart', 'resources', 'records'];
+const DAEMON_ANSWERS = ['not-ready', 'api', 'local', 'global', 'members', 'autostart', 'resources', 'records'];
 
 export function toParts(texts: Readonly<Record<string, string>>): Map<string, ProbePart> {
   return new Map(Object.entries(texts).map(([name, text]) => [name, { code: 0, bytes: Buffer.from(text) }]));
@@ -26,12 +26,21 @@ export function listBreaks(parts: Iterable<string>): readonly Break[] {
   return [...parts].flatMap((part) => Object.keys(EXIT_CODES).map((how) => ({ part, how })));
 }
 
+/** The member program writes the packaging itself, and adds what dpkg answers and its exit code. */
+function failDpkg({ bytes }: ProbePart, code: number): ProbePart {
+  const own = String(Buffer.from(bytes)).replaceAll(/^(?:package|dpkg-exit) .*\n?/gm, '');
+  return { code: 0, bytes: Buffer.from(`${own}\ndpkg-exit ${code}\n`) };
+}
+
 export function breakPart(parts: ProbeParts, { part, how }: Break): ProbeParts {
   const [broken, code] = [new Map(parts), EXIT_CODES[how]];
   if (code === null) broken.delete(part);
+  else if (part === 'packaging' && parts.has(part)) broken.set(part, failDpkg(parts.get(part), code));
   else if (parts.has(part)) broken.set(part, { code, bytes: Buffer.alloc(0) });
   // The member program asks the daemon only if systemd has said that it runs.
-  if (part === 'unit') for (const name of DAEMON_ANSWERS) broken.delete(name);
+  if (part === 'unit') broken.delete('http');
+  // curl reports the status of every request that was answered.
+  if (part === 'unit' || part === 'http') for (const name of DAEMON_ANSWERS) broken.delete(name);
   return broken;
 }
 
@@ -74,10 +83,14 @@ const MEASURED_PARTS = new Set(['binaries', 'binary-1', 'cluster.crt', 'server.c
 /** Only simulated members have these. */
 const MODEL_ONLY_PARTS = ['packaging', 'not-ready', 'disk-autostart'];
 
+export const INFALLIBLE_PARTS = ['program', 'cluster.crt', 'server.crt'];
+
 /** A missing optional part is an answer, and not a silence. A member without the part `packaging` has the snap. */
 export const PROBE_BREAKS = listBreaks(
   new Set([...Object.values(SAMPLES).flatMap((parts) => [...parts.keys()]), ...MODEL_ONLY_PARTS]),
-).filter(({ part, how }) => how !== 'is missing' || ![...OPTIONAL_PARTS, 'staged', 'packaging'].includes(part));
+)
+  .filter(({ part }) => !INFALLIBLE_PARTS.includes(part))
+  .filter(({ part, how }) => how !== 'is missing' || ![...OPTIONAL_PARTS, 'staged', 'packaging'].includes(part));
 
 function listSamples({ install, ready, nodes }: MemberFacts): readonly ProbeParts[] {
   if (install !== 'snap') return [];
