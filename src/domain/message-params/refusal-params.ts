@@ -72,6 +72,7 @@ export interface HealthRefusals {
   /** These members would have to download the target revision. */
   'store-needed': WithMembers;
   'voters-unreached': WithoutMembers;
+  'voters-unread': WithoutMembers;
   'voters-stopped': { readonly stopped: number; readonly voters: number };
   /**
    * Cluster healing is on and cannot be turned off. If `waiting` is empty, the reason is that the live database could

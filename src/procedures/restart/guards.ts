@@ -80,6 +80,7 @@ function guardMajority(context: PlannerContext, selection: RestartSelection): re
   const running = selectVoters(voters, living).filter((member) => !down.includes(member)).length;
   const { needed } = voters;
   if (running < needed) {
+    if (voters.raft === null && down.length === 0) return [{ code: 'probe-incomplete', says: { of: 'voters-unread' } }];
     const stopped = memberNames(down.filter(({ phase }) => phase === 'stopped'));
     return [{ code: 'quorum-lost', says: { of: 'restart-no-majority', running, needed, stopped } }];
   }
