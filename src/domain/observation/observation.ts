@@ -516,6 +516,7 @@ interface MemberCertificates {
  * The result of connecting to a cluster address.
  *
  * - `connected`: the TLS handshake was answered.
+ * - `stalled`: so was the handshake, but not a request of several full packets, as with an MTU mismatch.
  * - `no-handshake`: TCP connected but TLS got no answer, as with a suspended or hung daemon.
  * - `refused`: nothing listens there, or a firewall rejects the connection.
  * - `timed-out`: no TCP response, as with a firewall that drops packets or a host that is down.
@@ -524,6 +525,7 @@ interface MemberCertificates {
  */
 export type ConnectionResult =
   | 'connected'
+  | 'stalled'
   | 'no-handshake'
   | 'refused'
   | 'timed-out'

@@ -140,7 +140,8 @@ function logFailedDials(world: World, member: SimulatedMember): void {
 export function runPeriodicTasks(world: World, member: SimulatedMember): void {
   const { daemon, faults } = member;
   if (daemon?.listening !== true || daemon.frozen === true || faults.partitioned) return;
-  if (!isConnected(member) || isRejected(world.state, member)) logFailedDials(world, member);
+  const isCut = !isConnected(member) || (faults.cuts !== undefined && !canWrite(world.state, member));
+  if (isCut || isRejected(world.state, member)) logFailedDials(world, member);
   if (daemon.phase !== 'serving' || !canWrite(world.state, member)) return;
   retryPool(world, member);
   if (faults.freeBytes === 0) {

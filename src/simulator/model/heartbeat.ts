@@ -5,7 +5,7 @@
 import { getPackaging } from '../../domain/observation/packaging.ts';
 import { formatHeartbeatTime, formatOutOfDateWarning } from './log-messages.ts';
 import { copyTrustStore, saveRaftNodes } from './local-database.ts';
-import { findConnectionError } from './network.ts';
+import { findConnectionError, isLinked } from './network.ts';
 import { changeConfiguration, findLeader, isNodeUp, listGroups } from './raft.ts';
 import { listNodeRows, mapNodes, SPARE, STAND_BY, VOTER, type SimulatedNodeRow } from './tables.ts';
 import type { RaftGroup, RaftRow, SimulatedMember } from './types.ts';
@@ -31,9 +31,10 @@ function runRound(world: World, group: RaftGroup): void {
   const leader = findLeader(state, group);
   if (leader === null || !answersHeartbeats(leader) || state.transaction !== null) return;
   const rows = listNodeRows(group.database);
+  // A heartbeat needs only the link from the leader, so a member answers it even if it cannot use the database.
   const answering = state.members.filter(
     (member) =>
-      group.connected.includes(member.name) &&
+      (group.connected.includes(member.name) || !isLinked(member, leader)) &&
       answersHeartbeats(member) &&
       (member === leader || findConnectionError(leader, member, state.now) === null),
   );
@@ -83,7 +84,11 @@ function adjustRoles(world: World, group: RaftGroup, leader: SimulatedMember, an
     !rows.some((row) => row.address === address && now - row.heartbeat <= world.timing.offlineMs);
   while (group.leader !== null) {
     const { configuration } = group.log;
-    const candidates = configuration.filter((node) => answering.has(node.address) && !isOffline(node));
+    // A promotion needs the member to catch up with the log.
+    const isReplicable = ({ name }: RaftRow): boolean => group.connected.includes(name);
+    const candidates = configuration.filter(
+      (node) => answering.has(node.address) && isReplicable(node) && !isOffline(node),
+    );
     const changed = findRoleChange(configuration, leader, candidates, configuration.filter(isOffline));
     if (changed === null) return;
     changeConfiguration(

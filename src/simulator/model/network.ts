@@ -13,13 +13,30 @@ export function isPoweredOff({ power }: SimulatedMember): boolean {
   return power === 'off' || power === 'lost';
 }
 
+/** Returns whether the network carries the connections that `from` opens to `to`. */
+export function isLinked(from: SimulatedMember, to: SimulatedMember): boolean {
+  return from === to || (isConnected(from) && isConnected(to) && from.faults.cuts?.[to.name] === undefined);
+}
+
+/** Each raft node sends its messages over a connection of its own, so replication and votes need both directions. */
+export function areLinked(one: SimulatedMember, other: SimulatedMember): boolean {
+  return isLinked(one, other) && isLinked(other, one);
+}
+
+/** Returns whether a connection is dead without being reset, so that `from` notices it only by a timeout. */
+export function isSilentlyCut(from: SimulatedMember, to: SimulatedMember): boolean {
+  return to.power === 'lost' || (!isLinked(from, to) && from.faults.cuts?.[to.name] !== 'reject');
+}
+
 /** Opens a TLS connection to a cluster address without verifying the certificate. */
 export function connect(from: SimulatedMember, to: SimulatedMember): ConnectionResult {
   if (from.faults.addressLost === true || to.faults.addressLost === true || isPoweredOff(to)) return 'no-route';
   const isDropped = [from, to].some(({ faults }) => faults.partitioned || faults.firewalled === true);
-  if (isDropped && from !== to) return 'timed-out';
-  if (to.daemon?.listening !== true) return 'refused';
-  return to.daemon.frozen === true ? 'no-handshake' : 'connected';
+  const cut = from.faults.cuts?.[to.name];
+  if ((isDropped && from !== to) || cut === 'drop') return 'timed-out';
+  if (to.daemon?.listening !== true || cut === 'reject') return 'refused';
+  if (to.daemon.frozen === true) return 'no-handshake';
+  return cut === 'large' ? 'stalled' : 'connected';
 }
 
 /** Returns the innermost error of a failed request from one daemon to another, or null if the request succeeds. */
@@ -28,7 +45,7 @@ export function findConnectionError(from: SimulatedMember, to: SimulatedMember, 
   const dial = `dial tcp ${to.address}`;
   if (result === 'timed-out') return `${dial}: i/o timeout`;
   if (result === 'refused') return `${dial}: connect: connection refused`;
-  if (result === 'no-handshake') return 'context deadline exceeded';
+  if (result === 'no-handshake' || result === 'stalled') return 'context deadline exceeded';
   if (result === 'no-route') {
     return `${dial}: connect: ${from.faults.addressLost === true ? 'network is unreachable' : 'no route to host'}`;
   }

@@ -5,7 +5,7 @@
  */
 import { getPackaging } from '../../domain/observation/packaging.ts';
 import { getRole, listRaftNodes } from './local-database.ts';
-import { canReplicate, isConnected } from './network.ts';
+import { areLinked, canReplicate, isConnected, isLinked, isSilentlyCut } from './network.ts';
 import { appendClosedSegment, appendEntry, applyChange, EMPTY_LOG, getHead, installSnapshot } from './raft-log.ts';
 import { loadLog, readCurrentTerm, writeCurrentTerm, type LogChange } from './raft-log.ts';
 import { SPARE, VOTER } from './tables.ts';
@@ -38,9 +38,13 @@ function isMajority(configuration: readonly RaftRow[], members: readonly Simulat
 
 /** Returns the voters and stand-bys that receive the leader's log, including the leader. */
 function listReplicas(state: SimulatedCluster, group: RaftGroup): readonly SimulatedMember[] {
+  const leader = findLeader(state, group);
   return state.members.filter(
     (member) =>
-      group.connected.includes(member.name) && isInRaft(member) && getRole(group.log.configuration, member) !== SPARE,
+      group.connected.includes(member.name) &&
+      isInRaft(member) &&
+      getRole(group.log.configuration, member) !== SPARE &&
+      (leader === null || areLinked(leader, member)),
   );
 }
 
@@ -51,6 +55,7 @@ function hasQuorum(state: SimulatedCluster, group: RaftGroup): boolean {
 /** Returns whether the member can currently read and write the global database. */
 export function canWrite(state: SimulatedCluster, member: SimulatedMember): boolean {
   const group = getGroup(state, member);
+  if (state.now < (member.daemon?.stalledUntil ?? 0)) return false;
   return group.connected.includes(member.name) && isConnected(member) && hasQuorum(state, group);
 }
 
@@ -127,6 +132,7 @@ function updateReplica(world: World, group: RaftGroup, member: SimulatedMember, 
  */
 export function updateLeader(world: World): void {
   const { state } = world;
+  stallLostConnections(world);
   connectMembers(state);
   for (const group of listGroups(state)) {
     if (!hasQuorum(state, group)) Object.assign(group, { leader: null, connected: [] });
@@ -139,6 +145,19 @@ export function updateLeader(world: World): void {
   schedule(world, world.timing.electionMs, { kind: 'elect' });
 }
 
+/** A daemon waits on its connection to a vanished leader until TCP gives up, even if another leader exists by then. */
+function stallLostConnections({ state, timing }: World): void {
+  for (const group of listGroups(state)) {
+    const leader = findLeader(state, group);
+    for (const member of state.members.filter(({ name }) => group.connected.includes(name))) {
+      if (leader === null || member === leader || member.daemon === null || !isSilentlyCut(member, leader)) continue;
+      // The random generator is left alone, so that the delay changes nothing else in a seed's history.
+      const share = ((member.daemon.pid * 7) % 11) / 10;
+      member.daemon.stalledUntil = state.now + timing.deadConnectionMs + share * timing.deadConnectionJitterMs;
+    }
+  }
+}
+
 /**
  * A member stays with the leader whose log it receives, and any other takes the first leader that it can reach. One
  * whose log makes it the only voter follows no other leader, because it elects itself when it starts. The exception
@@ -149,7 +168,8 @@ function connectMembers(state: SimulatedCluster): void {
     const isOnlyVoter = isMajority(member.daemon?.log?.configuration ?? [], [member]);
     const accepting = listGroups(state).filter((group) => {
       const leader = findLeader(state, group);
-      return leader !== null && isNodeUp(leader) && isNodeUp(member) && canReplicate(member, leader);
+      if (leader === null || !isNodeUp(leader) || !isNodeUp(member)) return false;
+      return isLinked(member, leader) && canReplicate(member, leader);
     });
     const old = accepting.find(({ log }) => (log.recovery ?? 0) < (member.daemon?.log?.recovery ?? 0));
     if (old !== undefined && member.daemon !== null && member.faults.yieldsToOldLeader === true) {
@@ -186,7 +206,9 @@ function findElection(state: SimulatedCluster): Election | null {
   for (const winner of free) {
     const log = winner.daemon?.log ?? EMPTY_LOG;
     if (getRole(log.configuration, winner) !== VOTER) continue;
-    const supporters = free.filter((one) => canReplicate(winner, one) && !isNewer(one.daemon?.log ?? EMPTY_LOG, log));
+    const supporters = free.filter(
+      (one) => areLinked(winner, one) && canReplicate(winner, one) && !isNewer(one.daemon?.log ?? EMPTY_LOG, log),
+    );
     if (isMajority(log.configuration, supporters)) return { winner, supporters };
   }
   return null;

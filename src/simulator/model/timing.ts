@@ -13,6 +13,9 @@ export interface Timing {
   readonly jitterMs: number;
   readonly retryMs: number;
   readonly electionMs: number;
+  /** How long a daemon waits on the connection to a leader that has vanished, and up to how much longer. */
+  readonly deadConnectionMs: number;
+  readonly deadConnectionJitterMs: number;
   readonly transactionMs: number;
   /** The time from a passed startup check until the daemon is ready. */
   readonly readyMs: number;
@@ -43,6 +46,8 @@ export const TIMING: Timing = {
   jitterMs: 400,
   retryMs: 300,
   electionMs: 200,
+  deadConnectionMs: 14_000,
+  deadConnectionJitterMs: 22_000,
   transactionMs: 4,
   readyMs: 400,
   failMs: 300,

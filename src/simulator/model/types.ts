@@ -57,6 +57,8 @@ export interface Daemon {
   healedAt?: number;
   /** It has switched to a leader from before its forced recovery. Its own log stays as it is, and is no longer used. */
   usesOldLeader?: true;
+  /** Until then, its requests wait on a database connection whose leader has vanished. */
+  stalledUntil?: number;
 }
 
 export interface LoadedCertificate {
@@ -235,6 +237,9 @@ export interface JournalEntry {
   readonly message: string;
 }
 
+/** `large` loses only packets of full size, so a connection opens and then stalls. */
+export type LinkFault = 'drop' | 'reject' | 'large';
+
 /** The faults that a scenario can inject on a member. */
 interface InjectedFaults {
   /** The member is cut off from the other members and from Lockstep. Connections are accepted but never answered. */
@@ -253,6 +258,8 @@ interface InjectedFaults {
   restartOnFailure: boolean;
   /** A firewall drops the member's cluster traffic. SSH still works. */
   firewalled?: boolean;
+  /** The connections that this member opens to the cluster ports of these members fail. */
+  cuts?: Readonly<Record<string, LinkFault>>;
   /** The cluster address is no longer assigned to an interface. SSH uses another address and still works. */
   addressLost?: boolean;
   /** The source directory of the storage pool is missing. LXD notices this only when it starts. */

@@ -9,18 +9,20 @@ export interface Transfer extends ToolArgs {
   readonly limitMs: number;
 }
 
-/** `--interface` binds the connection to the member's own address. No simulated member has the key of `--pinnedpubkey`. */
+/** `--interface` binds the connection to the member's own address. An older member program pins a key that none has. */
 export function connectToPeer({ world, member }: ToolContext, { url, values, limitMs }: Transfer): ToolReply {
   const address = url.replace(/^https:\/\/([^/]*).*$/, '$1');
   const peer = world.state.members.find((one) => one.address === address);
   const result = peer === undefined ? 'no-route' : connect(member, peer);
+  const hasHandshake = result === 'connected' || result === 'stalled';
   const out = (values.get('-w') ?? '')
-    .replace('%{time_connect}', result === 'connected' || result === 'no-handshake' ? '0.000200' : '0.000000')
-    .replace('%{time_appconnect}', result === 'connected' ? '0.010000' : '0.000000');
+    .replace('%{time_connect}', hasHandshake || result === 'no-handshake' ? '0.000200' : '0.000000')
+    .replace('%{time_appconnect}', hasHandshake ? '0.010000' : '0.000000');
   if (values.has('--interface') && member.faults.addressLost === true) {
     return toolOutput(out, '* bind failed with errno 99: Cannot assign requested address\n', 45);
   }
-  if (result === 'connected') return toolOutput(out, '', values.has('--pinnedpubkey') ? 90 : 0);
+  if (hasHandshake && values.has('--pinnedpubkey')) return toolOutput(out, '', 90);
+  if (result === 'connected') return toolOutput(out);
   if (result === 'refused' || result === 'no-route') {
     const reason = result === 'refused' ? 'Connection refused' : 'No route to host';
     return toolOutput(out, `* connect to ${address.replace(':', ' port ')} failed: ${reason}\n`, 7);

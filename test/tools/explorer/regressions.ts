@@ -854,7 +854,7 @@ export const REGRESSIONS: readonly Regression[] = [
       neverReturning: ['m1', 'm2', 'm3', 'm4', 'm5'],
       actions: [
         { kind: 'request', line: 'evacuate prod m2', steps: 8 },
-        { kind: 'fault', fault: 'firewall', members: ['m1'], waitS: 5 },
+        { kind: 'fault', fault: 'firewall', members: ['m1'], waitS: 45 },
         { kind: 'follow status', usesShell: false, steps: Infinity },
       ],
     },

@@ -29,6 +29,7 @@ export const APPLICATION_ERRORS: ReadonlySet<DialErrorKind> = new Set(['expired'
 const MEASURED_ERRORS: Readonly<Record<ConnectionResult, DialErrorKind | null>> = {
   connected: null,
   unknown: null,
+  stalled: 'network',
   'no-handshake': 'network',
   'timed-out': 'network',
   'no-route': 'network',
