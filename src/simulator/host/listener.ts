@@ -1,6 +1,7 @@
 /** The TCP port of a simulated host, which can stop answering like that of a host without power. */
 import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
+import { setImmediate } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
 
 interface ListenerOptions {
@@ -68,6 +69,8 @@ async function blockPort(server: Server, host: string, port: number): Promise<()
   worker.postMessage({ host, port });
   await once(worker, 'message');
   const fillers = [connect(port, host), connect(port, host)].map((socket) => socket.on('error', () => undefined));
+  // Node starts these connections on its next tick. Until then, a client could take their place in the queue.
+  await setImmediate();
   return async () => {
     for (const socket of fillers) socket.destroy();
     await worker.terminate();
