@@ -26,6 +26,9 @@ const NONCE_PATTERN = /^[A-Za-z0-9_-]{1,64}$/;
 const BINARY_KEY_PATTERN = /^(?:[0-9x]{1,16}|running):\d{1,15}:\d{1,15}:\d{1,20}$/;
 const MAX_KNOWN_BINARIES = 64;
 
+/** A probe whose nonce starts with this tests the member's links to its peers. An older program only echoes it. */
+export const LINK_TEST_PREFIX = 'links-';
+
 export function buildProbeCall({ nonce, knownBinaries = [] }: ProbeCallOptions): MemberCall {
   const binaries = knownBinaries.filter((key) => BINARY_KEY_PATTERN.test(key)).slice(0, MAX_KNOWN_BINARIES);
   return buildCall('probe', { nonce: requireNonce(nonce), binaries });

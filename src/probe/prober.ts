@@ -11,7 +11,7 @@ import type { LogMatcher } from '../lxd/parse/log.ts';
 import type { Result } from '../domain/common/result.ts';
 import type { ProbeFrame } from '../lxd/parse/frame.ts';
 import { type ParseContext, parseMember } from '../lxd/parse/member.ts';
-import { buildProbeCall, buildCephHealthCall } from '../lxd/probe-calls.ts';
+import { buildProbeCall, buildCephHealthCall, LINK_TEST_PREFIX } from '../lxd/probe-calls.ts';
 import type { Clock, Log } from '../ports/system.ts';
 import { readFrame, type ReaderDeps } from './read-frame.ts';
 import { parseCephHealth } from '../lxd/parse/services.ts';
@@ -52,6 +52,8 @@ export interface ProbeOptions {
   readonly timeoutMs?: number;
   /** Run at low priority, so that steps queued for a member go first. */
   readonly yields?: boolean;
+  /** A member then tests its links only if it sees a problem. No decision to stop a member may rest on such a probe. */
+  readonly skipsLinkTests?: boolean;
 }
 
 export interface Prober {
@@ -99,14 +101,14 @@ async function probeMember(
   cache: BinaryCache,
   cluster: ClusterConfig,
   member: Member,
-  { timeoutMs = PROBE_TIMEOUT_MS, yields = false }: ProbeOptions,
+  { timeoutMs = PROBE_TIMEOUT_MS, yields = false, skipsLinkTests = false }: ProbeOptions,
 ): Promise<ProbedMember> {
   const cacheKey = `${member.host}:${String(member.port)}`;
   const knownBinaries = cache.get(cacheKey) ?? new Map<string, MeasuredBinary>();
   const buildCall = (nonce: string) => buildProbeCall({ nonce, knownBinaries: [...knownBinaries.keys()] });
   const limits = { timeoutMs, maxOutputBytes: MAX_OUTPUT_BYTES, yields };
   const sentAt = deps.clock.nowMs();
-  const { frame } = await readFrame(deps, cluster, member, buildCall, limits);
+  const { frame } = await readFrame(deps, cluster, member, buildCall, limits, skipsLinkTests ? '' : LINK_TEST_PREFIX);
   const answer = { member, sentAt, receivedAt: deps.clock.nowMs(), frame };
   const { releases, patterns, installation } = deps;
   const context = { knownBinaries, releases, patterns, ...(installation !== undefined && { installation }) };

@@ -19,8 +19,9 @@ export async function readFrame(
   member: Member,
   buildCall: (nonce: string) => MemberCall,
   limits: Pick<ExecRequest, 'timeoutMs' | 'maxOutputBytes' | 'yields'>,
+  noncePrefix: string = '',
 ): Promise<{ outcome: ExecOutcome; frame: Result<ProbeFrame, FailedReach> }> {
-  const nonce = ids.token().replace(/[^A-Za-z0-9_-]/g, '');
+  const nonce = noncePrefix + ids.token().replace(/[^A-Za-z0-9_-]/g, '');
   const request = { ...limits, call: buildCall(nonce), timeoutMs: extendTimeout(limits.timeoutMs, ssh) };
   const outcome = await transport.exec({ cluster: name, member, ssh }, request);
   const reach = classifyExecFailure(outcome);

@@ -111,8 +111,8 @@ async function probeInVirtualTime(root: FakeMemberRoot) {
 }
 
 const PEER_HANGS = '*https://*) sleep 2; exit 28 ;;';
-/** A starting LXD completes the handshake, but leaves a request unanswered. */
-const PEER_STARTS = '*--pinnedpubkey*) exit 90 ;;\n*https://*) sleep 2; exit 28 ;;';
+/** A starting LXD leaves every request unanswered that reaches its own code. */
+const PEER_STARTS = '*OPTIONS\\ --request-target*) exit 0 ;;\n*https://*) sleep 2; exit 28 ;;';
 
 interface Scenario {
   readonly seconds: number;

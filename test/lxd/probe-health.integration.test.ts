@@ -2,7 +2,7 @@
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
-import { createServer } from 'node:tls';
+import { createServer } from 'node:https';
 import { promisify } from 'node:util';
 import { afterEach, describe, expect, onTestFinished, test } from 'vitest';
 import { openDatabase } from '../../src/adapters/sqlite/driver.ts';
@@ -10,6 +10,7 @@ import { createOnlineMember, type FakeMemberRoot, SNAP_COMMON_DIR } from '../sup
 import { evaluateShell, PROBE_CALL, parseProbeOutput, probe, readShellConstant } from '../support/member/probe.ts';
 import { hasProgram } from '../support/runner/programs.ts';
 import { TLS } from '../support/system/tls.ts';
+import { buildProbeCall, LINK_TEST_PREFIX } from '../../src/lxd/probe-calls.ts';
 import { buildCallScript } from '../../src/lxd/program.ts';
 import { parseInstanceRecords } from '../../src/lxd/parse/instance-records.ts';
 import { parseServices } from '../../src/lxd/parse/services.ts';
@@ -275,10 +276,14 @@ describe('connectivity', () => {
     return probe(createMemberWithPeers(peers, cases, status)).connectivity;
   }
 
-  test.skipIf(!hasProgram('curl'))('completes a handshake with the real curl, and never offers HTTP/2', async () => {
+  test.skipIf(!hasProgram('curl'))('sends a large OPTIONS * with the real curl, and never offers HTTP/2', async () => {
     const offers: string[][] = [];
     const ALPNCallback = ({ protocols }) => offers.push(protocols) && protocols[0];
-    const server = createServer({ ...TLS, ALPNCallback }).listen(0, '127.0.0.1');
+    const requests: unknown[] = [];
+    const server = createServer({ ...TLS, ALPNCallback }, ({ method, url, headers }, response) => {
+      requests.push([method, url, headers.padding.length]);
+      response.end();
+    }).listen(0, '127.0.0.1');
     onTestFinished(() => void server.close());
     await once(server, 'listening');
     const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
@@ -290,10 +295,20 @@ describe('connectivity', () => {
     });
     expect(parseProbeOutput(stdout).connectivity.peers).toMatchObject([{ address, result: 'connected' }]);
     expect(offers).toEqual([]);
+    expect(requests).toEqual([['OPTIONS', '*', 9216]]);
   });
 
   test('tells apart the ways in which a connection fails', () => {
-    const peers = ['a.test:8443', 'b.test:8443', 'c.test:8443', 'd.test:8443', 'e.test:8443', '[2001:db8::1]:8443'];
+    const peers = [
+      'a.test:8443',
+      'b.test:8443',
+      'c.test:8443',
+      'd.test:8443',
+      'e.test:8443',
+      'f.test:8443',
+      'g.test:8443',
+      '[2001:db8::1]:8443',
+    ];
     const connectivity = probeWithPeers(
       peers,
       `*//a.test*) echo 0.0 0.0; echo '* connect to a port 8443 failed: Connection refused' >&2; exit 7 ;;
@@ -301,12 +316,24 @@ describe('connectivity', () => {
 *//c.test*) echo 0.0 0.0; exit 28 ;;
 *//d.test*) echo 0.001 0.0; exit 28 ;;
 *//e.test*) echo 0.0 0.0; exit 6 ;;
-*) echo 0.001 0.02; exit 28 ;;`,
+*//f.test*) echo 0.001 0.02; exit 28 ;;
+*//g.test*) echo 0.001 1.9; exit 28 ;;
+*) echo 0.001 0.02 ;;`,
     );
-    const results = ['refused', 'no-route', 'timed-out', 'no-handshake', 'unresolved', 'connected'];
+    const results = [
+      'refused',
+      'no-route',
+      'timed-out',
+      'no-handshake',
+      'unresolved',
+      'stalled',
+      'connected',
+      'connected',
+    ];
     expect(connectivity).toEqual({
       ownAddress: 'present',
       peers: peers.map((address, index) => ({ address, name: `m${index + 2}`, result: results[index] })),
+      self: 'connected',
     });
   });
 
@@ -314,7 +341,7 @@ describe('connectivity', () => {
     ['missing', '*--interface*) exit 45 ;;'],
     ['unresolved', '*--interface*) exit 45 ;;\n*) exit 6 ;;'],
   ])('finds that the own address is %s', (ownAddress, cases) => {
-    expect(probeWithPeers([], cases)).toEqual({ ownAddress, peers: [] });
+    expect(probeWithPeers([], cases)).toMatchObject({ ownAddress, peers: [] });
   });
 
   test('tests at most 16 addresses', () => {
@@ -322,7 +349,10 @@ describe('connectivity', () => {
     expect(probeWithPeers(peers, '')?.peers?.map(({ address }) => address)).toEqual(peers.slice(0, 15));
   });
 
-  test('is not tested while all members are online', () => {
-    expect(probeWithPeers(['a.test:8443'], '', 'Online')).toBeUndefined();
+  test('is tested only on request while all members are online', () => {
+    const root = createMemberWithPeers(['a.test:8443'], '', 'Online');
+    expect(probe(root).connectivity).toBeUndefined();
+    const { stdout } = root.call(buildProbeCall({ nonce: `${LINK_TEST_PREFIX}nonce` }));
+    expect(String(stdout)).toContain('peer a.test:8443 0');
   });
 });

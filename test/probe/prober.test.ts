@@ -29,6 +29,13 @@ function exited(stdout: Uint8Array, code = 0, stderr = '', truncated = false): E
   return { kind: 'exited', code, stdout, stderr: new TextEncoder().encode(stderr), truncated, durationMs: 1 };
 }
 
+/** The recorded frames have the nonce `n1`. */
+function withNonce(outcome: ExecOutcome, nonce: string): ExecOutcome {
+  if (!('stdout' in outcome)) return outcome;
+  const text = Buffer.from(outcome.stdout).toString('latin1');
+  return { ...outcome, stdout: Buffer.from(text.replaceAll(/^(lockstep-probe 1|end) n1/gm, `$1 ${nonce}`), 'latin1') };
+}
+
 type Responder = (request: ExecRequest, member: string) => ExecOutcome | Promise<ExecOutcome>;
 
 interface Setup {
@@ -43,7 +50,7 @@ function setUp(respond: Responder): Setup {
   const transport: Transport = {
     async exec(target, request) {
       sent.push({ member: target.member.name, request });
-      return respond(request, target.member.name);
+      return withNonce(await respond(request, target.member.name), request.call.args.nonce);
     },
     close: async () => undefined,
   };
@@ -90,18 +97,25 @@ describe('cluster probe', () => {
     expect(observed.members.every(({ facts }) => facts?.ready === 'ready')).toBe(true);
   });
 
+  test('asks for the link tests in the nonce, unless the caller skips them', async () => {
+    const { prober, sent } = setUp(() => exited(SERVING));
+    await prober.probe(CLUSTER, { skipsLinkTests: true });
+    await prober.probe(CLUSTER);
+    expect([sent[0], sent.at(-1)].map(({ request }) => request.call.args.nonce)).toEqual(['n1', 'links-n1']);
+  });
+
   test('sends each member its own cached binary keys and reuses the cached facts', async () => {
     const { prober, sent } = setUp((_, member) =>
       member === 'm1' ? exited(SERVING) : { kind: 'unreachable', reason: 'no route' },
     );
     const first = await prober.probe(CLUSTER);
-    expect(sent[0]?.request.call).toEqual({ command: 'probe', args: { nonce: 'n1' } });
+    expect(sent[0]?.request.call).toEqual({ command: 'probe', args: { nonce: 'links-n1' } });
     const second = await prober.probe(CLUSTER);
     expect(sent.find(({ member }, at) => at > 2 && member === 'm1')?.request.call.args).toEqual({
-      nonce: 'n1',
+      nonce: 'links-n1',
       binaries: expect.stringMatching(/^502:\d+:\d+:\d+$/),
     });
-    expect(sent.find(({ member }, at) => at > 2 && member === 'm2')?.request.call.args).toEqual({ nonce: 'n1' });
+    expect(sent.find(({ member }, at) => at > 2 && member === 'm2')?.request.call.args).toEqual({ nonce: 'links-n1' });
     expect(requireMember(second.members, 'm1').facts?.binaries).toEqual(
       requireMember(first.members, 'm1').facts?.binaries,
     );

@@ -540,7 +540,12 @@ interface PeerConnection {
   readonly result: ConnectionResult;
 }
 
-/** What a member can reach. It is measured only if the member sees a problem: see `MemberFacts.connectivity`. */
+/** Whether the result proves that a daemon listens at the address. */
+export function isListening(result: ConnectionResult): boolean {
+  return result === 'connected' || result === 'stalled' || result === 'no-handshake';
+}
+
+/** What a member can reach. It is not measured in every probe: see `MemberFacts.connectivity`. */
 export interface ConnectivityFacts {
   /**
    * Whether the member's own cluster address is assigned to one of its interfaces. `unresolved` means that it is a host
@@ -548,10 +553,12 @@ export interface ConnectivityFacts {
    */
   readonly ownAddress: 'present' | 'missing' | 'unresolved' | 'unknown';
   /**
-   * One entry per other member among the first 16 in this member's `raft_nodes`. Null if they could not be tested, as
-   * without curl.
+   * One entry per other member in this member's `raft_nodes`, up to 16 and voters first. Null if they could not be
+   * tested, as without curl.
    */
   readonly peers: readonly PeerConnection[] | null;
+  /** The connection to the member's own cluster address. */
+  readonly self?: ConnectionResult;
 }
 
 /**
@@ -654,8 +661,8 @@ export interface MemberFacts extends ServiceFacts {
   readonly pools?: readonly ResourceFacts[] | null;
   readonly networks?: readonly ResourceFacts[] | null;
   /**
-   * Present only if the member is clustered and its daemon is not ready, its database does not answer, or it lists a
-   * member as offline.
+   * Present if the member is clustered and its daemon is not ready, its database does not answer, or it lists a member
+   * as offline. A current member program also reports it whenever the probe asks for it.
    */
   readonly connectivity?: ConnectivityFacts;
   /** Null if the autostart instances could not be read. */

@@ -18,13 +18,17 @@ interface ConnectionTest {
 const CURL_UNRESOLVED = '6';
 const CURL_TIMED_OUT = '28';
 const CURL_CANNOT_BIND = '45';
-/** The probe pins a key that no server has, so that curl stops after a successful handshake. */
+/** An older member program pins a key that no server has, so that curl stops after a successful handshake. */
 const CURL_OTHER_KEY = '90';
+const MAX_QUICK_HANDSHAKE_S = 0.5;
 const CONNECT_ERRORS = ['refused', 'no-route', 'unresolved', 'no-handshake'] as const;
 
 function parseTest(line: string): ConnectionTest {
   const [kind = '', address = '', exitCode = '', tcpSeconds, tlsSeconds, error] = line.split(' ');
   const test = { kind, address: normalizeAddress(address), exitCode };
+  // A handshake that has used up most of the time limit leaves the request too little.
+  if (exitCode === CURL_TIMED_OUT && Number(tlsSeconds) > 0 && Number(tlsSeconds) < MAX_QUICK_HANDSHAKE_S)
+    return { ...test, result: 'stalled' };
   if (exitCode === '0' || exitCode === CURL_OTHER_KEY || Number(tlsSeconds) > 0)
     return { ...test, result: 'connected' };
   if (Number(tcpSeconds) > 0) return { ...test, result: 'no-handshake' };
@@ -58,5 +62,6 @@ export function parseConnectivity(
     const result = results.get(address);
     return result === undefined || address === ownAddress ? [] : [{ address, name, result }];
   });
-  return { ownAddress: classifyOwnAddress(tests), peers: peers ?? null };
+  const self = results.get(ownAddress ?? '');
+  return { ownAddress: classifyOwnAddress(tests), peers: peers ?? null, ...(self !== undefined && { self }) };
 }

@@ -78,7 +78,7 @@ export function parseRaftTable(table: ResultTable): readonly RaftNode[] | null {
     return { id, address: normalizeAddress(address), name: name === '' ? null : name, role };
   });
   const valid = nodes.filter((node) => node !== null);
-  return valid.length === nodes.length ? valid : null;
+  return valid.length === nodes.length ? valid.toSorted((a, b) => a.id - b.id) : null;
 }
 
 export function parseConfigTable(table: ResultTable | undefined): ReadonlyMap<string, string> {

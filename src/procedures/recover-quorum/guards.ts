@@ -2,7 +2,7 @@
 import { memberNames, type MemberName } from '../../domain/common/ids.ts';
 import { findHostLife } from '../../domain/maintenance/signs-of-life.ts';
 import type { OperationRequest, PlannedOperation } from '../../domain/message-params/operations.ts';
-import type { ConnectionResult, MemberObservation, RaftNode } from '../../domain/observation/observation.ts';
+import { isListening, type MemberObservation, type RaftNode } from '../../domain/observation/observation.ts';
 import type { StageGate } from '../../domain/plan/step.ts';
 import { guardDisk, guardStopScript } from '../shared/guard-health.ts';
 import { guardHosts } from '../shared/guard-members.ts';
@@ -17,8 +17,6 @@ import { servesDatabase } from '../../domain/cluster/liveness.ts';
 import { toSingleLine } from '../../domain/common/truncate.ts';
 
 type Dead = readonly MemberName[];
-
-const LISTENING: ReadonlySet<ConnectionResult> = new Set(['connected', 'no-handshake']);
 
 /** Returns the reasons of the first group of guards that has any. Each group relies on those before it. */
 export function findQuorumBlockers(context: PlannerContext, { members: dead }: OperationRequest): readonly Reason[] {
@@ -172,10 +170,10 @@ function guardAddress({ members, reached }: PlannerContext, dead: Dead, name: Me
     .filter(({ member }) => !dead.includes(member))
     .flatMap(({ member: from, facts }) => (facts.connectivity?.peers ?? []).map((peer) => ({ from, ...peer })))
     .filter((peer) => peer.name === name || peer.address === target?.row?.address)
-    .filter(({ result }) => LISTENING.has(result) || (result === 'refused' && !isFenced));
+    .filter(({ result }) => isListening(result) || (result === 'refused' && !isFenced));
   return answers.slice(0, 1).map(({ from, address, result }) => ({
     code: 'member-not-dead',
-    says: { of: 'quorum-address-answers', member: name, address, from, isListening: LISTENING.has(result) },
+    says: { of: 'quorum-address-answers', member: name, address, from, isListening: isListening(result) },
   }));
 }
 

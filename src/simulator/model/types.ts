@@ -238,7 +238,7 @@ export interface JournalEntry {
 }
 
 /** `large` loses only packets of full size, so a connection opens and then stalls. */
-export type LinkFault = 'drop' | 'reject' | 'large';
+type LinkFault = 'drop' | 'reject' | 'large';
 
 /** The faults that a scenario can inject on a member. */
 interface InjectedFaults {

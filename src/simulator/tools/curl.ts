@@ -21,6 +21,7 @@ const VALUE_OPTIONS = [
   '--noproxy',
   '--interface',
   '--pinnedpubkey',
+  '--request-target',
 ];
 const FLAG = /^(?:-[sSfgvk]+|--fail-early|--no-alpn)$/;
 

@@ -4,7 +4,7 @@
  * partition looks the same, so no procedure may take that for proof that it is off.
  */
 import type { Finding } from '../../finding/finding.ts';
-import type { Reachability, ConnectionResult } from '../../observation/observation.ts';
+import { type ConnectionResult, isListening, type Reachability } from '../../observation/observation.ts';
 import { HOUR_MS } from '../../time/units.ts';
 import { type MemberContext, type DiagnosisContext, hasHeartbeatSince } from '../diagnosis-context.ts';
 import { getOutageSeverity } from '../versions/version-skew.ts';
@@ -86,7 +86,7 @@ function reactsToSsh({ observation: { reach } }: MemberContext): boolean {
 }
 
 function answersPeers(context: DiagnosisContext, node: MemberContext): boolean {
-  return listPeerResults(context, node).some((result) => result === 'connected' || result === 'no-handshake');
+  return listPeerResults(context, node).some(isListening);
 }
 
 /** Returns the results of the other members' connections to this member's cluster address. */

@@ -6,7 +6,7 @@
 import { memberNames, type MemberName } from '../../common/ids.ts';
 import type { Evidence, Finding } from '../../finding/finding.ts';
 import type { DeadHostState } from '../../message-params/finding-params.ts';
-import type { DeadDeclaration, Reachability } from '../../observation/observation.ts';
+import { type DeadDeclaration, isListening, type Reachability } from '../../observation/observation.ts';
 import { isDisabled } from '../daemon/daemon.ts';
 import { isStandalone, type DiagnosisContext, type MemberContext, type ReachableMember } from '../diagnosis-context.ts';
 import { isTableUndisputed } from './inventory.ts';
@@ -105,11 +105,7 @@ function isHeardBySurvivors(context: DiagnosisContext, node: MemberContext): boo
   const address = node.row?.address ?? null;
   return context.reached
     .flatMap(({ facts }) => facts.connectivity?.peers ?? [])
-    .some(
-      (peer) =>
-        (peer.result === 'connected' || peer.result === 'no-handshake') &&
-        (peer.name === node.member || peer.address === address),
-    );
+    .some((peer) => isListening(peer.result) && (peer.name === node.member || peer.address === address));
 }
 
 function getHostState(context: DiagnosisContext, node: MemberContext): DeadHostState {

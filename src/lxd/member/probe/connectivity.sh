@@ -1,6 +1,6 @@
 # Tests whether this member can connect to the cluster addresses in its local database, and whether it still has its own
-# address. The addresses never come from the caller. Each test is one TLS handshake, without a client
-# certificate and without a request, which a starting LXD would leave unanswered.
+# address. The addresses never come from the caller. Each test is one TLS handshake without a client certificate, and
+# the request `OPTIONS *`. Go's HTTP server answers that itself, so a starting LXD does too, and none logs it.
 #
 # The part `connectivity` has one line per test: `peer|own ADDRESS EXIT_CODE TCP_SECONDS TLS_SECONDS ERROR`.
 . lib/json.sh
@@ -8,13 +8,21 @@
 . probe/database-files.sh
 
 CLUSTER_ADDRESS_PATTERN='(\[[0-9A-Fa-f:.]+\]|[A-Za-z0-9][A-Za-z0-9.-]*):[0-9]{1,5}'
+# The voters come first in the list, so every member tests the links to them.
 MAX_TESTED_PEERS=16
 # A host name with its port and the setting's name. GNU grep is slow with such a bound in a pattern.
 MAX_ADDRESS_BYTES=300
 # Long enough for one lost SYN packet, which is sent again after one second.
 CONNECT_TIMEOUT_S=2
-# No server has this key, so curl ends the connection after the handshake, with exit code 90.
-NO_PUBLIC_KEY='sha256//AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA='
+# The handshake fits into small packets. The request is larger than a jumbo frame, and so reveals an MTU mismatch.
+PADDING_BYTES=9216
+
+# wants_link_tests: tests whether Lockstep has asked for the tests even if this member sees no problem. The request is
+# part of the nonce, because an older program would refuse a new argument.
+wants_link_tests() {
+  case $nonce in links-*) return 0 ;; esac
+  return 1
+}
 
 # lists_offline_member: tests whether the daemon's list of cluster members has one that is offline.
 lists_offline_member() {
@@ -117,8 +125,8 @@ test_connection() {
   # Never negotiate HTTP/2. If such a connection is dropped, the daemon logs a line that starts with `http2:`, on which
   # the log filter of most LXD and Incus releases loops forever (canonical/lxd, stripLog).
   timings=$(timeout -k 1 $((CONNECT_TIMEOUT_S + 1)) curl -q -s -v -k -g --noproxy '*' -m "$CONNECT_TIMEOUT_S" "$@" \
-    --no-alpn --pinnedpubkey "$NO_PUBLIC_KEY" -o /dev/null -w '%{time_connect} %{time_appconnect}' "https://$tested_address/" \
-    2>"$trace_file" </dev/null)
+    --no-alpn -X OPTIONS --request-target '*' -H "$(printf "Padding: %0${PADDING_BYTES}d" 0)" \
+    -o /dev/null -w '%{time_connect} %{time_appconnect}' "https://$tested_address/" 2>"$trace_file" </dev/null)
   curl_code=$? connect_error=-
   # Only the verbose output says why a connection failed.
   if [ "$curl_code" = 7 ] || [ "$curl_code" = 28 ]; then

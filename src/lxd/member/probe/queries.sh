@@ -5,7 +5,7 @@ NODES_SQL='SELECT * FROM nodes'
 SCHEMA_SQL='SELECT MAX(version) AS version FROM schema'
 SETTINGS_SQL="SELECT key, value FROM config \
 WHERE key IN ('cluster.offline_threshold','cluster.healing_threshold','core.shutdown_timeout')"
-RAFT_SQL='SELECT * FROM raft_nodes'
+RAFT_SQL='SELECT * FROM raft_nodes ORDER BY role, id'
 ADDRESS_SQL="SELECT key, value FROM config WHERE key = 'cluster.https_address'"
 
 # LXD splits a request at the semicolons and returns one result for each statement.
