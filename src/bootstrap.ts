@@ -108,7 +108,11 @@ export async function createLockstep(options: LockstepOptions): Promise<Result<L
   const leaseClient = createLeaseClient({ transport, clock, timers, installation });
   const probeOptions = { releases: releaseTable, patterns: logPatterns, installation };
   const deadDeps = { store, releases: releaseTable, log };
-  const prober = withRunHistory(createProber({ transport, clock, ids, log, ...probeOptions }), deadDeps);
+  const prober = createSharedProber({
+    prober: withRunHistory(createProber({ transport, clock, ids, log, ...probeOptions }), deadDeps),
+    clock,
+    loadRunStartTime: (name) => findRunStartTime(store, name),
+  });
   const chats = new Map<Platform, ChatPort>(options.chats.map((chat) => [chat.platform, chat]));
   const { clusters } = options;
   const cardRenderer = createCardRenderer({ store, clock, clusters, tokenKey, codeVersion });
@@ -129,7 +133,7 @@ export async function createLockstep(options: LockstepOptions): Promise<Result<L
   const runner = createRunner({
     store,
     transport,
-    prober,
+    prober: prober.forRuns,
     maintenance,
     raftLogs,
     catalog: LXD_STEP_CATALOG,
@@ -156,7 +160,7 @@ export async function createLockstep(options: LockstepOptions): Promise<Result<L
     timers,
     ids,
     log,
-    prober: createSharedProber({ prober, clock, loadRunStartTime: (name) => findRunStartTime(store, name) }),
+    prober,
     maintenance,
     raftLogs,
     ownHost: { hostname: getHostName(), bootId: readBootId() },

@@ -54,6 +54,8 @@ export interface Journal {
     readonly from: RunState;
     readonly entries: readonly NewTimelineEntry[];
   }): Promise<TransitionResult>;
+  /** Replaces the explanation of a running run. */
+  explainProgress(explanation: readonly RunEvent[] | null): Promise<TransitionResult>;
   /** Appends timeline entries without changing the run. */
   note(entries: readonly NewTimelineEntry[]): Promise<void>;
 }
@@ -100,6 +102,7 @@ export function createJournal(deps: RunnerDeps, run: Run): Journal {
       }),
     enterRunning: ({ from, entries }) =>
       commit({ from: [from], to: 'running', explanation: null, entries, countResume: from === 'running' }),
+    explainProgress: (explanation) => commit({ from: ['running'], to: 'running', explanation, entries: [] }),
     async note(entries) {
       await store.appendTimeline(entries, clock.nowMs());
       deps.onChange();

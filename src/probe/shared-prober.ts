@@ -1,7 +1,7 @@
 /**
- * Shares probes between users and monitoring. At most one probe per cluster is in progress, and its result goes to all
- * concurrent callers. While a run is active, a recent result is reused with its original timestamps, so that probes do
- * not compete with the run for the members. The engine's own probes bypass this module and never wait for it.
+ * Shares probes between users, monitoring and runs. At most one probe per cluster is started for users and monitoring, and
+ * its result goes to all concurrent callers. While a run is active, they join the run's probe or reuse a recent result with
+ * its original timestamps, so that they do not compete with the run for the members. A run never waits for them.
  */
 import type { ClusterConfig } from '../domain/observation/cluster-config.ts';
 import type { ClusterName } from '../domain/common/ids.ts';
@@ -16,9 +16,16 @@ export interface SharedProberDeps {
   readonly loadRunStartTime: (cluster: ClusterName) => Promise<number | null>;
 }
 
+export interface SharedProber extends Prober {
+  /** Starts a new probe for each call. */
+  readonly forRuns: Prober;
+}
+
+/** A caller does not share a probe that has a shorter timeout per member, or that skips tests which it needs. */
+type Depth = Required<Pick<ProbeOptions, 'timeoutMs' | 'skipsLinkTests'>>;
+
 interface ActiveProbe {
-  /** The timeout per member. A caller with a longer timeout does not share a probe that has a shorter one. */
-  readonly timeoutMs: number;
+  readonly depth: Depth;
   readonly answered: MemberObservation[];
   readonly listeners: Set<(member: MemberObservation) => void>;
   readonly result: Promise<ClusterObservation>;
@@ -27,60 +34,81 @@ interface ActiveProbe {
 /** How long a probe result is reused during a run. A probe occupies each member for a second or two. */
 const REUSE_DURING_RUN_MS = 15_000;
 
-export function createSharedProber({ prober, clock, loadRunStartTime }: SharedProberDeps): Prober {
-  const inProgress = new Map<ClusterName, ActiveProbe>();
-  const lastResults = new Map<ClusterName, { readonly seen: ClusterObservation; readonly timeoutMs: number }>();
+export function createSharedProber({ prober, clock, loadRunStartTime }: SharedProberDeps): SharedProber {
+  const ofCallers = new Map<ClusterName, ActiveProbe>();
+  const ofRuns = new Map<ClusterName, ActiveProbe>();
+  const lastResults = new Map<ClusterName, { readonly seen: ClusterObservation; readonly depth: Depth }>();
 
-  async function findReusableResult(cluster: ClusterConfig, timeoutMs: number): Promise<ClusterObservation | null> {
+  async function findReusableResult(cluster: ClusterConfig, depth: Depth): Promise<ClusterObservation | null> {
     const cached = lastResults.get(cluster.name);
-    if (
-      cached === undefined ||
-      cached.timeoutMs < timeoutMs ||
-      clock.nowMs() - cached.seen.endedAt > REUSE_DURING_RUN_MS
-    )
-      return null;
+    if (cached === undefined || !covers(cached.depth, depth)) return null;
+    if (clock.nowMs() - cached.seen.endedAt > REUSE_DURING_RUN_MS) return null;
     const since = await loadRunStartTime(cluster.name);
     return since !== null && cached.seen.startedAt >= since ? cached.seen : null;
   }
 
-  function startProbe(cluster: ClusterConfig, timeoutMs: number): ActiveProbe {
-    const answered: MemberObservation[] = [];
-    const listeners: ActiveProbe['listeners'] = new Set();
-    const onMember = (member: MemberObservation): void => {
-      answered.push(member);
-      for (const notify of listeners) notify(member);
-    };
-    const runProbe = async (): Promise<ClusterObservation> => {
-      const reused = await findReusableResult(cluster, timeoutMs);
+  function startProbe(cluster: ClusterConfig, depth: Depth): ActiveProbe {
+    return trackProbe(ofCallers, cluster.name, depth, async (onMember) => {
+      const reused = await findReusableResult(cluster, depth);
       if (reused !== null) return reused;
-      const observation = await prober.probe(cluster, { onMember, timeoutMs, yields: true });
-      lastResults.set(cluster.name, { seen: observation, timeoutMs });
+      const observation = await prober.probe(cluster, { ...depth, onMember, yields: true });
+      lastResults.set(cluster.name, { seen: observation, depth });
       return observation;
-    };
-    const active = {
-      timeoutMs,
-      answered,
-      listeners,
-      result: runProbe().finally(() => inProgress.delete(cluster.name)),
-    };
-    inProgress.set(cluster.name, active);
-    return active;
+    });
   }
 
   return {
     async probe(cluster: ClusterConfig, options: ProbeOptions = {}): Promise<ClusterObservation> {
-      const { timeoutMs = PROBE_TIMEOUT_MS, onMember } = options;
-      let active = inProgress.get(cluster.name);
-      while (active !== undefined && active.timeoutMs < timeoutMs) {
+      const depth = getDepth(options);
+      const findActive = (): ActiveProbe | undefined => ofRuns.get(cluster.name) ?? ofCallers.get(cluster.name);
+      let active = findActive();
+      while (active !== undefined && !covers(active.depth, depth)) {
         await active.result;
-        active = inProgress.get(cluster.name);
+        active = findActive();
       }
-      active ??= startProbe(cluster, timeoutMs);
-      if (onMember !== undefined) {
-        for (const member of active.answered) onMember(member);
-        active.listeners.add(onMember);
-      }
-      return active.result;
+      return joinProbe(active ?? startProbe(cluster, depth), options);
+    },
+    forRuns: {
+      probe(cluster: ClusterConfig, options: ProbeOptions = {}): Promise<ClusterObservation> {
+        const start = (onMember: MemberListener) => prober.probe(cluster, { ...options, onMember });
+        return joinProbe(trackProbe(ofRuns, cluster.name, getDepth(options), start), options);
+      },
     },
   };
+}
+
+type MemberListener = (member: MemberObservation) => void;
+
+function getDepth({ timeoutMs = PROBE_TIMEOUT_MS, skipsLinkTests = false }: ProbeOptions): Depth {
+  return { timeoutMs, skipsLinkTests };
+}
+
+function covers(offered: Depth, needed: Depth): boolean {
+  return offered.timeoutMs >= needed.timeoutMs && (needed.skipsLinkTests || !offered.skipsLinkTests);
+}
+
+/** Starts a probe, and keeps it in `active` until it ends. */
+function trackProbe(
+  active: Map<ClusterName, ActiveProbe>,
+  cluster: ClusterName,
+  depth: Depth,
+  start: (onMember: MemberListener) => Promise<ClusterObservation>,
+): ActiveProbe {
+  const answered: MemberObservation[] = [];
+  const listeners = new Set<MemberListener>();
+  const result = start((member) => {
+    answered.push(member);
+    for (const notify of listeners) notify(member);
+  });
+  const probe = { depth, answered, listeners, result: result.finally(() => active.delete(cluster)) };
+  active.set(cluster, probe);
+  return probe;
+}
+
+function joinProbe(probe: ActiveProbe, { onMember }: ProbeOptions): Promise<ClusterObservation> {
+  if (onMember !== undefined) {
+    for (const member of probe.answered) onMember(member);
+    probe.listeners.add(onMember);
+  }
+  return probe.result;
 }

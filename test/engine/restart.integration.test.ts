@@ -56,18 +56,22 @@ test('pauses at a gate that stays closed, and continues on a retry once it is op
   expect(listReloads(fixture)).toEqual([1, 1, 1]);
 });
 
-test('waits at a gate that opens in time', async () => {
+test('waits at a gate that opens in time, and says for what meanwhile', async () => {
   const fixture = await createRestartFixture();
   const { world } = fixture;
   loseLastMember(fixture);
   const { probe } = world.prober;
+  const shown: unknown[] = [];
   let closedProbes = 0;
-  world.prober.probe = () => {
+  world.prober.probe = async () => {
+    shown.push((await fixture.run()).explanation);
     if (world.member('m3').daemon === 'stopped' && ++closedProbes > 5) world.member('m3').daemon = 'serving';
     return probe();
   };
   await fixture.runner.start(RUN);
   expect(closedProbes).toBe(6);
+  expect(shown.findLast(Boolean)).toMatchObject([{ code: 'gate-waits', reasons: [{ code: 'not-ok-to-stop' }] }]);
+  expect(shown.at(-1)).toBeNull();
   expect((await fixture.run()).state).toBe('succeeded');
 });
 

@@ -53,6 +53,30 @@ describe('shared probes for user requests', () => {
     expect(asked[0]!.options.yields).toBe(true);
   });
 
+  test("joins a run's probe, which itself never waits", async () => {
+    const { asked, shared } = setUp();
+    const earlier = shared.probe(CLUSTER);
+    await settle();
+    const both = [shared.forRuns.probe(CLUSTER, { timeoutMs: 120_000 }), shared.probe(CLUSTER)];
+    await settle();
+    expect(asked.map(({ options }) => options.yields)).toEqual([true, undefined]);
+    for (const { end } of asked) end();
+    const [ofRun, ofCaller] = await Promise.all(both);
+    expect(ofCaller).toBe(ofRun);
+    expect(await earlier).not.toBe(ofRun);
+  });
+
+  test('does not share a probe without link tests with a caller that needs them', async () => {
+    const { asked, shared } = setUp();
+    const probes = [shared.probe(CLUSTER, { skipsLinkTests: true }), shared.probe(CLUSTER)];
+    await settle();
+    asked[0].end();
+    await settle();
+    asked[1].end();
+    await Promise.all(probes);
+    expect(asked.map(({ options }) => options.skipsLinkTests)).toEqual([true, false]);
+  });
+
   test('starts a new probe after the previous one finishes, and one per cluster', async () => {
     const { asked, shared } = setUp();
     const other = { ...CLUSTER, name: 'other' as never };

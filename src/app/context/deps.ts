@@ -37,6 +37,8 @@ interface Prober {
       readonly onMember?: (member: MemberObservation) => void;
       /** Probe timeout per member in ms, including the time to connect. */
       readonly timeoutMs?: number;
+      /** A member then tests its links only if it sees a problem. */
+      readonly skipsLinkTests?: boolean;
     },
   ): Promise<ClusterObservation>;
 }

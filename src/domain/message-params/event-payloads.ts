@@ -179,12 +179,18 @@ interface ReasonEvents {
     readonly state: UnresolvedStepState;
     readonly note: StepNote | null;
   };
-  /** The patch file disappeared without taking effect, and the run will not write it again. */
   'gate-closed': {
     /** The title of the stage that was not started. */
     readonly title: string;
     readonly reasons: readonly { readonly code: RefusalCode; readonly text: string }[];
   };
+  /** The run is still running, and pauses if the reasons last for `waitS`. */
+  'gate-waits': {
+    readonly title: string;
+    readonly reasons: readonly { readonly code: RefusalCode; readonly text: string }[];
+    readonly waitS: number;
+  };
+  /** The patch file disappeared without taking effect, and the run will not write it again. */
   'patch-spent': { readonly run: RunId; readonly cluster: ClusterName };
   'end-missed': NoFields;
   unmet: { readonly unmet: UnmetCheckParams };

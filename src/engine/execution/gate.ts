@@ -2,6 +2,7 @@
  * Evaluates the gate of a stage on fresh probes, immediately before a step is sent. A postcondition check never waits
  * for the gate, because the step itself may have closed it.
  */
+import { canonicalJson } from '../../domain/common/canonical-json.ts';
 import { risksSecondCopy } from '../../domain/finding/finding.ts';
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import { checkStageGate } from '../../planner/plan-operation.ts';
@@ -43,8 +44,7 @@ function joinProbe(context: RunContext, run: Run): Promise<RunSnapshot> {
  * because a probe that waits for a dead host could use all of it.
  */
 export async function awaitGate(context: RunContext, run: Run, step: Step): Promise<GateResult> {
-  const { stage, member } = step;
-  const { gate } = stage;
+  const { gate } = step.stage;
   if (gate === undefined) return { kind: 'open' };
   const { deps, draining, journal } = context;
   if (gate.isCheckpoint && !mayHaveRun(requireStepRecord(run, step))) {
@@ -55,22 +55,29 @@ export async function awaitGate(context: RunContext, run: Run, step: Step): Prom
   for (;;) {
     const input = { ...buildPlanInput(context, run, await joinProbe(context, run)), approved: run.plan };
     if (draining.aborted || (await journal.read()).abortRequestedBy !== null) return { kind: 'interrupted' };
-    const blockers = checkStageGate(input, readProcedure(run.plan), gate, member);
-    if (blockers.length === 0) return { kind: 'open' };
+    const blockers = checkStageGate(input, readProcedure(run.plan), gate, step.member);
+    if (blockers.length === 0) {
+      if (deadline !== undefined) await showWait(context, null);
+      return { kind: 'open' };
+    }
+    const pkg = getPackaging(input.diagnosis);
+    // Like a planner refusal, the reasons are stored as text, so that their params may change between versions.
+    const reasons = blockers.map(({ code, says }) => ({ code, text: formatRefusalReason(says, pkg) }));
+    const title = formatStageTitle(run.plan, step.stage, pkg);
+    const isFirst = deadline === undefined;
     deadline ??= deps.clock.monotonicMs() + gate.waitS * 1000;
     // Only an operator can end a stray copy.
     const isLasting = blockers.some(({ says }) => says.of === 'finding' && risksSecondCopy(says.finding));
-    if (isLasting || deps.clock.monotonicMs() >= deadline) {
-      // Like a planner refusal, the reasons are stored as text, so that their params may change between versions.
-      const reasons = blockers.map(({ code, says }) => ({
-        code,
-        text: formatRefusalReason(says, getPackaging(input.diagnosis)),
-      }));
-      return {
-        kind: 'closed',
-        why: { code: 'gate-closed', title: formatStageTitle(run.plan, stage, getPackaging(input.diagnosis)), reasons },
-      };
-    }
+    if (isLasting || deps.clock.monotonicMs() >= deadline)
+      return { kind: 'closed', why: { code: 'gate-closed', title, reasons } };
+    // Most waits end with the next probe, and are not worth an edit of the card.
+    if (!isFirst) await showWait(context, [{ code: 'gate-waits', title, reasons, waitS: gate.waitS }]);
     if ((await deps.timers.sleep(PROBE_INTERVAL_MS, draining)) === 'aborted') return { kind: 'interrupted' };
   }
+}
+
+/** Shows on the run's card what the gate is waiting for. Whatever ends the run, or pauses it, replaces that. */
+async function showWait({ journal }: RunContext, explanation: readonly RunEvent[] | null): Promise<void> {
+  const shown = (await journal.read()).explanation;
+  if (canonicalJson(shown) !== canonicalJson(explanation)) await journal.explainProgress(explanation);
 }

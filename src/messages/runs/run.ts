@@ -319,6 +319,8 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
   // The title comes first for the reader. The step ID follows because commands refer to a step by its ID.
   'step-open': (step, pkg) => `${formatStepOutcome(step, step.member)} (step ${step.id}): ${formatNote(step, pkg)}.`,
   'gate-closed': ({ title, reasons }) => `"${title}" was not started. ${reasons.map(({ text }) => text).join(' ')}`,
+  'gate-waits': ({ title, reasons, waitS }) =>
+    `Waiting up to ${formatDuration(waitS * 1000)} before "${title}". ${reasons.map(({ text }) => text).join(' ')}`,
   'patch-spent': ({ run, cluster }) =>
     richText`The patch file is gone, but the cluster database is still unchanged. This run will not write the patch again, so a retry only repeats the wait. For a new plan, run ${lxdCommand(`abort ${run}`)} and then ${lxdCommand(`recover ${cluster}`)}.`,
   'end-missed': () => 'All steps completed, but the final verification failed.',
