@@ -173,6 +173,7 @@ const okToStop = z.strictObject({
         'unknown',
         'quorum',
         'only-voter',
+        'links',
         'operations',
         'ephemeral',
         'evacuation-crash',
@@ -201,7 +202,7 @@ const okToStop = z.strictObject({
   quorum: z
     .strictObject({ voters: count, remaining: count, needed: count })
     .nullable()
-    .describe('remaining counts the other voters that are online.'),
+    .describe('remaining counts the other voters that are online and connected to each other.'),
   instances: z
     .array(
       z.strictObject({

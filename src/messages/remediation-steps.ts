@@ -202,7 +202,7 @@ function getNeedLabels(pkg: Packaging): Readonly<Record<Need, string>> {
     daemon: 'a running daemon',
     heartbeat: 'a recent heartbeat',
     leader: 'a database leader',
-    majority: 'a majority of voters online',
+    majority: 'a majority of voters online and connected',
     'one-history': 'members that agree on one database',
     'recovery-checks': 'the steps above',
     resources: 'its storage pools and networks',

@@ -1,8 +1,15 @@
 /** The text of the stop gate: why a member may not stop, and what an evacuation does to its instances. */
 import { fromProcessName } from '../domain/cluster/instances.ts';
-import { formatReported, inflect, listTruncated, plural, quoteOutput } from './grammar.ts';
+import { formatReported, inflect, joinSentences, listTruncated, plural, quoteOutput } from './grammar.ts';
 import { assertNever } from '../domain/common/assert-never.ts';
-import type { Fate, InstanceFate, StopBlocker, StopCheck, StopNote } from '../domain/message-params/stop-gate.ts';
+import type {
+  Fate,
+  InstanceFate,
+  LinkEnds,
+  StopBlocker,
+  StopCheck,
+  StopNote,
+} from '../domain/message-params/stop-gate.ts';
 import type { InstanceRef, RunningOperation } from '../domain/observation/maintenance-facts.ts';
 import { formatEnableCommand, formatSnapCommand } from './shell-commands.ts';
 import type { Packaging } from '../domain/observation/packaging.ts';
@@ -50,13 +57,17 @@ export function formatStopBlocker(member: string, blocker: StopBlocker, pkg: Pac
     case 'unknown':
       return formatUnread([blocker.check], blocker.check === 'quorum' ? 'any online member' : member, blocker.text);
     case 'quorum': {
-      const { voters, remaining, needed, offline } = blocker;
-      const cause =
+      const { voters, remaining, needed, offline, links = [] } = blocker;
+      return joinSentences(
+        `Without ${member}, ${remaining} of ${voters} database voters ${inflect(remaining, 'is', 'are')} known to be online${links.length === 0 ? '' : ' and connected'}, and quorum needs ${needed}.`,
         offline.length === 0
-          ? ''
-          : ` ${listTruncated(offline)} ${inflect(offline.length, 'is', 'are')} offline or could not be probed.`;
-      return `Without ${member}, ${remaining} of ${voters} database voters ${inflect(remaining, 'is', 'are')} known to be online, and quorum needs ${needed}.${cause}`;
+          ? null
+          : `${listTruncated(offline)} ${inflect(offline.length, 'is', 'are')} offline, cut off or could not be probed.`,
+        links.length === 0 ? null : `${formatBrokenLinks(links)}.`,
+      );
     }
+    case 'links':
+      return `After ${member} stops, ${listTruncated(blocker.members)} may be unable to reach the database leader: ${formatBrokenLinks(blocker.links)}.`;
     case 'only-voter':
       return `${member} is the only database voter, so the ${pkg.product} API is down on all members while it is stopped.`;
     case 'operations':
@@ -99,7 +110,7 @@ export function formatStopBlocker(member: string, blocker: StopBlocker, pkg: Pac
     case 'left-running':
       return `No evacuation would move or stop ${listInstances(blocker.instances)}, so ${inflect(blocker.instances.length, 'it', 'they')} would go down with ${member}. Move or stop ${inflect(blocker.instances.length, 'it', 'them')} first.`;
     case 'target-unavailable':
-      return `${pkg.product} may move instances of ${member} to ${listTruncated(blocker.members)}, where a storage pool or network that they use is unavailable.`;
+      return `${pkg.product} may move instances of ${member} to ${listTruncated(blocker.members)}, where ${blocker.isCutOff === true ? `the connection with ${member} or with the database is broken` : 'a storage pool or network that they use is unavailable'}.`;
     case 'resources-unavailable':
       return (
         `This version of LXD refuses to evacuate ${member} while ${formatUnavailable(blocker)} unavailable there. Repair that first. ` +
@@ -151,12 +162,30 @@ export function formatStopNote(member: string, note: StopNote, pkg: Packaging): 
         `${pkg.product} may move instances of ${member} to ${listTruncated(note.members)}, which could not be probed. ` +
         `Until that is fixed, Lockstep cannot check the pools, networks and instances there, or move the instances back.`
       );
+    case 'links-untested':
+      return formatUntestedLinks(note.members);
     case 'noout-set':
       return 'The Ceph flag noout is set. Lockstep never clears a flag that it did not set.';
     default:
       return assertNever(note);
   }
 }
+
+export function formatUntestedLinks(members: readonly string[]): string {
+  return `The links from ${listTruncated(members)} to the other members were not tested, so a partition may go unnoticed. The test needs curl and the current lockstep-member.`;
+}
+
+/** Names each pair once, such as "m2 and m3 cannot connect to each other". */
+function formatBrokenLinks(links: readonly LinkEnds[]): string {
+  const clauses = links.flatMap(({ from, to }, index) => {
+    const reverse = links.findIndex((other) => other.from === to && other.to === from);
+    if (reverse === -1) return `${from} cannot connect to ${to}`;
+    return reverse < index ? [] : `${from} and ${to} cannot connect to each other`;
+  });
+  return clauses.slice(0, MAX_NAMED_LINKS).join(', ') + (clauses.length > MAX_NAMED_LINKS ? ', and more' : '');
+}
+
+const MAX_NAMED_LINKS = 3;
 
 function formatUnheldCompanions(snaps: readonly string[]): string {
   return `Refreshes of ${listTruncated(snaps)} are not held. Use the hold command, or run on every member: ${formatSnapCommand({ of: 'hold-snaps', snaps })}`;

@@ -1,5 +1,6 @@
 /** What `status`, the planner and monitoring make of a host that accepts the login but is too slow for the probe. */
 import { expect, onTestFinished, test } from 'vitest';
+import { withLastingProblems } from '../support/decisions/problem-record.ts';
 import { type CachedWatchState, watchOnce } from '../../src/app/watch/watch-once.ts';
 import { statusMessage } from '../../src/chat/views/status.ts';
 import { assessHealth } from '../../src/domain/diagnosis/health.ts';
@@ -61,7 +62,7 @@ test.each([
     { rows: null },
   ],
 ] as const)('a timeout on %s leads to a restart only if no host is overloaded', (_, overrides, spec) => {
-  expect(describeStatus(observe(overrides, spec)).steps.join()).toMatch(/(restart|reload)-daemon/);
+  expect(describeStatus(withLastingProblems(observe(overrides, spec))).steps.join()).toMatch(/(restart|reload)-daemon/);
   const m2 = { ...overrides.m2, facts: { ...overrides.m2.facts, overload: LOAD } };
   const { steps, kinds, card } = describeStatus(observe({ ...overrides, m2 }, spec));
   expect(steps.join()).not.toMatch(/(restart|reload)-daemon/);

@@ -1,5 +1,6 @@
 /** The order of the remediation list where several faults meet, and the commands of its steps. */
 import { failedStart, journal } from '../support/observation/member-logs.ts';
+import { withLastingProblems } from '../support/decisions/problem-record.ts';
 import { draftAbortChanges } from '../../src/planner/remediation/step-drafts.ts';
 import { buildStatusContext } from '../support/decisions/by-hand.ts';
 import { findPerformingCommand } from '../../src/domain/finding/remediation-step.ts';
@@ -57,7 +58,11 @@ describe('a step follows the steps that establish its needs', () => {
   });
 
   test.each<[string, ClusterObservation, readonly string[]]>([
-    ['a reload needs free disk', silentAndFull, ['free-disk-space m2', 'reload-daemon m1,m2,m3 (needs free-disk)']],
+    [
+      'a reload needs free disk',
+      withLastingProblems(silentAndFull),
+      ['free-disk-space m2', 'reload-daemon m1,m2,m3 (needs free-disk)'],
+    ],
     [
       'a start needs free disk',
       observe({ m2: combineFaults(STOPPED, FULL_DISK) }),

@@ -1,6 +1,7 @@
 /** A step that takes its members down one at a time needs a majority without each of them, not without all. */
 import { expect, test } from 'vitest';
 import { diagnose } from '../../src/planner/triage.ts';
+import { buildRaft } from '../support/observation/maintenance.ts';
 import { buildObservation, threeMemberSpecs } from '../support/observation/observation.ts';
 import { RELEASES } from '../support/observation/releases.ts';
 
@@ -27,6 +28,7 @@ test('the reboot waits while one more missing voter would cost the majority', ()
 });
 
 test.for([1, 2])('the reboot is offered to a cluster of %i, which can never keep a majority', (count) => {
-  const observation = buildObservation({ members: threeMemberSpecs(DUE).slice(0, count) });
+  const facts = { ...DUE.facts, raft: buildRaft('voter', 'spare').slice(0, count) };
+  const observation = buildObservation({ members: threeMemberSpecs({ facts }).slice(0, count) });
   expect(diagnose(observation, RELEASES).remediation).toMatchObject([{ action: 'reboot-host', isReady: true }]);
 });

@@ -15,6 +15,7 @@ import {
   buildRaft,
   buildWorkload,
 } from '../support/observation/maintenance.ts';
+import { withTestedLinks } from '../support/observation/links.ts';
 import { aSnap, NO_LEFTOVERS } from '../support/observation/member-facts.ts';
 import type { MemberSpec } from '../support/observation/observation-spec.ts';
 import { buildObservation, UNREACHABLE } from '../support/observation/observation.ts';
@@ -59,7 +60,11 @@ function buildInput({
     })),
     row: evacuated === undefined ? {} : { [evacuated]: { state: 'evacuated' } },
   });
-  return aPlanInput(observation, { maintenance: buildMaintenance(hosts), confirmStop: 'at-approval', ...input });
+  return aPlanInput(withTestedLinks(observation), {
+    maintenance: buildMaintenance(hosts),
+    confirmStop: 'at-approval',
+    ...input,
+  });
 }
 
 function plan(line: string, state: State = {}): PlannerResult {
@@ -262,7 +267,7 @@ describe('with a member that answers heartbeats but cannot be probed', () => {
   test('an evacuation warns that instances may move there, and does not claim that it is offline', () => {
     expect(listWarnings('evacuate m2')).toEqual([
       expect.stringContaining('may move instances of m2 to m3, which could not be probed'),
-      expect.stringContaining('m3 is offline or could not be probed'),
+      expect.stringContaining('m3 is offline, cut off or could not be probed'),
     ]);
   });
 

@@ -7,6 +7,7 @@ import { getPackaging } from '../../src/domain/observation/packaging.ts';
 import { logPatterns, releaseTable } from '../../src/lxd/data/index.ts';
 import { parseMember } from '../../src/lxd/parse/member.ts';
 import type { ProbePart } from '../../src/lxd/parse/part.ts';
+import type { ProbeOptions } from '../../src/probe/prober.ts';
 import { listExtensionNames } from '../../src/simulator/builds.ts';
 import { binaryPath } from '../../src/simulator/host/disk.ts';
 import { connect } from '../../src/simulator/model/network.ts';
@@ -208,7 +209,12 @@ function readCertificates({ member, readFile }: ToolContext): Partial<MemberFact
 }
 
 /** The facts that the member program gets from binaries and from the network. */
-function measureDirectly(world: World, member: SimulatedMember, facts: MemberFacts): Partial<MemberFacts> {
+function measureDirectly(
+  world: World,
+  member: SimulatedMember,
+  facts: MemberFacts,
+  testsLinks: boolean,
+): Partial<MemberFacts> {
   const describe = (revision: string) => {
     const build = requireBuild(world.state, revision);
     const { extensions, schema, localSchema } = build;
@@ -231,12 +237,17 @@ function measureDirectly(world: World, member: SimulatedMember, facts: MemberFac
         exe: running.path,
         extensions: running.extensions,
       },
-    ...(seesProblem ? { connectivity: { ownAddress, peers } } : {}),
+    ...((seesProblem || testsLinks) && { connectivity: { ownAddress, peers, self: connect(member, member) } }),
   };
 }
 
 /** Returns a function that completes the probe. Call it a second later, so that a crash loop shows. */
-function startModelProbe(world: World, member: SimulatedMember, alter: AlterParts): () => MemberFacts {
+function startModelProbe(
+  world: World,
+  member: SimulatedMember,
+  alter: AlterParts,
+  testsLinks: boolean,
+): () => MemberFacts {
   const parts: Parts = new Map();
   const context = createContext(world, member, parts);
   const { service, socket, bootUnit } = getPackaging(member);
@@ -263,7 +274,7 @@ function startModelProbe(world: World, member: SimulatedMember, alter: AlterPart
       patterns: logPatterns,
     };
     const { facts } = parseMember({ memberMs: at, elapsedMs: 0, parts }, parsing);
-    return { ...facts, ...readCertificates(context), ...measureDirectly(world, measured, facts) };
+    return { ...facts, ...readCertificates(context), ...measureDirectly(world, measured, facts, testsLinks) };
   };
 }
 
@@ -273,12 +284,13 @@ export function probeModel(
   { name: cluster, members: configured }: ClusterConfig,
   isReachable: (member: SimulatedMember) => boolean = () => true,
   alter: AlterParts = () => undefined,
+  { skipsLinkTests = false }: ProbeOptions = {},
 ): ClusterObservation {
   const { world } = simulation;
   const at = world.state.now;
   const probes = configured
     .map(({ name }) => simulation.member(name))
-    .map((one) => (isReachable(one) ? startModelProbe(world, one, alter) : null));
+    .map((one) => (isReachable(one) ? startModelProbe(world, one, alter, !skipsLinkTests) : null));
   simulation.advanceSeconds(1);
   const members = configured.map(({ name, host, port }, index) => {
     const facts = probes[index]?.() ?? null;

@@ -45,7 +45,8 @@ export function computeMemberStates(
   const states = diagnosis.members.map((each) => {
     if (busy.includes(each.member)) return [each.member, before?.states[each.member] ?? 'unknown'] as const;
     if (listSlowHosts(diagnosis).some(({ member }) => member === each.member)) return [each.member, 'unknown'] as const;
-    const state = withoutQuorum.includes(each.member) ? 'waiting' : getMemberState(each, patched);
+    const state =
+      withoutQuorum.includes(each.member) || each.lacksDatabase === true ? 'waiting' : getMemberState(each, patched);
     return [each.member, state === 'serving' && leaderless.includes(each.member) ? 'unknown' : state] as const;
   });
   const revisions = diagnosis.members.flatMap(({ member, revision, version }) =>

@@ -114,6 +114,7 @@ const PROBLEM = z.object({
   title: z.string(),
   since: z.number(),
   lastSeenAt: z.number().nullable(),
+  shownAgainAt: z.number().optional(),
   unseen: z.array(STORED_MEMBER),
   shownBy: z.array(STORED_MEMBER).exactOptional(),
   accepted: ACCEPTANCE.optional(),

@@ -22,6 +22,7 @@ import {
   type Packaging,
 } from '../../domain/observation/packaging.ts';
 import type { ClusterName } from '../../domain/common/ids.ts';
+import { toKnownProblems } from '../../domain/problems/record.ts';
 import { loadRecord } from '../problems/stored-record.ts';
 
 type Deps = Pick<AppDeps, 'store' | 'releases' | 'log'>;
@@ -48,8 +49,7 @@ export function withRunHistory(prober: AppDeps['prober'], deps: Deps): AppDeps['
 
 async function addKnownProblems({ store }: Deps, observation: ClusterObservation): Promise<ClusterObservation> {
   const { record, members } = await loadRecord(store, observation.cluster);
-  const { problems, instances, sources } = record;
-  return members === null ? observation : { ...observation, known: { problems, instances, sources } };
+  return members === null ? observation : { ...observation, known: toKnownProblems(record) };
 }
 
 /** Returns the packaging that the cluster's last probe found. */

@@ -32,7 +32,8 @@ import { postIncidentLog } from '../incident/incident-log.ts';
 import { publishNotification } from './publish-notification.ts';
 import type { UpdateChecker } from './update-checker.ts';
 import type { WatchDeps } from './watch-deps.ts';
-import { isMuted, type WatchSetting } from './watch-settings.ts';
+import { getWatchPeriod, isMuted, type WatchSetting } from './watch-settings.ts';
+import { isLinkTestDue } from '../../domain/watch/schedule.ts';
 import { getRunScope } from '../../domain/watch/run-scope.ts';
 import { findLastResolved } from '../incident/incidents.ts';
 import { recordProbe, applyProbe } from '../problems/record-probe.ts';
@@ -51,6 +52,8 @@ export interface CachedWatchState {
   readonly writtenAt: number | null;
   /** Set from a failed write until recording has worked for several passes. */
   readonly failure?: RecordingFailure | undefined;
+  /** When this process's monitoring last had the links tested, in monotonic ms. */
+  readonly linksTestedAt?: number | undefined;
 }
 
 export interface WatchPassResult extends CachedWatchState {
@@ -71,11 +74,30 @@ export async function watchOnce(
   cluster: ClusterConfig,
   setting: WatchSetting,
   before: CachedWatchState,
-  { stopping = new AbortController().signal, updateChecker = null }: WatchPassOptions = {},
+  options: WatchPassOptions = {},
+): Promise<WatchPassResult> {
+  const now = deps.clock.monotonicMs();
+  const { problems } = (await loadRecord(deps.store, cluster.name)).record;
+  const periodMs = getWatchPeriod(cluster, setting, 'configured') ?? 0;
+  const skipsLinkTests = !isLinkTestDue({ sinceLastMs: now - (before.linksTestedAt ?? -Infinity), periodMs, problems });
+  const result = await runPass(deps, cluster, setting, before, { ...options, skipsLinkTests });
+  return { ...result, linksTestedAt: skipsLinkTests ? before.linksTestedAt : now };
+}
+
+async function runPass(
+  deps: WatchDeps,
+  cluster: ClusterConfig,
+  setting: WatchSetting,
+  before: CachedWatchState,
+  {
+    stopping = new AbortController().signal,
+    updateChecker = null,
+    skipsLinkTests,
+  }: WatchPassOptions & { readonly skipsLinkTests: boolean },
 ): Promise<WatchPassResult> {
   const { store, prober, releases } = deps;
   const runBefore = await findRunInProgress(store, cluster.name);
-  const observation = await raceWithAbort(prober.probe(cluster), stopping);
+  const observation = await raceWithAbort(prober.probe(cluster, { skipsLinkTests }), stopping);
   // The cluster may have left the configuration during the probe.
   if (observation === undefined || findCluster(deps, cluster.name) === undefined) return { ...before, again: false };
   const diagnosis = diagnose(observation, releases);

@@ -14,6 +14,7 @@ import { verbatim, code, divider, heading, message, note, text, richTextParts } 
 import type { Action, Block, Message } from '../message.ts';
 import { isoTime, SEVERITY_SYMBOLS, shortTime } from '../../messages/cards/values.ts';
 import { checkMatrixBlocks, checksData } from './checks.ts';
+import { linkTableBlocks } from './links.ts';
 import { formatInstructions, remediationData, stepBlocks } from './remediation.ts';
 import { getDiagnosisTone } from './status.ts';
 import type { ActiveRun } from '../../domain/message-params/actions.ts';
@@ -102,6 +103,7 @@ export function explanationMessage(
   const sections = [
     ...(opening.length === 0 ? [] : [opening]),
     ...leading.map(buildSection),
+    ...(diagnosis.links === undefined ? [] : [linkTableBlocks(diagnosis.members, diagnosis.links)]),
     ...(depth.isFull ? [[heading(EXPLANATION_CARD.checks()), ...checkMatrixBlocks(diagnosis.checks, pkg)]] : []),
     ...findings.filter((finding) => !leading.includes(finding)).map(buildSection),
   ];

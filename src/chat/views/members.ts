@@ -3,6 +3,7 @@
  */
 import type { DaemonStateData } from '../../json/data.ts';
 import type { MemberAssessment } from '../../domain/diagnosis/types.ts';
+import { getShownPhase } from '../../domain/cluster/liveness.ts';
 import { groupBy } from '../../domain/common/group-by.ts';
 import { DAEMON_LABELS } from '../../messages/cards/values.ts';
 import { plural, shortVersion } from '../../text/grammar.ts';
@@ -50,8 +51,8 @@ function formatState({ member, reachable, phase }: MemberAssessment, labels: Rea
   return labels.get(member) ?? (reachable ? DAEMON_LABELS[phase] : MEMBER_TABLE.noResponse());
 }
 
-function getState({ reachable, phase }: MemberAssessment): DaemonStateData | 'silent' {
-  return reachable ? phase : 'silent';
+function getState(member: MemberAssessment): DaemonStateData | 'silent' {
+  return member.reachable ? getShownPhase(member) : 'silent';
 }
 
 function getRank(member: MemberAssessment | undefined): number {

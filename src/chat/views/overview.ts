@@ -10,7 +10,7 @@ import {
   type Health,
 } from '../../domain/diagnosis/health.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
-import { isReady } from '../../domain/cluster/liveness.ts';
+import { isOutOfService, isReady } from '../../domain/cluster/liveness.ts';
 import { parseReleaseVersion } from '../../domain/observation/release.ts';
 import { clockTime } from '../../messages/cards/values.ts';
 import { listAccepted, listUnaccepted } from '../../domain/problems/acceptance.ts';
@@ -105,7 +105,7 @@ function listFacts(diagnosis: Triage): readonly string[] {
   const members = diagnosis.members.filter(({ member }) => !listStaleEntries(diagnosis).includes(member));
   if (!members.some(({ reachable }) => reachable)) return [];
   const leaderless = listMembersWithoutQuorum(diagnosis);
-  const online = members.filter((one) => isReady(one) && one.isSilent !== true && !leaderless.includes(one.member));
+  const online = members.filter((one) => isReady(one) && !isOutOfService(one) && !leaderless.includes(one.member));
   const versions = [...new Set(members.flatMap(({ version }) => parseReleaseVersion(version ?? '') ?? []))];
   const { length: accepted } = listAccepted(diagnosis.accepted ?? []);
   return [

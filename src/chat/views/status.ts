@@ -11,6 +11,7 @@ import {
   listStaleEntries,
 } from '../../domain/diagnosis/health.ts';
 import type { Diagnosis, MemberAssessment, Triage } from '../../domain/diagnosis/types.ts';
+import { getShownPhase } from '../../domain/cluster/liveness.ts';
 import type { FindingKind } from '../../domain/finding/finding-kinds.ts';
 import { risksSecondCopy, type Finding } from '../../domain/finding/finding.ts';
 import { parseReleaseVersion } from '../../domain/observation/release.ts';
@@ -91,7 +92,7 @@ function memberData(member: MemberAssessment): StatusData['members'][number] {
     extensions: installed?.extensions ?? null,
     schema: installed?.schema ?? null,
     row: row === null ? null : { schema: row.schema, apiExtensions: row.apiExtensions },
-    daemon: member.phase,
+    daemon: getShownPhase(member),
     instances: member.instances,
   };
 }
@@ -274,19 +275,20 @@ function memberTableBlocks({ members, findings }: Diagnosis, { stated }: Finding
   const leaderless = findings.flatMap((finding) => (finding.kind === 'quorum-lost' ? finding.members : []));
   const frozen = findings.flatMap((finding) => (finding.kind === 'daemon-hung' ? finding.members : []));
   const halfUpgraded = listHalfUpgradedMembers({ findings });
-  const labels = members.flatMap(({ member, reachable, phase }): readonly [string, string][] => {
+  const labels = members.flatMap(({ member, reachable, phase, lacksDatabase }): readonly [string, string][] => {
     if (!reachable && notSetUp.includes(member)) return [[member, MEMBER_TABLE.notProbed()]];
     if (down.includes(member)) return [[member, MEMBER_TABLE.down()]];
     if (listSlowHosts({ findings }).some((host) => host.member === member)) return [[member, MEMBER_TABLE.slow()]];
     if (frozen.includes(member)) return [[member, MEMBER_TABLE.frozen()]];
     if (halfUpgraded.includes(member)) return [[member, MEMBER_TABLE.halfUpgraded()]];
-    return phase === 'serving' && leaderless.includes(member) ? [[member, MEMBER_TABLE.noQuorum()]] : [];
+    if (phase === 'serving' && leaderless.includes(member)) return [[member, MEMBER_TABLE.noQuorum()]];
+    return lacksDatabase === true ? [[member, MEMBER_TABLE.noDatabase()]] : [];
   });
   const grouped = memberRows(members, new Map(labels));
   // That finding's title has the API extension counts, which a single row would only repeat.
   const areCountsStated = grouped.length === 1 && stated.some(({ kind }) => kind === 'stale-counter');
   const rows = areCountsStated ? grouped.map((row) => row.slice(0, 2)) : grouped;
-  const isPlain = rows.length === 1 && members.every(({ reachable, phase }) => reachable && phase === 'serving');
+  const isPlain = rows.length === 1 && members.every((one) => getShownPhase(one) === 'serving');
   return isPlain ? [] : [table(rows[0]?.map(() => '') ?? [], rows)];
 }
 

@@ -4,7 +4,7 @@ import type { FindingKind } from '../finding/finding-kinds.ts';
 import type { ClusterObservation } from '../observation/observation.ts';
 import { listDownHosts } from './health.ts';
 import type { Diagnosis, MemberAssessment } from './types.ts';
-import { isDown } from '../cluster/liveness.ts';
+import { isDown, isOutOfService } from '../cluster/liveness.ts';
 import { getLastKnown, hasLiveRead, isLive, findLiveRow } from '../cluster/freshness.ts';
 import { memberNames } from '../common/ids.ts';
 import type { AffectedInstance } from '../observation/known-problems.ts';
@@ -43,8 +43,11 @@ export function findAffectedInstances(
   }
   const unusable = listMembers(diagnosis, ...UNUSABLE_KINDS);
   const reading = memberNames(observation.members.filter(hasLiveRead));
-  const isCutOff = ({ member, isSilent }: MemberAssessment): boolean => isSilent === true && !reading.includes(member);
-  const offline = new Set(memberNames(diagnosis.members.filter((one) => isDown(one) || isCutOff(one))));
+  const offline = new Set(
+    memberNames(
+      diagnosis.members.filter((one) => isDown(one) || (isOutOfService(one) && !reading.includes(one.member))),
+    ),
+  );
   const duplicated = new Set(listDuplicated(copies, diagnosis));
   for (const [name, all] of copies) {
     const copy = all.find(({ member }) => duplicated.has(name) || offline.has(member) || unusable.has(member));

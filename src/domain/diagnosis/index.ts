@@ -4,7 +4,7 @@
  * It reports `in-step` (healthy) only if every check passed on every member and there is nothing else to report.
  */
 import type { CheckId } from '../enums/check-ids.ts';
-import { getFindingCheck, sortByCause, isNote } from '../finding/checks.ts';
+import { getFindingCheck, listAffectedChecks, sortByCause, isNote } from '../finding/checks.ts';
 import { getFindingTraits } from '../finding/finding-kinds.ts';
 import { type Finding, createFinding } from '../finding/finding.ts';
 import { connectivityRules } from './access/connectivity.ts';
@@ -52,7 +52,9 @@ import { checkSlowDatabase } from './database/slow-database.ts';
 import { instanceRules } from './membership/instances.ts';
 import { packageRules } from './packaging/packages.ts';
 import { storePackaging } from '../observation/packaging.ts';
-import { servesDatabase } from '../cluster/liveness.ts';
+import { findPartition } from './cluster-view.ts';
+import { partitionRules } from './database/partitions.ts';
+import { lacksDatabase, servesDatabase } from '../cluster/liveness.ts';
 import { memberNames } from '../common/ids.ts';
 import { isBlockedBySkew } from './versions/version-skew.ts';
 import { checkLostSources, listUncheckedSources, findUnexplainedStops } from './sight/unread-sources.ts';
@@ -106,6 +108,7 @@ export function runDiagnosisRules(observation: ClusterObservation, releases: Rel
   const shown = [...found, ...incomplete];
   const all = [...shown, ...checkLostSources(context, { findings: shown, checks })];
   const unchecked = listUncheckedSources(context, all);
+  const links = findPartition(context);
   // A due reboot or a note says nothing about the cluster, and scripts take `in-step` as its all-clear.
   const isInStep = all.every((finding) => finding.kind === 'reboot-due' || isNote(finding));
   return {
@@ -114,6 +117,7 @@ export function runDiagnosisRules(observation: ClusterObservation, releases: Rel
     ...(unchecked.length > 0 && { unchecked }),
     checks,
     rows: context.rows,
+    ...(links !== null && { links }),
     members: context.members.map(toAssessment),
   };
 }
@@ -137,6 +141,7 @@ function addDuplicatesOnReturned(
 /** The rules for symptoms run last, and only for the members whose state no earlier finding explains. */
 function collectFindings(context: DiagnosisContext, split: readonly Finding[]): readonly Finding[] {
   const findings = [...split, ...RULES.flatMap((rule) => rule(context))];
+  findings.push(...partitionRules(context, getCutOffMembers(findings.filter(isCauseOfBrokenLinks))));
   findings.push(...isolationRules(context, getCutOffMembers(findings)));
   findings.push(...heartbeatRules(context, getCutOffMembers(findings)));
   findings.push(...checkUnexplainedOffline(context, getExplainedMembers(context, findings)));
@@ -146,6 +151,11 @@ function collectFindings(context: DiagnosisContext, split: readonly Finding[]): 
   return split.length > 0 || context.reached.some((node) => node.history === 'old' && servesDatabase(node))
     ? findings.filter((finding) => !belongsTo(finding, ['membership', 'versions', 'database', 'heartbeat']))
     : findings;
+}
+
+/** A lost quorum does not explain a broken link, unless it names the link's error as its cause. */
+function isCauseOfBrokenLinks(finding: Finding): boolean {
+  return getFindingCheck(finding) !== 'quorum' || listAffectedChecks(finding).length > 1;
 }
 
 function belongsTo(finding: Finding, checks: readonly CheckId[]): boolean {
@@ -188,7 +198,11 @@ function toAssessment(node: MemberContext): MemberAssessment {
     heartbeat,
     ...assessment
   } = node;
-  return heartbeat?.isLate === true ? { ...assessment, isSilent: true } : assessment;
+  return {
+    ...assessment,
+    ...(heartbeat?.isLate === true && { isSilent: true }),
+    ...(lacksDatabase(node) && { lacksDatabase: true }),
+  };
 }
 
 function reportHealthy(context: DiagnosisContext, unchecked: readonly UncheckedSource[]): Finding {

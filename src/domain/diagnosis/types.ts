@@ -57,7 +57,12 @@ export interface MemberAssessment {
   readonly instances: number | null;
   /** Set if the cluster considers the member offline, because its last heartbeat is too old. */
   readonly isSilent?: true;
+  /** Set if the daemon reports that it is ready, but gets no answer from the database. */
+  readonly lacksDatabase?: true;
 }
+
+/** The state of the connections that one member opens to another. */
+export type LinkState = 'working' | 'broken' | 'untested';
 
 /**
  * The chosen `nodes` table and the member that supplied it. `at` is when the table was queried or, for the database
@@ -80,6 +85,8 @@ export interface Diagnosis extends HasPackaging {
   readonly rows: ChosenNodesTable | null;
   /** One entry per configured member, in configuration order. */
   readonly members: readonly MemberAssessment[];
+  /** Present in a partition. The rows are the sources and the columns the targets, both in the order of `members`. */
+  readonly links?: readonly (readonly LinkState[])[];
 }
 
 export interface Triage extends Diagnosis {

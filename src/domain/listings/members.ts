@@ -1,4 +1,5 @@
 /** Combines what the members report about themselves with what the cluster has recorded about them. */
+import { getShownPhase } from '../cluster/liveness.ts';
 import { listHalfUpgradedMembers } from '../diagnosis/health.ts';
 import type { Diagnosis, MemberAssessment } from '../diagnosis/types.ts';
 import type { ClusterObservation, DaemonPhase, MemberFacts, RaftNode, MemberRow } from '../observation/observation.ts';
@@ -53,7 +54,7 @@ export function listMembers(observation: ClusterObservation, diagnosis: Diagnosi
       name,
       configured: own !== null,
       reachable: own?.reachable ?? false,
-      daemon: own?.phase ?? 'unknown',
+      daemon: own === null ? 'unknown' : getShownPhase(own),
       address,
       role: leaders.has(row?.name ?? name) ? 'leader' : findRole(raft, address),
       status: isLive(rows) ? (LISTED_STATUSES.find((each) => each === (rowState ?? listed)) ?? null) : null,

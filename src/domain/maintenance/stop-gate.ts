@@ -5,14 +5,7 @@
 import { memberNames, type MemberName } from '../common/ids.ts';
 import { err } from '../common/result.ts';
 import type { DiagnosisContext, MemberContext } from '../diagnosis/diagnosis-context.ts';
-import type {
-  Fate,
-  QuorumMargin,
-  StopAssessment,
-  StopBlocker,
-  StopCheck,
-  StopNote,
-} from '../message-params/stop-gate.ts';
+import type { Fate, StopAssessment, StopBlocker, StopCheck, StopNote } from '../message-params/stop-gate.ts';
 import type {
   InstanceRef,
   MaintenanceFacts,
@@ -21,7 +14,7 @@ import type {
   OvnDatabase,
   Reading,
 } from '../observation/maintenance-facts.ts';
-import type { MemberFacts, RaftNode } from '../observation/observation.ts';
+import type { MemberFacts } from '../observation/observation.ts';
 import { isReplacedByOtherRelease } from '../diagnosis/facts/installed-binary.ts';
 import { getDaemonRules } from './daemon-rules.ts';
 import {
@@ -36,9 +29,11 @@ import {
   predictFate,
   type EvacuationContext,
 } from './instance-fate.ts';
-import { findLeaderName, countMajority, isRaftEntryOf, isVoter } from '../cluster/raft.ts';
-import { isDown, isReady } from '../cluster/liveness.ts';
-import { findLiveRow, findSilenceMs, hasLiveRead } from '../cluster/freshness.ts';
+import { hasCurrentHeartbeat, predictStop, type StopForecast } from './predict-stop.ts';
+import { getClusterView, listConnected } from '../diagnosis/cluster-view.ts';
+import { countMajority } from '../cluster/raft.ts';
+import { isDown, isReady, lacksDatabase } from '../cluster/liveness.ts';
+import { findLiveRow, hasLiveRead } from '../cluster/freshness.ts';
 import { isDisabledAtBoot, isUnasked } from '../cluster/host-state.ts';
 
 export interface StopGateInput {
@@ -85,6 +80,7 @@ export function canClear(blocker: StopBlocker): boolean {
 
 const BLOCKER_CHECKS: Record<Exclude<StopBlocker, { instances: unknown } | { kind: 'unknown' }>['kind'], StopCheck> = {
   quorum: 'quorum',
+  links: 'quorum',
   'only-voter': 'quorum',
   operations: 'operations',
   'disabled-at-boot': 'host',
@@ -116,60 +112,32 @@ function readOwn<T>(
   return facts.ok ? select(facts.value) : facts;
 }
 
-/**
- * Roles move whenever a member stops, and each member learns of that with the next heartbeat. The leader's list is the
- * current one. If the leader is unknown, the list that leaves the smallest margin counts.
- */
 function checkQuorum(context: DiagnosisContext, member: MemberName): CheckResult {
-  const own = context.members.find((one) => one.member === member);
-  if (own?.facts?.clustered === false) {
-    return { blockers: [{ kind: 'only-voter' }], quorum: { voters: 1, remaining: 0, needed: 1, isVoter: true } };
+  const forecast = predictStop(context, { stopped: [member] });
+  // An unasked member may be the leader of a cluster that the others know nothing about.
+  const mayLead = context.reached.some((one) => one.member === member && isUnasked(one));
+  const isRead = forecast.areVotersKnown && (forecast.outage !== 'already-down' || context.reached.some(isReady));
+  if (mayLead || !isRead) return { blockers: [{ kind: 'unknown', check: 'quorum', text: null }] };
+  const { voters, remaining, needed, stopsVoter: isVoter, untested } = forecast;
+  if (forecast.outage === 'already-down') {
+    const margin = { voters, remaining: 0, needed };
+    return { quorum: { ...margin, isVoter }, blockers: [{ kind: 'quorum', ...margin, offline: forecast.offline }] };
   }
-  // The member may be the leader of a cluster that the others know nothing about.
-  if (context.reached.some((one) => one.member === member && isUnasked(one))) {
-    return { blockers: [{ kind: 'unknown', check: 'quorum', text: null }] };
-  }
-  const online = context.reached.filter(
-    (one) => one.history === 'current' && isReady(one) && one.facts.raft?.some(isVoter),
-  );
-  const leaders = online.filter((one) => findLeaderName(one) === one.member);
-  const [margin] = (leaders.length > 0 ? leaders : online)
-    .map(({ facts }) => measureQuorum(context, member, facts.raft?.filter(isVoter) ?? []))
-    .toSorted((a, b) => a.remaining - a.needed - (b.remaining - b.needed));
-  if (margin === undefined) return { blockers: [{ kind: 'unknown', check: 'quorum', text: null }] };
-  const { offline, ...quorum } = margin;
-  const { voters, remaining, needed } = quorum;
-  if (remaining >= needed) return { quorum };
-  if (voters === 1 && quorum.isVoter) return { quorum, blockers: [{ kind: 'only-voter' }] };
-  return { quorum, blockers: [{ kind: 'quorum', voters, remaining, needed, offline }] };
-}
-
-function measureQuorum(
-  context: DiagnosisContext,
-  member: MemberName,
-  nodes: readonly RaftNode[],
-): QuorumMargin & { readonly offline: readonly string[] } {
-  const voters = nodes.map((node) => ({ node, owner: context.members.find((one) => isRaftEntryOf(one, node)) }));
-  const others = voters.filter(({ owner }) => owner?.member !== member);
-  const offline = others.filter(({ owner }) => owner === undefined || !isHeard(context, owner));
+  const blocker = toQuorumBlocker(forecast);
   return {
-    voters: voters.length,
-    remaining: others.length - offline.length,
-    needed: countMajority(voters.length),
-    isVoter: others.length < voters.length,
-    offline: offline.map(({ node, owner }) => owner?.member ?? (node.name || node.address)),
+    quorum: { voters, remaining, needed, isVoter },
+    blockers: blocker === null ? [] : [blocker],
+    notes: blocker !== null || untested.length === 0 ? [] : [{ kind: 'links-untested', members: untested }],
   };
 }
 
-/**
- * If the clocks differ, or a slow probe leaves the heartbeat's age in doubt, LXD's own verdict counts. `Evacuated` can
- * hide `Offline`.
- */
-function isHeard(context: DiagnosisContext, node: MemberContext): boolean {
-  if (!isReady(node) || node.history !== 'current' || findSilenceMs(node) !== null) return false;
-  if ((node.heartbeat?.maxAgeMs ?? Infinity) <= context.offlineThresholdMs) return true;
-  const listed = node.facts?.clusterList?.find(({ name }) => name === node.member);
-  return listed?.status === 'Online';
+/** Returns null if the stop loses no write. */
+function toQuorumBlocker(forecast: StopForecast): StopBlocker | null {
+  const { outage, voters, remaining, needed, offline, cutOff, brokenLinks: links } = forecast;
+  if (outage === 'only-voter') return { kind: 'only-voter' };
+  if (outage === 'partial') return { kind: 'links', members: cutOff, links };
+  if (outage !== 'total') return null;
+  return { kind: 'quorum', voters, remaining, needed, offline, ...(links.length > 0 && { links }) };
 }
 
 /** The daemon chooses targets by their heartbeats, so a member counts even if it is not configured or cannot be probed. */
@@ -178,7 +146,7 @@ function isTarget(context: DiagnosisContext, name: string): boolean {
   const hasHeartbeat = context.heartbeats.get(name)?.isLate === false;
   const node = context.members.find(({ member }) => member === name);
   if (node === undefined) return hasHeartbeat;
-  return !isDown(node) && (hasHeartbeat || isHeard(context, node));
+  return !isDown(node) && (hasHeartbeat || (isReady(node) && hasCurrentHeartbeat(context, node)));
 }
 
 function checkOperations(context: DiagnosisContext, input: StopGateInput): CheckResult {
@@ -254,6 +222,7 @@ function checkInstances(context: DiagnosisContext, input: StopGateInput): CheckR
       ...blockers,
       ...checkMoves(moved, evacuation),
       ...checkTargets(context, evacuation, moved),
+      ...checkTargetLinks(context, own, listPossibleTargets(evacuation, moved)),
     ],
     notes: noteUncheckedTargets(context, evacuation, moved),
   };
@@ -298,14 +267,33 @@ function checkTargets(
   return unfit.length === 0 ? [] : [{ kind: 'target-unavailable', members: memberNames(unfit) }];
 }
 
+function listPossibleTargets(evacuation: EvacuationContext, moved: readonly MemberInstance[]): readonly string[] {
+  return evacuation.targets.filter((name) =>
+    moved.some((instance) => listTargets(instance, evacuation).includes(name)),
+  );
+}
+
+/** A member that answers heartbeats is a target, even if it has no database or no link with the source. */
+function checkTargetLinks(
+  context: DiagnosisContext,
+  source: MemberContext,
+  targets: readonly string[],
+): readonly StopBlocker[] {
+  const connected = listConnected(getClusterView(context), source, context.reached);
+  const cutOff = context.reached.filter(
+    (node) => targets.includes(node.member) && (lacksDatabase(node) || !connected.includes(node)),
+  );
+  return cutOff.length === 0 ? [] : [{ kind: 'target-unavailable', members: memberNames(cutOff), isCutOff: true }];
+}
+
 function noteUncheckedTargets(
   { reached }: DiagnosisContext,
   evacuation: EvacuationContext,
   moved: readonly MemberInstance[],
 ): readonly StopNote[] {
-  const members = evacuation.targets
-    .filter((name) => !reached.some((one) => one.member === name && isReady(one)))
-    .filter((name) => moved.some((instance) => listTargets(instance, evacuation).includes(name)));
+  const members = listPossibleTargets(evacuation, moved).filter(
+    (name) => !reached.some((one) => one.member === name && isReady(one)),
+  );
   return members.length === 0 ? [] : [{ kind: 'targets-unchecked', members }];
 }
 

@@ -281,9 +281,17 @@ interface InstanceFindingParams {
 
 /**
  * The category of the error that a member logs when it cannot connect to a peer. `nobody` means that the connection was
- * refused.
+ * refused. Only a link test shows `large-packets`.
  */
-export type DialErrorKind = 'expired' | 'certificate' | 'forbidden' | 'names' | 'own-address' | 'network' | 'nobody';
+export type DialErrorKind =
+  | 'expired'
+  | 'certificate'
+  | 'forbidden'
+  | 'names'
+  | 'own-address'
+  | 'network'
+  | 'nobody'
+  | 'large-packets';
 
 interface DatabaseFindingParams {
   'quorum-lost':
@@ -297,6 +305,10 @@ interface DatabaseFindingParams {
         readonly trouble: DialErrorKind | null;
         /** The dial error on one line. Untrusted member output. */
         readonly said: string | null;
+        /** Set if `running` are a connected majority that has lost these voters, and so can elect a leader. */
+        readonly lost?: readonly MemberName[];
+        /** Set if they have failed to do so for over a minute. */
+        readonly isOverdue?: true;
       }
     | {
         readonly of: 'missing';
@@ -342,8 +354,10 @@ interface DatabaseFindingParams {
   };
   'database-slow': NoParams;
   'peer-unreachable': {
-    /** Whether the affected members cannot connect to `peers`, or `peers` cannot connect to them. */
-    readonly direction: 'outbound' | 'inbound';
+    /** Whether the affected members cannot connect to `peers`, `peers` cannot connect to them, or both. */
+    readonly direction: 'outbound' | 'inbound' | 'both';
+    /** `cut-off`: the cluster works without the affected members. `none`: they still take part in it. */
+    readonly effect: 'cut-off' | 'none' | 'no-leader' | 'daemon-down';
     readonly peers: readonly MemberName[];
     readonly trouble: DialErrorKind;
     /** The connection error on one line. Untrusted member output. */

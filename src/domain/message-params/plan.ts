@@ -131,7 +131,7 @@ export interface DowngradeWarning {
 export type PlanWarningParams =
   /** Warns about the instances that LXD will start automatically. The plan lists them. */
   | { readonly code: 'starts' }
-  | { readonly code: 'unheld'; readonly members: Members }
+  | { readonly code: 'unheld' | 'links-untested'; readonly members: Members }
   | DowngradeWarning
   | {
       readonly code:

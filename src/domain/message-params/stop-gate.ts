@@ -4,6 +4,12 @@ import type { InstanceRef, OvnDatabaseName, RunningOperation } from '../observat
 
 export type StopCheck = 'quorum' | 'operations' | 'instances' | 'ceph' | 'ovn' | 'host';
 
+/** A directed link: the connections that `from` opens to `to`. */
+export interface LinkEnds {
+  readonly from: MemberName;
+  readonly to: MemberName;
+}
+
 export type StopBlocker =
   /** The check could not be made. `text` is untrusted member output. */
   | { readonly kind: 'unknown'; readonly check: StopCheck; readonly text: string | null }
@@ -14,7 +20,11 @@ export type StopBlocker =
       readonly remaining: number;
       readonly needed: number;
       readonly offline: readonly string[];
+      /** The broken links between the remaining voters. Absent if there are none. */
+      readonly links?: readonly LinkEnds[];
     }
+  /** The quorum survives, but because of these links, `members` may be unable to reach the leader afterward. */
+  | { readonly kind: 'links'; readonly members: readonly MemberName[]; readonly links: readonly LinkEnds[] }
   /** The member is the only voter, as in a cluster of one or two members. Waiting does not change that. */
   | { readonly kind: 'only-voter' }
   | { readonly kind: 'operations'; readonly operations: readonly RunningOperation[] }
@@ -43,8 +53,11 @@ export type StopBlocker =
   | { readonly kind: 'disabled-at-boot' }
   /** No evacuation moves or stops these instances, so they would stop with the host. */
   | { readonly kind: 'left-running'; readonly instances: readonly InstanceRef[] }
-  /** LXD may move instances to these members, which lack a pool or network that they use. The evacuation would fail. */
-  | { readonly kind: 'target-unavailable'; readonly members: readonly MemberName[] }
+  /**
+   * LXD may move instances to these members, which lack a pool or network that they use or, with `isCutOff`, a
+   * connection. The evacuation would fail.
+   */
+  | { readonly kind: 'target-unavailable'; readonly members: readonly MemberName[]; readonly isCutOff?: true }
   /** This version of LXD rejects every evacuation until these pools and networks of the member have started. */
   | { readonly kind: 'resources-unavailable'; readonly pools: readonly string[]; readonly networks: readonly string[] }
   /** apt has replaced the binary of the running daemon on these members. */
@@ -68,6 +81,8 @@ export type StopNote =
   /** LXD uses Ceph or OVN, but no member runs its daemons, so the gate did not check it. */
   | { readonly kind: 'not-covered'; readonly service: 'ceph' | 'ovn' }
   | { readonly kind: 'noout-set' }
+  /** These members could not test their links, so the gate has assumed that they work. */
+  | { readonly kind: 'links-untested'; readonly members: readonly MemberName[] }
   /** The daemon may move instances to these members, which answer heartbeats but could not be probed. */
   | { readonly kind: 'targets-unchecked'; readonly members: readonly string[] }
   /** These MicroCloud snaps may refresh themselves on some member. */
@@ -99,7 +114,7 @@ export interface InstanceFate extends InstanceRef {
 /** The numbers behind the quorum check. */
 export interface QuorumMargin {
   readonly voters: number;
-  /** The voters other than the member that are online with a current heartbeat. */
+  /** The voters other than the member that are online with a current heartbeat, and connected to each other. */
   readonly remaining: number;
   readonly needed: number;
   readonly isVoter: boolean;

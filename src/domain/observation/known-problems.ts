@@ -30,6 +30,10 @@ export interface KnownProblem<Kind extends string = string> extends ProblemId<Ki
   readonly title: string;
   /** When a probe first showed it. */
   readonly since: number;
+  /** When a probe last showed it. Null if the last probe did. Otherwise its state is unknown, and it stays open. */
+  readonly lastSeenAt: number | null;
+  /** When a probe last showed it after one that did not. */
+  readonly shownAgainAt?: number | undefined;
   /** The members that did not respond to the probe that last showed it. Its end does not depend on them. */
   readonly unseen: readonly MemberName[];
   readonly accepted?: Acceptance | undefined;
@@ -55,6 +59,8 @@ export interface KnownProblems<Problem extends KnownProblem = KnownProblem> {
   readonly instances: readonly AffectedInstance[];
   /** The optional sources that have answered before. */
   readonly sources: readonly OptionalSource[];
+  /** The last time at which a member is known to have been without the database. Absent if that is over a day ago. */
+  readonly lastOutageAt?: number | undefined;
 }
 
 export function toProblemKey({ kind, member, subject }: ProblemId): string {

@@ -104,6 +104,7 @@ function advanceProblems(
       earlier.get(key) ?? (general?.isLegacy === true && shown.subject !== HOST_DOWN ? general : undefined);
     if (previous !== undefined) continued.add(previous);
     else if (shown.kind !== 'outage') appeared.add(finding);
+    const shownAgainAt = previous?.lastSeenAt == null ? previous?.shownAgainAt : at;
     present.set(key, {
       ...shown,
       isAlert: shown.isAlert && shown.accepted === undefined,
@@ -111,6 +112,7 @@ function advanceProblems(
       since: Math.min(previous?.since ?? at, at),
       alertedAt: previous?.alertedAt ?? (shown.isAlert ? at : null),
       lastSeenAt: null,
+      ...(shownAgainAt !== undefined && { shownAgainAt }),
       // A member that has shown a problem of the whole cluster has to be read again.
       unseen: isAboutCluster(finding.kind)
         ? unseen.filter((member) => previous?.unseen.includes(member) ?? true)

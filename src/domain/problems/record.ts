@@ -11,8 +11,6 @@ export interface OpenProblem extends KnownProblem<ProblemKind> {
   readonly isAlert: boolean;
   /** When it first did, if it ever has. */
   readonly alertedAt: number | null;
-  /** When a probe last showed it. Null if the last probe did. Otherwise its state is unknown, and it stays open. */
-  readonly lastSeenAt: number | null;
   /** For a problem of the whole cluster, the members that last showed it. */
   readonly shownBy?: readonly MemberName[];
   /** It was stored by Lockstep 0.4.0 or earlier, and stands for all subjects of its kind and member. */
@@ -54,6 +52,18 @@ export const EMPTY_RECORD: ProblemRecord = {
   periods: [],
   legacyUntil: null,
 };
+
+/** Returns the part of the record that the diagnosis reads. */
+export function toKnownProblems({ problems, instances, sources, probe, ended }: ProblemRecord): KnownProblems {
+  const isOutage = (key: string): boolean => /^(?:outage@|quorum-lost$)/.test(key);
+  const times = [
+    ...Object.entries(ended).flatMap(([key, at]) => (isOutage(key) ? at : [])),
+    ...problems.flatMap((problem) =>
+      isOutage(toProblemKey(problem)) ? (problem.lastSeenAt ?? probe?.endedAt ?? []) : [],
+    ),
+  ];
+  return { problems, instances, sources, ...(times.length > 0 && { lastOutageAt: Math.max(...times) }) };
+}
 
 /** Lists the titles of the open problems that are neither informational nor accepted. Those out of sight come last. */
 export function listProblemTitles({ problems }: Pick<ProblemRecord, 'problems'>): readonly string[] {

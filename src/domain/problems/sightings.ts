@@ -1,7 +1,7 @@
 /** Lists the problems that one diagnosis shows to be present. */
 import { memberNames } from '../common/ids.ts';
 import { isAdvisory, getFindingTraits, type FindingKind } from '../finding/finding-kinds.ts';
-import { isDown, isReady } from '../cluster/liveness.ts';
+import { isOutOfService, isReady } from '../cluster/liveness.ts';
 import { listStaleEntries } from '../diagnosis/health.ts';
 import { toProblemKey, type ProblemId, type Acceptance } from '../observation/known-problems.ts';
 import { HOST_DOWN, listSubjects, measureExtent } from '../finding/subjects.ts';
@@ -23,7 +23,7 @@ export interface Sighting extends ProblemId<ProblemKind> {
 /** Returns the problems of the findings in their order, without outages. */
 export function listSightings(diagnosis: Diagnosis): readonly Sighting[] {
   const { findings, members } = diagnosis;
-  const down = new Set(memberNames(members.filter((one) => isDown(one) || one.isSilent)));
+  const down = new Set(memberNames(members.filter(isOutOfService)));
   return findings.flatMap((finding) => {
     const { kind } = finding;
     const keepsOffline = finding.severity !== 'info' && (!isAdvisory(kind) || kind === 'refresh-in-progress');
@@ -64,7 +64,7 @@ export function listOutages(diagnosis: Diagnosis, sightings: readonly Sighting[]
 }
 
 function showsOutage(assessment: MemberAssessment, { finding, subject }: Sighting): boolean {
-  if (isDown(assessment) || assessment.isSilent === true) return true;
+  if (isOutOfService(assessment)) return true;
   if (finding.kind === 'member-unreachable') return subject === HOST_DOWN;
   return assessment.reachable && !isReady(assessment) && finding.kind !== 'quorum-lost' && !isLossOfSight(finding.kind);
 }

@@ -12,7 +12,7 @@ import { getUrgency, isNote } from '../finding/checks.ts';
 import { isAnnounced, type RunScope } from './run-scope.ts';
 import { isPending } from '../cluster/freshness.ts';
 import type { Condition } from './watch-state.ts';
-import { isReady } from '../cluster/liveness.ts';
+import { isOutOfService, isReady } from '../cluster/liveness.ts';
 import { listOutages, type Sighting } from '../problems/sightings.ts';
 import { listUnaccepted } from '../problems/acceptance.ts';
 
@@ -60,7 +60,7 @@ export interface Assessment {
 export function assessDiagnosis(triage: Triage, at: number, scope: RunScope | null = null): Assessment {
   const { remediation } = triage;
   const members = triage.members.filter(({ member }) => !listStaleEntries(triage).includes(member));
-  const absent = new Set(memberNames(members.filter((one) => !isReady(one) || one.isSilent)));
+  const absent = new Set(memberNames(members.filter((one) => !isReady(one) || isOutOfService(one))));
   const isExpected = (finding: Finding): boolean => scope !== null && isAnnounced(finding, scope, absent);
   const findings = triage.findings.filter((finding) => !isExpected(finding));
   // One finding can name a member that the run has stopped together with one that was down before.

@@ -122,5 +122,7 @@ function findCause(finding: Finding): Effect | null {
   const { kind } = finding;
   if (kind === 'member-evacuated' || (kind === 'instance-stray' && finding.says.of === 'evacuated')) return 'instances';
   if (kind === 'member-unreachable') return 'host';
+  // A daemon that shuts down refuses connections, but only a reboot interrupts the network.
+  if (kind === 'peer-unreachable') return finding.says.trouble === 'nobody' ? 'daemon' : 'host';
   return kind === 'disk-low' || kind === 'host-key-changed' || kind === 'instance-stray' ? null : 'daemon';
 }

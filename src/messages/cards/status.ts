@@ -1,4 +1,5 @@
 /** Text of the status, explanation, history and monitoring cards, and of the app home page. */
+import type { LinkState } from '../../domain/diagnosis/types.ts';
 import type { CheckId } from '../../domain/enums/check-ids.ts';
 import type { CheckResult } from '../../domain/finding/checks.ts';
 import { computeAvailability, type AvailabilityHistory } from '../../domain/watch/availability.ts';
@@ -67,6 +68,7 @@ export const MEMBER_TABLE = {
   frozen: () => '✗ hung',
   halfUpgraded: () => '✗ half upgraded',
   noQuorum: () => '✗ no quorum',
+  noDatabase: () => '✗ no database',
   others: (count: number) => [plural(count, 'other member'), 'various states'],
   /** `recorded` is the count in the cluster database, or null if it is unknown or equals the installed count. */
   extensions: (installed: number | null, isAssumed: boolean, recorded: number | null) => {
@@ -74,6 +76,15 @@ export const MEMBER_TABLE = {
     return [`${installed ?? '?'} API extensions`, ...notes].join(', ');
   },
   range: (first: string, last: string) => `${first} to ${last}`,
+} as const;
+
+export const LINK_TABLE = {
+  title: () => 'Who reaches whom',
+  corner: () => 'from \\ to',
+  state: (state: LinkState) => ({ working: '✓', broken: '✗', untested: '?' })[state],
+  self: () => '-',
+  legend: (hidden: number) =>
+    `✓ connects · ✗ broken · ? not tested${hidden === 0 ? '' : ` · ${plural(hidden, 'member')} not shown`}`,
 } as const;
 
 export const HISTORY_CARD = {

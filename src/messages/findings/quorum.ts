@@ -19,6 +19,10 @@ export const DIAL_ERRORS: Readonly<Record<DialErrorKind, { readonly symptom: str
     reason: 'the cluster address is missing on the host',
   },
   network: { symptom: 'cannot reach each other on the cluster network', reason: 'the cluster port does not respond' },
+  'large-packets': {
+    symptom: 'can exchange only small packets',
+    reason: 'large packets are lost',
+  },
   nobody: {
     symptom: "find nothing listening at each other's addresses",
     reason: 'connections to the cluster port are refused',
@@ -89,18 +93,30 @@ function formatMissingVotersTitle(members: readonly string[], says: MissingVoter
   if (voters === 1 && only !== undefined) {
     return `Quorum lost: ${only}, the only database voter, is ${stopped.length > 0 ? 'stopped' : unseen.length > 0 ? 'unreachable' : 'failing'}`;
   }
-  return voters - stopped.length < needed
-    ? `Quorum lost: ${stopped.length} of ${voters} database voters ${inflect(stopped.length, 'is', 'are')} stopped`
-    : `No quorum on ${listTruncated(members)}: ${running} of ${voters} voters ${inflect(running, 'is', 'are')} known to be running, ${needed} ${inflect(needed, 'is', 'are')} required`;
+  if (voters - stopped.length < needed) {
+    return `Quorum lost: ${stopped.length} of ${voters} database voters ${inflect(stopped.length, 'is', 'are')} stopped (${listTruncated(stopped)})`;
+  }
+  const missing = [...new Set([...stopped, ...unseen, ...failing, ...says.erased])].toSorted();
+  return missing.length === 0
+    ? `No quorum on ${listTruncated(members)}: ${running} of ${voters} voters ${inflect(running, 'is', 'are')} known to be running, ${needed} ${inflect(needed, 'is', 'are')} required`
+    : `No quorum on ${listTruncated(members)}: ${listTruncated(missing)} ${inflect(missing.length, 'is', 'are')} missing, and ${needed} of ${voters} voters must run`;
 }
 
 /** Formats the case where enough voters are running for a quorum but cannot communicate with each other. */
 function formatDisconnectedVoters(
-  { running, trouble: dialError, said: logLine }: DisconnectedVoters,
+  { running, trouble: dialError, said: logLine, lost, isOverdue }: DisconnectedVoters,
   pkg: Packaging,
 ): FindingText {
   const names = listTruncated(running);
   const intro = `The cluster database requires a majority of its voters to be in contact with each other. Enough voters are running for that. `;
+  if (lost !== undefined) {
+    return {
+      title: `No database leader: ${names} have lost contact with ${listTruncated(lost)}, and ${isOverdue === true ? 'have not recovered' : 'should recover within a minute'}`,
+      cause:
+        `${names} are a majority of the voters and can reach each other, so they can elect a leader without ${listTruncated(lost)}. ` +
+        `Each daemon first waits up to 30 s on its connection to the old leader. Instances keep running.`,
+    };
+  }
   if (running.length === 1) {
     return {
       title: `No database leader: ${names} is the only voter, but has not taken the lead${logLine === null ? '' : `: ${quoteOutput(logLine)}`}`,

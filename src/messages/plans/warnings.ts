@@ -1,4 +1,5 @@
 /** The warnings that an approver should read before approving a plan. */
+import { formatUntestedLinks } from '../../text/stop-gate.ts';
 import type { MemberAutostart } from '../../domain/plan/effects.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
 import type { PlanWarningParams } from '../../domain/message-params/plan.ts';
@@ -14,6 +15,8 @@ export function formatPlanWarning(plan: Plan, warning: PlanWarningParams): strin
   switch (warning.code) {
     case 'starts':
       return formatAutoStarts(starts, pkg);
+    case 'links-untested':
+      return formatUntestedLinks(warning.members);
     case 'unheld':
       return `Snap refreshes are not held on ${listAll(warning.members)}, so snapd may refresh LXD to the latest revision in its channel again.`;
     case 'downgrade-unheld':

@@ -13,6 +13,7 @@ import type { PlannerContext } from '../../procedures/shared/planner-context.ts'
 import type { Reason } from '../../procedures/shared/reasons.ts';
 import { findFirstStepOperation } from './first-step.ts';
 import type { StepDraft } from './step-drafts.ts';
+import { listStoppedMembers } from './stop-commands.ts';
 
 export type ListedStep = RemediationStep & Pick<StepDraft, 'operations'>;
 
@@ -62,12 +63,18 @@ const OPERATIONS: ReadonlySet<RemediationAction> = new Set([
 
 function withRefusal(context: PlannerContext, step: RemediationStep, request: OperationRequest): RemediationStep {
   const isRenewal = step.action === 'renew-certificate' || step.action === 'replace-certificate';
-  if (!isRenewal && !OPERATIONS.has(step.action)) return step;
-  const reasons = listBlockers(context, request);
+  const isOnlyOperation = isRenewal || OPERATIONS.has(step.action);
+  const reasons = listBlockers(context, request).filter((reason) => isOnlyOperation || makesUnsafe(reason, step));
+  if (reasons.length === 0) return step;
   const refused = reasons.map(({ says }) => says);
   if (isRenewal) return { ...step, refused };
   const isDue = getRules(request).suggest?.(context, request, reasons)?.hint === 'wait';
   return { ...step, action: isDue ? 'wait' : 'investigate', commands: [], refused, isManual: !isDue };
+}
+
+/** Whether the reason is that a stop would do harm, which the step's own commands would then do too. */
+function makesUnsafe({ code }: Reason, { commands }: RemediationStep): boolean {
+  return (code === 'not-ok-to-stop' || code === 'quorum-lost') && listStoppedMembers(commands).length > 0;
 }
 
 function withStepsByHand(context: PlannerContext, step: RemediationStep): RemediationStep {

@@ -6,6 +6,7 @@ import type { RemediationAction } from '../../domain/enums/remediation-actions.t
 import type { Finding } from '../../domain/finding/finding.ts';
 import type { RemediationStep } from '../../domain/finding/remediation-step.ts';
 import type { PlannerContext } from '../../procedures/shared/planner-context.ts';
+import { deferUntilSettled, stateDowntime } from './disruptive-steps.ts';
 import { draftFindingSteps } from './finding-steps.ts';
 import { explain } from './guard-steps.ts';
 import { type ListedStep, offerOperations } from './offer-operations.ts';
@@ -25,7 +26,7 @@ export function buildRemediationList(
   const drafted = findings.flatMap((finding) =>
     draftFindingSteps(context, finding).map(
       (draft): Entry => ({
-        ...draft,
+        ...stateDowntime(context, deferUntilSettled(context, finding, draft)),
         findings: [finding],
         isOptional: draft.isOptional ?? finding.severity === 'info',
       }),
@@ -190,5 +191,8 @@ function startWithReadyStep(context: PlannerContext, steps: readonly ListedStep[
   const ready = steps.find((step) => step.isReady && step.isOptional === isOptional);
   if (ready !== undefined) return [ready, ...steps.filter((step) => step !== ready)];
   const look = explain('Review the findings, because no step can be done yet')(context);
-  return [toStep(context, { ...look, members, findings: [], isOptional }, []), ...steps];
+  // The step's own sentence states the downtime.
+  const isCostly = first.needs.every(({ need, isMet }) => isMet || need === 'majority') && first.commands.length > 0;
+  const choices = isCostly ? [{ text: `If there is no other way: ${first.text}`, commands: first.commands }] : [];
+  return [toStep(context, { ...look, members, findings: [], isOptional, choices }, []), ...steps];
 }

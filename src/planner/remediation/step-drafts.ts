@@ -26,6 +26,8 @@ export interface StepDraft
   readonly blockedBy?: readonly Finding[];
   /** The finding is a consequence of another one, so the step is listed only if there is no other. */
   readonly isSymptom?: true;
+  /** LXD often gets over the finding by itself, so the step is advised only once the finding has lasted. */
+  readonly maySettle?: boolean;
   /** The cluster works without the step. By default, that is so if the finding is informational. */
   readonly isOptional?: boolean;
   /** If another finding drafts the same step, this sentence is the more specific one. */

@@ -7,9 +7,10 @@ import type { Need, RemediationAction } from '../../domain/enums/remediation-act
 import type { FindingKind } from '../../domain/finding/finding-kinds.ts';
 import type { NeedResult } from '../../domain/finding/remediation-step.ts';
 import type { MemberFacts, SnapChange } from '../../domain/observation/observation.ts';
-import { inPhase, type PlannerContext } from '../../procedures/shared/planner-context.ts';
-import { formMajority, MAX_MEMBERS_WITH_ONE_VOTER } from '../../domain/cluster/raft.ts';
-import { isDeclaredDead, listLiving } from '../../domain/cluster/history.ts';
+import type { PlannerContext } from '../../procedures/shared/planner-context.ts';
+import { predictStop } from '../../domain/maintenance/predict-stop.ts';
+import { findAvoidableOutage, listStoppedMembers } from './stop-commands.ts';
+import { isDeclaredDead } from '../../domain/cluster/history.ts';
 import type { MemberCommand } from '../../domain/message-params/shell-command.ts';
 
 /** Without these, a daemon that is started or restarted does not come up, or does harm. */
@@ -134,7 +135,7 @@ const NEED_RULES: Readonly<Record<Exclude<Need, 'recovery-checks' | 'current-pro
   heartbeat: { kind: 'member-fact', holds: isHeard, establishedBy: null },
   'all-online': { kind: 'cluster-fact', holds: areOthersReady },
   leader: { kind: 'cluster-fact', holds: isClusterOperational },
-  majority: { kind: 'cluster-fact', holds: keepsMajority },
+  majority: { kind: 'cluster-fact', holds: keepsDatabase },
 };
 
 /** Statuses of snapd changes that are not in progress. A change in `Wait` has finished and is waiting for a reboot. */
@@ -172,14 +173,15 @@ function areOthersReady(context: PlannerContext, step: StepOutline): boolean {
   });
 }
 
-/** Whether most voters stay online while the step takes its members down one at a time. False if the voters are unknown. */
-function keepsMajority(context: PlannerContext, { action, members }: StepOutline): boolean {
-  const online = listLiving(inPhase(context, 'serving'));
-  // A cluster of one or two members has no voter to spare, so the reboot's plan announces the downtime instead.
-  const isWholeSmallCluster =
-    online.length <= MAX_MEMBERS_WITH_ONE_VOTER && online.length === context.rows?.rows.length;
-  if (action === 'reboot-host' && isWholeSmallCluster) return true;
-  return members.every((down) => formMajority(online.filter(({ member }) => member !== down)));
+/** Whether the database keeps working while the step takes its members down, one at a time. */
+function keepsDatabase(context: PlannerContext, { action, members, commands }: StepOutline): boolean {
+  if (!NEEDS_BY_ACTION[action].includes('majority')) return findAvoidableOutage(context, commands) === null;
+  return members.every((member) => {
+    const { outage, areVotersKnown } = predictStop(context, { stopped: [member] });
+    // A cluster of one or two members has no voter to spare, so the reboot's plan announces the downtime instead.
+    const isAnnounced = outage === 'only-voter' && action === 'reboot-host';
+    return areVotersKnown && (outage === 'none' || isAnnounced);
+  });
 }
 
 export interface EvaluatedNeed<Step> extends NeedResult {
@@ -193,7 +195,9 @@ export function evaluateNeeds<Step extends StepOutline>(
   step: StepOutline,
   others: readonly Step[],
 ): readonly EvaluatedNeed<Step>[] {
-  return NEEDS_BY_ACTION[step.action].flatMap((need) =>
+  const stopsDaemon = listStoppedMembers(step.commands).length > 0;
+  const needs = new Set<Need>([...NEEDS_BY_ACTION[step.action], ...(stopsDaemon ? ['majority' as const] : [])]);
+  return [...needs].flatMap((need) =>
     need === 'recovery-checks' || need === 'current-program'
       ? []
       : [

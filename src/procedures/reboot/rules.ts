@@ -39,7 +39,7 @@ import {
   verifyMemberState,
 } from '../shared/evacuation.ts';
 import type { ProcedureRules } from '../procedure.ts';
-import { toStopReason } from '../shared/stop-reasons.ts';
+import { buildLinkWarnings, toStopReason } from '../shared/stop-reasons.ts';
 import { guardStart } from '../shared/start.ts';
 import type { StepParams } from '../../domain/enums/step-kinds.ts';
 import { findLeaderName, MAX_MEMBERS_WITH_ONE_VOTER } from '../../domain/cluster/raft.ts';
@@ -61,7 +61,7 @@ export const reboot: ProcedureRules<'reboot'> = {
   targets: (context) => buildInstalledTargets(context, context.reached),
   effects: (context, request) => ({
     instancesStopped: countInstances(context, request),
-    warnings: buildHealingWarnings(context),
+    warnings: [...buildHealingWarnings(context), ...buildLinkWarnings(context, selectHosts(context, request))],
   }),
   checkGate(context, { member }, { details, options }) {
     const unhealthy = guardCluster(context);
@@ -176,7 +176,8 @@ function describeReboot(context: PlannerContext, request: RebootRequest): Reboot
       isEvacuated: isEvacuated(host),
       fates: fates ?? [],
       guests: listGuests(findFacts(context, host), member, fates ?? []),
-      notes,
+      // The plan has one warning for all hosts instead.
+      notes: notes.filter(({ kind }) => kind !== 'links-untested'),
       osds: listOsds(findFacts(context, host)),
     })),
     leader: findLeader(context),

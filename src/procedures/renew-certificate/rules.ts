@@ -4,6 +4,7 @@
  */
 import { memberNames } from '../../domain/common/ids.ts';
 import type { Suggestion, ProcedureRules } from '../procedure.ts';
+import { predictStop } from '../../domain/maintenance/predict-stop.ts';
 import { buildNextCommand } from '../../domain/finding/remediation.ts';
 import type { CertificateDetails } from '../../domain/message-params/certificate.ts';
 import type { OperationRequest, PlannedOperation } from '../../domain/message-params/operations.ts';
@@ -14,11 +15,9 @@ import type { UnmetCondition, VerificationInput } from '../../domain/verificatio
 import { checkCertificateGate, findCertificateBlockers } from './guards.ts';
 import { findNewCertificate, type Renewal, selectRenewal } from './selection.ts';
 import { buildCertificateStages } from './stages.ts';
-import { formMajority } from '../../domain/cluster/raft.ts';
 import { buildStartTargets, verifyDaemons } from '../shared/start.ts';
 import { findMaintenanceFacts } from '../../domain/maintenance/stop-gate.ts';
 import { getDaemonRules } from '../../domain/maintenance/daemon-rules.ts';
-import { hasDatabase, isOnline } from '../../domain/cluster/liveness.ts';
 import { renewByHand } from './by-hand.ts';
 
 export const renewCertificate: ProcedureRules<'renew-certificate'> = {
@@ -74,7 +73,7 @@ function buildDetails(context: PlannerContext, request: OperationRequest): Certi
     members: memberNames(members),
     certificate: findNewCertificate(renewal),
     interrupted: memberNames(listRestarted(renewal).filter(({ phase }) => phase === 'serving')),
-    outage: method === 'api' ? 'none' : predictOutage(context, members),
+    outage: method === 'api' ? 'none' : describeOutage(context, members),
     healingS: method === 'api' ? null : findHealingThreshold(context),
     ...(method !== 'repair' && findLinks(context, source)),
   };
@@ -89,10 +88,9 @@ function findLinks(
   return links.length === 0 ? {} : { links };
 }
 
-function predictOutage(context: PlannerContext, restarted: readonly ReachedMember[]): CertificateDetails['outage'] {
-  if (!hasDatabase(context)) return 'already-down';
-  const remaining = context.reached.filter((one) => isOnline(one) && !restarted.includes(one));
-  return formMajority(remaining) ? 'none' : 'brief';
+function describeOutage(context: PlannerContext, restarted: readonly ReachedMember[]): CertificateDetails['outage'] {
+  const { outage } = predictStop(context, { stopped: memberNames(restarted) });
+  return outage === 'none' || outage === 'already-down' ? outage : 'brief';
 }
 
 /** Each member must have the source's certificate on disk and in its daemon, and it must be the planned or a new one. */

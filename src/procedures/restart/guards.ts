@@ -4,12 +4,13 @@ import type { OperationRequest, PlannedOperation } from '../../domain/message-pa
 import type { StopBlocker } from '../../domain/message-params/stop-gate.ts';
 import type { StageGate } from '../../domain/plan/step.ts';
 import { guardHealing } from '../shared/healing.ts';
-import { inPhase, type PlannerContext } from '../shared/planner-context.ts';
+import { inPhase, type PlannerContext, type ReachedMember } from '../shared/planner-context.ts';
 import { type Reason, refuseIf, refuseMembersIf } from '../shared/reasons.ts';
 import { assessMemberStop, toStopReason } from '../shared/stop-reasons.ts';
 import { isDeadlocked, listRevived, type RestartSelection, selectDaemons } from './selection.ts';
-import { findClusterVoters, isRewritten, listLiving } from '../../domain/cluster/history.ts';
-import { selectVoters } from '../../domain/cluster/raft.ts';
+import { isRewritten, listLiving } from '../../domain/cluster/history.ts';
+import { losesWrites, predictStop, type StopForecast } from '../../domain/maintenance/predict-stop.ts';
+import { getBlockerCheck } from '../../domain/maintenance/stop-gate.ts';
 import { hasFinding, guardRequestedHosts, guardStart } from '../shared/start.ts';
 import { hasDatabase, isOnline } from '../../domain/cluster/liveness.ts';
 import { guardUnasked } from '../shared/guard-health.ts';
@@ -70,18 +71,13 @@ function guardMajority(context: PlannerContext, selection: RestartSelection): re
   const left = living.filter((member) => !revived.includes(member));
   const unasked = guardUnasked(left);
   if (unasked.length > 0) return unasked;
-  const voters = findClusterVoters(context.members);
-  const down = left.filter(
-    ({ member, phase, facts }) =>
-      phase === 'stopped' ||
-      facts.process?.state === 'suspended' ||
-      hasFinding(context, member, 'crash-loop-other-cause'),
-  );
-  const running = selectVoters(voters, living).filter((member) => !down.includes(member)).length;
-  const { needed } = voters;
+  const failing = left.filter(({ member }) => hasFinding(context, member, 'crash-loop-other-cause'));
+  const forecast = predictStop(context, { stopped: memberNames(failing), started: memberNames(revived) });
+  const { remaining: running, needed } = forecast;
   if (running < needed) {
-    if (voters.raft === null && down.length === 0) return [{ code: 'probe-incomplete', says: { of: 'voters-unread' } }];
-    const stopped = memberNames(down.filter(({ phase }) => phase === 'stopped'));
+    const stopped = memberNames(left.filter(({ phase }) => phase === 'stopped'));
+    const isUnknown = !forecast.areVotersKnown && running === living.length;
+    if (isUnknown) return [{ code: 'probe-incomplete', says: { of: 'voters-unread' } }];
     return [{ code: 'quorum-lost', says: { of: 'restart-no-majority', running, needed, stopped } }];
   }
   if (isDeadlocked(context)) {
@@ -95,21 +91,17 @@ function guardMajority(context: PlannerContext, selection: RestartSelection): re
 function guardReloads(context: PlannerContext, selection: RestartSelection): readonly Reason[] {
   const unasked = causesOutage(context, selection) ? guardUnasked(context.reached) : [];
   if (unasked.length > 0) return unasked;
-  const revived = memberNames(listRevived(selection));
-  const reasons = selection.online.flatMap(({ member }) =>
-    listStopReasons(context, member, (blocker) => blocker.kind === 'only-voter' || endsWith(blocker, revived)),
-  );
-  return [...reasons, ...(selection.online.length > 0 && revived.length === 0 ? guardHealing(context) : [])];
+  const started = memberNames(listRevived(selection));
+  const reasons = selection.online.flatMap(({ member }) => {
+    const { outage } = predictStop(context, { stopped: [member], started });
+    const isBearable = outage === 'none' || outage === 'only-voter';
+    return listStopReasons(context, member, (blocker) => isBearable && isAboutDatabase(blocker));
+  });
+  return [...reasons, ...(selection.online.length > 0 && started.length === 0 ? guardHealing(context) : [])];
 }
 
-/** Whether the blocker is a lack of voters that ends once these members are online. */
-function endsWith(blocker: StopBlocker, online: readonly string[]): boolean {
-  if (blocker.kind !== 'quorum') return false;
-  return blocker.remaining + blocker.offline.filter((name) => online.includes(name)).length >= blocker.needed;
-}
-
-function listBlockers(context: PlannerContext, member: MemberName): readonly StopBlocker[] {
-  return assessMemberStop(context, member, 'daemon').blockers;
+function isAboutDatabase(blocker: StopBlocker): boolean {
+  return blocker.kind !== 'unknown' && getBlockerCheck(blocker) === 'quorum';
 }
 
 function listStopReasons(
@@ -117,8 +109,8 @@ function listStopReasons(
   member: MemberName,
   isAccepted: (blocker: StopBlocker) => boolean = () => false,
 ): readonly Reason[] {
-  return listBlockers(context, member)
-    .filter((blocker) => !isAccepted(blocker))
+  return assessMemberStop(context, member, 'daemon')
+    .blockers.filter((blocker) => !isAccepted(blocker))
     .map((blocker) => toStopReason(member, blocker));
 }
 
@@ -128,13 +120,10 @@ function listStopReasons(
  */
 export function causesOutage(context: PlannerContext, selection: RestartSelection): boolean {
   const started = memberNames(selection.stopped);
-  const isNeeded = (blocker: StopBlocker): boolean => blocker.kind === 'quorum' && !endsWith(blocker, started);
-  const replaced = [...selection.hung, ...selection['not-ready']];
+  const predict = ({ member }: ReachedMember): StopForecast => predictStop(context, { stopped: [member], started });
   return (
-    replaced.some(({ member }) => listBlockers(context, member).some(isNeeded)) ||
-    [...replaced, ...selection.online].some(({ member }) =>
-      listBlockers(context, member).some(({ kind }) => kind === 'only-voter'),
-    )
+    [...selection.hung, ...selection['not-ready']].map(predict).some(losesWrites) ||
+    selection.online.some((node) => predict(node).outage === 'only-voter')
   );
 }
 
@@ -156,7 +145,7 @@ export function checkRestartGate(
     return [{ code: 'not-ok-to-stop', says: { of: 'restart-recovered', member } }];
   }
   if (isAnnounced || !hasDatabase(context)) return [];
-  return listStopReasons(context, member, ({ kind }) => kind !== 'quorum' && kind !== 'only-voter');
+  return listStopReasons(context, member, (blocker) => !isAboutDatabase(blocker));
 }
 
 /** A recent heartbeat does not show that a restarted daemon is back in the cluster, unless it is newer than the daemon. */

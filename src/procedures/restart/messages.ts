@@ -114,7 +114,7 @@ export const RESTART_REFUSALS: RefusalMessages<keyof RestartRefusals> = {
   'restart-certificate-expired': ({ members }) =>
     `A certificate has expired on ${listTruncated(members)}, so the members could not connect to each other after a restart.`,
   'restart-no-majority': ({ running, needed, stopped }, pkg) =>
-    `${pkg.product} would not become ready: the quorum needs ${plural(needed, 'voter')}, and only ${running} would be running.${stopped.length === 0 ? '' : ` Include ${listTruncated(stopped)}, where ${pkg.product} is stopped too.`}`,
+    `${pkg.product} would not become ready: the quorum needs ${plural(needed, 'voter')}, and only ${running} would be running and connected.${stopped.length === 0 ? '' : ` Include ${listTruncated(stopped)}, where ${pkg.product} is stopped too.`}`,
   'restart-all-together': ({ members }) =>
     `The cluster database responds on no member, so all members must restart together. Include ${listTruncated(members)}.`,
   'restart-recovery-unfinished': ({ members, cluster, dead }) =>

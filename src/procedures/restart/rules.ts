@@ -9,7 +9,7 @@ import type { PlannerContext, ReachedMember } from '../shared/planner-context.ts
 import { getPlanRunId } from '../shared/stage-drafts.ts';
 import type { UnmetCondition, VerificationInput } from '../../domain/verification/index.ts';
 import type { ProcedureRules } from '../procedure.ts';
-import { assessMemberStop } from '../shared/stop-reasons.ts';
+import { assessMemberStop, buildLinkWarnings } from '../shared/stop-reasons.ts';
 import { causesOutage, checkRestartGate, findRestartBlockers } from './guards.ts';
 import { selectDaemons } from './selection.ts';
 import { buildRestartStages, listRestartedMembers } from './stages.ts';
@@ -44,9 +44,10 @@ export const restart: ProcedureRules<'restart'> = {
   skippedMembers: listSkippedMembers,
   effects(context, request) {
     if (isSnapd(request)) return {};
-    const thresholdS = selectDaemons(context, request).online.length === 0 ? null : findHealingThreshold(context);
+    const { online } = selectDaemons(context, request);
+    const thresholdS = online.length === 0 ? null : findHealingThreshold(context);
     const healing = thresholdS === null ? [] : [{ code: 'healing', thresholdS, isFirst: true } as const];
-    return { warnings: [{ code: 'starts' }, ...healing] };
+    return { warnings: [{ code: 'starts' }, ...healing, ...buildLinkWarnings(context, online)] };
   },
   checkGate: checkRestartGate,
   verify: (input, operation) => (isSnapd(operation) ? verifySnapd(input, operation) : verifyDaemons(input)),

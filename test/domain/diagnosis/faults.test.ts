@@ -83,7 +83,7 @@ testFaults('quorum arithmetic', [
     'two of three hosts are gone before the survivor logs anything',
     cluster(['voter', 'voter', 'voter'], READY_NO_DATABASE, { reach: UNREACHABLE }, { reach: UNREACHABLE }),
     ['critical quorum-lost m1', 'critical member-unreachable m2,m3'],
-    /1 of 3 voters is known to be running, 2 are required/,
+    /m2 and m3 are missing, and 2 of 3 voters must run/,
   ],
   [
     'one voter is stopped and one is gone',

@@ -3,6 +3,7 @@
  * the plan.
  */
 import { describe, expect, test } from 'vitest';
+import { withLastingProblems } from '../../support/decisions/problem-record.ts';
 import { mergeLogs } from '../../../src/lxd/parse/log.ts';
 import { diagnoseWithText } from '../../support/decisions/diagnosis.ts';
 import { BUILDS } from '../../support/observation/builds.ts';
@@ -20,8 +21,8 @@ const BEHIND =
  * Diagnoses and plans. Returns the findings' summaries, titles and next steps, and the planned strategy or the
  * refusal's next step.
  */
-function diagnoseAndPlan(spec) {
-  const observation = buildObservation(spec);
+function diagnoseAndPlan(spec, addRecord = (observation) => observation) {
+  const observation = addRecord(buildObservation(spec));
   const { findings } = diagnoseWithText(observation);
   const planned = planAndFormat(observation);
   return {
@@ -288,10 +289,13 @@ describe('cross-checks between facts', () => {
     const failedParts = [
       { part: 'global', reason: 'failed', text: 'the daemon is ready and its global database does not answer' },
     ];
-    const { kinds, titles, planned } = diagnoseAndPlan({
-      members: threeMemberSpecs({ facts: { log, failedParts } }),
-      source: 'disk',
-    });
+    const { kinds, titles, planned } = diagnoseAndPlan(
+      {
+        members: threeMemberSpecs({ facts: { log, failedParts } }),
+        source: 'disk',
+      },
+      withLastingProblems,
+    );
     expect(kinds).toEqual(['critical database-silent m1,m2,m3']);
     expect(titles[0]).toContain('“Failed to begin transaction: not an error”');
     expect(planned).toMatch(/^Restart LXD on m1, m2 and m3, one at a time.*recover prod$/);
@@ -488,7 +492,7 @@ describe('no leader although voters are running', () => {
       },
     ];
     const { titles, ways, all } = diagnoseAndPlan({ members, source: 'disk' });
-    expect(titles[0]).toMatch(/on m2: 1 of 2 voters .* 2 are required/);
+    expect(titles[0]).toMatch(/on m2: m1 is missing, and 2 of 2 voters/);
     expect(all).toContain('If m1 is permanently lost');
     expect(ways[0]).toMatch(/^Bring m1 back.*Only if m1 is gone for good: recover-quorum prod m1$/);
   });

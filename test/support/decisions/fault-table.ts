@@ -1,10 +1,11 @@
-/** Builds clusters with a fault, and tests a table of them: the findings, and what their text must and must not say. */
+/** Builds clusters with a fault, and tests a table of them once they have lasted: the findings, and what their text must and must not say. */
 import { describe, expect, test } from 'vitest';
 import type { ConnectionResult, MemberFacts, RaftNode } from '../../../src/domain/observation/observation.ts';
-import { diagnoseSpec } from './diagnosis.ts';
+import { diagnoseWithText } from './diagnosis.ts';
+import { withLastingProblems } from './problem-record.ts';
 import { failedDials } from '../observation/member-logs.ts';
 import { type MemberSpec, type ObservationSpec, memberAddressAt } from '../observation/observation-spec.ts';
-import { NOW, threeMemberSpecs } from '../observation/observation.ts';
+import { buildObservation, NOW, threeMemberSpecs } from '../observation/observation.ts';
 
 type Fault = readonly [name: string, spec: ObservationSpec, findings: readonly string[], says?: RegExp];
 export type Member = Omit<MemberSpec, 'name'>;
@@ -12,7 +13,7 @@ export type Member = Omit<MemberSpec, 'name'>;
 export function testFaults(topic: string, faults: readonly Fault[]): void {
   describe(topic, () => {
     test.each(faults)('%s', (_name, spec, expected, says = /./) => {
-      const { findings } = diagnoseSpec(spec);
+      const { findings } = diagnoseWithText(withLastingProblems(buildObservation(spec)));
       const text = findings
         .map(({ title, cause, next, commands }) => [title, cause, next, ...commands].join('\n'))
         .join('\n');

@@ -11,3 +11,10 @@ export function advanceBy(probed, before = EMPTY_RECORD, now = probed.endedAt) {
   const deps = { clock: { nowMs: () => now }, releases: RELEASES };
   return { ...applyProbe(deps, before, { cluster: aCluster(), observation, diagnosis }), diagnosis };
 }
+
+/** Adds a record in which every problem that the observation shows has been there for two minutes. */
+export function withLastingProblems(observation) {
+  const { record } = advanceBy(observation);
+  const problems = record.problems.map((problem) => ({ ...problem, since: problem.since - 120_000 }));
+  return { ...observation, known: { ...record, problems } };
+}

@@ -1,4 +1,5 @@
 /** Builders for the inputs of the stop gate. */
+import { withTestedLinks } from './links.ts';
 import { requireMemberName } from '../../../src/domain/common/ids.ts';
 import { ok } from '../../../src/domain/common/result.ts';
 import { assessStop, type StopGateInput } from '../../../src/domain/maintenance/stop-gate.ts';
@@ -92,7 +93,7 @@ export function assessM1(
   { observation, ...input }: Partial<StopGateInput> & { readonly observation?: ClusterObservation } = {},
   spec: ObservationSpec = { members: threeMemberSpecs(THREE_VOTERS) },
 ): StopAssessment {
-  return assessStop(buildDiagnosisContext(observation ?? buildObservation(spec), releaseTable), {
+  return assessStop(buildDiagnosisContext(withTestedLinks(observation ?? buildObservation(spec)), releaseTable), {
     maintenance: buildMaintenance(),
     member: requireMemberName('m1'),
     scope: 'host',

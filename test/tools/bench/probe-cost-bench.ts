@@ -1,12 +1,20 @@
 /**
- * Measures the CPU time that one probe costs a real member, and compares it with the probe of 0.4.0 on the same members.
- * The time is that of the members' cgroups, so it includes sshd, sudo, snapd and the daemon. It is averaged over the
- * members, because the leader answers the queries of all.
+ * Measures the CPU time that monitoring's probes cost a real member, and compares it with the probe of 0.5.0 on the same
+ * members. The time is that of the members' cgroups, so it includes sshd, sudo, snapd and the daemon. It is averaged over
+ * the members, because the leader answers the queries of all.
  */
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
+import { createSshTransport } from '../../../src/adapters/ssh/transport.ts';
+import { createClock } from '../../../src/adapters/system/clock.ts';
+import { createIds } from '../../../src/adapters/system/ids.ts';
+import { createTimers } from '../../../src/adapters/system/timers.ts';
+import { logPatterns, releaseTable } from '../../../src/lxd/data/index.ts';
+import { createProber } from '../../../src/probe/prober.ts';
+import { requireCluster } from '../../support/contract/cluster.ts';
+import { SILENT_LOG } from '../../support/system/silent-log.ts';
 import { type Lab, preparePackaging, startLab } from '../lab/lab.ts';
 import { setUpAccess } from '../../support/lab/access.ts';
 import { removeDirectories } from '../../support/lab/cluster.ts';
@@ -17,7 +25,9 @@ import { formatRatio, measureInTurns, printComparison } from './stats.ts';
 import { createStatus, startService } from './status-bench.ts';
 
 const MAX_RATIO = 1.1;
-const RELEASE_COMMIT = '093031d0';
+const RELEASE_COMMIT = '4da3337f';
+/** At the default interval of 60 s. `status` always tests the links. */
+const PROBES_PER_LINK_TEST = 4;
 
 export async function benchProbeCost(rounds: number): Promise<boolean> {
   ensureBuilt();
@@ -47,18 +57,33 @@ async function compareOn(packaging: 'snap' | 'incus', releasedCli: string, round
   const lab = await startLab({ kind: 'real', packaging });
   try {
     const config = await setUpAccess(lab, 'restricted');
-    const present = await startVersion(lab, config, 'this version', CLI);
-    const released = await startVersion(lab, config, '0.4.0', releasedCli);
-    const getSeries = await measureInTurns([present, released], rounds, () => readMeanCpuMs(lab)).finally(() => {
-      for (const { service } of [present, released]) service.kill();
+    const tested = await startVersion(lab, config, 'this version, with link tests', CLI);
+    const released = await startVersion(lab, config, '0.5.0', releasedCli);
+    const plain = { ...tested, ...createPlainProbe(config), name: 'this version, without link tests' };
+    const contestants = [tested, plain, released];
+    const getSeries = await measureInTurns(contestants, rounds, () => readMeanCpuMs(lab)).finally(() => {
+      for (const { service } of [tested, released]) service.kill();
     });
-    await Promise.all([present, released].map(({ service }) => once(service, 'close')));
+    await Promise.all([plain.close(), ...[tested, released].map(({ service }) => once(service, 'close'))]);
+    const ms = getSeries(plain).ms.map(
+      (one, round) => (one * (PROBES_PER_LINK_TEST - 1) + getSeries(tested).ms[round]) / PROBES_PER_LINK_TEST,
+    );
+    const average = { name: 'this version, on average', ms };
     const title = `CPU time of one probe per member: ${packaging}, restricted access, open connections, ${rounds} rounds`;
-    const ratio = formatRatio('this version / 0.4.0', getSeries(present), getSeries(released), MAX_RATIO);
-    return printComparison(title, [present, released].map(getSeries), [ratio]);
+    const ratio = formatRatio('this version / 0.5.0', average, getSeries(released), MAX_RATIO);
+    return printComparison(title, [...contestants.map(getSeries), average], [ratio]);
   } finally {
     await lab.down();
   }
+}
+
+/** Only monitoring skips the link tests, so this probe runs in the benchmark's process. */
+function createPlainProbe(config: string) {
+  const deps = { clock: createClock(), timers: createTimers(), log: SILENT_LOG };
+  const transport = createSshTransport(deps);
+  const prober = createProber({ ...deps, transport, ids: createIds(), releases: releaseTable, patterns: logPatterns });
+  const cluster = requireCluster(config);
+  return { run: () => prober.probe(cluster, { skipsLinkTests: true }), close: () => transport.close() };
 }
 
 /** A member has one `lockstep-member`, so each version installs its own before its turn. */

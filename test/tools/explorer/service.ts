@@ -132,10 +132,10 @@ export function startService(simulation: Simulation, truth: Truth, { watchEveryS
   };
 
   const timeline = new TimelineTruth(simulation);
-  async function probe(cluster) {
+  async function probe(cluster, options = {}) {
     // A probe reads the members at once and is dated by that moment. An election can end in the second that follows.
     timeline.noteProbe(world.state.now);
-    return probeModel(simulation, cluster, hasSsh);
+    return probeModel(simulation, cluster, hasSsh, undefined, options);
   }
 
   /** The last probe of a command. While `isReplayed`, commands get it again, and do not wait for another. */

@@ -5,6 +5,7 @@ import type { RunEvent } from '../../../src/domain/message-params/event-payloads
 import type { Run } from '../../../src/domain/run/run.ts';
 import { listUnrevertedChanges } from '../../../src/domain/run/unreverted-changes.ts';
 import { buildInstance, buildMaintenance, buildWorkload, THREE_VOTERS } from '../../support/observation/maintenance.ts';
+import { withTestedLinks } from '../../support/observation/links.ts';
 import { buildObservation, threeMemberSpecs } from '../../support/observation/observation.ts';
 import { hasData, pickSample, toSample, type CardSample } from './card-sample.ts';
 import { createStage, type ChatPlatform } from './stage.ts';
@@ -24,7 +25,7 @@ export async function buildRebootSamples(platform: ChatPlatform): Promise<readon
   ]);
   const stage = createStage({
     platform,
-    observation: buildObservation({ members: threeMemberSpecs({ build: '5.21.2', ...THREE_VOTERS }) }),
+    observation: withTestedLinks(buildObservation({ members: threeMemberSpecs({ build: '5.21.2', ...THREE_VOTERS }) })),
     maintenance: { read: async () => buildMaintenance(Object.fromEntries(hosts)) },
   });
   const plans = {

@@ -39,8 +39,15 @@ const failures: string[] = [];
 try {
   for (const story of stories) {
     const bed = await startLabTestbed(lab, pkg, values.cli ?? CLI);
-    const { violations } = await judge(bed, story, console.log).finally(() => bed.close());
-    if (violations.length > 0) failures.push(`FAIL ${story.name}: ${violations.join(', ')}`);
+    try {
+      const { violations } = await judge(bed, story, console.log);
+      if (violations.length > 0) failures.push(`FAIL ${story.name}: ${violations.join(', ')}`);
+    } catch (error) {
+      console.log(error);
+      failures.push(`FAIL ${story.name}: it could not be played to the end`);
+    } finally {
+      await bed.close();
+    }
     console.log();
     if (story !== stories.at(-1)) await lab.reset();
   }

@@ -39,6 +39,7 @@ export async function startLabTestbed(lab: Lab, pkg: Packaging, cli: string): Pr
       await Promise.all([members.write(name).then((attempt) => writes.push(attempt)), pause(1000)]);
     }
   });
+  await lockstep.ask('alice', 'watch on lab', 'watch');
   await pause(2000);
   return {
     cluster: 'lab',

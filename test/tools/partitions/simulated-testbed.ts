@@ -81,7 +81,7 @@ function startSimulatedTestbed(simulation: Simulation): Testbed & { close(): Pro
       const answers = (await service.type(person, line)).map(({ data }) => data);
       return answers.findLast((data) => [kind, 'refusal', 'problem'].includes(data?.kind));
     },
-    close: service.close,
+    close: () => service.close(),
   };
 }
 

@@ -28,7 +28,7 @@ export interface MemberFault {
 export type Fault = Cut | MemberFault;
 
 /** Faults name members by their role at the start: L leads, A and B vote, and C and D are stand-bys. */
-export const ROLES = ['L', 'A', 'B', 'C', 'D'];
+const ROLES = ['L', 'A', 'B', 'C', 'D'];
 
 export interface Story {
   readonly name: string;

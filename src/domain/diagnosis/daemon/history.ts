@@ -11,6 +11,7 @@ import { getErrorText, logEvidence, hasRootCause } from '../rule-helpers.ts';
 import { findKnownProblem } from '../../observation/known-problems.ts';
 import { isWarning } from '../facts/log-analysis.ts';
 import type { FindingData } from '../../message-params/finding-params.ts';
+import { getOutageLogEnd } from '../sight/symptom-age.ts';
 
 /** A single SIGKILL without a cause in the journal is usually an administrator's. */
 export function checkCrashes(context: DiagnosisContext): readonly Finding[] {
@@ -64,10 +65,12 @@ export function checkRecurringErrors(context: DiagnosisContext, earlier: readonl
   const quietMs = Math.min(...online.flatMap((node) => getDaemonAgeMs(node) ?? []));
   const isKnown = ({ member }: ReachableMember, { key }: LogSeries): boolean =>
     findKnownProblem(context.observation.known, { kind: 'error-recurring', member, subject: key }) !== undefined;
+  const belongsToOutage = (node: ReachableMember, series: LogSeries): boolean =>
+    !hasCause && !isKnown(node, series) && series.lastAt <= getOutageLogEnd(context, node);
   const current = online.flatMap((node) =>
     (node.facts.logSeries ?? [])
       .filter((series) => quietMs >= MIN_SPAN_MS || isKnown(node, series))
-      .filter((series) => isOngoing(node, series) && !isExplained(series))
+      .filter((series) => isOngoing(node, series) && !isExplained(series) && !belongsToOutage(node, series))
       .map((series) => ({ member: node.member, ...series })),
   );
   const errorsFirst = current.toSorted((a, b) => Number(isWarning(a.last)) - Number(isWarning(b.last)));

@@ -1,70 +1,23 @@
 /**
- * Rules for a running member that does not take part in a cluster that has a leader: it cannot connect to the others,
- * they cannot connect to it, it finds no leader, or its API hangs. They run after the rules for host, membership and certificates, whose
- * findings explain the same symptoms better.
+ * Rules for a running member that does not take part in a cluster that has a leader: it finds no leader, or its API hangs.
+ * They run after the rules for host, membership, certificates and links, whose findings explain the same symptoms better.
  */
-import { type Finding, createFinding } from '../../finding/finding.ts';
+import type { Finding } from '../../finding/finding.ts';
 import type { FailedPart } from '../../observation/observation.ts';
 import { findRecentDatabaseError, isDiskError } from './contradictions.ts';
-import {
-  getDaemonAgeMs,
-  hasJustStarted,
-  isStandalone,
-  type DiagnosisContext,
-  type ReachableMember,
-} from '../diagnosis-context.ts';
+import { getDaemonAgeMs, isStandalone, type DiagnosisContext, type ReachableMember } from '../diagnosis-context.ts';
 import { findNewestLine, getWaitReason, WAITING_FOR_LEADER } from '../facts/log-analysis.ts';
-import { listBrokenLinks, selectTellingLink } from '../facts/dial-errors.ts';
 import { getErrorText, logEvidence, reportIfAny, lineEvidence, partEvidence } from '../rule-helpers.ts';
-import { getOutageSeverity, hasReachedLeader, isClusterOperational } from '../versions/version-skew.ts';
+import { isClusterOperational } from '../versions/version-skew.ts';
 import { servesDatabase, isReady } from '../../cluster/liveness.ts';
-import { findSilenceMs, hasLiveRead, isLive } from '../../cluster/freshness.ts';
+import { hasLiveRead, isLive } from '../../cluster/freshness.ts';
 import { memberNames } from '../../common/ids.ts';
-import { groupBy } from '../../common/group-by.ts';
 
 /** `explained` are the members for which an earlier finding gives the cause. */
 export function isolationRules(context: DiagnosisContext, explained: ReadonlySet<string>): readonly Finding[] {
   if (!isLive(context.rows)) return [];
   const candidates = context.reached.filter((node) => !explained.has(node.member) && !isStandalone(node));
-  const cutOff = checkCutOff(context, candidates);
-  const connected = candidates.filter(({ member }) => !cutOff.some(({ members }) => members.includes(member)));
-  return [...cutOff, ...checkUnresponsive(context, connected), ...checkLeaderless(context, connected)];
-}
-
-function checkCutOff(context: DiagnosisContext, candidates: readonly ReachableMember[]): readonly Finding[] {
-  const all = listBrokenLinks(context).filter(({ from, to }) => from !== to);
-  const affected = candidates.flatMap((node) => {
-    const outbound = hasReachedLeader(node) ? [] : all.filter(({ from, to }) => from === node && hasLiveRead(to));
-    const isSilent = findSilenceMs(node) !== null;
-    const inbound = isSilent ? all.filter(({ from, to }) => to === node && hasLiveRead(from)) : [];
-    const links = [...outbound, ...(outbound.length > 0 || (isReady(node) && !hasJustStarted(node)) ? inbound : [])];
-    const telling = selectTellingLink(links);
-    return telling === null ? [] : [{ ...node, links, telling, isOutbound: outbound.length > 0 }];
-  });
-  return groupBy(affected, ({ telling, isOutbound }) => `${telling.trouble} ${isOutbound}`).flatMap((group) => {
-    const [first] = group;
-    if (first?.telling.trouble == null) return [];
-    const links = group.flatMap((node) => node.links);
-    const peers = context.reached.filter((node) =>
-      links.some(({ from, to }) => (first.isOutbound ? to : from) === node && hasLiveRead(node)),
-    );
-    return createFinding(
-      {
-        kind: 'peer-unreachable',
-        members: memberNames(group),
-        says: {
-          direction: first.isOutbound ? 'outbound' : 'inbound',
-          peers: memberNames(peers),
-          trouble: first.telling.trouble,
-          said: first.telling.said,
-        },
-      },
-      {
-        severity: getOutageSeverity(context),
-        evidence: links.map(({ evidence }) => evidence),
-      },
-    );
-  });
+  return [...checkUnresponsive(context, candidates), ...checkLeaderless(context, candidates)];
 }
 
 /** The requests that a ready daemon must answer: a query of the global database, `/1.0` and the member list. */

@@ -11,7 +11,9 @@ import {
   RAFT_ERROR_PATTERNS,
   WAITING_FOR_LEADER,
 } from '../facts/log-analysis.ts';
-import { type BrokenLink, listBrokenLinks, selectTellingLink } from '../facts/dial-errors.ts';
+import { type BrokenLink, getClusterView, listConnected } from '../cluster-view.ts';
+import { selectTellingLink } from '../facts/dial-errors.ts';
+import { hasLasted, hasRecentOutage } from '../sight/symptom-age.ts';
 import {
   findCurrentFatal,
   hasJustStarted,
@@ -23,7 +25,7 @@ import {
 import { heartbeatEvidence, logEvidence, snapEvidence, reportIfAny, apiEvidence } from '../rule-helpers.ts';
 import { findRaftEntry, selectVoters, findLeaderName } from '../../cluster/raft.ts';
 import { findClusterVoters } from '../../cluster/history.ts';
-import { isRunning, isReady } from '../../cluster/liveness.ts';
+import { isRunning, isReady, lacksDatabase } from '../../cluster/liveness.ts';
 import { getMemberTime, isLive } from '../../cluster/freshness.ts';
 import { memberNames } from '../../common/ids.ts';
 
@@ -60,18 +62,14 @@ export function quorumRules(context: DiagnosisContext): readonly Finding[] {
   const stopped = reachedVoters.filter(({ phase }) => phase === 'stopped');
   const noLeaderEvidence = alive.flatMap(findNoLeaderEvidence);
   const state = { context, alive, voters, running, stopped, noLeaderEvidence };
-  if (running.length >= needed) {
-    const links = listBrokenLinks(context).filter(({ from, to }) => running.includes(from) && running.includes(to));
-    const isMeasuredApart = links.some(({ from, to }) => from !== to && from.facts.connectivity !== undefined);
-    return noLeaderEvidence.length > 0 || isMeasuredApart ? [reportPartitioned(state, links)] : [];
-  }
+  if (running.length >= needed) return checkRunningMajority(state);
   if (voters.isKnown && voters.total - stopped.length < needed) return [reportMissingVoters(state)];
   // Crash-looping members are up intermittently and can elect a leader if there are enough of them. The root cause is
-  // then whatever makes them crash.
+  // then whatever makes them crash. A ready daemon that depends on them has no database most of the time.
   const looping = reachedVoters.filter(
     (node) => node.phase === 'crash-looping' && !FAILS_BEFORE_VOTING.has(findCurrentFatal(node)?.pattern ?? ''),
   );
-  if (running.length + looping.length >= needed) return [];
+  if (running.length + looping.length >= needed) return alive.some(lacksDatabase) ? [reportMissingVoters(state)] : [];
   const doQueriesFail = alive.every(({ facts }) => facts.failedParts.some(({ part }) => part === 'global'));
   return noLeaderEvidence.length > 0 || (voters.isKnown && doQueriesFail) ? [reportMissingVoters(state)] : [];
 }
@@ -106,6 +104,55 @@ interface QuorumState {
   readonly running: readonly ReachableMember[];
   readonly stopped: readonly ReachableMember[];
   readonly noLeaderEvidence: readonly Evidence[];
+}
+
+/** Enough voters are running, but the database does not answer. */
+function checkRunningMajority(state: QuorumState): readonly Finding[] {
+  const { context, voters, running, noLeaderEvidence } = state;
+  const view = getClusterView(context);
+  const links = view.brokenLinks.filter(({ from, to }) => running.includes(from) && running.includes(to));
+  const majority = findTestedMajority(state);
+  if (majority !== null) {
+    const lost = voters.members.filter(
+      (node) => !node.reachable || (isRunning(node) && !memberNames(majority).includes(node.member)),
+    );
+    if (lost.length > 0 && (noLeaderEvidence.length > 0 || majority.some(lacksDatabase)))
+      return [reportElection(state, majority, lost)];
+  }
+  const isMeasuredApart = links.some(({ from, to }) => from !== to && from.facts.connectivity !== undefined);
+  if (noLeaderEvidence.length === 0 && !isMeasuredApart) return [];
+  // These links do not prevent an election, so they are a finding of their own.
+  return [reportPartitioned(state, majority === null ? links : [])];
+}
+
+/** Returns the largest majority of the running voters in which one has working links with all others, in both directions. */
+function findTestedMajority({ context, voters, running }: QuorumState): readonly ReachableMember[] | null {
+  const view = getClusterView(context);
+  const groups = running.map((center) =>
+    listConnected(view, center, running).filter(
+      ({ member }) => member === center.member || view.getLinkState(member, center.member) === 'working',
+    ),
+  );
+  const [largest = []] = groups.toSorted((a, b) => b.length - a.length);
+  return largest.length >= Math.max(2, voters.needed) ? largest : null;
+}
+
+/** Reports that a connected majority has lost its leader. The findings about the lost voters have the cause. */
+function reportElection(
+  { context, alive, noLeaderEvidence }: QuorumState,
+  majority: readonly ReachableMember[],
+  lost: readonly MemberContext[],
+): Finding {
+  const says = { running: memberNames(majority), isReady: majority.every(isReady), lost: memberNames(lost) };
+  const isOverdue = hasLasted(context, { kind: 'quorum-lost', member: null, subject: null });
+  return createFinding(
+    {
+      kind: 'quorum-lost',
+      members: memberNames(alive).filter((member) => !says.lost.includes(member)),
+      says: { of: 'apart', ...says, trouble: null, said: null, ...(isOverdue && { isOverdue }) },
+    },
+    { severity: 'critical', evidence: noLeaderEvidence },
+  );
 }
 
 /** Reports that enough voters are running but they cannot elect a leader. */
@@ -215,7 +262,7 @@ export function heartbeatRules(context: DiagnosisContext, explained: ReadonlySet
   const isLeaderNew = withHeartbeat.some(
     (node) => hasStartedRecently(node) || node.ageMs <= context.offlineThresholdMs + NEW_LEADER_MS,
   );
-  const isExplainedByStart = fresh ? stale.every(hasStartedRecently) : isLeaderNew;
+  const isExplainedByStart = hasRecentOutage(context) || (fresh ? stale.every(hasStartedRecently) : isLeaderNew);
   const leader =
     fresh || isExplainedByStart ? undefined : withHeartbeat.find((node) => findLeaderName(node) === node.member);
   return reportIfAny(stale, {

@@ -2,6 +2,7 @@
 import { getDaemonAgeMs, type DiagnosisContext } from '../diagnosis-context.ts';
 import type { Finding } from '../../finding/finding.ts';
 import { logEvidence, reportIfAny, hasRootCause } from '../rule-helpers.ts';
+import { getOutageLogEnd } from '../sight/symptom-age.ts';
 import { isReady } from '../../cluster/liveness.ts';
 import { getMemberTime } from '../../cluster/freshness.ts';
 
@@ -10,12 +11,12 @@ const MIN_TIMEOUTS = 3;
 /** A change of leader causes a burst of timeouts that is shorter than this. */
 const MIN_SPAN_MS = 2 * 60_000;
 
-/** An outage explains the timeouts, so the rule needs all members online, and ignores lines from before any start. */
+/** An outage explains the timeouts, so the rule needs all members online, and ignores lines from before its end or any start. */
 export function checkSlowDatabase(context: DiagnosisContext, earlier: readonly Finding[]): readonly Finding[] {
   if (hasRootCause(earlier) || !context.members.every(isReady)) return [];
   const windowMs = Math.min(WINDOW_MS, ...context.reached.flatMap((node) => getDaemonAgeMs(node) ?? []));
   const affected = context.reached.flatMap((node) => {
-    const since = getMemberTime(node.observation) - windowMs;
+    const since = Math.max(getMemberTime(node.observation) - windowMs, getOutageLogEnd(context, node));
     const lines = node.facts.log.filter(
       ({ pattern, at }) => pattern === 'transaction_timeout' && at !== null && at > since,
     );

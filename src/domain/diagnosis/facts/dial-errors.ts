@@ -1,15 +1,11 @@
-/**
- * Finds the connections between members that fail, and classifies the failures. A connection that the probe tested
- * takes precedence over the log, except for errors in TLS verification and authorization, which that test cannot see.
- */
+/** Finds the failed connections between members in their logs and warnings, and classifies the errors. */
 import type { Evidence } from '../../finding/finding.ts';
 import type { DialErrorKind } from '../../message-params/finding-params.ts';
-import type { ConnectionResult, LogFact } from '../../observation/observation.ts';
-import type { DiagnosisContext, MemberContext, ReachableMember } from '../diagnosis-context.ts';
+import type { LogFact } from '../../observation/observation.ts';
+import type { MemberContext, ReachableMember } from '../diagnosis-context.ts';
 import { isRecentLine, pickNewestLine } from './log-analysis.ts';
 import { apiEvidence, logEvidence } from '../rule-helpers.ts';
 import { normalizeAddress } from '../../observation/cluster-address.ts';
-import { isRunning, isReady } from '../../cluster/liveness.ts';
 import { getMemberTime, hasLiveRead } from '../../cluster/freshness.ts';
 import { toSingleLine } from '../../common/truncate.ts';
 
@@ -25,17 +21,6 @@ const DIAL_ERROR_PATTERNS: readonly (readonly [DialErrorKind, RegExp])[] = [
 ];
 
 export const APPLICATION_ERRORS: ReadonlySet<DialErrorKind> = new Set(['expired', 'certificate', 'forbidden']);
-
-const MEASURED_ERRORS: Readonly<Record<ConnectionResult, DialErrorKind | null>> = {
-  connected: null,
-  unknown: null,
-  stalled: 'network',
-  'no-handshake': 'network',
-  'timed-out': 'network',
-  'no-route': 'network',
-  refused: 'nobody',
-  unresolved: 'names',
-};
 
 /** The leader repeats a failed heartbeat every few seconds, so an older line is about a problem that is over. */
 const HEARTBEAT_ERROR_MAX_AGE_MS = 120_000;
@@ -98,9 +83,7 @@ function getInnermostError(chain: string): string {
   return x509 ?? text.split(': ').at(-1) ?? text;
 }
 
-export interface BrokenLink {
-  readonly from: ReachableMember;
-  readonly to: ReachableMember;
+export interface LinkFailure {
   /** Null if the error is of no known category. */
   readonly trouble: DialErrorKind | null;
   /** The innermost error if it comes from the log. Untrusted member output. */
@@ -108,35 +91,12 @@ export interface BrokenLink {
   readonly evidence: Evidence;
 }
 
-/**
- * Returns the failing connections between members whose daemons both run. A connection to a daemon that is down fails
- * for that reason alone.
- */
-export function listBrokenLinks(context: DiagnosisContext): readonly BrokenLink[] {
-  const running = context.reached.filter(isRunning);
-  return running.flatMap((from) => running.flatMap((to) => findBrokenLink(from, to) ?? []));
-}
-
-function findBrokenLink(from: ReachableMember, to: ReachableMember): BrokenLink | null {
+export function findLoggedFailure(from: ReachableMember, to: ReachableMember): LinkFailure | null {
   const address = to.facts.clusterAddress ?? to.row?.address ?? null;
-  if (address === null) return null;
-  const logged = findLoggedFailure(from, to, address);
-  const peer = from.facts.connectivity?.peers?.find((one) => one.address === address);
-  if (peer === undefined || peer.result === 'unknown') return logged;
-  const trouble = MEASURED_ERRORS[peer.result];
-  // A daemon that is still starting may not listen yet.
-  const isStarting = !isReady(to) && (peer.result === 'refused' || peer.result === 'no-handshake');
-  if (trouble === null) return logged?.trouble != null && APPLICATION_ERRORS.has(logged.trouble) ? logged : null;
-  if (isStarting) return logged;
-  const evidence = apiEvidence(from, { shows: 'connection', address: peer.address, result: peer.result });
-  return { from, to, trouble, said: logged?.trouble === trouble ? logged.said : null, evidence };
-}
-
-function findLoggedFailure(from: ReachableMember, to: ReachableMember, address: string): BrokenLink | null {
-  const error = findLatestError(from, to, address);
+  const error = address === null ? undefined : findLatestError(from, to, address);
   if (error === undefined) return null;
   const trouble = DIAL_ERROR_PATTERNS.find(([, pattern]) => pattern.test(error.text))?.[0] ?? null;
-  return { from, to, trouble, said: getInnermostError(error.text), evidence: error.evidence };
+  return { trouble, said: getInnermostError(error.text), evidence: error.evidence };
 }
 
 /** A member that reads the database has got past its failed dials. */
@@ -150,6 +110,7 @@ function findLatestError(from: ReachableMember, to: ReachableMember, address: st
 }
 
 /** Returns the link whose error best explains the failures. Null if no error is of a known category. */
-export function selectTellingLink(links: readonly BrokenLink[]): BrokenLink | null {
-  return DIAL_ERROR_PATTERNS.flatMap(([category]) => links.filter(({ trouble }) => trouble === category))[0] ?? null;
+export function selectTellingLink<Link extends LinkFailure>(links: readonly Link[]): Link | null {
+  const categories = [...DIAL_ERROR_PATTERNS.map(([category]) => category), 'large-packets'];
+  return categories.flatMap((category) => links.filter(({ trouble }) => trouble === category))[0] ?? null;
 }

@@ -4,7 +4,8 @@
 import { type Finding, createFinding } from '../../finding/finding.ts';
 import { isSupported, type DiskFacts, type LogFact } from '../../observation/observation.ts';
 import { DAY_MS } from '../../time/units.ts';
-import { listBrokenLinks, listFailedDials } from '../facts/dial-errors.ts';
+import { getClusterView } from '../cluster-view.ts';
+import { listFailedDials } from '../facts/dial-errors.ts';
 import { findDaemonStartTime, findNewestLine, isRecentLine, pickNewestLine } from '../facts/log-analysis.ts';
 import type { ReachableMember, DiagnosisContext } from '../diagnosis-context.ts';
 import { getOutageSeverity } from '../versions/version-skew.ts';
@@ -71,7 +72,7 @@ function reportClockSkew(
   reference: 'members' | 'here',
 ): Finding {
   const offsets = affected.map(({ member, offsetMs }) => ({ member, offsetMs }));
-  const rejecting = listBrokenLinks(context).filter(({ trouble }) => trouble === 'expired');
+  const rejecting = getClusterView(context).brokenLinks.filter(({ trouble }) => trouble === 'expired');
   // Only a clock that is off by days falls outside the validity period of a certificate that is valid now.
   const cutOff = affected.filter(
     ({ member, offsetMs }) => Math.abs(offsetMs) > DAY_MS && rejecting.some(({ from }) => from.member === member),

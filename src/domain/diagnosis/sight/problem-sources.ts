@@ -13,6 +13,7 @@ import { isOngoing } from '../daemon/history.ts';
 import { getCephUse, isOvnUninstalled, hasCephAnswer, OVN_DATABASES, hasOvnAnswer } from '../../cluster/services.ts';
 import { isFindingKind, type FindingKind } from '../../finding/finding-kinds.ts';
 import { CHECK_DEFINITIONS } from '../check-evidence.ts';
+import { getClusterView } from '../cluster-view.ts';
 import { listStaleEntries } from '../health.ts';
 import { HOST_DOWN } from '../../finding/subjects.ts';
 import {
@@ -122,6 +123,18 @@ function has(...names: readonly (keyof MemberFacts)[]): MemberTest {
 
 function hasPart(name: string): MemberTest {
   return ({ facts }) => facts.unreadParts?.includes(name) !== true;
+}
+
+/** Without curl or a current member program, only the member's symptoms show a broken link. */
+function hasTestedLinks({ facts: { connectivity, program, lacks } }: ReachableMember): boolean {
+  return connectivity?.peers != null || program?.isCurrent !== true || lacks?.includes('curl') === true;
+}
+
+/** The first heartbeat after a repair takes a few seconds. Until then, the leader's own test stands for it. */
+function provesInboundLinks(node: ReachableMember, readings: Readings, problem: KnownProblem): boolean {
+  const { serving, leader, getLinkState } = getClusterView(readings.context);
+  const isReached = serving.some(({ member }) => member === leader && getLinkState(member, node.member) === 'working');
+  return isReached || proves('heartbeat')(node, readings, problem);
 }
 
 function hasBuild({ installed, version }: ReachableMember): boolean {
@@ -297,7 +310,7 @@ const SOURCES: Readonly<Record<FindingKind, Source>> = {
   'certificate-mismatch': acrossMembers(has('clusterCertificate'), has('api')),
   'certificate-expiring': VALIDITY,
   'certificate-expired': VALIDITY,
-  'peer-unreachable': onMember(proves('peers'), proves('heartbeat')),
+  'peer-unreachable': acrossMembers(hasTestedLinks, proves('peers'), provesInboundLinks),
   'quorum-lost': onAnyMember((node) => node.history === 'current', proves('quorum')),
   'heartbeat-stale': onMember(proves('heartbeat')),
   'database-silent': DATABASE,

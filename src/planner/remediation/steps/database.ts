@@ -37,7 +37,12 @@ type Members = readonly MemberName[];
 export const DATABASE_STEPS = {
   'quorum-lost': draftQuorumRepair,
   'peer-unreachable': ({ members, says: { direction, peers, trouble } }, context) =>
-    draftLinkRepair(context, members, trouble, direction === 'outbound' ? [members, peers] : [peers, members]),
+    draftLinkRepair(
+      context,
+      members,
+      trouble,
+      direction === 'inbound' ? [peers, members] : [members, peers, direction],
+    ),
   'cluster-split': ({ members, product, says: { groups, removed, dead } }) => {
     // If one side was declared dead, `dead-member-running` has the step.
     if (dead !== undefined) return draftSymptom(members, `Stop ${product} now on ${listTruncated(dead)}`);
@@ -60,7 +65,7 @@ export const DATABASE_STEPS = {
   },
   'member-unresponsive': ({ members, names, says }, context) =>
     says.diskError === null
-      ? (deferRestart(context, members) ?? draftRestart(context, members))
+      ? (deferRestart(context, members) ?? { ...draftRestart(context, members), maySettle: says.request !== 'leader' })
       : draftManual('investigate', members, `Check the disk on ${names}, and fix it before any restart`, 'disk'),
   'database-silent': ({ members, product, says: { isDisk, spares } }, context) => {
     const restart = draftRestart(context, members);
@@ -72,7 +77,7 @@ export const DATABASE_STEPS = {
             [],
           );
     const text = `${isDisk ? "Check every member's disk first. " : ''}${restart.text}`;
-    return deferRestart(context, members) ?? { ...restart, text, choices: [otherwise] };
+    return deferRestart(context, members) ?? { ...restart, text, choices: [otherwise], maySettle: !isDisk };
   },
   'heartbeat-stale': ({ members, product, says }, context) => {
     if (says.isStart) return draftWait(members);
@@ -98,7 +103,7 @@ function draftQuorumRepair({ members, says }: Subject<'quorum-lost'>, context: P
     if (says.trouble !== null) return draftLinkRepair(context, says.running, says.trouble, null);
     // Daemons that are still starting need up to a minute to elect a leader.
     const restart = draftRestart(context, says.running);
-    if (inPhase(context, 'serving').length > 0) return { ...restart, isSymptom: true };
+    if (inPhase(context, 'serving').length > 0) return { ...restart, isSymptom: true, maySettle: true };
     const text = `If this lasts, check the disk and the cluster address, and ${lowercaseFirst(restart.text)}`;
     return { ...draftWait(says.running), choices: [{ text, commands: restart.commands }], isSymptom: true };
   }
@@ -190,7 +195,7 @@ const MEASURED_CAUSES: ReadonlySet<FindingKind> = new Set([
 ]);
 
 /** The members that cannot connect, and their targets. Null if no member can reach any other. */
-type Link = readonly [from: Members, to: Members] | null;
+type Link = readonly [from: Members, to: Members, direction?: 'outbound' | 'both'] | null;
 
 function draftLinkRepair(context: PlannerContext, members: Members, trouble: DialErrorKind, link: Link): StepDraft {
   const isMeasured = context.input.diagnosis.findings.some(
@@ -201,8 +206,8 @@ function draftLinkRepair(context: PlannerContext, members: Members, trouble: Dia
 
 function draftForDialError(context: PlannerContext, members: Members, trouble: DialErrorKind, link: Link): StepDraft {
   const { product } = context.pkg;
-  const [from, to] = (link ?? [members, members]).map((side) => listTruncated(side));
-  const path = link !== null ? `from ${from} to ${to}` : 'between all members';
+  const [from, to] = [listTruncated(link?.[0] ?? members), listTruncated(link?.[1] ?? members)];
+  const path = link === null ? 'between all members' : `from ${from} to ${to}${link[2] === 'both' ? ' and back' : ''}`;
   if (link === null && members.length === 1 && (trouble === 'network' || trouble === 'nobody')) {
     const text = `Check that ${to} still has its cluster address, and then its local firewall`;
     return draftManual('open-cluster-port', members, text, 'addresses', 'firewall');
@@ -231,6 +236,10 @@ function draftForDialError(context: PlannerContext, members: Members, trouble: D
     case 'network': {
       const text = `Make ${formatClusterPort(context, link?.[1] ?? members)} reachable ${path}: check the firewall, routes, VLAN and MTU`;
       return draftManual('open-cluster-port', members, text, 'firewall');
+    }
+    case 'large-packets': {
+      const text = `Make full-size packets pass ${path}: compare the MTU of the interfaces, bridges, tunnels and switches`;
+      return draftManual('open-cluster-port', members, text, 'addresses', 'firewall');
     }
     case 'nobody': {
       const text = `Check that ${product} on ${to} listens on its cluster address, and that no firewall rejects the connection`;

@@ -54,7 +54,8 @@ function compareFindings(sighted: Conclusions, { diagnosis, scene }: Blind): rea
 }
 
 /** The quorum check counts the voters that are known to be online, and says that the others may just be unread. */
-function isSilenceBlocker(blocker: StopBlocker, { scope }: BlindScene): boolean {
+function isSilenceBlocker(blocker: StopBlocker, { scope, lost }: BlindScene): boolean {
+  if (blocker.kind === 'target-unavailable') return blocker.isCutOff === true && isSymptom('database-silent', lost);
   if (blocker.kind !== 'quorum') return blocker.kind === 'unknown';
   return blocker.remaining + blocker.offline.filter((name) => scope.includes(name)).length >= blocker.needed;
 }

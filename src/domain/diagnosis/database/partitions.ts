@@ -1,0 +1,85 @@
+/** The rule for broken links between members. It blames as few members as account for all of them. */
+import { findSilenceMs } from '../../cluster/freshness.ts';
+import { isRunning } from '../../cluster/liveness.ts';
+import { groupBy } from '../../common/group-by.ts';
+import { memberNames } from '../../common/ids.ts';
+import { createFinding, type Finding } from '../../finding/finding.ts';
+import type { FindingData } from '../../message-params/finding-params.ts';
+import { type BrokenLink, getClusterView } from '../cluster-view.ts';
+import { type DiagnosisContext, isStandalone, type ReachableMember } from '../diagnosis-context.ts';
+import { selectTellingLink } from '../facts/dial-errors.ts';
+import { getOutageSeverity, hasReachedLeader, isClusterOperational } from '../versions/version-skew.ts';
+
+type Params = FindingData<'peer-unreachable'>['says'];
+
+/** A member, and the broken links for which it is blamed. */
+interface Cut {
+  readonly node: ReachableMember;
+  readonly links: readonly BrokenLink[];
+  readonly peers: readonly ReachableMember[];
+  /** The links keep the member from the database, or its heartbeats from the leader. */
+  readonly isCutOff: boolean;
+}
+
+/** `explained` are the members for which an earlier finding says why they are out of contact. */
+export function partitionRules(context: DiagnosisContext, explained: ReadonlySet<string>): readonly Finding[] {
+  const isCandidate = (node: ReachableMember): boolean => !explained.has(node.member) && !isStandalone(node);
+  const links = getClusterView(context).brokenLinks.filter(
+    ({ from, to, trouble }) => from !== to && trouble !== null && isCandidate(from) && isCandidate(to),
+  );
+  const described = assignBlame(context, links).flatMap((cut) => {
+    const says = describeCut(context, cut);
+    return says === null ? [] : [{ ...cut.node, links: cut.links, says }];
+  });
+  return groupBy(described, ({ says }) => JSON.stringify({ ...says, said: null })).flatMap((group) => {
+    const [first] = group;
+    if (first === undefined) return [];
+    return createFinding(
+      { kind: 'peer-unreachable', members: memberNames(group), says: first.says },
+      {
+        severity: getOutageSeverity(context),
+        evidence: group.flatMap((one) => one.links.map(({ evidence }) => evidence)),
+      },
+    );
+  });
+}
+
+/** Takes the members that are cut off first, then those with the most peers, and then those that cannot dial out. */
+function assignBlame(context: DiagnosisContext, links: readonly BrokenLink[]): readonly Cut[] {
+  const countOutbound = (cut: Cut): number => cut.links.filter(({ from }) => from === cut.node).length;
+  const [worst] = context.reached
+    .map((node) => buildCut(context, node, links))
+    .filter(({ peers }) => peers.length > 0)
+    .toSorted(
+      (a, b) =>
+        Number(b.isCutOff) - Number(a.isCutOff) ||
+        b.peers.length - a.peers.length ||
+        countOutbound(b) - countOutbound(a),
+    );
+  if (worst === undefined) return [];
+  const others = links.filter(({ from, to }) => from !== worst.node && to !== worst.node);
+  return [worst, ...assignBlame(context, others)];
+}
+
+function buildCut(context: DiagnosisContext, node: ReachableMember, all: readonly BrokenLink[]): Cut {
+  const { leader } = getClusterView(context);
+  const links = all.filter(({ from, to }) => from === node || to === node);
+  const ends = new Set(links.flatMap(({ from, to }) => [from, to]));
+  const peers = context.reached.filter((peer) => peer !== node && ends.has(peer));
+  const suffers = isRunning(node) && (!hasReachedLeader(node) || findSilenceMs(node) !== null);
+  return { node, links, peers, isCutOff: suffers && peers.some(({ member }) => leader === null || member === leader) };
+}
+
+function describeCut(context: DiagnosisContext, { node, links, peers, isCutOff }: Cut): Params | null {
+  const telling = selectTellingLink(links);
+  if (telling?.trouble == null) return null;
+  const outbound = links.filter(({ from }) => from === node).length;
+  const effect = isClusterOperational(context) ? (isCutOff ? 'cut-off' : 'none') : 'no-leader';
+  return {
+    direction: outbound === 0 ? 'inbound' : outbound === links.length ? 'outbound' : 'both',
+    peers: memberNames(peers),
+    trouble: telling.trouble,
+    said: telling.said,
+    effect: isRunning(node) ? effect : 'daemon-down',
+  };
+}

@@ -1,0 +1,22 @@
+/** How long a symptom has lasted, according to the record of problems. Without a record, every symptom is new. */
+import { findKnownProblem, type ProblemId } from '../../observation/known-problems.ts';
+import type { DiagnosisContext, ReachableMember } from '../diagnosis-context.ts';
+
+/** After a lost leader or a repaired link, a daemon waits up to 30 s on its dead connection, and then finds the leader. */
+const SETTLING_MS = 60_000;
+
+/** Whether every probe for over a minute has shown the problem. */
+export function hasLasted({ observation: { known, endedAt } }: DiagnosisContext, id: ProblemId): boolean {
+  const problem = findKnownProblem(known, id);
+  return problem?.lastSeenAt === null && endedAt - (problem.shownAgainAt ?? problem.since) >= SETTLING_MS;
+}
+
+/** Whether all members respond, and one of them was without the database within the last minute. */
+export function hasRecentOutage({ observation: { known, endedAt }, members }: DiagnosisContext): boolean {
+  return members.every(({ reachable }) => reachable) && endedAt - (known?.lastOutageAt ?? -Infinity) < SETTLING_MS;
+}
+
+/** Returns the time, on the member's clock, up to which its log lines belong to the last outage. */
+export function getOutageLogEnd({ observation }: DiagnosisContext, { facts }: ReachableMember): number {
+  return (observation.known?.lastOutageAt ?? -Infinity) + SETTLING_MS + (facts.clockOffsetMs ?? 0);
+}

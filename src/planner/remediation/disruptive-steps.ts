@@ -1,0 +1,36 @@
+/** What applies to every step that takes a daemon down: it waits until its finding has lasted, and states its downtime. */
+import { hasLasted } from '../../domain/diagnosis/sight/symptom-age.ts';
+import type { Finding } from '../../domain/finding/finding.ts';
+import { listSubjects } from '../../domain/finding/subjects.ts';
+import { losesWrites } from '../../domain/maintenance/predict-stop.ts';
+import type { ManualStep } from '../../domain/message-params/shell-command.ts';
+import type { PlannerContext } from '../../procedures/shared/planner-context.ts';
+import { listTruncated } from '../../text/grammar.ts';
+import { draftWait, type StepDraft } from './step-drafts.ts';
+import { predictCommands } from './stop-commands.ts';
+
+export function deferUntilSettled(context: PlannerContext, finding: Finding, draft: StepDraft): StepDraft {
+  const problems = listSubjects(finding, []).map(({ member, subject }) => ({ kind: finding.kind, member, subject }));
+  if (draft.maySettle !== true || problems.every((problem) => hasLasted(context, problem))) return draft;
+  const { members, text, commands, isSymptom } = draft;
+  return {
+    ...draftWait(members, `Wait a minute, because ${context.pkg.product} usually reconnects by itself`),
+    choices: [{ text: `Only if this has lasted for over a minute: ${text}`, commands }],
+    ...(isSymptom && { isSymptom }),
+  };
+}
+
+export function stateDowntime(context: PlannerContext, draft: StepDraft): StepDraft {
+  const choices = draft.choices?.map((choice) => addDowntime(context, choice));
+  return { ...addDowntime(context, draft), ...(choices && { choices }) };
+}
+
+function addDowntime<Step extends ManualStep>(context: PlannerContext, step: Step): Step {
+  const forecast = predictCommands(context, step.commands).find(losesWrites);
+  if (forecast === undefined) return step;
+  const effect =
+    forecast.outage === 'partial'
+      ? `can leave ${listTruncated(forecast.cutOff)} without the database until the network is repaired`
+      : 'stops all database writes until it is back';
+  return { ...step, text: `${step.text}, which ${effect}` };
+}

@@ -1,0 +1,39 @@
+/** Replays answers that Lockstep 0.5.0 saved during partitions of real members. */
+import { readFileSync } from 'node:fs';
+import { gunzipSync } from 'node:zlib';
+import { expect, test } from 'vitest';
+import { replay } from './replay.ts';
+
+function explain(name: string) {
+  const file = new URL(`../../fixtures/partitions/${name}.json.gz`, import.meta.url);
+  const [{ findings, remediation }] = replay(name, gunzipSync(readFileSync(file))).results;
+  return {
+    findings: findings
+      .filter(({ severity }) => severity !== 'info')
+      .map((one) => `${one.severity} ${one.kind} ${one.members}`),
+    steps: remediation
+      .filter(({ action }) => action !== 'fix-access')
+      .map(({ action, members }) => `${action} ${members}`),
+  };
+}
+
+test('a ready member has no database while one voter crash-loops and the other is unplugged', () => {
+  expect(explain('crash-loop-and-cut')).toMatchObject({
+    findings: ['critical quorum-lost m1', 'critical member-unreachable m3', 'critical mixed-binaries m2'],
+    steps: ['reach-host m3', expect.stringMatching(/^recover/)],
+  });
+});
+
+test('only the leader is blamed when it has just been cut off', () => {
+  expect(explain('leader-cut-10s-ago')).toEqual({
+    findings: ['critical peer-unreachable m3', 'critical quorum-lost m1,m2'],
+    steps: ['open-cluster-port m3'],
+  });
+});
+
+test('a survivor that still waits for the old leader is not restarted', () => {
+  expect(explain('survivor-still-on-old-leader')).toEqual({
+    findings: ['warning member-unreachable m2', 'warning member-unresponsive m1'],
+    steps: ['reach-host m2'],
+  });
+});
