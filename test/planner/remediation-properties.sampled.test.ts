@@ -16,6 +16,9 @@ import { arbitraryObservationSpec } from '../support/observation/arbitrary-obser
 import { faultyObservationSpec } from '../support/observation/faulty-observation.ts';
 import { propertyRuns } from '../support/runner/sampling.ts';
 import { buildObservation } from '../support/observation/observation.ts';
+import { listBlockers } from '../../src/planner/remediation/offer-operations.ts';
+import { buildStatusContext } from '../support/decisions/by-hand.ts';
+import { withLastingProblems } from '../support/decisions/problem-record.ts';
 import { planAndFormat } from '../support/decisions/planning.ts';
 import { realisticObservationSpec } from '../support/observation/realistic-observation.ts';
 import { RELEASES } from '../support/observation/releases.ts';
@@ -84,6 +87,20 @@ test('the first step is ready, and no command of a ready step has an unmet need'
         : step.commands,
     );
     expect(commands.flatMap((command) => listObstacles(command, triage, observation))).toEqual([]);
+  });
+});
+
+test('no ready step stops a daemon that restart would refuse to stop', () => {
+  forAnySnapshot((_, probed) => {
+    const observation = withLastingProblems(probed);
+    const restarts = diagnose(observation, RELEASES).remediation.filter(
+      ({ isReady, action, commands }) =>
+        isReady && ['reload-daemon', 'restart-daemon'].includes(action) && commands.length > 0,
+    );
+    const members = [...new Set(restarts.flatMap((step) => step.members))];
+    if (members.length === 0) return;
+    const reasons = listBlockers(buildStatusContext(observation, RELEASES), { name: 'restart', members, options: {} });
+    expect(reasons.filter(({ code }) => code === 'not-ok-to-stop' || code === 'quorum-lost')).toEqual([]);
   });
 });
 

@@ -11,7 +11,6 @@ import type { DialErrorKind } from '../message-params/finding-params.ts';
 import type { ConnectionResult } from '../observation/observation.ts';
 import {
   type DiagnosisContext,
-  getDaemonAgeMs,
   hasJustStarted,
   type MemberContext,
   type ReachableMember,
@@ -129,9 +128,6 @@ function measureLink(from: ReachableMember, to: MemberContext): Link {
   return { trouble: MEASURED_ERRORS[result], said: null, evidence };
 }
 
-/** The members are probed at slightly different times, so a daemon this young may have been tested before it listened. */
-const JUST_READY_MS = 15_000;
-
 /**
  * A host refuses connections for a daemon that is down, and accepts them for one that is frozen or starved. Neither says
  * anything about the link. Once the backlog of a frozen daemon is full, its connections time out too.
@@ -140,6 +136,6 @@ function mayBeDaemonFault(result: ConnectionResult, from: ReachableMember, to: M
   if (result === 'no-route' || result === 'unresolved') return false;
   const { facts } = to;
   if (result === 'timed-out') return facts?.connectivity?.self === 'timed-out' && to.phase === 'unknown';
-  if (facts === null || !isReady(to) || (getDaemonAgeMs({ ...to, facts }) ?? Infinity) < JUST_READY_MS) return true;
+  if (facts === null || !isReady(to)) return true;
   return result !== 'refused' && (facts.overload !== undefined || from.facts.overload !== undefined);
 }

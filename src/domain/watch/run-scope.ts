@@ -121,8 +121,7 @@ export function isAnnounced(
 function findCause(finding: Finding): Effect | null {
   const { kind } = finding;
   if (kind === 'member-evacuated' || (kind === 'instance-stray' && finding.says.of === 'evacuated')) return 'instances';
-  if (kind === 'member-unreachable') return 'host';
-  // A daemon that shuts down refuses connections, but only a reboot interrupts the network.
-  if (kind === 'peer-unreachable') return finding.says.trouble === 'nobody' ? 'daemon' : 'host';
+  if (kind === 'member-unreachable' || kind === 'peer-unreachable') return 'host';
+  if (kind === 'daemon-hung' && finding.says.of === 'suspended') return null;
   return kind === 'disk-low' || kind === 'host-key-changed' || kind === 'instance-stray' ? null : 'daemon';
 }

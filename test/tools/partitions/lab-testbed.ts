@@ -80,6 +80,8 @@ async function setCuts(lab: Lab, links: readonly CutLink[]): Promise<void> {
 class Members {
   readonly #lab: Lab;
   readonly #pkg: Packaging;
+  /** A request that waits on the socket of an exiting daemon would make systemd start it again. */
+  readonly #stopping = new Set<string>();
 
   constructor(lab: Lab, pkg: Packaging) {
     this.#lab = lab;
@@ -115,11 +117,12 @@ class Members {
     });
   }
 
-  /** Changing an alias is one transaction, and notifies no other member. A request would start a stopped daemon. */
+  /** Changing a project's description notifies no other member. A request would start a stopped daemon. */
   async write(member: string): Promise<WriteAttempt> {
     const daemon = this.#findInvocation(member);
     const body = JSON.stringify({ description: `${member} ${Date.now()}` });
-    const isOk = daemon !== null && (await this.#send(member, 'PATCH', '/1.0/images/aliases/busybox', body)) !== null;
+    const mayAsk = daemon !== null && !this.#stopping.has(member);
+    const isOk = mayAsk && (await this.#send(member, 'PATCH', '/1.0/projects/default', body)) !== null;
     return { member, at: Date.now(), isOk, daemon };
   }
 
@@ -137,8 +140,11 @@ class Members {
     const lab = this.#lab;
     const injectors: Record<MemberFaultKind, () => Promise<unknown>> = {
       frozen: () => lab.sh(member, `kill -STOP ${this.#daemonPid}`),
-      stopped: () => lab.must(member, this.#stop),
-      'crash-looping': () => lab.must(member, `${this.#stop}\necho nonsense > ${this.#patch}\n${this.#start}`),
+      stopped: () => this.#stopDaemon(member),
+      'crash-looping': async () => {
+        await this.#stopDaemon(member);
+        await lab.must(member, `echo nonsense > ${this.#patch}\n${this.#start}`);
+      },
       downgraded: () => lab.refresh(member, '501'),
       unplugged: () => lab.partition(member),
       // A dying host would still reset its connections.
@@ -164,6 +170,16 @@ class Members {
       dead: () => lab.heal(member).then(() => lab.powerOn(member)),
     };
     await repairs[kind]();
+  }
+
+  /** One of Lockstep's probes can also arrive as the daemon exits, and so start the next. */
+  async #stopDaemon(member: string): Promise<void> {
+    this.#stopping.add(member);
+    await this.#lab.waitUntil(`the daemon on ${member} is stopped`, async () => {
+      await this.#lab.must(member, this.#stop);
+      return this.#findInvocation(member) === null;
+    });
+    this.#stopping.delete(member);
   }
 
   get #patch(): string {

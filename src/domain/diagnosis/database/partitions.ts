@@ -6,7 +6,7 @@ import { memberNames } from '../../common/ids.ts';
 import { createFinding, type Finding } from '../../finding/finding.ts';
 import type { FindingData } from '../../message-params/finding-params.ts';
 import { type BrokenLink, getClusterView } from '../cluster-view.ts';
-import { type DiagnosisContext, isStandalone, type ReachableMember } from '../diagnosis-context.ts';
+import { type DiagnosisContext, getDaemonAgeMs, isStandalone, type ReachableMember } from '../diagnosis-context.ts';
 import { selectTellingLink } from '../facts/dial-errors.ts';
 import { getOutageSeverity, hasReachedLeader, isClusterOperational } from '../versions/version-skew.ts';
 
@@ -24,9 +24,9 @@ interface Cut {
 /** `explained` are the members for which an earlier finding says why they are out of contact. */
 export function partitionRules(context: DiagnosisContext, explained: ReadonlySet<string>): readonly Finding[] {
   const isCandidate = (node: ReachableMember): boolean => !explained.has(node.member) && !isStandalone(node);
-  const links = getClusterView(context).brokenLinks.filter(
-    ({ from, to, trouble }) => from !== to && trouble !== null && isCandidate(from) && isCandidate(to),
-  );
+  const links = getClusterView(context)
+    .brokenLinks.filter(({ from, to }) => from !== to && isCandidate(from) && isCandidate(to))
+    .filter((link) => link.trouble !== null && !mayPredateStart(link));
   const described = assignBlame(context, links).flatMap((cut) => {
     const says = describeCut(context, cut);
     return says === null ? [] : [{ ...cut.node, links: cut.links, says }];
@@ -42,6 +42,13 @@ export function partitionRules(context: DiagnosisContext, explained: ReadonlySet
       },
     );
   });
+}
+
+const JUST_STARTED_MS = 15_000;
+
+/** The members are probed at slightly different times, so a new daemon may have been tested before it listened. */
+function mayPredateStart({ to, trouble }: BrokenLink): boolean {
+  return trouble === 'nobody' && (getDaemonAgeMs(to) ?? Infinity) < JUST_STARTED_MS;
 }
 
 /** Takes the members that are cut off first, then those with the most peers, and then those that cannot dial out. */
