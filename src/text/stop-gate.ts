@@ -67,7 +67,7 @@ export function formatStopBlocker(member: string, blocker: StopBlocker, pkg: Pac
       );
     }
     case 'links':
-      return `After ${member} stops, ${listTruncated(blocker.members)} may be unable to reach the database leader: ${formatBrokenLinks(blocker.links)}.`;
+      return `After ${member} stops, ${listTruncated(blocker.members)} may be cut off from the database leader: ${formatBrokenLinks(blocker.links)}.`;
     case 'only-voter':
       return `${member} is the only database voter, so the ${pkg.product} API is down on all members while it is stopped.`;
     case 'operations':

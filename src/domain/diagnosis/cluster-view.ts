@@ -125,7 +125,9 @@ function measureLink(from: ReachableMember, to: MemberContext): Link {
     address: peer?.address ?? address ?? '',
     result,
   });
-  return { trouble: MEASURED_ERRORS[result], said: null, evidence };
+  // A handshake can need full packets too. It is the link that loses them if the daemon answers on its own host.
+  const isHandshakeLost = result === 'no-handshake' && to.facts?.connectivity?.self === 'connected';
+  return { trouble: isHandshakeLost ? 'large-packets' : MEASURED_ERRORS[result], said: null, evidence };
 }
 
 /**

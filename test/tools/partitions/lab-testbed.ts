@@ -10,6 +10,7 @@ import { promisify } from 'node:util';
 import type { Packaging } from '../../../src/domain/observation/packaging.ts';
 import { readMemberPids } from '../../support/lab/cluster.ts';
 import type { Lab } from '../lab/lab.ts';
+import { changesDone } from '../lab/state.ts';
 import type { CutKind, CutLink, MemberFault, MemberFaultKind } from './story.ts';
 import { PROBE_INTERVAL_S, type Testbed, type WriteAttempt } from './testbed.ts';
 
@@ -160,10 +161,7 @@ class Members {
       stopped: () => lab.must(member, this.#start),
       'crash-looping': () => lab.must(member, `rm -f ${this.#patch}\n${this.#start}`),
       downgraded: async () => {
-        await lab.waitUntil(
-          `snapd is idle on ${member}`,
-          async () => !/ Doing /.test(await lab.must(member, 'snap changes')),
-        );
+        await lab.waitUntil(`snapd is idle on ${member}`, () => changesDone(lab, [member]));
         await lab.refresh(member, '502');
       },
       unplugged: () => lab.heal(member),

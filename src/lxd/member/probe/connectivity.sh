@@ -14,7 +14,7 @@ MAX_TESTED_PEERS=16
 MAX_ADDRESS_BYTES=300
 # Long enough for one lost SYN packet, which is sent again after one second.
 CONNECT_TIMEOUT_S=2
-# The handshake fits into small packets. The request is larger than a jumbo frame, and so reveals an MTU mismatch.
+# The request is larger than a jumbo frame, and so reveals an MTU mismatch that the handshake would pass.
 PADDING_BYTES=9216
 
 # wants_link_tests: tests whether Lockstep has asked for the tests even if this member sees no problem. The request is
