@@ -19,6 +19,7 @@ import { buildMaintenance, buildRaft } from '../support/observation/maintenance.
 import { failedDials, lxdLog } from '../support/observation/member-logs.ts';
 import { memberAddressAt } from '../support/observation/observation-spec.ts';
 import { buildObservation, UNREACHABLE } from '../support/observation/observation.ts';
+import { withProgram } from '../support/observation/program.ts';
 import { RELEASES } from '../support/observation/releases.ts';
 
 const WITHOUT_DATABASE = { facts: NO_DATABASE };
@@ -99,6 +100,12 @@ describe('the finding', () => {
       'serving',
       'waiting',
     ]);
+  });
+
+  test('ends only once the links have been tested again', () => {
+    const { record } = advanceBy(withProgram(observe(['m3>m2'])));
+    expect(advanceBy(withProgram(observeUntested()), record).ended).toEqual([]);
+    expect(advanceBy(withProgram(observe([])), record).ended).toMatchObject([{ kind: 'peer-unreachable' }]);
   });
 
   test('is explained by a table of who reaches whom', () => {

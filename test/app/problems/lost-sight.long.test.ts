@@ -7,6 +7,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
 import { diagnose } from '../../../src/planner/triage.ts';
+import { withTestedLinks } from '../../support/observation/links.ts';
 import { buildObservation, UNREACHABLE } from '../../support/observation/observation.ts';
 import { RELEASES } from '../../support/observation/releases.ts';
 import { FAULTS, play, startSimulated } from './simulated.ts';
@@ -24,7 +25,8 @@ const EXEMPT_PARTS = {
   'They replace other parts where curl is missing.':
     'autostart-text global-text local-text records-text resources-text waitready curl-blocked',
   'They only add details to a finding, or explain why a daemon is down.':
-    'cohort-due connectivity disk installed no-lxcfs staged store-timer unit-later uptime versions',
+    'cohort-due disk installed no-lxcfs staged store-timer unit-later uptime versions',
+  'No recording has it. test/domain/partitions.test.ts has the case.': 'connectivity',
   'They hold the same facts as the parts api, cluster.crt and snap.': 'api-fields certificate packaging',
 };
 
@@ -92,7 +94,7 @@ function buildRepaired({ configured }) {
     records,
     clusterList: [],
   };
-  return buildObservation({ members: configured.map(({ name }) => ({ name, facts })) });
+  return withTestedLinks(buildObservation({ members: configured.map(({ name }) => ({ name, facts })) }));
 }
 
 const CORPUS = [...FAULT_CORPUS, ...PACKAGING_FAULTS]

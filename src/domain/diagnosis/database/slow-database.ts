@@ -2,6 +2,7 @@
 import { getDaemonAgeMs, type DiagnosisContext } from '../diagnosis-context.ts';
 import type { Finding } from '../../finding/finding.ts';
 import { logEvidence, reportIfAny, hasRootCause } from '../rule-helpers.ts';
+import { findKnownProblem } from '../../observation/known-problems.ts';
 import { getOutageLogEnd } from '../sight/symptom-age.ts';
 import { isReady } from '../../cluster/liveness.ts';
 import { getMemberTime } from '../../cluster/freshness.ts';
@@ -16,7 +17,10 @@ export function checkSlowDatabase(context: DiagnosisContext, earlier: readonly F
   if (hasRootCause(earlier) || !context.members.every(isReady)) return [];
   const windowMs = Math.min(WINDOW_MS, ...context.reached.flatMap((node) => getDaemonAgeMs(node) ?? []));
   const affected = context.reached.flatMap((node) => {
-    const since = Math.max(getMemberTime(node.observation) - windowMs, getOutageLogEnd(context, node));
+    const id = { kind: 'database-slow', member: node.member, subject: null };
+    const predatesOutage = findKnownProblem(context.observation.known, id) !== undefined;
+    const outageEnd = predatesOutage ? -Infinity : getOutageLogEnd(context, node);
+    const since = Math.max(getMemberTime(node.observation) - windowMs, outageEnd);
     const lines = node.facts.log.filter(
       ({ pattern, at }) => pattern === 'transaction_timeout' && at !== null && at > since,
     );

@@ -1,4 +1,5 @@
 /** How long a symptom has lasted, according to the record of problems. Without a record, every symptom is new. */
+import { isOnline } from '../../cluster/liveness.ts';
 import { findKnownProblem, type ProblemId } from '../../observation/known-problems.ts';
 import type { DiagnosisContext, ReachableMember } from '../diagnosis-context.ts';
 
@@ -11,9 +12,9 @@ export function hasLasted({ observation: { known, endedAt } }: DiagnosisContext,
   return problem?.lastSeenAt === null && endedAt - (problem.shownAgainAt ?? problem.since) >= SETTLING_MS;
 }
 
-/** Whether all members respond, and one of them was without the database within the last minute. */
+/** Whether all members are online, and one of them was without the database within the last minute. */
 export function hasRecentOutage({ observation: { known, endedAt }, members }: DiagnosisContext): boolean {
-  return members.every(({ reachable }) => reachable) && endedAt - (known?.lastOutageAt ?? -Infinity) < SETTLING_MS;
+  return members.every(isOnline) && endedAt - (known?.lastOutageAt ?? -Infinity) < SETTLING_MS;
 }
 
 /** Returns the time, on the member's clock, up to which its log lines belong to the last outage. */
