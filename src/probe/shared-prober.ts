@@ -37,6 +37,8 @@ const REUSE_DURING_RUN_MS = 15_000;
 export function createSharedProber({ prober, clock, loadRunStartTime }: SharedProberDeps): SharedProber {
   const ofCallers = new Map<ClusterName, ActiveProbe>();
   const ofRuns = new Map<ClusterName, ActiveProbe>();
+  /** A run's probe goes first on the members, so it can end before a caller's that was started earlier. */
+  const overtakers = new Map<ClusterName, (observation: ClusterObservation) => void>();
   const lastResults = new Map<ClusterName, { readonly seen: ClusterObservation; readonly depth: Depth }>();
 
   async function findReusableResult(cluster: ClusterConfig, depth: Depth): Promise<ClusterObservation | null> {
@@ -51,7 +53,10 @@ export function createSharedProber({ prober, clock, loadRunStartTime }: SharedPr
     return trackProbe(ofCallers, cluster.name, depth, async (onMember) => {
       const reused = await findReusableResult(cluster, depth);
       if (reused !== null) return reused;
-      const observation = await prober.probe(cluster, { ...depth, onMember, yields: true });
+      const observation = await new Promise<ClusterObservation>((resolve, reject) => {
+        overtakers.set(cluster.name, resolve);
+        prober.probe(cluster, { ...depth, onMember, yields: true }).then(resolve, reject);
+      });
       lastResults.set(cluster.name, { seen: observation, depth });
       return observation;
     });
@@ -69,9 +74,11 @@ export function createSharedProber({ prober, clock, loadRunStartTime }: SharedPr
       return joinProbe(active ?? startProbe(cluster, depth), options);
     },
     forRuns: {
-      probe(cluster: ClusterConfig, options: ProbeOptions = {}): Promise<ClusterObservation> {
+      async probe(cluster: ClusterConfig, options: ProbeOptions = {}): Promise<ClusterObservation> {
         const start = (onMember: MemberListener) => prober.probe(cluster, { ...options, onMember });
-        return joinProbe(trackProbe(ofRuns, cluster.name, getDepth(options), start), options);
+        const observation = await joinProbe(trackProbe(ofRuns, cluster.name, getDepth(options), start), options);
+        overtakers.get(cluster.name)?.(observation);
+        return observation;
       },
     },
   };
@@ -100,7 +107,11 @@ function trackProbe(
     answered.push(member);
     for (const notify of listeners) notify(member);
   });
-  const probe = { depth, answered, listeners, result: result.finally(() => active.delete(cluster)) };
+  const end = (): void => {
+    active.delete(cluster);
+    listeners.clear();
+  };
+  const probe = { depth, answered, listeners, result: result.finally(end) };
   active.set(cluster, probe);
   return probe;
 }

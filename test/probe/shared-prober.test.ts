@@ -53,17 +53,15 @@ describe('shared probes for user requests', () => {
     expect(asked[0]!.options.yields).toBe(true);
   });
 
-  test("joins a run's probe, which itself never waits", async () => {
+  test("serves earlier and later callers with a run's probe, which itself never waits", async () => {
     const { asked, shared } = setUp();
     const earlier = shared.probe(CLUSTER);
     await settle();
-    const both = [shared.forRuns.probe(CLUSTER, { timeoutMs: 120_000 }), shared.probe(CLUSTER)];
+    const later = [shared.forRuns.probe(CLUSTER, { timeoutMs: 120_000 }), shared.probe(CLUSTER)];
     await settle();
     expect(asked.map(({ options }) => options.yields)).toEqual([true, undefined]);
-    for (const { end } of asked) end();
-    const [ofRun, ofCaller] = await Promise.all(both);
-    expect(ofCaller).toBe(ofRun);
-    expect(await earlier).not.toBe(ofRun);
+    asked[1].end();
+    expect(new Set(await Promise.all([earlier, ...later])).size).toBe(1);
   });
 
   test('does not share a probe without link tests with a caller that needs them', async () => {

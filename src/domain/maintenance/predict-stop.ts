@@ -80,7 +80,10 @@ export function predictStop(context: DiagnosisContext, change: Change): StopFore
   const [worst] = distinct
     .map((raft) => predictWithVoters(context, change, raft))
     .toSorted((a, b) => a.remaining - a.needed - (b.remaining - b.needed));
-  return worst ?? predictWithVoters(context, change, findClusterVoters(context.members).raft);
+  // While the database works, the list of a member that does not use it may be outdated.
+  return (
+    worst ?? predictWithVoters(context, change, serving.length > 0 ? null : findClusterVoters(context.members).raft)
+  );
 }
 
 /** Whether writes that are possible now would fail. */

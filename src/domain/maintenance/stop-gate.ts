@@ -121,7 +121,8 @@ function checkQuorum(context: DiagnosisContext, member: MemberName): CheckResult
   const { voters, remaining, needed, stopsVoter: isVoter, untested } = forecast;
   if (forecast.outage === 'already-down') {
     const margin = { voters, remaining: 0, needed };
-    return { quorum: { ...margin, isVoter }, blockers: [{ kind: 'quorum', ...margin, offline: forecast.offline }] };
+    const lost: StopBlocker = { kind: 'quorum', ...margin, offline: forecast.offline };
+    return { quorum: { ...margin, isVoter }, blockers: [voters === 1 && isVoter ? { kind: 'only-voter' } : lost] };
   }
   const blocker = toQuorumBlocker(forecast);
   return {

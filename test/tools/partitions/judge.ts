@@ -211,10 +211,12 @@ class Trial {
     const before = listSilent();
     const { incidents } = await this.#ask('incident list', 'incidents');
     const status = await this.#readStatus();
-    const hasIncident = incidents.some(({ state }) => state !== 'resolved');
+    const open = incidents.find(({ state }) => state !== 'resolved');
     for (const member of listSilent().filter((name) => before.includes(name))) {
       this.#reached.add('outage');
-      this.#demand(hasIncident, 'unnoticed', `${member} takes no write, and there is no incident`);
+      const delayS = open === undefined ? Infinity : (Date.parse(open.openedAt) - this.#findLastWrite(member)) / 1000;
+      this.#log(`${member} takes no write, and an incident was opened after ${Math.round(delayS)} s`);
+      this.#demand(delayS <= NOTICE_S, 'unnoticed', `${member} takes no write, and there is no timely incident`);
       const { daemon } = status.members.find(({ name }) => name === member);
       this.#demand(daemon !== 'serving', 'unnoticed', `${member} takes no write, and is online`);
     }
