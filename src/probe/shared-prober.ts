@@ -21,8 +21,15 @@ export interface SharedProber extends Prober {
   readonly forRuns: Prober;
 }
 
-/** A caller does not share a probe that has a shorter timeout per member, or that skips tests which it needs. */
-type Depth = Required<Pick<ProbeOptions, 'timeoutMs' | 'skipsLinkTests'>>;
+/**
+ * A caller does not share a probe that has a shorter timeout per member, or that skips tests which it needs. A run can
+ * leave out members, which the caller would take for removed.
+ */
+interface Depth {
+  readonly members: string;
+  readonly timeoutMs: number;
+  readonly skipsLinkTests: boolean;
+}
 
 interface ActiveProbe {
   readonly depth: Depth;
@@ -38,7 +45,7 @@ export function createSharedProber({ prober, clock, loadRunStartTime }: SharedPr
   const ofCallers = new Map<ClusterName, ActiveProbe>();
   const ofRuns = new Map<ClusterName, ActiveProbe>();
   /** A run's probe goes first on the members, so it can end before a caller's that was started earlier. */
-  const overtakers = new Map<ClusterName, (observation: ClusterObservation) => void>();
+  const overtakers = new Map<ClusterName, (observation: ClusterObservation, offered: Depth) => void>();
   const lastResults = new Map<ClusterName, { readonly seen: ClusterObservation; readonly depth: Depth }>();
 
   async function findReusableResult(cluster: ClusterConfig, depth: Depth): Promise<ClusterObservation | null> {
@@ -50,12 +57,15 @@ export function createSharedProber({ prober, clock, loadRunStartTime }: SharedPr
   }
 
   function startProbe(cluster: ClusterConfig, depth: Depth): ActiveProbe {
+    const { timeoutMs, skipsLinkTests } = depth;
     return trackProbe(ofCallers, cluster.name, depth, async (onMember) => {
       const reused = await findReusableResult(cluster, depth);
       if (reused !== null) return reused;
       const observation = await new Promise<ClusterObservation>((resolve, reject) => {
-        overtakers.set(cluster.name, resolve);
-        prober.probe(cluster, { ...depth, onMember, yields: true }).then(resolve, reject);
+        overtakers.set(cluster.name, (seen, offered) => {
+          if (covers(offered, depth)) resolve(seen);
+        });
+        prober.probe(cluster, { timeoutMs, skipsLinkTests, onMember, yields: true }).then(resolve, reject);
       });
       lastResults.set(cluster.name, { seen: observation, depth });
       return observation;
@@ -64,20 +74,22 @@ export function createSharedProber({ prober, clock, loadRunStartTime }: SharedPr
 
   return {
     async probe(cluster: ClusterConfig, options: ProbeOptions = {}): Promise<ClusterObservation> {
-      const depth = getDepth(options);
-      const findActive = (): ActiveProbe | undefined => ofRuns.get(cluster.name) ?? ofCallers.get(cluster.name);
-      let active = findActive();
+      const depth = getDepth(cluster, options);
+      const ofRun = ofRuns.get(cluster.name);
+      if (ofRun !== undefined && covers(ofRun.depth, depth)) return joinProbe(ofRun, options);
+      let active = ofCallers.get(cluster.name);
       while (active !== undefined && !covers(active.depth, depth)) {
         await active.result;
-        active = findActive();
+        active = ofCallers.get(cluster.name);
       }
       return joinProbe(active ?? startProbe(cluster, depth), options);
     },
     forRuns: {
       async probe(cluster: ClusterConfig, options: ProbeOptions = {}): Promise<ClusterObservation> {
         const start = (onMember: MemberListener) => prober.probe(cluster, { ...options, onMember });
-        const observation = await joinProbe(trackProbe(ofRuns, cluster.name, getDepth(options), start), options);
-        overtakers.get(cluster.name)?.(observation);
+        const depth = getDepth(cluster, options);
+        const observation = await joinProbe(trackProbe(ofRuns, cluster.name, depth, start), options);
+        overtakers.get(cluster.name)?.(observation, depth);
         return observation;
       },
     },
@@ -86,12 +98,16 @@ export function createSharedProber({ prober, clock, loadRunStartTime }: SharedPr
 
 type MemberListener = (member: MemberObservation) => void;
 
-function getDepth({ timeoutMs = PROBE_TIMEOUT_MS, skipsLinkTests = false }: ProbeOptions): Depth {
-  return { timeoutMs, skipsLinkTests };
+function getDepth(
+  cluster: ClusterConfig,
+  { timeoutMs = PROBE_TIMEOUT_MS, skipsLinkTests = false }: ProbeOptions,
+): Depth {
+  return { members: JSON.stringify(cluster.members), timeoutMs, skipsLinkTests };
 }
 
 function covers(offered: Depth, needed: Depth): boolean {
-  return offered.timeoutMs >= needed.timeoutMs && (needed.skipsLinkTests || !offered.skipsLinkTests);
+  const hasLinkTests = needed.skipsLinkTests || !offered.skipsLinkTests;
+  return offered.members === needed.members && offered.timeoutMs >= needed.timeoutMs && hasLinkTests;
 }
 
 /** Starts a probe, and keeps it in `active` until it ends. */

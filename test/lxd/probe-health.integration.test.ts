@@ -349,6 +349,14 @@ describe('connectivity', () => {
     expect(probeWithPeers(peers, '')?.peers?.map(({ address }) => address)).toEqual(peers.slice(0, 15));
   });
 
+  test('lists the voters first, so that they are among those 16 in a large cluster', () => {
+    const database = openDatabase(':memory:');
+    database.exec('CREATE TABLE raft_nodes (id INTEGER PRIMARY KEY, role INTEGER)');
+    for (let id = 1; id <= 50; id += 1) database.exec(`INSERT INTO raft_nodes VALUES (${id}, ${id > 47 ? 0 : 2})`);
+    const rows = database.prepare(readShellConstant('RAFT_SQL')).all();
+    expect(rows.slice(0, 4).map(({ id }) => id)).toEqual([48, 49, 50, 1]);
+  });
+
   test('is tested only on request while all members are online', () => {
     const root = createMemberWithPeers(['a.test:8443'], '', 'Online');
     expect(probe(root).connectivity).toBeUndefined();

@@ -64,6 +64,18 @@ describe('shared probes for user requests', () => {
     expect(new Set(await Promise.all([earlier, ...later])).size).toBe(1);
   });
 
+  test("serves no caller with a run's probe that leaves out members", async () => {
+    const { asked, shared } = setUp();
+    const earlier = shared.probe(CLUSTER);
+    await settle();
+    const ofRun = shared.forRuns.probe({ ...CLUSTER, members: CLUSTER.members.slice(0, 1) }, { timeoutMs: 120_000 });
+    const later = shared.probe(CLUSTER);
+    asked[1].end();
+    const partial = await ofRun;
+    asked[0].end();
+    expect((await Promise.all([earlier, later])).map((seen) => seen === partial)).toEqual([false, false]);
+  });
+
   test('does not share a probe without link tests with a caller that needs them', async () => {
     const { asked, shared } = setUp();
     const probes = [shared.probe(CLUSTER, { skipsLinkTests: true }), shared.probe(CLUSTER)];

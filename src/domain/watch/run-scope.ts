@@ -38,6 +38,8 @@ export interface RunScope {
   readonly members: ReadonlyMap<MemberName, Effect>;
   /** The run changes or corrects versions, so the members disagree about them until it ends. */
   readonly changesVersions: boolean;
+  /** The run changes no file of LXD, so no start should fail. */
+  readonly onlyRestarts?: boolean;
 }
 
 /** `runs` are the states of the cluster's run before and after a probe. Returns null if it was not executing. */
@@ -45,7 +47,11 @@ export function getRunScope(runs: readonly Run[]): RunScope | null {
   const executing = runs.filter((run) => isRunInProgress(run) && run.state !== 'paused');
   if (executing.length === 0) return null;
   const effects = executing.flatMap(listEffects).toSorted(([, a], [, b]) => EFFECTS.indexOf(a) - EFFECTS.indexOf(b));
-  return { members: new Map(effects), changesVersions: executing.some(({ plan }) => plan.operation === undefined) };
+  return {
+    members: new Map(effects),
+    changesVersions: executing.some(({ plan }) => plan.operation === undefined),
+    onlyRestarts: executing.every(({ strategy }) => strategy === 'restart' || strategy === 'reboot'),
+  };
 }
 
 /**
@@ -96,11 +102,12 @@ const CONSEQUENCES: ReadonlySet<FindingKind> = new Set([
 /** `down` are all members that are not working. */
 export function isAnnounced(
   finding: Finding,
-  { members, changesVersions }: RunScope,
+  { members, changesVersions, onlyRestarts = false }: RunScope,
   down: ReadonlySet<MemberName>,
 ): boolean {
   const { kind } = finding;
   if (getFindingTraits(kind).watch === 'urgent') return false;
+  if (onlyRestarts && kind === 'crash-loop-other-cause') return false;
   const covers = (member: MemberName, effect: Effect): boolean =>
     EFFECTS.indexOf(members.get(member) ?? 'instances') >= EFFECTS.indexOf(effect) && members.has(member);
   const isAlone = [...down].every((member) => covers(member, 'daemon'));
