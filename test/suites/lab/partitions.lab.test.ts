@@ -29,7 +29,7 @@ async function startTestbed() {
   return bed;
 }
 
-test.for(REGRESSIONS)('the rules hold for $name', { timeout: 600_000 }, async (story) => {
+test.for(REGRESSIONS.map((story) => [story.name, story]))('%s', { timeout: 600_000 }, async ([, story]) => {
   const { violations, transcript, reached } = await judge(await startTestbed(), story);
   expect(violations, transcript.join('\n')).toEqual([]);
   expect(reached).toContain('all-clear');

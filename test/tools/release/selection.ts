@@ -47,6 +47,13 @@ const DAEMONS: Selection = {
       'keeps a write when the survivor reboots after the rewrite',
       'copies the newest log to raft ID 1',
     ],
+    'test/suites/lab/partitions.lab.test.ts': [
+      'a voter that answers heartbeats',
+      'two followers cut',
+      'a leader without large packets',
+      'a leader cut from its peers',
+      'the founding downgrade',
+    ],
     'test/suites/lab/problems.lab.test.ts': WHOLE,
     'test/suites/lab/store.lab.test.ts': WHOLE,
     'test/suites/qualification/apt-upgrade.qualification.test.ts': [
