@@ -107,7 +107,8 @@ export function isAnnounced(
 ): boolean {
   const { kind } = finding;
   if (getFindingTraits(kind).watch === 'urgent') return false;
-  if (onlyRestarts && kind === 'crash-loop-other-cause') return false;
+  // Without an error in the log, a rising restart counter is the run's own restart.
+  if (onlyRestarts && finding.kind === 'crash-loop-other-cause' && finding.says.line !== null) return false;
   const covers = (member: MemberName, effect: Effect): boolean =>
     EFFECTS.indexOf(members.get(member) ?? 'instances') >= EFFECTS.indexOf(effect) && members.has(member);
   const isAlone = [...down].every((member) => covers(member, 'daemon'));
