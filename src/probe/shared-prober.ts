@@ -1,7 +1,7 @@
 /**
  * Shares probes between users, monitoring and runs. At most one probe per cluster is started for users and monitoring, and
- * its result goes to all concurrent callers. While a run is active, they join the run's probe or reuse a recent result with
- * its original timestamps, so that they do not compete with the run for the members. A run never waits for them.
+ * its result goes to all concurrent callers. While a run is active, they take the result of the run's probe if that ends
+ * first, or reuse a recent one with its original timestamps. A run never waits for them.
  */
 import type { ClusterConfig } from '../domain/observation/cluster-config.ts';
 import type { ClusterName } from '../domain/common/ids.ts';
@@ -31,10 +31,12 @@ interface Depth {
   readonly skipsLinkTests: boolean;
 }
 
+type MemberListener = (member: MemberObservation) => void;
+
 interface ActiveProbe {
   readonly depth: Depth;
   readonly answered: MemberObservation[];
-  readonly listeners: Set<(member: MemberObservation) => void>;
+  readonly listeners: Set<MemberListener>;
   readonly result: Promise<ClusterObservation>;
 }
 
@@ -42,9 +44,8 @@ interface ActiveProbe {
 const REUSE_DURING_RUN_MS = 15_000;
 
 export function createSharedProber({ prober, clock, loadRunStartTime }: SharedProberDeps): SharedProber {
-  const ofCallers = new Map<ClusterName, ActiveProbe>();
-  const ofRuns = new Map<ClusterName, ActiveProbe>();
-  /** A run's probe goes first on the members, so it can end before a caller's that was started earlier. */
+  const inProgress = new Map<ClusterName, ActiveProbe>();
+  /** A run's probes go first on the members, so a run that keeps probing would starve the others. */
   const overtakers = new Map<ClusterName, (observation: ClusterObservation, offered: Depth) => void>();
   const lastResults = new Map<ClusterName, { readonly seen: ClusterObservation; readonly depth: Depth }>();
 
@@ -56,47 +57,61 @@ export function createSharedProber({ prober, clock, loadRunStartTime }: SharedPr
     return since !== null && cached.seen.startedAt >= since ? cached.seen : null;
   }
 
-  function startProbe(cluster: ClusterConfig, depth: Depth): ActiveProbe {
+  async function runProbe(cluster: ClusterConfig, depth: Depth, onMember: MemberListener): Promise<ClusterObservation> {
+    const reused = await findReusableResult(cluster, depth);
+    if (reused !== null) return reused;
     const { timeoutMs, skipsLinkTests } = depth;
-    return trackProbe(ofCallers, cluster.name, depth, async (onMember) => {
-      const reused = await findReusableResult(cluster, depth);
-      if (reused !== null) return reused;
-      const observation = await new Promise<ClusterObservation>((resolve, reject) => {
-        overtakers.set(cluster.name, (seen, offered) => {
-          if (covers(offered, depth)) resolve(seen);
-        });
-        prober.probe(cluster, { timeoutMs, skipsLinkTests, onMember, yields: true }).then(resolve, reject);
+    const observation = await new Promise<ClusterObservation>((resolve, reject) => {
+      overtakers.set(cluster.name, (seen, offered) => {
+        if (covers(offered, depth)) resolve(seen);
       });
-      lastResults.set(cluster.name, { seen: observation, depth });
-      return observation;
+      prober.probe(cluster, { timeoutMs, skipsLinkTests, onMember, yields: true }).then(resolve, reject);
     });
+    lastResults.set(cluster.name, { seen: observation, depth });
+    return observation;
+  }
+
+  function startProbe(cluster: ClusterConfig, depth: Depth): ActiveProbe {
+    const answered: MemberObservation[] = [];
+    const listeners: ActiveProbe['listeners'] = new Set();
+    const onMember = (member: MemberObservation): void => {
+      answered.push(member);
+      for (const notify of listeners) notify(member);
+    };
+    const end = (): void => {
+      inProgress.delete(cluster.name);
+      listeners.clear();
+    };
+    const active = { depth, answered, listeners, result: runProbe(cluster, depth, onMember).finally(end) };
+    inProgress.set(cluster.name, active);
+    return active;
   }
 
   return {
     async probe(cluster: ClusterConfig, options: ProbeOptions = {}): Promise<ClusterObservation> {
+      const { onMember } = options;
       const depth = getDepth(cluster, options);
-      const ofRun = ofRuns.get(cluster.name);
-      if (ofRun !== undefined && covers(ofRun.depth, depth)) return joinProbe(ofRun, options);
-      let active = ofCallers.get(cluster.name);
+      let active = inProgress.get(cluster.name);
       while (active !== undefined && !covers(active.depth, depth)) {
         await active.result;
-        active = ofCallers.get(cluster.name);
+        active = inProgress.get(cluster.name);
       }
-      return joinProbe(active ?? startProbe(cluster, depth), options);
+      active ??= startProbe(cluster, depth);
+      if (onMember !== undefined) {
+        for (const member of active.answered) onMember(member);
+        active.listeners.add(onMember);
+      }
+      return active.result;
     },
     forRuns: {
       async probe(cluster: ClusterConfig, options: ProbeOptions = {}): Promise<ClusterObservation> {
-        const start = (onMember: MemberListener) => prober.probe(cluster, { ...options, onMember });
-        const depth = getDepth(cluster, options);
-        const observation = await joinProbe(trackProbe(ofRuns, cluster.name, depth, start), options);
-        overtakers.get(cluster.name)?.(observation, depth);
+        const observation = await prober.probe(cluster, options);
+        overtakers.get(cluster.name)?.(observation, getDepth(cluster, options));
         return observation;
       },
     },
   };
 }
-
-type MemberListener = (member: MemberObservation) => void;
 
 function getDepth(
   cluster: ClusterConfig,
@@ -108,34 +123,4 @@ function getDepth(
 function covers(offered: Depth, needed: Depth): boolean {
   const hasLinkTests = needed.skipsLinkTests || !offered.skipsLinkTests;
   return offered.members === needed.members && offered.timeoutMs >= needed.timeoutMs && hasLinkTests;
-}
-
-/** Starts a probe, and keeps it in `active` until it ends. */
-function trackProbe(
-  active: Map<ClusterName, ActiveProbe>,
-  cluster: ClusterName,
-  depth: Depth,
-  start: (onMember: MemberListener) => Promise<ClusterObservation>,
-): ActiveProbe {
-  const answered: MemberObservation[] = [];
-  const listeners = new Set<MemberListener>();
-  const result = start((member) => {
-    answered.push(member);
-    for (const notify of listeners) notify(member);
-  });
-  const end = (): void => {
-    active.delete(cluster);
-    listeners.clear();
-  };
-  const probe = { depth, answered, listeners, result: result.finally(end) };
-  active.set(cluster, probe);
-  return probe;
-}
-
-function joinProbe(probe: ActiveProbe, { onMember }: ProbeOptions): Promise<ClusterObservation> {
-  if (onMember !== undefined) {
-    for (const member of probe.answered) onMember(member);
-    probe.listeners.add(onMember);
-  }
-  return probe.result;
 }
