@@ -67,6 +67,7 @@ describe('the finding', () => {
     ['a member without a database', observe(['m3>m1'], { m3: WITHOUT_DATABASE }), 'm3 outbound m1 network'],
     ['a leader that takes no new connection', observe(['m2>m1', 'm3>m1']), 'm1 inbound m2,m3 network'],
     ['an MTU mismatch', observe(['m2>m1', 'm2>m3'], {}, 3, 'stalled'), 'm2 outbound m1,m3 large-packets'],
+    ['a handshake that only one link loses', observe(['m2>m3'], {}, 3, 'no-handshake'), 'm2 outbound m3 large-packets'],
     [
       'two members that cannot reach the leader',
       observe(['m4>m1', 'm5>m1'], { m4: WITHOUT_DATABASE, m5: WITHOUT_DATABASE }, 5),

@@ -357,10 +357,10 @@ describe('connectivity', () => {
     expect(rows.slice(0, 4).map(({ id }) => id)).toEqual([48, 49, 50, 1]);
   });
 
-  test('is tested only on request while all members are online', () => {
+  test('tests only the peers, and only on request, while all members are online', () => {
     const root = createMemberWithPeers(['a.test:8443'], '', 'Online');
     expect(probe(root).connectivity).toBeUndefined();
     const { stdout } = root.call(buildProbeCall({ nonce: `${LINK_TEST_PREFIX}nonce` }));
-    expect(String(stdout)).toContain('peer a.test:8443 0');
+    expect(String(stdout).match(/^(?:peer|own) \S+ \d+/gm)).toEqual(['peer a.test:8443 0']);
   });
 });

@@ -52,7 +52,7 @@ function buildClusterView({ members, reached }: DiagnosisContext): ClusterView {
   for (const from of reached) {
     for (const peer of members) {
       const to = reached.find(({ member }) => member === peer.member);
-      const link = to === undefined ? measureLink(from, peer) : assessLink(from, to);
+      const link = to === undefined ? measureLink(from, peer, reached) : assessLink(from, to, reached);
       states.set(`${from.member} ${peer.member}`, typeof link === 'string' ? link : 'broken');
       if (typeof link !== 'string' && to !== undefined) brokenLinks.push({ ...link, from, to });
     }
@@ -88,8 +88,8 @@ export function findPartition(context: DiagnosisContext): readonly (readonly Lin
 }
 
 /** A measurement outranks a log line, except for errors in TLS verification and authorization, which it cannot see. */
-function assessLink(from: ReachableMember, to: ReachableMember): Link {
-  const measured = measureLink(from, to);
+function assessLink(from: ReachableMember, to: ReachableMember, reached: readonly ReachableMember[]): Link {
+  const measured = measureLink(from, to, reached);
   if (measured === 'working' && hasReachedLeader(from) && findSilenceMs(to) === null) return measured;
   const logged = isRunning(from) && isRunning(to) ? findLoggedFailure(from, to) : null;
   if (typeof measured !== 'string')
@@ -113,21 +113,23 @@ const MEASURED_ERRORS: Readonly<Record<Exclude<ConnectionResult, 'connected' | '
   unresolved: 'names',
 };
 
-function measureLink(from: ReachableMember, to: MemberContext): Link {
+function measureLink(from: ReachableMember, to: MemberContext, reached: readonly ReachableMember[]): Link {
+  const { address, result } = findLinkTest(from, to);
+  if (result === 'connected') return 'working';
+  if (result === 'unknown' || mayBeDaemonFault(result, from, to)) return 'untested';
+  const evidence: Evidence = apiEvidence(from, { shows: 'connection', address, result });
+  // A handshake can need full packets too. It is the link that loses them if the daemon answers on another one.
+  const isHandshakeLost =
+    result === 'no-handshake' && reached.some((other) => findLinkTest(other, to).result === 'connected');
+  return { trouble: isHandshakeLost ? 'large-packets' : MEASURED_ERRORS[result], said: null, evidence };
+}
+
+function findLinkTest(from: ReachableMember, to: MemberContext): { address: string; result: ConnectionResult } {
   const address = to.facts?.clusterAddress ?? to.row?.address ?? null;
   const { peers, self } = from.facts.connectivity ?? {};
   const peer = peers?.find((one) => (address === null ? one.name === to.member : one.address === address));
   const result = from.member === to.member ? self : peer?.result;
-  if (result === 'connected') return 'working';
-  if (result === undefined || result === 'unknown' || mayBeDaemonFault(result, from, to)) return 'untested';
-  const evidence: Evidence = apiEvidence(from, {
-    shows: 'connection',
-    address: peer?.address ?? address ?? '',
-    result,
-  });
-  // A handshake can need full packets too. It is the link that loses them if the daemon answers on its own host.
-  const isHandshakeLost = result === 'no-handshake' && to.facts?.connectivity?.self === 'connected';
-  return { trouble: isHandshakeLost ? 'large-packets' : MEASURED_ERRORS[result], said: null, evidence };
+  return { address: peer?.address ?? address ?? '', result: result ?? 'unknown' };
 }
 
 /**

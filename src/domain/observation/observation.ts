@@ -557,7 +557,7 @@ export interface ConnectivityFacts {
    * tested, as without curl.
    */
   readonly peers: readonly PeerConnection[] | null;
-  /** The connection to the member's own cluster address. */
+  /** The connection to the member's own cluster address. Absent if the member sees no problem. */
   readonly self?: ConnectionResult;
 }
 

@@ -66,14 +66,15 @@ cancel_early_tests() {
   wait "$early_tests_pid" 2>/dev/null
 }
 
-# The local tables must have been collected, either live or from disk.
+# collect_connectivity [peers-only]: the local tables must have been collected, either live or from disk. A member that
+# sees no problem passes `peers-only`, which saves the two connections to its own address.
 collect_connectivity() {
   if [ -d "$parts_dir/early" ]; then wait "$early_tests_pid"; fi
   if [ -e "$parts_dir/early/connectivity.rc" ]; then
     mv "$parts_dir"/early/connectivity* "$parts_dir"
   else
     # The subshell waits only for its own tests.
-    (test_connections)
+    (test_connections "$@")
   fi
 }
 
@@ -89,21 +90,21 @@ test_connections() {
     add_part connectivity 127
     return 0
   fi
+  skipped_address=
+  if [ "${1-}" = peers-only ]; then
+    while read -r address; do
+      case $address in cluster.https_address*) parse_own_address && skipped_address=$address ;; esac
+    done <"$parts_dir/addresses"
+  fi
   test_count=0
   while read -r address; do
     [ "${#address}" -le "$MAX_ADDRESS_BYTES" ] || continue
     test_count=$((test_count + 1))
     case $address in
+      "$skipped_address") ;;
       cluster.https_address*)
-        address=${address##*[\", |]}
-        # LXD accepts this setting without a port, and then also an IPv6 address without brackets.
-        case $address in
-          *\] | *[!:]:) address=${address%:}:8443 ;;
-          \[*) ;;
-          *:*:*) address="[$address]:8443" ;;
-          *:*) ;;
-          *) address=$address:8443 ;;
-        esac
+        [ -z "$skipped_address" ] || continue
+        parse_own_address
         own_host=${address%:*}
         own_host=${own_host#\[}
         # curl exits with 45 if it cannot bind to the address.
@@ -114,6 +115,20 @@ test_connections() {
   done <"$parts_dir/addresses" >>"$parts_dir/connectivity"
   wait
   add_part connectivity 0
+}
+
+# Reduces `address`, which is the row of cluster.https_address, to its host and port.
+parse_own_address() {
+  [ "${#address}" -le "$MAX_ADDRESS_BYTES" ] || return 1
+  address=${address##*[\", |]}
+  # LXD accepts this setting without a port, and then also an IPv6 address without brackets.
+  case $address in
+    *\] | *[!:]:) address=${address%:}:8443 ;;
+    \[*) ;;
+    *:*:*) address="[$address]:8443" ;;
+    *:*) ;;
+    *) address=$address:8443 ;;
+  esac
 }
 
 # test_connection peer|own ADDRESS CURL_OPTION...

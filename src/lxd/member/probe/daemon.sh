@@ -55,7 +55,11 @@ collect_daemon() {
   if [ "$ready_code" = 200 ] && has_live_tables global; then
     if was_restarted_within 3600; then collect_journal crashes & fi
     if has_ceph_client; then collect_ceph_health_on_leader & fi
-    if wants_link_tests || lists_offline_member; then collect_connectivity; fi
+    if lists_offline_member; then
+      collect_connectivity
+    elif wants_link_tests; then
+      collect_connectivity peers-only
+    fi
   else
     if [ "$ready_code" != 200 ]; then
       { is_crash_loop_evident || await_second_sample; collect_units unit-later; } &
