@@ -92,7 +92,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Lockstep cannot deliver events to its webhook
-          description: The receiver is unreachable or rejects the events. Run `lockstep doctor` on the Lockstep host.
+          description: The receiver is unreachable or rejects the events. Run `/lxd doctor` in chat.
           runbook: docs/operation.md#alerts
 
       - alert: LockstepConfigRefused

@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { json } from 'node:stream/consumers';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { createWebhook } from '../../src/adapters/webhook/http.ts';
 import { checkWebhook } from '../../src/cli/chats.ts';
 import { createOutbox } from '../../src/outbox/outbox.ts';
@@ -95,4 +95,13 @@ test('doctor sends a test event, and says why it failed without showing the URL'
   server.closeAllConnections();
   await once(server.close(), 'close');
   expect(JSON.stringify(await check())).toMatch(/^(?!.*(?:s3cret|127\.0)).*cannot be reached/);
+});
+
+test('a receiver that is too slow is not called unreachable', async () => {
+  const { url, time } = await setUp();
+  const timeout = vi.spyOn(AbortSignal, 'timeout').mockReturnValue(AbortSignal.abort());
+  onTestFinished(() => timeout.mockRestore());
+  expect(await checkWebhook({ webhookUrl: url }, time.clock)).toMatchObject([
+    { state: 'fail', detail: 'The receiver did not answer within 10 s.' },
+  ]);
 });

@@ -22,12 +22,15 @@ export function createWebhook(address: string): Webhook {
   };
   return {
     async send(event) {
+      const signal = AbortSignal.timeout(TIMEOUT_MS);
       try {
-        const signal = AbortSignal.timeout(TIMEOUT_MS);
         const request = { method: 'POST', headers, body: toBody(event), redirect: 'manual', signal } as const;
         return toResult(event, await fetchResponseHead(url, request));
       } catch (error) {
-        return { kind: 'retry', afterMs: 0, reason: WEBHOOK_TEXT.unreachable(getErrorCode(error)) };
+        const reason = signal.aborted
+          ? WEBHOOK_TEXT.timedOut(TIMEOUT_MS / 1000)
+          : WEBHOOK_TEXT.unreachable(getErrorCode(error));
+        return { kind: 'retry', afterMs: 0, reason };
       }
     },
   };

@@ -187,5 +187,5 @@ tests:
           - exp_labels: {instance: a, severity: warning}
             exp_annotations:
               summary: Lockstep cannot deliver events to its webhook
-              description: The receiver is unreachable or rejects the events. Run `lockstep doctor` on the Lockstep host.
+              description: The receiver is unreachable or rejects the events. Run `/lxd doctor` in chat.
               runbook: docs/operation.md#alerts
