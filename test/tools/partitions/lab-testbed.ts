@@ -1,4 +1,4 @@
-/** A testbed of real members, and the built Lockstep as a console that monitors them. */
+/** A testbed of real members, and the built Lockstep as a service that monitors them. */
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, readlinkSync, writeFileSync } from 'node:fs';
@@ -9,6 +9,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import type { Packaging } from '../../../src/domain/observation/packaging.ts';
 import { readMemberPids } from '../../support/lab/cluster.ts';
+import { startService } from '../bench/status-bench.ts';
 import type { Lab } from '../lab/lab.ts';
 import { changesDone } from '../lab/state.ts';
 import type { CutKind, CutLink, MemberFault, MemberFaultKind } from './story.ts';
@@ -32,7 +33,7 @@ export interface LabTestbed extends Testbed {
 /** `cli` is the program to judge. */
 export async function startLabTestbed(lab: Lab, pkg: Packaging, cli: string): Promise<LabTestbed> {
   const members = new Members(lab, pkg);
-  const lockstep = startConsole(lab, cli);
+  const lockstep = await startLockstep(lab, cli);
   const writes: WriteAttempt[] = [];
   const closing = new AbortController();
   const writers = lab.members.map(async ({ name }) => {
@@ -207,33 +208,34 @@ class Members {
   }
 }
 
-function startConsole(lab: Lab, cli: string): Pick<LabTestbed, 'ask' | 'close'> {
+/** Each command gets a console of its own, because a piped one reads no further line while a run is executing. */
+async function startLockstep(lab: Lab, cli: string): Promise<Pick<LabTestbed, 'ask' | 'close'>> {
   const directory = mkdtempSync(join(lab.place.dir, 'judge-'));
-  const config = join(directory, 'clusters.yaml');
   const yaml = lab.clustersYaml.replace('timeout: 10s', 'timeout: 3s');
-  writeFileSync(config, `${yaml}    watch: {every: ${PROBE_INTERVAL_S}s}\n`);
-  const args = [cli, 'console', '--json', '--config', config, '--data', join(directory, 'data'), '--as', 'alice'];
-  const child = spawn(process.execPath, args, { stdio: ['pipe', 'pipe', 'inherit'] });
-  const closed = once(child, 'close');
-  const lines = createInterface({ input: child.stdout });
+  writeFileSync(join(directory, 'clusters.yaml'), `${yaml}    watch: {every: ${PROBE_INTERVAL_S}s}\n`);
+  const service = await startService(directory, cli);
+  const closed = once(service, 'close');
   return {
     async ask(person, line, kind) {
-      const signal = AbortSignal.timeout(ANSWER_TIMEOUT_MS);
-      const answer = new Promise((resolve, reject) => {
-        const read = (text: string): void => {
-          const { data } = JSON.parse(text);
-          if (![kind, 'refusal', 'problem'].includes(data?.kind)) return;
-          lines.off('line', read);
-          resolve(data);
-        };
-        lines.on('line', read);
-        signal.addEventListener('abort', () => reject(new Error(`Lockstep did not answer: ${line}`)));
+      const args = [cli, 'console', '--json', '--config', 'clusters.yaml', '--data', 'data', '--as', person];
+      const child = spawn(process.execPath, args, {
+        cwd: directory,
+        stdio: ['pipe', 'pipe', 'inherit'],
+        timeout: ANSWER_TIMEOUT_MS,
       });
-      child.stdin.write(`/as ${person}\n${line}\n`);
-      return answer;
+      child.stdin.end(`${line}\n`);
+      try {
+        for await (const text of createInterface({ input: child.stdout })) {
+          const { data } = JSON.parse(text);
+          if ([kind, 'refusal', 'problem'].includes(data?.kind)) return data;
+        }
+        throw new Error(`Lockstep did not answer: ${line}`);
+      } finally {
+        child.kill('SIGKILL');
+      }
     },
     async close() {
-      child.kill('SIGKILL');
+      service.kill('SIGKILL');
       await closed;
     },
   };
