@@ -4,6 +4,7 @@ import { formatImpact } from './impact.ts';
 import { formatDuration } from '../text/time.ts';
 import type { MemberState } from '../domain/timeline/timeline.ts';
 import { listTruncated, formatReported } from '../text/grammar.ts';
+import { getProblemTraits } from '../domain/finding/problem-traits.ts';
 import type { ProblemId } from '../domain/observation/known-problems.ts';
 import type { EndedProblem } from '../domain/problems/advance.ts';
 
@@ -55,11 +56,8 @@ export function formatProblemEnd({ end, title }: EndedProblem, part: readonly Pr
   return end === 'cleared' ? `Cleared${scope}: ${title}` : `Closed${scope} (${END_REASONS[end]}): ${title}`;
 }
 
-/** The subjects of these kinds have names that a reader knows. */
-const NAMED_SUBJECTS = /^(?:instance|pool|network|ceph|ovn)-|^lxd-warning$/;
-
 function formatSubject({ kind, member, subject }: ProblemId): string {
-  if (subject === null || !NAMED_SUBJECTS.test(kind)) return member ?? 'the cluster';
+  if (subject === null || !getProblemTraits(kind).hasNamedSubjects) return member ?? 'the cluster';
   return `${formatReported(subject)}${member === null ? '' : ` on ${member}`}`;
 }
 

@@ -5,7 +5,7 @@ import { parseJson } from '../../domain/common/json.ts';
 import { listFiringAlerts } from '../../domain/watch/watch-state.ts';
 import { parseLegacyFindingKey } from '../../domain/run/legacy-timeline-text.ts';
 import { FINDING_KINDS } from '../../domain/finding/finding-kinds.ts';
-import { isAboutCluster } from '../../domain/finding/subjects.ts';
+import { getProblemTraits } from '../../domain/finding/problem-traits.ts';
 import { IMPACT_GROUPS } from '../../domain/message-params/impact.ts';
 import { toProblemKey, type AffectedInstance } from '../../domain/observation/known-problems.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
@@ -91,7 +91,8 @@ function toProblems(
     unseen: [],
     isLegacy: true,
   } as const;
-  if (members.length === 0 || isAboutCluster(kind)) return [{ ...problem, member: null, shownBy: members }];
+  if (members.length === 0 || getProblemTraits(kind).isClusterWide)
+    return [{ ...problem, member: null, shownBy: members }];
   return members.map((member) => ({ ...problem, member }));
 }
 

@@ -13,7 +13,8 @@ import {
 } from '../../domain/watch/watch-state.ts';
 import { lenientArray, STORED_PROBLEM_ID, STORED_MEMBER } from '../context/stored-schemas.ts';
 import { isAdvisory } from '../../domain/finding/finding-kinds.ts';
-import { isAboutCluster, HOST_DOWN } from '../../domain/finding/subjects.ts';
+import { getProblemTraits } from '../../domain/finding/problem-traits.ts';
+import { HOST_DOWN } from '../../domain/finding/subjects.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { ClusterName } from '../../domain/common/ids.ts';
 import type { Store } from '../../ports/store.ts';
@@ -91,7 +92,7 @@ function toLegacyNotices(
   if (kind === undefined) return [];
   const notice = { ...lifeCycle, kind, member: null, subject: null, level, occurrence: null };
   if (kind === 'newer-in-channel') return [{ ...notice, subject: rest, level: 'offer' }];
-  if (rest === '' || (kind !== 'outage' && isAboutCluster(kind))) return [{ ...notice, isLegacy: true }];
+  if (rest === '' || getProblemTraits(kind).isClusterWide) return [{ ...notice, isLegacy: true }];
   const [names = '', suffix] = rest.split(':');
   return lenientArray(STORED_MEMBER)
     .parse(names.split(','))

@@ -1,6 +1,7 @@
 /** Lists the instances that one probe shows to be affected, in time linear in their number. */
 import { type groupCopies, toProcessName, type Placement } from '../cluster/instances.ts';
 import type { FindingKind } from '../finding/finding-kinds.ts';
+import { getProblemTraits } from '../finding/problem-traits.ts';
 import type { ClusterObservation } from '../observation/observation.ts';
 import { listDownHosts } from './health.ts';
 import type { Diagnosis, MemberAssessment } from './types.ts';
@@ -8,16 +9,6 @@ import { isDown, isOutOfService } from '../cluster/liveness.ts';
 import { getLastKnown, hasLiveRead, isLive, findLiveRow } from '../cluster/freshness.ts';
 import { memberNames } from '../common/ids.ts';
 import type { AffectedInstance } from '../observation/known-problems.ts';
-
-/** The daemons of these findings' members cannot serve requests, even if they report that they are ready. */
-const UNUSABLE_KINDS: readonly FindingKind[] = [
-  'quorum-lost',
-  'database-silent',
-  'daemon-hung',
-  'daemon-stopping',
-  'socket-missing',
-  'member-unresponsive',
-];
 
 type Copies = ReturnType<typeof groupCopies>;
 
@@ -41,7 +32,8 @@ export function findAffectedInstances(
   for (const { member, subject } of stopped.flatMap(({ subjects = [] }) => subjects)) {
     if (member !== null && subject !== null) affected.set(subject, { member, condition: 'down' });
   }
-  const unusable = listMembers(diagnosis, ...UNUSABLE_KINDS);
+  const blocking = diagnosis.findings.filter(({ kind }) => getProblemTraits(kind).blocksRequests);
+  const unusable = new Set(blocking.flatMap(({ members }) => members));
   const reading = memberNames(observation.members.filter(hasLiveRead));
   const offline = new Set(
     memberNames(

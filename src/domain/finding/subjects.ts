@@ -1,18 +1,11 @@
 /** Splits a finding into its problems: one for each thing that it is about. */
 import type { Finding, FindingSubject } from './finding.ts';
 import { getFindingCheck } from './checks.ts';
-import type { FindingKind } from './finding-kinds.ts';
+import { getProblemTraits } from './problem-traits.ts';
 import { DAY_MS } from '../time/units.ts';
-
-/** These are one problem of the cluster, whichever members show it. */
-const CLUSTER_KINDS: ReadonlySet<FindingKind> = new Set(['quorum-lost', 'auto-refresh-not-held', 'program-outdated']);
 
 /** The subject of `member-unreachable` for a host that the cluster has lost too. */
 export const HOST_DOWN = 'down';
-
-export function isAboutCluster(kind: FindingKind): boolean {
-  return CLUSTER_KINDS.has(kind);
-}
 
 /** `all` are the findings of the same diagnosis. */
 export function listSubjects(finding: Finding, all: readonly Finding[]): readonly FindingSubject[] {
@@ -20,7 +13,7 @@ export function listSubjects(finding: Finding, all: readonly Finding[]): readonl
   // A member that is busy with Lockstep's own step is unknown, which is not a problem of the cluster.
   if (kind === 'in-step' || (kind === 'probe-incomplete' && says.of === 'busy')) return [];
   if (subjects !== undefined) return subjects;
-  if (members.length === 0 || isAboutCluster(kind)) return [{ member: null, subject: null }];
+  if (members.length === 0 || getProblemTraits(kind).isClusterWide) return [{ member: null, subject: null }];
   const own = members.map((member) => ({ member, subject: findSharedSubject(finding) }));
   if (kind !== 'member-unreachable') return own;
   // Without a quorum there are no heartbeats, but the lost quorum shows that the cluster misses these hosts.

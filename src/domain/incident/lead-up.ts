@@ -13,7 +13,7 @@ import { getReportedState, type TimelineEntry } from '../timeline/timeline.ts';
 import { hasImpact, NO_IMPACT } from '../message-params/impact.ts';
 import { findImpact } from './incident-impact.ts';
 import { isDownState } from './swimlanes.ts';
-import { isAboutCluster } from '../finding/subjects.ts';
+import { getProblemTraits } from '../finding/problem-traits.ts';
 
 /** What the caller that opens an incident knows about its cause. */
 export interface IncidentCause {
@@ -119,7 +119,7 @@ function applyEntry(
   if (finding === 'in-step') for (const [key, one] of active) if (one.kind === 'finding-appeared') active.delete(key);
   if (finding === undefined || finding === 'in-step') return;
   // A finding can clear on one member at a time.
-  for (const name of members.length === 0 || isAboutCluster(finding) ? [''] : members) {
+  for (const name of members.length === 0 || getProblemTraits(finding).isClusterWide ? [''] : members) {
     if (kind === 'finding-cleared') active.delete(`${finding}@${name}`);
     if (kind === 'finding-appeared' && isCause(finding)) active.set(`${finding}@${name}`, entry);
   }

@@ -10,7 +10,8 @@ import { createEndFinder, type ProblemEnd } from '../diagnosis/sight/problem-sou
 import { servesDatabase, isDown } from '../cluster/liveness.ts';
 import { advanceInstances } from './instances.ts';
 import { getFindingTraits } from '../finding/finding-kinds.ts';
-import { HOST_DOWN, isAboutCluster } from '../finding/subjects.ts';
+import { getProblemTraits } from '../finding/problem-traits.ts';
+import { HOST_DOWN } from '../finding/subjects.ts';
 import { toProblemKey, type Acceptance } from '../observation/known-problems.ts';
 import { listStaleEntries } from '../diagnosis/health.ts';
 import { listAnsweredSources } from '../diagnosis/sight/unread-sources.ts';
@@ -114,7 +115,7 @@ function advanceProblems(
       lastSeenAt: null,
       ...(shownAgainAt !== undefined && { shownAgainAt }),
       // A member that has shown a problem of the whole cluster has to be read again.
-      unseen: isAboutCluster(finding.kind)
+      unseen: getProblemTraits(finding.kind).isClusterWide
         ? unseen.filter((member) => previous?.unseen.includes(member) ?? true)
         : unseen,
       ...(shown.member === null && { shownBy: finding.members }),

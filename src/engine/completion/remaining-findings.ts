@@ -1,6 +1,6 @@
 /** Describes the findings that remain after a run's last step. The titles are stored as formatted text. */
 import type { Finding } from '../../domain/finding/finding.ts';
-import { isAdvisory } from '../../domain/finding/finding-kinds.ts';
+import { getProblemTraits } from '../../domain/finding/problem-traits.ts';
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import { formatFindingTitle } from '../../messages/findings/index.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
@@ -18,5 +18,5 @@ export function summarizeFindings(findings: readonly Finding[], pkg: Packaging):
 /** Whether the finding shows that something is broken now, unlike a risk such as a certificate that will expire. */
 export function isFault({ kind, severity }: Finding): boolean {
   if (severity === 'info') return false;
-  return severity === 'critical' || !isAdvisory(kind) || kind === 'instance-down' || kind === 'heartbeat-stale';
+  return severity === 'critical' || getProblemTraits(kind).isFault;
 }

@@ -1,0 +1,71 @@
+/** What each kind of step means for the problems of its member. */
+import type { StepKind } from '../enums/step-kinds.ts';
+import type { Repair, RunEffect } from '../finding/problem-traits.ts';
+
+interface StepTraits {
+  /** What it disrupts. */
+  readonly effect: RunEffect | null;
+  readonly repair: Repair | null;
+}
+
+const NEUTRAL: StepTraits = { effect: null, repair: null };
+
+const STEP_TRAITS: Readonly<Record<StepKind, StepTraits>> = {
+  'stop-serving': { effect: 'daemon', repair: null },
+  'stop-not-ready': { effect: 'daemon', repair: null },
+  'stop-plain': { effect: 'daemon', repair: null },
+  'write-patch': { effect: null, repair: 'version-change' },
+  'remove-patch': { effect: null, repair: 'version-change' },
+  'run-sql': { effect: null, repair: 'version-change' },
+  'end-change': { effect: 'daemon', repair: 'version-change' },
+  refresh: { effect: 'daemon', repair: 'version-change' },
+  'install-staged': { effect: 'daemon', repair: 'version-change' },
+  evacuate: { effect: 'instances', repair: null },
+  restore: { effect: 'instances', repair: 'restore' },
+  reboot: { effect: 'host', repair: 'restart' },
+  reload: { effect: 'daemon', repair: 'restart' },
+  'restart-snapd': { effect: 'daemon', repair: null },
+  start: { effect: 'daemon', repair: 'restart' },
+  'update-certificate': { effect: 'daemon', repair: 'certificate' },
+  'install-certificate': { effect: 'daemon', repair: 'certificate' },
+  'remove-member': { effect: null, repair: 'removal' },
+  'remove-raft-entry': { effect: null, repair: 'removal' },
+  'hold-refreshes': NEUTRAL,
+  'release-hold': NEUTRAL,
+  'set-hold': NEUTRAL,
+  'back-up': NEUTRAL,
+  'await-patch-consumed': NEUTRAL,
+  'ask-snapd': NEUTRAL,
+  'check-refreshed': NEUTRAL,
+  'check-staged': NEUTRAL,
+  'prepare-upgrade': NEUTRAL,
+  'check-upgraded': NEUTRAL,
+  'tidy-upgrade': NEUTRAL,
+  'set-noout': NEUTRAL,
+  'unset-noout': NEUTRAL,
+  'await-ceph': NEUTRAL,
+  'await-ovn': NEUTRAL,
+  'await-online': NEUTRAL,
+  'await-peer': NEUTRAL,
+  settle: NEUTRAL,
+  'receive-file': NEUTRAL,
+  'reset-database': NEUTRAL,
+  'rewrite-raft': NEUTRAL,
+  'publish-raft-log': NEUTRAL,
+  'replace-raft-log': NEUTRAL,
+  'defer-healing': NEUTRAL,
+  'await-ready': NEUTRAL,
+  'check-resources': NEUTRAL,
+  'healing-off': NEUTRAL,
+  'healing-back': NEUTRAL,
+  'stage-certificate': NEUTRAL,
+  'prepare-certificate': NEUTRAL,
+  'await-certificate': NEUTRAL,
+  'dump-database': NEUTRAL,
+  'rescue-instances': NEUTRAL,
+};
+
+/** A stored run may have a kind of step that this version does not know. */
+export function getStepTraits(kind: StepKind): StepTraits {
+  return Object.hasOwn(STEP_TRAITS, kind) ? STEP_TRAITS[kind] : NEUTRAL;
+}
