@@ -20,6 +20,7 @@ const ACTION_ALIASES = {
   assign: 'lead',
   owner: 'lead',
   take: 'lead',
+  rename: 'title',
   comment: 'note',
   update: 'note',
   sev: 'severity',

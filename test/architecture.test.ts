@@ -133,8 +133,8 @@ const DOMAIN_LAYERS = [
   'run',
   'verification',
   'policy',
-  'watch',
   'incident',
+  'watch',
 ];
 
 /** These modules do no I/O, and are synchronous. */
@@ -378,7 +378,7 @@ describe('architecture rules', () => {
   });
 
   test.for([
-    ['decide that a problem has ended', /\bcreateEndFinder\(/, ['problem-sources', 'unread-sources', 'advance']],
+    ['decide that a problem has ended', /\bcreateEndFinder\(/, ['problem-sources', 'review']],
     [
       'advance the record of problems',
       /\b(?:advanceRecord|closeRecord)\(/,

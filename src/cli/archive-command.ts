@@ -2,6 +2,7 @@
  * `lockstep archive FILE`: verifies a timeline archive, then lists its contents or renders part of it as `timeline`
  * would.
  */
+import { parseIncidentRecord } from '../app/problems/stored-incident-record.ts';
 import { dirname, resolve } from 'node:path';
 import { findRecordedHash } from '../adapters/sqlite/archive-audit.ts';
 import { readArchive, type Archive } from '../adapters/sqlite/archive-file.ts';
@@ -99,6 +100,7 @@ function printReport(archive: Archive, name: string, format: TextFormat): number
   const subject = createReportSubject({
     ...scope,
     name,
+    record: parseIncidentRecord(archive.incidents.find(({ id }) => id === name)?.record),
     runs: archive.runs.filter(({ id }) => ids.has(id)),
     states: archive.entries.filter(({ cluster }) => scope.cluster !== null && cluster === scope.cluster),
     members: [],

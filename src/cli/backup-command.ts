@@ -64,6 +64,7 @@ export async function restoreCommand(args: readonly string[]): Promise<number> {
     nowMs,
     async prepare(store) {
       await store.setMeta(META_KEYS.codeVersion, readVersion());
+      await store.setMeta(META_KEYS.restoredAt, String(nowMs));
       return stopRestoredRuns(store, nowMs);
     },
   });

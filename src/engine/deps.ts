@@ -1,4 +1,5 @@
 /** Types for the dependencies that the composition root passes to the engine. */
+import type { IncidentVerdict } from '../domain/incident/incident-record.ts';
 import type { ClusterName, RunId } from '../domain/common/ids.ts';
 import type { StepNote } from '../domain/message-params/run-details.ts';
 import type { ClusterConfig } from '../domain/observation/cluster-config.ts';
@@ -56,11 +57,11 @@ export interface RunnerDeps {
   readonly failpoints: Failpoints;
   /** Evaluates the run's approvals against the current roles. */
   readonly checkApprovals: (run: Run, scope: ApprovalScope) => Promise<ApprovalStatus>;
-  /** Adds the probe that has verified a run to the cluster's record of problems. */
+  /** Records the probe that has verified a run. Returns the verdict on the cluster's incident, if Lockstep may change that. */
   readonly recordProbe?: (
     cluster: ClusterConfig,
     result: ProbeResult & { readonly diagnosis: Triage },
-  ) => Promise<void>;
+  ) => Promise<IncidentVerdict | null>;
   /** Called after each commit that changes the content of a card. */
   readonly onChange: () => void;
   /**

@@ -1,5 +1,5 @@
 /** Text about accepted warnings. */
-import { plural } from '../text/grammar.ts';
+import { listTruncated, plural } from '../text/grammar.ts';
 import { formatScheduledTime } from '../text/time.ts';
 import { toDisplayName } from '../domain/common/person.ts';
 import { quoteInput } from './answers/parse-errors.ts';
@@ -18,6 +18,7 @@ export const ACCEPTANCE_TEXT = {
     `Accepted ${name}${formatEnd(until)} (“${reason}”)`,
   effect: () =>
     'It counts for neither health nor alerts unless it gets worse. Changes that it blocks are still refused.',
+  covers: (names: readonly string[]) => `This also accepts ${listTruncated(names)}, which cannot be checked meanwhile.`,
   takeBack: () => 'To take it back: ',
   takenBack: (name: string) => `The warning ${name} is no longer accepted.`,
   lapsed: (name: string, end: AcceptanceEnd) =>

@@ -1,5 +1,6 @@
 /** Says which instances a problem affects: the first few by name, then a count. */
-import { mergeImpacts } from '../domain/incident/incident-impact.ts';
+import type { IncidentRecord } from '../domain/incident/incident-record.ts';
+import { listDowntimes, summarizeDowntimes, type InstanceDowntime } from '../domain/incident/instance-downtime.ts';
 import { readAchievedProcedure } from '../domain/run/instance-outcome.ts';
 import type { Run } from '../domain/run/run.ts';
 import { getMessages } from '../procedures/index.ts';
@@ -8,7 +9,6 @@ import {
   type ImpactGroup,
   type InstanceGroup,
   type InstanceImpact,
-  NO_IMPACT,
 } from '../domain/message-params/impact.ts';
 import { inflect, joinSentences, listAll, listTruncated, formatReported } from '../text/grammar.ts';
 
@@ -48,14 +48,25 @@ export function formatInstanceFate(run: Run): string | null {
   return hasCompleted ? (getMessages(procedure).instanceFate?.(procedure) ?? null) : null;
 }
 
-/** Sums up the impacts that were recorded during an incident, and what its runs did to the instances. */
-export function formatPastImpact(impacts: readonly InstanceImpact[], runs: readonly Run[]): string | null {
-  const past = formatImpact(mergeImpacts(impacts).impact, 'past');
-  return joinSentences(past, formatStillDown(impacts.at(-1)), ...runs.map(formatInstanceFate)) || null;
+/** Sums up what an incident and its runs did to the instances. */
+export function formatPastImpact(
+  { instances, unlisted, isPartial }: IncidentRecord,
+  runs: readonly Run[],
+): string | null {
+  const downtimes = listDowntimes(instances, 0);
+  const past = formatImpact({ ...summarizeDowntimes(downtimes), ...(unlisted.length > 0 && { unlisted }) }, 'past');
+  const rest = isPartial === true ? 'More instances were affected.' : null;
+  return joinSentences(past, rest, formatStillDown(downtimes), ...runs.map(formatInstanceFate)) || null;
 }
 
-/** `impact` is the last one before an incident was resolved. */
-export function formatStillDown({ down, unknown }: InstanceImpact = NO_IMPACT): string | null {
+/** Words a past condition of `count` instances, such as `were down`. */
+export function formatPastCondition(condition: ImpactGroup, count: number): string {
+  return inflect(count, ...PREDICATES[condition].past);
+}
+
+/** `downtimes` are those of a resolved incident. */
+export function formatStillDown(downtimes: readonly InstanceDowntime[]): string | null {
+  const { down, unknown } = summarizeDowntimes(downtimes.filter(({ isOngoing }) => isOngoing));
   const group = { names: [...down.names, ...unknown.names], count: down.count + unknown.count };
   if (group.count === 0) return null;
   return `${formatInstanceNames(group)} had not been seen running again when the incident was resolved.`;

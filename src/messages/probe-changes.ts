@@ -10,7 +10,7 @@ import type { EndedProblem } from '../domain/problems/advance.ts';
 
 const MEMBER_STATE_MESSAGES: Readonly<Record<MemberState, string>> = {
   serving: 'is online',
-  waiting: 'is waiting for the other members',
+  waiting: 'is running, but does not serve requests',
   'crash-looping': 'is crash-looping',
   stopped: 'is stopped',
   patched: 'has a database patch pending for its next start',
@@ -42,7 +42,7 @@ export function formatProbeGap(cluster: string, forMs: number): string {
   return `${cluster} was not probed for ${formatDuration(forMs)}, so its state during that time is unknown.`;
 }
 
-const END_REASONS: Readonly<Record<Exclude<EndedProblem['end'], 'cleared'>, string>> = {
+export const END_REASONS: Readonly<Record<Exclude<EndedProblem['end'], 'cleared'>, string>> = {
   'member-removed': 'member removed',
   deleted: 'deleted',
   stopped: 'stopped on purpose',

@@ -1,5 +1,5 @@
 /** Text about clusters that became unreachable together. */
-import { plural, listTruncated, joinSentences, inflect } from '../text/grammar.ts';
+import { plural, listTruncated, inflect } from '../text/grammar.ts';
 import type { SharedOutage } from '../domain/watch/shared-outage.ts';
 
 function formatCause({ jump, hasAnyAnswered }: SharedOutage): string {
@@ -21,11 +21,8 @@ export const SHARED_OUTAGE = {
   scope: ({ clusters, elsewhere }: SharedOutage) =>
     `Lockstep lost contact with ${listTruncated(clusters)}${elsewhere.length === 0 ? '' : `, and with ${plural(elsewhere.length, 'other cluster')},`} at the same time. They may still be running.`,
   step: (outage: SharedOutage) => `Check ${formatCause(outage)}, and then any power or network that the clusters share`,
-  returned: (back: readonly string[], missing: readonly string[]) =>
-    joinSentences(
-      `Lockstep reaches ${back.length === 0 ? 'other clusters' : listTruncated(back)} again.`,
-      missing.length === 0
-        ? null
-        : `${listTruncated(missing)} ${inflect(missing.length, 'is', 'are')} still unreachable.`,
-    ),
+  returned: (back: readonly string[]) =>
+    `Lockstep reaches ${back.length === 0 ? 'other clusters' : listTruncated(back)} again.`,
+  missing: (missing: readonly string[]) =>
+    `${listTruncated(missing)} ${inflect(missing.length, 'is', 'are')} still unreachable.`,
 } as const;

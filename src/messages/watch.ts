@@ -9,7 +9,16 @@ import type { Alert } from '../domain/watch/assessment.ts';
 import type { StuckRefresh, WatchNotification } from '../domain/watch/decide.ts';
 import { quoteInput } from './answers/parse-errors.ts';
 import { formatFindingCause, formatFindingTitle, formatPlainFindingTitle } from './findings/index.ts';
-import { inflect, joinSentences, listAll, lowercaseFirst, splitSentences, listTruncated } from '../text/grammar.ts';
+import {
+  capitalize,
+  quoteOutput,
+  inflect,
+  joinSentences,
+  listAll,
+  lowercaseFirst,
+  splitSentences,
+  listTruncated,
+} from '../text/grammar.ts';
 import { formatAdvice, formatStepOrder } from './remediation-steps.ts';
 import { formatDuration, formatScheduledTime, formatTimeError } from '../text/time.ts';
 import { type Run, toActiveRun } from '../domain/run/run.ts';
@@ -18,6 +27,7 @@ import type { Packaging } from '../domain/observation/packaging.ts';
 import { FLAPPING_HOLD_MS, FLAPPING_STARTS } from '../domain/watch/notice-lifecycle.ts';
 import { formatInstanceNames } from './impact.ts';
 import { runNoun } from './cards/values.ts';
+import type { ProblemRow } from '../domain/incident/problem-rows.ts';
 import type { Incident } from '../domain/incident/incident.ts';
 import type { InstanceImpact } from '../domain/message-params/impact.ts';
 import { isNote } from '../domain/finding/checks.ts';
@@ -26,11 +36,7 @@ import { SHARED_OUTAGE } from './shared-outage.ts';
 type NotificationOfKind<K extends WatchNotification['kind']> = Extract<WatchNotification, { readonly kind: K }>;
 
 /** Returns the one-line title of an alert. */
-export function formatAlertTitle(
-  { alerts: [first], stuck, shared }: NotificationOfKind<'trouble'>,
-  pkg: Packaging,
-): string {
-  if (shared !== undefined) return SHARED_OUTAGE.title(shared);
+export function formatAlertTitle({ alerts: [first], stuck }: NotificationOfKind<'trouble'>, pkg: Packaging): string {
   if (stuck !== null) return formatStalledUpgrade(stuck);
   return first === undefined ? 'Cluster is unhealthy' : formatFindingTitle(first.finding, pkg);
 }
@@ -42,13 +48,13 @@ function formatStalledUpgrade({ waiting, waitingFor, forMs }: StuckRefresh): str
   return `${listAll(waiting)} ${waiting.length === 1 ? 'has' : 'have'} been waiting for ${others} for ${minutes}`;
 }
 
-type AlertCircumstances = Pick<NotificationOfKind<'trouble'>, 'stuck' | 'isFlapping' | 'shared'>;
+type AlertCircumstances = Pick<NotificationOfKind<'trouble'>, 'stuck' | 'isFlapping' | 'isWorse' | 'shared'>;
 
 const FLAPPING_NOTICE = `This is flapping: it has appeared ${FLAPPING_STARTS} times within an hour, and is not reported again until it has been steady for ${formatDuration(FLAPPING_HOLD_MS)}.`;
 
 function formatAlertParts(
   { kind, finding, next, steps }: Alert,
-  { stuck, isFlapping, shared }: AlertCircumstances,
+  { stuck, isFlapping, isWorse, shared }: AlertCircumstances,
   pkg: Packaging,
 ) {
   const flapping = isFlapping ? ` ${FLAPPING_NOTICE}` : '';
@@ -63,7 +69,7 @@ function formatAlertParts(
   }
   const first = stuck === null || kind !== 'upgrade-waiting' ? '' : `${formatStalledUpgrade(stuck)}. `;
   return {
-    title: `${first}${formatFindingTitle(finding, pkg)}.${flapping}`,
+    title: `${first}${formatFindingTitle(finding, pkg)}.${isWorse ? ' This has become worse.' : flapping}`,
     order: steps === undefined ? '' : `${formatStepOrder(steps, pkg)} `,
     cause: formatFindingCause(finding, pkg),
     action: richTextToString(formatAdvice(next, pkg)),
@@ -92,7 +98,7 @@ export function formatEarlyWarning(cluster: string, warning: Alert, pkg: Packagi
   if (isNote(warning))
     return `${cluster} (note): ${formatPlainFindingTitle(warning.finding, pkg)}. ${formatFindingCause(warning.finding, pkg)}`;
   const isAvailableUpdate = warning.severity === 'info' && findLastCommand(warning.next)?.name === 'upgrade';
-  return `${cluster}${isAvailableUpdate ? '' : ' (early warning)'}: ${formatAlert(warning, { stuck: null, isFlapping: false }, pkg)}`;
+  return `${cluster}${isAvailableUpdate ? '' : ' (early warning)'}: ${formatAlert(warning, { stuck: null, isFlapping: false, isWorse: false }, pkg)}`;
 }
 
 const MAX_REMAINING = 3;
@@ -116,16 +122,40 @@ export function formatRemaining(titles: readonly string[]): string {
   return `Still open: ${[...titles.slice(0, MAX_REMAINING), ...more].join('; ')}.`;
 }
 
-/** `run` is the last run during the incident that could have repaired something. */
-export function formatRepair(run: Run | undefined): string {
-  if (run === undefined) return 'The cause went away by itself or was fixed outside Lockstep.';
-  const hasCompleted = run.state === 'succeeded' || run.state === 'accepted';
-  return `The alert ended after the ${hasCompleted ? '' : 'unfinished '}${runNoun(run)}.`;
+const MAX_REPAIRS = 2;
+
+/** Says what has ended the incident's problems. */
+export function formatRepair(rows: readonly ProblemRow[]): string | null {
+  const repaired = rows.filter(({ run }) => run !== null);
+  const runs = [...new Set(repaired.flatMap(({ run }) => run ?? []))];
+  const others = rows.filter(({ run }) => run === null);
+  const removed = others.filter(({ end }) => end?.reason === 'member-removed').flatMap(({ members }) => members);
+  const names = [...new Set(removed)];
+  const hasRest = others.some(({ end }) => end?.reason !== 'member-removed');
+  const formatRun = (run: Run): string =>
+    `the ${run.state === 'succeeded' || run.state === 'accepted' ? '' : 'unfinished '}${runNoun(run)}`;
+  const formatPart = (run: Run): string =>
+    `${capitalize(formatRun(run))} fixed ${quoteOutput(repaired.find((row) => row.run === run)?.title ?? '')}.`;
+  const sentences = joinSentences(
+    ...(others.length === 0 && runs.length > 0
+      ? [`The alert ended after ${listAll(runs.map(formatRun))}.`]
+      : runs.slice(-MAX_REPAIRS).map(formatPart)),
+    names.length === 0
+      ? null
+      : `${listTruncated(names)} ${inflect(names.length, 'is', 'are')} no longer checked, after a removal from the cluster or from clusters.yaml.`,
+    hasRest
+      ? `${runs.length + names.length === 0 ? 'The cause' : 'The rest'} went away by itself or was fixed outside Lockstep.`
+      : null,
+  );
+  return sentences === '' ? null : sentences;
 }
 
-export function formatAlertMitigated(impact: InstanceImpact): string {
-  const { down } = impact;
-  return `The alert has ended, but ${formatInstanceNames(down)} ${inflect(down.count, 'is', 'are')} still down, so the incident is not resolved yet.`;
+export function formatAlertMitigated({ down, unknown }: InstanceImpact): string {
+  const still =
+    down.count > 0
+      ? `${formatInstanceNames(down)} ${inflect(down.count, 'is', 'are')} still down`
+      : `${formatInstanceNames(unknown)} may still be down`;
+  return `The alert has ended, but ${still}, so the incident is not resolved yet.`;
 }
 
 export function formatRelapse({ cluster, id }: Incident, title: string): string {

@@ -31,7 +31,7 @@ const MAX_LINE_LENGTH = 360;
 function formatLine(entry: TimelineEntry, run: Run | undefined): string {
   if (entry.kind.startsWith('incident-')) return entry.text;
   const code = entry.says?.[0]?.code;
-  if (code !== 'warning' && code !== 'offer' && code !== 'reachable') return formatEventLine(entry, run);
+  if (code !== 'warning' && code !== 'offer') return formatEventLine(entry, run);
   const sentences = splitSentences(entry.text.replace(/^\S+(?: \([a-z ]+\))?: /, ''));
   return truncateSentences(sentences.slice(0, 2).join(' '), MAX_LINE_LENGTH);
 }

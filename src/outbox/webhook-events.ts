@@ -34,9 +34,11 @@ const EVENTS: Readonly<Partial<Record<TimelineKind, WebhookEventName>>> = {
 function findEventName(entry: TimelineEntry): WebhookEventName | null {
   // Lockstep's own entries of this kind are reminders.
   if (entry.kind === 'approval-asked') return isByLockstep(entry) ? null : 'approval.requested';
-  if (entry.says?.some((payload) => 'mentions' in payload) === true)
-    return entry.run === null ? 'incident.updated' : 'run.paused';
   const [payload] = entry.says ?? [];
+  // The end of a shared outage changes no cluster's incident.
+  if (payload?.code === 'reachable') return null;
+  if (entry.says?.some((one) => 'mentions' in one) === true)
+    return entry.run === null ? 'incident.updated' : 'run.paused';
   if (payload?.code === 'warning' || payload?.code === 'offer') return payload.isInformational ? 'notice' : 'warning';
   return EVENTS[entry.kind] ?? null;
 }

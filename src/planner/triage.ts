@@ -7,14 +7,17 @@ import type { ReleaseTable } from '../domain/observation/release.ts';
 import { buildPlannerContext, type PlannerContext } from '../procedures/shared/planner-context.ts';
 import { buildRemediationList } from './remediation/remediation-list.ts';
 import type { Diagnosis, Triage } from '../domain/diagnosis/types.ts';
-import { markAccepted } from '../domain/problems/acceptance.ts';
+import { getDiagnosisContext } from '../domain/diagnosis/diagnosis-context.ts';
+import { advanceAcceptance } from '../domain/problems/acceptance.ts';
+import { reviewProblems } from '../domain/problems/review.ts';
+import { withUnverified } from '../domain/problems/unverified.ts';
 
 /** Placeholder retention policy. Only blockers are computed here, and none of them depends on backup retention. */
 const NO_PRUNING = { keep: 0, olderThanMs: 0 };
 
 /** Diagnoses a cluster and orders the remediation. Deterministic, and never throws. */
 export function diagnose(observation: ClusterObservation, releases: ReleaseTable): Triage {
-  const found = runDiagnosisRules(observation, releases);
+  const found = withUnverified(getDiagnosisContext(observation, releases), runDiagnosisRules(observation, releases));
   const diagnosis = isHealthy(found) ? { ...found, findings: found.findings.map(markOtherwiseHealthy) } : found;
   const context = buildAdviceContext(observation, diagnosis, releases);
   return { ...diagnosis, remediation: buildRemediationList(context, diagnosis.findings) };
@@ -22,12 +25,12 @@ export function diagnose(observation: ClusterObservation, releases: ReleaseTable
 
 /** Returns the diagnosis as people see it: an accepted warning is informational and has no step. Never plan from it. */
 export function applyAcceptances(observation: ClusterObservation, triage: Triage, releases: ReleaseTable): Triage {
-  const known = observation.known?.problems.filter((one) => one.accepted !== undefined) ?? [];
-  if (known.length === 0) return triage;
-  const sightings = markAccepted(triage, known, observation.endedAt);
+  const { known, endedAt } = observation;
+  if (known?.problems.some(({ accepted }) => accepted !== undefined) !== true) return triage;
+  const { present, unknown } = reviewProblems(known, getDiagnosisContext(observation, releases), triage);
   const isCovered = (finding: Finding): boolean => {
-    const own = sightings.filter((one) => one.finding === finding);
-    return finding.severity === 'warning' && own.length > 0 && own.every((one) => one.accepted !== undefined);
+    const own = present.filter((problem) => problem.finding === finding && problem.kind !== 'outage');
+    return finding.severity === 'warning' && own.length > 0 && own.every(({ accepted }) => accepted !== undefined);
   };
   const covered = triage.findings.filter(isCovered);
   const others = triage.findings.filter((finding) => !covered.includes(finding));
@@ -35,7 +38,7 @@ export function applyAcceptances(observation: ClusterObservation, triage: Triage
     ...triage,
     findings: [...others, ...covered.map((finding): Finding => ({ ...finding, severity: 'info', isAccepted: true }))],
     remediation: buildRemediationList(buildAdviceContext(observation, triage, releases), others),
-    accepted: sightings.filter((one) => one.accepted !== undefined),
+    accepted: [...present, ...unknown].filter(({ accepted }) => advanceAcceptance(accepted, endedAt) !== undefined),
   };
 }
 

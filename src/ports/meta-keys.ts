@@ -2,9 +2,9 @@
  * Every key of the `meta` table, which holds state that has no table of its own. The keys are part of the database
  * format: never change one. The module that writes a value also parses it.
  *
- * Archiving a run deletes every key that has the run's ID as a colon-separated segment.
+ * Archiving a run or an incident deletes every key that has its ID as a colon-separated segment.
  */
-import type { ClusterName, RunId } from '../domain/common/ids.ts';
+import type { ClusterName, IncidentId, RunId } from '../domain/common/ids.ts';
 
 export const META_KEYS = {
   /** The ID of this installation, written into lock files. */
@@ -22,6 +22,8 @@ export const META_KEYS = {
 
   /** Since when and why the webhook has been failing. */
   webhookFailure: 'webhook-failure',
+  /** When the database was last restored from a backup (ms). */
+  restoredAt: 'restored-at',
   /** The groups of clusters that became unreachable together. */
   sharedOutages: 'shared-outages',
   /** The record of problems, and the member states of the last probe. */
@@ -49,6 +51,9 @@ export const META_KEYS = {
 
   /** The cluster, run or incident that a chat message is about, unless the message is a stored card. */
   threadSubject: (platform: string, channel: string, message: string) => `thread:${platform}:${channel}:${message}`,
+
+  /** The problems and instances that the incident owns. */
+  incidentRecord: (incident: IncidentId) => `incident-record:${incident}`,
 
   /** Whether the run's strategy was the recommended one, and the alternatives. */
   recommendation: (run: RunId) => `offer:${run}`,

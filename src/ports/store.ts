@@ -174,6 +174,11 @@ export interface RolledBackRun {
   readonly entries: readonly NewTimelineEntry[];
 }
 
+export interface MetaEntry {
+  readonly key: string;
+  readonly value: string;
+}
+
 export interface TimelineQuery {
   /** Null selects entries that belong to no cluster. */
   readonly cluster?: ClusterName | null;
@@ -223,7 +228,7 @@ export interface Store {
      */
     readonly tokenHash: string | null;
     /** A `meta` table entry that is stored in the same transaction, and only if the decision is recorded. */
-    readonly meta?: { readonly key: string; readonly value: string };
+    readonly meta?: MetaEntry;
   }): Promise<DecisionResult>;
   /**
    * Marks every pending run past its deadline as `expired`, appends an `expired` entry for each, and returns these
@@ -289,7 +294,7 @@ export interface Store {
   appendTimeline(
     entries: readonly NewTimelineEntry[],
     recordedAt: number,
-    meta?: { readonly key: string; readonly value: string },
+    meta?: readonly MetaEntry[],
   ): Promise<readonly TimelineEntry[]>;
   findTimelineEntry(sequence: number): Promise<TimelineEntry | null>;
   /**

@@ -18,6 +18,7 @@ figure{margin:.7rem 0;overflow-x:auto;border:1px solid var(--line);border-radius
 .fold{margin:.8rem 0}.fold>summary h2{display:inline;border:0}
 dl{display:grid;grid-template-columns:repeat(auto-fill,minmax(min(22rem,100%),1fr));gap:.4rem 1.5rem;margin:0}dt{color:var(--faint);font-size:.85em}dd{margin:0;overflow-wrap:anywhere}
 table{border-collapse:collapse;width:100%}th,td{text-align:left;vertical-align:top;padding:.3rem .6rem;border-bottom:1px solid var(--line)}
+.rows tbody th{font-weight:400;overflow-wrap:anywhere}
 thead th{position:sticky;top:0;background:var(--page);font-size:.85em;color:var(--faint)}
 .wide{overflow:auto;max-height:80vh;border:1px solid var(--line);border-radius:6px}
 td.n,td.t{white-space:nowrap;font-variant-numeric:tabular-nums}td.n{text-align:right}td.n a{color:inherit;text-decoration:none}
@@ -31,9 +32,10 @@ details{margin:.3rem 0}summary{cursor:pointer}
 fieldset{min-width:0;border:1px solid var(--line);border-radius:6px;display:flex;flex-wrap:wrap;gap:.4rem 1.1rem;align-items:center}
 select,input,button{font:inherit;color:inherit;background:var(--page);border:1px solid var(--line);border-radius:4px;padding:.15rem .4rem}
 [hidden]{display:none!important}
-@media screen and (min-width:70rem){.opening{display:grid;grid-template-columns:1fr 1fr;gap:0 2rem;font-size:14px}.opening figure{grid-area:2/1/3/3}}
+@media screen and (min-width:70rem){.opening{display:grid;grid-template-columns:1fr 1fr;gap:0 2rem;font-size:14px}.opening figure,.opening section:has(.rows){grid-column:1/3}.opening section:has(#events){grid-area:1/2}}
 @media screen and (max-width:44rem){body{padding:.5rem 1rem 2rem;font-size:14px}h1{font-size:1.1rem}.opening dl div{display:block}.opening dt,.opening dd{display:inline}.opening dt::after{content:': '}tbody th{overflow-wrap:anywhere}
 figure svg:first-child{position:absolute;visibility:hidden;width:0;min-width:0;height:0}figure svg+svg{display:block;min-width:0;max-width:30rem;margin:auto}
+.rows thead{display:none}.rows tr{display:flex;flex-wrap:wrap;gap:0 .8rem;padding:.3rem 0;border-bottom:1px solid var(--line)}.rows th,.rows td{border:0;padding:0}.rows tbody th{width:100%;font-weight:600}.rows td::before{content:attr(data-label) ': ';color:var(--faint)}
 #timeline thead{display:none}#timeline tr{display:flex;flex-wrap:wrap;border-bottom:1px solid var(--line)}#timeline td{border:0;padding:.1rem .4rem;overflow-wrap:anywhere}#timeline td:last-child{min-width:0;width:100%}}
 @media print{:root{--page:#fff;--ink:#000;--faint:#444;--line:#bbb;--soft:#f4f6f8;--link:#000;--bad:#803000;--good:#004d36}
 html{font-size:11px}body{max-width:none;padding:0;font-size:8.5pt;line-height:1.35}.skip,form{display:none!important}

@@ -14,6 +14,7 @@ import {
   type LabeledValue,
 } from '../messages/report/sections.ts';
 import { buildPostMortem, selectKeyEvents } from '../messages/report/opening.ts';
+import { buildIncidentTables, type ReportTable } from '../messages/report/problems.ts';
 import { PAGE_SCRIPT, PAGE_STYLE, buildContentSecurityPolicy } from './html-page.ts';
 import type { ReportSubject } from '../domain/incident/report-subject.ts';
 import { renderSvgReport } from './svg/chart.ts';
@@ -58,6 +59,7 @@ export function renderHtmlReport(subject: ReportSubject): string {
     '<main>',
     '<div class="opening">',
     ...renderSection('summary', 'Summary', [renderFacts(story.length > 0 ? story : buildReportSummary(subject))]),
+    ...buildIncidentTables(subject).flatMap(renderTable),
     `<figure tabindex="0" role="region" aria-label="${REPORT_PAGE.chart()}">${charts.join('')}</figure>`,
     ...renderSection('events', REPORT_PAGE.keyEvents(), renderKeyEvents(subject)),
     '</div>',
@@ -92,6 +94,19 @@ function renderList(lines: readonly string[]): readonly string[] {
 function renderFacts(facts: readonly LabeledValue[]): string {
   const items = facts.map(([label, value]) => `<div><dt>${escape(label)}</dt><dd>${escape(value)}</dd></div>`);
   return `<dl>${items.join('')}</dl>`;
+}
+
+/** On a phone, each cell shows its column's name instead of a header. */
+function renderTable({ id, title, columns, rows }: ReportTable): readonly string[] {
+  const renderCell = (cell: string, index: number): string =>
+    index === 0
+      ? `<th scope="row">${escape(cell)}</th>`
+      : `<td data-label="${columns[index] ?? ''}">${escape(cell)}</td>`;
+  return renderSection(id, title, [
+    `<table class="rows"><thead><tr>${columns.map(renderColumnHeader).join('')}</tr></thead><tbody>`,
+    ...rows.map((cells) => `<tr>${cells.map(renderCell).join('')}</tr>`),
+    '</tbody></table>',
+  ]);
 }
 
 function renderKeyEvents(subject: ReportSubject): readonly string[] {

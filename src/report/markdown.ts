@@ -16,6 +16,7 @@ import {
   type LabeledValue,
 } from '../messages/report/sections.ts';
 import { buildPostMortem, selectKeyEvents } from '../messages/report/opening.ts';
+import { buildIncidentTables, type ReportTable } from '../messages/report/problems.ts';
 import type { ReportSubject } from '../domain/incident/report-subject.ts';
 import { listExecutedScripts } from './executed-scripts.ts';
 import {
@@ -66,10 +67,16 @@ function renderSummary(subject: ReportSubject): readonly string[] {
   const lines = events.map(({ at, line }) => `- ${formatTimestamp(at, subject)} ${escape(line)}`);
   const opening = [
     buildPostMortem(subject).map(renderFact),
+    ...buildIncidentTables(subject).map(renderTable),
     lines.length === 0 ? [] : [`**${REPORT_PAGE.keyEvents()}**`, '', ...lines],
     omitted === 0 ? [] : [REPORT_PAGE.omittedEvents(omitted)],
   ].flatMap((block) => (block.length === 0 ? [] : [...block, '']));
   return [...opening, '**Details**', '', ...buildReportSummary(subject).map(renderFact)];
+}
+
+function renderTable({ title, columns, rows }: ReportTable): readonly string[] {
+  const renderCells = (cells: readonly string[]): string => `| ${cells.map(escape).join(' | ')} |`;
+  return [`**${title}**`, '', renderCells(columns), `|${'---|'.repeat(columns.length)}`, ...rows.map(renderCells)];
 }
 
 function renderImpact(subject: ReportSubject): readonly string[] {

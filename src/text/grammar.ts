@@ -142,3 +142,7 @@ export function formatVersionMove({ of, members, version }: VersionMove): string
     ? `Return ${listAll(members)} to ${version}, on the same track as the other members`
     : `Upgrade ${listAll(members)} to ${version}${members.length > 1 ? ', all at the same time' : ''}`;
 }
+
+export function capitalize(text: string): string {
+  return text.charAt(0).toUpperCase() + text.slice(1);
+}

@@ -42,7 +42,7 @@ describe('an incident', () => {
       'Acknowledge',
       'Mark mitigated',
       'Resolve',
-      'Status',
+      'Plan recovery',
     ]);
     expect(lines.find((line) => line.data?.kind === 'incident')?.to.user).toBe('alice');
   });

@@ -241,7 +241,7 @@ describe('a new incident', () => {
     const excerpts = await listExcerpts(stage);
     expect(excerpts).toEqual([{ member: 'm2', evidence: expect.stringContaining('version is behind') }]);
     expect(excerpts[0]?.evidence).not.toContain('level=info');
-    const card = sent.find(({ rendered }) => JSON.stringify(rendered.message).includes('version is behind'));
+    const card = sent.find(({ rendered }) => rendered.message.blocks.some(({ kind }) => kind === 'code'));
     expect(card?.address).toMatchObject({ thread: expect.any(String), user: null });
   });
 

@@ -22,6 +22,7 @@ import { CLUSTERS, openPlaceWorld, type PlaceWorld, type SlashCommand } from './
 /** What an action needs in order to take effect. */
 const ACTION_FIELDS: Readonly<Record<string, Fields>> = {
   mute: { until: '2h' },
+  title: { text: 'packet loss' },
   note: { text: 'power is back' },
   severity: { severity: 'minor' },
 };

@@ -21,7 +21,8 @@ function setUp(observation: ClusterObservation = downgradedAll()): void {
 }
 
 async function listKinds(): Promise<readonly string[]> {
-  return (await world.store.listTimeline({})).map(({ kind }) => kind);
+  const kinds = (await world.store.listTimeline({})).map(({ kind }) => kind);
+  return kinds.filter((kind) => kind !== 'finding-appeared' && kind !== 'member-state');
 }
 
 describe('a pending run', () => {

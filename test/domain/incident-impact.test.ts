@@ -1,29 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import { findUnreportedImpact, isWorseImpact, mergeImpacts } from '../../src/domain/incident/incident-impact.ts';
+import { findUnreportedImpact, isWorseImpact } from '../../src/domain/incident/incident-impact.ts';
 import { NO_IMPACT, toInstanceGroup } from '../../src/domain/message-params/impact.ts';
 
 describe('the impact of an incident', () => {
   const impact = (groups) => ({
     ...NO_IMPACT,
     ...Object.fromEntries(Object.entries(groups).map(([group, names]) => [group, toInstanceGroup(names)])),
-  });
-
-  test('counts each instance once, under the worst that happened to it', () => {
-    const impacts = [impact({ unknown: ['db2', 'db3'], unmanaged: ['db1'] }), impact({ down: ['db2'] }), NO_IMPACT];
-    expect(mergeImpacts(impacts).impact).toEqual(impact({ down: ['db2'], unknown: ['db3'], unmanaged: ['db1'] }));
-  });
-
-  test('keeps the count of instances whose names were cut', () => {
-    const names = Array.from({ length: 500 }, (_, at) => `web${at}`);
-    expect(mergeImpacts([impact({ down: names }), impact({ down: names.slice(0, 2) })]).impact.down.count).toBe(500);
-  });
-
-  test('names a host instead of its instances only until a probe has named those', () => {
-    const unlisted = { ...impact({ unmanaged: ['db1'] }), unlisted: ['m2'] };
-    expect(mergeImpacts([unlisted, NO_IMPACT]).impact).toEqual(unlisted);
-    expect(mergeImpacts([unlisted, impact({ down: ['db2'] })]).impact).toEqual(
-      impact({ down: ['db2'], unmanaged: ['db1'] }),
-    );
   });
 
   test('is worse only if an instance is newly affected', () => {

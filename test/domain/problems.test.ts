@@ -64,7 +64,7 @@ test('a dead host with 2,000 instances is one finding, and all of them are follo
     withMissingInstance({ names }, { m1: { reach: UNREACHABLE } }, { m1: { heartbeatMs: 0 } }),
   );
   expect(appeared).toMatchObject([{ kind: 'member-unreachable' }]);
-  expect(summarizeImpact(record).down.count).toBe(2000);
+  expect(summarizeImpact(record).unknown.count).toBe(2000);
   expect(record.periods).toMatchObject([{ health: 'unhealthy' }]);
 });
 

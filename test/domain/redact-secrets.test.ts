@@ -13,6 +13,11 @@ test.each([
   ['a -----BEGIN EC PRIVATE KEY-----\\nMIGk\\n-----END EC PRIVATE KEY----- b', 'a [redacted] b'],
   ['environment="map[DB:hunter2 TERM:xterm]" project=shop', 'environment=[redacted] project=shop'],
   ['header "Bearer s3cret" rejected', 'header "Bearer [redacted]" rejected'],
+  ['join failed, token: s3cr3tT0ken', 'join failed, token: [redacted]'],
+  ['lxc config set core.trust_password hunter2', 'lxc config set core.trust_password [redacted]'],
+  ['config="map[powerflex.user.password:hunter2 size:1]"', 'config="map[powerflex.user.password:[redacted] size:1]"'],
+  [`key = AQ${'Bx1/'.repeat(9)}==`, 'key = [redacted]'],
+  ['GET /b/o?X-Amz-Signature=0a1b2c&x=1', 'GET /b/o?X-Amz-Signature=[redacted]&x=1'],
   ['password: hunter2', 'password: [redacted]'],
   ['secret="cut in the mid', 'secret=[redacted]'],
 ])('redacts %s', (text, expected) => {
@@ -22,6 +27,8 @@ test.each([
 test.each([
   'level=warning msg="Bad trust password" ip="10.0.0.9:41234"',
   'Bearer token is missing',
+  'Invalid token: Not found',
+  'core.trust_password is deprecated',
   'ab'.repeat(32),
   'Failed removing expired token: context deadline exceeded',
   `Put "https://10.0.0.3:8443/internal/database": fingerprint=${'ab'.repeat(32)}`,

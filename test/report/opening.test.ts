@@ -1,10 +1,8 @@
 /** The opening of a report: its five sentences are true for every course of an incident, and it picks the key events. */
-import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Incident } from '../../src/domain/incident/incident.ts';
-import { mergeImpacts } from '../../src/domain/incident/incident-impact.ts';
 import type { ReportSubject } from '../../src/domain/incident/report-subject.ts';
-import { IMPACT_GROUPS, toInstanceGroup, type InstanceImpact } from '../../src/domain/message-params/impact.ts';
+import { toInstanceGroup, type InstanceImpact } from '../../src/domain/message-params/impact.ts';
 import type { Run } from '../../src/domain/run/run.ts';
 import type { TimelineEntry } from '../../src/domain/timeline/timeline.ts';
 import { buildPostMortem, selectKeyEvents } from '../../src/messages/report/opening.ts';
@@ -65,8 +63,8 @@ describe('the five sentences', () => {
       [
         "Notes: Bob Example: “Note: m5 had 11 GB free again at 02:42”; Bob Example: “Note: m5 has an old image cache on /. Deleting it now.”; Carla Example: “we rolled the image back at 01:10, sorry”.",
         "What happened: On 2026-11-23 at 01:17 UTC, Lockstep opened this major incident on prod, after m2 was found crash-looping; it was resolved at 04:10 UTC by Alice Example.",
-        "Impact: The API was down or unreachable on all members for 1 h 16 min to 1 h 36 min; db1, db2, db3 and 4 more instances kept running but could not be managed.",
-        "Cause: Lockstep found “Version skew: m2 has 387 API extensions, but the database records 402”; m2 changed from 5.21.3 (revision 503) to 5.21.2 (revision 502).",
+        "Impact: The API was down or unreachable on all members for 1 h 16 min to 1 h 36 min, and on at least one for 1 h 43 min to 2 h 3 min; db2 and web2 kept running but could not be managed for at least 2 h 1 min; db1, db3, web1 and 2 more instances kept running but could not be managed for at least 1 h 40 min.",
+        "Cause: Lockstep found “Version skew: m3 and m4 have 387 API extensions, but the database records 402”, “Version skew: m2 has 387 API extensions, but the database records 402” and “m5 is unreachable”; m2 changed from 5.21.3 (revision 503) to 5.21.2 (revision 502).",
         "Fix: The recovery (database patch with LXD restart, run r4k2x9a), approved by Bob Example, was aborted after 1 pause; then the recovery (database patch with LXD restart, run r9m3p1q), approved by Bob Example, succeeded.",
         "Duration: Detection took 1 min 12 s; repair took 2 h 6 min, from detection to mitigation.",
       ]
@@ -108,19 +106,20 @@ describe('the five sentences', () => {
     expect(readSentences([...events, OPENED])['Duration']).toContain(`Detection ${text}`);
   });
 
-  test('take the cause from the faults before the opening and before a reopening', () => {
+  test('name every fault as a cause, with the most harmful first', () => {
+    const crash = { ...FAULT, finding: 'daemon-down', members: [M1], text: 'A crash' };
     const { Cause } = readSentences([
       [1, { ...FAULT, finding: 'in-step', text: 'Healthy' }],
       [2, { ...FAULT, finding: 'auto-refresh-not-held', text: 'An advisory' }],
       [4, FAULT],
       OPENED,
-      [6, { ...FAULT, text: 'A consequence' }],
-      [7, { kind: 'incident-resolved' }],
-      [8, { ...FAULT, text: 'A relapse' }],
-      [9, { kind: 'incident-reopened' }],
+      [6, crash],
+      [7, { ...FAULT, kind: 'finding-cleared' }],
+      [60, { ...crash, kind: 'finding-cleared' }],
     ]);
-    expect(Cause).toBe('Lockstep found “No quorum” and “A relapse”.');
-    expect(readSentences([OPENED, [6, FAULT]])['Cause']).toBe('Not established: a later probe found “No quorum”.');
+    expect(Cause).toBe('Lockstep found “A crash” and “No quorum”.');
+    const unnamed = { ...FAULT, finding: undefined };
+    expect(readSentences([OPENED, [6, unnamed]])['Cause']).toBe('Not established: a later probe found “No quorum”.');
   });
 
   test('do not credit a run that ended before the incident, or before its reopening', () => {
@@ -159,36 +158,11 @@ describe('the five sentences', () => {
       says: [{ code: 'impact' as const, ...anImpact(groups) }],
     });
     const events: Event[] = [OPENED, [6, impact({ unmanaged: ['db1', 'web1'] })], [7, impact({ down: ['db1'] })]];
-    expect(readSentences(events, UNRESOLVED)['Impact']).toMatch(/; db1 was down; web1 kept running.*still affected/);
+    expect(readSentences(events, UNRESOLVED)['Impact']).toMatch(
+      /; db1 was down for at least 3 h 13 min; web1 kept running.*still affected/,
+    );
     expect(readSentences([...events, [8, impact({})]], UNRESOLVED)['Impact']).not.toContain('still affected');
   });
-});
-
-test('merged impacts name instances in their worst group, and never overstate a count', () => {
-  // A probe gives each instance the index of its group. Index 4 means that it is not affected.
-  const probes = fc
-    .integer({ min: 1, max: 120 })
-    .chain((size) =>
-      fc.array(fc.array(fc.nat(4), { minLength: size, maxLength: size }), { minLength: 1, maxLength: 4 }),
-    );
-  const listNames = (probe: readonly number[], group: number) =>
-    probe.flatMap((own, at) => (own === group ? `c${at}` : []));
-  fc.assert(
-    fc.property(probes, (all) => {
-      const { impact, isExact } = mergeImpacts(
-        all.map((probe) =>
-          anImpact(Object.fromEntries(IMPACT_GROUPS.map((key, group) => [key, listNames(probe, group)]))),
-        ),
-      );
-      const worst = (all[0] ?? []).map((_, at) => Math.min(...all.map((probe) => probe[at] ?? 4)));
-      for (const [group, key] of IMPACT_GROUPS.entries()) {
-        const truth = listNames(worst, group);
-        expect(truth).toEqual(expect.arrayContaining([...impact[key].names]));
-        expect(impact[key].count).toBeLessThanOrEqual(truth.length);
-        expect(impact[key].count).toBeGreaterThanOrEqual(isExact ? truth.length : 0);
-      }
-    }),
-  );
 });
 
 test('a member that a run removed is not an open item', () => {
@@ -206,7 +180,7 @@ describe('the key events', () => {
         "member-state",
         "watch-said",
         "incident-acknowledged",
-        "approval-asked",
+        "incident-lead",
         "approval-given",
         "run-paused",
         "run-ended",

@@ -23,7 +23,7 @@ import { advance } from '../../src/simulator/model/advance.ts';
 import { SILENT_LOG } from '../support/system/silent-log.ts';
 import { createMemoryStore } from '../support/sqlite/memory-store.ts';
 import { LXD_STEP_CATALOG } from '../../src/engine/step-catalog.ts';
-import { probeModel } from './model-probe.ts';
+import { probeModel, withOverload } from './model-probe.ts';
 
 const LOST = {
   kind: 'lost',
@@ -43,7 +43,13 @@ function createSite(size: number, hasCeph: boolean) {
   simulation.release(simulation.builds.lower.revision);
   if (hasCeph) simulation.sql("INSERT INTO storage_pools (id, name, driver, state) VALUES (2, 'remote', 'ceph', 1)");
   simulation.advanceSeconds(300);
-  return { ...simulation, services: hasCeph ? addServices(simulation) : null, isCut: false, isStaged: false };
+  return {
+    ...simulation,
+    services: hasCeph ? addServices(simulation) : null,
+    isCut: false,
+    isLoaded: false,
+    isStaged: false,
+  };
 }
 
 function createTime(sites) {
@@ -98,7 +104,7 @@ function createMemberPorts(sites, { clock, sleep, advanceTo }) {
       advanceTo(clock.nowMs());
       const probed = probeModel(site, cluster, (member) => isReachable(site, member), addHostParts(site));
       if (site.isCut) await sleep(SSH_TIMEOUT_MS);
-      return { ...probed, endedAt: clock.nowMs() };
+      return { ...(site.isLoaded ? withOverload(probed) : probed), endedAt: clock.nowMs() };
     },
     exec: async (target, request) => {
       const site = sites[target.member.host.split('.')[1]];

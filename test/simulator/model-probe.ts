@@ -20,7 +20,7 @@ import { handleToolCall } from '../../src/simulator/tools/index.ts';
 import type { ToolContext, ToolReply } from '../../src/simulator/tools/tool.ts';
 import { evaluateShell, readShellConstant } from '../support/member/probe.ts';
 import type { ClusterConfig } from '../../src/domain/observation/cluster-config.ts';
-import type { Simulation } from './simulation.ts';
+import { getStartTicks, getUptimeS, type Simulation } from './simulation.ts';
 import { canWrite } from '../../src/simulator/model/raft.ts';
 import { parseCertificates, parseClusterFingerprint } from '../../src/lxd/parse/certificates.ts';
 import { parseCephHealth } from '../../src/lxd/parse/services.ts';
@@ -159,7 +159,7 @@ function collectDatabaseFiles(context: ToolContext, parts: Parts): void {
   }
 }
 
-function collectHost({ member, readFile }: ToolContext, parts: Parts): void {
+function collectHost({ world, member, readFile }: ToolContext, parts: Parts): void {
   const processes = listProcesses(member);
   const paths = getPaths(member);
   const { hasSnapd } = getPackaging(member);
@@ -176,7 +176,14 @@ function collectHost({ member, readFile }: ToolContext, parts: Parts): void {
   const entries = processes.flatMap(({ pid, cmdline }) => cmdline.map((word) => `${pid}/cmdline:${word}\0`));
   addPart(parts, 'processes', entries.join(''));
   const state = (pid: number): string => (pid === member.daemon?.pid && member.daemon.frozen === true ? 'T' : 'S');
-  addPart(parts, 'started', processes.map(({ pid }) => `${pid} (x) ${state(pid)}${' 0'.repeat(18)} ${pid}\n`).join(''));
+  // A start in the future leaves the daemon's age to its unit.
+  const ticks = (pid: number): number => (pid === member.daemon?.pid ? 999_999_999 : getStartTicks(world, pid));
+  addPart(
+    parts,
+    'started',
+    processes.map(({ pid }) => `${pid} (x) ${state(pid)}${' 0'.repeat(18)} ${ticks(pid)}\n`).join(''),
+  );
+  addPart(parts, 'uptime', `${getUptimeS(world).toFixed(2)} 0.00\n`);
 }
 
 function collectInstallation(context: ToolContext, parts: Parts): void {
@@ -303,4 +310,12 @@ export function probeModel(
     facts.ceph = parseCephHealth(parts);
   }
   return { cluster, configured, startedAt: at, endedAt: at, members };
+}
+
+/** Returns the probe as it is while all hosts are overloaded, and still answer. */
+export function withOverload(observation) {
+  const members = observation.members.map((member) =>
+    member.facts === null ? member : { ...member, facts: { ...member.facts, overload: 'load average 90 on 4 CPUs' } },
+  );
+  return { ...observation, members };
 }

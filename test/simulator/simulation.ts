@@ -36,15 +36,34 @@ export interface SimulationOptions extends HasPackaging {
   readonly seed?: number;
 }
 
-function fakeProcesses(): Processes {
+/** When each instance and each LXCFS was started, by PID. */
+const START_TIMES = new WeakMap<Processes, Map<number, number>>();
+const BOOT_MS = START_MS - 30 * 86_400_000;
+
+/** Returns the time since the boot. A process that was there from the beginning has its PID instead, which keeps the order. */
+export function getStartTicks({ processes }: World, pid: number): number {
+  const at = START_TIMES.get(processes)?.get(pid);
+  return at === undefined ? pid : Math.round((at - BOOT_MS) / 10);
+}
+
+export function getUptimeS({ state }: World): number {
+  return (state.now - BOOT_MS) / 1000;
+}
+
+function fakeProcesses(state: World['state']): Processes {
   let pid = 100;
-  return {
+  const startTimes = new Map<number, number>();
+  const processes: Processes = {
     startDaemon: () => (pid += 1),
     endDaemon: () => undefined,
-    addRecord: () => undefined,
+    addRecord(_member, started) {
+      if (state.now > START_MS) startTimes.set(started, state.now);
+    },
     removeRecord: () => undefined,
     run: () => undefined,
   };
+  START_TIMES.set(processes, startTimes);
+  return processes;
 }
 
 export function simulate(options: SimulationOptions = {}): Simulation {
@@ -65,7 +84,7 @@ export function simulate(options: SimulationOptions = {}): Simulation {
   const world: World = {
     state,
     timing: { ...TIMING, ...options.timing },
-    processes: fakeProcesses(),
+    processes: fakeProcesses(state),
     disk: (member: SimulatedMember) => getDisk(member.name),
   };
   initializeWorld(world);

@@ -21,11 +21,14 @@ interface ArchiveHeader {
   readonly last: ChainLink;
 }
 
+/** `record` is the stored text of what the incident owned. Lockstep 0.5.0 and earlier kept none. */
+type ArchivedIncident = Incident & { readonly record?: string | undefined };
+
 type ArchiveLine =
   | ArchiveHeader
   | { readonly entry: TimelineEntry }
   | { readonly run: Run }
-  | { readonly incident: Incident };
+  | { readonly incident: ArchivedIncident };
 
 export interface ArchiveFile {
   add(lines: readonly ArchiveLine[]): void;
@@ -60,7 +63,7 @@ export interface Archive extends Pick<ArchiveHeader, 'after' | 'last'> {
   readonly sha256: string;
   readonly entries: readonly TimelineEntry[];
   readonly runs: readonly Run[];
-  readonly incidents: readonly Incident[];
+  readonly incidents: readonly ArchivedIncident[];
 }
 
 export type ArchiveRead =
@@ -101,7 +104,7 @@ const LINE = z.union([
 export async function readArchive(path: string): Promise<ArchiveRead> {
   const entries: TimelineEntry[] = [];
   const runs: Run[] = [];
-  const incidents: Incident[] = [];
+  const incidents: ArchivedIncident[] = [];
   const hash = createHash('sha256');
   let header: ArchiveHeader | null = null;
   try {

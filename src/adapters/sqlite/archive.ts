@@ -15,6 +15,8 @@ import { createArchiveFile } from './archive-file.ts';
 import type { Connection } from './connection.ts';
 import { type DataFiles, syncPath } from './data-files.ts';
 import { findIncidentRow } from './incidents.ts';
+import { META_KEYS } from '../../ports/meta-keys.ts';
+import { findMeta } from './meta.ts';
 import { findRunRow } from './run-rows.ts';
 import { ACTIVE_RUN_CONDITION, countRuns, saveArchivedCounts } from './runs.ts';
 import {
@@ -137,7 +139,8 @@ async function writeArchive(connection: Connection, path: string, range: Archive
     }
     for (const id of range.incidents) {
       const incident = connection.read(() => findIncidentRow(connection, id));
-      if (incident !== null) file.add([{ incident }]);
+      const record = connection.read(() => findMeta(connection, META_KEYS.incidentRecord(id))) ?? undefined;
+      if (incident !== null) file.add([{ incident: { ...incident, record } }]);
     }
     return { kind: 'written', last, sha256: file.finish() };
   } finally {
@@ -211,10 +214,10 @@ function deleteArchivedRows(connection: Connection, { runs, incidents }: Archive
   connection.run(`DELETE FROM run WHERE id IN (${idsSql})`, run);
   connection.run(`DELETE FROM incident WHERE id IN (${idsSql})`, incident);
   connection.run('DELETE FROM timeline WHERE sequence <= ?', last.sequence);
-  // Delete the archived runs' rows in the `meta` table. Their keys contain the run ID as a colon-separated segment.
+  // Delete their rows in the `meta` table, whose keys contain the ID as a colon-separated segment.
   connection.run(
     `DELETE FROM meta WHERE EXISTS (SELECT 1 FROM json_each(?) WHERE instr(meta.key || ':', ':' || value || ':') > 0)`,
-    run,
+    JSON.stringify([...runs, ...incidents]),
   );
   saveArchivedCounts(connection, counts);
 }

@@ -49,6 +49,7 @@ interface IncidentRow {
   readonly resolved_by: string | null;
   readonly reopens: number;
   readonly summary: string | null;
+  readonly is_retitled: number;
 }
 
 export function findIncidentRow(connection: Connection, id: IncidentId): Incident | null {
@@ -124,8 +125,8 @@ export function storeIncidentChange(
   const { incident, entry } = changed.value;
   connection.run(
     `UPDATE incident SET title = ?, severity = ?, state = ?, lead = ?, acknowledged_at = ?, acknowledged_by = ?, mitigated_at = ?, mitigated_by = ?,
-      resolved_at = ?, resolved_by = ?, reopens = ?, summary = ? WHERE id = ?`,
-    incident.title,
+      resolved_at = ?, resolved_by = ?, reopens = ?, summary = ?, is_retitled = ? WHERE id = ?`,
+    incident.title.toWellFormed(),
     incident.severity,
     incident.state,
     incident.lead,
@@ -134,6 +135,7 @@ export function storeIncidentChange(
     ...toEventColumns(incident.resolved),
     incident.reopens,
     incident.summary,
+    Number(incident.isRetitled === true),
     incident.id,
   );
   const leadUpSequences =
@@ -219,6 +221,7 @@ function toIncident(connection: Connection, row: IncidentRow): Incident {
     resolved: toIncidentEvent(row.resolved_at, row.resolved_by),
     reopens: row.reopens,
     summary: row.summary,
+    ...(row.is_retitled === 1 && { isRetitled: true }),
     runs: runs.map(({ id }) => id),
   };
 }

@@ -275,6 +275,9 @@ CREATE INDEX run_active ON run (cluster) WHERE state IN ('drafted','awaiting-app
 /** Changes no table. It locks out Lockstep 0.4.0, which knows neither the record of problems nor its findings. */
 const VERSION_10 = '';
 
+/** Marks a title that a user has set. It also locks out Lockstep 0.5.0, which would not keep an incident's record current. */
+const VERSION_11 = 'ALTER TABLE incident ADD COLUMN is_retitled INTEGER NOT NULL DEFAULT 0;';
+
 export const MIGRATIONS: readonly string[] = [
   VERSION_1,
   VERSION_2,
@@ -286,6 +289,7 @@ export const MIGRATIONS: readonly string[] = [
   VERSION_8,
   VERSION_9,
   VERSION_10,
+  VERSION_11,
 ];
 
 /** The file's `application_id`, ASCII "LkSt". It prevents Lockstep from migrating another application's database. */

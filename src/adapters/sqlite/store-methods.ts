@@ -77,10 +77,10 @@ export function createStoreMethods(connection: Connection, headFile?: HeadFile):
     findOpenIncident: (cluster) => read(() => findOpenIncidentRow(connection, cluster)),
     listIncidents: (query) => read(() => listIncidentRows(connection, query)),
 
-    appendTimeline: (entries, recordedAt, meta) =>
+    appendTimeline: (entries, recordedAt, meta = []) =>
       commitWithHead(
         () => {
-          if (meta !== undefined) writeMeta(connection, meta.key, meta.value);
+          for (const { key, value } of meta) writeMeta(connection, key, value);
           return insertEntries(connection, entries, recordedAt);
         },
         (added) => added.at(-1) ?? null,

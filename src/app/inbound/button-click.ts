@@ -76,11 +76,11 @@ function dispatchIncidentButton(
 ): Promise<void> {
   switch (button) {
     case 'acknowledge':
-      return changeIncident(ctx, incident, { kind: 'acknowledge' });
+      return changeIncident(ctx, incident, { kind: 'acknowledge' }, { meansCard: true });
     case 'mitigate':
-      return changeIncident(ctx, incident, { kind: 'mitigate', why: text });
+      return changeIncident(ctx, incident, { kind: 'mitigate', why: text }, { meansCard: true });
     case 'resolve':
-      return changeIncident(ctx, incident, { kind: 'resolve', summary: text });
+      return changeIncident(ctx, incident, { kind: 'resolve', summary: text }, { meansCard: true });
     case 'recover':
       return recover(ctx, requireCluster(ctx.deps, incident.cluster), DEFAULT_RECOVER_REQUEST);
     default:

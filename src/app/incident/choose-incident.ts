@@ -36,6 +36,7 @@ import { includesCluster } from '../context/place.ts';
 import { findImpliedCluster, listLocalClusters } from '../context/cluster-lookup.ts';
 import { appendFreeText } from '../parser/free-text.ts';
 import { findMistypedCluster } from '../parser/mistyped-cluster.ts';
+import { loadSharedOutages } from '../problems/stored-outages.ts';
 import { DAY_MS } from '../../domain/time/units.ts';
 import { groupBy } from '../../domain/common/group-by.ts';
 
@@ -68,13 +69,29 @@ export async function chooseIncident(
   selector: IncidentSelector,
 ): Promise<Result<Incident, RenderedMessage>> {
   const all = await listVisibleIncidents(ctx);
-  return selector.id === null ? chooseAmong(ctx, all, selector) : findByPrefix(all, selector.id, selector.command);
+  if (selector.id !== null) return findByPrefix(all, selector.id, selector.command);
+  return chooseAmong(ctx, selector.cluster === null ? await withoutFollowers(ctx, all) : all, selector);
+}
+
+/** Where the card of a shared outage is, it stands for the incidents of its other clusters. */
+async function withoutFollowers(
+  { deps, place }: CommandContext,
+  all: readonly Incident[],
+): Promise<readonly Incident[]> {
+  const open = new Set<string>(all.filter(({ state }) => state !== 'resolved').map(({ cluster }) => cluster));
+  const shown = (await loadSharedOutages(deps.store)).filter(
+    ({ lead, returnedAt }) => returnedAt === null && open.has(lead) && includesCluster(place, lead),
+  );
+  const followers = new Set(shown.flatMap(({ lead, clusters }) => clusters.filter((name) => name !== lead)));
+  return all.filter(({ cluster }) => !followers.has(cluster));
 }
 
 /** The selected incident, and the command's free text with any leading ID removed. */
 export interface IncidentAndText {
   readonly incident: Incident;
   readonly freeText: string | null;
+  /** Set if the user has named neither the incident nor its cluster. */
+  readonly isImplied?: boolean;
 }
 
 /**
@@ -88,14 +105,16 @@ export async function chooseIncidentWithText(
 ): Promise<Result<IncidentAndText, RenderedMessage>> {
   const { freeText = null } = selector;
   if (selector.id !== null || selector.cluster !== null || freeText === null) {
-    return withText(await chooseIncident(ctx, selector), freeText);
+    const chosen = await chooseIncident(ctx, selector);
+    const isImplied = selector.id === null && selector.cluster === null;
+    return chosen.ok ? ok({ incident: chosen.value, freeText, isImplied }) : chosen;
   }
   const all = await listVisibleIncidents(ctx);
   const first = parseLeadingId('incident', freeText, listIds(all));
   const named = first?.kind === 'id' ? all.find(({ id }) => id === first.id) : undefined;
   if (first?.kind === 'id' && named !== undefined) return ok({ incident: named, freeText: first.rest });
   if (first?.kind === 'unknown') return err(unknownIncidentError(first.typed, first.near, selector.command));
-  const implied = chooseAmong(ctx, all, selector);
+  const implied = chooseAmong(ctx, await withoutFollowers(ctx, all), selector);
   const isNote = selector.command === 'incident note';
   const other = isNote
     ? undefined
@@ -131,7 +150,7 @@ function acceptUnlessMistyped(
     line: buildLine(selector, ''),
     explicitLine: buildLine(selector, incident.id),
   });
-  return typo === null ? ok({ incident, freeText }) : err(renderProblem(typo));
+  return typo === null ? ok({ incident, freeText, isImplied: true }) : err(renderProblem(typo));
 }
 
 function buildLine({ command, rest = '' }: IncidentSelector, id: string): string {

@@ -8,14 +8,16 @@ import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { formatPerson } from '../../domain/common/person.ts';
 import {
   formatIncidentActionMissing,
-  formatNoteExample,
-  formatNoteRequiresText,
+  formatTextExample,
+  formatTextRequired,
   formatOpenRequiresCluster,
   formatIncidentExpectsCluster,
 } from '../../messages/answers/incidents.ts';
 import { formatDefaultIncidentTitle } from '../../messages/incidents/lifecycle.ts';
 import { formatClusterChoice, formatMissingArgument } from '../../messages/answers/parse-errors.ts';
 import { SELF_WORDS } from '../../messages/input-words.ts';
+import { toSingleLine } from '../../domain/common/truncate.ts';
+import { truncateTitle } from '../../text/grammar.ts';
 import { replyWithProblem } from '../context/error-replies.ts';
 import { visibleClusters } from '../context/role-checks.ts';
 import type { CommandContext } from '../context/command-context.ts';
@@ -29,6 +31,7 @@ import {
   changeSeverity,
   showIncident,
   listIncidents,
+  MAX_TITLE_LENGTH,
   addIncidentNote,
   openIncident,
 } from './incidents.ts';
@@ -43,6 +46,7 @@ export const INCIDENT_ACTIONS = [
   'resolve',
   'reopen',
   'lead',
+  'title',
   'severity',
   'note',
   'show',
@@ -121,6 +125,8 @@ export async function handleIncident(ctx: CommandContext, args: IncidentArgs): P
       return handleChange(ctx, args, (summary) => ({ kind: 'resolve', summary }));
     case 'reopen':
       return handleChange(ctx, args, (why) => ({ kind: 'reopen', why }));
+    case 'title':
+      return handleTitle(ctx, args);
     case 'lead':
       return handleChange(ctx, args, (who) => ({ kind: 'lead', who: parseLead(ctx, who) }));
     default:
@@ -214,19 +220,31 @@ async function handleChange(
 ): Promise<void> {
   const { kind } = buildChange(null);
   const found = await resolveIncident(ctx, args, kind === 'reopen' ? ['resolved'] : INCIDENT_TRANSITIONS[kind]);
-  if (found !== null) await changeIncident(ctx, found.incident, buildChange(found.freeText), args.severity);
+  if (found === null) return;
+  const options = { severity: args.severity, meansCard: found.isImplied === true };
+  await changeIncident(ctx, found.incident, buildChange(found.freeText), options);
+}
+
+async function handleTitle(ctx: CommandContext, args: IncidentArgs): Promise<void> {
+  const found = await resolveIncident(ctx, args, UNRESOLVED);
+  if (found === null) return;
+  if (found.freeText === null) return askForText(ctx, 'title', found);
+  const title = truncateTitle(toSingleLine(found.freeText), MAX_TITLE_LENGTH);
+  await changeIncident(ctx, found.incident, { kind: 'title', title }, { severity: args.severity, meansCard: false });
+}
+
+function askForText(ctx: CommandContext, action: 'note' | 'title', { incident }: IncidentAndText): Promise<void> {
+  return replyWithProblem(ctx, {
+    code: 'missing-argument',
+    text: formatTextRequired(action),
+    next: unprefixedCommand(formatTextExample(action, incident.id)),
+  });
 }
 
 async function handleNote(ctx: CommandContext, args: IncidentArgs): Promise<void> {
   const found = await resolveIncident(ctx, args, UNRESOLVED);
   if (found === null) return;
-  if (found.freeText === null) {
-    return replyWithProblem(ctx, {
-      code: 'missing-argument',
-      text: formatNoteRequiresText(),
-      next: unprefixedCommand(formatNoteExample(found.incident.id)),
-    });
-  }
+  if (found.freeText === null) return askForText(ctx, 'note', found);
   await addIncidentNote(ctx, found.incident, {
     text: found.freeText,
     agoMs: args.ago,
@@ -246,7 +264,7 @@ async function resolveIncident(
     id,
     cluster: args.cluster?.name ?? null,
     acceptedStates,
-    orJustResolved: text !== null && (args.act === 'resolve' || args.act === 'note'),
+    orJustResolved: text !== null && ['resolve', 'note', 'title'].includes(args.act),
     command: `incident ${args.act}`,
     rest: formatOptions(args),
     freeText: text,

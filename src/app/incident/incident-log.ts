@@ -15,6 +15,7 @@ import { LOG_CARD } from '../../messages/cards/listings.ts';
 import { raceWithAbort } from '../../ports/abortable.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import type { AppDeps } from '../context/deps.ts';
+import { recordOnce } from '../status/inspect-cluster.ts';
 import { probeCluster, REPORT_POLICY } from '../status/probe-cluster.ts';
 
 type IncidentLogDeps = Pick<AppDeps, 'store' | 'clock' | 'log' | 'outbox' | 'reader'>;
@@ -58,11 +59,12 @@ export async function postIncidentLog(
   deps.outbox.kick();
 }
 
-/** Does the same for an incident that a user opened, which comes without a diagnosis. */
+/** Does the same for an incident that a user opened, which comes without a diagnosis. It gets its problems from this probe. */
 export async function probeAndPostIncidentLog(ctx: CommandContext, cluster: ClusterConfig): Promise<void> {
-  if (ctx.deps.reader === undefined) return;
   const probed = await raceWithAbort(probeCluster(ctx, cluster, { ...REPORT_POLICY, maxAttempts: 1 }), ctx.detached);
-  if (probed != null) await postIncidentLog(ctx.deps, cluster, probed.diagnosis, ctx.detached);
+  if (probed === undefined) return;
+  await recordOnce(ctx.deps, cluster, probed);
+  await postIncidentLog(ctx.deps, cluster, probed.diagnosis, ctx.detached);
 }
 
 /** Returns a reachable member on which LXD is down or, failing that, one that a critical finding names. */

@@ -8,20 +8,20 @@ import { requireIncidentId, type ClusterName } from '../../domain/common/ids.ts'
 import { formatPerson } from '../../domain/common/person.ts';
 import { lxdCommand, unprefixedCommand } from '../../domain/common/rich-text.ts';
 import type { Diagnosis } from '../../domain/diagnosis/types.ts';
-import type { IncidentChange } from '../../domain/incident/incident-machine.ts';
+import { INCIDENT_TRANSITIONS, type IncidentChange } from '../../domain/incident/incident-machine.ts';
 import {
   isMoreSevere,
   REOPEN_GRACE_MS,
   type Incident,
   type IncidentOrigin,
   type IncidentSeverity,
-  isRecurrence,
   isResolvedAutomatically,
 } from '../../domain/incident/incident.ts';
 import type { IncidentCause } from '../../domain/incident/lead-up.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
 import {
+  formatAlsoChanged,
   formatIncidentChanged,
   formatIncidentState,
   formatSeverityAfterOpen,
@@ -46,6 +46,9 @@ import { replyWithProblem, refuse } from '../context/error-replies.ts';
 import { findRoleRefusal } from '../context/role-checks.ts';
 import { listCardAddresses } from '../routing/card-addresses.ts';
 import { findCardLink } from '../routing/card-link.ts';
+import { isRecurrence, takeProblems, warrantsIncident } from '../../domain/incident/incident-record.ts';
+import { changeFollowers } from './shared-card.ts';
+import { findLastResolved, loadIncidentRecord, updateIncidentRecord } from '../problems/stored-incident-record.ts';
 import { probeAndPostIncidentLog } from './incident-log.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
 import { inspectCluster } from '../status/inspect-cluster.ts';
@@ -66,10 +69,8 @@ export interface IncidentDetails {
   readonly because?: IncidentCause;
   /** None of its problems was part of the last incident, which therefore stays resolved. */
   readonly isUnrelated?: boolean;
-}
-
-export async function findLastResolved(store: AppDeps['store'], cluster: ClusterName): Promise<Incident | undefined> {
-  return (await store.listIncidents({ cluster, states: ['resolved'], limit: 1 }))[0];
+  /** Routine work joins the incident, and adds no problem to it. */
+  readonly isRoutine?: boolean;
 }
 
 export async function isUnrelatedToLastIncident(
@@ -78,7 +79,7 @@ export async function isUnrelatedToLastIncident(
   problems: readonly OpenProblem[],
 ): Promise<boolean> {
   const last = await findLastResolved(store, cluster);
-  return last === undefined || !isRecurrence(last, (await loadRecord(store, cluster)).record, problems);
+  return last === undefined || !isRecurrence(await loadIncidentRecord(store, last), problems);
 }
 
 /** Builds the store request that opens an incident on behalf of the user, or joins the cluster's open one. */
@@ -129,6 +130,7 @@ export async function openIncident(
   const refusal = findRoleRefusal(ctx.person, 'operate', cluster);
   if (refusal !== null) return refuse(ctx, formatRefusedActionTitle('open-incident', cluster.name), refusal);
   const opened = await ctx.deps.store.openIncident(buildOpenIncidentRequest(ctx, cluster, details));
+  if (opened.kind !== 'opened') await takeOutages(ctx, opened.incident, opened.kind);
   ctx.deps.outbox.kick();
   const { id } = opened.incident;
   // The title is truncated to fit on one line of a card, so record the full text as a note.
@@ -147,6 +149,15 @@ export async function openIncident(
     location ?? [],
   );
   await probeAndPostIncidentLog(ctx, cluster);
+}
+
+/** A new incident takes the outages at its first probe. One that is reopened without any is left to users. */
+function takeOutages({ deps }: CommandContext, incident: Incident, how: 'joined' | 'reopened'): Promise<void> {
+  return updateIncidentRecord(deps.store, incident, (owned, record) => {
+    const outages = record.problems.filter(warrantsIncident);
+    const isLeftToUsers = owned.isLeftToUsers || (how === 'reopened' && outages.length === 0);
+    return { ...takeProblems(owned, record, outages), isLeftToUsers };
+  });
 }
 
 export async function changeSeverity(
@@ -188,12 +199,18 @@ export async function showIncident(ctx: CommandContext, incident: Incident): Pro
   await replyWithIncident(ctx, formatIncidentState(incident), incident, location ?? []);
 }
 
-/** `severity` is set only if the change succeeds. */
+interface ChangeOptions {
+  /** It is set only if the change succeeds. */
+  readonly severity?: IncidentSeverity | null;
+  /** The user has named no incident, and so means all that its card stands for. */
+  readonly meansCard: boolean;
+}
+
 export async function changeIncident(
   ctx: CommandContext,
   incident: Incident,
   change: IncidentChange,
-  severity: IncidentSeverity | null = null,
+  { severity = null, meansCard }: ChangeOptions,
 ): Promise<void> {
   const action = change.kind === 'acknowledge' && severity === null ? 'intervene' : 'operate';
   const refusal = findRoleRefusal(ctx.person, action, requireCluster(ctx.deps, incident.cluster));
@@ -202,16 +219,22 @@ export async function changeIncident(
     change.kind === 'resolve' && incident.state !== 'resolved' ? await findRemaining(ctx, incident) : null;
   const moment = { at: ctx.deps.clock.nowMs(), by: formatPerson(ctx.person) };
   const effective = await adaptToResolution(ctx, incident, change);
+  // The others go first, because each would get a card of its own once this one is closed.
+  const others =
+    meansCard && INCIDENT_TRANSITIONS[change.kind].includes(incident.state)
+      ? await changeFollowers(ctx, incident, change)
+      : [];
   const changed = await ctx.deps.store.changeIncident({
     incident: incident.id,
     change: { ...effective, ...(remaining !== null && { remaining }) },
     attribution: moment,
   });
   if (changed.kind === 'changed') {
+    if (change.kind === 'reopen') await takeOutages(ctx, changed.incident, 'reopened');
     ctx.deps.outbox.kick();
     await setSeverityAndReply(
       ctx,
-      joinSentences(formatIncidentChanged(incident, effective.kind), remaining),
+      joinSentences(formatIncidentChanged(incident, effective.kind), formatAlsoChanged(others), remaining),
       changed.incident,
       severity,
     );

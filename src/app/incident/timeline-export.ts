@@ -18,6 +18,7 @@ import {
 import { renderSvgReport } from '../../report/svg/chart.ts';
 import type { AppDeps } from '../context/deps.ts';
 import { loadRecord } from '../problems/stored-record.ts';
+import { loadIncidentRecord } from '../problems/stored-incident-record.ts';
 
 /**
  * Maximum number of entries in a file exported to a chat. Rendering blocks all other commands, so it must finish before
@@ -56,6 +57,7 @@ export async function loadReportSubject(deps: ExportDeps, scope: ExportScope): P
     name,
     cluster,
     incident,
+    record: incident === null ? undefined : await loadIncidentRecord(deps.store, incident),
     entries,
     states: cluster === null ? [] : await loadStateEntries(deps, scope, found),
     members: deps.clusters.find((each) => each.name === cluster)?.members.map((member) => member.name) ?? [],

@@ -8,6 +8,7 @@ import { listMembersWithoutQuorum, listSlowHosts } from '../../domain/diagnosis/
 import { type ClusterName, type MemberName, memberNames } from '../../domain/common/ids.ts';
 import type { ClusterObservation } from '../../domain/observation/observation.ts';
 import type { Diagnosis, MemberAssessment } from '../../domain/diagnosis/types.ts';
+import { listOutages, listSightings } from '../../domain/problems/sightings.ts';
 import type { StateObservation } from '../../domain/run/state-observation.ts';
 import { buildOwnEntry, type MemberState, type NewTimelineEntry } from '../../domain/timeline/timeline.ts';
 import { formatMemberStateChange, formatRevisionChange } from '../../messages/probe-changes.ts';
@@ -42,11 +43,13 @@ export function computeMemberStates(
   const withoutQuorum = listMembersWithoutQuorum(diagnosis).filter(
     (member) => leaderless.includes(member) && !inOldCluster.includes(member),
   );
+  const outages = new Set(listOutages(diagnosis, listSightings(diagnosis)).map(({ member }) => member));
   const states = diagnosis.members.map((each) => {
     if (busy.includes(each.member)) return [each.member, before?.states[each.member] ?? 'unknown'] as const;
     if (listSlowHosts(diagnosis).some(({ member }) => member === each.member)) return [each.member, 'unknown'] as const;
-    const state =
-      withoutQuorum.includes(each.member) || each.lacksDatabase === true ? 'waiting' : getMemberState(each, patched);
+    const isHung = each.reachable && each.phase === 'unknown' && outages.has(each.member);
+    const isWaiting = isHung || withoutQuorum.includes(each.member) || each.lacksDatabase === true;
+    const state = isWaiting ? 'waiting' : getMemberState(each, patched);
     return [each.member, state === 'serving' && leaderless.includes(each.member) ? 'unknown' : state] as const;
   });
   const revisions = diagnosis.members.flatMap(({ member, revision, version }) =>

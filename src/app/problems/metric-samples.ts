@@ -1,6 +1,7 @@
 /** Converts probe results and step results to metric samples. */
 import type { ClusterObservation } from '../../domain/observation/observation.ts';
 import type { Run } from '../../domain/run/run.ts';
+import { getStepKind } from '../../domain/run/steps.ts';
 import type { ProbeMetrics, StepMetrics } from '../../ports/metrics.ts';
 import type { StepChange } from '../../ports/store.ts';
 import { groupBy } from '../../domain/common/group-by.ts';
@@ -35,6 +36,5 @@ export function toFindingSamples(problems: readonly OpenProblem[]): ProbeMetrics
 export function toStepSample(run: Run, { step: id, member, takenBy }: StepChange): StepMetrics | null {
   const step = run.steps.find((each) => each.id === id && each.member === member);
   if (takenBy !== undefined || step === undefined || step.startedAt === null || step.endedAt === null) return null;
-  // A step ID consists of the stage number and the step kind.
-  return { kind: id.replace(/^\d+-/, ''), state: step.state, tookMs: step.endedAt - step.startedAt };
+  return { kind: getStepKind(step), state: step.state, tookMs: step.endedAt - step.startedAt };
 }

@@ -12,7 +12,7 @@ import type { ClusterName } from '../../domain/common/ids.ts';
 import type { InstanceImpact } from '../../domain/message-params/impact.ts';
 import type { EndedProblem } from '../../domain/problems/advance.ts';
 import { toProblemKey } from '../../domain/observation/known-problems.ts';
-import { listAccepted, findAcceptanceEnd } from '../../domain/problems/acceptance.ts';
+import { listAccepted, hasExpired } from '../../domain/problems/acceptance.ts';
 import { ACCEPTANCE_TEXT } from '../../messages/acceptance.ts';
 
 export interface ProbeInterval {
@@ -33,13 +33,8 @@ export function buildEndedEntries(
   );
   return groupBy(ended, (one) => `${one.end} ${toFindingKey(one)}`).flatMap((group) => {
     const [first] = group;
-    // An outage has the entries of its member's state, and an unverified problem those of the problem itself.
-    if (
-      first === undefined ||
-      first.kind === 'outage' ||
-      (first.kind === 'source-unreadable' && first.end === 'obsolete')
-    )
-      return [];
+    // An outage has the entries of its member's state.
+    if (first === undefined || first.kind === 'outage') return [];
     const isWhole = sizes.get(toFindingKey(first)) === group.length;
     const text = formatProblemEnd(first, isWhole ? [] : group);
     return {
@@ -62,7 +57,12 @@ export function buildLapsedEntries(
   if (accepted.length === 0) return [];
   const unaccepted = new Set(after.problems.filter((one) => one.accepted === undefined).map(toProblemKey));
   return listAccepted(accepted.filter((one) => unaccepted.has(toProblemKey(one)))).map((warning) =>
-    buildOwnEntry(cluster, 'note', at, ACCEPTANCE_TEXT.lapsed(warning.name, findAcceptanceEnd(warning, at) ?? 'worse')),
+    buildOwnEntry(
+      cluster,
+      'note',
+      at,
+      ACCEPTANCE_TEXT.lapsed(warning.name, hasExpired(warning, at) ? 'expired' : 'worse'),
+    ),
   );
 }
 

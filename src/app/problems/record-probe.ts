@@ -1,4 +1,4 @@
-/** Records a probe: advances the cluster's record of problems, and commits it together with its timeline entries. */
+/** Records a probe: advances the cluster's record of problems, and that of its incident, and commits them with their timeline entries. */
 import type { AppDeps } from '../context/deps.ts';
 import type { Diagnosis, Triage } from '../../domain/diagnosis/types.ts';
 import { STEP_TYPES } from '../../lxd/steps.ts';
@@ -12,7 +12,18 @@ import { buildImpactEntries, buildEndedEntries, buildAppearedEntry, buildLapsedE
 import { getPackaging } from '../../domain/observation/packaging.ts';
 import { buildOwnEntry, type NewTimelineEntry } from '../../domain/timeline/timeline.ts';
 import { advanceRecord, type RecordChange, type RecordedProbe } from '../../domain/problems/advance.ts';
-import { isTransientStoreError } from '../../ports/store.ts';
+import { isTransientStoreError, type MetaEntry, type Store } from '../../ports/store.ts';
+import {
+  advanceIncidentRecord,
+  judgeIncident,
+  type IncidentProbe,
+  type IncidentVerdict,
+  type TrackedIncident,
+} from '../../domain/incident/incident-record.ts';
+import type { Incident } from '../../domain/incident/incident.ts';
+import { listAnnounced } from '../../domain/watch/assessment.ts';
+import { getRunScope } from '../../domain/watch/run-scope.ts';
+import { findIncidentRecord, loadIncidentRecord, startIncidentRecord, toMetaEntry } from './stored-incident-record.ts';
 import type { ProbeResult } from '../../planner/inconclusive.ts';
 import type { ClusterName } from '../../domain/common/ids.ts';
 import type { ClusterObservation } from '../../domain/observation/observation.ts';
@@ -32,13 +43,19 @@ import { commandsAfterStatus } from '../../chat/views/next-commands.ts';
 
 type RecordingDeps = Pick<AppDeps, 'store' | 'clock' | 'releases' | 'metrics'> & Partial<Pick<AppDeps, 'outbox'>>;
 
-/** Returns the record after the probe. */
+/** The state after a probe. */
+export interface Recorded {
+  readonly record: ProblemRecord;
+  /** The cluster's unresolved incident. */
+  readonly incident: TrackedIncident | null;
+}
+
 export function recordProbe(
   deps: RecordingDeps,
   cluster: ClusterConfig,
   diagnosis: Triage,
   observation: ClusterObservation,
-): Promise<ProblemRecord> {
+): Promise<Recorded> {
   return withRecordLock(deps.store, cluster.name, () => recordChanges(deps, cluster, diagnosis, observation));
 }
 
@@ -66,12 +83,13 @@ async function recordChanges(
   cluster: ClusterConfig,
   diagnosis: Triage,
   observation: ClusterObservation,
-): Promise<ProblemRecord> {
+): Promise<Recorded> {
   const { store } = deps;
   const names = cluster.members.map(({ name }) => name);
   const { record: before, members } = await loadRecord(store, cluster.name);
   const { record, appeared, ended } = applyProbe(deps, before, { cluster, observation, diagnosis });
-  if (record === before) return record;
+  const open = await store.findOpenIncident(cluster.name);
+  if (record === before) return { record, incident: open && { ...open, owned: await loadIncidentRecord(store, open) } };
   const observed = members === null ? [] : await loadStepObservations(store, cluster.name);
   const lastKnown = members && withStepObservations(members, observed, members.at);
   // An overlapping probe may have recorded a step's observation already. It is still newer than what this one read.
@@ -92,16 +110,32 @@ async function recordChanges(
     ...revisionEntries(cluster.name, members, states, names),
     ...buildImpactEntries(interval, summarizeImpact(before), summarizeImpact(record)),
   ];
-  const next = findNextAction(
-    cluster,
-    buildReportedTriage({ cluster, observation, diagnosis, releases: deps.releases }, null),
-  );
-  const { hasChanged } = await saveRecord(deps, cluster.name, { record, members: states, next }, entries);
+  const reported = buildReportedTriage({ cluster, observation, diagnosis, releases: deps.releases }, null);
+  const tracked = open && (await trackIncident(store, open, reported, { before, record, ended, observation }));
+  const stored = { record, members: states, next: findNextAction(cluster, reported) };
+  const { hasChanged } = await saveRecord(deps, cluster.name, stored, entries, tracked?.writes);
   if (hasChanged) {
     await refreshIncidentCards(store, cluster.name);
     deps.outbox?.kick();
   }
-  return record;
+  return { record, incident: tracked?.incident ?? null };
+}
+
+async function trackIncident(
+  store: Store,
+  incident: Incident,
+  reported: Triage,
+  probe: Omit<IncidentProbe, 'announced'>,
+): Promise<{ readonly incident: TrackedIncident; readonly writes: readonly MetaEntry[] }> {
+  const before = await findIncidentRecord(store, incident);
+  const run = await store.findActiveRun(incident.cluster);
+  const announced = listAnnounced(reported, probe.record, getRunScope(run === null ? [] : [run]));
+  const owned =
+    before === undefined
+      ? await startIncidentRecord(store, incident, probe.record)
+      : advanceIncidentRecord(before, { ...probe, announced });
+  const hasChanged = JSON.stringify(owned) !== JSON.stringify(before);
+  return { incident: { ...incident, owned }, writes: hasChanged ? [toMetaEntry(incident, owned)] : [] };
 }
 
 function findNextAction({ name }: ClusterConfig, triage: Triage): StoredRecord['next'] {
@@ -148,16 +182,21 @@ function buildGapEntries(
   return [{ ...buildOwnEntry(cluster.name, 'not-seen', at, text), since: members.at }];
 }
 
-/** A database that is busy or full must not keep a user or a run from getting the probe's result. */
+/**
+ * A database that is busy or full must not keep a user or a run from getting the probe's result. Returns the verdict on
+ * the cluster's incident, if there is one whose state Lockstep may change.
+ */
 export async function recordProbeIfPossible(
   deps: RecordingDeps & Pick<AppDeps, 'log'>,
   cluster: ClusterConfig,
   { diagnosis, observation }: ProbeResult & { readonly diagnosis: Triage },
-): Promise<void> {
+): Promise<IncidentVerdict | null> {
   try {
-    await recordProbe(deps, cluster, diagnosis, observation);
+    const { record, incident } = await recordProbe(deps, cluster, diagnosis, observation);
+    return incident === null || incident.owned.isLeftToUsers ? null : judgeIncident(incident.owned, record);
   } catch (error) {
     if (!isTransientStoreError(error)) throw error;
     deps.log.warn('failed to record probe result', { code: error.problem.code });
+    return null;
   }
 }

@@ -36,7 +36,9 @@ const NOTICE = z.object({
   ...LIFE_CYCLE,
   level: z.enum(NOTICE_LEVELS),
   occurrence: TIMESTAMP,
-  incident: z.string().nullable().optional(),
+  extent: z.number().optional(),
+  worse: z.object({ since: z.number(), extent: z.number() }).optional(),
+  retold: z.array(z.number()).optional(),
   title: z.string().optional(),
   isLegacy: z.literal(true).optional(),
 });

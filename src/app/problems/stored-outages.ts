@@ -1,10 +1,11 @@
 /** Stores the groups of clusters that became unreachable together. If that is unreadable, each cluster alerts by itself. */
+import pLimit, { type LimitFunction } from 'p-limit';
 import * as z from 'zod';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import { parseJson } from '../../domain/common/json.ts';
 import { lenientArray } from '../context/stored-schemas.ts';
 import type { Store } from '../../ports/store.ts';
-import type { SharedOutage } from '../../domain/watch/shared-outage.ts';
+import { isPartOf, type SharedOutage } from '../../domain/watch/shared-outage.ts';
 
 const OUTAGES = lenientArray(
   z.object({
@@ -15,6 +16,7 @@ const OUTAGES = lenientArray(
     jump: z.string().nullable(),
     hasAnyAnswered: z.boolean(),
     returnedAt: z.number().nullable(),
+    acknowledged: z.object({ by: z.string(), clusters: z.array(z.string()) }).optional(),
   }),
 );
 
@@ -23,13 +25,23 @@ export async function loadSharedOutages(store: Pick<Store, 'getMeta'>): Promise<
   return stored === null ? [] : (OUTAGES.safeParse(parseJson(stored)).data ?? []);
 }
 
+const locks = new WeakMap<Store, LimitFunction>();
+
+/** Serializes the changes, because all outages are stored together. */
+export function withOutagesLock<T>(store: Store, work: () => Promise<T>): Promise<T> {
+  const lock = locks.get(store) ?? pLimit(1);
+  locks.set(store, lock);
+  return lock(work);
+}
+
 /** Replaces the outage that this cluster leads, or deletes it. */
 export async function saveSharedOutage(store: Store, lead: string, outage: SharedOutage | null): Promise<void> {
   const others = (await loadSharedOutages(store)).filter((one) => one.lead !== lead);
   await store.setMeta(META_KEYS.sharedOutages, JSON.stringify(outage === null ? others : [...others, outage]));
 }
 
-/** Returns the outage that this cluster's incident stands for, until any cluster returns. */
-export async function findLedOutage(store: Store, cluster: string | null): Promise<SharedOutage | undefined> {
-  return (await loadSharedOutages(store)).find(({ lead, returnedAt }) => lead === cluster && returnedAt === null);
+/** Returns the outage that the cluster is part of, until any cluster returns. */
+export async function findOngoingOutage(store: Store, cluster: string | null): Promise<SharedOutage | undefined> {
+  if (cluster === null) return undefined;
+  return (await loadSharedOutages(store)).find((outage) => outage.returnedAt === null && isPartOf(outage, cluster));
 }

@@ -11,7 +11,7 @@ import { sha256 } from '../../domain/common/canonical-json.ts';
 import { OPTIONAL_SOURCES, INSTANCE_CONDITIONS } from '../../domain/observation/known-problems.ts';
 import { loadLegacyRecord } from './legacy-record.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
-import type { Store } from '../../ports/store.ts';
+import type { MetaEntry, Store } from '../../ports/store.ts';
 import type { AppDeps } from '../context/deps.ts';
 import type { ClusterName } from '../../domain/common/ids.ts';
 import type { MemberStateSnapshot } from './member-states.ts';
@@ -59,28 +59,37 @@ export async function loadRecord(store: Pick<Store, 'getMeta'>, cluster: Cluster
   return { record: await loadLegacyRecord(store, cluster, members), members };
 }
 
-/** The record and its entries are written in one transaction. */
+/** The record, its entries and the changed record of its incident are written in one transaction. */
 export async function saveRecord(
   { store, clock }: Pick<AppDeps, 'store' | 'clock'>,
   cluster: ClusterName,
   value: StoredRecord,
   entries: readonly NewTimelineEntry[],
+  incident: readonly MetaEntry[] = [],
 ): Promise<{ readonly hasChanged: boolean }> {
   const slot = getSlot(store, cluster);
   const [now, content] = [clock.nowMs(), describeContent(value)];
-  const hasChanged = entries.length > 0 || content !== slot.saved?.content;
+  const hasChanged = entries.length + incident.length > 0 || content !== slot.saved?.content;
   if (!hasChanged && slot.saved !== null && Math.abs(now - slot.saved.writtenAt) < FLUSH_MS) {
     slot.saved = { ...slot.saved, value };
     return { hasChanged };
   }
-  await store.appendTimeline(entries, now, { key: META_KEYS.problems(cluster), value: JSON.stringify(value) });
+  await store.appendTimeline(entries, now, [
+    { key: META_KEYS.problems(cluster), value: JSON.stringify(value) },
+    ...incident,
+  ]);
   slot.saved = { value, content, writtenAt: now };
   return { hasChanged };
 }
 
-/** Leaves out what can change with every probe: its times, and the numbers in the titles. */
+/** Leaves out what can change with every probe: its times, the numbers in the titles, and fractions of an extent. */
 function describeContent({ record, members, next }: StoredRecord): string {
-  const problems = record.problems.map((one) => ({ ...one, title: one.title.replaceAll(/\d+/g, '') }));
+  const problems = record.problems.map(({ title, extent = 0, accepted, ...problem }) => ({
+    ...problem,
+    title: title.replaceAll(/\d+/g, ''),
+    extent: Math.round(extent),
+    accepted: accepted && { ...accepted, extent: Math.round(accepted.extent) },
+  }));
   return sha256(
     JSON.stringify([
       { ...record, problems, probe: null, periods: record.periods.at(-1)?.from },
@@ -118,6 +127,9 @@ const PROBLEM = z.object({
   unseen: z.array(STORED_MEMBER),
   shownBy: z.array(STORED_MEMBER).exactOptional(),
   accepted: ACCEPTANCE.optional(),
+  after: z.number().optional(),
+  extent: z.number().optional(),
+  stoppedInstances: z.number().optional(),
   isLegacy: z.literal(true).exactOptional(),
 });
 
@@ -126,7 +138,13 @@ const STORED = z.object({
     probe: z.object({ startedAt: z.number(), endedAt: z.number() }).nullable(),
     problems: lenientArray(PROBLEM),
     instances: lenientArray(
-      z.object({ name: z.string(), member: z.string(), condition: z.enum(INSTANCE_CONDITIONS), since: z.number() }),
+      z.object({
+        name: z.string(),
+        member: z.string(),
+        condition: z.enum(INSTANCE_CONDITIONS),
+        since: z.number(),
+        after: z.number().optional(),
+      }),
     ),
     sources: lenientArray(z.enum(OPTIONAL_SOURCES)),
     allClear: z.string().nullable(),

@@ -20,6 +20,8 @@ import type { CommandContext } from '../context/command-context.ts';
 import { replyWithProblem, refuse } from '../context/error-replies.ts';
 import { buildClusterRefusal } from '../context/role-checks.ts';
 import { buildUserEntry } from '../context/user-entry.ts';
+import { listRepairable, takeProblems } from '../../domain/incident/incident-record.ts';
+import { updateIncidentRecord } from '../problems/stored-incident-record.ts';
 import { buildOpenIncidentRequest, type IncidentDetails } from '../incident/incidents.ts';
 import { listCardAddresses } from '../routing/card-addresses.ts';
 import { replyWithCardLink } from '../routing/card-link.ts';
@@ -99,6 +101,11 @@ export async function submitForApproval(
     await refuse(ctx, submission.refusalTitle, activeRunRefusal(cluster, drafted.error));
     return false;
   }
+  const joined = incident === null || incident.isRoutine ? null : await deps.store.findOpenIncident(cluster.name);
+  if (joined !== null)
+    await updateIncidentRecord(deps.store, joined, (owned, record) =>
+      takeProblems(owned, record, listRepairable(record)),
+    );
   deps.outbox.kick();
   await replyWithCardLink(ctx, run);
   return true;

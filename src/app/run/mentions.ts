@@ -3,7 +3,7 @@ import { isChatPrincipal, limitMentions } from '../../domain/common/person.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { getApprovalTerms, getCanonicalPrincipal } from '../../domain/policy/policy.ts';
 import type { Run } from '../../domain/run/run.ts';
-import { findLedOutage } from '../problems/stored-outages.ts';
+import { findOngoingOutage } from '../problems/stored-outages.ts';
 import { isPartOf } from '../../domain/watch/shared-outage.ts';
 import type { AppDeps } from '../context/deps.ts';
 
@@ -24,14 +24,15 @@ export function getApproverMentions(
   );
 }
 
-/** An incident that stands for several clusters mentions the people of all of them. */
+/** In a shared outage, the lead's incident mentions the people of all clusters, and the others mention nobody. */
 export async function loadIncidentMentions(
   deps: Pick<AppDeps, 'store' | 'clusters'>,
   cluster: string | null,
 ): Promise<readonly string[]> {
-  const outage = await findLedOutage(deps.store, cluster);
+  const outage = await findOngoingOutage(deps.store, cluster);
+  if (outage !== undefined && outage.lead !== cluster && outage.clusters.includes(cluster ?? '')) return [];
   const affected = deps.clusters.filter(
-    ({ name }) => name === cluster || (outage !== undefined && isPartOf(outage, name)),
+    ({ name }) => name === cluster || (outage?.lead === cluster && isPartOf(outage, name)),
   );
   return limitMentions(affected.flatMap(({ notify = [] }) => notify));
 }

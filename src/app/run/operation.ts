@@ -40,7 +40,7 @@ export async function requestOperation<N extends Operation>(
       const incident = await ctx.deps.store.findOpenIncident(cluster.name);
       const isOngoing = incident !== null && incident.state !== 'mitigated';
       return isOngoing && baseline.targets.length > 0
-        ? loadIncidentDetails(ctx.deps.store, cluster.name, diagnosis)
+        ? { ...(await loadIncidentDetails(ctx.deps.store, cluster.name, diagnosis)), isRoutine: true }
         : null;
     },
     plan: (probed, run) => planRequestedOperation(ctx, cluster, request, probed, run),

@@ -12,7 +12,7 @@ import { planData, planMessage, type PlanView } from '../../chat/views/plan.ts';
 import { runData, runMessage } from '../../chat/views/run.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { Platform } from '../../domain/common/person.ts';
-import { findImpact } from '../../domain/incident/incident-impact.ts';
+import { listOpenProblems, type IncidentRecord } from '../../domain/incident/incident-record.ts';
 import type { Incident } from '../../domain/incident/incident.ts';
 import { getApprovalTerms, listRemainingApprovers } from '../../domain/policy/policy.ts';
 import { findApprovalRequest } from '../../domain/run/admission.ts';
@@ -29,12 +29,12 @@ import { findRecommendation } from './recommendation.ts';
 import { renderEntry, type RenderDeps } from './render-entry.ts';
 import { buildRunActions } from './run-actions.ts';
 import { findDaemonBackTime } from '../../domain/run/steps.ts';
-import { listProblemTitles } from '../../domain/problems/record.ts';
+import { toProblemKey } from '../../domain/observation/known-problems.ts';
+import { listProblems, type OpenProblem, type ProblemRecord } from '../../domain/problems/record.ts';
 import { summarizeImpact } from '../../domain/problems/instances.ts';
 import { loadRecord } from '../problems/stored-record.ts';
-import { findWatchState } from '../problems/stored-notices.ts';
-import { selectOwnedAlerts } from '../../domain/watch/ownership.ts';
-import { findLedOutage } from '../problems/stored-outages.ts';
+import { findOngoingOutage } from '../problems/stored-outages.ts';
+import { loadIncidentRecord } from '../problems/stored-incident-record.ts';
 
 export function createCardRenderer(deps: RenderDeps): CardPresenter {
   return {
@@ -52,7 +52,9 @@ export function createCardRenderer(deps: RenderDeps): CardPresenter {
           // A console follows a run through the run's own card.
           const isFollowed =
             platform === 'console' && (view.run?.state === 'approved' || view.run?.state === 'running');
-          const mentioned = incident.state === 'open' ? await loadIncidentMentions(deps, incident.cluster) : [];
+          // A card that follows that of a shared outage comes with a message that mentions people.
+          const isCall = incident.state === 'open' && view.owned.isGrouped !== true;
+          const mentioned = isCall ? await loadIncidentMentions(deps, incident.cluster) : [];
           return withTopic(
             deps,
             {
@@ -131,13 +133,12 @@ async function loadIncidentView(deps: RenderDeps, incident: Incident, platform: 
   const newestRun = newest === undefined ? null : await store.findRun(newest);
   const run = newestRun === null || isEnded(newestRun.state) ? null : newestRun;
   const { record, members: snapshot, ...stored } = await loadRecord(store, incident.cluster);
-  // A run that succeeded or brought LXD back after the last probe has changed what that probe found.
-  const repairedAt = newestRun?.state === 'succeeded' ? newestRun.endedAt : newestRun && findDaemonBackTime(newestRun);
-  const isOutdated = (repairedAt ?? 0) > (snapshot?.at ?? 0);
+  // A run that has brought LXD back has changed what the last probe found. Its verification is the next probe.
+  const isOutdated = ((newestRun && findDaemonBackTime(newestRun)) ?? 0) > (snapshot?.at ?? 0);
   const probe = isOutdated || incident.state === 'resolved' ? null : snapshot;
   const next = probe === null || run !== null ? undefined : stored.next;
-  const owned = selectOwnedAlerts(record, await findWatchState(store, incident.cluster), incident.id);
-  const notes = await store.listTimeline({ incident: incident.id, kind: 'note' });
+  const owned = await loadIncidentRecord(store, incident);
+  const outage = probe === null ? undefined : await findOngoingOutage(store, incident.cluster);
   const [opening] = await store.listTimeline({ incident: incident.id, kind: 'incident-opened' });
   // A console prints the run's own approval card directly below.
   const isRepeated = platform === 'console' && run !== null && isPending(run);
@@ -147,17 +148,25 @@ async function loadIncidentView(deps: RenderDeps, incident: Incident, platform: 
     incident,
     openedFor: opening?.says?.find((event) => event.code === 'incident-opened')?.title,
     memberStates: Object.entries(probe?.states ?? {}).map(([member, state]) => ({ member, state })),
-    problem: probe === null ? null : (listProblemTitles(owned)[0] ?? listProblemTitles(record)[0] ?? null),
+    problems: probe === null ? [] : selectProblems(owned, record),
     impact: probe === null ? null : summarizeImpact(record),
     nextStep: next?.title,
-    shared: probe === null ? undefined : await findLedOutage(store, incident.cluster),
-    impacts: notes.flatMap((entry) => findImpact(entry) ?? []),
+    shared: outage?.lead === incident.cluster ? outage : undefined,
+    owned,
     runs: incident.state === 'resolved' ? await loadRuns(store, [], incident.runs) : [],
     run,
     plan: run === null || isRepeated ? null : await findPlanView(deps, run, platform),
     now: deps.clock.nowMs(),
     actions: isRepeated ? [] : actions,
   };
+}
+
+/** Lists the incident's open problems or, if it has none, those of the cluster that nobody has dismissed. */
+function selectProblems(owned: IncidentRecord, record: ProblemRecord): readonly OpenProblem[] {
+  const keys = new Set(listOpenProblems(owned).map(toProblemKey));
+  const open = listProblems(record);
+  const own = open.filter((problem) => keys.has(toProblemKey(problem)));
+  return own.length > 0 ? own : open.filter((problem) => !(toProblemKey(problem) in owned.dismissed));
 }
 
 /** Returns null unless the run's card has an Approve button. */

@@ -2,7 +2,7 @@
 import { type Platform, isChatPrincipal, limitMentions } from '../../domain/common/person.ts';
 import type { Action } from '../../chat/message.ts';
 import { alertMessage, eventMessage } from '../../chat/views/thread.ts';
-import { findImpact, findUnreportedImpact } from '../../domain/incident/incident-impact.ts';
+import { findUnreportedImpact } from '../../domain/incident/incident-impact.ts';
 import { findApprovalRequest } from '../../domain/run/admission.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { isByLockstep, type TimelineEntry } from '../../domain/timeline/timeline.ts';
@@ -11,6 +11,7 @@ import type { FileAttachment, RenderedMessage } from '../../ports/chat.ts';
 import { buildCommandActions, buildAcceptActions } from '../button-tokens/command-button.ts';
 import { canChange, findCluster } from '../context/cluster-lookup.ts';
 import type { AppDeps } from '../context/deps.ts';
+import { loadIncidentRecord } from '../problems/stored-incident-record.ts';
 import { loadReportSubject, loadRuns, MAX_FILE_ENTRIES, renderExportFile } from '../incident/timeline-export.ts';
 import { loadPackaging } from '../status/run-history.ts';
 import { getApproverMentions, getIncidentMentions, loadIncidentMentions } from './mentions.ts';
@@ -41,10 +42,9 @@ async function loadImpact({ store }: RenderDeps, entry: TimelineEntry): Promise<
   const { incident, kind, sequence } = entry;
   if (incident === null || !['watch-said', 'incident-opened', 'incident-resolved'].includes(kind)) return null;
   const entries = await store.listTimeline({ incident, until: sequence, limit: MAX_FILE_ENTRIES });
-  if (kind === 'incident-resolved') {
-    const impacts = entries.flatMap((one) => findImpact(one) ?? []);
-    return formatPastImpact(impacts, await loadRuns(store, entries));
-  }
+  const resolved = kind === 'incident-resolved' ? await store.findIncident(incident) : null;
+  if (resolved !== null)
+    return formatPastImpact(await loadIncidentRecord(store, resolved), await loadRuns(store, entries));
   const impact = findUnreportedImpact(entries, entry);
   return impact === null ? null : formatImpact(impact);
 }

@@ -64,16 +64,16 @@ export async function inspectCluster(
 }
 
 /** Concurrent commands can share one probe, which is recorded only once. */
-const RECORDED = new WeakMap<AppDeps, WeakMap<ClusterObservation, Promise<void>>>();
+const RECORDED = new WeakMap<AppDeps, WeakMap<ClusterObservation, Promise<unknown>>>();
 
 export function recordOnce(
   deps: AppDeps,
   cluster: ClusterConfig,
   result: Pick<ClusterInspection, 'observation' | 'diagnosis'>,
-): Promise<void> {
+): Promise<unknown> {
   if (deps.store.isReadOnly === true) return Promise.resolve();
   const { observation } = result;
-  const all = RECORDED.get(deps) ?? new WeakMap<ClusterObservation, Promise<void>>();
+  const all = RECORDED.get(deps) ?? new WeakMap<ClusterObservation, Promise<unknown>>();
   RECORDED.set(deps, all);
   const recorded = all.get(observation) ?? recordProbeIfPossible(deps, cluster, result);
   all.set(observation, recorded);

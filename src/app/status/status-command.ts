@@ -21,6 +21,7 @@ import {
 import { inspectCluster, type ClusterInspection } from './inspect-cluster.ts';
 import { findActiveRun } from './active-run.ts';
 import { assessImpact } from '../../domain/problems/instances.ts';
+import { applyProbe } from '../problems/record-probe.ts';
 import { loadRecord } from '../problems/stored-record.ts';
 import { buildReportedTriage } from '../../planner/remediation/adapt-advice.ts';
 import { listOfferedWarnings } from '../../domain/problems/acceptance.ts';
@@ -58,7 +59,7 @@ async function postStatus(ctx: CommandContext, inspection: ClusterInspection, si
   });
   const thread = ctx.address.thread ?? root;
   if (sinceMs !== null)
-    await ctx.post({ message: await buildHistoryMessage(ctx, cluster, sinceMs), data: null }, thread);
+    await ctx.post({ message: await buildHistoryMessage(ctx, cluster, sinceMs, inspection), data: null }, thread);
   if (hasNoFindings(diagnosis)) return;
   await ctx.post(
     {
@@ -85,11 +86,18 @@ export async function explain(ctx: CommandContext, name: string | null): Promise
   }
 }
 
-export async function buildHistoryMessage(ctx: CommandContext, cluster: ClusterConfig, ms: number): Promise<Message> {
+/** A shell cannot record its `inspection`, and the service writes the record's times only every few minutes. */
+export async function buildHistoryMessage(
+  ctx: CommandContext,
+  cluster: ClusterConfig,
+  ms: number,
+  inspection?: ClusterInspection,
+): Promise<Message> {
   const to = ctx.deps.clock.nowMs();
   const { store } = ctx.deps;
   const all = await store.listTimeline({ cluster: cluster.name });
-  const { record } = await loadRecord(store, cluster.name);
+  const stored = await loadRecord(store, cluster.name);
+  const { record } = store.isReadOnly && inspection ? applyProbe(ctx.deps, stored.record, inspection) : stored;
   const incidents = await store.listIncidents({ cluster: cluster.name });
   const members = cluster.members.map(({ name }) => name);
   return historyMessage({

@@ -1,19 +1,18 @@
 /** Implements `watch accept` and `watch unaccept`. */
 import { heading, message, mono, nextCommand, nextStepBlock, note, text } from '../../chat/build.ts';
-import { listSightings, type Sighting } from '../../domain/problems/sightings.ts';
+import type { OpenProblem } from '../../domain/problems/record.ts';
 import { unprefixedCommand, type RichText } from '../../domain/common/rich-text.ts';
 import { ok, err, type Result } from '../../domain/common/result.ts';
 import { toAcceptButton, buildCommandActions } from '../button-tokens/command-button.ts';
 import { loadRecord, saveRecord, withRecordLock } from '../problems/stored-record.ts';
 import { inspectCluster } from '../status/inspect-cluster.ts';
-import { formatPlainFindingTitle } from '../../messages/findings/index.ts';
 import { ACCEPTANCE_TEXT } from '../../messages/acceptance.ts';
 import { formatPerson } from '../../domain/common/person.ts';
 import { formatMuteEndError, type MuteEndError } from '../../messages/watch.ts';
 import { changeAcceptances } from '../../domain/problems/advance.ts';
-import { getPackaging } from '../../domain/observation/packaging.ts';
 import {
   isAcceptable,
+  listHiddenWarnings,
   matchWarnings,
   nameWarnings,
   type NamedWarning,
@@ -52,8 +51,8 @@ export async function acceptWarning(
 
   const inspection = await inspectCluster(ctx, cluster);
   await inspection.closeProgress();
-  const pkg = getPackaging(inspection.diagnosis);
-  const all = nameWarnings(listSightings(inspection.diagnosis));
+  const { record } = await loadRecord(ctx.deps.store, cluster.name);
+  const all = nameWarnings(record.problems);
   const matching = args.warning === null ? all : matchWarnings(all, args.warning);
   const choices = matching.filter(({ problems }) => problems.every(isAcceptable));
   const [chosen] = choices;
@@ -63,9 +62,7 @@ export async function acceptWarning(
     const buttons = shown
       .filter((one) => !isOutage(one))
       .map(({ id, name }) => ({ ...toAcceptButton(cluster.name, id), label: name }));
-    const lines = shown.map(({ name, problems }) =>
-      text(mono(name), ` ${formatPlainFindingTitle(problems[0].finding, pkg)}`),
-    );
+    const lines = shown.map(({ name, problems }) => text(mono(name), ` ${problems[0].title}`));
     const more = choices.length > shown.length ? [note(ACCEPTANCE_TEXT.more(choices.length - shown.length))] : [];
     const problem = {
       code: 'missing-argument',
@@ -94,13 +91,20 @@ export async function acceptWarning(
     at: clock.nowMs(),
     until: until.value,
   };
-  const changes = new Map(problems.map(({ key, extent, isAlert }) => [key, { ...terms, extent, wasAlert: isAlert }]));
+  const hidden = problems.flatMap((problem) => listHiddenWarnings(problem, record.problems));
+  const changes = new Map(
+    [...problems, ...hidden].map((problem) => [
+      toProblemKey(problem),
+      { ...terms, extent: problem.extent ?? 0, wasAlert: problem.alertedAt !== null },
+    ]),
+  );
   if (!(await saveAcceptances(ctx, cluster, changes, ACCEPTANCE_TEXT.entry({ ...terms, name, reason }))))
     return rejectUnmatched(ctx, cluster, name, []);
   const summary = `${cluster.name}: ${ACCEPTANCE_TEXT.describe({ ...terms, name })}`;
   return message(summary, 'neutral', [
     text(summary),
-    text(`${formatPlainFindingTitle(problems[0].finding, pkg)}.`),
+    text(`${problems[0].title}.`),
+    ...(hidden.length === 0 ? [] : [text(ACCEPTANCE_TEXT.covers(nameWarnings(hidden).map((warning) => warning.name)))]),
     note(
       `${ACCEPTANCE_TEXT.effect()} ${ACCEPTANCE_TEXT.takeBack()}`,
       mono(`/lxd watch unaccept ${cluster.name} ${name}`),
@@ -125,13 +129,17 @@ export async function unacceptWarning(
     return reject(ctx, problem, unprefixedCommand(`watch list ${cluster.name}`));
   }
   const line = ACCEPTANCE_TEXT.takenBack(chosen.name);
-  await saveAcceptances(ctx, cluster, new Map(chosen.problems.map((one) => [toProblemKey(one), undefined])), line);
+  const isTakenBack = ({ accepted, lastSeenAt }: OpenProblem): boolean =>
+    lastSeenAt !== null && chosen.problems.some((own) => own.lastSeenAt === null && own.accepted?.at === accepted?.at);
+  // The warnings that were accepted with a lost source are taken back with it.
+  const problems = [...chosen.problems, ...record.problems.filter(isTakenBack)];
+  await saveAcceptances(ctx, cluster, new Map(problems.map((problem) => [toProblemKey(problem), undefined])), line);
   const summary = `${cluster.name}: ${line}`;
   return message(summary, 'neutral', [text(summary), nextCommand(`status ${cluster.name}`)]);
 }
 
-function isOutage({ problems }: NamedWarning<Sighting>): boolean {
-  return problems.some(({ isAlert }) => isAlert);
+function isOutage({ problems }: NamedWarning<OpenProblem>): boolean {
+  return problems.some(({ alertedAt }) => alertedAt !== null);
 }
 
 function parseEnd(typed: string | null, now: number): Result<number | null, MuteEndError> {
@@ -145,7 +153,7 @@ function rejectUnmatched(
   ctx: CommandContext,
   { name: cluster }: ClusterConfig,
   typed: string | null,
-  [other]: readonly NamedWarning<Sighting>[],
+  [other]: readonly NamedWarning<OpenProblem>[],
 ): Promise<null> {
   const status = unprefixedCommand(`status ${cluster}`);
   if (typed !== null && other !== undefined)

@@ -1,5 +1,5 @@
 /** Finds out whether an unreachable cluster is the only one, and follows a shared outage until its clusters return. */
-import pLimit, { type LimitFunction } from 'p-limit';
+import pLimit from 'p-limit';
 import { diagnose } from '../../planner/triage.ts';
 import { raceWithAbort } from '../../ports/abortable.ts';
 import { loadRecord } from '../problems/stored-record.ts';
@@ -14,34 +14,38 @@ import {
   noteReturnElsewhere,
   narrowOutage,
 } from '../../domain/watch/shared-outage.ts';
-import { loadSharedOutages, saveSharedOutage } from '../problems/stored-outages.ts';
+import { loadSharedOutages, saveSharedOutage, withOutagesLock } from '../problems/stored-outages.ts';
 import { recordProbeIfPossible, refreshIncidentCards } from '../problems/record-probe.ts';
-import { listNotificationAddresses, publishInChannel } from './publish-notification.ts';
-import { getWatchScope, findWatchSetting, getWatchPeriod, isMuted } from './watch-settings.ts';
+import {
+  findHiddenIncident,
+  listNotificationAddresses,
+  publishInChannel,
+  showIncident,
+} from './publish-notification.ts';
+import { getWatchScope, findWatchSetting, getWatchPeriod, isMuted, reportAfresh } from './watch-settings.ts';
 import { listFiringAlerts } from '../../domain/watch/watch-state.ts';
 import { SHARED_OUTAGE } from '../../messages/shared-outage.ts';
+import { joinSentences } from '../../text/grammar.ts';
 import { findWatchState } from '../problems/stored-notices.ts';
 import { findCluster } from '../context/cluster-lookup.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { type ClusterName, requireClusterName } from '../../domain/common/ids.ts';
 import type { Store } from '../../ports/store.ts';
 import type { WatchDeps } from './watch-deps.ts';
-import { isResolvedAutomatically, REOPEN_GRACE_MS } from '../../domain/incident/incident.ts';
 
 const SURVEY_CONCURRENCY = 16;
 /** The alert waits for the other clusters' probes, so none of them starts later than this. */
 const SURVEY_MS = 5_000;
 
-const locks = new WeakMap<Store, LimitFunction>();
-
 interface Peer extends Contact {
   readonly cluster: ClusterConfig;
   readonly periodMs: number;
+  readonly isMuted: boolean;
 }
 
 /**
  * Call it after each monitoring probe is recorded. `isAlertDue` says that people are about to be called. Returns the
- * shared outage that the cluster is part of, if it is unreachable or has that outage's incident.
+ * shared outage that the cluster is part of, if it is unreachable.
  */
 export async function correlateOutage(
   deps: WatchDeps,
@@ -53,15 +57,29 @@ export async function correlateOutage(
   const { lostAt } = contact;
   const findOwn = async (): Promise<SharedOutage | undefined> =>
     (await loadSharedOutages(store)).find((one) => isPartOf(one, cluster.name));
-  if ((lostAt === null || !isAlertDue) && (await findOwn()) === undefined) return null;
-  const lock = locks.get(store) ?? pLimit(1);
-  locks.set(store, lock);
-  return lock(async () => {
+  const isUntold = lostAt !== null && (isAlertDue || (await findHiddenIncident(store, cluster.name)) !== null);
+  if (!isUntold && (await findOwn()) === undefined) return null;
+  return withOutagesLock(store, async () => {
     const own = await findOwn();
-    const ongoing = own === undefined ? null : await followOutage(deps, own, advanceOutage(own, cluster.name, contact));
-    if (lostAt === null) return ongoing?.lead === cluster.name ? ongoing : null;
-    return ongoing ?? (isAlertDue ? detectOutage(deps, cluster, lostAt, stopping) : null);
+    if (own !== undefined) await followOutage(deps, cluster, own, advanceOutage(own, cluster.name, contact));
+    if (lostAt === null) return null;
+    const ongoing = await findOwn();
+    if (ongoing !== undefined) return ongoing;
+    if (isAlertDue) return detectOutage(deps, cluster, lostAt, stopping);
+    await callIfHidden(deps, cluster);
+    return null;
   });
+}
+
+/** The cluster was muted, not monitored or in another channel when its shared outage ended. */
+async function callIfHidden(deps: WatchDeps, cluster: ClusterConfig): Promise<void> {
+  const { store, clock } = deps;
+  if ((await findHiddenIncident(store, cluster.name)) === null) return;
+  if (isMuted(await findWatchSetting(store, cluster.name), clock.nowMs())) return;
+  await showIncident(deps, cluster);
+  const payload = { code: 'reachable', since: clock.nowMs(), mentions: true } as const;
+  await publishInChannel(deps, cluster, payload, SHARED_OUTAGE.missing([cluster.name]));
+  deps.outbox.kick();
 }
 
 async function loadContact(store: Store, cluster: ClusterName): Promise<Contact> {
@@ -69,14 +87,19 @@ async function loadContact(store: Store, cluster: ClusterName): Promise<Contact>
   return readContact(record, Object.values(members?.states ?? {}));
 }
 
-/** Lists the clusters that would raise an alert. */
+/** Lists the monitored clusters. */
 async function listPeers({ clusters, store, chats, clock }: WatchDeps): Promise<readonly Peer[]> {
   const peers: Peer[] = [];
   for (const cluster of clusters) {
     const setting = await findWatchSetting(store, cluster.name);
     const periodMs = getWatchPeriod(cluster, setting, getWatchScope(chats));
-    if (periodMs !== null && !isMuted(setting, clock.nowMs()))
-      peers.push({ cluster, periodMs, ...(await loadContact(store, cluster.name)) });
+    if (periodMs !== null)
+      peers.push({
+        cluster,
+        periodMs,
+        isMuted: isMuted(setting, clock.nowMs()),
+        ...(await loadContact(store, cluster.name)),
+      });
   }
   return peers;
 }
@@ -84,7 +107,9 @@ async function listPeers({ clusters, store, chats, clock }: WatchDeps): Promise<
 /** Probes the clusters that were last reached before `since`. */
 async function survey(deps: WatchDeps, since: number, stopping: AbortSignal): Promise<void> {
   const deadline = deps.clock.monotonicMs() + SURVEY_MS;
-  const outdated = (await listPeers(deps)).filter(({ probedAt, lostAt }) => lostAt === null && probedAt < since);
+  const outdated = (await listPeers(deps)).filter(
+    (peer) => !peer.isMuted && peer.lostAt === null && peer.probedAt < since,
+  );
   const limit = pLimit(SURVEY_CONCURRENCY);
   const probe = async ({ cluster }: Peer): Promise<void> => {
     if (deps.clock.monotonicMs() > deadline || stopping.aborted) return;
@@ -99,25 +124,17 @@ async function survey(deps: WatchDeps, since: number, stopping: AbortSignal): Pr
 
 async function detectOutage(
   deps: WatchDeps,
-  first: ClusterConfig,
+  lead: ClusterConfig,
   lostAt: number,
   stopping: AbortSignal,
 ): Promise<SharedOutage | null> {
   await survey(deps, lostAt, stopping);
-  const peers = await listPeers(deps);
+  const peers = (await listPeers(deps)).filter((peer) => !peer.isMuted);
   const lost = peers.filter((one) => one.lostAt !== null && isLostTogether(one.lostAt, lostAt, one.periodMs));
   if (lost.length < 2) return null;
   const answered = peers.filter((one) => one.lostAt === null && one.probedAt >= lostAt);
   const existing = await loadSharedOutages(deps.store);
   const isFree = (name: string): boolean => !existing.some((outage) => isPartOf(outage, name));
-  const lead =
-    (
-      await findPreviousLead(
-        deps,
-        first,
-        lost.filter(({ cluster }) => isFree(cluster.name)),
-      )
-    )?.cluster ?? first;
   const listJoining = (some: readonly Peer[]): readonly string[] =>
     some
       .map(({ cluster }) => cluster)
@@ -144,66 +161,97 @@ function isHeardWith(deps: WatchDeps, cluster: ClusterConfig, lead: ClusterConfi
   return listNotificationAddresses(deps, cluster).every(({ channel }) => channels.includes(channel));
 }
 
-/** A link that fails again reopens its incident, whichever cluster notices it first. */
-async function findPreviousLead(
+/** Stores what a probe of `cluster` has shown, and ends the outage once its clusters no longer belong together. */
+async function followOutage(
   deps: WatchDeps,
-  first: ClusterConfig,
-  lost: readonly Peer[],
-): Promise<Peer | undefined> {
-  const { store, clock } = deps;
-  const ownPeriodMs = lost.find(({ cluster }) => cluster.name === first.name)?.periodMs ?? 0;
-  for (const peer of lost) {
-    if (peer.periodMs > ownPeriodMs || !isHeardWith(deps, first, peer.cluster)) continue;
-    const [last] = await store.listIncidents({ cluster: peer.cluster.name, limit: 1 });
-    if (last?.severity !== 'critical' || !isResolvedAutomatically(last)) continue;
-    if (clock.nowMs() - (last.resolved?.at ?? 0) < REOPEN_GRACE_MS) return peer;
-  }
-  return undefined;
-}
-
-/** Returns null once the outage has ended. */
-async function followOutage(deps: WatchDeps, before: SharedOutage, probed: SharedOutage): Promise<SharedOutage | null> {
-  const { store, clock } = deps;
-  const save = async (after: SharedOutage | null): Promise<SharedOutage | null> => {
-    if (after === before) return after;
-    await saveSharedOutage(store, before.lead, after);
-    await refreshIncidentCards(store, requireClusterName(before.lead));
-    deps.outbox.kick();
-    return after;
-  };
-  const lead = findCluster(deps, probed.lead);
-  if (lead === undefined) return save(null);
-  const alerts = listFiringAlerts(await findWatchState(store, lead.name)).filter(
-    ({ kind }) => kind === 'member-unreachable',
-  );
-  if (alerts.length > 0 && probed.returnedAt === null && probed.elsewhere.length === 0) return save(probed);
-  const names = new Set([...probed.clusters, ...probed.elsewhere]);
-  const peers = (await listPeers(deps)).filter(({ cluster }) => names.has(cluster.name));
-  // The lead was muted, or its monitoring was turned off, before it called anyone.
-  if (alerts.length === 0 && !peers.some(({ cluster }) => cluster.name === lead.name)) return save(null);
-
-  const outage = noteReturnElsewhere(probed, peers);
-  const missing = peers.flatMap(({ cluster, lostAt }) => (lostAt === null ? [] : cluster.name));
-  const isFlapping = missing.length === 0 && alerts.some((one) => one.isFlapping);
-  if (isFlapping || !hasSettled(outage, peers, clock.nowMs())) return save(outage);
-  if (missing.length < peers.length) await announceReturn(deps, lead, outage, peers);
-  return save(narrowOutage(outage, missing));
-}
-
-/** If the lead is back, the missing clusters raise their own alert. Otherwise this notice is the call. */
-async function announceReturn(
-  deps: WatchDeps,
-  lead: ClusterConfig,
-  outage: SharedOutage,
-  peers: readonly Peer[],
+  cluster: ClusterConfig,
+  before: SharedOutage,
+  probed: SharedOutage,
 ): Promise<void> {
+  const { store, clock } = deps;
+  const isShown = await isShownByLead(deps, cluster, probed);
+  // Until something changes, only the lead looks at all clusters.
+  if (isShown && probed.returnedAt === null && cluster.name !== probed.lead) return saveChange(deps, before, probed);
+  const names = new Set([...probed.clusters, ...probed.elsewhere]);
+  const peers = (await listPeers(deps)).filter((peer) => names.has(peer.cluster.name));
+  const outage = noteReturnElsewhere(probed, peers);
+  const alerts = listFiringAlerts(await findWatchState(store, requireClusterName(outage.lead)));
+  const isFlapping = peers.every(({ lostAt }) => lostAt === null) && alerts.some((alert) => alert.isFlapping);
+  const isOver = !isFlapping && hasSettled(outage, peers, clock.nowMs());
+  if (isShown && peers.length > 1 && !isOver) return saveChange(deps, before, outage);
+  await saveChange(deps, before, null);
+  await regroup(deps, outage, peers);
+  deps.outbox.kick();
+}
+
+/** False if the lead is no longer monitored, or its card is closed although it still stands for this cluster. */
+async function isShownByLead(deps: WatchDeps, cluster: ClusterConfig, outage: SharedOutage): Promise<boolean> {
+  const { store, chats } = deps;
+  const lead = findCluster(deps, outage.lead);
+  if (lead === undefined) return false;
+  if (getWatchPeriod(lead, await findWatchSetting(store, lead.name), getWatchScope(chats)) === null) return false;
+  if (outage.returnedAt !== null || (await store.findOpenIncident(lead.name)) !== null) return true;
+  return (await findHiddenIncident(store, cluster.name)) === null;
+}
+
+async function saveChange(
+  { store, outbox }: WatchDeps,
+  before: SharedOutage,
+  after: SharedOutage | null,
+): Promise<void> {
+  if (after === before) return;
+  await saveSharedOutage(store, before.lead, after);
+  await refreshIncidentCards(store, requireClusterName(before.lead));
+  outbox.kick();
+}
+
+/**
+ * Says which clusters are back, and calls people once for those that are not. An incident that was resolved meanwhile
+ * was taken for the shared cause, so its cluster alerts again.
+ */
+async function regroup(deps: WatchDeps, outage: SharedOutage, peers: readonly Peer[]): Promise<void> {
+  const { store } = deps;
   const own = peers.filter(({ cluster }) => outage.clusters.includes(cluster.name));
-  const back = own.flatMap(({ cluster, lostAt }) => (lostAt === null ? cluster.name : []));
-  const missing = own.flatMap(({ cluster, lostAt }) => (lostAt === null ? [] : cluster.name));
+  const back = own.filter(({ lostAt }) => lostAt === null).map(({ cluster }) => cluster);
+  const missing = own.filter((peer) => peer.lostAt !== null && !peer.isMuted).map(({ cluster }) => cluster);
+  const hasReturn = peers.some(({ lostAt }) => lostAt === null);
+  const open: ClusterConfig[] = [];
+  for (const cluster of missing) {
+    if ((await store.findOpenIncident(cluster.name)) !== null) open.push(cluster);
+    else if (hasReturn || cluster.name !== outage.lead || peers.length < 2) await reportAfresh(deps, cluster.name);
+  }
+  const lead = open.find(({ name }) => name === outage.lead) ?? open[0];
+  const mentions = lead !== undefined && (hasReturn || lead.name !== outage.lead);
+  if (lead !== undefined) {
+    const lost = peers.filter(({ lostAt }) => lostAt !== null).map(({ cluster }) => cluster);
+    const joining = lost.filter(
+      (cluster) =>
+        outage.elsewhere.includes(cluster.name) ||
+        (isHeardWith(deps, cluster, lead) && (hasReturn || cluster.name !== outage.lead)),
+    );
+    await saveSharedOutage(
+      store,
+      lead.name,
+      narrowOutage(
+        outage,
+        lead.name,
+        joining.map(({ name }) => name),
+      ),
+    );
+    await showIncident(deps, lead);
+    await refreshIncidentCards(store, lead.name);
+  }
+  const speaker = lead ?? findCluster(deps, outage.lead);
+  if (speaker === undefined || (!hasReturn && !mentions)) return;
+  const toNames = (clusters: readonly ClusterConfig[]): readonly string[] => clusters.map(({ name }) => name);
+  const line = joinSentences(
+    hasReturn ? SHARED_OUTAGE.returned(toNames(back)) : null,
+    missing.length === 0 ? null : SHARED_OUTAGE.missing(toNames(missing)),
+  );
   const payload = {
     code: 'reachable',
-    since: outage.returnedAt ?? 0,
-    ...(missing.includes(lead.name) && { mentions: true as const }),
+    since: outage.returnedAt ?? deps.clock.nowMs(),
+    ...(mentions && { mentions }),
   } as const;
-  await publishInChannel(deps, lead, payload, SHARED_OUTAGE.returned(back, missing));
+  await publishInChannel(deps, speaker, payload, line);
 }

@@ -30,6 +30,12 @@ import {
   formatRepair,
 } from '../../messages/watch.ts';
 import type { Address } from '../../ports/chat.ts';
+import type { Store } from '../../ports/store.ts';
+import type { ClusterName } from '../../domain/common/ids.ts';
+import { takeProblems } from '../../domain/incident/incident-record.ts';
+import { listProblemRows } from '../../domain/incident/problem-rows.ts';
+import type { SharedOutage } from '../../domain/watch/shared-outage.ts';
+import { loadIncidentRecord, updateIncidentRecord } from '../problems/stored-incident-record.ts';
 import {
   buildIncidentRequest,
   MAX_TITLE_LENGTH,
@@ -52,8 +58,8 @@ const MAX_EVIDENCE_LENGTH = 2_000;
 const MAX_EVIDENCE_LINES = 6;
 /** Number of recent timeline entries to search for a duplicate of a notification. */
 const DEDUPE_WINDOW = 200;
-/** Number of recent runs to search for the one that repaired the cluster. */
-const RECENT_RUNS = 5;
+/** Number of recent runs to search for those that repaired the cluster. */
+const RECENT_RUNS = 10;
 
 type NotificationOfKind<K extends WatchNotification['kind']> = Extract<WatchNotification, { readonly kind: K }>;
 
@@ -67,12 +73,14 @@ export async function publishNotification(
       await publishAlert(deps, cluster, notification);
       break;
     case 'warning':
+      await showIncident(deps, cluster);
       await publishWarnings(deps, cluster, notification);
       break;
     case 'back':
       await publishReturn(deps, cluster, notification);
       break;
     case 'mitigated':
+      await showIncident(deps, cluster);
       await publishMitigation(deps, cluster, notification);
       break;
     case 'over':
@@ -95,6 +103,21 @@ export function listNotificationAddresses(
   return [{ platform: 'console', channel: 'console', user: null, thread: null }];
 }
 
+/** Gives the cluster's unresolved incident its cards, if the card of a shared outage has stood for it so far. */
+export async function showIncident(deps: WatchDeps, cluster: ClusterConfig): Promise<void> {
+  const incident = await findHiddenIncident(deps.store, cluster.name);
+  if (incident === null) return;
+  const subject = { kind: 'incident', incident: incident.id } as const;
+  for (const address of listNotificationAddresses(deps, cluster))
+    await deps.store.addCard({ id: deps.ids.messageId(), subject, address, parent: null });
+}
+
+export async function findHiddenIncident(store: Store, cluster: ClusterName): Promise<Incident | null> {
+  const incident = await store.findOpenIncident(cluster);
+  if (incident === null) return null;
+  return (await store.listCards({ kind: 'incident', incident: incident.id })).length === 0 ? incident : null;
+}
+
 async function publishAlert(
   deps: WatchDeps,
   cluster: ClusterConfig,
@@ -109,7 +132,10 @@ async function publishAlert(
     because: { findings: notification.alerts.map(({ kind }) => kind), since: notification.badSince },
     isUnrelated: await isUnrelatedToLastIncident(deps.store, cluster.name, notification.problems),
   };
-  const joined = notification.isNew ? await openIncident(deps, cluster, details) : before;
+  const { shared } = notification;
+  const isFollower = shared !== undefined && shared.lead !== cluster.name;
+  if (!isFollower) await showIncident(deps, cluster);
+  const joined = notification.isNew ? await openIncident(deps, cluster, details, notification) : before;
   const incident = joined === null ? null : await escalateIncident(deps, joined, details);
   // An incident that opens, reopens or escalates mentions people itself.
   const isUnchanged = incident !== null && incident.state === before?.state && incident.severity === before.severity;
@@ -125,7 +151,7 @@ async function publishAlert(
       ...(index > 0 && isImpliedBy(alert, notification.alerts[0]) && { isImplied: true }),
     };
     return {
-      ...buildEntry(cluster, incident, payload, formatAlert(alert, lead, pkg)),
+      ...buildEntry(cluster, incident, payload, formatAlert(alert, { ...lead, shared: undefined }, pkg)),
       // During a longer incident, log lines can be from an earlier outage.
       ...(before === null ? dateFinding(finding, interval) : { happenedAt: interval.at }),
       finding: alert.kind,
@@ -134,7 +160,9 @@ async function publishAlert(
     };
   });
   await publishEntries(deps, cluster, entries);
-  if (incident === null || incident.reopens === (before?.reopens ?? 0)) return;
+  if (incident === null) return;
+  if (isFollower) return inheritAcknowledgment(deps, incident, shared);
+  if (incident.reopens === (before?.reopens ?? 0)) return;
   // The incident's card may have scrolled out of sight, and an edit notifies nobody.
   await publishInChannel(
     deps,
@@ -142,6 +170,17 @@ async function publishAlert(
     { code: 'relapse', since: interval.at },
     formatRelapse(incident, details.title),
   );
+}
+
+/** The card of a shared outage can be acknowledged before each of its clusters has an incident. */
+async function inheritAcknowledgment(
+  deps: WatchDeps,
+  { id, cluster }: Incident,
+  { acknowledged }: SharedOutage,
+): Promise<void> {
+  if (acknowledged?.clusters.includes(cluster) !== true) return;
+  const attribution = { at: deps.clock.nowMs(), by: acknowledged.by };
+  await deps.store.changeIncident({ incident: id, change: { kind: 'acknowledge' }, attribution });
 }
 
 /** The step of the first alert, such as a lost quorum, is to bring these very hosts back. */
@@ -165,6 +204,7 @@ async function openIncident(
   deps: WatchDeps,
   cluster: ClusterConfig,
   details: IncidentDetails,
+  { problems, shared }: NotificationOfKind<'trouble'>,
 ): Promise<Incident | null> {
   const [primary, ...others] = listNotificationAddresses(deps, cluster);
   if (primary === undefined) {
@@ -173,10 +213,16 @@ async function openIncident(
     });
     return null;
   }
-  const opened = await deps.store.openIncident(
-    buildIncidentRequest(deps, cluster, details, ACTOR, [primary, ...others]),
+  const request = buildIncidentRequest(deps, cluster, details, ACTOR, [primary, ...others]);
+  const isGrouped = shared !== undefined && shared.lead !== cluster.name;
+  const { kind, incident } = await deps.store.openIncident(
+    isGrouped ? { ...request, card: null, mirrors: [] } : request,
   );
-  return opened.incident;
+  await updateIncidentRecord(deps.store, incident, (owned, record) => ({
+    ...takeProblems(owned, record, problems),
+    ...(kind === 'opened' && isGrouped && { isGrouped }),
+  }));
+  return incident;
 }
 
 /**
@@ -268,7 +314,7 @@ export async function postEntry(deps: WatchDeps, cluster: ClusterConfig, { seque
   }
 }
 
-/** An incident that a user has opened keeps its state. */
+/** An incident that is left to users only gets a note. */
 async function publishMitigation(
   deps: WatchDeps,
   cluster: ClusterConfig,
@@ -280,15 +326,12 @@ async function publishMitigation(
   await appendOnce(deps, [
     { ...buildEntry(cluster, incident, { code: 'over', since: goodSince }, why), happenedAt: goodSince },
   ]);
-  if (incident.origin !== 'watch' || incident.state === 'mitigated') return;
+  if (incident.state === 'mitigated' || (await loadIncidentRecord(deps.store, incident)).isLeftToUsers) return;
   const attribution = { at: deps.clock.nowMs(), by: ACTOR };
   await deps.store.changeIncident({ incident: incident.id, change: { kind: 'mitigate', why }, attribution });
 }
 
-/**
- * Resolves an incident that monitoring opened or that is mitigated. Any other incident only gets a note, and is left
- * for a user to resolve.
- */
+/** Resolves the incident. One that is left to users only gets a note. */
 async function publishAllClear(
   deps: WatchDeps,
   cluster: ClusterConfig,
@@ -296,16 +339,14 @@ async function publishAllClear(
 ): Promise<void> {
   const incident = await deps.store.findOpenIncident(cluster.name);
   if (incident === null) return;
+  const owned = await loadIncidentRecord(deps.store, incident);
   const runs = await deps.store.listRuns({ cluster: cluster.name, limit: RECENT_RUNS });
-  // A refresh hold often follows the repair, and is never the repair itself.
-  const run = runs
-    .filter(({ strategy }) => strategy !== 'hold' && strategy !== 'unhold')
-    .find(({ startedAt, endedAt }) => startedAt !== null && (endedAt ?? 0) >= incident.opened.at);
+  const rows = listProblemRows(owned, runs.toReversed(), deps.clock.nowMs());
   const summary = joinSentences(
-    formatAlertResolved(notification, formatRepair(run)),
+    formatAlertResolved(notification, formatRepair(rows)),
     ...notification.unchecked.map(formatUnchecked),
   );
-  if (incident.origin === 'watch' || incident.state === 'mitigated') {
+  if (!owned.isLeftToUsers) {
     const moment = { at: deps.clock.nowMs(), by: ACTOR };
     await deps.store.changeIncident({
       incident: incident.id,

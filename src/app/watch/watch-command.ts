@@ -49,7 +49,7 @@ import { formatClusterChoice } from '../../messages/answers/parse-errors.ts';
 import { applyRestart, listFiringAlerts } from '../../domain/watch/watch-state.ts';
 import { loadRecord } from '../problems/stored-record.ts';
 import { findWatchState } from '../problems/stored-notices.ts';
-import { findAcceptanceEnd, listAccepted } from '../../domain/problems/acceptance.ts';
+import { hasExpired, listAccepted } from '../../domain/problems/acceptance.ts';
 import { acceptWarning, unacceptWarning, type AcceptArgs } from './accept-warning.ts';
 import type { Message } from '../../chat/message.ts';
 import { findWebhookFailure } from './webhook-health.ts';
@@ -197,7 +197,7 @@ async function loadWatchStatus({ deps }: CommandContext, cluster: ClusterConfig)
   const { record, members } = await loadRecord(store, cluster.name);
   return {
     cluster: cluster.name,
-    accepted: listAccepted(record.problems).filter((one) => findAcceptanceEnd(one, clock.nowMs()) === null),
+    accepted: listAccepted(record.problems).filter((warning) => !hasExpired(warning, clock.nowMs())),
     periodMs: getWatchPeriod(cluster, setting, getWatchScope(deps.chats)),
     by: setting.by,
     mutedUntil: isMuted(setting, clock.nowMs()) ? setting.mutedUntil : null,

@@ -11,20 +11,9 @@ import { buildRemediationList } from '../../planner/remediation/remediation-list
 import { buildAdviceContext, diagnose } from '../../planner/triage.ts';
 import { isRunInProgress, type Run, toActiveRun } from '../../domain/run/run.ts';
 import { assessDiagnosis, type Alert, type Assessment } from '../../domain/watch/assessment.ts';
-import {
-  decideNotifications,
-  isInGracePeriod,
-  type WatchConditions,
-  type WatchDecision,
-} from '../../domain/watch/decide.ts';
+import { decideNotifications, isInGracePeriod, type WatchDecision } from '../../domain/watch/decide.ts';
 import { listUpdateFindings } from '../../domain/watch/update-findings.ts';
-import {
-  shouldPersistState,
-  type WatchState,
-  applyRestart,
-  listFiringAlerts,
-  assignIncident,
-} from '../../domain/watch/watch-state.ts';
+import { shouldPersistState, type WatchState, applyRestart, listFiringAlerts } from '../../domain/watch/watch-state.ts';
 import { raceWithAbort } from '../../ports/abortable.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import { type Store, StoreError } from '../../ports/store.ts';
@@ -35,8 +24,7 @@ import type { WatchDeps } from './watch-deps.ts';
 import { getWatchPeriod, isMuted, type WatchSetting } from './watch-settings.ts';
 import { isLinkTestDue } from '../../domain/watch/schedule.ts';
 import { getRunScope } from '../../domain/watch/run-scope.ts';
-import { findLastResolved } from '../incident/incidents.ts';
-import { recordProbe, applyProbe } from '../problems/record-probe.ts';
+import { recordProbe, applyProbe, type Recorded } from '../problems/record-probe.ts';
 import { loadRecord } from '../problems/stored-record.ts';
 import { toProblemKey } from '../../domain/observation/known-problems.ts';
 import { findCluster } from '../context/cluster-lookup.ts';
@@ -105,18 +93,7 @@ async function runPass(
   // A run that started, went on or ended during the probe has also affected its result.
   const runs = [runBefore, run].filter((one) => one !== null);
   const scope = getRunScope(runs);
-  const incident = await store.findOpenIncident(cluster.name);
-  const conditions: WatchConditions = {
-    isMuted: isMuted(setting, deps.clock.nowMs()),
-    awaitsRun: runs.length > 0,
-    holdsIncident: scope !== null || runs.some((one) => one.incident === incident?.id),
-    incident: incident && {
-      id: incident.id,
-      openedAt: incident.opened.at,
-      isMitigated: incident.state === 'mitigated',
-    },
-    lastResolvedAt: incident && ((await findLastResolved(store, cluster.name))?.resolved?.at ?? null),
-  };
+  const conditions = { isMuted: isMuted(setting, deps.clock.nowMs()), awaitsRun: runs.length > 0 };
   const updateState = updateChecker === null ? {} : await updateChecker.loadState(cluster.name);
   const updates = listUpdateFindings({ observation, diagnosis, updateChecks: updateState, releases });
   const snapshot = { cluster, observation, diagnosis, releases };
@@ -136,26 +113,20 @@ async function runPass(
   });
   const assessment = { ...assessed, warnings: [...assessed.warnings, ...updateWarnings] };
   const told = applyRestart(before.state, setting.onSince ?? null);
-  const decide = (from: WatchState, record: ProblemRecord): WatchDecision => {
+  const decide = (from: WatchState, { record, incident }: Recorded): WatchDecision => {
     const alerts =
       conditions.isMuted || isInGracePeriod(from, assessment) ? [] : listAlertSamples(from, record, assessment);
     const isSilenced = conditions.isMuted || (scope !== null && alerts.length === 0);
     deps.metrics?.recordAlerts({ cluster: cluster.name, alerts, isSilenced });
-    return decideNotifications(from, record, assessment, conditions);
+    const holdsIncident = scope !== null || runs.some((one) => one.incident === incident?.id);
+    return decideNotifications(from, record, assessment, { ...conditions, holdsIncident, incident });
   };
   try {
-    const record = await recordProbe(deps, cluster, diagnosis, observation);
-    const own = decide(told, record);
-    const isAlertDue = own.notifications.some((one) => one.kind === 'trouble' && one.isNew);
+    const { notifications, again, state } = decide(told, await recordProbe(deps, cluster, diagnosis, observation));
+    const isAlertDue = notifications.some((one) => one.kind === 'trouble' && one.isNew);
     const shared = await correlateOutage(deps, cluster, { isAlertDue, stopping });
-    // The incident of a shared outage stays open until the outage has ended, and the other clusters' alerts wait.
-    const held = shared?.lead === cluster.name ? { holdsIncident: true } : { isMuted: true };
-    const { notifications, again, ...decided } =
-      shared === null ? own : decideNotifications(told, record, assessment, { ...conditions, ...held });
-    const isShared = shared !== null && !diagnosis.members.some(({ reachable }) => reachable);
     for (const one of notifications)
-      await publishNotification(deps, cluster, one.kind === 'trouble' && isShared ? { ...one, shared } : one);
-    const state = assignIncident(decided.state, (await store.findOpenIncident(cluster.name))?.id ?? null);
+      await publishNotification(deps, cluster, one.kind === 'trouble' && shared !== null ? { ...one, shared } : one);
     if (notifications.some(({ kind }) => kind === 'trouble')) await postIncidentLog(deps, cluster, diagnosis, stopping);
     // Do not query the members for updates while a run is executing on them.
     if (!conditions.awaitsRun) updateChecker?.check(cluster, observation);
@@ -165,7 +136,7 @@ async function runPass(
     if (!(error instanceof StoreError)) throw error;
     const { record } = applyProbe(deps, (before.failure ?? (await loadRecord(store, cluster.name))).record, snapshot);
     const failure = { ...(before.failure ?? { state: told, isReported: false, goodPasses: 0 }), record };
-    const decision = decide(failure.state, record);
+    const decision = decide(failure.state, { record, incident: null });
     const report = { error, failure, decision, pkg: getPackaging(diagnosis), isMuted: conditions.isMuted };
     return { ...before, again: decision.again, failure: await reportUnrecorded(deps, cluster, report) };
   }

@@ -18,7 +18,7 @@ const DEFAULT_PERIOD_MS = 60_000;
 const SETTING = z.object({
   /** Whether a user turned monitoring on or off, or null to follow the configuration. */
   on: z.boolean().nullable().catch(null),
-  /** When a user last turned monitoring on while it was off, in ms since the epoch. */
+  /** When monitoring last started afresh, as after `watch on`, in ms since the epoch. */
   onSince: z.number().optional().catch(undefined),
   /** Start of a mute that was set in advance, in ms since the epoch. */
   mutedFrom: z.number().optional().catch(undefined),
@@ -62,7 +62,11 @@ export function findScheduledMute(
 }
 
 export async function findWatchSetting(store: Pick<Store, 'getMeta'>, cluster: ClusterName): Promise<WatchSetting> {
-  return SETTING.safeParse(parseJson(await store.getMeta(META_KEYS.watchSetting(cluster)))).data ?? NO_OVERRIDE;
+  const setting =
+    SETTING.safeParse(parseJson(await store.getMeta(META_KEYS.watchSetting(cluster)))).data ?? NO_OVERRIDE;
+  // People may have heard more since a restored backup was made.
+  const restoredAt = Number(await store.getMeta(META_KEYS.restoredAt));
+  return restoredAt > (setting.onSince ?? 0) ? { ...setting, onSince: restoredAt } : setting;
 }
 
 export async function saveWatchSetting(
@@ -71,6 +75,14 @@ export async function saveWatchSetting(
   setting: WatchSetting,
 ): Promise<void> {
   await store.setMeta(META_KEYS.watchSetting(cluster), JSON.stringify(setting));
+}
+
+/** Makes monitoring report the cluster's current problems again. */
+export async function reportAfresh(
+  { store, clock }: Pick<WatchDeps, 'store' | 'clock'>,
+  cluster: ClusterName,
+): Promise<void> {
+  await saveWatchSetting(store, cluster, { ...(await findWatchSetting(store, cluster)), onSince: clock.nowMs() });
 }
 
 /** A mute that stayed stored would apply again if the clock were set back. */

@@ -5,9 +5,12 @@ import type { InstanceImpact } from '../../domain/message-params/impact.ts';
 import { formatImpact, formatPastImpact } from '../../messages/impact.ts';
 import type { IncidentData, IncidentsData } from '../../json/data.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
-import type { Incident, Attribution } from '../../domain/incident/incident.ts';
+import type { IncidentRecord } from '../../domain/incident/incident-record.ts';
+import type { OpenProblem } from '../../domain/problems/record.ts';
+import { groupBy } from '../../domain/common/group-by.ts';
+import { hasUserTitle, type Incident, type Attribution } from '../../domain/incident/incident.ts';
 import { isPending, type Run } from '../../domain/run/run.ts';
-import { truncateSentences } from '../../text/grammar.ts';
+import { truncateSentences, truncateTitle } from '../../text/grammar.ts';
 import { heading, message, nextCommand, note, table, text, type Part, strong } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
 import { clockTime, isoTime, shortTime } from '../../messages/cards/values.ts';
@@ -63,16 +66,15 @@ export interface IncidentView {
   readonly openedFor?: string | undefined;
   /** The state of each member at the last probe. Empty before the first probe. */
   readonly memberStates: readonly MemberStateEntry[];
-  /** The title of the most severe problem at the last probe. Null if there was none, or if that probe is outdated. */
-  readonly problem: string | null;
+  /** The open problems at the last probe, worst first. Empty if that probe is outdated. */
+  readonly problems: readonly OpenProblem[];
   /** The title of the step that `status` would show. */
   readonly nextStep?: string | undefined;
   /** Set while the incident stands for several clusters. */
   readonly shared?: SharedOutage | undefined;
   /** The affected instances at the last probe, or null if that is outdated. */
   readonly impact: InstanceImpact | null;
-  /** Every impact that was recorded during the incident. */
-  readonly impacts: readonly InstanceImpact[];
+  readonly owned: IncidentRecord;
   /** The runs of a resolved incident. */
   readonly runs: readonly Run[];
   /** The recovery run that is in progress or is waiting for an approval or an operator decision. */
@@ -95,7 +97,7 @@ export function incidentMessage(view: IncidentView, pkg: Packaging): Message {
   const title = `${incident.cluster}: ${headline}`;
   return message(
     title,
-    run === null ? getCardTone(view) : view.plan !== null && isPending(run) ? getPlanTone(view.plan) : getRunTone(run),
+    getCardTone(view),
     [
       heading(title),
       ...descriptionBlocks(view, headline, pkg),
@@ -128,7 +130,7 @@ function formatIncidentHeadline(view: IncidentView, pkg: Packaging): string {
   if (run !== null) return formatRunHeadline(run);
   if (incident.state === 'resolved') return INCIDENT_CARD.resolved(incident);
   if (incident.state === 'mitigated') return INCIDENT_CARD.mitigated(incident);
-  const problem = incident.origin === 'person' ? incident.title : (view.problem ?? incident.title);
+  const problem = hasUserTitle(incident) ? incident.title : (view.problems[0]?.title ?? incident.title);
   const headline = formatOutage(view, pkg) ?? truncateSentences(problem, MAX_HEADLINE_LENGTH);
   return incident.lead === null ? INCIDENT_CARD.unassigned(headline) : headline;
 }
@@ -145,28 +147,53 @@ const MAX_DESCRIPTION_LENGTH = 170;
 /** Maximum lines of a run's explanation on the incident card. The run's own card in the thread shows more. */
 const MAX_EXPLANATION_LINES = 3;
 
+/** The other problems are counted. */
+const MAX_PROBLEMS = 4;
+const MAX_PROBLEM_LENGTH = 90;
+
 /**
- * Describes the current problem, the one that the incident began with if that differs, and the affected instances. It
- * omits what the headline says. Once a run has started, the problems make room for its progress.
+ * Lists the open problems, the one that the incident began with if that differs, and the affected instances. It omits
+ * what the headline says. Once a run has started, the problems make room for its progress.
  */
 function descriptionBlocks(view: IncidentView, headline: string, pkg: Packaging): readonly Block[] {
-  const { incident, run, problem, impact, impacts, openedFor = incident.title } = view;
+  const { incident, run, problems, impact, owned } = view;
+  const openedFor = hasUserTitle(incident) ? incident.title : (view.openedFor ?? incident.title);
   const hasStarted = run !== null && !isPending(run);
-  // A plan that gives members up is long, and its problem says more than the members' states.
-  const outage =
-    view.plan !== null && problem !== null && declaresDead(view.plan.plan.strategy) ? null : formatOutage(view, pkg);
-  const current = [outage, hasStarted ? null : problem]
-    .flatMap((one) => (one === null || headline.includes(one) ? [] : [`${one.replace(/\.$/, '')}.`]))
-    .join(' ');
-  const isTitleShown = run !== null || openedFor === problem || headline.includes(openedFor);
-  const instances =
-    incident.state === 'resolved' ? formatPastImpact(impacts, view.runs) : impact && formatImpact(impact);
+  // A plan that gives members up is long, and its worst problem says more than the members' states.
+  const isLongPlan = view.plan !== null && problems.length > 0 && declaresDead(view.plan.plan.strategy);
+  const outage = isLongPlan ? null : formatOutage(view, pkg);
+  const listed = hasStarted
+    ? []
+    : listProblemLines(isLongPlan ? problems.slice(0, 1) : problems).filter((line) => !headline.includes(line));
+  const current = [...(outage === null || headline.includes(outage) ? [] : [outage]), ...listed];
+  const isTitleShown =
+    run !== null || problems.some(({ title }) => title === openedFor) || headline.includes(openedFor);
+  const instances = incident.state === 'resolved' ? formatPastImpact(owned, view.runs) : impact && formatImpact(impact);
   return [
-    truncateSentences(current, MAX_DESCRIPTION_LENGTH),
+    ...(listed.length > 1
+      ? fitProblems(listed)
+      : [truncateSentences(current.map(endSentence).join(' '), MAX_DESCRIPTION_LENGTH)]),
     isTitleShown ? '' : truncateSentences(INCIDENT_CARD.openedFor(openedFor), MAX_DESCRIPTION_LENGTH),
     incident.resolved === null || incident.mitigated === null ? '' : INCIDENT_CARD.mitigation(incident),
     instances ?? '',
   ].flatMap((line) => (line === '' ? [] : [text(line)]));
+}
+
+function listProblemLines(problems: readonly OpenProblem[]): readonly string[] {
+  return groupBy(problems, ({ title }) => title).map((group) => {
+    const title = group[0]?.title ?? '';
+    return group.every(({ lastSeenAt }) => lastSeenAt !== null) ? INCIDENT_CARD.unverified(title) : title;
+  });
+}
+
+function fitProblems(lines: readonly string[]): readonly string[] {
+  const shown = lines.length > MAX_PROBLEMS ? lines.slice(0, MAX_PROBLEMS - 1) : lines;
+  const more = shown.length < lines.length ? [INCIDENT_CARD.moreProblems(lines.length - shown.length)] : [];
+  return [...shown.map((line) => truncateTitle(line, MAX_PROBLEM_LENGTH)), ...more].map((line) => `• ${line}`);
+}
+
+function endSentence(line: string): string {
+  return `${line.replace(/\.$/, '')}.`;
 }
 
 /** Builds the resolution summary, if there is one, and the footer: the IDs, severity, opening time and lead. */
@@ -225,9 +252,13 @@ export function incidentsMessage(
   ]);
 }
 
-/** A mitigated incident is not green while instances are still down. */
-function getCardTone({ incident, impact }: IncidentView): Tone {
-  return incident.state === 'mitigated' && (impact?.down.count ?? 0) > 0 ? 'warning' : getTone(incident);
+/** The card has the color of its worst problem, except while it shows the progress of a run. */
+function getCardTone({ incident, run, plan, problems, impact }: IncidentView): Tone {
+  if (run !== null && !isPending(run)) return getRunTone(run);
+  if (problems.some(({ isAlert }) => isAlert)) return 'danger';
+  if (run !== null) return plan === null ? getRunTone(run) : getPlanTone(plan);
+  const isAffected = problems.length > 0 || (impact !== null && impact.down.count + impact.unknown.count > 0);
+  return incident.state === 'mitigated' && isAffected ? 'warning' : getTone(incident);
 }
 
 function getTone({ state, severity }: Incident): Tone {

@@ -67,6 +67,7 @@ export function toOverviewRow(
   const remarks = [
     ...(health === 'ok' ? [] : listProblems(diagnosis)),
     health === 'ok' || impact.down.count === 0 ? null : OVERVIEW_CARD.instancesDown(impact.down.count),
+    health === 'ok' || impact.unknown.count === 0 ? null : OVERVIEW_CARD.instancesSilent(impact.unknown.count),
     incident && OVERVIEW_CARD.incident(incident),
     run && OVERVIEW_CARD.run(run),
     ...work,

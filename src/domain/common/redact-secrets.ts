@@ -21,6 +21,13 @@ const PATTERNS: readonly RegExp[] = [
   // A full line of a PEM body. Both cases rule out a hexadecimal hash.
   /(^|\]: )(?=[\w+/]{0,76}[a-z])(?=[\w+/]{0,76}[A-Z])[A-Za-z0-9+/]{64,76}$/g,
   /(:\/\/[^\s/:@]{0,200}:)[^\s/@]+(?=@)/g,
+  // A key of Ceph, and the signature of a presigned URL.
+  /()\bAQ[A-Za-z0-9+/]{36}==/g,
+  /(\b(?:[\w-]{0,20}signature|sig)=)[^\s"'&\\]+/gi,
+  // A setting with a dot or an underscore in its name, as Go prints a map or a client takes its arguments.
+  new RegExp(String.raw`(\w[._](?:${SECRET_WORD})(?:: ?| ))(?!(?:is|was|has|must|cannot|for|and|to)\b)${VALUE}`, 'gi'),
+  // After `token:`, an error message goes on in words.
+  /(\btoken: )(?=[a-z]{0,200}[^a-z\s"'\\.,:;])(?![A-Z][a-z]{0,20}\b[ :])[^\s"'&\\]+/g,
   new RegExp(String.raw`(${SECRET_KEY}(?:=|\\?": ?))${VALUE}`, 'gi'),
   new RegExp(String.raw`((?:\b(?:password|secret): |--(?:${SECRET_WORD}) |--key[ =]))${VALUE}`, 'gi'),
 ];

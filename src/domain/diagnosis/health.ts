@@ -4,7 +4,6 @@ import type { SlowHost } from '../message-params/finding-params.ts';
 import type { Diagnosis } from './types.ts';
 import { getUrgency } from '../finding/checks.ts';
 import { isRunning } from '../cluster/liveness.ts';
-import type { Finding } from '../finding/finding.ts';
 
 /** From best to worst. `unknown` outranks `warning`, because a cluster that cannot be probed may be down. */
 const HEALTH_STATES = ['ok', 'warning', 'unknown', 'critical'] as const;
@@ -13,7 +12,7 @@ export type Health = (typeof HEALTH_STATES)[number];
 
 /**
  * The most severe finding determines the health. If no member could be probed, the findings describe Lockstep's access
- * and not the cluster, so the health is unknown.
+ * and not the cluster, so the health is unknown. It is also unknown while a critical problem is out of sight.
  */
 export function assessHealth(diagnosis: Diagnosis): Health {
   const { findings, members } = diagnosis;
@@ -22,13 +21,8 @@ export function assessHealth(diagnosis: Diagnosis): Health {
   const isStateUnknown = members.every(({ phase }) => phase === 'unknown');
   const relevant = findings.filter(({ kind }) => kind !== 'not-root' || !isStateUnknown);
   if (relevant.some(({ severity }) => severity === 'critical')) return 'critical';
-  if (isStateUnknown || findings.some(mayBeCritical)) return 'unknown';
+  if (isStateUnknown || diagnosis.unverified?.some(({ severity }) => severity === 'critical')) return 'unknown';
   return isHealthy(diagnosis) ? 'ok' : 'warning';
-}
-
-/** Whether the finding stands for a critical problem that is out of sight. */
-export function mayBeCritical({ kind, says }: Finding): boolean {
-  return kind === 'source-unreadable' && says.of === 'problem' && says.wasCritical;
 }
 
 /**

@@ -61,7 +61,9 @@ type Fate = 'down' | 'unknown' | 'changing' | null;
 
 function getFate(assessment: MemberAssessment, diagnosis: Diagnosis): Fate {
   const { member, reachable, instances, isSilent, row } = assessment;
-  if (listDownHosts(diagnosis).includes(member) || listMembers(diagnosis, 'declared-dead').has(member)) return 'down';
+  if (listMembers(diagnosis, 'declared-dead').has(member)) return 'down';
+  // A host that is only cut off keeps running its instances.
+  if (listDownHosts(diagnosis).includes(member)) return 'unknown';
   if (reachable) {
     if (instances === null) return null;
     if (!isDown(assessment)) return findLiveRow(diagnosis.rows, member)?.state === 'created' ? 'changing' : null;

@@ -57,7 +57,7 @@ import { partitionRules } from './database/partitions.ts';
 import { lacksDatabase, servesDatabase } from '../cluster/liveness.ts';
 import { memberNames } from '../common/ids.ts';
 import { isBlockedBySkew } from './versions/version-skew.ts';
-import { checkLostSources, listUncheckedSources, findUnexplainedStops } from './sight/unread-sources.ts';
+import { checkLostCeph, listUncheckedSources, findUnexplainedStops } from './sight/unread-sources.ts';
 
 export type { Diagnosis } from './types.ts';
 
@@ -106,7 +106,7 @@ export function runDiagnosisRules(observation: ClusterObservation, releases: Rel
   const { checks, incomplete } = evaluateChecks(context, found);
   // Every check that did not pass leads to a finding, so an empty list means that all of them passed.
   const shown = [...found, ...incomplete];
-  const all = [...shown, ...checkLostSources(context, { findings: shown, checks })];
+  const all = [...shown, ...checkLostCeph(context, shown)];
   const unchecked = listUncheckedSources(context, all);
   const links = findPartition(context);
   // A due reboot or a note says nothing about the cluster, and scripts take `in-step` as its all-clear.

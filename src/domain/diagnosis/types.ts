@@ -87,11 +87,13 @@ export interface Diagnosis extends HasPackaging {
   readonly members: readonly MemberAssessment[];
   /** Present in a partition. The rows are the sources and the columns the targets, both in the order of `members`. */
   readonly links?: readonly (readonly LinkState[])[];
+  /** The open problems that are out of sight, and more severe than anything that counts and is in sight. */
+  readonly unverified?: readonly KnownProblem[];
 }
 
 export interface Triage extends Diagnosis {
   /** The cluster's one ordered list of things to do. Empty if there is nothing to do. */
   readonly remediation: readonly RemediationStep[];
-  /** The accepted problems that are present. Only `applyAcceptances` sets it. */
+  /** The accepted problems, in sight or not. Only `applyAcceptances` sets it. */
   readonly accepted?: readonly (ProblemId & Pick<KnownProblem, 'accepted'>)[];
 }

@@ -103,6 +103,7 @@ function findCauseCheck(finding: Finding): CheckId | null {
     return finding.says.stopped.length > 0 ? 'daemon' : check;
   }
   if (finding.kind === 'daemon-down' && finding.says.of === 'starting') return null;
+  if (finding.kind === 'crash-loop-other-cause' && finding.says.isLeaderless) return null;
   // LXD compares versions when it starts, so version skew is a reason for a daemon to be down.
   return check === 'versions' ? 'daemon' : check;
 }

@@ -31,7 +31,15 @@ function findSharedSubject(finding: Finding): string | null {
 
 const CERTIFICATE_DUE_MS = 7 * DAY_MS;
 
-/** Returns a number that grows when a warning gets worse. Most have no degrees. */
+/** Larger counts, such as those of degraded objects, change with every probe. */
+const MAX_EXACT_COUNT = 16;
+
+/** Beyond a small count, each doubling adds one. */
+export function measureCount(count: number): number {
+  return count <= MAX_EXACT_COUNT ? count : MAX_EXACT_COUNT + Math.log2(count / MAX_EXACT_COUNT);
+}
+
+/** Returns a number that grows by one when a problem gets worse. Most have no degrees. */
 export function measureExtent({ kind, says }: Finding, member: string | null): number {
   if (kind === 'daemon-crashed') return says.count;
   if (kind === 'ovn-degraded') return says.missing;

@@ -33,6 +33,7 @@ export type IncidentChange =
     }
   /** Replaces the summary of a resolved incident. */
   | { readonly kind: 'summarize'; readonly summary: string }
+  | { readonly kind: 'title'; readonly title: string }
   | { readonly kind: 'lead'; readonly who: string }
   /** Raises the severity for a new problem, whose title is `why`. Users who are notified of incidents are mentioned again. */
   | { readonly kind: 'worsen'; readonly severity: IncidentSeverity; readonly why: string }
@@ -46,6 +47,7 @@ export const INCIDENT_TRANSITIONS: Readonly<Record<IncidentChange['kind'], reado
   resolve: ['open', 'acknowledged', 'mitigated'],
   summarize: ['resolved'],
   reopen: ['mitigated', 'resolved'],
+  title: ['open', 'acknowledged', 'mitigated', 'resolved'],
   lead: ['open', 'acknowledged', 'mitigated'],
   worsen: ['open', 'acknowledged'],
   severity: ['open', 'acknowledged', 'mitigated', 'resolved'],
@@ -116,6 +118,11 @@ function buildTransition(incident: Incident, change: IncidentChange, attribution
       );
     case 'summarize':
       return apply({ summary: change.summary }, { code: 'incident-summary', incident: id, why: change.summary });
+    case 'title':
+      return apply(
+        { title: change.title, isRetitled: true },
+        { code: 'incident-title', incident: id, title: change.title },
+      );
     case 'lead':
       return apply({ lead: change.who }, { code: 'incident-lead', incident: id, who: change.who });
     case 'worsen':

@@ -7,9 +7,6 @@ import type { ClusterName, IncidentId, RunId } from '../common/ids.ts';
 import type { IncidentEvent } from '../message-params/event-payloads.ts';
 import type { Platform } from '../common/person.ts';
 import type { UnrenderedEntry } from '../timeline/timeline.ts';
-import { wasAlertBetween, type OpenProblem, type ProblemRecord } from '../problems/record.ts';
-import { isLossOfSight } from '../problems/sightings.ts';
-import { HOST_DOWN } from '../finding/subjects.ts';
 
 export const INCIDENT_STATES = ['open', 'acknowledged', 'mitigated', 'resolved'] as const;
 export type IncidentState = (typeof INCIDENT_STATES)[number];
@@ -65,6 +62,8 @@ export interface Incident extends NewIncident {
   readonly reopens: number;
   /** The summary that a user gave when resolving the incident. */
   readonly summary: string | null;
+  /** Set if a user has replaced its title. */
+  readonly isRetitled?: true;
   /** Linked runs, oldest first. */
   readonly runs: readonly RunId[];
 }
@@ -97,30 +96,17 @@ export function isResolvedAutomatically({ resolved }: Incident): boolean {
 }
 
 /** An incident keeps the title of its outage. Only a more severe problem replaces a generated title. */
-export function isRenamedBy({ origin, severity }: Incident, problem: IncidentSeverity): boolean {
-  return origin !== 'person' && isMoreSevere(problem, severity);
+export function isRenamedBy(incident: Incident, problem: IncidentSeverity): boolean {
+  return !hasUserTitle(incident) && isMoreSevere(problem, incident.severity);
+}
+
+export function hasUserTitle({ origin, isRetitled }: Incident): boolean {
+  return origin === 'person' || isRetitled === true;
 }
 
 /** Returns whether a problem at `now` should reopen this resolved incident instead of creating a new one. */
 export function isWithinReopenGrace(incident: Incident, now: number, graceMs: number | null): boolean {
   return graceMs !== null && incident.resolved !== null && now - incident.resolved.at <= graceMs;
-}
-
-/**
- * Whether one of the problems was part of this resolved incident. An outage with another cause is another problem, and
- * a loss of sight counts only if there is nothing else.
- */
-export function isRecurrence(
-  { opened, resolved }: Incident,
-  record: ProblemRecord,
-  problems: readonly OpenProblem[],
-): boolean {
-  if (resolved === null) return false;
-  const wasIncluded = (problem: OpenProblem): boolean => wasAlertBetween(record, problem, opened.at, resolved.at);
-  const causes = problems.filter(
-    ({ kind, subject }) => kind !== 'outage' && (!isLossOfSight(kind) || subject === HOST_DOWN),
-  );
-  return causes.length > 0 ? causes.some(wasIncluded) : problems.length > 0 && problems.every(wasIncluded);
 }
 
 export type IncidentMatch =
@@ -168,7 +154,7 @@ export function buildIncidentEntry(
 ): UnrenderedEntry {
   return {
     happenedAt: attribution.at,
-    kind: payload.code === 'incident-summary' ? 'note' : payload.code,
+    kind: payload.code === 'incident-summary' || payload.code === 'incident-title' ? 'note' : payload.code,
     cluster: incident.cluster,
     run: null,
     incident: incident.id,

@@ -2,7 +2,7 @@
 import { getFindingTraits } from '../finding/finding-kinds.ts';
 import type { TimelineEntry } from '../timeline/timeline.ts';
 import type { ReportSubject } from './report-subject.ts';
-import type { DurationRange } from './swimlanes.ts';
+import type { DurationRange } from '../time/units.ts';
 
 /** Whether the entry reports a finding that can explain an incident. */
 export function isFault({ kind, finding }: TimelineEntry): boolean {

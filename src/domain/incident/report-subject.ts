@@ -3,7 +3,10 @@
  * members, and the members' states before the first entry. Anything on which two export formats could disagree is
  * decided here or in `swimlanes.ts`.
  */
-import type { Incident } from './incident.ts';
+import type { IncidentRecord } from './incident-record.ts';
+import { hasUserTitle, type Incident } from './incident.ts';
+import { listProblemRows, sortByHarm, type ProblemRow } from './problem-rows.ts';
+import { readTimelineRecord } from './timeline-record.ts';
 import type { Run } from '../run/run.ts';
 import type { ChainLink } from '../timeline/timeline-chain.ts';
 import { orderTimeline, type OrderedEntry } from '../timeline/timeline-order.ts';
@@ -37,6 +40,8 @@ export interface ReportSubjectInput {
   readonly states: readonly TimelineEntry[];
   /** When the cluster was last probed (epoch ms). Without it, a member's last state is known only for its entry. */
   readonly lastProbeAt?: number | undefined;
+  /** What the incident owns. Without it, that is read from the entries. */
+  readonly record?: IncidentRecord | undefined;
 }
 
 /** Epoch ms, inclusive at both ends. */
@@ -46,6 +51,11 @@ export interface TimeRange {
 }
 
 export interface ReportSubject extends Omit<ReportSubjectInput, 'entries' | 'states'> {
+  readonly record: IncidentRecord;
+  /** In the order of their start. */
+  readonly problems: readonly ProblemRow[];
+  /** The time up to which an open problem counts: the resolution, or else the last probe. */
+  readonly knownUntil: number;
   readonly entries: readonly OrderedEntry[];
   /** In chronological order, without duplicates. */
   readonly states: readonly TimelineEntry[];
@@ -61,9 +71,15 @@ export interface ReportSubject extends Omit<ReportSubjectInput, 'entries' | 'sta
 export function createReportSubject(input: ReportSubjectInput): ReportSubject {
   const entries = orderTimeline(input.entries);
   const all = orderTimeline([...input.states, ...input.entries]).map(({ entry }) => entry);
+  const record = input.record ?? readTimelineRecord(input.entries.toSorted((a, b) => a.sequence - b.sequence));
+  const runs = [...input.runs].sort((a, b) => a.createdAt - b.createdAt || compare(a.id, b.id));
+  const knownUntil = Math.min(input.incident?.resolved?.at ?? Infinity, input.lastProbeAt ?? input.madeAt);
   return {
     ...input,
     entries,
+    record,
+    problems: listProblemRows(record, runs, knownUntil),
+    knownUntil,
     states: all.filter((entry) => getReportedState(entry) !== null),
     gaps: all
       .flatMap(({ kind, since, happenedAt }) =>
@@ -71,9 +87,18 @@ export function createReportSubject(input: ReportSubjectInput): ReportSubject {
       )
       .toSorted((a, b) => a.from - b.from),
     members: listMembers(input),
-    runs: [...input.runs].sort((a, b) => a.createdAt - b.createdAt || compare(a.id, b.id)),
+    runs,
     range: getTimeRange(input, entries),
   };
+}
+
+/** The problem that did the most harm comes first. */
+export function listWorstProblems({ problems, members, knownUntil }: ReportSubject): readonly ProblemRow[] {
+  return sortByHarm(problems, members.length, knownUntil);
+}
+
+export function getIncidentTitle(subject: ReportSubject, incident: Incident): string {
+  return hasUserTitle(incident) ? incident.title : (listWorstProblems(subject)[0]?.title ?? incident.title);
 }
 
 function listMembers({ members, entries }: ReportSubjectInput): readonly string[] {

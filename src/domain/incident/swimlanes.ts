@@ -5,6 +5,7 @@
  * there is only a lower bound.
  */
 import { getReportedState, type MemberState, type TimelineEntry } from '../timeline/timeline.ts';
+import type { DurationRange } from '../time/units.ts';
 import type { ReportSubject, TimeRange } from './report-subject.ts';
 
 /** Whether a different, known state was observed before and after a period, within the report's time range. */
@@ -72,7 +73,7 @@ function buildSwimlane(
   cluster: string | null,
   member: string,
   entries: readonly TimelineEntry[] | undefined,
-  { range, lastProbeAt }: ReportSubject,
+  { kind, range, lastProbeAt }: ReportSubject,
 ): Swimlane {
   if (range === null || entries === undefined) return { cluster, member, segments: [] };
   const segments: StateSegment[] = [];
@@ -83,11 +84,13 @@ function buildSwimlane(
     const to = Math.min(next?.happenedAt ?? range.to, range.to);
     if (to < range.from || (to === range.from && happenedAt < range.from)) continue;
     const from = Math.max(happenedAt, range.from);
-    const known = segments.at(-1)?.from ?? range.from;
+    // An incident's range begins with the probe that found the fault, and the probe before that bounds its start.
+    const bound = kind === 'incident' && happenedAt >= range.from ? Number.NEGATIVE_INFINITY : range.from;
+    const known = segments.at(-1)?.from ?? bound;
     const earliest = Math.max(Math.min(since ?? from, from), Math.min(known, from));
     const lastSeenAt = next === undefined ? (lastProbeAt ?? from) : (next.since ?? next.happenedAt);
     const until = Math.max(from, Math.min(lastSeenAt, to));
-    const isStartObserved = (changes[at - 1]?.state ?? 'unknown') !== 'unknown' && (since ?? happenedAt) >= range.from;
+    const isStartObserved = (changes[at - 1]?.state ?? 'unknown') !== 'unknown' && (since ?? happenedAt) >= bound;
     const isEndObserved = next !== undefined && next.state !== 'unknown' && next.happenedAt <= range.to;
     segments.push({ state, from, earliest, until, to, sequence, isStartObserved, isEndObserved });
   }
@@ -146,6 +149,24 @@ interface Transition {
   readonly known: number;
 }
 
+/** A state that is unknown between two known ones only widens the time within which the member changed. */
+function bridgeUnknown(segments: readonly StateSegment[]): readonly StateSegment[] {
+  const isBridged = (index: number): boolean => {
+    const [before, gap, after] = [segments[index - 1], segments[index], segments[index + 1]];
+    if (before === undefined || after === undefined || gap?.state !== 'unknown') return false;
+    return isDownState(before.state) || isDownState(after.state);
+  };
+  return segments.flatMap((segment, index) => {
+    if (isBridged(index)) return [];
+    const [before, after] = [segments[index - 2], segments[index + 2]];
+    return {
+      ...segment,
+      ...(isBridged(index - 1) && before !== undefined && { earliest: before.until, isStartObserved: true }),
+      ...(isBridged(index + 1) && after !== undefined && { to: after.from, isEndObserved: true }),
+    };
+  });
+}
+
 function sweep(lanes: readonly Swimlane[]): readonly Slice[] {
   const transitions = new Map<number, Transition>();
   const addTransition = (at: number, { earliest, isObserved, out, known }: Transition): void => {
@@ -158,7 +179,7 @@ function sweep(lanes: readonly Swimlane[]): readonly Slice[] {
     });
   };
   for (const { segments } of lanes) {
-    for (const { state, from, earliest, until, to, isStartObserved, isEndObserved } of segments) {
+    for (const { state, from, earliest, until, to, isStartObserved, isEndObserved } of bridgeUnknown(segments)) {
       if (state === 'unknown') continue;
       // Only a member that is down can make an outage longer than it was observed to be.
       const out = isDownState(state) ? 1 : 0;
@@ -177,13 +198,6 @@ function sweep(lanes: readonly Swimlane[]): readonly Slice[] {
     const ends = { isStartObserved: begin.isObserved, isEndObserved: end.isObserved };
     return [{ ...ends, from, to, earliest: begin.earliest, until: Math.max(from, end.earliest), out, known }];
   });
-}
-
-/** The lower and upper bounds of a duration, in ms. They are equal if the exact start and end are known. */
-export interface DurationRange {
-  readonly least: number;
-  /** Infinity if the start or the end was not observed. */
-  readonly most: number;
 }
 
 /** The lower bound leaves out the `gaps`, in which the outage may have been interrupted. */
@@ -225,7 +239,7 @@ function mergeAdjacent<T extends Period>(
 /** Returns how long the member was observed to be offline. */
 export function getMemberDowntime({ segments }: Swimlane, gaps: readonly TimeRange[] = []): DurationRange {
   return getOutageDuration(
-    segments.filter(({ state }) => isDownState(state)),
+    bridgeUnknown(segments).filter(({ state }) => isDownState(state)),
     gaps,
   );
 }

@@ -406,6 +406,7 @@ export type IncidentEvent = { readonly incident: IncidentId } & (
       readonly severity?: IncidentEventSeverity;
     }
   | { readonly code: 'incident-summary'; readonly why: string }
+  | { readonly code: 'incident-title'; readonly title: string }
   | { readonly code: 'incident-lead'; readonly who: string }
   | {
       readonly code: 'incident-worsened' | 'incident-deescalated';

@@ -130,7 +130,8 @@ interface DaemonFindingParams {
     /** What shows that the error does harm. Without anything, the finding is a note. */
     readonly support: 'peer' | 'starts' | null;
   };
-  'crash-loop-other-cause': { readonly line: FailureLine | null };
+  /** `isLeaderless`: the daemon only fails to find a leader, and no member has one. */
+  'crash-loop-other-cause': { readonly line: FailureLine | null; readonly isLeaderless?: true };
   'raft-damaged': {
     /** The error text if it is the same on all members. Untrusted member output. */
     readonly said: string | null;
@@ -420,10 +421,14 @@ interface IncompleteProbeParams {
     /** The nodes table could not be read live. `hasCopy`: a dump on disk was read instead. */
     | { readonly of: 'table'; readonly hasCopy: boolean };
   'unknown-version': NoParams;
-  /** `ceph`: it has answered before. `problem`: a problem with this title was open when its source was last read. */
+  /**
+   * `ceph`: it has answered before. `load`: the service timed out, but only on overloaded hosts. `problem`: how cards and
+   * the JSON name an open problem that is out of sight.
+   */
   'source-unreadable':
     | { readonly of: 'ceph' }
-    | { readonly of: 'problem'; readonly title: string; readonly wasCritical: boolean };
+    | { readonly of: 'load'; readonly service: 'ceph' | 'ovn' }
+    | { readonly of: 'problem'; readonly title: string };
   'check-incomplete': { readonly check: CheckId };
 }
 

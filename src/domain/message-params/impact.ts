@@ -11,9 +11,9 @@ export interface InstanceGroup {
 
 /** An instance is in at most one group. */
 export interface InstanceImpact {
-  /** Last ran on a host that is down, or should run and does not. */
+  /** Should run and does not, or last ran on a host that was declared dead. */
   readonly down: InstanceGroup;
-  /** Last ran on a host whose state is unknown. */
+  /** Last ran on a host that is silent, or whose state is unknown. */
   readonly unknown: InstanceGroup;
   /** Run on more than one member. */
   readonly duplicated: InstanceGroup;

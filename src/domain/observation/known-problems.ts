@@ -19,7 +19,7 @@ export interface Acceptance {
   readonly reason: string;
   readonly at: number;
   readonly until: number | null;
-  /** How bad the problem was, and whether it kept a member offline. */
+  /** The least extent that the problem has had since, and whether it kept a member offline when it was accepted. */
   readonly extent: number;
   readonly wasAlert: boolean;
 }
@@ -37,6 +37,12 @@ export interface KnownProblem<Kind extends string = string> extends ProblemId<Ki
   /** The members that did not respond to the probe that last showed it. Its end does not depend on them. */
   readonly unseen: readonly MemberName[];
   readonly accepted?: Acceptance | undefined;
+  /** See `measureExtent`. It includes `stoppedInstances`. Absent if Lockstep 0.5.0 or earlier has last seen the problem. */
+  readonly extent?: number | undefined;
+  /** How many instances of its member have stopped while it kept that member from managing them. */
+  readonly stoppedInstances?: number | undefined;
+  /** It was stored by Lockstep 0.4.0 or earlier, and stands for all subjects of its kind and member. */
+  readonly isLegacy?: true;
 }
 
 /** `changing`: it has no process, which an operation in progress may explain. See `InstanceImpact` for the others. */
@@ -48,6 +54,13 @@ export interface AffectedInstance {
   readonly member: string;
   readonly condition: (typeof INSTANCE_CONDITIONS)[number];
   readonly since: number;
+  /** It was still unaffected, or still running, at this time. Absent if that was not observed. */
+  readonly after?: number | undefined;
+}
+
+/** Whether the instance has no process, or may have none. */
+export function mayBeStopped({ condition }: Pick<AffectedInstance, 'condition'>): boolean {
+  return condition === 'down' || condition === 'unknown' || condition === 'changing';
 }
 
 /** The sources that a working cluster need not have, or need not let Lockstep read. */

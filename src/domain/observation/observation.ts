@@ -748,6 +748,8 @@ export interface RunningInstance {
   readonly isVm?: true;
   /** Set for a container that has no LXCFS mount. */
   readonly lacksLxcfs?: true;
+  /** The time since the process started. Absent if it could not be determined. */
+  readonly ageMs?: number;
 }
 
 /**

@@ -1,42 +1,34 @@
 /**
  * An accepted warning counts for neither health nor alerts. The planner never sees an acceptance, so it lifts no refusal.
  *
- * Invariant: an acceptance covers one problem as it was. It ends with the problem, at its time, or when the problem gets worse.
+ * Invariant: an acceptance covers one problem, and no more than its least extent since. It ends with the problem, at its time, or when the problem gets worse.
  */
-import { listSightings, type Sighting } from './sightings.ts';
+import { isLossOfSight, isWorse, listSightings, type Sighting } from './sightings.ts';
 import { groupBy } from '../common/group-by.ts';
 import { sha256 } from '../common/canonical-json.ts';
 import { toProblemKey, type ProblemId, type Acceptance, type KnownProblem } from '../observation/known-problems.ts';
 import { isFindingKind, getFindingTraits } from '../finding/finding-kinds.ts';
 import type { Severity } from '../finding/finding.ts';
-import type { Diagnosis, Triage } from '../diagnosis/types.ts';
+import { getProblemTraits } from '../finding/problem-traits.ts';
+import type { Triage } from '../diagnosis/types.ts';
 
 export type AcceptanceEnd = 'expired' | 'worse';
 
-/** `sighting` is absent while the problem is out of sight. */
-export function findAcceptanceEnd(
-  { until, extent, wasAlert }: Acceptance,
-  at: number,
-  sighting?: Sighting,
-): AcceptanceEnd | null {
-  if (until !== null && at >= until) return 'expired';
-  if (sighting === undefined) return null;
-  const isWorse = sighting.severity === 'critical' || sighting.extent >= extent + 1 || (sighting.isAlert && !wasAlert);
-  return isWorse ? 'worse' : null;
+export function hasExpired({ until }: Pick<Acceptance, 'until'>, at: number): boolean {
+  return until !== null && at >= until;
 }
 
-/** Lists the problems that the diagnosis shows, each with its acceptance if that still holds. */
-export function markAccepted(diagnosis: Diagnosis, known: readonly KnownProblem[], at: number): readonly Sighting[] {
-  const acceptances = new Map(
-    known.flatMap((one) => (one.accepted ? [[toProblemKey(one), one.accepted] as const] : [])),
-  );
-  // While Lockstep reaches no member, an unreachable host is critical without being any worse.
-  const isBlind = !diagnosis.members.some(({ reachable }) => reachable);
-  return listSightings(diagnosis).map((sighting) => {
-    const accepted = acceptances.get(sighting.key);
-    const holds = accepted !== undefined && findAcceptanceEnd(accepted, at, isBlind ? undefined : sighting) === null;
-    return holds ? { ...sighting, accepted } : sighting;
-  });
+/** Returns the acceptance if it still holds. `sighting` is absent while the problem is out of sight. */
+export function advanceAcceptance(
+  accepted: Acceptance | undefined,
+  at: number,
+  sighting?: Sighting,
+): Acceptance | undefined {
+  if (accepted === undefined || hasExpired(accepted, at)) return undefined;
+  if (sighting === undefined) return accepted;
+  const { extent, wasAlert } = accepted;
+  if (!isAcceptable(sighting) || isWorse({ extent, isAlert: wasAlert }, sighting)) return undefined;
+  return { ...accepted, extent: Math.min(extent, sighting.extent) };
 }
 
 /** What Lockstep could not read may hide anything. Only Ceph is a source that a team can choose to do without. */
@@ -45,6 +37,21 @@ export function isAcceptable({ kind, severity, subject }: ProblemId & { readonly
     severity === 'warning' &&
     isFindingKind(kind) &&
     (getFindingTraits(kind).inconclusive !== true || subject === 'ceph')
+  );
+}
+
+/** Lists the warnings that cannot be verified because of this lost member or service, and are accepted with it. */
+export function listHiddenWarnings<Problem extends KnownProblem>(
+  lost: KnownProblem,
+  problems: readonly Problem[],
+): readonly Problem[] {
+  if (!isFindingKind(lost.kind) || !isLossOfSight(lost.kind) || lost.lastSeenAt !== null) return [];
+  const isBehind = ({ kind, member }: Problem): boolean =>
+    lost.member === null
+      ? lost.subject !== null && getProblemTraits(kind).service === lost.subject
+      : member === lost.member;
+  return problems.filter(
+    (problem) => problem.lastSeenAt !== null && !problem.accepted && isAcceptable(problem) && isBehind(problem),
   );
 }
 

@@ -3,24 +3,25 @@
  *
  * Invariants: a problem that the probe cannot see keeps its state, and an older probe never overwrites a newer one.
  */
+import { isDown, servesDatabase } from '../cluster/liveness.ts';
 import { memberNames } from '../common/ids.ts';
-import { isLossOfSight, listOutages } from './sightings.ts';
-import { listUnlistedHosts } from '../diagnosis/impact.ts';
-import { createEndFinder, type ProblemEnd } from '../diagnosis/sight/problem-sources.ts';
-import { servesDatabase, isDown } from '../cluster/liveness.ts';
-import { advanceInstances } from './instances.ts';
-import { getFindingTraits } from '../finding/finding-kinds.ts';
-import { getProblemTraits } from '../finding/problem-traits.ts';
-import { HOST_DOWN } from '../finding/subjects.ts';
-import { toProblemKey, type Acceptance } from '../observation/known-problems.ts';
-import { listStaleEntries } from '../diagnosis/health.ts';
-import { listAnsweredSources } from '../diagnosis/sight/unread-sources.ts';
-import { EMPTY_RECORD, type HealthPeriod, type ProblemRecord, type OpenProblem } from './record.ts';
-import { DAY_MS } from '../time/units.ts';
-import type { Diagnosis } from '../diagnosis/types.ts';
 import type { DiagnosisContext } from '../diagnosis/diagnosis-context.ts';
+import { listStaleEntries } from '../diagnosis/health.ts';
+import { listUnlistedHosts } from '../diagnosis/impact.ts';
+import { isLoadExcuse } from '../diagnosis/sight/load-excuse.ts';
+import type { ProblemEnd } from '../diagnosis/sight/problem-sources.ts';
+import { listAnsweredSources } from '../diagnosis/sight/unread-sources.ts';
+import type { Diagnosis } from '../diagnosis/types.ts';
+import { getFindingTraits } from '../finding/finding-kinds.ts';
 import type { Finding } from '../finding/finding.ts';
-import { markAccepted, findAcceptanceEnd } from './acceptance.ts';
+import { getProblemTraits } from '../finding/problem-traits.ts';
+import { mayBeStopped, toProblemKey, type Acceptance, type AffectedInstance } from '../observation/known-problems.ts';
+import { DAY_MS } from '../time/units.ts';
+import { hasExpired } from './acceptance.ts';
+import { advanceInstances } from './instances.ts';
+import { EMPTY_RECORD, type HealthPeriod, type OpenProblem, type ProblemRecord } from './record.ts';
+import { reviewProblems } from './review.ts';
+import { isLossOfSight } from './sightings.ts';
 
 export interface RecordedProbe {
   readonly context: DiagnosisContext;
@@ -59,7 +60,7 @@ export function advanceRecord(before: ProblemRecord, probe: RecordedProbe, now: 
   const record: ProblemRecord = {
     probe: { startedAt, endedAt },
     problems,
-    instances: advanceInstances(before, context.observation, diagnosis),
+    instances: dateInstances(before, problems, advanceInstances(before, context.observation, diagnosis)),
     sources: listAnsweredSources(context, before.sources),
     allClear: allClear === undefined ? null : probe.formatTitle(allClear),
     ended: Object.fromEntries([
@@ -82,78 +83,66 @@ export function closeRecord({ problems, periods, probe, legacyUntil }: ProblemRe
 
 function advanceProblems(
   before: ProblemRecord,
-  probe: RecordedProbe,
+  { context, diagnosis, formatTitle }: RecordedProbe,
 ): Omit<RecordChange, 'record'> & Pick<ProblemRecord, 'problems'> {
-  const { context, diagnosis, formatTitle } = probe;
   const at = context.observation.endedAt;
-  const earlier = new Map(before.problems.map((one) => [toProblemKey(one), one]));
   const titles = new Map(diagnosis.findings.map((finding) => [finding, formatTitle(finding)]));
   const unseen = memberNames(diagnosis.members.filter(({ reachable }) => !reachable));
-  const sightings = markAccepted(diagnosis, before.problems, at);
-  // An outage is accepted only if every cause of it is.
-  const causes = sightings
-    .filter(({ isAlert }) => isAlert)
-    .toSorted((a, b) => Number(a.accepted !== undefined) - Number(b.accepted !== undefined));
-  const present = new Map<string, OpenProblem>();
-  const continued = new Set<OpenProblem>();
-  const appeared = new Set<Finding>();
-  for (const { key, finding, extent: _extent, ...shown } of [...sightings, ...listOutages(diagnosis, causes)]) {
-    // The findings are sorted, so the first one to show a problem is the most severe.
-    if (present.has(key)) continue;
-    const general = earlier.get(toProblemKey({ ...shown, subject: null }));
-    const previous =
-      earlier.get(key) ?? (general?.isLegacy === true && shown.subject !== HOST_DOWN ? general : undefined);
-    if (previous !== undefined) continued.add(previous);
-    else if (shown.kind !== 'outage') appeared.add(finding);
+  const { present, unknown, ended } = reviewProblems(before, context, diagnosis);
+  const shown = present.map(({ key: _key, finding, previous, ...problem }): OpenProblem => {
     const shownAgainAt = previous?.lastSeenAt == null ? previous?.shownAgainAt : at;
-    present.set(key, {
-      ...shown,
-      isAlert: shown.isAlert && shown.accepted === undefined,
+    return {
+      ...problem,
+      isAlert: problem.isAlert && problem.accepted === undefined,
       title: titles.get(finding) ?? '',
       since: Math.min(previous?.since ?? at, at),
-      alertedAt: previous?.alertedAt ?? (shown.isAlert ? at : null),
+      after: previous === undefined ? before.probe?.startedAt : previous.after,
+      alertedAt: problem.isAlert ? (previous?.alertedAt ?? at) : null,
       lastSeenAt: null,
       ...(shownAgainAt !== undefined && { shownAgainAt }),
       // A member that has shown a problem of the whole cluster has to be read again.
       unseen: getProblemTraits(finding.kind).isClusterWide
         ? unseen.filter((member) => previous?.unseen.includes(member) ?? true)
         : unseen,
-      ...(shown.member === null && { shownBy: finding.members }),
-    });
-  }
-  const { unknown, ended } = judgeMissing(
-    before.problems.filter((one) => !continued.has(one)),
-    probe,
-    before.probe?.endedAt ?? at,
-  );
-  return { problems: [...present.values(), ...unknown], appeared: [...appeared], ended };
-}
-
-function judgeMissing(
-  missing: readonly OpenProblem[],
-  { context, diagnosis }: RecordedProbe,
-  previousProbeAt: number,
-): { readonly unknown: readonly OpenProblem[]; readonly ended: readonly EndedProblem[] } {
-  if (missing.length === 0) return { unknown: [], ended: [] };
-  const findEnd = createEndFinder(context, diagnosis);
-  const judged = missing.map((one) => ({
-    problem: {
-      ...withoutExpiredAcceptance(one, context.observation.endedAt),
-      lastSeenAt: one.lastSeenAt ?? previousProbeAt,
-    },
-    end: findEnd(one),
-  }));
+      ...(problem.member === null && { shownBy: finding.members }),
+    };
+  });
+  const markUnseen = <Problem extends OpenProblem>(problem: Problem): Problem => ({
+    ...problem,
+    lastSeenAt: problem.lastSeenAt ?? before.probe?.endedAt ?? at,
+  });
+  const appeared = present.filter(({ kind, previous }) => previous === undefined && kind !== 'outage');
   return {
-    unknown: judged.flatMap(({ problem, end }) => (end === null ? problem : [])),
-    ended: judged.flatMap(({ problem, end }) => (end === null ? [] : { ...problem, end })),
+    problems: [...shown, ...unknown.map((problem) => markUnseen(withoutExpiredAcceptance(problem, at)))],
+    appeared: [...new Set(appeared.map(({ finding }) => finding))],
+    ended: ended.map(markUnseen),
   };
 }
 
+/** An instance on a host that is out of sight can have stopped at any time since that host was last read. */
+function dateInstances(
+  before: ProblemRecord,
+  problems: readonly OpenProblem[],
+  instances: readonly AffectedInstance[],
+): readonly AffectedInstance[] {
+  const earlier = new Map(before.instances.map((instance) => [instance.name, instance]));
+  const losses = [...before.problems, ...problems].filter(({ kind }) => isLossOfSight(kind));
+  const firstLoss = new Map<string | null, OpenProblem>(
+    losses.toSorted((a, b) => b.since - a.since).map((loss) => [loss.member, loss]),
+  );
+  return instances.map((instance) => {
+    const previous = earlier.get(instance.name);
+    if (previous !== undefined && mayBeStopped(previous) === mayBeStopped(instance))
+      return { ...instance, after: previous.after };
+    const loss = firstLoss.get(instance.member);
+    return { ...instance, after: loss === undefined ? before.probe?.startedAt : loss.after };
+  });
+}
+
 function withoutExpiredAcceptance(problem: OpenProblem, at: number): OpenProblem {
-  const { accepted } = problem;
-  return accepted === undefined || findAcceptanceEnd(accepted, at) === null
-    ? problem
-    : withAcceptance(problem, undefined);
+  return problem.accepted !== undefined && hasExpired(problem.accepted, at)
+    ? withAcceptance(problem, undefined)
+    : problem;
 }
 
 function withAcceptance(problem: OpenProblem, accepted: Acceptance | undefined): OpenProblem {
@@ -177,7 +166,8 @@ function readHealth(problems: readonly OpenProblem[], { context, diagnosis }: Re
   const members = context.members.filter(({ member }) => !removed.includes(member));
   const harmful = problems.filter(isHarmful);
   if (harmful.some(({ lastSeenAt }) => lastSeenAt === null) || members.some(isDown)) return 'unhealthy';
-  return harmful.length === 0 && members.every(servesDatabase) ? 'healthy' : 'unknown';
+  const isVerified = harmful.length === 0 && !problems.some(isLoadExcuse) && members.every(servesDatabase);
+  return isVerified ? 'healthy' : 'unknown';
 }
 
 function isHarmful({ kind, isAlert, accepted }: OpenProblem): boolean {
@@ -192,9 +182,9 @@ function extendPeriods(
   { context, maxGapMs }: RecordedProbe,
 ): readonly HealthPeriod[] {
   const at = context.observation.endedAt;
-  // Times in the future are from before the clock was set back.
-  const past = periods.filter(({ from }) => from <= at).map((one) => (one.to > at ? { ...one, to: at } : one));
-  const last = past.at(-1);
-  if (last?.health === health && at - last.to <= maxGapMs) return past.with(-1, { ...last, to: at });
-  return [...past, { health, from: at, to: at }].slice(-MAX_PERIODS);
+  // The periods outlast a wrong clock, so they can overlap.
+  const last = periods.at(-1);
+  const continues = last?.health === health && at >= last.to && at - last.to <= maxGapMs;
+  if (continues) return periods.with(-1, { ...last, to: at });
+  return [...periods, { health, from: at, to: at }].slice(-MAX_PERIODS);
 }

@@ -15,7 +15,7 @@ import { hasLiveRead } from '../cluster/freshness.ts';
 import { groupCopies, readPlacement, toInstanceLabel, type Placement, toProcessName } from '../cluster/instances.ts';
 import { isReady } from '../cluster/liveness.ts';
 import { EMPTY_RECORD, type ProblemRecord } from './record.ts';
-import type { AffectedInstance, KnownProblems } from '../observation/known-problems.ts';
+import { mayBeStopped, type AffectedInstance, type KnownProblems } from '../observation/known-problems.ts';
 import type { ClusterObservation } from '../observation/observation.ts';
 import type { Diagnosis } from '../diagnosis/types.ts';
 
@@ -30,6 +30,8 @@ interface Survey {
   readonly autostart: ReadonlySet<string>;
   /** False with an older member program, or beyond the limit of instances. */
   readonly hasPowerStates: boolean;
+  /** The members that did not work at the last probe. */
+  readonly lost: ReadonlySet<string | null>;
 }
 
 export function advanceInstances(
@@ -65,6 +67,25 @@ export function advanceInstances(
   return [...next.values()];
 }
 
+/** Counts, by member, the instances that ran unmanaged at the last probe and have no process now. */
+export function countNewStops(
+  before: KnownProblems,
+  observation: ClusterObservation,
+  diagnosis: Diagnosis,
+): ReadonlyMap<string, number> {
+  const counts = new Map<string, number>();
+  const unmanaged = new Set(
+    before.instances.filter(({ condition }) => condition === 'unmanaged').map(({ name }) => name),
+  );
+  if (unmanaged.size === 0) return counts;
+  const listed = new Set<string>(memberNames(diagnosis.members.filter(({ instances }) => instances !== null)));
+  for (const { name, member, condition } of advanceInstances(before, observation, diagnosis)) {
+    const hasStopped = listed.has(member) && (condition === 'down' || condition === 'unknown');
+    if (hasStopped && unmanaged.has(name)) counts.set(member, (counts.get(member) ?? 0) + 1);
+  }
+  return counts;
+}
+
 function buildSurvey(
   before: KnownProblems,
   { members, interrupted = [] }: ClusterObservation,
@@ -82,21 +103,25 @@ function buildSurvey(
     online: new Set(memberNames(ready).filter((member) => reading.includes(member))),
     unstarted: new Set([...interrupted.map(({ name }) => name), ...failed.map(({ subject }) => subject)]),
     autostart: new Set(reader[0]?.facts?.autostart?.rows.map(toProcessName)),
+    lost: new Set(before.problems.filter(({ kind }) => kind === 'outage').map(({ member }) => member)),
     hasPowerStates: placement.stopped !== null || (before.sources.includes('instances') && !placement.isComplete),
   };
 }
 
 /** Returns what is left of an instance's condition unless the probe shows another one, or null if it has ended. */
 function carryOver(instance: AffectedInstance, survey: Survey): AffectedInstance | null {
-  const { copies, placement, online, unstarted, autostart, hasPowerStates } = survey;
+  const { copies, placement, online, unstarted, autostart, hasPowerStates, lost } = survey;
   const { name, condition } = instance;
   const member = copies.get(name)?.[0]?.member ?? placement.locations.get(name) ?? instance.member;
   if (copies.has(name)) return condition === 'unmanaged' && !online.has(member) ? instance : null;
   if (condition === 'changing' || (placement.isComplete && !placement.locations.has(name))) return null;
-  if (condition === 'down' && unstarted.has(name)) return instance;
+  const down = { ...instance, member, condition: 'down' } as const;
+  // It may have been down with its host, and is if the host has returned without it.
+  const isLeftBehind = condition === 'unknown' && lost.has(instance.member) && online.has(member);
+  if ((condition === 'down' || isLeftBehind) && unstarted.has(name)) return down;
   if (placement.stopped?.has(name) === true) return null;
-  if (online.has(member))
-    return condition === 'down' && (hasPowerStates || autostart.has(name)) ? { ...instance, member } : null;
+  if (isLeftBehind) return placement.stopped !== null || autostart.has(name) ? down : null;
+  if (online.has(member)) return condition === 'down' && (hasPowerStates || autostart.has(name)) ? down : null;
   return { ...instance, member, condition: condition === 'down' ? 'down' : 'unknown' };
 }
 
@@ -106,12 +131,14 @@ export function summarizeImpact({
 }: Pick<ProblemRecord, 'instances' | 'unlisted'>): InstanceImpact {
   const collect = (wanted: ImpactGroup): InstanceGroup =>
     toInstanceGroup(instances.flatMap(({ name, condition }) => (condition === wanted ? toInstanceLabel(name) : [])));
+  const named = new Set(instances.filter(mayBeStopped).map(({ member }) => member));
+  const unnamed = unlisted.filter((member) => !named.has(member));
   return {
     down: collect('down'),
     unknown: collect('unknown'),
     duplicated: collect('duplicated'),
     unmanaged: collect('unmanaged'),
-    ...(unlisted.length > 0 && { unlisted }),
+    ...(unnamed.length > 0 && { unlisted: unnamed }),
   };
 }
 

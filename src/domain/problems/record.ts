@@ -9,12 +9,12 @@ import type { ProblemKind } from '../diagnosis/sight/problem-sources.ts';
 export interface OpenProblem extends KnownProblem<ProblemKind> {
   /** Whether it warrants an incident, because it is critical or keeps a member offline. */
   readonly isAlert: boolean;
-  /** When it first did, if it ever has. */
+  /** Since when it has been that severe, accepted or not. Null if it is not. */
   readonly alertedAt: number | null;
+  /** The start of the last probe before it appeared. Absent if there was none. */
+  readonly after?: number | undefined;
   /** For a problem of the whole cluster, the members that last showed it. */
   readonly shownBy?: readonly MemberName[];
-  /** It was stored by Lockstep 0.4.0 or earlier, and stands for all subjects of its kind and member. */
-  readonly isLegacy?: true;
 }
 
 export const HEALTH_READINGS = ['healthy', 'unhealthy', 'unknown'] as const;
@@ -35,7 +35,7 @@ export interface ProblemRecord extends KnownProblems<OpenProblem> {
   readonly ended: Readonly<Record<string, number>>;
   /** See `InstanceImpact.unlisted`. */
   readonly unlisted: readonly string[];
-  /** Oldest first. */
+  /** In the order of their probes. */
   readonly periods: readonly HealthPeriod[];
   /** The last probe of Lockstep 0.4.0 or earlier, up to which only the timeline knows the cluster's health. */
   readonly legacyUntil: number | null;
@@ -65,19 +65,11 @@ export function toKnownProblems({ problems, instances, sources, probe, ended }: 
   return { problems, instances, sources, ...(times.length > 0 && { lastOutageAt: Math.max(...times) }) };
 }
 
-/** Lists the titles of the open problems that are neither informational nor accepted. Those out of sight come last. */
-export function listProblemTitles({ problems }: Pick<ProblemRecord, 'problems'>): readonly string[] {
-  const keys = new Set<string | null>(problems.map(toProblemKey));
-  const repeatsAnother = ({ kind, subject }: OpenProblem): boolean =>
-    kind === 'outage' || (kind === 'source-unreadable' && keys.has(subject));
-  return [
-    ...new Set(
-      problems.flatMap((one) => (one.severity === 'info' || one.accepted || repeatsAnother(one) ? [] : one.title)),
-    ),
-  ];
+/** Lists the open problems that are neither informational nor accepted, worst first. Those out of sight come last. */
+export function listProblems({ problems }: Pick<ProblemRecord, 'problems'>): readonly OpenProblem[] {
+  return problems.filter(({ kind, severity, accepted }) => kind !== 'outage' && severity !== 'info' && !accepted);
 }
 
-/** Whether the problem, or its previous occurrence, was an alert at some time between `from` and `to`. */
-export function wasAlertBetween({ ended }: ProblemRecord, problem: OpenProblem, from: number, to: number): boolean {
-  return (problem.alertedAt ?? Infinity) <= to || (ended[toProblemKey(problem)] ?? Number.NEGATIVE_INFINITY) >= from;
+export function listProblemTitles(record: Pick<ProblemRecord, 'problems'>): readonly string[] {
+  return [...new Set(listProblems(record).map(({ title }) => title))];
 }

@@ -1,6 +1,6 @@
 /** Lists the problems that one diagnosis shows to be present. */
 import { memberNames } from '../common/ids.ts';
-import { isAdvisory, getFindingTraits, type FindingKind } from '../finding/finding-kinds.ts';
+import { isAdvisory, getFindingTraits } from '../finding/finding-kinds.ts';
 import { isOutOfService, isReady } from '../cluster/liveness.ts';
 import { listStaleEntries } from '../diagnosis/health.ts';
 import { toProblemKey, type ProblemId, type Acceptance } from '../observation/known-problems.ts';
@@ -18,6 +18,14 @@ export interface Sighting extends ProblemId<ProblemKind> {
   /** See `measureExtent`. */
   readonly extent: number;
   readonly accepted?: Acceptance | undefined;
+}
+
+/** How bad a problem is. */
+export type Degree = Pick<Sighting, 'isAlert' | 'extent'>;
+
+/** The one definition of "worse", for acceptances and for notifications. */
+export function isWorse(before: Degree, now: Degree): boolean {
+  return (now.isAlert && !before.isAlert) || now.extent >= before.extent + 1;
 }
 
 /** Returns the problems of the findings in their order, without outages. */
@@ -70,7 +78,27 @@ function showsOutage(assessment: MemberAssessment, { finding, subject }: Sightin
 }
 
 /** Whether the kind describes what Lockstep could not read, rather than the cluster. */
-export function isLossOfSight(kind: FindingKind): boolean {
+export function isLossOfSight(kind: ProblemKind): boolean {
+  if (kind === 'outage') return false;
   const { check, inconclusive } = getFindingTraits(kind);
   return check === 'ssh' || inconclusive === true;
+}
+
+/** No run causes it, and the damage grows with every write. */
+export function isUrgent({ kind }: Pick<ProblemId<ProblemKind>, 'kind'>): boolean {
+  return kind !== 'outage' && getFindingTraits(kind).watch === 'urgent';
+}
+
+/** Such a problem is more than a symptom of its member's outage. */
+export function doesOwnDamage(problem: ProblemId<ProblemKind>): boolean {
+  return isUrgent(problem) || isHostDown(problem);
+}
+
+export function isHostDown({ kind, subject }: ProblemId): boolean {
+  return kind === 'member-unreachable' && subject === HOST_DOWN;
+}
+
+/** Whether the problem says nothing about the cluster. A host that the cluster has lost too does. */
+export function isOnlyLossOfSight(problem: ProblemId<ProblemKind>): boolean {
+  return isLossOfSight(problem.kind) && !isHostDown(problem);
 }

@@ -66,6 +66,7 @@ const STEP_TRAITS: Readonly<Record<StepKind, StepTraits>> = {
 };
 
 /** A stored run may have a kind of step that this version does not know. */
-export function getStepTraits(kind: StepKind): StepTraits {
-  return Object.hasOwn(STEP_TRAITS, kind) ? STEP_TRAITS[kind] : NEUTRAL;
+export function getStepTraits(kind: string): StepTraits {
+  const traits: Readonly<Partial<Record<string, StepTraits>>> = STEP_TRAITS;
+  return traits[kind] ?? NEUTRAL;
 }

@@ -28,6 +28,11 @@ export function listRunSteps(run: Run): readonly RunStep[] {
   );
 }
 
+/** A step's ID consists of the stage number and the step kind. */
+export function getStepKind({ id }: Pick<StepRecord, 'id'>): string {
+  return id.replace(/^\d+-/, '');
+}
+
 function getStepKey({ id, member }: Pick<PlanStep, 'id' | 'member'>): string {
   return `${id}@${member}`;
 }

@@ -14,6 +14,8 @@ import { isPending } from '../cluster/freshness.ts';
 import type { Condition } from './watch-state.ts';
 import { isOutOfService, isReady } from '../cluster/liveness.ts';
 import { listOutages, type Sighting } from '../problems/sightings.ts';
+import { toProblemKey } from '../observation/known-problems.ts';
+import type { ProblemRecord } from '../problems/record.ts';
 import { listUnaccepted } from '../problems/acceptance.ts';
 
 export interface Alert {
@@ -89,6 +91,25 @@ export function assessDiagnosis(triage: Triage, at: number, scope: RunScope | nu
     outages: listOutages(triage, sightings).flatMap(({ member }) => member ?? []),
     underRepair: memberNames(members).filter((member) => scope?.members.get(member) === 'daemon'),
   };
+}
+
+/** Returns the keys of the record's problems that are no alert of their own while the run in `scope` executes. */
+export function listAnnounced(
+  triage: Triage,
+  { problems }: ProblemRecord,
+  scope: RunScope | null,
+): ReadonlySet<string> {
+  const announced = new Set(scope === null ? [] : problems.map(toProblemKey));
+  if (scope === null) return announced;
+  for (const alert of listAlertConditions(assessDiagnosis(triage, 0, scope))) announced.delete(toProblemKey(alert));
+  return announced;
+}
+
+export function listAlertConditions({ out, outages }: Assessment): readonly Condition[] {
+  return [
+    ...out.flatMap(({ conditions }) => conditions),
+    ...outages.map((member) => ({ kind: 'outage', member, subject: null, level: 'alert' }) as const),
+  ];
 }
 
 function isWatched({ kind, severity, says }: Finding, scope: RunScope | null): boolean {

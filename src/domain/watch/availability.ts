@@ -4,7 +4,7 @@
  */
 import { replayHealth } from './legacy-availability.ts';
 import type { TimelineEntry } from '../timeline/timeline.ts';
-import type { ProblemRecord, HealthPeriod } from '../problems/record.ts';
+import { HEALTH_READINGS, type HealthPeriod, type ProblemRecord } from '../problems/record.ts';
 
 interface Period {
   /** Epoch ms. */
@@ -16,6 +16,8 @@ export interface AvailabilityHistory {
   readonly healthyMs: number;
   readonly unhealthyMs: number;
   readonly unknownMs: number;
+  /** The part of `unknownMs` in which there were probes that could not tell, as while the cluster was unreachable. */
+  readonly unverifiedMs: number;
   /** Oldest first. */
   readonly outages: readonly Period[];
   /** Entries of kind `revision-changed`, oldest first. */
@@ -33,15 +35,19 @@ export function computeHistory(
 ): AvailabilityHistory {
   const legacy = record.legacyUntil === null ? [] : replayHealth(entries, members, record.legacyUntil);
   const select = (health: HealthPeriod['health']): readonly Period[] =>
-    [...legacy, ...record.periods]
+    [...legacy.filter((period) => period.health !== 'unknown'), ...record.periods]
       .filter((period) => period.health === health && period.to > from && period.from < to)
       .map((period) => ({ from: Math.max(from, period.from), to: Math.min(to, period.to) }));
-  const outages = select('unhealthy');
-  const [healthyMs, unhealthyMs] = [sumDurations(select('healthy')), sumDurations(outages)];
+  const outages = select('unhealthy').toSorted((a, b) => a.from - b.from);
+  // After a wrong clock, periods can overlap. The worse one counts.
+  const unhealthyMs = measureUnion(outages);
+  const notHealthyMs = measureUnion([...outages, ...select('unknown')]);
+  const probedMs = measureUnion(HEALTH_READINGS.flatMap(select));
   return {
-    healthyMs,
+    healthyMs: probedMs - notHealthyMs,
     unhealthyMs,
-    unknownMs: Math.max(0, to - from - healthyMs - unhealthyMs),
+    unverifiedMs: notHealthyMs - unhealthyMs,
+    unknownMs: to - from - probedMs + notHealthyMs - unhealthyMs,
     outages,
     revisions: entries.filter(
       ({ kind, happenedAt }) => kind === 'revision-changed' && happenedAt >= from && happenedAt <= to,
@@ -57,6 +63,11 @@ export function computeAvailability({ healthyMs, unhealthyMs }: AvailabilityHist
   return healthyMs + unhealthyMs === 0 ? null : healthyMs / (healthyMs + unhealthyMs);
 }
 
-function sumDurations(periods: readonly Period[]): number {
-  return periods.reduce((sum, { from, to }) => sum + to - from, 0);
+function measureUnion(periods: readonly Period[]): number {
+  let [total, end] = [0, Number.NEGATIVE_INFINITY];
+  for (const { from, to } of periods.toSorted((a, b) => a.from - b.from)) {
+    total += Math.max(0, to - Math.max(from, end));
+    end = Math.max(end, to);
+  }
+  return total;
 }

@@ -1,20 +1,52 @@
 /**
- * Decides what monitoring says after a probe: which alerts to report, whether people are mentioned, when the all-clear
- * is due, and which warnings to post.
+ * Decides what monitoring says after a probe. It changes no problem: whether one exists is in the record, and whether an
+ * incident is over is `judgeIncident`'s answer.
+ *
+ * Each condition has a notice, which `notice-lifecycle.ts` advances:
+ *
+ * | From     | When                                                    | To       | Notification                       |
+ * |----------|---------------------------------------------------------|----------|------------------------------------|
+ * | none     | A probe shows it, and no run has announced it           | pending  |                                    |
+ * | pending  | The next probe shows it too, or another alert is due    | firing   | `trouble` or `warning`             |
+ * | pending  | The record says that it has ended                       | resolved |                                    |
+ * | firing   | Two probes show that it is worse                        | firing   | `trouble` or `warning`             |
+ * | firing   | It has ended for two probes                             | resolved | `back`, while other alerts fire    |
+ * | firing   | It has ended and returned unseen by monitoring          | pending  |                                    |
+ * | resolved | It appears for the fourth time within its window        | flapping | `trouble` or `warning`, once       |
+ * | flapping | It has stayed for the hold time                         | firing   | `trouble` or `warning`             |
+ * | flapping | It has stayed away for the hold time                    | resolved |                                    |
+ * | any      | Its problem is accepted                                 | none     |                                    |
+ * | any      | Its problem is out of sight                             | the same |                                    |
+ *
+ * The incident follows once none of its notices fires, and two probes have had the same verdict:
+ *
+ * | Verdict   | Notification |
+ * |-----------|--------------|
+ * | mitigated | `mitigated`  |
+ * | resolved  | `over`       |
+ *
+ * A mute holds every notification back, and an executing run those of the incident. `trouble` mentions people unless it
+ * only describes an outage that they know of.
  */
 import type { MemberName } from '../common/ids.ts';
-import { getFindingTraits, isAdvisory } from '../finding/finding-kinds.ts';
-import type { Alert, Assessment } from './assessment.ts';
-import { type WatchState, toConditionKey, listFiringAlerts, type Notice, type Condition } from './watch-state.ts';
-import { advanceNotices, fireNotice, isFlappingNow } from './notice-lifecycle.ts';
-import { summarizeImpact } from '../problems/instances.ts';
-import { selectOwnedAlerts, doesOwnDamage, selectOwnedInstances } from './ownership.ts';
-import { listProblemTitles, type OpenProblem, type ProblemRecord } from '../problems/record.ts';
-import { toProblemKey } from '../observation/known-problems.ts';
-import type { InstanceImpact } from '../message-params/impact.ts';
 import type { UncheckedSource } from '../diagnosis/types.ts';
+import { getFindingTraits, isAdvisory } from '../finding/finding-kinds.ts';
+import {
+  judgeIncident,
+  warrantsIncident,
+  type IncidentVerdict,
+  type TrackedIncident,
+} from '../incident/incident-record.ts';
+import type { InstanceImpact } from '../message-params/impact.ts';
+import { toProblemKey } from '../observation/known-problems.ts';
 import { listAccepted } from '../problems/acceptance.ts';
+import { summarizeImpact } from '../problems/instances.ts';
+import { listProblemTitles, type OpenProblem, type ProblemRecord } from '../problems/record.ts';
+import { doesOwnDamage } from '../problems/sightings.ts';
+import { listAlertConditions, type Alert, type Assessment } from './assessment.ts';
+import { advanceNotices, fireNotice, isFlappingNow } from './notice-lifecycle.ts';
 import type { SharedOutage } from './shared-outage.ts';
+import { listFiringAlerts, toConditionKey, type Condition, type Notice, type WatchState } from './watch-state.ts';
 
 /** How long upgraded members may wait for the others during a rolling refresh before the refresh counts as stuck. */
 export const REFRESH_GRACE_MS = 10 * 60_000;
@@ -32,16 +64,18 @@ export type WatchNotification =
       readonly alerts: readonly Alert[];
       /** False if they only describe outages that were already reported, so that nobody is mentioned. */
       readonly isNew: boolean;
-      /** The problems that are reported now. */
+      /** The problems that are news, and the other alerts of their members. */
       readonly problems: readonly OpenProblem[];
       readonly isFlapping: boolean;
+      /** All that is news is that reported problems have become worse. */
+      readonly isWorse: boolean;
       /** The time of the last healthy probe, if this is the first problem since. It began between then and `badSince`. */
       readonly lastGood: number | null;
       readonly badSince: number;
       readonly stuck: StuckRefresh | null;
       readonly anyServes: boolean;
-      /** Set if the alert also stands for other clusters. */
-      readonly shared?: SharedOutage;
+      /** Set if other clusters became unreachable together with this one. */
+      readonly shared?: SharedOutage | undefined;
     }
   | { readonly kind: 'warning'; readonly warnings: readonly Alert[]; readonly since: number }
   /** These members work again and the alerts with these titles have ended, while other alerts are still firing. */
@@ -66,16 +100,16 @@ export type WatchNotification =
       readonly unchecked: readonly UncheckedSource[];
     };
 
+type AllClear = Extract<WatchNotification, { readonly kind: 'over' }>;
+
 export interface WatchConditions {
   readonly isMuted: boolean;
   /** A run is executing or paused. */
   readonly awaitsRun: boolean;
-  /** The open incident must stay open, because a run is executing, or a paused run or a shared outage belongs to it. */
+  /** The open incident must stay open, because a run is executing, or a paused run belongs to it. */
   readonly holdsIncident: boolean;
   /** The cluster's unresolved incident. */
-  readonly incident: { readonly id: string; readonly openedAt: number; readonly isMitigated: boolean } | null;
-  /** When the incident before it was resolved. Instances that were down by then belong to that one. */
-  readonly lastResolvedAt: number | null;
+  readonly incident: Pick<TrackedIncident, 'state' | 'owned'> | null;
 }
 
 export interface WatchDecision {
@@ -92,7 +126,7 @@ interface Pass extends WatchConditions {
   readonly record: ProblemRecord;
   /** The record's open problems, by key. */
   readonly problems: ReadonlyMap<string, OpenProblem>;
-  /** The pending notices that this probe shows, and those of them that an earlier one has shown too. */
+  /** The unreported notices that this probe shows, and those of them that an earlier one has shown too. */
   readonly pending: readonly Notice[];
   readonly confirmed: ReadonlySet<Notice>;
 }
@@ -114,11 +148,13 @@ export function decideNotifications(
     present,
     problems,
     seesOffers: assessment.complete && assessment.anyServes && !conditions.awaitsRun,
-    isAttended: conditions.incident?.isMitigated === false,
+    isAttended: conditions.incident !== null && conditions.incident.state !== 'mitigated',
   });
   const shown = new Set(present.map(toConditionKey));
   const earlier = new Map(before.notices.map((one) => [toConditionKey(one), one]));
-  const pending = notices.filter((one) => one.state === 'pending' && shown.has(toConditionKey(one)));
+  const pending = notices.filter(
+    (one) => (one.state === 'pending' || one.worse !== undefined) && shown.has(toConditionKey(one)),
+  );
   const confirmed = new Set(pending.filter((one) => isConfirmed(one, earlier.get(toConditionKey(one)))));
   const wasTransient = notices.some(
     (one) => one.level === 'alert' && one.state === 'resolved' && earlier.get(toConditionKey(one))?.state === 'pending',
@@ -133,16 +169,19 @@ export function decideNotifications(
   return withWarnings(withAllClear(reportAlerts(state, pass), pass), pass);
 }
 
-function listConditions({ out, outages, warnings }: Assessment, observed: Assessment): readonly Condition[] {
-  return [
-    ...out.flatMap(({ conditions }) => conditions),
-    ...outages.map((member) => ({ kind: 'outage', member, subject: null, level: 'alert' }) as const),
-    ...warnings.flatMap((warning) => (isSymptom(warning, observed) ? [] : warning.conditions)),
-  ];
+function listConditions(assessment: Assessment, observed: Assessment): readonly Condition[] {
+  const warnings = assessment.warnings.filter((warning) => !isSymptom(warning, observed));
+  return [...listAlertConditions(assessment), ...warnings.flatMap(({ conditions }) => conditions)];
+}
+
+/** Returns since when there has been something to report. */
+function getStart({ worse, since }: Notice): number {
+  return worse?.since ?? since;
 }
 
 /** A flapping alert needs no second probe, which may never see it. */
 function isConfirmed(notice: Notice, earlier: Notice | undefined): boolean {
+  if (notice.worse !== undefined) return earlier?.worse !== undefined;
   if (notice.level === 'alert' && isFlappingNow(notice)) return true;
   return earlier?.state === 'pending' || (earlier?.state === 'firing' && earlier.isFlapping);
 }
@@ -174,7 +213,7 @@ function reportAlerts(state: WatchState, pass: Pass): WatchDecision {
   }
   const fresh = selectDescribing(out, pending);
   const reported = fresh.length > 0 ? fresh : out.slice(0, 1);
-  const badSince = pending.reduce((first, { since }) => Math.min(first, since), at - (stuck?.forMs ?? 0));
+  const badSince = pending.reduce((first, notice) => Math.min(first, getStart(notice)), at - (stuck?.forMs ?? 0));
   const news = pending.filter((one) => isNews(one, pass));
   const titles = new Map(
     news
@@ -185,8 +224,9 @@ function reportAlerts(state: WatchState, pass: Pass): WatchDecision {
     kind: 'trouble',
     alerts: pass.awaitsRun ? reported : withSteps(reported, assessment),
     isNew: news.length > 0,
-    problems: pending.flatMap((one) => problems.get(toProblemKey(one)) ?? []),
+    problems: selectProblems(pass.record, news),
     isFlapping: news.some(isFlappingNow),
+    isWorse: news.length > 0 && news.every(({ worse }) => worse !== undefined),
     lastGood: state.badSince === null ? state.lastGood : null,
     badSince,
     stuck,
@@ -199,8 +239,18 @@ function reportAlerts(state: WatchState, pass: Pass): WatchDecision {
   };
 }
 
+function selectProblems({ problems }: ProblemRecord, news: readonly Notice[]): readonly OpenProblem[] {
+  const keys = new Set(news.map(toProblemKey));
+  const members = new Set(news.map(({ member }) => member));
+  return problems.filter(
+    (problem) =>
+      keys.has(toProblemKey(problem)) || (problem.isAlert && problem.member !== null && members.has(problem.member)),
+  );
+}
+
 /** An outage is news once. Its symptoms are not, unless they do damage of their own. */
 function isNews(notice: Notice, { before, assessment: { outages }, problems }: Pass): boolean {
+  if (notice.worse !== undefined) return true;
   if (wasReportedLost(notice, before)) return false;
   if (notice.kind === 'outage' || doesOwnDamage(notice)) return true;
   const members = notice.member === null ? (problems.get(toProblemKey(notice))?.shownBy ?? []) : [notice.member];
@@ -246,39 +296,52 @@ function findStuckRefresh({ aheadSince }: WatchState, { rolling, at }: Assessmen
   return { ...rolling, forMs: at - aheadSince };
 }
 
+/** Without an incident, as while Lockstep cannot write, all of the cluster's alerts count. */
+function judge({ incident, record }: Pass): IncidentVerdict {
+  if (incident !== null) return judgeIncident(incident.owned, record);
+  return { state: record.problems.some(warrantsIncident) ? 'open' : 'resolved', down: [] };
+}
+
+/** Whether there is something whose end people have yet to hear of. */
+function awaitsAllClear({ badSince }: WatchState, { incident }: Pass): boolean {
+  if (badSince !== null) return true;
+  if (incident === null || incident.owned.isLeftToUsers) return false;
+  return incident.state === 'mitigated' || incident.owned.problems.length > 0;
+}
+
 function withAllClear(decision: WatchDecision, pass: Pass): WatchDecision {
-  const { record, incident, isMuted, holdsIncident, lastResolvedAt } = pass;
-  const { at, out, rolling, complete, unchecked } = pass.assessment;
+  const { incident, isMuted, holdsIncident } = pass;
+  const { at, out, rolling, complete } = pass.assessment;
   const { badSince, goodSince, lastGood } = decision.state;
-  const owned = selectOwnedAlerts(record, decision.state, incident?.id ?? null);
   const isGood = out.length === 0 && rolling === null && complete;
   const state = { ...decision.state, lastGood: isGood ? at : lastGood, goodSince: null };
-  const isDue = badSince !== null || incident?.isMitigated === true;
-  const isOngoing = owned.problems.length > 0 || rolling !== null || owned.notices.some(({ isFlapping }) => isFlapping);
-  if (!isDue || isOngoing || holdsIncident)
+  const verdict = judge(pass);
+  const owned = incident && new Set(incident.owned.problems.map(toProblemKey));
+  const firing = listFiringAlerts(state).filter((notice) => owned?.has(toProblemKey(notice)) ?? true);
+  const isOngoing = verdict.state === 'open' || rolling !== null || firing.some(({ isFlapping }) => isFlapping);
+  if (!awaitsAllClear(state, pass) || isOngoing || holdsIncident || decision.notifications.length > 0)
     return { ...decision, state, notifications: [...listReturns(state, pass), ...decision.notifications] };
   if (goodSince === null) return { ...decision, state: { ...state, goodSince: at }, again: true };
-  const waiting = { ...decision, state: { ...state, goodSince } };
-  if (isMuted || owned.notices.length > 0) return waiting;
 
-  const instances = incident === null ? [] : selectOwnedInstances(record, incident.openedAt, lastResolvedAt);
-  if (instances.length > 0) {
-    if (badSince === null || instances.some(({ condition }) => condition === 'changing')) return waiting;
-    const mitigated = { kind: 'mitigated', impact: summarizeImpact({ instances, unlisted: [] }), goodSince } as const;
-    return { ...decision, state: { ...state, badSince: null }, notifications: [...decision.notifications, mitigated] };
-  }
-  const accepted = listAccepted(record.problems).flatMap((one) =>
-    one.wasAlert && one.at >= (incident?.openedAt ?? 0) ? one.name : [],
-  );
-  const over = {
-    kind: 'over',
-    badSince,
-    goodSince,
-    accepted,
+  const isTold = verdict.state === 'mitigated' && incident?.state === 'mitigated' && badSince === null;
+  if (isMuted || firing.length > 0 || isTold) return { ...decision, state: { ...state, goodSince } };
+  const impact = summarizeImpact({ instances: verdict.down, unlisted: [] });
+  const notification: WatchNotification =
+    verdict.state === 'mitigated'
+      ? { kind: 'mitigated', impact, goodSince }
+      : { kind: 'over', badSince, goodSince, ...describeRest(pass) };
+  return { ...decision, state: { ...state, badSince: null }, notifications: [notification] };
+}
+
+function describeRest({ incident, record, assessment }: Pass): Pick<AllClear, 'accepted' | 'remaining' | 'unchecked'> {
+  const unrepaired = incident?.owned.problems.filter(({ end }) => end?.reason === 'accepted');
+  const keys = new Set(unrepaired?.map(toProblemKey));
+  const accepted = listAccepted(record.problems.filter((problem) => keys.has(toProblemKey(problem))));
+  return {
+    accepted: accepted.map(({ name }) => name),
     remaining: listProblemTitles(record),
-    unchecked,
-  } as const;
-  return { ...decision, state: { ...state, badSince: null }, notifications: [...decision.notifications, over] };
+    unchecked: assessment.unchecked,
+  };
 }
 
 /** A run reports the return of the members that it repairs. */
@@ -326,7 +389,7 @@ function withWarnings(
   const warnings = selectDescribing(assessment.warnings, news).filter(
     ({ finding }) => !told.some((one) => one.finding === finding),
   );
-  const since = due.reduce((latest, one) => Math.max(latest, one.since), 0);
+  const since = due.reduce((latest, one) => Math.max(latest, getStart(one)), 0);
   return {
     state: fire(decision.state, due),
     notifications: [

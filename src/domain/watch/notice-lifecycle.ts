@@ -8,7 +8,7 @@ import { DAY_MS, HOUR_MS } from '../time/units.ts';
 import { toConditionKey, type Condition, type Notice } from './watch-state.ts';
 import { toProblemKey } from '../observation/known-problems.ts';
 import { HOST_DOWN } from '../finding/subjects.ts';
-import { getFindingTraits } from '../finding/finding-kinds.ts';
+import { isUrgent, isWorse } from '../problems/sightings.ts';
 import type { OpenProblem } from '../problems/record.ts';
 import { isNote } from '../finding/checks.ts';
 
@@ -36,10 +36,6 @@ export interface NoticeInput {
   readonly isAttended: boolean;
 }
 
-export function isUrgent({ kind }: Pick<Condition, 'kind'>): boolean {
-  return kind !== 'outage' && getFindingTraits(kind).watch === 'urgent';
-}
-
 /** Only `fireNotice` makes a notice fire. */
 export function advanceNotices(before: readonly Notice[], input: NoticeInput): readonly Notice[] {
   const { at, present, problems } = input;
@@ -64,7 +60,8 @@ export function advanceNotices(before: readonly Notice[], input: NoticeInput): r
     .filter(([, notice]) => problems.get(toProblemKey(notice))?.accepted === undefined)
     .map(([key, notice]) => {
       const problem = problems.get(toProblemKey(notice));
-      if (shown.has(key)) return markPresent(notice, problem?.since ?? null, input);
+      if (shown.has(key))
+        return trackExtent(markPresent(notice, problem?.since ?? null, input), problem?.extent ?? 0, at);
       return notice.state !== 'resolved' && isWithdrawn(notice, problem, input) ? markCleared(notice, at) : notice;
     })
     .filter(({ state, starts }) => state !== 'resolved' || starts.length > 0);
@@ -107,7 +104,14 @@ function markPresent(notice: Notice, occurrence: number | null, { at, isAttended
   if (clearedAt === null && !hasReturned) {
     const isSteady = isFlapping && at - notice.since >= FLAPPING[level].holdMs;
     return isSteady
-      ? { ...notice, occurrence, state: 'pending', starts: [], isFlapping: false }
+      ? {
+          ...notice,
+          occurrence,
+          state: 'pending',
+          since: notice.since + FLAPPING[level].holdMs,
+          starts: [],
+          isFlapping: false,
+        }
       : { ...notice, occurrence };
   }
   const starts = isToldOnce(notice) ? [] : [...notice.starts, at].slice(-FLAPPING_STARTS);
@@ -115,6 +119,21 @@ function markPresent(notice: Notice, occurrence: number | null, { at, isAttended
   const isRelapse = hasReturned && !isToldOnce(notice) && (clearedAt === null || (level === 'alert' && !isAttended));
   const isNews = state === 'resolved' || (!isFlapping && (isRelapse || starts.length === FLAPPING_STARTS));
   return { ...notice, state: isNews ? 'pending' : state, since: at, occurrence, clearedAt: null, starts };
+}
+
+/** A problem that keeps getting worse is reported again at most this often. */
+const RETELL_AFTER_MS = 15 * 60_000;
+/** After this many such reports, a problem that goes up and down is news only at a new peak. */
+const MAX_RETOLD = 3;
+
+function trackExtent(notice: Notice, extent: number, at: number): Notice {
+  const { state, extent: told, retold = [] } = notice;
+  if (state !== 'firing' || told === undefined) return { ...notice, extent, worse: undefined };
+  const isAlert = notice.level === 'alert';
+  const isDue = Math.abs(at - (retold.at(-1) ?? -Infinity)) >= RETELL_AFTER_MS;
+  if (isDue && isWorse({ isAlert, extent: told }, { isAlert, extent }))
+    return { ...notice, worse: { since: notice.worse?.since ?? at, extent } };
+  return { ...notice, worse: undefined, extent: retold.length < MAX_RETOLD ? Math.min(told, extent) : told };
 }
 
 /** Its return is no news, unless it has been absent for `holdMs`. */
@@ -127,7 +146,7 @@ function markCleared(notice: Notice, at: number): Notice {
   const isConfirmed = isHeld
     ? at - (notice.clearedAt ?? at) >= FLAPPING[notice.level].holdMs
     : notice.clearedAt !== null || notice.state === 'pending' || isUrgent(notice);
-  const cleared = { ...notice, clearedAt: notice.clearedAt ?? at };
+  const cleared = { ...notice, clearedAt: notice.clearedAt ?? at, worse: undefined };
   if (!isConfirmed) return cleared;
   return { ...cleared, state: 'resolved', starts: notice.isFlapping ? [] : notice.starts, isFlapping: false };
 }
@@ -137,5 +156,14 @@ export function isFlappingNow({ starts }: Notice): boolean {
 }
 
 export function fireNotice(notice: Notice, title?: string): Notice {
-  return { ...notice, state: 'firing', isFlapping: isFlappingNow(notice), incident: undefined, title };
+  const { worse, extent, retold = [] } = notice;
+  return {
+    ...notice,
+    state: 'firing',
+    isFlapping: isFlappingNow(notice),
+    title,
+    extent: worse?.extent ?? extent,
+    worse: undefined,
+    retold: worse === undefined ? undefined : [...retold, worse.since].slice(-MAX_RETOLD),
+  };
 }

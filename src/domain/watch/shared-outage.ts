@@ -1,14 +1,15 @@
 /**
- * Clusters that become unreachable together have one cause, so only the first in each channel gets an incident.
+ * Clusters that become unreachable together have one cause, so only the first in each channel gets a card.
  *
- * Invariant: the alert of another cluster is only held back. It is raised if that cluster does not return with the rest.
+ * Invariant: this groups messages and nothing else. Each cluster has the alert, the incident and the events that it would
+ * have alone, and gets a card of its own as soon as it differs from the rest.
  */
 import { MINUTE_MS } from '../time/units.ts';
 import type { MemberState } from '../timeline/timeline.ts';
 import type { ProblemRecord } from '../problems/record.ts';
 
 export interface SharedOutage {
-  /** The cluster that has the incident. */
+  /** The cluster whose card stands for all. */
   readonly lead: string;
   /** The unreachable clusters of the lead's channels, including the lead. */
   readonly clusters: readonly string[];
@@ -21,6 +22,8 @@ export interface SharedOutage {
   readonly hasAnyAnswered: boolean;
   /** When the first of all these clusters answered again (epoch ms). */
   readonly returnedAt: number | null;
+  /** Who has acknowledged the card, and for which clusters they may. */
+  readonly acknowledged?: { readonly by: string; readonly clusters: readonly string[] } | undefined;
 }
 
 /** What the last probe of a cluster says about Lockstep's way to it. Times are epoch ms. */
@@ -64,15 +67,16 @@ export function advanceOutage(outage: SharedOutage, cluster: string, { probedAt,
   return outage.returnedAt === null ? { ...outage, returnedAt: probedAt } : outage;
 }
 
-/** Continues the outage with the clusters that have not returned. Null: the lead is back, or it is the only one left. */
-export function narrowOutage(outage: SharedOutage, missing: readonly string[]): SharedOutage | null {
-  if (missing.length < 2 || !missing.includes(outage.lead)) return null;
+/** Continues the outage with the clusters that have not returned. Null if only one is left. */
+export function narrowOutage(outage: SharedOutage, lead: string, missing: readonly string[]): SharedOutage | null {
+  if (missing.length < 2) return null;
   return {
-    ...outage,
+    lead,
     clusters: outage.clusters.filter((name) => missing.includes(name)),
+    unchecked: [],
     elsewhere: outage.elsewhere.filter((name) => missing.includes(name)),
-    jump: null,
-    hasAnyAnswered: true,
+    jump: outage.returnedAt === null ? outage.jump : null,
+    hasAnyAnswered: outage.hasAnyAnswered || outage.returnedAt !== null,
     returnedAt: null,
   };
 }

@@ -8,7 +8,7 @@ import type { ProblemKind } from '../diagnosis/sight/problem-sources.ts';
 /** An `alert` warrants an incident. An `offer` is an available update, which is not in the record of problems. */
 export const NOTICE_LEVELS = ['alert', 'warning', 'note', 'offer'] as const;
 
-/** Something to tell people. A problem that gets worse has another level, and is told again. */
+/** Something to tell people. A warning that becomes an alert has another level, and is told again. */
 export interface Condition extends ProblemId<ProblemKind> {
   readonly level: (typeof NOTICE_LEVELS)[number];
 }
@@ -25,8 +25,12 @@ export interface Notice extends Condition {
   /** When it has appeared lately. */
   readonly starts: readonly number[];
   readonly isFlapping: boolean;
-  /** The incident in which a firing alert was reported, or null if there was none. Absent until that is known. */
-  readonly incident?: string | null | undefined;
+  /** The least extent of its problem since it was last reported. */
+  readonly extent?: number | undefined;
+  /** Set while a firing notice waits to be reported again, because its problem has reached this extent. */
+  readonly worse?: { readonly since: number; readonly extent: number } | undefined;
+  /** When it has lately been reported again for that reason. */
+  readonly retold?: readonly number[] | undefined;
   /** The title under which people were mentioned, unless the return of its member reports its end. */
   readonly title?: string | undefined;
   /** It was stored by Lockstep 0.4.0 or earlier, and stands for all subjects of its kind and member. */
@@ -45,7 +49,7 @@ export interface WatchState {
   readonly aheadSince: number | null;
   /** The number of problems that cleared before they were reported. */
   readonly flaps: number;
-  /** When a user last turned monitoring on. */
+  /** When monitoring last started afresh. */
   readonly onSince: number | null;
 }
 
@@ -67,13 +71,7 @@ export function listFiringAlerts({ notices }: Pick<WatchState, 'notices'>): read
   return notices.filter(({ level, state }) => level === 'alert' && state === 'firing');
 }
 
-/** Gives the firing alerts that belong to no incident yet to this one. */
-export function assignIncident(state: WatchState, incident: string | null): WatchState {
-  const unassigned = new Set(listFiringAlerts(state).filter((one) => one.incident === undefined));
-  return { ...state, notices: state.notices.map((one) => (unassigned.has(one) ? { ...one, incident } : one)) };
-}
-
-/** While monitoring was off, a problem may have ended and returned unseen, so whatever is present is reported again. */
+/** While monitoring was off, or since a restored backup was made, a problem may have ended and returned unseen, so whatever is present is reported again. */
 export function applyRestart(state: WatchState, onSince: number | null): WatchState {
   if (onSince === state.onSince) return state;
   return { ...state, notices: state.notices.filter(({ level }) => level === 'offer'), aheadSince: null, onSince };

@@ -27,8 +27,7 @@ import {
 } from '../../procedures/shared/effect-messages.ts';
 import { getMessages } from '../../procedures/index.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
-import { mayBeCritical } from '../../domain/diagnosis/health.ts';
-import type { Finding } from '../../domain/finding/finding.ts';
+import { isUnverified } from '../../domain/problems/unverified.ts';
 
 /**
  * The run ends as `accepted` instead of `succeeded` if a significant step was marked as done manually. The final state
@@ -41,7 +40,7 @@ export async function completeVerifiedRun(
   const { diagnosis } = snapshot;
   const { journal, deps, id } = context;
   await deps.failpoints.hit('before-end');
-  await deps.recordProbe?.(context.cluster, snapshot);
+  const verdict = (await deps.recordProbe?.(context.cluster, snapshot)) ?? null;
   const seconds = Math.max(1, Math.round((deps.clock.nowMs() - (run.startedAt ?? run.createdAt)) / 1000));
   const remainingSettings = listUnrevertedChanges(run, { isEnding: true }).filter(
     ({ code }) => code === 'refreshes-held' || code === 'store-closed' || code === 'settings-left',
@@ -69,7 +68,7 @@ export async function completeVerifiedRun(
     to: state,
     explanation: found.length + instances.length === 0 ? null : [...overrides, ...found, ...instances],
     // Mark the incident as mitigated only. An operator or monitoring decides when it is resolved.
-    mitigates: diagnosis.findings.some(isCritical) ? null : formatMitigationReason(id, state),
+    mitigates: verdict === null || verdict.state === 'open' ? null : formatMitigationReason(id, state),
     undoes: undone === null ? null : buildRolledBackChange(context, undone),
     entries: [
       ...leftovers.map((one) => journal.entry('note', one)),
@@ -112,7 +111,7 @@ function buildSideNotes(plan: Plan, { observation }: RunSnapshot): readonly RunE
  * LXD versions but leaves version skew, which needs another run.
  */
 function reportRemainingProblem(plan: Plan, { findings, remediation }: RunSnapshot['diagnosis']): readonly RunEvent[] {
-  const problem = findings.find(isFault);
+  const problem = findings.find(isFault) ?? findings.find(isUnverified);
   if (problem === undefined) return reportUnheldDowngrade(plan);
   if (plan.givenUp !== undefined) return [];
   const pkg = getPackaging(plan);
@@ -128,10 +127,6 @@ function reportUnheldDowngrade(plan: Plan): readonly RunEvent[] {
   if (risk === undefined) return [];
   const [title, command] = [formatDowngradeRisk(risk.members, risk.at), buildNextCommand('hold', plan.cluster)];
   return [{ code: 'not-in-step', title, next: HOLD_STEP_TITLE, command, isHealthy: true }];
-}
-
-function isCritical(finding: Finding): boolean {
-  return finding.severity === 'critical' || mayBeCritical(finding);
 }
 
 /** Builds the state change for the run that this run rolled back. */

@@ -17,6 +17,8 @@ import { readProcedure } from '../../domain/plan/plan.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
 
 const PROBE_INTERVAL_MS = 1_000;
+/** Most waits end with the next probe, and are worth an edit of the card only if probes take this long. */
+const SHOW_AFTER_MS = 3_000;
 
 export interface ClosedGate {
   readonly kind: 'closed';
@@ -51,6 +53,7 @@ export async function awaitGate(context: RunContext, run: Run, step: Step): Prom
     const why = await checkPermission(context, run, { scope: 'all', at: deps.clock.nowMs() });
     if (why !== null) return { kind: 'closed', why };
   }
+  const startedAt = deps.clock.monotonicMs();
   let deadline: number | undefined;
   for (;;) {
     const input = { ...buildPlanInput(context, run, await joinProbe(context, run)), approved: run.plan };
@@ -70,8 +73,8 @@ export async function awaitGate(context: RunContext, run: Run, step: Step): Prom
     const isLasting = blockers.some(({ says }) => says.of === 'finding' && risksSecondCopy(says.finding));
     if (isLasting || deps.clock.monotonicMs() >= deadline)
       return { kind: 'closed', why: { code: 'gate-closed', title, reasons } };
-    // Most waits end with the next probe, and are not worth an edit of the card.
-    if (!isFirst) await showWait(context, [{ code: 'gate-waits', title, reasons, waitS: gate.waitS }]);
+    if (!isFirst || deps.clock.monotonicMs() - startedAt >= SHOW_AFTER_MS)
+      await showWait(context, [{ code: 'gate-waits', title, reasons, waitS: gate.waitS }]);
     if ((await deps.timers.sleep(PROBE_INTERVAL_MS, draining)) === 'aborted') return { kind: 'interrupted' };
   }
 }

@@ -60,13 +60,23 @@ function listInstances(matches: readonly Match[], lxcfs: readonly number[], part
   const withoutLxcfs = new Set(unmounted.match(/^\d+(?=\/\.\.\/)/gm)?.map(Number));
   const describeContainer = (pid: number): Partial<RunningInstance> =>
     withoutLxcfs.has(pid) ? { lacksLxcfs: true } : findContainerLxcfs(pid, lxcfs, startTimes);
+  const findAge = (pid: number): Pick<RunningInstance, 'ageMs'> => {
+    const ticks = startTimes.get(pid);
+    const ageMs = ticks === undefined ? null : computeAgeMs(parts, ticks * MS_PER_TICK);
+    return ageMs === null ? {} : { ageMs };
+  };
   const { monitor, qemu } = buildInstancePatterns(parsePackaging(parts));
   const running = new Map<number, RunningInstance>();
   for (const { pid, text } of matches) {
     const container = monitor.exec(text)?.[1];
     const name = container ?? qemu.exec(text)?.[1];
     if (name === undefined || running.has(pid)) continue;
-    running.set(pid, { pid, name, ...(container === undefined ? { isVm: true } : describeContainer(pid)) });
+    running.set(pid, {
+      pid,
+      name,
+      ...(container === undefined ? { isVm: true } : describeContainer(pid)),
+      ...findAge(pid),
+    });
   }
   return { running: [...running.values()] };
 }

@@ -5,6 +5,7 @@ import type { Problem } from '../../domain/common/problem.ts';
 import { unprefixedCommand } from '../../domain/common/rich-text.ts';
 import type { IncidentChange } from '../../domain/incident/incident-machine.ts';
 import type { Incident, IncidentSeverity, IncidentState } from '../../domain/incident/incident.ts';
+import { inflect, listTruncated } from '../../text/grammar.ts';
 import { didYouMean, quoteInput } from './parse-errors.ts';
 import { formatTimelineSubject } from '../cards/timeline.ts';
 
@@ -25,6 +26,7 @@ const CHANGE_MESSAGES: Readonly<Record<IncidentChange['kind'], string>> = {
   resolve: 'is resolved',
   summarize: 'was already resolved, and now has your summary',
   reopen: 'is reopened',
+  title: 'has a new title',
   lead: 'has a new lead',
   worsen: 'now has a higher severity',
   severity: 'has a new severity',
@@ -32,6 +34,12 @@ const CHANGE_MESSAGES: Readonly<Record<IncidentChange['kind'], string>> = {
 
 export function formatIncidentChanged({ id, cluster }: IncidentRef, change: IncidentChange['kind']): string {
   return `Incident ${id} on ${cluster} ${CHANGE_MESSAGES[change]}.`;
+}
+
+/** `clusters` are the others of a shared outage. */
+export function formatAlsoChanged(clusters: readonly string[]): string | null {
+  if (clusters.length === 0) return null;
+  return `So ${inflect(clusters.length, 'is the incident', 'are the incidents')} on ${listTruncated(clusters)}.`;
 }
 
 export function formatIncidentState({ id, cluster, state, severity, lead, title }: Incident): string {
@@ -94,12 +102,12 @@ export function formatOpenRequiresCluster(): string {
   return '"incident open" requires a cluster name.';
 }
 
-export function formatNoteRequiresText(): string {
-  return '"incident note" requires the text of the note.';
+export function formatTextRequired(action: 'note' | 'title'): string {
+  return `"incident ${action}" requires the text of the ${action}.`;
 }
 
-export function formatNoteExample(incident: IncidentId): string {
-  return `incident note ${incident} "what happened"`;
+export function formatTextExample(action: 'note' | 'title', incident: IncidentId): string {
+  return `incident ${action} ${incident} "what happened"`;
 }
 
 export function buildResolveDialog({ id }: Pick<Incident, 'id'>): { readonly title: string; readonly label: string } {

@@ -14,6 +14,8 @@ export const INCIDENT_CARD = {
   mitigation: (incident: Incident) => `It was mitigated ${formatIncidentDuration(incident, incident.mitigated)}.`,
   unassigned: (headline: string) => `${headline} (unassigned)`,
   resolution: (summary: string) => `Resolution: ${summary}`,
+  unverified: (title: string) => `Not seen to end: ${title}`,
+  moreProblems: (count: number) => `${count} more problems`,
   openedFor: (title: string) => `Opened for: ${title}`,
   footnote: ({ id, severity, lead }: Incident, run: string | null, openedAt: string) =>
     `${run === null ? '' : `Run ${run} · `}Incident ${id} · severity ${severity} · opened ${openedAt}${lead === null ? '' : ` · led by ${toDisplayName(lead)}`}`,

@@ -21,6 +21,7 @@ export const OVERVIEW_CARD = {
   state: (health: Health) => (health === 'ok' ? 'healthy' : health),
   degraded: () => 'degraded',
   instancesDown: (count: number) => `${plural(count, 'instance')} down`,
+  instancesSilent: (count: number) => `${plural(count, 'instance')} may be down`,
   online: (online: number, total: number) => `${online}/${total} online`,
   versions: (versions: readonly string[], pkg: Packaging) => `${pkg.product} ${versions.join(' and ')}`,
   incident: ({ id, state, lead }: Incident) =>

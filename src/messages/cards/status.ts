@@ -11,14 +11,18 @@ import { formatInstanceNames } from '../impact.ts';
 import type { UncheckedSource } from '../../domain/diagnosis/types.ts';
 
 export function formatAvailability(history: AvailabilityHistory): string {
-  const { healthyMs, unhealthyMs, unknownMs } = history;
+  const { healthyMs, unhealthyMs, unverifiedMs, unknownMs } = history;
   const share = computeAvailability(history);
-  const unknown = unknownMs === 0 ? '' : ` Its state is unknown for the other ${formatDuration(unknownMs)}.`;
-  if (share === null) return 'No monitoring data for this period.';
+  const unverified = `The cluster was unreachable or could not be fully checked for ${formatDuration(unverifiedMs)}.`;
+  const unprobedMs = unknownMs - unverifiedMs;
+  const unknown = unprobedMs === 0 ? '' : ` Its state is unknown for the other ${formatDuration(unprobedMs)}.`;
+  if (share === null) return unverifiedMs === 0 ? 'No monitoring data for this period.' : `${unverified}${unknown}`;
+  const [before, time] =
+    unverifiedMs === 0 ? ['The cluster', 'monitored'] : [`${unverified} It`, 'remaining monitored'];
   if (unhealthyMs === 0 && history.outages.length > 0)
-    return `The cluster was healthy for ${formatDuration(healthyMs)}, and unhealthy at ${plural(history.outages.length, 'single probe')}.${unknown}`;
+    return `${before} was healthy for ${formatDuration(healthyMs)}, and unhealthy at ${plural(history.outages.length, 'single probe')}.${unknown}`;
   const out = unhealthyMs === 0 ? '' : ` and unhealthy for ${formatDuration(unhealthyMs)}`;
-  return `The cluster was healthy for ${formatPercent(share)} of the monitored time (${formatDuration(healthyMs + unhealthyMs)})${out}.${unknown}`;
+  return `${before} was healthy for ${formatPercent(share)} of the ${time} time (${formatDuration(healthyMs + unhealthyMs)})${out}.${unknown}`;
 }
 
 /** Formats a ratio as a percentage. Rounds down, so that 100% is shown only if the cluster was never unhealthy. */

@@ -1,4 +1,6 @@
 /** Messages for findings about data that a probe could not read or interpret. */
+import { LOAD_EXCUSE_MS } from '../../domain/diagnosis/sight/load-excuse.ts';
+import { formatDuration } from '../../text/time.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { CheckId } from '../../domain/enums/check-ids.ts';
 import type { EssentialPart, SlowHost } from '../../domain/message-params/finding-params.ts';
@@ -119,17 +121,28 @@ export const INCOMPLETE_FINDING_MESSAGES: FindingMessages<
       `No fault was found in this check. The evidence lists any parts of the probe that failed.`,
   }),
 
-  'source-unreadable': ({ says }) =>
-    says.of === 'ceph'
-      ? {
+  'source-unreadable': ({ says }) => {
+    switch (says.of) {
+      case 'ceph':
+        return {
           title: 'Ceph can no longer be checked',
           cause: `"ceph health" has worked before, but now gives no result on the members that were asked. It needs Ceph's client and an administrator's key.`,
-        }
-      : {
+        };
+      case 'load':
+        return {
+          title: `${says.service === 'ceph' ? 'Ceph' : 'OVN'} did not answer in time, but the hosts that asked are overloaded`,
+          cause: `The load may be the cause of the timeout, or its result. If there is no answer for ${formatDuration(LOAD_EXCUSE_MS)}, Lockstep reports an outage.`,
+        };
+      case 'problem':
+        return {
           title: `Could not verify that this has ended: ${says.title}`,
           cause:
             'This probe could not read the source that showed the problem. The problem stays open until a probe does.',
-        },
+        };
+      default:
+        return assertNever(says);
+    }
+  },
 
   'unknown-version': ({ members }, pkg) => ({
     title: `The API extension count of ${pkg.product} on ${listTruncated(members)} is unknown`,

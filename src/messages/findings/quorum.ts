@@ -20,8 +20,8 @@ export const DIAL_ERRORS: Readonly<Record<DialErrorKind, { readonly symptom: str
   },
   network: { symptom: 'cannot reach each other on the cluster network', reason: 'the cluster port does not respond' },
   'large-packets': {
-    symptom: 'can exchange only small packets',
-    reason: 'large packets are lost',
+    symptom: 'lose packets to each other, at least large ones',
+    reason: 'packets are lost, at least large ones',
   },
   nobody: {
     symptom: "find nothing listening at each other's addresses",

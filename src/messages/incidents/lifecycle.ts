@@ -21,6 +21,8 @@ export function formatIncidentEvent(event: IncidentEvent): string {
       return `Reopened incident ${incident}${formatReasonSuffix(event.why)}`;
     case 'incident-summary':
       return `Summary of incident ${incident}: ${event.why}`;
+    case 'incident-title':
+      return `New title of incident ${incident}: ${event.title}`;
     case 'incident-lead':
       return `${event.who} is now the lead of incident ${incident}.`;
     case 'incident-worsened':

@@ -12,8 +12,8 @@ import type { MemberState, TimelineEntry, TimelineKind } from '../../domain/time
 import { toVisibleLine } from '../../domain/common/escape-text.ts';
 import { formatStepNote as noteWords } from '../runs/step.ts';
 import { formatEntryNumbers } from '../entries.ts';
-import type { DurationRange } from '../../domain/incident/swimlanes.ts';
-import type { ReportSubject, TimeRange } from '../../domain/incident/report-subject.ts';
+import type { DurationRange } from '../../domain/time/units.ts';
+import { getIncidentTitle, type ReportSubject, type TimeRange } from '../../domain/incident/report-subject.ts';
 import { isoTime, shortTime } from '../cards/values.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 
@@ -108,10 +108,11 @@ function isSameDay(first: number, second: number): boolean {
   return isoTime(first).slice(0, 10) === isoTime(second).slice(0, 10);
 }
 
-export function formatReportTitle({ kind, name, incident, cluster }: ReportSubject): string {
+export function formatReportTitle(subject: ReportSubject): string {
+  const { kind, name, incident, cluster } = subject;
   switch (kind) {
     case 'incident':
-      return `Post-incident report ${name}${incident === null ? '' : ` on ${incident.cluster}: ${toVisibleLine(incident.title)}`}`;
+      return `Post-incident report ${name}${incident === null ? '' : ` on ${incident.cluster}: ${toVisibleLine(getIncidentTitle(subject, incident))}`}`;
     case 'run':
       return `Report for run ${name}${cluster === null ? '' : ` on ${cluster}`}`;
     case 'cluster':

@@ -1,21 +1,29 @@
 /** The opening of a report: what people have noted, five sentences about its incident, and the key events. The caller escapes the text. */
-import { mergeImpacts } from '../../domain/incident/incident-impact.ts';
+import { listDowntimes } from '../../domain/incident/instance-downtime.ts';
+import { findImpact } from '../../domain/incident/incident-impact.ts';
 import { toDisplayName } from '../../domain/common/person.ts';
 import type { Incident } from '../../domain/incident/incident.ts';
 import { getDetectionTime, isFault, listCauses } from '../../domain/incident/post-mortem.ts';
-import type { ReportSubject } from '../../domain/incident/report-subject.ts';
-import { buildSwimlanes, findOutages, getOutageDuration, isDownState } from '../../domain/incident/swimlanes.ts';
-import { hasImpact } from '../../domain/message-params/impact.ts';
+import { listWorstProblems, type ReportSubject } from '../../domain/incident/report-subject.ts';
+import {
+  buildSwimlanes,
+  findOutages,
+  getOutageDuration,
+  isDownState,
+  type Outage,
+} from '../../domain/incident/swimlanes.ts';
+import { NO_IMPACT } from '../../domain/message-params/impact.ts';
 import { getEntryPayloads } from '../../domain/run/legacy-timeline-text.ts';
 import type { Run, RunState } from '../../domain/run/run.ts';
 import { MEMBER_STATES, type TimelineEntry, type TimelineKind, isByLockstep } from '../../domain/timeline/timeline.ts';
 import { getMessages } from '../../procedures/index.ts';
-import { inflect, listAll, listTruncated, plural, quoteOutput } from '../../text/grammar.ts';
+import { inflect, listAll, listTruncated, lowercaseFirst, plural, quoteOutput } from '../../text/grammar.ts';
 import { formatDuration } from '../../text/time.ts';
 import { clockTime, runNoun, shortTime } from '../cards/values.ts';
 import { formatImpact, formatInstanceFate, formatStillDown } from '../impact.ts';
 import { listStoryEvents, type StoryEvent } from '../story/events.ts';
 import { formatDurationRange, STATE_LABELS } from './common.ts';
+import { listDowntimeClauses } from './problems.ts';
 import type { LabeledValue } from './sections.ts';
 import { toSingleLine } from '../../domain/common/truncate.ts';
 
@@ -78,7 +86,10 @@ function formatOpening(subject: ReportSubject, { opened, severity, cluster }: In
   });
   const time = `${shortTime(opened.at).slice(0, 10)} at ${clockTime(opened.at, opened.at)}`;
   const after = found.length === 0 ? '' : `, after ${listAll(found)}`;
-  return `On ${time}, ${formatName(opened.by)} opened this ${severity} incident on ${cluster}${after}`;
+  const payloads = subject.entries.flatMap(({ entry }) => entry.says ?? []);
+  const first = payloads.find((payload) => payload.code === 'incident-opened')?.severity ?? severity;
+  const later = first === severity ? '' : `; it later became ${severity}`;
+  return `On ${time}, ${formatName(opened.by)} opened this ${first} incident on ${cluster}${after}${later}`;
 }
 
 function formatState({ opened, mitigated, resolved, reopens }: Incident): string {
@@ -95,36 +106,55 @@ function formatDowntime(subject: ReportSubject): string {
   const outages = findOutages(lanes);
   if (outages.length === 0) return 'No probe found the API down';
   const total = outages.filter(({ whole }) => whole);
-  const counted = total.length > 0 ? total : outages;
   const isAllKnown = !states.has('unknown') && lanes.every(({ segments }) => segments.length > 0);
   const down = lanes.filter(({ segments }) => segments.some(({ state }) => isDownState(state)));
-  const some = `${down.length > 1 ? 'at least one of' : 'only'} ${listTruncated(down.map(({ member }) => member))}`;
-  const where = total.length > 0 ? `all ${isAllKnown ? '' : 'observed '}members` : some;
-  const duration = formatDurationRange(getOutageDuration(counted, subject.gaps));
-  const end = counted.at(-1)?.isEndObserved === false ? ' and was not seen to return' : '';
-  return `The API was down${states.has('unreachable') ? ' or unreachable' : ''} on ${where} for ${duration}${end}`;
+  const measure = (counted: readonly Outage[]): string => formatDurationRange(getOutageDuration(counted, subject.gaps));
+  const onAll = `on all ${isAllKnown ? '' : 'observed '}members for ${measure(total)}`;
+  const onSome =
+    total.length > 0
+      ? `on at least one for ${measure(outages)}`
+      : `on ${down.length > 1 ? 'at least one of' : 'only'} ${listTruncated(down.map(({ member }) => member))} for ${measure(outages)}`;
+  const where = total.length === 0 ? onSome : measure(total) === measure(outages) ? onAll : `${onAll}, and ${onSome}`;
+  const end = outages.at(-1)?.isEndObserved === false ? ', and was not seen to return everywhere' : '';
+  return `The API was down${states.has('unreachable') ? ' or unreachable' : ''} ${where}${end}`;
 }
 
-function listInstanceClauses({ entries, runs }: ReportSubject, { resolved }: Incident): readonly (string | false)[] {
-  const impacts = entries.flatMap(({ entry }) => entry.says ?? []).filter((payload) => payload.code === 'impact');
-  const last = impacts.at(-1);
+function listInstanceClauses(subject: ReportSubject, { resolved }: Incident): readonly (string | false)[] {
+  const { entries, runs, record, knownUntil } = subject;
+  const { instances, unlisted, isPartial } = record;
   const fates = runs.flatMap((run) => formatInstanceFate(run)?.slice(0, -1) ?? []);
-  if (last === undefined) return fates.length > 0 ? fates : ['the effect on instances was not recorded'];
-  const { impact, isExact } = mergeImpacts(impacts);
-  return [
-    formatImpact(impact, 'past')?.slice(0, -1) ?? 'no instance was found to be affected',
-    !isExact && 'these counts are lower bounds',
+  const clauses = [
+    ...listDowntimeClauses(subject),
+    ...(unlisted.length === 0
+      ? []
+      : [lowercaseFirst(formatImpact({ ...NO_IMPACT, unlisted }, 'past')?.slice(0, -1) ?? '')]),
     ...fates,
-    resolved === null && hasImpact(last) && 'instances were still affected at the last probe',
-    resolved !== null && (formatStillDown(last)?.slice(0, -1) ?? false),
+  ];
+  if (clauses.length === 0) {
+    const wasProbed = entries.some(({ entry }) => findImpact(entry) !== undefined);
+    return [wasProbed ? 'no instance was found to be affected' : 'the effect on instances was not recorded'];
+  }
+  const downtimes = listDowntimes(instances, knownUntil);
+  return [
+    ...clauses,
+    isPartial === true && 'more instances were affected than the timeline names',
+    resolved === null &&
+      downtimes.some(({ isOngoing }) => isOngoing) &&
+      'instances were still affected at the last probe',
+    resolved !== null && (formatStillDown(downtimes)?.slice(0, -1) ?? false),
   ];
 }
 
-const MAX_CAUSES = 2;
+const MAX_CAUSES = 3;
 
 function listCauseClauses(subject: ReportSubject): readonly (string | false)[] {
   const causes = listCauses(subject);
-  const faults = [...new Set(causes.filter(isFault).map(({ text }) => quoteOutput(text)))];
+  // The first versions of Lockstep did not record which finding an entry is about.
+  const titles =
+    subject.problems.length > 0
+      ? listWorstProblems(subject).map(({ title }) => title)
+      : causes.filter(isFault).map(({ text }) => text);
+  const faults = [...new Set(titles.map(quoteOutput))];
   const more = faults.length > MAX_CAUSES ? [plural(faults.length - MAX_CAUSES, 'more problem')] : [];
   const later = subject.entries.find(({ entry }) => isFault(entry))?.entry;
   const none =
@@ -171,8 +201,14 @@ function listFixClauses(
   const end = mitigated ?? resolved;
   if (end === null) return ['Not fixed yet', ...outcomes];
   const since = subject.entries.findLast(({ entry }) => entry.kind === 'incident-reopened')?.entry.happenedAt ?? 0;
-  if (runs.some(({ state, endedAt }) => (state === 'succeeded' || state === 'accepted') && (endedAt ?? 0) >= since))
-    return outcomes;
+  const others = subject.problems.filter(({ run }) => run === null).length;
+  if (runs.some((run) => isCompleted(run) && (run.endedAt ?? 0) >= since && !hasFixedNothing(subject, run)))
+    return [
+      ...outcomes,
+      others > 0 &&
+        others < subject.problems.length &&
+        `no run fixed the other ${others === 1 ? 'problem' : plural(others, 'problem')}`,
+    ];
   const code = mitigated === null ? 'incident-resolved' : 'incident-mitigated';
   const said = subject.entries.flatMap(({ entry }) => entry.says ?? []).findLast((payload) => payload.code === code);
   const why =
@@ -181,10 +217,36 @@ function listFixClauses(
     end.by === 'lockstep'
       ? 'monitoring saw the problem end'
       : `${formatName(end.by)} marked it as ${mitigated === null ? 'resolved' : 'mitigated'}${why}`;
-  return [...outcomes, `the incident ended without a successful run${since > 0 ? ' after it was reopened' : ''}`, how];
+  const without = runs.some((run) => isCompleted(run) && hasFixedNothing(subject, run))
+    ? 'a repair by Lockstep'
+    : 'a successful run';
+  return [...outcomes, `the incident ended without ${without}${since > 0 ? ' after it was reopened' : ''}`, how];
 }
 
-function formatRunOutcome({ entries }: ReportSubject, run: Run): string {
+function isCompleted({ state }: Run): boolean {
+  return state === 'succeeded' || state === 'accepted';
+}
+
+function hasFixedNothing({ problems, record }: ReportSubject, run: Run): boolean {
+  return record.isFromTimeline !== true && problems.length > 0 && problems.every((row) => row.run !== run);
+}
+
+function formatCredit(subject: ReportSubject, run: Run): string {
+  const fixed = [
+    ...new Set(
+      listWorstProblems(subject)
+        .filter((row) => row.run === run)
+        .map(({ title }) => title),
+    ),
+  ];
+  const [worst] = fixed;
+  if (worst === undefined)
+    return isCompleted(run) && hasFixedNothing(subject, run) ? ', but fixed none of the problems' : '';
+  return `, and fixed ${quoteOutput(worst)}${fixed.length > 1 ? ` and ${plural(fixed.length - 1, 'more problem')}` : ''}`;
+}
+
+function formatRunOutcome(subject: ReportSubject, run: Run): string {
+  const { entries } = subject;
   const own = entries.map(({ entry }) => entry).filter((entry) => entry.run === run.id);
   const approvals = [
     ...run.approvals.filter(({ decision }) => decision === 'approve'),
@@ -201,7 +263,7 @@ function formatRunOutcome({ entries }: ReportSubject, run: Run): string {
   const method = run.plan.operation === undefined ? getMessages({ name: run.strategy }).label : undefined;
   const pauses = run.state === 'paused' ? 0 : own.filter(({ kind }) => kind === 'run-paused').length;
   const outcome = `${RUN_OUTCOMES[run.state] ?? 'has not started'}${pauses === 0 ? '' : ` after ${plural(pauses, 'pause')}`}`;
-  return `the ${runNoun(run)} (${method === undefined ? '' : `${method}, `}run ${run.id})${approved} ${outcome}`;
+  return `the ${runNoun(run)} (${method === undefined ? '' : `${method}, `}run ${run.id})${approved} ${outcome}${formatCredit(subject, run)}`;
 }
 
 function listDurationClauses(
@@ -224,9 +286,10 @@ function listDurationClauses(
 }
 
 const MAX_KEY_EVENTS = 12;
-/** Most important first. Any other kind ranks last. */
+/** Most important first. Any other kind ranks last, as does a warning. */
 const KEY_KINDS: readonly (readonly TimelineKind[])[] = [
   ['incident-opened', 'incident-reopened', 'incident-resolved', 'approval-given', 'run-paused', 'run-ended'],
+  ['watch-said', 'incident-lead'],
   ['incident-acknowledged', 'approval-asked', 'run-resumed'],
   ['note'],
   ['incident-mitigated', 'incident-worsened', 'rejected', 'expired', 'run-stale', 'revision-changed'],
@@ -249,7 +312,8 @@ export function selectKeyEvents({ entries, runs }: ReportSubject): { events: rea
   const distinct = events.filter((event) => !isRepetition(event));
   const ranked = distinct.map((event, index) => {
     const distance = Math.min(index, distinct.length - 1 - index);
-    const tier = KEY_KINDS.findIndex((kinds) => kinds.includes(event.entry.kind));
+    const isWarning = event.entry.says?.some(({ code }) => code === 'warning' || code === 'offer') === true;
+    const tier = isWarning ? -1 : KEY_KINDS.findIndex((kinds) => kinds.includes(event.entry.kind));
     const rank = tier === -1 ? KEY_KINDS.length : tier;
     return { event, distance, rank: distance === 0 || event === detected ? -1 : rank };
   });

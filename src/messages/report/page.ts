@@ -35,6 +35,7 @@ export function formatChainHeadFooter({ head }: ReportSubject, code: (text: stri
 export const CHART_MESSAGES = {
   changedBetween: () => 'changed between probes',
   notDrawn: (members: number) => ` ${members} more members are not shown.`,
+  moreProblems: (count: number) => (count === 0 ? '' : ` Problems that did less harm are not shown (${count}).`),
   description: (range: string, more: string) => `${range} The state of each member over time.${more}`,
   older: (entries: number) =>
     ` ${entries === 1 ? 'One older entry is' : `${entries} older entries are`} shown at the left edge.`,

@@ -131,6 +131,7 @@ const NON_RUN_CODES: Readonly<Record<Exclude<EntryPayload, RunEvent>['code'], tr
   'incident-resolved': true,
   'incident-reopened': true,
   'incident-lead': true,
+  'incident-title': true,
   'incident-summary': true,
   'incident-worsened': true,
   'incident-deescalated': true,

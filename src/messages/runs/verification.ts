@@ -83,7 +83,7 @@ function formatContainers(count: number): string {
 
 /** Returns the reason that is recorded when a run mitigates its incident. */
 export function formatMitigationReason(run: RunId, as: 'succeeded' | 'accepted'): string {
-  return `Run ${run} ${as === 'succeeded' ? 'succeeded' : 'was marked as complete'}, and the cluster is healthy.`;
+  return `Run ${run} ${as === 'succeeded' ? 'succeeded' : 'was marked as complete'}, and the incident's problems have ended.`;
 }
 
 /** Lists the instances that LXD auto-started during the run. Empty if there are none. */

@@ -14,7 +14,14 @@ import type { Run } from '../../domain/run/run.ts';
 import { listAffectedMembers } from '../../domain/run/steps.ts';
 import { lacksOnlyConfirmation } from '../../domain/timeline/thread.ts';
 import { BREAK_GLASS_PREFIX, isByLockstep, type TimelineEntry } from '../../domain/timeline/timeline.ts';
-import { inflect, listTruncated, lowercaseFirst, splitSentences, truncateTitle } from '../../text/grammar.ts';
+import {
+  capitalize,
+  inflect,
+  listTruncated,
+  lowercaseFirst,
+  splitSentences,
+  truncateTitle,
+} from '../../text/grammar.ts';
 import { formatDuration } from '../../text/time.ts';
 import { runNoun } from '../cards/values.ts';
 import { formatRunEventsForCard, isRunEvent } from '../runs/run.ts';
@@ -154,6 +161,7 @@ function formatReturn(run: Run | undefined): string | null {
 function formatIncidentEvent(entry: TimelineEntry, event: IncidentEvent, who: string): string {
   if (event.code === 'incident-opened') return `${who} opened a ${event.severity} incident: ${shorten(event.title)}`;
   if (event.code === 'incident-lead') return `${toDisplayName(event.who)} leads the incident`;
+  if (event.code === 'incident-title') return `${who} gave the incident a new title${quote(event.title)}`;
   if (event.code === 'incident-summary') return `${who} summarized the incident${quote(event.why)}`;
   const verb = event.code.replace('incident-', '');
   if (!isByLockstep(entry)) {
@@ -194,10 +202,6 @@ export function formatMemberChange(members: readonly string[], entry: TimelineEn
 function joinLine(...all: readonly (string | null)[]): string {
   const sentences = all.flatMap((one) => one?.replace(/\.$/, '') ?? []);
   return sentences.join('. ') + (sentences.length > 1 ? '.' : '');
-}
-
-function capitalize(text: string): string {
-  return text.charAt(0).toUpperCase() + text.slice(1);
 }
 
 /** A line break in a user's text could pass for the start of another event. */

@@ -7,7 +7,7 @@ import type { ManualStep } from '../../domain/message-params/shell-command.ts';
 import type { PlannerContext } from '../../procedures/shared/planner-context.ts';
 import { listTruncated } from '../../text/grammar.ts';
 import { draftWait, type StepDraft } from './step-drafts.ts';
-import { predictCommands } from './stop-commands.ts';
+import { predictAdvice } from './stop-commands.ts';
 
 export function deferUntilSettled(context: PlannerContext, finding: Finding, draft: StepDraft): StepDraft {
   const problems = listSubjects(finding, []).map(({ member, subject }) => ({ kind: finding.kind, member, subject }));
@@ -26,7 +26,7 @@ export function stateDowntime(context: PlannerContext, draft: StepDraft): StepDr
 }
 
 function addDowntime<Step extends ManualStep>(context: PlannerContext, step: Step): Step {
-  const forecast = predictCommands(context, step.commands).find(losesWrites);
+  const forecast = predictAdvice(context, step).find(losesWrites);
   if (forecast === undefined) return step;
   const effect =
     forecast.outage === 'partial'

@@ -74,7 +74,7 @@ function withRefusal(context: PlannerContext, step: RemediationStep, request: Op
 
 /** Whether the reason is that a stop would do harm, which the step's own commands would then do too. */
 function makesUnsafe({ code }: Reason, { commands }: RemediationStep): boolean {
-  return (code === 'not-ok-to-stop' || code === 'quorum-lost') && listStoppedMembers(commands).length > 0;
+  return (code === 'not-ok-to-stop' || code === 'quorum-lost') && listStoppedMembers({ commands }).length > 0;
 }
 
 function withStepsByHand(context: PlannerContext, step: RemediationStep): RemediationStep {

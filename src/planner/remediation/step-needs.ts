@@ -40,7 +40,7 @@ const NEEDS_BY_ACTION: Readonly<Record<RemediationAction, readonly Need[]>> = {
   'stop-other-lxd': ['ssh'],
   'fix-startup-failure': ['ssh', 'free-disk', 'address'],
   'reset-database-copy': [...TO_START, 'peers', 'leader', 'majority'],
-  'start-daemon': [...TO_START, 'startable'],
+  'start-daemon': [...TO_START, 'startable', 'peers'],
   'reload-daemon': [...TO_START, 'startable', 'consistent-versions', 'peers'],
   'restart-daemon': [...TO_START, 'startable'],
   'resume-daemon': ['ssh'],
@@ -174,8 +174,9 @@ function areOthersReady(context: PlannerContext, step: StepOutline): boolean {
 }
 
 /** Whether the database keeps working while the step takes its members down, one at a time. */
-function keepsDatabase(context: PlannerContext, { action, members, commands }: StepOutline): boolean {
-  if (!NEEDS_BY_ACTION[action].includes('majority')) return findAvoidableOutage(context, commands) === null;
+function keepsDatabase(context: PlannerContext, step: StepOutline): boolean {
+  const { action, members } = step;
+  if (!NEEDS_BY_ACTION[action].includes('majority')) return findAvoidableOutage(context, step) === null;
   return members.every((member) => {
     const { outage, areVotersKnown } = predictStop(context, { stopped: [member] });
     // A cluster of one or two members has no voter to spare, so the reboot's plan announces the downtime instead.
@@ -195,7 +196,7 @@ export function evaluateNeeds<Step extends StepOutline>(
   step: StepOutline,
   others: readonly Step[],
 ): readonly EvaluatedNeed<Step>[] {
-  const stopsDaemon = listStoppedMembers(step.commands).length > 0;
+  const stopsDaemon = listStoppedMembers(step).length > 0;
   const needs = new Set<Need>([...NEEDS_BY_ACTION[step.action], ...(stopsDaemon ? ['majority' as const] : [])]);
   return [...needs].flatMap((need) =>
     need === 'recovery-checks' || need === 'current-program'
@@ -222,7 +223,11 @@ function evaluateRule<Step extends StepOutline>(
 ): Omit<EvaluatedNeed<Step>, 'need'> {
   if (rule.kind === 'cluster-fact') {
     const isMet = rule.holds(context, step);
-    return { isMet, members: [], establishedBy: isMet ? [] : others.filter(isRepair) };
+    return {
+      isMet,
+      members: [],
+      establishedBy: isMet ? [] : others.filter((other) => isRepair(other) && !waitsFor(other, step)),
+    };
   }
   const { establishedBy } = rule;
   const candidates = others.filter((other) => establishedBy?.includes(other.action) ?? isRepair(other));
@@ -245,4 +250,13 @@ function evaluateRule<Step extends StepOutline>(
 function isRepair({ action }: StepOutline): boolean {
   if (action === 'stop-instance-copy' || action === 'follow-run') return false;
   return action === 'reset-database-copy' || !NEEDS_BY_ACTION[action].includes('leader');
+}
+
+/** Whether `step` establishes something that `other` needs on one of its members. */
+function waitsFor(other: StepOutline, step: StepOutline): boolean {
+  if (!other.members.some((member) => step.members.includes(member))) return false;
+  return NEEDS_BY_ACTION[other.action].some((need) => {
+    const rule = need === 'recovery-checks' || need === 'current-program' ? undefined : NEED_RULES[need];
+    return rule?.kind === 'on-member' && rule.establishedBy.includes(step.action);
+  });
 }

@@ -1,21 +1,31 @@
-/** Asks what advised shell commands would do to the database. */
+/** Asks what an advised step would do to the database. */
 import type { MemberName } from '../../domain/common/ids.ts';
+import type { RemediationAction } from '../../domain/enums/remediation-actions.ts';
 import { predictStop, type StopForecast } from '../../domain/maintenance/predict-stop.ts';
 import type { MemberCommand, ShellCommand } from '../../domain/message-params/shell-command.ts';
 import type { PlannerContext } from '../../procedures/shared/planner-context.ts';
 
 const STOPS: ReadonlySet<ShellCommand['of']> = new Set(['reload', 'kill', 'stop']);
 
-export function listStoppedMembers(commands: readonly MemberCommand[]): readonly MemberName[] {
+export interface Advice {
+  readonly commands: readonly MemberCommand[];
+  /** A step has these, and its choices do not. */
+  readonly action?: RemediationAction;
+  readonly members?: readonly MemberName[];
+}
+
+export function listStoppedMembers({ commands, action, members = [] }: Advice): readonly MemberName[] {
+  // Its commands only list the processes, of which the operator then ends one.
+  if (action === 'stop-other-lxd') return members;
   return [...new Set(commands.flatMap(({ member, run }) => (member !== null && STOPS.has(run.of) ? [member] : [])))];
 }
 
-/** The commands take one member down at a time. */
-export function predictCommands(context: PlannerContext, commands: readonly MemberCommand[]): readonly StopForecast[] {
-  return listStoppedMembers(commands).map((member) => predictStop(context, { stopped: [member] }));
+/** The advice takes one member down at a time. */
+export function predictAdvice(context: PlannerContext, advice: Advice): readonly StopForecast[] {
+  return listStoppedMembers(advice).map((member) => predictStop(context, { stopped: [member] }));
 }
 
 /** Returns a forecast of lost writes that the return of another member, or the repair of a link, would change. */
-export function findAvoidableOutage(context: PlannerContext, commands: readonly MemberCommand[]): StopForecast | null {
-  return predictCommands(context, commands).find(({ outage }) => outage === 'total' || outage === 'partial') ?? null;
+export function findAvoidableOutage(context: PlannerContext, advice: Advice): StopForecast | null {
+  return predictAdvice(context, advice).find(({ outage }) => outage === 'total' || outage === 'partial') ?? null;
 }

@@ -1,6 +1,6 @@
 /**
- * Renders a timeline as an SVG chart with one swimlane per member. Rows for the incident, findings, runs, approvals,
- * notes and outages are above the lanes; the UTC time axis and the legend are below. The SVG has no scripts or external
+ * Renders a timeline as an SVG chart with one swimlane per member. Rows for the incident, each problem, other findings,
+ * runs, approvals, notes and outages are above the lanes; the UTC time axis and the legend are below. The SVG has no scripts or external
  * resources, and includes every entry with its text as a tooltip.
  */
 import {
@@ -12,7 +12,12 @@ import {
 } from '../../domain/incident/swimlanes.ts';
 import type { ReportSubject, TimeRange } from '../../domain/incident/report-subject.ts';
 import { CHART_MESSAGES } from '../../messages/report/page.ts';
-import { formatDurationRange, formatReportRange, formatReportTitle } from '../../messages/report/common.ts';
+import {
+  formatDurationRange,
+  formatReportRange,
+  formatReportTitle,
+  getDisplayKind,
+} from '../../messages/report/common.ts';
 import { escapeXml } from '../escape-xml.ts';
 import {
   computeTicks,
@@ -30,8 +35,16 @@ import {
 } from './frame.ts';
 import { renderGradientDefinitions, renderLaneBars } from './lane-bars.ts';
 import { renderLegend } from './legend.ts';
-import { renderRasterMarks, renderMark, getChartRow, type ChartRow } from './marks.ts';
+import { renderRasterMarks, renderMark, getChartRow, getShape, type ChartRow } from './marks.ts';
 import { buildStyleSheet, type Theme } from './palette.ts';
+import {
+  buildProblemLanes,
+  findProblemLane,
+  PROBLEM_BAR_HEIGHT,
+  PROBLEM_LANE_HEIGHT,
+  renderProblemLane,
+  type ProblemLane,
+} from './problem-lanes.ts';
 import { renderMilestoneLabels, renderRunBars } from './runs-row.ts';
 
 /** The maximum number of swimlanes. A chart with more members would be unreadable. */
@@ -61,17 +74,18 @@ export function renderSvgReport(subject: ReportSubject, theme: Theme = 'auto', d
   const names = lanes.map((lane) => nameOf(lane, subject));
   const width = detail === 'phone' ? PHONE_WIDTH : WIDTH;
   const frame = buildFrame(shown, Math.max(0, ...names.map((name) => name.length)), width);
-  const rows = renderRows(subject, lanes, frame, detail);
+  const problems = buildProblemLanes(subject);
+  const rows = renderRows(subject, lanes, problems.lanes, frame, detail);
   const left = all.length - lanes.length;
   const key = renderLegend({
     lanes,
-    entries: subject.entries,
+    entries: subject.entries.filter(({ entry }) => findProblemLane(problems.lanes, entry) === -1),
     y: rows.bottom + 58,
     right: Math.max(PHONE_WIDTH + 12, width - RIGHT),
   });
   const height = key.bottom + 14;
   const above = detail === 'embedded' ? TITLE_HEIGHT : 0;
-  const more = `${formatOlderEntriesNotice(subject, plotRange)}${left > 0 ? CHART_MESSAGES.notDrawn(left) : ''}`;
+  const more = `${formatOlderEntriesNotice(subject, plotRange)}${left > 0 ? CHART_MESSAGES.notDrawn(left) : ''}${CHART_MESSAGES.moreProblems(problems.omitted)}`;
   const body = [...renderGrid(frame, rows), ...rows.parts, key.text, '</svg>\n'];
   if (detail === 'phone') {
     const box = `0 ${TOP - 6} ${width} ${height - TOP}`;
@@ -109,19 +123,33 @@ interface Rows {
   readonly bottom: number;
 }
 
-function renderRows(subject: ReportSubject, lanes: readonly Swimlane[], frame: Frame, detail: Detail): Rows {
+function renderRows(
+  subject: ReportSubject,
+  lanes: readonly Swimlane[],
+  problems: readonly ProblemLane[],
+  frame: Frame,
+  detail: Detail,
+): Rows {
   const parts: string[] = [];
   const middle = new Map<string, { readonly y: number; readonly height: number }>();
   const outages = listVisibleOutages(subject, frame);
   let y = TOP;
   const laneKey = new Set(lanes.map(({ cluster, member }) => `${cluster ?? ''}/${member}`));
   const keyOf = (entry: ReportSubject['entries'][number]['entry']): string => {
+    const problem = findProblemLane(problems, entry);
+    if (problem !== -1) return `problem ${problem}`;
     const lane = `${entry.cluster ?? ''}/${entry.member ?? ''}`;
     const row = getChartRow(entry, laneKey.has(lane));
     return row === 'member' ? lane : row;
   };
   const used = new Set<string>(subject.entries.map(({ entry }) => keyOf(entry)));
   for (const [row, { label, height }] of Object.entries(ROWS)) {
+    for (const [index, lane] of row === 'finding' ? problems.entries() : []) {
+      if (index === 0) parts.push(renderRowLabel(frame, 'problems', y + PROBLEM_LANE_HEIGHT / 2, 'lt-faint'));
+      parts.push(renderProblemLane(lane, subject, frame, y));
+      y += PROBLEM_LANE_HEIGHT;
+      middle.set(`problem ${index}`, { y: y - 2 - PROBLEM_BAR_HEIGHT / 2, height: PROBLEM_BAR_HEIGHT });
+    }
     if (!used.has(row) && (row !== 'run' || subject.runs.length === 0)) continue;
     middle.set(row, { y: y + height / 2, height });
     parts.push(renderRowLabel(frame, label, y + height / 2, 'lt-faint'));
@@ -149,12 +177,10 @@ function renderRows(subject: ReportSubject, lanes: readonly Swimlane[], frame: F
   const placed = subject.entries.map((each) => {
     const key = keyOf(each.entry);
     const place = middle.get(key) ?? { y: TOP, height: 20 };
-    return { ...each, place: { x: frame.x(each.entry.happenedAt), ...place, isLane: laneKey.has(key) } };
+    const shape = key.startsWith('problem ') ? 'edge' : getShape(getDisplayKind(each.entry));
+    return { ...each, shape, place: { x: frame.x(each.entry.happenedAt), ...place, isLane: laneKey.has(key) } };
   });
-  const marks =
-    detail === 'bare' || detail === 'phone'
-      ? renderRasterMarks(placed)
-      : placed.map((each) => renderMark(each, each.place));
+  const marks = detail === 'bare' || detail === 'phone' ? renderRasterMarks(placed) : placed.map(renderMark);
   const incident = middle.get('incident');
   if (incident !== undefined) parts.push(renderMilestoneLabels(subject, frame, incident.y));
   return { parts: [...shades, ...parts, ...bars, ...marks], bottom: y };

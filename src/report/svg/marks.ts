@@ -2,10 +2,9 @@
  * Draws each timeline entry as a mark in its row, with the entry's text as a tooltip. Entry kinds differ in shape as
  * well as in color.
  */
-import type { OrderedEntry } from '../../domain/timeline/timeline-order.ts';
 import type { TimelineEntry, TimelineKind } from '../../domain/timeline/timeline.ts';
 import { escapeXml } from '../escape-xml.ts';
-import { getDisplayKind, getKindGroup, formatReportEntryText } from '../../messages/report/common.ts';
+import { getKindGroup, formatReportEntryText } from '../../messages/report/common.ts';
 import { renderShape, type MarkPosition, type Shape } from './shapes.ts';
 import { isoTime } from '../../messages/cards/values.ts';
 import { CHART_MESSAGES } from '../../messages/report/page.ts';
@@ -96,18 +95,21 @@ export function listLegendSymbols(
   return [...found].map(([shape, label]) => ({ shape, label }));
 }
 
-export function renderMark({ entry }: OrderedEntry, place: MarkPosition): string {
+interface Mark {
+  readonly entry: TimelineEntry;
+  readonly shape: Shape;
+  readonly place: MarkPosition;
+}
+
+export function renderMark({ entry, shape, place }: Mark): string {
   const title = `#${entry.sequence} ${isoTime(entry.happenedAt)} ${formatReportEntryText(entry)}`;
-  return `<g data-entry="${entry.sequence}" data-at="${isoTime(entry.happenedAt)}"><title>${escapeXml(title)}</title>${renderShape(getShape(getDisplayKind(entry)), place)}</g>`;
+  return `<g data-entry="${entry.sequence}" data-at="${isoTime(entry.happenedAt)}"><title>${escapeXml(title)}</title>${renderShape(shape, place)}</g>`;
 }
 
 /** Draws marks for raster output: omits tooltips and skips marks that would cover the same pixels. */
-export function renderRasterMarks(
-  marks: readonly { readonly entry: TimelineEntry; readonly place: MarkPosition }[],
-): readonly string[] {
+export function renderRasterMarks(marks: readonly Mark[]): readonly string[] {
   const drawnKeys = new Set<string>();
-  return marks.flatMap(({ entry, place }) => {
-    const shape = getShape(getDisplayKind(entry));
+  return marks.flatMap(({ shape, place }) => {
     const key = `${shape} ${Math.round(place.x)} ${place.y}`;
     if (drawnKeys.has(key)) return [];
     drawnKeys.add(key);

@@ -29,12 +29,36 @@ test('a cut of the link is one call per channel and one notice on return, also a
   const back = await team.watch();
   expect(listTopLevel(back)).toMatchObject([saying(/reaches .* again/), saying(/reaches .* again/)]);
   expect(listCalls(back)).toEqual([]);
-  expect(team.events.map(({ event }) => event)).toEqual([
-    'incident.opened',
-    'incident.opened',
-    'incident.resolved',
-    'incident.resolved',
+  for (const name of Object.keys(team.sites))
+    expect(team.events.filter(({ cluster }) => cluster === name)).toMatchObject([
+      { event: 'incident.opened', severity: 'critical' },
+      { event: 'incident.resolved', severity: 'critical' },
+    ]);
+});
+
+test('each cluster has its own incident, and one click acknowledges all of them', async () => {
+  const team = await startTeam('prod', 'ci', 'lab');
+  team.setLink('down');
+  const [card] = await team.watch();
+  expect((await team.type('Dan', 'incident list ci'))[0].text).toMatch(/No member is reachable/);
+  await team.press('Ada', card, 'Acknowledge');
+  const incidents = await team.store.listIncidents({});
+  expect(incidents.map(({ cluster, state }) => `${cluster} ${state}`).toSorted()).toEqual([
+    'ci acknowledged',
+    'lab acknowledged',
+    'prod acknowledged',
   ]);
+});
+
+test.for(['prod', 'ci'])('turning monitoring off for %s does not silence the other cluster', async (name) => {
+  const team = await startTeam('prod', 'ci');
+  team.setLink('down');
+  await team.watch();
+  await team.type('Ada', 'incident resolve "only our VPN"');
+  await team.type('Ada', `watch off ${name}`);
+  team.setLink('up', [name]);
+  expect(listCalls(await team.watch(10))).toHaveLength(1);
+  expect(await team.store.findOpenIncident(name === 'prod' ? 'ci' : 'prod')).toMatchObject({ state: 'open' });
 });
 
 test('names a jump host only if no cluster behind it answers', async () => {
@@ -64,9 +88,10 @@ test.for(['prod', 'ci'])('calls again if %s stays away, even after the incident 
   await team.type('Ada', 'incident resolve "only our VPN"');
   team.setLink('up');
   team.setLink('down', [name]);
-  expect(listCalls(await team.watch(5))).toMatchObject([
-    saying(new RegExp(`${name}(?: is still unreachable|: No member)`)),
-  ]);
+  expect(listCalls(await team.watch(5))).toMatchObject([saying(/No member is reachable/)]);
+  expect(await team.store.findOpenIncident(name)).toMatchObject({ state: 'open' });
+  const incidentEvents = team.events.filter(({ event }) => event.startsWith('incident.'));
+  expect(incidentEvents.filter(({ incident, severity }) => incident === null || severity === null)).toEqual([]);
 });
 
 test.for(['prod', 'ci'])('calls for a quorum that %s lost during the cut', async (name) => {
@@ -107,7 +132,7 @@ test('a flapping link stops calling after the fourth cut', async () => {
     await team.watch();
   }
   expect(listCalls(team.messages)).toHaveLength(4);
-  expect(await team.store.listIncidents({})).toHaveLength(1);
+  expect(await team.store.listIncidents({})).toHaveLength(3);
 });
 
 test('a rate limit costs only its pause, and mentions go first', async () => {

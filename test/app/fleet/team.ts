@@ -13,10 +13,11 @@ export async function startTeam(...specs) {
   const [messages, events] = [[], []];
   /** `postEveryMs` is the channel's rate limit. */
   const faults = { webhook: null, postEveryMs: 0 };
-  const toShown = ({ message }) => ({
+  const toShown = ({ message, files = [] }) => ({
     text: renderMessage({ ...message, actions: [] }, { width: Infinity, style: PLAIN }).join('\n'),
     tone: message.tone,
     actions: message.actions,
+    file: files.map(({ bytes }) => Buffer.from(bytes).toString())[0],
   });
   const slack = {
     platform: 'slack',
@@ -95,6 +96,13 @@ export async function startTeam(...specs) {
       const from = messages.length;
       await fleet.wait(minutes * 60);
       return messages.slice(from);
+    },
+    /** Oldest first. */
+    listIncidents: async (cluster = 'prod') => (await fleet.store.listIncidents({ cluster })).toReversed(),
+    /** Returns the Markdown report without its escapes. */
+    async readReport({ id }): Promise<string> {
+      const posted = await send('Ada', { kind: 'line', text: `timeline ${id} --format md` });
+      return posted.find(({ file }) => file !== undefined).file.replaceAll('\\', '');
     },
     setLink(state: 'up' | 'down', names = Object.keys(fleet.sites)): void {
       for (const name of names) fleet.sites[name].isCut = state === 'down';

@@ -139,7 +139,9 @@ test('an escalated incident still says what it was opened for', async () => {
   const world = await startSimulated();
   await play(world, 'start', 'm3 crashes');
   const [incident] = await world.monitor.listIncidents();
-  await play(world, 'start', 'm2 hangs');
+  await play(world, 'start', 'an OSD is full');
+  expect(await world.monitor.readCard(incident)).toContain(`• ${incident.title}`);
+  await play(world, 'end', 'm3 crashes');
   expect(await world.monitor.readCard(incident)).toContain(`Opened for: ${incident.title}`);
 });
 

@@ -32,6 +32,7 @@ async function readOutlets({ monitor, sight }) {
   sight.stepS = 30;
   const entries = await monitor.listEntries();
   const incident = (await monitor.listIncidents()).find(({ state }) => state !== 'resolved');
+  const impact = entries.flatMap((entry) => findImpact(entry) ?? []).at(-1);
   const lastEvent = monitor.events.findLast(({ event }) => /opened|resolved/.test(event));
   return {
     status,
@@ -39,7 +40,7 @@ async function readOutlets({ monitor, sight }) {
     card: incident === undefined ? null : await monitor.readCard(incident),
     isOpenForWebhook: lastEvent !== undefined && lastEvent.event !== 'incident.resolved',
     isHealthyInTimeline: entries.findLast(({ kind }) => kind === 'finding-appeared').finding === 'in-step',
-    downInTimeline: entries.flatMap((entry) => findImpact(entry) ?? []).at(-1)?.down.names ?? [],
+    downInTimeline: impact === undefined ? [] : [...impact.down.names, ...impact.unknown.names].toSorted(),
     isHealthyInHistory: history.text.includes('healthy for 100%'),
   };
 }
@@ -93,8 +94,15 @@ async function recordStory(seed: number, look) {
         ...one,
         title: one.title.replaceAll(/\d/g, ''),
         lastSeenAt: one.lastSeenAt !== null,
+        after: null,
       }));
-      records.push({ open, instances, sources, ended, periods: periods.map(({ health, from }) => [health, from]) });
+      records.push({
+        open,
+        instances: instances.map((instance) => ({ ...instance, after: null })),
+        sources,
+        ended,
+        periods: periods.map(({ health, from }) => [health, from]),
+      });
     }
   }
   const entries = (await monitor.listEntries()).filter(({ kind }) => /^(?:finding|member)-/.test(kind));

@@ -56,7 +56,7 @@ function createFixture(chats: readonly ChatPort['platform'][] = ['slack']): Fixt
   const store: Store = {
     ...memory,
     appendTimeline(entries, at, meta) {
-      if (meta !== undefined) writes.push(meta.key);
+      writes.push(...(meta ?? []).map(({ key }) => key));
       return memory.appendTimeline(entries, at, meta);
     },
     setMeta(key, value) {
@@ -206,7 +206,7 @@ test('does not repeat a notification if the process dies before saving its state
   expect(await fixture.store.listIncidents({})).toHaveLength(1);
 });
 
-test('adds a note to an incident opened by a user when the cluster is healthy again, but does not resolve it', async () => {
+test('resolves an incident that a user has opened during an outage, when that has ended', async () => {
   const fixture = createFixture();
   fixture.observation = downgradedAll();
   await fixture.probe();
@@ -228,10 +228,7 @@ test('adds a note to an incident opened by a user when the cluster is healthy ag
   fixture.observation = HEALTHY;
   await fixture.probe();
   await fixture.probe();
-  expect(await fixture.store.findIncident(incident.id)).toMatchObject({ state: 'open' });
-  const last = (await fixture.store.listTimeline({ incident: incident.id })).at(-1);
-  expect(last).toMatchObject({ kind: 'watch-said' });
-  expect(last?.text).toContain('healthy again');
+  expect(await fixture.store.findIncident(incident.id)).toMatchObject({ state: 'resolved' });
 });
 
 test('records findings but opens no incident while muted', async () => {

@@ -42,7 +42,7 @@ test('a dead host is down, with the reason and its instances', () => {
     row: { m3: { heartbeatMs: NOW - 120_000 } },
   });
   expect(card).toContain('"prod: m3 is down"');
-  expect(card).toContain('No SSH, and no heartbeat for 2 min. db3 and web3 are down.');
+  expect(card).toContain('No SSH, and no heartbeat for 2 min. db3 and web3 may be down.');
   expect(card).not.toMatch(/evidence|not responding/);
 });
 

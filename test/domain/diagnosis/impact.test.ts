@@ -60,8 +60,12 @@ const ON_M3 = ['shop/db', 'web3'];
 
 test.each<[string, State, ByMember]>([
   ['a healthy cluster', {}, {}],
-  ['a dead host', DEAD, { down: ON_M3 }],
-  ['a dead host whose instance runs elsewhere', { ...DEAD, running: { m1: ['web1', 'web3'] } }, { down: ['shop/db'] }],
+  ['a dead host', DEAD, { unknown: ON_M3 }],
+  [
+    'a dead host whose instance runs elsewhere',
+    { ...DEAD, running: { m1: ['web1', 'web3'] } },
+    { unknown: ['shop/db'] },
+  ],
   ['no SSH, but a fresh heartbeat', { members: DEAD.members }, {}],
   ['no SSH, and an unreadable heartbeat', { ...DEAD, row: { m3: { heartbeatMs: null } } }, { unknown: ON_M3 }],
   ['a host that refuses SSH', silentWith({ kind: 'unreachable', text: '', sign: 'refused' }), { unknown: ON_M3 }],
@@ -119,13 +123,16 @@ function listNames(prefix: string, count: number): readonly string[] {
 
 test('does not call an instance down if the truncated list does not show that it ran', () => {
   const expected = { m1: listNames('a', 290), m3: listNames('c', 19_000) };
-  expect(assess({ ...DEAD, expected })).toMatchObject({ down: { count: 10 }, unknown: { count: 18_991 } });
+  expect(assess({ ...DEAD, declared: { isQuorumRecovery: false }, expected })).toMatchObject({
+    down: { count: 10 },
+    unknown: { count: 18_991 },
+  });
 });
 
 test('leaves out stopped instances if the list is truncated only after their member', () => {
   const expected = { m1: ['web1'], m2: listNames('b', 400) };
   const impact = assess({ expected, members: { m1: { reach: UNREACHABLE } }, row: { m1: SILENT.m3 } });
-  expect(impact).toEqual({ ...NO_IMPACT, down: toInstanceGroup(['web1']) });
+  expect(impact).toEqual({ ...NO_IMPACT, unknown: toInstanceGroup(['web1']) });
 });
 
 test('counts more duplicates than the finding names', () => {

@@ -137,7 +137,8 @@ describe('LXD process outside the systemd unit', () => {
     );
     expect(requireSingleFinding({ members, source: 'live' }, 'running-differs-from-installed')).toMatchObject({
       title: expect.stringContaining('Orphaned LXD process on m2 and m3:'),
-      next: expect.stringMatching(/on m2 and m3, find out which LXD is running.*: status prod$/),
+      // They hold the quorum.
+      next: expect.stringMatching(/on m2 and m3, find out which LXD is running.*stops all database writes/),
     });
     const failed = threeMemberSpecs({}, { m2: { daemon: 'failed', facts: { process, log: [] } } });
     expect(requireSingleFinding({ members: failed }, 'running-differs-from-installed').evidence[0]?.text).toBe(

@@ -1,6 +1,7 @@
 /** What monitoring says over a sequence of probes. `said` has the index of the probe and the notification. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { EMPTY_INCIDENT_RECORD } from '../../../src/domain/incident/incident-record.ts';
 import { REFRESH_GRACE_MS } from '../../../src/domain/watch/decide.ts';
 import { buildAlert, down, MINUTE, play, type Probe, times, buildWarning } from './support.ts';
 
@@ -61,7 +62,7 @@ describe('an alert', () => {
     ['is over after the mute', [M1, M1, muted(OK), muted(OK), OK], [FIRST, '4: over']],
     [
       'that a run mitigated is over without having been sent',
-      times(2, { incident: { id: 'i1', isMitigated: true } }),
+      times(2, { incident: { state: 'mitigated', owned: EMPTY_INCIDENT_RECORD } }),
       ['1: over'],
     ],
   ])('%s', ([, probes, said]) => {

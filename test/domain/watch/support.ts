@@ -5,15 +5,18 @@ import { decideNotifications, type WatchConditions } from '../../../src/domain/w
 import { INITIAL_WATCH_STATE } from '../../../src/domain/watch/watch-state.ts';
 import { aFinding } from '../../support/decisions/finding.ts';
 import { toProblemKey } from '../../../src/domain/observation/known-problems.ts';
+import {
+  advanceIncidentRecord,
+  EMPTY_INCIDENT_RECORD,
+  takeProblems,
+} from '../../../src/domain/incident/incident-record.ts';
 import { EMPTY_RECORD } from '../../../src/domain/problems/record.ts';
 
 export const MINUTE = 60_000;
-const UNMUTED: WatchConditions = {
+const UNMUTED = {
   isMuted: false,
   awaitsRun: false,
   holdsIncident: false,
-  incident: { id: 'i1', isMitigated: false },
-  lastResolvedAt: null,
 };
 
 function build(level, kind, members: readonly string[]): Alert {
@@ -45,7 +48,7 @@ function listProblems(before, { out, warnings, outages, hidden = [], at }) {
     ...before.filter(({ member }) => hidden.includes(member)),
     ...shown.map((one) => {
       const since = before.find((other) => toProblemKey(other) === toProblemKey(one))?.since ?? at;
-      return { ...one, isAlert: one.level === 'alert', since };
+      return { ...one, isAlert: one.level === 'alert', since, alertedAt: since, title: one.kind };
     }),
   ];
 }
@@ -53,12 +56,18 @@ function listProblems(before, { out, warnings, outages, hidden = [], at }) {
 /** The probes are a minute apart, unless they have a time. */
 export function play(probes: readonly Probe[], from = INITIAL_WATCH_STATE) {
   let state = from;
-  let problems = [];
+  let [problems, owned] = [[], EMPTY_INCIDENT_RECORD];
   const decisions = probes.map((probe, index) => {
     const lists = { out: [], warnings: [], remediation: [], outages: [], underRepair: [] };
     const assessment = { at: index * MINUTE, rolling: null, complete: true, anyServes: true, ...lists, ...probe };
     problems = listProblems(problems, assessment);
-    const decision = decideNotifications(state, { ...EMPTY_RECORD, problems }, assessment, { ...UNMUTED, ...probe });
+    const record = { ...EMPTY_RECORD, problems };
+    const change = { before: record, record, ended: [], observation: { endedAt: assessment.at }, announced: new Set() };
+    // The incident opens with the first alert, and stays open until its all-clear.
+    owned = state.badSince === null ? EMPTY_INCIDENT_RECORD : advanceIncidentRecord(owned, change);
+    const incident = { state: 'open', owned };
+    const decision = decideNotifications(state, record, assessment, { ...UNMUTED, incident, ...probe });
+    owned = takeProblems(owned, record, decision.notifications[0]?.problems ?? []);
     state = parseWatchState(serializeWatchState(decision.state));
     return decision;
   });

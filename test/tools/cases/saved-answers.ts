@@ -7,8 +7,11 @@ import { diagnose } from '../../../src/planner/triage.ts';
 import { parseAnswer } from '../../../src/probe/prober.ts';
 import { SAVED_ANSWERS_FORMAT } from '../../../src/probe/saved-answers.ts';
 
+/** `z.array` would keep an error for every wrong line, of which a file can have millions. */
+const LINES = z.custom<string[]>((lines) => Array.isArray(lines) && lines.every((line) => typeof line === 'string'));
+
 const PART = z
-  .union([z.object({ code: z.int(), lines: z.array(z.string()) }), z.object({ code: z.int(), base64: z.string() })])
+  .union([z.object({ code: z.int(), lines: LINES }), z.object({ code: z.int(), base64: z.string() })])
   .transform(({ code, lines, base64 }) => ({
     code,
     bytes: lines === undefined ? Buffer.from(base64, 'base64') : Buffer.from(lines.join('\n')),

@@ -4,16 +4,17 @@ import type { Tone } from '../../../src/chat/message.ts';
 /** The first pattern that matches a sample's ID gives its tone. */
 const TONES: readonly (readonly [RegExp, Tone])[] = [
   [/^(?:status-in-step|check-safe|doctor-well|ok-to-stop-safe|home-calm|run-detail|run-line)$/, 'good'],
-  [/^incident-(?:mitigated|resolved)$/, 'good'],
+  [/^incident-resolved$/, 'good'],
   [/^procedure-unblock-dead-row-succeeded$/, 'warning'],
   [/-succeeded$/, 'good'],
   [/-(?:paused|paused-detail|failed|unsafe)$/, 'danger'],
   [/^(?:plan-break-glass|procedure-(?:unblock-dead-row|remove|recover-quorum)-(?:plan|incident))$/, 'danger'],
   [/^(?:plan-dry|evacuate-plan|upgrade-(?:staging|approved)|incident-recovering)$|-running$/, 'info'],
-  [/^(?:plan|plan-two|incident-asked|incidents)$|-(?:plan|incident)$/, 'warning'],
+  [/^(?:plan|plan-two|incidents)$|-(?:plan|incident)$/, 'warning'],
   [/^status-(?:unreachable|partial|not-root|outdated|unconfigured)$/, 'warning'],
   [/^(?:status-|doctor)|^(?:explanation|cut|hostile|hostile-title|home|members-down|event|alert)$/, 'danger'],
-  [/^incident-(?:open|acked|answer)$/, 'danger'],
+  // The cluster is down in all of these.
+  [/^incident-(?:open|acked|answer|asked|mitigated)$/, 'danger'],
   [
     /^(?:refusal|instances|operations)|^(?:problem|absent|members|warnings|logs-outdated|ok-to-stop-unknown)$/,
     'warning',

@@ -45,7 +45,7 @@ async function lifecycleSamples(platform: ChatPlatform): Promise<readonly CardSa
       acked,
       (one) => !isCard(one) && one.address.user !== null,
     ),
-    pickSample({ id: 'incident-mitigated', group: GROUP, title: 'Mitigated', views }, mitigated, isCard),
+    pickSample({ id: 'incident-mitigated', group: GROUP, title: 'Mitigated by a user', views }, mitigated, isCard),
     pickSample({ id: 'incident-resolved', group: GROUP, title: 'Resolved', views }, resolved, isCard),
     pickSample(
       { id: 'incidents', group: GROUP, title: 'Incident list', views: ['incidentsMessage'] },

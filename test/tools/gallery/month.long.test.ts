@@ -13,7 +13,8 @@ beforeAll(async () => void (month = await playMonth()), 900_000);
 
 test('every run succeeds, every incident is resolved, and the platforms reject nothing', () => {
   expect(month.runs).toEqual(['upgrade succeeded', 'reboot succeeded', 'restart succeeded']);
-  expect(month.incidents).toEqual(['resolved', 'resolved', 'resolved']);
+  // The cut of the link is an incident on each of the five clusters.
+  expect(month.incidents).toEqual(Array(7).fill('resolved'));
   expect(month.violations).toEqual([]);
 });
 

@@ -2,6 +2,7 @@
  * Rules for essential facts that the probe could not read (`probe-incomplete`, `unknown-version`). Probe parts that are
  * expected to fail in a member's state, such as the API of a waiting daemon, are not reported.
  */
+import { isOverdue } from '../sight/load-excuse.ts';
 import type { Evidence, Finding, Severity } from '../../finding/finding.ts';
 import type { EssentialPart, FindingData } from '../../message-params/finding-params.ts';
 import { isDatabaseUnresponsive } from '../database/contradictions.ts';
@@ -43,12 +44,15 @@ function checkBusyMembers(context: DiagnosisContext): readonly Finding[] {
 }
 
 function checkSlowHosts(context: DiagnosisContext): readonly Finding[] {
-  const affected = context.members.filter((node) => node.observation.reach.kind === 'slow' || isStarved(node));
+  const overdue = context.members.filter((node) => isOverdue(context, node));
+  const affected = context.members.filter(
+    (node) => node.observation.reach.kind === 'slow' || isStarved(node) || overdue.includes(node),
+  );
   const hosts = affected.map(({ member, facts, observation: { reach } }) => ({
     member,
     text: reach.kind === 'slow' ? reach.text : (facts?.overload ?? ''),
   }));
-  const severity = getOutageSeverity(context);
+  const severity = overdue.length > 0 ? 'critical' : getOutageSeverity(context);
   return reportIncomplete(affected, { of: 'slow', hosts }, { severity, evidence: affected.map(sshEvidence) });
 }
 

@@ -3,6 +3,7 @@
  * crash-looping with another cause. A crash loop whose newest fatal line is "version is behind" is left to the version
  * skew rules.
  */
+import { NO_LEADER_TEXT } from '../database/quorum.ts';
 import { type Evidence, type Finding, createFinding } from '../../finding/finding.ts';
 import type { FailureLine, UnavailableResource } from '../../message-params/finding-params.ts';
 import type { LogFact } from '../../observation/observation.ts';
@@ -340,9 +341,10 @@ function reportOtherFailure(
 ): readonly Finding[] {
   const [first] = group;
   if (first === undefined) return [];
+  const isLeaderless = NO_LEADER_TEXT.test(first.line.text) && !context.reached.some(servesDatabase);
   return reportIfAny(group, {
     kind: 'crash-loop-other-cause',
-    says: { line: toFailureLine(context, first, first.line) },
+    says: { line: toFailureLine(context, first, first.line), ...(isLeaderless && { isLeaderless }) },
     severity: 'critical',
     evidence: group.flatMap((node) => [...fatalEvidence(node), unitEvidence(node)]),
   });

@@ -17,6 +17,8 @@ interface Cut {
   readonly node: ReachableMember;
   readonly links: readonly BrokenLink[];
   readonly peers: readonly ReachableMember[];
+  /** It has no database, or its heartbeats are late. */
+  readonly suffers: boolean;
   /** The links keep the member from the database, or its heartbeats from the leader. */
   readonly isCutOff: boolean;
 }
@@ -51,7 +53,7 @@ function mayPredateStart({ to, trouble }: BrokenLink): boolean {
   return trouble === 'nobody' && (getDaemonAgeMs(to) ?? Infinity) < JUST_STARTED_MS;
 }
 
-/** Takes the members that are cut off first, then those with the most peers, and then those that cannot dial out. */
+/** Takes the members that are cut off first, then those with the most peers, those that suffer, and those that cannot dial out. */
 function assignBlame(context: DiagnosisContext, links: readonly BrokenLink[]): readonly Cut[] {
   const countOutbound = (cut: Cut): number => cut.links.filter(({ from }) => from === cut.node).length;
   const [worst] = context.reached
@@ -61,6 +63,7 @@ function assignBlame(context: DiagnosisContext, links: readonly BrokenLink[]): r
       (a, b) =>
         Number(b.isCutOff) - Number(a.isCutOff) ||
         b.peers.length - a.peers.length ||
+        Number(b.suffers) - Number(a.suffers) ||
         countOutbound(b) - countOutbound(a),
     );
   if (worst === undefined) return [];
@@ -74,7 +77,8 @@ function buildCut(context: DiagnosisContext, node: ReachableMember, all: readonl
   const ends = new Set(links.flatMap(({ from, to }) => [from, to]));
   const peers = context.reached.filter((peer) => peer !== node && ends.has(peer));
   const suffers = isRunning(node) && (!hasReachedLeader(node) || findSilenceMs(node) !== null);
-  return { node, links, peers, isCutOff: suffers && peers.some(({ member }) => leader === null || member === leader) };
+  const isCutOff = suffers && peers.some(({ member }) => leader === null || member === leader);
+  return { node, links, peers, suffers, isCutOff };
 }
 
 function describeCut(context: DiagnosisContext, { node, links, peers, isCutOff }: Cut): Params | null {

@@ -47,7 +47,7 @@ interface Voters {
 /** How long a "no leader" log line from an online daemon counts as evidence. */
 const NO_LEADER_MAX_AGE_MS = 120_000;
 
-const NO_LEADER_TEXT = /no available dqlite leader|no known leader|Failed to begin transaction/i;
+export const NO_LEADER_TEXT = /no available dqlite leader|no known leader|Failed to begin transaction/i;
 
 export function quorumRules(context: DiagnosisContext): readonly Finding[] {
   if (isLive(context.rows)) return [];

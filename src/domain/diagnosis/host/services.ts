@@ -5,9 +5,11 @@ import { toSingleLine } from '../../common/truncate.ts';
 import { createFinding, type Finding, type Severity } from '../../finding/finding.ts';
 import type { DiagnosisContext, ReachableMember } from '../diagnosis-context.ts';
 import { apiEvidence } from '../rule-helpers.ts';
+import { mayExcuse, reportExcuse } from '../sight/load-excuse.ts';
 import { hasCephAnswer, OVN_DATABASES, hasOvnAnswer } from '../../cluster/services.ts';
 import { findKnownProblem, type ProblemId } from '../../observation/known-problems.ts';
 import type { OvnServerState, OvnQuorum, CephCheck } from '../../observation/service-facts.ts';
+import { measureCount } from '../../finding/subjects.ts';
 import type { FindingData } from '../../message-params/finding-params.ts';
 
 export function serviceRules(context: DiagnosisContext): readonly Finding[] {
@@ -57,7 +59,7 @@ function checkCeph(context: DiagnosisContext): readonly Finding[] {
         subjects: checks.map((check) => ({
           member: null,
           subject: check.code,
-          extent: check.count ?? 0,
+          extent: measureCount(check.count ?? 0),
           severity: isSevere(check) ? 'critical' : 'warning',
         })),
         evidence: checks.map(({ code, message }) => apiEvidence(node, { shows: 'quote', text: `${code}: ${message}` })),
@@ -79,12 +81,17 @@ function compareCephChecks({ observation }: DiagnosisContext, a: CephCheck, b: C
   return getWeight(b) - getWeight(a) || getStart(b) - getStart(a);
 }
 
-/** On an overloaded host, a timeout says nothing about Ceph. */
+function isUnloaded({ facts }: ReachableMember): boolean {
+  return facts.overload === undefined;
+}
+
 function checkCephSilence(context: DiagnosisContext): readonly Finding[] {
-  const silent = context.reached.filter(({ facts }) => facts.ceph?.kind === 'silent' && facts.overload === undefined);
+  const id = { kind: 'ceph-unhealthy', member: null, subject: null };
+  const timedOut = context.reached.filter(({ facts }) => facts.ceph?.kind === 'silent');
+  const silent = mayExcuse(context, 'ceph', id) ? timedOut.filter(isUnloaded) : timedOut;
   const [first] = silent;
-  if (first === undefined) return [];
-  const severity = assessSilence(context, { kind: 'ceph-unhealthy', member: null, subject: null }, silent.length);
+  if (first === undefined) return timedOut.length > 0 ? [reportExcuse('ceph')] : [];
+  const severity = assessSilence(context, id, silent.length);
   const says = { via: first.member, problems: [], checks: [] };
   return [createFinding({ kind: 'ceph-unhealthy', members: [], says }, { severity, evidence: [] })];
 }
@@ -97,6 +104,10 @@ interface OvnFault extends Omit<FindingData<'ovn-degraded'>['says'], 'databases'
 
 function checkOvn(context: DiagnosisContext): readonly Finding[] {
   const faults = OVN_DATABASES.flatMap((name) => findLostServers(context, name) ?? findOvnSilence(context, name) ?? []);
+  const isExcused = (name: OvnQuorum['name']): boolean =>
+    context.reached.some(({ facts }) => facts.ovnServers?.[name] === 'timed-out') &&
+    !context.reached.some((node) => hasOvnAnswer(node, name));
+  if (faults.length === 0) return OVN_DATABASES.some(isExcused) ? [reportExcuse('ovn')] : [];
   return groupBy(faults, ({ severity, isSilent }) => `${severity} ${isSilent}`).flatMap((group) => {
     if (group[0] === undefined) return [];
     const { name: _name, subject: _subject, severity, ...says } = group[0];
@@ -131,14 +142,13 @@ function findOvnSilence(context: DiagnosisContext, name: OvnQuorum['name']): Ovn
     reached.filter(({ facts }) => facts.ovnServers?.[name] === state);
   if (reached.some((node) => hasOvnAnswer(node, name))) return null;
   const dead = [...select('refused'), ...(observation.known?.sources.includes(name) === true ? select('stopped') : [])];
-  const slow = select('timed-out').filter(({ facts }) => facts.overload === undefined);
+  const id = { kind: 'ovn-degraded', member: null, subject: `${name} servers` };
+  const slow = mayExcuse(context, 'ovn', id) ? select('timed-out').filter(isUnloaded) : select('timed-out');
   const [first] = [...dead, ...slow];
   if (first === undefined) return null;
-  const [subject, servers] = [`${name} servers`, dead.length + slow.length];
+  const [subject, servers] = [id.subject, dead.length + slow.length];
   const isCertain = slow.length + select('failed').length === 0 && reached.length === context.members.length;
-  const severity = isCertain
-    ? 'critical'
-    : assessSilence(context, { kind: 'ovn-degraded', member: null, subject }, slow.length);
+  const severity = isCertain ? 'critical' : assessSilence(context, id, slow.length);
   return { name, subject, severity, via: first.member, servers, missing: servers, hasQuorum: false, isSilent: true };
 }
 

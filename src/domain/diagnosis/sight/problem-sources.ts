@@ -26,6 +26,8 @@ import {
 import type { MemberFacts } from '../../observation/observation.ts';
 import type { Diagnosis } from '../types.ts';
 import type { KnownProblem } from '../../observation/known-problems.ts';
+import { getProblemTraits } from '../../finding/problem-traits.ts';
+import { findExcusedService } from './load-excuse.ts';
 import { hasRootCause } from '../rule-helpers.ts';
 
 /** `outage` lasts while a member does not work, whatever its symptoms are. */
@@ -215,9 +217,13 @@ function readOvn({ subject }: KnownProblem, { members }: Readings): ProblemEnd |
   );
 }
 
-/** Its subject is Ceph, or the key of the problem that could not be verified. */
+/** An excuse ends with an answer, or with the outage that replaces it. Lockstep 0.5.0 has stored other subjects too. */
 function readLostSource(problem: KnownProblem, readings: Readings): ProblemEnd | null {
-  return problem.subject === 'ceph' ? readCeph(problem, readings) : 'obsolete';
+  if (problem.subject === 'ceph') return readCeph(problem, readings);
+  const service = findExcusedService(problem);
+  if (service === undefined) return 'obsolete';
+  if (readings.diagnosis.findings.some(({ kind }) => getProblemTraits(kind).service === service)) return 'obsolete';
+  return service === 'ceph' ? readCeph(problem, readings) : readOvn({ ...problem, subject: null }, readings);
 }
 
 const INSTALLATION = onMember(hasInstallation, has('leftovers'));

@@ -1,18 +1,14 @@
 /** Rules for what a probe has not read. A source that has never answered is a note, and one that was lost a warning. */
-import { groupBy } from '../../common/group-by.ts';
 import { toInstanceGroup } from '../../message-params/impact.ts';
 import { isOnline, hasDatabase } from '../../cluster/liveness.ts';
-import { createEndFinder } from './problem-sources.ts';
 import { groupCopies, toInstanceLabel, toProcessName } from '../../cluster/instances.ts';
-import { OPTIONAL_SOURCES, toProblemKey, type OptionalSource } from '../../observation/known-problems.ts';
+import { OPTIONAL_SOURCES, type OptionalSource } from '../../observation/known-problems.ts';
 import { getCephUse, isOvnUninstalled, hasCephAnswer, OVN_DATABASES, hasOvnAnswer } from '../../cluster/services.ts';
-import { isFindingKind, getFindingTraits, type FindingKind } from '../../finding/finding-kinds.ts';
+import type { FindingKind } from '../../finding/finding-kinds.ts';
 import { createFinding, type Finding } from '../../finding/finding.ts';
-import { listSubjects } from '../../finding/subjects.ts';
 import { memberNames } from '../../common/ids.ts';
 import type { MemberContext, DiagnosisContext } from '../diagnosis-context.ts';
-import type { UncheckedSource, Diagnosis } from '../types.ts';
-import { hasRootCause } from '../rule-helpers.ts';
+import type { UncheckedSource } from '../types.ts';
 
 /** Returns the optional sources that have answered this probe or, unless they were removed since, one in `before`. */
 export function listAnsweredSources(
@@ -73,58 +69,9 @@ function listUncheckedInstances({ reached }: DiagnosisContext): readonly Uncheck
   ];
 }
 
-/** While no member is online, that explains everything that is out of sight. */
-export function checkLostSources(
-  context: DiagnosisContext,
-  diagnosis: Pick<Diagnosis, 'findings' | 'checks'>,
-): readonly Finding[] {
-  if (!hasDatabase(context)) return [];
-  return [...checkUnverified(context, diagnosis), ...checkLostCeph(context, diagnosis.findings)];
-}
-
-/** Keeps a cluster from being called healthy only because the source of an open problem was not read. */
-function checkUnverified(
-  context: DiagnosisContext,
-  diagnosis: Pick<Diagnosis, 'findings' | 'checks'>,
-): readonly Finding[] {
-  const { findings } = diagnosis;
-  const shown = new Set(
-    findings.flatMap((finding) =>
-      listSubjects(finding, findings).map((one) => toProblemKey({ kind: finding.kind, ...one })),
-    ),
-  );
-  const silent = findings.flatMap((finding) => (isSilence(finding) ? [finding.kind] : []));
-  // A member that is offline or cannot be probed explains what is out of sight, except for services that any can ask.
-  const isExplained = hasRootCause(findings) || findings.some(({ kind }) => kind === 'declared-dead');
-  const missing = (context.observation.known?.problems ?? []).filter((problem) => {
-    const { kind, severity } = problem;
-    if (severity === 'info' || !isFindingKind(kind) || getFindingTraits(kind).inconclusive === true) return false;
-    if (problem.accepted !== undefined) return false;
-    if (isExplained && kind !== 'ceph-unhealthy' && kind !== 'ovn-degraded') return false;
-    return !shown.has(toProblemKey(problem)) && !silent.includes(kind);
-  });
-  if (missing.length === 0) return [];
-  const findEnd = createEndFinder(context, diagnosis);
-  const unknown = missing.filter((problem) => findEnd(problem) === null);
-  return groupBy(unknown, ({ title }) => title).map((group) => {
-    const wasCritical = group.some(({ severity }) => severity === 'critical');
-    const members = memberNames(context.members).filter((member) => group.some((one) => one.member === member));
-    const subjects = group.map((problem) => ({ member: problem.member, subject: toProblemKey(problem) }));
-    return createFinding(
-      { kind: 'source-unreadable', members, says: { of: 'problem', title: group[0]?.title ?? '', wasCritical } },
-      { severity: 'warning', subjects, evidence: [] },
-    );
-  });
-}
-
-function isSilence({ kind, says }: Finding): boolean {
-  return (
-    (kind === 'ceph-unhealthy' && says.problems.length === 0) || (kind === 'ovn-degraded' && says.isSilent === true)
-  );
-}
-
 /** An older member program asks Ceph only on the database leader, so every change of leader could lose it. */
-function checkLostCeph(context: DiagnosisContext, findings: readonly Finding[]): readonly Finding[] {
+export function checkLostCeph(context: DiagnosisContext, findings: readonly Finding[]): readonly Finding[] {
+  if (!hasDatabase(context) || context.reached.some(({ facts }) => facts.ceph?.kind === 'silent')) return [];
   if (context.observation.known?.sources.includes('ceph') !== true) return [];
   // A member that is busy with a step may be the one with the key.
   if (context.observation.members.some(({ reach }) => reach.kind === 'busy')) return [];

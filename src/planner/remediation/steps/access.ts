@@ -60,10 +60,11 @@ export const ACCESS_STEPS = {
   },
   'check-incomplete': ({ members }, context) => draftRecheck(context, 'check-incomplete', members),
   'source-unreadable': ({ members, says }) => {
-    const text =
-      says.of === 'ceph'
-        ? 'Make "ceph health" work as root on at least one member'
-        : 'Check by hand whether the problem has ended, and find out what Lockstep cannot read';
+    const text = {
+      ceph: 'Make "ceph health" work as root on at least one member',
+      load: 'Find out what loads the hosts, and check the service by hand',
+      problem: 'Check by hand whether the problem has ended, and find out what Lockstep cannot read',
+    }[says.of];
     return { ...draftManual('investigate', members, text), lockstep: THEN_DOCTOR };
   },
 } satisfies Partial<StepRules<FindingData['kind']>>;

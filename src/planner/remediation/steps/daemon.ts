@@ -44,7 +44,10 @@ export const DAEMON_STEPS = {
       : runOn(members, { of: 'reload' });
     return draftRestart(context, members, commands);
   },
-  'crash-loop-other-cause': ({ members, says }, context) => draftStartupRepair(context, members, says.line),
+  'crash-loop-other-cause': ({ members, says }, context) => ({
+    ...draftStartupRepair(context, members, says.line),
+    ...(says.isLeaderless && { isSymptom: true }),
+  }),
   'raft-damaged': draftDatabaseRepair,
   'daemon-crashed': ({ members, names, says: { pattern } }, context) => {
     if (pattern === 'aborted') return draftBugReport(context, members);
@@ -257,7 +260,7 @@ const POOL_PATCH_FIXES: Readonly<Record<string, string>> = { storage_zfs_remove_
 
 function draftStartupRepair(context: PlannerContext, members: Members, line: FailureLine | null): StepDraft {
   const names = listTruncated(members);
-  if (hasKnownCause(context, members)) return draftSymptom(members);
+  if (hasKnownCause(context, members, line)) return draftSymptom(members);
   if (line === null) return draftManual('fix-startup-failure', members, `Find the cause in the log on ${names}`, 'log');
   const { pattern, tool, pools, said } = line;
   if (pattern === 'no_space') return draftFreeSpace(context, members);
@@ -320,9 +323,11 @@ function draftLogReading(
 }
 
 /** Whether another finding says why LXD fails to start on all of these members. */
-function hasKnownCause({ input }: PlannerContext, members: Members): boolean {
+function hasKnownCause({ input }: PlannerContext, members: Members, line: FailureLine | null): boolean {
+  const causes: readonly FindingData['kind'][] =
+    line?.pattern === 'already_running' ? ['running-differs-from-installed'] : ['release-fails', 'address-missing'];
   const explained = input.diagnosis.findings
-    .filter(({ kind }) => kind === 'release-fails' || kind === 'address-missing')
+    .filter(({ kind }) => causes.includes(kind))
     .flatMap((finding) => finding.members);
   return members.every((member) => explained.includes(member));
 }

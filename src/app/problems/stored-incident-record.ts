@@ -1,0 +1,131 @@
+/** Stores what each incident owns. Whoever changes it holds the lock of the cluster's record. */
+import * as z from 'zod';
+import type { ClusterName } from '../../domain/common/ids.ts';
+import { parseJson } from '../../domain/common/json.ts';
+import {
+  EMPTY_INCIDENT_RECORD,
+  listDismissed,
+  listOpenProblems,
+  listUndismissed,
+  takeProblems,
+  type IncidentRecord,
+} from '../../domain/incident/incident-record.ts';
+import type { Incident } from '../../domain/incident/incident.ts';
+import { readTimelineRecord } from '../../domain/incident/timeline-record.ts';
+import { IMPACT_GROUPS } from '../../domain/message-params/impact.ts';
+import type { ProblemRecord } from '../../domain/problems/record.ts';
+import { META_KEYS } from '../../ports/meta-keys.ts';
+import type { MetaEntry, Store } from '../../ports/store.ts';
+import { lenientArray, lenientRecord, STORED_PROBLEM_ID } from '../context/stored-schemas.ts';
+import { loadRecord, withRecordLock } from './stored-record.ts';
+
+const END_REASONS = [
+  'cleared',
+  'member-removed',
+  'deleted',
+  'stopped',
+  'obsolete',
+  'unconfigured',
+  'accepted',
+  'eased',
+] as const;
+const CONDITION = z.enum(IMPACT_GROUPS);
+
+const PROBLEM = z.object({
+  ...STORED_PROBLEM_ID,
+  wasAlert: z.boolean(),
+  from: z.number(),
+  end: z.object({ at: z.number(), lastSeenAt: z.number(), reason: z.enum(END_REASONS) }).nullable(),
+  title: z.string(),
+  titledAt: z.number(),
+  former: z.object({ title: z.string(), forMs: z.number() }).optional(),
+});
+
+const INSTANCE = z.object({
+  name: z.string(),
+  current: z
+    .object({ member: z.string(), condition: CONDITION, after: z.number().nullable(), from: z.number() })
+    .nullable(),
+  totals: z.array(z.object({ condition: CONDITION, least: z.number(), most: z.number().nullable() })),
+});
+
+const RECORD = z.object({
+  problems: lenientArray(PROBLEM),
+  instances: lenientArray(INSTANCE),
+  unlisted: z.array(z.string()),
+  dismissed: lenientRecord(z.number()),
+  isLeftToUsers: z.boolean(),
+  isGrouped: z.boolean().optional(),
+  isPartial: z.boolean().optional(),
+});
+
+export function parseIncidentRecord(text: string | null | undefined): IncidentRecord | undefined {
+  return RECORD.safeParse(parseJson(text ?? null)).data;
+}
+
+export async function findIncidentRecord(store: Store, { id }: Incident): Promise<IncidentRecord | undefined> {
+  return parseIncidentRecord(await store.getMeta(META_KEYS.incidentRecord(id)));
+}
+
+export function toMetaEntry({ id }: Incident, owned: IncidentRecord): MetaEntry {
+  return { key: META_KEYS.incidentRecord(id), value: JSON.stringify(owned) };
+}
+
+export async function loadIncidentRecord(store: Store, incident: Incident): Promise<IncidentRecord> {
+  const stored = await findIncidentRecord(store, incident);
+  if (stored !== undefined) return stored;
+  if (incident.state === 'resolved') return readTimelineRecord(await store.listTimeline({ incident: incident.id }));
+  return startIncidentRecord(store, incident, (await loadRecord(store, incident.cluster)).record);
+}
+
+/**
+ * Builds the first record of an unresolved incident, which takes the outages that are open. Monitoring's incident leaves
+ * out those that a user has dismissed. One that an older Lockstep has opened keeps what has ended in it.
+ */
+export async function startIncidentRecord(
+  store: Store,
+  incident: Incident,
+  record: ProblemRecord,
+): Promise<IncidentRecord> {
+  const { id, origin, opened } = incident;
+  const entries = await store.listTimeline({ incident: id });
+  const earlier = readTimelineRecord(entries);
+  const hasPast = entries.some(({ kind, recordedAt }) => kind === 'finding-cleared' && recordedAt > opened.at);
+  const start: IncidentRecord = {
+    ...EMPTY_INCIDENT_RECORD,
+    problems: earlier.problems.filter(({ end }) => end !== null && end.at > opened.at && origin !== 'person'),
+    instances: hasPast
+      ? earlier.instances.filter(({ totals }) => totals.length > 0).map((instance) => ({ ...instance, current: null }))
+      : [],
+    isPartial: hasPast && earlier.isPartial,
+    dismissed: origin === 'watch' ? await loadDismissed(store, incident, record) : {},
+  };
+  const owned = takeProblems(start, record, listUndismissed(start, record));
+  return { ...owned, isLeftToUsers: origin === 'person' && listOpenProblems(owned).length === 0 };
+}
+
+async function loadDismissed(
+  store: Store,
+  incident: Incident,
+  record: ProblemRecord,
+): Promise<IncidentRecord['dismissed']> {
+  const last = await findLastResolved(store, incident.cluster);
+  if (last?.resolved == null) return {};
+  return listDismissed(await findIncidentRecord(store, last), last.resolved.at, record);
+}
+
+export async function findLastResolved(store: Store, cluster: ClusterName): Promise<Incident | undefined> {
+  return (await store.listIncidents({ cluster, states: ['resolved'], limit: 1 }))[0];
+}
+
+export function updateIncidentRecord(
+  store: Store,
+  incident: Incident,
+  change: (owned: IncidentRecord, record: ProblemRecord) => IncidentRecord,
+): Promise<void> {
+  return withRecordLock(store, incident.cluster, async () => {
+    const { record } = await loadRecord(store, incident.cluster);
+    const { key, value } = toMetaEntry(incident, change(await loadIncidentRecord(store, incident), record));
+    await store.setMeta(key, value);
+  });
+}

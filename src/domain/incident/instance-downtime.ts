@@ -1,0 +1,195 @@
+/**
+ * Adds up how long each instance of an incident was affected, in time linear in their number. Times are epoch ms.
+ *
+ * Invariant: an instance on a silent host only may have been down, until its host returns and its process shows.
+ */
+import { groupCopies } from '../cluster/instances.ts';
+import { IMPACT_GROUPS, type ImpactGroup, type InstanceImpact } from '../message-params/impact.ts';
+import { mayBeStopped, type AffectedInstance } from '../observation/known-problems.ts';
+import type { ClusterObservation } from '../observation/observation.ts';
+import { summarizeImpact } from '../problems/instances.ts';
+import type { ProblemRecord } from '../problems/record.ts';
+import type { DurationRange } from '../time/units.ts';
+
+/** An uninterrupted time in which an instance is affected in one way. It began after `after`, if that is known, and by `from`. */
+interface Stretch {
+  readonly member: string;
+  readonly condition: ImpactGroup;
+  readonly after: number | null;
+  readonly from: number;
+}
+
+/** `most` is null if the start of a stretch was not observed. */
+interface Total {
+  readonly condition: ImpactGroup;
+  readonly least: number;
+  readonly most: number | null;
+}
+
+export interface OwnedInstance {
+  /** In the form of `RunningInstance.name`. */
+  readonly name: string;
+  readonly current: Stretch | null;
+  /** The stretches that have ended, with one total per condition. */
+  readonly totals: readonly Total[];
+}
+
+/** A stretch ended after `until`, and by `to`. */
+interface StretchEnd {
+  readonly condition: ImpactGroup;
+  readonly until: number;
+  readonly to: number;
+}
+
+/** Starts a stretch for each of the instances that has none. */
+export function takeInstances(
+  owned: readonly OwnedInstance[],
+  affected: readonly AffectedInstance[],
+): readonly OwnedInstance[] {
+  if (affected.length === 0) return owned;
+  const all = new Map(owned.map((instance) => [instance.name, instance]));
+  for (const { name, member, condition, after = null, since } of affected) {
+    const { current = null, totals = [] } = all.get(name) ?? {};
+    if (current === null && condition !== 'changing')
+      all.set(name, { name, totals, current: { member, condition, after, from: since } });
+  }
+  return [...all.values()];
+}
+
+export function endStretch(
+  { name, current, totals }: OwnedInstance,
+  { condition, until, to }: StretchEnd,
+): OwnedInstance {
+  if (current === null) return { name, current, totals };
+  const { least, most } = totals.find((total) => total.condition === condition) ?? { least: 0, most: 0 };
+  const total = {
+    condition,
+    least: least + Math.max(0, until - current.from),
+    most: most === null || current.after === null ? null : most + Math.max(0, to - current.after),
+  };
+  return { name, current: null, totals: [...totals.filter((other) => other.condition !== condition), total] };
+}
+
+interface InstanceProbe {
+  readonly before: ProblemRecord;
+  readonly record: ProblemRecord;
+  readonly observation: ClusterObservation;
+}
+
+interface Owned {
+  readonly instances: readonly OwnedInstance[];
+  readonly unlisted: readonly string[];
+}
+
+/** `isOwn` says whether the instances of a member concern the incident. */
+export function advanceOwnedInstances(owned: Owned, probe: InstanceProbe, isOwn: (member: string) => boolean): Owned {
+  const { before, record } = probe;
+  const returned = listReturnedHosts(owned, probe);
+  const tracked = takeInstances(owned.instances, listRestarted(returned, probe));
+  const now = new Map(record.instances.map((instance) => [instance.name, instance]));
+  const findEnd = createStretchEnder(probe);
+  const continued = tracked.map((instance): OwnedInstance => {
+    const { name, current } = instance;
+    if (current === null) return instance;
+    const shown = now.get(name);
+    if (shown === undefined || !isSameStretch(current, shown)) return endStretch(instance, findEnd(name, current));
+    // The host is back, and the instance is not.
+    const isConfirmed = current.condition === 'unknown' && shown.condition !== 'unknown';
+    return isConfirmed ? { ...instance, current: { ...current, condition: 'down' } } : instance;
+  });
+  const earlier = new Map(before.instances.map((instance) => [instance.name, instance]));
+  const isNew = (instance: AffectedInstance): boolean => {
+    const previous = earlier.get(instance.name);
+    return previous === undefined || previous.condition === 'changing' || !isSameStretch(previous, instance);
+  };
+  const instances = takeInstances(
+    continued,
+    record.instances.filter((instance) => isNew(instance) && isOwn(instance.member)),
+  );
+  const unlisted = [...new Set([...owned.unlisted, ...record.unlisted.filter(isOwn)])];
+  const named = new Set(record.instances.filter(mayBeStopped).map(({ member }) => member));
+  return { instances, unlisted: unlisted.filter((member) => !named.has(member) && !returned.includes(member)) };
+}
+
+function isSameStretch(before: Pick<AffectedInstance, 'condition'>, now: AffectedInstance): boolean {
+  return mayBeStopped(before) ? mayBeStopped(now) : before.condition === now.condition;
+}
+
+/** Lists the unlisted hosts that are back, and have shown how old their instances are. */
+function listReturnedHosts({ unlisted }: Owned, { record, observation }: InstanceProbe): readonly string[] {
+  return unlisted.filter((member) => {
+    const running = observation.members.find((node) => node.member === member)?.facts?.instances?.running ?? [];
+    const isBack = !record.problems.some((problem) => problem.member === member && problem.isAlert);
+    return isBack && running.length > 0 && running.every(({ ageMs }) => ageMs !== undefined);
+  });
+}
+
+/** An instance that was started since its unlisted host fell silent was down, although no probe could name it. */
+function listRestarted(hosts: readonly string[], { before, observation }: InstanceProbe): readonly AffectedInstance[] {
+  return hosts.flatMap((member) => {
+    const [silence] = before.problems.filter((problem) => problem.member === member && problem.alertedAt !== null);
+    const running = observation.members.find((node) => node.member === member)?.facts?.instances?.running ?? [];
+    if (silence === undefined) return [];
+    const { since, after } = silence;
+    return running
+      .filter(({ ageMs = Infinity }) => observation.endedAt - ageMs >= since)
+      .map(({ name }) => ({ name, member, condition: 'down', since, after }) as const);
+  });
+}
+
+function createStretchEnder({ before, observation }: InstanceProbe): (name: string, stretch: Stretch) => StretchEnd {
+  const { startedAt, endedAt, members } = observation;
+  const until = before.probe?.startedAt ?? startedAt;
+  let copies: ReturnType<typeof groupCopies> | undefined;
+  return (name, stretch) => {
+    const { member, condition, from } = stretch;
+    if (!mayBeStopped(stretch)) return { condition, until, to: endedAt };
+    copies ??= groupCopies(members);
+    const copy = copies.get(name)?.[0];
+    if (copy === undefined) {
+      const isListed = members.some((node) => node.member === member && node.facts?.instances != null);
+      return { condition: isListed ? 'down' : condition, until, to: endedAt };
+    }
+    if (copy.ageMs === undefined) return { condition, until, to: endedAt };
+    if (endedAt - copy.ageMs < from) return { condition: 'unmanaged', until, to: endedAt };
+    // If it was started on another member, the silent host may have kept its copy running.
+    return {
+      condition: copy.member === member ? 'down' : condition,
+      until: startedAt - copy.ageMs,
+      to: endedAt - copy.ageMs,
+    };
+  };
+}
+
+export interface InstanceDowntime {
+  readonly name: string;
+  readonly condition: ImpactGroup;
+  readonly duration: DurationRange;
+  readonly isOngoing: boolean;
+}
+
+/**
+ * Returns each way in which each instance was affected. A stretch that has not ended counts until `lastSeenAt`. That an
+ * instance could not be managed is left out if it was also down, or may have been.
+ */
+export function listDowntimes(instances: readonly OwnedInstance[], lastSeenAt: number): readonly InstanceDowntime[] {
+  return instances.flatMap((instance) => {
+    const { name, current } = instance;
+    const { totals } =
+      current === null ? instance : endStretch(instance, { ...current, until: lastSeenAt, to: lastSeenAt });
+    const shown = totals.filter(({ condition }) => condition !== 'unmanaged' || totals.length === 1);
+    return shown.map(({ condition, least, most }) => {
+      const isOngoing = current?.condition === condition;
+      return { name, condition, isOngoing, duration: { least, most: isOngoing ? Infinity : (most ?? Infinity) } };
+    });
+  });
+}
+
+/** Puts each instance in the worst group that it was in. */
+export function summarizeDowntimes(downtimes: readonly InstanceDowntime[]): InstanceImpact {
+  const bestFirst = downtimes.toSorted(
+    (a, b) => IMPACT_GROUPS.indexOf(b.condition) - IMPACT_GROUPS.indexOf(a.condition),
+  );
+  const worst = new Map(bestFirst.map(({ name, condition }) => [name, { name, condition, member: '', since: 0 }]));
+  return summarizeImpact({ instances: [...worst.values()], unlisted: [] });
+}

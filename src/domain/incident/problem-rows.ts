@@ -1,0 +1,136 @@
+/** Sums up an incident's problems for people: one row for each thing that went wrong, with its harm and its repair. */
+import { groupBy } from '../common/group-by.ts';
+import { getProblemTraits } from '../finding/problem-traits.ts';
+import { isOnlyLossOfSight } from '../problems/sightings.ts';
+import type { Run, StepRecord } from '../run/run.ts';
+import { getStepTraits } from '../run/step-traits.ts';
+import { getStepKind } from '../run/steps.ts';
+import { MINUTE_MS } from '../time/units.ts';
+import { getLastingTitle, type IncidentRecord, type OwnedProblem, type OwnedProblemEnd } from './incident-record.ts';
+
+export interface ProblemRow {
+  readonly kind: OwnedProblem['kind'];
+  readonly title: string;
+  /** Empty for a problem of the whole cluster. */
+  readonly members: readonly string[];
+  /** A row about other members has the same title, because their problem began or ended at another time. */
+  readonly sharesTitle?: boolean;
+  readonly from: number;
+  /** Null while any of its problems is open. */
+  readonly end: OwnedProblemEnd | null;
+  /** The run that has repaired it, if any. */
+  readonly run: Run | null;
+  /** It describes only what Lockstep could not read. */
+  readonly isLossOfSight: boolean;
+}
+
+/** Problems of several members are one row if they began and ended this close together. */
+const TOGETHER_MS = MINUTE_MS;
+
+/** Returns the rows in the order of their start. An outage has none, because its cause has. */
+export function listProblemRows(
+  { problems }: IncidentRecord,
+  runs: readonly Run[],
+  now: number,
+): readonly ProblemRow[] {
+  const repairs = runs.map((run) => ({ run, steps: run.steps.filter(isDoneByLockstep) }));
+  const rows = problems
+    .filter(({ kind }) => kind !== 'outage')
+    .map((problem): ProblemRow => {
+      const { kind, member, from, end } = problem;
+      return {
+        kind,
+        title: getLastingTitle(problem, now),
+        members: member === null ? [] : [member],
+        from,
+        end,
+        run: repairs.findLast(({ run, steps }) => hasRepaired(run, steps, problem))?.run ?? null,
+        isLossOfSight: isOnlyLossOfSight(problem),
+      };
+    });
+  const overlaps = (row: ProblemRow, next: ProblemRow): boolean => next.from <= (row.end?.at ?? Infinity);
+  const coincides = (row: ProblemRow, next: ProblemRow): boolean =>
+    next.from - row.from <= TOGETHER_MS &&
+    Math.abs((next.end?.at ?? now) - (row.end?.at ?? now)) <= TOGETHER_MS &&
+    (next.end === null) === (row.end === null);
+  // A member's problem of one kind is one row, whatever it was called meanwhile.
+  const byMember = groupBy(rows, ({ kind, members, title }) => `${kind} ${members[0] ?? title}`).flatMap((group) =>
+    mergeRows(group, overlaps, now),
+  );
+  return groupBy(byMember, ({ kind, title }) => `${kind} ${title}`)
+    .flatMap((group) => {
+      const merged = mergeRows(group, coincides, now);
+      const sharesTitle = new Set(merged.map(({ members }) => members.toSorted().join())).size > 1;
+      return merged.map((row) => ({ ...row, sharesTitle }));
+    })
+    .toSorted((a, b) => a.from - b.from);
+}
+
+function mergeRows(
+  rows: readonly ProblemRow[],
+  belongs: (row: ProblemRow, next: ProblemRow) => boolean,
+  now: number,
+): readonly ProblemRow[] {
+  const merged: ProblemRow[] = [];
+  for (const next of rows.toSorted((a, b) => a.from - b.from)) {
+    const row = merged.at(-1);
+    if (row === undefined || !belongs(row, next)) {
+      merged.push(next);
+      continue;
+    }
+    const last = (next.end?.at ?? Infinity) > (row.end?.at ?? Infinity) ? next : row;
+    merged[merged.length - 1] = {
+      ...last,
+      from: row.from,
+      title: measureRow(next, now) > measureRow(row, now) ? next.title : row.title,
+      members: [...new Set([...row.members, ...next.members])],
+      isLossOfSight: row.isLossOfSight && next.isLossOfSight,
+    };
+  }
+  return merged;
+}
+
+export function measureRow({ from, end }: ProblemRow, now: number): number {
+  return Math.max(0, (end?.at ?? now) - from);
+}
+
+/**
+ * Sorts by harm: the duration times the number of members, where a problem of the whole cluster counts for all of them.
+ * A loss of sight comes last.
+ */
+export function sortByHarm(rows: readonly ProblemRow[], memberCount: number, now: number): readonly ProblemRow[] {
+  const measureHarm = (row: ProblemRow): number => measureRow(row, now) * (row.members.length || memberCount);
+  return rows.toSorted((a, b) => Number(a.isLossOfSight) - Number(b.isLossOfSight) || measureHarm(b) - measureHarm(a));
+}
+
+function isDoneByLockstep({ state, takenBy }: StepRecord): boolean {
+  return state === 'done' && takenBy === undefined;
+}
+
+/** A daemon that a step has started is heard by the others within this time. */
+const SETTLING_MS = 2 * MINUTE_MS;
+
+/**
+ * Whether the run has addressed the problem, which then ended. A probe that still shows the problem after the run, or
+ * long after its last step, proves that something else has ended it.
+ */
+function hasRepaired(run: Run, steps: readonly StepRecord[], problem: OwnedProblem): boolean {
+  const { end, from } = problem;
+  if (end === null || end.reason === 'accepted') return false;
+  const sent = steps.filter(({ startedAt }) => startedAt !== null && startedAt <= end.at);
+  if (!sent.some((step) => (step.startedAt ?? 0) >= from && addresses(step, problem))) return false;
+  const lastStepAt = Math.max(...sent.map(({ endedAt }) => endedAt ?? 0));
+  const isWithinRun = end.at <= (run.endedAt ?? Infinity);
+  return end.lastSeenAt < lastStepAt + (isWithinRun ? SETTLING_MS : 0);
+}
+
+function addresses(step: StepRecord, { kind, member, end }: OwnedProblem): boolean {
+  const { repair } = getStepTraits(getStepKind(step));
+  const { repairedBy, followsAbsence } = getProblemTraits(kind);
+  if (repair === null) return false;
+  if (end?.reason === 'member-removed') return repair === 'removal';
+  if (repairedBy !== 'restart') return repair === repairedBy;
+  // A change of versions lets daemons start on members that it does not touch.
+  if (repair === 'version-change') return true;
+  return repair === 'restart' && (member === null || member === step.member || followsAbsence);
+}

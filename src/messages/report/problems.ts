@@ -1,0 +1,83 @@
+/** The report's tables of problems and of instance downtime. The caller escapes the text. */
+import { groupBy } from '../../domain/common/group-by.ts';
+import { toVisibleLine } from '../../domain/common/escape-text.ts';
+import { toInstanceLabel } from '../../domain/cluster/instances.ts';
+import { listDowntimes, type InstanceDowntime } from '../../domain/incident/instance-downtime.ts';
+import { measureRow, type ProblemRow } from '../../domain/incident/problem-rows.ts';
+import type { ReportSubject } from '../../domain/incident/report-subject.ts';
+import { IMPACT_GROUPS, toInstanceGroup } from '../../domain/message-params/impact.ts';
+import { capitalize, listTruncated } from '../../text/grammar.ts';
+import { formatDuration } from '../../text/time.ts';
+import { runNoun } from '../cards/values.ts';
+import { formatInstanceNames, formatPastCondition } from '../impact.ts';
+import { END_REASONS } from '../probe-changes.ts';
+import { formatDurationRange, formatTimestamp } from './common.ts';
+
+export interface ReportTable {
+  readonly id: string;
+  readonly title: string;
+  readonly columns: readonly string[];
+  readonly rows: readonly (readonly string[])[];
+}
+
+/** Returns the tables that have rows. Only an incident has any. */
+export function buildIncidentTables(subject: ReportSubject): readonly ReportTable[] {
+  if (subject.incident === null) return [];
+  const problems = subject.problems.map((row) => [
+    formatRowTitle(row),
+    formatTimestamp(row.from, subject),
+    row.end === null ? 'not ended' : formatTimestamp(row.end.at, subject),
+    `${row.end === null ? 'at least' : 'about'} ${formatDuration(measureRow(row, subject.knownUntil))}`,
+    formatRowEnd(row, subject),
+  ]);
+  const instances = groupDowntimes(subject).map((group) => [
+    group.map(({ name }) => toVisibleLine(toInstanceLabel(name))).join(', '),
+    capitalize(formatPastCondition(group[0].condition, group.length)),
+    formatDowntime(group[0]),
+  ]);
+  return [
+    { id: 'problems', title: 'Problems', columns: ['Problem', 'Start', 'End', 'Duration', 'Ended by'], rows: problems },
+    { id: 'instances', title: 'Instances', columns: ['Instance', 'Effect', 'Duration'], rows: instances },
+  ].filter(({ rows }) => rows.length > 0);
+}
+
+export function formatRowTitle({ title, members, sharesTitle }: ProblemRow): string {
+  return toVisibleLine(sharesTitle === true && members.length > 0 ? `${title} (${listTruncated(members)})` : title);
+}
+
+function formatRowEnd({ end, run }: ProblemRow, { incident }: ReportSubject): string {
+  if (end === null) return incident?.resolved == null ? 'Still open' : 'Still open when the incident was resolved';
+  if (run !== null) return `The ${runNoun(run)} (run ${run.id})`;
+  if (end.reason === 'cleared') return 'Went away, or was fixed outside Lockstep';
+  if (end.reason === 'eased') return 'Eased to a warning';
+  return end.reason === 'accepted' ? 'Accepted by an operator' : capitalize(END_REASONS[end.reason]);
+}
+
+/** There is no lower bound for an instance that may have kept running. */
+function formatDowntime({ condition, duration }: InstanceDowntime): string {
+  const isBounded = condition === 'unknown' && duration.most !== Infinity;
+  return formatDurationRange(isBounded ? { ...duration, least: 0 } : duration);
+}
+
+type Group = readonly [InstanceDowntime, ...InstanceDowntime[]];
+
+/** Groups the instances with the same fate, worst and longest first. */
+function groupDowntimes({ record, knownUntil }: ReportSubject): readonly Group[] {
+  const rank = ({ condition }: InstanceDowntime): number => IMPACT_GROUPS.indexOf(condition);
+  const byName = listDowntimes(record.instances, knownUntil).toSorted((a, b) => (a.name < b.name ? -1 : 1));
+  return groupBy(byName, (downtime) => `${downtime.condition} ${formatDowntime(downtime)}`)
+    .flatMap(([first, ...others]): readonly Group[] => (first === undefined ? [] : [[first, ...others]]))
+    .toSorted(([a], [b]) => rank(a) - rank(b) || b.duration.least - a.duration.least);
+}
+
+const MAX_CLAUSES = 3;
+
+/** Returns clauses such as `db2 and web2 were down for 2 h 1 min to 2 h 3 min`. */
+export function listDowntimeClauses(subject: ReportSubject): readonly string[] {
+  const groups = groupDowntimes(subject);
+  const clauses = groups.slice(0, MAX_CLAUSES).map((group) => {
+    const names = formatInstanceNames(toInstanceGroup(group.map(({ name }) => toInstanceLabel(name))));
+    return `${names} ${formatPastCondition(group[0].condition, group.length)} for ${formatDowntime(group[0])}`;
+  });
+  return groups.length > MAX_CLAUSES ? [...clauses, 'the table lists more instances'] : clauses;
+}
