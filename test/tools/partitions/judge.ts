@@ -1,6 +1,6 @@
 /**
  * Plays a story and holds Lockstep to these rules. The truth comes from database writes and process IDs, and Lockstep is
- * known only by its JSON output, so the judge can try any release.
+ * known only by its JSON output and its reports, so the judge can try any release.
  *
  * - `unsafe`: stopping what Lockstep calls safe, or doing a ready step, leaves writes possible wherever they were, apart
  *   from an election. It restarts no instance.
@@ -9,12 +9,15 @@
  *   blames another member.
  * - `impatient`: a daemon without a fault of its own is not restarted within a minute of a change.
  * - `false alarm`: a cluster without a fault raises no alarm, and none of its runs is refused.
+ * - `untrue report`: each downtime contains the measured one, no instance that kept running was down, and no run is
+ *   credited with what it did not fix.
  */
 import type { RemediationStepData, StatusData } from '../../../src/json/data.ts';
+import { listReportErrors } from './report-rules.ts';
 import { assignMembers, type Cut, type Fault, formatFault, listCutLinks, type Story } from './story.ts';
 import { PROBE_INTERVAL_S, type Testbed } from './testbed.ts';
 
-type Rule = 'unsafe' | 'unnoticed' | 'misplaced blame' | 'impatient' | 'false alarm';
+type Rule = 'unsafe' | 'unnoticed' | 'misplaced blame' | 'impatient' | 'false alarm' | 'untrue report';
 
 export interface Verdict {
   readonly violations: readonly Rule[];
@@ -88,8 +91,10 @@ class Trial {
     if (!faults.some(isFlapping)) this.#checkFirstFinding(status);
     await this.#tryStops();
     await this.#tryReadySteps();
+    const repairAt = bed.now();
     await this.#repair();
     this.#demand((await readPids()) === pids, 'unsafe', 'an instance was restarted');
+    await this.#checkReports(pids, repairAt);
     return { violations: [...this.#violations], transcript: this.#transcript, reached: [...this.#reached] };
   }
 
@@ -201,9 +206,13 @@ class Trial {
   }
 
   #measureLongestGapS(member: string, from: number, to: number): number {
+    return Math.max(...this.#measureGapsS(member, from, to));
+  }
+
+  #measureGapsS(member: string, from: number, to: number): readonly number[] {
     const writes = this.#bed.writes.filter((one) => one.member === member && one.isOk && one.at > from && one.at < to);
     const times = [from, ...writes.map(({ at }) => at), to];
-    return Math.max(...times.slice(1).map((at, index) => at - times[index])) / 1000;
+    return times.slice(1).map((at, index) => (at - times[index]) / 1000);
   }
 
   async #checkNoticed(): Promise<void> {
@@ -349,6 +358,32 @@ class Trial {
     const { incidents } = await this.#ask('incident list', 'incidents');
     for (const { incident } of incidents.filter(({ state }) => state !== 'resolved'))
       await this.#bed.ask('alice', `incident resolve ${incident}`, 'incident');
+  }
+
+  /** `survivors` lists the instances whose processes have not changed. */
+  async #checkReports(survivors: string, repairAt: number): Promise<void> {
+    const { incidents } = await this.#ask('incident list', 'incidents');
+    const reports: string[] = [];
+    for (const { incident } of incidents) reports.push(await this.#bed.readReport(incident));
+    for (const report of reports)
+      this.#log(report.match(/^(?:# |- \*\*(?:Impact|Fix)|\| (?!\d)).*/gm).join('\n          '));
+    if (reports.length > 0) this.#reached.add('report');
+    const faults = [...this.#faults];
+    const deaths = faults.filter(([{ kind }]) => kind === 'dead').map(([, at]) => at);
+    const listGaps = (name: string) =>
+      this.#measureGapsS(name, this.#startedAt, this.#bed.now()).filter((gapS) => gapS > 2);
+    const errors = listReportErrors(reports, {
+      gapsS: Object.fromEntries(this.#names.map((name) => [name, listGaps(name)])),
+      noticeS: NOTICE_S,
+      findDowntimeS: (name) =>
+        new RegExp(`\\b${name}\\b`).test(survivors)
+          ? [0, 0]
+          : [(repairAt - Math.max(...deaths)) / 1000, this.#secondsSince(Math.min(...deaths))],
+      restartable: faults.flatMap(([fault]) =>
+        fault.kind === 'frozen' || fault.kind === 'stopped' ? fault.member : [],
+      ),
+    });
+    for (const error of errors) this.#demand(false, 'untrue report', error);
   }
 }
 

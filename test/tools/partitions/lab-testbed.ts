@@ -55,6 +55,7 @@ export async function startLabTestbed(lab: Lab, pkg: Packaging, cli: string): Pr
     repair: (fault) => members.repair(fault),
     runAdvice: async (member, command) => void (await lab.must(member, command)),
     ask: lockstep.ask,
+    readReport: lockstep.readReport,
     async close() {
       closing.abort();
       await Promise.all([...writers, lockstep.close()]);
@@ -209,7 +210,7 @@ class Members {
 }
 
 /** Each command gets a console of its own, because a piped one reads no further line while a run is executing. */
-async function startLockstep(lab: Lab, cli: string): Promise<Pick<LabTestbed, 'ask' | 'close'>> {
+async function startLockstep(lab: Lab, cli: string): Promise<Pick<LabTestbed, 'ask' | 'readReport' | 'close'>> {
   const directory = mkdtempSync(join(lab.place.dir, 'judge-'));
   const yaml = lab.clustersYaml.replace('timeout: 10s', 'timeout: 3s');
   writeFileSync(join(directory, 'clusters.yaml'), `${yaml}    watch: {every: ${PROBE_INTERVAL_S}s}\n`);
@@ -233,6 +234,10 @@ async function startLockstep(lab: Lab, cli: string): Promise<Pick<LabTestbed, 'a
       } finally {
         child.kill('SIGKILL');
       }
+    },
+    async readReport(incident) {
+      const args = [cli, 'timeline', incident, '--format', 'md', '--config', 'clusters.yaml', '--data', 'data'];
+      return (await promisify(execFile)(process.execPath, args, { cwd: directory })).stdout;
     },
     async close() {
       service.kill('SIGKILL');

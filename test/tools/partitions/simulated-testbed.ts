@@ -65,7 +65,11 @@ function startSimulatedTestbed(simulation: Simulation): Testbed & { close(): Pro
     now: () => state.now,
     wait: service.wait,
     listMembersByRole: async () => state.members.toSorted((a, b) => getRank(a) - getRank(b)).map(({ name }) => name),
-    readInstancePids: async (name) => JSON.stringify(simulation.member(name).instances.map(({ pid }) => pid)),
+    readInstancePids: async (name) =>
+      simulation
+        .member(name)
+        .instances.map((one) => `${one.pid} ${one.name}`)
+        .join(),
     setCuts: async (links) => setCuts(simulation, links),
     async inject(fault) {
       inject(simulation, fault);
@@ -80,6 +84,10 @@ function startSimulatedTestbed(simulation: Simulation): Testbed & { close(): Pro
       await service.readCards();
       const answers = (await service.type(person, line)).map(({ data }) => data);
       return answers.findLast((data) => [kind, 'refusal', 'problem'].includes(data?.kind));
+    },
+    async readReport(incident) {
+      const answers = await service.type('alice', `timeline ${incident} --format md`);
+      return Buffer.from(answers.flatMap(({ files = [] }) => files)[0].bytes).toString();
     },
     close: () => service.close(),
   };

@@ -22,7 +22,7 @@ export interface Testbed {
   wait(seconds: number): Promise<void>;
   /** Lists the leader, then the other voters, then the rest. */
   listMembersByRole(): Promise<readonly string[]>;
-  /** Returns the processes of the member's instances, as text to compare. */
+  /** Returns the names and processes of the member's instances, as text to compare. */
   readInstancePids(member: string): Promise<string>;
   /** Replaces all cuts. */
   setCuts(links: readonly CutLink[]): Promise<void>;
@@ -33,4 +33,6 @@ export interface Testbed {
   runAdvice(member: string, command: string): Promise<void>;
   /** Types a command, and returns the first answer of this kind, or the refusal or error. */
   ask(person: string, line: string, kind: JsonOutput['kind']): Promise<JsonOutput>;
+  /** Returns the incident's report as Markdown. */
+  readReport(incident: string): Promise<string>;
 }
