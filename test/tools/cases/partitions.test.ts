@@ -1,4 +1,4 @@
-/** Replays answers that Lockstep 0.5.0 saved during partitions of real members. */
+/** Replays answers that were saved during partitions of real members. */
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
@@ -36,4 +36,16 @@ test('a survivor that still waits for the old leader is not restarted', () => {
     findings: ['warning member-unreachable m2', 'warning member-unresponsive m1'],
     steps: ['reach-host m2'],
   });
+});
+
+test('a stray daemon that the quorum needs is stopped only after the link is repaired', () => {
+  expect(explain('stray-daemon-and-cut').steps.slice(0, 2)).toEqual(['open-cluster-port m2', 'stop-other-lxd m3']);
+});
+
+test('a daemon that crashes for lack of a leader is not the first finding', () => {
+  expect(explain('crash-loop-without-leader').findings[0]).toBe('critical quorum-lost m1,m3,m4,m5');
+});
+
+test('a stopped daemon is started after the link that it needs is repaired', () => {
+  expect(explain('stopped-and-cut').steps.slice(0, 2)).toEqual(['open-cluster-port m4', 'start-daemon m4']);
 });
