@@ -3,7 +3,8 @@ import { onTestFinished } from 'vitest';
 import { createHosts, hasSsh, injectFault, repairHost } from '../../tools/explorer/hosts.ts';
 import { setInstanceState, addServices } from '../../simulator/model-services.ts';
 import { createMonitor } from './monitor.ts';
-import { probeModel } from '../../simulator/model-probe.ts';
+import { killDaemon } from '../../../src/simulator/model/advance.ts';
+import { probeModel, withOverload } from '../../simulator/model-probe.ts';
 import { releaseTable } from '../../../src/lxd/data/index.ts';
 
 /** Half a minute passes before each probe. */
@@ -11,14 +12,15 @@ export async function startSimulated({ probes = 2 } = {}) {
   const simulation = createHosts({ seed: 1, size: 3, series: '5.21', hasHealing: false, yieldsToOldLeader: false });
   const { state } = simulation.world;
   for (const member of state.members) member.held = true;
-  const sight = { isCut: false, busy: [], alter: undefined, stepS: 30 };
+  const sight = { isCut: false, isLoaded: false, busy: [], alter: undefined, stepS: 30 };
   const monitor = createMonitor({
     members: simulation.names,
     clock: { nowMs: () => state.now, monotonicMs: () => state.now },
     releases: releaseTable,
     probe(cluster) {
       simulation.advanceSeconds(sight.stepS);
-      const probed = probeModel(simulation, cluster, (one) => hasSsh(one) && !sight.isCut, sight.alter);
+      const read = probeModel(simulation, cluster, (one) => hasSsh(one) && !sight.isCut, sight.alter);
+      const probed = sight.isLoaded ? withOverload(read) : read;
       const busy = { reach: { kind: 'busy', text: '' }, facts: null };
       return {
         ...probed,
@@ -38,6 +40,8 @@ interface Fault {
   /** Matches a message that tells of it. */
   readonly named: RegExp;
   readonly isAlert: boolean;
+  /** The name under which it can be accepted. */
+  readonly warning?: string;
   readonly start: (world: Simulated) => unknown;
   readonly end: (world: Simulated) => unknown;
 }
@@ -55,6 +59,7 @@ function cephCheck(code, named: RegExp, isAlert: boolean): Fault {
   return {
     named,
     isAlert,
+    warning: isAlert ? undefined : code,
     start: ({ services }) => services.cephChecks.add(code),
     end: ({ services }) => services.cephChecks.delete(code),
   };
@@ -73,6 +78,7 @@ function killed(name: string): Fault {
   return {
     named: new RegExp(`${name}[\\w ,]* down`),
     isAlert: false,
+    warning: 'instance-down',
     start: ({ simulation }) => setInstanceState(simulation, name, 'killed'),
     end: ({ simulation }) => setInstanceState(simulation, name, 'running'),
   };
@@ -91,12 +97,24 @@ export const FAULTS = {
   'm3 crashes': onHost('m3', 'crash', /m3/),
   'm3 loses power': onHost('m3', 'power loss', /m3.* (?:down|unreachable)/),
   'm2 hangs': onHost('m2', 'hang', /m2/),
-  'a disk is low': freeSpace(3e7, false),
+  'm3 is stopped': {
+    ...onHost('m3', null, /m3/),
+    warning: 'daemon-down',
+    start: ({ simulation }) => killDaemon(simulation.world, simulation.member('m3'), 'TERM'),
+  },
+  'a disk is low': { ...freeSpace(3e7, false), warning: 'disk-low' },
   'a disk is full': freeSpace(4e6, true),
   'web1 is killed': killed('web1'),
   'db1 is killed': killed('db1'),
+  'web3 is killed': killed('web3'),
   'Ceph has a harmless warning': cephCheck('POOL_APP_NOT_ENABLED', /application/, false),
   'an OSD is down': cephCheck('OSD_DOWN', /osds down/, false),
+  'more OSDs are down': {
+    named: /osds down/,
+    isAlert: false,
+    start: ({ services }) => Object.assign(services, { cephCount: 4 }).cephChecks.add('OSD_DOWN'),
+    end: ({ services }) => Object.assign(services, { cephCount: 1 }).cephChecks.delete('OSD_DOWN'),
+  },
   'data is unavailable': cephCheck('PG_AVAILABILITY', /Reduced data/, true),
   'an OSD is full': cephCheck('OSD_FULL', /full osd/, true),
   'Ceph is silent': {

@@ -1,15 +1,16 @@
-/** An update from 0.4.0 during a fault. The fixture has what that release stored in the same simulated situations. */
+/** An update during a fault. Each fixture has what its release stored in the same simulated situations. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { FAULTS, play, startSimulated } from './simulated.ts';
 import { setInstanceState } from '../../simulator/model-services.ts';
 
-const STORED = JSON.parse(readFileSync('test/fixtures/monitoring-0.4.0.json', 'utf8'));
+const readStored = (release: string) => JSON.parse(readFileSync(`test/fixtures/monitoring-${release}.json`, 'utf8'));
+const CASES = ['0.4.0', '0.5.0'].flatMap((release) => Object.keys(readStored(release)).map((name) => [release, name]));
 
-async function startUpdated(situation: string) {
+async function startUpdated(release: string, situation: string) {
   const world = await startSimulated({ probes: 0 });
   const { store } = world.monitor.deps;
-  const { meta, incident } = STORED[situation];
+  const { meta, incident } = readStored(release)[situation];
   for (const fault of situation.split(', ')) FAULTS[fault].start(world);
   world.simulation.advanceSeconds(600);
   for (const [key, value] of Object.entries(meta)) await store.setMeta(key, JSON.stringify(value));
@@ -19,8 +20,8 @@ async function startUpdated(situation: string) {
 
 const listStates = async ({ monitor }) => (await monitor.listIncidents()).map(({ state }) => state);
 
-test.for(Object.keys(STORED))('no alert is repeated or lost: %s', async (situation) => {
-  const world = await startUpdated(situation);
+test.for(CASES)('no alert of %s is repeated or lost: %s', async ([release, situation]) => {
+  const world = await startUpdated(release, situation);
   await world.monitor.watch(4);
   expect(await world.monitor.listEntries({ kind: 'watch-said' })).toEqual([]);
   expect(await world.monitor.listEntries({ kind: 'finding-cleared' })).toEqual([]);
@@ -30,7 +31,7 @@ test.for(Object.keys(STORED))('no alert is repeated or lost: %s', async (situati
 });
 
 test('an alert that is out of sight at the first probe stays open', async () => {
-  const world = await startUpdated('Ceph has a harmless warning, data is unavailable');
+  const world = await startUpdated('0.4.0', 'Ceph has a harmless warning, data is unavailable');
   world.services.cephKeys = [];
   await world.monitor.watch(4);
   expect(await listStates(world)).toEqual(['open']);

@@ -1,0 +1,120 @@
+/** An incident, its card and its report stay true when there is a second problem. */
+import { expect, test } from 'vitest';
+import { killDaemon } from '../../../src/simulator/model/advance.ts';
+import { setInstanceState } from '../../simulator/model-services.ts';
+import { injectFault, repairHost } from '../../tools/explorer/hosts.ts';
+import { listCalls, saying, startTeam } from './team.ts';
+
+async function runWithApproval(team, line: string): Promise<void> {
+  await team.type('Ada', line);
+  await team.type('Ben', 'approve');
+  await team.watch(4);
+  expect((await team.store.listRuns({}))[0].state).toBe('succeeded');
+}
+
+const readRows = (report: string, title: string): readonly string[] =>
+  report.split(`**${title}**\n\n`)[1].split('\n\n')[0].split('\n').slice(2);
+
+test('a repair of one member leaves the incident of a dead host red, and the report tells both', async () => {
+  const team = await startTeam('prod');
+  const { prod } = team.sites;
+  prod.cutPower(['m2']);
+  const [card] = await team.watch(20);
+  injectFault(prod, prod.member('m1'), 'crash');
+  await team.watch();
+  expect(card.text).toMatch(/• .*m2.*\n.*• .*m1|• .*m1.*\n.*• .*m2/);
+
+  await team.press('Ada', card, 'Plan recovery');
+  await team.watch(1);
+  expect(card).toMatchObject(saying(/needs approval/, { tone: 'danger' }));
+  await team.type('Ben', 'approve');
+  await team.watch(10);
+  expect(card).toMatchObject(saying(/m2 is down.*db2 and web2 may be down.*Now: /s, { tone: 'danger' }));
+  expect(await team.listIncidents()).toMatchObject([{ state: 'open', mitigated: null }]);
+
+  await team.watch(85);
+  repairHost(prod, prod.member('m2'));
+  await team.watch(5);
+  const [incident] = await team.listIncidents();
+  const report = await team.readReport(incident);
+  expect(incident.state).toBe('resolved');
+  expect(report).toMatch(/^# .*: m2 is down\n/);
+  expect(report).toMatch(/opened this major incident/);
+  expect(readRows(report, 'Problems')).toEqual([
+    expect.stringMatching(/^\| m2 is down \|.*about 1 h 59 min \| Went away/),
+    expect.stringMatching(/^\| No quorum .*\| The LXD start/),
+    expect.stringMatching(/m1.*\| The LXD start/),
+  ]);
+  expect(readRows(report, 'Instances')[0]).toMatch(/^\| db2, web2 \| Were down \| 1 h 58 min to 1 h 59 min/);
+  expect(report).toMatch(/on at least one for 1 h 58 min to 1 h 59 min/);
+});
+
+test('the instances of a host that was only cut off were not down', async () => {
+  const team = await startTeam('prod');
+  const { prod } = team.sites;
+  injectFault(prod, prod.member('m2'), 'partition');
+  const [card] = await team.watch(10);
+  expect(card.text).toContain('db2 and web2 may be down');
+  repairHost(prod, prod.member('m2'));
+  await team.watch(5);
+  expect(card.text).toMatch(/resolved.*db2 and web2 kept running/s);
+});
+
+test('an unrelated run neither mitigates an incident nor gets credit for it', async () => {
+  const team = await startTeam({ name: 'prod', size: 5 });
+  const { prod } = team.sites;
+  prod.cutPower(['m5']);
+  await team.watch();
+  await runWithApproval(team, 'restart prod m2');
+  expect(await team.listIncidents()).toMatchObject([{ state: 'open' }]);
+  repairHost(prod, prod.member('m5'));
+  await team.watch(5);
+  expect(await team.readReport((await team.listIncidents())[0])).toMatch(/Fix:.*fixed none of the problems/);
+});
+
+test("a user's incident about something else is left to users", async () => {
+  const team = await startTeam('prod');
+  await team.type('Ada', 'incident open prod customers report packet loss');
+  await runWithApproval(team, 'restart prod m2');
+  await team.watch(10);
+  expect(await team.listIncidents()).toMatchObject([{ state: 'open' }]);
+});
+
+test.for(['recover prod', 'incident open prod'])('"%s" takes over an outage that was dismissed', async (line) => {
+  const team = await startTeam('prod');
+  const { prod } = team.sites;
+  injectFault(prod, prod.member('m3'), 'crash');
+  await team.watch();
+  await team.type('Ada', 'incident resolve');
+  await team.watch(40);
+  await team.type('Ada', line);
+  expect(await team.watch(10)).not.toContainEqual(expect.objectContaining(saying(/went away|healthy again/)));
+  await team.type('Ben', 'reject');
+  repairHost(prod, prod.member('m3'));
+  await team.watch(5);
+  expect(await team.store.findOpenIncident('prod')).toBeNull();
+});
+
+test('instances that die behind an accepted outage end the acceptance and call people', async () => {
+  const team = await startTeam('prod');
+  const { prod } = team.sites;
+  killDaemon(prod.world, prod.member('m3'), 'TERM');
+  await team.watch();
+  await team.type('Ada', 'watch accept prod daemon-down:m3 --reason "the instances run"');
+  await team.watch(40);
+  for (const instance of prod.member('m3').instances) setInstanceState(prod, instance.name, 'killed');
+  expect(listCalls(await team.watch())).toHaveLength(1);
+  expect((await team.type('Dan', 'status'))[0]).toMatchObject(saying(/db3 and web3 are down/, { tone: 'warning' }));
+});
+
+test("a person's title replaces that of the worst problem, also after the resolution", async () => {
+  const team = await startTeam('prod');
+  const { prod } = team.sites;
+  prod.cutPower(['m2']);
+  await team.watch();
+  repairHost(prod, prod.member('m2'));
+  await team.watch(5);
+  expect(await team.type('Dan', 'incident title mine')).toMatchObject([saying(/operator/)]);
+  await team.type('Ada', 'incident title PDU 4 failed in rack B');
+  expect(await team.readReport((await team.listIncidents())[0])).toMatch(/^# .*: PDU 4 failed in rack B\n/);
+});
