@@ -32,6 +32,7 @@ import { memberNames } from '../../common/ids.ts';
 import { toSingleLine } from '../../common/truncate.ts';
 import { groupBy } from '../../common/group-by.ts';
 import { isDisabledAtBoot } from '../../cluster/host-state.ts';
+import { findKnownProblem } from '../../observation/known-problems.ts';
 import { findCircumstances } from './circumstances.ts';
 
 export function daemonRules(context: DiagnosisContext): readonly Finding[] {
@@ -69,8 +70,14 @@ function hasForeignHeartbeat(context: DiagnosisContext, node: ReachableMember): 
   const last = pickNewestLine(log)?.at ?? null;
   if (last === null) return (raft ?? []).length === 0 && nodes === null;
   // A healthy daemon may log nothing for days, and nothing when it stops.
-  const stoppedMs = Math.min(getMemberTime(node.observation) - last, unit?.stateAgeMs ?? Infinity);
+  const stoppedMs = Math.min(getMemberTime(node.observation) - last, unit?.stateAgeMs ?? getOutageAgeMs(context, node));
   return stoppedMs > 3 * context.offlineThresholdMs;
+}
+
+/** Without a record of problems, nothing limits the age. */
+function getOutageAgeMs({ observation: { known, endedAt } }: DiagnosisContext, { member }: ReachableMember): number {
+  if (known === undefined) return Infinity;
+  return endedAt - (findKnownProblem(known, { kind: 'outage', member, subject: null })?.since ?? endedAt);
 }
 
 /**

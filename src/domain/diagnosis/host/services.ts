@@ -5,7 +5,7 @@ import { toSingleLine } from '../../common/truncate.ts';
 import { createFinding, type Finding, type Severity } from '../../finding/finding.ts';
 import type { DiagnosisContext, ReachableMember } from '../diagnosis-context.ts';
 import { apiEvidence } from '../rule-helpers.ts';
-import { mayExcuse, reportExcuse } from '../sight/load-excuse.ts';
+import { mayExcuse, reportExcuse, toExcuseId, type Service } from '../sight/load-excuse.ts';
 import { hasCephAnswer, OVN_DATABASES, hasOvnAnswer } from '../../cluster/services.ts';
 import { findKnownProblem, type ProblemId } from '../../observation/known-problems.ts';
 import type { OvnServerState, OvnQuorum, CephCheck } from '../../observation/service-facts.ts';
@@ -30,8 +30,8 @@ const LASTING_SILENCE_MS = 30_000;
  * One timeout may be a slow answer. It is critical if another member or an earlier probe got no answer either, or if it
  * hides a critical problem.
  */
-function assessSilence({ observation }: DiagnosisContext, id: ProblemId, timeouts: number): Severity {
-  const earlier = findKnownProblem(observation.known, id);
+function assessSilence({ observation }: DiagnosisContext, service: Service, id: ProblemId, timeouts: number): Severity {
+  const earlier = findKnownProblem(observation.known, id) ?? findKnownProblem(observation.known, toExcuseId(service));
   const wasCritical = observation.known?.problems.some(
     ({ kind, severity }) => kind === id.kind && severity === 'critical',
   );
@@ -91,7 +91,7 @@ function checkCephSilence(context: DiagnosisContext): readonly Finding[] {
   const silent = mayExcuse(context, 'ceph', id) ? timedOut.filter(isUnloaded) : timedOut;
   const [first] = silent;
   if (first === undefined) return timedOut.length > 0 ? [reportExcuse('ceph')] : [];
-  const severity = assessSilence(context, id, silent.length);
+  const severity = assessSilence(context, 'ceph', id, silent.length);
   const says = { via: first.member, problems: [], checks: [] };
   return [createFinding({ kind: 'ceph-unhealthy', members: [], says }, { severity, evidence: [] })];
 }
@@ -148,7 +148,7 @@ function findOvnSilence(context: DiagnosisContext, name: OvnQuorum['name']): Ovn
   if (first === undefined) return null;
   const [subject, servers] = [id.subject, dead.length + slow.length];
   const isCertain = slow.length + select('failed').length === 0 && reached.length === context.members.length;
-  const severity = isCertain ? 'critical' : assessSilence(context, id, slow.length);
+  const severity = isCertain ? 'critical' : assessSilence(context, 'ovn', id, slow.length);
   return { name, subject, severity, via: first.member, servers, missing: servers, hasQuorum: false, isSilent: true };
 }
 

@@ -11,9 +11,9 @@ import type { DiagnosisContext, MemberContext } from '../diagnosis-context.ts';
 
 export const LOAD_EXCUSE_MS = 5 * MINUTE_MS;
 
-type Service = 'ceph' | 'ovn';
+export type Service = 'ceph' | 'ovn';
 
-function toExcuseId(service: Service): ProblemId {
+export function toExcuseId(service: Service): ProblemId {
   return { kind: 'source-unreadable', member: null, subject: `${service} timeouts` };
 }
 
