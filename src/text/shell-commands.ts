@@ -3,7 +3,6 @@ import { fromProcessName } from '../domain/cluster/instances.ts';
 import type {
   AptInstall,
   CountUpdateParams,
-  Fence,
   HostAddress,
   Inspection,
   NewCertificate,
@@ -11,6 +10,8 @@ import type {
   ShellCommand,
 } from '../domain/message-params/shell-command.ts';
 import { type Packaging, SNAP_LXD } from '../domain/observation/packaging.ts';
+import { formatCephRemoval, formatFenceCommand } from './dead-host-commands.ts';
+import { formatPackageStop, listActivators, listUnits, quote } from './shell-fragments.ts';
 
 export const INSPECTION_LINES: Readonly<Record<Inspection, (pkg: Packaging) => string>> = {
   disk: (pkg) => `df -h ${pkg.commonDir}`,
@@ -247,18 +248,9 @@ function formatSsh({ host, port }: HostAddress): string {
   return `ssh ${port === 22 ? '' : `-p ${port} `}${quote(host)}`;
 }
 
-/** Values can come from a member, and the operator pastes the command into a root shell. */
-function quote(word: string): string {
-  return /^\w[\w.:/-]*$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
-}
-
 function formatDestination({ host, port }: HostAddress): string {
   if (port === 22) return host;
   return host.includes(':') ? `'[${host}]:${port}'` : `${host}:${port}`;
-}
-
-function listUnits(...units: readonly (string | null)[]): string {
-  return units.filter((unit) => unit !== null).join(' ');
 }
 
 function formatStartCommand({ socket, service, shutdownUnit }: Packaging): string {
@@ -268,11 +260,6 @@ function formatStartCommand({ socket, service, shutdownUnit }: Packaging): strin
 /** A package's unit is still activating after a failed start, so it has to be stopped first. */
 export function formatResetAndStartCommand(pkg: Packaging): string {
   return `sudo systemctl ${pkg.crashLoops ? 'reset-failed' : 'stop'} ${pkg.service} && ${formatStartCommand(pkg)}`;
-}
-
-/** The units that start the daemon, at boot or for a client. */
-function listActivators({ socket, userSocket, bootUnit }: Packaging): string {
-  return listUnits(socket, userSocket, bootUnit);
 }
 
 export function formatEnableCommand(pkg: Packaging): string {
@@ -309,12 +296,6 @@ export function formatKillCommand(pkg: Packaging): string {
     : `${formatReloadCommand(pkg)} && sudo systemctl kill --kill-who=main -s KILL ${formatUnit(pkg)}`;
 }
 
-/** Stops a package's daemon in any state. A plain stop of the socket would shut down the instances. */
-function formatPackageStop({ socket, userSocket, service }: Packaging): string {
-  const stopSockets = `systemctl stop --job-mode=ignore-requirements ${listUnits(socket, userSocket)}`;
-  return `u=${service}; ${stopSockets} && systemctl stop --no-block $u; systemctl kill --kill-who=main -s KILL $u; systemctl stop $u`;
-}
-
 /**
  * Stops a daemon that is not ready. With `crashed` in the state file, the snap's stop script spares the instances and
  * LXCFS, and also the daemon, which runs outside its unit's cgroup. Every start empties that file, so a crash loop must
@@ -327,33 +308,6 @@ function formatStopCommand(pkg: Packaging): string {
   const isDown = 'systemctl show --value -p ActiveState $u | grep -qxE "inactive|failed"';
   const round = `${freeze}; if grep -qs "(lxd) T" /proc/$p/stat; then ${stop}; fi; ${isDown} && exit`;
   return `sudo systemctl stop ${pkg.socket} && sudo sh -c 'u=${pkg.service}; cd ${pkg.commonDir} && for try in $(seq 300); do ${round}; done; echo "LXD was not stopped."; exit 1'`;
-}
-
-/** Keeps the daemon from starting again. It is enough for one that is ready, or for a stopped one without instances. */
-function formatDisableCommand({ hasSnapd, shutdownUnit, socket, userSocket, service }: Packaging): string {
-  if (hasSnapd) return 'sudo snap stop --disable lxd';
-  // The shutdown unit needs the daemon to shut down the instances, so it goes first.
-  return `sudo systemctl disable --now ${shutdownUnit} && sudo systemctl disable --now ${listUnits(socket, userSocket, service)}`;
-}
-
-/**
- * The snap's daemon is frozen at once, and killed once systemd is stopping it. After an earlier kill it would be restarted.
- * snapd refuses the stop while one of its changes waits for the daemon. The kill ends that change, so a retry succeeds.
- */
-function formatKillAndDisableCommand(pkg: Packaging): string {
-  return pkg.hasSnapd
-    ? "sudo sh -c 'for try in 1 2 3; do p=$(cat /var/snap/lxd/common/lxd.pid); kill -STOP $p; (sleep 15; kill -9 $p) & snap stop --disable lxd && exit; sleep 25; done; exit 1'"
-    : `sudo sh -c '${formatPackageStop(pkg)}; systemctl disable --now ${listUnits(pkg.shutdownUnit, pkg.socket, pkg.userSocket)}'`;
-}
-
-/**
- * Zabbly's package enables and starts disabled units at every update, so a package's units are also masked. The service
- * cannot start without its socket.
- */
-function formatFenceCommand({ kills, reboots }: Fence, pkg: Packaging): string {
-  const disable = kills ? formatKillAndDisableCommand(pkg) : formatDisableCommand(pkg);
-  const mask = pkg.hasSnapd ? '' : ` && sudo systemctl mask ${listActivators(pkg)}`;
-  return `${disable}${mask}${reboots ? ' && sudo systemctl reboot' : ''}`;
 }
 
 /**
@@ -382,24 +336,6 @@ function formatConfigureCommand(pkg: Packaging): string {
 function formatReleaseCommand({ service, shutdownUnit }: Packaging): string {
   const cancel = 'j=$(systemctl show --value -p Job $u); [ -z "$j" ] || systemctl cancel $j';
   return `sudo sh -c 'for i in $(seq 10); do for u in ${listUnits(service, shutdownUnit)}; do ${cancel}; done; sleep 1; done'`;
-}
-
-/**
- * `microceph disk remove` sends its request to the dead host. Ceph purges only an OSD that is down, and its own check
- * never passes without a spare host, so this one requires that no placement group waits for the host's data.
- */
-function formatCephRemoval(member: string): string {
-  const script = [
-    'c=/snap/bin/microceph.ceph',
-    'size=$($c config get mon osd_pool_default_size)',
-    'stuck=$($c pg ls down incomplete stale unknown peered peering recovery_unfound backfill_unfound)',
-    '[ -z "$stuck" ] || { echo "Nothing was removed, because Ceph has placement groups that are not active."; exit 1; }',
-    'for id in $($c osd ls-tree "$1"); do $c osd purge $id --yes-i-really-mean-it; done',
-    '$c osd crush rm "$1"',
-    '$c mon rm "$1"',
-    'echo "After microcloud remove, run: sudo $c config set global osd_pool_default_size $size"',
-  ];
-  return `sudo sh -ec '${script.join('; ')}' - ${quote(member)}`;
 }
 
 /** apt also configures every package whose installation is unfinished. */
@@ -478,12 +414,6 @@ export function formatRestoreBackupCommand(run: string, pkg: Packaging): string 
 /** Writes the same statement as the step `defer-healing`, and never replaces another patch file. */
 export function formatDeferHealingCommand(pkg: Packaging): string {
   return `printf '%s\\n' '-- lockstep manual' "UPDATE nodes SET heartbeat=datetime('now','+5 minutes') WHERE address NOT LIKE '%:1' AND EXISTS (SELECT 1 FROM config WHERE key='cluster.healing_threshold' AND CAST(value AS INTEGER)>0);" | sudo dd status=none conv=excl of=${pkg.dataDir}/database/patch.global.sql`;
-}
-
-export function formatFenceChoice(fence: Fence | null, pkg: Packaging): string {
-  const command =
-    fence === null ? '' : `, or run "${formatFenceCommand(fence, pkg)}" there, which shuts down its instances`;
-  return `To give it up, power the host off${command}.`;
 }
 
 export function buildRefreshCommand(revision: string | null, isDevmode: boolean): string {

@@ -7,7 +7,7 @@ import type { MemberName, ClusterName } from '../common/ids.ts';
 import type { CheckId } from '../enums/check-ids.ts';
 import type { LockFacts, PackagingId, Reachability } from '../observation/observation.ts';
 import type { SchemaFindingParams, UpdateFindingParams, NoParams, VersionFindingParams } from './version-findings.ts';
-import type { MemberFence } from './shell-command.ts';
+import type { MemberFence } from './fence.ts';
 
 type FindingParamsByKind = VersionFindingParams &
   SchemaFindingParams &

@@ -2,7 +2,7 @@
 import type { ClusterName, MemberName } from '../common/ids.ts';
 import type { InstanceRef } from '../observation/maintenance-facts.ts';
 import type { RecordKind } from '../observation/removal-facts.ts';
-import type { Fence } from './shell-command.ts';
+import type { Fence } from './fence.ts';
 
 export interface RescuedInstance extends InstanceRef {
   readonly to: MemberName;

@@ -1,5 +1,6 @@
 /** The shell commands that Lockstep can print for a person to run. `src/text/shell-commands.ts` has their lines. */
 import type { MemberName } from '../common/ids.ts';
+import type { Fence } from './fence.ts';
 
 /** Read-only commands that show a problem which only a person can fix. */
 export type Inspection =
@@ -87,18 +88,6 @@ export type ShellCommand =
 export interface HostAddress {
   readonly host: string;
   readonly port: number;
-}
-
-export interface Fence {
-  /** The daemon would not exit by itself. */
-  readonly kills: boolean;
-  /** Only a reboot of the host stops its instances. */
-  readonly reboots: boolean;
-}
-
-export interface MemberFence {
-  readonly member: MemberName;
-  readonly fence: Fence | null;
 }
 
 export interface MemberCommand {

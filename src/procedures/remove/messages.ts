@@ -13,7 +13,8 @@ import type { Plan } from '../../domain/plan/plan.ts';
 import { inflect, joinSentences, listAll, listTruncated, plural, quoteOutput } from '../../text/grammar.ts';
 import type { RefusalMessages } from '../../text/refusal-messages.ts';
 import { formatInstance } from '../../text/stop-gate.ts';
-import { formatFenceChoice, formatShellCommand, formatSnapCommand } from '../../text/shell-commands.ts';
+import { formatFenceChoice } from '../../text/dead-host-commands.ts';
+import { formatShellCommand, formatSnapCommand } from '../../text/shell-commands.ts';
 import type { Impact, ProcedureMessages } from '../procedure.ts';
 import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
 

@@ -1,0 +1,22 @@
+/** The pieces that several printed shell commands share. */
+import type { Packaging } from '../domain/observation/packaging.ts';
+
+/** Values can come from a member, and the operator pastes the command into a root shell. */
+export function quote(word: string): string {
+  return /^\w[\w.:/-]*$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
+}
+
+export function listUnits(...units: readonly (string | null)[]): string {
+  return units.filter((unit) => unit !== null).join(' ');
+}
+
+/** The units that start the daemon, at boot or for a client. */
+export function listActivators({ socket, userSocket, bootUnit }: Packaging): string {
+  return listUnits(socket, userSocket, bootUnit);
+}
+
+/** Stops a package's daemon in any state. A plain stop of the socket would shut down the instances. */
+export function formatPackageStop({ socket, userSocket, service }: Packaging): string {
+  const stopSockets = `systemctl stop --job-mode=ignore-requirements ${listUnits(socket, userSocket)}`;
+  return `u=${service}; ${stopSockets} && systemctl stop --no-block $u; systemctl kill --kill-who=main -s KILL $u; systemctl stop $u`;
+}
