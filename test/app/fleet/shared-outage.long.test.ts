@@ -88,7 +88,7 @@ test.for(['prod', 'ci'])('calls again if %s stays away, even after the incident 
   await team.type('Ada', 'incident resolve "only our VPN"');
   team.setLink('up');
   team.setLink('down', [name]);
-  expect(listCalls(await team.watch(5))).toMatchObject([saying(/No member is reachable/)]);
+  expect(listCalls(await team.watch(5))).toMatchObject([saying(/no member is reachable/i)]);
   expect(await team.store.findOpenIncident(name)).toMatchObject({ state: 'open' });
   const incidentEvents = team.events.filter(({ event }) => event.startsWith('incident.'));
   expect(incidentEvents.filter(({ incident, severity }) => incident === null || severity === null)).toEqual([]);

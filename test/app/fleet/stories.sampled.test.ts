@@ -91,9 +91,11 @@ function createMeter(team, site) {
 }
 
 test.for(SEEDS)('all outlets agree with the simulator in story %i', async (seed) => {
-  const team = await startTeam({ name: 'prod', hasCeph: true, size: seed % 2 === 0 ? 5 : 3 });
-  const { site, active, accepted, dismissed, play } = createTruth(team, 'prod');
   const steps = createSteps(seed);
+  // The faults of OVN are written for three servers.
+  const size = seed % 2 === 0 && !steps.join().includes('OVN') ? 5 : 3;
+  const team = await startTeam({ name: 'prod', hasCeph: true, size });
+  const { site, active, accepted, dismissed, play } = createTruth(team, 'prod');
   const { downS, read } = createMeter(team, site);
   for (const [index, step] of steps.entries()) {
     read();
@@ -129,8 +131,8 @@ test.for(SEEDS)('all outlets agree with the simulator in story %i', async (seed)
   const measured = {
     gapsS: Object.fromEntries(site.names.map((name) => [name, [downS[name] ?? 0]])),
     noticeS: isCovered ? STEP_S / 2 : Infinity,
-    // An instance can also be down outside an incident.
-    findDowntimeS: (name) => [name === 'web1' || !isCovered ? 0 : (downS[name] ?? 0), downS[name] ?? 0],
+    // web1 can also be down outside an incident.
+    findDowntimeS: (name) => [isCovered && name !== 'web1' ? (downS[name] ?? 0) : 0, downS[name] ?? 0],
     restartable: [],
   };
   const groups = isCovered ? [reports] : reports.map((report) => [report]);
@@ -159,7 +161,8 @@ async function recordStory(seed: number, others: readonly string[]) {
     await team.wait(STEP_S);
     incidents.push((await team.listIncidents()).map(({ state, severity }) => `${severity} ${state}`));
   }
-  const events = team.events.filter(({ cluster }) => cluster === 'prod');
+  // Whether a warning precedes an alert or follows it depends on the second in which the cluster is probed.
+  const events = team.events.filter(({ cluster, event }) => cluster === 'prod' && event !== 'warning');
   return { steps, incidents, events: events.map(({ event, severity }) => `${severity} ${event}`) };
 }
 

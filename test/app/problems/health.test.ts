@@ -79,3 +79,11 @@ test('a probe with a wrong clock deletes no history', async () => {
   }
   expect((await readStatus(world, '--since 1h'))[1].text).toMatch(/unhealthy for 1 min 3\d s/);
 });
+
+test('a daemon that has just stopped after a quiet hour is not taken for a second LXD', async () => {
+  const world = await startSimulated();
+  await world.monitor.watch(120);
+  world.sight.stepS = 5;
+  await play(world, 'start', 'm3 is stopped');
+  expect(await world.monitor.listIncidents()).toMatchObject([{ title: 'LXD is stopped on m3' }]);
+});

@@ -103,12 +103,16 @@ export function writeMonth(
 export function writeConversation(
   out: string,
   { id, title }: Conversation,
-  { requests, end }: PlayedConversation,
+  { requests, midway, end }: PlayedConversation,
 ): readonly { readonly page: string; readonly folder: string }[] {
   return PLATFORMS.map((platform) => {
     const folder = join(out, id);
     mkdirSync(folder, { recursive: true });
-    const moments = { pending: requests[0].screens[platform], end: end[platform] };
+    const moments = {
+      pending: requests[0].screens[platform],
+      ...(midway && { midway: midway[platform] }),
+      end: end[platform],
+    };
     const articles = Object.entries(moments).flatMap(([moment, screen]) =>
       (['desktop', 'phone'] as const).map(
         (width) =>

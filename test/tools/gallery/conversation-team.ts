@@ -191,6 +191,8 @@ export async function openTeam(cleanup: Cleanup) {
     read,
     until,
     getUser,
+    untilSaid: (pattern: RegExp) =>
+      until(`the reply ${pattern}`, () => pattern.test(formatTranscript(findIncidentThread(read().slack).replies))),
     violations: () => [...slack.violations, ...discord.violations],
     /** Lets monitoring see the healthy cluster, and then plays a fault that takes full effect between two probes. */
     async breakCluster(fault: (actions: ScenarioActions) => void, hasTakenEffect: () => boolean): Promise<void> {

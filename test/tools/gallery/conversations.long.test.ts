@@ -1,5 +1,5 @@
 /**
- * Plays the gallery's three incidents, and checks what a reader of the channel and its thread sees on each platform.
+ * Plays the gallery's incidents, and checks what a reader of the channel and its thread sees on each platform.
  *
  * @covers src/app/incident src/app/watch src/chat src/messages
  */
@@ -14,6 +14,7 @@ import {
   NOTE,
   type PlayedConversation,
   playConversation,
+  SECOND_FAULT,
 } from './conversations.ts';
 import type { ChatPlatform } from './stage.ts';
 
@@ -53,6 +54,12 @@ const CASES: readonly Case[] = [
       ),
     ],
     instances: ['db2', 'db3'],
+  },
+  {
+    conversation: SECOND_FAULT,
+    runs: ['start'],
+    lines: [ACKNOWLEDGED, 'requested by Ada: “LXD crashed”', 'Approved by Ben'],
+    instances: ['db2', 'web2'],
   },
 ];
 
@@ -182,6 +189,22 @@ describe.skipIf(process.platform !== 'linux')('an incident in chat', () => {
       expect(text).toContain('m3 is down');
       expect(text).toContain('major');
       expect(text).toContain('db3 and web3 were removed from the cluster with m3');
+    });
+
+    test('the repair of a second fault leaves the card red, and the report has a row for each problem', () => {
+      const { midway, reports } = results.get(SECOND_FAULT);
+      expect(findIncidentThread(midway[platform]).card.text).toMatch(/🔴.*m2 is down.*db2 and web2 may be down/s);
+      const report = Buffer.from(reports[platform].find(({ name }) => name.endsWith('.html')).bytes).toString();
+      const rows = report
+        .match(/<tr><th scope="row">.*"Ended by".*/g)
+        .map((row) => [row.split(/[<>]/)[4], row.includes('(run ')]);
+      expect(report).toMatch(/<h1>.*: m2 is down/);
+      expect(rows).toEqual([
+        ['m2 is down', false],
+        [expect.stringMatching(/is full on m3/), false],
+        [expect.stringMatching(/No quorum/), true],
+        [expect.stringMatching(/m1/), true],
+      ]);
     });
 
     test('a lost quorum is a critical incident that keeps its title, and its thread has the pause', () => {

@@ -1,6 +1,9 @@
-/** Three whole incidents, each from the healthy cluster until monitoring resolves it. */
+/** Whole incidents, each from the healthy cluster until monitoring resolves it. */
 import { type Cleanup, closeAll } from '../../support/e2e/chat-world.ts';
+import { powerOn } from '../../../src/simulator/model/reboot.ts';
 import type { ScenarioActions } from '../../../src/simulator/scenario-actions.ts';
+import { injectFault } from '../explorer/hosts.ts';
+import { findIncidentThread } from './conversation-screens.ts';
 import { APPROVE_BUTTON, openTeam, type Screens, type Team, type User } from './conversation-team.ts';
 import type { ChatPlatform } from './stage.ts';
 
@@ -17,11 +20,14 @@ interface Scene {
   readonly ada: User;
   /** Ada requests the command with a reason, and Ben approves it and confirms the names of any dead members. */
   readonly run: (command: string, reason: string, dead?: string) => Promise<void>;
+  /** Keeps the present screens as `midway`. */
+  readonly keepScreens: () => void;
 }
 
 export interface PlayedConversation {
   /** The screens while each request waited for its approval. */
   readonly requests: readonly { readonly run: string; readonly reason: string; readonly screens: Screens }[];
+  readonly midway?: Screens;
   readonly end: Screens;
   /** The strategy and the state of each run, oldest first. */
   readonly runs: readonly string[];
@@ -32,6 +38,8 @@ export const NOTE = 'customers cannot start instances';
 const ACKNOWLEDGE_BUTTON = /^Acknowledge$/;
 /** LXD's default for `cluster.offline_threshold`. */
 const OFFLINE_THRESHOLD_MS = 20_000;
+/** The longest that a probe with a dead host takes. */
+const PROBE_MS = 10_000;
 
 function cutPower(team: Team, names: readonly string[]): Promise<void> {
   let offlineAt = 0;
@@ -40,6 +48,17 @@ function cutPower(team: Team, names: readonly string[]): Promise<void> {
     offlineAt = Date.now() + OFFLINE_THRESHOLD_MS;
   };
   return team.breakCluster(fault, () => Date.now() > offlineAt);
+}
+
+/** A probe that is under way would start the daemon again through its socket, so the crash waits for its end. */
+function crash(team: Team, name: string): Promise<void> {
+  const { actions } = team;
+  const crashAt = Date.now() + PROBE_MS;
+  const hasCrashed = (): boolean => {
+    if (Date.now() >= crashAt) injectFault(actions, actions.member(name), 'crash');
+    return actions.member(name).daemon === null;
+  };
+  return team.breakCluster(() => undefined, hasCrashed);
 }
 
 export const DOWNGRADE: Conversation = {
@@ -86,7 +105,31 @@ export const LOST_QUORUM: Conversation = {
   },
 };
 
-export const CONVERSATIONS: readonly Conversation[] = [DOWNGRADE, DEAD_HOST, LOST_QUORUM];
+export const SECOND_FAULT: Conversation = {
+  id: 'conversation-second-fault',
+  title: 'While a host is down, a disk fills up and another daemon crashes',
+  platforms: { ada: 'discord', ben: 'slack' },
+  async play({ team, ada, run, keepScreens }) {
+    const { actions } = team;
+    const { freeBytes } = actions.member('m3').faults;
+    await cutPower(team, ['m2']);
+    await ada.press(ACKNOWLEDGE_BUTTON);
+    team.setFreeBytes('m3', 4e6);
+    await team.untilSaid(/is full on m3/);
+    team.setFreeBytes('m3', freeBytes);
+    await team.untilSaid(/This alert has ended/);
+    await crash(team, 'm1');
+    await team.untilSaid(/No quorum/);
+    await run('recover prod', 'LXD crashed');
+    await team.until('the next step', () =>
+      Object.values(team.read()).every((screen) => findIncidentThread(screen).card.text.includes('Now:')),
+    );
+    keepScreens();
+    powerOn(actions.world, actions.member('m2'));
+  },
+};
+
+export const CONVERSATIONS: readonly Conversation[] = [DOWNGRADE, DEAD_HOST, LOST_QUORUM, SECOND_FAULT];
 
 /** `afterward` can go on using the channels once the result has been recorded. */
 export async function playConversation(
@@ -106,12 +149,13 @@ export async function playConversation(
       requests.push({ run: requested?.id, reason, screens: team.read() });
       await ben.press(APPROVE_BUTTON, dead);
     };
-    await conversation.play({ team, ada, run });
+    let midway: Screens | undefined;
+    await conversation.play({ team, ada, run, keepScreens: () => (midway = team.read()) });
     await team.untilResolved();
     const end = team.read();
     const runs = (await store.listRuns({ limit: 10 })).toReversed().map((one) => `${one.strategy} ${one.state}`);
     await afterward?.(team);
-    return { requests, end, runs, violations: team.violations() };
+    return { requests, midway, end, runs, violations: team.violations() };
   } finally {
     await closeAll(cleanup);
   }

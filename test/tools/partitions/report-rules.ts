@@ -46,7 +46,7 @@ function checkInstances([names, effect, duration]: readonly string[], measured: 
   return names.split(', ').flatMap((name) => {
     const [from, to] = measured.findDowntimeS(name);
     const isContained = to > 0 && least <= to + SLACK_S && most >= from - SLACK_S;
-    const isTrue = /^(?:Was|Were) down/.test(effect) ? isContained : !effect.startsWith('Kept running') || to === 0;
+    const isTrue = /^(?:Was|Were) down/.test(effect) ? isContained : !effect.startsWith('Kept running') || from === 0;
     return isTrue
       ? []
       : `${name} was down for ${Math.round(from)} to ${Math.round(to)} s, not "${effect}: ${duration}"`;
