@@ -183,7 +183,8 @@ export function withLockstepCommand(text: string, { lockstep }: Advice, render: 
 
 /** Formats the order of the required steps as one sentence. */
 export function formatStepOrder(steps: readonly RemediationStep[], pkg: Packaging): string {
-  return `Do this in order: ${steps.map((step, index) => `(${index + 1}) ${lowercaseFirst(formatStepTitle(step, pkg))}`).join(', ')}.`;
+  const titles = [...new Set(steps.map((step) => lowercaseFirst(formatStepTitle(step, pkg))))];
+  return `Do this in order: ${titles.map((title, index) => `(${index + 1}) ${title}`).join(', ')}.`;
 }
 
 function getNeedLabels(pkg: Packaging): Readonly<Record<Need, string>> {

@@ -199,7 +199,7 @@ describe('the timeline of an incident', () => {
   test('dates a change of member state between the previous probe and the current one', async () => {
     setUp();
     await world.type('alice', 'status prod');
-    const before = world.observation.endedAt;
+    const { startedAt, endedAt: before } = world.observation;
     world.observation = {
       ...buildObservation({ members: threeMemberSpecs({ build: '5.21.2' }) }),
       endedAt: before + 60_000,
@@ -208,7 +208,7 @@ describe('the timeline of an incident', () => {
     const entries = await world.store.listTimeline({});
     const onlineEntries = entries.filter(({ state }) => state === 'serving');
     expect(onlineEntries.map(({ member, since, happenedAt }) => [member, since, happenedAt])).toEqual(
-      ['m1', 'm2', 'm3'].map((member) => [member, before, before + 60_000]),
+      ['m1', 'm2', 'm3'].map((member) => [member, startedAt, before + 60_000]),
     );
     const cleared = entries.find(({ kind }) => kind === 'finding-cleared');
     expect(cleared).toMatchObject({ finding: 'stale-counter', since: before, members: ['m1', 'm2', 'm3'] });

@@ -177,13 +177,13 @@ function collectHost({ world, member, readFile }: ToolContext, parts: Parts): vo
   addPart(parts, 'processes', entries.join(''));
   const state = (pid: number): string => (pid === member.daemon?.pid && member.daemon.frozen === true ? 'T' : 'S');
   // A start in the future leaves the daemon's age to its unit.
-  const ticks = (pid: number): number => (pid === member.daemon?.pid ? 999_999_999 : getStartTicks(world, pid));
+  const ticks = (pid: number): number => (pid === member.daemon?.pid ? 999_999_999 : getStartTicks(world, member, pid));
   addPart(
     parts,
     'started',
     processes.map(({ pid }) => `${pid} (x) ${state(pid)}${' 0'.repeat(18)} ${ticks(pid)}\n`).join(''),
   );
-  addPart(parts, 'uptime', `${getUptimeS(world).toFixed(2)} 0.00\n`);
+  addPart(parts, 'uptime', `${getUptimeS(world, member).toFixed(2)} 0.00\n`);
 }
 
 function collectInstallation(context: ToolContext, parts: Parts): void {

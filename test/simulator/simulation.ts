@@ -41,13 +41,13 @@ const START_TIMES = new WeakMap<Processes, Map<number, number>>();
 const BOOT_MS = START_MS - 30 * 86_400_000;
 
 /** Returns the time since the boot. A process that was there from the beginning has its PID instead, which keeps the order. */
-export function getStartTicks({ processes }: World, pid: number): number {
+export function getStartTicks({ processes }: World, { bootedAt = BOOT_MS }: SimulatedMember, pid: number): number {
   const at = START_TIMES.get(processes)?.get(pid);
-  return at === undefined ? pid : Math.round((at - BOOT_MS) / 10);
+  return at === undefined ? pid : Math.round((at - bootedAt) / 10);
 }
 
-export function getUptimeS({ state }: World): number {
-  return (state.now - BOOT_MS) / 1000;
+export function getUptimeS({ state }: World, { bootedAt = BOOT_MS }: SimulatedMember): number {
+  return (state.now - bootedAt) / 1000;
 }
 
 function fakeProcesses(state: World['state']): Processes {

@@ -124,6 +124,9 @@ export async function chooseIncidentWithText(
   if (scope === null) return implied.ok ? acceptUnlessMistyped(ctx, selector, implied.value, freeText) : implied;
   const scoped = chooseAmong(ctx, all.filter(scope.includes), { ...selector, of: scope.name });
   if (selector.command === 'incident lead' || scope.rest === null) return withText(scoped, scope.rest);
+  const quoted = /^["“](.+)["”]$/s.exec(scope.rest)?.[1];
+  if (selector.command === 'incident title' && (scope.isLabel || quoted !== undefined))
+    return withText(scoped, quoted ?? scope.rest);
   // In the thread of another cluster, `incident resolve lab was the cause` does not select the incident of lab.
   const leavesThread = scoped.ok && ctx.place.kind === 'thread' && !includesCluster(ctx.place, scoped.value.cluster);
   if (leavesThread && !scope.isLabel) {

@@ -97,6 +97,8 @@ export function withStepObservations(
 
 interface ProbePair {
   readonly before: MemberStateSnapshot | null;
+  /** When the probe `before` started. It can wait long for one member after it has read another. */
+  readonly beforeStartedAt?: number | undefined;
   readonly now: MemberStateSnapshot;
   /** The member states that a run's steps observed between the probes `before` and `now`, oldest first. */
   readonly observations: readonly StateObservation[];
@@ -108,7 +110,7 @@ interface ProbePair {
  */
 export function memberStateEntries(
   cluster: ClusterName,
-  { before, now, observations }: ProbePair,
+  { before, beforeStartedAt, now, observations }: ProbePair,
   members: readonly MemberName[],
 ): readonly NewTimelineEntry[] {
   return members.flatMap((member) => {
@@ -120,7 +122,7 @@ export function memberStateEntries(
       state === 'waiting' && now.withoutQuorum.includes(member) ? ({ finding: 'quorum-lost' } as const) : {};
     const at = step?.state === state ? step.at : now.at;
     const entry = buildOwnEntry(cluster, 'member-state', at, formatMemberStateChange(member, { state, ...cause }));
-    const since = sinceField(step, state, before?.states[member] === undefined ? null : before.at);
+    const since = sinceField(step, state, before?.states[member] === undefined ? null : (beforeStartedAt ?? before.at));
     return [{ ...entry, member, state, ...cause, ...since }];
   });
 }

@@ -34,6 +34,7 @@ const CONDITION = z.enum(IMPACT_GROUPS);
 const PROBLEM = z.object({
   ...STORED_PROBLEM_ID,
   wasAlert: z.boolean(),
+  after: z.number().optional(),
   from: z.number(),
   end: z.object({ at: z.number(), lastSeenAt: z.number(), reason: z.enum(END_REASONS) }).nullable(),
   title: z.string(),

@@ -31,6 +31,7 @@ import { buildRunActions } from './run-actions.ts';
 import { findDaemonBackTime } from '../../domain/run/steps.ts';
 import { toProblemKey } from '../../domain/observation/known-problems.ts';
 import { listProblems, type OpenProblem, type ProblemRecord } from '../../domain/problems/record.ts';
+import { isOnlyLossOfSight } from '../../domain/problems/sightings.ts';
 import { summarizeImpact } from '../../domain/problems/instances.ts';
 import { loadRecord } from '../problems/stored-record.ts';
 import { findOngoingOutage } from '../problems/stored-outages.ts';
@@ -151,7 +152,7 @@ async function loadIncidentView(deps: RenderDeps, incident: Incident, platform: 
     problems: probe === null ? [] : selectProblems(owned, record),
     impact: probe === null ? null : summarizeImpact(record),
     nextStep: next?.title,
-    shared: outage?.lead === incident.cluster ? outage : undefined,
+    shared: outage?.lead === incident.cluster && listOpenProblems(owned).every(isOnlyLossOfSight) ? outage : undefined,
     owned,
     runs: incident.state === 'resolved' ? await loadRuns(store, [], incident.runs) : [],
     run,

@@ -124,7 +124,7 @@ async function survey(deps: WatchDeps, since: number, stopping: AbortSignal): Pr
 
 async function detectOutage(
   deps: WatchDeps,
-  lead: ClusterConfig,
+  first: ClusterConfig,
   lostAt: number,
   stopping: AbortSignal,
 ): Promise<SharedOutage | null> {
@@ -135,6 +135,11 @@ async function detectOutage(
   const answered = peers.filter((one) => one.lostAt === null && one.probedAt >= lostAt);
   const existing = await loadSharedOutages(deps.store);
   const isFree = (name: string): boolean => !existing.some((outage) => isPartOf(outage, name));
+  const lead = await selectLead(
+    deps,
+    first,
+    lost.filter(({ cluster }) => isFree(cluster.name)),
+  );
   const listJoining = (some: readonly Peer[]): readonly string[] =>
     some
       .map(({ cluster }) => cluster)
@@ -159,6 +164,15 @@ async function detectOutage(
 function isHeardWith(deps: WatchDeps, cluster: ClusterConfig, lead: ClusterConfig): boolean {
   const channels = listNotificationAddresses(deps, lead).map(({ channel }) => channel);
   return listNotificationAddresses(deps, cluster).every(({ channel }) => channels.includes(channel));
+}
+
+/** A cluster that has an incident keeps its card, if another one that is probed as often can open a new one. */
+async function selectLead(deps: WatchDeps, first: ClusterConfig, lost: readonly Peer[]): Promise<ClusterConfig> {
+  const ownPeriodMs = lost.find(({ cluster }) => cluster.name === first.name)?.periodMs ?? 0;
+  const others = lost.filter(({ cluster, periodMs }) => periodMs <= ownPeriodMs && isHeardWith(deps, first, cluster));
+  for (const cluster of [first, ...others.map((peer) => peer.cluster)])
+    if ((await deps.store.findOpenIncident(cluster.name)) === null) return cluster;
+  return first;
 }
 
 /** Stores what a probe of `cluster` has shown, and ends the outage once its clusters no longer belong together. */

@@ -291,7 +291,9 @@ async function publishReturn(
     ([member, state]) => (state === 'serving' && members.includes(member) ? member : []),
   );
   if (online.length + titles.length === 0) return;
-  const entry = buildEntry(cluster, null, { code: 'over', since: goodSince }, formatPartialRecovery(online, titles));
+  const prefix = (await deps.store.findOpenIncident(cluster.name)) === null ? `${cluster.name}: ` : '';
+  const line = `${prefix}${formatPartialRecovery(online, titles)}`;
+  const entry = buildEntry(cluster, null, { code: 'over', since: goodSince }, line);
   await publishEntries(deps, cluster, [{ ...entry, happenedAt: goodSince }]);
 }
 

@@ -173,7 +173,9 @@ function descriptionBlocks(view: IncidentView, headline: string, pkg: Packaging)
     ...(listed.length > 1
       ? fitProblems(listed)
       : [truncateSentences(current.map(endSentence).join(' '), MAX_DESCRIPTION_LENGTH)]),
-    isTitleShown ? '' : truncateSentences(INCIDENT_CARD.openedFor(openedFor), MAX_DESCRIPTION_LENGTH),
+    isTitleShown
+      ? ''
+      : truncateSentences(incident.isRetitled ? openedFor : INCIDENT_CARD.openedFor(openedFor), MAX_DESCRIPTION_LENGTH),
     incident.resolved === null || incident.mitigated === null ? '' : INCIDENT_CARD.mitigation(incident),
     instances ?? '',
   ].flatMap((line) => (line === '' ? [] : [text(line)]));

@@ -10,7 +10,7 @@ import { toProblemKey, type AffectedInstance, type ProblemId } from '../observat
 import type { ClusterObservation } from '../observation/observation.ts';
 import type { EndedProblem, RecordChange } from '../problems/advance.ts';
 import type { OpenProblem, ProblemRecord } from '../problems/record.ts';
-import { doesOwnDamage, isOnlyLossOfSight } from '../problems/sightings.ts';
+import { doesOwnDamage, isHostDown, isOnlyLossOfSight } from '../problems/sightings.ts';
 import { MINUTE_MS } from '../time/units.ts';
 import type { Incident } from './incident.ts';
 import { advanceOwnedInstances, takeInstances, type OwnedInstance } from './instance-downtime.ts';
@@ -27,6 +27,8 @@ export interface OwnedProblemEnd {
 export interface OwnedProblem extends ProblemId<ProblemKind> {
   /** False for a warning that the incident was opened to repair. */
   readonly wasAlert: boolean;
+  /** It began after `after`, if that is known, and by `from`. */
+  readonly after?: number | undefined;
   readonly from: number;
   readonly end: OwnedProblemEnd | null;
   readonly title: string;
@@ -102,9 +104,9 @@ export function takeProblems(
 }
 
 function toOwnedProblem(problem: OpenProblem): OwnedProblem {
-  const { kind, member, subject, title, since, alertedAt } = problem;
+  const { kind, member, subject, title, since, after, alertedAt } = problem;
   const from = alertedAt !== null && alertedAt - since > ESCALATION_MS ? alertedAt : since;
-  return { kind, member, subject, wasAlert: problem.isAlert, from, end: null, title, titledAt: from };
+  return { kind, member, subject, wasAlert: problem.isAlert, after, from, end: null, title, titledAt: from };
 }
 
 function isDown(dismissed: IncidentRecord['dismissed'], member: string | null): boolean {
@@ -175,7 +177,8 @@ function advanceOwnedProblems(
     if (problem === undefined) return endOwned(owned, record.ended[key] ?? at, 'cleared');
     if (problem.accepted !== undefined) return endOwned(owned, problem.accepted.at, 'accepted');
     if (owned.wasAlert && !warrantsIncident(problem)) return { ...owned, end: { at, lastSeenAt, reason: 'eased' } };
-    return retitle(owned, problem.title, at);
+    // Without a quorum, a host that is down only shows as unreachable.
+    return isHostDown(owned) ? owned : retitle(owned, problem.title, at);
   });
   const dropped = new Set(advanced.filter(({ end }) => end !== null).slice(0, -MAX_ENDED_PROBLEMS));
   return advanced.filter((problem) => !dropped.has(problem));

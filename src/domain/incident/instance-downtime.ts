@@ -9,7 +9,7 @@ import { mayBeStopped, type AffectedInstance } from '../observation/known-proble
 import type { ClusterObservation } from '../observation/observation.ts';
 import { summarizeImpact } from '../problems/instances.ts';
 import type { ProblemRecord } from '../problems/record.ts';
-import type { DurationRange } from '../time/units.ts';
+import { MINUTE_MS, type DurationRange } from '../time/units.ts';
 
 /** An uninterrupted time in which an instance is affected in one way. It began after `after`, if that is known, and by `from`. */
 interface Stretch {
@@ -77,12 +77,21 @@ interface InstanceProbe {
 }
 
 interface Owned {
+  readonly problems: readonly {
+    readonly member: string | null;
+    readonly after?: number | undefined;
+    readonly from: number;
+  }[];
   readonly instances: readonly OwnedInstance[];
   readonly unlisted: readonly string[];
 }
 
 /** `isOwn` says whether the instances of a member concern the incident. */
-export function advanceOwnedInstances(owned: Owned, probe: InstanceProbe, isOwn: (member: string) => boolean): Owned {
+export function advanceOwnedInstances(
+  owned: Owned,
+  probe: InstanceProbe,
+  isOwn: (member: string) => boolean,
+): Omit<Owned, 'problems'> {
   const { before, record } = probe;
   const returned = listReturnedHosts(owned, probe);
   const tracked = takeInstances(owned.instances, listRestarted(returned, probe));
@@ -108,7 +117,10 @@ export function advanceOwnedInstances(owned: Owned, probe: InstanceProbe, isOwn:
   );
   const unlisted = [...new Set([...owned.unlisted, ...record.unlisted.filter(isOwn)])];
   const named = new Set(record.instances.filter(mayBeStopped).map(({ member }) => member));
-  return { instances, unlisted: unlisted.filter((member) => !named.has(member) && !returned.includes(member)) };
+  return {
+    instances: [...instances, ...listRebooted({ ...owned, instances }, probe)],
+    unlisted: unlisted.filter((member) => !named.has(member) && !returned.includes(member)),
+  };
 }
 
 function isSameStretch(before: Pick<AffectedInstance, 'condition'>, now: AffectedInstance): boolean {
@@ -135,6 +147,32 @@ function listRestarted(hosts: readonly string[], { before, observation }: Instan
       .filter(({ ageMs = Infinity }) => observation.endedAt - ageMs >= since)
       .map(({ name }) => ({ name, member, condition: 'down', since, after }) as const);
   });
+}
+
+/** LXD has started the instances of a host within this time after its boot. */
+const AUTOSTART_MS = 10 * MINUTE_MS;
+
+/**
+ * Lists the instances that no probe has found affected, although their host has booted since its problem began. That
+ * happens if Lockstep could reach no member.
+ */
+function listRebooted({ problems, instances }: Owned, { observation }: InstanceProbe): readonly OwnedInstance[] {
+  const { endedAt, members } = observation;
+  const known = new Set(instances.map(({ name }) => name));
+  const firstProblems = new Map(problems.toReversed().map((problem) => [problem.member, problem]));
+  return members.flatMap(({ member, facts }) =>
+    (facts?.instances?.running ?? []).flatMap(({ name, ageMs = Infinity, afterBootMs = Infinity }) => {
+      const { from = Infinity, after } = firstProblems.get(member) ?? {};
+      const startedAt = endedAt - ageMs;
+      if (startedAt - afterBootMs < from || known.has(name) || afterBootMs > AUTOSTART_MS) return [];
+      const total: Total = {
+        condition: 'down',
+        least: afterBootMs,
+        most: after === undefined ? null : startedAt - after,
+      };
+      return [{ name, current: null, totals: [total] }];
+    }),
+  );
 }
 
 function createStretchEnder({ before, observation }: InstanceProbe): (name: string, stretch: Stretch) => StretchEnd {

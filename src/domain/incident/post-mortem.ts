@@ -1,7 +1,7 @@
 /** Derives the facts of a report's opening from its entries: the causes and the detection time. */
 import { getFindingTraits } from '../finding/finding-kinds.ts';
 import type { TimelineEntry } from '../timeline/timeline.ts';
-import type { ReportSubject } from './report-subject.ts';
+import { ONSET_MARGIN_MS, type ReportSubject } from './report-subject.ts';
 import type { DurationRange } from '../time/units.ts';
 
 /** Whether the entry reports a finding that can explain an incident. */
@@ -22,6 +22,19 @@ export function listCauses({ entries }: ReportSubject): readonly TimelineEntry[]
     pending = null;
   }
   return causes;
+}
+
+/** Returns the entry that found the first of the incident's problems, if that came before the opening. */
+export function findFirstFault(subject: ReportSubject, openedAt: number): TimelineEntry | undefined {
+  const { entries, onset, record } = subject;
+  if (onset === null) return listCauses(subject).find((entry) => isFault(entry) && entry.happenedAt <= openedAt);
+  const kinds = new Set<string | undefined>(record.problems.map(({ kind }) => kind));
+  const isOwn = ({ kind, finding, recordedAt, happenedAt }: TimelineEntry): boolean =>
+    kind === 'finding-appeared' &&
+    kinds.has(finding) &&
+    recordedAt >= onset - ONSET_MARGIN_MS &&
+    happenedAt <= openedAt;
+  return entries.map(({ entry }) => entry).find(isOwn);
 }
 
 /** Returns how long the fault went unnoticed, or null if no probe came shortly before the one that found it. */

@@ -13,7 +13,7 @@ export interface ProblemRow {
   readonly title: string;
   /** Empty for a problem of the whole cluster. */
   readonly members: readonly string[];
-  /** A row about other members has the same title, because their problem began or ended at another time. */
+  /** Its title also names other members, whose problem began or ended at another time or in another way. */
   readonly sharesTitle?: boolean;
   readonly from: number;
   /** Null while any of its problems is open. */
@@ -48,23 +48,39 @@ export function listProblemRows(
         isLossOfSight: isOnlyLossOfSight(problem),
       };
     });
-  const overlaps = (row: ProblemRow, next: ProblemRow): boolean => next.from <= (row.end?.at ?? Infinity);
+  const overlaps = (row: ProblemRow, next: ProblemRow): boolean =>
+    next.from <= (row.end?.at ?? Infinity) &&
+    (!row.isLossOfSight || next.isLossOfSight || next.from - row.from <= TOGETHER_MS);
   const coincides = (row: ProblemRow, next: ProblemRow): boolean =>
+    next.run === row.run &&
     next.from - row.from <= TOGETHER_MS &&
     Math.abs((next.end?.at ?? now) - (row.end?.at ?? now)) <= TOGETHER_MS &&
     (next.end === null) === (row.end === null);
   // A member's problem of one kind is one row, whatever it was called meanwhile.
   const byMember = groupBy(rows, ({ kind, members, title }) => `${kind} ${members[0] ?? title}`).flatMap((group) =>
-    mergeRows(group, overlaps, now),
+    mergeRows(endLossesOfSight(group), overlaps, now),
   );
-  return groupBy(byMember, ({ kind, title }) => `${kind} ${title}`)
-    .flatMap((group) => {
-      const merged = mergeRows(group, coincides, now);
-      const sharesTitle = new Set(merged.map(({ members }) => members.toSorted().join())).size > 1;
-      return merged.map((row) => ({ ...row, sharesTitle }));
-    })
-    .toSorted((a, b) => a.from - b.from);
+  const merged = groupBy(byMember, ({ kind, title }) => `${kind} ${title}`).flatMap((group) =>
+    mergeRows(group, coincides, now),
+  );
+  const affected = new Set(merged.flatMap(({ kind, members }) => members.map((member) => `${kind} ${member}`)));
+  const namesOthers = ({ kind, title, members }: ProblemRow): boolean =>
+    title.split(/[\s,:()]+/).some((word) => affected.has(`${kind} ${word}`) && !members.includes(word));
+  return merged.map((row) => ({ ...row, sharesTitle: namesOthers(row) })).toSorted((a, b) => a.from - b.from);
 }
+
+/** Among the rows of one member, its silence ends where it is known to be down. */
+function endLossesOfSight(rows: readonly ProblemRow[]): readonly ProblemRow[] {
+  const known = rows.filter(({ isLossOfSight }) => !isLossOfSight);
+  return rows.map((row) => {
+    if (!row.isLossOfSight) return row;
+    const at = known.find(({ from }) => from - row.from > TOGETHER_MS && from <= (row.end?.at ?? Infinity))?.from;
+    return at === undefined ? row : { ...row, end: { at, lastSeenAt: at, reason: 'cleared' } };
+  });
+}
+
+/** Rows that belong together are at most this far apart in the order of their start. */
+const MAX_LOOKBACK = 64;
 
 function mergeRows(
   rows: readonly ProblemRow[],
@@ -73,16 +89,18 @@ function mergeRows(
 ): readonly ProblemRow[] {
   const merged: ProblemRow[] = [];
   for (const next of rows.toSorted((a, b) => a.from - b.from)) {
-    const row = merged.at(-1);
-    if (row === undefined || !belongs(row, next)) {
+    const row = merged.slice(-MAX_LOOKBACK).findLast((earlier) => belongs(earlier, next));
+    if (row === undefined) {
       merged.push(next);
       continue;
     }
     const last = (next.end?.at ?? Infinity) > (row.end?.at ?? Infinity) ? next : row;
-    merged[merged.length - 1] = {
+    const isNextLonger = measureRow(next, now) > measureRow(row, now);
+    const isNextBetter = row.isLossOfSight === next.isLossOfSight ? isNextLonger : row.isLossOfSight;
+    merged[merged.lastIndexOf(row)] = {
       ...last,
       from: row.from,
-      title: measureRow(next, now) > measureRow(row, now) ? next.title : row.title,
+      title: isNextBetter ? next.title : row.title,
       members: [...new Set([...row.members, ...next.members])],
       isLossOfSight: row.isLossOfSight && next.isLossOfSight,
     };

@@ -7,6 +7,7 @@ import type { IncidentRecord } from './incident-record.ts';
 import { hasUserTitle, type Incident } from './incident.ts';
 import { listProblemRows, sortByHarm, type ProblemRow } from './problem-rows.ts';
 import { readTimelineRecord } from './timeline-record.ts';
+import { MINUTE_MS } from '../time/units.ts';
 import type { Run } from '../run/run.ts';
 import type { ChainLink } from '../timeline/timeline-chain.ts';
 import { orderTimeline, type OrderedEntry } from '../timeline/timeline-order.ts';
@@ -54,6 +55,8 @@ export interface ReportSubject extends Omit<ReportSubjectInput, 'entries' | 'sta
   readonly record: IncidentRecord;
   /** In the order of their start. */
   readonly problems: readonly ProblemRow[];
+  /** When the first of an incident's own problems was found. Null unless it has a stored record with any. */
+  readonly onset: number | null;
   /** The time up to which an open problem counts: the resolution, or else the last probe. */
   readonly knownUntil: number;
   readonly entries: readonly OrderedEntry[];
@@ -68,6 +71,9 @@ export interface ReportSubject extends Omit<ReportSubjectInput, 'entries' | 'sta
   readonly range: TimeRange | null;
 }
 
+/** What was recorded this shortly before an incident's onset can belong to it. */
+export const ONSET_MARGIN_MS = 2 * MINUTE_MS;
+
 export function createReportSubject(input: ReportSubjectInput): ReportSubject {
   const entries = orderTimeline(input.entries);
   const all = orderTimeline([...input.states, ...input.entries]).map(({ entry }) => entry);
@@ -79,6 +85,7 @@ export function createReportSubject(input: ReportSubjectInput): ReportSubject {
     entries,
     record,
     problems: listProblemRows(record, runs, knownUntil),
+    onset: findOnset(record),
     knownUntil,
     states: all.filter((entry) => getReportedState(entry) !== null),
     gaps: all
@@ -90,6 +97,11 @@ export function createReportSubject(input: ReportSubjectInput): ReportSubject {
     runs,
     range: getTimeRange(input, entries),
   };
+}
+
+function findOnset({ problems, isFromTimeline }: IncidentRecord): number | null {
+  if (isFromTimeline === true || problems.length === 0) return null;
+  return problems.reduce((first, { from }) => Math.min(first, from), Infinity);
 }
 
 /** The problem that did the most harm comes first. */

@@ -6,7 +6,7 @@
  */
 import { getReportedState, type MemberState, type TimelineEntry } from '../timeline/timeline.ts';
 import type { DurationRange } from '../time/units.ts';
-import type { ReportSubject, TimeRange } from './report-subject.ts';
+import { ONSET_MARGIN_MS, type ReportSubject, type TimeRange } from './report-subject.ts';
 
 /** Whether a different, known state was observed before and after a period, within the report's time range. */
 interface ObservedEnds {
@@ -29,6 +29,8 @@ export interface StateSegment extends ObservedEnds {
   readonly to: number;
   /** The sequence number of the timeline entry that reports the state. */
   readonly sequence: number;
+  /** The member was in this state before the incident began, and has none of the incident's problems. */
+  readonly isUnrelated?: true;
 }
 
 export interface Swimlane {
@@ -49,6 +51,10 @@ const DOWN_STATES: ReadonlySet<MemberState> = new Set([
 
 export function isDownState(state: MemberState): boolean {
   return DOWN_STATES.has(state);
+}
+
+export function isDowntime({ state, isUnrelated }: StateSegment): boolean {
+  return isDownState(state) && isUnrelated !== true;
 }
 
 /** Builds one swimlane per member, including members without any known state. */
@@ -73,9 +79,12 @@ function buildSwimlane(
   cluster: string | null,
   member: string,
   entries: readonly TimelineEntry[] | undefined,
-  { kind, range, lastProbeAt }: ReportSubject,
+  { kind, range: whole, lastProbeAt, onset, record }: ReportSubject,
 ): Swimlane {
-  if (range === null || entries === undefined) return { cluster, member, segments: [] };
+  if (whole === null || entries === undefined) return { cluster, member, segments: [] };
+  // An incident's timeline also has the older findings that were open, but their downtime is not the incident's.
+  const range = { ...whole, from: Math.min(whole.to, Math.max(whole.from, (onset ?? -Infinity) - ONSET_MARGIN_MS)) };
+  const isAffected = onset === null || record.problems.some((problem) => problem.member === member);
   const segments: StateSegment[] = [];
   const changes = listStateChanges(entries);
   for (const [at, { state, happenedAt, since, sequence }] of changes.entries()) {
@@ -83,16 +92,18 @@ function buildSwimlane(
     const next = changes[at + 1];
     const to = Math.min(next?.happenedAt ?? range.to, range.to);
     if (to < range.from || (to === range.from && happenedAt < range.from)) continue;
-    const from = Math.max(happenedAt, range.from);
+    const from = happenedAt >= range.from ? happenedAt : Math.min(to, Math.max(range.from, onset ?? range.from));
     // An incident's range begins with the probe that found the fault, and the probe before that bounds its start.
     const bound = kind === 'incident' && happenedAt >= range.from ? Number.NEGATIVE_INFINITY : range.from;
-    const known = segments.at(-1)?.from ?? bound;
+    const known = Math.min(segments.at(-1)?.from ?? bound, kind === 'incident' ? bound : Infinity);
     const earliest = Math.max(Math.min(since ?? from, from), Math.min(known, from));
     const lastSeenAt = next === undefined ? (lastProbeAt ?? from) : (next.since ?? next.happenedAt);
     const until = Math.max(from, Math.min(lastSeenAt, to));
     const isStartObserved = (changes[at - 1]?.state ?? 'unknown') !== 'unknown' && (since ?? happenedAt) >= bound;
     const isEndObserved = next !== undefined && next.state !== 'unknown' && next.happenedAt <= range.to;
-    segments.push({ state, from, earliest, until, to, sequence, isStartObserved, isEndObserved });
+    const segment = { state, from, earliest, until, to, sequence, isStartObserved, isEndObserved };
+    const isUnrelated = !isAffected && isDownState(state) && happenedAt < range.from;
+    segments.push(isUnrelated ? { ...segment, isUnrelated } : segment);
   }
   return { cluster, member, segments };
 }
@@ -179,8 +190,10 @@ function sweep(lanes: readonly Swimlane[]): readonly Slice[] {
     });
   };
   for (const { segments } of lanes) {
-    for (const { state, from, earliest, until, to, isStartObserved, isEndObserved } of bridgeUnknown(segments)) {
-      if (state === 'unknown') continue;
+    for (const { state, from, earliest, until, to, isStartObserved, isEndObserved, isUnrelated } of bridgeUnknown(
+      segments,
+    )) {
+      if (state === 'unknown' || isUnrelated) continue;
       // Only a member that is down can make an outage longer than it was observed to be.
       const out = isDownState(state) ? 1 : 0;
       addTransition(from, { earliest, isObserved: isStartObserved || out === 0, out, known: 1 });
@@ -238,8 +251,5 @@ function mergeAdjacent<T extends Period>(
 
 /** Returns how long the member was observed to be offline. */
 export function getMemberDowntime({ segments }: Swimlane, gaps: readonly TimeRange[] = []): DurationRange {
-  return getOutageDuration(
-    bridgeUnknown(segments).filter(({ state }) => isDownState(state)),
-    gaps,
-  );
+  return getOutageDuration(bridgeUnknown(segments).filter(isDowntime), gaps);
 }

@@ -750,6 +750,8 @@ export interface RunningInstance {
   readonly lacksLxcfs?: true;
   /** The time since the process started. Absent if it could not be determined. */
   readonly ageMs?: number;
+  /** The time from the host's boot to that start. Present with `ageMs`. */
+  readonly afterBootMs?: number;
 }
 
 /**

@@ -60,10 +60,12 @@ function listInstances(matches: readonly Match[], lxcfs: readonly number[], part
   const withoutLxcfs = new Set(unmounted.match(/^\d+(?=\/\.\.\/)/gm)?.map(Number));
   const describeContainer = (pid: number): Partial<RunningInstance> =>
     withoutLxcfs.has(pid) ? { lacksLxcfs: true } : findContainerLxcfs(pid, lxcfs, startTimes);
-  const findAge = (pid: number): Pick<RunningInstance, 'ageMs'> => {
+  const findAge = (pid: number): Pick<RunningInstance, 'ageMs' | 'afterBootMs'> => {
     const ticks = startTimes.get(pid);
-    const ageMs = ticks === undefined ? null : computeAgeMs(parts, ticks * MS_PER_TICK);
-    return ageMs === null ? {} : { ageMs };
+    if (ticks === undefined) return {};
+    const afterBootMs = ticks * MS_PER_TICK;
+    const ageMs = computeAgeMs(parts, afterBootMs);
+    return ageMs === null ? {} : { ageMs, afterBootMs };
   };
   const { monitor, qemu } = buildInstancePatterns(parsePackaging(parts));
   const running = new Map<number, RunningInstance>();

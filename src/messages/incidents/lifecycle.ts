@@ -16,7 +16,7 @@ export function formatIncidentEvent(event: IncidentEvent): string {
     case 'incident-mitigated':
       return `Incident ${incident} was mitigated${formatReasonSuffix(event.why)}`;
     case 'incident-resolved':
-      return `Incident ${incident} was resolved${formatReasonSuffix(event.why)}`;
+      return `Incident ${incident} was resolved${formatReasonSuffix(event.why)}${event.remaining === undefined ? '' : ` ${event.remaining}`}`;
     case 'incident-reopened':
       return `Reopened incident ${incident}${formatReasonSuffix(event.why)}`;
     case 'incident-summary':

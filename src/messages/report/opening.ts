@@ -3,13 +3,14 @@ import { listDowntimes } from '../../domain/incident/instance-downtime.ts';
 import { findImpact } from '../../domain/incident/incident-impact.ts';
 import { toDisplayName } from '../../domain/common/person.ts';
 import type { Incident } from '../../domain/incident/incident.ts';
-import { getDetectionTime, isFault, listCauses } from '../../domain/incident/post-mortem.ts';
+import { findFirstFault, getDetectionTime, isFault, listCauses } from '../../domain/incident/post-mortem.ts';
 import { listWorstProblems, type ReportSubject } from '../../domain/incident/report-subject.ts';
 import {
   buildSwimlanes,
   findOutages,
   getOutageDuration,
   isDownState,
+  isDowntime,
   type Outage,
 } from '../../domain/incident/swimlanes.ts';
 import { NO_IMPACT } from '../../domain/message-params/impact.ts';
@@ -23,7 +24,7 @@ import { clockTime, runNoun, shortTime } from '../cards/values.ts';
 import { formatImpact, formatInstanceFate, formatStillDown } from '../impact.ts';
 import { listStoryEvents, type StoryEvent } from '../story/events.ts';
 import { formatDurationRange, STATE_LABELS } from './common.ts';
-import { listDowntimeClauses } from './problems.ts';
+import { formatRowTitle, listDowntimeClauses } from './problems.ts';
 import type { LabeledValue } from './sections.ts';
 import { toSingleLine } from '../../domain/common/truncate.ts';
 
@@ -77,7 +78,10 @@ function formatOpening(subject: ReportSubject, { opened, severity, cluster }: In
   const lanes = buildSwimlanes(subject);
   const found = MEMBER_STATES.filter(isDownState).flatMap((state) => {
     const members = lanes
-      .filter(({ segments }) => segments.findLast(({ from }) => from <= opened.at)?.state === state)
+      .filter(({ segments }) => {
+        const segment = segments.findLast(({ from }) => from <= opened.at);
+        return segment?.state === state && isDowntime(segment);
+      })
       .map(({ member }) => member);
     const verb = inflect(members.length, 'was', 'were');
     const last = subject.states.findLast(({ member, happenedAt }) => member === members[0] && happenedAt <= opened.at);
@@ -101,13 +105,14 @@ function formatState({ opened, mitigated, resolved, reopens }: Incident): string
 
 function formatDowntime(subject: ReportSubject): string {
   const lanes = buildSwimlanes(subject);
-  const states = new Set(lanes.flatMap(({ segments }) => segments.map(({ state }) => state)));
+  const related = lanes.flatMap(({ segments }) => segments.filter(({ isUnrelated }) => isUnrelated !== true));
+  const states = new Set(related.map(({ state }) => state));
   if ([...states].every((state) => state === 'unknown')) return 'Downtime is unknown, because no member was observed';
   const outages = findOutages(lanes);
   if (outages.length === 0) return 'No probe found the API down';
   const total = outages.filter(({ whole }) => whole);
   const isAllKnown = !states.has('unknown') && lanes.every(({ segments }) => segments.length > 0);
-  const down = lanes.filter(({ segments }) => segments.some(({ state }) => isDownState(state)));
+  const down = lanes.filter(({ segments }) => segments.some(isDowntime));
   const measure = (counted: readonly Outage[]): string => formatDurationRange(getOutageDuration(counted, subject.gaps));
   const onAll = `on all ${isAllKnown ? '' : 'observed '}members for ${measure(total)}`;
   const onSome =
@@ -131,7 +136,7 @@ function listInstanceClauses(subject: ReportSubject, { resolved }: Incident): re
     ...fates,
   ];
   if (clauses.length === 0) {
-    const wasProbed = entries.some(({ entry }) => findImpact(entry) !== undefined);
+    const wasProbed = subject.onset !== null || entries.some(({ entry }) => findImpact(entry) !== undefined);
     return [wasProbed ? 'no instance was found to be affected' : 'the effect on instances was not recorded'];
   }
   const downtimes = listDowntimes(instances, knownUntil);
@@ -236,7 +241,7 @@ function formatCredit(subject: ReportSubject, run: Run): string {
     ...new Set(
       listWorstProblems(subject)
         .filter((row) => row.run === run)
-        .map(({ title }) => title),
+        .map(formatRowTitle),
     ),
   ];
   const [worst] = fixed;
@@ -270,7 +275,7 @@ function listDurationClauses(
   subject: ReportSubject,
   { opened, mitigated, resolved, reopens }: Incident,
 ): readonly string[] {
-  const fault = listCauses(subject).find((entry) => isFault(entry) && entry.happenedAt <= opened.at);
+  const fault = findFirstFault(subject, opened.at);
   const detection = fault === undefined ? null : getDetectionTime(subject, fault);
   const unknown = fault === undefined ? 'no finding preceded the incident' : 'the cluster was not monitored beforehand';
   const start = fault === undefined ? 'opening' : 'detection';

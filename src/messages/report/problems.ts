@@ -6,6 +6,7 @@ import { listDowntimes, type InstanceDowntime } from '../../domain/incident/inst
 import { measureRow, type ProblemRow } from '../../domain/incident/problem-rows.ts';
 import type { ReportSubject } from '../../domain/incident/report-subject.ts';
 import { IMPACT_GROUPS, toInstanceGroup } from '../../domain/message-params/impact.ts';
+import { MINUTE_MS } from '../../domain/time/units.ts';
 import { capitalize, listTruncated } from '../../text/grammar.ts';
 import { formatDuration } from '../../text/time.ts';
 import { runNoun } from '../cards/values.ts';
@@ -27,7 +28,7 @@ export function buildIncidentTables(subject: ReportSubject): readonly ReportTabl
     formatRowTitle(row),
     formatTimestamp(row.from, subject),
     row.end === null ? 'not ended' : formatTimestamp(row.end.at, subject),
-    `${row.end === null ? 'at least' : 'about'} ${formatDuration(measureRow(row, subject.knownUntil))}`,
+    formatRowDuration(row, subject),
     formatRowEnd(row, subject),
   ]);
   const instances = groupDowntimes(subject).map((group) => [
@@ -43,6 +44,17 @@ export function buildIncidentTables(subject: ReportSubject): readonly ReportTabl
 
 export function formatRowTitle({ title, members, sharesTitle }: ProblemRow): string {
   return toVisibleLine(sharesTitle === true && members.length > 0 ? `${title} (${listTruncated(members)})` : title);
+}
+
+/** A problem that was out of sight for longer than this before its end gets a range. */
+const UNSEEN_MS = 5 * MINUTE_MS;
+
+function formatRowDuration(row: ProblemRow, { knownUntil }: ReportSubject): string {
+  const { from, end } = row;
+  const most = measureRow(row, knownUntil);
+  if (end === null) return `at least ${formatDuration(most)}`;
+  if (end.at - end.lastSeenAt <= UNSEEN_MS) return `about ${formatDuration(most)}`;
+  return formatDurationRange({ least: Math.max(0, end.lastSeenAt - from), most });
 }
 
 function formatRowEnd({ end, run }: ProblemRow, { incident }: ReportSubject): string {

@@ -5,7 +5,9 @@
 import { formatDuration } from '../../text/time.ts';
 import { toVisibleLine } from '../../domain/common/escape-text.ts';
 import { formatPlan } from '../plans/index.ts';
+import { findFirstFault } from '../../domain/incident/post-mortem.ts';
 import {
+  isDowntime,
   measureGaps,
   type Outage,
   buildSwimlanes,
@@ -59,7 +61,12 @@ export function buildReportImpact(subject: ReportSubject): Impact {
   const totalOutages = outages.filter((outage) => outage.whole);
   const formatTotal = (list: readonly Outage[]): string => formatDurationRange(getOutageDuration(list, subject.gaps));
   // LXD may have kept running on a member that Lockstep could not reach.
-  const wasUnreachable = lanes.some(({ segments }) => segments.some(({ state }) => state === 'unreachable'));
+  const wasUnreachable = lanes.some(({ segments }) =>
+    segments.some((segment) => segment.state === 'unreachable' && isDowntime(segment)),
+  );
+  const unrelated = lanes
+    .filter(({ segments }) => segments.some(({ isUnrelated }) => isUnrelated))
+    .map(({ member }) => `${member} was already down or unreachable before this incident, which is not counted.`);
   const down = wasUnreachable ? 'down or unreachable' : 'down';
   const sentences =
     outages.length === 0
@@ -74,7 +81,7 @@ export function buildReportImpact(subject: ReportSubject): Impact {
     .filter(({ startedAt }) => startedAt !== null)
     .map(({ id, plan }) => `Planned impact of run ${id} on instances: ${toVisibleLine(formatPlan(plan).instances)}`);
   return {
-    sentences: [...sentences, ...listUnobserved(subject, outages), ...instanceImpact],
+    sentences: [...sentences, ...unrelated, ...listUnobserved(subject, outages), ...instanceImpact],
     members: lanes.map((lane) => ({
       member: subject.cluster === null ? `${lane.cluster ?? '?'}/${lane.member}` : lane.member,
       out: lane.segments.every(({ state }) => state === 'unknown')
@@ -108,9 +115,11 @@ function listUnobserved(subject: ReportSubject, outages: readonly Outage[]): rea
   ];
 }
 
-export function buildReportDetection({ entries, incident }: ReportSubject): readonly string[] {
+export function buildReportDetection(subject: ReportSubject): readonly string[] {
+  const { entries, incident, onset } = subject;
   const opened = incident === null ? [] : [`Opened by ${ORIGIN_LABELS[incident.origin]}.`];
-  const entry = entries.find((each) => getDisplayKind(each.entry) === 'finding-appeared')?.entry;
+  const own = incident === null || onset === null ? undefined : findFirstFault(subject, incident.opened.at);
+  const entry = own ?? entries.find((each) => getDisplayKind(each.entry) === 'finding-appeared')?.entry;
   if (entry === undefined) return [...opened, 'No findings were recorded.'];
   const between = entry.since === undefined ? '' : `, began after ${shortTime(entry.since)}`;
   return [

@@ -78,6 +78,7 @@ export function powerOn(world: World, member: SimulatedMember): void {
   if (!isPoweredOff(member)) return;
   delete member.power;
   member.boots = (member.boots ?? 0) + 1;
+  member.bootedAt = world.state.now;
   writeBootFiles(world, member);
   world.disk(member).remove(REBOOT_REQUIRED_FILE);
   const hasBootUnit = member.isActivationDisabled !== true;

@@ -313,6 +313,8 @@ export interface SimulatedMember extends HasPackaging {
   power?: 'reboot-requested' | 'stopping' | 'off' | 'lost';
   /** How often the host has been rebooted. */
   boots?: number;
+  /** When it was last rebooted. */
+  bootedAt?: number;
 }
 
 export type SimulationEvent =

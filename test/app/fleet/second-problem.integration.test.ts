@@ -5,10 +5,10 @@ import { setInstanceState } from '../../simulator/model-services.ts';
 import { injectFault, repairHost } from '../../tools/explorer/hosts.ts';
 import { listCalls, saying, startTeam } from './team.ts';
 
-async function runWithApproval(team, line: string): Promise<void> {
+async function runWithApproval(team, line: string, minutes = 4): Promise<void> {
   await team.type('Ada', line);
   await team.type('Ben', 'approve');
-  await team.watch(4);
+  await team.watch(minutes);
   expect((await team.store.listRuns({}))[0].state).toBe('succeeded');
 }
 
@@ -46,7 +46,7 @@ test('a repair of one member leaves the incident of a dead host red, and the rep
     expect.stringMatching(/m1.*\| The LXD start/),
   ]);
   expect(readRows(report, 'Instances')[0]).toMatch(/^\| db2, web2 \| Were down \| 1 h 58 min to 1 h 59 min/);
-  expect(report).toMatch(/on at least one for 1 h 58 min to 1 h 59 min/);
+  expect(report).toMatch(/on at least one for 1 h 58 min to 2 h/);
 });
 
 test('the instances of a host that was only cut off were not down', async () => {
@@ -115,6 +115,67 @@ test("a person's title replaces that of the worst problem, also after the resolu
   repairHost(prod, prod.member('m2'));
   await team.watch(5);
   expect(await team.type('Dan', 'incident title mine')).toMatchObject([saying(/operator/)]);
-  await team.type('Ada', 'incident title PDU 4 failed in rack B');
+  await team.type('Ada', 'incident title prod "PDU 4 failed in rack B"');
   expect(await team.readReport((await team.listIncidents())[0])).toMatch(/^# .*: PDU 4 failed in rack B\n/);
+});
+
+test.for(['prod', 'ci'])('a cut of the link gets its own card, and leaves that of a dead host in %s', async (name) => {
+  const team = await startTeam('prod', 'ci');
+  team.sites[name].cutPower(['m3']);
+  const [own] = await team.watch();
+  team.setLink('down');
+  const shared = (await team.watch()).find(({ thread }) => thread === null);
+  expect([own, shared]).toMatchObject([saying(/m3 is down/), saying(/are unreachable/)]);
+  await team.press('Ada', shared, 'Resolve', 'only our VPN');
+  expect(await team.store.findOpenIncident(name)).not.toBeNull();
+});
+
+test('a report does not count an older problem of another member', async () => {
+  const team = await startTeam('prod');
+  const { prod } = team.sites;
+  injectFault(prod, prod.member('m2'), 'ssh lost');
+  await team.watch(60);
+  injectFault(prod, prod.member('m3'), 'crash');
+  await team.watch(5);
+  repairHost(prod, prod.member('m3'));
+  await team.watch();
+  const report = await team.readReport((await team.listIncidents())[0]);
+  expect(report).toMatch(/The API was down on only m3 for [345] min.*repair took [456] min/s);
+});
+
+test('a dead host keeps its row when a second one dies', async () => {
+  const team = await startTeam('prod');
+  const { prod } = team.sites;
+  for (const name of ['m2', 'm3']) {
+    prod.cutPower([name]);
+    await team.watch(name === 'm2' ? 5 : 20);
+  }
+  expect(readRows(await team.readReport((await team.listIncidents())[0]), 'Problems')[0]).toMatch(/^\| m2 is down/);
+});
+
+test('a run gets credit for its own member only', async () => {
+  const team = await startTeam({ name: 'prod', size: 5 });
+  const { prod } = team.sites;
+  for (const name of ['m4', 'm5']) injectFault(prod, prod.member(name), 'crash');
+  await team.watch();
+  await runWithApproval(team, 'restart prod m4', 0.5);
+  repairHost(prod, prod.member('m5'));
+  await team.watch(5);
+  expect(readRows(await team.readReport((await team.listIncidents())[0]), 'Problems')).toEqual([
+    expect.stringMatching(/\(m4\).*The LXD start/),
+    expect.stringMatching(/\(m5\).*Went away/),
+  ]);
+});
+
+test('the report tells a power loss of all hosts from a cut of the link', async () => {
+  const team = await startTeam('prod', 'ci');
+  const { prod } = team.sites;
+  prod.cutPower(prod.names);
+  team.setLink('down');
+  await team.watch(20);
+  for (const name of prod.names) repairHost(prod, prod.member(name));
+  team.setLink('up');
+  await team.watch(6);
+  expect(await team.readReport((await team.listIncidents('prod'))[0])).toMatch(/web3 \| Were down/);
+  expect(await team.readReport((await team.listIncidents('ci'))[0])).toMatch(/no instance was found to be affected/);
 });

@@ -62,7 +62,13 @@ export function play(probes: readonly Probe[], from = INITIAL_WATCH_STATE) {
     const assessment = { at: index * MINUTE, rolling: null, complete: true, anyServes: true, ...lists, ...probe };
     problems = listProblems(problems, assessment);
     const record = { ...EMPTY_RECORD, problems };
-    const change = { before: record, record, ended: [], observation: { endedAt: assessment.at }, announced: new Set() };
+    const change = {
+      before: record,
+      record,
+      ended: [],
+      observation: { endedAt: assessment.at, members: [] },
+      announced: new Set(),
+    };
     // The incident opens with the first alert, and stays open until its all-clear.
     owned = state.badSince === null ? EMPTY_INCIDENT_RECORD : advanceIncidentRecord(owned, change);
     const incident = { state: 'open', owned };
