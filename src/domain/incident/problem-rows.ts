@@ -66,7 +66,21 @@ export function listProblemRows(
   const affected = new Set(merged.flatMap(({ kind, members }) => members.map((member) => `${kind} ${member}`)));
   const namesOthers = ({ kind, title, members }: ProblemRow): boolean =>
     title.split(/[\s,:()]+/).some((word) => affected.has(`${kind} ${word}`) && !members.includes(word));
-  return merged.map((row) => ({ ...row, sharesTitle: namesOthers(row) })).toSorted((a, b) => a.from - b.from);
+  return dropPassing(merged)
+    .map((row) => ({ ...row, sharesTitle: namesOthers(row) }))
+    .toSorted((a, b) => a.from - b.from);
+}
+
+/** A state that one probe has seen on a member's way back, such as its start, is part of the problem before it. */
+function dropPassing(rows: readonly ProblemRow[]): readonly ProblemRow[] {
+  const ends = new Set(
+    rows.flatMap(({ members, from, end }) =>
+      end !== null && end.at > from ? members.map((name) => `${name} ${end.at}`) : [],
+    ),
+  );
+  const isPassing = ({ members, from, end }: ProblemRow): boolean =>
+    end !== null && end.lastSeenAt <= from && members.some((name) => ends.has(`${name} ${from}`));
+  return rows.filter((row) => !isPassing(row));
 }
 
 /** Among the rows of one member, its silence ends where it is known to be down. */

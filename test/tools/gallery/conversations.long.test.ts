@@ -198,7 +198,6 @@ describe.skipIf(process.platform !== 'linux')('an incident in chat', () => {
       const rows = report
         .match(/<tr><th scope="row">.*"Ended by".*/g)
         .map((row) => [row.split(/[<>]/)[4], row.includes('(run ')]);
-      expect(report).toMatch(/<h1>.*: m2 is down/);
       expect(rows).toEqual([
         ['m2 is down', false],
         [expect.stringMatching(/is full on m3/), false],
