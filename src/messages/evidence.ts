@@ -94,6 +94,7 @@ const EVIDENCE_MESSAGES: {
     `clock ${formatClockDistance(offsetMs)} ${offsetMs < 0 ? 'behind' : 'ahead of'} the Lockstep host`,
   disk: ({ databaseBytes, freeBytes, neededBytes }) =>
     `database ${formatMebibytes(databaseBytes)}, free ${formatMebibytes(freeBytes)}, required ${formatMebibytes(neededBytes)}`,
+  'read-only': () => 'the mount options of the database directory forbid writes',
   'no-lxcfs': ({ instances }) =>
     `${instances} running ${inflect(instances, 'instance', 'instances')}, no LXCFS process`,
   marker: ({ marker }) => `locked by ${formatLockHolders([marker])}`,

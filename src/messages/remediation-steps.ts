@@ -17,6 +17,7 @@ const STEP_TITLES: Readonly<Record<RemediationAction, (on: string, names: string
   'fix-access': (_on, names) => `Fix Lockstep's access to ${names}`,
   'reach-host': (_on, names) => `Check the host and network of ${names}`,
   'free-disk-space': (on) => `Free up disk space${on}`,
+  'repair-disk': (on) => `Repair the read-only file system${on}`,
   'sync-clocks': (on) => `Synchronize the clock${on}`,
   'restore-address': (on) => `Restore the cluster address${on}`,
   'fix-name-resolution': (on) => `Fix name resolution${on}`,
@@ -190,7 +191,7 @@ export function formatStepOrder(steps: readonly RemediationStep[], pkg: Packagin
 function getNeedLabels(pkg: Packaging): Readonly<Record<Need, string>> {
   return {
     ssh: 'SSH access',
-    'free-disk': 'free disk space',
+    'free-disk': 'writable disk space',
     clock: 'correct clocks',
     address: 'the cluster address',
     'no-refresh': 'the snap change to end',
@@ -213,7 +214,7 @@ function getNeedLabels(pkg: Packaging): Readonly<Record<Need, string>> {
   };
 }
 
-/** Says what a step is waiting for, such as `needs free disk space on m2`. Null if it is ready. */
+/** Says what a step is waiting for, such as `needs writable disk space on m2`. Null if it is ready. */
 export function formatUnmetNeeds(needs: readonly NeedResult[], pkg: Packaging): string | null {
   const unmet = needs
     .filter(({ isMet }) => !isMet)

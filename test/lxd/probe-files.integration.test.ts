@@ -55,6 +55,30 @@ describe('cluster certificate', () => {
   });
 });
 
+test.for([
+  ['rw,relatime', 'rw,errors=remount-ro', false],
+  ['ro,relatime', 'rw', true],
+  ['rw,relatime', 'ro,errors=remount-ro', true],
+  ['rw,relatime', 'rw,errors=remount-ro,emergency_ro', true],
+  ['rw,relatime', 'rw,shutdown', true],
+] as const)(
+  'a database on a mount with %s and a file system with %s is read-only: %s',
+  ([mount, options, expected]) => {
+    const root = createMember();
+    expect(probe(root)).not.toHaveProperty('isDiskReadOnly');
+    root.put('/proc/self/fdinfo/3', 'pos:\t0\nflags:\t0100000\nmnt_id:\t31\nino:\t2\n');
+    root.put(
+      '/proc/self/mountinfo',
+      [
+        '30 1 8:1 / / ro,relatime shared:1 - ext4 /dev/sda1 ro',
+        `31 30 8:2 / /var ${mount} shared:2 - ext4 /dev/sda2 ${options}`,
+        '310 30 7:0 / /snap/lxd/1 ro,nodev - squashfs /dev/loop0 ro\n',
+      ].join('\n'),
+    );
+    expect(probe(root).isDiskReadOnly).toBe(expected);
+  },
+);
+
 test('detects a system-wide refresh hold, which snap list does not show', () => {
   const root = createMember();
   root.answer(

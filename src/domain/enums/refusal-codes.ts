@@ -17,6 +17,7 @@ export const REFUSAL_CODES = [
   'unknown-version',
   'healing-on',
   'disk-low',
+  'disk-read-only',
   'inventory-mismatch',
   'not-clustered',
   'lxd-missing',

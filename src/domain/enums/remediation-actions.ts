@@ -48,6 +48,7 @@ export const REMEDIATION_ACTIONS = [
   'restore-backup',
   'stop-instance-copy',
   'start-instance',
+  'repair-disk',
 ] as const;
 export type RemediationAction = (typeof REMEDIATION_ACTIONS)[number];
 

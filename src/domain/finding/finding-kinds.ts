@@ -245,6 +245,13 @@ const FINDING_TRAITS = {
   },
   'auto-refresh-not-held': { check: 'snap', role: 'advisory', startHazard: null, watch: 'always' },
   'disk-low': { check: 'host', role: 'advisory', startHazard: null, refusal: 'disk-low' },
+  'disk-read-only': {
+    check: 'host',
+    role: 'root-cause',
+    startHazard: { on: 'own', refusal: 'disk-read-only' },
+    refusal: 'disk-read-only',
+    blocksVersionChange: true,
+  },
   'probe-incomplete': {
     check: 'ssh',
     inconclusive: true,

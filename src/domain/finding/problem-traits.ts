@@ -77,6 +77,7 @@ const PROBLEM_TRAITS: Readonly<Record<FindingKind, ProblemTraits>> = {
   'refresh-in-progress': RISK,
   'auto-refresh-not-held': { ...RISK, isClusterWide: true },
   'disk-low': { ...RISK, causedBy: null },
+  'disk-read-only': { ...FAULT, causedBy: null },
   'probe-incomplete': { ...FAULT, followsAbsence: true },
   'unknown-version': FAULT,
   'running-differs-from-installed': VERSION_FAULT,

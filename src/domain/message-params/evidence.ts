@@ -91,6 +91,7 @@ interface HostEvidence {
   /** Positive if the member's clock is ahead. */
   clock: { readonly offsetMs: number };
   disk: { readonly databaseBytes: number; readonly freeBytes: number; readonly neededBytes: number };
+  'read-only': unknown;
   'no-lxcfs': { readonly instances: number };
   marker: { readonly marker: Extract<LockFacts, { readonly kind: 'held' }> };
   'no-marker': unknown;

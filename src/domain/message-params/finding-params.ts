@@ -403,6 +403,7 @@ interface HostFindingParams {
     /** The required free space as a multiple of the database size. */
     readonly factor: number;
   };
+  'disk-read-only': NoParams;
   /** `address` is the member's cluster address. Untrusted member output. */
   'address-missing': { readonly of: 'missing' | 'unresolved'; readonly address: string };
   'lxcfs-dead': NoParams;

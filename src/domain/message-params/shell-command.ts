@@ -5,6 +5,7 @@ import type { Fence } from './fence.ts';
 /** Read-only commands that show a problem which only a person can fix. */
 export type Inspection =
   | 'disk'
+  | 'file-system'
   | 'clock'
   | 'addresses'
   | 'firewall'

@@ -691,6 +691,11 @@ export interface MemberFacts extends ServiceFacts {
   readonly leftovers: Leftovers | null;
   readonly disk: DiskFacts | null;
   /**
+   * Whether the file system of the database directory refuses writes, according to its mount options. Absent if they
+   * could not be read, and with an older member program.
+   */
+  readonly isDiskReadOnly?: boolean;
+  /**
    * Whether the current revision's `daemon.stop` script has the `crashed` branch, which is needed to cleanly stop a
    * daemon that is not ready.
    */

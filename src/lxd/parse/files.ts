@@ -27,6 +27,7 @@ export interface FileFacts {
   readonly marker: LockLine | null;
   readonly leftovers: Parsed<Leftovers>;
   readonly boot: Pick<MemberFacts, 'bootId' | 'isRebootRequired' | 'kernels'>;
+  readonly mount: Pick<MemberFacts, 'isDiskReadOnly'>;
 }
 
 const MAX_PATCH_LENGTH = 4096;
@@ -75,6 +76,15 @@ function parseBoot(lines: readonly string[]): FileFacts['boot'] {
   };
 }
 
+/** Since Linux 6.15, ext4 stays `rw` after an error or a forced shutdown, and adds one of the last two. */
+const READ_ONLY_OPTIONS: ReadonlySet<string> = new Set(['ro', 'emergency_ro', 'shutdown']);
+
+function parseMountOptions(text: string | null): FileFacts['mount'] {
+  const options = text?.split(',') ?? [];
+  if (options.some((option) => READ_ONLY_OPTIONS.has(option))) return { isDiskReadOnly: true };
+  return options.includes('rw') ? { isDiskReadOnly: false } : {};
+}
+
 export function parseFiles(parts: ProbeParts): Parsed<FileFacts> {
   const text = getPartText(parts, 'files');
   if (!text.ok) return text;
@@ -92,6 +102,7 @@ export function parseFiles(parts: ProbeParts): Parsed<FileFacts> {
     marker: parseLockLine(findLineValue(lines, 'marker')),
     leftovers: parseLeftovers(parts, lines),
     boot: parseBoot(lines),
+    mount: parseMountOptions(findLineValue(lines, 'mount-options')),
   });
 }
 

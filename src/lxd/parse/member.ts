@@ -211,6 +211,7 @@ export function parseMember(frame: ProbeFrame, context: ParseContext): ParsedMem
     ...(frame.overload !== undefined && { overload: frame.overload }),
     ...parseMachine(parts),
     ...files?.boot,
+    ...files?.mount,
     clockOffsetMs: computeClockOffset(frame, context),
     install,
     ...storePackaging(pkg),

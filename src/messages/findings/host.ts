@@ -1,9 +1,11 @@
-/** Messages for findings about the hosts: clocks, disk space, addresses and LXCFS. */
+/** Messages for findings about the hosts: clocks, disks, addresses and LXCFS. */
 import { listTruncated, formatMebibytes, formatReported } from '../../text/grammar.ts';
 import { formatDuration } from '../../text/time.ts';
 import type { FindingMessages } from './types.ts';
 
-export const HOST_FINDING_MESSAGES: FindingMessages<'clock-skew' | 'disk-low' | 'address-missing' | 'lxcfs-dead'> = {
+export const HOST_FINDING_MESSAGES: FindingMessages<
+  'clock-skew' | 'disk-low' | 'disk-read-only' | 'address-missing' | 'lxcfs-dead'
+> = {
   'clock-skew': ({ members, says }, pkg) => {
     if (says.of === 'logged') {
       return {
@@ -44,6 +46,13 @@ export const HOST_FINDING_MESSAGES: FindingMessages<'clock-skew' | 'disk-low' | 
         : `${required} If the disk fills up, ${pkg.product} cannot start its database and will fail on its next restart.`,
     };
   },
+
+  'disk-read-only': ({ members }, pkg) => ({
+    title: `The file system of the ${pkg.product} database is read-only on ${listTruncated(members)}`,
+    cause:
+      `The kernel makes a file system read-only after an I/O error or when it finds corruption, so the disk may be failing. ` +
+      `${pkg.product} cannot write its database there and does not start. Instances whose volumes are on that file system cannot write either.`,
+  }),
 
   'address-missing': ({ members, says: { of, address } }, pkg) => {
     const names = listTruncated(members);

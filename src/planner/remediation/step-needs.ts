@@ -28,6 +28,7 @@ const NEEDS_BY_ACTION: Readonly<Record<RemediationAction, readonly Need[]>> = {
   'fix-access': [],
   'reach-host': [],
   'free-disk-space': ['ssh'],
+  'repair-disk': ['ssh'],
   'sync-clocks': ['ssh'],
   'restore-address': ['ssh'],
   'fix-name-resolution': ['ssh'],
@@ -103,7 +104,7 @@ type NeedRule =
 /** The planner's guards decide `recovery-checks`, and `adapt-advice.ts` decides `current-program`. */
 const NEED_RULES: Readonly<Record<Exclude<Need, 'recovery-checks' | 'current-program'>, NeedRule>> = {
   ssh: { kind: 'member-fact', holds: ({ reachable }) => reachable, establishedBy: ['fix-access', 'reach-host'] },
-  'free-disk': { kind: 'on-member', establishedBy: ['free-disk-space'] },
+  'free-disk': { kind: 'on-member', establishedBy: ['free-disk-space', 'repair-disk'] },
   clock: { kind: 'in-cluster', establishedBy: ['sync-clocks'] },
   address: { kind: 'on-member', establishedBy: ['restore-address', 'fix-name-resolution'] },
   'no-refresh': { kind: 'on-member', establishedBy: ['wait-for-snapd', 'abort-snap-change'] },

@@ -279,6 +279,7 @@ describe('existing findings', () => {
       'daemon-stopping',
       'database-silent',
       'dead-member-running',
+      'disk-read-only',
       'extension-bump-env',
       'inventory-mismatch',
       'lxd-debug',

@@ -2,13 +2,21 @@
 import { describe, expect, test } from 'vitest';
 import type { MemberFacts, SnapChange } from '../../../src/domain/observation/observation.ts';
 import { requireSingleFinding, listFindingKinds, summarizeSpecFindings } from '../../support/decisions/diagnosis.ts';
-import { logLine, threeMemberSpecs, UNREACHABLE } from '../../support/observation/observation.ts';
+import { diagnose } from '../../../src/planner/triage.ts';
+import { RELEASES } from '../../support/observation/releases.ts';
+import { buildObservation, logLine, threeMemberSpecs, UNREACHABLE } from '../../support/observation/observation.ts';
 import type { DaemonState } from '../../support/observation/observation-spec.ts';
 import { aSnap, NO_LEFTOVERS } from '../../support/observation/member-facts.ts';
 
 function withFacts(facts: Partial<MemberFacts>, daemon: DaemonState = 'serving') {
   return { members: threeMemberSpecs({}, { m2: { facts, daemon } }) };
 }
+
+const READ_ONLY_ERROR = logLine(
+  'daemon_start_failed',
+  'fatal',
+  'Error: open /var/snap/lxd/common/lxd/database/local.db: read-only file system',
+);
 
 describe('host findings', () => {
   test('reports clock-skew between members', () => {
@@ -80,6 +88,28 @@ describe('host findings', () => {
     expect(listFindingKinds(withFacts({ disk: { databaseBytes: 50_000_000, freeBytes: 151_000_000 } }))).toEqual([
       'in-step',
     ]);
+  });
+
+  test.for(['serving', 'failed', 'crash-looping'] as const)(
+    'leads with a read-only file system if the daemon is %s',
+    (daemon) => {
+      const { findings, remediation } = diagnose(
+        buildObservation(withFacts({ isDiskReadOnly: true, log: [READ_ONLY_ERROR] }, daemon)),
+        RELEASES,
+      );
+      expect(findings[0]).toMatchObject({ kind: 'disk-read-only', severity: 'critical', members: ['m2'] });
+      expect(findings.map(({ kind }) => kind)).not.toContain('crash-loop-other-cause');
+      expect(remediation.map(({ action }) => action)).toEqual(['repair-disk']);
+    },
+  );
+
+  test('advises a start once the file system is known to be writable again', () => {
+    const listActions = (facts: Partial<MemberFacts>): readonly string[] =>
+      diagnose(buildObservation(withFacts({ ...facts, log: [READ_ONLY_ERROR] }, 'failed')), RELEASES).remediation.map(
+        ({ action }) => action,
+      );
+    expect(listActions({ isDiskReadOnly: false })).toEqual(['start-daemon']);
+    expect(listActions({})).toEqual(['fix-startup-failure', 'start-daemon']);
   });
 
   test('reports lxcfs-dead only if instances are running', () => {

@@ -246,7 +246,7 @@ function getFailureKey(node: ReachableMember): string {
 function reportFailedUnit(context: DiagnosisContext, group: readonly ReachableMember[]): Finding {
   const [first] = group;
   const line = first === undefined ? null : findCurrentFatal(first);
-  const cause = classifyUnitFailure(line);
+  const cause = first?.facts.isDiskReadOnly === true ? 'elsewhere' : classifyUnitFailure(line);
   // apt's packages have no recovery that changes a version.
   const { hasSnapd, comparesExtensionCount } = context.pkg;
   const isRecoverable = hasSnapd || (comparesExtensionCount && findCommonCount(listMeasuredMembers(context)) !== null);
@@ -303,7 +303,8 @@ function hasDamagedFiles(
 function checkOtherFailures(context: DiagnosisContext): readonly Finding[] {
   const failed = context.reached.flatMap((node) => {
     const line = findCurrentFatal(node);
-    return line === null ? [] : [{ ...node, line }];
+    // On a read-only file system, the error is only that of the daemon's first write.
+    return line === null || node.facts.isDiskReadOnly === true ? [] : [{ ...node, line }];
   });
   const raft = failed.filter((node) => hasDamagedFiles(context, node));
   const other = failed.filter((node) => {

@@ -1,5 +1,5 @@
 /**
- * Rules for host conditions: clock skew, disk space, the cluster address and LXCFS.
+ * Rules for host conditions: clock skew, the disk, the cluster address and LXCFS.
  */
 import { type Finding, createFinding } from '../../finding/finding.ts';
 import { isSupported, type DiskFacts, type LogFact } from '../../observation/observation.ts';
@@ -7,9 +7,9 @@ import { DAY_MS } from '../../time/units.ts';
 import { getClusterView } from '../cluster-view.ts';
 import { listFailedDials } from '../facts/dial-errors.ts';
 import { findDaemonStartTime, findNewestLine, isRecentLine, pickNewestLine } from '../facts/log-analysis.ts';
-import type { ReachableMember, DiagnosisContext } from '../diagnosis-context.ts';
+import { findCurrentFatal, type ReachableMember, type DiagnosisContext } from '../diagnosis-context.ts';
 import { getOutageSeverity } from '../versions/version-skew.ts';
-import { apiEvidence, logEvidence, reportIfAny, hostEvidence } from '../rule-helpers.ts';
+import { apiEvidence, lineEvidence, logEvidence, reportIfAny, hostEvidence } from '../rule-helpers.ts';
 import { normalizeAddress } from '../../observation/cluster-address.ts';
 import { usesLxcfs } from '../../cluster/instances.ts';
 import {
@@ -31,7 +31,13 @@ const DISK_CRITICAL_BYTES = 8 * 1024 * 1024;
 const MIN_FREE_INODES = 16;
 
 export function hostRules(context: DiagnosisContext): readonly Finding[] {
-  return [...checkClockSkew(context), ...checkDiskSpace(context), ...checkOwnAddress(context), ...checkLxcfs(context)];
+  return [
+    ...checkClockSkew(context),
+    ...checkDiskSpace(context),
+    ...checkReadOnlyDisk(context),
+    ...checkOwnAddress(context),
+    ...checkLxcfs(context),
+  ];
 }
 
 interface MemberWithOffset extends ReachableMember {
@@ -138,6 +144,19 @@ function checkDiskSpace(context: DiagnosisContext): readonly Finding[] {
         neededBytes: node.needed,
       }),
     ),
+  });
+}
+
+function checkReadOnlyDisk(context: DiagnosisContext): readonly Finding[] {
+  const affected = context.reached.filter(({ facts }) => facts.isDiskReadOnly === true);
+  return reportIfAny(affected, {
+    kind: 'disk-read-only',
+    says: {},
+    severity: 'critical',
+    evidence: affected.flatMap((node) => [
+      hostEvidence(node, { shows: 'read-only' }),
+      ...lineEvidence(node, findCurrentFatal(node)),
+    ]),
   });
 }
 

@@ -260,6 +260,7 @@ const SOURCES: Readonly<Record<FindingKind, Source>> = {
 
   'clock-skew': acrossMembers(has('clockOffsetMs')),
   'disk-low': onMember(has('disk')),
+  'disk-read-only': onMember(has('isDiskReadOnly')),
   'address-missing': onMember((node) => node.facts.connectivity?.ownAddress === 'present' || hasLiveRead(node)),
   'lxcfs-dead': PROCESSES,
   'extension-bump-env': PROCESSES,

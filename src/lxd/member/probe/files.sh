@@ -77,6 +77,7 @@ print_file_facts() {
   echo
   if [ -e "$ROOT/var/run/reboot-required" ]; then echo 'reboot-required yes'; else echo 'reboot-required no'; fi
   print_kernel_facts
+  print_mount_options
   print_lock_fact
   print_installation_facts
   print_missing_commands
@@ -89,6 +90,14 @@ print_kernel_facts() {
   echo
   set -- "$ROOT"/boot/vmlinu[xz]-*
   [ ! -e "$1" ] || stat -c 'kernel %Z %n' "$@"
+}
+
+# Prints the options of the database's mount and of its file system. The ID of an open directory's mount is exact, even
+# with symbolic links and stacked mounts.
+print_mount_options() {
+  [ -d "$DATABASE_DIR" ] && [ -r "$PROC/self/mountinfo" ] || return 0
+  awk '$1 == "mnt_id:" { id = $2 } $1 == id { print "mount-options " $6 "," $NF }' \
+    "$PROC/self/fdinfo/3" "$PROC/self/mountinfo" 3<"$DATABASE_DIR"
 }
 
 # collect_certificate DIRECTORY NAME: adds the first certificate in that PEM file, as Base64. Anything else in the

@@ -159,10 +159,12 @@ function draftDaemonDown(finding: Subject<'daemon-down'>, context: PlannerContex
 }
 
 /**
- * Whether the next start needs no repair. The probe measures the disk, so it is no longer full unless a finding says so.
+ * Whether the next start needs no repair. The probe measures the disk, so it is no longer full or read-only unless a finding says so.
  * After a schema change, the members apply their patches at once, and one can lose the race for the database.
  */
-function isTransient({ pattern, said }: FailureLine): boolean {
+function isTransient({ reached }: PlannerContext, members: Members, { pattern, said }: FailureLine): boolean {
+  if (/\/var\/.*read-only file system/i.test(said))
+    return reached.every(({ member, facts }) => !members.includes(member) || facts.isDiskReadOnly === false);
   return pattern === 'no_space' || /disk is full|Failed applying patch.*database is locked/.test(said);
 }
 
@@ -177,7 +179,7 @@ function draftUnitRepair(
       if (says.why === 'elsewhere') return draftSymptom(members);
       const start = draftStart(context, members);
       // A start that fails again leaves a log line with the cause.
-      if (says.line === null || isTransient(says.line)) return start;
+      if (says.line === null || isTransient(context, members, says.line)) return start;
       // A crash in the daemon's own code may not happen again, and no file is at fault.
       if (says.line.frame !== undefined) return [start, draftBugReport(context, members)];
       // A quorum recovery kills daemons that have no leader. Their last error is about that, and not about a start.

@@ -13,6 +13,13 @@ import { runOn } from '../../../procedures/shared/manual-commands.ts';
 
 export const HOST_STEPS = {
   'disk-low': ({ members }, context) => draftFreeSpace(context, members),
+  'disk-read-only': ({ members, names }) =>
+    draftManual(
+      'repair-disk',
+      members,
+      `Read the kernel log on ${names} and check the disk. Then repair the file system with fsck, which usually takes a reboot`,
+      'file-system',
+    ),
   'clock-skew': ({ members, names }) =>
     draftManual('sync-clocks', members, `Synchronize the clock on ${names} with NTP`, 'clock'),
   'address-missing': ({ members, says }, context) =>

@@ -8,6 +8,7 @@ import type { CommandCase, Session } from './session.ts';
 /** What each inspection has to show on m3. */
 const SHOWN: Readonly<Partial<Record<Inspection, RegExp>>> = {
   disk: /Avail.*\n.*\d+%/,
+  'file-system': /TARGET +SOURCE.*\n.* rw/,
   clock: /System clock synchronized: /,
   addresses: /eth0.* 10\.77\.\d+\.3\/24/,
   firewall: /tcp dport 9 drop/,
