@@ -6,7 +6,7 @@ import { formatConfigChangeNote, formatPipeNote, MEMBER_SETUP_ERRORS } from '../
 import type { Hint } from '../messages/hint.ts';
 import { readVersion } from './installation.ts';
 import { derivePublicKeys, readPublicKeys } from './member-setup/public-keys.ts';
-import { buildSetupScript, type InstallSettings } from './member-setup/script.ts';
+import { buildSetupScript, type InstallSettings, type SetupSettings } from './member-setup/script.ts';
 import {
   ACCESS_OPTION_TYPES,
   type AccessOptions,
@@ -20,7 +20,13 @@ import { parseOptions } from './options.ts';
 import { readConfigured, selectCluster } from './setup.ts';
 import { printStderr, reportUsageError } from './usage-error.ts';
 
-const OPTION_TYPES = { ...ACCESS_OPTION_TYPES, 'public-key': 'string', remove: 'boolean', config: 'string' } as const;
+const OPTION_TYPES = {
+  ...ACCESS_OPTION_TYPES,
+  'public-key': 'string',
+  remove: 'boolean',
+  'program-only': 'boolean',
+  config: 'string',
+} as const;
 
 /** Standard output gets only the script, and nothing after an error, because it is usually piped into a root shell. */
 export async function memberSetupCommand(args: readonly string[]): Promise<number> {
@@ -28,6 +34,10 @@ export async function memberSetupCommand(args: readonly string[]): Promise<numbe
   const parsed = parseOptions(args, OPTION_TYPES, usage);
   if (!parsed.ok) return reportUsageError(parsed.error);
   const { values, rest } = parsed.value;
+  if (values['program-only']) {
+    if (args.length > 1) return reportUsageError(MEMBER_SETUP_ERRORS.programOnlyWith());
+    return printScript({ action: 'update' }, args);
+  }
   if (rest.length > 1) return reportUsageError(MEMBER_SETUP_ERRORS.oneCluster(usage));
   const installOption = (['access', 'allow', 'from', 'public-key'] as const).find((key) => values[key] !== undefined);
   if (values.remove && installOption !== undefined)
@@ -51,8 +61,12 @@ export async function memberSetupCommand(args: readonly string[]): Promise<numbe
     ? ok({ action: 'remove', user: user.value } as const)
     : buildInstallSettings(options.value, user.value, cluster, values['public-key']);
   if (!settings.ok) return reportUsageError(settings.error);
-  process.stdout.write(buildSetupScript(settings.value, readVersion()));
   if (cluster !== null && settings.value.action === 'install') printConfigChanges(cluster, settings.value);
+  return printScript(settings.value, args);
+}
+
+function printScript(settings: SetupSettings, args: readonly string[]): number {
+  process.stdout.write(buildSetupScript(settings, readVersion()));
   if (process.stdout.isTTY) printStderr(formatPipeNote(args));
   return 0;
 }

@@ -13,8 +13,8 @@ import type { ExecOutcome, ExecRequest } from '../ports/transport.ts';
 export interface Relay {
   readonly params: StepParamsOf<'receive-file'>;
   readonly to: MemberName;
-  /** Added to every call: the approved code, the lock and the approvers. */
-  readonly runArguments: CallArguments;
+  /** Returns what is added to every call: the approved code, the lock and the approvers. */
+  readonly getRunArguments: (member: MemberName) => CallArguments;
   readonly exec: (member: MemberName, request: ExecRequest) => Promise<ExecOutcome>;
   /** Returns the time that is left for copying. Copying fails when there is none. */
   readonly getRemainingMs: () => number;
@@ -61,7 +61,7 @@ interface ChunkResponse {
 }
 
 async function callMember(
-  { params, runArguments, exec, getRemainingMs }: Relay,
+  { params, getRunArguments, exec, getRemainingMs }: Relay,
   member: MemberName,
   command: 'read-chunk' | 'write-chunk',
   chunk: number,
@@ -72,7 +72,7 @@ async function callMember(
   const timeoutMs = getRemainingMs();
   if (timeoutMs <= 0) return fail({ kind: 'timed-out', ...NO_OUTPUT });
   const outcome = await exec(member, {
-    call: extendCall(buildChunkCall(command, params, chunk), runArguments),
+    call: extendCall(buildChunkCall(command, params, chunk), getRunArguments(member)),
     ...(input === undefined ? {} : { input }),
     timeoutMs,
     maxOutputBytes: TRANSFER_CHUNK_BYTES + MAX_RESULT_LINE_BYTES,

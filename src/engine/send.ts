@@ -13,7 +13,7 @@ import type { PlanStep } from '../domain/plan/step.ts';
 import type { Run } from '../domain/run/run.ts';
 import { mayHaveRun, mayHaveTakenEffect, requireStepRecord, type Step } from '../domain/run/steps.ts';
 import { type CallArguments, extendCall, parseCall } from '../lxd/call.ts';
-import { buildCheckCall, buildStepCall } from '../lxd/compile.ts';
+import { buildCheckCall, buildStepCall, getPlannedCode } from '../lxd/compile.ts';
 import { guardLegacyScript } from '../lxd/legacy-script.ts';
 import { formatLockOwner, type LockOwner } from '../lxd/lock.ts';
 import { isSudoRefusal } from '../lxd/parse/sudo.ts';
@@ -96,7 +96,7 @@ async function sendFile(
   const copied = await relayFile({
     params,
     to: step.member,
-    runArguments: { ...runArguments, code: call.args['code'] },
+    getRunArguments: (member) => ({ ...runArguments, code: getPlannedCode(run.plan, member) }),
     exec: (member, request) => exec(context, { member }, request),
     getRemainingMs: () => deadline - clock.monotonicMs(),
     async onProgress(copiedBytes, totalBytes) {

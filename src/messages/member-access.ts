@@ -3,22 +3,15 @@ import { assertNever } from '../domain/common/assert-never.ts';
 import type { StepGroup } from '../domain/enums/step-groups.ts';
 import type { AccessProblem } from '../domain/message-params/member-access.ts';
 import type { Packaging } from '../domain/observation/packaging.ts';
-import { inflect, listAll, listTruncated } from '../text/grammar.ts';
-import { formatReloadCommand } from '../text/shell-commands.ts';
-import type { HostAddress } from '../domain/message-params/shell-command.ts';
+import { inflect, listAll, listTruncated, quoteOutput } from '../text/grammar.ts';
+import { formatProgramUpdate, formatReloadCommand } from '../text/shell-commands.ts';
 
 export const PROGRAM_PATH = '/usr/local/bin/lockstep-member';
 export const POLICY_PATH = '/etc/lockstep/member.conf';
 
-/** Returns the command that installs or updates `lockstep-member`. `destination` holds the arguments of `ssh`. */
+/** Returns the command that installs `lockstep-member` and Lockstep's key. `destination` holds the arguments of `ssh`. */
 export function formatSetupCommand(cluster: string, destination: string = 'ADMIN@HOST'): string {
   return `lockstep member-setup ${cluster} | ssh ${destination} sudo sh`;
-}
-
-/** Returns the command that updates `lockstep-member` on all members, with the user's own SSH login to one of them. */
-export function formatUpdateCommand(cluster: string, { host, port }: HostAddress): string {
-  const withPort = host.includes(':') ? `'[${host}]:${port}'` : `${host}:${port}`;
-  return `lockstep init ${port === 22 ? host : withPort} --name ${cluster}`;
 }
 
 /** Says what the program of Lockstep 0.3.0 on these members does to the daemons that it connects to. */
@@ -36,7 +29,11 @@ export function formatAccessProblem(problem: AccessProblem): string {
     case 'read-only':
       return `${problem.cluster} has ssh.access: read-only.`;
     case 'program-outdated':
-      return `lockstep-member on ${listAll(problem.members)} is outdated and refuses every step.`;
+      return problem.steps === undefined
+        ? `lockstep-member on ${listAll(problem.members)} is outdated and refuses every step.`
+        : `lockstep-member on ${listAll(problem.members)} is outdated, and has a known fault in the ${inflect(problem.steps.length, 'step', 'steps')} ${listAll(problem.steps.map((step) => `"${step}"`))}.`;
+    case 'disk-unwritable':
+      return `The run needs a lock file on ${listAll(problem.members)}, but the file system there is ${problem.isReadOnly ? 'read-only' : 'full'}.`;
     case 'program-unreported':
       return `${listAll(problem.members)} did not report the version and the allowed step groups of lockstep-member.`;
     case 'groups-missing': {
@@ -50,6 +47,15 @@ export function formatAccessProblem(problem: AccessProblem): string {
   }
 }
 
+export function formatUnlocked(members: readonly { readonly member: string; readonly error?: string }[]): string {
+  const error = members[0]?.error === undefined ? '' : ` (${quoteOutput(members[0].error)})`;
+  return `The run goes on without a lock on ${listTruncated(members.map(({ member }) => member))}, where it has no step and cannot write one${error}.`;
+}
+
+export function formatReplacedProgram(members: readonly string[]): string {
+  return `lockstep-member on ${listAll(members)} was replaced after the plan was made, and an approval covers the exact code.`;
+}
+
 /** Says how to resolve the problems, in complete sentences. */
 export function formatAccessFixes(problems: readonly AccessProblem[]): string {
   return mergeProblems(problems).map(formatAccessFix).join(' ');
@@ -59,10 +65,14 @@ export function formatAccessFixes(problems: readonly AccessProblem[]): string {
 function mergeProblems(problems: readonly AccessProblem[]): readonly AccessProblem[] {
   const byFix = new Map<string, AccessProblem>();
   for (const problem of problems) {
-    const key = problem.of === 'read-only' ? problem.of : listMissingGroups(problem).join();
+    const key =
+      problem.of === 'read-only' || problem.of === 'disk-unwritable' ? problem.of : listMissingGroups(problem).join();
     const earlier = byFix.get(key);
     const canMerge = earlier !== undefined && earlier.of !== 'read-only' && problem.of !== 'read-only';
-    byFix.set(key, canMerge ? { ...earlier, members: [...earlier.members, ...problem.members].toSorted() } : problem);
+    byFix.set(
+      key,
+      canMerge ? { ...earlier, members: [...new Set([...earlier.members, ...problem.members])].toSorted() } : problem,
+    );
   }
   return [...byFix.values()];
 }
@@ -79,7 +89,9 @@ function formatAccessFix(problem: AccessProblem): string {
       return `Add ${formatPolicyLines(groups)} to ${POLICY_PATH} on every member, set ssh.access: restricted in clusters.yaml and reload.`;
     case 'program-outdated':
     case 'program-unreported':
-      return `Update lockstep-member on ${listAll(problem.members)}: ${formatSetupCommand(problem.cluster)}.`;
+      return `Update lockstep-member on ${listAll(problem.members)}: ${formatProgramUpdate()}.`;
+    case 'disk-unwritable':
+      return `Free up disk space on ${listAll(problem.members)}, or repair the file system.`;
     case 'groups-missing':
     case 'no-group':
       return `Add ${formatPolicyLines(groups)} to ${POLICY_PATH} on ${listAll(problem.members)}.`;

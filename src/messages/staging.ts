@@ -1,4 +1,5 @@
 /** Explains why the new version could not be staged on a member, and what to do next. */
+import { formatProgramUpdate } from '../text/shell-commands.ts';
 import type { MemberName } from '../domain/common/ids.ts';
 import type { Packaging } from '../domain/observation/packaging.ts';
 import type { StagingStatus } from '../domain/observation/snap-updates.ts';
@@ -107,7 +108,7 @@ export function formatStagingFailure(member: MemberName, staging: StagingFailure
       return {
         code: 'program-outdated',
         text: `lockstep-member on ${member} ${formatProgramMismatch(reason, values['key'])}.`,
-        next: `Update it on ${member} with "${formatSetupCommand(values['cluster'] ?? 'CLUSTER')}", ${RETRY_HINT}.`,
+        next: `Update it on ${member} with "${formatProgramUpdate()}", ${RETRY_HINT}.`,
       };
     default:
       return {

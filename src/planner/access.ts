@@ -7,7 +7,12 @@ import type { Advice } from '../domain/finding/remediation-step.ts';
 import type { NextCommand } from '../domain/message-params/actions.ts';
 import type { AccessProblem } from '../domain/message-params/member-access.ts';
 import type { ProcedureRequest } from '../domain/message-params/operations.ts';
-import { type ClusterAccess, findAccessProblems, type MemberStep } from '../domain/policy/member-access.ts';
+import {
+  type ClusterAccess,
+  findAccessProblems,
+  isUnwritable,
+  type MemberStep,
+} from '../domain/policy/member-access.ts';
 import { findBlockers, getRules } from '../procedures/index.ts';
 import type { PlannerContext } from '../procedures/shared/planner-context.ts';
 import type { Reason } from '../procedures/shared/reasons.ts';
@@ -19,10 +24,12 @@ const REFUSAL_CODE_BY_PROBLEM: Readonly<Record<AccessProblem['of'], RefusalCode>
   'program-unreported': 'program-outdated',
   'groups-missing': 'group-not-allowed',
   'no-group': 'group-not-allowed',
+  'disk-unwritable': 'disk-low',
 };
 
 export function toAccessReason(problem: AccessProblem): Reason {
-  return { code: REFUSAL_CODE_BY_PROBLEM[problem.of], says: problem };
+  const isReadOnlyDisk = problem.of === 'disk-unwritable' && problem.isReadOnly;
+  return { code: isReadOnlyDisk ? 'disk-read-only' : REFUSAL_CODE_BY_PROBLEM[problem.of], says: problem };
 }
 
 /** Advises granting the access that is missing, and then running `command`. */
@@ -36,7 +43,7 @@ export function findRequestAccessProblems(
   cluster: ClusterAccess,
   request: ProcedureRequest | null,
 ): readonly AccessProblem[] {
-  if (cluster.ssh.access === 'shell') return [];
+  if (cluster.ssh.access === 'shell' && !context.reached.some(isUnwritable)) return [];
   return findAccessProblems(cluster, context.input.observation, request && findSteps(context, request));
 }
 

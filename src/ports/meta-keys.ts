@@ -55,6 +55,8 @@ export const META_KEYS = {
   /** The problems and instances that the incident owns. */
   incidentRecord: (incident: IncidentId) => `incident-record:${incident}`,
 
+  /** The members that the run does not lock, because they cannot write. */
+  unlockedMembers: (run: RunId) => `unlocked:${run}`,
   /** Whether the run's strategy was the recommended one, and the alternatives. */
   recommendation: (run: RunId) => `offer:${run}`,
   /** An approver's account and groups at the time of the approval. */

@@ -29,6 +29,8 @@ interface StageRequest {
   readonly cluster: ClusterConfig;
   /** The revision for each member. Revisions differ by architecture. */
   readonly revisions: ReadonlyMap<MemberName, string>;
+  /** The code hashes of the members that have an older program which Lockstep accepts. */
+  readonly olderCodes?: ReadonlyMap<MemberName, string>;
   readonly onProgress: (progress: ReadonlyMap<MemberName, StagingStatus>) => void;
   /** Aborting this signal cancels the downloads on the members. */
   readonly aborted?: AbortSignal;
@@ -72,17 +74,16 @@ export function createStager({ connect, timers }: StagerDeps): Stager {
   async function stageOnMember(
     transport: Transport,
     target: SshTarget,
-    revision: string,
+    call: MemberCall,
     signal: AbortSignal,
   ): Promise<StagingStatus> {
-    const call = buildStageCall(revision);
     const timeoutMs = STAGING_TIMEOUT_S * 1000 + target.ssh.timeoutMs + COMMAND_TIMEOUT_MS;
     for (let attempt = 1; ; attempt += 1) {
       const outcome = await transport.exec(target, { call, timeoutMs });
       const result = parseOutcome(call, outcome);
       const shouldRetry = result?.kind === 'said' ? result.status === 'waiting' : outcome.kind === 'lost';
       if (!shouldRetry || attempt >= MAX_ATTEMPTS || (await timers.sleep(RETRY_DELAY_MS, signal)) === 'aborted') {
-        return toStagingStatus(target, outcome, result);
+        return toStagingStatus(outcome, result);
       }
     }
   }
@@ -136,7 +137,8 @@ export function createStager({ connect, timers }: StagerDeps): Stager {
         const all = cluster.members.map(async (member) => {
           const revision = revisions.get(member.name);
           if (revision === undefined) return;
-          state.set(member.name, await stageOnMember(transport, toSshTarget(cluster, member), revision, signal));
+          const call = buildStageCall(revision, request.olderCodes?.get(member.name));
+          state.set(member.name, await stageOnMember(transport, toSshTarget(cluster, member), call, signal));
           onProgress(state);
         });
         await Promise.all(all);
@@ -201,12 +203,11 @@ function toReadyStatus(values: Readonly<Record<string, string>>): StagingStatus 
   return { kind: 'ready', version, sha256, sourceFailure: { kind: 'refused', reason, values } };
 }
 
-function toStagingStatus({ cluster }: SshTarget, outcome: ExecOutcome, result: StepResult | null): StagingStatus {
+function toStagingStatus(outcome: ExecOutcome, result: StepResult | null): StagingStatus {
   if (result?.kind === 'said') {
     const { status, values } = result;
     if (status === 'done' || status === 'already') return toReadyStatus(values);
-    // The cluster's name is needed for the command that updates `lockstep-member`.
-    return { kind: 'refused', reason: values['reason'] ?? status, values: { ...values, cluster } };
+    return { kind: 'refused', reason: values['reason'] ?? status, values };
   }
   if (result?.kind === 'unknown' && result.isCutOff) return { kind: 'refused', reason: 'too-slow', values: {} };
   const reach = classifyExecFailure(outcome);

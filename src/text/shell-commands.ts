@@ -149,6 +149,7 @@ export const COMMAND_LINES: { readonly [K in CommandKind]: (command: CommandOf<K
   'remove-lock': (_, pkg) => `sudo rm ${formatLockPath(pkg)}`,
   'remove-transfers': ({ run }, pkg) => `sudo find ${pkg.commonDir}/lockstep/${run} -regex '.+/transfer-[^/]+' -delete`,
   'set-up-member': ({ cluster, host }) => `lockstep member-setup ${cluster} | ${formatSsh(host)} sudo sh`,
+  'update-program': ({ hosts }) => formatProgramUpdates(hosts),
   'update-members': ({ cluster, host }) => `lockstep init ${formatDestination(host)} --name ${cluster}`,
 };
 
@@ -243,6 +244,21 @@ function formatVolumeRelease({ names, isShared }: CommandOf<'release-volumes'>, 
   // A custom volume that an instance still uses has a second mount point, in a container or among the devices of a VM.
   const custom = `grep "^/dev/rbd[0-9]* ${dataDir}/storage-pools/[^/]*/custom/" /proc/mounts | while read -r d m _; do if ! grep -hs "^$d " /proc/[0-9]*/mounts | grep -qvF "$m "; then ${release('umount "$m"', remove('${d#/dev/rbd}'))}; echo "Unmounted $m. Use the restart command of Lockstep on this member before the volume returns."; fi; done`;
   return `sudo ${hasSnapd ? 'nsenter --mount=/run/snapd/ns/lxd.mnt ' : ''}sh -ec 'cd ${dataDir}; for n; do ${check}; ${release(unmount, unmap)}; done; ${custom}' - ${names.map(quote).join(' ')}`;
+}
+
+/** The script needs no configuration, and changes no key. */
+export function formatProgramUpdate(ssh: string = 'ssh ADMIN@HOST'): string {
+  return `lockstep member-setup --program-only | ${ssh} sudo sh`;
+}
+
+/** The loop goes on after a member that fails, which prints its error. */
+function formatProgramUpdates(hosts: readonly HostAddress[]): string {
+  const [only, second] = hosts;
+  if (only !== undefined && second === undefined) return formatProgramUpdate(formatSsh(only));
+  const words = hosts.map(({ host, port }) =>
+    quote(port === 22 ? host : `ssh://${host.includes(':') ? `[${host}]` : host}:${port}`),
+  );
+  return `for host in ${words.join(' ')}; do ${formatProgramUpdate('ssh "$host"')}; done`;
 }
 
 function formatSsh({ host, port }: HostAddress): string {

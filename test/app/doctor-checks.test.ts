@@ -117,8 +117,22 @@ describe('the access checks', () => {
   });
 
   test.each([
-    ['an outdated program', 'restricted', { isCurrent: false }, 'program', 'warn', 'lockstep init '],
-    ['an outdated program', 'read-only', { isCurrent: false }, 'program', 'warn', 'lockstep init '],
+    [
+      'an outdated program',
+      'restricted',
+      { isCurrent: false },
+      'program',
+      'warn',
+      '--program-only | ssh ADMIN@10.0.0.2',
+    ],
+    [
+      'an outdated program',
+      'read-only',
+      { isCurrent: false },
+      'program',
+      'warn',
+      '--program-only | ssh ADMIN@10.0.0.2',
+    ],
     ['an unreported program', 'restricted', null, 'program', 'fail', SETUP_ON_M2],
     ['a key that is not forced', 'read-only', { isForced: false }, 'forced-command', 'fail', SETUP_ON_M2],
     ['a key that is not forced', 'restricted', { isForced: false }, 'forced-command', 'fail', SETUP_ON_M2],

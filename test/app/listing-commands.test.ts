@@ -130,7 +130,7 @@ describe('instances', () => {
     });
     expect(data.error).toMatchObject({
       code: 'program-outdated',
-      next: expect.stringContaining('lockstep member-setup prod'),
+      next: expect.stringContaining('lockstep member-setup --program-only'),
     });
     expect(data.instances.map(({ state }) => state)).toEqual(['running', 'running', 'running', 'running']);
   });

@@ -146,7 +146,7 @@ describe('an outdated lockstep-member', () => {
     ]);
     expect(diagnose(outdated, RELEASES).findings[0].says).not.toHaveProperty('harmful');
     open('restricted', observation);
-    const advice = /lockstep init \S+ --name prod.*the restart command.*sudo systemctl reload snap.lxd.daemon/;
+    const advice = /member-setup --program-only.*the restart command.*sudo systemctl reload snap.lxd.daemon/;
     expect((await world.type('alice', 'status prod'))[0].message.summary).toContain('overload');
     expect(only(await world.type('alice', 'explain prod'), 'explanation').findings[0].next).toMatch(advice);
     expect(await watch(observation)).toMatchObject([{ text: expect.stringMatching(advice) }]);
@@ -156,7 +156,7 @@ describe('an outdated lockstep-member', () => {
     open('restricted', outdated);
     const entries = await watch(outdated, withProgram(HEALTHY, {}, { m3: { isCurrent: false } }), withProgram(HEALTHY));
     expect(entries).toMatchObject([
-      { finding: 'program-outdated', text: expect.stringMatching(/lockstep init \S+ --name prod/) },
+      { finding: 'program-outdated', text: expect.stringMatching(/member-setup --program-only/) },
     ]);
     expect(await world.store.listIncidents({})).toEqual([]);
   });

@@ -199,10 +199,12 @@ describe('what to do next', () => {
   ])('is to update an outdated lockstep-member in %s', async (_, { members, ...rest }, card, health) => {
     const program = { uid: 0, code: 'old', isCurrent: false, isForced: true, groups: ['database'] };
     const observation = { ...rest, members: members.map((one) => ({ ...one, facts: { ...one.facts, program } })) };
-    world = createWorld({ observation, text });
+    world = createWorld({ observation, text, clusters: [aCluster({ access: 'restricted' })] });
     const [status] = (await read('alice', 'status prod')).split('┊');
     expect(status).toMatch(card);
-    expect(status).toMatch(/Now: .*update lockstep-member.* lockstep init \S+ --name prod/);
+    expect(status).toMatch(
+      /Now: Update lockstep-member.* for host in \S+ \S+ \S+; do lockstep member-setup --program-only/,
+    );
     const diagnosis = diagnose(observation, world.deps.releases);
     expect(assessHealth(diagnosis)).toBe(health);
     expect(assessDiagnosis(diagnosis, 0).warnings).toMatchObject([{ kind: 'program-outdated', severity: 'warning' }]);

@@ -106,7 +106,7 @@ test('names the members that reject the lock request and the fix, and does not a
     ],
   });
   expect(formatRunEvents(answer.reasons, SNAP_LXD)).toMatch(
-    /"allow GROUP" to \/etc\/lockstep\/member\.conf.*"lockstep member-setup prod \| ssh ADMIN@HOST sudo sh"/,
+    /"allow GROUP" to \/etc\/lockstep\/member\.conf.*"lockstep member-setup --program-only \| ssh ADMIN@HOST sudo sh"/,
   );
   expect(asked).toHaveLength(3);
 });
@@ -116,3 +116,25 @@ test('does not treat a rejected renewal as a lost lock', async () => {
   const { markers } = createClientWithResponses({ m1: [acquired], m2: [readOnly], m3: [acquired] });
   expect(await markers.renew(claim)).toMatchObject({ kind: 'refused', reasons: [{ code: 'lock-rejected' }] });
 });
+
+function failedWrite(reason: string, error: string): ExecOutcome {
+  return { ...scriptResult(`acquire-lock status=failed reason=${reason}`, 5), stderr: new TextEncoder().encode(error) };
+}
+
+test.for([
+  ['write', [], 'held'],
+  ['folder', [scriptResult('read-lock status=already there=no', 3)], 'held'],
+  ['folder', [scriptResult('read-lock status=done since=900 now=1000', 0)], 'refused'],
+  ['folder', [NO_ROUTE], 'refused'],
+  ['link', [], 'refused'],
+])(
+  'a member that fails with %s is left to the caller only if it is known to have no lock (%#)',
+  async ([reason, reads, kind]) => {
+    const m2 = [failedWrite(reason, 'chmod: Read-only file system\n'), ...reads];
+    const answer = await createClientWithResponses({ m1: [acquired], m2, m3: [acquired] }).markers.acquire(claim);
+    expect(answer.kind).toBe(kind);
+    expect(answer.unwritable ?? answer.reasons).toMatchObject([
+      { member: 'm2', error: 'chmod: Read-only file system' },
+    ]);
+  },
+);

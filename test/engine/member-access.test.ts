@@ -18,8 +18,8 @@ function restartWith(fixture: EngineFixture, access, m2 = {}) {
 const DENIALS = [
   ['the cluster is read-only', 'read-only', {}, 'ssh.access: restricted'],
   ['a group was removed', 'restricted', { groups: ['snap'] }, '"allow database" to /etc/lockstep/member.conf on m2'],
-  ['the program is outdated', 'restricted', { isCurrent: false }, 'lockstep member-setup prod'],
-  ['the program is unreported', 'restricted', null, 'lockstep member-setup prod'],
+  ['the program is outdated', 'restricted', { isCurrent: false }, 'lockstep member-setup --program-only'],
+  ['the program is unreported', 'restricted', null, 'lockstep member-setup --program-only'],
 ] as const;
 
 test('a run that the members allow succeeds', async () => {

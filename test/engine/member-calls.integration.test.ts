@@ -17,6 +17,7 @@ import { withProgram } from '../support/observation/program.ts';
 
 const RETRY = { run: RUN, verdict: 'retry', step: null, member: null, by: 'alice' } as const;
 const MEMBERS = ['m1', 'm2', 'm3'];
+const UPDATE_COMMAND = 'lockstep member-setup --program-only | ssh ADMIN@HOST sudo sh';
 const SETUP_COMMAND = 'lockstep member-setup prod | ssh ADMIN@HOST sudo sh';
 
 /** Returns a runner whose requests are recorded as `MEMBER lockstep-member …`. */
@@ -102,9 +103,9 @@ describe('a step that a member rejects', () => {
   test.each([
     ['reason=not-allowed group=database', 'Add the line "allow database" to /etc/lockstep/member.conf'],
     ['reason=not-allowed', 'Add a line "allow GROUP" to /etc/lockstep/member.conf'],
-    ['reason=outdated', SETUP_COMMAND],
-    ['reason=unknown-command', SETUP_COMMAND],
-    ['reason=bad-argument key=rows', SETUP_COMMAND],
+    ['reason=outdated', UPDATE_COMMAND],
+    ['reason=unknown-command', UPDATE_COMMAND],
+    ['reason=bad-argument key=rows', UPDATE_COMMAND],
   ])('pauses the run for %s, and runs on a retry', async (values, fix) => {
     const { world, runner } = await createEngineFixture();
     for (const member of MEMBERS) world.injectFault('write-patch', member, { kind: 'rejected', values });

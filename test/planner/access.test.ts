@@ -77,7 +77,7 @@ describe('restricted access', () => {
     const refused = plan(withProgram(downgradedAll(), {}, { m2 }));
     expect(listProblems(refused)).toEqual([{ of, members: ['m2'] }]);
     expect(getPlannedRefusalCodes(refused)).toEqual(['program-outdated']);
-    expect(refused.refusal.next).toContain('lockstep member-setup prod | ssh ADMIN@HOST sudo sh');
+    expect(refused.refusal.next).toContain('lockstep member-setup --program-only | ssh ADMIN@HOST sudo sh');
   });
 
   test('does not switch to another strategy that the members allow', () => {

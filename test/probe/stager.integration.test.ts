@@ -31,7 +31,7 @@ function setUp(policy: string | null, editProgram = (text: string) => text) {
 }
 
 const withOtherCode = (text: string) => text.replace(getCodeHash(), '0'.repeat(64));
-const UPDATE = 'lockstep member-setup prod | ssh ADMIN@HOST sudo sh';
+const UPDATE = 'lockstep member-setup --program-only | ssh ADMIN@HOST sudo sh';
 
 test.each([
   { reason: 'not-allowed', policy: 'allow database\n', next: '"allow snap" to /etc/lockstep/member.conf on m1' },

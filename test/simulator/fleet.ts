@@ -210,6 +210,7 @@ export function startFleet(clusters, { slack, discord, webhook, outbox, onTurn =
     clusters,
     clock,
     store: database,
+    locks,
     process: start(),
     skip: (ms: number) => time.skip(ms),
     async wait(seconds: number): Promise<void> {

@@ -302,7 +302,12 @@ async function stageAndPlan(
   const onProgress = (progress: ReadonlyMap<MemberName, StagingStatus>): void => {
     card.show({ message: stagingMessage(buildView(progress), actions), data: null, interim: true });
   };
-  const staging = { cluster, revisions: target.revisions, onProgress, aborted };
+  const olderCodes = new Map(
+    inspection.observation.members.flatMap(({ member, facts }) =>
+      facts?.program?.older === undefined ? [] : [[member, facts.program.code] as const],
+    ),
+  );
+  const staging = { cluster, revisions: target.revisions, olderCodes, onProgress, aborted };
   const staged =
     (aborted.aborted ? undefined : await deps.stager?.stage(staging)) ?? new Map<MemberName, StagingStatus>();
   if (aborted.aborted) return endAborted();

@@ -3,7 +3,7 @@
 #
 # The settings above:
 #
-#   ACTION      install or remove
+#   ACTION      install, remove, or update, which replaces only the program and needs no other setting
 #   ACCOUNT     the system user that Lockstep logs in as
 #   KEYS        the public keys to authorize, one per line
 #   OTHER_KEYS  keep or remove: what happens to the account's other keys
@@ -334,6 +334,13 @@ install_access() {
   report_policy
 }
 
+update_access() {
+  [ -f "$PROGRAM" ] || fail "$PROGRAM is not installed, so nothing was changed" \
+    'Check that this is the right host. To set up a new member, use lockstep member-setup without --program-only.'
+  write_file "$PROGRAM" 755 "$(print_program)"
+  must "$PROGRAM" version
+}
+
 remove_access() {
   remove_file "$KEYS_FILE"
   remove_file "$SUDOERS_FILE"
@@ -354,7 +361,7 @@ remove_access() {
 
 main() {
   [ "$(id -u)" = 0 ] || fail 'this script must run as root' 'Run it with: sudo sh'
-  if account_exists && ! is_own_account; then
+  if [ "$ACTION" != update ] && account_exists && ! is_own_account; then
     fail "the user $ACCOUNT exists and was not created by this script, so nothing was changed" \
       'Use an account of its own: pass --user lockstep-member or another unused name, and set ssh.user in clusters.yaml to it.'
   fi

@@ -19,7 +19,10 @@ export interface InstallSettings {
   readonly policy: 'keep' | 'replace';
 }
 
-export type SetupSettings = InstallSettings | { readonly action: 'remove'; readonly user: string };
+export type SetupSettings =
+  | InstallSettings
+  | { readonly action: 'remove'; readonly user: string }
+  | { readonly action: 'update' };
 
 const PROGRAM_END = 'END_OF_LOCKSTEP_MEMBER';
 
@@ -31,12 +34,13 @@ export function buildSetupScript(settings: SetupSettings, version: string): stri
     ...Object.entries(toVariables(settings)).map(([name, value]) => `${name}='${value.replaceAll("'", `'\\''`)}'\n`),
     '\n',
     readFileSync(new URL('install.sh', import.meta.url), 'utf8').replaceAll('\r\n', '\n'),
-    settings.action === 'install' ? formatProgramFunction(buildInstalledProgram({ version })) : '',
+    settings.action === 'remove' ? '' : formatProgramFunction(buildInstalledProgram({ version })),
     '\nmain </dev/null\n}\n',
   ].join('');
 }
 
 function toVariables(settings: SetupSettings): Readonly<Record<string, string>> {
+  if (settings.action === 'update') return { ACTION: settings.action, ACCOUNT: '' };
   const common = { ACTION: settings.action, ACCOUNT: settings.user };
   if (settings.action === 'remove') return common;
   return {

@@ -216,7 +216,8 @@ interface LockEvents {
   };
   'no-marker': { readonly member: MemberName };
   /** The member could not be locked. `why` is the reason that the lock script reported. */
-  'not-marked': { readonly member: MemberName; readonly why: string };
+  /** `error` is the system's, and untrusted. */
+  'not-marked': { readonly member: MemberName; readonly why: string; readonly error?: string };
   /** These members refused the lock request itself, and left their lock files unchanged. */
   'lock-rejected': { readonly members: readonly MemberName[]; readonly rejection: Rejection };
   silent: { readonly member: MemberName };

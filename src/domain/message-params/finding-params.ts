@@ -631,10 +631,10 @@ interface ProgramFindingParams {
   'not-root': { readonly cluster: ClusterName; readonly isInstalled: boolean };
   'program-missing': { readonly cluster: ClusterName };
   'program-refused': NoParams;
-  /** `via` is one of the members. Findings that Lockstep 0.2 stored do not have it. */
   'program-outdated': {
     readonly cluster: ClusterName;
-    readonly via?: { readonly host: string; readonly port: number };
+    /** The members whose program can run no step. All of them if Lockstep 0.5.0 or earlier has stored the finding. */
+    readonly unusable?: readonly MemberName[];
     /** The members whose program is that of Lockstep 0.3.0. */
     readonly harmful?: readonly MemberName[];
   };

@@ -1,4 +1,4 @@
-/** Message params for the reasons why a cluster's access mode or a member's policy does not allow a change. */
+/** Message params for the reasons why a cluster's access mode, or a member's policy, program or disk, does not allow a change. */
 import type { ClusterName, MemberName } from '../common/ids.ts';
 import type { StepGroup } from '../enums/step-groups.ts';
 
@@ -10,12 +10,15 @@ interface OnMembers {
 export interface AccessRefusals {
   /** `groups`: the step groups that the change needs. Empty if they are not known. */
   'read-only': { readonly cluster: ClusterName; readonly groups: readonly StepGroup[] };
-  'program-outdated': OnMembers;
+  /** `steps`: those that the program cannot run, if it can run others. */
+  'program-outdated': OnMembers & { readonly steps?: readonly string[] };
   /** The probe did not say which program the members have, or what it allows. */
   'program-unreported': OnMembers;
   'groups-missing': OnMembers & { readonly groups: readonly StepGroup[] };
   /** The members allow no group, so they cannot be locked. Any group would do, and `group` is the suggested one. */
   'no-group': OnMembers & { readonly group: StepGroup };
+  /** The run needs a lock on the members, which their disks cannot take. */
+  'disk-unwritable': OnMembers & { readonly isReadOnly: boolean };
 }
 
 export type AccessProblem<K extends keyof AccessRefusals = keyof AccessRefusals> = {

@@ -30,7 +30,32 @@ export function listAllowedGroups({ groups }: ProgramFacts): readonly StepGroup[
 /** Whether a member with `lockstep-member` is known to accept the steps of this group. */
 export function acceptsGroup({ facts }: MemberObservation, group: StepGroup): boolean {
   const needed = toMemberGroup(group, facts ?? {});
-  return facts?.program?.isCurrent === true && listAllowedGroups(facts.program).some((one) => one === needed);
+  return (
+    facts?.program !== undefined &&
+    runsSteps(facts.program) &&
+    listAllowedGroups(facts.program).some((one) => one === needed)
+  );
+}
+
+function runsSteps({ isCurrent, older }: ProgramFacts): boolean {
+  return isCurrent || older !== undefined;
+}
+
+/** Whether the disk is known to have no room for a lock file. */
+export function isUnwritable({ facts }: Pick<MemberObservation, 'facts'>): boolean {
+  return facts?.isDiskReadOnly === true || facts?.disk?.freeBytes === 0 || facts?.disk?.freeInodes === 0;
+}
+
+/**
+ * Whether a run may go without a lock on members that cannot write one. It must lock every member that it has a step on,
+ * and at least half of all, so that another installation that reaches a majority finds its lock.
+ */
+export function mayLeaveUnlocked(
+  unwritable: readonly MemberName[],
+  memberCount: number,
+  steps: readonly Pick<MemberStep, 'member'>[],
+): boolean {
+  return 2 * unwritable.length <= memberCount && !steps.some(({ member }) => unwritable.includes(member));
 }
 
 function toMemberGroup(group: StepGroup | 'any', owner: HasPackaging): StepGroup | 'any' {
@@ -54,7 +79,8 @@ export function findAccessProblems(
   observation: ClusterObservation,
   steps: readonly MemberStep[] | null,
 ): readonly AccessProblem[] {
-  if (cluster.ssh.access === 'shell') return [];
+  const disks = steps === null ? [] : findDiskProblems(cluster, observation, steps);
+  if (cluster.ssh.access === 'shell') return disks;
   const owner = storePackaging(findClusterPackaging(observation));
   if (isReadOnly(cluster)) return [buildReadOnlyProblem(cluster, steps ?? [], owner)];
   const reached = observation.members.flatMap(({ member, facts }) =>
@@ -64,14 +90,58 @@ export function findAccessProblems(
     program === undefined || program.groups === null ? [] : [{ member, program }],
   );
   const unreported = memberNames(reached).filter((member) => !memberNames(reported).includes(member));
-  const outdated = memberNames(reported.filter(({ program }) => !program.isCurrent));
   return [
     ...(unreported.length === 0
       ? []
       : [{ of: 'program-unreported', cluster: cluster.name, members: unreported } as const]),
-    ...(outdated.length === 0 ? [] : [{ of: 'program-outdated', cluster: cluster.name, members: outdated } as const]),
+    ...findProgramProblems(cluster, reported, steps),
     ...(steps === null ? [] : findGroupProblems(cluster, reported, steps, owner)),
+    ...disks,
   ];
+}
+
+/** Any program can lock its member, so only those with a step count. */
+function findProgramProblems(
+  { name: cluster }: ClusterAccess,
+  members: readonly { readonly member: MemberName; readonly program: ProgramFacts }[],
+  steps: readonly MemberStep[] | null,
+): readonly AccessProblem[] {
+  const unusable = memberNames(members.filter(({ program }) => !runsSteps(program)));
+  const needed =
+    steps === null && unusable.length === members.length
+      ? unusable
+      : unusable.filter((name) => steps?.some(({ member }) => member === name));
+  const faultySteps = new Map(members.map(({ member, program }) => [member, program.older?.faultySteps]));
+  const faulty = (steps ?? []).filter(({ member, call }) => faultySteps.get(member)?.includes(call.kind));
+  const problems: readonly AccessProblem<'program-outdated'>[] = [
+    { of: 'program-outdated', cluster, members: needed },
+    {
+      of: 'program-outdated',
+      cluster,
+      members: [...new Set(memberNames(faulty))],
+      steps: [...new Set(faulty.map(({ call }) => call.kind))],
+    },
+  ];
+  return problems.filter((problem) => problem.members.length > 0);
+}
+
+function findDiskProblems(
+  { name: cluster }: ClusterAccess,
+  { members }: ClusterObservation,
+  steps: readonly MemberStep[],
+): readonly AccessProblem[] {
+  const unwritable = members.filter(isUnwritable);
+  const involved = unwritable.filter(({ member }) => steps.some((step) => step.member === member));
+  if (mayLeaveUnlocked(memberNames(unwritable), members.length, steps)) return [];
+  const isReadOnlyDisk = ({ facts }: MemberObservation): boolean => facts?.isDiskReadOnly === true;
+  return groupBy(involved.length > 0 ? involved : unwritable, (member) => String(isReadOnlyDisk(member))).map(
+    (same) => ({
+      of: 'disk-unwritable',
+      cluster,
+      members: memberNames(same),
+      isReadOnly: same.some(isReadOnlyDisk),
+    }),
+  );
 }
 
 function findGroupProblems(

@@ -81,7 +81,7 @@ export async function admit(context: RunContext, run: Run, { entry, onPassed }: 
 
 async function checkFirstStart(context: RunContext, run: Run): Promise<AdmissionCheck> {
   const forbidden = await checkMemberAccess(context, run);
-  if (forbidden !== null) return deny('retry', forbidden);
+  if (forbidden !== null) return forbidden;
   return checkNewLease(
     context,
     run,
@@ -99,7 +99,7 @@ async function checkContinuation(context: RunContext, run: Run): Promise<Admissi
   const damaged = checkDigest(context, run);
   if (damaged !== null) return deny('new-plan', damaged);
   const forbidden = await checkMemberAccess(context, run);
-  if (forbidden !== null) return deny('retry', forbidden);
+  if (forbidden !== null) return forbidden;
   const lease = await confirmLease(context, run);
   if (lease.kind === 'refused') return deny('retry', ...lease.reasons);
   if (lease.kind === 'held') return checkIntactLease(context, run, lease);

@@ -4,7 +4,7 @@
  * retries, but is capped so that a dead installation does not block others for long.
  *
  * An unreachable member is not a conflict by itself, because another installation would need every member too. A member
- * that reports another owner is a conflict.
+ * that reports another owner is a conflict. One that cannot write the lock is left to the caller.
  */
 import { canonicalJson } from '../../domain/common/canonical-json.ts';
 import type { ClusterConfig, Member } from '../../domain/observation/cluster-config.ts';
@@ -55,6 +55,8 @@ export interface LeaseHeld {
   readonly takenOver: readonly MemberName[];
   /** Members that did not respond. */
   readonly silent: readonly MemberName[];
+  /** Members whose disk cannot take the lock, and on which no other run holds one. */
+  readonly unwritable?: readonly RunEvent<'not-marked'>[];
 }
 
 export interface LeaseRefused {
@@ -105,10 +107,14 @@ const RETRY_DELAY_MS = 1_000;
 type MemberLockResult =
   | { readonly kind: 'held'; readonly member: MemberName; readonly until: number; readonly how: string }
   | { readonly kind: 'other'; readonly member: MemberName; readonly reason: RunEvent; readonly ended: RunId | null }
+  | { readonly kind: 'unwritable'; readonly member: MemberName; readonly reason: RunEvent<'not-marked'> }
   | { readonly kind: 'rejected'; readonly member: MemberName; readonly rejection: Rejection }
   | { readonly kind: 'silent' | 'gone'; readonly member: MemberName };
 
-type MemberReply = StepResult | { readonly kind: 'rejected'; readonly rejection: Rejection };
+/** `error` is the last line of the standard error. */
+type MemberReply =
+  | (StepResult & { readonly error?: string })
+  | { readonly kind: 'rejected'; readonly rejection: Rejection };
 
 interface LockMode {
   readonly replaces: RunId | null;
@@ -126,7 +132,8 @@ export function createLeaseClient(deps: LeaseClientDeps): LeaseClient {
       const rejection = findRejection(cluster, call.command, outcome);
       if (rejection !== null) return { kind: 'rejected', rejection };
       const result = outcome.kind === 'exited' ? parseStepResult(call.command, outcome.stdout, outcome.code) : null;
-      if (result?.kind === 'said') return result;
+      if (result?.kind === 'said' && outcome.kind === 'exited')
+        return { ...result, error: findLastLine(outcome.stderr) };
       const isRetriable = outcome.kind === 'lost' || outcome.kind === 'exited' || outcome.kind === 'signalled';
       if (!isRetriable || tries >= MAX_ATTEMPTS) return result;
       await timers.sleep(RETRY_DELAY_MS);
@@ -163,7 +170,15 @@ export function createLeaseClient(deps: LeaseClientDeps): LeaseClient {
     if (reply.status === 'foreign')
       return { kind: 'other', member: name, reason: { code: 'no-marker', member: name }, ended: null };
     const why = values['reason'] ?? reply.status;
-    return { kind: 'other', member: name, reason: { code: 'not-marked', member: name, why }, ended: null };
+    const reason = { code: 'not-marked', member: name, why, ...(reply.error && { error: reply.error }) } as const;
+    // The member reads the lock before it writes one, but after it has prepared the directory.
+    const isFree = why === 'write' || (why === 'folder' && (renewOnly || (await hasNoLock(claim.cluster, member))));
+    return isFree ? { kind: 'unwritable', member: name, reason } : { kind: 'other', member: name, reason, ended: null };
+  }
+
+  async function hasNoLock(cluster: ClusterConfig, member: Member): Promise<boolean> {
+    const reply = await send(cluster, member, buildReadLockCall());
+    return reply?.kind === 'said' && reply.status === 'already' && reply.values['there'] === 'no';
   }
 
   async function lockOrReplace(claim: LeaseClaim, member: Member): Promise<MemberLockResult> {
@@ -231,12 +246,20 @@ function combineLockResults(lockResults: readonly MemberLockResult[]): LeaseHeld
   const reasons = [...others.map(({ reason }) => reason), ...groupRejections(lockResults)];
   if (reasons.length > 0) return { kind: 'refused', reasons };
   const held = lockResults.filter((one) => one.kind === 'held');
+  const unwritable = lockResults.filter((one) => one.kind === 'unwritable').map(({ reason }) => reason);
   return {
     kind: 'held',
     until: Math.min(...held.map(({ until }) => until), Number.MAX_SAFE_INTEGER),
     takenOver: held.filter(({ how }) => how === 'taken-over' || how === 'outranked').map(({ member }) => member),
-    silent: lockResults.filter(({ kind }) => kind !== 'held').map(({ member }) => member),
+    silent: lockResults.filter(({ kind }) => kind !== 'held' && kind !== 'unwritable').map(({ member }) => member),
+    ...(unwritable.length > 0 && { unwritable }),
   };
+}
+
+const MAX_ERROR_LENGTH = 200;
+
+function findLastLine(output: Uint8Array): string {
+  return (new TextDecoder().decode(output).trim().split('\n').at(-1) ?? '').slice(-MAX_ERROR_LENGTH);
 }
 
 /** Members that rejected the request for the same reason share one event. */

@@ -1,12 +1,14 @@
 /**
- * A run's lease consists of a lock file on every member, which keeps other Lockstep installations out. Only the
+ * A run's lease consists of a lock file on every member that can write one, which keeps other Lockstep installations out. Only the
  * pre-start admission check acquires and grants a lease. A run in progress can extend its lease but never reacquire it,
  * so after a loss no step is sent without another admission.
  *
  * The lease is released before the run's outcome is recorded, so a crash in between only repeats the completion. A
  * paused run keeps its lease until it expires.
  */
-import { requireRunId, type MemberName, type RunId } from '../../domain/common/ids.ts';
+import { mayLeaveUnlocked } from '../../domain/policy/member-access.ts';
+import { formatUnlocked } from '../../messages/member-access.ts';
+import { memberNames, requireRunId, type MemberName, type RunId } from '../../domain/common/ids.ts';
 import { listSkippedMembers } from '../../domain/plan/plan.ts';
 import type { PlanStage } from '../../domain/plan/step.ts';
 import { isEnded, type Run } from '../../domain/run/run.ts';
@@ -55,7 +57,8 @@ export async function acquireLease(context: RunContext, run: Run): Promise<Lease
   // Approval to preempt another installation's locks applies only to the run's first start.
   const preempts = run.state === 'approved' ? (run.plan.takesOver ?? []) : [];
   const claim = { ...buildRenewal(context, run, ADMISSION_LEASE_MS), preempts, plan: run.plan };
-  const result = await deps.leaseClient.acquire({ ...claim, findEndedRun: (id) => findEndedRunId(context, id) });
+  const acquired = await deps.leaseClient.acquire({ ...claim, findEndedRun: (id) => findEndedRunId(context, id) });
+  const result = acquired.kind === 'held' ? await leaveOutUnwritable(context, run, acquired, []) : acquired;
   if (result.kind === 'refused') {
     // A member that rejected the request has no lock to release, and would reject that request too.
     const except = result.reasons.flatMap((reason) => (reason.code === 'lock-rejected' ? reason.members : []));
@@ -67,6 +70,32 @@ export async function acquireLease(context: RunContext, run: Run): Promise<Lease
   }
   await deps.failpoints.hit('after-marker');
   return result;
+}
+
+/** Records the members that the run goes without, in addition to `earlier`, or refuses if it needs their locks. */
+async function leaveOutUnwritable(
+  context: RunContext,
+  run: Run,
+  held: LeaseHeld,
+  earlier: readonly MemberName[],
+): Promise<LeaseHeld | LeaseRefused> {
+  const { deps, journal } = context;
+  const { unwritable = [] } = held;
+  const unlocked = [...earlier, ...memberNames(unwritable)];
+  const steps = run.plan.stages.flatMap((stage) => stage.steps);
+  if (!mayLeaveUnlocked(unlocked, listLockedMembers(context, run).length, steps))
+    return { kind: 'refused', reasons: unwritable };
+  const stored = await loadUnlockedMembers(context, run);
+  if (stored.join() === unlocked.join()) return held;
+  await deps.store.setMeta(META_KEYS.unlockedMembers(run.id), unlocked.join());
+  const added = unwritable.filter(({ member }) => !stored.includes(member));
+  if (added.length > 0) await journal.note([journal.entry('note', { code: 'text', text: formatUnlocked(added) })]);
+  return held;
+}
+
+async function loadUnlockedMembers({ deps, cluster }: RunContext, run: Run): Promise<readonly MemberName[]> {
+  const stored = (await deps.store.getMeta(META_KEYS.unlockedMembers(run.id)))?.split(',') ?? [];
+  return stored.flatMap((name) => cluster.members.find((member) => member.name === name)?.name ?? []);
 }
 
 /** Allows steps to be sent until the time `until`. */
@@ -94,7 +123,12 @@ export async function confirmLease(
   const recorded = Number(await store.getMeta(META_KEYS.leaseExpiry(run.id)));
   if (!Number.isFinite(recorded) || recorded <= 0) return markLeaseLost(context, run, [{ code: 'lease-lost' }]);
   if (recorded <= clock.nowMs()) return markLeaseLost(context, run, [{ code: 'lease-expired', until: recorded }]);
-  const result = await leaseClient.renew(buildRenewal(context, run, needMs));
+  const [renewal, unlocked] = [buildRenewal(context, run, needMs), await loadUnlockedMembers(context, run)];
+  const renewed = await leaseClient.renew({
+    ...renewal,
+    members: renewal.members.filter((name) => !unlocked.includes(name)),
+  });
+  const result = renewed.kind === 'held' ? await leaveOutUnwritable(context, run, renewed, unlocked) : renewed;
   if (result.kind === 'lost') {
     const lost = await markLeaseLost(context, run, result.reasons);
     // The lease is lost on at least one member. Release the run's remaining locks, so that they do not block a new

@@ -3,6 +3,7 @@
  * newer than this Lockstep, so unknown lines and unknown step groups are not errors.
  */
 import type { ProgramFacts } from '../../domain/observation/observation.ts';
+import { findOlderProgram } from '../older-programs.ts';
 import { getCodeHash } from '../program.ts';
 import { findLineValue, parseCount, splitLines } from './bytes.ts';
 import { getPartText, type ProbeParts } from './part.ts';
@@ -19,10 +20,12 @@ export function parseProgram(parts: ProbeParts): ProgramFacts | null {
   const code = findLineValue(lines, 'code') ?? '';
   if (uid === null || !CODE_HASH.test(code)) return null;
   const groups = findLineValue(lines, 'groups');
+  const older = findOlderProgram(code);
   return {
     uid,
     code,
     isCurrent: code === getCodeHash(),
+    ...(older && { older }),
     groups: groups === null ? null : [...new Set(groups.split(',').filter((name) => GROUP_NAME.test(name)))],
     isForced: findLineValue(lines, 'forced') === 'yes',
   };

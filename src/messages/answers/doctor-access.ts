@@ -3,11 +3,10 @@ import { assertNever } from '../../domain/common/assert-never.ts';
 import type { StepGroup } from '../../domain/enums/step-groups.ts';
 import type { FindingData } from '../../domain/message-params/finding-params.ts';
 import type { ClusterConfig, Member } from '../../domain/observation/cluster-config.ts';
-import type { FailedReach } from '../../domain/observation/observation.ts';
+import type { FailedReach, OlderProgram } from '../../domain/observation/observation.ts';
 import { formatMismatches, formatMissingMembersYaml } from '../findings/inventory.ts';
 import { listAll } from '../../text/grammar.ts';
 import {
-  formatUpdateCommand,
   formatPolicyLines,
   formatProbeHarm,
   formatRestartAfterUpdate,
@@ -15,6 +14,7 @@ import {
   POLICY_PATH,
   PROGRAM_PATH,
 } from '../member-access.ts';
+import { formatProgramUpdate } from '../../text/shell-commands.ts';
 import { formatSshCommand } from '../ssh/command.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 import { toSingleLine } from '../../domain/common/truncate.ts';
@@ -107,11 +107,15 @@ export function describeUnknownUser(): CheckText {
   return { detail: 'The probe did not report which user it ran as.', next: 'Run doctor again.' };
 }
 
-export function describeOutdatedProgram(checked: CheckedMember): CheckText {
+export function describeOutdatedProgram({ member }: CheckedMember, older?: OlderProgram): CheckText {
+  const port = member.port === 22 ? '' : `-p ${member.port} `;
   return {
-    detail: 'lockstep-member is outdated. It answers the probe, but refuses every step.',
-    next: 'To update all members with your own SSH login, run this in the directory of clusters.yaml:',
-    command: formatUpdateCommand(checked.cluster.name, checked.member),
+    detail:
+      older === undefined
+        ? 'lockstep-member is outdated. It answers the probe, but refuses every step.'
+        : `lockstep-member is from Lockstep ${older.release}. It runs every step except ${listAll(older.faultySteps.map((step) => `"${step}"`))}.`,
+    next: 'To update it, run this with your own login in place of ADMIN:',
+    command: formatProgramUpdate(`ssh ${port}ADMIN@${member.host}`),
   };
 }
 

@@ -166,7 +166,7 @@ export const MANUAL = {
   },
   'member-setup': {
     usage:
-      '[CLUSTER] [--access read-only|restricted] [--allow GROUPS] [--user NAME] [--from ADDRESSES] [--public-key FILE] [--remove] [--config FILE]',
+      '[CLUSTER] [--access read-only|restricted] [--allow GROUPS] [--user NAME] [--from ADDRESSES] [--public-key FILE] [--program-only] [--remove] [--config FILE]',
     brief: 'Print the script that sets up access on a member.',
     more: "Run the script as root on each member. It installs or updates Lockstep's user, key, sudo rule and program.",
     options: {
@@ -176,6 +176,7 @@ export const MANUAL = {
       '--user': "Lockstep's account on the member. Default: the cluster's ssh.user.",
       '--from': 'The addresses or networks from which the key may log in, separated by commas, or "any".',
       '--public-key': 'Authorize exactly the keys in this file and revoke all others. Default: add the configured key.',
+      '--program-only': 'Print the script that only updates the program. It needs no configuration and changes no key.',
       '--remove': "Print the script that removes Lockstep's access.",
     },
   },

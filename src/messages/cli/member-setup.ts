@@ -12,6 +12,10 @@ export const MEMBER_SETUP_ERRORS = {
     text: `--remove removes all of Lockstep's access, so it cannot be combined with --${option}.`,
     next: `Leave out either --remove or --${option}.`,
   }),
+  programOnlyWith: (): Hint => ({
+    text: '--program-only prints the same script for every member of every cluster, so it takes no other argument.',
+    next: 'lockstep member-setup --program-only',
+  }),
   invalidAccess: (typed: string): Hint => ({
     text:
       typed === 'shell'

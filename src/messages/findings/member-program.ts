@@ -27,22 +27,26 @@ export const PROGRAM_FINDING_MESSAGES: FindingMessages<
       `This happens if clusters.yaml has ssh.access: shell, which is the default, for a member that was set up with lockstep member-setup.`,
   }),
 
-  'program-outdated': ({ members, says: { harmful } }, pkg) => {
+  'program-outdated': ({ members, says: { harmful, unusable = members } }, pkg) => {
     const title = `lockstep-member is outdated on ${listTruncated(members)}`;
     const login = 'The update uses your own SSH login, so put USER@ before the host if that differs.';
+    const effect =
+      unusable.length === 0
+        ? 'Runs still work, except for those that need a step with a known fault.'
+        : `Every run with a step on ${listTruncated(unusable)} is refused until the program is updated, even a recovery.`;
     if (harmful === undefined) {
       return {
         title,
         cause:
           `The program on ${listTruncated(members)} was installed by a different version of Lockstep. ` +
-          `Status checks and monitoring still work, but every run is refused until it is updated, even a recovery. ${login}`,
+          `Status checks and monitoring work, but may lack newer checks. ${effect} ${login}`,
       };
     }
     return {
       title: `${title}, and can overload ${pkg.product}`,
       cause:
         `${formatProbeHarm(harmful, pkg)} Each status check and monitoring pass can cause this while a member is offline or slow. ` +
-        `Every run is refused until the program is updated, even a recovery. ${login}`,
+        `${effect} ${login}`,
     };
   },
 };

@@ -1,4 +1,7 @@
 /** Formats the effects of a plan in full, for an approver to read in the Details view. */
+import { groupBy } from '../../domain/common/group-by.ts';
+import { memberNames } from '../../domain/common/ids.ts';
+import { listTruncated } from '../../text/grammar.ts';
 import { type Plan, readProcedure } from '../../domain/plan/plan.ts';
 import { DAY_MS } from '../../domain/time/units.ts';
 import { formatPlanWarning } from './warnings.ts';
@@ -13,7 +16,11 @@ export interface PlanText extends EffectsText {
 export function formatPlan(plan: Plan): PlanText {
   const effects = getMessages(readProcedure(plan)).formatEffects?.(plan) ?? formatDescribedEffects(plan);
   const warnings = plan.warnings.map((one) => (typeof one === 'string' ? one : formatPlanWarning(plan, one)));
-  return { ...effects, warnings: [...effects.warnings, ...warnings], around: formatLockAndBackupNotes(plan) };
+  return {
+    ...effects,
+    warnings: [...effects.warnings, ...warnings, ...formatOlderPrograms(plan)],
+    around: formatLockAndBackupNotes(plan),
+  };
 }
 
 function formatDescribedEffects(plan: Plan): EffectsText {
@@ -26,6 +33,12 @@ function formatDescribedEffects(plan: Plan): EffectsText {
     details = [],
   } = getMessages(procedure).describe(plan, procedure);
   return { outage: downtime, instances, irreversible: [], rollback, warnings: [...warnings, ...details] };
+}
+
+function formatOlderPrograms({ olderPrograms = [] }: Plan): readonly string[] {
+  return groupBy(olderPrograms, ({ release }) => release).map(
+    (same) => `The steps on ${listTruncated(memberNames(same))} are run by lockstep-member ${same[0]?.release ?? ''}.`,
+  );
 }
 
 function formatLockAndBackupNotes({ around = [] }: Plan): readonly string[] {

@@ -32,6 +32,7 @@ const REFUSAL_MESSAGES: RefusalMessages<RefusalParams['of']> = {
   'program-unreported': formatAccessProblem,
   'groups-missing': formatAccessProblem,
   'no-group': formatAccessProblem,
+  'disk-unwritable': formatAccessProblem,
   ...MEMBER_REFUSALS,
   ...HEALTH_REFUSALS,
   ...VERSION_REFUSALS,

@@ -23,7 +23,7 @@ import { formatAccessDenied, formatValidApprovalCount } from '../access.ts';
 import { clockTime, shortTime, formatStrategyName } from '../cards/values.ts';
 import { formatUnfinishedRecovery } from '../../procedures/recover-quorum/messages.ts';
 import { formatPlanChange, formatPlanMismatch } from '../plan-changes.ts';
-import { listTruncated, plural } from '../../text/grammar.ts';
+import { listTruncated, plural, quoteOutput } from '../../text/grammar.ts';
 import { formatUnknownCode } from '../../text/unknown-code.ts';
 import { formatDuration, formatScheduledTime } from '../../text/time.ts';
 import { formatAutoStarted, formatInstanceOutcome, formatVerificationFailure } from './verification.ts';
@@ -338,7 +338,8 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
     'Finish or abort that run, or wait for the lock to expire. If that host is permanently gone, use "recover" with --take-over.',
   'no-marker': ({ member }, pkg) =>
     `${member} has an invalid lock file. Find out who created it, then remove it with "${formatShellCommand({ of: 'remove-lock' }, pkg)}".`,
-  'not-marked': ({ member, why }) => `The lock for this run could not be acquired on ${member} (${why}).`,
+  'not-marked': ({ member, why, error }) =>
+    `The lock for this run could not be acquired on ${member}${error === undefined ? ` (${why})` : `: ${quoteOutput(error)}`}.`,
   'lock-rejected': ({ members, rejection }) =>
     `The lock for this run could not be acquired on ${listTruncated(members)}, because ${formatRejection(rejection)}.`,
   silent: ({ member }) => `${member} did not respond.`,

@@ -1,4 +1,5 @@
 /** Formats the result of a step as one line. */
+import { formatProgramUpdate } from '../../text/shell-commands.ts';
 import { toDisplayName } from '../../domain/common/person.ts';
 import type { Rejection, StepNote } from '../../domain/message-params/run-details.ts';
 import { formatSetupCommand, POLICY_PATH } from '../member-access.ts';
@@ -25,11 +26,11 @@ export function formatRejection(rejection: Rejection): string {
         ? `no step group is allowed there. Add a line "allow GROUP" to ${POLICY_PATH} for each group that the plan needs`
         : `the member does not allow the step group "${rejection.group}". Add the line "allow ${rejection.group}" to ${POLICY_PATH} there`;
     case 'outdated':
-      return `lockstep-member is not the version that was approved. ${formatUpdateHint(rejection.cluster)}`;
+      return `lockstep-member is not the version that was approved. ${UPDATE_HINT}`;
     case 'unknown-command':
-      return `lockstep-member does not know this command. ${formatUpdateHint(rejection.cluster)}`;
+      return `lockstep-member does not know this command. ${UPDATE_HINT}`;
     case 'bad-argument':
-      return `lockstep-member rejected ${rejection.key === null ? 'an argument' : `the argument "${rejection.key}"`}, probably because it is outdated. ${formatUpdateHint(rejection.cluster)}`;
+      return `lockstep-member rejected ${rejection.key === null ? 'an argument' : `the argument "${rejection.key}"`}, probably because it is outdated. ${UPDATE_HINT}`;
     case 'program-missing':
       return `lockstep-member is not installed. Install it with "${formatSetupCommand(rejection.cluster)}"`;
     case 'forced-command':
@@ -39,9 +40,7 @@ export function formatRejection(rejection: Rejection): string {
   }
 }
 
-function formatUpdateHint(cluster: string): string {
-  return `Update it with "${formatSetupCommand(cluster)}"`;
-}
+const UPDATE_HINT = `Update it with "${formatProgramUpdate()}"`;
 
 const HOST_KEY_MESSAGES: Readonly<Record<string, string>> = {
   changed: 'the host key has changed',

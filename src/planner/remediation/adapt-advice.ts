@@ -21,7 +21,7 @@ export function adaptAdvice({ cluster, observation, releases, diagnosis }: Snaps
     run === null || run.waitsFor?.kind === 'start'
       ? steps.map((step) => applyAccess(context, cluster, step))
       : applyRun(context, steps, run);
-  return { ...diagnosis, remediation: withUnblockingFirst(adapted) };
+  return { ...diagnosis, remediation: withProgramUpdate(context, cluster, adapted) };
 }
 
 /** Returns what `status`, `explain` and monitoring report. */
@@ -48,8 +48,10 @@ export function toManualStep<T extends Advice>(context: PlannerContext, step: T)
 function applyAccess(context: PlannerContext, cluster: ClusterAccess, step: RemediationStep): RemediationStep {
   const request = findRequest(step);
   if (request === null) return step;
-  // An outdated program has a step of its own.
-  const denied = findRequestAccessProblems(context, cluster, request).filter(({ of }) => !of.startsWith('program-'));
+  // An outdated program and a disk have steps of their own.
+  const denied = findRequestAccessProblems(context, cluster, request).filter(
+    ({ of }) => !of.startsWith('program-') && of !== 'disk-unwritable',
+  );
   if (denied.length === 0) return step;
   if (isRoutine(step)) return toManualStep(context, step);
   if (step.lockstep.role !== 'performs') return { ...step, denied };
@@ -99,16 +101,25 @@ function waitsForRun(step: RemediationStep, run: ActiveRun): boolean {
   return !isRoutine(step) || (run.waitsFor !== undefined && !step.isOptional);
 }
 
-/** A step without which every run is refused is required, and the steps that plan a run wait for it. */
-function withUnblockingFirst(steps: readonly RemediationStep[]): readonly RemediationStep[] {
-  const unblocking = steps.find(unblocksRuns);
-  if (unblocking === undefined) return steps;
-  const plansRun = (step: RemediationStep): boolean =>
-    findRequest(step) !== null && step.lockstep.role !== 'last-resort';
-  const need = { need: 'current-program', members: unblocking.members, isMet: false } as const;
+/** The update of an outdated program is required. It goes before the steps whose run needs it, and after the others. */
+function withProgramUpdate(
+  context: PlannerContext,
+  cluster: ClusterAccess,
+  steps: readonly RemediationStep[],
+): readonly RemediationStep[] {
+  const update = steps.find(unblocksRuns);
+  if (update === undefined) return steps;
   const others = steps
-    .filter((step) => step !== unblocking)
-    .map((step) => (plansRun(step) ? { ...step, needs: [...step.needs, need], isReady: false } : step));
-  const at = others.findIndex((step) => step.isOptional || plansRun(step));
-  return others.toSpliced(at === -1 ? others.length : at, 0, { ...unblocking, isOptional: false });
+    .filter((step) => step !== update)
+    .map((step): RemediationStep => {
+      const request = step.lockstep.role === 'last-resort' ? null : findRequest(step);
+      const problems = request === null ? [] : findRequestAccessProblems(context, cluster, request);
+      const members = problems.flatMap((problem) => (problem.of === 'program-outdated' ? problem.members : []));
+      if (members.length === 0) return step;
+      return { ...step, needs: [...step.needs, { need: 'current-program', members, isMet: false }], isReady: false };
+    });
+  const at = others.findIndex(
+    ({ isOptional, needs }) => isOptional || needs.some(({ need }) => need === 'current-program'),
+  );
+  return others.toSpliced(at === -1 ? others.length : at, 0, { ...update, isOptional: false });
 }

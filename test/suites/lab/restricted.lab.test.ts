@@ -246,7 +246,7 @@ describe('a member that does not allow the run', () => {
       fault: 'the program is outdated',
       client: 'openssh',
       command: `sed -i 's/^CODE_HASH=.*/CODE_HASH=${'0'.repeat(64)}/' /usr/local/bin/lockstep-member`,
-      advice: 'lockstep member-setup lab',
+      advice: 'lockstep member-setup --program-only',
     },
   ] as const)('changes nothing if $fault after approval, and continues once it is fixed', async (testCase) => {
     await begin('downgraded-all', testCase.client, ['database']);

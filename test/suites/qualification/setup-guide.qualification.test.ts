@@ -84,6 +84,7 @@ test('one command leads from an empty directory to the status, and the other sec
   await lab.must('m1', "sed -i 's/^VERSION=.*/VERSION=0.0.1/' /usr/local/bin/lockstep-member");
   expect(await succeed(workstation.run(requireBlock('update')))).toMatch(/^changed\n$/m);
   expect(await succeed(workstation.run(requireBlock('update')))).toMatch(/^unchanged\n$/m);
+  expect(await succeed(workstation.run(requireBlock('program')))).toMatch(/^unchanged\n$/m);
   expect(await readPolicy('m1')).toBe('service database snap');
 
   await succeed(workstation.run('cp prod.key old.key'));

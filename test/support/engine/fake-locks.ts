@@ -11,6 +11,8 @@ export interface FakeLocks {
   readonly held: Map<string, { readonly owner: string; readonly until: number }>;
   /** The members that do not respond. */
   readonly silent: Set<string>;
+  /** The members that cannot write a new lock. */
+  readonly unwritable: Set<string>;
   readonly asked: string[];
   /** Whether the member's lock allows the call, as `require_lock` decides on a real member. */
   permits(member: string, call: FakeCall): boolean;
@@ -20,7 +22,12 @@ export interface FakeLocks {
 const LEASE_TTL_MS = 1_800_000;
 
 export function createFakeLocks(clock: Clock): FakeLocks {
-  const world: Omit<FakeLocks, 'of' | 'permits'> = { held: new Map(), silent: new Set(), asked: [] };
+  const world: Omit<FakeLocks, 'of' | 'permits'> = {
+    held: new Map(),
+    silent: new Set(),
+    unwritable: new Set(),
+    asked: [],
+  };
   return {
     ...world,
     permits(member, { requiredLock, mode }) {
@@ -68,7 +75,11 @@ export function createFakeLocks(clock: Clock): FakeLocks {
         const lockedByOthers = reachable.filter((name) => !isFree(name));
         const isForeign = (by: string | undefined): boolean => by !== undefined && !by.startsWith(`${installation} `);
         const takenOver = reachable.filter((name) => isFree(name) && isForeign(world.held.get(name)?.owner));
-        for (const name of reachable.filter(isFree)) world.held.set(name, { owner, until });
+        const unwritable = reachable
+          .filter((name) => isFree(name) && world.unwritable.has(name))
+          .map((member) => ({ code: 'not-marked', member, why: 'write', error: 'No space left on device' }));
+        for (const name of reachable)
+          if (isFree(name) && !world.unwritable.has(name)) world.held.set(name, { owner, until });
 
         /** Returns the owners that are finished runs of this installation, whose locks are stale. */
         async function findFinishedOwners(owners: readonly string[]): Promise<ReadonlySet<string>> {
@@ -89,7 +100,7 @@ export function createFakeLocks(clock: Clock): FakeLocks {
           };
         }
         const silent = members.filter((name) => world.silent.has(name));
-        return { kind: 'held', until, takenOver, silent };
+        return { kind: 'held', until, takenOver, silent, unwritable };
       },
       async pruneBackups(_cluster, _members, runs) {
         world.asked.push(`prune ${runs.join(' ')}`);

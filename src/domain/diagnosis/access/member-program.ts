@@ -34,12 +34,11 @@ function checkRoot(context: DiagnosisContext): readonly Finding[] {
 /** An outdated program still answers the probe. See the trait `blocksRuns`. */
 function checkOutdated(context: DiagnosisContext): readonly Finding[] {
   const affected = context.reached.filter(({ facts }) => facts.program?.isCurrent === false);
-  if (affected[0] === undefined) return [];
-  const { host, port } = affected[0].observation;
+  const unusable = memberNames(affected.filter(({ facts }) => facts.program?.older === undefined));
   const harmful = memberNames(affected.filter(({ facts }) => hasHarmfulProbe(facts.program)));
   return reportIfAny(affected, {
     kind: 'program-outdated',
-    says: { cluster: context.cluster, via: { host, port }, ...(harmful.length === 0 ? {} : { harmful }) },
+    says: { cluster: context.cluster, unusable, ...(harmful.length === 0 ? {} : { harmful }) },
     severity: 'info',
     evidence: programEvidence(affected, ({ code }) => ({ shows: 'program', code })),
   });

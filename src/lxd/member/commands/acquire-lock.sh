@@ -80,12 +80,12 @@ is_holder_preempted() {
 }
 
 # The file is written under another name first, so that no reader sees half a line. A new lock is put in place with
-# `ln`, which fails instead of overwriting a file.
+# `ln`, which fails instead of overwriting a file. Unlike the shell, `cat` says why a write has failed.
 write_lock_file() {
   lock_draft="$LOCKSTEP_DIR/.marker.$run_id"
   rm -f "$lock_draft"
-  printf 'lockstep-marker 1 %s %s %s %s %s\n' "$installation" "$run_id" "$expires_at" "$acquired_at" "$requester" \
-    >"$lock_draft" && chmod 0600 "$lock_draft" && sync "$lock_draft" || discard_lock_draft write
+  printf 'lockstep-marker 1 %s %s %s %s %s\n' "$installation" "$run_id" "$expires_at" "$acquired_at" "$requester" |
+    cat >"$lock_draft" && chmod 0600 "$lock_draft" && sync "$lock_draft" || discard_lock_draft write
   if [ "$acquisition" = placed ]; then
     ln "$lock_draft" "$LOCK_FILE" || discard_lock_draft link
     rm -f "$lock_draft"

@@ -102,14 +102,14 @@ function listSetups({ input }: PlannerContext, members: readonly MemberName[]): 
 }
 
 function draftProgramUpdate(
-  { members, product, says: { cluster, via, harmful } }: Subject<'program-outdated'>,
+  { members, names, product, says: { harmful } }: Subject<'program-outdated'>,
   context: PlannerContext,
 ): StepDraft {
-  const update = draftAccess(
-    members,
-    `From the directory of clusters.yaml, update lockstep-member on all members${harmful === undefined ? ', or every run is refused' : ' now'}`,
-    via === undefined ? [] : [{ member: null, run: { of: 'update-members', cluster, host: via } }],
-  );
+  const hosts = context.input.observation.members
+    .filter(({ member }) => members.includes(member))
+    .map(({ host, port }) => ({ host, port }));
+  const text = `Update lockstep-member on ${names}${harmful === undefined ? '' : ' now'}, with your own SSH login`;
+  const update = draftAccess(members, text, [{ member: null, run: { of: 'update-program', hosts } }]);
   const restart = `After the update, restart ${product} with the restart command, or by hand on one member at a time, each time once all are online (instances keep running)`;
   const all = memberNames(context.reached);
   return harmful === undefined ? update : { ...update, choices: [buildPart(restart, all, { of: 'reload' })] };

@@ -47,10 +47,10 @@ test('the numbers of commands', () => {
     ...rows,
   ]).toMatchInlineSnapshot(`
     [
-      "71 commands with 108 lines",
-      "snap: 102 printed, 84 run, 18 cannot run",
-      "incus: 81 printed, 79 run, 2 cannot run",
-      "lxd: 82 printed, 73 run, 9 cannot run",
+      "72 commands with 109 lines",
+      "snap: 103 printed, 85 run, 18 cannot run",
+      "incus: 82 printed, 80 run, 2 cannot run",
+      "lxd: 83 printed, 74 run, 9 cannot run",
     ]
   `);
 });
@@ -97,6 +97,7 @@ describe('a command line with sudo', () => {
   const EXEMPT = [
     'text/shell-commands.ts',
     // Lockstep runs these itself.
+    'text/dead-host-commands.ts',
     'lxd/envelope.ts',
     'simulator/',
     // A list of program names.
@@ -108,7 +109,7 @@ describe('a command line with sudo', () => {
     'messages/member-access.ts',
   ];
 
-  test('is built only in shell-commands.ts', () => {
+  test('is built only in the files of the printed commands', () => {
     const files = readdirSync(SOURCE, { recursive: true, encoding: 'utf8' }).filter(
       (path) => path.endsWith('.ts') && !EXEMPT.some((prefix) => path.startsWith(prefix)),
     );

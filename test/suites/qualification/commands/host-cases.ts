@@ -72,6 +72,11 @@ async function installProgram(s: Session): Promise<void> {
   await s.pasteOnWorkstation(workstation, { of: 'set-up-member', cluster: 'prod', host: { host: 'm2', port: 22 } });
   expect(await s.lab.must('m2', `sha256sum ${program}`)).toBe(checksum);
 
+  await s.lab.must('m2', `echo '# another version' >>${program}`);
+  const hosts = ['m1', 'm2'].map((host) => ({ host, port: 22 }));
+  await s.pasteOnWorkstation(workstation, { of: 'update-program', hosts });
+  expect(await s.lab.must('m2', `sha256sum ${program}`)).toBe(checksum);
+
   await s.lab.must('m3', `echo '# another version' >>${program}`);
   await s.pasteOnWorkstation(workstation, { of: 'update-members', cluster: 'prod', host: { host: 'm1', port: 22 } }, [
     [/now\? \(yes or no\)/, 'yes'],
@@ -85,7 +90,7 @@ export const HOST_CASES: readonly CommandCase[] = [
     variants: [
       ...Object.keys(SHOWN).map((what) => `inspect:${what}`),
       ...['install-packages', 'dump', 'back-up-database', 'remove-lock', 'remove-transfers'],
-      ...['set-healing', 'set-up-member', 'update-members'],
+      ...['set-healing', 'set-up-member', 'update-program', 'update-members'],
     ],
     async run(s) {
       await inspect(s);

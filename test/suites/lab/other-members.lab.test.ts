@@ -1,0 +1,87 @@
+/**
+ * Repairs on real daemons in restricted mode, while another member has an older program or a disk that takes no write.
+ *
+ * @covers src/cli/member-setup src/domain/policy/member-access.ts src/engine/lease src/lxd/older-programs.ts
+ */
+import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { buildSetupScript } from '../../../src/cli/member-setup/script.ts';
+import { PROGRAM_PATH } from '../../../src/lxd/program.ts';
+import { setUpAccess } from '../../support/lab/access.ts';
+import { expectClusterRecovered } from '../../support/lab/assertions.ts';
+import { cleanUpTest, newDirectory, readWorkloadPids } from '../../support/lab/cluster.ts';
+import { formatConsoleResult, getRunCardJson, requireLastData, runConsole } from '../../support/lab/console.ts';
+import { PREVIOUS_PROGRAM } from '../../support/member/previous-program.ts';
+import { type Lab, startLab } from '../../tools/lab/lab.ts';
+import { REVISIONS } from '../../tools/lab/machines.ts';
+
+const LOCK_FILE = '/var/snap/lxd/common/lockstep/marker';
+const LIST_ACCESS = 'cat /var/lib/lockstep-member/.ssh/authorized_keys /etc/lockstep/member.conf';
+
+let lab: Lab;
+
+beforeAll(async () => {
+  lab = await startLab();
+});
+afterEach(cleanUpTest);
+afterAll(() => lab?.down());
+
+async function begin(scenario: 'downgraded-all' | 'healthy') {
+  await lab.scenario(scenario);
+  const [config, data] = [await setUpAccess(lab, 'restricted'), newDirectory()];
+  return (...commands: readonly string[]) => runConsole({ config, data, as: 'alice', commands });
+}
+
+const installPrevious = (member: string) =>
+  lab.runOnDisk(member, `cat >${PROGRAM_PATH} <<'END_OF_PROGRAM'\n${PREVIOUS_PROGRAM}END_OF_PROGRAM\n`);
+
+function expectSucceeded(end): void {
+  expect(requireLastData(end, 'run').state, `${formatConsoleResult(end)}\n${getRunCardJson(end)}`).toBe('succeeded');
+}
+
+test.for([[['m1', 'm2', 'm3']], [['m2']]])('the recovery works with the previous program on %j', async ([older]) => {
+  const type = await begin('downgraded-all');
+  await Promise.all(older.map(installPrevious));
+  const pids = await readWorkloadPids(lab);
+  expectSucceeded(await type('recover lab', '/as bob', 'approve'));
+  await expectClusterRecovered(lab, REVISIONS['501'].extensions);
+  expect(await readWorkloadPids(lab)).toEqual(pids);
+
+  const access = await lab.must('m2', LIST_ACCESS);
+  await Promise.all(older.map((member) => lab.runOnDisk(member, buildSetupScript({ action: 'update' }, '9.9.9'))));
+  expect(await lab.must('m2', `${PROGRAM_PATH} version`)).toContain('9.9.9');
+  expect(await lab.must('m2', LIST_ACCESS)).toBe(access);
+  const { findings } = requireLastData(await type('status lab'), 'status');
+  expect(findings.map(({ kind }) => kind)).not.toContain('program-outdated');
+});
+
+const DISK_FAULTS = {
+  full: { code: 'disk-low', error: /No space left on device/, inject: () => lab.fillDisk('m2', 0) },
+  'read-only': {
+    code: 'disk-read-only',
+    error: /Read-only file system/,
+    // A file system with open files cannot be remounted, but a new mount on top of it has none.
+    inject: () => lab.must('m2', 'mount --bind /var/snap /var/snap && mount -o remount,bind,ro /var/snap'),
+  },
+};
+
+test.for(Object.keys(DISK_FAULTS))("m1 is repaired while m2's disk is %s", async (name) => {
+  const { code, error, inject } = DISK_FAULTS[name];
+  const type = await begin('healthy');
+  await lab.must('m1', 'kill -TERM "$(cat /var/snap/lxd/common/lxd.pid)"');
+  await lab.waitUntil(
+    'LXD has stopped on m1',
+    async () => (await lab.sh('m1', 'systemctl is-active snap.lxd.daemon.service')).code !== 0,
+  );
+  await inject();
+  const pids = await readWorkloadPids(lab);
+  try {
+    expect(requireLastData(await type('hold lab'), 'refusal').reasons.map((reason) => reason.code)).toContain(code);
+    const end = await type('restart lab m1', '/as bob', 'approve', 'timeline lab');
+    expectSucceeded(end);
+    expect(JSON.stringify(requireLastData(end, 'timeline'))).toMatch(error);
+    await lab.must('m1', `lxd waitready --timeout 5 && test ! -e ${LOCK_FILE}`);
+    expect(await readWorkloadPids(lab)).toEqual(pids);
+  } finally {
+    if (name === 'read-only') await lab.must('m2', 'umount -l /var/snap');
+  }
+});
