@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { assessHealth } from '../../../src/domain/diagnosis/health.ts';
 import { DAY_MS } from '../../../src/domain/time/units.ts';
 import { applyAcceptances, diagnose } from '../../../src/planner/triage.ts';
+import { META_KEYS } from '../../../src/ports/meta-keys.ts';
 import { injectFault } from '../../tools/explorer/hosts.ts';
 import { play, startSimulated } from './simulated.ts';
 
@@ -86,4 +87,23 @@ test('a daemon that has just stopped after a quiet hour is not taken for a secon
   world.sight.stepS = 5;
   await play(world, 'start', 'm3 is stopped');
   expect(await world.monitor.listIncidents()).toMatchObject([{ title: 'LXD is stopped on m3' }]);
+});
+
+test('time without any reachable member is named, and is not healthy', async () => {
+  const world = await startSimulated();
+  await play(world, 'start', "Lockstep's link is cut");
+  await play(world, 'end', "Lockstep's link is cut");
+  expect((await readStatus(world, '--since 1h'))[1].text).toMatch(
+    /unreachable or could not be fully checked for 1 min/,
+  );
+});
+
+test('after a restore, an outage that the backup knew of is reported again', async () => {
+  const world = await startSimulated();
+  const { monitor } = world;
+  await play(world, 'start', 'm3 crashes');
+  await monitor.deps.store.setMeta(META_KEYS.restoredAt, String(monitor.deps.clock.nowMs()));
+  monitor.restart();
+  await monitor.watch(3);
+  expect(monitor.events.map(({ event }) => event)).toEqual(['incident.opened', 'incident.updated']);
 });
