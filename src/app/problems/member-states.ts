@@ -16,12 +16,16 @@ import { formatMemberStateChange, formatRevisionChange } from '../../messages/pr
 export interface MemberStateSnapshot {
   /** End time of the probe, in ms since the epoch. */
   readonly at: number;
+  /** Its start. A probe can wait long for one member after it has read another. Lockstep 0.5.0 has not stored it. */
+  readonly startedAt?: number | undefined;
   /** Each member's state at the end of the probe, by member name. */
   readonly states: Readonly<Record<string, MemberState>>;
   /** The LXD revision and version that each member had installed when it last responded, by member name. */
   readonly revisions: Readonly<Record<string, Installed>>;
   /** The members whose daemon runs but has no quorum. Their state is `waiting`. */
   readonly withoutQuorum: readonly string[];
+  /** When each member was last read whose state is only carried over, because it is busy with a step. */
+  readonly lastReadAt?: Readonly<Record<string, number>> | undefined;
 }
 
 interface Installed {
@@ -57,10 +61,20 @@ export function computeMemberStates(
   );
   return {
     at: observation.endedAt,
+    startedAt: observation.startedAt,
     states: Object.fromEntries(states),
     revisions: { ...before?.revisions, ...Object.fromEntries(revisions) },
     withoutQuorum,
+    ...(before !== null &&
+      busy.length > 0 && {
+        lastReadAt: Object.fromEntries(busy.map((member) => [member, getReadTime(before, member)])),
+      }),
   };
+}
+
+/** Returns the earliest time at which the member can have shown the snapshot's state. */
+function getReadTime({ lastReadAt, startedAt, at }: MemberStateSnapshot, member: string): number {
+  return lastReadAt?.[member] ?? startedAt ?? at;
 }
 
 /** A daemon reports that it is ready even without a leader, for example after its removal or the loss of the voters. */
@@ -97,8 +111,6 @@ export function withStepObservations(
 
 interface ProbePair {
   readonly before: MemberStateSnapshot | null;
-  /** When the probe `before` started. It can wait long for one member after it has read another. */
-  readonly beforeStartedAt?: number | undefined;
   readonly now: MemberStateSnapshot;
   /** The member states that a run's steps observed between the probes `before` and `now`, oldest first. */
   readonly observations: readonly StateObservation[];
@@ -110,7 +122,7 @@ interface ProbePair {
  */
 export function memberStateEntries(
   cluster: ClusterName,
-  { before, beforeStartedAt, now, observations }: ProbePair,
+  { before, now, observations }: ProbePair,
   members: readonly MemberName[],
 ): readonly NewTimelineEntry[] {
   return members.flatMap((member) => {
@@ -122,7 +134,7 @@ export function memberStateEntries(
       state === 'waiting' && now.withoutQuorum.includes(member) ? ({ finding: 'quorum-lost' } as const) : {};
     const at = step?.state === state ? step.at : now.at;
     const entry = buildOwnEntry(cluster, 'member-state', at, formatMemberStateChange(member, { state, ...cause }));
-    const since = sinceField(step, state, before?.states[member] === undefined ? null : (beforeStartedAt ?? before.at));
+    const since = sinceField(step, state, before?.states[member] === undefined ? null : getReadTime(before, member));
     return [{ ...entry, member, state, ...cause, ...since }];
   });
 }

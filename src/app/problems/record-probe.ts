@@ -106,11 +106,7 @@ async function recordChanges(
     ...buildEndedEntries(interval, before, ended),
     ...buildLapsedEntries(interval, before, record),
     ...appeared.map((finding) => buildAppearedEntry(interval, finding, getPackaging(diagnosis))),
-    ...memberStateEntries(
-      cluster.name,
-      { before: members, beforeStartedAt: before.probe?.startedAt, now: states, observations: stepObservations },
-      names,
-    ),
+    ...memberStateEntries(cluster.name, { before: members, now: states, observations: stepObservations }, names),
     ...revisionEntries(cluster.name, members, states, names),
     ...buildImpactEntries(interval, summarizeImpact(before), summarizeImpact(record)),
   ];

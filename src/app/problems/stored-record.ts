@@ -93,7 +93,7 @@ function describeContent({ record, members, next }: StoredRecord): string {
   return sha256(
     JSON.stringify([
       { ...record, problems, probe: null, periods: record.periods.at(-1)?.from },
-      { ...members, at: 0 },
+      { ...members, at: 0, startedAt: 0 },
       next,
     ]),
   );
@@ -101,6 +101,8 @@ function describeContent({ record, members, next }: StoredRecord): string {
 
 const MEMBERS = z.object({
   at: z.number(),
+  startedAt: z.number().optional(),
+  lastReadAt: lenientRecord(z.number()).optional(),
   states: lenientRecord(z.enum(MEMBER_STATES)),
   revisions: lenientRecord(z.object({ revision: z.string(), version: z.string().nullable().catch(null) })).catch({}),
   withoutQuorum: z.array(z.string()).catch([]),

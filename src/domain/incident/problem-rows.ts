@@ -71,7 +71,7 @@ export function listProblemRows(
     .toSorted((a, b) => a.from - b.from);
 }
 
-/** A state that one probe has seen on a member's way back, such as its start, is part of the problem before it. */
+/** A short state on a member's way back, such as its start, is part of the problem before it. */
 function dropPassing(rows: readonly ProblemRow[]): readonly ProblemRow[] {
   const ends = new Set(
     rows.flatMap(({ members, from, end }) =>
@@ -79,7 +79,7 @@ function dropPassing(rows: readonly ProblemRow[]): readonly ProblemRow[] {
     ),
   );
   const isPassing = ({ members, from, end }: ProblemRow): boolean =>
-    end !== null && end.lastSeenAt <= from && members.some((name) => ends.has(`${name} ${from}`));
+    end !== null && end.lastSeenAt - from < TOGETHER_MS && members.some((name) => ends.has(`${name} ${from}`));
   return rows.filter((row) => !isPassing(row));
 }
 

@@ -1,4 +1,5 @@
 /** Keeps a cluster from looking better only because an open problem is out of sight. */
+import { isDeclaredDead } from '../cluster/history.ts';
 import { groupBy } from '../common/group-by.ts';
 import { memberNames } from '../common/ids.ts';
 import type { DiagnosisContext } from '../diagnosis/diagnosis-context.ts';
@@ -24,8 +25,11 @@ export function withUnverified(context: DiagnosisContext, diagnosis: Diagnosis):
     (worst, { severity, accepted }) => Math.max(worst, accepted ? 0 : RANKS[severity]),
     0,
   );
+  // A member that was declared dead has a problem of its own, and is not expected to be read again.
+  const dead = new Set<string | null>(memberNames(context.members.filter(isDeclaredDead)));
   const unverified = unknown.filter(
-    ({ kind, severity, accepted }) =>
+    ({ kind, member, severity, accepted }) =>
+      !dead.has(member) &&
       isFindingKind(kind) &&
       getFindingTraits(kind).inconclusive !== true &&
       RANKS[severity] > shownRank &&

@@ -127,6 +127,18 @@ test('a member that is busy with a step keeps its state and its instances', asyn
   expect(await monitor.listEntries()).toEqual(before);
 });
 
+test('a member that fails while it is busy with a step is dated from its last reading', async () => {
+  const world = await startSimulated();
+  const { monitor, sight } = world;
+  const readAt = monitor.deps.clock.nowMs();
+  sight.busy = ['m3'];
+  await play(world, 'start', 'm3 loses power');
+  sight.busy = [];
+  await monitor.watch();
+  const [{ since }] = (await monitor.listEntries({ kind: 'member-state' })).filter(({ state }) => state !== 'serving');
+  expect(since).toBeLessThanOrEqual(readAt);
+});
+
 test('only a heartbeat after the first SSH failure shows that a host is running', async () => {
   const { simulation, monitor } = await startSimulated();
   injectFault(simulation, simulation.member('m2'), 'ssh lost');
