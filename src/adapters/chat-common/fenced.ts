@@ -13,6 +13,8 @@ export interface FencedPart {
   readonly isUnfenced: boolean;
   /** Set on long command output, which the platform may hide behind "see more". */
   readonly isCollapsible?: boolean;
+  /** Set on commands to paste, which are useless without their end. */
+  readonly isVerbatim?: boolean;
 }
 
 export function wrapInFence(lines: readonly string[]): string {

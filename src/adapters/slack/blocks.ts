@@ -161,6 +161,7 @@ function renderCode(block: Extract<Block, { kind: 'code' }>): BlockParts {
     const note = `${title === '' ? escapeText(name) : title} ${SLACK_DELIVERY.tooLongToShow(lines.length)}`;
     return { parts: [{ kind: 'note', text: note }], folded: [`${lines.length} lines of ${name}`] };
   }
-  const isCollapsible = block.isVerbatim !== true && lines.length > MAX_EXPANDED_OUTPUT_LINES;
-  return { parts: [{ kind: 'fenced', title, lines, name, isUnfenced: false, isCollapsible }], folded: [] };
+  const isVerbatim = block.isVerbatim === true;
+  const isCollapsible = !isVerbatim && lines.length > MAX_EXPANDED_OUTPUT_LINES;
+  return { parts: [{ kind: 'fenced', title, lines, name, isUnfenced: false, isCollapsible, isVerbatim }], folded: [] };
 }

@@ -112,7 +112,9 @@ function shrink(item: FitItem<MessagePart>, limit: number): void {
 function shrinkFence(item: FitItem<MessagePart>, part: FencedPart, limit: number): void {
   const title = truncateEscaped(part.title, 250);
   const available = limit - FENCE_OVERHEAD - title.length - 1;
-  const kept = keepLeadingLines(part.lines, available, (line) => truncateEscaped(line, MAX_LINE_LENGTH));
+  const kept = keepLeadingLines(part.lines, available, (line) =>
+    part.isVerbatim === true ? line : truncateEscaped(line, MAX_LINE_LENGTH),
+  );
   const [first = ''] = part.lines;
   // An empty code fence is valid, but Slack rejects an empty text block.
   const isEmpty = kept.lines.length === 0 && part.isUnfenced;
