@@ -36,7 +36,7 @@ import { formatConsoleResult, requireLastData, runConsole } from '../support/lab
 import { SILENT_LOG } from '../support/system/silent-log.ts';
 import { expectWorking, FAULT_CASES, injectFaults, listRepairs, type FaultCase } from './faults.ts';
 import { onEachPackaging, OPERATION_CASES } from './faults.ts';
-import { INSPECTION } from './model-shell.ts';
+import { beginFence, FENCE_SCRIPT, INSPECTION } from './model-shell.ts';
 
 /** How much simulated time a daemon that can start needs to become ready, including a retry to find a leader. */
 const START_MS = 5000;
@@ -79,11 +79,13 @@ function createLocalTransport(layout: SimulatorLayout): Transport {
 /** Runs the command with the product's paths inside the member's root. On the workstation, `ssh` enters a member's root. */
 async function runCommand(
   layout: SimulatorLayout,
-  { info }: Simulator,
+  { info, world }: Simulator,
   member: string | null,
-  command: string,
+  line: string,
 ): Promise<CommandResult> {
-  if (INSPECTION.test(command)) return { code: 0, output: '' };
+  if (INSPECTION.test(line)) return { code: 0, output: '' };
+  const target = world.state.members.find(({ name }) => name === member);
+  const command = FENCE_SCRIPT.test(line) ? beginFence(world, target, line) : line;
   const hosts = info.members.map(
     ({ name, host, port }) => `'-p ${port} ${host}') root=${shellQuote(layout.rootOf(name))} ;;`,
   );

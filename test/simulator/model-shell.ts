@@ -2,8 +2,10 @@
 import { basename } from 'node:path';
 import { getPackaging } from '../../src/domain/observation/packaging.ts';
 import { killDaemon } from '../../src/simulator/model/advance.ts';
+import { endInstances } from '../../src/simulator/model/daemon.ts';
 import { removeMember } from '../../src/simulator/model/membership.ts';
-import { getGroup } from '../../src/simulator/model/world.ts';
+import type { SimulatedMember } from '../../src/simulator/model/types.ts';
+import { getGroup, recordImpact, type World } from '../../src/simulator/model/world.ts';
 import type { CommandResult } from '../support/contract/follow-advice.ts';
 import { callTool } from './model-probe.ts';
 import { servesDatabase } from './model-readers.ts';
@@ -20,7 +22,7 @@ const QUERY =
 /** The commands that erase a member and join it again. The model cannot play them. */
 export const REINSTALLATION = /--purge |apt-get purge |snap install | cluster add |(?:lxd|admin) (?:init|recover)$/;
 const RESTORE_BACKUP = /^sudo sh -c '.*\/lockstep\/(\w+)\b.*database\.tgz/;
-const STOP_AND_KILL = /^sudo sh -c '.*kill -STOP \$p; \(sleep (\d+); kill -9 \$p\) & (snap stop .*?) && exit;/;
+export const FENCE_SCRIPT = /^sudo sh -c '.*; echo Fenced\.'$/;
 const FREEZE_AND_STOP = /^sudo sh -c 'u=(\S+); .*kill -STOP \$p; .* echo crashed >state /;
 const SCRIPT = /^sudo sh -c 'u=(\S+); (.*)'$/;
 const BACKUP = /database\.saved-|sql global \.dump|-cf certificate\.saved/;
@@ -114,17 +116,11 @@ function runSimpleCommand(simulation: Simulation, name: string, command: string)
     if (command.includes('echo shutdown >')) disk.write(`${disk.paths.common}/state`, 'shutdown\n');
     return SUCCESS;
   }
-  const [, killAfterS, stop] = STOP_AND_KILL.exec(command) ?? [];
-  if (stop !== undefined) killDaemon(world, member, 'STOP');
-  const expanded = (stop ?? command).replace(
-    /\$\(sudo cat \/(\S+)\)/,
-    (_, path: string) => disk.read(path)?.trim() ?? '',
-  );
+  const expanded = command.replace(/\$\(sudo cat \/(\S+)\)/, (_, path: string) => disk.read(path)?.trim() ?? '');
   const words = (expanded.match(/"[^"]*"|\S+/g) ?? []).map((word) => word.replaceAll('"', ''));
   const [tool, ...argv] = words[0] === 'sudo' ? words.slice(1) : words;
   const reply = callTool(world, member, [basename(tool), ...argv]);
   for (let seconds = 0; seconds < COMMAND_TIMEOUT_S; seconds += 1) {
-    if (seconds === Number(killAfterS)) killDaemon(world, member, 'KILL');
     const result = typeof reply === 'function' ? reply() : reply;
     if (result !== null) return { code: result.code, output: result.out + result.err };
     simulation.advanceSeconds(1);
@@ -146,6 +142,35 @@ function endDaemon(simulation: Simulation, name: string, service: string, waitS:
   return SUCCESS;
 }
 
+/**
+ * Plays a fence up to the command that waits for snapd or systemd, and returns that command. The script itself must never
+ * run on a simulated member, because it would signal processes and unmount volumes of this machine.
+ */
+export function beginFence(world: World, member: SimulatedMember, script: string): string {
+  const [, activators = '', service = ''] = / a="(.+?)"; u=(\S+);/.exec(script) ?? [];
+  const expanded = script.replaceAll('$a', activators).replaceAll('$u', service);
+  const [, stateFile] = /echo crashed >\/(\S+);/.exec(script) ?? [];
+  if (stateFile !== undefined && member.faults.freeBytes > 0) world.disk(member).write(stateFile, 'crashed\n');
+  for (const [, call] of expanded.matchAll(/; (systemctl [\w .=-]+?)(?: 2>\S+)?(?=;)/g))
+    callTool(world, member, call.split(' '));
+  if (script.includes('kill -9 $(l "$q")')) killDaemon(world, member, 'KILL');
+  const stopped = endInstances(world, member);
+  for (const instance of stopped) instance.autostart = true;
+  recordImpact(world, member, `instances-stopped ${stopped.map((instance) => instance.name).join(' ') || '-'}`);
+  return `sudo ${/timeout \d+ ((?:snap|systemctl) stop [\w .-]+\w)/.exec(expanded)?.[1]}`;
+}
+
+/** The snap's fence repeats its attempt while snapd refuses it. */
+function runFence(simulation: Simulation, name: string, script: string): CommandResult {
+  const attempts = Number(/\$\(seq (\d+)\)/.exec(script)?.[1] ?? 1);
+  for (let attempt = 1; ; attempt += 1) {
+    const command = beginFence(simulation.world, simulation.member(name), script);
+    simulation.advanceSeconds(1);
+    const result = runSimpleCommand(simulation, name, command);
+    if (result.code === 0 || attempt === attempts) return result;
+  }
+}
+
 export function runCommand(simulation: Simulation, name: string | null, line: string): CommandResult {
   const [, deadlineS, guarded] = EXPIRING.exec(line) ?? [];
   if (guarded !== undefined) {
@@ -160,6 +185,7 @@ export function runCommand(simulation: Simulation, name: string | null, line: st
     }
     return SUCCESS;
   }
+  if (FENCE_SCRIPT.test(line)) return runFence(simulation, name, line);
   return runList(simulation, name, line.split(/ && (?=sudo |echo )/));
 }
 

@@ -405,7 +405,7 @@ describe('Incus 6.0', () => {
     await awaitFinding('in-step');
     await expectUntouched();
 
-    await lab.must('m3', formatShellCommand({ of: 'fence', kills: false, reboots: false }, pkg));
+    await lab.must('m3', formatShellCommand({ of: 'fence' }, pkg));
     await followAdvice('unit-failed-or-disabled');
     await awaitFinding('in-step');
 

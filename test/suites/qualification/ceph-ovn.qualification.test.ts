@@ -2,6 +2,7 @@
  * Monitoring with a real Ceph and real OVN database servers on the members. LXD only has the record of a Ceph pool.
  *
  * @covers src/domain/cluster/services.ts src/domain/diagnosis/host/services.ts src/lxd/member/probe/services.sh src/lxd/parse/services.ts
+ * @covers src/text/dead-host-commands.ts
  */
 import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
@@ -147,6 +148,10 @@ test("the printed command removes a dead host from Ceph, unless data waits for t
   const remove = () => lab.sh(CEPH_HOST, formatSnapCommand({ of: 'remove-from-ceph', member: 'm2' }));
   const awaitGroups = (state: RegExp) =>
     lab.waitUntil(`Ceph has ${state}`, async () => state.test(await ceph('pg stat')));
+  const expectRefusal = async () => {
+    expect(await remove()).toMatchObject({ code: 1, stdout: expect.stringContaining('Nothing was removed') });
+    expect(await ceph('osd ls')).toBe('0\n1\n2');
+  };
   await lab.must(CEPH_HOST, 'ln -s /usr/bin/ceph /snap/bin/microceph.ceph');
   await ceph('osd crush move osd.2 root=default host=m2');
   // The monitor of m2 never starts, so the quorum needs a second one.
@@ -155,10 +160,30 @@ test("the printed command removes a dead host from Ceph, unless data waits for t
   await lab.waitUntil('two monitors vote', async () => /quorum 0,1 /.test(await ceph('mon stat')));
   await ceph('mon add m2 127.0.0.1:3302');
 
-  for (const id of ['1', '2']) await signal(CEPH_HOST, `osd${id}`);
+  for (const option of ['size_one', 'delete']) await ceph(`config set global mon_allow_pool_${option} true`);
+  await ceph('osd pool create single 16');
+  await ceph('osd pool set single size 1 --yes-i-really-mean-it');
+  await lab.waitUntil('some groups have their only copy on m2', async () =>
+    /active\+clean .* \[2\]p2 +\[2\]p2 /.test(await ceph('pg ls-by-pool single')),
+  );
+  await awaitGroups(/^\d+ pgs: \d+ active\+clean;/);
+  await signal(CEPH_HOST, 'osd2');
+  await awaitGroups(/stale/);
+  await expectRefusal();
+
+  // A new manager has never heard of those groups. No other state may be left that would cause the refusal.
+  await lab.must(CEPH_HOST, 'mkdir /var/lib/ceph/mgr/ceph-b');
+  await startCeph('mgr', 'b');
+  await signal(CEPH_HOST, 'mgra', 'KILL');
+  await ceph('mgr fail a');
+  await awaitGroups(/^(?=.*unknown)(?=.*active)\d+ pgs: (?:\d+ (?:active\S*|unknown)[,;] ?)+ \d+ \S*B data/);
+  await lab.waitUntil('the other groups have reported', async () => !/unknown/.test(await ceph('pg ls-by-pool lxd')));
+  await expectRefusal();
+  await ceph('osd pool rm single single --yes-i-really-really-mean-it');
+
+  await signal(CEPH_HOST, 'osd1');
   await awaitGroups(/peered/);
-  expect(await remove()).toMatchObject({ code: 1, stdout: expect.stringContaining('Nothing was removed') });
-  expect(await ceph('osd ls')).toBe('0\n1\n2');
+  await expectRefusal();
 
   await startCeph('osd', '1');
   await awaitGroups(/^\d+ pgs: (?:\d+ active\S*[,;] ?)+ \d+ \S*B data/);

@@ -45,7 +45,7 @@ const DISCLOSURES: Readonly<Record<string, RegExp>> = {
 
 /** The steps whose purpose includes stopping or moving instances. */
 const STOPS_INSTANCES = new Set(['fence-member', 'retire-member', 'restore-member', 'stop-instance-copy']);
-export const FENCE = /snap stop|disable --now|power off/;
+export const FENCE = /echo Fenced|power off/;
 const EXPLAINS_SECOND_COPY = ['instance-duplicated', 'dead-member-running', 'cluster-split', 'member-removed'];
 /** The effects of a start show within this time. */
 const START_MS = 30_000;

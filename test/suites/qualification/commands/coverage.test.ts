@@ -47,10 +47,10 @@ test('the numbers of commands', () => {
     ...rows,
   ]).toMatchInlineSnapshot(`
     [
-      "72 commands with 109 lines",
-      "snap: 103 printed, 85 run, 18 cannot run",
-      "incus: 82 printed, 80 run, 2 cannot run",
-      "lxd: 83 printed, 74 run, 9 cannot run",
+      "72 commands with 106 lines",
+      "snap: 100 printed, 82 run, 18 cannot run",
+      "incus: 79 printed, 77 run, 2 cannot run",
+      "lxd: 80 printed, 71 run, 9 cannot run",
     ]
   `);
 });
@@ -96,8 +96,8 @@ describe('a command line with sudo', () => {
 
   const EXEMPT = [
     'text/shell-commands.ts',
-    // Lockstep runs these itself.
     'text/dead-host-commands.ts',
+    // Lockstep runs these itself.
     'lxd/envelope.ts',
     'simulator/',
     // A list of program names.

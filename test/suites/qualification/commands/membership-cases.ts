@@ -95,7 +95,7 @@ async function rejoin(s: Session): Promise<void> {
   const { hasSnapd, client, dataDir, package: name, product } = s.pkg;
   if (!hasSnapd) await offerRebuild(s.lab, 'm3', [name, `${product.toLowerCase()}-client`], '+lab1');
   await s.client('config set cluster.offline_threshold=11');
-  await s.paste('m3', { of: 'fence', kills: false, reboots: false });
+  await s.paste('m3', { of: 'fence' });
   await s.waitFor('m1', `${client} cluster list -f csv | grep ^m3.*OFFLINE`);
   await s.paste('m1', { of: 'force-remove', member: M3 });
   expect(await s.client('cluster list -f csv')).not.toContain('m3');
@@ -120,7 +120,7 @@ async function rejoin(s: Session): Promise<void> {
   if (!hasSnapd) {
     expect(await s.lab.must('m3', `systemctl is-enabled ${s.pkg.socket} ${s.pkg.bootUnit}`)).toBe('enabled\nenabled');
     // The masks of a fence outlive a purge that the operator types without Lockstep's advice.
-    await s.paste('m3', { of: 'fence', kills: false, reboots: false });
+    await s.paste('m3', { of: 'fence' });
   }
   const token = /^[\w+/=]{100,}$/m.exec(await s.paste('m1', { of: 'create-token', member: M3 }))?.[0] ?? '';
   // Clustering, the address, an existing cluster, the token, the loss of all data, the pool's source, and no preseed.

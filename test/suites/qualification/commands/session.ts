@@ -25,7 +25,6 @@ export interface CommandCase {
 }
 
 const BOOT_ID = 'cat /proc/sys/kernel/random/boot_id';
-const CONNECTION_LOST = 255;
 const PASTE_TIMEOUT_MS = 180_000;
 
 export class Session {
@@ -42,10 +41,8 @@ export class Session {
   /** Runs the line in a login shell of the user `ops`, over SSH, and returns its output. It must succeed. */
   async paste(member: string, command: ShellCommand, answers: readonly string[] = []): Promise<string> {
     const line = this.#print(command);
-    const bootId = command.of === 'fence' && command.reboots ? await this.lab.must(member, BOOT_ID) : null;
     const { code, output } = await this.#logIn(member, line, answers.map((answer) => `${answer}\n`).join(''));
-    expect(bootId === null ? [0] : [0, CONNECTION_LOST], `${member}: ${line}\n${output}`).toContain(code);
-    if (bootId !== null) await this.#waitForBoot(member, bootId);
+    expect(code, `${member}: ${line}\n${output}`).toBe(0);
     return output;
   }
 

@@ -13,13 +13,13 @@ async function reinstallOnFencedHost(s: Session, member: string): Promise<void> 
 }
 
 async function fenceAndEnable(s: Session): Promise<void> {
-  await s.paste('m3', { of: 'fence', kills: false, reboots: false });
+  await s.paste('m3', { of: 'fence' });
   await s.expectFenced('m3');
   if (!s.pkg.hasSnapd) await reinstallOnFencedHost(s, 'm3');
   await s.reboot('m3');
   await s.expectFenced('m3');
   // It is also advised for a daemon that is already stopped.
-  await s.paste('m3', { of: 'fence', kills: false, reboots: false });
+  await s.paste('m3', { of: 'fence' });
 
   await s.paste('m3', { of: 'enable-sockets' });
   await s.paste('m3', { of: 'start', isReset: false });
@@ -55,7 +55,7 @@ export const UNIT_CASES: readonly CommandCase[] = [
   },
   {
     name: 'fences: members whose daemon is not ready',
-    variants: ['fence+kills', 'fence+reboots', 'fence+kills+reboots'],
+    variants: ['fence'],
     alsoOn: ['zabbly'],
     needsReset: true,
     async run(s) {
@@ -65,14 +65,10 @@ export const UNIT_CASES: readonly CommandCase[] = [
         await s.lab.must('m1', 'snap start lxd --no-wait');
         await s.waitFor('m1', 'systemctl is-active snap.lxd.activate.service | grep -x activating');
       }
-      await Promise.all([
-        s.paste('m1', { of: 'fence', kills: true, reboots: false }),
-        s.paste('m2', { of: 'fence', kills: true, reboots: true }),
-        s.paste('m3', { of: 'fence', kills: false, reboots: true }),
-      ]);
-      await s.expectFenced('m1');
+      await Promise.all(ALL.map((member) => s.paste(member, { of: 'fence' })));
+      for (const member of ALL) await s.expectFenced(member);
       if (!s.pkg.hasSnapd) await reinstallOnFencedHost(s, 'm1');
-      await s.reboot('m1');
+      await Promise.all(ALL.map((member) => s.reboot(member)));
       for (const member of ALL) await s.expectFenced(member);
       // A failing start would also leave m3 without a daemon.
       expect(await s.lab.must('m3', `journalctl -q -b -u ${s.pkg.service}`)).toBe('');

@@ -9,7 +9,6 @@ export type CommandPackaging = (typeof PACKAGINGS)[number];
 export const SWITCHES: Readonly<Record<string, readonly string[]>> = {
   start: ['isReset'],
   debug: ['isOn'],
-  fence: ['kills', 'reboots'],
   'kill-instance': ['isVm', 'isShared'],
   'link-instance': ['isVm'],
   'release-volumes': ['isShared'],
@@ -48,7 +47,7 @@ const SNAP_ONLY = [
 const NOT_PRINTED = { snap: [], lxd: ['write-patch+retryS'], incus: ['write-patch', 'write-patch+retryS'] };
 const PACKAGES_ONLY = ['apt-install', 'configure-packages', 'release-apt', 'start-shutdown-unit'];
 
-/** Such as `reload`, `inspect:disk` or `fence+kills+reboots`. */
+/** Such as `reload`, `inspect:disk` or `kill-instance+isVm`. */
 export function nameVariant(command: ShellCommand): string {
   if (command.of === 'inspect') return `inspect:${command.what}`;
   return [command.of, ...(SWITCHES[command.of] ?? []).filter((field) => Reflect.get(command, field))].join('+');
