@@ -29,7 +29,7 @@ const ASK_VIRTUAL_MACHINES = String.raw`for p in $(l -a "$v" | grep -oE "\S+/qem
  * Works in every state of the host, because it asks nothing of the daemon. A daemon without a quorum needs minutes to
  * shut its instances down, and one that is not ready does not try.
  */
-export function formatFenceCommand(_fence: Fence, pkg: Packaging): string {
+export function formatFenceCommand(pkg: Packaging): string {
   const script = [
     formatProcessPatterns(pkg),
     LIST_PROCESSES,
@@ -56,7 +56,7 @@ export function formatFenceChoice(fence: Fence | null, pkg: Packaging): string {
   const command =
     fence === null
       ? ''
-      : `, or run this there, which gives its instances ${FENCE_GRACE_S} s to shut down: "${formatFenceCommand(fence, pkg)}"`;
+      : `, or run this there, which gives its instances ${FENCE_GRACE_S} s to shut down: "${formatFenceCommand(pkg)}"`;
   return `To give it up, power the host off${command}.`;
 }
 

@@ -61,7 +61,7 @@ export const COMMAND_LINES: { readonly [K in CommandKind]: (command: CommandOf<K
   kill: (_, pkg) => formatKillCommand(pkg),
   stop: (_, pkg) => formatStopCommand(pkg),
   resume: ({ pid }) => `sudo kill -CONT ${pid}`,
-  fence: formatFenceCommand,
+  fence: (_, pkg) => formatFenceCommand(pkg),
   'end-daemon': ({ waitS }, pkg) => formatEndDaemon(waitS, pkg),
   'await-ready': (_, pkg) => `${formatAdmin(pkg)} waitready --timeout 180`,
   'start-shutdown-unit': (_, pkg) => `sudo systemctl start ${pkg.shutdownUnit}`,

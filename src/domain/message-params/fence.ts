@@ -1,11 +1,9 @@
 /** How a host is kept from running LXD and its instances. */
 import type { MemberName } from '../common/ids.ts';
 
+/** Up to 0.5.0, a stored fence had other fields. A message therefore only asks whether there is one. */
 export interface Fence {
-  /** The daemon would not exit by itself. */
-  readonly kills: boolean;
-  /** Only a reboot of the host stops its instances. */
-  readonly reboots: boolean;
+  readonly of: 'fence';
 }
 
 export interface MemberFence {

@@ -54,7 +54,7 @@ export type ShellCommand =
   | { readonly of: 'refresh'; readonly revision: string; readonly isDevmode: boolean }
   | { readonly of: 'sql'; readonly statement: CountUpdateParams }
   /** `fence` stops and disables LXD, and shuts down its instances. */
-  | ({ readonly of: 'fence' } & Fence)
+  | Fence
   | { readonly of: 'restore-backup' | 'remove-transfers'; readonly run: string }
   | { readonly of: 'resume'; readonly pid: number }
   | { readonly of: 'copy-certificate'; readonly from: HostAddress; readonly to: HostAddress }

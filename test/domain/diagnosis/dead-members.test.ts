@@ -87,7 +87,7 @@ describe('when a dead host is back', () => {
       expect(diagnosis.remediation[0]).toMatchObject({
         action: 'fence-member',
         isReady: true,
-        commands: [{ member: 'm2', run: { of: 'fence', kills: daemon === 'waiting' } }],
+        commands: [{ member: 'm2', run: { of: 'fence' } }],
       });
       expect(diagnosis.rows?.member).toBe('m1');
     },
@@ -102,7 +102,7 @@ describe('when a dead host is back', () => {
     const m2 = { daemon: 'stopped', facts: { instances: { running: [{ pid: 7, name: 'web' }] } } } as const;
     expect(summarize(withDeclared(buildRecovered(m2), DEAD))[0]).toBe('critical dead-member-running m2');
     expect(diagnoseWithText(withDeclared(buildRecovered(m2), DEAD)).remediation[0].commands).toEqual([
-      { member: 'm2', run: { of: 'fence', kills: false, reboots: true } },
+      { member: 'm2', run: { of: 'fence' } },
     ]);
   });
 

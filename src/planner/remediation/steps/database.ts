@@ -51,7 +51,7 @@ export const DATABASE_STEPS = {
       buildPart(
         `Only to give up ${listTruncated(group.members)}, which shuts down the instances there and needs a reinstall to rejoin`,
         group.members,
-        { of: 'fence', kills: false, reboots: false },
+        { of: 'fence' },
       ),
     );
     return {
@@ -152,10 +152,10 @@ function withQuorumRecovery(context: PlannerContext, draft: StepDraft, erased: M
     says.of === 'quorum-restart-suffices' || ('member' in says && damaged.some(({ member }) => member === says.member));
   if (!listBlockers(context, request).every(isResolvedByFence)) return draft;
   const names = listTruncated(memberNames(damaged));
-  const text = `A quorum recovery has to give up the damaged log on ${names}, which may hold the newest data. Only for that, back it up and disable ${context.pkg.product} there, which shuts down its instances and can reboot the host`;
+  const text = `A quorum recovery has to give up the damaged log on ${names}, which may hold the newest data. Only for that, back it up and disable ${context.pkg.product} there, which shuts down its instances`;
   const commands = damaged.flatMap(({ member, observation }) => {
     const fence = selectFence(observation);
-    return runOn([member], { of: 'back-up-database' }, ...(fence === null ? [] : [{ of: 'fence', ...fence } as const]));
+    return runOn([member], { of: 'back-up-database' }, ...(fence === null ? [] : [fence]));
   });
   const command = { ...buildNextCommand('recover-quorum', context.cluster), members: dead };
   return { ...draft, choices: [{ text, commands }], lockstep: { role: 'last-resort', command, request } };

@@ -8,6 +8,7 @@ import type { MemberFence } from '../../../domain/message-params/fence.ts';
 import type { ManualStep } from '../../../domain/message-params/shell-command.ts';
 import { runOn } from '../../../procedures/shared/manual-commands.ts';
 import { inPhase, type PlannerContext } from '../../../procedures/shared/planner-context.ts';
+import { FENCE_GRACE_S } from '../../../text/dead-host-commands.ts';
 import { formatReported, inflect, joinSentences, listTruncated } from '../../../text/grammar.ts';
 import {
   buildPart,
@@ -188,23 +189,20 @@ export function draftRemoval(members: Members): StepDraft {
 
 /** A member without a fence cannot be reached, so its host has to be powered off. */
 function draftFence({ pkg }: PlannerContext, members: Members, fences: readonly MemberFence[] = []): StepDraft {
-  const commands = fences.flatMap(({ member, fence }) =>
-    fence === null ? [] : runOn([member], { of: 'fence', ...fence }),
-  );
+  const commands = fences.flatMap(({ member, fence }) => (fence === null ? [] : runOn([member], { of: 'fence' })));
   const fenced = members.filter((member) => commands.some((command) => command.member === member));
   const others = members.filter((member) => !fenced.includes(member));
-  const reboot = fences.some(({ fence }) => fence?.reboots === true) ? ' and reboot' : '';
   const text = joinSentences(
     others.length === 0 ? null : `Power off ${listTruncated(others)} now.`,
     fenced.length === 0
       ? null
-      : `Stop and disable ${pkg.product} on ${listTruncated(fenced)} now${reboot}, which shuts down the instances there.`,
+      : `Stop and disable ${pkg.product} on ${listTruncated(fenced)} now, which shuts down the instances there and kills those left after ${FENCE_GRACE_S} s.`,
   );
   return draftFix('fence-member', members, text.slice(0, -1), commands);
 }
 
 function draftDisable({ pkg }: PlannerContext, members: Members): StepDraft {
-  const commands = runOn(members, { of: 'fence', kills: false, reboots: false });
+  const commands = runOn(members, { of: 'fence' });
   return draftFix('fence-member', members, `Disable ${pkg.product} on ${listTruncated(members)}`, commands);
 }
 
