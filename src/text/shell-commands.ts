@@ -103,6 +103,9 @@ export const COMMAND_LINES: { readonly [K in CommandKind]: (command: CommandOf<K
   // A daemon that keeps restarting deletes files during the copy.
   'back-up-database': (_, { dataDir }) =>
     `sudo sh -c 'cd ${dataDir} || exit; d=database.saved-$(date +%s); for try in 1 2 3 4 5; do cp -aT database $d && exit; rm -rf $d; done; exit 1'`,
+  // The rename is atomic, so the daemon may keep restarting meanwhile.
+  'restore-local-database': (_, { dataDir }) =>
+    `sudo sh -ec 'umask 077; cd ${dataDir}/database; test -s local.db.bak; cp local.db local.db.saved-$(date +%s); cp local.db.bak local.db.new; mv local.db.new local.db'`,
   'discard-database': (_, pkg) => formatDiscardDatabase(pkg),
   'write-patch': ({ patch, retryS }, pkg) => formatWritePatch(patch, retryS, pkg),
   'remove-patch': (_, { dataDir }) =>

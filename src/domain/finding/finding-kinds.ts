@@ -17,10 +17,10 @@ interface FindingTraits {
    */
   readonly role: 'root-cause' | 'trouble' | 'advisory';
   /**
-   * Whether a starting LXD would fail, wait for other members, refresh itself or change the database: on any member, or
-   * only on the finding's own. Null if it would not, or if `guardStart` tests the underlying fact itself.
+   * Whether a starting LXD would fail, wait for other members, refresh itself or change the database: on any member,
+   * only on the finding's own, or only on the others. Null if it would not, or if `guardStart` tests the underlying fact itself.
    */
-  readonly startHazard: { readonly on: 'any' | 'own'; readonly refusal: RefusalCode } | null;
+  readonly startHazard: { readonly on: 'any' | 'own' | 'others'; readonly refusal: RefusalCode } | null;
   /** If set, database changes are refused with this code while the finding is present. */
   readonly refusal?: RefusalCode;
   /**
@@ -297,6 +297,13 @@ const FINDING_TRAITS = {
     startHazard: { on: 'any', refusal: 'local-schema-newer' },
     refusal: 'local-schema-newer',
     unhealthy: true,
+  },
+  'row-ahead': {
+    check: 'versions',
+    role: 'root-cause',
+    startHazard: { on: 'others', refusal: 'schema-newer' },
+    refusal: 'schema-newer',
+    rolling: true,
   },
   'own-row-missing': {
     check: 'membership',

@@ -85,6 +85,7 @@ const PROBLEM_TRAITS: Readonly<Record<FindingKind, ProblemTraits>> = {
   'refresh-blocked-by-lxd': { ...RISK, repairedBy: 'version-change' },
   'schema-inconsistent': FAULT,
   'local-schema-newer': VERSION_FAULT,
+  'row-ahead': VERSION_FAULT,
   'own-row-missing': FAULT,
   'raft-damaged': DAEMON_FAULT,
   'healing-on': { ...RISK, followsAbsence: true },

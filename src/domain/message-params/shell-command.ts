@@ -45,6 +45,8 @@ export type ShellCommand =
   | { readonly of: 'mute-ceph-check'; readonly code: string }
   | { readonly of: 'unset-noout'; readonly osds: readonly number[] }
   | { readonly of: 'dump' | 'back-up-database' | 'defer-healing' | 'remove-lock' }
+  /** Goes back to the local database from before its last migration. */
+  | { readonly of: 'restore-local-database' }
   /** `join` and `import-instances` ask questions. */
   | { readonly of: 'purge' | 'join' | 'import-instances' | 'configure-packages' | 'release-apt' }
   | ({ readonly of: 'apt-install' } & AptInstall)

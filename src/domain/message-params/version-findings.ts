@@ -160,5 +160,11 @@ export interface SchemaFindingParams {
   /** `schema` is the database's schema version. Null unless all affected members are known to have an older one. */
   'schema-newer': { readonly schema: number | null };
   'schema-inconsistent': NoParams;
-  'local-schema-newer': NoParams;
+  /**
+   * `names` are those of the rows, and untrusted member output. `databaseSchema` is null unless it was read live, so
+   * that a migration can be neither shown nor ruled out.
+   */
+  'row-ahead': { readonly names: readonly string[]; readonly schema: number; readonly databaseSchema: number | null };
+  /** `schema` is the local database's schema version, if the daemon's error has it. */
+  'local-schema-newer': { readonly schema?: number };
 }

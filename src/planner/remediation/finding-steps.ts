@@ -14,6 +14,7 @@ import { HOST_STEPS } from './steps/host.ts';
 import { INSTANCE_STEPS } from './steps/instances.ts';
 import { MEMBERSHIP_STEPS } from './steps/membership.ts';
 import { PACKAGING_STEPS } from './steps/packaging.ts';
+import { SCHEMA_STEPS } from './steps/schema.ts';
 import { VERSION_STEPS } from './steps/versions.ts';
 
 const STEP_RULES: StepRules<FindingKind> = {
@@ -29,6 +30,7 @@ const STEP_RULES: StepRules<FindingKind> = {
   ...INSTANCE_STEPS,
   ...DATABASE_STEPS,
   ...VERSION_STEPS,
+  ...SCHEMA_STEPS,
 };
 
 export function draftFindingSteps<K extends FindingKind>(

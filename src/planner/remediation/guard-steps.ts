@@ -198,9 +198,9 @@ const STEP_RULES: Readonly<Partial<Record<RefusalCode, StepRule>>> = {
   'mixed-binaries': alignVersions,
   'roll-forward': alignVersions,
   'latent-skew': fixRows,
-  'schema-newer': task('Upgrade all members to the version that wrote the database', 'change-version'),
-  'schema-inconsistent': task('Put all members on the newest installed version', 'change-version'),
-  'local-schema-newer': task('Return each affected member to the version that it had before', 'change-version'),
+  'schema-newer': firstOf(sameAs('schema-newer'), task('Choose a version that supports the recorded schema')),
+  'schema-inconsistent': firstOf(sameAs('schema-inconsistent'), explain('See which schema each member has')),
+  'local-schema-newer': firstOf(sameAs('local-schema-newer'), task('Choose a version that opens the local databases')),
   'crossing-tracks': task(
     'Upgrade all members to the track that they were on before, and do not patch the database',
     'change-version',

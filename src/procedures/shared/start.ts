@@ -39,9 +39,10 @@ export function guardRequestedHosts(context: PlannerContext, request: OperationR
 /** Refuses if starting LXD on these members would set off a problem. */
 export function guardStart(context: PlannerContext, members: readonly MemberName[]): readonly Reason[] {
   const findings = context.input.diagnosis.findings.flatMap((finding): readonly Reason[] => {
-    const isOwn = finding.members.some((member) => members.includes(member));
+    const own = members.filter((member) => finding.members.includes(member));
+    const applies = { any: true, own: own.length > 0, others: own.length < members.length };
     const hazard = getFindingTraits(finding.kind).startHazard;
-    if (hazard === null || (hazard.on === 'own' && !isOwn)) return [];
+    if (hazard === null || !applies[hazard.on]) return [];
     return [{ code: hazard.refusal, says: { of: 'finding', finding, as: 'sentence' } }];
   });
   const living = { ...context, reached: listLiving(context.reached) };

@@ -43,10 +43,10 @@ describe('schema-newer', () => {
     expect(two.cause).toContain('m1, m2 and m3 will fail on their next restart');
   });
 
-  test("is detected from a row whose schema version exceeds that of its own member's binary", () => {
+  test("is not concluded from a row whose schema version exceeds that of its own member's binary", () => {
     expect(
       summarizeSpecFindings({ members: threeMemberSpecs({}), row: { m2: { schema: 61 } }, databaseSchema: 60 }),
-    ).toContain('critical schema-newer m1,m2,m3');
+    ).toEqual(['critical row-ahead m2']);
     const upgrade = threeMemberSpecs({}, { m2: { build: '5.21.2', daemon: 'waiting' } });
     expect(listFindingKinds({ members: upgrade, databaseSchema: 60 })).not.toContain('schema-newer');
   });
@@ -87,8 +87,11 @@ describe('schema-newer', () => {
   });
 
   test('shows the database schema version with the time of the read, and omits it if unknown', () => {
-    const schemaEvidence = (spec: ObservationSpec): readonly unknown[] =>
-      requireSingleFinding(spec, 'schema-newer').evidence.filter(({ text }) => text.startsWith('database schema'));
+    const schemaEvidence = (
+      spec: ObservationSpec,
+      kind: 'schema-newer' | 'row-ahead' = 'schema-newer',
+    ): readonly unknown[] =>
+      requireSingleFinding(spec, kind).evidence.filter(({ text }) => text.startsWith('database schema'));
     expect(schemaEvidence({ members: threeMemberSpecs({}), databaseSchema: 61 })).toEqual([
       { member: 'm1', source: 'row', at: NOW, text: 'database schema 61' },
     ]);
@@ -97,7 +100,7 @@ describe('schema-newer', () => {
     const table = buildObservation({ members: threeMemberSpecs({}), row: { m2: { schema: 61 } } }).members[0]!.facts!
       .nodes!;
     const withoutSchema = threeMemberSpecs({ facts: { nodes: { ...table, databaseSchema: null } } });
-    expect(schemaEvidence({ members: withoutSchema, row: { m2: { schema: 61 } } })).toEqual([]);
+    expect(schemaEvidence({ members: withoutSchema, row: { m2: { schema: 61 } } }, 'row-ahead')).toEqual([]);
   });
 });
 
@@ -170,5 +173,5 @@ test('reports local-schema-newer with the binary and the log line', () => {
     'binary 5.0.2-838e1b2 (rev 502): 318 API extensions, schema 60',
     'log local schema',
   ]);
-  expect(finding.next).toMatch(/version that it had before.*: check prod --to 5\.0\.5$/);
+  expect(finding.next).toMatch(/^Restore local\.db\.bak on m2.*only a newer version opens the file/);
 });

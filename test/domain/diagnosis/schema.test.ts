@@ -66,6 +66,44 @@ describe('schema findings', () => {
   });
 });
 
+describe('a row that is ahead of the database', () => {
+  const row = { m3: { schema: 73, apiExtensions: 433 } };
+  const cutOff = threeMemberSpecs({}, { m3: { reach: UNREACHABLE } });
+
+  test('is no migration, and the member comes before an upgrade', () => {
+    const spec = { members: cutOff, row, databaseSchema: 60 };
+    expect(summarizeSpecFindings(spec)).toEqual(['critical row-ahead m3', 'warning member-unreachable m3']);
+    const { cause, next } = requireSingleFinding(spec, 'row-ahead');
+    expect(cause).toContain('still has schema 60');
+    expect(next).toMatch(/^Bring m3 back.*upgrade all members.*cannot be undone/);
+  });
+
+  test('leaves a migration open if only a dump was read', () => {
+    const members = threeMemberSpecs({ daemon: 'crash-looping' }, { m3: { reach: UNREACHABLE } });
+    const spec = { members, row, databaseSchema: 60 };
+    expect(listFindingKinds(spec)).not.toContain('schema-newer');
+    expect(requireSingleFinding(spec, 'row-ahead').cause).toContain('unknown whether it was migrated');
+  });
+
+  test('is corrected by a start of its own member, which Lockstep plans', () => {
+    const members = threeMemberSpecs({}, { m3: { daemon: 'stopped' } });
+    expect(requireSingleFinding({ members, row, databaseSchema: 60 }, 'row-ahead').next).toMatch(
+      /^Start LXD on m3: .*recover prod$/,
+    );
+  });
+
+  test('is a migration once the database has its schema', () => {
+    const kinds = listFindingKinds({ members: cutOff, row, databaseSchema: 73 });
+    expect(kinds).toContain('schema-newer');
+    expect(kinds).not.toContain('row-ahead');
+  });
+
+  test('from a feature track is rolled back, although its schema is the newest', () => {
+    const members = threeMemberSpecs({}, { m3: { build: '5.4', daemon: 'crash-looping' } });
+    expect(requireSingleFinding({ members, databaseSchema: 60 }, 'schema-inconsistent').next).toMatch(/^Roll m3 back/);
+  });
+});
+
 describe('unknown-version', () => {
   const snap = aSnap({ version: 'git-1a2b3c4', revision: 'x1', tracking: null });
 

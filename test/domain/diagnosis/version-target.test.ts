@@ -229,17 +229,17 @@ describe('installed series', () => {
 });
 
 describe('a compatible release', () => {
+  const UNMEASURED = threeMemberSpecs({ facts: { binaries: [] } });
   const unlabeled = (): ObservationSpec['members'] => threeMemberSpecs({ facts: { snap: snap('git-1', 'x1') } });
 
   test.each<readonly [string, () => ObservationSpec['members'], number, string | null]>([
-    ['targets the newest release of the installed series', () => threeMemberSpecs({}), 0, '5.0.5'],
-    ['stays in the installed series if it supports the schema', () => threeMemberSpecs({}), 60, '5.0.5'],
+    ['prefers a release that a member has', () => threeMemberSpecs({}, { m3: { build: '5.21.2' } }), 61, '5.21.2'],
+    ['stays in the installed series if it supports the schema', () => UNMEASURED, 60, '5.0.5'],
     ['otherwise targets the first release that supports the schema', () => threeMemberSpecs({}), 61, '5.4'],
     ['selects by schema version if no series is known', unlabeled, 62, '5.4'],
-    ['is null without a series or schema version', unlabeled, 0, null],
     ['is null if no release supports the schema', () => threeMemberSpecs({}), 99, null],
   ])('%s', (_, members, schema, release) => {
-    expect(findCompatibleRelease(buildContext(members()), schema)).toBe(release);
+    expect(findCompatibleRelease(buildContext(members()), 'schema', schema)).toBe(release);
   });
 
   test('does not suggest a release candidate', () => {
@@ -248,6 +248,6 @@ describe('a compatible release', () => {
       ...RELEASES,
       releases: [...RELEASES.releases, { ...stableRelease!, version: '5.0.6~candidate' }],
     };
-    expect(findCompatibleRelease(buildContext(threeMemberSpecs({}), releases), 0)).toBe('5.0.5');
+    expect(findCompatibleRelease(buildContext(UNMEASURED, releases), 'schema', 0)).toBe('5.0.5');
   });
 });

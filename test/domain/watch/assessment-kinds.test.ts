@@ -198,6 +198,7 @@ describe('a rolling refresh', () => {
       'quorum-lost',
       'refresh-blocked-by-lxd',
       'refresh-in-progress',
+      'row-ahead',
       'running-differs-from-installed',
       'same-count-different-version',
       'self-healing-version',

@@ -185,6 +185,11 @@ const ANSWERS: Readonly<Record<string, Answer>> = {
     says: [/Network default is unavailable on m2: “Failed starting: Failed adding OVS chassis/, /continues by itself/],
     next: /^On m2, check that OVN/,
   },
+  'one-member-tried-a-newer-track': {
+    findings: ['critical local-schema-newer m3', 'critical row-ahead m3'],
+    says: [/still has schema 60 and was not migrated/, /no other member may restart/, /^(?!.*5\.0\.9)/],
+    next: /^Restore local\.db\.bak on m3.*only 5\.21\.4 or later opens the file.*cannot be undone/,
+  },
   'microcloud272-host-dead': {
     findings: ['warning member-unreachable m2'],
     says: [/no heartbeat for 3 h/, /next upgrade would wait for m2/],

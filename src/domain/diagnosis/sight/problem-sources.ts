@@ -337,6 +337,7 @@ const SOURCES: Readonly<Record<FindingKind, Source>> = {
   'same-count-different-version': ALL_VERSIONS,
   'self-healing-version': OWN_VERSION,
   'schema-newer': OWN_VERSION,
+  'row-ahead': onAnyMember(isOnline, hasBuild),
   'schema-inconsistent': OWN_VERSION,
   'local-schema-newer': OWN_VERSION,
   'running-differs-from-installed': onMember(hasBuild, has('process', 'unit'), isReady),

@@ -6,6 +6,7 @@
 import type { Finding } from '../../finding/finding.ts';
 import type { MemberRow } from '../../observation/observation.ts';
 import { findCurrentFatal, type DiagnosisContext } from '../diagnosis-context.ts';
+import { listRowsAhead } from './schema.ts';
 import { findCommonCount, listComparedRows, getEffectiveCount, listMeasuredMembers } from './version-skew.ts';
 import { binaryEvidence, rowEvidence, reportIfAny, lineEvidence } from '../rule-helpers.ts';
 import { isDown, isReady } from '../../cluster/liveness.ts';
@@ -20,6 +21,8 @@ export function deadRowRules(context: DiagnosisContext): readonly Finding[] {
   const owners = unreachable.filter((node) => differingRows.some((row) => row.name === node.member));
   if (owners.length === 0 || differingRows.some((row) => !belongsToAny(row, unreachable))) return [];
   if (nodes.some((node) => getEffectiveCount(node) !== common.extensions)) return [];
+  // `row-ahead` reports a row with a newer schema, which Lockstep never changes.
+  if (listRowsAhead(context).length > 0) return [];
   const isAnyOnline = context.members.some(isReady);
   const blocked = nodes.filter(isDown);
   const isHigher = differingRows.some((row) => row.apiExtensions > common.extensions);

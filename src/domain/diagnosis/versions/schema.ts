@@ -1,31 +1,46 @@
 /**
  * Rules for schema problems, which changing the recorded API extension counts cannot fix: the global schema is newer
- * than a binary supports (`schema-newer`), schema version and extension count differ in opposite directions
- * (`schema-inconsistent`), or a local database is newer than its binary (`local-schema-newer`).
+ * than a binary supports (`schema-newer`), only a member's row is (`row-ahead`), schema version and extension count
+ * differ in opposite directions (`schema-inconsistent`), or a local database is newer than its binary
+ * (`local-schema-newer`).
  */
-import type { Evidence, Finding } from '../../finding/finding.ts';
+import { isLive } from '../../cluster/freshness.ts';
+import { memberNames } from '../../common/ids.ts';
+import { toSingleLine } from '../../common/truncate.ts';
+import { createFinding, type Evidence, type Finding } from '../../finding/finding.ts';
+import type { MemberRow } from '../../observation/observation.ts';
 import { findCurrentFatal, type ReachableMember, type DiagnosisContext } from '../diagnosis-context.ts';
 import { listComparedRows, listMeasuredMembers, type MeasuredMember } from './version-skew.ts';
 import { binaryEvidence, rowEvidence, reportIfAny, failureEvidence } from '../rule-helpers.ts';
 
 export function schemaRules(context: DiagnosisContext): readonly Finding[] {
-  return [...checkSchemaTooNew(context), ...checkSchemaInconsistent(context), ...checkLocalSchemaTooNew(context)];
+  return [
+    ...checkSchemaTooNew(context),
+    ...checkRowsAhead(context),
+    ...checkSchemaInconsistent(context),
+    ...checkLocalSchemaTooNew(context),
+  ];
+}
+
+/**
+ * Returns the schema version that the database is known to have reached, or 0. Only its own `schema` table or a daemon's
+ * error shows a migration: a newer daemon writes its row, and then waits without migrating anything.
+ */
+function getMigratedSchema({ rows, reached }: DiagnosisContext): number {
+  return Math.max(rows?.databaseSchema ?? 0, ...reached.map((node) => getLoggedSchema(node, 'schema_too_new')));
 }
 
 function checkSchemaTooNew(context: DiagnosisContext): readonly Finding[] {
-  const requiredSchema = Math.max(getRequiredSchema(context), ...context.reached.map(getLoggedSchema));
-  const older = context.reached.filter(
-    (node) => hasOlderSchema(node, requiredSchema) || failsWith(node, 'schema_too_new'),
-  );
-  const areAllOlder = older.every((node) => hasOlderSchema(node, requiredSchema));
-  const database = context.rows?.databaseSchema ?? null;
+  const schema = getMigratedSchema(context);
+  const older = context.reached.filter((node) => hasOlderSchema(node, schema) || failsWith(node, 'schema_too_new'));
+  const areAllOlder = older.every((node) => hasOlderSchema(node, schema));
   return reportIfAny(older, {
     kind: 'schema-newer',
-    says: { schema: areAllOlder ? requiredSchema : null },
+    says: { schema: areAllOlder ? schema : null },
     severity: 'critical',
     evidence: [
       ...rowEvidence(context),
-      ...databaseEvidence(context, database),
+      ...databaseEvidence(context),
       ...older.map(binaryEvidence),
       ...older.flatMap((node) => failureEvidence(node, 'schema_too_new')),
     ],
@@ -38,36 +53,54 @@ function hasOlderSchema(node: ReachableMember, schema: number): boolean {
 }
 
 /**
- * Returns the database schema version from the current fatal line, such as 73 in `schema version '73' is more recent
- * than expected '60'`. Returns 0 for any other line.
+ * Returns the schema version from the current fatal line, such as 73 in `schema version '73' is more recent than
+ * expected '60'`. Returns 0 for a line of any other pattern.
  */
-function getLoggedSchema(node: ReachableMember): number {
+function getLoggedSchema(node: ReachableMember, pattern: 'schema_too_new' | 'schema_too_new_local'): number {
   const line = findCurrentFatal(node);
-  const number = line?.pattern === 'schema_too_new' ? (line.captures[0] ?? '') : '';
+  const number = line?.pattern === pattern ? (line.captures[0] ?? '') : '';
   return /^\d{1,4}$/.test(number) ? Number(number) : 0;
 }
 
 /**
- * Returns the highest schema version of the database or of any row in the nodes table. Rows that only reflect their own
- * member's installed binary are ignored: they indicate an upgrade in progress, and the database is not converted until
- * the last member is upgraded.
+ * Lists the rows whose schema the database is not known to have and a reachable member does not support. A row that
+ * matches its own member's binary is left out, because it belongs to an upgrade in progress.
  */
-function getRequiredSchema(context: DiagnosisContext): number {
-  const rows = context.rows;
-  if (rows === null) return 0;
-  const installedSchemas = new Map<string, number>(
-    listMeasuredMembers(context).map((node) => [node.member, node.installed.schema ?? 0]),
-  );
-  const rowSchemas = rows.rows
-    .filter((row) => (installedSchemas.get(row.name) ?? 0) < row.schema)
-    .map((row) => row.schema);
-  return Math.max(rows.databaseSchema ?? 0, ...rowSchemas);
+export function listRowsAhead(context: DiagnosisContext): readonly MemberRow[] {
+  const migrated = getMigratedSchema(context);
+  return (context.rows?.rows ?? []).filter(({ name, schema }) => {
+    const owner = context.reached.find(({ member }) => member === name);
+    const isExplained = owner !== undefined && !hasOlderSchema(owner, schema);
+    return schema > migrated && !isExplained && context.reached.some((node) => hasOlderSchema(node, schema));
+  });
 }
 
-function databaseEvidence(context: DiagnosisContext, schema: number | null): readonly Evidence[] {
-  const rows = context.rows;
-  if (rows === null || schema === null) return [];
-  return [{ member: rows.member, source: 'row', at: rows.at, says: { shows: 'database-schema', schema } }];
+function checkRowsAhead(context: DiagnosisContext): readonly Finding[] {
+  const ahead = listRowsAhead(context);
+  if (ahead.length === 0) return [];
+  const owners = context.members.filter(({ member }) => ahead.some(({ name }) => name === member));
+  const blocked = context.reached.filter((node) => node.phase === 'waiting' || failsWith(node, 'behind_fatal'));
+  const says = {
+    names: ahead.map(({ name }) => toSingleLine(name)),
+    schema: Math.max(...ahead.map(({ schema }) => schema)),
+    databaseSchema: isLive(context.rows) ? context.rows.databaseSchema : null,
+  };
+  return [
+    createFinding(
+      { kind: 'row-ahead', members: memberNames(owners), says },
+      {
+        severity: 'critical',
+        covers: memberNames(blocked),
+        evidence: [...rowEvidence(context), ...databaseEvidence(context), ...context.reached.map(binaryEvidence)],
+      },
+    ),
+  ];
+}
+
+function databaseEvidence({ rows }: DiagnosisContext): readonly Evidence[] {
+  if (rows === null || rows.databaseSchema === null) return [];
+  const says = { shows: 'database-schema', schema: rows.databaseSchema } as const;
+  return [{ member: rows.member, source: 'row', at: rows.at, says }];
 }
 
 /**
@@ -106,9 +139,10 @@ function conflictsWithRow(
 
 function checkLocalSchemaTooNew(context: DiagnosisContext): readonly Finding[] {
   const affected = context.reached.filter((node) => failsWith(node, 'schema_too_new_local'));
+  const schema = Math.max(0, ...affected.map((node) => getLoggedSchema(node, 'schema_too_new_local')));
   return reportIfAny(affected, {
     kind: 'local-schema-newer',
-    says: {},
+    says: schema === 0 ? {} : { schema },
     severity: 'critical',
     evidence: affected.flatMap((node) => [binaryEvidence(node), ...failureEvidence(node, 'schema_too_new_local')]),
   });

@@ -41,15 +41,25 @@ export function resolveVersionTarget(context: DiagnosisContext, to: string): Ver
   return REVISION.test(text) ? resolveRevision(context, text) : resolveVersion(context, text);
 }
 
-/** Finds the newest release in the members' series that supports `schema`, or else the first release that does. */
-export function findCompatibleRelease({ releases: table, reached }: DiagnosisContext, schema: number): string | null {
+/**
+ * Finds a release whose schema of that database is at least `version`: one that a member still has on its disk, the
+ * newest in the members' series, or else the first one that there is.
+ */
+export function findCompatibleRelease(
+  { releases: table, reached }: DiagnosisContext,
+  database: 'schema' | 'localSchema',
+  version: number,
+): string | null {
+  const [kept] = reached.flatMap((node) =>
+    node.facts.binaries
+      .filter((binary) => (binary[database] ?? 0) >= version)
+      .flatMap(({ revision }) => parseReleaseVersion(findRevisionVersion(node, revision ?? '') ?? '') ?? []),
+  );
   const series = listInstalledSeries(table, reached);
   const compatible = table.releases.filter(
-    (one) => one.schema >= schema && parseReleaseVersion(one.version) === one.version,
+    (one) => (one[database] ?? 0) >= version && parseReleaseVersion(one.version) === one.version,
   );
-  return (
-    (compatible.findLast((one) => series.includes(one.series)) ?? (schema > 0 ? compatible[0] : null))?.version ?? null
-  );
+  return kept ?? (compatible.findLast((one) => series.includes(one.series)) ?? compatible[0])?.version ?? null;
 }
 
 /**

@@ -1,5 +1,4 @@
-/** The steps for version skew, and for a database schema that a member does not support. */
-import { findCompatibleRelease } from '../../../domain/diagnosis/versions/version-target.ts';
+/** The steps for version skew. */
 import type { FindingData } from '../../../domain/message-params/finding-params.ts';
 import type { PlannerContext } from '../../../procedures/shared/planner-context.ts';
 import { listTruncated } from '../../../text/grammar.ts';
@@ -12,7 +11,6 @@ import {
   type StepDraft,
   type StepRules,
   type Subject,
-  withTypedCommand,
 } from '../step-drafts.ts';
 import { buildRemoval, draftRemoval } from './membership.ts';
 
@@ -45,35 +43,7 @@ export const VERSION_STEPS = {
     draftManual('investigate', members, `${SAME_VERSION} when convenient`),
   'unknown-version': ({ members, names, product }) =>
     draftManual('investigate', members, `Check that the ${product} binary on ${names} is readable`),
-  'schema-newer': (finding, context) =>
-    draftUpgrade(
-      context,
-      finding,
-      'Upgrade all members to a version that supports the schema',
-      finding.says.schema ?? 0,
-    ),
-  'schema-inconsistent': ({ members }) =>
-    draftManual('change-version', members, 'Put all members on the newest installed version'),
-  'local-schema-newer': (finding, context) =>
-    draftUpgrade(context, finding, `Upgrade ${finding.names} to the version that it had before`, 0),
 } satisfies Partial<StepRules<FindingData['kind']>>;
-
-function draftUpgrade(context: PlannerContext, { members }: Subject, text: string, schema: number): StepDraft {
-  const hasNewerPackage = context.input.diagnosis.findings.some(
-    (one) => one.kind === 'package-upgrade-unfinished' && one.says.isMigrated === true,
-  );
-  if (hasNewerPackage) return draftSymptom(members, text);
-  const to = findCompatibleRelease(context, schema);
-  if (to === null) return draftManual('change-version', members, text);
-  return withTypedCommand(
-    context,
-    draftManual('change-version', members, `${text}. To check a version first, run`),
-    'check',
-    {
-      to,
-    },
-  );
-}
 
 /** The step is to bring the member back, unless it was declared dead. It names a last resort that is available now. */
 function draftDeadRow(finding: Subject<'dead-row-blocks'>, context: PlannerContext): StepDraft | readonly StepDraft[] {

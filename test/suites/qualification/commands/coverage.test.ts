@@ -47,10 +47,10 @@ test('the numbers of commands', () => {
     ...rows,
   ]).toMatchInlineSnapshot(`
     [
-      "72 commands with 106 lines",
-      "snap: 100 printed, 82 run, 18 cannot run",
-      "incus: 79 printed, 77 run, 2 cannot run",
-      "lxd: 80 printed, 71 run, 9 cannot run",
+      "73 commands with 107 lines",
+      "snap: 101 printed, 83 run, 18 cannot run",
+      "incus: 80 printed, 78 run, 2 cannot run",
+      "lxd: 81 printed, 72 run, 9 cannot run",
     ]
   `);
 });

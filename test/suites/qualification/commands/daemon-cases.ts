@@ -109,6 +109,20 @@ async function replaceDatabase(s: Session): Promise<void> {
   await s.lab.heal('m2');
 }
 
+/** The daemon is frozen, so that the files are written as by a newer one that has just started. */
+async function restoreLocalDatabase(s: Session): Promise<void> {
+  const database = `${s.pkg.dataDir}/database`;
+  await s.pasteRefused('m3', { of: 'restore-local-database' });
+  await s.waitFor('m3', `systemctl is-active ${s.pkg.service}`);
+  const migrate = `cp local.db local.db.bak; sqlite3 local.db 'INSERT INTO schema (version, updated_at) SELECT MAX(version) + 1, 0 FROM schema'`;
+  await s.lab.must('m3', `kill -STOP ${await s.readPid('m3')}; cd ${database}; ${migrate}`);
+  await s.crashInto('m3', 'more recent than expected');
+  await s.paste('m3', { of: 'restore-local-database' });
+  await s.paste('m3', { of: 'start', isReset: true });
+  await s.waitUntilReady('m3');
+  expect(await s.succeeds('m3', `test -s ${database}/local.db.saved-*`)).toBe(true);
+}
+
 export const DAEMON_CASES: readonly CommandCase[] = [
   {
     name: 'daemon: a frozen, waiting or stopped daemon',
@@ -126,6 +140,14 @@ export const DAEMON_CASES: readonly CommandCase[] = [
     async run(s) {
       await restartFailed(s);
       await replaceDatabase(s);
+      await s.expectUntouched();
+    },
+  },
+  {
+    name: 'local database: the copy from before a migration is restored',
+    variants: ['restore-local-database', 'start+isReset'],
+    async run(s) {
+      await restoreLocalDatabase(s);
       await s.expectUntouched();
     },
   },
