@@ -149,6 +149,7 @@ const STORED = z.object({
       }),
     ),
     sources: lenientArray(z.enum(OPTIONAL_SOURCES)),
+    seenRunning: z.array(z.string()).optional(),
     allClear: z.string().nullable(),
     ended: lenientRecord(z.number()),
     unlisted: z.array(z.string()),

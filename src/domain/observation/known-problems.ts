@@ -74,6 +74,8 @@ export interface KnownProblems<Problem extends KnownProblem = KnownProblem> {
   readonly sources: readonly OptionalSource[];
   /** The last time at which a member is known to have been without the database. Absent if that is over a day ago. */
   readonly lastOutageAt?: number | undefined;
+  /** The instances that a probe has seen running, and none has seen stopped or deleted since. Sorted. */
+  readonly seenRunning?: readonly string[] | undefined;
 }
 
 export function toProblemKey({ kind, member, subject }: ProblemId): string {

@@ -21,6 +21,7 @@ import { hasExpired } from './acceptance.ts';
 import { advanceInstances } from './instances.ts';
 import { EMPTY_RECORD, type HealthPeriod, type OpenProblem, type ProblemRecord } from './record.ts';
 import { reviewProblems } from './review.ts';
+import { advanceSeenRunning } from './seen-running.ts';
 import { isLossOfSight } from './sightings.ts';
 
 export interface RecordedProbe {
@@ -62,6 +63,7 @@ export function advanceRecord(before: ProblemRecord, probe: RecordedProbe, now: 
     problems,
     instances: dateInstances(before, problems, advanceInstances(before, context.observation, diagnosis)),
     sources: listAnsweredSources(context, before.sources),
+    seenRunning: advanceSeenRunning(context, before.seenRunning),
     allClear: allClear === undefined ? null : probe.formatTitle(allClear),
     ended: Object.fromEntries([
       ...Object.entries(before.ended).filter(([, at]) => endedAt - at < DAY_MS),

@@ -54,7 +54,8 @@ export const EMPTY_RECORD: ProblemRecord = {
 };
 
 /** Returns the part of the record that the diagnosis reads. */
-export function toKnownProblems({ problems, instances, sources, probe, ended }: ProblemRecord): KnownProblems {
+export function toKnownProblems(record: ProblemRecord): KnownProblems {
+  const { problems, instances, sources, seenRunning, probe, ended } = record;
   const isOutage = (key: string): boolean => /^(?:outage@|quorum-lost$)/.test(key);
   const times = [
     ...Object.entries(ended).flatMap(([key, at]) => (isOutage(key) ? at : [])),
@@ -62,7 +63,7 @@ export function toKnownProblems({ problems, instances, sources, probe, ended }: 
       isOutage(toProblemKey(problem)) ? (problem.lastSeenAt ?? probe?.endedAt ?? []) : [],
     ),
   ];
-  return { problems, instances, sources, ...(times.length > 0 && { lastOutageAt: Math.max(...times) }) };
+  return { problems, instances, sources, seenRunning, ...(times.length > 0 && { lastOutageAt: Math.max(...times) }) };
 }
 
 /** Lists the open problems that are neither informational nor accepted, worst first. Those out of sight come last. */
