@@ -143,6 +143,10 @@ export const COMMAND_LINES: { readonly [K in CommandKind]: (command: CommandOf<K
     const { project, name } = fromProcessName(command.name);
     return `${formatClient(pkg)} start ${quote(name)} --project ${quote(project)}`;
   },
+  'record-stopped': (command, pkg) => {
+    const { project, name } = fromProcessName(command.name);
+    return `${formatClient(pkg)} config set ${quote(name)} volatile.last_state.power=STOPPED --project ${quote(project)}`;
+  },
   'show-instance-log': (command, pkg) => {
     const { project, name } = fromProcessName(command.name);
     return `${formatClient(pkg)} info --show-log ${quote(name)} --project ${quote(project)}`;

@@ -1,5 +1,5 @@
 /** The record of problems, for the cases that the properties in test/app/problems do not reach. */
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { buildObservation, NOW, threeMemberSpecs, UNREACHABLE } from '../support/observation/observation.ts';
 import { summarizeImpact } from '../../src/domain/problems/instances.ts';
 import { advanceBy } from '../support/decisions/problem-record.ts';
@@ -11,7 +11,12 @@ const at = (offsetMs: number, observation) => ({ ...observation, startedAt: NOW 
 const listKinds = ({ diagnosis }) => diagnosis.findings.map(({ kind }) => kind);
 
 /** m1 has the record of the instance `web`, which has no process. */
-function withMissingInstance(own = {}, members = {}, row = {}) {
+function withMissingInstance(
+  own = {},
+  members = {},
+  row = {},
+  started = [{ member: 'm1', project: 'default', name: 'web' }],
+) {
   const records = ['m1', 'm2', 'm3'].map((member) => ({
     member,
     names: [],
@@ -19,7 +24,10 @@ function withMissingInstance(own = {}, members = {}, row = {}) {
     isMoving: false,
     ...(member === 'm1' && { names: ['web'], ...own }),
   }));
-  return buildObservation({ members: threeMemberSpecs({ facts: { records } }, members), row });
+  return buildObservation({
+    members: threeMemberSpecs({ facts: { records, autostart: { rows: started, more: false } } }, members),
+    row,
+  });
 }
 
 test('an older probe changes nothing, unless the clock was set back', () => {
@@ -56,6 +64,31 @@ test('an instance that an evacuation has stopped is not down, even while its hos
 test('no start is advised outright while another host could run the instance', () => {
   const { remediation } = advanceBy(withMissingInstance({}, { m2: { reach: UNREACHABLE } })).diagnosis;
   expect(remediation.find(({ action }) => action === 'start-instance')).toMatchObject({ commands: [], isManual: true });
+});
+
+describe('an instance that is recorded as running and has no process', () => {
+  const running = withMissingInstance({}, { m1: { facts: { instances: { running: [{ pid: 7, name: 'web' }] } } } });
+  const withoutAutostart = withMissingInstance({}, {}, {}, []);
+  const replay = (...observations) =>
+    observations.reduce((before, observation) => advanceBy(observation, before?.record), undefined).diagnosis;
+
+  test.for([withMissingInstance(), withoutAutostart])('is started if it was seen running', (missing) => {
+    expect(replay(running, missing).remediation).toMatchObject([{ commands: [{ run: { of: 'start-instance' } }] }]);
+  });
+
+  test.for([
+    ['it was imported', [HEALTHY]],
+    ['a snapshot was restored after a stop', [running, withMissingInstance({ stopped: ['web'] })]],
+  ])('is left to a person, in every probe, if %s', ([, before]) => {
+    const choices = ['start-instance', 'record-stopped'].map((of) => ({ commands: [{ run: { of } }] }));
+    expect(replay(...before, withMissingInstance(), withMissingInstance()).remediation).toMatchObject([
+      { commands: [], isManual: true, choices },
+    ]);
+  });
+
+  test('is no finding if it was never seen running and does not start at boot', () => {
+    expect(listKinds(advanceBy(withoutAutostart))).toEqual(['in-step']);
+  });
 });
 
 test('a dead host with 2,000 instances is one finding, and all of them are followed', () => {

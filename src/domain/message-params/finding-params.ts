@@ -270,6 +270,8 @@ interface InstanceFindingParams {
     readonly count: number;
     /** Why they must not simply be started. `unread`: a host that may run a copy was not read. */
     readonly obstacle: 'evacuated' | 'moving' | 'unread' | null;
+    /** Set unless they were seen running, and not seen stopped since. */
+    readonly isUnconfirmed?: true;
   };
   'instance-left-stopped': {
     readonly run: string;

@@ -43,12 +43,22 @@ export const INSTANCE_FINDING_MESSAGES: FindingMessages<
       `${of === 'moving' ? 'A move is in progress there, but the cluster database does not say of which instance' : 'The instance records and running operations could not be read'}. ` +
       'Lockstep therefore cannot rule out a second copy, which would corrupt a shared volume. It refuses evacuations, restores and reboots until it can.',
   }),
-  'instance-down': ({ members, says: { instances, count } }, pkg) => ({
-    title: `${formatInstances(instances, count)} ${inflect(count, 'is', 'are')} down on ${listTruncated(members)}`,
-    cause:
-      `${pkg.product} last recorded ${inflect(count, 'it as running, but it has', 'them as running, but they have')} no process. ` +
-      `This happens if an instance is killed, or is not started after its host returns. To keep one stopped, set its volatile.last_state.power to STOPPED.`,
-  }),
+  'instance-down': ({ members, says: { instances, count, obstacle, isUnconfirmed } }, pkg) => {
+    const subject = `${formatInstances(instances, count)} ${inflect(count, 'is', 'are')}`;
+    const record = `${pkg.product} last recorded ${inflect(count, 'it as running, but it has', 'them as running, but they have')} no process.`;
+    if (isUnconfirmed === true && obstacle !== 'evacuated') {
+      return {
+        title: `${subject} stopped on ${listTruncated(members)}, although recorded as running`,
+        cause:
+          `${record} Lockstep has not seen ${inflect(count, 'it', 'them')} run. An instance that was killed or not started after a boot looks like this, ` +
+          `but so does one that was imported from a backup or restored from a snapshot. An imported copy has the MAC address of its original.`,
+      };
+    }
+    return {
+      title: `${subject} down on ${listTruncated(members)}`,
+      cause: `${record} This happens if an instance is killed, or is not started after its host returns. To keep one stopped, set its volatile.last_state.power to STOPPED.`,
+    };
+  },
   'instance-left-stopped': ({ says: { run, instances, count, paused } }, pkg) => {
     const them = inflect(count, 'it', 'them');
     return {

@@ -1,11 +1,18 @@
 /** Rules that compare the instances that run on each host with the cluster's records. */
 import type { FindingKind } from '../../finding/finding-kinds.ts';
-import { groupCopies, readPlacement, type InstanceCopy, type Placement } from '../../cluster/instances.ts';
+import {
+  groupCopies,
+  readPlacement,
+  toProcessName,
+  type InstanceCopy,
+  type Placement,
+} from '../../cluster/instances.ts';
 import { listLiving } from '../../cluster/history.ts';
 import { isStandalone, type DiagnosisContext, type ReachableMember } from '../diagnosis-context.ts';
 import { createFinding, risksSecondCopy, type Finding, type FindingSubject } from '../../finding/finding.ts';
 import { memberNames, type MemberName } from '../../common/ids.ts';
 import type { FindingData } from '../../message-params/finding-params.ts';
+import type { MemberFacts } from '../../observation/observation.ts';
 import { isDown, isOnline } from '../../cluster/liveness.ts';
 import { findSilenceMs } from '../../cluster/freshness.ts';
 import { toSingleLine } from '../../common/truncate.ts';
@@ -221,6 +228,7 @@ const MAX_CHANGE_MS = 5 * 60_000;
 /**
  * Reports the instances that are recorded as running and have no process. LXD records every stop that it notices, also
  * from inside, and is ready only after it has started its instances. An evacuation leaves them recorded as running.
+ * So do an import and the restore of a snapshot, so only an instance that was seen running is known to be missing.
  */
 function checkDown(survey: Survey): readonly Finding[] {
   const { context, hosts, cutOff, moving } = survey;
@@ -228,6 +236,7 @@ function checkDown(survey: Survey): readonly Finding[] {
   const running = groupCopies(members);
   const leftStopped = new Set(interrupted.map(({ name }) => name));
   const earlier = new Map(known?.instances.map((one) => [one.name, one]));
+  const seenRunning = new Set(known?.seenRunning);
   const down = hosts.flatMap((node) => {
     const { member, facts, liveRow } = node;
     const own = facts.records?.find((one) => one.member === member);
@@ -235,27 +244,41 @@ function checkDown(survey: Survey): readonly Finding[] {
     const stopped = new Set(own.stopped);
     const hasOperation = moving.size > 0 || own.isChanging === true || own.isSwitchingPower === true;
     const obstacle = findStartObstacle(survey, node);
+    const startsAtBoot = buildAutostartTest(facts);
     return own.names.flatMap((name) => {
       if (stopped.has(name) || running.has(name) || leftStopped.has(name)) return [];
       const { condition, since = endedAt } = earlier.get(name) ?? {};
       const isOverdue = condition === 'changing' && endedAt - since >= MAX_CHANGE_MS;
       const isExcused = liveRow?.state !== 'created' || (hasOperation && !isOverdue);
-      return condition === 'down' || !isExcused ? [{ name, member, since, obstacle }] : [];
+      const isUnconfirmed = !seenRunning.has(name);
+      const isReported = condition === 'down' || (!isExcused && (!isUnconfirmed || startsAtBoot(name)));
+      return isReported ? [{ name, member, since, obstacle, isUnconfirmed }] : [];
     });
   });
   const newestFirst = down.toSorted((a, b) => b.since - a.since);
-  return groupBy(newestFirst, ({ obstacle }) => String(obstacle)).flatMap((group) => {
+  return groupBy(newestFirst, ({ obstacle, isUnconfirmed }) => `${obstacle} ${isUnconfirmed}`).flatMap((group) => {
     const owners = new Set(memberNames(group));
     const affected = hosts.filter(({ member }) => owners.has(member));
     const instances = group.slice(0, MAX_LISTED).map(({ name, member }) => ({ name: toSingleLine(name), member }));
     return reportIfAny(affected, {
       kind: 'instance-down',
-      says: { instances, count: group.length, obstacle: group[0]?.obstacle ?? null },
+      says: {
+        instances,
+        count: group.length,
+        obstacle: group[0]?.obstacle ?? null,
+        ...(group[0]?.isUnconfirmed === true && { isUnconfirmed: true }),
+      },
       severity: 'warning',
       subjects: group.map(toSubject),
       evidence: ownRowEvidence(context, affected),
     });
   });
+}
+
+/** Without the complete list, any instance may be one that LXD starts. */
+function buildAutostartTest({ autostart }: MemberFacts): (name: string) => boolean {
+  const names = new Set(autostart?.rows.map(toProcessName));
+  return (name) => autostart?.more !== false || names.has(name);
 }
 
 function findStartObstacle(

@@ -71,10 +71,11 @@ export const INSTANCE_STEPS = {
     }
     return draftFix('start-instance', members, `Start ${subject}`, listStarts(instances));
   },
-  'instance-down': ({ members, names, says: { instances, count, obstacle } }, context) => {
+  'instance-down': ({ members, names, says: { instances, count, obstacle, isUnconfirmed } }, context) => {
     const subject = formatInstances(instances, count);
     if (obstacle === 'moving') return draftWait(members, `Wait for the move to end before you start ${subject}`);
     if (obstacle === 'evacuated') return draftRestore(members, `Restore ${names}, which starts ${subject}`);
+    if (obstacle === null && isUnconfirmed === true) return draftStartDecision(members, subject, instances);
     if (obstacle === null) return draftFix('start-instance', members, `Start ${subject}`, listStarts(instances));
     const unread = listTruncated(memberNames(context.members.filter((one) => one.instances === null)));
     return {
@@ -88,7 +89,20 @@ export const INSTANCE_STEPS = {
   },
 } satisfies Partial<StepRules<FindingData['kind']>>;
 
-function listStarts(instances: readonly Pick<MisplacedCopy, 'member' | 'name'>[]): StepDraft['commands'] {
+type Instances = readonly Pick<MisplacedCopy, 'member' | 'name'>[];
+
+function draftStartDecision(members: readonly MemberName[], subject: string, instances: Instances): StepDraft {
+  const stops = instances.flatMap(({ member, name }) => runOn([member], { of: 'record-stopped', name }));
+  return {
+    ...draftManual('start-instance', members, `Find out whether ${subject} should run`),
+    choices: [
+      { text: 'Start each one that should', commands: listStarts(instances) },
+      { text: 'Record any other as stopped', commands: stops },
+    ],
+  };
+}
+
+function listStarts(instances: Instances): StepDraft['commands'] {
   return instances.flatMap(({ member, name }) => runOn([member], { of: 'start-instance', name }));
 }
 

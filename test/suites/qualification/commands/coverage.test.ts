@@ -47,10 +47,10 @@ test('the numbers of commands', () => {
     ...rows,
   ]).toMatchInlineSnapshot(`
     [
-      "73 commands with 107 lines",
-      "snap: 101 printed, 83 run, 18 cannot run",
-      "incus: 80 printed, 78 run, 2 cannot run",
-      "lxd: 81 printed, 72 run, 9 cannot run",
+      "74 commands with 108 lines",
+      "snap: 102 printed, 84 run, 18 cannot run",
+      "incus: 81 printed, 79 run, 2 cannot run",
+      "lxd: 82 printed, 73 run, 9 cannot run",
     ]
   `);
 });

@@ -27,6 +27,9 @@ async function killAndStart(s: Session): Promise<void> {
   await releaseVolume(s);
   await restoreLink(s, 'containers', false);
   expect(await s.paste('m1', { of: 'show-instance-log', name: 'web_c1' })).toMatch(/Status: STOPPED.*Log/s);
+  await s.client('config set c1 volatile.last_state.power=RUNNING --project web');
+  await s.paste('m1', { of: 'record-stopped', name: 'web_c1' });
+  expect(await s.client('config get c1 volatile.last_state.power --project web')).toBe('STOPPED');
   await s.paste('m1', { of: 'start-instance', name: 'web_c1' });
   expect(await s.lab.instances('m1')).toEqual(['c1', 'web_c1']);
 }
@@ -140,6 +143,7 @@ export const MEMBERSHIP_CASES: readonly CommandCase[] = [
       'link-instance+isVm',
       'release-volumes',
       'show-instance-log',
+      'record-stopped',
       'start-instance',
       'import-instances',
       'delete-pending-row',
