@@ -67,6 +67,15 @@ export function mayBeStopped({ condition }: Pick<AffectedInstance, 'condition'>)
 export const OPTIONAL_SOURCES = ['ceph', 'northbound', 'southbound', 'instances'] as const;
 export type OptionalSource = (typeof OPTIONAL_SOURCES)[number];
 
+/** An operation on instances that is in progress. The database does not have its age. */
+export interface KnownOperation {
+  readonly member: string;
+  /** Null for a move that an older member program has reported. */
+  readonly id: string | null;
+  /** When a probe first showed it. */
+  readonly since: number;
+}
+
 export interface KnownProblems<Problem extends KnownProblem = KnownProblem> {
   readonly problems: readonly Problem[];
   readonly instances: readonly AffectedInstance[];
@@ -76,6 +85,7 @@ export interface KnownProblems<Problem extends KnownProblem = KnownProblem> {
   readonly lastOutageAt?: number | undefined;
   /** The instances that a probe has seen running, and none has seen stopped or deleted since. Sorted. */
   readonly seenRunning?: readonly string[] | undefined;
+  readonly operations?: readonly KnownOperation[] | undefined;
 }
 
 export function toProblemKey({ kind, member, subject }: ProblemId): string {

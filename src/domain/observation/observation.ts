@@ -337,6 +337,8 @@ export interface InstanceRecords {
   readonly isChanging?: true;
   /** The member has an operation that starts, stops or restarts an instance. */
   readonly isSwitchingPower?: true;
+  /** The UUID of the oldest operation of each of those types. Absent if there is none, and with an older member program. */
+  readonly operationIds?: readonly string[];
   /** Those of `names` that are not recorded as running. An older member program does not report them. */
   readonly stopped?: readonly string[];
 }

@@ -19,6 +19,7 @@ import { mayBeStopped, toProblemKey, type Acceptance, type AffectedInstance } fr
 import { DAY_MS } from '../time/units.ts';
 import { hasExpired } from './acceptance.ts';
 import { advanceInstances } from './instances.ts';
+import { advanceOperations } from './operations.ts';
 import { EMPTY_RECORD, type HealthPeriod, type OpenProblem, type ProblemRecord } from './record.ts';
 import { reviewProblems } from './review.ts';
 import { advanceSeenRunning } from './seen-running.ts';
@@ -64,6 +65,7 @@ export function advanceRecord(before: ProblemRecord, probe: RecordedProbe, now: 
     instances: dateInstances(before, problems, advanceInstances(before, context.observation, diagnosis)),
     sources: listAnsweredSources(context, before.sources),
     seenRunning: advanceSeenRunning(context, before.seenRunning),
+    operations: advanceOperations(context, before, probe.maxGapMs),
     allClear: allClear === undefined ? null : probe.formatTitle(allClear),
     ended: Object.fromEntries([
       ...Object.entries(before.ended).filter(([, at]) => endedAt - at < DAY_MS),

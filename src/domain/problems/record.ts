@@ -55,7 +55,7 @@ export const EMPTY_RECORD: ProblemRecord = {
 
 /** Returns the part of the record that the diagnosis reads. */
 export function toKnownProblems(record: ProblemRecord): KnownProblems {
-  const { problems, instances, sources, seenRunning, probe, ended } = record;
+  const { problems, instances, sources, seenRunning, operations, probe, ended } = record;
   const isOutage = (key: string): boolean => /^(?:outage@|quorum-lost$)/.test(key);
   const times = [
     ...Object.entries(ended).flatMap(([key, at]) => (isOutage(key) ? at : [])),
@@ -63,7 +63,14 @@ export function toKnownProblems(record: ProblemRecord): KnownProblems {
       isOutage(toProblemKey(problem)) ? (problem.lastSeenAt ?? probe?.endedAt ?? []) : [],
     ),
   ];
-  return { problems, instances, sources, seenRunning, ...(times.length > 0 && { lastOutageAt: Math.max(...times) }) };
+  return {
+    problems,
+    instances,
+    sources,
+    seenRunning,
+    operations,
+    ...(times.length > 0 && { lastOutageAt: Math.max(...times) }),
+  };
 }
 
 /** Lists the open problems that are neither informational nor accepted, worst first. Those out of sight come last. */

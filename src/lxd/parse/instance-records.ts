@@ -27,6 +27,18 @@ export function findRecordsFailure(parts: ProbeParts): FailedPart | null {
   return text?.ok === false ? text.error : null;
 }
 
+/** The table does not tell a task from a session or a token, which may last for days, so only known types count. */
+function parseOperationIds(
+  entries: readonly string[],
+  types: readonly number[],
+): Pick<InstanceRecords, 'operationIds'> {
+  const operationIds = entries.flatMap((entry) => {
+    const [, type, id] = /^(\d+):([\w-]{1,36})$/.exec(entry) ?? [];
+    return id !== undefined && types.includes(Number(type)) ? [id] : [];
+  });
+  return operationIds.length === 0 ? {} : { operationIds };
+}
+
 /** Returns null if the records were not read in full. */
 export function parseInstanceRecords(parts: ProbeParts, version: string | null): readonly InstanceRecords[] | null {
   const text = getPartText(parts, parts.has('records') ? 'records' : 'records-text');
@@ -47,12 +59,15 @@ export function parseInstanceRecords(parts: ProbeParts, version: string | null):
   const stopped = readLists('stopped', '/');
   const hasOperation = (member: string, types: readonly number[]): boolean =>
     operations.get(member)?.some((type) => types.includes(Number(type))) === true;
+  const oldest = readLists('oldest', ',');
+  const tasks = [...MIGRATIONS, ...listMemberOperations(version), ...RECORD_CHANGES, ...POWER_CHANGES];
   const records = [...readLists('instances', '/')].map(([member, names]) => ({
     member,
     names,
     isMoving: hasOperation(member, [...MIGRATIONS, ...listMemberOperations(version)]),
     ...(hasOperation(member, RECORD_CHANGES) && { isChanging: true as const }),
     ...(hasOperation(member, POWER_CHANGES) && { isSwitchingPower: true as const }),
+    ...parseOperationIds(oldest.get(member) ?? [], tasks),
     ...(stopped.has(member) && { stopped: stopped.get(member) ?? [] }),
   }));
   return records.reduce((sum, { names }) => sum + names.length, 0) > MAX_INSTANCES ? null : records;

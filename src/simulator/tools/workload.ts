@@ -37,7 +37,7 @@ const COLUMNS = {
   profiles_config: 'profile_id key value',
   profiles_devices: 'id profile_id name type',
   profiles_devices_config: 'profile_device_id key value',
-  operations: 'node_id type',
+  operations: 'id uuid node_id type',
   instances_snapshots: 'instance_id name',
   instances_backups: 'instance_id name',
   storage_pools: 'id name driver state',
@@ -128,7 +128,9 @@ function listRows(state: SimulatedCluster, database: SqlDatabase): WorkloadRows 
     ),
     operations: operations
       .filter(({ endedAt }) => endedAt === null)
-      .map(({ member, action }) => ({
+      .map(({ id, member, action }, index) => ({
+        id: index + 1,
+        uuid: id,
         node_id: nodeIds.get(member) ?? null,
         type:
           getEvacuationType(requireBuild(state, requireMember(state, member).revision).release) +
