@@ -120,6 +120,8 @@ export const COMMAND_LINES: { readonly [K in CommandKind]: (command: CommandOf<K
     `${formatSsh(from)} sudo tar -C ${dataDir} -cf - cluster.crt cluster.key | ${formatSsh(to)} sudo tar -C ${dataDir} -xf -`,
 
   restore: ({ member }, pkg) => `${formatClient(pkg)} cluster restore ${quote(member)} --force`,
+  'mark-evacuated': ({ id }, pkg) =>
+    `${formatAdmin(pkg)} sql global "UPDATE nodes SET state=2 WHERE id=${id} AND state=4"`,
   'create-token': ({ member }, pkg) => `${formatClient(pkg)} cluster add ${quote(member)}`,
   join: (_, pkg) => formatJoinCommand(pkg),
   'force-remove': ({ member }, pkg) => `${formatClient(pkg)} cluster remove ${quote(member)} --force --yes`,

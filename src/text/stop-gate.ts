@@ -1,6 +1,7 @@
 /** The text of the stop gate: why a member may not stop, and what an evacuation does to its instances. */
 import { fromProcessName } from '../domain/cluster/instances.ts';
 import { formatReported, inflect, joinSentences, listTruncated, plural, quoteOutput } from './grammar.ts';
+import { formatDuration } from './time.ts';
 import { assertNever } from '../domain/common/assert-never.ts';
 import type {
   Fate,
@@ -71,7 +72,7 @@ export function formatStopBlocker(member: string, blocker: StopBlocker, pkg: Pac
     case 'only-voter':
       return `${member} is the only database voter, so the ${pkg.product} API is down on all members while it is stopped.`;
     case 'operations':
-      return `Stopping ${member} would interrupt ${plural(blocker.operations.length, 'running operation')}: ${listOperations(blocker.operations)}.`;
+      return `Stopping ${member} would interrupt ${plural(blocker.operations.length, 'running operation')}: ${listOperations(blocker.operations)}.${formatOverdue(member, blocker)}`;
     case 'ephemeral':
       return `${listInstances(blocker.instances)} ${inflect(blocker.instances.length, 'is', 'are')} ephemeral, and ${pkg.product} deletes an ephemeral instance when it stops.`;
     case 'evacuation-crash':
@@ -244,6 +245,14 @@ export function formatInstance({ project, name }: InstanceRef): string {
 
 export function listInstances(instances: readonly InstanceRef[]): string {
   return listTruncated(instances.map(formatInstance));
+}
+
+function formatOverdue(member: string, { overdue = [] }: Extract<StopBlocker, { kind: 'operations' }>): string {
+  if (overdue.length === 0) return '';
+  const ages = listTruncated(
+    overdue.map(({ id, ageMs }) => `${formatReported(id)} has run for ${formatDuration(ageMs)}`),
+  );
+  return ` Operation ${ages}. Once no other task runs there, a restart that names ${member} ends ${inflect(overdue.length, 'it', 'them')}.`;
 }
 
 function listOperations(operations: readonly RunningOperation[]): string {

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { requireMemberName } from '../../src/domain/common/ids.ts';
 import { ok } from '../../src/domain/common/result.ts';
 import type { OperationRequest } from '../../src/domain/message-params/operations.ts';
-import type { MaintenanceObservation } from '../../src/domain/observation/maintenance-facts.ts';
+import type { MaintenanceObservation, RunningOperation } from '../../src/domain/observation/maintenance-facts.ts';
 import type { ClusterObservation, MemberFacts } from '../../src/domain/observation/observation.ts';
 import { getStoredFacts, listChangedPlanFacts } from '../../src/domain/plan/plan-facts.ts';
 import type { Plan } from '../../src/domain/plan/plan.ts';
@@ -14,6 +14,8 @@ import { revalidatePlan } from '../../src/planner/revalidate.ts';
 import { diagnose } from '../../src/planner/triage.ts';
 import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { summarizePlan } from '../../src/messages/cards/plan-summary.ts';
+import { formatPlannerResult } from '../../src/messages/planner-result.ts';
+import { formatPlan } from '../../src/messages/plans/index.ts';
 import { buildRecovered, withDeclared } from '../support/observation/dead-members.ts';
 import { buildMaintenance, buildRaft } from '../support/observation/maintenance.ts';
 import { NO_LEFTOVERS } from '../support/observation/member-facts.ts';
@@ -211,6 +213,25 @@ describe('refusals', () => {
     const busy = buildMaintenance({ m2: { operations: ok([task]) } });
     expect(listRefusalCodes(plan(observe([ONLINE, ONLINE, ONLINE]), ['m2'], busy))).toEqual(['not-ok-to-stop']);
     expect(plan(observe([ONLINE, ONLINE, ONLINE]), ['m3'], busy).kind).toBe('plan');
+  });
+
+  test('an operation that has run for hours is ended only by a plan that names its member and announces it', () => {
+    const healthy = observe([ONLINE, ONLINE, ONLINE]);
+    const stuck = { ...task, id: 'f00d', createdAt: NOW - 3 * 86_400_000 };
+    const withTasks = (...tasks: readonly RunningOperation[]) => buildMaintenance({ m2: { operations: ok(tasks) } });
+    expect(JSON.stringify(formatPlannerResult(plan(healthy, [], withTasks(stuck))))).toContain('f00d has run for 3 d');
+    expect(listRefusalCodes(plan(healthy, ['m2'], withTasks(stuck, task)))).toEqual(['not-ok-to-stop']);
+    const approved = requirePlan(plan(healthy, ['m2'], withTasks(stuck)));
+    expect(formatPlan(approved).warnings.join()).toMatch(/ends “Creating instance” \(f00d/);
+    const askGate = (operation: RunningOperation) =>
+      checkStageGate(
+        aPlanInput(healthy, { maintenance: withTasks(operation) }),
+        approved.operation!,
+        approved.stages[0].gate!,
+        requireMemberName('m2'),
+      );
+    expect(askGate(stuck)).toEqual([]);
+    expect(askGate({ ...stuck, id: 'other' })).toMatchObject([{ code: 'not-ok-to-stop' }]);
   });
 
   test('operations that could not be read block a reload', () => {

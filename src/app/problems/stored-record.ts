@@ -150,7 +150,14 @@ const STORED = z.object({
     ),
     sources: lenientArray(z.enum(OPTIONAL_SOURCES)),
     seenRunning: z.array(z.string()).optional(),
-    operations: lenientArray(z.object({ member: z.string(), id: z.string().nullable(), since: z.number() })).optional(),
+    operations: lenientArray(
+      z.object({
+        member: z.string(),
+        id: z.string().nullable(),
+        since: z.number(),
+        isOverdue: z.literal(true).optional(),
+      }),
+    ).optional(),
     allClear: z.string().nullable(),
     ended: lenientRecord(z.number()),
     unlisted: z.array(z.string()),

@@ -30,6 +30,7 @@ import { leftoverRules } from './host/leftovers.ts';
 import { lockRules } from './host/lock-files.ts';
 import { programRules } from './access/member-program.ts';
 import { membershipRules } from './membership/membership.ts';
+import { unfinishedWorkRules } from './membership/unfinished-work.ts';
 import { mixedVersionRules } from './versions/mixed-versions.ts';
 import { certificateRules } from './database/certificates.ts';
 import { checkRemoved, checkSplit } from './membership/cluster-identity.ts';
@@ -77,6 +78,7 @@ const RULES: readonly Rule[] = [
   inventoryRules,
   certificateRules,
   membershipRules,
+  unfinishedWorkRules,
   connectivityRules,
   programRules,
   quorumRules,

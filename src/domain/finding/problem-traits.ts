@@ -138,6 +138,8 @@ const PROBLEM_TRAITS: Readonly<Record<FindingKind, ProblemTraits>> = {
   'ovn-degraded': { ...RISK, service: 'ovn', hasNamedSubjects: true },
   'microcloud-skew': RISK,
   'instance-down': { ...FAULT, causedBy: 'instances', hasNamedSubjects: true },
+  'evacuation-unfinished': { ...FAULT, repairedBy: 'restore', causedBy: 'instances' },
+  'operation-stuck': { ...RISK, repairedBy: 'restart', causedBy: null },
   'source-unreadable': RISK,
 };
 

@@ -33,7 +33,8 @@ import { hasCurrentHeartbeat, predictStop, type StopForecast } from './predict-s
 import { getClusterView, listConnected } from '../diagnosis/cluster-view.ts';
 import { countMajority } from '../cluster/raft.ts';
 import { isDown, isReady, lacksDatabase } from '../cluster/liveness.ts';
-import { findLiveRow, hasLiveRead } from '../cluster/freshness.ts';
+import { findLiveRow, getMemberTime, hasLiveRead } from '../cluster/freshness.ts';
+import { MAX_OPERATION_MS } from '../cluster/operations.ts';
 import { isDisabledAtBoot, isUnasked } from '../cluster/host-state.ts';
 
 export interface StopGateInput {
@@ -156,8 +157,14 @@ function checkOperations(context: DiagnosisContext, input: StopGateInput): Check
   if (!reading.ok) return { blockers: [{ kind: 'unknown', check: 'operations', text: reading.error }] };
   const tasks = reading.value.filter((operation) => operation.class === 'task');
   const sessions = reading.value.filter((operation) => operation.class === 'websocket');
+  const own = context.members.find(({ member }) => member === input.member);
+  const now = own === undefined ? context.observation.endedAt : getMemberTime(own.observation);
+  const overdue = tasks
+    .map(({ id, createdAt }) => ({ id, ageMs: now - (createdAt ?? now) }))
+    .filter(({ ageMs }) => ageMs >= MAX_OPERATION_MS);
   return {
-    blockers: tasks.length === 0 ? [] : [{ kind: 'operations', operations: tasks }],
+    blockers:
+      tasks.length === 0 ? [] : [{ kind: 'operations', operations: tasks, ...(overdue.length > 0 && { overdue }) }],
     notes: sessions.length === 0 ? [] : [{ kind: 'sessions', operations: sessions }],
   };
 }

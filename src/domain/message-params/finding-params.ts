@@ -534,6 +534,10 @@ interface MembershipFindingParams {
     /** Set if healing is on: the members that have been silent for longer than its threshold. */
     readonly healed?: readonly MemberName[];
   };
+  /** `status` is the one that the daemon lists. Untrusted member output. */
+  'evacuation-unfinished': { readonly of: 'evacuation' | 'restore' | 'unknown'; readonly status: string };
+  /** `ageMs` is the time since a probe first showed it. Without an `id`, it is a move. */
+  'operation-stuck': { readonly id: string | null; readonly ageMs: number };
   /** `failed`: the rows that have been pending for too long, and an online member. `name` is untrusted member output. */
   'member-pending': {
     readonly failed?: {

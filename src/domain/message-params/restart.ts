@@ -1,5 +1,6 @@
 /** Message params of the operation `restart`. */
 import type { MemberName } from '../common/ids.ts';
+import type { RunningOperation } from '../observation/maintenance-facts.ts';
 
 type Members = readonly MemberName[];
 
@@ -23,6 +24,8 @@ export interface RestartDetails {
   readonly outage: 'none' | 'brief' | 'already-down';
   /** The number of open `exec` and console sessions on the reloaded members. */
   readonly sessions: number;
+  /** The operations that may be stuck, and that the approval allows the restart to end. Absent if there are none. */
+  readonly ended?: readonly RunningOperation[];
 }
 
 export interface RestartTypes {

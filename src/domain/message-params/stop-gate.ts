@@ -27,7 +27,12 @@ export type StopBlocker =
   | { readonly kind: 'links'; readonly members: readonly MemberName[]; readonly links: readonly LinkEnds[] }
   /** The member is the only voter, as in a cluster of one or two members. Waiting does not change that. */
   | { readonly kind: 'only-voter' }
-  | { readonly kind: 'operations'; readonly operations: readonly RunningOperation[] }
+  /** `overdue` are those that may be stuck. */
+  | {
+      readonly kind: 'operations';
+      readonly operations: readonly RunningOperation[];
+      readonly overdue?: readonly { readonly id: string; readonly ageMs: number }[];
+    }
   /** An evacuation would stop these ephemeral instances, which deletes them. */
   | { readonly kind: 'ephemeral'; readonly instances: readonly InstanceRef[] }
   /** An evacuation would crash this version of the daemon, because these instances have a disk without a pool. */

@@ -74,6 +74,8 @@ export interface KnownOperation {
   readonly id: string | null;
   /** When a probe first showed it. */
   readonly since: number;
+  /** Set on a move without an ID that an unbroken series of probes has shown for `MAX_OPERATION_MS`. */
+  readonly isOverdue?: true | undefined;
 }
 
 export interface KnownProblems<Problem extends KnownProblem = KnownProblem> {

@@ -25,6 +25,7 @@ import { VERSION_FINDING_MESSAGES } from './mixed-versions.ts';
 import { STUCK_DAEMON_MESSAGES } from './stuck-daemon.ts';
 import { FAILING_RELEASE_MESSAGES } from './failing-release.ts';
 import { UNFINISHED_RECOVERY_MESSAGES } from './unfinished-recovery.ts';
+import { UNFINISHED_WORK_MESSAGES } from './unfinished-work.ts';
 import { HEALING_MESSAGES } from './healing.ts';
 import { LOCK_FILES_MESSAGES } from './lock-files.ts';
 import { INVENTORY_MESSAGES } from './inventory.ts';
@@ -63,6 +64,7 @@ const FINDING_MESSAGES: FindingMessages<FindingData['kind']> = {
   ...STUCK_DAEMON_MESSAGES,
   ...FAILING_RELEASE_MESSAGES,
   ...UNFINISHED_RECOVERY_MESSAGES,
+  ...UNFINISHED_WORK_MESSAGES,
   ...HEALING_MESSAGES,
   ...LOCK_FILES_MESSAGES,
   ...INVENTORY_MESSAGES,

@@ -2,6 +2,7 @@
  * The operation `evacuate` moves or stops all instances of one member, on which LXD keeps running. `restore` returns them.
  */
 import type { MemberName } from '../../domain/common/ids.ts';
+import type { FindingData } from '../../domain/message-params/finding-params.ts';
 import type { OperationRequest } from '../../domain/message-params/operations.ts';
 import type { StopBlocker } from '../../domain/message-params/stop-gate.ts';
 import { type PlannerContext, type ReachedMember, inPhase } from '../shared/planner-context.ts';
@@ -68,12 +69,29 @@ export const evacuate: ProcedureRules<'evacuate'> = {
 
 function findRequestBlockers(context: PlannerContext, request: OperationRequest<'evacuate'>): readonly Reason[] {
   const member = requireOnlyMember(request);
-  const blockers = findEvacuationBlockers(context, member, request.options);
+  const blockers = [
+    ...guardUnfinished(context, member, []),
+    ...findEvacuationBlockers(context, member, request.options),
+  ];
   if (blockers.length > 0) return blockers;
   return [
     ...refuseIf(isEvacuated(requireReached(context, member)), 'nothing-to-do', { of: 'already-evacuated', member }),
     ...guardConfirmedCount(context, countInterrupted(assessHost(context, member, request.options).fates)),
   ];
+}
+
+/** Refuses after an evacuation or a restore that broke off, unless the request is known to lead out of that state. */
+function guardUnfinished(
+  { input }: PlannerContext,
+  member: MemberName,
+  resolved: readonly FindingData<'evacuation-unfinished'>['says']['of'][],
+): readonly Reason[] {
+  return input.diagnosis.findings
+    .filter(
+      ({ kind, members, says }) =>
+        kind === 'evacuation-unfinished' && members.includes(member) && !resolved.includes(says.of),
+    )
+    .map((finding) => ({ code: 'recover-first', says: { of: 'finding', finding, as: 'sentence' } }));
 }
 
 function buildEvacuateStage(
@@ -115,7 +133,7 @@ export const restore: ProcedureRules<'restore'> = {
   needsMaintenanceFacts: () => true,
   findBlockers(context, request) {
     const member = requireOnlyMember(request);
-    const blockers = findRestoreBlockers(context, member);
+    const blockers = [...guardUnfinished(context, member, ['evacuation']), ...findRestoreBlockers(context, member)];
     if (blockers.length > 0) return blockers;
     const details = describeRestore(context, member);
     if (details.evacuatesFirst !== undefined && details.returning.length + details.starting.length === 0) {

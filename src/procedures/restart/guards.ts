@@ -2,6 +2,7 @@
 import { memberNames, type MemberName } from '../../domain/common/ids.ts';
 import type { OperationRequest, PlannedOperation } from '../../domain/message-params/operations.ts';
 import type { StopBlocker } from '../../domain/message-params/stop-gate.ts';
+import type { RunningOperation } from '../../domain/observation/maintenance-facts.ts';
 import type { StageGate } from '../../domain/plan/step.ts';
 import { guardHealing } from '../shared/healing.ts';
 import { inPhase, type PlannerContext, type ReachedMember } from '../shared/planner-context.ts';
@@ -23,7 +24,7 @@ export function findRestartBlockers(context: PlannerContext, request: OperationR
   if (hazards.length > 0) return hazards;
   const unfit = [...guardUnfinishedRecovery(context), ...guardDaemons(context, selection)];
   if (unfit.length > 0) return unfit;
-  return hasDatabase(context) ? guardReloads(context, selection) : guardMajority(context, selection);
+  return hasDatabase(context) ? guardReloads(context, request, selection) : guardMajority(context, selection);
 }
 
 /**
@@ -88,16 +89,42 @@ function guardMajority(context: PlannerContext, selection: RestartSelection): re
 }
 
 /** Predicts the gate of each reload, on the assumption that the members that are restarted first are online by then. */
-function guardReloads(context: PlannerContext, selection: RestartSelection): readonly Reason[] {
+function guardReloads(
+  context: PlannerContext,
+  request: OperationRequest,
+  selection: RestartSelection,
+): readonly Reason[] {
   const unasked = causesOutage(context, selection) ? guardUnasked(context.reached) : [];
   if (unasked.length > 0) return unasked;
   const started = memberNames(listRevived(selection));
+  const ended = listEndedOperations(context, request, selection);
   const reasons = selection.online.flatMap(({ member }) => {
     const { outage } = predictStop(context, { stopped: [member], started });
     const isBearable = outage === 'none' || outage === 'only-voter';
-    return listStopReasons(context, member, (blocker) => isBearable && isAboutDatabase(blocker));
+    return listStopReasons(
+      context,
+      member,
+      (blocker) => (isBearable && isAboutDatabase(blocker)) || isOnlyAbout(ended, blocker),
+    );
   });
   return [...reasons, ...(selection.online.length > 0 && started.length === 0 ? guardHealing(context) : [])];
+}
+
+/** Only a restart ends an operation that is stuck. A request for all members is routine, and ends none. */
+export function listEndedOperations(
+  context: PlannerContext,
+  { members }: OperationRequest,
+  { online }: RestartSelection,
+): readonly RunningOperation[] {
+  return memberNames(online)
+    .filter((member) => members.includes(member))
+    .flatMap((member) => assessMemberStop(context, member, 'daemon').blockers)
+    .filter((blocker) => blocker.kind === 'operations')
+    .flatMap(({ operations, overdue = [] }) => operations.filter(({ id }) => overdue.some((one) => one.id === id)));
+}
+
+function isOnlyAbout(ended: readonly RunningOperation[], blocker: StopBlocker): boolean {
+  return blocker.kind === 'operations' && blocker.operations.every(({ id }) => ended.some((one) => one.id === id));
 }
 
 function isAboutDatabase(blocker: StopBlocker): boolean {
@@ -138,7 +165,11 @@ export function checkRestartGate(
   if (hazards.length > 0 || check === 'ok-to-start') return hazards;
   const isAnnounced = details.outage === 'brief';
   if (check === 'ok-to-stop') {
-    const reasons = listStopReasons(context, member, ({ kind }) => isAnnounced && kind === 'only-voter');
+    const reasons = listStopReasons(
+      context,
+      member,
+      (blocker) => (isAnnounced && blocker.kind === 'only-voter') || isOnlyAbout(details.ended ?? [], blocker),
+    );
     return reasons.length > 0 ? reasons : guardHeartbeats(context, member);
   }
   if (context.reached.some((one) => one.member === member && isOnline(one))) {

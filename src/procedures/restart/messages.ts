@@ -3,7 +3,9 @@ import type { PlannedOperation } from '../../domain/message-params/operations.ts
 import type { RestartDetails, RestartRefusals } from '../../domain/message-params/restart.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
 import type { PlanStage } from '../../domain/plan/step.ts';
-import { inflect, listTruncated, plural } from '../../text/grammar.ts';
+import { formatReported, inflect, listTruncated, plural, quoteOutput } from '../../text/grammar.ts';
+import { formatScheduledTime } from '../../text/time.ts';
+import type { RunningOperation } from '../../domain/observation/maintenance-facts.ts';
 import type { RefusalMessages } from '../../text/refusal-messages.ts';
 import { formatUnaffectedInstances } from '../shared/messages.ts';
 import type { Impact, ProcedureMessages } from '../procedure.ts';
@@ -55,13 +57,14 @@ function describeSnapd(operation: Restart): Impact {
 
 function describeDaemons(plan: Plan, { details, skipped = [] }: Restart): Impact {
   const pkg = getPackaging(plan);
-  const { sessions } = details;
+  const { sessions, ended = [] } = details;
   return {
     action: formatAction(details, pkg),
     downtime: formatDowntime(details),
     instances: formatUnaffectedInstances(plan, pkg),
     rollback: 'Not needed.',
     warnings: [
+      ...ended.map(formatEndedOperation),
       ...(sessions === 0 ? [] : [`${plural(sessions, 'exec or console session')} will be disconnected.`]),
       ...(details.hung.length === 0 ? [] : [`Any operation in progress on ${listTruncated(details.hung)} is lost.`]),
       ...(skipped.length === 0
@@ -71,6 +74,11 @@ function describeDaemons(plan: Plan, { details, skipped = [] }: Restart): Impact
           ]),
     ],
   };
+}
+
+function formatEndedOperation({ id, description, createdAt }: RunningOperation): string {
+  const since = createdAt === null ? '' : `, running since ${formatScheduledTime(createdAt)}`;
+  return `The restart ends ${quoteOutput(description)} (${formatReported(id)}${since}), and its work is lost. The daemon first waits for it, by default for 5 min.`;
 }
 
 function formatAction({ started, hung, notReady, reloaded }: RestartDetails, pkg: Packaging): string {

@@ -10,7 +10,7 @@ import { getPlanRunId } from '../shared/stage-drafts.ts';
 import type { UnmetCondition, VerificationInput } from '../../domain/verification/index.ts';
 import type { ProcedureRules } from '../procedure.ts';
 import { assessMemberStop, buildLinkWarnings } from '../shared/stop-reasons.ts';
-import { causesOutage, checkRestartGate, findRestartBlockers } from './guards.ts';
+import { causesOutage, checkRestartGate, findRestartBlockers, listEndedOperations } from './guards.ts';
 import { selectDaemons } from './selection.ts';
 import { buildRestartStages, listRestartedMembers } from './stages.ts';
 import {
@@ -68,6 +68,7 @@ function buildDetails(context: PlannerContext, request: RestartRequest): Restart
   }
   const selection = selectDaemons(context, request);
   const notes = selection.online.flatMap(({ member }) => assessMemberStop(context, member, 'daemon').notes);
+  const ended = listEndedOperations(context, request, selection);
   return {
     started: memberNames(selection.stopped),
     hung: memberNames(selection.hung),
@@ -76,6 +77,7 @@ function buildDetails(context: PlannerContext, request: RestartRequest): Restart
     snapd: [],
     outage: !hasDatabase(context) ? 'already-down' : causesOutage(context, selection) ? 'brief' : 'none',
     sessions: notes.flatMap((note) => (note.kind === 'sessions' ? note.operations : [])).length,
+    ...(ended.length > 0 && { ended }),
   };
 }
 

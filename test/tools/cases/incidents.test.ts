@@ -190,6 +190,19 @@ const ANSWERS: Readonly<Record<string, Answer>> = {
     says: [/still has schema 60 and was not migrated/, /no other member may restart/, /^(?!.*5\.0\.9)/],
     next: /^Restore local\.db\.bak on m3.*only 5\.21\.4 or later opens the file.*cannot be undone/,
   },
+  'incus3809-evacuation-broke-off': {
+    findings: ['warning evacuation-unfinished m2', 'warning instance-down m2'],
+    says: [/web2 is down on m2/, /The evacuation of m2 did not finish/, /^(?!.*when ready)/],
+    next: /^Restore m2, which starts web2: recover prod$/,
+    posted: /web2/,
+  },
+  // `test/domain/unfinished-work.test.ts` has the probes of two days.
+  'incus2241-a-move-never-ends': {
+    findings: ['info in-step m1,m2,m3'],
+    says: [],
+    next: /^Nothing to do$/,
+    isHealthy: true,
+  },
   'microcloud272-host-dead': {
     findings: ['warning member-unreachable m2'],
     says: [/no heartbeat for 3 h/, /next upgrade would wait for m2/],

@@ -18,6 +18,7 @@ import { findSilenceMs } from '../../cluster/freshness.ts';
 import { toSingleLine } from '../../common/truncate.ts';
 import { groupBy } from '../../common/group-by.ts';
 import { ownRowEvidence, reportIfAny } from '../rule-helpers.ts';
+import { findAbandonedStatus } from './unfinished-work.ts';
 
 /** A finding names at most this many instances. The others follow once these are resolved. */
 const MAX_LISTED = 50;
@@ -244,12 +245,13 @@ function checkDown(survey: Survey): readonly Finding[] {
     const stopped = new Set(own.stopped);
     const hasOperation = moving.size > 0 || own.isChanging === true || own.isSwitchingPower === true;
     const obstacle = findStartObstacle(survey, node);
+    const isParked = liveRow?.state !== 'created' && findAbandonedStatus(context, node) === null;
     const startsAtBoot = buildAutostartTest(facts);
     return own.names.flatMap((name) => {
       if (stopped.has(name) || running.has(name) || leftStopped.has(name)) return [];
       const { condition, since = endedAt } = earlier.get(name) ?? {};
       const isOverdue = condition === 'changing' && endedAt - since >= MAX_CHANGE_MS;
-      const isExcused = liveRow?.state !== 'created' || (hasOperation && !isOverdue);
+      const isExcused = isParked || (hasOperation && !isOverdue);
       const isUnconfirmed = !seenRunning.has(name);
       const isReported = condition === 'down' || (!isExcused && (!isUnconfirmed || startsAtBoot(name)));
       return isReported ? [{ name, member, since, obstacle, isUnconfirmed }] : [];

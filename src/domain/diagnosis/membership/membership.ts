@@ -16,6 +16,7 @@ import {
 import { getOutageSeverity } from '../versions/version-skew.ts';
 import { apiEvidence, getErrorText, ownRowEvidence, rowEvidence, snapEvidence, reportIfAny } from '../rule-helpers.ts';
 import { findHealedAgoMs } from '../host/healing.ts';
+import { findAbandonedStatus } from './unfinished-work.ts';
 import { isReady } from '../../cluster/liveness.ts';
 import { listLiving } from '../../cluster/history.ts';
 import { memberNames } from '../../common/ids.ts';
@@ -120,7 +121,10 @@ function reportNotJoined(context: DiagnosisContext, affected: readonly Reachable
  * during an evacuation that ended long ago.
  */
 function checkEvacuated(context: DiagnosisContext): readonly Finding[] {
-  const affected = listLiving(context.members).filter(({ liveRow }) => liveRow?.state === 'evacuated');
+  const unfinished = memberNames(context.reached.filter((node) => findAbandonedStatus(context, node) !== null));
+  const affected = listLiving(context.members).filter(
+    ({ member, liveRow }) => liveRow?.state === 'evacuated' && !unfinished.includes(member),
+  );
   const justStarted = memberNames(context.reached.filter(hasJustStarted));
   const healed = memberNames(affected.filter((node) => findHealedAgoMs(context, node) !== null));
   const stuck = affected.filter(

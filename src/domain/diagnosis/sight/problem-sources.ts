@@ -311,6 +311,8 @@ const SOURCES: Readonly<Record<FindingKind, Source>> = {
   'dead-member-running': onMember(has('instances'), (node) => node.phase === 'stopped' || isOnline(node)),
   'raft-node-left-over': acrossMembers((node) => isOnline(node) && node.facts.raft !== null),
   'member-evacuated': NODES_TABLE,
+  'evacuation-unfinished': onMember(isOnline, has('clusterList', 'records')),
+  'operation-stuck': onMember(isOnline, has('records')),
   'member-pending': NODES_TABLE,
   'healing-on': onAnyMember(isOnline, has('settings')),
 

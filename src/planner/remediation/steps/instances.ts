@@ -1,11 +1,20 @@
 /** The steps for evacuated members, and for instances that run twice, in the wrong place, or not at all. */
 import { formatInstances, formatProcessName } from '../../../text/stop-gate.ts';
 import { type MemberName, memberNames } from '../../../domain/common/ids.ts';
+import { buildNextCommand } from '../../../domain/finding/remediation.ts';
 import type { FindingData, MisplacedCopy } from '../../../domain/message-params/finding-params.ts';
 import type { ManualStep } from '../../../domain/message-params/shell-command.ts';
 import { runOn } from '../../../procedures/shared/manual-commands.ts';
 import { inflect, listAll, listTruncated } from '../../../text/grammar.ts';
-import { buildPart, draftFix, draftManual, draftWait, type StepDraft, type StepRules } from '../step-drafts.ts';
+import {
+  buildPart,
+  draftFix,
+  draftManual,
+  draftRestart,
+  draftWait,
+  type StepDraft,
+  type StepRules,
+} from '../step-drafts.ts';
 import { hasDatabase } from '../../../domain/cluster/liveness.ts';
 
 /** The stop hook of a copy ignores where the instance is recorded. */
@@ -20,6 +29,24 @@ export const INSTANCE_STEPS = {
     const empty = members.filter((member) => !occupied.includes(member));
     const restored = empty.length === 0 ? members : empty;
     return draftRestore(restored, `Restore ${listTruncated(restored)} when ready to run instances`);
+  },
+  'evacuation-unfinished': ({ members, names, product, says }, context) => {
+    if (says.of === 'evacuation') return draftRestore(members, `Restore ${names}`);
+    if (says.of === 'unknown')
+      return draftManual('investigate', members, `Look up the state of ${names} in ${product}'s manual`, 'log');
+    // Incus rejects a restore of a member that is already restoring. After a failed restore, it makes this change itself.
+    const commands = context.members.flatMap(({ member, row }) =>
+      members.includes(member) && row !== null ? runOn([member], { of: 'mark-evacuated', id: row.id }) : [],
+    );
+    const restore = { ...buildNextCommand('restore', context.cluster), members };
+    return {
+      ...draftFix('fix-membership', members, `Mark ${names} as evacuated again, so that it can be restored`, commands),
+      lockstep: { role: 'follows', command: restore },
+    };
+  },
+  'operation-stuck': ({ members }, context) => {
+    const restart = draftRestart(context, members);
+    return { ...restart, text: `Unless the operation is still making progress, end it. ${restart.text}` };
   },
   'instance-duplicated': ({ members, names, product, says: { of, copies, count } }, context) => {
     if (of === 'decided' || !hasDatabase(context)) {
@@ -74,7 +101,13 @@ export const INSTANCE_STEPS = {
   'instance-down': ({ members, names, says: { instances, count, obstacle, isUnconfirmed } }, context) => {
     const subject = formatInstances(instances, count);
     if (obstacle === 'moving') return draftWait(members, `Wait for the move to end before you start ${subject}`);
-    if (obstacle === 'evacuated') return draftRestore(members, `Restore ${names}, which starts ${subject}`);
+    if (obstacle === 'evacuated') {
+      const isBlocked = context.input.diagnosis.findings.some(
+        (one) => one.kind === 'evacuation-unfinished' && one.says.of !== 'evacuation',
+      );
+      const restore = draftRestore(members, `Restore ${names}, which starts ${subject}`);
+      return { ...restore, isPreferred: true, ...(isBlocked && { isSymptom: true }) };
+    }
     if (obstacle === null && isUnconfirmed === true) return draftStartDecision(members, subject, instances);
     if (obstacle === null) return draftFix('start-instance', members, `Start ${subject}`, listStarts(instances));
     const unread = listTruncated(memberNames(context.members.filter((one) => one.instances === null)));

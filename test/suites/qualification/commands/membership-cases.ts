@@ -11,6 +11,9 @@ const [M2, M3] = ['m2' as MemberName, 'm3' as MemberName];
 async function restoreMember(s: Session): Promise<void> {
   await s.client('cluster evacuate m2 --force');
   expect(await s.lab.instances('m2')).toEqual([]);
+  await s.sql('UPDATE nodes SET state=4 WHERE id=2');
+  await s.paste('m2', { of: 'mark-evacuated', id: 2 });
+  expect(await s.select('SELECT state FROM nodes WHERE id=2')).toBe('2');
   await s.paste('m2', { of: 'restore', member: M2 });
   expect(await s.client('list c2 -f csv -c nsL')).toBe('c2,RUNNING,m2');
   expect(await s.client('cluster list -f csv')).not.toContain('EVACUATED');
@@ -147,6 +150,7 @@ export const MEMBERSHIP_CASES: readonly CommandCase[] = [
       'start-instance',
       'import-instances',
       'delete-pending-row',
+      'mark-evacuated',
       'remove-raft-node',
     ],
     needsReset: true,

@@ -1,0 +1,91 @@
+/** Work that has stopped halfway, as variations of the reported cases. */
+import { readFileSync } from 'node:fs';
+import { describe, expect, test } from 'vitest';
+import { requireMemberName } from '../../src/domain/common/ids.ts';
+import { buildRequest } from '../../src/domain/message-params/operations.ts';
+import type { ClusterObservation, InstanceRecords, MemberFacts } from '../../src/domain/observation/observation.ts';
+import { HOUR_MS } from '../../src/domain/time/units.ts';
+import { releaseTable } from '../../src/lxd/data/index.ts';
+import { listBlockers } from '../../src/planner/remediation/offer-operations.ts';
+import { buildAdviceContext, diagnose } from '../../src/planner/triage.ts';
+import { advanceBy } from '../support/decisions/problem-record.ts';
+
+function readCase(name: string): ClusterObservation {
+  return JSON.parse(readFileSync(new URL(`../tools/cases/incidents/${name}.json`, import.meta.url), 'utf8'))
+    .observation;
+}
+
+function mapFacts(observation: ClusterObservation, change: (facts: MemberFacts) => Partial<MemberFacts>) {
+  const members = observation.members.map((one) => ({ ...one, facts: { ...one.facts, ...change(one.facts) } }));
+  return { ...observation, members };
+}
+
+function withRecord(observation: ClusterObservation, own: Partial<InstanceRecords>): ClusterObservation {
+  return mapFacts(observation, ({ records }) => ({
+    records: records.map((one) => (one.member === 'm2' ? { ...one, ...own } : one)),
+  }));
+}
+
+describe('a member between two states', () => {
+  const listedAs = (status: string): ClusterObservation =>
+    mapFacts(readCase('incus3809-evacuation-broke-off'), ({ clusterList }) => ({
+      clusterList: clusterList.map((one) => (one.name === 'm2' ? { ...one, status } : one)),
+    }));
+  const listKinds = (observation: ClusterObservation): readonly string[] =>
+    diagnose(observation, releaseTable).findings.map(({ severity, kind }) => `${severity} ${kind}`);
+
+  test.for([
+    ['Evacuating', 'restore-member', ['evacuate']],
+    ['Restoring', 'fix-membership', ['evacuate', 'restore']],
+    ['Draining', 'investigate', ['evacuate', 'restore']],
+  ] as const)('%s without an operation is a warning that leads to %s', ([status, action, refused]) => {
+    const observation = listedAs(status);
+    const diagnosis = diagnose(observation, releaseTable);
+    expect(listKinds(observation)).toEqual(['warning evacuation-unfinished', 'warning instance-down']);
+    expect(diagnosis.remediation[0]).toMatchObject({ action, isReady: true, isOptional: false });
+    const context = buildAdviceContext(observation, diagnosis, releaseTable);
+    const isRefused = (name: 'evacuate' | 'restore'): boolean =>
+      listBlockers(context, buildRequest(name, [requireMemberName('m2')])).some(({ code }) => code === 'recover-first');
+    expect((['evacuate', 'restore'] as const).filter(isRefused)).toEqual(refused);
+  });
+
+  test('a finished evacuation and one in progress are healthy', () => {
+    expect(listKinds(listedAs('Evacuated'))).toEqual(['info member-evacuated']);
+    expect(listKinds(withRecord(listedAs('Evacuating'), { isMoving: true }))).toEqual(['info member-evacuated']);
+  });
+});
+
+describe('an operation in progress', () => {
+  const MOVE = readCase('incus2241-a-move-never-ends');
+  const MINUTE_MS = 60_000;
+
+  function replay(probes: number, intervalMs: number, observe: (index: number) => ClusterObservation) {
+    let last: ReturnType<typeof advanceBy> | undefined;
+    for (let index = 0; index < probes; index += 1) {
+      const endedAt = MOVE.endedAt + index * intervalMs;
+      last = advanceBy({ ...observe(index), startedAt: endedAt, endedAt }, last?.record);
+    }
+    return last.diagnosis;
+  }
+
+  test('is a warning after two hours of probes, and a restart is offered', () => {
+    expect(replay(120, MINUTE_MS, () => MOVE).findings).toMatchObject([{ kind: 'in-step' }]);
+    expect(replay(122, MINUTE_MS, () => MOVE)).toMatchObject({
+      findings: [{ kind: 'operation-stuck', severity: 'warning', members: ['m2'] }],
+      remediation: [{ lockstep: { role: 'performs', request: { name: 'restart', members: ['m2'] } } }],
+    });
+  });
+
+  test('is recognized by its ID after two days without a probe', () => {
+    const creating = withRecord(MOVE, { isMoving: false, isChanging: true, operationIds: ['a'] });
+    expect(replay(2, 48 * HOUR_MS, () => creating).findings).toMatchObject([
+      { kind: 'operation-stuck', says: { id: 'a', ageMs: 48 * HOUR_MS } },
+    ]);
+  });
+
+  test('is no warning if it may be another one each time', () => {
+    const busy = replay(4, HOUR_MS, (index) => withRecord(MOVE, { operationIds: [`id-${index}`] }));
+    expect(busy.findings).toMatchObject([{ kind: 'in-step' }]);
+    expect(replay(2, 48 * HOUR_MS, () => MOVE).findings).toMatchObject([{ kind: 'in-step' }]);
+  });
+});
