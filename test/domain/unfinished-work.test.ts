@@ -15,7 +15,10 @@ function readCase(name: string): ClusterObservation {
     .observation;
 }
 
-function mapFacts(observation: ClusterObservation, change: (facts: MemberFacts) => Partial<MemberFacts>) {
+function mapFacts(
+  observation: ClusterObservation,
+  change: (facts: MemberFacts) => Partial<MemberFacts>,
+): ClusterObservation {
   const members = observation.members.map((one) => ({ ...one, facts: { ...one.facts, ...change(one.facts) } }));
   return { ...observation, members };
 }
@@ -87,5 +90,55 @@ describe('an operation in progress', () => {
     const busy = replay(4, HOUR_MS, (index) => withRecord(MOVE, { operationIds: [`id-${index}`] }));
     expect(busy.findings).toMatchObject([{ kind: 'in-step' }]);
     expect(replay(2, 48 * HOUR_MS, () => MOVE).findings).toMatchObject([{ kind: 'in-step' }]);
+  });
+});
+
+describe('a reinstalled voter', () => {
+  const REINSTALLED = readCase('only-voter-reinstalled');
+  const onM1 = (facts: Partial<MemberFacts>): ClusterObservation =>
+    mapFacts(REINSTALLED, ({ hostname }) => (hostname === 'm1' ? facts : {}));
+
+  test('is fenced first, and does not count as a voter that a restart brings back', () => {
+    const diagnosis = diagnose(REINSTALLED, releaseTable);
+    expect(diagnosis.remediation).toMatchObject([
+      { action: 'fence-member', members: ['m1'], isReady: true },
+      { action: 'recover-quorum', isReady: false },
+    ]);
+    const context = buildAdviceContext(REINSTALLED, diagnosis, releaseTable);
+    expect(listBlockers(context, buildRequest('recover-quorum', [requireMemberName('m1')]))).toMatchObject([
+      { code: 'member-not-dead' },
+    ]);
+  });
+
+  test('stays disabled once it is fenced, and the quorum recovery is next', () => {
+    const unit = { ...REINSTALLED.members[0].facts.unit, activeState: 'inactive', subState: 'dead', mainPid: null };
+    const fenced = onM1({
+      unit: { ...unit, unitFileState: 'disabled', startsAtBoot: false },
+      process: null,
+      ready: 'not-asked',
+      api: null,
+      nodes: null,
+    });
+    expect(diagnose(fenced, releaseTable).remediation).toMatchObject([
+      { action: 'recover-quorum', isReady: true, lockstep: { role: 'typed', request: { members: ['m1'] } } },
+    ]);
+  });
+
+  test('is not fenced outright if neither the address nor the name is that of the host', () => {
+    const { members, ...rest } = onM1({ hostname: 'laptop' });
+    const elsewhere = { ...rest, members: members.with(0, { ...members[0], host: '203.0.113.9' }) };
+    expect(diagnose(elsewhere, releaseTable).remediation[0]).toMatchObject({
+      action: 'edit-configuration',
+      commands: [],
+    });
+  });
+
+  test('leaves no copy of the database if the other member is a spare', () => {
+    const spare = mapFacts(REINSTALLED, ({ raft }) => ({
+      raft: raft.map((one) => (one.name === 'm2' ? { ...one, role: 'spare' } : one)),
+    }));
+    const { findings, remediation } = diagnose(spare, releaseTable);
+    expect(findings).toContainEqual(expect.objectContaining({ says: expect.objectContaining({ hasNoCopy: true }) }));
+    expect(remediation).toMatchObject([{ action: 'investigate', text: expect.stringContaining('from a backup') }]);
   });
 });

@@ -33,6 +33,7 @@ import {
   readHeartbeats,
   findLiveRow,
   isLive,
+  isPending,
   findHealing,
   MAX_CLOCK_SKEW_MS,
 } from '../cluster/freshness.ts';
@@ -196,6 +197,21 @@ export function hasJustStarted(node: ReachableMember): boolean {
 
 export function isStandalone(node: ReachableMember): boolean {
   return node.facts.clustered === false || (node.facts.clustered === null && node.facts.api?.clustered === false);
+}
+
+/** Whether the host is known to have no copy of a cluster's database. */
+export function isErased(node: ReachableMember): boolean {
+  return isStandalone(node) || node.facts.install === 'absent';
+}
+
+/**
+ * Returns the cluster address under which the cluster still lists a host that now has a standalone server. Without a
+ * quorum there may be no nodes table, but every other member has the raft configuration.
+ */
+export function findFormerAddress({ rows, reached }: DiagnosisContext, node: ReachableMember): string | null {
+  if (!isStandalone(node)) return null;
+  if (rows !== null) return node.row === null || isPending(node.row) ? null : node.row.address;
+  return reached.flatMap(({ facts }) => facts.raft ?? []).find(({ name }) => name === node.member)?.address ?? null;
 }
 
 /** A join that fails early leaves the cluster address set, but no raft configuration. */

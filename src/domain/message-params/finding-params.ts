@@ -336,6 +336,8 @@ interface DatabaseFindingParams {
         readonly survivor: MemberName | null;
         /** Set if the reachable voters are enough only with one whose files are damaged, and which needs a quorum itself. */
         readonly needsDamaged?: true;
+        /** Set if every voter and stand-by was erased. */
+        readonly hasNoCopy?: true;
       };
   'heartbeat-stale': {
     readonly ages: readonly { readonly member: MemberName; readonly ageMs: number }[];
@@ -519,8 +521,11 @@ interface MembershipFindingParams {
         /** The last error in its log. Untrusted member output. */
         readonly said?: string;
       }
-    /** LXD was reinstalled on the member, and the cluster still has its row in the nodes table. */
-    | { readonly of: 'empty'; readonly serving: readonly MemberName[] };
+    /**
+     * LXD was reinstalled on the member, and the cluster still lists it. `isIdentified`: the host has that member's
+     * address or name, which rules out a mistake in the configuration.
+     */
+    | { readonly of: 'empty'; readonly serving: readonly MemberName[]; readonly isIdentified?: true };
   /** `running`: the removed members whose daemon is not stopped. */
   'member-removed': {
     readonly running: readonly MemberName[];

@@ -56,7 +56,7 @@ export const MEMBERSHIP_FINDING_MESSAGES: FindingMessages<MembershipFindingKind>
       title: `${pkg.product} on ${names} is a fresh install, but the cluster still lists the old member`,
       cause:
         `${pkg.product} was reinstalled on ${names} or lost its database, so it is no longer part of the cluster. ` +
-        `The old member's row is still in the nodes table, and other members wait for it when they start. The Lockstep configuration is correct. ` +
+        `The cluster still counts on the old member, and other members wait for it when they start. ${says.isIdentified === true ? 'The Lockstep configuration is correct.' : 'A wrong host in the configuration would look the same.'} ` +
         `Anything that only the old ${pkg.product} on ${names} knew about, especially its local instances, is lost to the cluster. Look for those instances before you remove the member.`,
     };
   },

@@ -73,11 +73,12 @@ function formatMissingVoters(members: readonly string[], says: MissingVoters): F
       erased.length > 0
         ? `${listTruncated(erased)} no longer ${inflect(erased.length, 'has', 'have')} the cluster database.`
         : null,
+      says.hasNoCopy === true ? 'No other member has a copy, so the quorum cannot be recovered.' : null,
       dead.length > 0
         ? `${listTruncated(dead)} ${inflect(dead.length, 'was', 'were')} declared dead and must not be started.`
         : null,
       unseen.length > 0 ? `The state of ${listTruncated(unseen)} is unknown.` : null,
-      `${listTruncated(members)} cannot read or change anything until ${voters === 1 ? 'it is' : 'enough voters are'} back, but instances keep running.`,
+      `${listTruncated(members)} cannot read or change anything until ${erased.length > 0 ? 'there is a quorum again' : voters === 1 ? 'it is back' : 'enough voters are back'}, but instances keep running.`,
       `This is not version skew.`,
       survivor === null || (unseen.length === 0 && erased.length + dead.length > 0)
         ? null

@@ -5,6 +5,8 @@
 import type { RemediationAction } from '../../domain/enums/remediation-actions.ts';
 import type { OperationRequest, ProcedureRequest } from '../../domain/message-params/operations.ts';
 import { listLiving } from '../../domain/cluster/history.ts';
+import { memberNames } from '../../domain/common/ids.ts';
+import { isStandalone } from '../../domain/diagnosis/diagnosis-context.ts';
 import { declaresDead } from '../../domain/enums/operation-names.ts';
 import { findRequest, findRequiredStep, type RemediationStep } from '../../domain/finding/remediation-step.ts';
 import { buildNextCommand } from '../../domain/finding/remediation.ts';
@@ -49,7 +51,10 @@ function offerOperation(context: PlannerContext, step: ListedStep, steps: readon
   const command =
     viaRecover === null ? { ...buildNextCommand(name, cluster), members } : buildNextCommand('recover', cluster);
   if (!declaresDead(name)) return { ...step, lockstep: { role: 'performs', command, request } };
-  const isDecided = !listLiving(context.members).some(({ member }) => members.includes(member));
+  const erased = memberNames(context.reached.filter(isStandalone));
+  const isDecided = !listLiving(context.members).some(
+    ({ member }) => members.includes(member) && !erased.includes(member),
+  );
   return { ...step, lockstep: { role: isDecided ? 'typed' : 'last-resort', command, request } };
 }
 

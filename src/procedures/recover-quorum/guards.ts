@@ -12,6 +12,7 @@ import { findRaftLog, findSource, listLogHolders, listNewest, selectSurvivors } 
 import { isDeclaredDead, listLiving, isRewritten } from '../../domain/cluster/history.ts';
 import { findVoters, getAddressHost, selectVoters, isRaftEntryOf, findRaftEntry } from '../../domain/cluster/raft.ts';
 import { selectFence } from '../../domain/diagnosis/facts/fence.ts';
+import { isErased } from '../../domain/diagnosis/diagnosis-context.ts';
 import { guardStart } from '../shared/start.ts';
 import { servesDatabase } from '../../domain/cluster/liveness.ts';
 import { toSingleLine } from '../../domain/common/truncate.ts';
@@ -110,7 +111,7 @@ function formatRaftNodes(nodes: readonly RaftNode[]): string {
 }
 
 /**
- * Refuses if the voters whose hosts respond are a majority, not counting fenced ones. The roles are those that the
+ * Refuses if the voters whose hosts respond are a majority, not counting fenced or erased ones. The roles are those that the
  * survivor with the newest log knows, because another may have missed a promotion.
  */
 function guardMajority(context: PlannerContext, survivors: PlannerContext): readonly Reason[] {
@@ -119,7 +120,7 @@ function guardMajority(context: PlannerContext, survivors: PlannerContext): read
   const voters = findVoters(informed === undefined ? [] : [informed], context.members.length);
   const isUsable = (name: MemberName): boolean =>
     memberNames(survivors.reached).includes(name) || guardSilence(listObserved(context), [name]).length > 0;
-  const usable = listLiving(context.reached).filter(({ member }) => isUsable(member));
+  const usable = listLiving(context.reached).filter((node) => isUsable(node.member) && !isErased(node));
   const reachable = selectVoters(voters, usable);
   const stopped = reachable.filter(({ phase }) => phase === 'stopped');
   return refuseIf(reachable.length >= voters.needed, 'quorum-not-lost', {

@@ -357,14 +357,14 @@ describe('cross-checks between facts', () => {
     expect(planned).toMatch(/^Restart LXD on m1, m2 and m3, one at a time.*: \/lxd recover prod$/m);
   });
 
-  test('suggests removing the old row of a reinstalled member and joining it again', () => {
+  test('suggests the fence that the removal of a reinstalled member needs', () => {
     const facts = { clustered: false, nodes: null, raft: null, clusterAddress: null };
     const { kinds, ways } = diagnoseAndPlan({
       members: threeMemberSpecs({}, { m3: { facts } }),
       row: { m3: { heartbeatMs: NOW - 108_000_000 } },
     });
     expect(kinds).toEqual(['warning not-clustered m3']);
-    expect(ways[0]).toMatch(/On m1: sudo \S*lxc cluster remove m3 --force.*cluster add m3.*lxd init/);
+    expect(ways[0]).toMatch(/To give up the old member: .*disable LXD on m3/);
   });
 
   test('attributes a daemon stopped during a refresh to snapd', () => {

@@ -203,6 +203,11 @@ const ANSWERS: Readonly<Record<string, Answer>> = {
     next: /^Nothing to do$/,
     isHealthy: true,
   },
+  'only-voter-reinstalled': {
+    findings: ['critical not-clustered m1', 'critical quorum-lost m2'],
+    says: [/m1 is a fresh install/, /configuration is correct/, /^(?!.*clusters\.yaml)/],
+    next: /disable LXD on m1/,
+  },
   'microcloud272-host-dead': {
     findings: ['warning member-unreachable m2'],
     says: [/no heartbeat for 3 h/, /next upgrade would wait for m2/],

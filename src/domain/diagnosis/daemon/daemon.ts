@@ -10,7 +10,12 @@ import type { LogFact } from '../../observation/observation.ts';
 import { findFailedRefresh, hasActiveChange, isStoppedByRefresh } from '../packaging/snap-changes.ts';
 import { isWrapperError, pickNewestLine, RAFT_ERROR_PATTERNS } from '../facts/log-analysis.ts';
 import { countRunningVoters } from '../database/quorum.ts';
-import { findCurrentFatal, type ReachableMember, type DiagnosisContext } from '../diagnosis-context.ts';
+import {
+  findCurrentFatal,
+  findFormerAddress,
+  type ReachableMember,
+  type DiagnosisContext,
+} from '../diagnosis-context.ts';
 import {
   findCommonCount,
   getOutageSeverity,
@@ -135,7 +140,9 @@ function checkFailedUnits(context: DiagnosisContext): readonly Finding[] {
 }
 
 function checkDisabled(context: DiagnosisContext): readonly Finding[] {
-  const disabled = context.reached.filter((node) => !isReady(node) && isDisabled(node) && !isStoppedByRefresh(node));
+  // A reinstalled member is disabled so that the cluster can give it up.
+  const members = context.reached.filter((node) => findFormerAddress(context, node) === null);
+  const disabled = members.filter((node) => !isReady(node) && isDisabled(node) && !isStoppedByRefresh(node));
   return reportIfAny(disabled, {
     kind: 'unit-failed-or-disabled',
     says: { of: 'switched-off', by: getDisabledComponent(context, disabled) },

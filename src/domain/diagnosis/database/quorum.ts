@@ -17,6 +17,7 @@ import { hasLasted, hasRecentOutage } from '../sight/symptom-age.ts';
 import {
   findCurrentFatal,
   hasJustStarted,
+  isErased,
   isStandalone,
   type DiagnosisContext,
   type MemberContext,
@@ -90,10 +91,6 @@ const FAILS_BEFORE_VOTING: ReadonlySet<string> = new Set([
   'local_db_damaged',
   'key_pair_invalid',
 ]);
-
-function isErased(node: ReachableMember): boolean {
-  return isStandalone(node) || node.facts.install === 'absent';
-}
 
 interface QuorumState {
   readonly context: DiagnosisContext;
@@ -194,7 +191,16 @@ function reportMissingVoters({ context, alive, voters, running, stopped, noLeade
   const needsDamaged = isMissingOne && reachable.length >= needed && intact.length < needed;
   // A package's unit stays down after a failed start, but starting it again would fail in the same way.
   const startable = stopped.filter((node) => !damaged.includes(node));
-  const [survivor] = [...running, ...voters.standBys.filter(isRunning), ...startable];
+  const holders = [...voters.members, ...voters.standBys];
+  const hasNoCopy =
+    voters.isKnown &&
+    voters.members.length === voters.total &&
+    holders.every(({ member }) => memberNames(context.reached.filter(isErased)).includes(member));
+  const [survivor] = [
+    ...running,
+    ...voters.standBys.filter((node) => isRunning(node) && memberNames(alive).includes(node.member)),
+    ...startable,
+  ];
   return createFinding(
     {
       kind: 'quorum-lost',
@@ -213,6 +219,7 @@ function reportMissingVoters({ context, alive, voters, running, stopped, noLeade
         voters: voters.total,
         survivor: reachable.length >= needed ? null : (survivor?.member ?? null),
         ...(needsDamaged && { needsDamaged }),
+        ...(hasNoCopy && { hasNoCopy }),
       },
     },
     {

@@ -7,6 +7,7 @@ import { findSilenceMs, findHealing, isPending } from '../../cluster/freshness.t
 import type { BuildDifference } from '../../message-params/finding-params.ts';
 import { findBuildDifference } from '../daemon/circumstances.ts';
 import {
+  findFormerAddress,
   hasJustStarted,
   hasNotJoined,
   isStandalone,
@@ -18,6 +19,7 @@ import { apiEvidence, getErrorText, ownRowEvidence, rowEvidence, snapEvidence, r
 import { findHealedAgoMs } from '../host/healing.ts';
 import { findAbandonedStatus } from './unfinished-work.ts';
 import { isReady } from '../../cluster/liveness.ts';
+import { getAddressHost } from '../../cluster/raft.ts';
 import { listLiving } from '../../cluster/history.ts';
 import { memberNames } from '../../common/ids.ts';
 import { toSingleLine } from '../../common/truncate.ts';
@@ -53,8 +55,8 @@ function checkNotSnap(context: DiagnosisContext): readonly Finding[] {
 }
 
 function checkNotClustered(context: DiagnosisContext): readonly Finding[] {
-  const reinstalled = context.reached.filter((node) => isStandalone(node) && node.row !== null && !isPending(node.row));
-  const outside = context.reached.filter((node) => hasNotJoined(context, node));
+  const reinstalled = context.reached.filter((node) => findFormerAddress(context, node) !== null);
+  const outside = context.reached.filter((node) => hasNotJoined(context, node) && !reinstalled.includes(node));
   return [...reinstalled.map((node) => reportReinstalled(context, node)), ...reportNotJoined(context, outside)];
 }
 
@@ -62,11 +64,17 @@ function listServing(context: DiagnosisContext): readonly ReachableMember[] {
   return context.reached.filter((node) => isReady(node) && !isStandalone(node) && node.row !== null);
 }
 
-/** Reports a member that still has a row in the nodes table but runs a standalone LXD, as after a reinstall. */
+/** Reports a member that the cluster still lists but that runs a standalone LXD, as after a reinstall. */
 function reportReinstalled(context: DiagnosisContext, node: ReachableMember): Finding {
   const online = listServing(context);
+  const isIdentified =
+    getAddressHost(findFormerAddress(context, node) ?? '') === node.host || node.facts.hostname === node.member;
   return createFinding(
-    { kind: 'not-clustered', members: [node.member], says: { of: 'empty', serving: memberNames(online) } },
+    {
+      kind: 'not-clustered',
+      members: [node.member],
+      says: { of: 'empty', serving: memberNames(online), ...(isIdentified && { isIdentified }) },
+    },
     {
       severity: getOutageSeverity(context),
       evidence: [apiEvidence(node, { shows: 'not-clustered' }), ...ownRowEvidence(context, [node])],

@@ -107,6 +107,10 @@ function draftQuorumRepair({ members, says }: Subject<'quorum-lost'>, context: P
     const text = `If this lasts, check the disk and the cluster address, and ${lowercaseFirst(restart.text)}`;
     return { ...draftWait(says.running), choices: [{ text, commands: restart.commands }], isSymptom: true };
   }
+  if (says.hasNoCopy === true) {
+    const text = `Restore the database directory of ${listTruncated(says.erased)} from a backup, or else create a new cluster and import the instances from their storage pools`;
+    return draftManual('investigate', members, text);
+  }
   const { running, stopped, failing, erased, needed, survivor, dead = [] } = says;
   const unseen = says.unseen.filter((member) => !dead.includes(member));
   if (stopped.length > 0 && running + stopped.length >= needed) return draftStart(context, stopped);

@@ -15,11 +15,17 @@ import {
   draftFix,
   draftManual,
   draftRestart,
+  draftSymptom,
   type StepDraft,
   type StepRules,
   type Subject,
 } from '../step-drafts.ts';
 import { isOrdinaryChange } from '../../../domain/diagnosis/membership/inventory.ts';
+import { isDisabled } from '../../../domain/diagnosis/daemon/daemon.ts';
+import { isStandalone } from '../../../domain/diagnosis/diagnosis-context.ts';
+import { listFences } from '../../../domain/diagnosis/facts/fence.ts';
+import { isClusterOperational } from '../../../domain/diagnosis/versions/version-skew.ts';
+import { findHostLife } from '../../../domain/maintenance/signs-of-life.ts';
 import { formatRecordedAddresses } from './host.ts';
 
 type Members = readonly MemberName[];
@@ -57,22 +63,7 @@ export const MEMBERSHIP_STEPS = {
         ],
       };
     }
-    const removals = members.map((member) => ({ of: 'force-remove', member }) as const);
-    return {
-      ...draftManual(
-        'fix-membership',
-        members,
-        `Look for the instances that ${names} had, and then replace the old member`,
-      ),
-      choices: [
-        buildPart(
-          'Remove the old member, which also deletes the records of its instances',
-          says.serving.slice(0, 1),
-          ...removals,
-        ),
-        ...listJoinParts(context, members),
-      ],
-    };
+    return draftReplacement(context, members, says.isIdentified === true);
   },
   'member-removed': ({ members, names, product, says: { running, fences } }, context) => {
     const leave = `Leave ${product} stopped on ${names}, and either delete ${inflect(members.length, 'it', 'them')} from clusters.yaml or rejoin`;
@@ -141,6 +132,26 @@ export const MEMBERSHIP_STEPS = {
   ],
   'stale-entry': (finding, context) => ({ ...draftWayBack(finding, context), isOptional: true }),
 } satisfies Partial<StepRules<FindingData['kind']>>;
+
+/** `remove` and `recover-quorum` give a member up only once its host is fenced. */
+function draftReplacement(context: PlannerContext, members: Members, isIdentified: boolean): StepDraft {
+  const names = listTruncated(members);
+  const hosts = context.reached.filter(({ member }) => members.includes(member));
+  const isFenced = hosts.every(({ observation }) => findHostLife(observation) === null);
+  const fence = draftFence(context, members, listFences(hosts));
+  const choices = [{ text: `To give up the old member: ${fence.text}`, commands: fence.commands }];
+  if (isClusterOperational(context)) {
+    if (isFenced) return draftRemoval(members);
+    const text = `Look for the instances that ${names} had, and then replace the old member`;
+    return { ...draftManual('fix-membership', members, text), choices };
+  }
+  const needsRecovery = context.input.diagnosis.findings.some(
+    ({ kind, says }) =>
+      kind === 'quorum-lost' && says.of === 'missing' && says.survivor !== null && says.unseen.length === 0,
+  );
+  if (isFenced || !needsRecovery) return draftSymptom(members, 'Get the quorum back first');
+  return isIdentified ? fence : { ...draftManual('edit-configuration', members, CHECK_HOST), choices };
+}
 
 const THEN_RELOAD = 'in clusters.yaml, and have a running service read it with "lockstep config reload"';
 
@@ -215,7 +226,18 @@ function listJoinParts(context: PlannerContext, members: Members, via?: MemberNa
   const online = memberNames(inPhase(context, 'serving').filter(({ row }) => row !== null));
   const [issuer] = via === undefined ? online.filter((member) => !members.includes(member)) : [via];
   const tokens = members.map((member) => ({ of: 'create-token', member }) as const);
+  // The command that joins ends the fence of a package itself.
+  const fenced = memberNames(
+    context.reached.filter((node) => members.includes(node.member) && isStandalone(node) && isDisabled(node)),
+  );
+  const enable = buildPart(
+    `First enable ${context.pkg.product} again`,
+    fenced,
+    { of: 'enable-sockets' },
+    { of: 'start', isReset: false },
+  );
   return [
+    ...(context.pkg.hasSnapd && fenced.length > 0 ? [enable] : []),
     buildPart('To join, create a token on an online member', issuer === undefined ? [] : [issuer], ...tokens),
     buildPart(`Enter it on the joining host, which must have the members' ${context.pkg.product} version`, members, {
       of: 'join',
