@@ -14,7 +14,9 @@ export function deferUntilSettled(context: PlannerContext, finding: Finding, dra
   if (draft.maySettle !== true || problems.every((problem) => hasLasted(context, problem))) return draft;
   const { members, text, commands, isSymptom } = draft;
   return {
-    ...draftWait(members, `Wait a minute, because ${context.pkg.product} usually reconnects by itself`),
+    ...draftWait(members, `Wait a minute, because ${context.pkg.product} usually reconnects by itself`, {
+      instead: draft,
+    }),
     choices: [{ text: `Only if this has lasted for over a minute: ${text}`, commands }],
     ...(isSymptom && { isSymptom }),
   };

@@ -215,7 +215,7 @@ const STEP_RULES: Readonly<Partial<Record<RefusalCode, StepRule>>> = {
   ),
   'disk-low': task('Free up disk space on the affected members'),
   'clock-skew': task('Synchronize the clocks with NTP', 'sync-clocks'),
-  'refresh-in-progress': task('Wait for snapd to finish'),
+  'refresh-in-progress': () => draftWait([], 'Wait for snapd to finish'),
   'store-closed': firstOf(unblockStore, sameAs('store-closed')),
   'quorum-lost': firstOf(start, task('Start the members that are down')),
   'upgrade-waiting': firstOf(rollForward, waitMinute),

@@ -16,6 +16,7 @@ import type { Reason } from '../../procedures/shared/reasons.ts';
 import { findFirstStepOperation } from './first-step.ts';
 import type { StepDraft } from './step-drafts.ts';
 import { listStoppedMembers } from './stop-commands.ts';
+import { hasWaitedFor } from './wait-limits.ts';
 
 export type ListedStep = RemediationStep & Pick<StepDraft, 'operations'>;
 
@@ -73,7 +74,8 @@ function withRefusal(context: PlannerContext, step: RemediationStep, request: Op
   if (reasons.length === 0) return step;
   const refused = reasons.map(({ says }) => says);
   if (isRenewal) return { ...step, refused };
-  const isDue = getRules(request).suggest?.(context, request, reasons)?.hint === 'wait';
+  const isOverdue = step.findings.some((finding) => hasWaitedFor(context, finding));
+  const isDue = !isOverdue && getRules(request).suggest?.(context, request, reasons)?.hint === 'wait';
   return { ...step, action: isDue ? 'wait' : 'investigate', commands: [], refused, isManual: !isDue };
 }
 

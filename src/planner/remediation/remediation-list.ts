@@ -12,6 +12,7 @@ import { explain } from './guard-steps.ts';
 import { type ListedStep, offerOperations } from './offer-operations.ts';
 import { draftIdleSnapd, draftWait, getStepCommand, type StepDraft } from './step-drafts.ts';
 import { type EvaluatedNeed, evaluateNeeds } from './step-needs.ts';
+import { applyWaitLimit } from './wait-limits.ts';
 
 /** A step while the list is being built. */
 interface Entry extends StepDraft {
@@ -26,7 +27,7 @@ export function buildRemediationList(
   const drafted = findings.flatMap((finding) =>
     draftFindingSteps(context, finding).map(
       (draft): Entry => ({
-        ...stateDowntime(context, deferUntilSettled(context, finding, draft)),
+        ...stateDowntime(context, applyWaitLimit(context, finding, deferUntilSettled(context, finding, draft))),
         findings: [finding],
         isOptional: draft.isOptional ?? finding.severity === 'info',
       }),
@@ -165,10 +166,12 @@ function draftMissingEntry(
   entry: Entry,
   { need, members }: EvaluatedNeed<Entry>,
 ): readonly Entry[] {
-  const { isOptional } = entry;
+  const { isOptional, findings } = entry;
+  const [finding] = findings;
   if (need !== 'heartbeat' && (need !== 'idle-snapd' || isOptional)) return [];
   const draft = need === 'heartbeat' ? draftWait(members) : draftIdleSnapd(context, members);
-  return [{ ...draft, findings: [], isOptional }];
+  const limited = finding === undefined ? draft : applyWaitLimit(context, finding, draft);
+  return [{ ...limited, findings: [], isOptional }];
 }
 
 function toStep(context: PlannerContext, entry: Entry, needs: readonly EvaluatedNeed<Entry>[]): ListedStep {

@@ -28,10 +28,19 @@ export interface StepDraft
   readonly isSymptom?: true;
   /** LXD often gets over the finding by itself, so the step is advised only once the finding has lasted. */
   readonly maySettle?: boolean;
+  /** Set on a step that says to wait. See `wait-limits.ts`. */
+  readonly limit?: WaitLimit;
   /** The cluster works without the step. By default, that is so if the finding is informational. */
   readonly isOptional?: boolean;
   /** If another finding drafts the same step, this sentence is the more specific one. */
   readonly isPreferred?: true;
+}
+
+export interface WaitLimit {
+  /** How long the finding may last. By default, ten minutes. */
+  readonly afterMs?: number;
+  /** What to do instead from then on. By default, the operator reads the members' logs. */
+  readonly instead?: StepDraft;
 }
 
 /** A finding, with the words that its sentences need. `names` lists its members. */
@@ -81,8 +90,8 @@ export function draftSymptom(members: Members, text: string = 'Fix the underlyin
   return { ...draftManual('investigate', members, text), isSymptom: true };
 }
 
-export function draftWait(members: Members, text: string = 'Wait a minute'): StepDraft {
-  return draftFix('wait', members, text, []);
+export function draftWait(members: Members, text: string = 'Wait a minute', limit: WaitLimit = {}): StepDraft {
+  return { ...draftFix('wait', members, text, []), limit };
 }
 
 /** Makes the step one of typing a command that plans nothing by itself. */
@@ -145,9 +154,24 @@ export function draftRestart(
   return draftFix(isReload ? 'reload-daemon' : 'restart-daemon', members, text, commands);
 }
 
+/** A change can take this long if it downloads the snap and shuts instances down. */
+const MAX_SNAP_CHANGE_MS = 30 * 60_000;
+
 export function draftSnapdWait(members: Members): StepDraft {
-  const text = `Wait for the snap change on ${listTruncated(members)} to finish`;
-  return draftManual('wait-for-snapd', members, text, 'snap-changes');
+  const names = listTruncated(members);
+  const instead = {
+    ...draftManual(
+      'abort-snap-change',
+      members,
+      `See which task of the snap change on ${names} is stuck`,
+      'snap-changes',
+    ),
+    choices: [buildPart('If none makes progress, restart snapd', members, { of: 'restart-snapd' })],
+  };
+  return {
+    ...draftManual('wait-for-snapd', members, `Wait for the snap change on ${names} to finish`, 'snap-changes'),
+    limit: { afterMs: MAX_SNAP_CHANGE_MS, instead },
+  };
 }
 
 /** Drafts the first step toward an idle snapd. One that does not answer has no change that could be awaited. */

@@ -1,6 +1,8 @@
 /** How long a symptom has lasted, according to the record of problems. Without a record, every symptom is new. */
 import { isOnline } from '../../cluster/liveness.ts';
-import { findKnownProblem, type ProblemId } from '../../observation/known-problems.ts';
+import type { Finding } from '../../finding/finding.ts';
+import { listSubjects } from '../../finding/subjects.ts';
+import { findKnownProblem, type ProblemId, toProblemKey } from '../../observation/known-problems.ts';
 import type { DiagnosisContext, ReachableMember } from '../diagnosis-context.ts';
 
 /** After a lost leader or a repaired link, a daemon waits up to 30 s on its dead connection, and then finds the leader. */
@@ -10,6 +12,13 @@ const SETTLING_MS = 60_000;
 export function hasLasted({ observation: { known, endedAt } }: DiagnosisContext, id: ProblemId): boolean {
   const problem = findKnownProblem(known, id);
   return problem?.lastSeenAt === null && endedAt - (problem.shownAgainAt ?? problem.since) >= SETTLING_MS;
+}
+
+/** Returns the time since a probe first showed the oldest of the finding's problems. */
+export function getFindingAgeMs({ observation: { known, endedAt } }: DiagnosisContext, finding: Finding): number {
+  const keys = new Set(listSubjects(finding, []).map((subject) => toProblemKey({ ...subject, kind: finding.kind })));
+  const problems = known?.problems.filter((problem) => keys.has(toProblemKey(problem))) ?? [];
+  return problems.reduce((ageMs, { since }) => Math.max(ageMs, endedAt - since), 0);
 }
 
 /** Whether all members are online, and one of them was without the database within the last minute. */

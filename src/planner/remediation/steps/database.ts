@@ -105,7 +105,11 @@ function draftQuorumRepair({ members, says }: Subject<'quorum-lost'>, context: P
     const restart = draftRestart(context, says.running);
     if (inPhase(context, 'serving').length > 0) return { ...restart, isSymptom: true, maySettle: true };
     const text = `If this lasts, check the disk and the cluster address, and ${lowercaseFirst(restart.text)}`;
-    return { ...draftWait(says.running), choices: [{ text, commands: restart.commands }], isSymptom: true };
+    return {
+      ...draftWait(says.running, undefined, { instead: restart }),
+      choices: [{ text, commands: restart.commands }],
+      isSymptom: true,
+    };
   }
   if (says.hasNoCopy === true) {
     const text = `Restore the database directory of ${listTruncated(says.erased)} from a backup, or else create a new cluster and import the instances from their storage pools`;

@@ -187,13 +187,14 @@ function draftResourceRepair(
         : `create the ${noun} again, after deleting ${them} if ${product} refuses`;
     return draftManual(action, members, `${checks}. After that, ${retry}`, ...new Set(hints.values()));
   }
-  const wait = says.lasting === undefined ? `, and wait a minute for ${product} to retry` : '';
   // Deleting a pool destroys its volumes, so that is never advised.
   const recreate =
     says.lasting?.isEverywhere === true && action === 'fix-network'
       ? `. If that is in order, save the configuration, and delete and recreate the ${noun}`
       : '';
-  return draftManual(action, members, `${checks}${wait}${recreate}`, ...new Set(hints.values()));
+  const repair = draftManual(action, members, `${checks}${recreate}`, ...new Set(hints.values()));
+  if (says.lasting !== undefined) return repair;
+  return { ...repair, text: `${checks}, and wait a minute for ${product} to retry`, limit: { instead: repair } };
 }
 
 /** Each hint is selected by the pool's driver or, if that was not measured, by the tool that the error names. */

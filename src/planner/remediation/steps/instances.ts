@@ -11,10 +11,12 @@ import {
   draftFix,
   draftManual,
   draftRestart,
+  draftSymptom,
   draftWait,
   type StepDraft,
   type StepRules,
 } from '../step-drafts.ts';
+import { MAX_OPERATION_MS } from '../../../domain/cluster/operations.ts';
 import { hasDatabase } from '../../../domain/cluster/liveness.ts';
 
 /** The stop hook of a copy ignores where the instance is recorded. */
@@ -89,7 +91,7 @@ export const INSTANCE_STEPS = {
     return { ...draftManual('stop-instance-copy', members, text), ...withParts(parts) };
   },
   'instance-unverified': ({ members, says }) =>
-    draftWait(members, says.of === 'moving' ? 'Wait for the move to end' : undefined),
+    says.of === 'moving' ? draftMoveWait(members, 'Wait for the move to end') : draftWait(members),
   'instance-left-stopped': ({ members, names, says: { run, instances, count, paused } }) => {
     const subject = formatInstances(instances, count);
     if (paused?.canStart === false) {
@@ -100,7 +102,7 @@ export const INSTANCE_STEPS = {
   },
   'instance-down': ({ members, names, says: { instances, count, obstacle, isUnconfirmed } }, context) => {
     const subject = formatInstances(instances, count);
-    if (obstacle === 'moving') return draftWait(members, `Wait for the move to end before you start ${subject}`);
+    if (obstacle === 'moving') return draftMoveWait(members, `Wait for the move to end before you start ${subject}`);
     if (obstacle === 'evacuated') {
       const isBlocked = context.input.diagnosis.findings.some(
         (one) => one.kind === 'evacuation-unfinished' && one.says.of !== 'evacuation',
@@ -121,6 +123,11 @@ export const INSTANCE_STEPS = {
     };
   },
 } satisfies Partial<StepRules<FindingData['kind']>>;
+
+function draftMoveWait(members: readonly MemberName[], text: string): StepDraft {
+  const instead = draftSymptom(members, 'See with the operations command which instances are being moved');
+  return draftWait(members, text, { afterMs: MAX_OPERATION_MS, instead });
+}
 
 type Instances = readonly Pick<MisplacedCopy, 'member' | 'name'>[];
 

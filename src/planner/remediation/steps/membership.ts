@@ -76,7 +76,8 @@ export const MEMBERSHIP_STEPS = {
   },
   'member-pending': ({ members, product, says: { failed } }) => {
     if (failed === undefined) {
-      return draftManual('fix-membership', members, 'Wait for the join to finish, which takes a few minutes at most');
+      const text = 'Wait for the join to finish, which takes a few minutes at most';
+      return { ...draftManual('fix-membership', members, text), limit: {} };
     }
     const commands = failed.rows.map(({ id }) => ({ of: 'delete-pending-row', id }) as const);
     const text = `Delete the pending ${inflect(commands.length, 'row', 'rows')} on ${failed.via}`;
