@@ -1,7 +1,7 @@
 /** Formats remediation steps: their titles, their commands, and a whole step as running text. */
 import { type RichText, richText, unprefixedCommand } from '../domain/common/rich-text.ts';
 import type { Need, RemediationAction } from '../domain/enums/remediation-actions.ts';
-import type { Advice, NeedResult, RemediationStep } from '../domain/finding/remediation-step.ts';
+import type { Advice, Choice, NeedResult, RemediationStep } from '../domain/finding/remediation-step.ts';
 import { formatNextCommand } from '../domain/finding/remediation.ts';
 import type { ManualStep, MemberCommand } from '../domain/message-params/shell-command.ts';
 import type { Packaging } from '../domain/observation/packaging.ts';
@@ -68,6 +68,7 @@ const STEP_TITLES: Readonly<Record<RemediationAction, (on: string, names: string
 /** Replaces the title of a general action where its finding has a more specific one. */
 const TITLES_BY_FINDING: Partial<Record<RemediationAction, Partial<Record<FindingKind, string>>>> = {
   'fix-access': { 'program-outdated': 'Update lockstep-member on the members' },
+  'remove-member': { 'raft-node-left-over': 'Remove the stale raft node' },
   investigate: {
     'ceph-unhealthy': 'Repair Ceph',
     'ovn-degraded': "Repair OVN's databases",
@@ -128,7 +129,7 @@ export function formatAdvice(
   const parts = [{ text: lead, commands: byHand === undefined ? commands : [] }, ...(byHand ?? []), ...choices];
   const sentences =
     length === 'full' || isShort(advice, choices, pkg)
-      ? parts.map((part) => formatPart(part, pkg))
+      ? parts.map((part) => formatChoice(part, pkg))
       : [lead, REMEDIATION_CARD.seeExplain()];
   return withLockstepCommand(sentences.filter(Boolean).join('. '), advice, render);
 }
@@ -145,6 +146,12 @@ export function isShort({ commands, byHand = [] }: Advice, choices: readonly Man
 /** Finds the lists of names that follow "on", such as `m1 and m2` in "Start LXD on m1 and m2". */
 function findPlaces(text: string): readonly string[] {
   return [...text.matchAll(/\b[Oo]n ((?:[\w.-]+, )*[\w.-]+ and [\w.-]+|[\w.-]+)/g)].map(([, names = '']) => names);
+}
+
+function formatChoice(choice: Choice, pkg: Packaging): string {
+  const part = formatPart(choice, pkg);
+  if (choice.lockstep === undefined) return part;
+  return `${part}. ${REMEDIATION_CARD.withLockstep()}${formatNextCommand(choice.lockstep.command)}`;
 }
 
 function formatPart({ text, commands }: ManualStep, pkg: Packaging): string {
@@ -233,5 +240,6 @@ export const REMEDIATION_CARD = {
   moreSteps: (count: number) => `${plural(count, 'more step')} not shown. The list moves up as steps are done.`,
   seeExplain: () => 'The explain command lists the shell commands',
   byHand: () => 'To do that without Lockstep, run these in order, and stop if one fails:',
+  withLockstep: () => 'Or with Lockstep: ',
   runOn: (where: string) => `On ${where}`,
 } as const;

@@ -133,8 +133,6 @@ export const COMMAND_LINES: { readonly [K in CommandKind]: (command: CommandOf<K
     `sudo env OVN_NBCTL_OPTIONS=--no-leader-only OVN_SBCTL_OPTIONS=--no-leader-only sh -c 'c=$(ovn-sbctl --bare --columns=name find chassis "hostname=$1"); for g in $(ovn-nbctl --bare --columns=name list ha_chassis_group); do ovn-nbctl ha-chassis-group-remove-chassis $g $c; done; ovn-sbctl chassis-del $c' - ${quote(member)}`,
   'delete-pending-row': ({ id }, pkg) =>
     `${formatAdmin(pkg)} sql global "DELETE FROM nodes WHERE id=${id} AND state=1"`,
-  'remove-raft-node': ({ address }, pkg) =>
-    `echo yes | sudo ${locate('daemon', pkg)} cluster remove-raft-node ${quote(address)}`,
   'mute-ceph-check': ({ code }) => `sudo ceph health mute ${quote(code)}`,
   'unset-noout': ({ osds }) => `sudo ceph osd unset-group noout ${osds.map((id) => `osd.${id}`).join(' ')}`,
 

@@ -211,8 +211,8 @@ test.each<[string, Faults, readonly (string | null)[]]>([
 });
 
 test('output from a member cannot add to a shell command', () => {
-  expect(formatShellCommand({ of: 'remove-raft-node', address: "a'; reboot #" }, SNAP_LXD)).toBe(
-    String.raw`echo yes | sudo /snap/bin/lxd cluster remove-raft-node 'a'\''; reboot #'`,
+  expect(formatShellCommand({ of: 'switch-channel', channel: "a'; reboot #" }, SNAP_LXD)).toBe(
+    String.raw`sudo snap switch lxd --channel='a'\''; reboot #'`,
   );
 });
 

@@ -3,6 +3,7 @@ import { lxdCommand, richTextToString, unprefixedCommand } from '../../domain/co
 import {
   findPerformingCommand,
   listResolvedKinds,
+  type Choice,
   type RemediationStep,
 } from '../../domain/finding/remediation-step.ts';
 import { formatNextCommand } from '../../domain/finding/remediation.ts';
@@ -104,7 +105,7 @@ export function stepBlocks(
   if (unmet !== null) return [text(label, `${formatStepTitle(step, pkg)}. It ${unmet}.`)];
   const { byHand, choices = [], commands, lockstep } = step;
   const own = byHand === undefined ? commandBlocks(commands, pkg) : numberedBlocks(byHand, pkg);
-  const details = [...own, ...choices.flatMap((part) => partBlocks(part, pkg))];
+  const details = [...own, ...choices.flatMap((choice) => choiceBlocks(choice, pkg))];
   const lead = formatLead(step, pkg);
   const withCommand = (words: string): readonly Part[] => richTextParts(withLockstepCommand(words, step, lxdCommand));
   const alternative = (blocks: readonly Block[]): readonly Block[] =>
@@ -118,6 +119,11 @@ export function stepBlocks(
 
 function numberedBlocks(parts: readonly ManualStep[], pkg: Packaging): readonly Block[] {
   return parts.flatMap((part, index) => partBlocks({ ...part, text: `${index + 1}. ${part.text}` }, pkg));
+}
+
+function choiceBlocks({ lockstep, ...part }: Choice, pkg: Packaging): readonly Block[] {
+  const run = lockstep && richTextParts(lxdCommand(formatNextCommand(lockstep.command)));
+  return [...partBlocks(part, pkg), ...(run === undefined ? [] : [text(REMEDIATION_CARD.withLockstep(), ...run)])];
 }
 
 function partBlocks(part: ManualStep, pkg: Packaging): readonly Block[] {

@@ -26,12 +26,17 @@ export type StepCommand =
   | { readonly role: 'follows'; readonly command: NextCommand }
   | { readonly role: 'open-run'; readonly run: ActiveRun };
 
+export interface Choice extends ManualStep {
+  /** The run that does the same as `commands`. */
+  readonly lockstep?: { readonly command: NextCommand; readonly request: ProcedureRequest };
+}
+
 /** What to do next, after a finding or a refusal. */
 export interface Advice extends ManualStep {
   /** `commands`, divided into parts that each need a sentence of their own. */
   readonly byHand?: readonly ManualStep[];
   /** What to do only under the condition in its sentence. These commands are never in `commands`. */
-  readonly choices?: readonly ManualStep[];
+  readonly choices?: readonly Choice[];
   readonly lockstep: StepCommand;
   /** Why the members do not allow Lockstep to do the step. */
   readonly denied?: readonly AccessProblem[];

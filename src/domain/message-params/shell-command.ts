@@ -75,7 +75,6 @@ export type ShellCommand =
   | { readonly of: 'release-volumes'; readonly names: readonly string[]; readonly isShared: boolean }
   | { readonly of: 'start-instance' | 'record-stopped' | 'show-instance-log'; readonly name: string }
   | { readonly of: 'delete-pending-row' | 'mark-evacuated'; readonly id: number }
-  | { readonly of: 'remove-raft-node'; readonly address: string }
   /** Runs the commands until one fails, but none after `deadlineS`, in Unix seconds. */
   | { readonly of: 'expiring'; readonly deadlineS: number; readonly commands: readonly ShellCommand[] }
   | { readonly of: 'await-ready' | 'remove-patch' | 'discard-database' | 'back-up-certificate' }

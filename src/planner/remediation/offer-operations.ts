@@ -13,6 +13,8 @@ import { buildNextCommand } from '../../domain/finding/remediation.ts';
 import { findBlockers, getRules } from '../../procedures/index.ts';
 import type { PlannerContext } from '../../procedures/shared/planner-context.ts';
 import type { Reason } from '../../procedures/shared/reasons.ts';
+import type { NextCommand } from '../../domain/message-params/actions.ts';
+import { findEquivalentRequest } from './equivalent-requests.ts';
 import { findFirstStepOperation } from './first-step.ts';
 import type { StepDraft } from './step-drafts.ts';
 import { listStoppedMembers } from './stop-commands.ts';
@@ -22,7 +24,7 @@ export type ListedStep = RemediationStep & Pick<StepDraft, 'operations'>;
 
 export function offerOperations(context: PlannerContext, steps: readonly ListedStep[]): readonly RemediationStep[] {
   const offered = steps.map((step) =>
-    step.isReady ? withStepsByHand(context, offerOperation(context, step, steps)) : step,
+    step.isReady ? offerForChoices(context, withStepsByHand(context, offerOperation(context, step, steps))) : step,
   );
   const isRefused = ({ action, refused }: RemediationStep): boolean =>
     refused !== undefined && action === 'investigate';
@@ -44,19 +46,32 @@ function offerOperation(context: PlannerContext, step: ListedStep, steps: readon
   // `recover` plans the operation for the first step by itself.
   const viaRecover = step === findRequiredStep(steps) ? findFirstStepOperation(steps) : null;
   const routine = viaRecover ?? findFirstStepOperation([{ ...step, isOptional: false }]);
-  const candidates = routine === null ? (step.operations ?? []) : [routine];
+  const equivalent = findEquivalentRequest(step.commands);
+  const candidates =
+    routine === null ? [...(step.operations ?? []), ...(equivalent === null ? [] : [equivalent])] : [routine];
   const request = candidates.find((one) => listBlockers(context, one).length === 0);
   if (request === undefined) return candidates[0] === undefined ? step : withRefusal(context, step, candidates[0]);
   const { name, members } = request;
-  const cluster = context.input.cluster.name;
-  const command =
-    viaRecover === null ? { ...buildNextCommand(name, cluster), members } : buildNextCommand('recover', cluster);
+  const command = viaRecover === null ? toCommand(context, request) : buildNextCommand('recover', context.cluster);
   if (!declaresDead(name)) return { ...step, lockstep: { role: 'performs', command, request } };
   const erased = memberNames(context.reached.filter(isStandalone));
   const isDecided = !listLiving(context.members).some(
     ({ member }) => members.includes(member) && !erased.includes(member),
   );
   return { ...step, lockstep: { role: isDecided ? 'typed' : 'last-resort', command, request } };
+}
+
+function toCommand({ cluster }: PlannerContext, { name, members, options }: OperationRequest): NextCommand {
+  return { ...buildNextCommand(name, cluster, 'snapd' in options ? { snapd: true } : {}), members };
+}
+
+function offerForChoices(context: PlannerContext, step: RemediationStep): RemediationStep {
+  const choices = step.choices?.map((choice) => {
+    const request = findEquivalentRequest(choice.commands);
+    if (request === null || listBlockers(context, request).length > 0) return choice;
+    return { ...choice, lockstep: { command: toCommand(context, request), request } };
+  });
+  return choices === undefined ? step : { ...step, choices };
 }
 
 /** These steps are nothing but their operation. */

@@ -7,6 +7,7 @@ import { guardMembers } from '../shared/guard-members.ts';
 import { guardRollForward, guardLatentSkew, guardVersions } from '../shared/guard-versions.ts';
 import { refuseIf, dedupeReasons, type Reason } from '../shared/reasons.ts';
 import { inPhase, type PlannerContext } from '../shared/planner-context.ts';
+import type { FindingKind } from '../../domain/finding/finding-kinds.ts';
 import { memberNames } from '../../domain/common/ids.ts';
 
 /**
@@ -34,10 +35,18 @@ function findCommonBlockers(context: PlannerContext): readonly Reason[] {
     ...identity,
     ...guardRollForward(context),
     ...guardHealth(context),
-    ...guardFindings(context),
+    ...guardFindings(context, listHarmlessKinds(context)),
   ]);
   // Omit "nothing to repair" when another reason reports a problem.
   return found.length > 0 ? [...found, ...need.filter(({ code }) => code !== 'in-step')] : need;
+}
+
+/** A patch writes only a count, so another revision of the same release is no obstacle. `guardVersions` compares the rest. */
+function listHarmlessKinds({ input, stale }: PlannerContext): readonly FindingKind[] {
+  const isSameRelease = input.diagnosis.findings.some(
+    ({ kind, says }) => kind === 'same-count-different-version' && !says.differ,
+  );
+  return isSameRelease && stale.length > 0 ? ['same-count-different-version'] : [];
 }
 
 /**

@@ -179,8 +179,15 @@ export function checkRestartGate(
   return listStopReasons(context, member, (blocker) => !isAboutDatabase(blocker));
 }
 
-/** A recent heartbeat does not show that a restarted daemon is back in the cluster, unless it is newer than the daemon. */
+/**
+ * A recent heartbeat does not show that a restarted daemon is back in the cluster, unless it is newer than the daemon.
+ * A leader that sends none would never let its own restart pass.
+ */
 function guardHeartbeats(context: PlannerContext, except: MemberName): readonly Reason[] {
+  const isSilentLeader = context.input.diagnosis.findings.some(
+    ({ kind, says }) => kind === 'heartbeat-stale' && says.leader === except,
+  );
+  if (isSilentLeader) return [];
   return refuseMembersIf(
     inPhase(context, 'serving').filter(({ member }) => member !== except),
     ({ heartbeat, facts }) => (heartbeat?.maxAgeMs ?? 0) > (facts.process?.ageMs ?? Infinity),

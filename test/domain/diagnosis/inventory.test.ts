@@ -238,7 +238,7 @@ describe('raft node list', () => {
     expect(findLeftoverNode(members)).toMatchObject({
       severity: 'warning',
       members: ['m1'],
-      step: { commands: [{ member: 'm1', run: { of: 'remove-raft-node', address: '10.0.0.9:8443' } }] },
+      step: { commands: [], lockstep: { role: 'typed', request: { name: 'remove', members: ['10.0.0.9'] } } },
       evidence: [{ member: 'm1', source: 'row', at: NOW, text: 'raft node 9: 10.0.0.9:8443, spare' }],
     });
     const two = threeMemberSpecs({

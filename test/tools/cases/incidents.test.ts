@@ -85,7 +85,7 @@ const ANSWERS: Readonly<Record<string, Answer>> = {
       /4 min ago/,
       /restart repairs nothing/,
     ],
-    next: /^Look for a newer Incus release/,
+    next: /newer Incus release.*: upgrade prod --dry-run$/,
   },
   'incus2406-cluster-traffic-goes-through-the-proxy': {
     findings: ['warning error-recurring m1,m2,m3'],
@@ -207,6 +207,11 @@ const ANSWERS: Readonly<Record<string, Answer>> = {
     findings: ['critical not-clustered m1', 'critical quorum-lost m2'],
     says: [/m1 is a fresh install/, /configuration is correct/, /^(?!.*clusters\.yaml)/],
     next: /disable LXD on m1/,
+  },
+  '8834-leader-sends-no-heartbeats': {
+    findings: ['warning heartbeat-stale m1,m2,m3'],
+    says: [/The leader m1 sends no heartbeats/, /^(?!.*systemctl)/],
+    next: /^Restart LXD on m1 .*: recover prod$/,
   },
   'microcloud272-host-dead': {
     findings: ['warning member-unreachable m2'],

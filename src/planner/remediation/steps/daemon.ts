@@ -7,6 +7,7 @@ import { buildRequest } from '../../../domain/message-params/operations.ts';
 import type { Inspection } from '../../../domain/message-params/shell-command.ts';
 import { runOn } from '../../../procedures/shared/manual-commands.ts';
 import { inPhase, type PlannerContext } from '../../../procedures/shared/planner-context.ts';
+import { findGeneralBlockers } from '../../../procedures/upgrade/guards.ts';
 import { findRecommendedStrategy } from '../../select-strategy.ts';
 import { suggestsRecovery } from '../explaining-findings.ts';
 import { draftRecovery } from '../recovery-steps.ts';
@@ -295,9 +296,14 @@ function formatAttachments({ input }: PlannerContext, members: Members): string 
   return `with the output of "lockstep explain ${name}" and "lockstep logs ${name} ${members[0]}"`;
 }
 
+/** `upgrade` needs every member online. A dry run names the available release, and changes nothing. */
 function draftBugReport(context: PlannerContext, members: Members): StepDraft {
-  const text = `Look for a newer ${context.pkg.product} release that fixes the crash, or report the bug ${formatAttachments(context, members)}`;
-  return draftManual('investigate', members, text);
+  const release = `newer ${context.pkg.product} release that fixes the crash`;
+  const report = `report the bug ${formatAttachments(context, members)}`;
+  if (findGeneralBlockers(context).length > 0)
+    return draftManual('investigate', members, `Look for a ${release}, or ${report}`);
+  const text = `Unless there is a ${release}, ${report}. To see which release is available, run`;
+  return withTypedCommand(context, draftManual('investigate', members, text), 'upgrade', { 'dry-run': true });
 }
 
 /** The way on from an error that Lockstep does not know: the log, a start with debug output, and a bug report. */

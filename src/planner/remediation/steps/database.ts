@@ -8,6 +8,7 @@ import { listSlowHosts } from '../../../domain/diagnosis/health.ts';
 import { selectFence } from '../../../domain/diagnosis/facts/fence.ts';
 import { buildNextCommand } from '../../../domain/finding/remediation.ts';
 import { isDeclaredDead } from '../../../domain/cluster/history.ts';
+import { findLeaderName } from '../../../domain/cluster/raft.ts';
 import { assertNever } from '../../../domain/common/assert-never.ts';
 import { type MemberName, memberNames } from '../../../domain/common/ids.ts';
 import type { FindingKind } from '../../../domain/finding/finding-kinds.ts';
@@ -82,8 +83,10 @@ export const DATABASE_STEPS = {
   'heartbeat-stale': ({ members, product, says }, context) => {
     if (says.isStart) return draftWait(members);
     if (says.leader !== undefined) return deferRestart(context, [says.leader]) ?? draftRestart(context, [says.leader]);
-    const text = `Search the leader's log for "heartbeat" and check the network between the members, or restart ${product} on the leader to get a new one`;
-    return draftManual('investigate', members, text);
+    const text = `Search the leader's log for "heartbeat" and check the network between the members`;
+    const leader = memberNames(context.reached).filter((member) => member === findLeaderName(...context.reached));
+    const restart = `If that shows nothing, restart ${product} on the leader to get a new one`;
+    return { ...draftManual('investigate', members, text), choices: [buildPart(restart, leader, { of: 'reload' })] };
   },
   'database-slow': ({ members }) =>
     draftManual(

@@ -1,11 +1,12 @@
 /** The steps for members that are missing, left over, removed or declared dead. */
 import { buildNextCommand } from '../../../domain/finding/remediation.ts';
 import { assertNever } from '../../../domain/common/assert-never.ts';
-import { type MemberName, memberNames } from '../../../domain/common/ids.ts';
+import { MEMBER_NAME_PATTERN, type MemberName, memberNames, requireMemberName } from '../../../domain/common/ids.ts';
 import type { FindingData } from '../../../domain/message-params/finding-params.ts';
 import { buildRequest } from '../../../domain/message-params/operations.ts';
 import type { MemberFence } from '../../../domain/message-params/fence.ts';
 import type { ManualStep } from '../../../domain/message-params/shell-command.ts';
+import { listOrphans, nameOrphan } from '../../../procedures/remove/subject.ts';
 import { runOn } from '../../../procedures/shared/manual-commands.ts';
 import { inPhase, type PlannerContext } from '../../../procedures/shared/planner-context.ts';
 import { FENCE_GRACE_S } from '../../../text/dead-host-commands.ts';
@@ -95,10 +96,12 @@ export const MEMBERSHIP_STEPS = {
       'addresses',
     ),
   'name-outdated': ({ members }, context) => draftRestart(context, members),
-  'raft-node-left-over': ({ members, says: { addresses } }) => {
-    const commands = addresses.map((address) => ({ of: 'remove-raft-node', address }) as const);
-    const text = `Remove the stale raft ${inflect(addresses.length, 'node', 'nodes')}, which works only on the database leader`;
-    return draftFix('fix-membership', members, text, runOn(members.slice(0, 1), ...commands));
+  'raft-node-left-over': ({ members, says: { addresses } }, context) => {
+    const entries = listOrphans(context.reached).filter(({ address }) => addresses.includes(address));
+    const names = entries.map(nameOrphan).filter((name) => MEMBER_NAME_PATTERN.test(name));
+    const text = `Remove the stale raft ${addresses.length > 1 ? 'nodes, one at a time' : 'node'}`;
+    const operations = names.slice(0, 1).map((name) => buildRemoval([requireMemberName(name)]));
+    return { ...draftManual('remove-member', members, text), operations };
   },
 
   'dead-member-running': ({ members, product, says: { unreachable, fences, overwritten } }, context) => {

@@ -11,6 +11,7 @@ import type { ManualStep } from '../../../domain/message-params/shell-command.ts
 import { runOn } from '../../../procedures/shared/manual-commands.ts';
 import { inPhase, type PlannerContext } from '../../../procedures/shared/planner-context.ts';
 import { hasFinding } from '../../../procedures/shared/start.ts';
+import { findGeneralBlockers } from '../../../procedures/upgrade/guards.ts';
 import { inflect, listTruncated } from '../../../text/grammar.ts';
 import {
   buildPart,
@@ -44,6 +45,13 @@ function draftUpgrade({ members, says }: Subject<'schema-newer'>, context: Plann
   const text = 'Upgrade all members to a version that supports the schema';
   if (hasNewerPackage(context)) return draftSymptom(members, text);
   const to = says.schema === null ? null : findCompatibleRelease(context, 'schema', says.schema);
+  if (findGeneralBlockers(context).length === 0)
+    return withTypedCommand(
+      context,
+      draftManual('change-version', members, text),
+      'upgrade',
+      to === null ? {} : { to },
+    );
   if (to === null) return draftManual('change-version', members, text);
   const draft = draftManual('change-version', members, `${text}. To check a version first, run`);
   return withTypedCommand(context, draft, 'check', { to });

@@ -1,9 +1,13 @@
 /** The steps for version skew. */
 import type { FindingData } from '../../../domain/message-params/finding-params.ts';
-import type { PlannerContext } from '../../../procedures/shared/planner-context.ts';
+import { listRowsAhead, type PlannerContext } from '../../../procedures/shared/planner-context.ts';
 import { listTruncated } from '../../../text/grammar.ts';
+import { memberNames } from '../../../domain/common/ids.ts';
+import { isDevmode, runOn } from '../../../procedures/shared/manual-commands.ts';
+import { findDefaultBlockers, findRecommendedStrategy } from '../../select-strategy.ts';
 import { draftRecovery } from '../recovery-steps.ts';
 import {
+  draftFix,
   draftManual,
   draftStart,
   draftSymptom,
@@ -39,11 +43,34 @@ export const VERSION_STEPS = {
     if (finding.says.of === 'some') return draftRecovery(context, finding, SAME_VERSION);
     return finding.says.stopped.length > 0 ? draftStart(context, finding.says.stopped) : draftWait(finding.members);
   },
-  'same-count-different-version': ({ members }) =>
-    draftManual('investigate', members, `${SAME_VERSION} when convenient`),
+  'same-count-different-version': draftSameBuild,
   'unknown-version': ({ members, names, product }) =>
     draftManual('investigate', members, `Check that the ${product} binary on ${names} is readable`),
 } satisfies Partial<StepRules<FindingData['kind']>>;
+
+/** The difference is harmless, unless it keeps a recovery from being planned. */
+function draftSameBuild(
+  { members, names, says }: Subject<'same-count-different-version'>,
+  context: PlannerContext,
+): StepDraft {
+  const isObstacle =
+    listRowsAhead(context, says.extensions).length > 0 &&
+    findRecommendedStrategy(context) === null &&
+    findDefaultBlockers(context).some(({ code }) => code === 'mixed-binaries');
+  if (!isObstacle) return draftManual('investigate', members, `${SAME_VERSION} when convenient`);
+  const outliers = context.reached.filter(({ member }) => members.includes(member));
+  const others = context.reached.filter((node) => !outliers.includes(node));
+  const commands = outliers.flatMap((node) => {
+    const revision = others.find(({ architecture }) => architecture === node.architecture)?.revision ?? null;
+    return revision === null ? [] : runOn([node.member], { of: 'refresh', revision, isDevmode: isDevmode([node]) });
+  });
+  const text = `Put ${names} on the same version as ${listTruncated(memberNames(others))}`;
+  const isExact = commands.length === members.length;
+  const draft = isExact
+    ? draftFix('change-version', members, text, commands)
+    : draftManual('change-version', members, text);
+  return { ...draft, isOptional: false };
+}
 
 /** The step is to bring the member back, unless it was declared dead. It names a last resort that is available now. */
 function draftDeadRow(finding: Subject<'dead-row-blocks'>, context: PlannerContext): StepDraft | readonly StepDraft[] {

@@ -84,17 +84,6 @@ async function deleteLeftovers(s: Session): Promise<void> {
     SELECT 9, 'm9', '', '${s.lab.place.net}.9:8443', schema, api_extensions, arch, 1 FROM nodes WHERE id=1`);
   await s.paste('m1', { of: 'delete-pending-row', id: 9 });
   expect(await s.select('SELECT group_concat(name) FROM (SELECT name FROM nodes ORDER BY id)')).toBe('m1,m2,m3');
-
-  const address = `${s.lab.place.net}.3:8443`;
-  const isListed = `${s.pkg.admin} sql local 'SELECT address FROM raft_nodes' | grep -F ${address}`;
-  await s.lab.powerOff('m3');
-  // Only the leader can remove the node, and the advice names it.
-  const leader = await s.findLeader();
-  await s.sql("DELETE FROM nodes WHERE name='m3'");
-  expect(await s.succeeds(leader, isListed)).toBe(true);
-  await s.paste(leader, { of: 'remove-raft-node', address });
-  await s.waitFor(leader, `! ${isListed}`);
-  await s.client('profile create written');
 }
 
 async function rejoin(s: Session): Promise<void> {
@@ -151,7 +140,6 @@ export const MEMBERSHIP_CASES: readonly CommandCase[] = [
       'import-instances',
       'delete-pending-row',
       'mark-evacuated',
-      'remove-raft-node',
     ],
     needsReset: true,
     async run(s) {
