@@ -8,9 +8,11 @@ import type { MemberCommand } from '../../src/domain/message-params/shell-comman
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { checkStageGate, planOperation } from '../../src/planner/plan-operation.ts';
+import { adaptAdvice } from '../../src/planner/remediation/adapt-advice.ts';
 import { listBlockers } from '../../src/planner/remediation/offer-operations.ts';
 import { buildAdviceContext, diagnose } from '../../src/planner/triage.ts';
 import { aPlanInput, downgradedAll, requirePlan } from '../support/decisions/planning.ts';
+import { aCluster } from '../support/observation/cluster.ts';
 import { buildMaintenance } from '../support/observation/maintenance.ts';
 import { RELEASES } from '../support/observation/releases.ts';
 import { SNAPSHOTS, withOldProblems } from './snapshots.ts';
@@ -52,6 +54,14 @@ test('every ready step and choice that does what a procedure would do now names 
   }
   expect([...unnamed]).toEqual([]);
   expect(named.size).toBeGreaterThan(20);
+});
+
+test('a choice names no run while another run is open', () => {
+  const hasRun = ({ choices = [] }: RemediationStep): boolean => choices.some(({ lockstep }) => lockstep !== undefined);
+  const observation = SNAPSHOTS.find((one) => diagnose(one, RELEASES).remediation.some(hasRun));
+  const snapshot = { cluster: aCluster(), observation, releases: RELEASES, diagnosis: diagnose(observation, RELEASES) };
+  expect(adaptAdvice(snapshot, null).remediation.some(hasRun)).toBe(true);
+  expect(adaptAdvice(snapshot, { id: 'r000001', isPaused: true }).remediation.some(hasRun)).toBe(false);
 });
 
 test('the restart of a leader that sends no heartbeats is planned and passes its gate', () => {

@@ -3,6 +3,7 @@ import type { Triage } from '../../domain/diagnosis/types.ts';
 import { getFindingTraits } from '../../domain/finding/finding-kinds.ts';
 import { type Advice, findRequest, type RemediationStep, unblocksRuns } from '../../domain/finding/remediation-step.ts';
 import type { ActiveRun } from '../../domain/message-params/actions.ts';
+import type { ProcedureRequest } from '../../domain/message-params/operations.ts';
 import type { ClusterAccess } from '../../domain/policy/member-access.ts';
 import type { PlannerContext, StrategyInput } from '../../procedures/shared/planner-context.ts';
 import { findRequestAccessProblems } from '../access.ts';
@@ -17,10 +18,12 @@ interface Snapshot extends Pick<StrategyInput, 'observation' | 'releases'> {
 export function adaptAdvice({ cluster, observation, releases, diagnosis }: Snapshot, run: ActiveRun | null): Triage {
   const context = buildAdviceContext(observation, diagnosis, releases);
   const steps = diagnosis.remediation;
+  const isAllowed = (request: ProcedureRequest): boolean =>
+    findRequestAccessProblems(context, cluster, request).length === 0;
   const adapted =
     run === null || run.waitsFor?.kind === 'start'
-      ? steps.map((step) => applyAccess(context, cluster, step))
-      : applyRun(context, steps, run);
+      ? steps.map((step) => keepChoiceRuns(applyAccess(context, cluster, step), isAllowed))
+      : applyRun(context, steps, run).map((step) => keepChoiceRuns(step, () => false));
   return { ...diagnosis, remediation: withProgramUpdate(context, cluster, adapted) };
 }
 
@@ -33,6 +36,14 @@ export function buildReportedTriage(snapshot: Snapshot, run: ActiveRun | null): 
     run,
   );
   return { ...shown, remediation };
+}
+
+/** A choice whose run cannot be planned keeps only its shell commands. */
+function keepChoiceRuns(step: RemediationStep, canPlan: (request: ProcedureRequest) => boolean): RemediationStep {
+  const choices = step.choices?.map(({ lockstep, ...choice }) =>
+    lockstep !== undefined && canPlan(lockstep.request) ? { ...choice, lockstep } : choice,
+  );
+  return choices === undefined ? step : { ...step, choices };
 }
 
 /** These are a few commands, which a person can just as well run. */
