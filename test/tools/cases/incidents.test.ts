@@ -213,6 +213,12 @@ const ANSWERS: Readonly<Record<string, Answer>> = {
     says: [/The leader m1 sends no heartbeats/, /^(?!.*systemctl)/],
     next: /^Restart LXD on m1 .*: recover prod$/,
   },
+  'two-instances-two-causes': {
+    findings: ['warning lxd-warning m3', 'warning lxd-warning m1', 'warning instance-down m3'],
+    says: [/could not start db3 on m3: “[^”]*(?:mount|file ?system)/i, /could not start lab1 on m1: “[^”]*GPU/],
+    next: /--show-log db3/,
+    posted: /could not start db3 on m3: “(?![^”]*GPU)/,
+  },
   'microcloud272-host-dead': {
     findings: ['warning member-unreachable m2'],
     says: [/no heartbeat for 3 h/, /next upgrade would wait for m2/],

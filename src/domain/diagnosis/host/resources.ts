@@ -7,7 +7,7 @@ import type { UnavailableResource } from '../../message-params/finding-params.ts
 import type { LogFact, LxdWarning, ResourceFacts } from '../../observation/observation.ts';
 import { type DiagnosisContext, getDaemonAgeMs, type ReachableMember } from '../diagnosis-context.ts';
 import { findDaemonStartTime, pickNewestLine } from '../facts/log-analysis.ts';
-import { apiEvidence, getErrorText, logEvidence } from '../rule-helpers.ts';
+import { apiEvidence, getErrorText, logEvidence, reportIfAny } from '../rule-helpers.ts';
 import { servesDatabase } from '../../cluster/liveness.ts';
 import { getMemberTime } from '../../cluster/freshness.ts';
 import { type MemberName, memberNames } from '../../common/ids.ts';
@@ -150,6 +150,12 @@ function toLoggedResource(line: LogFact): UnavailableResource {
  */
 const REPORTED_WARNINGS = ['autostart-failed', 'certificate-update-failed'] as const;
 
+interface RaisedWarning {
+  readonly node: ReachableMember;
+  readonly warning: LxdWarning;
+}
+
+/** Warnings share a finding only if they have the same error. The newest comes first, and is the one that is quoted. */
 function checkWarnings(context: DiagnosisContext): readonly Finding[] {
   return REPORTED_WARNINGS.flatMap((type) => {
     const raised = context.reached.flatMap((node) =>
@@ -157,29 +163,39 @@ function checkWarnings(context: DiagnosisContext): readonly Finding[] {
         .filter((warning) => warning.type === type && !warning.isAcknowledged && !hasStartedSince(node, warning))
         .map((warning) => ({ node, warning })),
     );
-    const [first] = raised;
-    if (first === undefined) return [];
-    const instance = type === 'autostart-failed' ? findInstance(first.node, first.warning) : null;
-    return createFinding(
-      {
-        kind: 'lxd-warning',
-        members: [...new Set(raised.map(({ node }) => node.member))],
-        says: {
-          type,
-          entities: [...new Set(raised.flatMap(({ warning }) => warning.entity ?? []))].map(toSingleLine),
-          ...(instance && { instance }),
-          said: toSingleLine(first.warning.message),
-        },
-      },
-      {
-        severity: 'warning',
-        subjects: raised.map(({ node, warning: { project, entity } }) => ({
-          member: node.member,
-          subject: toProcessName({ project: project ?? 'default', name: entity ?? type }),
-        })),
-        evidence: raised.map(({ node, warning }) => apiEvidence(node, { shows: 'quote', text: warning.message })),
-      },
-    );
+    const newestFirst = raised.toSorted((a, b) => (b.warning.lastSeenAt ?? 0) - (a.warning.lastSeenAt ?? 0));
+    return groupBy(newestFirst, getWarningKey).flatMap((group) => reportWarnings(context, type, group));
+  });
+}
+
+/** The same error about another instance differs in its name, and in numbers such as those of devices. */
+function getWarningKey({ warning: { message, entity } }: RaisedWarning): string {
+  return (entity === null ? message : message.replaceAll(entity, '')).replaceAll(/\d+/g, '');
+}
+
+function reportWarnings(
+  { reached }: DiagnosisContext,
+  type: (typeof REPORTED_WARNINGS)[number],
+  raised: readonly RaisedWarning[],
+): readonly Finding[] {
+  const [first] = raised;
+  if (first === undefined) return [];
+  const instance = type === 'autostart-failed' ? findInstance(first.node, first.warning) : null;
+  const affected = reached.filter((one) => raised.some(({ node }) => node === one));
+  return reportIfAny(affected, {
+    kind: 'lxd-warning',
+    says: {
+      type,
+      entities: [...new Set(raised.flatMap(({ warning }) => warning.entity ?? []))].map(toSingleLine),
+      ...(instance && { instance }),
+      said: toSingleLine(first.warning.message),
+    },
+    severity: 'warning',
+    subjects: raised.map(({ node, warning: { project, entity } }) => ({
+      member: node.member,
+      subject: toProcessName({ project: project ?? 'default', name: entity ?? type }),
+    })),
+    evidence: raised.map(({ node, warning }) => apiEvidence(node, { shows: 'quote', text: warning.message })),
   });
 }
 
