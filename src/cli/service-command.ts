@@ -80,7 +80,10 @@ async function execute(command: ServiceCommand, args: readonly string[], isJson:
   const isWithheld = (reply: JsonOutput | null): boolean => hasSudoName && mayLackRole(reply);
   const sendAs = async (name: string): Promise<Attempt> => {
     // A name from SUDO_USER is repeated too: a second sudo, as in a root shell, would replace it with root.
-    const paths = { ...given, as: as ?? (name === osUser ? undefined : name) };
+    const repeated = as ?? (name === osUser ? undefined : name);
+    const mayLackOperator = repeated !== undefined && followsRun && command.definition.role !== 'operate';
+    const deniedCommands = mayLackOperator ? await listDeniedCommands(service.value, given, name, interrupted) : [];
+    const paths = { ...given, as: repeated, deniedCommands };
     const cards = createCardTracker(isJson && !followsRun ? null : output, paths, isWithheld);
     service.value.forwardTo(cards);
     return { cards, outcome: await converse(service.value, request.value, { name, cards, paths, interrupted }) };
@@ -94,6 +97,28 @@ async function execute(command: ServiceCommand, args: readonly string[], isJson:
   } finally {
     service.value.disconnect();
   }
+}
+
+/** Asks the service for the name's roles, because a result suggests follow-up requests that an approver may not make. */
+async function listDeniedCommands(
+  service: AttachedService,
+  paths: HintPaths,
+  name: string,
+  interrupted: AbortSignal,
+): Promise<readonly string[]> {
+  const { backend, osUser, gone } = service;
+  const stop = AbortSignal.any([interrupted, gone]);
+  const cards = createCardTracker(null, paths, () => false);
+  service.forwardTo(cards);
+  const chat = { ...cards, button: () => null };
+  const session = createSession({ backend, chat, ids: createIds(), name, osUser, waitsForRuns: false });
+  await session.line('whoami', stop);
+  await session.settle(stop);
+  const isDenied = cards
+    .list()
+    .some(({ data }) => data?.kind === 'whoami' && data.clusters.every(({ roles }) => !roles.includes('operator')));
+  const requests = SERVICE_COMMANDS.map(({ definition }) => definition).filter(({ role }) => role === 'operate');
+  return isDenied ? requests.map((request) => request.name) : [];
 }
 
 interface Attempt {

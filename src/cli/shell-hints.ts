@@ -18,6 +18,8 @@ export interface HintPaths extends PathOptions {
   readonly hasService?: boolean;
   /** The value for `--as`. Without it, a requester who pastes `approve` would count as a second person. */
   readonly as?: string | undefined;
+  /** The commands for which `as` lacks the role, and is left out. */
+  readonly deniedCommands?: readonly string[];
 }
 
 const CHAT_PREFIX = '/lxd ';
@@ -41,8 +43,10 @@ export function formatCommandWithPaths(line: string, paths: PathOptions): string
   return formatCliCommand([line, ...formatPathOptions(paths)].join(' '));
 }
 
-function formatNameOption(command: string, { as }: Pick<HintPaths, 'as'>): readonly string[] {
-  return as !== undefined && needsService(command) ? [`--as ${quoteForShell(as)}`] : [];
+function formatNameOption(command: string, { as, deniedCommands = [] }: HintPaths): readonly string[] {
+  return as !== undefined && needsService(command) && !deniedCommands.includes(command)
+    ? [`--as ${quoteForShell(as)}`]
+    : [];
 }
 
 export function formatConsoleCommand({ config, data, as, clustersPath }: HintPaths): string {

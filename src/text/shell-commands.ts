@@ -35,6 +35,7 @@ export const INSPECTION_LINES: Readonly<Record<Inspection, (pkg: Packaging) => s
   zfs: () => 'sudo zpool status; zfs version',
   ceph: () => 'sudo ceph -s',
   lvm: () => 'sudo vgs',
+  linstor: () => 'systemctl status --no-pager linstor-satellite; sudo linstor node list',
   ovn: () => 'sudo ovs-vsctl show',
 };
 

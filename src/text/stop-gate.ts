@@ -165,6 +165,8 @@ export function formatStopNote(member: string, note: StopNote, pkg: Packaging): 
       );
     case 'links-untested':
       return formatUntestedLinks(note.members);
+    case 'voter-disk':
+      return `Without ${member}, the quorum depends on ${listTruncated(note.members)}, whose disk is full or read-only. The database stops as soon as a write fails there.`;
     case 'noout-set':
       return 'The Ceph flag noout is set. Lockstep never clears a flag that it did not set.';
     default:

@@ -1,6 +1,7 @@
 /**
  * Builds the member table of the status card. Members in the same state share a row, and unhealthy members come first.
  */
+import type { Packaging } from '../../domain/observation/packaging.ts';
 import type { DaemonStateData } from '../../json/data.ts';
 import type { MemberAssessment } from '../../domain/diagnosis/types.ts';
 import { getShownPhase } from '../../domain/cluster/liveness.ts';
@@ -26,13 +27,14 @@ const STATE_ORDER: readonly (DaemonStateData | 'silent')[] = [
 /** `labels` replace the states of the members about which a finding says more. */
 export function memberRows(
   members: readonly MemberAssessment[],
+  pkg: Packaging,
   labels: ReadonlyMap<string, string> = new Map(),
 ): readonly (readonly string[])[] {
   const answered = members.filter(({ reachable }) => reachable);
   const releasesDiffer = new Set(answered.map(formatRelease)).size > 1;
   const describe = (member: MemberAssessment): readonly string[] => [
     formatState(member, labels),
-    formatExtensionCounts(member),
+    formatExtensionCounts(member, pkg),
     ...(releasesDiffer ? [formatRelease(member)] : []),
   ];
   const buildRow = (group: readonly MemberAssessment[]): readonly string[] => {
@@ -63,9 +65,10 @@ function formatRelease({ version }: MemberAssessment): string {
   return version === null ? '?' : shortVersion(version);
 }
 
-/** Formats the API extension count of the installed LXD, and the count in the cluster database if it differs. */
-function formatExtensionCounts({ installed, row }: MemberAssessment): string {
-  const isSame = row === null || installed === null || installed.extensions === row.apiExtensions;
+/** Formats the API extension count of the installed LXD, and the count in the cluster database if it differs and matters. */
+function formatExtensionCounts({ installed, row }: MemberAssessment, pkg: Packaging): string {
+  const isSame =
+    !pkg.comparesExtensionCount || row === null || installed === null || installed.extensions === row.apiExtensions;
   return MEMBER_TABLE.extensions(
     installed?.extensions ?? null,
     installed?.source === 'table',

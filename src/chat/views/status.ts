@@ -269,7 +269,8 @@ function repeatsMemberState(finding: Finding): boolean {
 }
 
 /** Builds the member table. It is omitted if all members are online and would share a single row. */
-function memberTableBlocks({ members, findings }: Diagnosis, { stated }: FindingList): readonly Block[] {
+function memberTableBlocks(diagnosis: Diagnosis, { stated }: FindingList): readonly Block[] {
+  const { members, findings } = diagnosis;
   const down = listDownHosts({ findings });
   const notSetUp = findings.flatMap((finding) => (SETUP_KINDS.has(finding.kind) ? finding.members : []));
   const leaderless = findings.flatMap((finding) => (finding.kind === 'quorum-lost' ? finding.members : []));
@@ -284,7 +285,7 @@ function memberTableBlocks({ members, findings }: Diagnosis, { stated }: Finding
     if (phase === 'serving' && leaderless.includes(member)) return [[member, MEMBER_TABLE.noQuorum()]];
     return lacksDatabase === true ? [[member, MEMBER_TABLE.noDatabase()]] : [];
   });
-  const grouped = memberRows(members, new Map(labels));
+  const grouped = memberRows(members, getPackaging(diagnosis), new Map(labels));
   // That finding's title has the API extension counts, which a single row would only repeat.
   const areCountsStated = grouped.length === 1 && stated.some(({ kind }) => kind === 'stale-counter');
   const rows = areCountsStated ? grouped.map((row) => row.slice(0, 2)) : grouped;

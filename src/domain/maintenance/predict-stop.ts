@@ -11,7 +11,8 @@ import { isOnline, isReady } from '../cluster/liveness.ts';
 import { countMajority, findLeaderName, isRaftEntryOf, isVoter } from '../cluster/raft.ts';
 import { type MemberName, memberNames } from '../common/ids.ts';
 import { type ClusterView, getClusterView, listConnected } from '../diagnosis/cluster-view.ts';
-import type { DiagnosisContext, MemberContext } from '../diagnosis/diagnosis-context.ts';
+import type { DiagnosisContext, MemberContext, ReachableMember } from '../diagnosis/diagnosis-context.ts';
+import { isDiskFull } from '../diagnosis/host/host.ts';
 import type { LinkEnds } from '../message-params/stop-gate.ts';
 import type { RaftNode } from '../observation/observation.ts';
 
@@ -38,6 +39,8 @@ export interface StopForecast {
   readonly brokenLinks: readonly LinkEnds[];
   /** The members whose links the forecast takes for working without a test. */
   readonly untested: readonly MemberName[];
+  /** The voters with a full or read-only disk, if the others alone are no majority. They still vote, but may soon fail. */
+  readonly unwritable: readonly MemberName[];
 }
 
 const STANDALONE: StopForecast = {
@@ -51,6 +54,7 @@ const STANDALONE: StopForecast = {
   cutOff: [],
   brokenLinks: [],
   untested: [],
+  unwritable: [],
 };
 
 interface Change {
@@ -110,6 +114,7 @@ function predictWithVoters(context: DiagnosisContext, change: Change, raft: read
   const ready = up.filter(isReady);
   const untested = inState([...listLinks(ready, ready), ...listLinks(connecting, leaders.filter(isReady))], 'untested');
   const online = view.serving.length === 0 ? [] : up;
+  const unwritable = memberNames(context.reached.filter(cannotWrite)).filter((name) => memberNames(up).includes(name));
   const stopsVoter = others.length < voters.length;
   return {
     outage: classifyOutage(view, { leaders, brokenLinks, isOnlyVoter: stopsVoter && voters.length === 1 }),
@@ -122,7 +127,12 @@ function predictWithVoters(context: DiagnosisContext, change: Change, raft: read
     cutOff: leaders.length === 0 ? [] : memberNames(connecting).filter((name) => isCutOff(name, leaders, brokenLinks)),
     brokenLinks: [...new Map(brokenLinks.map((link) => [`${link.from} ${link.to}`, link])).values()],
     untested: memberNames(context.members).filter((name) => untested.some(({ from }) => from === name)),
+    unwritable: up.length - unwritable.length < needed ? unwritable : [],
   };
+}
+
+function cannotWrite(node: ReachableMember): boolean {
+  return isDiskFull(node) || node.facts.isDiskReadOnly === true;
 }
 
 function classifyOutage(

@@ -119,7 +119,7 @@ function checkQuorum(context: DiagnosisContext, member: MemberName): CheckResult
   const mayLead = context.reached.some((one) => one.member === member && isUnasked(one));
   const isRead = forecast.areVotersKnown && (forecast.outage !== 'already-down' || context.reached.some(isReady));
   if (mayLead || !isRead) return { blockers: [{ kind: 'unknown', check: 'quorum', text: null }] };
-  const { voters, remaining, needed, stopsVoter: isVoter, untested } = forecast;
+  const { voters, remaining, needed, stopsVoter: isVoter } = forecast;
   if (forecast.outage === 'already-down') {
     const margin = { voters, remaining: 0, needed };
     const lost: StopBlocker = { kind: 'quorum', ...margin, offline: forecast.offline };
@@ -129,8 +129,16 @@ function checkQuorum(context: DiagnosisContext, member: MemberName): CheckResult
   return {
     quorum: { voters, remaining, needed, isVoter },
     blockers: blocker === null ? [] : [blocker],
-    notes: blocker !== null || untested.length === 0 ? [] : [{ kind: 'links-untested', members: untested }],
+    notes: blocker === null ? listQuorumNotes(forecast) : [],
   };
+}
+
+function listQuorumNotes({ untested, unwritable }: StopForecast): readonly StopNote[] {
+  const notes = [
+    { kind: 'links-untested', members: untested },
+    { kind: 'voter-disk', members: unwritable },
+  ] as const;
+  return notes.filter(({ members }) => members.length > 0);
 }
 
 /** Returns null if the stop loses no write. */

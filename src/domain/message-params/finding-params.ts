@@ -86,7 +86,13 @@ interface DaemonFindingParams {
         /** How many of the voters are running, if the cluster is known to have a quorum. */
         readonly quorum: { readonly running: number; readonly voters: number } | null;
       }
-    | { readonly of: 'starting'; readonly forMs: number | null; readonly isLeaderless: boolean }
+    /** `needsVoter`: too few voters are known to run. */
+    | {
+        readonly of: 'starting';
+        readonly forMs: number | null;
+        readonly isLeaderless: boolean;
+        readonly needsVoter?: true;
+      }
     | {
         readonly of: 'hanging';
         readonly forMs: number;

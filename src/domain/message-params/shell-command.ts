@@ -25,6 +25,7 @@ export type Inspection =
   | 'zfs'
   | 'ceph'
   | 'lvm'
+  | 'linstor'
   | 'ovn';
 
 export type ShellCommand =

@@ -88,6 +88,8 @@ export type StopNote =
   | { readonly kind: 'noout-set' }
   /** These members could not test their links, so the gate has assumed that they work. */
   | { readonly kind: 'links-untested'; readonly members: readonly MemberName[] }
+  /** The remaining quorum depends on these voters, whose disk is full or read-only. */
+  | { readonly kind: 'voter-disk'; readonly members: readonly MemberName[] }
   /** The daemon may move instances to these members, which answer heartbeats but could not be probed. */
   | { readonly kind: 'targets-unchecked'; readonly members: readonly string[] }
   /** These MicroCloud snaps may refresh themselves on some member. */

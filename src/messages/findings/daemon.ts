@@ -33,6 +33,12 @@ export const DAEMON_FINDING_MESSAGES: FindingMessages<DaemonFindingKind> = {
           ),
         };
       case 'starting':
+        if (says.needsVoter === true) {
+          return {
+            title: `${pkg.product} on ${names} needs another database voter to finish starting`,
+            cause: `Too few voters are known to be running for a quorum. The daemon comes online by itself once a majority of them runs.`,
+          };
+        }
         return {
           title: `${pkg.product} is still starting on ${names}`,
           cause: joinSentences(

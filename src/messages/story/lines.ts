@@ -213,9 +213,9 @@ function quote(text: string | null): string {
   return text === null ? '' : `: “${toOneLine(text, MAX_QUOTE_LENGTH)}”`;
 }
 
-/** Returns the first sentence, or only its lead if the rest follows a colon and is too long. */
+/** Returns the first sentence, or only its lead if the rest follows a colon outside parentheses and is too long. */
 export function shorten(text: string): string {
   const sentence = (splitSentences(text)[0] ?? text).replace(/\.$/, '');
-  const lead = /^(.{20,}?)(?<!\((?:early warning|note)\)): /.exec(sentence)?.[1] ?? sentence;
+  const lead = /^(.{20,}?)(?<!\((?:early warning|note)\)|\([^()]*): /.exec(sentence)?.[1] ?? sentence;
   return truncateTitle(sentence.length <= MAX_EVENT_LENGTH ? sentence : lead, 2 * MAX_EVENT_LENGTH);
 }

@@ -1,5 +1,6 @@
 /** What each remediation action needs, how to tell that a need holds in a snapshot, and which actions establish it. */
 import { isReady } from '../../domain/cluster/liveness.ts';
+import { isStandalone } from '../../domain/diagnosis/diagnosis-context.ts';
 import { isClusterOperational } from '../../domain/diagnosis/versions/version-skew.ts';
 import type { MemberName } from '../../domain/common/ids.ts';
 import type { CheckId } from '../../domain/enums/check-ids.ts';
@@ -135,7 +136,7 @@ const NEED_RULES: Readonly<Record<Exclude<Need, 'recovery-checks' | 'current-pro
   daemon: { kind: 'member-fact', holds: isReady, establishedBy: null },
   heartbeat: { kind: 'member-fact', holds: isHeard, establishedBy: null },
   'all-online': { kind: 'cluster-fact', holds: areOthersReady },
-  leader: { kind: 'cluster-fact', holds: isClusterOperational },
+  leader: { kind: 'cluster-fact', holds: hasLeader },
   majority: { kind: 'cluster-fact', holds: keepsDatabase },
 };
 
@@ -147,6 +148,12 @@ export function listActiveChanges(facts: MemberFacts | null): readonly SnapChang
   return (facts?.changes ?? []).filter(
     ({ status, summary }) => !SETTLED.has(status) && (/\blxd\b/i.test(summary) || !/"[^"]+"/.test(summary)),
   );
+}
+
+/** A standalone server is its own leader for the step that enables clustering. */
+function hasLeader(context: PlannerContext, { action }: StepOutline): boolean {
+  const isAlone = context.members.length === 1 && context.reached.some((one) => isStandalone(one) && isReady(one));
+  return isClusterOperational(context) || (isAlone && action === 'fix-membership');
 }
 
 /** Just after a start, a member is online before the others can use it. A daemon that is down is a need of its own. */

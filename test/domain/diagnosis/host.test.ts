@@ -6,6 +6,8 @@ import { diagnose } from '../../../src/planner/triage.ts';
 import { RELEASES } from '../../support/observation/releases.ts';
 import { buildObservation, logLine, threeMemberSpecs, UNREACHABLE } from '../../support/observation/observation.ts';
 import type { DaemonState } from '../../support/observation/observation-spec.ts';
+import { requireMemberName } from '../../../src/domain/common/ids.ts';
+import { assessM1, buildRaft, THREE_VOTERS } from '../../support/observation/maintenance.ts';
 import { aSnap, NO_LEFTOVERS } from '../../support/observation/member-facts.ts';
 
 function withFacts(facts: Partial<MemberFacts>, daemon: DaemonState = 'serving') {
@@ -248,3 +250,34 @@ describe('probe-incomplete', () => {
     expect(requireSingleFinding(spec, 'probe-incomplete').title).toContain('the service');
   });
 });
+
+test('an unavailable LINSTOR pool points to its services', () => {
+  const pools = [{ name: 'remote', project: null, state: 'unavailable', error: null, driver: 'linstor' }] as const;
+  expect(requireSingleFinding(withFacts({ pools }), 'pool-unavailable').next).toContain('linstor-satellite');
+});
+
+test('enabling clustering on a standalone server is a step that is ready', () => {
+  const facts = { clustered: false, nodes: null, raft: [], clusterAddress: null };
+  const { remediation } = diagnose(buildObservation({ members: [{ name: 'm1', facts }], rows: null }), RELEASES);
+  expect(remediation[0]).toMatchObject({ action: 'fix-membership', isReady: true });
+});
+
+test('the only running voter is said to need another, even before its log shows that', () => {
+  const down = { reach: UNREACHABLE };
+  const m1 = { daemon: 'waiting', facts: { log: [], raft: buildRaft('voter', 'voter', 'voter') } } as const;
+  const { title, next } = requireSingleFinding(
+    { members: threeMemberSpecs(down, { m1: { ...m1, reach: undefined } }) },
+    'daemon-down',
+  );
+  expect(title).toContain('needs another database voter');
+  expect(next).toContain('m2 and m3');
+});
+
+test.for<Partial<MemberFacts>>([{ disk: { databaseBytes: 1, freeBytes: 0 } }, { isDiskReadOnly: true }])(
+  'a stop comes with a warning if the remaining quorum depends on a voter with %j',
+  (facts) => {
+    const members = threeMemberSpecs(THREE_VOTERS, { m2: { facts: { ...THREE_VOTERS.facts, ...facts } } });
+    expect(assessM1({}, { members })).toMatchObject({ blockers: [], notes: [{ kind: 'voter-disk', members: ['m2'] }] });
+    expect(assessM1({ member: requireMemberName('m2') }, { members }).notes).toEqual([]);
+  },
+);

@@ -56,6 +56,15 @@ describe.skipIf(process.platform !== 'linux')('commands at the shell', () => {
     expect([again.code, JSON.parse(again.stdout).results[0].reasons[0].code]).toEqual([0, 'nothing-to-do']);
   });
 
+  test("a result does not suggest a request under an approver's name", { timeout: 300_000 }, async () => {
+    const cluster = await openSimulatedConsole('restricted', 'healthy');
+    await startService(cluster);
+    const requested = await run(['evacuate', 'rehearsal', 'm2', '--as', 'alice', '--data', cluster.dataDir]);
+    const approved = await run([...findSuggested(requested.stdout, 'approve'), '--as', 'bob', '--wait']);
+    expect(approved.code, approved.stderr).toBe(0);
+    expect(findSuggested(approved.stdout, 'restore-member')).not.toContain('--as');
+  });
+
   test('the exit code of --wait is the outcome', { timeout: 300_000 }, async () => {
     const cluster = await openSimulatedConsole('restricted', 'evacuation-fails');
     const service = await startService(cluster);

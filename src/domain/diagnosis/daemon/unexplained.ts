@@ -1,6 +1,7 @@
 /** Fallback rule that runs after all other diagnosis rules. */
 import { type Evidence, type Finding, createFinding } from '../../finding/finding.ts';
 import { fatalEvidence } from './daemon.ts';
+import { lacksRunningVoters } from '../database/quorum.ts';
 import { isSkewFailure, getWaitReason } from '../facts/log-analysis.ts';
 import { findCurrentFatal, getDaemonAgeMs, type ReachableMember, type DiagnosisContext } from '../diagnosis-context.ts';
 import { getOutageSeverity } from '../versions/version-skew.ts';
@@ -26,6 +27,7 @@ export function checkUnexplainedOffline(context: DiagnosisContext, explained: Re
     (node) => isSupported(node.facts.install) && (node.phase === 'unknown' || node.phase === 'stopped'),
   );
   const ages = starting.flatMap((node) => getDaemonAgeMs(node) ?? []);
+  const needsVoter = lacksRunningVoters(context);
   const severity = getOutageSeverity(context);
   return [
     ...hanging.map((node) => reportHungStart(context, node)),
@@ -34,7 +36,8 @@ export function checkUnexplainedOffline(context: DiagnosisContext, explained: Re
       says: {
         of: 'starting',
         forMs: ages.length === 0 ? null : Math.max(...ages),
-        isLeaderless: starting.some((node) => getWaitReason(node.facts) === 'leader'),
+        isLeaderless: needsVoter || starting.some((node) => getWaitReason(node.facts) === 'leader'),
+        ...(needsVoter && { needsVoter }),
       },
       severity,
       evidence: offlineEvidence(starting),

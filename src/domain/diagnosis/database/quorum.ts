@@ -82,6 +82,12 @@ export function countRunningVoters(context: DiagnosisContext): { running: number
   return isLive(context.rows) && isKnown && running >= needed ? { running, voters: total } : null;
 }
 
+/** Whether the voters that Lockstep sees running are too few for a quorum, and nothing shows that there is one. */
+export function lacksRunningVoters(context: DiagnosisContext): boolean {
+  const { members, needed, isKnown } = listVoters(context);
+  return !isLive(context.rows) && isKnown && members.filter(isRunning).length < needed;
+}
+
 /** Startup errors that occur before the database engine can take part in an election. */
 const FAILS_BEFORE_VOTING: ReadonlySet<string> = new Set([
   'dqlite_start_failed',

@@ -201,6 +201,15 @@ function draftResourceRepair(
 const POOL_HINTS: readonly (readonly [RegExp, Hint])[] = [
   [/\bz(?:fs|pool)\b/i, ['check that the ZFS module is loaded and the zpool can be imported', 'zfs']],
   [/\bceph|\brbd\b|placeholder volume/i, ['check that Ceph is reachable and has the pool', 'ceph']],
+  [/linstor|drbd/i, ['check that linstor-satellite is running and connected to the LINSTOR controller', 'linstor']],
+  [
+    /^(?:truenas|powerflex|powerstore|pure|alletra)$/,
+    ['check that the storage array and its API can be reached', 'log'],
+  ],
+  [
+    /lvmcluster|lvmlockd/i,
+    ['check that lvmlockd and its lock manager are running and the volume group is active', 'lvm'],
+  ],
   [/\blvm\b|volume group|thin ?pool/i, ['check that the volume group is present and active', 'lvm']],
 ];
 

@@ -60,8 +60,8 @@ export const CANNOT_RUN: readonly (Entry & { readonly reason: string })[] = [
   { variants: ['debug', 'debug+isOn'], on: ['snap'], reason: "The lab's snap has no settings." },
   { variants: ['remove-from-microcloud', 'remove-from-microceph'], reason: 'MicroCloud comes from the snap store.' },
   {
-    variants: ['inspect:zfs', 'use-host-zfs', 'inspect:lvm'],
-    reason: 'No lab has ZFS or LVM.',
+    variants: ['inspect:zfs', 'use-host-zfs', 'inspect:lvm', 'inspect:linstor'],
+    reason: 'No lab has ZFS, LVM or LINSTOR.',
   },
   { ...RUN_IN_PRODUCTION, on: ['snap', 'lxd'], reason: 'The production lab runs the same line with Incus.' },
   { variants: ['set-healing'], on: ['snap', 'lxd'], reason: "The lab's LXD 5.0 does not have this setting." },

@@ -47,10 +47,10 @@ test('the numbers of commands', () => {
     ...rows,
   ]).toMatchInlineSnapshot(`
     [
-      "74 commands with 108 lines",
-      "snap: 102 printed, 84 run, 18 cannot run",
-      "incus: 81 printed, 79 run, 2 cannot run",
-      "lxd: 82 printed, 73 run, 9 cannot run",
+      "74 commands with 109 lines",
+      "snap: 103 printed, 84 run, 19 cannot run",
+      "incus: 82 printed, 79 run, 3 cannot run",
+      "lxd: 83 printed, 73 run, 10 cannot run",
     ]
   `);
 });
