@@ -5,7 +5,7 @@
  */
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { buildSetupScript } from '../../../src/cli/member-setup/script.ts';
-import { PROGRAM_PATH } from '../../../src/lxd/program.ts';
+import { getCodeHash, PROGRAM_PATH } from '../../../src/lxd/program.ts';
 import { setUpAccess } from '../../support/lab/access.ts';
 import { expectClusterRecovered } from '../../support/lab/assertions.ts';
 import { cleanUpTest, newDirectory, readWorkloadPids } from '../../support/lab/cluster.ts';
@@ -48,7 +48,7 @@ test.for([[['m1', 'm2', 'm3']], [['m2']]])('the recovery works with the previous
 
   const access = await lab.must('m2', LIST_ACCESS);
   await Promise.all(older.map((member) => lab.runOnDisk(member, buildSetupScript({ action: 'update' }, '9.9.9'))));
-  expect(await lab.must('m2', `${PROGRAM_PATH} version`)).toContain('9.9.9');
+  expect(await lab.must('m2', `${PROGRAM_PATH} version`)).toContain(getCodeHash());
   expect(await lab.must('m2', LIST_ACCESS)).toBe(access);
   const { findings } = requireLastData(await type('status lab'), 'status');
   expect(findings.map(({ kind }) => kind)).not.toContain('program-outdated');
@@ -75,7 +75,7 @@ test.for(Object.keys(DISK_FAULTS))("m1 is repaired while m2's disk is %s", async
   await inject();
   const pids = await readWorkloadPids(lab);
   try {
-    expect(requireLastData(await type('hold lab'), 'refusal').reasons.map((reason) => reason.code)).toContain(code);
+    expect(requireLastData(await type('unhold lab'), 'refusal').reasons.map((reason) => reason.code)).toContain(code);
     const end = await type('restart lab m1', '/as bob', 'approve', 'timeline lab');
     expectSucceeded(end);
     expect(JSON.stringify(requireLastData(end, 'timeline'))).toMatch(error);
