@@ -57,7 +57,7 @@ const CASES: readonly Case[] = [
   },
   {
     conversation: SECOND_FAULT,
-    runs: ['start'],
+    runs: ['restart'],
     lines: [ACKNOWLEDGED, 'requested by Ada: “LXD crashed”', 'Approved by Ben'],
     instances: ['db2', 'web2'],
   },
