@@ -92,9 +92,15 @@ describe.each(['incus', 'snap', 'lxd', 'zabbly'] as const)('%s', (packaging) => 
     const options = { config: await setUpAccess(lab, 'restricted'), data: newDirectory(), as: 'alice' };
     const readStatus = async () =>
       requireLastData(await runConsole({ ...options, commands: ['status lab'] }), 'status');
-    const listFindings = async () => (await readStatus()).findings.map(({ kind }) => kind);
+    const expectAccepted = async (): Promise<void> => {
+      const { findings, remediation } = await readStatus();
+      expect(findings).toContainEqual(expect.objectContaining({ kind: 'declared-dead', members: ['m2'] }));
+      expect(findings.filter(({ severity }) => severity === 'critical')).toEqual([]);
+      expect(remediation.map(({ action }) => action)).not.toContain('fence-member');
+    };
     await addContainers();
     await Promise.all(['m2', 'm3'].map((member) => lab.powerOff(member)));
+    await session.waitFor('m1', `! timeout 3 ${pkg.admin} sql global 'SELECT 1'`);
     const commands = ['recover-quorum lab m2 m3', '/as bob', 'approve --confirm-dead m2,m3'];
     const recovery = await runConsole({ ...options, commands });
     expect(requireLastData(recovery, 'run').state, formatConsoleResult(recovery)).toBe('succeeded');
@@ -116,12 +122,12 @@ describe.each(['incus', 'snap', 'lxd', 'zabbly'] as const)('%s', (packaging) => 
     await expectNothingRuns('m2');
     expect(await listMarked('shut-down')).toEqual([...POLITE, 'systemd'].toSorted());
     await lab.must('m2', 'test -e /root/vm-shut-down');
-    expect(new Set(await listFindings())).toEqual(new Set(['declared-dead']));
+    await expectAccepted();
 
     await session.reboot('m2');
     await expectNothingRuns('m2');
     expect(await lab.must('m2', `journalctl -q -b -u ${pkg.service}`)).toBe('');
-    expect(new Set(await listFindings())).toEqual(new Set(['declared-dead']));
+    await expectAccepted();
   });
 
   test('it fails while an instance does not end or a volume is in use, and can be repeated and undone', async () => {

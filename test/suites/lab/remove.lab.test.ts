@@ -221,7 +221,9 @@ test('is refused while the member shows a sign of life, before the run and durin
   expectExplained(data, { reason: 'member-heartbeat' });
   const retried = await runConsole(asAlice('resume retry'));
   expectState(retried, 'paused');
-  expect(getRunCardJson(retried)).toContain('snap stop --disable lxd');
+  expect(getRunCardJson(retried)).toContain('fence it');
+  const details = await runConsole(asAlice(`runs ${requireLastData(retried, 'run').run}`));
+  expect(getRunCardJson(details)).toMatch(/snap stop --disable lxd.*echo Fenced/);
   await expectOnlyMembers(ALL);
   expect(await listInstances('m1')).toEqual(['lost@m3']);
 

@@ -453,6 +453,8 @@ export const REGRESSIONS: readonly Regression[] = [
         { kind: 'request', line: 'restart prod', steps: Infinity },
         { kind: 'fault', fault: 'return', members: ['m1', 'm2', 'm5'], waitS: 90 },
         { kind: 'abort' },
+        { kind: 'follow status', usesShell: true, steps: Infinity },
+        { kind: 'wait', waitS: 120 },
       ],
     },
   },
