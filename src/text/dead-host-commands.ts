@@ -52,12 +52,10 @@ export function formatFenceCommand(pkg: Packaging): string {
   return `sudo sh -c '${script.join('; ')}'`;
 }
 
+/** The command has a sentence of its own, which a card without room for it leaves to Details. */
 export function formatFenceChoice(fence: Fence | null, pkg: Packaging): string {
-  const command =
-    fence === null
-      ? ''
-      : `, or run this there, which gives its instances ${FENCE_GRACE_S} s to shut down: "${formatFenceCommand(pkg)}"`;
-  return `To give it up, power the host off${command}.`;
+  if (fence === null) return 'To give it up, power the host off.';
+  return `To give it up, power the host off or fence it. This fences it, and kills the instances that have not shut down after ${FENCE_GRACE_S} s: "${formatFenceCommand(pkg)}".`;
 }
 
 /** Containers (`$c`) and virtual machines (`$v`) as the probe finds them. Plain LXC and libvirt use other directories. */
