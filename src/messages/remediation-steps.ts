@@ -127,15 +127,16 @@ export function formatAdvice(
   const { byHand, commands, choices = [] } = advice;
   const lead = formatLead(advice, pkg);
   const parts = [{ text: lead, commands: byHand === undefined ? commands : [] }, ...(byHand ?? []), ...choices];
-  const sentences =
-    length === 'full' || isShort(advice, choices, pkg)
-      ? parts.map((part) => formatChoice(part, pkg))
-      : [lead, REMEDIATION_CARD.seeExplain()];
+  const inline = parts.map((part) => formatChoice(part, pkg));
+  const fits = isShort(advice, choices, pkg) && inline.join().length <= MAX_INLINE_LENGTH;
+  const sentences = length === 'full' || fits ? inline : [lead, REMEDIATION_CARD.seeExplain()];
   return withLockstepCommand(sentences.filter(Boolean).join('. '), advice, render);
 }
 
 const MAX_INLINE_LINES = 4;
 const MAX_INLINE_PARTS = 2;
+/** Room for one fence. With two, the text would exceed a paragraph in Slack and be cut inside a command. */
+const MAX_INLINE_LENGTH = 2400;
 
 /** Whether the step's commands and these choices fit a summary. Showing only some of them would be unsafe. */
 export function isShort({ commands, byHand = [] }: Advice, choices: readonly ManualStep[], pkg: Packaging): boolean {
