@@ -121,8 +121,15 @@ const TROUBLED = buildObservation({
   ),
 });
 
+const STUCK_OPERATION: ClusterObservation = {
+  ...buildObservation(onM2({ facts: { records: [{ member: 'm2', names: [], isMoving: true, operationIds: ['a'] }] } })),
+  known: { problems: [], instances: [], sources: [], operations: [{ member: 'm2', id: 'a', since: 0 }] },
+};
+
 export const FAULT_CORPUS: readonly ClusterObservation[] = [
   TROUBLED,
+  STUCK_OPERATION,
+  buildObservation(onM2({ facts: { isDiskReadOnly: true } })),
   ...OTHER_FAULTS,
   ...SCENARIOS.map(({ observation }) => observation),
   ...INCIDENTS,

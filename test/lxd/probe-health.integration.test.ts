@@ -40,7 +40,7 @@ CREATE TABLE nodes (id, name);
 CREATE TABLE projects (id, name);
 CREATE TABLE instances (node_id, project_id, name, id AS (project_id));
 CREATE TABLE instances_config (instance_id, key, value);
-CREATE TABLE operations (node_id, type);
+CREATE TABLE operations (id INTEGER PRIMARY KEY, uuid DEFAULT 'f00d', node_id, type);
 INSERT INTO nodes VALUES (1, 'm1'), (2, 'm2');
 INSERT INTO projects VALUES (1, 'default'), (2, 'shop');
 ${setup}`);
@@ -78,13 +78,20 @@ ${setup}`);
     ['automatic healing', '5.21.3', 61, false],
     ['automatic healing', '6.9', 63, false],
   ])('%s in LXD %s', (_, version, type, isMoving) => {
-    const records = readRecords(`INSERT INTO operations VALUES (2, ${type})`, version);
+    const records = readRecords(`INSERT INTO operations (node_id, type) VALUES (2, ${type})`, version);
     expect(records.map((one) => one.isMoving)).toEqual([false, isMoving]);
   });
 
   test('ignores the finished operations that newer releases keep', () => {
-    const setup = 'ALTER TABLE operations ADD status_code; INSERT INTO operations VALUES (1, 12, 103), (2, 12, 200)';
+    const setup =
+      'ALTER TABLE operations ADD status_code; INSERT INTO operations (node_id, type, status_code) VALUES (1, 12, 103), (2, 12, 200)';
     expect(readRecords(setup, '6.9').map((one) => one.isMoving)).toEqual([true, false]);
+  });
+
+  test('has the oldest operation of each type, without sessions', () => {
+    const rows = "('a', 1, 8), ('b', 1, 8), ('c', 1, 11), ('d', 2, 20)";
+    const records = readRecords(`INSERT INTO operations (uuid, node_id, type) VALUES ${rows}`);
+    expect(records.map((one) => one.operationIds)).toEqual([['a', 'c'], undefined]);
   });
 
   test('is unknown beyond 20,000 instances, because those cut off would look unrecorded', () => {

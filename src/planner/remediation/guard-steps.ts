@@ -215,7 +215,10 @@ const STEP_RULES: Readonly<Partial<Record<RefusalCode, StepRule>>> = {
   ),
   'disk-low': task('Free up disk space on the affected members'),
   'clock-skew': task('Synchronize the clocks with NTP', 'sync-clocks'),
-  'refresh-in-progress': () => draftWait([], 'Wait for snapd to finish'),
+  'refresh-in-progress': () => ({
+    ...draftManual('investigate', [], 'Wait for snapd to finish'),
+    limit: { instead: draftManual('investigate', [], 'Find the snap change that is stuck, and abort it') },
+  }),
   'store-closed': firstOf(unblockStore, sameAs('store-closed')),
   'quorum-lost': firstOf(start, task('Start the members that are down')),
   'upgrade-waiting': firstOf(rollForward, waitMinute),

@@ -51,7 +51,7 @@ export function selectRefusalAdvice(
   const isAboutRequest = details.reasons.every(
     ({ code, says }) => ABOUT_THE_REQUEST.has(code) || ABOUT_THE_TARGET.has(says.of),
   );
-  if (isAboutRequest) return { next: own };
+  if (isAboutRequest && guard.blockedBy === undefined) return { next: own };
   const { observation, releases } = context.input;
   const diagnosis = diagnose(observation, releases);
   const { remediation } = adaptAdvice({ cluster, observation, releases, diagnosis }, null);

@@ -5,6 +5,7 @@
 import type { MemberCommand, ShellCommand } from '../../domain/message-params/shell-command.ts';
 import { memberNames, type MemberName } from '../../domain/common/ids.ts';
 import type { ManualRefreshParams, VersionMove } from '../../domain/message-params/actions.ts';
+import { listInstalledSeries } from '../../domain/observation/release.ts';
 import { groupBy, findNewestBuild, findClusterTrack, isOffTrack, type Build } from './builds.ts';
 import type { PlannerContext, ReachedMember } from './planner-context.ts';
 
@@ -21,6 +22,8 @@ export function findRollForward(context: PlannerContext): VersionMove | null {
   // Roll back only the members that are ahead on another track. Upgrading the others to that track would migrate the
   // database irreversibly.
   if (offTrack.length > 0) return { of: 'roll-back', ...buildRefreshCommands(offTrack, newest) };
+  // Without a track that is known to be the cluster's, the newest build may be on the wrong one.
+  if (clusterTrack === null && listInstalledSeries(context.input.releases, context.reached).length > 1) return null;
   const older = context.reached.filter(({ installed }) => (installed?.extensions ?? 0) < newest.extensions);
   return older.length === 0 ? null : { of: 'roll-forward', ...buildRefreshCommands(older, newest) };
 }

@@ -52,7 +52,7 @@ test('the status card has the commands of the first step only, and no recovery b
 
 test('the explanation says what a later step needs', () => {
   expect(listLines(explanationMessage('prod', triage, FULL_DEPTH))).toContain(
-    'Then: Start LXD on m2. It needs free disk space on m2.',
+    'Then: Start LXD on m2. It needs writable disk space on m2.',
   );
 });
 

@@ -27,6 +27,7 @@ const KINDS_FOR_UNREACHABLE: ReadonlySet<FindingKind> = new Set([
   'sudo-refused',
   'probe-incomplete',
   'dead-row-blocks',
+  'row-ahead',
   'stale-entry',
   'inventory-mismatch',
   'member-evacuated',

@@ -61,7 +61,7 @@ describe('a newer release in the channel', () => {
     expect(finding.cause).toMatch(/more API extensions.* will wait.* Instances keep running/);
     expect(finding.cause).toMatch(/not held on m1, m2 and m3.* different time on each member.* version skew/);
     expect(finding.cause).toContain('433 is assumed from release 5.21.4');
-    expect(finding.next).toMatch(/on m1, m2 and m3 .*: sudo snap refresh --hold lxd\. .*: upgrade prod$/);
+    expect(finding.next).toMatch(/on m1, m2 and m3 .*upgrade all members together: hold prod$/);
     expect(finding.evidence.map(({ member, text }) => `${member}: ${text}`)).toEqual([
       'm1: snap refresh --list: lxd 5.21.4-aee7e08 (rev 38767), tracking 5.21/stable',
       ...['m1', 'm2', 'm3'].map(
@@ -89,7 +89,7 @@ describe('a newer release in the channel', () => {
     });
     expect(finding.cause).toMatch(/not held on m2, .* unpredictable time/);
     expect(finding.cause).toContain('held on m1 and m3: LXD will still refresh');
-    expect(finding.next).toMatch(/on m2 before .*: sudo snap refresh --hold lxd\./);
+    expect(finding.next).toMatch(/on m2 before .*: hold prod$/);
   });
 
   test('is reported under the same key for the remaining members once one member has it', () => {
@@ -123,7 +123,7 @@ describe('a newer release in the channel', () => {
     });
     expect(finding.title).toContain('LXD 5.21.9 (revision 41000, API extension count unknown)');
     expect(finding.cause).toMatch(/count is unknown, so assume that it differs/);
-    expect(finding.next).toMatch(/Then run: upgrade prod$/);
+    expect(finding.next).toMatch(/upgrade all members together: hold prod$/);
   });
 
   test('with an invalid version string is named by revision, with the count from a retained binary', () => {
@@ -153,9 +153,7 @@ describe('a newer release in the channel', () => {
     });
     expect(below.cause).toMatch(/fewer API extensions.* will crash-loop/);
     expect(below.cause).toContain('are held on m3: the update will not be installed');
-    expect(below.next).toMatch(
-      /^Hold refreshes on m1 and m2 .*: sudo snap refresh --hold lxd\. Then run: check prod --to 5\.21\.2$/,
-    );
+    expect(below.next).toMatch(/^Hold refreshes on m1 and m2 .*check it first: hold prod$/);
     const fixed = requireOnlyFinding({ members: threeMemberSpecs({ build: '5.21.5' }), results: available('5.21.4') });
     expect(fixed.cause).toMatch(/fewer API extensions.* will wait/);
     expect(fixed.cause).toContain('held on m1, m2 and m3, so snapd will not install');

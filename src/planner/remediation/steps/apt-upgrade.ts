@@ -11,6 +11,7 @@ import type { PlannerContext, ReachedMember } from '../../../procedures/shared/p
 import { findGeneralBlockers } from '../../../procedures/upgrade/guards.ts';
 import { listTruncated } from '../../../text/grammar.ts';
 import { buildPart, draftFix, draftManual, type StepDraft, type Subject } from '../step-drafts.ts';
+import { withWayBack } from './schema.ts';
 
 type Unfinished = Subject<'package-upgrade-unfinished'>;
 
@@ -37,7 +38,8 @@ function draftCompletion({ members, names }: Unfinished, { reached }: PlannerCon
 }
 
 /** The members that are upgraded would wait for one that still runs its old daemon, so it is completed with them. */
-function draftCatchUp({ members, product, says }: Unfinished, { reached }: PlannerContext): StepDraft {
+function draftCatchUp({ members, product, says }: Unfinished, context: PlannerContext): StepDraft {
+  const { reached } = context;
   const { version, dumpOn, unconfigured } = says;
   const older = reached.filter(({ member }) => members.includes(member));
   const replaced = reached.filter((one) => !older.includes(one) && isReplacedByOtherRelease(one.facts));
@@ -63,7 +65,11 @@ function draftCatchUp({ members, product, says }: Unfinished, { reached }: Plann
   const finish = `If apt is no longer running on ${listTruncated(later)}, finish its work afterward`;
   const together = due.length > 1 ? ' at the same time' : '';
   return {
-    ...draftManual('change-version', due, `Upgrade ${product} on ${listTruncated(due)}${together}`),
+    ...draftManual(
+      'change-version',
+      due,
+      withWayBack(context, `Upgrade ${product} on ${listTruncated(due)}${together}`),
+    ),
     byHand,
     commands: byHand.flatMap(({ commands }) => commands),
     choices: later.length === 0 ? [] : [buildPart(finish, later, { of: 'configure-packages' })],

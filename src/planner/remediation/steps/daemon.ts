@@ -353,7 +353,7 @@ function draftDatabaseRepair({ members, names, says }: Subject<'raft-damaged'>, 
   return {
     ...draftManual('fix-startup-failure', members, `Back up the database on ${names}, and check the disk there`),
     commands: [...runOn(members, { of: 'back-up-database' }), ...inspectOn(members, 'disk', 'log')],
-    choices: /segment \d+-\d+/.test(says.said ?? '') ? [buildPart(lastResort, [])] : [],
+    choices: says.isIntact !== true && /segment \d+-\d+/.test(says.said ?? '') ? [buildPart(lastResort, [])] : [],
     // While a member is still up, repairing the others first may bring back the majority that a resync needs.
     ...(inPhase(context, 'serving').length > 0 && { isSymptom: true }),
   };

@@ -91,7 +91,7 @@ function draftUpdate({ members, says }: Subject<'newer-in-channel'>, { input }: 
     : buildNextCommand('check', input.cluster.name, { to: says.release ?? says.revision });
   const unheld = memberNames(says.behind.filter(({ isHeld }) => !isHeld));
   if (unheld.length > 0) {
-    const text = `Hold refreshes on ${listTruncated(unheld)} before snapd installs the update`;
+    const text = `Hold refreshes on ${listTruncated(unheld)} before snapd installs the update, so that you can ${isUpgrade ? 'upgrade all members together' : 'check it first'}`;
     const hold = draftFix('hold-refreshes', unheld, text, runOn(unheld, { of: 'hold-refreshes' }));
     return { ...hold, lockstep: { role: 'follows', command } };
   }

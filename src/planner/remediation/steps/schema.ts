@@ -12,7 +12,7 @@ import { runOn } from '../../../procedures/shared/manual-commands.ts';
 import { inPhase, type PlannerContext } from '../../../procedures/shared/planner-context.ts';
 import { hasFinding } from '../../../procedures/shared/start.ts';
 import { findGeneralBlockers } from '../../../procedures/upgrade/guards.ts';
-import { inflect, listTruncated } from '../../../text/grammar.ts';
+import { inflect, listTruncated, lowercaseFirst } from '../../../text/grammar.ts';
 import {
   buildPart,
   buildStartCommands,
@@ -55,6 +55,15 @@ function draftUpgrade({ members, says }: Subject<'schema-newer'>, context: Plann
   if (to === null) return draftManual('change-version', members, text);
   const draft = draftManual('change-version', members, `${text}. To check a version first, run`);
   return withTypedCommand(context, draft, 'check', { to });
+}
+
+/** Puts the way back before a step that finishes an upgrade, if that would migrate the database. */
+export function withWayBack({ reached, rows }: PlannerContext, text: string): string {
+  const schemas = reached.flatMap(({ installed }) => installed?.schema ?? []);
+  const newest = Math.max(...schemas);
+  if (newest === Math.min(...schemas) || newest <= (rows?.databaseSchema ?? 0)) return text;
+  const ahead = listTruncated(memberNames(reached.filter(({ installed }) => installed?.schema === newest)));
+  return `If the upgrade of ${ahead} was a mistake, go back to the previous version there. Otherwise ${lowercaseFirst(text)}, which migrates the database and cannot be undone`;
 }
 
 function buildUpgradeChoice(release: string | null): ManualStep {

@@ -3,6 +3,8 @@ import type { FindingData } from '../../../domain/message-params/finding-params.
 import { listRowsAhead, type PlannerContext } from '../../../procedures/shared/planner-context.ts';
 import { listTruncated } from '../../../text/grammar.ts';
 import { memberNames } from '../../../domain/common/ids.ts';
+import { listInstalledSeries } from '../../../domain/observation/release.ts';
+import { findClusterTrack, isOffTrack } from '../../../procedures/shared/builds.ts';
 import { isDevmode, runOn } from '../../../procedures/shared/manual-commands.ts';
 import { findDefaultBlockers, findRecommendedStrategy } from '../../select-strategy.ts';
 import { draftRecovery } from '../recovery-steps.ts';
@@ -17,6 +19,7 @@ import {
   type Subject,
 } from '../step-drafts.ts';
 import { buildRemoval, draftRemoval } from './membership.ts';
+import { withWayBack } from './schema.ts';
 
 const SAME_VERSION = 'Put all members on the same version';
 
@@ -37,7 +40,7 @@ export const VERSION_STEPS = {
     if (says.of === 'astray')
       return draftRecovery(context, finding, `Roll ${names} back to the version of the other members`);
     const behind = says.behind.length === 0 ? 'the other members' : listTruncated(says.behind);
-    return draftRecovery(context, finding, `Finish the upgrade on ${behind}`);
+    return draftRecovery(context, finding, withWayBack(context, `Finish the upgrade on ${behind}`));
   },
   'self-healing-version': (finding, context) => {
     if (finding.says.of === 'some') return draftRecovery(context, finding, SAME_VERSION);
@@ -65,7 +68,10 @@ function draftSameBuild(
     return revision === null ? [] : runOn([node.member], { of: 'refresh', revision, isDevmode: isDevmode([node]) });
   });
   const text = `Put ${names} on the same version as ${listTruncated(memberNames(others))}`;
-  const isExact = commands.length === members.length;
+  const track = findClusterTrack(context);
+  const isOneTrack = listInstalledSeries(context.releases, context.reached).length <= 1;
+  const staysOnTrack = isOneTrack || (track !== null && !others.some((node) => isOffTrack(context, node, track)));
+  const isExact = staysOnTrack && commands.length === members.length;
   const draft = isExact
     ? draftFix('change-version', members, text, commands)
     : draftManual('change-version', members, text);
