@@ -1,6 +1,7 @@
 /** The record of problems, for the cases that the properties in test/app/problems do not reach. */
 import { describe, expect, test } from 'vitest';
 import { buildObservation, NOW, threeMemberSpecs, UNREACHABLE } from '../support/observation/observation.ts';
+import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import { summarizeImpact } from '../../src/domain/problems/instances.ts';
 import { advanceBy } from '../support/decisions/problem-record.ts';
 
@@ -76,7 +77,7 @@ describe('an instance that is recorded as running and has no process', () => {
     expect(replay(running, missing).remediation).toMatchObject([{ commands: [{ run: { of: 'start-instance' } }] }]);
   });
 
-  test.for([
+  test.for<readonly [string, readonly ClusterObservation[]]>([
     ['it was imported', [HEALTHY]],
     ['a snapshot was restored after a stop', [running, withMissingInstance({ stopped: ['web'] })]],
   ])('is left to a person, in every probe, if %s', ([, before]) => {

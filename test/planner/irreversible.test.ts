@@ -27,7 +27,9 @@ const REVERSIBLE = `
 test('every step and printed command is either reversible or in the table', () => {
   const page = readFileSync(new URL('../../docs/dev/architecture.md', import.meta.url), 'utf8');
   const section = page.split('\n## ').find((text) => text.startsWith('What cannot be undone')) ?? '';
-  const listed = [...section.matchAll(/^\| (`[^|]+) \|/gm)].flatMap(([, cell]) => cell.match(/[a-z-]+/g));
+  const listed = [...section.matchAll(/^\| (`[^|]+) \|/gm)].flatMap(
+    ([, cell]): readonly string[] => cell.match(/[a-z-]+/g) ?? [],
+  );
   const all = new Set([...Object.keys(GROUP_BY_STEP), ...Object.keys(COMMAND_LINES)]);
   expect([...listed, ...REVERSIBLE.trim().split(/\s+/)].toSorted()).toEqual([...all].toSorted());
 });

@@ -93,6 +93,7 @@ function buildRepaired({ configured }) {
     ovnServers,
     records,
     clusterList: [],
+    isDiskReadOnly: false,
   };
   return withTestedLinks(buildObservation({ members: configured.map(({ name }) => ({ name, facts })) }));
 }

@@ -9,6 +9,7 @@ import { hasLiveRead } from '../../cluster/freshness.ts';
 import { isUnprivileged } from '../../cluster/host-state.ts';
 import { isOnline, servesDatabase, isReady } from '../../cluster/liveness.ts';
 import { groupCopies, readPlacement, type Placement } from '../../cluster/instances.ts';
+import { findOwnOperations } from '../../cluster/operations.ts';
 import { isOngoing } from '../daemon/history.ts';
 import { getCephUse, isOvnUninstalled, hasCephAnswer, OVN_DATABASES, hasOvnAnswer } from '../../cluster/services.ts';
 import { isFindingKind, type FindingKind } from '../../finding/finding-kinds.ts';
@@ -312,7 +313,9 @@ const SOURCES: Readonly<Record<FindingKind, Source>> = {
   'raft-node-left-over': acrossMembers((node) => isOnline(node) && node.facts.raft !== null),
   'member-evacuated': NODES_TABLE,
   'evacuation-unfinished': onMember(isOnline, has('clusterList', 'records')),
-  'operation-stuck': onMember(isOnline, has('records')),
+  'operation-stuck': onMember(
+    (node, _, { subject }) => findOwnOperations(node)?.every(({ id }) => id !== subject) === true,
+  ),
   'member-pending': NODES_TABLE,
   'healing-on': onAnyMember(isOnline, has('settings')),
 
