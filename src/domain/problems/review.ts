@@ -11,7 +11,7 @@ import { advanceAcceptance } from './acceptance.ts';
 import { countNewStops } from './instances.ts';
 import { listOutages, listSightings, type Sighting } from './sightings.ts';
 
-export interface PresentProblem<Known> extends Sighting {
+interface PresentProblem<Known> extends Sighting {
   /** See `KnownProblem.stoppedInstances`. */
   readonly stoppedInstances: number;
   /** Absent if the problem is new. */

@@ -163,7 +163,7 @@ async function recordStory(seed: number, others: readonly string[]) {
   }
   // Whether a warning precedes an alert or follows it depends on the second in which the cluster is probed.
   const events = team.events.filter(({ cluster, event }) => cluster === 'prod' && event !== 'warning');
-  return { steps, incidents, events: events.map(({ event, severity }) => `${severity} ${event}`) };
+  return { steps, incidents, events: events.map(({ event, severity }) => [severity, event].join(' ')) };
 }
 
 test.for(SEEDS)('another cluster changes nothing in story %i', async (seed) => {

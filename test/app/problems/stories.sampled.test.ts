@@ -40,7 +40,7 @@ async function readOutlets({ monitor, sight }) {
     card: incident === undefined ? null : await monitor.readCard(incident),
     isOpenForWebhook: lastEvent !== undefined && lastEvent.event !== 'incident.resolved',
     isHealthyInTimeline: entries.findLast(({ kind }) => kind === 'finding-appeared').finding === 'in-step',
-    downInTimeline: impact === undefined ? [] : [...impact.down.names, ...impact.unknown.names].toSorted(),
+    downInTimeline: impact === undefined ? [] : [...impact.down.names, ...impact.unknown.names].map(String).toSorted(),
     isHealthyInHistory: history.text.includes('healthy for 100%'),
   };
 }
