@@ -57,12 +57,14 @@ describe.skipIf(process.platform !== 'linux')('commands at the shell', () => {
   });
 
   test("a result does not suggest a request under an approver's name", { timeout: 300_000 }, async () => {
-    const cluster = await openSimulatedConsole('restricted', 'healthy');
+    const cluster = await openSimulatedConsole('restricted', 'majority-dead');
     await startService(cluster);
-    const requested = await run(['evacuate', 'rehearsal', 'm2', '--as', 'alice', '--data', cluster.dataDir]);
-    const approved = await run([...findSuggested(requested.stdout, 'approve'), '--as', 'bob', '--wait']);
-    expect(approved.code, approved.stderr).toBe(0);
-    expect(findSuggested(approved.stdout, 'restore-member')).not.toContain('--as');
+    const as = (person: string, line: string) => run([...line.split(' '), '--as', person, '--data', cluster.dataDir]);
+    await as('alice', 'recover-quorum rehearsal m2 m3');
+    const approved = await as('bob', 'approve --confirm-dead m2,m3 --wait');
+    expect(approved.code, approved.stdout).toBe(0);
+    expect(approved.stdout).toMatch(/remove rehearsal m2/);
+    expect(approved.stdout).not.toMatch(/--as\s+bob/);
   });
 
   test('the exit code of --wait is the outcome', { timeout: 300_000 }, async () => {
