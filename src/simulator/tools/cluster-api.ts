@@ -14,6 +14,9 @@ import { getGroup, requireBuild } from '../model/world.ts';
 import type { World } from '../model/world.ts';
 import type { ToolContext } from './tool.ts';
 
+/** By the state of a member's row. Only Incus has the last two. */
+const MAINTENANCE_STATUSES: Readonly<Record<number, string>> = { 2: 'Evacuated', 3: 'Evacuating', 4: 'Restoring' };
+
 export function buildServerInfo({ world, member }: ToolContext): Readonly<Record<string, unknown>> {
   const build = requireBuild(world.state, member.daemon?.revision ?? member.revision);
   return {
@@ -74,7 +77,8 @@ function computeMemberStatus(world: World, row: SimulatedNodeRow, database: SqlD
     const at = new Date(row.heartbeat).toISOString().replace('T', ' ').replace('Z', ' +0000 UTC');
     return { status: 'Offline', message: `No heartbeat for ${formatGoDuration(age)} (${at})` };
   }
-  if (row.state === 2) return { status: 'Evacuated', message: 'Unavailable due to maintenance' };
+  const status = MAINTENANCE_STATUSES[row.state];
+  if (status !== undefined) return { status, message: 'Unavailable due to maintenance' };
   const online = { status: 'Online', message: 'Fully operational' };
   const owner = world.state.members.find((member) => member.address === row.address || member.name === row.name);
   const build = requireBuild(world.state, owner?.daemon?.revision ?? owner?.revision ?? '');
