@@ -128,11 +128,17 @@ export function formatAdvice(
   const lead = formatLead(advice, pkg);
   const parts = [{ text: lead, commands: byHand === undefined ? commands : [] }, ...(byHand ?? []), ...choices];
   const inline = parts.map((part) => formatChoice(part, pkg));
-  const fits = isShort(advice, choices, pkg) && inline.join().length <= MAX_INLINE_LENGTH;
+  const lines = parts.flatMap((part) => groupCommands(part.commands, pkg)).flatMap((group) => group.lines);
+  const fits =
+    isShort(advice, choices, pkg) &&
+    inline.join().length <= MAX_INLINE_LENGTH &&
+    !lines.some((line) => MARKUP.test(line));
   const sentences = length === 'full' || fits ? inline : [lead, REMEDIATION_CARD.seeExplain()];
   return withLockstepCommand(sentences.filter(Boolean).join('. '), advice, render);
 }
 
+/** Outside a code block, Slack gets look-alikes for these, which would change what a command does. */
+const MARKUP = /[*~`]|(?<!\w)_|_(?!\w)|:[\w+'-]*[a-z][\w+'-]*:/i;
 const MAX_INLINE_LINES = 4;
 const MAX_INLINE_PARTS = 2;
 /** Room for one fence. With two, the text would exceed a paragraph in Slack and be cut inside a command. */
