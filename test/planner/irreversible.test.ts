@@ -21,7 +21,7 @@ const REVERSIBLE = `
   remount remove-lock remove-patch remove-transfers restart-snapd restore restore-backup restore-cohort
   restore-local-database resume rewrite-units run-sql set-healing set-hold set-noout set-up-member settle show-change
   show-instance-log sql stage-certificate start start-shutdown-unit stop stop-activation stop-not-ready stop-plain
-  stop-serving switch-channel tidy-upgrade unblock-store unset-noout update-members use-host-zfs write-patch
+  stop-serving switch-channel tidy-upgrade unblock-store unset-noout update-members update-program use-host-zfs write-patch
 `;
 
 test('every step and printed command is either reversible or in the table', () => {
