@@ -124,6 +124,11 @@ describe('a reinstalled voter', () => {
     ]);
   });
 
+  test('is recognized by its address if the raft entry has no name', () => {
+    const unnamed = mapFacts(REINSTALLED, ({ raft }) => ({ raft: raft.map((one) => ({ ...one, name: null })) }));
+    expect(diagnose(unnamed, releaseTable).remediation[0]).toMatchObject({ action: 'fence-member', members: ['m1'] });
+  });
+
   test('is not fenced outright if neither the address nor the name is that of the host', () => {
     const { members, ...rest } = onM1({ hostname: 'laptop' });
     const elsewhere = { ...rest, members: members.with(0, { ...members[0], host: '203.0.113.9' }) };

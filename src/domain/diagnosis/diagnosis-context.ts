@@ -25,6 +25,7 @@ import { getDaemonPhase } from './facts/daemon-phase.ts';
 import { chooseNodesTable } from './facts/nodes-table.ts';
 import type { ChosenNodesTable, MemberAssessment } from './types.ts';
 import { assignHistories, listDeadMembers, type PlacedMember } from '../cluster/history.ts';
+import { findRaftEntry } from '../cluster/raft.ts';
 import { findClusterPackaging, type Packaging } from '../observation/packaging.ts';
 import {
   getMemberTime,
@@ -211,7 +212,8 @@ export function isErased(node: ReachableMember): boolean {
 export function findFormerAddress({ rows, reached }: DiagnosisContext, node: ReachableMember): string | null {
   if (!isStandalone(node)) return null;
   if (rows !== null) return node.row === null || isPending(node.row) ? null : node.row.address;
-  return reached.flatMap(({ facts }) => facts.raft ?? []).find(({ name }) => name === node.member)?.address ?? null;
+  const entries = reached.flatMap(({ facts }) => facts.raft ?? []);
+  return findRaftEntry(node, entries)?.address ?? null;
 }
 
 /** A join that fails early leaves the cluster address set, but no raft configuration. */
