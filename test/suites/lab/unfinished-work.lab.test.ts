@@ -9,7 +9,7 @@ import { openDatabase } from '../../../src/adapters/sqlite/driver.ts';
 import type { RemediationStepData } from '../../../src/json/data.ts';
 import { setUpAccess } from '../../support/lab/access.ts';
 import { waitForFinding } from '../../support/lab/assertions.ts';
-import { cleanUpTest, newDirectory } from '../../support/lab/cluster.ts';
+import { cleanUpTest, newDirectory, readMemberPids } from '../../support/lab/cluster.ts';
 import {
   type ConsoleResult,
   type DataOf,
@@ -115,6 +115,25 @@ describe.runIf(process.env.LOCKSTEP_LAB_BUILDS !== undefined)('a member tries a 
   });
 });
 
+describe('the only voter of two members is reinstalled', () => {
+  useLab({ kind: 'real', packaging: 'incus', members: 2 });
+
+  test('and the other one takes over', async () => {
+    await resetLab();
+    await lab.must('m1', 'incus profile create before');
+    const before = await readMemberPids(lab, ['m2']);
+    await lab.powerOff('m1');
+    await lab.runOnDisk('m1', 'rm -rf /var/lib/incus/*');
+    await lab.powerOn('m1');
+    await lab.must('m1', 'incus admin waitready --timeout 60');
+    expect.soft(await followUntil('remove-member')).toEqual(['fence-member', 'recover-quorum', 'remove-member']);
+    expect((await readStatus()).remediation.filter(({ optional }) => !optional)).toEqual([]);
+    expect(await lab.must('m2', 'incus cluster list -f csv -c ns')).toBe('m2,ONLINE');
+    expect(await lab.must('m2', 'incus profile create after && incus profile list -f csv')).toContain('before');
+    expect(await readMemberPids(lab, ['m2'])).toEqual(before);
+  });
+});
+
 describe('Incus 7', () => {
   useLab({ kind: 'real', packaging: 'incus-7' });
 
@@ -130,6 +149,21 @@ describe('Incus 7', () => {
   async function killDaemon(): Promise<void> {
     await lab.must('m2', 'systemctl kill --kill-whom=main -s KILL incus.service');
   }
+
+  // This release reverts the state when its daemon starts, so the test sets the one that earlier releases leave behind.
+  test.for([
+    ['evacuation', 3, ['restore-member']],
+    ['restore', 4, ['fix-membership', 'restore-member']],
+  ] as const)('an unfinished %s is reported, and the cards bring the instance back', async ([, state, steps]) => {
+    await resetLab();
+    await readStatus();
+    await lab.must('m2', 'incus config set c2 cluster.evacuate=stop && incus cluster evacuate m2 --force');
+    await lab.runSql('m1', `UPDATE nodes SET state=${state} WHERE name='m2'`, 'incus admin');
+    await waitForFinding(lab, readStatus, 'evacuation-unfinished');
+    expect(await followUntil('restore-member')).toEqual(steps);
+    await waitForFinding(lab, readStatus, 'in-step');
+    expect(await lab.must('m1', 'incus list c2 -f csv -c sL')).toBe('RUNNING,m2');
+  });
 
   test('an operation that hangs becomes a warning', async () => {
     await resetLab();
