@@ -121,6 +121,7 @@ export const incident = defineCommand({
     ['set severity', 'incident severity'],
     ['add note', 'incident note'],
   ],
+  threadActions: ['ack', 'acknowledge', 'note'],
   isReadOnly: ({ act }) => act === 'list' || act === 'show',
   isDecision: ({ act }) => act !== 'list' && act !== 'show' && act !== 'note',
   validate: validateIncident,

@@ -36,7 +36,7 @@ export const watch = defineCommand({
     ),
     until: restOfLine(
       'until',
-      'When a mute or acceptance ends, such as 2h or 18:00 (UTC). A mute can be: from 02:00 to 04:00.',
+      'When a mute or acceptance ends, such as 2h or 18:00 (UTC). A mute can be a range: sat 02:00-04:00.',
     ),
     reason: option({ kind: 'text', placeholder: '"reason"' }, 'Why the warning is acceptable (accept only).', {
       with: 'act',

@@ -7,7 +7,7 @@ import type { Severity } from '../domain/finding/finding.ts';
 import type { AcceptanceEnd, AcceptedWarning } from '../domain/problems/acceptance.ts';
 
 function formatEnd(until: number | null): string {
-  return until === null ? '' : ` until ${formatScheduledTime(until)}`;
+  return until === null ? ' with no end time' : ` until ${formatScheduledTime(until)}`;
 }
 
 export const ACCEPTANCE_TEXT = {

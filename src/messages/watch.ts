@@ -2,12 +2,10 @@
 import { findLastCommand } from '../domain/finding/remediation-step.ts';
 import { assertNever } from '../domain/common/assert-never.ts';
 import type { Problem } from '../domain/common/problem.ts';
-import { unprefixedCommand, richText, richTextToString } from '../domain/common/rich-text.ts';
+import { richTextToString } from '../domain/common/rich-text.ts';
 import type { WatchEvent } from '../domain/message-params/event-payloads.ts';
-import type { TimeError } from '../domain/time/duration.ts';
 import type { Alert } from '../domain/watch/assessment.ts';
 import type { StuckRefresh, WatchNotification } from '../domain/watch/decide.ts';
-import { quoteInput } from './answers/parse-errors.ts';
 import { formatFindingCause, formatFindingTitle, formatPlainFindingTitle } from './findings/index.ts';
 import {
   capitalize,
@@ -20,7 +18,7 @@ import {
   listTruncated,
 } from '../text/grammar.ts';
 import { formatAdvice, formatStepOrder } from './remediation-steps.ts';
-import { formatDuration, formatScheduledTime, formatTimeError } from '../text/time.ts';
+import { formatDuration, formatScheduledTime } from '../text/time.ts';
 import { type Run, toActiveRun } from '../domain/run/run.ts';
 import { formatRunName } from './actions.ts';
 import type { Packaging } from '../domain/observation/packaging.ts';
@@ -201,58 +199,16 @@ export function formatMonitoringState(cluster: string, isOn: boolean): string {
   return `Monitoring is ${isOn ? 'on' : 'off'} for ${cluster}.`;
 }
 
-/** Confirms that alerts are muted. `until` is the formatted end time. */
-export function formatMuted(cluster: string, leftMs: number, until: string): string {
-  return `Alerts for ${cluster} are muted for ${formatDuration(leftMs)}, until ${until}. Lockstep keeps probing and records the results.`;
+export function formatMuted(cluster: string, now: number, until: number): string {
+  return `Alerts for ${cluster} are muted for ${formatDuration(until - now)}, from now until ${formatScheduledTime(until)}. Lockstep keeps probing and records the results.`;
 }
 
 export function formatMuteScheduled(cluster: string, from: number, until: number): string {
-  return `Alerts for ${cluster} will be muted from ${formatScheduledTime(from)} for ${formatDuration(until - from)}, and are on until then.`;
+  return `Alerts for ${cluster} will be muted for ${formatDuration(until - from)}, from ${formatScheduledTime(from)} until ${formatScheduledTime(until)}. Until then, they are on.`;
 }
 
 export function formatPauseReminder(cluster: string, run: Run, pausedMs: number): string {
   const name = lowercaseFirst(formatRunName(toActiveRun(run)));
   const minutes = formatDuration(Math.floor(pausedMs / 60_000) * 60_000);
   return `${cluster}: ${name} has been paused for ${minutes}. What it has changed stays so, and no other run can start until it is resumed or aborted. See why it paused: runs ${run.id}`;
-}
-
-export function formatWatchNeedsCluster(action: string): string {
-  return `watch ${action} requires a cluster name.`;
-}
-
-/**
- * Why the end time of a mute is invalid. `missing`: none was given. `over`: it is in the past. `unread`: it could not
- * be parsed.
- */
-export type MuteEndError =
-  | { readonly of: 'missing' | 'over' | 'too-long' | 'recurring' | 'backward' }
-  | { readonly of: 'unread'; readonly typed: string; readonly error: TimeError };
-
-export function buildMuteEndProblem(cluster: string, error: MuteEndError): Pick<Problem, 'text' | 'next'> {
-  return {
-    text: formatMuteEndError(error),
-    next:
-      error.of === 'recurring' || error.of === 'backward'
-        ? unprefixedCommand(`watch mute ${cluster} from sunday 02:00 to 04:00`)
-        : richText`${unprefixedCommand(`watch mute ${cluster} 2h`)}, or 18:00 (UTC), or 2026-11-23T18:00Z`,
-  };
-}
-
-export function formatMuteEndError(error: MuteEndError): string {
-  switch (error.of) {
-    case 'missing':
-      return 'watch mute requires a duration or an end time.';
-    case 'over':
-      return 'That time is in the past.';
-    case 'recurring':
-      return 'A mute cannot repeat. Set one for the next window.';
-    case 'backward':
-      return 'The mute would end before it starts.';
-    case 'too-long':
-      return 'Alerts can be muted for at most 30 days.';
-    case 'unread':
-      return `${quoteInput(error.typed)} ${formatTimeError(error.error)}.`;
-    default:
-      return assertNever(error);
-  }
 }

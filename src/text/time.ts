@@ -73,6 +73,12 @@ export function formatTimeError(error: TimeError): string {
       return 'says tonight, but names a time during the day: use 24-hour time, as in 22:00';
     case 'other-weekday':
       return 'names a weekday that does not match its date: leave one of them out';
+    case 'range':
+      return error.offset === null
+        ? `is a time range, but one time is needed, such as ${error.start}`
+        : `could be a time range, or one time with a UTC offset: use ${error.start}, or ${error.start} ${error.offset}`;
+    case 'minutes-or-months':
+      return `could be minutes or months: use ${error.count}min or ${error.count * 30}d`;
     case 'two-days':
       return `is ambiguous: use ${error.one} or ${error.other}`;
     default:

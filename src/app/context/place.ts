@@ -20,6 +20,9 @@ export interface Place {
 
 export const UNBOUND: Place = { kind: 'unbound', clusters: [], run: null, incident: null, onlyRuns: null };
 
+/** A place in which every change needs a name. */
+export const NO_IMPLIED_CLUSTER: Place = { ...UNBOUND, kind: 'channel' };
+
 export function includesCluster(place: Place, cluster: string): boolean {
   return place.kind === 'unbound' || place.clusters.includes(cluster);
 }

@@ -9,6 +9,7 @@ import type { RenderedMessage } from '../../ports/chat.ts';
 import { findCluster } from '../context/cluster-lookup.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import type { AppDeps } from '../context/deps.ts';
+import { NO_IMPLIED_CLUSTER } from '../context/place.ts';
 import { findRoleRefusal } from '../context/role-checks.ts';
 import { isReadOnlyCommand } from '../parser/command-definition.ts';
 import type { ParsedLine } from '../parser/parse.ts';
@@ -41,7 +42,7 @@ export async function bindThreads(
   if (address.platform === 'console' || place.kind === 'thread') return ctx;
   const named = await findNamedSubject(deps, line);
   if (address.thread === null) return withBoundReplies(ctx, named);
-  if (named === null) return ctx;
+  if (named === null || place === NO_IMPLIED_CLUSTER) return ctx;
   // A cluster without a channel gets its cards in the thread of the request.
   const hasChannel = findCluster(deps, named.cluster)?.channels[address.platform] !== null;
   const receivesCards = !hasChannel && !isReadOnlyCommand(line.command, line.values);

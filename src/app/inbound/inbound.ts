@@ -26,7 +26,7 @@ import { parseFields, type Fields } from '../parser/parse-fields.ts';
 import { buildParserHints, parseLine, type ParsedLine } from '../parser/parse.ts';
 import { handleButtonClick } from './button-click.ts';
 import type { Command } from '../parser/command-definition.ts';
-import { UNBOUND, type Place } from '../context/place.ts';
+import { NO_IMPLIED_CLUSTER, type Place } from '../context/place.ts';
 import { resolvePlace } from '../routing/resolve-place.ts';
 import { bindThreads, findTargetName, findThreadRefusal } from './command-threads.ts';
 import { withNames, withNamesInValues } from './mentioned-names.ts';
@@ -123,8 +123,7 @@ async function resolveInboundPlace(
   { deps, address }: CommandContext,
   { body, isChannelUnknown }: Inbound,
 ): Promise<Place> {
-  // A channel without clusters makes every change need a name.
-  if (isChannelUnknown === true && deps.clusters.length > 1) return { ...UNBOUND, kind: 'channel' };
+  if (isChannelUnknown === true && deps.clusters.length > 1) return NO_IMPLIED_CLUSTER;
   const notedMessage = body.kind === 'note' ? body.note.messageId : undefined;
   return resolvePlace(deps, { ...address, thread: address.thread ?? notedMessage ?? null });
 }

@@ -122,6 +122,8 @@ export interface ConfiguredNames {
   readonly listMembers: (cluster: string) => readonly string[];
   /** Where the command was typed. Absent if no cluster is implied. */
   readonly place?: Place;
+  /** The line as it was typed. Absent if the values came from named fields. */
+  readonly line?: string;
 }
 
 export interface Definition<P extends Params> {
@@ -143,6 +145,8 @@ export interface Definition<P extends Params> {
    * to type.
    */
   readonly synonyms?: readonly (string | readonly [phrase: string, replacement: string])[];
+  /** Values of the first argument that need no command name before them in an incident's thread. */
+  readonly threadActions?: readonly string[];
   /** Whether the command changes nothing with these values. Default: true if it needs no more than the viewer role. */
   readonly isReadOnly?: (values: Readonly<Record<string, Value>>) => boolean;
   /**

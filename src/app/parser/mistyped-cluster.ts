@@ -2,7 +2,13 @@
 import { editDistance } from '../../domain/common/edit-distance.ts';
 import type { Problem } from '../../domain/common/problem.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
-import { formatMistypedClusterHint, formatUnknownCluster } from '../../messages/answers/parse-errors.ts';
+import {
+  formatMistypedClusterHint,
+  formatSplitCluster,
+  formatUnknownCluster,
+} from '../../messages/answers/parse-errors.ts';
+import type { ParsedLine } from './assign-arguments.ts';
+import { isReadOnlyCommand } from './command-definition.ts';
 import { appendFreeText } from './free-text.ts';
 import { getTextAfterName, isLeadingLabel, matchName, stripFillerWords, trimPunctuation } from './match-name.ts';
 
@@ -41,6 +47,29 @@ export function findMistypedCluster(
     code: 'unknown-cluster',
     text: formatUnknownCluster(typed, meant, names),
     next: formatMistypedClusterHint(corrected, implied.cluster, appendFreeText(implied.explicitLine, freeText)),
+  };
+}
+
+/** Refuses a change whose first name could also be the start of another cluster's, as in `reject prod eu not now`. */
+export function findSplitCluster(
+  words: readonly string[],
+  { command, values }: ParsedLine,
+  clusters: readonly string[],
+): Problem | null {
+  const at = words.findIndex((word) => clusters.includes(word.toLowerCase()));
+  const [first, second] = at === -1 ? [] : words.slice(at);
+  if (first === undefined || second === undefined || OPENING_QUOTE.test(second)) return null;
+  const joined = `${first}${trimPunctuation(second)}`.toLowerCase();
+  const meant = clusters.find((name) => name !== first && name.replaceAll(/[-_.]/g, '') === joined);
+  if (meant === undefined || isReadOnlyCommand(command, values)) return null;
+  return {
+    code: 'unknown-cluster',
+    text: formatSplitCluster(`${first} ${second}`, meant, first),
+    next: formatMistypedClusterHint(
+      words.toSpliced(at, 2, meant).join(' '),
+      first,
+      words.with(at, `${first}:`).join(' '),
+    ),
   };
 }
 

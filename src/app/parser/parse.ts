@@ -20,6 +20,7 @@ import { validateLine, type ParsedLine } from './assign-arguments.ts';
 import { findCommand, formatCommandLine, isReadOnlyCommand, type Command } from './command-definition.ts';
 import { extractCommandText } from './command-text.ts';
 import { trimPunctuation } from './match-name.ts';
+import { findSplitCluster } from './mistyped-cluster.ts';
 import { findOption } from './option-token.ts';
 import { parseArguments, takesText } from './parse-arguments.ts';
 import type { Vocabulary } from './parse-value.ts';
@@ -69,7 +70,7 @@ export function parseLine(
   hints: ParserHints = {},
 ): ParseResult {
   if (line.trim() === '') return err({ code: 'empty', text: formatEmptyCommand(), next: unprefixedCommand('help') });
-  const text = extractCommandText(line);
+  const text = completeThreadAction(extractCommandText(line), commands, hints);
   const tokens = tokenize(text);
   if (!tokens.ok) return tokens;
   const vocabulary = buildVocabulary(commands, clusters, hints);
@@ -78,9 +79,19 @@ export function parseLine(
   // Another reading would drop the stray comma, and suggest the command for all members.
   if (typed?.ok === false && typed.error.code === 'empty') return typed;
   if (typed?.ok !== true) return interpretLine(words, typed?.error ?? null, commands, vocabulary);
-  const problem = validateLine(typed.value, vocabulary) ?? findQuestion(text, typed.value, vocabulary);
+  const split = findSplitCluster(words, typed.value, clusters);
+  if (split !== null) return err(split);
+  const problem =
+    validateLine(typed.value, { ...vocabulary, line: text }) ?? findQuestion(text, typed.value, vocabulary);
   if (problem === null) return typed;
   return problem.code === 'unknown-cluster' ? interpretLine(words, problem, commands, vocabulary) : err(problem);
+}
+
+function completeThreadAction(text: string, commands: readonly Command[], { place }: ParserHints): string {
+  if (place?.incident == null) return text;
+  const word = /^\s*([a-z]+):?(?:\s|$)/i.exec(text)?.[1]?.toLowerCase() ?? '';
+  const command = commands.find(({ threadActions }) => threadActions?.includes(word) === true);
+  return command === undefined ? text : `${command.name} ${text}`;
 }
 
 /** Tries each reading of the line. `typedError` is the problem with the line as typed, if it starts with a command. */

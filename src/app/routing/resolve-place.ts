@@ -5,7 +5,7 @@ import type { Address } from '../../ports/chat.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import { isTransientStoreError, type CardSubject, type Store } from '../../ports/store.ts';
 import type { AppDeps } from '../context/deps.ts';
-import { UNBOUND, type Place } from '../context/place.ts';
+import { NO_IMPLIED_CLUSTER, UNBOUND, type Place } from '../context/place.ts';
 
 const THREAD_SUBJECT = z.object({
   cluster: z.string(),
@@ -16,13 +16,17 @@ const THREAD_SUBJECT = z.object({
 /** What the first message of a thread is about. */
 export type ThreadSubject = z.infer<typeof THREAD_SUBJECT>;
 
-/** A thread that is not about one cluster counts as its channel. */
+/** Stored instead of a subject for the thread of an overview. */
+export const SEVERAL_CLUSTERS = 'several';
+
+/** In the thread of an overview, every change needs a name. Any other thread without a subject counts as its channel. */
 export async function resolvePlace(
   { store, clusters }: Pick<AppDeps, 'store' | 'clusters'>,
   address: Address,
 ): Promise<Place> {
   const { platform, channel } = address;
   const subject = await findThreadSubject(store, address);
+  if (subject === SEVERAL_CLUSTERS) return NO_IMPLIED_CLUSTER;
   if (subject !== null) return loadThreadPlace(store, subject);
   if (platform === 'console') return UNBOUND;
   const owners = clusters.filter(({ channels }) => channels[platform] === channel).map(({ name }) => name);
@@ -34,7 +38,7 @@ export async function saveThreadSubject(
   { store, log }: AppDeps,
   { platform, channel }: Address,
   message: string,
-  subject: ThreadSubject,
+  subject: ThreadSubject | typeof SEVERAL_CLUSTERS,
 ): Promise<void> {
   try {
     await store.setMeta(META_KEYS.threadSubject(platform, channel, message), JSON.stringify(subject));
@@ -52,12 +56,15 @@ export async function findSubjectById(store: Store, id: string): Promise<ThreadS
   return incident === null ? null : { cluster: incident.cluster, incident: id };
 }
 
-async function findThreadSubject(store: Store, { platform, channel, thread }: Address): Promise<ThreadSubject | null> {
+async function findThreadSubject(
+  store: Store,
+  { platform, channel, thread }: Address,
+): Promise<ThreadSubject | typeof SEVERAL_CLUSTERS | null> {
   if (thread === null) return null;
   const card = await store.findCardAt({ platform, channel, externalId: thread });
   if (card !== null) return findCardSubject(store, card.subject);
   const saved = await store.getMeta(META_KEYS.threadSubject(platform, channel, thread));
-  return saved === null ? null : THREAD_SUBJECT.parse(JSON.parse(saved));
+  return saved === null ? null : THREAD_SUBJECT.or(z.literal(SEVERAL_CLUSTERS)).parse(JSON.parse(saved));
 }
 
 async function findCardSubject(store: Store, subject: CardSubject): Promise<ThreadSubject | null> {

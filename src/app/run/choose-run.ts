@@ -18,6 +18,7 @@ import {
   formatTextLeavesThread,
   formatRunMentionedInText,
   formatPlanIdentification,
+  formatPrefixLeavesPlace,
   formatAmbiguousRunPrefix,
   formatAmbiguousRun,
   formatWhichPlanTitle,
@@ -86,8 +87,22 @@ export async function chooseRunById(
   command: string,
 ): Promise<Result<Run, RenderedMessage>> {
   const exact = await findVisibleRun(ctx, id);
-  return exact === null ? findByPrefix(await listAllVisibleRuns(ctx), id, command) : ok(exact);
+  if (exact !== null) return ok(exact);
+  const found = findByPrefix(await listAllVisibleRuns(ctx), id, command);
+  if (
+    !found.ok ||
+    id.length >= MIN_FOREIGN_PREFIX ||
+    READING_COMMANDS.has(command) ||
+    includesRun(ctx.place, found.value)
+  )
+    return found;
+  const next = unprefixedCommand(`${command} ${found.value.id}`);
+  return err(renderProblem({ code: 'ambiguous-run', text: formatPrefixLeavesPlace(id, found.value), next }));
 }
+
+/** A shorter prefix may match a run elsewhere by accident. */
+const MIN_FOREIGN_PREFIX = 3;
+const READING_COMMANDS: ReadonlySet<string> = new Set(['runs', 'wait', 'timeline']);
 
 /**
  * Like `chooseRun`, for commands that take free text. If the first word is a letters-only ID, a mistyped ID or a

@@ -10,7 +10,7 @@ import { chooseRun } from './choose-run.ts';
 import { buildPlanFiles } from './plan-files.ts';
 import { expireOverdueRuns, MAX_RECENT_RUNS, listRecentRuns } from './visible-runs.ts';
 import type { RenderedMessage } from '../../ports/chat.ts';
-import { includesCluster } from '../context/place.ts';
+import { includesCluster, UNBOUND } from '../context/place.ts';
 
 /**
  * Shows one run, or lists the recent runs if `id` is null. If the list has a single run, its details are posted in the
@@ -20,7 +20,8 @@ export async function showRuns(ctx: CommandContext, id: string | null): Promise<
   if (id !== null) return showOne(ctx, id, renderRunDetail);
   await expireOverdueRuns(ctx);
   const recent = await listRecentRuns(ctx);
-  const runs = recent.filter(({ cluster }) => includesCluster(ctx.place, cluster)).slice(0, MAX_RECENT_RUNS);
+  const place = ctx.place.clusters.length === 0 ? UNBOUND : ctx.place;
+  const runs = recent.filter(({ cluster }) => includesCluster(place, cluster)).slice(0, MAX_RECENT_RUNS);
   const root = await ctx.post({ message: runsMessage(runs), data: runsData(runs) });
   const only = runs[0];
   if (only !== undefined && runs.length === 1)

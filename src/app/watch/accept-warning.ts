@@ -2,13 +2,12 @@
 import { heading, message, mono, nextCommand, nextStepBlock, note, text } from '../../chat/build.ts';
 import type { OpenProblem } from '../../domain/problems/record.ts';
 import { unprefixedCommand, type RichText } from '../../domain/common/rich-text.ts';
-import { ok, err, type Result } from '../../domain/common/result.ts';
 import { toAcceptButton, buildCommandActions } from '../button-tokens/command-button.ts';
 import { loadRecord, saveRecord, withRecordLock } from '../problems/stored-record.ts';
 import { inspectCluster } from '../status/inspect-cluster.ts';
 import { ACCEPTANCE_TEXT } from '../../messages/acceptance.ts';
 import { formatPerson } from '../../domain/common/person.ts';
-import { formatMuteEndError, type MuteEndError } from '../../messages/watch.ts';
+import { formatMuteEndError } from '../../messages/answers/watch-input.ts';
 import { changeAcceptances } from '../../domain/problems/advance.ts';
 import {
   isAcceptable,
@@ -21,12 +20,12 @@ import {
 import { toProblemKey, type Acceptance } from '../../domain/observation/known-problems.ts';
 import { problemData } from '../../chat/views/answers.ts';
 import { truncate, toSingleLine } from '../../domain/common/truncate.ts';
-import { parseTimeOrDuration } from '../../domain/time/parse-time.ts';
 import { buildOwnEntry } from '../../domain/timeline/timeline.ts';
 import { replyWithProblem } from '../context/error-replies.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { Message } from '../../chat/message.ts';
 import type { CommandContext } from '../context/command-context.ts';
+import { parseAcceptanceEnd } from './watch-period.ts';
 
 export interface AcceptArgs {
   readonly warning: string | null;
@@ -46,7 +45,7 @@ export async function acceptWarning(
   const { clock, tokenKey } = ctx.deps;
   const buildLine = (name: string): RichText =>
     unprefixedCommand(`watch accept ${cluster.name} ${name} --reason <reason>`);
-  const until = parseEnd(args.until, clock.nowMs());
+  const until = parseAcceptanceEnd(args.until, clock.nowMs());
   if (!until.ok) return reject(ctx, formatMuteEndError(until.error), buildLine(`${args.warning ?? '<warning>'} 30d`));
 
   const inspection = await inspectCluster(ctx, cluster);
@@ -140,13 +139,6 @@ export async function unacceptWarning(
 
 function isOutage({ problems }: NamedWarning<OpenProblem>): boolean {
   return problems.some(({ alertedAt }) => alertedAt !== null);
-}
-
-function parseEnd(typed: string | null, now: number): Result<number | null, MuteEndError> {
-  if (typed === null) return ok(null);
-  const end = parseTimeOrDuration(typed, now, 'next');
-  if (!end.ok) return err({ of: 'unread', typed, error: end.error });
-  return end.value > now ? end : err({ of: 'over' });
 }
 
 function rejectUnmatched(

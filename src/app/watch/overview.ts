@@ -23,6 +23,7 @@ import type { RenderedMessage } from '../../ports/chat.ts';
 import { assessImpact } from '../../domain/problems/instances.ts';
 import { showStatus, buildHistoryMessage } from '../status/status-command.ts';
 import { selectClusters } from '../context/cluster-lookup.ts';
+import { saveThreadSubject, SEVERAL_CLUSTERS } from '../routing/resolve-place.ts';
 
 const CONCURRENCY = 8;
 /** A probe that takes longer is waiting for a host, and lets the next one start. */
@@ -64,12 +65,20 @@ async function postOverview(ctx: CommandContext, clusters: readonly ClusterConfi
   for (;;) {
     const { size } = rows;
     const rendered = render(ctx, clusters, rows);
-    if (card === null) card = await ctx.post(rendered);
+    if (card === null) card = await postWithThread(ctx, rendered);
     else await ctx.edit(card, rendered);
     if (size === clusters.length) return card;
     await waitAtMost(ctx, all, EDIT_INTERVAL_MS);
     if (rows.size === size) await Promise.race(probes.filter((_, index) => !rows.has(clusters[index]?.name ?? '')));
   }
+}
+
+/** The replies below an overview can be about any cluster, so its thread must not stand for the channel's. */
+async function postWithThread(ctx: CommandContext, rendered: RenderedMessage): Promise<string | null> {
+  const card = await ctx.post(rendered);
+  const thread = ctx.address.thread ?? card;
+  if (thread !== null) await saveThreadSubject(ctx.deps, ctx.address, thread, SEVERAL_CLUSTERS);
+  return card;
 }
 
 async function waitAtMost({ deps }: CommandContext, work: Promise<unknown>, ms: number): Promise<void> {

@@ -1,35 +1,25 @@
-/**
- * Implements `watch`, which persists users' monitoring settings and shows the current ones. A mute
- * ends after a duration (`2h`), at a time of day in UTC (`18:00`) or at a timestamp (`2026-11-23 18:00Z`).
- */
+/** Implements `watch`, which persists users' monitoring settings and shows the current ones. */
 import { watchData, watchMessage, type WatchedCluster } from '../../chat/views/watch.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
-import { err, ok, type Result } from '../../domain/common/result.ts';
+import { err } from '../../domain/common/result.ts';
 import type { Problem } from '../../domain/common/problem.ts';
 import { unprefixedCommand, type RichText } from '../../domain/common/rich-text.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { formatPerson } from '../../domain/common/person.ts';
 import { parseTimeOrDuration } from '../../domain/time/parse-time.ts';
-import { DAY_MS } from '../../domain/time/units.ts';
 import {
+  buildMuteEndProblem,
   formatMuteCanceled,
   formatMuteCoversCluster,
   formatNotMonitored,
   formatOnlyMuteEnds,
   formatUnmuted,
   formatWatchActionFirst,
+  formatWatchNeedsCluster,
 } from '../../messages/answers/watch-input.ts';
 import { formatMemberIsNotCluster, formatUnknownClusterBrief } from '../../messages/answers/parse-errors.ts';
 import { formatRefusedActionTitle } from '../../messages/answers/refusal-titles.ts';
-import { shortTime } from '../../messages/cards/values.ts';
-import {
-  buildMuteEndProblem,
-  formatMonitoringState,
-  formatMuted,
-  formatMuteScheduled,
-  formatWatchNeedsCluster,
-  type MuteEndError,
-} from '../../messages/watch.ts';
+import { formatMonitoringState, formatMuted, formatMuteScheduled } from '../../messages/watch.ts';
 import { replyWithProblem, refuse } from '../context/error-replies.ts';
 import { findRoleRefusal } from '../context/role-checks.ts';
 import type { CommandContext } from '../context/command-context.ts';
@@ -52,6 +42,8 @@ import { findWatchState } from '../problems/stored-notices.ts';
 import { hasExpired, listAccepted } from '../../domain/problems/acceptance.ts';
 import { acceptWarning, unacceptWarning, type AcceptArgs } from './accept-warning.ts';
 import type { Message } from '../../chat/message.ts';
+import { validateAcceptance } from './validate-acceptance.ts';
+import { parseMutePeriod } from './watch-period.ts';
 import { findWebhookFailure } from './webhook-health.ts';
 
 export const WATCH_ACTIONS = ['on', 'off', 'list', 'mute', 'unmute', 'accept', 'unaccept'] as const;
@@ -66,10 +58,15 @@ export interface WatchArgs extends AcceptArgs {
  * monitoring on or off for the default cluster.
  */
 export function validateWatch(
-  { act, cluster, until }: Omit<WatchArgs, 'cluster'> & { readonly cluster: string | null },
+  args: Omit<WatchArgs, 'cluster'> & { readonly cluster: string | null },
   names: ConfiguredNames,
 ): Problem | null {
-  if (until === null || act === 'accept') return null;
+  const { act, cluster, until } = args;
+  if (act === 'accept' || act === 'unaccept') {
+    const problem = validateAcceptance({ ...args, act }, names);
+    if (problem !== null || act === 'accept') return problem;
+  }
+  if (until === null) return null;
   const [first = '', ...others] = until.split(/\s+/);
   const buildNext = (action: string, rest: readonly string[]): RichText =>
     unprefixedCommand(['watch', action, ...(cluster === null ? [] : [cluster]), ...rest].join(' '));
@@ -148,8 +145,7 @@ async function mute(ctx: CommandContext, cluster: ClusterConfig, text: string | 
     return replyWithProblem(ctx, { code, ...buildMuteEndProblem(cluster.name, period.error) });
   }
   const { from, until } = period.value;
-  if (from <= now)
-    return updateSetting(ctx, cluster, { mutedUntil: until }, formatMuted(cluster.name, until - now, shortTime(until)));
+  if (from <= now) return updateSetting(ctx, cluster, { mutedUntil: until }, formatMuted(cluster.name, now, until));
   await updateSetting(
     ctx,
     cluster,
@@ -207,35 +203,4 @@ async function loadWatchStatus({ deps }: CommandContext, cluster: ClusterConfig)
     flaps: state.flaps,
     incident: incident?.id ?? null,
   };
-}
-
-/** The longest allowed mute. For a longer one, turn monitoring off. */
-const MAX_MUTE_MS = 30 * DAY_MS;
-
-/** Parses `END` or `from START to END`. An end without a date is the first such time after the start. */
-export function parseMutePeriod(
-  text: string,
-  now: number,
-): Result<{ readonly from: number; readonly until: number }, MuteEndError> {
-  if (/^\s*(?:every|each|daily|weekly)\b/i.test(text)) return err({ of: 'recurring' });
-  const words = text.trim().split(/\s+/);
-  const hasFrom = words[0]?.toLowerCase() === 'from';
-  const at = words.findIndex((word, index) => index > 0 && /^(?:to|until|till|for)$/i.test(word));
-  if (at === -1 && hasFrom) return err({ of: 'missing' });
-  const start = at === -1 ? 'now' : words.slice(Number(hasFrom), at).join(' ');
-  const from = start.toLowerCase() === 'now' ? ok(now) : parseMuteUntil(start, now);
-  if (!from.ok) return from;
-  const until = parseMuteUntil(at === -1 ? text : words.slice(at + 1).join(' '), from.value);
-  if (!until.ok) return until.error.of === 'over' && from.value > now ? err({ of: 'backward' }) : until;
-  return ok({ from: from.value, until: until.value });
-}
-
-/**
- * Parses the end of a mute. Returns a time after `now`, in ms since the epoch, or the reason why the input is invalid.
- */
-export function parseMuteUntil(text: string, now: number): Result<number, MuteEndError> {
-  const timestamp = parseTimeOrDuration(text, now, 'next');
-  if (!timestamp.ok) return err({ of: 'unread', typed: text.trim(), error: timestamp.error });
-  if (timestamp.value <= now) return err({ of: 'over' });
-  return timestamp.value - now > MAX_MUTE_MS ? err({ of: 'too-long' }) : timestamp;
 }

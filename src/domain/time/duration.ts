@@ -32,6 +32,9 @@ export type TimeError =
   | DurationError
   | { readonly of: 'no-moment' | 'neither' | 'dotted-time' | 'clock-change' | 'zone-name' | 'no-time' | 'no-such-day' }
   | { readonly of: 'in-the-past' | 'no-such-offset' | 'remark' | 'other-weekday' | 'not-at-night' }
+  /** The input, such as `02:00-04:00`, is a time range. It could also be `start` with `offset`, unless that is null. */
+  | { readonly of: 'range'; readonly start: string; readonly offset: string | null }
+  | { readonly of: 'minutes-or-months'; readonly count: number }
   /** The abbreviation, such as `CET`, is not the one that `zone` uses on that day. */
   | { readonly of: 'other-season'; readonly zone: string }
   /** The date, such as `12/11/2026`, is ambiguous. `one` and `other` are the two readings as ISO dates. */

@@ -50,6 +50,8 @@ interface DateContext {
 /** Parses an absolute time, or a duration relative to `now` such as `2h` or `7 days`. */
 export function parseTimeOrDuration(text: string, now: number, direction: TimeDirection): Result<number, TimeError> {
   if (/^\s*(?:[01]?\d|2[0-3])\.[0-5]\d\s*$/.test(text)) return err({ of: 'dotted-time' });
+  const doubt = direction === 'next' ? findSecondReading(text) : null;
+  if (doubt !== null) return err(doubt);
   const duration = parseDuration(text);
   if (duration.ok && direction === 'next' && PAST.test(text.normalize('NFKC').toLowerCase()))
     return err({ of: 'in-the-past' });
@@ -57,6 +59,51 @@ export function parseTimeOrDuration(text: string, now: number, direction: TimeDi
   const timestamp = parseAbsoluteTime(text, now, direction);
   if (timestamp.ok || timestamp.error.of !== 'no-moment') return timestamp;
   return duration.error.of === 'no-span' ? err({ of: 'neither' }) : duration;
+}
+
+/**
+ * Parses a day without a time as its first moment in UTC. Returns null for any other text, and for today's weekday, which
+ * could also mean next week's.
+ */
+export function parseEndDate(text: string, now: number): number | null {
+  const parsed = parseAbsoluteTime(text, now, 'next');
+  if (parsed.ok || parsed.error.of !== 'no-time') return null;
+  const [first, last] = ['00:00', '23:59'].map((time) => parseAbsoluteTime(`${text} ${time}`, now, 'next'));
+  return first?.ok === true && last?.ok === true && first.value < last.value ? first.value : null;
+}
+
+const CLOCK = String.raw`(?:\d\d?(?::\d\d)?\s*[ap]m|\d\d?:\d\d|noon|midnight)`;
+/** A time with seconds or after the `T` of ISO 8601 never starts a range. */
+const RANGE = new RegExp(String.raw`^((?:.*[\s,])?${CLOCK})(\s*[-\u2013\u2014]\s*)(${CLOCK}|\d\d?)(z|\s.*)?$`, 'i');
+
+export interface TimeRange {
+  readonly start: string;
+  readonly end: string;
+  /** What the end would be as a UTC offset, such as `UTC-04:00`. Null if it cannot be one. */
+  readonly offset: string | null;
+}
+
+/** Finds the two ends in text such as `sat 02:00-04:00`. */
+export function findTimeRange(text: string): TimeRange | null {
+  const [, start, dash = '', end = '', suffix = ''] = RANGE.exec(text.normalize('NFKC').trim()) ?? [];
+  if (start === undefined) return null;
+  const isOffset = dash.endsWith('-') && suffix === '' && /^(?:0?\d|1[0-2])(?::[03]0)?$/.test(end);
+  return {
+    start,
+    end: end.replace(TWELVE_HOUR_TIME, toTwentyFourHours) + suffix,
+    offset: isOffset ? `UTC-${end}` : null,
+  };
+}
+
+/** A count of months is plausible only up to this. */
+const MAX_MONTHS = 12;
+
+/** Finds text that has a second plausible reading besides the one that the parsers would take. */
+function findSecondReading(text: string): TimeError | null {
+  const range = findTimeRange(text);
+  if (range !== null) return { of: 'range', start: range.start, offset: range.offset };
+  const count = Number(/^\s*(?:[a-z]+\s+)?(\d+)\s*M\s*$/.exec(text)?.[1]);
+  return count <= MAX_MONTHS ? { of: 'minutes-or-months', count } : null;
 }
 
 /** Parses an absolute time into epoch ms. */
@@ -97,10 +144,10 @@ function parseAbsoluteTime(text: string, now: number, direction: TimeDirection):
   return zone === null ? ok(day.value + timeOfDayMs - offset) : toUtc(day.value + timeOfDayMs, zone);
 }
 
-const TWELVE_HOUR_TIME = /(?<![\d:.])(1[0-2]|0?[1-9])(:[0-5]\d(?::[0-5]\d)?)?\s*([ap])\.?m\b\.?/;
+const TWELVE_HOUR_TIME = /(?<![\d:.])(1[0-2]|0?[1-9])(:[0-5]\d(?::[0-5]\d)?)?\s*([ap])\.?m\b\.?/i;
 
 function toTwentyFourHours(_: string, hours: string, minutes: string | undefined, half: string): string {
-  return `${(Number(hours) % 12) + (half === 'p' ? 12 : 0)}${minutes ?? ':00'}`;
+  return `${(Number(hours) % 12) + (half.toLowerCase() === 'p' ? 12 : 0)}${minutes ?? ':00'}`;
 }
 
 /**

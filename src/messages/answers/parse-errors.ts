@@ -54,6 +54,10 @@ export function formatUnknownCluster(typed: string, suggestion: string | null, c
   return `Unknown cluster ${quoteInput(typed)}.${suggestion === null ? ` ${all}` : didYouMean(suggestion)}${formatShellSyntaxNotice(typed)}`;
 }
 
+export function formatSplitCluster(typed: string, joined: string, first: string): string {
+  return `Nothing was run. ${quoteInput(typed)} could mean the cluster ${joined} or ${first}.`;
+}
+
 export function formatMistypedClusterHint(corrected: string, implied: string, asTyped: string): RichText {
   return richText`${unprefixedCommand(corrected)} or, if you mean ${implied}, ${unprefixedCommand(asTyped)}`;
 }

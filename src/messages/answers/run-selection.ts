@@ -61,7 +61,8 @@ export function formatNoMatchingRunHere(
   { kind, clusters, run, incident, onlyRuns }: PlaceRef,
   newest: Run | undefined,
 ): string {
-  if (clusters.length === 0) return 'Cannot determine which cluster this channel or thread belongs to.';
+  if (clusters.length === 0)
+    return 'This thread does not belong to one cluster, so the command needs a cluster or a run ID.';
   if (run !== null)
     return `This thread belongs to run ${newest === undefined ? run : formatCandidate(newest)}. The command does not apply to that run.`;
   const owner = onlyRuns === null ? listAll(clusters) : `resolved incident ${incident} on ${listAll(clusters)}`;
@@ -112,4 +113,8 @@ function formatCandidate(run: Run): string {
   const { startsAt } = run.plan;
   const schedule = startsAt === undefined ? '' : `, scheduled for ${formatScheduledTime(startsAt)}`;
   return `${run.id} on ${run.cluster} (${runNoun(run)}, ${formatState(run.state)}${schedule})`;
+}
+
+export function formatPrefixLeavesPlace(prefix: string, run: Run): string {
+  return `${prefix} is the start of run ${formatCandidate(run)}, which does not belong to this thread or channel. Give its whole ID.`;
 }

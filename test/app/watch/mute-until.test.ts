@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { parseMutePeriod, parseMuteUntil } from '../../../src/app/watch/watch-command.ts';
+import { parseAcceptanceEnd, parseMutePeriod, parseMuteUntil } from '../../../src/app/watch/watch-period.ts';
+import { parseTimeOrDuration } from '../../../src/domain/time/parse-time.ts';
 import { replay } from '../../tools/cases/replay.ts';
 import { readFileSync } from 'node:fs';
 
@@ -35,6 +36,29 @@ test.each([
   ['from 02:00', 'missing'],
   ['from tomorrow 02:00 to 2026-11-23T18:00Z', 'backward'],
   ['every sunday 02:00-04:00', 'recurring'],
+  ['02:00-04:00', [14, 16]],
+  ['sat 02:00-04:00', [110, 112]],
+  ['22:00-02:00', [10, 14]],
+  ['22:00 \u2013 23:30', [10, 11.5]],
+  ['10pm-2am', [10, 14]],
+  ['between 22:00 and 23:00', [10, 11]],
+  ['02:00-04:00 CET', [13, 15]],
+  ['from 02:00 to 04:00 CET', [13, 15]],
+  ['from 02:00 UTC+1 to 04:00', [13, 15]],
+  ['from 02:00-05:00 to 04:00-05:00', [19, 21]],
+  ['2026-11-23T18:00-04:00', [0, 10]],
+  ['2026-11-23 18:00:00-04:00', [0, 10]],
+  ['18:00 UTC-4', [0, 10]],
+  ['2026-11-24 02:00-04:00', 'unread'],
+  ['until 18:00-04:00', 'unread'],
+  ['11:00-13:00', 'under-way'],
+  ['monday 11:00-13:00', 'under-way'],
+  ['today 11:00-13:00', [0, 1]],
+  ['today 09:00-11:00', 'over'],
+  ['until wednesday', [0, 36]],
+  ['wednesday', 'unread'],
+  ['1M', 'unread'],
+  ['30M', [0, 0.5]],
 ])('reads the period "%s" at noon', (text, expected) => {
   const period = parseMutePeriod(text, NOON);
   expect(
@@ -48,4 +72,26 @@ test('each line of a reported request for a planned window works, or is refused 
   expect(parseMutePeriod(later.values.until, NOON)).toMatchObject({ value: { from: Date.UTC(2026, 10, 24, 2) } });
   expect(parseMutePeriod(repeated.values.until, NOON)).toMatchObject({ error: { of: 'recurring' } });
   expect(oneMember.problem.text).toContain('would silence all members of prod');
+});
+
+test.each([
+  ['until friday', '2026-11-27T00:00Z'],
+  ['2026-12-31', '2026-12-31T00:00Z'],
+  ['--until 2026-12-31', '2026-12-31T00:00Z'],
+  ['--for=2d', '2026-11-25T12:00Z'],
+  ['forever', null],
+  ['until monday', 'no-time'],
+  ['3M', 'minutes-or-months'],
+])('an acceptance with "%s" on a Monday ends at %s', (text, expected) => {
+  const end = parseAcceptanceEnd(text, NOON);
+  if (expected?.endsWith('Z') === false) expect(end).toMatchObject({ error: { error: { of: expected } } });
+  else expect(end).toEqual({ ok: true, value: expected && Date.parse(expected) });
+});
+
+test('a start time that could be a range or have an offset is refused with both readings', () => {
+  expect(parseTimeOrDuration('tue 02:00-04:00', NOON, 'next')).toEqual({
+    ok: false,
+    error: { of: 'range', start: 'tue 02:00', offset: 'UTC-04:00' },
+  });
+  expect(parseTimeOrDuration('tue 02:00 UTC-04:00', NOON, 'next').value).toBe(Date.parse('2026-11-24T06:00Z'));
 });

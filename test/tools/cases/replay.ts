@@ -3,6 +3,7 @@
  * things: the answers that `lockstep explain --save` wrote, a cluster observation (with raw member logs in the optional
  * `logText`), the captured probe response of one member, or a list of typed commands.
  */
+import { gunzipSync } from 'node:zlib';
 import { findNextStep } from '../../../src/domain/finding/remediation-step.ts';
 import { formatInstructions, remediationData } from '../../../src/chat/views/remediation.ts';
 import { COMMANDS } from '../../../commands/index.ts';
@@ -35,15 +36,35 @@ const NOT_A_CASE = 'It is not a case file. "lockstep explain --save FILE" writes
 const EXPECTED = /^# EXPECTED: (.*)$/m;
 
 /** Replays one case file, and returns what `npm run case` prints as one line. Throws if the file is not a case. */
-export function replay(name, bytes) {
-  const text = bytes.toString('utf8').trimStart();
-  if (!text.startsWith('{')) return replayFrame(name, bytes);
-  const file = parseCaseFile(text);
+export function replay(name, received) {
+  const bytes = decode(received);
+  const text = bytes.toString('utf8');
+  // A frame has JSON in it, and a pasted file may have a greeting or a code fence around it.
+  const start = text.search(/^\s*\{/m);
+  if (start === -1 || /^lockstep-probe \d/m.test(text.slice(0, start))) return replayFrame(name, bytes);
+  const file = parseCaseFile(text.slice(start, text.lastIndexOf('}') + 1).trimStart());
   if (file.format !== undefined) return { case: name, ...replaySavedAnswers(file) };
   if (file.typed === undefined && file.observation === undefined) throw new Error(NOT_A_CASE);
   const header = { case: name, expected: file.expected ?? null };
   if (file.typed !== undefined) return { ...header, findings: [], planned: file.typed.map(replayLine) };
   return { ...header, ...replayObservation(reparseLogs(file.observation, file.logText ?? {})) };
+}
+
+const MAX_UNPACKED_BYTES = 256 * 2 ** 20;
+
+/** Undoes gzip, and the UTF-16 that a redirection in Windows PowerShell writes. */
+function decode(bytes) {
+  const magic = bytes.subarray(0, 2).toString('hex');
+  if (magic === 'fffe') return Buffer.from(new TextDecoder('utf-16le').decode(bytes));
+  if (magic === 'feff') return Buffer.from(new TextDecoder('utf-16be').decode(bytes));
+  if (magic !== '1f8b') return bytes;
+  try {
+    return decode(gunzipSync(bytes, { maxOutputLength: MAX_UNPACKED_BYTES }));
+  } catch (error) {
+    throw new Error('It is a gzip file that is damaged, or larger than 256 MiB. Ask for the file again.', {
+      cause: error,
+    });
+  }
 }
 
 function parseCaseFile(text) {
