@@ -41,7 +41,7 @@ clusters:
     approvals:                          # optional; these are the defaults
       required: 1                       # number of distinct approvers
       allowRequester: false             # whether requesters can approve their own runs
-      expires: 15m
+      # expires: 15m                    # default: 15m, and 1d for a scheduled run
       console: true                     # whether console approvals count; console names are not authenticated
       breakGlass: []                    # who can approve alone, with a reason; flagged in the audit log
       # operations: {restart: {allowRequester: true}}   # rules for one kind of run
@@ -50,6 +50,8 @@ clusters:
       from: "01:00"
       to: "05:00"
       timezone: UTC
+      exemptRepairs: true               # the repair of an outage may start at any time; default: false
+    # upgradeAfter: staging             # a scheduled upgrade starts only if that cluster runs the release and has no outage
     backups:                            # optional; backups on members are pruned after a successful run, if both rules allow it
       keep: 5                           # always keep this many of the newest backups
       olderThan: 30d                    # only remove backups older than this

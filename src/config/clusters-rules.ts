@@ -9,6 +9,7 @@ import { CHATS, limitMentions, MAX_MENTIONS } from '../domain/common/person.ts';
 import { CLUSTER_CONFIG_ERRORS, type DuplicateMemberField } from '../messages/configuration/clusters.ts';
 import { formatEmptyKey } from '../messages/configuration/yaml.ts';
 import {
+  CLUSTER_NAME,
   DEFAULT_PORT,
   HOST,
   MEMBER_NAME,
@@ -33,6 +34,7 @@ const NEVER_EMPTY: Readonly<Record<string, readonly string[]>> = {
   notify: [],
   roles: ['viewers'],
   guests: [],
+  upgradeAfter: [],
   approvals: ['required', 'console'],
   changeWindow: ['days', 'timezone'],
 };
@@ -56,6 +58,7 @@ export function checkRules(context: ParseContext, root: Field, hostContext: Host
     warnAboutExcessMentions(context, findField(cluster, 'notify'), people);
     checkApprovers(context, cluster, people);
     checkDays(context, findField(cluster, 'changeWindow'));
+    checkUpgradeOrder(context, name, clusters);
   }
 }
 
@@ -170,4 +173,19 @@ function checkRequiredApprovals(context: ParseContext, field: Field | undefined,
 function checkDays(context: ParseContext, window: Field | undefined): void {
   if (window?.keys.has('days') !== true || parseValidItems(findField(window, 'days'), WEEKDAY).length > 0) return;
   reportError(context, window, CLUSTER_CONFIG_ERRORS.noDay());
+}
+
+/** A cluster must follow one that exists, and never itself through the others. */
+function checkUpgradeOrder(context: ParseContext, name: string, clusters: Field): void {
+  const findFollowed = (cluster: string): string | undefined =>
+    tryParseField(findField(clusters, cluster, 'upgradeAfter'), CLUSTER_NAME);
+  const field = findField(clusters, name, 'upgradeAfter');
+  const first = findFollowed(name);
+  if (field === undefined || first === undefined) return;
+  if (!clusters.keys.has(first))
+    return reportError(context, field, CLUSTER_CONFIG_ERRORS.unknownFollowed(first, [...clusters.keys.keys()]));
+  const chain = new Set<string>();
+  for (let next: string | undefined = first; next !== undefined && !chain.has(next); next = findFollowed(next))
+    chain.add(next);
+  if (chain.has(name)) reportError(context, field, CLUSTER_CONFIG_ERRORS.upgradeCycle([name, ...chain]));
 }

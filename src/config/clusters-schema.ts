@@ -25,6 +25,7 @@ import { expandPath } from './paths.ts';
 import { IDENTITY, mentionEntrySchema, type People, principalListSchema, roleEntrySchema } from './people.ts';
 import {
   parseChoice,
+  parseClusterName,
   parseJumpHosts,
   parseMemberShorthand,
   parseBoundedDuration,
@@ -56,6 +57,7 @@ export interface RetentionPolicy {
 export const RETAIN_ALL: RetentionPolicy = { runsMs: null, exportsMs: null };
 
 export const MEMBER_NAME = textAs(parseMemberName);
+export const CLUSTER_NAME = textAs(parseClusterName);
 export const HOST = textAs(parseHost);
 export const PORT = integer(1, 65_535);
 export const DEFAULT_PORT = 22;
@@ -103,11 +105,15 @@ function approvalsSchema(principals: z.ZodType<readonly string[]>): z.ZodType<Ap
   return section({
     required: REQUIRED_APPROVALS,
     allowRequester: FLAG.default(false),
-    expires: durationSchema('1m', '7d').default(15 * 60_000),
+    expires: durationSchema('1m', '7d').optional(),
     console: CONSOLE_APPROVALS,
     breakGlass: principals.default([]),
     operations: APPROVAL_RULES.exactOptional(),
-  }).transform(({ expires, ...rest }) => ({ ...rest, expiresMs: expires }));
+  }).transform(({ expires, ...rest }) => ({
+    ...rest,
+    expiresMs: expires ?? 15 * 60_000,
+    scheduledExpiresMs: expires ?? DAY_MS,
+  }));
 }
 
 const CHANGE_WINDOW: z.ZodType<ChangeWindow> = section({
@@ -115,6 +121,7 @@ const CHANGE_WINDOW: z.ZodType<ChangeWindow> = section({
   to: textAs(parseTimeOfDay),
   days: z.array(WEEKDAY).default([...WEEKDAYS]),
   timezone: textAs(parseTimeZone).default('UTC'),
+  exemptRepairs: FLAG.default(false),
 });
 
 const BACKUPS: z.ZodType<BackupPolicy> = section({
@@ -197,6 +204,7 @@ function clusterSchema(dirs: BaseDirs, people: People): z.ZodType<ClusterEntry> 
     guests: FLAG.exactOptional(),
     approvals: orDefaults(approvalsSchema(principals)),
     changeWindow: orNull(CHANGE_WINDOW),
+    upgradeAfter: CLUSTER_NAME.exactOptional(),
     backups: orDefaults(BACKUPS),
     reboot: REBOOT.exactOptional(),
     watch: orNull(section({ every: durationSchema('10s', '1d') })),

@@ -10,7 +10,14 @@ import { CONFIG_VALUE_ERRORS } from '../messages/configuration/values.ts';
 import { isChatPrincipal } from '../domain/common/person.ts';
 import type { Member, Weekday } from '../domain/observation/cluster-config.ts';
 import { parseHop } from '../domain/observation/ssh-route.ts';
-import { MEMBER_NAME_PATTERN, requireMemberName, type MemberName } from '../domain/common/ids.ts';
+import {
+  CLUSTER_NAME_PATTERN,
+  type ClusterName,
+  MEMBER_NAME_PATTERN,
+  requireClusterName,
+  requireMemberName,
+  type MemberName,
+} from '../domain/common/ids.ts';
 import { CLUSTER_CONFIG_ERRORS } from '../messages/configuration/clusters.ts';
 import { LXD_API_PORT } from '../domain/observation/cluster-address.ts';
 
@@ -155,6 +162,10 @@ export function parseIdentity(text: string): Result<string, Hint> {
 /** Whether the principal is an individual rather than a group, a role or `*`. */
 export function isIndividual(principal: string): boolean {
   return !/^\*$|^slack:group:|^discord:role:/.test(principal);
+}
+
+export function parseClusterName(text: string): Result<ClusterName, Hint> {
+  return CLUSTER_NAME_PATTERN.test(text) ? ok(requireClusterName(text)) : err(CLUSTER_CONFIG_ERRORS.name(text));
 }
 
 export function parseMemberName(text: string): Result<MemberName, Hint> {

@@ -18,7 +18,7 @@ import {
   listTruncated,
 } from '../text/grammar.ts';
 import { formatAdvice, formatStepOrder } from './remediation-steps.ts';
-import { formatDuration, formatScheduledTime } from '../text/time.ts';
+import { formatDuration, formatMinutes, formatScheduledTime } from '../text/time.ts';
 import { type Run, toActiveRun } from '../domain/run/run.ts';
 import { formatRunName } from './actions.ts';
 import type { Packaging } from '../domain/observation/packaging.ts';
@@ -211,4 +211,8 @@ export function formatPauseReminder(cluster: string, run: Run, pausedMs: number)
   const name = lowercaseFirst(formatRunName(toActiveRun(run)));
   const minutes = formatDuration(Math.floor(pausedMs / 60_000) * 60_000);
   return `${cluster}: ${name} has been paused for ${minutes}. What it has changed stays so, and no other run can start until it is resumed or aborted. See why it paused: runs ${run.id}`;
+}
+
+export function formatAlertReminder({ cluster, id, severity, title }: Incident, waitingMs: number): string {
+  return `${cluster}: the ${severity} incident has not been acknowledged for ${formatMinutes(waitingMs)}. ${title}. To stop these reminders: incident ack ${id}`;
 }

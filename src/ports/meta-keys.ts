@@ -55,6 +55,9 @@ export const META_KEYS = {
   /** The problems and instances that the incident owns. */
   incidentRecord: (incident: IncidentId) => `incident-record:${incident}`,
 
+  /** The chat account of the incident's lead. */
+  incidentLead: (incident: IncidentId) => `incident-lead:${incident}`,
+
   /** The members that the run does not lock, because they cannot write. */
   unlockedMembers: (run: RunId) => `unlocked:${run}`,
   /** Whether the run's strategy was the recommended one, and the alternatives. */

@@ -98,6 +98,10 @@ export interface UpgradeCardContext {
   readonly sessions: readonly ClientSession[];
   /** The downtime of the last comparable upgrade of this cluster, in ms; null where there was none. */
   readonly lastGapMs: number | null;
+  /** The cluster that this scheduled upgrade follows. */
+  readonly after?: string;
+  /** Sentences about the same release on other clusters. */
+  readonly warnings?: readonly string[];
 }
 
 /** The lines of the approval card, each as full sentences. */

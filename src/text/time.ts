@@ -95,3 +95,8 @@ export function formatDowntime(ms: number): string {
 export function formatElapsed(ms: number): string {
   return formatDuration(Math.max(1000, ms));
 }
+
+/** Formats a duration in whole minutes, with a minimum of 1 min. */
+export function formatMinutes(ms: number): string {
+  return formatDuration(Math.max(1, Math.round(ms / 60_000)) * 60_000);
+}

@@ -275,8 +275,16 @@ CREATE INDEX run_active ON run (cluster) WHERE state IN ('drafted','awaiting-app
 /** Changes no table. It locks out Lockstep 0.4.0, which knows neither the record of problems nor its findings. */
 const VERSION_10 = '';
 
-/** Marks a title that a user has set. It also locks out Lockstep 0.5.0, which would not keep an incident's record current. */
-const VERSION_11 = 'ALTER TABLE incident ADD COLUMN is_retitled INTEGER NOT NULL DEFAULT 0;';
+/**
+ * Marks a title that a user has set, and lets a scheduled run wait for its approval beside another run. It also locks
+ * out Lockstep 0.5.0, which would not keep an incident's record current.
+ */
+const VERSION_11 = `
+ALTER TABLE incident ADD COLUMN is_retitled INTEGER NOT NULL DEFAULT 0;
+DROP INDEX run_exclusive;
+CREATE UNIQUE INDEX run_exclusive ON run (cluster) WHERE state IN ('running','paused')
+  OR (state IN ('drafted','awaiting-approval') AND json_extract(plan, '$.startsAt') IS NULL);
+`;
 
 export const MIGRATIONS: readonly string[] = [
   VERSION_1,

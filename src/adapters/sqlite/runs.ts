@@ -7,7 +7,7 @@ import type { ClusterName, MemberName, RunId } from '../../domain/common/ids.ts'
 import { err, ok, type Result } from '../../domain/common/result.ts';
 import { buildExpiryEntry } from '../../domain/run/expiry.ts';
 import { transitionRun } from '../../domain/run/run-machine.ts';
-import { findBlockingRun, isEnded, isScheduled, OPEN_STATES, type Run, type RunState } from '../../domain/run/run.ts';
+import { findBlockingRun, isDeferred, isEnded, OPEN_STATES, type Run, type RunState } from '../../domain/run/run.ts';
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { ActionRecord, DraftRun, StateChange, Store, RolledBackRun } from '../../ports/store.ts';
@@ -28,9 +28,7 @@ function listOpenRuns(connection: Connection, cluster: ClusterName): readonly Ru
 
 export function findActiveRunRow(connection: Connection, cluster: ClusterName): Run | null {
   const open = listOpenRuns(connection, cluster);
-  return (
-    open.find((run) => !isScheduled(run)) ?? open.find(({ plan }) => plan.follows === undefined) ?? open[0] ?? null
-  );
+  return open.find((run) => !isDeferred(run)) ?? open.find(({ plan }) => plan.follows === undefined) ?? open[0] ?? null;
 }
 
 export function listRuns(connection: Connection, query: Parameters<Store['listRuns']>[0]): readonly Run[] {

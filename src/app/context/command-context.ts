@@ -18,6 +18,8 @@ export interface CommandContext {
   readonly address: Address;
   /** What that channel or thread belongs to. */
   readonly place: Place;
+  /** The principals whom the command's text @-mentions. */
+  readonly mentioned?: readonly string[];
   /** Fires when the user stops waiting (Ctrl-C at the console). The command's work continues in the background. */
   readonly detached: AbortSignal;
   /** Posts a public reply. Returns the message ID, or null if delivery failed. */

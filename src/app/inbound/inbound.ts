@@ -29,7 +29,7 @@ import type { Command } from '../parser/command-definition.ts';
 import { NO_IMPLIED_CLUSTER, type Place } from '../context/place.ts';
 import { resolvePlace } from '../routing/resolve-place.ts';
 import { bindThreads, findTargetName, findThreadRefusal } from './command-threads.ts';
-import { withNames, withNamesInValues } from './mentioned-names.ts';
+import { listMentioned, withNames, withNamesInValues } from './mentioned-names.ts';
 
 export interface Inbound {
   /** The platform's ID for this event. A redelivery has the same ID. */
@@ -213,7 +213,10 @@ async function handleCommand(ctx: CommandContext, parsed: ParseResult, inbound: 
   const { command, values } = parsed.value;
   const reason = inbound.body.kind === 'line' ? inbound.body.reason : null;
   const named = await withNamesInValues(ctx, reason ? { ...values, reason } : values);
-  await command.run(await bindThreads(ctx, parsed.value, inbound), named);
+  await command.run(
+    { ...(await bindThreads(ctx, parsed.value, inbound)), mentioned: listMentioned(ctx, values) },
+    named,
+  );
   return values['no-wait'] === true;
 }
 

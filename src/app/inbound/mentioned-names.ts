@@ -27,3 +27,8 @@ export async function withNamesInValues(
     if (typeof value === 'string') named[key] = await withNames(ctx, value);
   return named;
 }
+
+export function listMentioned({ address }: CommandContext, values: Readonly<Record<string, Value>>): readonly string[] {
+  const texts = Object.values(values).filter((value) => typeof value === 'string');
+  return texts.flatMap((text) => [...text.matchAll(MENTION)].map(([, id = '']) => `${address.platform}:${id}`));
+}

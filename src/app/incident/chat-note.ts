@@ -18,6 +18,7 @@ import { replyWithProblem, refuse } from '../context/error-replies.ts';
 import { findRoleRefusal } from '../context/role-checks.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import { findImpliedCluster } from '../context/cluster-lookup.ts';
+import { refreshIncidentCards } from '../problems/record-probe.ts';
 
 /** A chat message to save in the timeline. All fields are untrusted input. */
 export interface ChatNote {
@@ -68,6 +69,8 @@ export async function addChatNote(ctx: CommandContext, note: ChatNote): Promise<
     ],
     deps.clock.nowMs(),
   );
+  await refreshIncidentCards(deps.store, target.cluster.name);
+  deps.outbox.kick();
   const about = target.incident ?? target.run ?? target.cluster.name;
   const kind = target.incident === null ? (target.run === null ? 'cluster' : 'run') : 'incident';
   const content = formatNoteAdded({ cluster: target.cluster.name, kind, name: about }, entry?.sequence ?? null);

@@ -11,9 +11,14 @@ const STATE_BUTTONS = ['acknowledge', 'mitigate', 'resolve'] as const;
 export const INCIDENT_BUTTONS = [...STATE_BUTTONS, 'recover'] as const;
 export type IncidentButton = (typeof INCIDENT_BUTTONS)[number];
 
-export function buildIncidentActions(key: string, incident: Incident): readonly Action[] {
+export function buildIncidentActions(
+  key: string,
+  incident: Incident,
+  { highlightsAcknowledge = false }: { readonly highlightsAcknowledge?: boolean } = {},
+): readonly Action[] {
   return STATE_BUTTONS.filter((button) => isAvailable(button, incident)).map((button) => ({
     ...buildButton(button, incident),
+    ...(button === 'acknowledge' && highlightsAcknowledge && { style: 'primary' }),
     token: deriveIncidentToken(key, incident, button),
   }));
 }

@@ -5,7 +5,7 @@
 import type { Part } from '../../chat/build.ts';
 import { incidentAnswer, incidentData, incidentsData, incidentsMessage } from '../../chat/views/incident.ts';
 import { requireIncidentId, type ClusterName } from '../../domain/common/ids.ts';
-import { formatPerson } from '../../domain/common/person.ts';
+import { formatPerson, toPrincipal } from '../../domain/common/person.ts';
 import { lxdCommand, unprefixedCommand } from '../../domain/common/rich-text.ts';
 import type { Diagnosis } from '../../domain/diagnosis/types.ts';
 import { INCIDENT_TRANSITIONS, type IncidentChange } from '../../domain/incident/incident-machine.ts';
@@ -24,6 +24,7 @@ import {
   formatAlsoChanged,
   formatIncidentChanged,
   formatIncidentState,
+  formatLeadNotMentioned,
   formatSeverityAfterOpen,
   formatSeverityChanged,
   formatSeverityUnchanged,
@@ -47,6 +48,9 @@ import { findRoleRefusal } from '../context/role-checks.ts';
 import { listCardAddresses } from '../routing/card-addresses.ts';
 import { findCardLink } from '../routing/card-link.ts';
 import { isRecurrence, takeProblems, warrantsIncident } from '../../domain/incident/incident-record.ts';
+import { findLatestNote, saveLeadAccount } from './handover.ts';
+import { refreshIncidentCards } from '../problems/record-probe.ts';
+import { INCIDENT_CARD } from '../../messages/cards/incident.ts';
 import { changeFollowers } from './shared-card.ts';
 import { findLastResolved, loadIncidentRecord, updateIncidentRecord } from '../problems/stored-incident-record.ts';
 import { probeAndPostIncidentLog } from './incident-log.ts';
@@ -196,7 +200,16 @@ async function storeSeverity(
 
 export async function showIncident(ctx: CommandContext, incident: Incident): Promise<void> {
   const location = await findCardLink(ctx, { kind: 'incident', incident: incident.id });
-  await replyWithIncident(ctx, formatIncidentState(incident), incident, location ?? []);
+  const { store } = ctx.deps;
+  const titles =
+    incident.state === 'resolved' ? [] : listProblemTitles((await loadRecord(store, incident.cluster)).record);
+  const note = await findLatestNote(store, incident);
+  const summary = joinSentences(
+    `${formatIncidentState(incident).replace(/\.$/, '')}.`,
+    titles.length === 0 ? null : formatRemaining(titles),
+    note === undefined ? null : INCIDENT_CARD.note(note),
+  );
+  await replyWithIncident(ctx, summary, incident, location ?? []);
 }
 
 interface ChangeOptions {
@@ -231,10 +244,14 @@ export async function changeIncident(
   });
   if (changed.kind === 'changed') {
     if (change.kind === 'reopen') await takeOutages(ctx, changed.incident, 'reopened');
+    const remark =
+      change.kind === 'lead' || changed.incident.lead !== incident.lead
+        ? await recordLead(ctx, changed.incident)
+        : null;
     ctx.deps.outbox.kick();
     await setSeverityAndReply(
       ctx,
-      joinSentences(formatIncidentChanged(incident, effective.kind), formatAlsoChanged(others), remaining),
+      joinSentences(formatIncidentChanged(incident, effective.kind), formatAlsoChanged(others), remaining, remark),
       changed.incident,
       severity,
     );
@@ -250,6 +267,17 @@ export async function changeIncident(
     reasons: [{ code: 'already-decided', text }],
     next: lxdCommand(`timeline ${changed.kind === 'held' ? changed.holder.id : now.id}`),
   });
+}
+
+/** Returns a remark if the lead cannot be mentioned, because the command named no account. */
+async function recordLead(
+  { deps, person, mentioned = [] }: CommandContext,
+  incident: Incident,
+): Promise<string | null> {
+  const [other = null] = mentioned.length === 1 ? mentioned : [];
+  const principal = incident.lead === formatPerson(person) ? toPrincipal(person) : other;
+  await saveLeadAccount(deps.store, incident, principal);
+  return principal === null && person.platform !== 'console' ? formatLeadNotMentioned() : null;
 }
 
 /** Monitoring often resolves an incident before the person who fixed it can say how. */
@@ -327,6 +355,7 @@ export async function addIncidentNote(ctx: CommandContext, incident: Incident, n
     ],
     now,
   );
+  await refreshIncidentCards(deps.store, incident.cluster);
   deps.outbox.kick();
   const summary = formatNoteAdded(
     { cluster: incident.cluster, kind: 'incident', name: incident.id },

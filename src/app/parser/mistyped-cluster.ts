@@ -60,7 +60,7 @@ export function findSplitCluster(
   const [first, second] = at === -1 ? [] : words.slice(at);
   if (first === undefined || second === undefined || OPENING_QUOTE.test(second)) return null;
   const joined = `${first}${trimPunctuation(second)}`.toLowerCase();
-  const meant = clusters.find((name) => name !== first && name.replaceAll(/[-_.]/g, '') === joined);
+  const meant = clusters.find((name) => name !== first.toLowerCase() && name.replaceAll(/[-_.]/g, '') === joined);
   if (meant === undefined || isReadOnlyCommand(command, values)) return null;
   return {
     code: 'unknown-cluster',

@@ -72,7 +72,7 @@ async function findCardSubject(store: Store, subject: CardSubject): Promise<Thre
   if (subject.kind === 'incident') return findSubjectById(store, subject.incident);
   const entry = await store.findTimelineEntry(subject.sequence);
   if (entry === null || entry.cluster === null) return null;
-  return { cluster: entry.cluster, run: entry.run ?? undefined };
+  return { cluster: entry.cluster, run: entry.run ?? undefined, incident: entry.incident ?? undefined };
 }
 
 async function loadThreadPlace(store: Store, subject: ThreadSubject): Promise<Place> {

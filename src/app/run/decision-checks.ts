@@ -53,7 +53,8 @@ export function findApprovalBlockers(
     return action === 'break-glass' ? [denial] : [...findSelfApprovalReason(ctx, cluster, run, denial), denial];
   }
   const start = (renewal === undefined ? run.plan.startsAt : undefined) ?? ctx.deps.clock.nowMs();
-  const window = action === 'break-glass' || renewal?.isLeaseLost === false ? null : checkChangeWindow(cluster, start);
+  const window =
+    action === 'break-glass' || renewal?.isLeaseLost === false ? null : checkChangeWindow(cluster, start, run.plan);
   const refused = checkBreakGlassReason(run.plan, request.breakGlass) ?? window;
   if (refused !== null) return [toAccessRefusalReason(refused)];
   return [checkStopConfirmation(run, request.confirmStop), checkDeadConfirmation(run, request.confirmDead)].filter(

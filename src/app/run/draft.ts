@@ -118,7 +118,8 @@ function buildRun(
 ): Run {
   const createdAt = deps.clock.nowMs();
   // The approval request expires no later than the scheduled start.
-  const msUntilStart = (planned.plan.startsAt ?? Infinity) - createdAt;
+  const { startsAt } = planned.plan;
+  const { expiresMs, scheduledExpiresMs = expiresMs } = cluster.approvals;
   return createRun({
     id,
     plan: planned.plan,
@@ -127,7 +128,7 @@ function buildRun(
     requesterDescribedAs: formatPerson(person),
     reason,
     createdAt,
-    expiresMs: Math.min(cluster.approvals.expiresMs, msUntilStart),
+    expiresMs: startsAt === undefined ? expiresMs : Math.min(scheduledExpiresMs, startsAt - createdAt),
     codeVersion: deps.codeVersion,
   });
 }

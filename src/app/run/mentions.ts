@@ -1,10 +1,11 @@
-/** Chooses whom a message mentions. Mentions come only from the configuration, never from free text. */
+/** Chooses whom a message mentions. Mentions come from the configuration and from accounts, never from free text. */
 import { isChatPrincipal, limitMentions } from '../../domain/common/person.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
-import { getApprovalTerms, getCanonicalPrincipal } from '../../domain/policy/policy.ts';
+import { findClosedWindow, getApprovalTerms, getCanonicalPrincipal } from '../../domain/policy/policy.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { findOngoingOutage } from '../problems/stored-outages.ts';
 import { isPartOf } from '../../domain/watch/shared-outage.ts';
+import { findLeadAccount } from '../incident/handover.ts';
 import type { AppDeps } from '../context/deps.ts';
 
 export function getIncidentMentions(cluster: ClusterConfig | undefined): readonly string[] {
@@ -14,17 +15,23 @@ export function getIncidentMentions(cluster: ClusterConfig | undefined): readonl
 /** Leaves out the requester, even if they may approve. */
 export function getApproverMentions(
   cluster: ClusterConfig | undefined,
-  run: Pick<Run, 'requestedBy' | 'plan'>,
+  run: Pick<Run, 'requestedBy' | 'plan' | 'expiresAt'>,
+  now: number,
 ): readonly string[] {
   if (cluster === undefined) return [];
   const requester = getCanonicalPrincipal(cluster, run.requestedBy);
-  const { approvers } = getApprovalTerms(cluster, run.plan);
+  const { approvers } = getApprovalTerms(cluster, run.plan, {
+    isWindowClosed: findClosedWindow(cluster, run, now) !== null,
+  });
   return limitMentions(
     approvers.filter((one) => isChatPrincipal(one) && getCanonicalPrincipal(cluster, one) !== requester),
   );
 }
 
-/** In a shared outage, the lead's incident mentions the people of all clusters, and the others mention nobody. */
+/**
+ * Returns the incident's lead and those in `notify`. In a shared outage, one incident mentions the people of all clusters,
+ * and the others mention nobody.
+ */
 export async function loadIncidentMentions(
   deps: Pick<AppDeps, 'store' | 'clusters'>,
   cluster: string | null,
@@ -34,5 +41,9 @@ export async function loadIncidentMentions(
   const affected = deps.clusters.filter(
     ({ name }) => name === cluster || (outage?.lead === cluster && isPartOf(outage, name)),
   );
-  return limitMentions(affected.flatMap(({ notify = [] }) => notify));
+  const own = affected.find(({ name }) => name === cluster);
+  const incident = own === undefined ? null : await deps.store.findOpenIncident(own.name);
+  const lead = incident === null ? null : await findLeadAccount(deps.store, incident);
+  const leads = lead !== null && isChatPrincipal(lead) ? [lead] : [];
+  return limitMentions([...leads, ...affected.flatMap(({ notify = [] }) => notify)]);
 }

@@ -28,7 +28,14 @@ const SESSION = z.object({
 const RECOMMENDATION = z.object({
   recommended: z.boolean(),
   alternatives: lenientArray(z.object({ strategy: z.enum(STRATEGIES), possible: z.boolean(), why: z.string() })),
-  upgrade: z.object({ sessions: z.array(SESSION), lastGapMs: z.number().nullable() }).exactOptional(),
+  upgrade: z
+    .object({
+      sessions: z.array(SESSION),
+      lastGapMs: z.number().nullable(),
+      after: z.string().exactOptional(),
+      warnings: z.array(z.string()).exactOptional(),
+    })
+    .exactOptional(),
 });
 
 const NO_RECOMMENDATION: Recommendation = { recommended: false, alternatives: [] };

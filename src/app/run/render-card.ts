@@ -14,13 +14,15 @@ import { assertNever } from '../../domain/common/assert-never.ts';
 import type { Platform } from '../../domain/common/person.ts';
 import { listOpenProblems, type IncidentRecord } from '../../domain/incident/incident-record.ts';
 import type { Incident } from '../../domain/incident/incident.ts';
-import { getApprovalTerms, listRemainingApprovers } from '../../domain/policy/policy.ts';
+import { requiresBreakGlass } from '../../domain/plan/plan.ts';
+import { findClosedWindow, getApprovalTerms, listRemainingApprovers } from '../../domain/policy/policy.ts';
 import { findApprovalRequest } from '../../domain/run/admission.ts';
 import { isEnded, isPending, type Run } from '../../domain/run/run.ts';
 import type { CardPresenter } from '../../ports/card-presenter.ts';
 import type { RenderedMessage } from '../../ports/chat.ts';
 import { buildCommandActions, getCommandLabel, type CommandButton } from '../button-tokens/command-button.ts';
 import { findCluster } from '../context/cluster-lookup.ts';
+import { findLatestNote, findPrecedingRun } from '../incident/handover.ts';
 import { buildIncidentActions } from '../incident/incident-actions.ts';
 import { loadPackaging } from '../status/run-history.ts';
 import { loadApprovalValidity } from './approvers.ts';
@@ -95,7 +97,7 @@ async function withTopic(
   return topic === null ? rendered : { ...rendered, message: { ...rendered.message, topic } };
 }
 
-/** The main button is the one that `status` offers. Without a current probe, it runs `status`. */
+/** The card has the button that `status` offers. Unless that plans a repair, Acknowledge is highlighted first. */
 function buildIncidentCardActions(deps: RenderDeps, incident: Incident, next: string | undefined): readonly Action[] {
   const { cluster, id, state } = incident;
   if (state === 'resolved') {
@@ -104,12 +106,20 @@ function buildIncidentCardActions(deps: RenderDeps, incident: Incident, next: st
       { label: 'Timeline', line: `timeline ${id}` },
     ]);
   }
-  const main: CommandButton =
-    next === undefined
-      ? { label: 'Status', line: `status ${cluster}` }
-      : { label: getCommandLabel(next), line: next, style: 'primary' };
-  return [...buildIncidentActions(deps.tokenKey, incident), ...buildCommandActions(deps.tokenKey, [main])];
+  const line = next ?? `status ${cluster}`;
+  const isRepair = !READING_COMMANDS.test(line);
+  const main: CommandButton = {
+    label: next === undefined ? 'Status' : getCommandLabel(next),
+    line,
+    style: isRepair || (next !== undefined && state !== 'open') ? 'primary' : 'plain',
+  };
+  return [
+    ...buildIncidentActions(deps.tokenKey, incident, { highlightsAcknowledge: !isRepair }),
+    ...buildCommandActions(deps.tokenKey, [main]),
+  ];
 }
+
+const READING_COMMANDS = /^(?:doctor|explain|logs|runs|status)\b/;
 
 async function renderRun(deps: RenderDeps, run: Run, platform: Platform): Promise<RenderedMessage> {
   const plan = await findPlanView(deps, run, platform);
@@ -118,10 +128,16 @@ async function renderRun(deps: RenderDeps, run: Run, platform: Platform): Promis
     return { message, data: runData(run), ...(run.state === 'running' ? { interim: true } : {}) };
   }
   return {
-    message: planMessage(plan),
+    message: planMessage({ ...plan, outage: await findOutageTitle(deps, run) }),
     data: run.approvals.length === 0 ? planData(plan) : runData(run),
-    calls: getApproverMentions(findCluster(deps, run.cluster), run),
+    calls: getApproverMentions(findCluster(deps, run.cluster), run, deps.clock.nowMs()),
   };
+}
+
+/** The approver's notification is that of the run's card, so it must say what is down. */
+async function findOutageTitle({ store }: RenderDeps, { incident, cluster }: Run): Promise<string | undefined> {
+  if (incident === null) return undefined;
+  return listProblems((await loadRecord(store, cluster)).record).find(({ isAlert }) => isAlert)?.title;
 }
 
 /**
@@ -143,8 +159,11 @@ async function loadIncidentView(deps: RenderDeps, incident: Incident, platform: 
   const [opening] = await store.listTimeline({ incident: incident.id, kind: 'incident-opened' });
   // A console prints the run's own approval card directly below.
   const isRepeated = platform === 'console' && run !== null && isPending(run);
+  const plan = run === null || isRepeated ? null : await findPlanView(deps, run, platform);
   const actions =
-    run === null ? buildIncidentCardActions(deps, incident, next?.command) : buildRunActions(deps.tokenKey, run);
+    run === null
+      ? buildIncidentCardActions(deps, incident, next?.command)
+      : (plan?.actions ?? buildRunActions(deps.tokenKey, run));
   return {
     incident,
     openedFor: opening?.says?.find((event) => event.code === 'incident-opened')?.title,
@@ -152,11 +171,13 @@ async function loadIncidentView(deps: RenderDeps, incident: Incident, platform: 
     problems: probe === null ? [] : selectProblems(owned, record),
     impact: probe === null ? null : summarizeImpact(record),
     nextStep: next?.title,
+    latestNote: await findLatestNote(store, incident),
+    precededBy: await findPrecedingRun(store, incident),
     shared: outage?.lead === incident.cluster && listOpenProblems(owned).every(isOnlyLossOfSight) ? outage : undefined,
     owned,
     runs: incident.state === 'resolved' ? await loadRuns(store, [], incident.runs) : [],
     run,
-    plan: run === null || isRepeated ? null : await findPlanView(deps, run, platform),
+    plan,
     now: deps.clock.nowMs(),
     actions: isRepeated ? [] : actions,
   };
@@ -186,6 +207,13 @@ export async function loadPlanView(deps: RenderDeps, run: Run, platform: Platfor
   const renewal = findApprovalRequest(run);
   const scope = renewal?.isLeaseLost === true ? 'renewed' : 'all';
   const { counting, lapsed } = await loadApprovalValidity(deps, run, scope);
+  const now = deps.clock.nowMs();
+  const windowOpensAt =
+    renewal === undefined && !requiresBreakGlass(run.plan) ? findClosedWindow(cluster, run, now) : null;
+  const circumstances = { isWindowClosed: windowOpensAt !== null };
+  const approvers =
+    cluster === undefined ? [] : listRemainingApprovers(cluster, run, counting, platform, circumstances);
+  const actions = buildRunActions(deps.tokenKey, run);
   return {
     run: run.id,
     plan: run.plan,
@@ -199,9 +227,12 @@ export async function loadPlanView(deps: RenderDeps, run: Run, platform: Platfor
     reason: run.reason,
     approvals: counting,
     lapsed,
-    ...getApprovalTerms(cluster, run.plan),
-    approvers: cluster === undefined ? [] : listRemainingApprovers(cluster, run, counting, platform),
-    now: deps.clock.nowMs(),
-    actions: buildRunActions(deps.tokenKey, run),
+    ...getApprovalTerms(cluster, run.plan, circumstances),
+    approvers,
+    ...(windowOpensAt !== null && { windowOpensAt }),
+    now,
+    // The button gives an ordinary approval.
+    actions:
+      windowOpensAt === null ? actions : actions.filter(({ command }) => command?.startsWith('approve ') !== true),
   };
 }

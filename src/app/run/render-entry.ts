@@ -1,14 +1,19 @@
 /** Renders the message that posts a timeline entry, and chooses whom it mentions. */
 import { type Platform, isChatPrincipal, limitMentions } from '../../domain/common/person.ts';
 import type { Action } from '../../chat/message.ts';
-import { alertMessage, eventMessage } from '../../chat/views/thread.ts';
+import { alertMessage, eventMessage, warningMessage } from '../../chat/views/thread.ts';
 import { findUnreportedImpact } from '../../domain/incident/incident-impact.ts';
 import { findApprovalRequest } from '../../domain/run/admission.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { isByLockstep, type TimelineEntry } from '../../domain/timeline/timeline.ts';
 import { formatImpact, formatPastImpact } from '../../messages/impact.ts';
 import type { FileAttachment, RenderedMessage } from '../../ports/chat.ts';
-import { buildCommandActions, buildAcceptActions } from '../button-tokens/command-button.ts';
+import {
+  buildCommandActions,
+  buildAcceptActions,
+  type CommandButton,
+  getCommandLabel,
+} from '../button-tokens/command-button.ts';
 import { canChange, findCluster } from '../context/cluster-lookup.ts';
 import type { AppDeps } from '../context/deps.ts';
 import { loadIncidentRecord } from '../problems/stored-incident-record.ts';
@@ -28,7 +33,9 @@ export async function renderEntry(
   const view = { entry, run, impact: await loadImpact(deps, entry), actions: buildActions(deps, entry, platform) };
   const files = entry.kind === 'incident-resolved' ? await renderReportFiles(deps, entry) : [];
   return {
-    message: entry.kind === 'watch-said' ? alertMessage(view, pkg) : eventMessage(view, pkg),
+    message:
+      (platform === 'console' ? null : warningMessage(view)) ??
+      (entry.kind === 'watch-said' ? alertMessage : eventMessage)(view, pkg),
     data: null,
     calls: await loadMentions(deps, entry, run),
     ...(files.length === 0 ? {} : { files }),
@@ -66,28 +73,43 @@ function buildActions(deps: RenderDeps, { cluster, says = [] }: TimelineEntry, p
   // In a console, the numbers belong to the last card with buttons, which must stay the incident's.
   if (payload?.code === 'trouble' && platform !== 'console')
     return buildCommandActions(deps.tokenKey, [{ label: 'Explain', line: `explain ${cluster}` }]);
-  if (payload?.code === 'warning' && platform !== 'console')
-    return buildAcceptActions(deps.tokenKey, cluster, payload.acceptable ?? []);
+  if (payload?.code === 'reminder' && platform !== 'console')
+    return buildCommandActions(deps.tokenKey, [
+      { label: 'Acknowledge', line: payload.advises ?? '', style: 'primary' },
+      { label: 'Status', line: `status ${cluster}` },
+    ]);
+  if (payload?.code === 'warning' && platform !== 'console') {
+    const explain = `explain ${cluster}`;
+    const lines = payload.card === undefined ? [] : [...new Set([payload.card.command, explain])];
+    const buttons = lines.map(
+      (line): CommandButton => ({ label: getCommandLabel(line), line, style: line === explain ? 'plain' : 'primary' }),
+    );
+    return [
+      ...buildCommandActions(deps.tokenKey, buttons),
+      ...buildAcceptActions(deps.tokenKey, cluster, payload.acceptable ?? []),
+    ];
+  }
   if (payload?.code !== 'offer' || !canChange(deps, cluster)) return [];
   return buildCommandActions(deps.tokenKey, [{ label: 'Plan upgrade', line: `upgrade ${cluster}`, style: 'primary' }]);
 }
 
 /**
  * A reminder mentions the approvers while approval is still pending. An incident that is escalated, reopened or
- * joined by a new alert mentions the cluster's `notify` list again, as does the reminder of a paused run.
+ * joined by a new alert mentions the cluster's `notify` list again, as does any other reminder.
  */
 async function loadMentions(deps: RenderDeps, entry: TimelineEntry, run: Run | undefined): Promise<readonly string[]> {
   const cluster = entry.cluster === null ? undefined : findCluster(deps, entry.cluster);
-  if (entry.kind === 'incident-worsened' || entry.kind === 'incident-reopened')
+  if (entry.kind === 'incident-worsened' || entry.kind === 'incident-reopened' || entry.says?.[0]?.code === 'reminder')
     return loadIncidentMentions(deps, entry.cluster);
   if (entry.says?.some((payload) => 'mentions' in payload) === true) return loadIncidentMentions(deps, entry.cluster);
   // Nobody is watching when a scheduled run fails to start. A reboot that ends with its upgrade is no further news.
   const isSequel = entry.says?.some(({ code }) => code === 'upgrade-not-done') === true;
   if (entry.kind === 'run-stale' && run?.plan.startsAt !== undefined && !isSequel)
     return limitMentions([...getIncidentMentions(cluster), run.requestedBy].filter(isChatPrincipal));
+  if (entry.kind === 'expired' && run !== undefined) return [run.requestedBy].filter(isChatPrincipal);
   const isReminder = entry.kind === 'approval-asked' && isByLockstep(entry);
   const asksAgain = entry.says?.some(({ code }) => code === 'approve-again') === true;
   if (!(isReminder || asksAgain) || run === undefined) return [];
   const isWaiting = run.state === 'awaiting-approval' || findApprovalRequest(run) !== undefined;
-  return isWaiting ? getApproverMentions(cluster, run) : [];
+  return isWaiting ? getApproverMentions(cluster, run, deps.clock.nowMs()) : [];
 }

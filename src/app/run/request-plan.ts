@@ -33,6 +33,7 @@ import { expireOverdueRuns } from './visible-runs.ts';
 import type { ClusterObservation } from '../../domain/observation/observation.ts';
 import { getApprovalTerms } from '../../domain/policy/policy.ts';
 import { followUpgrade } from '../../planner/follow-upgrade.ts';
+import { markRepair } from '../../planner/repair.ts';
 import type { Store } from '../../ports/store.ts';
 
 export interface PlanOptions {
@@ -93,8 +94,11 @@ export async function requestPlan(
   const inspection = await inspectCluster(ctx, cluster, policy);
   const answer = formatPlannerResult(await planFrom(inspection));
   if (answer.kind === 'refusal') return refusePlan(ctx, inspection, planning, answer.refusal);
-  const planned =
-    startsAt.value === null ? answer : { ...answer, plan: await schedule(deps.store, answer.plan, startsAt.value) };
+  const plan =
+    startsAt.value === null
+      ? markRepair(answer.plan, inspection.diagnosis)
+      : await schedule(deps.store, answer.plan, startsAt.value);
+  const planned = { ...answer, plan };
   const compiled = compilePlan(planned.plan);
   if (dryRun) return showDryRun(ctx, cluster, planned, compiled, reason, inspection.answer);
   await inspection.closeProgress();

@@ -1,9 +1,9 @@
 /** Finds the run that the advice of `status`, `explain` and `check` has to take into account. */
 import type { ActiveRun } from '../../domain/message-params/actions.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
-import { isExpired, listRemainingApprovers } from '../../domain/policy/policy.ts';
+import { findClosedWindow, isExpired, listRemainingApprovers } from '../../domain/policy/policy.ts';
 import { findApprovalRequest } from '../../domain/run/admission.ts';
-import { isPending, isScheduled, toActiveRun } from '../../domain/run/run.ts';
+import { isDeferred, isPending, isScheduled, toActiveRun } from '../../domain/run/run.ts';
 import type { CommandContext } from '../context/command-context.ts';
 
 export async function findActiveRun(
@@ -16,6 +16,8 @@ export async function findActiveRun(
   const active = toActiveRun(run);
   if (isScheduled(run)) return { ...active, waitsFor: { kind: 'start', at: run.plan.startsAt ?? 0 } };
   if (!isPending(run) && findApprovalRequest(run) === undefined) return active;
-  const approvers = listRemainingApprovers(cluster, run, isPending(run) ? run.approvals : [], address.platform);
-  return { ...active, waitsFor: { kind: 'approval', approvers } };
+  const approvers = listRemainingApprovers(cluster, run, isPending(run) ? run.approvals : [], address.platform, {
+    isWindowClosed: isPending(run) && findClosedWindow(cluster, run, deps.clock.nowMs()) !== null,
+  });
+  return { ...active, waitsFor: { kind: 'approval', approvers, ...(isDeferred(run) && { isDeferred: true }) } };
 }

@@ -15,6 +15,7 @@ import type { PlanResult } from '../../domain/plan/plan.ts';
 import type { Refusal, RefusalReason } from '../../domain/plan/refusal.ts';
 import type { ProbeResult } from '../../planner/inconclusive.ts';
 import { planRecovery } from '../../planner/index.ts';
+import { markRepair } from '../../planner/repair.ts';
 import { predictDowntime } from '../../domain/run/downtime.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { withoutMembers, withoutStaleEntries } from '../../procedures/shared/stale-entries.ts';
@@ -51,6 +52,7 @@ import { chooseTarget, type UpgradeCandidates, type UpgradeTarget } from './choo
 import { fetchListedVersions, fetchUpgradeCandidates } from './fetch-candidates.ts';
 import { beginPreparation, endPreparation } from './preparations.ts';
 import { createProgressCard } from './progress-card.ts';
+import { loadRolloutContext } from './rollout-context.ts';
 import { findSourceRefusal, findStagingRefusal, selectStagedVersion } from './staging-refusal.ts';
 import { shortVersion } from '../../text/grammar.ts';
 import { isOlderRelease } from '../../domain/observation/release.ts';
@@ -338,9 +340,10 @@ async function stageAndPlan(
       direction,
     );
   }
-  const plan = startsAt === null ? planned.plan : { ...planned.plan, startsAt };
+  const plan = startsAt === null ? markRepair(planned.plan, inspection.diagnosis) : { ...planned.plan, startsAt };
   const sessions = (await deps.stager?.sessions(cluster)) ?? [];
   const earlier = await deps.store.listRuns({ cluster: cluster.name, states: ['succeeded'], limit: MAX_HISTORY_RUNS });
+  const rollout = await loadRolloutContext(ctx, configured, plan);
   if (aborted.aborted) return endAborted();
   endPreparation(deps, cluster.name, aborted);
   await card.end({ message: stagedMessage(buildView(staged)), data: null });
@@ -350,7 +353,7 @@ async function stageAndPlan(
     compiled: compilePlan(plan),
     reason,
     incident: null,
-    upgrade: { sessions, lastGapMs: predictDowntime(plan, earlier) },
+    upgrade: { sessions, lastGapMs: predictDowntime(plan, earlier), ...rollout },
     refusalTitle: formatRefusalTitle(cluster, direction),
   });
 }

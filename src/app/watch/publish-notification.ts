@@ -11,13 +11,15 @@ import { truncate } from '../../domain/common/truncate.ts';
 import { listDownHosts } from '../../domain/diagnosis/health.ts';
 import type { Finding } from '../../domain/finding/finding.ts';
 import { formatNextCommand } from '../../domain/finding/remediation.ts';
-import { findLastCommand } from '../../domain/finding/remediation-step.ts';
+import { findLastCommand, findPerformingCommand } from '../../domain/finding/remediation-step.ts';
 import { isMoreSevere, REOPEN_GRACE_MS, type Incident, type IncidentSeverity } from '../../domain/incident/incident.ts';
 import type { WatchEvent } from '../../domain/message-params/event-payloads.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { buildOwnEntry, type NewTimelineEntry, type TimelineEntry } from '../../domain/timeline/timeline.ts';
 import type { WatchNotification } from '../../domain/watch/decide.ts';
 import { formatEvidence, formatEvidenceSource } from '../../messages/evidence.ts';
+import { formatFindingCause, formatPlainFindingTitle } from '../../messages/findings/index.ts';
+import { formatStepTitle } from '../../messages/remediation-steps.ts';
 import {
   formatAlert,
   formatAlertResolved,
@@ -46,7 +48,7 @@ import { listChannelAddresses } from '../routing/card-addresses.ts';
 import type { WatchDeps } from './watch-deps.ts';
 import { loadPackaging } from '../status/run-history.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
-import { joinSentences, truncateTitle } from '../../text/grammar.ts';
+import { joinSentences, splitSentences, truncateTitle } from '../../text/grammar.ts';
 import { dateFinding } from '../problems/record-entries.ts';
 import { loadRecord } from '../problems/stored-record.ts';
 import { formatUnchecked } from '../../messages/cards/status.ts';
@@ -264,7 +266,7 @@ async function publishWarnings(
     const payload: WatchEvent = {
       ...(isNote(warning) ? { code } : buildPayload(code, warning)),
       since,
-      ...(warning.severity === 'info' && { isInformational: true }),
+      ...(warning.severity === 'info' ? { isInformational: true } : buildWarningCard(cluster, warning, pkg)),
       ...(acceptable.length > 0 && {
         acceptable: nameWarnings(acceptable)
           .slice(0, 2)
@@ -279,6 +281,19 @@ async function publishWarnings(
     };
   });
   await publishEntries(deps, cluster, entries);
+}
+
+function buildWarningCard({ name }: ClusterConfig, { finding, next }: Alert, pkg: Packaging): Pick<WatchEvent, 'card'> {
+  if (next === null) return {};
+  const command = findPerformingCommand(next);
+  return {
+    card: {
+      headline: `${name}: ${formatPlainFindingTitle(finding, pkg)}`,
+      cause: splitSentences(formatFindingCause(finding, pkg))[0] ?? '',
+      step: formatStepTitle(next, pkg),
+      command: command === null ? `explain ${name}` : formatNextCommand(command),
+    },
+  };
 }
 
 async function publishReturn(

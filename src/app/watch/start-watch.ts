@@ -12,7 +12,7 @@ import { findCluster } from '../context/cluster-lookup.ts';
 import { dropExpiredMute, findWatchSetting, getWatchPeriod, getWatchScope, isMuted } from './watch-settings.ts';
 import type { WatchDeps } from './watch-deps.ts';
 import { watchOnce, type CachedWatchState } from './watch-once.ts';
-import { remindOfPausedRun } from './remind-paused.ts';
+import { remindOfAlert, remindOfPausedRun } from './reminders.ts';
 import { findWatchState } from '../problems/stored-notices.ts';
 
 export interface WatchOptions {
@@ -39,6 +39,8 @@ const CONCURRENCY_PER_CLUSTER = 1 / 6;
 /** How often to check whether monitoring has been turned on for an unmonitored cluster. */
 const IDLE_POLL_MS = 5_000;
 const REMINDER_POLL_MS = 60_000;
+/** After a start or a mute, monitoring gets this long to find that an alert has ended, before it repeats the alert. */
+const ALERT_REMINDER_DELAY_MS = 5 * 60_000;
 
 interface LoopContext {
   readonly deps: WatchDeps;
@@ -97,7 +99,13 @@ export function startWatch(deps: WatchDeps, options: WatchOptions = {}): Watch {
 /** Monitors one cluster until monitoring stops or the cluster is removed from the configuration. */
 async function monitorCluster(context: LoopContext, name: ClusterName, clusterLoop: ClusterLoop): Promise<void> {
   const { deps, stopping } = context;
-  const loopState: LoopState = { cached: null, wasOn: false, remindAt: 0, dueAt: deps.clock.monotonicMs() };
+  const loopState: LoopState = {
+    cached: null,
+    wasOn: false,
+    remindAt: 0,
+    alertingSince: null,
+    dueAt: deps.clock.monotonicMs(),
+  };
   for (;;) {
     const cluster = findCluster(deps, name);
     if (cluster === undefined || stopping.aborted) return;
@@ -119,8 +127,10 @@ async function monitorCluster(context: LoopContext, name: ClusterName, clusterLo
 interface LoopState {
   cached: CachedWatchState | null;
   wasOn: boolean;
-  /** When to look for a paused run again, on the monotonic clock. */
+  /** When to look for a due reminder again, on the monotonic clock. */
   remindAt: number;
+  /** Since when the cluster has been monitored without a mute, on the monotonic clock. */
+  alertingSince: number | null;
   /** The scheduled start of the current monitoring iteration, on the monotonic clock. */
   dueAt: number;
 }
@@ -129,15 +139,8 @@ interface LoopState {
 async function runIteration(context: LoopContext, cluster: ClusterConfig, loopState: LoopState): Promise<number> {
   const { deps, options, limit, stopping, updateChecker } = context;
   const setting = await findWatchSetting(deps.store, cluster.name);
-  // A paused run needs a person whether or not the cluster is monitored.
-  if (deps.clock.monotonicMs() >= loopState.remindAt && !isMuted(setting, deps.clock.nowMs())) {
-    loopState.remindAt = deps.clock.monotonicMs() + REMINDER_POLL_MS;
-    // A write that fails must not keep the probe from running.
-    await Promise.all([remindOfPausedRun(deps, cluster), dropExpiredMute(deps, cluster.name)]).catch((cause: unknown) =>
-      deps.log.error('failed to update reminders and mutes', { cluster: cluster.name }, cause),
-    );
-  }
   const periodMs = getWatchPeriod(cluster, setting, getWatchScope(deps.chats));
+  await remind(deps, cluster, loopState, { isOn: periodMs !== null, isMuted: isMuted(setting, deps.clock.nowMs()) });
   if (periodMs === null) {
     loopState.wasOn = false;
     return IDLE_POLL_MS;
@@ -159,6 +162,28 @@ async function runIteration(context: LoopContext, cluster: ClusterConfig, loopSt
     const wait = computeNextProbeDelay({ periodMs, again, random: randomFraction(deps) });
     return Math.max(0, wait - (deps.clock.monotonicMs() - planned));
   });
+}
+
+/** A paused run needs a person whether or not the cluster is monitored. */
+async function remind(
+  deps: WatchDeps,
+  cluster: ClusterConfig,
+  loopState: LoopState,
+  monitoring: { readonly isOn: boolean; readonly isMuted: boolean },
+): Promise<void> {
+  const now = deps.clock.monotonicMs();
+  loopState.alertingSince = monitoring.isOn && !monitoring.isMuted ? (loopState.alertingSince ?? now) : null;
+  if (now < loopState.remindAt || monitoring.isMuted) return;
+  loopState.remindAt = now + REMINDER_POLL_MS;
+  const repeatsAlerts = now - (loopState.alertingSince ?? now) >= ALERT_REMINDER_DELAY_MS;
+  // A write that fails must not keep the probe from running.
+  await Promise.all([
+    remindOfPausedRun(deps, cluster),
+    repeatsAlerts ? remindOfAlert(deps, cluster) : null,
+    dropExpiredMute(deps, cluster.name),
+  ]).catch((cause: unknown) =>
+    deps.log.error('failed to update reminders and mutes', { cluster: cluster.name }, cause),
+  );
 }
 
 /** Returns a number in [0, 1), derived from the `ids` port's random tokens. */

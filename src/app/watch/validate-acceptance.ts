@@ -1,7 +1,8 @@
 /** Refuses a `watch accept` or `watch unaccept` whose words have ended up in the wrong argument, and names the cause. */
 import type { Problem } from '../../domain/common/problem.ts';
-import { richText, type RichText, unprefixedCommand } from '../../domain/common/rich-text.ts';
+import { type RichText, unprefixedCommand } from '../../domain/common/rich-text.ts';
 import {
+  formatEndChoice,
   formatSplitWarningName,
   formatTimeInReason,
   formatUnlabeledReason,
@@ -53,7 +54,7 @@ function findTimeInReason(args: TypedAcceptance, reason: string): Problem | null
   return {
     code: 'bad-argument',
     text: formatTimeInReason(until),
-    next: richText`${withEnd} or, for no end time, ${formatLine(args)}`,
+    next: formatEndChoice(withEnd, formatLine(args)),
   };
 }
 

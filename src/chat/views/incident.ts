@@ -22,6 +22,7 @@ import { formatIncidentsTitle, INCIDENT_CARD } from '../../messages/cards/incide
 import type { Packaging } from '../../domain/observation/packaging.ts';
 import { SHARED_OUTAGE } from '../../messages/shared-outage.ts';
 import { REMEDIATION_CARD } from '../../messages/remediation-steps.ts';
+import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
 import type { SharedOutage } from '../../domain/watch/shared-outage.ts';
 
 export function incidentData(incident: Incident): IncidentData {
@@ -70,6 +71,9 @@ export interface IncidentView {
   readonly problems: readonly OpenProblem[];
   /** The title of the step that `status` would show. */
   readonly nextStep?: string | undefined;
+  readonly latestNote?: TimelineEntry | undefined;
+  /** The run that ended shortly before the incident opened. */
+  readonly precededBy?: Run | undefined;
   /** Set while the incident stands for several clusters. */
   readonly shared?: SharedOutage | undefined;
   /** The affected instances at the last probe, or null if that is outdated. */
@@ -101,6 +105,7 @@ export function incidentMessage(view: IncidentView, pkg: Packaging): Message {
     [
       heading(title),
       ...descriptionBlocks(view, headline, pkg),
+      ...handoverBlocks(view),
       ...(run === null || isPending(run) ? [] : progressBlocks(run, view.now, MAX_EXPLANATION_LINES)),
       ...(view.plan === null ? [] : approvalCardBlocks(view.plan)),
       ...(view.nextStep === undefined ? [] : [stepBlock(view.nextStep)]),
@@ -119,6 +124,15 @@ function sharedOutageMessage(view: IncidentView, outage: SharedOutage): Message 
     ...footerBlocks(view),
   ];
   return message(title, getTone(view.incident), blocks, view.actions);
+}
+
+/** The note stays beside a plan, because it may warn against it. */
+function handoverBlocks({ incident, run, precededBy, latestNote }: IncidentView): readonly Block[] {
+  if (incident.state === 'resolved') return [];
+  return [
+    ...(precededBy === undefined || run !== null ? [] : [text(INCIDENT_CARD.precededBy(precededBy, incident))]),
+    ...(latestNote === undefined ? [] : [text(INCIDENT_CARD.note(latestNote))]),
+  ];
 }
 
 function stepBlock(title: string): Block {

@@ -7,7 +7,8 @@ type Advice = Pick<Triage, 'findings' | 'remediation'>;
 
 /** Suggests `members` and `timeline` for a healthy cluster, and otherwise `explain` next to the command for the first step. */
 export function commandsAfterStatus(cluster: string, advice: Advice, run: ActiveRun | null = null): readonly string[] {
-  if (run?.waitsFor?.kind === 'approval') return [`runs ${run.id}`, `explain ${cluster}`];
+  if (run?.waitsFor?.kind === 'approval' && (run.waitsFor.isDeferred !== true || isAllClear(advice)))
+    return [`runs ${run.id}`, `explain ${cluster}`];
   if (isAllClear(advice)) return [`members ${cluster}`, `timeline ${cluster}`];
   const next = findStepCommand(cluster, advice);
   const explain = `explain ${cluster}`;

@@ -37,6 +37,8 @@ export interface OverviewRow {
   readonly health: Health;
   /** A warning about a member that is down, which ranks above the other warnings. */
   readonly isDegraded: boolean;
+  /** The share of the members that are not online, from 0 to 1. */
+  readonly offlineShare: number;
   /** `now`: it is not healthy, or something waits for a person. `later`: there is planned work to do. */
   readonly attention: (typeof ATTENTION)[number];
   readonly facts: readonly string[];
@@ -78,6 +80,7 @@ export function toOverviewRow(
     cluster,
     health,
     isDegraded: health === 'warning' && listUnaccepted(diagnosis).some(({ isAlert }) => isAlert),
+    offlineShare: 1 - listOnline(diagnosis).length / Math.max(1, listCurrent(diagnosis).length),
     attention: health !== 'ok' || isWaiting ? 'now' : planned,
     facts: listFacts(diagnosis),
     remarks: remarks.filter((remark) => remark !== null),
@@ -89,6 +92,7 @@ export function toFailedRow(cluster: string): OverviewRow {
     cluster,
     health: 'unknown',
     isDegraded: false,
+    offlineShare: 0,
     attention: 'now',
     facts: [],
     remarks: [OVERVIEW_CARD.failed()],
@@ -102,15 +106,24 @@ function listProblems(diagnosis: Triage): readonly string[] {
   return others.length === 0 ? [title] : [title, STATUS_CARD.moreFindings(others.length)];
 }
 
-function listFacts(diagnosis: Triage): readonly string[] {
-  const members = diagnosis.members.filter(({ member }) => !listStaleEntries(diagnosis).includes(member));
-  if (!members.some(({ reachable }) => reachable)) return [];
+function listCurrent(diagnosis: Triage): Triage['members'] {
+  return diagnosis.members.filter(({ member }) => !listStaleEntries(diagnosis).includes(member));
+}
+
+function listOnline(diagnosis: Triage): Triage['members'] {
   const leaderless = listMembersWithoutQuorum(diagnosis);
-  const online = members.filter((one) => isReady(one) && !isOutOfService(one) && !leaderless.includes(one.member));
+  return listCurrent(diagnosis).filter(
+    (one) => isReady(one) && !isOutOfService(one) && !leaderless.includes(one.member),
+  );
+}
+
+function listFacts(diagnosis: Triage): readonly string[] {
+  const members = listCurrent(diagnosis);
+  if (!members.some(({ reachable }) => reachable)) return [];
   const versions = [...new Set(members.flatMap(({ version }) => parseReleaseVersion(version ?? '') ?? []))];
   const { length: accepted } = listAccepted(diagnosis.accepted ?? []);
   return [
-    OVERVIEW_CARD.online(online.length, members.length),
+    OVERVIEW_CARD.online(listOnline(diagnosis).length, members.length),
     ...(versions.length === 0 ? [] : [OVERVIEW_CARD.versions(versions, getPackaging(diagnosis))]),
     ...(accepted === 0 ? [] : [OVERVIEW_CARD.accepted(accepted)]),
   ];
@@ -121,6 +134,7 @@ export function sortWorstFirst(rows: readonly OverviewRow[]): readonly OverviewR
     (a, b) =>
       WORST_FIRST.indexOf(a.health) - WORST_FIRST.indexOf(b.health) ||
       Number(b.isDegraded) - Number(a.isDegraded) ||
+      b.offlineShare - a.offlineShare ||
       ATTENTION.indexOf(a.attention) - ATTENTION.indexOf(b.attention),
   );
 }

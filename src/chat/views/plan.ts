@@ -28,11 +28,11 @@ import {
   PLAN_CARD,
 } from '../../messages/cards/plan.ts';
 import { clockTime, isoTime, formatStrategySummary } from '../../messages/cards/values.ts';
-import { listAll } from '../../text/grammar.ts';
+import { listAll, truncateTitle } from '../../text/grammar.ts';
 import { formatPlan } from '../../messages/plans/index.ts';
 import { formatCommandNote, formatStageTitle } from '../../messages/plans/stages.ts';
 import { formatTakeover } from '../../messages/plans/take-over.ts';
-import { formatScheduledTime, formatDuration } from '../../text/time.ts';
+import { formatMinutes, formatScheduledTime } from '../../text/time.ts';
 import {
   richTextParts,
   code,
@@ -74,6 +74,10 @@ export interface PlanView {
   /** Who can still approve, starting with those on the card's platform. */
   readonly approvers: readonly string[];
   readonly allowRequester: boolean;
+  /** Set if the maintenance window stays closed until the request expires. */
+  readonly windowOpensAt?: number;
+  /** The title of the worst alert, if the run is part of an incident. */
+  readonly outage?: string | undefined;
   /** The time of rendering, in ms since the epoch. */
   readonly now: number;
   readonly actions: readonly Action[];
@@ -113,8 +117,9 @@ export function planData(view: PlanView): PlanData {
 export function planMessage(view: PlanView): Message {
   const { plan, run } = view;
   const title = formatTitle(view);
+  const outage = view.outage === undefined ? null : `${truncateTitle(view.outage, MAX_OUTAGE_LENGTH)}.`;
   return message(
-    title,
+    outage === null ? title : `${title}. ${outage}`,
     getPlanTone(view),
     [
       heading(title),
@@ -124,6 +129,8 @@ export function planMessage(view: PlanView): Message {
     view.actions,
   );
 }
+
+const MAX_OUTAGE_LENGTH = 90;
 
 export function getPlanTone({ plan, run }: PlanView): Tone {
   if (requiresBreakGlass(plan) || listDeadMembers(plan).length > 0) return 'danger';
@@ -149,7 +156,7 @@ export function planDetailMessage(view: PlanView, listSql: ListStepSql): Message
     ),
     ...requestBlocks(view),
     summaryBlock([
-      ...startFields(plan),
+      ...startFields(view),
       ...summarizeLosses(plan),
       ...summarizePlan(plan).slice(0, 1),
       [PLAN_CARD.downtime(), planText.outage],
@@ -177,7 +184,7 @@ export function approvalCardBlocks(view: PlanView): readonly Block[] {
   return [
     ...criticalWarningBlocks(plan),
     ...requestBlocks(view),
-    summaryBlock([...startFields(plan), ...summarizePlan(plan, upgrade)]),
+    summaryBlock([...startFields(view), ...summarizePlan(plan, upgrade)]),
   ];
 }
 
@@ -189,10 +196,10 @@ function formatTitle({ run, plan, approvals }: PlanView): string {
   return `${plan.cluster}: ${run === null ? PLAN_CARD.dryRun() : formatApprovalHeadline(plan, approvals.length > 0)}`;
 }
 
-function startFields({ startsAt, follows }: Plan): readonly (readonly [string, string])[] {
+function startFields({ plan: { startsAt, follows }, upgrade }: PlanView): readonly (readonly [string, string])[] {
   return startsAt === undefined
     ? []
-    : [[PLAN_CARD.starts(), PLAN_CARD.startTime(formatScheduledTime(startsAt), follows)]];
+    : [[PLAN_CARD.starts(), PLAN_CARD.startTime(formatScheduledTime(startsAt), follows, upgrade?.after)]];
 }
 
 /** Builds the warnings about a takeover and about what is lost or given up, which go at the top of the card. */
@@ -320,9 +327,13 @@ function requestBlocks(view: PlanView): readonly Block[] {
     text(formatRequester(toDisplayName(view.requestedBy), view.reason)),
     text(
       given.length === 0 ? '' : PLAN_CARD.approvedBy(listAll(names)),
-      formatApprovalsNeeded(view.plan, left, given.length > 0),
-      ...approverParts(view),
-      expiresAt === null ? '.' : PLAN_CARD.expires(formatMinutesLeft(expiresAt - now), clockTime(expiresAt, now)),
+      ...(view.windowOpensAt === undefined
+        ? [formatApprovalsNeeded(view.plan, left, given.length > 0), ...approverParts(view)]
+        : [
+            PLAN_CARD.windowClosed(formatScheduledTime(view.windowOpensAt), view.approvers.length > 0),
+            ...people(view.approvers),
+          ]),
+      expiresAt === null ? '.' : PLAN_CARD.expires(formatMinutes(expiresAt - now), clockTime(expiresAt, now)),
     ),
     ...(lapsed.length === 0 ? [] : [text(formatInvalidatedApprovals(lapsed.map(({ says }) => says)))]),
     ...approveCommandBlocks(view),
@@ -330,15 +341,16 @@ function requestBlocks(view: PlanView): readonly Block[] {
 }
 
 /** Shows the `approve` command if it needs a confirmation. */
-function approveCommandBlocks({ run, plan }: PlanView): readonly Block[] {
+function approveCommandBlocks({ run, plan, windowOpensAt, approvers }: PlanView): readonly Block[] {
   const hasDead = listDeadMembers(plan).length > 0;
-  if (run === null || (!hasDead && plan.instancesStopped === 0)) return [];
-  return [text(...(hasDead ? [PLAN_CARD.typeNames()] : []), mono(`/lxd ${formatApproveCommand(run, plan)}`))];
-}
-
-/** Formats the time left when the card is rendered, rounded to whole minutes and at least 1 min. */
-function formatMinutesLeft(ms: number): string {
-  return formatDuration(Math.max(1, Math.round(ms / 60_000)) * 60_000);
+  const needsBreakGlass = windowOpensAt !== undefined;
+  if (run === null || (needsBreakGlass ? approvers.length === 0 : !hasDead && plan.instancesStopped === 0)) return [];
+  return [
+    text(
+      ...(hasDead ? [PLAN_CARD.typeNames()] : []),
+      mono(`/lxd ${formatApproveCommand(run, plan, { needsBreakGlass })}`),
+    ),
+  ];
 }
 
 function approverParts({ approvers, plan, allowRequester }: PlanView): readonly Part[] {

@@ -4,11 +4,12 @@ import type { Packaging } from '../../domain/observation/packaging.ts';
 import { getEntryPayloads } from '../../domain/run/legacy-timeline-text.ts';
 import type { Run } from '../../domain/run/run.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
+import { REMEDIATION_CARD } from '../../messages/remediation-steps.ts';
 import { formatTimelineEntry } from '../../messages/runs/run.ts';
 import { formatAnnotations } from '../../messages/story/events.ts';
 import { formatDetected, formatEventLine } from '../../messages/story/lines.ts';
 import { truncateSentences } from '../../text/grammar.ts';
-import { code, message, nextCommand, nextStepBlock, richTextParts, strong, text } from '../build.ts';
+import { code, heading, message, nextCommand, nextStepBlock, richTextParts, strong, text } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
 import { findFollowUp } from './run.ts';
 
@@ -48,7 +49,21 @@ export function alertMessage({ entry, impact, actions }: EventView, pkg: Packagi
     ...(next === null ? evidenceBlocks(entry.evidence) : [nextStepBlock(next)]),
   ];
   const summary = truncateSentences(richTextToString(content), MAX_SUMMARY_LENGTH);
-  return message(summary, isAlert ? 'danger' : 'neutral', blocks, actions);
+  return message(summary, isAlert || entry.says?.[0]?.code === 'reminder' ? 'danger' : 'neutral', blocks, actions);
+}
+
+/** Builds the short card of a warning, whose whole text `explain` and the timeline have. Null if the entry has none. */
+export function warningMessage({ entry, impact, actions }: EventView): Message | null {
+  const [payload] = entry.says ?? [];
+  if (payload?.code !== 'warning' || payload.card === undefined) return null;
+  const { headline, cause, step } = payload.card;
+  const blocks = [
+    heading(headline),
+    text(cause),
+    ...(impact === null ? [] : [text(impact)]),
+    text(strong(REMEDIATION_CARD.now()), `${step}.`),
+  ];
+  return message(headline, 'warning', blocks, actions);
 }
 
 function evidenceBlocks(evidence: string | null): readonly Block[] {

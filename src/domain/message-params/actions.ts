@@ -12,7 +12,7 @@ export interface ActiveRun {
   readonly needs?: 'approval' | 'new-plan';
   /** What the run needs before it starts or continues. `approvers` are those who can still approve. */
   readonly waitsFor?:
-    | { readonly kind: 'approval'; readonly approvers: readonly string[] }
+    | { readonly kind: 'approval'; readonly approvers: readonly string[]; readonly isDeferred?: true }
     | { readonly kind: 'start'; readonly at: number };
 }
 

@@ -147,6 +147,7 @@ interface ReasonEvents {
   /** The run holds shell scripts, as stored by Lockstep version `by`, which the cluster's access mode cannot run. */
   'needs-shell': { readonly by: string; readonly access: AccessMode };
   'upgrade-not-done': { readonly run: RunId };
+  'rollout-held': { readonly after: ClusterName; readonly obstacle: RolloutObstacle };
   'other-run-open': { readonly run: RunId };
   'not-configured': { readonly cluster: ClusterName };
   /**
@@ -355,17 +356,31 @@ export type RunEvent<Code extends keyof RunEventFields = keyof RunEventFields> =
 
 export type RemediationCode = keyof RemediationEvents;
 
+/** Why an upgrade may not follow another cluster yet. `runs` are the other versions that its members have. */
+export type RolloutObstacle =
+  | { readonly of: 'outage' | 'unread' | 'unconfigured' }
+  | { readonly of: 'incident'; readonly incident: IncidentId }
+  | { readonly of: 'other-release'; readonly runs: readonly string[] };
+
 /** The payload of a monitoring entry. The finding and its members are separate fields of the timeline entry. */
 export interface WatchEvent {
   /**
    * `trouble`: an alert. `over`: the alert has cleared. `offer`: an update is available. `relapse`: tells the channel
    * that an incident was reopened. `reachable`: tells it that clusters which were lost together have returned.
+   * `reminder`: repeats an alert that nobody has acknowledged.
    */
-  readonly code: 'trouble' | 'warning' | 'offer' | 'over' | 'relapse' | 'reachable';
+  readonly code: 'trouble' | 'warning' | 'offer' | 'over' | 'relapse' | 'reachable' | 'reminder';
   /** The suggested command at the end of the entry's text. */
   readonly advises?: string;
   /** The short form of an alert, for its thread. `next` also ends with `advises`. Absent if nothing may be left out. */
   readonly brief?: { readonly problem: string; readonly next: string };
+  /** The short form of a warning, for a chat. `command` is that of its main button. */
+  readonly card?: {
+    readonly headline: string;
+    readonly cause: string;
+    readonly step: string;
+    readonly command: string;
+  };
   /** When the condition appeared or cleared (epoch ms). It tells one occurrence from the next. */
   readonly since?: number;
   /** The message mentions the cluster's `notify` list. */

@@ -79,6 +79,8 @@ export interface ApprovalPolicy {
   readonly allowRequester: boolean;
   /** How long a run can wait for approval before it expires. */
   readonly expiresMs: number;
+  /** Replaces `expiresMs` for a scheduled run. */
+  readonly scheduledExpiresMs?: number;
   /** Whether approvals from the console count. Console identities are asserted, not authenticated. */
   readonly console: boolean;
   /** Principals who may approve alone if they give a reason. */
@@ -101,6 +103,8 @@ export interface ChangeWindow {
   readonly from: string;
   readonly to: string;
   readonly timezone: string;
+  /** Whether the repair of an outage may start outside the window. */
+  readonly exemptRepairs?: boolean;
 }
 
 /**
@@ -139,6 +143,8 @@ export interface ClusterConfig {
   readonly notify?: readonly string[];
   readonly approvals: ApprovalPolicy;
   readonly changeWindow: ChangeWindow | null;
+  /** The cluster that must run a release, without an outage, before a scheduled upgrade to it starts here. */
+  readonly upgradeAfter?: ClusterName;
   readonly backups: BackupPolicy;
   /** Absent if the defaults apply. */
   readonly reboot?: RebootSettings;

@@ -53,6 +53,8 @@ export interface Plan extends PlanEffects, HasPackaging {
   readonly startsAt?: number;
   /** The scheduled upgrade that must have succeeded before this reboot starts. */
   readonly follows?: RunId;
+  /** The plan was the advised repair of an outage when it was requested. */
+  readonly isRepair?: true;
   readonly instancesPolicy: 'keep' | 'stop';
   readonly stages: readonly PlanStage[];
   readonly baseline: Baseline;

@@ -13,7 +13,7 @@ import type { AccessDenialParams } from '../message-params/access.ts';
 import type { ClusterConfig } from '../observation/cluster-config.ts';
 import { listDeadMembers, requiresBreakGlass, type Plan } from '../plan/plan.ts';
 import type { ApprovalRecord, Run } from '../run/run.ts';
-import { isWithinWindow } from './change-window.ts';
+import { findNextOpening, isWithinWindow } from './change-window.ts';
 import { declaresDead } from '../enums/operation-names.ts';
 import { isRecovery } from '../enums/strategy-names.ts';
 
@@ -128,14 +128,28 @@ export function isExpired(run: Pick<Run, 'state' | 'expiresAt'>, nowMs: number):
   return run.state === 'awaiting-approval' && nowMs >= run.expiresAt;
 }
 
-/** Returns null if the cluster may be changed at `nowMs`. */
+/** Returns null if the plan may start at `nowMs`. */
 export function checkChangeWindow(
   cluster: ClusterConfig,
   nowMs: number,
+  { isRepair }: Pick<Plan, 'isRepair'> = {},
 ): AccessReason<Extract<AccessDenialParams, { readonly of: 'window' }>> | null {
   const window = cluster.changeWindow;
   if (window === null || isWithinWindow(window, nowMs)) return null;
+  if (window.exemptRepairs === true && isRepair === true) return null;
   return { code: 'outside-change-window', says: { of: 'window', cluster: cluster.name, window } };
+}
+
+/** Returns the window's next opening if it stays closed for the run's plan until the request expires, and otherwise null. */
+export function findClosedWindow(
+  cluster: ClusterConfig | undefined,
+  { plan, expiresAt }: Pick<Run, 'plan' | 'expiresAt'>,
+  nowMs: number,
+): number | null {
+  const closed =
+    cluster === undefined || nowMs >= expiresAt ? null : checkChangeWindow(cluster, plan.startsAt ?? nowMs, plan);
+  const opensAt = closed === null ? null : findNextOpening(closed.says.window, plan.startsAt ?? nowMs);
+  return opensAt !== null && opensAt >= expiresAt ? opensAt : null;
 }
 
 /** `isOverride` is true when the user marks work as done manually instead of approving a plan. */
@@ -219,6 +233,11 @@ function deny(code: RefusalCode, params: AccessDenialParams, named: readonly str
   return { allowed: false, reason: { code, says: params, ...(named.length === 0 ? {} : { named }) } };
 }
 
+interface ApprovalCircumstances {
+  /** See `findClosedWindow`. Only a break-glass approval is accepted then. */
+  readonly isWindowClosed?: boolean;
+}
+
 interface ApprovalTerms {
   readonly required: number;
   readonly approvers: readonly string[];
@@ -229,10 +248,15 @@ interface ApprovalTerms {
  * Returns the approval requirements to show on a plan's card. If the cluster has been removed from the configuration,
  * there are no approvers.
  */
-export function getApprovalTerms(cluster: ClusterConfig | undefined, plan: Plan): ApprovalTerms {
+export function getApprovalTerms(
+  cluster: ClusterConfig | undefined,
+  plan: Plan,
+  { isWindowClosed = false }: ApprovalCircumstances = {},
+): ApprovalTerms {
   if (cluster === undefined) return { required: 1, approvers: [], allowRequester: false };
   const { approvals, roles } = withApprovalRule(cluster, plan);
-  if (requiresBreakGlass(plan)) return { required: 1, approvers: approvals.breakGlass, allowRequester: true };
+  if (isWindowClosed || requiresBreakGlass(plan))
+    return { required: 1, approvers: approvals.breakGlass, allowRequester: true };
   return { required: approvals.required, approvers: roles.approvers, allowRequester: approvals.allowRequester };
 }
 
@@ -245,8 +269,9 @@ export function listRemainingApprovers(
   run: Pick<Run, 'plan' | 'requestedBy'>,
   given: readonly Pick<ApprovalRecord, 'by'>[],
   platform: Platform,
+  circumstances: ApprovalCircumstances = {},
 ): readonly string[] {
-  const { approvers, allowRequester } = getApprovalTerms(cluster, run.plan);
+  const { approvers, allowRequester } = getApprovalTerms(cluster, run.plan, circumstances);
   const identify = (principal: string): string => getCanonicalPrincipal(cluster, principal);
   const excluded = [...(allowRequester ? [] : [run.requestedBy]), ...given.map(({ by }) => by)].map(identify);
   const accounts = approvers.filter(

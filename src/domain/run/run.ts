@@ -108,6 +108,11 @@ export function isScheduled({ state, plan }: RunStateFields): boolean {
   return state === 'approved' && plan?.startsAt !== undefined;
 }
 
+/** Whether the run has a start time and has not started, with or without its approval. It keeps no other work waiting. */
+export function isDeferred(run: RunStateFields): boolean {
+  return isScheduled(run) || (isPending(run) && run.plan?.startsAt !== undefined);
+}
+
 /** Whether the run went stale because of a change after which the same request is refused. */
 export function isReplanRefused({ state, explanation }: Pick<Run, 'state' | 'explanation'>): boolean {
   return state === 'stale' && explanation?.at(-1)?.code === 'look';
@@ -132,9 +137,7 @@ export function findBlockingRun(open: readonly Run[], request: RunRequest): Run 
     !request.isScheduled &&
     request.at < (run.plan.startsAt ?? 0) &&
     (run.strategy !== 'upgrade' || request.type !== 'upgrade');
-  return (
-    open.find((run) => !isScheduled(run)) ?? open.find((run) => !yields(run) && run.id !== request.follows) ?? null
-  );
+  return open.find((run) => !isDeferred(run)) ?? open.find((run) => !yields(run) && run.id !== request.follows) ?? null;
 }
 
 /** Returns the scheduled upgrade that a run of this type and start time would follow. */
@@ -144,7 +147,7 @@ export function findPrecedingUpgrade(
   startsAt: number,
 ): Run | undefined {
   if (type !== 'reboot') return undefined;
-  return open.find((run) => isScheduled(run) && run.strategy === 'upgrade' && (run.plan.startsAt ?? 0) <= startsAt);
+  return open.find((run) => isDeferred(run) && run.strategy === 'upgrade' && (run.plan.startsAt ?? 0) <= startsAt);
 }
 
 /** Whether the run still needs one or more approvals. */

@@ -66,8 +66,8 @@ const AUDIENCES: Readonly<Partial<Record<TimelineKind, AudienceRule>>> = {
 };
 
 function getMonitoringAudience({ run }: TimelineEntry, payload: EntryPayload | undefined): Audience {
-  // The reminder of a paused run and the notices of a relapse and a return are posted in the channel itself.
-  if (run !== null || payload?.code === 'relapse' || payload?.code === 'reachable') return 'none';
+  // Reminders and the notices of a relapse and a return are posted in the channel itself.
+  if (run !== null || ['reminder', 'relapse', 'reachable'].includes(payload?.code ?? '')) return 'none';
   return payload?.code === 'trouble' && payload.isImplied === true ? 'console' : 'all';
 }
 

@@ -33,6 +33,7 @@ import {
   toUnresponsiveDifference,
   waitBetweenProbes,
 } from './plan-check.ts';
+import { checkRollout } from './rollout.ts';
 import { checkPostcondition } from '../send.ts';
 import { saveRunStart } from './start-record.ts';
 import { captureBaseline } from '../../planner/build-plan.ts';
@@ -82,6 +83,8 @@ export async function admit(context: RunContext, run: Run, { entry, onPassed }: 
 async function checkFirstStart(context: RunContext, run: Run): Promise<AdmissionCheck> {
   const forbidden = await checkMemberAccess(context, run);
   if (forbidden !== null) return forbidden;
+  const held = await checkRollout(context, run);
+  if (held !== null) return deny('new-plan', held);
   return checkNewLease(
     context,
     run,

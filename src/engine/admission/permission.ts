@@ -29,7 +29,7 @@ export async function checkPermission(
   const cluster = deps.findCluster(run.cluster) ?? context.cluster;
   const { shortfall, isBreakGlass } = await deps.checkApprovals(run, scope);
   if (shortfall !== null) return { code: 'approvals-lapsed', ...shortfall };
-  const closed = isBreakGlass || at === 'any-time' ? null : checkChangeWindow(cluster, at);
+  const closed = isBreakGlass || at === 'any-time' ? null : checkChangeWindow(cluster, at, run.plan);
   return closed === null ? null : { code: 'outside-window', cluster: cluster.name, window: closed.says.window };
 }
 

@@ -2,7 +2,7 @@
  * Waits for the scheduled start of an approved run, and rechecks the run and posts a reminder one hour before. All
  * state is in the database, so the wait continues after a restart.
  */
-import type { Run } from '../../domain/run/run.ts';
+import { isDeferred, type Run } from '../../domain/run/run.ts';
 import { getEntryPayloads } from '../../domain/run/legacy-timeline-text.ts';
 import type { RunContext } from '../run-context.ts';
 import { endAsStale } from '../completion/finish-run.ts';
@@ -20,7 +20,7 @@ export function isStartInFuture({ plan }: Run, now: number): boolean {
 /** Whether the run waits for an upgrade that has yet to end. A paused upgrade needs a person, and is not waited for. */
 export async function isWaitingForUpgrade({ deps }: RunContext, { plan }: Run): Promise<boolean> {
   const upgrade = plan.follows === undefined ? null : await deps.store.findRun(plan.follows);
-  return upgrade?.state === 'approved' || upgrade?.state === 'running';
+  return upgrade !== null && (isDeferred(upgrade) || upgrade.state === 'running');
 }
 
 /**

@@ -120,13 +120,15 @@ export async function endAsStale(
   // If Lockstep's database is an older copy, the members' locks may belong to the original installation, which may
   // still be executing the run.
   const isCopy = why.some(({ code }) => code === 'earlier-copy' || code === 'unknown-traces');
-  // A new plan would reboot at once, and without the upgrade.
-  const offersNoPlan = isRepeatRefused === true || why.some(({ code }) => code === 'upgrade-not-done');
+  const held = why.find((event) => event.code === 'rollout-held');
+  // A new plan would start at once, without what this one was to follow.
+  const offersNoPlan =
+    isRepeatRefused === true || held !== undefined || why.some(({ code }) => code === 'upgrade-not-done');
   const explanation: readonly RunEvent[] = [
     ...why,
     ...(hasStarted && !isCopy ? await releaseMembers(context, run) : []),
     { code: hasStarted || isCopy ? 'no-change-recorded' : 'nothing-changed' },
-    offersNoPlan ? { code: 'look', cluster: run.cluster } : buildReplanAdvice(run),
+    offersNoPlan ? { code: 'look', cluster: held?.after ?? run.cluster } : buildReplanAdvice(run),
   ];
   const entries = [journal.entry('run-stale', [{ code: 'stands', run: run.id, as: 'stale' }, ...explanation])];
   return (await journal.transition({ from: [run.state], to: 'stale', explanation, entries })).run;

@@ -46,6 +46,10 @@ export function formatIncidentState({ id, cluster, state, severity, lead, title 
   return `Incident ${id} on ${cluster} is ${state} (severity ${severity}, ${lead === null ? 'unassigned' : `led by ${toDisplayName(lead)}`}): ${title}`;
 }
 
+export function formatLeadNotMentioned(): string {
+  return 'Alerts mention the lead only if you name them with an @-mention.';
+}
+
 export function formatSeverityChanged({ id, cluster, severity }: Incident, before: IncidentSeverity): string {
   return `Changed the severity of incident ${id} on ${cluster} from ${before} to ${severity}.`;
 }

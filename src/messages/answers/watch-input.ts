@@ -93,3 +93,7 @@ export function formatUnlabeledReason(text: string): string {
 export function formatTimeInReason(time: string): string {
   return `Nothing was accepted. ${quoteInput(time)} could be the end of the acceptance, or part of the reason.`;
 }
+
+export function formatEndChoice(withEnd: RichText, withoutEnd: RichText): RichText {
+  return richText`${withEnd} or, for no end time, ${withoutEnd}`;
+}

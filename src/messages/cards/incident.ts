@@ -2,7 +2,13 @@
 import { shorten } from '../story/lines.ts';
 import { toDisplayName } from '../../domain/common/person.ts';
 import type { Incident, Attribution } from '../../domain/incident/incident.ts';
-import { formatDuration } from '../../text/time.ts';
+import { toSingleLine, truncate } from '../../domain/common/truncate.ts';
+import type { Run } from '../../domain/run/run.ts';
+import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
+import { formatDuration, formatMinutes } from '../../text/time.ts';
+import { runNoun } from './values.ts';
+
+const MAX_NOTE_LENGTH = 140;
 
 export function formatIncidentsTitle(count: number, open: number): string {
   return `${count === 1 ? '1 incident' : `${count} incidents, newest first`} (${open} unresolved)`;
@@ -16,6 +22,10 @@ export const INCIDENT_CARD = {
   resolution: (summary: string) => `Resolution: ${summary}`,
   unverified: (title: string) => `Not seen to end: ${title}`,
   moreProblems: (count: number) => `${count} more problems`,
+  note: ({ actor, author, text, evidence }: TimelineEntry) =>
+    `Note from ${toDisplayName(author ?? actor)}: “${truncate(toSingleLine(author === undefined ? text : (evidence ?? '')), MAX_NOTE_LENGTH)}”`,
+  precededBy: (run: Run, { opened }: Incident) =>
+    `This began ${formatMinutes(opened.at - (run.endedAt ?? 0))} after the ${runNoun(run)} (run ${run.id}).`,
   openedFor: (title: string) => `Opened for: ${title}`,
   footnote: ({ id, severity, lead }: Incident, run: string | null, openedAt: string) =>
     `${run === null ? '' : `Run ${run} · `}Incident ${id} · severity ${severity} · opened ${openedAt}${lead === null ? '' : ` · led by ${toDisplayName(lead)}`}`,

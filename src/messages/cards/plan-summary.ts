@@ -31,7 +31,12 @@ export function summarizePlan(plan: Plan, context?: UpgradeCardContext): readonl
     ['Action', impact.action],
     ['Channel', impact.channel ?? ''],
     ['Irreversible', impact.irreversible ?? ''],
-    ['Warning', [...(pkg.isTested ? [] : [formatUntested(pkg)]), ...(impact.warnings ?? [])].join(' ')],
+    [
+      'Warning',
+      [...(pkg.isTested ? [] : [formatUntested(pkg)]), ...(context?.warnings ?? []), ...(impact.warnings ?? [])].join(
+        ' ',
+      ),
+    ],
     ['Downtime', impact.downtime],
     ['Instances', impact.instances],
     ['Sessions to close', impact.sessions ?? ''],

@@ -39,12 +39,16 @@ export function formatApprovalsNeeded(plan: Plan, approvals: number, isPartlyApp
  * Formats the `approve` command with every option that the plan requires. The names of dead members are left as a
  * placeholder, so that they cannot be confirmed by pasting the line.
  */
-export function formatApproveCommand(run: string, plan: Plan): string {
+export function formatApproveCommand(
+  run: string,
+  plan: Plan,
+  { needsBreakGlass = false }: { readonly needsBreakGlass?: boolean } = {},
+): string {
   return [
     `approve ${run}`,
     ...(plan.instancesStopped === 0 ? [] : [`--confirm-stop ${plan.instancesStopped}`]),
     ...(listDeadMembers(plan).length === 0 ? [] : ['--confirm-dead NAMES']),
-    ...(requiresBreakGlass(plan) ? ['--break-glass "reason"'] : []),
+    ...(needsBreakGlass || requiresBreakGlass(plan) ? ['--break-glass "reason"'] : []),
   ].join(' ');
 }
 
@@ -63,8 +67,14 @@ export const PLAN_CARD = {
   strategyLabel: (strategy: string) => (isOperation(strategy) ? 'Run type ' : 'Strategy '),
   footnote: (run: string, plan: Plan) => `Run ${run} · ${formatPlanLabel(plan)}`,
   fullScripts: () => 'Long scripts are not shown in full here. To read them, run ',
-  startTime: (at: string, follows: string | undefined) =>
-    follows === undefined ? at : `${at}, once upgrade ${follows} has succeeded`,
+  startTime: (at: string, follows: string | undefined, after: string | undefined) => {
+    if (follows !== undefined) return `${at}, once upgrade ${follows} has succeeded`;
+    return after === undefined ? at : `${at}, if ${after} then runs this release and has no outage`;
+  },
+  windowClosed: (opensAt: string, hasApprovers: boolean) =>
+    hasApprovers
+      ? `The maintenance window is closed until ${opensAt}, so this needs a break-glass approval from `
+      : `No one can approve this: the maintenance window is closed until ${opensAt}, and approvals.breakGlass lists no one. Plan it with --at window or, for an outage, set changeWindow.exemptRepairs`,
   starts: () => 'Starts',
   downtime: () => 'Downtime',
   instances: () => 'Instances',

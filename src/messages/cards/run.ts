@@ -67,6 +67,7 @@ const STALE_REASONS: Readonly<Partial<Record<RunEvent['code'], string>>> = {
   'other-version': 'Lockstep was updated after the approval',
   'digest-differs': 'the stored plan differs from the approved plan',
   'upgrade-not-done': 'its upgrade did not succeed',
+  'rollout-held': 'the rollout has stopped',
   'other-run-open': 'another run had not ended',
   'not-configured': 'the cluster is no longer configured',
   'worker-lost': 'Lockstep had an internal error',

@@ -15,6 +15,14 @@ export const CLUSTER_CONFIG_ERRORS = {
     text: `${quoteForError(name)} is not a valid cluster name.`,
     next: 'Use at most 63 letters, digits, dots, hyphens and underscores.',
   }),
+  unknownFollowed: (name: string, configured: readonly string[]): Hint => ({
+    text: `There is no cluster ${quoteForError(name)} to follow.`,
+    next: `Use one of: ${configured.join(', ')}.`,
+  }),
+  upgradeCycle: (chain: readonly string[]): Hint => ({
+    text: `No scheduled upgrade could start, because ${chain.join(' follows ')}.`,
+    next: 'Remove upgradeAfter from the cluster that is upgraded first.',
+  }),
   noMember: (): Hint => ({
     text: 'A cluster must have at least one member.',
     next: 'Add a member, for example: - {name: m1, host: 10.0.0.1}',

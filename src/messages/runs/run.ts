@@ -1,4 +1,5 @@
 /** Formats run events. Each event becomes a sentence or two, and a list of events reads as one paragraph. */
+import { formatRolloutHeld } from '../rollout.ts';
 import {
   type RichText,
   lxdCommand,
@@ -141,6 +142,7 @@ const NON_RUN_CODES: Readonly<Record<Exclude<EntryPayload, RunEvent>['code'], tr
   over: true,
   relapse: true,
   reachable: true,
+  reminder: true,
   impact: true,
   'problem-closed': true,
 };
@@ -295,6 +297,7 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
   'needs-shell': ({ by, access }) =>
     `The run was planned by Lockstep ${by} as shell scripts, which cannot run with ssh.access: ${access}, so it needs a new plan.`,
   'upgrade-not-done': ({ run }) => `The run was to follow upgrade ${run}, which did not succeed.`,
+  'rollout-held': ({ after, obstacle }) => formatRolloutHeld(after, obstacle),
   'other-run-open': ({ run }) =>
     `Run ${run} had not ended at the scheduled start, and only one run may change a cluster at a time.`,
   'not-configured': ({ cluster }) => `Cluster ${cluster} is no longer configured.`,

@@ -28,7 +28,7 @@ const FOLDED_KINDS: ReadonlySet<TimelineEntry['kind']> = new Set([
 function isFolded(entry: TimelineEntry): boolean {
   return (
     FOLDED_KINDS.has(entry.kind) ||
-    getEntryPayloads(entry).some(({ code }) => code === 'still-waits' || code === 'relapse')
+    getEntryPayloads(entry).some(({ code }) => code === 'still-waits' || code === 'relapse' || code === 'reminder')
   );
 }
 

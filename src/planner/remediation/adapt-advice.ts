@@ -21,7 +21,7 @@ export function adaptAdvice({ cluster, observation, releases, diagnosis }: Snaps
   const isAllowed = (request: ProcedureRequest): boolean =>
     findRequestAccessProblems(context, cluster, request).length === 0;
   const adapted =
-    run === null || run.waitsFor?.kind === 'start'
+    run === null || run.waitsFor?.kind === 'start' || run.waitsFor?.isDeferred === true
       ? steps.map((step) => keepChoiceRuns(applyAccess(context, cluster, step), isAllowed))
       : applyRun(context, steps, run).map((step) => keepChoiceRuns(step, () => false));
   return { ...diagnosis, remediation: withProgramUpdate(context, cluster, adapted) };

@@ -19,7 +19,7 @@ test('the button accepts one subject, which is listed and on the timeline, and h
   ]);
   await team.press('Ada', warning, 'Accept warning', `<@U2>'s "test" --pool`);
   team.restart();
-  const line = /Ada.* ceph-unhealthy:POOL_APP_NOT_ENABLED \(“@Ben's "test" --pool/;
+  const line = /Ada.* ceph-unhealthy:POOL_APP_NOT_ENABLED with no end time \(“@Ben's "test" --pool/;
   expect(await readStatus()).toMatchObject(saying(line, { tone: 'good' }));
   for (const command of ['watch list', 'timeline prod'])
     expect(await team.type('Dan', command)).toMatchObject([saying(line)]);

@@ -17,7 +17,7 @@ test.for(['power loss', 'crash', 'damaged log'])(
       },
     ] = await team.type('Ada', 'status');
     expect(card.text).toContain('Now: ');
-    expect(card.actions.filter(({ style }) => style === 'primary')).toMatchObject([{ command: offered.command }]);
+    expect(card.actions.at(-1)).toMatchObject({ command: offered.command });
     await team.press('Ada', card, offered.label);
     expect(await team.store.listTimeline({ kind: 'plan-refused' })).toEqual([]);
   },

@@ -15,6 +15,7 @@ export async function startTeam(...specs) {
   const faults = { webhook: null, postEveryMs: 0 };
   const toShown = ({ message, files = [] }) => ({
     text: renderMessage({ ...message, actions: [] }, { width: Infinity, style: PLAIN }).join('\n'),
+    summary: message.summary,
     tone: message.tone,
     actions: message.actions,
     file: files.map(({ bytes }) => Buffer.from(bytes).toString())[0],

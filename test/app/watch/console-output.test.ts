@@ -146,7 +146,7 @@ describe('watch mute', () => {
     setUp();
     await runCommand('watch on prod');
     expect(await runCommand('watch mute prod 2h')).toMatch(
-      /prod are muted for 2 h, until 2026-11-23 06:40:00Z.*keeps probing/,
+      /prod are muted for 2 h, from now until Mon 2026-11-23 06:40Z.*keeps probing/,
     );
     expect(await runCommand('watch list')).toMatch(/every 1 min, muted .*until .*06:40:00Z/);
     for (const observation of [HEALTHY, downgradedAll(), downgradedAll(), downgradedAll()]) await probe(observation);

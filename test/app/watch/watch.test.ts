@@ -29,7 +29,7 @@ import { downgradedAll, downgradedOne } from '../../support/decisions/planning.t
 import { RELEASES } from '../../support/observation/releases.ts';
 import { SILENT_LOG } from '../../support/system/silent-log.ts';
 import { createManualTimers } from '../../support/ssh/system.ts';
-import { remindOfPausedRun } from '../../../src/app/watch/remind-paused.ts';
+import { remindOfPausedRun } from '../../../src/app/watch/reminders.ts';
 import { loadRecord } from '../../../src/app/problems/stored-record.ts';
 import { findWatchState } from '../../../src/app/problems/stored-notices.ts';
 

@@ -5,7 +5,7 @@ import { type AlertStory, createAlertStory, exploreAlerts } from './alerts.ts';
 async function expectNoViolation(story: AlertStory) {
   const { violation, transcript, reached } = await exploreAlerts(story);
   expect(violation === null ? null : transcript.join('\n')).toBeNull();
-  return { reached, mentions: transcript.filter((line) => line.includes(' mention: ')) };
+  return { reached, mentions: transcript.filter((line) => / mention: (?!.*not been acknowledged)/.test(line)) };
 }
 
 const crash = (member: string) => ({ kind: 'fault', fault: 'crash', member, intervals: 4 });

@@ -150,7 +150,8 @@ export async function exploreAlerts(story: AlertStory): Promise<Exploration> {
   };
 
   const NOTIFIED = 'slack:group:S1';
-  const now = { at: start, takenDown: new Set<string>(), hasNewFault: false };
+  const MIN_REPEAT_MS = 14 * 60_000;
+  const now = { at: start, takenDown: new Set<string>(), hasNewFault: false, mentionedAt: start };
 
   /** A member that the executing run has taken down has no outage. */
   async function onTurn(store): Promise<void> {
@@ -181,7 +182,10 @@ export async function exploreAlerts(story: AlertStory): Promise<Exploration> {
     if (text.includes('has been paused')) return void reached.add('reminder');
     const current = outages.filter(({ endedAt }) => endedAt === null || world.state.now - endedAt < PERIOD_MS);
     const fresh = current.filter(({ isMentioned }) => !isMentioned);
+    const quietMs = world.state.now - now.mentionedAt;
+    now.mentionedAt = world.state.now;
     if (current.length === 0) violate('false alarm', text);
+    else if (text.includes('has not been acknowledged') && quietMs >= MIN_REPEAT_MS) return;
     else if (fresh.length === 0 && !now.hasNewFault && !text.includes('escalated')) violate('mentioned twice', text);
     now.hasNewFault = false;
     reached.add(fresh.length < current.length ? 'outage during another' : 'outage');

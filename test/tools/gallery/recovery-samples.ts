@@ -1,6 +1,6 @@
 /** Card samples for recoveries: plans, refusals, and the run card in each state. */
 import { runMessage } from '../../../src/chat/views/run.ts';
-import { alertMessage, eventMessage } from '../../../src/chat/views/thread.ts';
+import { alertMessage, eventMessage, warningMessage } from '../../../src/chat/views/thread.ts';
 import { requireRunId } from '../../../src/domain/common/ids.ts';
 import type { Run } from '../../../src/domain/run/run.ts';
 import { UNREACHABLE } from '../../support/observation/observation.ts';
@@ -177,6 +177,12 @@ async function entrySamples(stage: Stage, sequence: number): Promise<readonly Ca
   const view = { entry, run: await stage.newestRun(), impact: null, actions: [] };
   const text = 'm3 is down. It does not respond over SSH, and has sent no heartbeat for 2 min.';
   const alert = { ...entry, kind: 'watch-said', run: null, text, says: [{ code: 'trouble' }] };
+  const card = {
+    headline: 'prod: Space is running out on m2 for storage pool local (90 GiB of 1000 GiB free)',
+    cause: 'Less than a tenth is free, and db2 and web2 cannot write once it is full.',
+    step: 'Free up space',
+    command: 'explain prod',
+  };
   return [
     toSample(
       { ...base, id: 'event', title: 'An event in the thread', views: ['eventMessage'] },
@@ -185,6 +191,10 @@ async function entrySamples(stage: Stage, sequence: number): Promise<readonly Ca
     toSample(
       { ...base, id: 'alert', title: 'An alert in the thread', views: ['alertMessage'] },
       alertMessage({ ...view, entry: alert, impact: 'db3 and web3 are down.' }, SNAP_LXD),
+    ),
+    toSample(
+      { ...base, id: 'warning', title: 'A warning', views: ['warningMessage'] },
+      warningMessage({ ...view, entry: { ...alert, says: [{ code: 'warning', card }] } }),
     ),
   ];
 }

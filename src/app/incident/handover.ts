@@ -1,0 +1,38 @@
+/** What the next person on an incident needs: who leads it, the latest note, and the run that came before it. */
+import * as z from 'zod';
+import { parseJson } from '../../domain/common/json.ts';
+import type { Incident } from '../../domain/incident/incident.ts';
+import type { Run } from '../../domain/run/run.ts';
+import { HOUR_MS } from '../../domain/time/units.ts';
+import { isByLockstep, type TimelineEntry } from '../../domain/timeline/timeline.ts';
+import { META_KEYS } from '../../ports/meta-keys.ts';
+import type { Store } from '../../ports/store.ts';
+
+const LEAD = z.object({ name: z.string(), principal: z.string().nullable() });
+
+/** `principal` is null for a lead who was only named in text. */
+export function saveLeadAccount(store: Store, { id, lead }: Incident, principal: string | null): Promise<void> {
+  return store.setMeta(META_KEYS.incidentLead(id), JSON.stringify({ name: lead, principal }));
+}
+
+export async function findLeadAccount(store: Store, { id, lead }: Incident): Promise<string | null> {
+  const saved = LEAD.safeParse(parseJson(await store.getMeta(META_KEYS.incidentLead(id)))).data;
+  return saved?.name === lead ? saved.principal : null;
+}
+
+export async function findLatestNote(store: Store, { id }: Incident): Promise<TimelineEntry | undefined> {
+  const notes = await store.listTimeline({ incident: id, kind: 'note' });
+  return notes.findLast((note) => note.says === undefined && note.run === null && !isByLockstep(note));
+}
+
+/** A run that ended longer than this before an incident is not named as a possible cause. */
+const MAX_RUN_AGE_MS = 2 * HOUR_MS;
+const RECENT_RUNS = 10;
+
+export async function findPrecedingRun(store: Store, { cluster, opened }: Incident): Promise<Run | undefined> {
+  const runs = await store.listRuns({ cluster, limit: RECENT_RUNS });
+  return runs
+    .filter(({ startedAt, endedAt }) => startedAt !== null && endedAt !== null && endedAt <= opened.at)
+    .toSorted((a, b) => (b.endedAt ?? 0) - (a.endedAt ?? 0))
+    .find(({ endedAt }) => opened.at - (endedAt ?? 0) <= MAX_RUN_AGE_MS);
+}

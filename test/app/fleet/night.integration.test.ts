@@ -1,0 +1,93 @@
+/** What happens while nobody is watching: repeated alerts, handovers, and repairs outside the maintenance window. */
+import { describe, expect, test } from 'vitest';
+import { injectFault } from '../../tools/explorer/hosts.ts';
+import { listCalls, ON_CALL, saying, startTeam } from './team.ts';
+
+const toMinutes = (calls, from: number) => calls.map(({ at }) => Math.round((at - from) / 300_000) * 5);
+const listLabels = ({ actions }) => actions.map(({ label }) => label);
+const findRun = async (team) => (await team.store.listRuns({ limit: 1 }))[0];
+
+async function crash(team, members = ['m2', 'm3']) {
+  for (const member of members) injectFault(team.sites.prod, team.sites.prod.member(member), 'crash');
+  return listCalls(await team.watch())[0];
+}
+
+test('an alert is repeated until someone acknowledges it, in chat only', async () => {
+  const team = await startTeam('prod');
+  const card = await crash(team);
+  const events = team.events.length;
+  const reminders = listCalls(await team.watch(80));
+  expect(toMinutes(reminders, card.at)).toEqual([15, 75]);
+  expect(reminders[1]).toMatchObject(
+    saying(/critical incident has not been acknowledged/, { mentions: [ON_CALL], thread: null }),
+  );
+  expect(team.events).toHaveLength(events);
+  await team.press('Ben', reminders[1], 'Acknowledge');
+  expect(listCalls(await team.watch(250))).toEqual([]);
+});
+
+test('the approver hears what is down, the requester that the plan has expired, and the team that nothing was done', async () => {
+  const team = await startTeam('prod');
+  const card = await crash(team);
+  await team.press('Ada', card, 'Plan recovery');
+  await team.watch(1);
+  expect(listCalls(team.messages).at(-1)).toMatchObject({
+    mentions: ['slack:U2'],
+    summary: expect.stringMatching(/needs approval.*Quorum lost/),
+  });
+  expect(listCalls(await team.watch(18)).map(({ mentions }) => mentions)).toEqual([
+    ['slack:U2'],
+    ['slack:U1'],
+    [ON_CALL],
+  ]);
+});
+
+test('after a handover, the lead is mentioned, and the card and "incident show" have the note', async () => {
+  const team = await startTeam('prod');
+  team.sites.prod.cutPower(['m2']);
+  const [card] = await team.watch();
+  expect(card.actions.find(({ style }) => style === 'primary').label).toBe('Acknowledge');
+  await team.type('Ada', 'ack', card.id);
+  await team.type('Ada', 'note Do NOT remove m2', card.id);
+  await team.type('Ada', 'incident lead <@U3>', card.id);
+  expect((await crash(team, ['m3'])).mentions).toEqual(['slack:U3', ON_CALL]);
+  expect(card.text).toContain('Note from Ada: “Do NOT remove m2”');
+  expect(await team.type('Dan', 'incident show')).toMatchObject([saying(/Still open: .*m2.*Do NOT remove m2/s)]);
+
+  expect((await team.type('Ada', 'incident lead the night shift')).at(0)).toMatchObject(
+    saying(/only if you name them/),
+  );
+});
+
+describe('outside the maintenance window', () => {
+  const CLOSED = { days: ['sat'], from: '01:00', to: '02:00', timezone: 'UTC' };
+  const APPROVALS = { required: 1, allowRequester: false, expiresMs: 900_000, console: true };
+
+  test('an exempt repair runs after its approval, but routine work does not', async () => {
+    const team = await startTeam({ name: 'prod', changeWindow: { ...CLOSED, exemptRepairs: true } });
+    const card = await crash(team, ['m2']);
+    await team.type('Ada', 'restart prod');
+    expect((await team.type('Ben', 'approve'))[0]).toMatchObject(saying(/allowed only on Sat/));
+    await team.type('Ada', 'reject');
+    await team.press('Ada', card, 'Plan recovery');
+    await team.watch(1);
+    expect((await findRun(team)).state).toBe('awaiting-approval');
+    await team.press('Ben', card, 'Approve');
+    await team.watch(2);
+    expect((await findRun(team)).state).toBe('succeeded');
+  });
+
+  test.for([
+    [[], /No one can approve this.*exemptRepairs/s],
+    [['slack:U3'], /closed until Sat.*break-glass approval from.*--break-glass/s],
+  ])('the card says that %j can approve, and has no Approve button', async ([breakGlass, text]) => {
+    const team = await startTeam({ name: 'prod', changeWindow: CLOSED, approvals: { ...APPROVALS, breakGlass } });
+    const card = await crash(team);
+    const from = team.messages.length;
+    await team.press('Ada', card, 'Plan recovery');
+    await team.watch(1);
+    expect(card.text).toMatch(text);
+    expect(listLabels(card)).toEqual(['Reject', 'Details']);
+    expect(team.messages.slice(from).flatMap(({ mentions }) => mentions)).toEqual(breakGlass);
+  });
+});
