@@ -70,6 +70,7 @@ const TITLES_BY_FINDING: Partial<Record<RemediationAction, Partial<Record<Findin
   'fix-access': { 'program-outdated': 'Update lockstep-member on the members' },
   'remove-member': { 'raft-node-left-over': 'Remove the stale raft node' },
   investigate: {
+    'space-low': 'Free up space',
     'ceph-unhealthy': 'Repair Ceph',
     'ovn-degraded': "Repair OVN's databases",
     'source-unreadable': 'Find out why a check gets no answer',

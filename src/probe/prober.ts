@@ -11,8 +11,9 @@ import type { LogMatcher } from '../lxd/parse/log.ts';
 import type { Result } from '../domain/common/result.ts';
 import type { ProbeFrame } from '../lxd/parse/frame.ts';
 import { type ParseContext, parseMember } from '../lxd/parse/member.ts';
-import { buildProbeCall, buildCephHealthCall, LINK_TEST_PREFIX } from '../lxd/probe-calls.ts';
+import { buildProbeCall, buildCephHealthCall, LINK_TEST_PREFIX, POOL_SPACE_PREFIX } from '../lxd/probe-calls.ts';
 import type { Clock, Log } from '../ports/system.ts';
+import { createPoolReadings, type PoolReadings } from './pool-readings.ts';
 import { readFrame, type ReaderDeps } from './read-frame.ts';
 import { parseCephHealth } from '../lxd/parse/services.ts';
 import { selectCephReaders } from '../domain/cluster/services.ts';
@@ -26,6 +27,8 @@ export interface ProberDeps extends ReaderDeps {
   readonly installation?: string;
   /** Defaults to a cache in memory. */
   readonly binaryCache?: BinaryCache;
+  /** Defaults to measuring the pools every few minutes. */
+  readonly poolReadings?: PoolReadings;
   /** Called after each probe with what the members sent. */
   readonly onAnswers?: (cluster: ClusterConfig, answers: readonly MemberAnswer[]) => void;
 }
@@ -96,9 +99,14 @@ function withCephHealth(observation: MemberObservation, frame: ProbeFrame | unde
   return { ...observation, facts: { ...observation.facts, ceph: parseCephHealth(frame.parts) } };
 }
 
+interface ProberMemory {
+  readonly cache: BinaryCache;
+  readonly pools: PoolReadings;
+}
+
 async function probeMember(
   deps: ProberDeps,
-  cache: BinaryCache,
+  { cache, pools }: ProberMemory,
   cluster: ClusterConfig,
   member: Member,
   { timeoutMs = PROBE_TIMEOUT_MS, yields = false, skipsLinkTests = false }: ProbeOptions,
@@ -108,13 +116,15 @@ async function probeMember(
   const buildCall = (nonce: string) => buildProbeCall({ nonce, knownBinaries: [...knownBinaries.keys()] });
   const limits = { timeoutMs, maxOutputBytes: MAX_OUTPUT_BYTES, yields };
   const sentAt = deps.clock.nowMs();
-  const { frame } = await readFrame(deps, cluster, member, buildCall, limits, skipsLinkTests ? '' : LINK_TEST_PREFIX);
+  const wasAsked = pools.isDue(cacheKey, sentAt, { isThorough: !skipsLinkTests });
+  const prefix = (skipsLinkTests ? '' : LINK_TEST_PREFIX) + (wasAsked ? POOL_SPACE_PREFIX : '');
+  const { frame } = await readFrame(deps, cluster, member, buildCall, limits, prefix);
   const answer = { member, sentAt, receivedAt: deps.clock.nowMs(), frame };
   const { releases, patterns, installation } = deps;
   const context = { knownBinaries, releases, patterns, ...(installation !== undefined && { installation }) };
   const { observation, measured } = parseAnswer(answer, context);
   if (measured !== null) cache.set(cacheKey, measured);
-  return { answer, observation };
+  return { answer, observation: pools.complete(cacheKey, observation, { wasAsked }) };
 }
 
 async function addCephHealth(
@@ -130,13 +140,16 @@ async function addCephHealth(
 }
 
 export function createProber(deps: ProberDeps): Prober {
-  const cache = deps.binaryCache ?? new Map<string, MemberBinaries>();
+  const memory = {
+    cache: deps.binaryCache ?? new Map<string, MemberBinaries>(),
+    pools: deps.poolReadings ?? createPoolReadings(),
+  };
   return {
     async probe(cluster: ClusterConfig, options: ProbeOptions = {}): Promise<ClusterObservation> {
       const startedAt = deps.clock.nowMs();
       const probed = await Promise.all(
         cluster.members.map(async (member) => {
-          const { answer, observation } = await probeMember(deps, cache, cluster, member, options);
+          const { answer, observation } = await probeMember(deps, memory, cluster, member, options);
           deps.log.debug('member probed', {
             cluster: cluster.name,
             member: member.name,

@@ -130,6 +130,7 @@ export const FAULT_CORPUS: readonly ClusterObservation[] = [
   TROUBLED,
   STUCK_OPERATION,
   buildObservation(onM2({ facts: { isDiskReadOnly: true } })),
+  buildObservation(onM2({ facts: { disk: { databaseBytes: 1e7, freeBytes: 1e9, totalBytes: 1e11 } } })),
   ...OTHER_FAULTS,
   ...SCENARIOS.map(({ observation }) => observation),
   ...INCIDENTS,

@@ -152,6 +152,12 @@ const READERS: [string, string, Record<string, unknown>, string][] = [
     `{"status":"new","uuid":"${ID}"}`,
   ],
   ['lib/listing.sh', 'fetch_selection /1.0 metadata || cat error', { '1.0': FAILURE }, '"error":"No leader"'],
+  [
+    'probe/pools.sh',
+    'pool_name=fast; print_reported_space',
+    { resources: sync({ inodes: { total: 0, used: 0 }, space: { total: 100, used: 95 } }) },
+    'fast api {"total":100,"used":95}',
+  ],
   ['lib/sql.sh', 'count_rows nodes 1 && echo $row_count', { sql: sql([3]) }, '3'],
   ['lib/dead-member.sh', 'print_raft_addresses', { sql: sql(['raft:m1:8443']) }, 'raft:m1:8443'],
   ['lib/server-info.sh', 'read_name_from "$(cat api)" && echo $server_name', { api: sync(SERVER) }, 'm1'],

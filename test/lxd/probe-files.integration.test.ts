@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, test } from 'vitest';
 import { buildCallScript } from '../../src/lxd/program.ts';
 import {
@@ -10,6 +11,7 @@ import {
 } from '../support/member/member-root.ts';
 import { PROBE_CALL, probe } from '../support/member/probe.ts';
 
+const MEMBER_DIR = fileURLToPath(new URL('../../src/lxd/member/', import.meta.url));
 const roots: FakeMemberRoot[] = [];
 
 function createMember(): FakeMemberRoot {
@@ -344,4 +346,17 @@ describe('the process table', () => {
 
 test('no pattern in the probe has a large bound, which costs GNU grep up to a second', () => {
   expect(buildCallScript(PROBE_CALL).match(/\{\d*,\d{3,}\}/g)).toBeNull();
+});
+
+test.for([
+  ['zfs\0get\0-H\0available,used\0tank\0', ''],
+  ['/usr/sbin/lvs\0--noheadings\0', ''],
+  ['zfs\0send\0tank/c1@backup\0', 'asked'],
+])('while the daemon runs %j, it is %j about a pool', ([command, expected]) => {
+  const root = createMember();
+  root.put('/proc/70/task/71/children', '90 91 ');
+  root.put('/proc/91/cmdline', command);
+  const prelude = `cd '${MEMBER_DIR}'; . core/environment.sh; . probe/pools.sh`;
+  const { stdout } = root.run(`${prelude}; pid=70; has_pending_measurement 2>/dev/null || printf asked`);
+  expect(stdout.toString()).toBe(expected);
 });

@@ -101,7 +101,7 @@ describe('cluster probe', () => {
     const { prober, sent } = setUp(() => exited(SERVING));
     await prober.probe(CLUSTER, { skipsLinkTests: true });
     await prober.probe(CLUSTER);
-    expect([sent[0], sent.at(-1)].map(({ request }) => request.call.args.nonce)).toEqual(['n1', 'links-n1']);
+    expect([sent[0], sent.at(-1)].map(({ request }) => request.call.args.nonce)).toEqual(['pools-n1', 'links-n1']);
   });
 
   test('sends each member its own cached binary keys and reuses the cached facts', async () => {
@@ -109,13 +109,13 @@ describe('cluster probe', () => {
       member === 'm1' ? exited(SERVING) : { kind: 'unreachable', reason: 'no route' },
     );
     const first = await prober.probe(CLUSTER);
-    expect(sent[0]?.request.call).toEqual({ command: 'probe', args: { nonce: 'links-n1' } });
+    expect(sent[0]?.request.call).toEqual({ command: 'probe', args: { nonce: 'links-pools-n1' } });
     const second = await prober.probe(CLUSTER);
     expect(sent.find(({ member }, at) => at > 2 && member === 'm1')?.request.call.args).toEqual({
       nonce: 'links-n1',
       binaries: expect.stringMatching(/^502:\d+:\d+:\d+$/),
     });
-    expect(sent.find(({ member }, at) => at > 2 && member === 'm2')?.request.call.args).toEqual({ nonce: 'links-n1' });
+    expect(sent.find(({ member }, at) => at > 2 && member === 'm2')?.request.call.args).toEqual({ nonce: 'links-pools-n1' });
     expect(requireMember(second.members, 'm1').facts?.binaries).toEqual(
       requireMember(first.members, 'm1').facts?.binaries,
     );

@@ -12,6 +12,7 @@ import { SNAP_HASH } from '../support/engine/staging.ts';
 import { withRunHistory } from '../../src/app/status/run-history.ts';
 import { readMaintenanceFacts, readRaftLog } from './model-readers.ts';
 import { createFailpoints } from '../../src/engine/failpoints.ts';
+import { processPendingApprovals } from '../../src/app/run/pending-approvals.ts';
 import { startWatch } from '../../src/app/watch/start-watch.ts';
 import { REBOOT_REQUIRED_FILE } from '../../src/simulator/model/reboot.ts';
 import { simulate } from './simulation.ts';
@@ -23,7 +24,11 @@ import { advance } from '../../src/simulator/model/advance.ts';
 import { SILENT_LOG } from '../support/system/silent-log.ts';
 import { createMemoryStore } from '../support/sqlite/memory-store.ts';
 import { LXD_STEP_CATALOG } from '../../src/engine/step-catalog.ts';
-import { probeModel, withOverload } from './model-probe.ts';
+import { createContext, probeModel, withOverload } from './model-probe.ts';
+import { sendApiRequest } from '../../src/simulator/tools/api.ts';
+import { readShellConstant } from '../support/member/probe.ts';
+
+const LOCAL_POOLS_BODY = readShellConstant('LOCAL_POOLS_BODY');
 
 const LOST = {
   kind: 'lost',
@@ -49,6 +54,8 @@ function createSite(size: number, hasCeph: boolean) {
     isCut: false,
     isLoaded: false,
     isStaged: false,
+    /** The free GiB of each member's pool of 1,000 GiB. The default is 400. */
+    poolFreeGib: {},
   };
 }
 
@@ -93,6 +100,11 @@ function createMemberPorts(sites, { clock, sleep, advanceTo }) {
   const addHostParts = (site) => (parts, name) => {
     const add = (part, text) => parts.set(part, { code: 0, bytes: Buffer.from(text) });
     const { revision, version } = site.builds.higher;
+    if (parts.has('global')) {
+      const request = { method: 'POST', path: '/internal/sql', body: LOCAL_POOLS_BODY, root: true };
+      add('pools', sendApiRequest(createContext(site.world, site.member(name)), request)()?.body ?? '');
+      add('pool-space', `local stat ${site.poolFreeGib[name] ?? 400} ${2 ** 30} 0 0 1000`);
+    }
     if (site.isStaged)
       add('staged', `revision=${revision}\nversion=${version}\nsha256=${SNAP_HASH}\nbytes=1\nhas-base=yes`);
     if (site.file(name, REBOOT_REQUIRED_FILE) !== null)
@@ -202,6 +214,10 @@ export function startFleet(clusters, { slack, discord, webhook, outbox, onTurn =
     });
     composed.runner.reconcile().catch((error: unknown) => errors.push(error));
     composed.outbox.kick();
+    const remindApprovers = async (): Promise<void> => {
+      while ((await timers.sleep(30_000)) === 'elapsed') await processPendingApprovals(composed.deps);
+    };
+    remindApprovers().catch((error: unknown) => errors.push(error));
     return { ...composed, life, watch: startWatch(composed.deps) };
   }
 

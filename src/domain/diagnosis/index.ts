@@ -28,6 +28,7 @@ import { evaluateChecks } from './ladder.ts';
 import { latentSkewRules } from './versions/latent-skew.ts';
 import { leftoverRules } from './host/leftovers.ts';
 import { lockRules } from './host/lock-files.ts';
+import { spaceRules } from './host/space.ts';
 import { programRules } from './access/member-program.ts';
 import { membershipRules } from './membership/membership.ts';
 import { unfinishedWorkRules } from './membership/unfinished-work.ts';
@@ -79,6 +80,7 @@ const RULES: readonly Rule[] = [
   certificateRules,
   membershipRules,
   unfinishedWorkRules,
+  spaceRules,
   connectivityRules,
   programRules,
   quorumRules,

@@ -493,6 +493,7 @@ const FINDING_TRAITS = {
   'ceph-unhealthy': { check: null, role: 'advisory', startHazard: null, recoverable: false },
   'ovn-degraded': { check: null, role: 'advisory', startHazard: null, recoverable: false },
   'microcloud-skew': { check: null, role: 'advisory', startHazard: null, recoverable: false },
+  'space-low': { check: null, role: 'advisory', startHazard: null, recoverable: false },
   'evacuation-unfinished': { check: null, role: 'advisory', startHazard: null },
   'operation-stuck': { check: null, role: 'advisory', startHazard: null },
   'instance-down': { check: null, role: 'advisory', startHazard: null, recoverable: false },

@@ -76,6 +76,7 @@ const PROBLEM_TRAITS: Readonly<Record<FindingKind, ProblemTraits>> = {
   'patch-left-over': { ...RISK, repairedBy: 'version-change' },
   'refresh-in-progress': RISK,
   'auto-refresh-not-held': { ...RISK, isClusterWide: true },
+  'space-low': { ...RISK, causedBy: null },
   'disk-low': { ...RISK, causedBy: null },
   'disk-read-only': { ...FAULT, causedBy: null },
   'probe-incomplete': { ...FAULT, followsAbsence: true },

@@ -414,6 +414,17 @@ interface HostFindingParams {
     readonly factor: number;
   };
   'disk-read-only': NoParams;
+  /** One file system, with the `pools` on it and some of their `instances`. The names are untrusted member output. */
+  'space-low': {
+    readonly pools: readonly string[];
+    readonly hasDatabase: boolean;
+    readonly freeBytes: number;
+    readonly totalBytes: number;
+    readonly lacksInodes: boolean;
+    readonly isFull: boolean;
+    readonly instances: readonly string[];
+    readonly instanceCount: number;
+  };
   /** `address` is the member's cluster address. Untrusted member output. */
   'address-missing': { readonly of: 'missing' | 'unresolved'; readonly address: string };
   'lxcfs-dead': NoParams;

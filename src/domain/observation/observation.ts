@@ -369,11 +369,28 @@ export interface Leftovers {
   readonly lxdDebug: boolean;
 }
 
-export interface DiskFacts {
+export interface DiskFacts extends Omit<FreeSpace, 'totalBytes'> {
   readonly databaseBytes: number;
+  /** An older member program does not report it. */
+  readonly totalBytes?: number;
+}
+
+export interface FreeSpace {
   readonly freeBytes: number;
+  readonly totalBytes: number;
   /** Absent if the file system has no fixed number of inodes. */
   readonly freeInodes?: number;
+}
+
+/** A local storage pool. The names are untrusted member output. */
+export interface PoolSpace {
+  readonly name: string;
+  readonly driver: string;
+  /** Null if it could not be measured. */
+  readonly space: FreeSpace | null;
+  /** The first few of the member's instances in the pool. */
+  readonly instances: readonly string[];
+  readonly instanceCount: number;
 }
 
 /** Cluster settings from the live database. An unset key is null, which means that LXD's default applies. */
@@ -701,6 +718,8 @@ export interface MemberFacts extends ServiceFacts {
   readonly lacks: readonly string[] | null;
   readonly leftovers: Leftovers | null;
   readonly disk: DiskFacts | null;
+  /** May be from a probe a few minutes ago. Absent if the pools were not listed. */
+  readonly poolSpace?: readonly PoolSpace[];
   /**
    * Whether the file system of the database directory refuses writes, according to its mount options. Absent if they
    * could not be read, and with an older member program.

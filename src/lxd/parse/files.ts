@@ -106,19 +106,28 @@ export function parseFiles(parts: ProbeParts): Parsed<FileFacts> {
   });
 }
 
-/** Parses the database size (`du -sb`) and the file system's free blocks, block size, free inodes and total inodes. */
+/** Parses the database size (`du -sb`) and the free space of its file system. */
 export function parseDisk(parts: ProbeParts): Parsed<DiskFacts> {
   const size = getPartText(parts, 'size');
   const free = getPartText(parts, 'free');
   if (!size.ok) return size;
   if (!free.ok) return free;
   const databaseBytes = parseCount(size.value.trim().split(/\s/)[0]);
-  const [blocks, blockSize, freeInodes, inodes] = free.value.trim().split(/\s+/).map(parseCount);
-  if (databaseBytes === null || typeof blocks !== 'number' || typeof blockSize !== 'number') {
-    return unparsable('size', `${size.value} ${free.value}`);
-  }
-  const hasInodeLimit = typeof freeInodes === 'number' && (inodes ?? 0) > 0;
-  return ok({ databaseBytes, freeBytes: blocks * blockSize, ...(hasInodeLimit ? { freeInodes } : {}) });
+  const space = parseFreeSpace(free.value);
+  return databaseBytes === null || space === null
+    ? unparsable('size', `${size.value} ${free.value}`)
+    : ok({ databaseBytes, ...space });
+}
+
+/** Parses a file system's available blocks, block size, free inodes, total inodes and total blocks. */
+export function parseFreeSpace(text: string): Omit<DiskFacts, 'databaseBytes'> | null {
+  const [blocks, blockSize, freeInodes, inodes, total] = text.trim().split(/\s+/).map(parseCount);
+  if (typeof blocks !== 'number' || typeof blockSize !== 'number') return null;
+  return {
+    freeBytes: blocks * blockSize,
+    ...(typeof freeInodes === 'number' && (inodes ?? 0) > 0 && { freeInodes }),
+    ...(typeof total === 'number' && total > 0 && { totalBytes: total * blockSize }),
+  };
 }
 
 /**

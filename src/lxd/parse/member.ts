@@ -24,6 +24,7 @@ import { parseLogs } from './log-history.ts';
 import type { LogMatcher } from './log.ts';
 import { getPartText, type Parsed, type ProbeParts } from './part.ts';
 import { parseProcesses, parseProcessStatus, type ProcessTable } from './processes.ts';
+import { parsePoolSpace } from './pool-space.ts';
 import { parseProgram } from './program.ts';
 import { parseResources } from './resources.ts';
 import { parseServices } from './services.ts';
@@ -165,8 +166,10 @@ function addOptionalFacts(facts: MemberFacts, parts: ProbeParts, nowMs: number):
   const connectivity = parseConnectivity(parts, facts.raft, facts.clusterAddress);
   const records = parseInstanceRecords(parts, getPackaging(facts).forkedFrom ?? facts.api?.version ?? null);
   const resources = facts.nodes?.source === 'live' ? parseResources(parts, findOwnName(facts)) : null;
+  const poolSpace = parsePoolSpace(parts, findOwnName(facts));
   return {
     ...facts,
+    ...(poolSpace === null ? {} : { poolSpace }),
     ...(unreadParts.length === 0 ? {} : { unreadParts }),
     ...(unitLoad === null ? {} : { unitLoad }),
     ...(notReadyReason === null ? {} : { notReadyReason }),

@@ -41,6 +41,7 @@ const COLUMNS = {
   instances_snapshots: 'instance_id name',
   instances_backups: 'instance_id name',
   storage_pools: 'id name driver state',
+  storage_pools_config: 'storage_pool_id node_id key value',
   storage_volumes: 'id name storage_pool_id node_id type project_id',
   storage_volumes_snapshots: 'storage_volume_id name',
   storage_volumes_backups: 'storage_volume_id name',

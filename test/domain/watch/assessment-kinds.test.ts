@@ -98,6 +98,7 @@ describe('an incident', () => {
       'same-count-different-version',
       'shutdown-unit-inactive',
       'source-unreadable',
+      'space-low',
       'stale-entry',
       'store-closed',
     ]);

@@ -22,12 +22,13 @@ import { CLI, ensureBuilt, ROOT } from '../../support/runner/build.ts';
 import { makeTemporaryDirectory } from '../../support/system/temporary-directory.ts';
 import { runProcess } from './baselines.ts';
 import { formatRatio, measureInTurns, printComparison } from './stats.ts';
+import { createPoolReadings } from '../../../src/probe/pool-readings.ts';
 import { createStatus, startService } from './status-bench.ts';
 
-const MAX_RATIO = 1.1;
+const MAX_RATIO = 1.15;
 const RELEASE_COMMIT = '4da3337f';
-/** At the default interval of 60 s. `status` always tests the links. */
-const PROBES_PER_LINK_TEST = 4;
+/** At the default interval of 60 s, one of this many probes tests the links, and one measures the pools. */
+const CYCLE = 4;
 
 export async function benchProbeCost(rounds: number): Promise<boolean> {
   ensureBuilt();
@@ -59,14 +60,19 @@ async function compareOn(packaging: 'snap' | 'incus', releasedCli: string, round
     const config = await setUpAccess(lab, 'restricted');
     const tested = await startVersion(lab, config, 'this version, with link tests', CLI);
     const released = await startVersion(lab, config, '0.5.0', releasedCli);
-    const plain = { ...tested, ...createPlainProbe(config), name: 'this version, without link tests' };
-    const contestants = [tested, plain, released];
+    const plain = { ...tested, ...createPlainProbe(config, false), name: 'this version, without link tests' };
+    const pools = { ...tested, ...createPlainProbe(config, true), name: 'this version, with the pools' };
+    const contestants = [tested, plain, pools, released];
     const getSeries = await measureInTurns(contestants, rounds, () => readMeanCpuMs(lab)).finally(() => {
       for (const { service } of [tested, released]) service.kill();
     });
-    await Promise.all([plain.close(), ...[tested, released].map(({ service }) => once(service, 'close'))]);
+    await Promise.all([
+      plain.close(),
+      pools.close(),
+      ...[tested, released].map(({ service }) => once(service, 'close')),
+    ]);
     const ms = getSeries(plain).ms.map(
-      (one, round) => (one * (PROBES_PER_LINK_TEST - 1) + getSeries(tested).ms[round]) / PROBES_PER_LINK_TEST,
+      (one, round) => (one * (CYCLE - 2) + getSeries(tested).ms[round] + getSeries(pools).ms[round]) / CYCLE,
     );
     const average = { name: 'this version, on average', ms };
     const title = `CPU time of one probe per member: ${packaging}, restricted access, open connections, ${rounds} rounds`;
@@ -78,10 +84,18 @@ async function compareOn(packaging: 'snap' | 'incus', releasedCli: string, round
 }
 
 /** Only monitoring skips the link tests, so this probe runs in the benchmark's process. */
-function createPlainProbe(config: string) {
+function createPlainProbe(config: string, measuresPools: boolean) {
   const deps = { clock: createClock(), timers: createTimers(), log: SILENT_LOG };
   const transport = createSshTransport(deps);
-  const prober = createProber({ ...deps, transport, ids: createIds(), releases: releaseTable, patterns: logPatterns });
+  const poolReadings = { ...createPoolReadings(), isDue: () => measuresPools };
+  const prober = createProber({
+    ...deps,
+    poolReadings,
+    transport,
+    ids: createIds(),
+    releases: releaseTable,
+    patterns: logPatterns,
+  });
   const cluster = requireCluster(config);
   return { run: () => prober.probe(cluster, { skipsLinkTests: true }), close: () => transport.close() };
 }

@@ -12,9 +12,17 @@ let month;
 beforeAll(async () => void (month = await playMonth()), 900_000);
 
 test('every run succeeds, every incident is resolved, and the platforms reject nothing', () => {
-  expect(month.runs).toEqual(['upgrade succeeded', 'reboot succeeded', 'restart succeeded']);
+  expect(month.runs).toEqual([
+    'upgrade succeeded',
+    'upgrade stale',
+    'reboot stale',
+    'restart succeeded',
+    'upgrade succeeded',
+    'reboot succeeded',
+    'restart succeeded',
+  ]);
   // The cut of the link is an incident on each of the five clusters.
-  expect(month.incidents).toEqual(Array(7).fill('resolved'));
+  expect(month.incidents).toEqual(Array(9).fill('resolved'));
   expect(month.violations).toEqual([]);
 });
 
@@ -25,15 +33,15 @@ describe.for(PLATFORMS)('on %s', (platform) => {
     ({ html }) =>
       html.includes(`class="mention">@${name}`);
 
-  test('the cut and each outage call the person on call once, and each plan its approver', () => {
-    expect(listDays(mentions('Cleo'))).toEqual([17, 22, 27]);
-    expect(listDays(mentions('Ben'))).toEqual([12, 12, 27]);
-    expect(listDays(mentions('Ada'))).toEqual([]);
+  test('each outage calls the person on call until someone reacts, each plan its approver, and a stopped rollout its requester', () => {
+    expect(listDays(mentions('Cleo'))).toEqual([12, 12, 15, 17, 22, 27, 27, 27]);
+    expect(listDays(mentions('Ben'))).toEqual([12, 12, 12, 12, 13, 13, 27]);
+    expect(listDays(mentions('Ada'))).toEqual([12]);
   });
 
   test('a day without news has no message', () => {
-    expect([...new Set(listDays(() => true))]).toEqual([2, 4, 8, 12, 17, 22, 27]);
-    expect(listDays(({ thread }) => thread === null).length).toBeLessThanOrEqual(14);
+    expect([...new Set(listDays(() => true))]).toEqual([2, 4, 8, 12, 13, 15, 17, 22, 27]);
+    expect(listDays(({ thread }) => thread === null).length).toBeLessThanOrEqual(26);
   });
 
   test('shows nobody as an ID', () => {

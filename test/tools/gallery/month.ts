@@ -10,7 +10,7 @@ import { logFromLxd } from '../../../src/simulator/model/world.ts';
 export const MONTH = { id: 'month', title: 'A month with five clusters' };
 const DAYS = 30;
 const CLUSTERS = [
-  { name: 'prod' },
+  { name: 'prod', upgradeAfter: 'staging' },
   { name: 'staging' },
   { name: 'ci' },
   { name: 'edge', size: 4 },
@@ -28,6 +28,21 @@ async function importImages(team: Team, member: string): Promise<void> {
   }
 }
 
+const listProdWork = (at: string) => [
+  `upgrade prod --at "${at}" --reason "monthly update"`,
+  `reboot prod --needed --at "${at}"`,
+];
+
+/** Ada requests all of it, and then Ben approves it. */
+async function schedule(team: Team, lines: readonly string[]): Promise<void> {
+  for (const line of lines) await team.adaTypes(line);
+  for (const { id, plan } of await team.fleet.store.listRuns({ states: ['awaiting-approval'] }))
+    await team.benTypes('approve', {
+      run: id,
+      ...(plan.instancesStopped > 0 && { 'confirm-stop': plan.instancesStopped }),
+    });
+}
+
 const NEWS: Readonly<Record<number, (team: Team) => Promise<unknown>>> = {
   2: (team) => importImages(team, 'm1'),
   async 4(team) {
@@ -42,17 +57,32 @@ const NEWS: Readonly<Record<number, (team: Team) => Promise<unknown>>> = {
     await team.watch(3);
     edge.members.push(m4);
   },
+  // The release crashes on staging, and so does not reach prod.
   async 12(team) {
-    const { prod } = team.fleet.sites;
-    prod.release(prod.builds.higher.revision);
+    const { prod, staging } = team.fleet.sites;
+    for (const site of [prod, staging]) site.release(site.builds.higher.revision);
     for (const member of prod.world.state.members) prod.world.disk(member).write(REBOOT_REQUIRED_FILE, '');
     await team.watch(4);
     await team.adaTypes('status');
-    await team.adaTypes('upgrade prod --at "in 10m" --reason "monthly update"');
+    await schedule(team, ['upgrade staging --at "in 5m"', ...listProdWork('in 15m')]);
+    await team.watch(9);
+    injectFault(staging, staging.member('m1'), 'crash');
+    await team.watch(3);
+    await team.adaPresses('Acknowledge');
+    await team.watch(5);
+    await team.adaPresses('Plan recovery');
     await team.benTypes('approve');
-    await team.adaTypes('reboot prod --needed --at "in 10m"');
-    await team.benTypes('approve', { 'confirm-stop': 6 });
+  },
+  async 13(team) {
+    await schedule(team, listProdWork('in 10m'));
     await team.watch(30);
+  },
+  async 15(team) {
+    const { poolFreeGib } = team.fleet.sites.ci;
+    for (const free of [80, 0, 300]) {
+      poolFreeGib.m2 = free;
+      await team.watch(3);
+    }
   },
   async 17(team) {
     for (const isCut of [true, false]) {
@@ -71,14 +101,16 @@ const NEWS: Readonly<Record<number, (team: Team) => Promise<unknown>>> = {
       act: 'note',
       text: `<@${getPeople('discord').cleo.id}> says that PDU 4 has failed`,
     });
+    await team.adaTypes(`incident lead <@${getPeople('slack').cleo.id}>`);
     repairHost(edge, edge.member('m2'));
     await team.watch(4);
     await team.adaTypes('incident resolve "PDU replaced"');
   },
+  // Everyone sleeps for 80 minutes.
   async 27(team) {
     const { staging } = team.fleet.sites;
-    injectFault(staging, staging.member('m3'), 'crash');
-    await team.watch(3);
+    for (const member of ['m2', 'm3']) injectFault(staging, staging.member(member), 'crash');
+    await team.watch(80);
     await team.adaPresses('Plan recovery');
     await team.benTypes('approve');
   },

@@ -111,7 +111,7 @@ function checkLoggedClockSkew(context: DiagnosisContext): readonly Finding[] {
   });
 }
 
-function lacksInodes({ freeInodes = MIN_FREE_INODES }: DiskFacts): boolean {
+export function lacksInodes({ freeInodes = MIN_FREE_INODES }: Pick<DiskFacts, 'freeInodes'>): boolean {
   return freeInodes < MIN_FREE_INODES;
 }
 
@@ -119,12 +119,18 @@ export function isDiskFull({ facts: { disk } }: ReachableMember): boolean {
   return disk !== null && (disk.freeBytes < DISK_CRITICAL_BYTES || lacksInodes(disk));
 }
 
+function getNeededBytes({ databaseBytes }: DiskFacts): number {
+  return Math.max(DISK_FACTOR * databaseBytes, MIN_FREE_BYTES);
+}
+
+export function isDiskLow({ facts: { disk } }: ReachableMember): boolean {
+  return disk !== null && (disk.freeBytes < getNeededBytes(disk) || lacksInodes(disk));
+}
+
 function checkDiskSpace(context: DiagnosisContext): readonly Finding[] {
   const affected = context.reached.flatMap((node) => {
     const { disk } = node.facts;
-    if (disk === null) return [];
-    const needed = Math.max(DISK_FACTOR * disk.databaseBytes, MIN_FREE_BYTES);
-    return disk.freeBytes < needed || lacksInodes(disk) ? [{ ...node, disk, needed }] : [];
+    return disk !== null && isDiskLow(node) ? [{ ...node, disk, needed: getNeededBytes(disk) }] : [];
   });
   const free = affected.map(({ member, disk }) => ({
     member,

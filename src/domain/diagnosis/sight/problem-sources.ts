@@ -5,6 +5,7 @@
  */
 import { type CheckId, CHECK_IDS } from '../../enums/check-ids.ts';
 import { getResourceKey } from '../host/resources.ts';
+import { DATABASE_SUBJECT, isLow, listFileSystems, toSpaceSubject } from '../host/space.ts';
 import { hasLiveRead } from '../../cluster/freshness.ts';
 import { isUnprivileged } from '../../cluster/host-state.ts';
 import { isOnline, servesDatabase, isReady } from '../../cluster/liveness.ts';
@@ -186,6 +187,21 @@ function readResource(fact: 'pools' | 'networks'): Source {
   };
 }
 
+/** A pool whose file system is still short of space has joined another problem, and so has a database with `disk-low`. */
+function readSpace({ member, subject }: KnownProblem, { probed }: Readings): ProblemEnd | null {
+  const node = probed.get(member ?? '');
+  if (node === undefined) return null;
+  const isSubject = (name: string): boolean => toSpaceSubject(node.member, name) === subject;
+  const own = listFileSystems(node).find(
+    (one) => isSubject(one.subject) || one.pools.some(({ name }) => isSubject(name)),
+  );
+  const { poolSpace } = node.facts;
+  if (own !== undefined) return !isLow(own.space) ? 'cleared' : poolSpace === undefined ? null : 'obsolete';
+  const isDeleted =
+    poolSpace !== undefined && !isSubject(DATABASE_SUBJECT) && !poolSpace.some(({ name }) => isSubject(name));
+  return isDeleted ? 'deleted' : null;
+}
+
 function readStoppedInstance({ kind, member, subject }: KnownProblem, readings: Readings): ProblemEnd | null {
   const { running, placement, interrupted } = readings;
   if (running.has(subject ?? '')) return 'cleared';
@@ -261,6 +277,7 @@ const SOURCES: Readonly<Record<FindingKind, Source>> = {
 
   'clock-skew': acrossMembers(has('clockOffsetMs')),
   'disk-low': onMember(has('disk')),
+  'space-low': readSpace,
   'disk-read-only': onMember(has('isDiskReadOnly')),
   'address-missing': onMember((node) => node.facts.connectivity?.ownAddress === 'present' || hasLiveRead(node)),
   'lxcfs-dead': PROCESSES,

@@ -22,7 +22,7 @@ collect_files() {
     capture_part size 3 du -sb "$DATABASE_DIR"
     # A running daemon renames and removes raft segments. du complains about one that is gone, but prints the total.
     if [ -s "$parts_dir/size.err" ] && ! grep -qv 'No such file' "$parts_dir/size.err"; then add_part size 0; fi
-    capture_unlimited free stat -f -c '%a %S %d %c' "$DATABASE_DIR"
+    capture_unlimited free stat -f -c "$FREE_SPACE_FORMAT" "$DATABASE_DIR"
   fi
   if is_snap && [ -e "$SNAP_DIR/current" ]; then
     capture_unlimited versions print_snap_versions

@@ -88,3 +88,12 @@ UNION ALL SELECT 'operations', name, COALESCE((SELECT GROUP_CONCAT(DISTINCT type
 FROM $MEMBERS_SQL \
 UNION ALL SELECT 'oldest', name, COALESCE((SELECT GROUP_CONCAT(type || ':' || uuid) FROM operations \
 WHERE id IN (SELECT MIN(id) $IN_PROGRESS_SQL GROUP BY type)), '') FROM $MEMBERS_SQL"
+
+# One row for each local pool that can run out of space, as DRIVER/NAME, and one for its instances on each member. Without
+# a thin pool, LVM reserves the whole of each volume, so a full volume group harms no instance.
+LOCAL_POOLS_SQL="SELECT driver || '/' || name AS pool, '' AS member, 0 AS count, '' AS instances FROM storage_pools \
+WHERE state = 1 AND driver IN ('dir', 'btrfs', 'zfs', 'lvm') AND id NOT IN (SELECT storage_pool_id \
+FROM storage_pools_config WHERE key = 'lvm.use_thinpool' AND LOWER(value) NOT IN $TRUE_VALUES_SQL) \
+UNION ALL SELECT pools.name, nodes.name, COUNT(*), SUBSTR(GROUP_CONCAT(volumes.name, '/'), 1, 400) \
+FROM storage_volumes AS volumes JOIN storage_pools AS pools ON pools.id = volumes.storage_pool_id \
+JOIN nodes ON nodes.id = volumes.node_id WHERE volumes.type IN (0, 3) GROUP BY pools.id, nodes.id LIMIT 2000"

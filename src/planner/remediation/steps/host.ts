@@ -12,6 +12,12 @@ import { buildPart, draftManual, draftSymptom, type StepDraft, type StepRules, t
 import { runOn } from '../../../procedures/shared/manual-commands.ts';
 
 export const HOST_STEPS = {
+  // It is no `free-disk-space`, for which other steps wait.
+  'space-low': ({ members, names, says: { pools } }, context) => {
+    if (pools.length === 0) return { ...draftFreeSpace(context, members), action: 'investigate' };
+    const text = `Delete snapshots, images or data that you no longer need on ${names}, or enlarge ${listTruncated(pools.map(formatReported))}`;
+    return draftManual('investigate', members, text);
+  },
   'disk-low': ({ members }, context) => draftFreeSpace(context, members),
   'disk-read-only': ({ members, names }) =>
     draftManual(

@@ -10,6 +10,13 @@ REBOOTED=$((128 + $(kill -l HUP)))
 
 # Without redirect_dir, snapd cannot rename its directories and undoes every refresh.
 mount -t overlay -o "lowerdir=$layers,upperdir=$dir/upper,workdir=$dir/work,redirect_dir=on" disk "$dir/root"
+# The disk is this machine's, so it reports its free space as its size. Otherwise a test could get a warning about it.
+cat > "$dir/root/usr/local/bin/stat" << 'EOF'
+#!/bin/sh
+case "$1 $3" in '-f '*'%c %b') [ "$(/usr/bin/stat -f -c %T "$4")" != overlayfs ] || set -- -f -c "${3%b}a" "$4" ;; esac
+exec /usr/bin/stat "$@"
+EOF
+chmod +x "$dir/root/usr/local/bin/stat"
 ip link set lo up
 while :; do
   ip link set eth0 up 2> /dev/null || true

@@ -1,0 +1,44 @@
+/** A storage pool that fills up. */
+import { expect, test } from 'vitest';
+import { injectFault } from '../../tools/explorer/hosts.ts';
+import { listCalls, saying, startTeam } from './team.ts';
+
+test('is a warning that can be accepted, then an incident that names its instances, and then over', async () => {
+  const team = await startTeam('prod');
+  const { poolFreeGib } = team.sites.prod;
+  poolFreeGib.m2 = 90;
+  const [warning] = await team.watch();
+  expect(warning).toMatchObject(
+    saying(/running out on m2 for storage pool local \(90 GiB of 1000 GiB free.*Now: Free up/s, { mentions: [] }),
+  );
+  await team.press('Ada', warning, 'Accept warning', 'a disk is ordered');
+  poolFreeGib.m2 = 60;
+  expect(await team.watch()).toEqual([]);
+  poolFreeGib.m2 = 0;
+  expect(listCalls(await team.watch())).toMatchObject([
+    saying(/local is full on m2, so (web2 and db2|db2 and web2) cannot write/),
+  ]);
+  poolFreeGib.m2 = 300;
+  await team.watch(4);
+  expect(await team.listIncidents()).toMatchObject([{ state: 'resolved' }]);
+});
+
+test.for([90, 0])(
+  'with %i GiB free, it blocks no repair, and is not over while the daemon cannot be asked',
+  async (free) => {
+    const team = await startTeam('prod');
+    const { prod } = team.sites;
+    prod.poolFreeGib.m2 = free;
+    await team.watch();
+    injectFault(prod, prod.member('m2'), 'crash');
+    await team.watch();
+    await team.type('Ada', 'recover prod');
+    await team.type('Ben', 'approve');
+    await team.watch();
+    expect(await team.store.listRuns({})).toMatchObject([{ strategy: 'restart', state: 'succeeded' }]);
+    const entries = await team.store.listTimeline({ cluster: 'prod' });
+    expect(entries.filter(({ finding, kind }) => finding === 'space-low' && kind.startsWith('finding-'))).toHaveLength(
+      1,
+    );
+  },
+);
