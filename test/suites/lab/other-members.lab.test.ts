@@ -10,6 +10,7 @@ import { setUpAccess } from '../../support/lab/access.ts';
 import { expectClusterRecovered } from '../../support/lab/assertions.ts';
 import { cleanUpTest, newDirectory, readWorkloadPids } from '../../support/lab/cluster.ts';
 import { formatConsoleResult, getRunCardJson, requireLastData, runConsole } from '../../support/lab/console.ts';
+import { readLeader } from '../../support/lab/silent-leader.ts';
 import { PREVIOUS_PROGRAM } from '../../support/member/previous-program.ts';
 import { type Lab, startLab } from '../../tools/lab/lab.ts';
 import { REVISIONS } from '../../tools/lab/machines.ts';
@@ -55,24 +56,32 @@ test.for([[['m1', 'm2', 'm3']], [['m2']]])('the recovery works with the previous
 });
 
 const DISK_FAULTS = {
-  full: { code: 'disk-low', error: /No space left on device/, inject: () => lab.fillDisk('m2', 0) },
+  full: { code: 'disk-low', error: /No space left on device/, inject: (member: string) => lab.fillDisk(member, 0) },
   'read-only': {
     code: 'disk-read-only',
     error: /Read-only file system/,
     // A file system with open files cannot be remounted, but a new mount on top of it has none.
-    inject: () => lab.must('m2', 'mount --bind /var/snap /var/snap && mount -o remount,bind,ro /var/snap'),
+    inject: (member: string) =>
+      lab.must(member, 'mount --bind /var/snap /var/snap && mount -o remount,bind,ro /var/snap'),
   },
 };
 
-test.for(Object.keys(DISK_FAULTS))("m1 is repaired while m2's disk is %s", async (name) => {
-  const { code, error, inject } = DISK_FAULTS[name];
-  const type = await begin('healthy');
+/** Returns the roles of the two members that remain. */
+async function stopDaemonOnM1(): Promise<{ leader: string; follower: string }> {
   await lab.must('m1', 'kill -TERM "$(cat /var/snap/lxd/common/lxd.pid)"');
   await lab.waitUntil(
     'LXD has stopped on m1',
     async () => (await lab.sh('m1', 'systemctl is-active snap.lxd.daemon.service')).code !== 0,
   );
-  await inject();
+  const leader = await readLeader(lab);
+  return { leader, follower: leader === 'm2' ? 'm3' : 'm2' };
+}
+
+test.for(Object.keys(DISK_FAULTS))("m1 is repaired while a follower's disk is %s", async (name) => {
+  const { code, error, inject } = DISK_FAULTS[name];
+  const type = await begin('healthy');
+  const { follower } = await stopDaemonOnM1();
+  await inject(follower);
   const pids = await readWorkloadPids(lab);
   try {
     expect(requireLastData(await type('unhold lab'), 'refusal').reasons.map((reason) => reason.code)).toContain(code);
@@ -82,6 +91,20 @@ test.for(Object.keys(DISK_FAULTS))("m1 is repaired while m2's disk is %s", async
     await lab.must('m1', `lxd waitready --timeout 5 && test ! -e ${LOCK_FILE}`);
     expect(await readWorkloadPids(lab)).toEqual(pids);
   } finally {
-    if (name === 'read-only') await lab.must('m2', 'umount -l /var/snap');
+    if (name === 'read-only') await lab.must(follower, 'umount -l /var/snap');
   }
+});
+
+// A leader writes its local database before each round of heartbeats, and skips the round if that fails.
+test("with the leader's disk full, m1 is started, and the run succeeds once there is space", async () => {
+  const type = await begin('healthy');
+  const { leader } = await stopDaemonOnM1();
+  await lab.fillDisk(leader, 0);
+  const paused = await type('restart lab m1', '/as bob', 'approve');
+  expect(getRunCardJson(paused)).toContain(`leader ${leader} sends no heartbeats`);
+  await lab.must('m1', 'lxd waitready --timeout 5');
+  const { remediation } = requireLastData(await type('status lab'), 'status');
+  expect(remediation.filter(({ ready }) => ready)).toMatchObject([{ action: 'free-disk-space', members: [leader] }]);
+  await lab.must(leader, 'rm /var/snap/filler');
+  expectSucceeded(await type('resume retry'));
 });

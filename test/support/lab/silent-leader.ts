@@ -5,7 +5,7 @@ import { DATABASE } from '../../tools/lab/machines.ts';
 import { allDaemonsReady, waitForHeartbeats } from '../../tools/lab/state.ts';
 import { type ConsoleOptions, type ConsoleResult, getRunCardJson, requireLastData, runConsole } from './console.ts';
 
-function readLeader(lab: Lab): Promise<string> {
+export function readLeader(lab: Lab): Promise<string> {
   return lab.must(`m${lab.members.length}`, 'lxc cluster list -f csv | grep database-leader | cut -d, -f1');
 }
 
