@@ -197,9 +197,10 @@ export function withLockstepCommand(text: string, { lockstep }: Advice, render: 
   return richText`${lead}Only if ${listTruncated(members)} ${inflect(members.length, 'is', 'are')} gone for good: ${command}`;
 }
 
-/** Formats the order of the required steps as one sentence. */
-export function formatStepOrder(steps: readonly RemediationStep[], pkg: Packaging): string {
+/** Formats the order of the required steps as one sentence. Returns null unless there are several to order. */
+export function formatStepOrder(steps: readonly RemediationStep[], pkg: Packaging): string | null {
   const titles = [...new Set(steps.map((step) => lowercaseFirst(formatStepTitle(step, pkg))))];
+  if (titles.length < 2) return null;
   return `Do this in order: ${titles.map((title, index) => `(${index + 1}) ${title}`).join(', ')}.`;
 }
 

@@ -66,10 +66,11 @@ function formatAlertParts(
       action,
     };
   }
+  const order = formatStepOrder(steps ?? [], pkg);
   const first = stuck === null || kind !== 'upgrade-waiting' ? '' : `${formatStalledUpgrade(stuck)}. `;
   return {
     title: `${first}${formatFindingTitle(finding, pkg)}.${isWorse ? ' This has become worse.' : flapping}`,
-    order: steps === undefined ? '' : `${formatStepOrder(steps, pkg)} `,
+    order: order === null ? '' : `${order} `,
     cause: formatFindingCause(finding, pkg),
     action: richTextToString(formatAdvice(next, pkg)),
   };
@@ -213,6 +214,18 @@ export function formatPauseReminder(cluster: string, run: Run, pausedMs: number)
   return `${cluster}: ${name} has been paused for ${minutes}. What it has changed stays so, and no other run can start until it is resumed or aborted. See why it paused: runs ${run.id}`;
 }
 
-export function formatAlertReminder({ cluster, id, severity, title }: Incident, waitingMs: number): string {
-  return `${cluster}: the ${severity} incident has not been acknowledged for ${formatMinutes(waitingMs)}. ${title}. To stop these reminders: incident ack ${id}`;
+export function formatAlertReminder(
+  { id, severity }: Incident,
+  waiting: readonly Incident[],
+  titles: readonly string[],
+  waitingMs: number,
+): string {
+  const clusters = listTruncated(waiting.map(({ cluster }) => cluster));
+  return joinSentences(
+    `${clusters}: the ${severity} incident has not been acknowledged for ${formatMinutes(waitingMs)}.`,
+    ...[...new Set(titles)].slice(0, MAX_REMINDER_TITLES).map((title) => `${title}.`),
+    waiting.length === 1 ? `To stop these reminders: incident ack ${id}` : null,
+  );
 }
+
+const MAX_REMINDER_TITLES = 2;

@@ -1,4 +1,5 @@
 /** Tells the repair of an outage from routine work, for `changeWindow.exemptRepairs`. */
+import { canonicalJson } from '../domain/common/canonical-json.ts';
 import type { Triage } from '../domain/diagnosis/types.ts';
 import { isRecovery } from '../domain/enums/strategy-names.ts';
 import { findLastCommand, findRequest, type RemediationStep } from '../domain/finding/remediation-step.ts';
@@ -21,5 +22,6 @@ function performsStep({ strategy, operation }: Plan, step: RemediationStep): boo
   if (operation === undefined) return isRecovery(strategy) ? isRecovery(request.name) : request.name === strategy;
   // A request without names is for all members.
   const isWithin = operation.members.length > 0 && operation.members.every((name) => request.members.includes(name));
-  return request.name === operation.name && (request.members.length === 0 || isWithin);
+  const hasSameOptions = canonicalJson(request.options) === canonicalJson(operation.options);
+  return request.name === operation.name && hasSameOptions && (request.members.length === 0 || isWithin);
 }

@@ -77,6 +77,10 @@ export function formatTimeError(error: TimeError): string {
       return error.offset === null
         ? `is a time range, but one time is needed, such as ${error.start}`
         : `could be a time range, or one time with a UTC offset: use ${error.start}, or ${error.start} ${error.offset}`;
+    case 'duration-or-time':
+      return `could be a duration or a time of day: use ${error.hours}h${error.minutes}m or ${String(error.hours).padStart(2, '0')}:${error.minutes}`;
+    case 'which-midnight':
+      return 'could be the start or the end of that day: use 00:00 or 23:59';
     case 'minutes-or-months':
       return `could be minutes or months: use ${error.count}min or ${error.count * 30}d`;
     case 'two-days':

@@ -115,7 +115,9 @@ describe('cluster probe', () => {
       nonce: 'links-n1',
       binaries: expect.stringMatching(/^502:\d+:\d+:\d+$/),
     });
-    expect(sent.find(({ member }, at) => at > 2 && member === 'm2')?.request.call.args).toEqual({ nonce: 'links-pools-n1' });
+    expect(sent.find(({ member }, at) => at > 2 && member === 'm2')?.request.call.args).toEqual({
+      nonce: 'links-pools-n1',
+    });
     expect(requireMember(second.members, 'm1').facts?.binaries).toEqual(
       requireMember(first.members, 'm1').facts?.binaries,
     );

@@ -1,14 +1,13 @@
 /** Keeps a mistyped cluster name at the start of free text from becoming the reason for a change to another cluster. */
 import { editDistance } from '../../domain/common/edit-distance.ts';
 import type { Problem } from '../../domain/common/problem.ts';
+import { unprefixedCommand } from '../../domain/common/rich-text.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import {
   formatMistypedClusterHint,
   formatSplitCluster,
   formatUnknownCluster,
 } from '../../messages/answers/parse-errors.ts';
-import type { ParsedLine } from './assign-arguments.ts';
-import { isReadOnlyCommand } from './command-definition.ts';
 import { appendFreeText } from './free-text.ts';
 import { getTextAfterName, isLeadingLabel, matchName, stripFillerWords, trimPunctuation } from './match-name.ts';
 
@@ -50,26 +49,25 @@ export function findMistypedCluster(
   };
 }
 
-/** Refuses a change whose first name could also be the start of another cluster's, as in `reject prod eu not now`. */
+/** Refuses a line whose first name could also be the start of another cluster's, as in `reject prod eu not now`. */
 export function findSplitCluster(
   words: readonly string[],
-  { command, values }: ParsedLine,
   clusters: readonly string[],
+  { mayBeText }: { readonly mayBeText: boolean },
 ): Problem | null {
   const at = words.findIndex((word) => clusters.includes(word.toLowerCase()));
   const [first, second] = at === -1 ? [] : words.slice(at);
   if (first === undefined || second === undefined || OPENING_QUOTE.test(second)) return null;
   const joined = `${first}${trimPunctuation(second)}`.toLowerCase();
   const meant = clusters.find((name) => name !== first.toLowerCase() && name.replaceAll(/[-_.]/g, '') === joined);
-  if (meant === undefined || isReadOnlyCommand(command, values)) return null;
+  if (meant === undefined) return null;
+  const corrected = words.toSpliced(at, 2, meant).join(' ');
   return {
     code: 'unknown-cluster',
     text: formatSplitCluster(`${first} ${second}`, meant, first),
-    next: formatMistypedClusterHint(
-      words.toSpliced(at, 2, meant).join(' '),
-      first,
-      words.with(at, `${first}:`).join(' '),
-    ),
+    next: mayBeText
+      ? formatMistypedClusterHint(corrected, first, words.with(at, `${first}:`).join(' '))
+      : unprefixedCommand(corrected),
   };
 }
 

@@ -108,12 +108,16 @@ function parseCommandName(text: string, commands: readonly string[]): Result<Val
 /** The `run` value that stands for the newest run. */
 export const LAST_RUN = 'last';
 
-function parseRun(text: string, others: readonly string[], { clusters }: Vocabulary): Result<Value, Problem> {
-  const cluster = others.includes('cluster') ? matchName(clusters, text) : null;
+function parseRun(text: string, others: readonly string[], vocabulary: Vocabulary): Result<Value, Problem> {
+  const clusters = others.includes('cluster') ? vocabulary.clusters : [];
+  const cluster = matchName(clusters, text);
   if (cluster?.consumed === text.length) return ok(cluster.name);
-  return others.includes('last') && /^(?:last|latest)$/i.test(trimPunctuation(text))
-    ? ok(LAST_RUN)
-    : parseId('run', text);
+  if (others.includes('last') && /^(?:last|latest)$/i.test(trimPunctuation(text))) return ok(LAST_RUN);
+  const id = parseId('run', text);
+  const meant = id.ok ? null : suggest(trimPunctuation(text), clusters);
+  return meant === null
+    ? id
+    : err({ ...badArgument(formatInvalidId('run', text)), text: formatUnknownCluster(text, meant, clusters) });
 }
 
 const RISK = '(?:stable|candidate|beta|edge)';

@@ -78,9 +78,12 @@ export function parseLine(
   const typed = parseCommand(text, commands, vocabulary);
   // Another reading would drop the stray comma, and suggest the command for all members.
   if (typed?.ok === false && typed.error.code === 'empty') return typed;
-  if (typed?.ok !== true) return interpretLine(words, typed?.error ?? null, commands, vocabulary);
-  const split = findSplitCluster(words, typed.value, clusters);
+  const command = splitCommand(tokens.value, commands)?.command;
+  const isChange = command !== undefined && !isReadOnlyCommand(command, typed?.ok === true ? typed.value.values : {});
+  const mayBeText = typed?.ok === true && command?.isDecision !== undefined;
+  const split = isChange ? findSplitCluster(words, clusters, { mayBeText }) : null;
   if (split !== null) return err(split);
+  if (typed?.ok !== true) return interpretLine(words, typed?.error ?? null, commands, vocabulary);
   const problem =
     validateLine(typed.value, { ...vocabulary, line: text }) ?? findQuestion(text, typed.value, vocabulary);
   if (problem === null) return typed;
@@ -101,7 +104,9 @@ function interpretLine(
   commands: readonly Command[],
   vocabulary: Vocabulary,
 ): ParseResult {
-  const topics = listTopicLines(words, commands, vocabulary).flatMap((line) =>
+  // A mistyped decision that is answered with a list of runs would look as if it had been taken.
+  const isDecision = findCommand(commands, words[0]?.toLowerCase() ?? '')?.isDecision?.({}) === true;
+  const topics = (isDecision ? [] : listTopicLines(words, commands, vocabulary)).flatMap((line) =>
     listVariants(line.split(' '), commands, vocabulary),
   );
   const errors: Problem[] = [];

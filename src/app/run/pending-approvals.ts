@@ -1,9 +1,10 @@
 /**
  * Handles pending approval requests: posts one reminder halfway to the deadline, and a notice when the request expires.
  */
+import type { ClusterName } from '../../domain/common/ids.ts';
 import type { Run } from '../../domain/run/run.ts';
-import { isByLockstep } from '../../domain/timeline/timeline.ts';
-import { formatRunEvents } from '../../messages/runs/run.ts';
+import { buildOwnEntry, isByLockstep } from '../../domain/timeline/timeline.ts';
+import { formatRepairWithdrawn, formatRunEvents } from '../../messages/runs/run.ts';
 import type { AppDeps } from '../context/deps.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
 
@@ -13,6 +14,21 @@ type Deps = Pick<AppDeps, 'store' | 'clock' | 'outbox'>;
 export async function expirePlans(deps: Deps): Promise<void> {
   const expired = await deps.store.expireRuns(deps.clock.nowMs());
   if (expired.length > 0) deps.outbox.kick();
+}
+
+/** Ends a repair that still awaits approval when its outage is over, so that no approver is called for it. */
+export async function withdrawRepairPlan({ store, clock }: Omit<Deps, 'outbox'>, cluster: ClusterName): Promise<void> {
+  const run = await store.findActiveRun(cluster);
+  if (run?.state !== 'awaiting-approval' || run.plan.isRepair !== true) return;
+  const at = clock.nowMs();
+  const explanation = [
+    { code: 'text', text: formatRepairWithdrawn() },
+    { code: 'look', cluster },
+  ] as const;
+  const events = [{ code: 'stands', run: run.id, as: 'stale' }, ...explanation] as const;
+  const entry = buildOwnEntry(cluster, 'run-stale', at, formatRunEvents(events, getPackaging(run.plan)));
+  const entries = [{ ...entry, run: run.id, incident: run.incident, says: events }];
+  await store.changeState({ run: run.id, from: [run.state], to: 'stale', at, explanation, entries });
 }
 
 export async function processPendingApprovals(deps: Deps): Promise<void> {

@@ -25,6 +25,7 @@ import { buildClusterRefusal } from '../context/role-checks.ts';
 import { type OperationValues, planRequestedOperation, requestOperation } from './operation.ts';
 import { findRecommendation } from './recommendation.ts';
 import { checkBeforeProbe, type PlanOptions, requestPlan } from './request-plan.ts';
+import { repeatStartTime } from './start-time.ts';
 import { findRollbackTarget } from './rollback-target.ts';
 import { formatRefusedCommandTitle } from '../../messages/answers/refusal-titles.ts';
 import { loadIncidentDetails } from '../incident/incidents.ts';
@@ -58,7 +59,7 @@ export const DEFAULT_RECOVER_REQUEST: RecoverRequest = {
 /** Plans again from a run's original request. If the run used the recommended strategy, the planner chooses again. */
 export async function recoverAgain(ctx: CommandContext, { id, cluster, strategy, plan, reason }: Run): Promise<void> {
   if (plan.operation !== undefined) {
-    const values = { at: null, reason, 'dry-run': false };
+    const values = { at: repeatStartTime(plan), reason, 'dry-run': false };
     return requestOperation(ctx, requireCluster(ctx.deps, cluster), plan.operation, values);
   }
   const { recommended } = await findRecommendation(ctx.deps.store, id);
@@ -69,7 +70,7 @@ export async function recoverAgain(ctx: CommandContext, { id, cluster, strategy,
     of,
     to,
     instances: plan.instancesPolicy,
-    at: null,
+    at: repeatStartTime(plan),
     reason,
     dryRun: false,
     takeOver: plan.takesOver !== undefined,

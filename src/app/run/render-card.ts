@@ -12,7 +12,7 @@ import { planData, planMessage, type PlanView } from '../../chat/views/plan.ts';
 import { runData, runMessage } from '../../chat/views/run.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { Platform } from '../../domain/common/person.ts';
-import { listOpenProblems, type IncidentRecord } from '../../domain/incident/incident-record.ts';
+import { listOpenProblems, selectProblems } from '../../domain/incident/incident-record.ts';
 import type { Incident } from '../../domain/incident/incident.ts';
 import { requiresBreakGlass } from '../../domain/plan/plan.ts';
 import { findClosedWindow, getApprovalTerms, listRemainingApprovers } from '../../domain/policy/policy.ts';
@@ -31,8 +31,7 @@ import { findRecommendation } from './recommendation.ts';
 import { renderEntry, type RenderDeps } from './render-entry.ts';
 import { buildRunActions } from './run-actions.ts';
 import { findDaemonBackTime } from '../../domain/run/steps.ts';
-import { toProblemKey } from '../../domain/observation/known-problems.ts';
-import { listProblems, type OpenProblem, type ProblemRecord } from '../../domain/problems/record.ts';
+import { listProblems } from '../../domain/problems/record.ts';
 import { isOnlyLossOfSight } from '../../domain/problems/sightings.ts';
 import { summarizeImpact } from '../../domain/problems/instances.ts';
 import { loadRecord } from '../problems/stored-record.ts';
@@ -181,14 +180,6 @@ async function loadIncidentView(deps: RenderDeps, incident: Incident, platform: 
     now: deps.clock.nowMs(),
     actions: isRepeated ? [] : actions,
   };
-}
-
-/** Lists the incident's open problems or, if it has none, those of the cluster that nobody has dismissed. */
-function selectProblems(owned: IncidentRecord, record: ProblemRecord): readonly OpenProblem[] {
-  const keys = new Set(listOpenProblems(owned).map(toProblemKey));
-  const open = listProblems(record);
-  const own = open.filter((problem) => keys.has(toProblemKey(problem)));
-  return own.length > 0 ? own : open.filter((problem) => !(toProblemKey(problem) in owned.dismissed));
 }
 
 /** Returns null unless the run's card has an Approve button. */

@@ -16,6 +16,8 @@ import {
 } from '../button-tokens/command-button.ts';
 import { canChange, findCluster } from '../context/cluster-lookup.ts';
 import type { AppDeps } from '../context/deps.ts';
+import { buildIncidentActions } from '../incident/incident-actions.ts';
+import { findOngoingOutage } from '../problems/stored-outages.ts';
 import { loadIncidentRecord } from '../problems/stored-incident-record.ts';
 import { loadReportSubject, loadRuns, MAX_FILE_ENTRIES, renderExportFile } from '../incident/timeline-export.ts';
 import { loadPackaging } from '../status/run-history.ts';
@@ -30,7 +32,10 @@ export async function renderEntry(
 ): Promise<RenderedMessage> {
   const pkg = await loadPackaging(deps.store, entry.cluster);
   const run = (entry.run === null ? null : await deps.store.findRun(entry.run)) ?? undefined;
-  const view = { entry, run, impact: await loadImpact(deps, entry), actions: buildActions(deps, entry, platform) };
+  const actions = isAlertReminder(entry)
+    ? await loadReminderActions(deps, entry, platform)
+    : buildActions(deps, entry, platform);
+  const view = { entry, run, impact: await loadImpact(deps, entry), actions };
   const files = entry.kind === 'incident-resolved' ? await renderReportFiles(deps, entry) : [];
   return {
     message:
@@ -66,6 +71,27 @@ async function renderReportFiles(deps: RenderDeps, entry: TimelineEntry): Promis
   return file.ok ? [file.value] : [];
 }
 
+function isAlertReminder({ says }: TimelineEntry): boolean {
+  return says?.[0]?.code === 'reminder';
+}
+
+/** In a shared outage, Acknowledge is that of the card that stands for all its clusters. */
+async function loadReminderActions(
+  deps: RenderDeps,
+  { cluster, incident }: TimelineEntry,
+  platform: Platform,
+): Promise<readonly Action[]> {
+  if (platform === 'console' || cluster === null) return [];
+  const { store, tokenKey } = deps;
+  const shown = findCluster(deps, (await findOngoingOutage(store, cluster))?.lead ?? '');
+  const lead = shown === undefined ? null : await store.findOpenIncident(shown.name);
+  const acknowledge =
+    lead?.state === 'open'
+      ? buildIncidentActions(tokenKey, lead, { highlightsAcknowledge: true }).filter(({ style }) => style === 'primary')
+      : buildCommandActions(tokenKey, [{ label: 'Acknowledge', line: `incident ack ${incident}`, style: 'primary' }]);
+  return [...acknowledge, ...buildCommandActions(tokenKey, [{ label: 'Status', line: `status ${cluster}` }])];
+}
+
 /** An alert offers its explanation, and an available update its plan, unless the cluster is read-only. */
 function buildActions(deps: RenderDeps, { cluster, says = [] }: TimelineEntry, platform: Platform): readonly Action[] {
   const [payload] = says;
@@ -73,11 +99,6 @@ function buildActions(deps: RenderDeps, { cluster, says = [] }: TimelineEntry, p
   // In a console, the numbers belong to the last card with buttons, which must stay the incident's.
   if (payload?.code === 'trouble' && platform !== 'console')
     return buildCommandActions(deps.tokenKey, [{ label: 'Explain', line: `explain ${cluster}` }]);
-  if (payload?.code === 'reminder' && platform !== 'console')
-    return buildCommandActions(deps.tokenKey, [
-      { label: 'Acknowledge', line: payload.advises ?? '', style: 'primary' },
-      { label: 'Status', line: `status ${cluster}` },
-    ]);
   if (payload?.code === 'warning' && platform !== 'console') {
     const explain = `explain ${cluster}`;
     const lines = payload.card === undefined ? [] : [...new Set([payload.card.command, explain])];
@@ -99,11 +120,16 @@ function buildActions(deps: RenderDeps, { cluster, says = [] }: TimelineEntry, p
  */
 async function loadMentions(deps: RenderDeps, entry: TimelineEntry, run: Run | undefined): Promise<readonly string[]> {
   const cluster = entry.cluster === null ? undefined : findCluster(deps, entry.cluster);
-  if (entry.kind === 'incident-worsened' || entry.kind === 'incident-reopened' || entry.says?.[0]?.code === 'reminder')
+  if (isAlertReminder(entry))
+    return loadIncidentMentions(deps, (await findOngoingOutage(deps.store, entry.cluster))?.lead ?? entry.cluster);
+  if (entry.kind === 'incident-worsened' || entry.kind === 'incident-reopened')
     return loadIncidentMentions(deps, entry.cluster);
   if (entry.says?.some((payload) => 'mentions' in payload) === true) return loadIncidentMentions(deps, entry.cluster);
   // Nobody is watching when a scheduled run fails to start. A reboot that ends with its upgrade is no further news.
   const isSequel = entry.says?.some(({ code }) => code === 'upgrade-not-done') === true;
+  // A rollout that is held back has left the cluster as it was, so it needs nobody on call.
+  if (entry.says?.some(({ code }) => code === 'rollout-held') === true && isChatPrincipal(run?.requestedBy ?? ''))
+    return [run?.requestedBy ?? ''];
   if (entry.kind === 'run-stale' && run?.plan.startsAt !== undefined && !isSequel)
     return limitMentions([...getIncidentMentions(cluster), run.requestedBy].filter(isChatPrincipal));
   if (entry.kind === 'expired' && run !== undefined) return [run.requestedBy].filter(isChatPrincipal);

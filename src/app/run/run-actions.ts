@@ -68,7 +68,8 @@ function listButtons(run: Run): readonly RunButton[] {
   if (run.state === 'approved' || run.state === 'running') {
     return run.abortRequestedBy === null ? [abortButton(run)] : [];
   }
-  if (isReplanRefused(run)) return [];
+  // Scheduled work whose time has passed needs a new time, which only a command can give.
+  if (isReplanRefused(run) || (run.endedAt ?? 0) >= (run.plan.startsAt ?? Infinity)) return [];
   // A plan that gives members up is made only on a typed request.
   if (REPLANNABLE_STATES.has(run.state)) return declaresDead(run.strategy) ? [] : [planAgainButton(run)];
   if (run.state !== 'paused') return [];

@@ -2,12 +2,14 @@
 import { err, ok, type Result } from '../../domain/common/result.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { parseTimeOrDuration } from '../../domain/time/parse-time.ts';
+import type { Plan } from '../../domain/plan/plan.ts';
 import { findNextOpening } from '../../domain/policy/change-window.ts';
 import { checkChangeWindow } from '../../domain/policy/policy.ts';
 import { DAY_MS } from '../../domain/time/units.ts';
 import type { RenderedMessage } from '../../ports/chat.ts';
 import { formatRefusedActionTitle } from '../../messages/answers/refusal-titles.ts';
 import { formatStartTimeHint, type StartTimeError, formatStartTimeError } from '../../messages/answers/start-time.ts';
+import { formatScheduledTime } from '../../text/time.ts';
 import { renderProblem, renderRefusal } from '../context/error-replies.ts';
 import { buildClusterRefusal } from '../context/role-checks.ts';
 
@@ -43,6 +45,11 @@ export function resolveStartTime({ cluster, at, now }: StartTimeRequest): Result
   const text = formatStartTimeError({ of: 'outside', at: timestamp.value, window: violation.says });
   const refusal = buildClusterRefusal(cluster, [{ code: violation.code, text }], formatStartTimeHint(true));
   return err(renderRefusal(formatRefusedActionTitle('plan', cluster.name), refusal));
+}
+
+/** Returns the `--at` value with which a plan keeps its start time when it is made again. */
+export function repeatStartTime({ startsAt }: Pick<Plan, 'startsAt'>): string | null {
+  return startsAt === undefined ? null : formatScheduledTime(startsAt);
 }
 
 function resolveWindowStart(

@@ -40,7 +40,7 @@ import { buildClusterRefusal, findRoleRefusal } from '../context/role-checks.ts'
 import { buildUserEntry } from '../context/user-entry.ts';
 import { quoteIfNeeded } from '../parser/command-definition.ts';
 import { submitForApproval } from '../run/draft.ts';
-import { resolveStartTime } from '../run/start-time.ts';
+import { repeatStartTime, resolveStartTime } from '../run/start-time.ts';
 import { checkBeforeProbe } from '../run/request-plan.ts';
 import { saveStagingCard, retainStagedFiles, cleanUpStagedFiles, whileStaging } from '../staged-snaps/cleanup.ts';
 import { inspectCluster, type ClusterInspection } from '../status/inspect-cluster.ts';
@@ -148,12 +148,15 @@ export async function previewUpgrade(
     ...(startsAt.value === null ? [] : [`--at "${formatScheduledTime(startsAt.value)}"`]),
     ...(reason === null ? [] : [`--reason ${quoteIfNeeded(reason)}`]),
   ].join(' ');
-  await inspection.answer({ message: previewMessage(data, direction, formatTarget(target, pkg), line, pkg), data });
+  await inspection.answer({
+    message: previewMessage(data, { direction, what: formatTarget(target, pkg), line, startsAt: startsAt.value }, pkg),
+    data,
+  });
 }
 
-/** Repeats a run's original upgrade request, without its start time, which may have passed. */
+/** Repeats a run's original upgrade request. */
 export function upgradeAgain(ctx: CommandContext, { cluster, plan, reason }: Run): Promise<void> {
-  return upgrade(ctx, requireCluster(ctx.deps, cluster), { to: plan.to ?? null, at: null, reason });
+  return upgrade(ctx, requireCluster(ctx.deps, cluster), { to: plan.to ?? null, at: repeatStartTime(plan), reason });
 }
 
 interface PreparationRequest extends UpgradeRequest {

@@ -43,6 +43,7 @@ export async function acceptWarning(
   args: AcceptArgs,
 ): Promise<Message | null> {
   const { clock, tokenKey } = ctx.deps;
+  const withEnd = (name: string): string => `${name} ${args.until ?? ''}`.trim();
   const buildLine = (name: string): RichText =>
     unprefixedCommand(`watch accept ${cluster.name} ${name} --reason <reason>`);
   const until = parseAcceptanceEnd(args.until, clock.nowMs());
@@ -60,13 +61,13 @@ export async function acceptWarning(
     const shown = choices.slice(0, MAX_CHOICES);
     const buttons = shown
       .filter((one) => !isOutage(one))
-      .map(({ id, name }) => ({ ...toAcceptButton(cluster.name, id), label: name }));
+      .map(({ id, name }) => ({ ...toAcceptButton(cluster.name, withEnd(id)), label: name }));
     const lines = shown.map(({ name, problems }) => text(mono(name), ` ${problems[0].title}`));
     const more = choices.length > shown.length ? [note(ACCEPTANCE_TEXT.more(choices.length - shown.length))] : [];
     const problem = {
       code: 'missing-argument',
       text: ACCEPTANCE_TEXT.choose(cluster.name),
-      next: buildLine('<warning>'),
+      next: buildLine(withEnd('<warning>')),
     } as const;
     const names = choices.map(({ name }) => name);
     const blocks = [heading(problem.text), ...lines, ...more, nextStepBlock(problem.next)];
@@ -82,7 +83,7 @@ export async function acceptWarning(
   if (args.warning === chosen.id && isOutage(chosen))
     return reject(ctx, ACCEPTANCE_TEXT.isOutage(name), buildLine(name));
   const reason = args.reason?.trim() ?? '';
-  if (reason === '') return reject(ctx, ACCEPTANCE_TEXT.needsReason(), buildLine(`${name} ${args.until ?? ''}`.trim()));
+  if (reason === '') return reject(ctx, ACCEPTANCE_TEXT.needsReason(), buildLine(withEnd(name)));
 
   const terms = {
     by: formatPerson(ctx.person),
@@ -173,7 +174,9 @@ function saveAcceptances(
   return withRecordLock(deps.store, name, async () => {
     const stored = await loadRecord(deps.store, name);
     if (!stored.record.problems.some((one) => changes.has(toProblemKey(one)))) return false;
-    const entry = { ...buildOwnEntry(name, 'note', deps.clock.nowMs(), line), actor: formatPerson(person) };
+    // With a payload, it does not count as a note on the incident.
+    const says = [{ code: 'text', text: line }] as const;
+    const entry = { ...buildOwnEntry(name, 'note', deps.clock.nowMs(), line), actor: formatPerson(person), says };
     await saveRecord(deps, name, { ...stored, record: changeAcceptances(stored.record, changes) }, [entry]);
     deps.outbox.kick();
     return true;

@@ -45,6 +45,7 @@ import {
   isUnrelatedToLastIncident,
 } from '../incident/incidents.ts';
 import { listChannelAddresses } from '../routing/card-addresses.ts';
+import { withdrawRepairPlan } from '../run/pending-approvals.ts';
 import type { WatchDeps } from './watch-deps.ts';
 import { loadPackaging } from '../status/run-history.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
@@ -370,6 +371,7 @@ async function publishAllClear(
       change: { kind: 'resolve', summary },
       attribution: moment,
     });
+    await withdrawRepairPlan(deps, cluster.name);
     return;
   }
   const note: NewTimelineEntry = {

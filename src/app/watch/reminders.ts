@@ -2,15 +2,22 @@
  * Reminds a cluster's channels of what waits for a person: a paused run, or an alert that nobody has acknowledged. The
  * timeline records the reminders, so a restart repeats none.
  */
-import { listOpenProblems } from '../../domain/incident/incident-record.ts';
+import { listOpenProblems, selectProblems } from '../../domain/incident/incident-record.ts';
+import type { Incident } from '../../domain/incident/incident.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { isDeferred } from '../../domain/run/run.ts';
 import { DAY_MS, HOUR_MS } from '../../domain/time/units.ts';
 import { buildOwnEntry, type NewTimelineEntry, type TimelineEntry } from '../../domain/timeline/timeline.ts';
+import { isPartOf } from '../../domain/watch/shared-outage.ts';
 import { formatAlertReminder, formatPauseReminder } from '../../messages/watch.ts';
+import type { Store } from '../../ports/store.ts';
+import { findCluster } from '../context/cluster-lookup.ts';
 import { loadIncidentRecord } from '../problems/stored-incident-record.ts';
-import { findHiddenIncident, postEntry } from './publish-notification.ts';
+import { loadSharedOutages } from '../problems/stored-outages.ts';
+import { loadRecord } from '../problems/stored-record.ts';
+import { postEntry } from './publish-notification.ts';
 import type { WatchDeps } from './watch-deps.ts';
+import { findWatchSetting, getWatchPeriod, getWatchScope, isMuted } from './watch-settings.ts';
 
 /** The time until the first reminder, and between the following ones. The last interval repeats. */
 const INTERVALS_MS = [15 * 60_000, HOUR_MS, 4 * HOUR_MS, 12 * HOUR_MS, DAY_MS];
@@ -36,33 +43,70 @@ export async function remindOfPausedRun(deps: WatchDeps, cluster: ClusterConfig)
 /** The entries that mention people about an incident. Each starts the intervals afresh. */
 const CALL_KINDS = ['incident-opened', 'incident-reopened', 'incident-worsened'] as const;
 
-/** An open run has somebody's attention or reminders of its own, and the card of a shared outage stands for the others. */
+/** In a shared outage, the first cluster that is waiting posts one reminder for all. */
 export async function remindOfAlert(deps: WatchDeps, cluster: ClusterConfig): Promise<void> {
   const { store, clock } = deps;
-  const incident = await store.findOpenIncident(cluster.name);
-  if (incident?.state !== 'open' || incident.severity === 'minor') return;
-  const run = await store.findActiveRun(cluster.name);
-  if ((run !== null && !isDeferred(run)) || (await findHiddenIncident(store, cluster.name)) !== null) return;
-  const problems = listOpenProblems(await loadIncidentRecord(store, incident));
-  if (problems.length === 0) return;
+  const own = await findWaitingIncident(deps, cluster);
+  if (own === null) return;
+  const outage = (await loadSharedOutages(store)).find((each) => isPartOf(each, cluster.name));
+  // The clusters are returning, and those that do not will mention people themselves.
+  if (outage?.returnedAt != null) return;
+  const group = outage === undefined ? [cluster.name] : [...new Set([outage.lead, ...outage.clusters])];
+  const configs = group.flatMap((name) => findCluster(deps, name) ?? []);
+  const waiting = (await Promise.all(configs.map((each) => findWaitingIncident(deps, each)))).flatMap(
+    (incident) => incident ?? [],
+  );
+  if (waiting[0]?.id !== own.id) return;
 
-  const calls = await Promise.all(CALL_KINDS.map((kind) => store.listTimeline({ incident: incident.id, kind })));
-  const [call] = calls.flat().toSorted((a, b) => b.sequence - a.sequence);
-  if (call === undefined) return;
-  const later = await store.listTimeline({ incident: incident.id, kind: 'watch-said', after: call.sequence });
-  const sent = later.filter(({ says }) => says?.[0]?.code === 'reminder');
+  const { call, sent } = await loadMentionHistory(store, own, configs);
   const now = clock.nowMs();
-  if (!isDue(call, sent, now)) return;
+  if (call === undefined || !isDue(call, sent, now)) return;
+  const { record } = await loadRecord(store, cluster.name);
+  const titles = selectProblems(await loadIncidentRecord(store, own), record).map(({ title }) => title);
+  const text = formatAlertReminder(own, waiting, titles, Math.max(0, now - call.recordedAt));
   await post(deps, cluster, {
-    ...buildOwnEntry(
-      cluster.name,
-      'watch-said',
-      now,
-      formatAlertReminder(incident, Math.max(0, now - call.recordedAt)),
-    ),
-    incident: incident.id,
-    says: [{ code: 'reminder', advises: `incident ack ${incident.id}` }],
+    ...buildOwnEntry(cluster.name, 'watch-said', now, text),
+    incident: own.id,
+    says: [{ code: 'reminder', advises: `incident ack ${own.id}` }],
   });
+}
+
+/** Returns the incident if it needs a reminder. An open run has somebody's attention, or reminders of its own. */
+async function findWaitingIncident(
+  { store, clock, chats }: WatchDeps,
+  cluster: ClusterConfig,
+): Promise<Incident | null> {
+  const incident = await store.findOpenIncident(cluster.name);
+  if (incident?.state !== 'open' || incident.severity === 'minor') return null;
+  const setting = await findWatchSetting(store, cluster.name);
+  if (isMuted(setting, clock.nowMs()) || getWatchPeriod(cluster, setting, getWatchScope(chats)) === null) return null;
+  const run = await store.findActiveRun(cluster.name);
+  if (run !== null && !isDeferred(run)) return null;
+  return listOpenProblems(await loadIncidentRecord(store, incident)).length === 0 ? null : incident;
+}
+
+/** Returns the last entry that mentioned people about the incident, and the group's reminders since. */
+async function loadMentionHistory(
+  store: Store,
+  { id }: Incident,
+  group: readonly ClusterConfig[],
+): Promise<{ readonly call: TimelineEntry | undefined; readonly sent: readonly TimelineEntry[] }> {
+  const kinds = [...CALL_KINDS, 'watch-said'] as const;
+  const call = (await Promise.all(kinds.map((kind) => store.listTimeline({ incident: id, kind }))))
+    .flat()
+    .filter(({ kind, says = [] }) => kind !== 'watch-said' || says.some((payload) => 'mentions' in payload))
+    .toSorted(bySequence)
+    .at(-1);
+  if (call === undefined) return { call, sent: [] };
+  const later = await Promise.all(
+    group.map(({ name }) => store.listTimeline({ cluster: name, kind: 'watch-said', after: call.sequence })),
+  );
+  const sent = later.flat().filter(({ says }) => says?.[0]?.code === 'reminder');
+  return { call, sent: sent.toSorted(bySequence) };
+}
+
+function bySequence(a: TimelineEntry, b: TimelineEntry): number {
+  return a.sequence - b.sequence;
 }
 
 function isDue(start: TimelineEntry, sent: readonly TimelineEntry[], now: number): boolean {

@@ -21,6 +21,9 @@ interface TypedPeriod {
 /** Parses `END`, `from START to END` or `START-END`. An end without a date is the first such time after the start. */
 export function parseMutePeriod(text: string, now: number): Result<Period, MuteEndError> {
   if (/^\s*(?:every|each|daily|nightly|weekly)\b/i.test(text)) return err({ of: 'recurring' });
+  const [, hours, minutes = ''] = /^\s*(\d):([0-5]\d)\s*$/.exec(text) ?? [];
+  if (hours !== undefined)
+    return err({ of: 'unread', typed: text.trim(), error: { of: 'duration-or-time', hours: Number(hours), minutes } });
   const typed = splitPeriod(dropLabel(text));
   if (typed === null) return err({ of: 'missing' });
   const { start, end } = shareTimeZone(typed);
@@ -99,7 +102,8 @@ export function parseMuteUntil(text: string, now: number): Result<number, MuteEn
 /** Returns null if the acceptance has no end time. */
 export function parseAcceptanceEnd(text: string | null, now: number): Result<number | null, MuteEndError> {
   if (text === null || /^\s*(?:forever|indefinitely|permanently)\s*$/i.test(text)) return ok(null);
-  const end = parseEnd(dropLabel(text), now);
+  // No warning is accepted for a few minutes, so `3m` could be months as much as `3M`.
+  const end = parseEnd(dropLabel(text).replace(/^(\s*(?:for\s+)?\d+\s*)m\s*$/, '$1M'), now);
   return !end.ok || end.value > now ? end : err({ of: 'over' });
 }
 

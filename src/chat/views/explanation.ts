@@ -122,11 +122,9 @@ function findOwner(steps: readonly RemediationStep[]): Finding | undefined {
 /** Gives the order of the steps, which stand under different findings. */
 function orderBlocks(steps: readonly RemediationStep[], pkg: Packaging): readonly Block[] {
   const required = steps.slice(0, MAX_LISTED_STEPS).filter(({ isOptional }) => !isOptional);
+  const order = formatStepOrder(required, pkg);
   const more = steps.length - MAX_LISTED_STEPS;
-  return [
-    ...(required.length > 1 ? [text(formatStepOrder(required, pkg))] : []),
-    ...(more > 0 ? [note(REMEDIATION_CARD.moreSteps(more))] : []),
-  ];
+  return [...(order === null ? [] : [text(order)]), ...(more > 0 ? [note(REMEDIATION_CARD.moreSteps(more))] : [])];
 }
 
 function findingHeading(finding: Finding, pkg: Packaging, prefix = ''): Block {

@@ -8,6 +8,8 @@ import type { StagingStatus } from '../../domain/observation/snap-updates.ts';
 import { fields, heading, message, nextCommand, note, text } from '../build.ts';
 import type { Action, Message } from '../message.ts';
 import { listAll, plural } from '../../text/grammar.ts';
+import { PLAN_CARD } from '../../messages/cards/plan.ts';
+import { formatScheduledTime } from '../../text/time.ts';
 import { PREVIEW_CARD, STAGING_CARD } from '../../messages/cards/staging.ts';
 import type { UpgradePreviewData } from '../../json/data.ts';
 
@@ -68,18 +70,23 @@ export function abortedMessage(cluster: string, by: string): Message {
 /** Builds the card for `upgrade --dry-run`. `line` is the command that starts the real upgrade. */
 export function previewMessage(
   { cluster, members, channel, hold }: UpgradePreviewData,
-  direction: string,
-  what: string,
-  line: string,
+  { direction, what, line, startsAt }: PreviewText,
   { hasSnapd }: Packaging,
 ): Message {
   const title = PREVIEW_CARD.title(cluster, direction, what);
+  const start = startsAt === null ? [] : [[PLAN_CARD.starts(), formatScheduledTime(startsAt)] as const];
   if (!hasSnapd)
-    return message(title, 'neutral', [heading(title), note(PREVIEW_CARD.uncheckedPackages()), nextCommand(line)]);
+    return message(title, 'neutral', [
+      heading(title),
+      ...start.map((row) => fields([row])),
+      note(PREVIEW_CARD.uncheckedPackages()),
+      nextCommand(line),
+    ]);
   const downloading = members.filter(({ download }) => download).map(({ name }) => name);
   return message(title, 'neutral', [
     heading(title),
     fields([
+      ...start,
       [PREVIEW_CARD.revision(), [...new Set(members.map(({ revision }) => revision))].join(' and ')],
       [PREVIEW_CARD.channel(), hold === null ? PREVIEW_CARD.afterStaging() : PREVIEW_CARD.tracking(channel, hold)],
       [
@@ -90,4 +97,12 @@ export function previewMessage(
     note(PREVIEW_CARD.unchecked()),
     nextCommand(line),
   ]);
+}
+
+interface PreviewText {
+  readonly direction: string;
+  readonly what: string;
+  /** The command that stages and plans the upgrade. */
+  readonly line: string;
+  readonly startsAt: number | null;
 }

@@ -9,7 +9,7 @@ import { getProblemTraits } from '../finding/problem-traits.ts';
 import { toProblemKey, type AffectedInstance, type ProblemId } from '../observation/known-problems.ts';
 import type { ClusterObservation } from '../observation/observation.ts';
 import type { EndedProblem, RecordChange } from '../problems/advance.ts';
-import type { OpenProblem, ProblemRecord } from '../problems/record.ts';
+import { listProblems, type OpenProblem, type ProblemRecord } from '../problems/record.ts';
 import { doesOwnDamage, isHostDown, isOnlyLossOfSight } from '../problems/sightings.ts';
 import { MINUTE_MS } from '../time/units.ts';
 import type { Incident } from './incident.ts';
@@ -79,6 +79,14 @@ export function warrantsIncident({ isAlert, kind, accepted }: OpenProblem): bool
 
 export function listOpenProblems({ problems }: IncidentRecord): readonly OwnedProblem[] {
   return problems.filter(({ end }) => end === null);
+}
+
+/** Lists the incident's open problems or, if it has none, those of the cluster that nobody has dismissed. */
+export function selectProblems(owned: IncidentRecord, record: ProblemRecord): readonly OpenProblem[] {
+  const keys = new Set(listOpenProblems(owned).map(toProblemKey));
+  const open = listProblems(record);
+  const own = open.filter((problem) => keys.has(toProblemKey(problem)));
+  return own.length > 0 ? own : open.filter((problem) => !(toProblemKey(problem) in owned.dismissed));
 }
 
 /** Makes these open problems the incident's, with the instances that have been affected since they began. */

@@ -334,7 +334,12 @@ interface RemediationEvents {
 
 interface TextEvents {
   /** `strategy` is absent in payloads from versions that did not support upgrades. */
-  'draft-again': { readonly cluster: ClusterName; readonly strategy?: RunType; readonly request?: OperationRequest };
+  'draft-again': {
+    readonly cluster: ClusterName;
+    readonly strategy?: RunType;
+    readonly request?: OperationRequest;
+    readonly isScheduled?: true;
+  };
   /** The reason that a user gave for a rejection. */
   reason: { readonly text: string };
   /** Preformatted text, from another module or from an older Lockstep version. */

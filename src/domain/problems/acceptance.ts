@@ -90,14 +90,16 @@ export function isWarningId(typed: string): boolean {
   return typed.length === ID_LENGTH && /^[0-9a-f]+$/.test(typed);
 }
 
-/** The kind or the subject alone can match several warnings. */
+/** The kind, the subject or the member of a subject such as `m2/local` alone can match several warnings. */
 export function matchWarnings<Warning extends NamedWarning>(
   warnings: readonly Warning[],
   typed: string,
 ): readonly Warning[] {
   const exact = warnings.filter(({ name, id }) => name === typed || id === typed);
   const matches = ({ name }: Warning): boolean =>
-    [name, ...name.split(':')].some((part) => part.toLowerCase() === typed.toLowerCase());
+    [name, name.split('/')[0] ?? '']
+      .flatMap((each) => [each, ...each.split(':')])
+      .some((part) => part.toLowerCase() === typed.toLowerCase());
   return exact.length > 0 ? exact : warnings.filter(matches);
 }
 

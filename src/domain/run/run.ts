@@ -202,9 +202,15 @@ export function buildDecisionPrompt(run: Run): RunEvent<'decide'> {
 
 /** Builds the advice to plan the run again. */
 export function buildReplanAdvice({ cluster, strategy, plan }: Run): RunEvent<'draft-again'> {
-  if (plan.operation === undefined) return { code: 'draft-again', cluster, strategy };
+  const advice = {
+    code: 'draft-again',
+    cluster,
+    strategy,
+    ...(plan.startsAt !== undefined && { isScheduled: true as const }),
+  } as const;
+  if (plan.operation === undefined) return advice;
   const { name, members, options } = plan.operation;
-  return { code: 'draft-again', cluster, strategy, request: { name, members, options } };
+  return { ...advice, request: { name, members, options } };
 }
 
 export function toActiveRun({ id, strategy, state, plan, explanation }: Run): ActiveRun {

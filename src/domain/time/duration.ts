@@ -31,10 +31,12 @@ export type DurationError =
 export type TimeError =
   | DurationError
   | { readonly of: 'no-moment' | 'neither' | 'dotted-time' | 'clock-change' | 'zone-name' | 'no-time' | 'no-such-day' }
-  | { readonly of: 'in-the-past' | 'no-such-offset' | 'remark' | 'other-weekday' | 'not-at-night' }
+  | { readonly of: 'in-the-past' | 'no-such-offset' | 'remark' | 'other-weekday' | 'not-at-night' | 'which-midnight' }
   /** The input, such as `02:00-04:00`, is a time range. It could also be `start` with `offset`, unless that is null. */
   | { readonly of: 'range'; readonly start: string; readonly offset: string | null }
   | { readonly of: 'minutes-or-months'; readonly count: number }
+  /** The input, such as `22h30`, is a common way to write both. */
+  | { readonly of: 'duration-or-time'; readonly hours: number; readonly minutes: string }
   /** The abbreviation, such as `CET`, is not the one that `zone` uses on that day. */
   | { readonly of: 'other-season'; readonly zone: string }
   /** The date, such as `12/11/2026`, is ambiguous. `one` and `other` are the two readings as ISO dates. */
@@ -48,11 +50,12 @@ export function parseDuration(text: string): Result<number, DurationError> {
   if (hours !== undefined) return err({ of: 'time-of-day', hours: Number(hours), minutes: minutes ?? '' });
   let total = 0;
   let lastUnit = -1;
+  let isCompact = false;
   while (rest !== '') {
     const [part, whole = '', decimals, name = ''] = PART.exec(rest) ?? [];
     if (part === undefined) return err(INVALID_DURATION);
-    // In `2h30`, the trailing number is in the next smaller unit.
-    const hasImpliedUnit = name === '' && lastUnit >= 0 && !/^\s/.test(rest);
+    // In `2h30`, the trailing number is in the next smaller unit. In `2h30 m2`, `m2` is a name.
+    const hasImpliedUnit: boolean = name === '' && isCompact && !/^\s/.test(rest);
     const unit = hasImpliedUnit ? lastUnit + 1 : UNITS.findIndex(({ names }) => names.test(name));
     if (name === '' && !hasImpliedUnit) {
       const isBareNumber = /^(?:\s|$)/.test(rest.slice(part.length));
@@ -63,6 +66,7 @@ export function parseDuration(text: string): Result<number, DurationError> {
     if (unitMs === undefined || unit <= lastUnit) return err(INVALID_DURATION);
     if (decimals?.length === 3) return err({ of: 'thousands', whole, decimals });
     total += Number(`${whole}.${decimals ?? 0}`) * unitMs;
+    isCompact = lastUnit === -1 || !/\d\s/.test(part);
     lastUnit = unit;
     rest = rest.slice(part.length);
   }

@@ -102,6 +102,10 @@ const MAX_MONTHS = 12;
 function findSecondReading(text: string): TimeError | null {
   const range = findTimeRange(text);
   if (range !== null) return { of: 'range', start: range.start, offset: range.offset };
+  const [, padded, plain, minutes] =
+    /^\s*(?:(?:at|until)\s+)?(?:(0\d)h|(1\d|2[0-3])h(?=\d))([0-5]\d)?\s*$/i.exec(text) ?? [];
+  const hours = padded ?? plain;
+  if (hours !== undefined) return { of: 'duration-or-time', hours: Number(hours), minutes: minutes ?? '00' };
   const count = Number(/^\s*(?:[a-z]+\s+)?(\d+)\s*M\s*$/.exec(text)?.[1]);
   return count <= MAX_MONTHS ? { of: 'minutes-or-months', count } : null;
 }
@@ -140,6 +144,7 @@ function parseAbsoluteTime(text: string, now: number, direction: TimeDirection):
   const date = normalized.replace(time ?? '', ' ').replace(/^[\s,]+|[\s,]+$/g, '');
   const day = parseDay(date, { now: now + offset, timeOfDayMs, direction });
   if (!day.ok) return day;
+  if (direction === 'next' && date !== '' && lower.includes('midnight')) return err({ of: 'which-midnight' });
   if (time === undefined && direction === 'next') return err({ of: 'no-time' });
   return zone === null ? ok(day.value + timeOfDayMs - offset) : toUtc(day.value + timeOfDayMs, zone);
 }

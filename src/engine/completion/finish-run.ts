@@ -121,7 +121,7 @@ export async function endAsStale(
   // still be executing the run.
   const isCopy = why.some(({ code }) => code === 'earlier-copy' || code === 'unknown-traces');
   const held = why.find((event) => event.code === 'rollout-held');
-  // A new plan would start at once, without what this one was to follow.
+  // The same request makes no sense without what this one was to follow.
   const offersNoPlan =
     isRepeatRefused === true || held !== undefined || why.some(({ code }) => code === 'upgrade-not-done');
   const explanation: readonly RunEvent[] = [

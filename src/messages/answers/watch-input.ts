@@ -54,11 +54,14 @@ function formatMuteHint(cluster: string, error: MuteEndError): RichText {
     const next = `from ${formatScheduledTime(error.from)} to ${formatScheduledTime(error.until)}`;
     return richText`${mute(`until ${formatScheduledTime(error.currentEnd)}`)} or ${mute(next)}`;
   }
-  const isAboutPeriod =
-    error.of === 'recurring' || error.of === 'backward' || (error.of === 'unread' && error.error.of === 'range');
-  return isAboutPeriod
+  const isUnreadPeriod = error.of === 'unread' && (error.error.of === 'range' || looksLikePeriod(error));
+  return isUnreadPeriod || error.of === 'recurring' || error.of === 'backward'
     ? richText`For a period, ${mute('from sunday 02:00 to 04:00')}`
     : richText`${mute('2h')}, or 18:00 (UTC), or 2026-11-23T18:00Z`;
+}
+
+function looksLikePeriod({ typed, error }: Extract<MuteEndError, { readonly of: 'unread' }>): boolean {
+  return error.of === 'neither' && /\w\s*[-\u2013\u2014]\s*\w|\bfrom\b/i.test(typed.replace(/\d{4}-\d\d-\d\d/, ''));
 }
 
 export function formatMuteEndError(error: MuteEndError): string {
@@ -76,7 +79,9 @@ export function formatMuteEndError(error: MuteEndError): string {
     case 'too-long':
       return 'Alerts can be muted for at most 30 days.';
     case 'unread':
-      return `${quoteInput(error.typed)} ${formatTimeError(error.error)}.`;
+      return looksLikePeriod(error)
+        ? `${quoteInput(error.typed)} is not a valid period: write "from START to END", with both times as in 22:00.`
+        : `${quoteInput(error.typed)} ${formatTimeError(error.error)}.`;
     default:
       return assertNever(error);
   }

@@ -74,7 +74,7 @@ export const PLAN_CARD = {
   windowClosed: (opensAt: string, hasApprovers: boolean) =>
     hasApprovers
       ? `The maintenance window is closed until ${opensAt}, so this needs a break-glass approval from `
-      : `No one can approve this: the maintenance window is closed until ${opensAt}, and approvals.breakGlass lists no one. Plan it with --at window or, for an outage, set changeWindow.exemptRepairs`,
+      : `No one can approve this: the maintenance window is closed until ${opensAt}, and approvals.breakGlass lists no one. Plan it with --at window. Only a repair that status advises can be exempt (changeWindow.exemptRepairs)`,
   starts: () => 'Starts',
   downtime: () => 'Downtime',
   instances: () => 'Instances',

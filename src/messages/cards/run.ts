@@ -85,7 +85,7 @@ const STALE_REASONS: Readonly<Partial<Record<RunEvent['code'], string>>> = {
 
 function formatStaleReason({ explanation }: Run): string {
   const code = explanation?.[0]?.code;
-  return (code === undefined ? undefined : STALE_REASONS[code]) ?? 'the cluster changed after the approval';
+  return (code === undefined ? undefined : STALE_REASONS[code]) ?? 'the cluster changed after the plan was made';
 }
 
 function formatActivity(plan: Plan): string {

@@ -62,7 +62,7 @@ const RUN_STATE_LABELS: Readonly<Record<RunState, string>> = {
   rejected: 'rejected',
   expired: 'expired without approval',
   superseded: 'superseded by a newer plan',
-  stale: 'stale, not run because conditions changed after the approval',
+  stale: 'stale, not run because conditions changed after it was planned',
 };
 
 export function runNoun({ plan }: Pick<Run, 'plan'>): string {
@@ -94,7 +94,8 @@ export function formatRunType(plan: Run['plan']): string {
 /** Returns the command that creates a new plan of the same kind as this run. */
 export function buildReplanCommand({ cluster, plan }: Pick<Run, 'cluster' | 'plan'>): string {
   const procedure = readProcedure(plan);
-  return getMessages(procedure).replanCommand?.(cluster) ?? formatRequestCommand(cluster, procedure);
+  const command = getMessages(procedure).replanCommand?.(cluster) ?? formatRequestCommand(cluster, procedure);
+  return plan.startsAt === undefined ? command : `${command} --at "${formatScheduledTime(plan.startsAt)}"`;
 }
 
 /** Formats the state of a run, including the start time if the run is scheduled. */

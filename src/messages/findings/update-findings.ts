@@ -34,7 +34,7 @@ function formatUpdateNotice(params: UpdateParams): FindingText {
       ? 'unknown whether it changes the database schema'
       : raisesSchema
         ? 'it upgrades the database schema irreversibly'
-        : 'safe, schema unchanged';
+        : 'schema unchanged';
   const countNote = counted === null ? '' : `, ${counted.extensions} API extensions`;
   return {
     title: `${updateName} is available in ${formatUpdateChannel(params)}: ${schemaNote}`,

@@ -426,9 +426,10 @@ function formatRequestSubject(strategy: string = ''): string {
   return strategy === 'upgrade' ? 'An upgrade request' : 'A recovery request';
 }
 
-function formatReplanCommand({ cluster, strategy, request }: RunEventFields['draft-again']): string {
-  if (request !== undefined) return formatRequestCommand(cluster, request);
-  return `${strategy === 'upgrade' ? 'upgrade' : 'recover'} ${cluster}`;
+function formatReplanCommand({ cluster, strategy, request, isScheduled }: RunEventFields['draft-again']): string {
+  const plain = `${strategy === 'upgrade' ? 'upgrade' : 'recover'} ${cluster}`;
+  const command = request === undefined ? plain : formatRequestCommand(cluster, request);
+  return isScheduled === true ? `${command} --at <time>` : command;
 }
 
 function formatUnfinishedApt({ run, member, daemon }: RunEventFields['apt-unfinished'], pkg: Packaging): string {
@@ -486,4 +487,8 @@ function formatVerified({ ready, all, without, holdsRefreshes }: RunEventFields[
       ? `All ${ready} members are ready with consistent versions`
       : `${ready} of ${all} members are ready and have the correct recorded API extension count`;
   return `${who}. Each has sent new heartbeats, ${rest}`;
+}
+
+export function formatRepairWithdrawn(): string {
+  return 'The outage is over, so the plan is no longer needed. Nothing was changed.';
 }

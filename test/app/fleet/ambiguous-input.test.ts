@@ -53,3 +53,27 @@ test('a mistake in an acceptance is named, with the line to type', async () => {
   ])
     expect(await team.type('Ada', `watch accept prod ${line}`)).toMatchObject([saying(reply)]);
 });
+
+test.for([
+  ['reboot prod --at 22h30 m2', /duration or a time of day: use 22h30m or 22:30/],
+  ['reboot prod m2 --at 02h00', /use 2h00m or 02:00/],
+  ['reboot prod m2 --at "friday midnight"', /start or the end of that day/],
+  ['watch mute prod until midnight tomorrow', /start or the end of that day/],
+  ['watch mute prod 2:30', /use 2h30m or 02:30/],
+  ['watch mute prod fri 22:00 - mon 06:00 CET', /not a valid period.*from sunday 02:00 to 04:00/s],
+  ['watch mute prod eu 2h', /Next: \/lxd watch mute prod-eu 2h$/],
+  ['watch accept prod disk-low 3m --reason budget', /minutes or months/],
+  ['approve prod eu', /Next: \/lxd approve prod-eu$/],
+  ['approve prod_eu', /Did you mean "?prod-eu/],
+  ['approve prod at 03:00', /Unexpected argument/],
+])('"%s" is refused with its cause', async ([line, reply]) => {
+  const team = await startTeam('prod', 'prod-eu');
+  expect(await team.type('Ada', line)).toMatchObject([saying(reply)]);
+  expect(await listStates(team)).toEqual([]);
+});
+
+test('a member after a duration is not read as its minutes and seconds', async () => {
+  const team = await startTeam('prod');
+  await team.type('Ada', 'reboot prod --at 2h30 m2');
+  expect(await team.store.listRuns({})).toMatchObject([{ plan: { operation: { members: ['m2'] } } }]);
+});

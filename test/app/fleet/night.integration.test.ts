@@ -1,6 +1,6 @@
 /** What happens while nobody is watching: repeated alerts, handovers, and repairs outside the maintenance window. */
 import { describe, expect, test } from 'vitest';
-import { injectFault } from '../../tools/explorer/hosts.ts';
+import { injectFault, repairHost } from '../../tools/explorer/hosts.ts';
 import { listCalls, ON_CALL, saying, startTeam } from './team.ts';
 
 const toMinutes = (calls, from: number) => calls.map(({ at }) => Math.round((at - from) / 300_000) * 5);
@@ -24,6 +24,51 @@ test('an alert is repeated until someone acknowledges it, in chat only', async (
   expect(team.events).toHaveLength(events);
   await team.press('Ben', reminders[1], 'Acknowledge');
   expect(listCalls(await team.watch(250))).toEqual([]);
+});
+
+test('a reminder names what is wrong now', async () => {
+  const team = await startTeam('prod');
+  const { prod } = team.sites;
+  await crash(team);
+  repairHost(prod, prod.member('m3'));
+  const [reminder] = listCalls(await team.watch(18));
+  expect(reminder.text).toMatch(/not been acknowledged.* m2/s);
+  expect(reminder.text).not.toMatch(/m3|quorum/i);
+});
+
+test.for(['no cluster', 'staging', 'prod'])('a shared outage has one reminder, also with %s muted', async (muted) => {
+  const clusters = ['staging', 'prod', 'edge'];
+  const team = await startTeam(...clusters);
+  team.setLink('down');
+  await team.watch(5);
+  if (clusters.includes(muted)) await team.type('Ada', `watch mute ${muted} 8h`);
+  const [reminder, ...others] = listCalls(await team.watch(20));
+  expect(others).toEqual([]);
+  expect(reminder.mentions).toEqual([ON_CALL]);
+  expect(clusters.filter((name) => reminder.summary.includes(name))).toEqual(clusters.filter((name) => name !== muted));
+  await team.press('Ben', reminder, 'Acknowledge');
+  expect(await team.store.listIncidents({})).toMatchObject(clusters.map(() => ({ state: 'acknowledged' })));
+});
+
+test('a repair that awaits approval ends with its outage', async () => {
+  const team = await startTeam('prod');
+  const { prod } = team.sites;
+  const card = await crash(team, ['m2']);
+  await team.press('Ada', card, 'Plan recovery');
+  repairHost(prod, prod.member('m2'));
+  await team.watch(1);
+  expect(listCalls(await team.watch(18))).toEqual([]);
+  expect((await findRun(team)).state).toBe('stale');
+  expect(listLabels(card)).toEqual(['Report', 'Timeline']);
+});
+
+test('a scheduled plan that is made again keeps its start time', async () => {
+  const team = await startTeam('prod');
+  const [card] = await team.type('Ada', 'reboot prod m2 --at "sat 02:00"');
+  const { startsAt } = (await findRun(team)).plan;
+  await team.watch(17);
+  await team.press('Ada', card, 'Plan again');
+  expect(await findRun(team)).toMatchObject({ state: 'awaiting-approval', plan: { startsAt } });
 });
 
 test('the approver hears what is down, the requester that the plan has expired, and the team that nothing was done', async () => {
@@ -66,9 +111,12 @@ describe('outside the maintenance window', () => {
   test('an exempt repair runs after its approval, but routine work does not', async () => {
     const team = await startTeam({ name: 'prod', changeWindow: { ...CLOSED, exemptRepairs: true } });
     const card = await crash(team, ['m2']);
-    await team.type('Ada', 'restart prod');
-    expect((await team.type('Ben', 'approve'))[0]).toMatchObject(saying(/allowed only on Sat/));
-    await team.type('Ada', 'reject');
+    for (const line of ['restart prod', 'restart prod m2 --snapd']) {
+      await team.type('Ada', line);
+      const { id } = await findRun(team);
+      expect((await team.type('Ben', `approve ${id}`))[0]).toMatchObject(saying(/allowed only on Sat/));
+      await team.type('Ada', `reject ${id}`);
+    }
     await team.press('Ada', card, 'Plan recovery');
     await team.watch(1);
     expect((await findRun(team)).state).toBe('awaiting-approval');

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { REBOOT_REQUIRED_FILE } from '../../../src/simulator/model/reboot.ts';
 import { injectFault } from '../../tools/explorer/hosts.ts';
-import { listCalls, ON_CALL, saying, startTeam } from './team.ts';
+import { listCalls, saying, startTeam } from './team.ts';
 
 const APPROVALS = { required: 1, allowRequester: false, console: true, breakGlass: [], expiresMs: 900_000 };
 
@@ -55,7 +55,7 @@ test('an outage on staging stops the rollout, and its card names the upgrade', a
   expect(card).toMatchObject(saying(/began \d+ min after the upgrade/));
   await team.press('Ben', card, 'Acknowledge');
   expect(listCalls(await team.watch(10))).toMatchObject([
-    saying(/upgraded only after staging.*unresolved incident.*status staging/s, { mentions: [ON_CALL, 'slack:U1'] }),
+    saying(/upgraded only after staging.*unresolved incident.*status staging/s, { mentions: ['slack:U1'] }),
   ]);
   expect(await listResults(team)).toEqual(['staging upgrade succeeded', 'prod upgrade stale', 'prod reboot stale']);
   expect(team.sites.prod.member('m1').revision).toBe(team.sites.prod.builds.lower.revision);

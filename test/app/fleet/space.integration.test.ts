@@ -42,3 +42,17 @@ test.for([90, 0])(
     );
   },
 );
+
+test('a warning is found by its member, and keeps its end when it is picked from a list', async () => {
+  const team = await startTeam('prod');
+  Object.assign(team.sites.prod.poolFreeGib, { m1: 90, m2: 80 });
+  await team.watch();
+  const [list] = await team.type('Ada', 'watch accept prod space-low 7d --reason ordered');
+  await team.press('Ada', list, 'space-low:m1/local', 'ordered');
+  expect(team.messages.at(-1)).toMatchObject(saying(/accepted space-low:m1\/local until/));
+  expect(await team.type('Ada', 'watch accept prod space-low:m2 --reason ordered')).toMatchObject([
+    saying(/accepted space-low:m2\/local/),
+  ]);
+  team.sites.prod.poolFreeGib.m3 = 0;
+  expect(listCalls(await team.watch())[0].text).not.toContain('Note from');
+});

@@ -90,7 +90,7 @@ test('a newer revision is announced once with its details, as a message and not 
   const announcements = await warnings();
   expect(announcements).toHaveLength(1);
   expect(announcements[0]).toMatch(
-    /^prod: LXD 5\.21\.4 .* 5\.21\/stable: safe, schema unchanged\. .*revision 38767, .* upgrade prod$/,
+    /^prod: LXD 5\.21\.4 .* 5\.21\/stable: schema unchanged\. .*revision 38767, .* upgrade prod$/,
   );
   expect(checkedMembers).toEqual(['m1']);
   expect(await world.store.listIncidents({})).toEqual([]);

@@ -76,7 +76,7 @@ describe('a newer release in the channel', () => {
       results: available('5.21.4'),
     });
     expect(finding.severity).toBe('info');
-    expect(finding.title).toMatch(/^LXD 5\.21\.4 .* 5\.21\/stable: safe, schema unchanged$/);
+    expect(finding.title).toMatch(/^LXD 5\.21\.4 .* 5\.21\/stable: schema unchanged$/);
     expect(finding.cause).toMatch(/revision 38767, 433 .*m1, m2 and m3 have 5\.21\.3 \(402 /);
     expect(finding.cause).toMatch(/are held on m1, m2 and m3.* will not install.* despite the hold/);
     expect(finding.next).toMatch(/^Upgrade all members .*: upgrade prod$/);
@@ -110,7 +110,7 @@ describe('a newer release in the channel', () => {
     expect(
       requireOnlyFinding({ members: threeMemberSpecs({ build: '5.0.4' }), results: available('5.0.5') }),
     ).toMatchObject({
-      title: expect.stringMatching(/^LXD 5\.0\.5 .* 5\.0\/stable: safe, schema unchanged$/) as string,
+      title: expect.stringMatching(/^LXD 5\.0\.5 .* 5\.0\/stable: schema unchanged$/) as string,
       next: expect.stringMatching(/^Upgrade all members .*: upgrade prod$/) as string,
     });
     expect(listUpdates({ members: threeMemberSpecs(unheld('5.0.4')), results: available('5.0.5') })).toEqual([]);
@@ -141,7 +141,7 @@ describe('a newer release in the channel', () => {
       results: [['m1', 'git-reboot', '32455']],
     };
     const finding = requireOnlyFinding(invalidVersion);
-    expect(finding.title).toMatch(/^Revision 32455 .* 5\.21\/stable: safe, schema unchanged$/);
+    expect(finding.title).toMatch(/^Revision 32455 .* 5\.21\/stable: schema unchanged$/);
     expect(finding.cause).toMatch(/revision 32455, 402 API extensions; /);
     expect(finding.cause).not.toContain('assumed from release');
   });

@@ -34,7 +34,7 @@ describe.for(PLATFORMS)('on %s', (platform) => {
       html.includes(`class="mention">@${name}`);
 
   test('each outage calls the person on call until someone reacts, each plan its approver, and a stopped rollout its requester', () => {
-    expect(listDays(mentions('Cleo'))).toEqual([12, 12, 15, 17, 22, 27, 27, 27]);
+    expect(listDays(mentions('Cleo'))).toEqual([12, 15, 17, 22, 27, 27, 27]);
     expect(listDays(mentions('Ben'))).toEqual([12, 12, 12, 12, 13, 13, 27]);
     expect(listDays(mentions('Ada'))).toEqual([12]);
   });
