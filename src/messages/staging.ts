@@ -6,7 +6,7 @@ import type { StagingStatus } from '../domain/observation/snap-updates.ts';
 import type { RefusalReason } from '../domain/plan/refusal.ts';
 import { type RichText, lxdCommand, richText } from '../domain/common/rich-text.ts';
 import { listAll } from '../text/grammar.ts';
-import { formatSetupCommand, POLICY_PATH } from './member-access.ts';
+import { POLICY_PATH } from './member-access.ts';
 import { formatMemberError } from './runs/step.ts';
 
 type StagingFailure = Extract<StagingStatus, { kind: 'refused' | 'no-answer' }>;

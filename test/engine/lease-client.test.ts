@@ -130,7 +130,7 @@ test.for([
 ])(
   'a member that fails with %s is left to the caller only if it is known to have no lock (%#)',
   async ([reason, reads, kind]) => {
-    const m2 = [failedWrite(reason, 'chmod: Read-only file system\n'), ...reads];
+    const m2 = [failedWrite(reason, 'chmod: Read-only file system\n'), reads].flat();
     const answer = await createClientWithResponses({ m1: [acquired], m2, m3: [acquired] }).markers.acquire(claim);
     expect(answer.kind).toBe(kind);
     expect(answer.unwritable ?? answer.reasons).toMatchObject([

@@ -70,7 +70,7 @@ test.for([
   await team.type('Ada', 'upgrade prod --at "in 3m"');
   await team.type('Ben', 'approve &');
   inject(team);
-  expect(listCalls(await team.watch(5)).at(-1).text).toContain(`staging ${reason}`);
+  expect(listCalls(await team.watch(5)).at(-1).text).toContain(`staging ${String(reason)}`);
   expect(await listResults(team)).toEqual(['prod upgrade stale']);
 });
 
