@@ -15,7 +15,7 @@ import { formatPackageStop, listActivators, listUnits, quote } from './shell-fra
 
 export const INSPECTION_LINES: Readonly<Record<Inspection, (pkg: Packaging) => string>> = {
   disk: (pkg) => `df -h ${pkg.commonDir}`,
-  'file-system': (pkg) => `findmnt -T ${pkg.commonDir}; sudo dmesg | tail -n 50`,
+  'file-system': (pkg) => `sudo findmnt -T ${pkg.dataDir}/database; sudo dmesg | tail -n 50`,
   clock: () => 'timedatectl',
   addresses: () => 'ip -br address',
   firewall: () => 'sudo nft list ruleset',

@@ -74,7 +74,7 @@ export const HOST_FINDING_MESSAGES: FindingMessages<
     title: `The file system of the ${pkg.product} database is read-only on ${listTruncated(members)}`,
     cause:
       `The kernel makes a file system read-only after an I/O error or when it finds corruption, so the disk may be failing. ` +
-      `${pkg.product} cannot write its database there and does not start. Instances whose volumes are on that file system cannot write either.`,
+      `${pkg.product} cannot write its database there, and cannot start once it has stopped. Instances whose volumes are on that file system cannot write either.`,
   }),
 
   'address-missing': ({ members, says: { of, address } }, pkg) => {

@@ -29,7 +29,7 @@ const NEEDS_BY_ACTION: Readonly<Record<RemediationAction, readonly Need[]>> = {
   'fix-access': [],
   'reach-host': [],
   'free-disk-space': ['ssh'],
-  'repair-disk': ['ssh'],
+  'repair-disk': ['ssh', 'majority'],
   'sync-clocks': ['ssh'],
   'restore-address': ['ssh'],
   'fix-name-resolution': ['ssh'],
@@ -187,6 +187,8 @@ function keepsDatabase(context: PlannerContext, step: StepOutline): boolean {
   if (!NEEDS_BY_ACTION[action].includes('majority')) return findAvoidableOutage(context, step) === null;
   return members.every((member) => {
     const { outage, areVotersKnown } = predictStop(context, { stopped: [member] });
+    // A disk must be repaired in any case, so only an outage that other repairs can prevent holds it back.
+    if (action === 'repair-disk') return outage !== 'total' && outage !== 'partial';
     // A cluster of one or two members has no voter to spare, so the reboot's plan announces the downtime instead.
     const isAnnounced = outage === 'only-voter' && action === 'reboot-host';
     return areVotersKnown && (outage === 'none' || isAnnounced);

@@ -105,6 +105,15 @@ describe('host findings', () => {
     },
   );
 
+  test('starts a stopped voter before the reboot that a read-only disk needs', () => {
+    const members = threeMemberSpecs({}, { m2: { facts: { isDiskReadOnly: true } }, m3: { daemon: 'stopped' } });
+    const { remediation } = diagnose(buildObservation({ members }), RELEASES);
+    expect(remediation.map(({ action, isReady }) => [action, isReady])).toEqual([
+      ['start-daemon', true],
+      ['repair-disk', false],
+    ]);
+  });
+
   test('advises a start once the file system is known to be writable again', () => {
     const listActions = (facts: Partial<MemberFacts>): readonly string[] =>
       diagnose(buildObservation(withFacts({ ...facts, log: [READ_ONLY_ERROR] }, 'failed')), RELEASES).remediation.map(
