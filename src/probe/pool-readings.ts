@@ -3,12 +3,11 @@ import { isLow } from '../domain/diagnosis/host/space.ts';
 import type { MemberObservation, PoolSpace } from '../domain/observation/observation.ts';
 
 const INTERVAL_MS = 4 * 60_000;
-/** After a repair, an operator's `status` should not repeat an old measurement. */
-const LOW_INTERVAL_MS = 10_000;
+/** An operator's `status` must not repeat an old measurement, but a run probes every few seconds. */
+const SHORT_INTERVAL_MS = 10_000;
 
 export interface PoolReadings {
-  /** `isThorough`: the probe is a user's, or one of monitoring's that also tests the links. */
-  isDue(key: string, now: number, probe: { readonly isThorough: boolean }): boolean;
+  isDue(key: string, now: number, probe: { readonly isMonitoring: boolean; readonly testsLinks: boolean }): boolean;
   complete(key: string, observation: MemberObservation, probe: { readonly wasAsked: boolean }): MemberObservation;
 }
 
@@ -19,9 +18,11 @@ export function createPoolReadings(): PoolReadings {
     return last !== undefined && Math.abs(now - last.at) < maxAgeMs ? last : undefined;
   };
   return {
-    isDue(key, now, { isThorough }) {
+    isDue(key, now, { isMonitoring, testsLinks }) {
       const wasLow = readings.get(key)?.pools?.some(({ space }) => space !== null && isLow(space)) === true;
-      return findCurrent(key, now, wasLow && isThorough ? LOW_INTERVAL_MS : INTERVAL_MS) === undefined;
+      // Monitoring tests the links in every probe during an alert, whose end it should see as soon.
+      const isUrgent = !isMonitoring || (wasLow && testsLinks);
+      return findCurrent(key, now, isUrgent ? SHORT_INTERVAL_MS : INTERVAL_MS) === undefined;
     },
     complete(key, observation, { wasAsked }) {
       const { facts, at } = observation;

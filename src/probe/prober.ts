@@ -57,6 +57,8 @@ export interface ProbeOptions {
   readonly yields?: boolean;
   /** A member then tests its links only if it sees a problem. No decision to stop a member may rest on such a probe. */
   readonly skipsLinkTests?: boolean;
+  /** The probe may then repeat a measurement of the storage pools that is some minutes old. */
+  readonly isMonitoring?: boolean;
 }
 
 export interface Prober {
@@ -109,14 +111,14 @@ async function probeMember(
   { cache, pools }: ProberMemory,
   cluster: ClusterConfig,
   member: Member,
-  { timeoutMs = PROBE_TIMEOUT_MS, yields = false, skipsLinkTests = false }: ProbeOptions,
+  { timeoutMs = PROBE_TIMEOUT_MS, yields = false, skipsLinkTests = false, isMonitoring = false }: ProbeOptions,
 ): Promise<ProbedMember> {
   const cacheKey = `${member.host}:${String(member.port)}`;
   const knownBinaries = cache.get(cacheKey) ?? new Map<string, MeasuredBinary>();
   const buildCall = (nonce: string) => buildProbeCall({ nonce, knownBinaries: [...knownBinaries.keys()] });
   const limits = { timeoutMs, maxOutputBytes: MAX_OUTPUT_BYTES, yields };
   const sentAt = deps.clock.nowMs();
-  const wasAsked = pools.isDue(cacheKey, sentAt, { isThorough: !skipsLinkTests });
+  const wasAsked = pools.isDue(cacheKey, sentAt, { isMonitoring, testsLinks: !skipsLinkTests });
   const prefix = (skipsLinkTests ? '' : LINK_TEST_PREFIX) + (wasAsked ? POOL_SPACE_PREFIX : '');
   const { frame } = await readFrame(deps, cluster, member, buildCall, limits, prefix);
   const answer = { member, sentAt, receivedAt: deps.clock.nowMs(), frame };

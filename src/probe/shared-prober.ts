@@ -29,6 +29,7 @@ interface Depth {
   readonly members: string;
   readonly timeoutMs: number;
   readonly skipsLinkTests: boolean;
+  readonly isMonitoring: boolean;
 }
 
 type MemberListener = (member: MemberObservation) => void;
@@ -60,12 +61,12 @@ export function createSharedProber({ prober, clock, loadRunStartTime }: SharedPr
   async function runProbe(cluster: ClusterConfig, depth: Depth, onMember: MemberListener): Promise<ClusterObservation> {
     const reused = await findReusableResult(cluster, depth);
     if (reused !== null) return reused;
-    const { timeoutMs, skipsLinkTests } = depth;
+    const { timeoutMs, skipsLinkTests, isMonitoring } = depth;
     const observation = await new Promise<ClusterObservation>((resolve, reject) => {
       overtakers.set(cluster.name, (seen, offered) => {
         if (covers(offered, depth)) resolve(seen);
       });
-      prober.probe(cluster, { timeoutMs, skipsLinkTests, onMember, yields: true }).then(resolve, reject);
+      prober.probe(cluster, { timeoutMs, skipsLinkTests, isMonitoring, onMember, yields: true }).then(resolve, reject);
     });
     lastResults.set(cluster.name, { seen: observation, depth });
     return observation;
@@ -115,9 +116,9 @@ export function createSharedProber({ prober, clock, loadRunStartTime }: SharedPr
 
 function getDepth(
   cluster: ClusterConfig,
-  { timeoutMs = PROBE_TIMEOUT_MS, skipsLinkTests = false }: ProbeOptions,
+  { timeoutMs = PROBE_TIMEOUT_MS, skipsLinkTests = false, isMonitoring = false }: ProbeOptions,
 ): Depth {
-  return { members: JSON.stringify(cluster.members), timeoutMs, skipsLinkTests };
+  return { members: JSON.stringify(cluster.members), timeoutMs, skipsLinkTests, isMonitoring };
 }
 
 function covers(offered: Depth, needed: Depth): boolean {

@@ -39,6 +39,8 @@ interface Prober {
       readonly timeoutMs?: number;
       /** A member then tests its links only if it sees a problem. */
       readonly skipsLinkTests?: boolean;
+      /** The probe may then repeat a measurement of the storage pools that is some minutes old. */
+      readonly isMonitoring?: boolean;
     },
   ): Promise<ClusterObservation>;
 }

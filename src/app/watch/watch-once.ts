@@ -85,7 +85,7 @@ async function runPass(
 ): Promise<WatchPassResult> {
   const { store, prober, releases } = deps;
   const runBefore = await findRunInProgress(store, cluster.name);
-  const observation = await raceWithAbort(prober.probe(cluster, { skipsLinkTests }), stopping);
+  const observation = await raceWithAbort(prober.probe(cluster, { skipsLinkTests, isMonitoring: true }), stopping);
   // The cluster may have left the configuration during the probe.
   if (observation === undefined || findCluster(deps, cluster.name) === undefined) return { ...before, again: false };
   const diagnosis = diagnose(observation, releases);

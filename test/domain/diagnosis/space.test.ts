@@ -43,11 +43,11 @@ test.for([
   ).toEqual(expected);
 });
 
-test('the pools are measured every four minutes, sooner for a user once one is low, and a failed measurement repeats no old one', () => {
+test('the pools are measured every four minutes, sooner for a user or during their alert, and a failed measurement repeats no old one', () => {
   const readings = createPoolReadings();
-  const probe = (seconds: number, isThorough: boolean, figures: string | null) => {
+  const probe = (seconds: number, testsLinks: boolean, figures: string | null, isMonitoring = true) => {
     const at = seconds * 1000;
-    const wasAsked = readings.isDue('m1', at, { isThorough });
+    const wasAsked = readings.isDue('m1', at, { isMonitoring, testsLinks });
     const poolSpace = wasAsked && figures !== null ? parse({ 'zfs/a': figures }) : undefined;
     const observation = { at, facts: { ready: 'ready', nodes: { source: 'live' }, poolSpace } };
     const [pool] = readings.complete('m1', observation, { wasAsked }).facts.poolSpace ?? [];
@@ -60,4 +60,5 @@ test('the pools are measured every four minutes, sooner for a user once one is l
   expect(probe(310, true, api(40, 100))).toEqual([true, 60]);
   expect(probe(600, false, null)).toEqual([true, null]);
   expect(probe(660, true, api(40, 100))).toEqual([false, null]);
+  expect(probe(670, true, api(40, 100), false)).toEqual([true, 60]);
 });
