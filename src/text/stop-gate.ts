@@ -111,7 +111,7 @@ export function formatStopBlocker(member: string, blocker: StopBlocker, pkg: Pac
     case 'left-running':
       return `No evacuation would move or stop ${listInstances(blocker.instances)}, so ${inflect(blocker.instances.length, 'it', 'they')} would go down with ${member}. Move or stop ${inflect(blocker.instances.length, 'it', 'them')} first.`;
     case 'target-unavailable':
-      return `${pkg.product} may move instances of ${member} to ${listTruncated(blocker.members)}, where ${blocker.isCutOff === true ? `the connection with ${member} or with the database is broken` : 'a storage pool or network that they use is unavailable'}.`;
+      return `${pkg.product} may move instances of ${member} to ${listTruncated(blocker.members)}, where ${blocker.isCutOff === true ? `the connection with ${member} or with the database is broken` : 'a storage pool or network that they use is unavailable or full'}.`;
     case 'resources-unavailable':
       return (
         `This version of LXD refuses to evacuate ${member} while ${formatUnavailable(blocker)} unavailable there. Repair that first. ` +

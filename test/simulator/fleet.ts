@@ -132,7 +132,7 @@ function createMemberPorts(sites, { clock, sleep, advanceTo }) {
       return isReachable(site, member) ? outcome : LOST;
     },
     maintenance: {
-      read: async ({ name }, members) =>
+      read: async ({ name }, members = sites[name].names) =>
         members.map((member) => ({
           member,
           facts: ok(readMaintenanceFacts(sites[name].world, sites[name].member(member))),

@@ -5,6 +5,7 @@
 import { memberNames, type MemberName } from '../common/ids.ts';
 import { err } from '../common/result.ts';
 import type { DiagnosisContext, MemberContext } from '../diagnosis/diagnosis-context.ts';
+import { listFullPools } from '../diagnosis/host/space.ts';
 import type { Fate, StopAssessment, StopBlocker, StopCheck, StopNote } from '../message-params/stop-gate.ts';
 import type {
   InstanceRef,
@@ -273,10 +274,10 @@ function checkTargets(
   moved: readonly MemberInstance[],
 ): readonly StopBlocker[] {
   const unfit = reached.filter(({ member, facts }) => {
-    const lacks = (resources: MemberFacts['pools'], name: string | null): boolean =>
-      name !== null && listUnavailable(resources).includes(name);
+    const pools = new Set<string | null>([...listUnavailable(facts.pools), ...listFullPools(facts)]);
+    const networks = new Set<string | null>(listUnavailable(facts.networks));
     const isAffected = (instance: MemberInstance): boolean =>
-      instance.devices.some(({ pool, network }) => lacks(facts.pools, pool) || lacks(facts.networks, network)) &&
+      instance.devices.some(({ pool, network }) => pools.has(pool) || networks.has(network)) &&
       listTargets(instance, evacuation).includes(member);
     return moved.some(isAffected);
   });

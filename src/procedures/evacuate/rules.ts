@@ -179,6 +179,7 @@ function findRestoreBlockers(context: PlannerContext, member: MemberName): reado
   );
   return [
     ...checkHalfUpgraded(context).map((blocker) => toStopReason(member, blocker)),
+    ...(locations.length === 0 ? [] : guardSpace(context, member)),
     ...refuseIf(offline.length > 0, 'recover-first', { of: 'instances-stranded', member, locations: offline }),
     ...sources.flatMap((source) => guardInstances(context, source.member, workload.displaced)),
     ...sources.flatMap((source) => guardMoves(context, source, workload.displaced)),
@@ -193,6 +194,13 @@ function guardResources({ input }: PlannerContext, member: MemberName): readonly
       ({ kind, members }) =>
         (kind === 'pool-unavailable' || kind === 'network-unavailable') && members.includes(member),
     )
+    .map((finding) => ({ code: 'recover-first', says: { of: 'finding', finding, as: 'sentence' } }));
+}
+
+/** An instance is stopped before it is copied, and stays so if the copy fails. */
+function guardSpace({ input }: PlannerContext, member: MemberName): readonly Reason[] {
+  return input.diagnosis.findings
+    .filter((finding) => finding.kind === 'space-low' && finding.says.isFull && finding.members.includes(member))
     .map((finding) => ({ code: 'recover-first', says: { of: 'finding', finding, as: 'sentence' } }));
 }
 

@@ -3,7 +3,7 @@
  * a file system is one problem. `disk-low` takes over when the database itself is at risk.
  */
 import { createFinding, type Finding } from '../../finding/finding.ts';
-import type { FreeSpace, PoolSpace } from '../../observation/observation.ts';
+import type { FreeSpace, MemberFacts, PoolSpace } from '../../observation/observation.ts';
 import { toSingleLine } from '../../common/truncate.ts';
 import type { DiagnosisContext, ReachableMember } from '../diagnosis-context.ts';
 import { isDiskLow, lacksInodes } from './host.ts';
@@ -23,6 +23,10 @@ export function isLow(space: FreeSpace): boolean {
 function isFull(space: FreeSpace): boolean {
   const limit = Math.min(Math.max(space.totalBytes * FULL.share, FULL.minBytes), FULL.maxBytes);
   return space.freeBytes < limit || lacksInodes(space);
+}
+
+export function listFullPools({ poolSpace = [] }: MemberFacts): readonly string[] {
+  return poolSpace.filter(({ space }) => space !== null && isFull(space)).map(({ name }) => name);
 }
 
 interface FileSystem {
