@@ -37,6 +37,11 @@ describe('a member between two states', () => {
   const listKinds = (observation: ClusterObservation): readonly string[] =>
     diagnose(observation, releaseTable).findings.map(({ severity, kind }) => `${severity} ${kind}`);
 
+  test('an evacuated member is reported with the instances that are stopped there', () => {
+    const { findings } = diagnose(listedAs('Evacuated'), releaseTable);
+    expect(findings.find(({ kind }) => kind === 'member-evacuated').says.stopped).toEqual(['web2']);
+  });
+
   test.for([
     ['Evacuating', 'restore-member', ['evacuate']],
     ['Restoring', 'fix-membership', ['evacuate', 'restore']],

@@ -5,7 +5,7 @@ import { getProblemTraits } from '../finding/problem-traits.ts';
 import type { ClusterObservation } from '../observation/observation.ts';
 import { listDownHosts } from './health.ts';
 import type { Diagnosis, MemberAssessment } from './types.ts';
-import { isDown, isOutOfService } from '../cluster/liveness.ts';
+import { isDown, isOutOfService, isRunning } from '../cluster/liveness.ts';
 import { getLastKnown, hasLiveRead, isLive, findLiveRow } from '../cluster/freshness.ts';
 import { memberNames } from '../common/ids.ts';
 import type { AffectedInstance } from '../observation/known-problems.ts';
@@ -49,10 +49,12 @@ export function findAffectedInstances(
   return affected;
 }
 
-/** Lists the silent hosts whose instances cannot be named, because no copy of the database was read. */
+/** Lists the silent hosts that may have instances which cannot be named. A running daemon's dump lacks those created since its start. */
 export function listUnlistedHosts(diagnosis: Diagnosis): readonly string[] {
+  const { rows, members } = diagnosis;
+  const isCurrent = isLive(rows) || members.some((one) => one.member === diagnosis.rows?.member && !isRunning(one));
   // If no member responds, the problem is more likely Lockstep's own connection.
-  const lacksRecords = diagnosis.rows === null && diagnosis.members.some(({ reachable }) => reachable);
+  const lacksRecords = !isCurrent && members.some(({ reachable }) => reachable);
   return lacksRecords ? [...listMembers(diagnosis, 'member-unreachable', 'declared-dead')] : [];
 }
 

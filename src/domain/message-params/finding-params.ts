@@ -553,6 +553,8 @@ interface MembershipFindingParams {
   'member-evacuated': {
     readonly stuck: readonly MemberName[];
     readonly silentMs: number | null;
+    /** The instances there that ran before the evacuation, and run nowhere now. Untrusted member output. */
+    readonly stopped?: readonly string[];
     /** Set if healing is on: the members that have been silent for longer than its threshold. */
     readonly healed?: readonly MemberName[];
   };

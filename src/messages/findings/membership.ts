@@ -61,14 +61,14 @@ export const MEMBERSHIP_FINDING_MESSAGES: FindingMessages<MembershipFindingKind>
     };
   },
 
-  'member-evacuated': ({ members, says: { stuck, silentMs, healed } }, pkg) => {
+  'member-evacuated': ({ members, says: { stuck, silentMs, healed, stopped } }, pkg) => {
     const names = listTruncated(members);
     const count = members.length;
     return {
       title:
         stuck.length > 0
           ? `${listTruncated(stuck)} ${inflect(stuck.length, 'is', 'are')} evacuated and ${silentMs === null ? 'not online' : `${inflect(stuck.length, 'has', 'have')} been offline for ${formatDuration(silentMs)}`}`
-          : `${names} ${inflect(count, 'is', 'are')} evacuated`,
+          : `${names} ${inflect(count, 'is', 'are')} evacuated${stopped === undefined ? '' : `, and ${listTruncated(stopped)} ${inflect(stopped.length, 'stays', 'stay')} stopped until the restore`}`,
       cause:
         `${formatEvacuationCause(members, healed)} Until ${inflect(count, 'it is', 'they are')} restored, ` +
         `${pkg.product} starts no instance there and places no new ones there. ` +

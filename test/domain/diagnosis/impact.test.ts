@@ -144,3 +144,8 @@ test('the sentence quotes a name that could pass for its own text', () => {
   const down = toInstanceGroup(['shop/db', 'web is fine. x']);
   expect(formatImpact({ ...NO_IMPACT, down })).toBe('shop/db and “web is fine. x” are down.');
 });
+
+test("without a quorum, a running daemon's dump does not prove that the silent hosts have no instances", () => {
+  const members = { m1: { daemon: 'waiting' }, m2: { reach: UNREACHABLE }, m3: { reach: UNREACHABLE } } as const;
+  expect(assess({ expected: { m1: ['web1'] }, members }).unlisted).toEqual(['m2', 'm3']);
+});

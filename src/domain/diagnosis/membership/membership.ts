@@ -18,6 +18,7 @@ import { getOutageSeverity } from '../versions/version-skew.ts';
 import { apiEvidence, getErrorText, ownRowEvidence, rowEvidence, snapEvidence, reportIfAny } from '../rule-helpers.ts';
 import { findHealedAgoMs } from '../host/healing.ts';
 import { findAbandonedStatus } from './unfinished-work.ts';
+import { groupCopies, readPlacement, toInstanceLabel } from '../../cluster/instances.ts';
 import { isReady } from '../../cluster/liveness.ts';
 import { getAddressHost } from '../../cluster/raft.ts';
 import { listLiving } from '../../cluster/history.ts';
@@ -139,14 +140,34 @@ function checkEvacuated(context: DiagnosisContext): readonly Finding[] {
     (node) =>
       (node.reachable && !isReady(node)) || (findSilenceMs(node) !== null && !justStarted.includes(node.member)),
   );
+  const stopped = listStoppedByEvacuation(context, memberNames(affected));
   const silences = stuck.flatMap((node) => findSilenceMs(node) ?? []);
   const silentMs = silences.length === 0 ? null : Math.max(...silences);
   return reportIfAny(affected, {
     kind: 'member-evacuated',
-    says: { stuck: memberNames(stuck), silentMs, ...(findHealing(context.reached) !== null && { healed }) },
+    says: {
+      stuck: memberNames(stuck),
+      silentMs,
+      ...(stopped.length > 0 && { stopped }),
+      ...(findHealing(context.reached) !== null && { healed }),
+    },
     severity: stuck.length > 0 ? 'warning' : 'info',
     evidence: ownRowEvidence(context, affected),
   });
+}
+
+/** The records do not show whether the evacuation was to leave these instances there, or broke off before it moved them. */
+function listStoppedByEvacuation({ reached }: DiagnosisContext, members: readonly string[]): readonly string[] {
+  if (members.length === 0) return [];
+  const { locations, stopped, moving } = readPlacement(reached);
+  const copies = groupCopies(reached);
+  const listed = memberNames(
+    reached.filter(({ member, facts }) => members.includes(member) && facts.instances !== null),
+  );
+  const settled = new Set<string>(listed.filter((member) => !moving.has(member)));
+  return [...locations]
+    .filter(([name, member]) => settled.has(member) && stopped?.has(name) === false && !copies.has(name))
+    .map(([name]) => toSingleLine(toInstanceLabel(name)));
 }
 
 /** A join takes a few minutes at most. Early in it, the host becomes clustered. */
