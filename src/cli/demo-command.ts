@@ -35,6 +35,7 @@ import {
 import { withTimeout } from '../ports/abortable.ts';
 import type { ChatPort, RenderedMessage } from '../ports/chat.ts';
 import { REPORT_FORMATS } from '../report/formats.ts';
+import type { Simulator } from '../simulator/run.ts';
 import { formatShellUsage } from '../messages/cli/manual.ts';
 import { reportUsageError, printStderr } from './usage-error.ts';
 import { openLockstep } from './console-command.ts';
@@ -48,6 +49,8 @@ import { isScreen, outputLayout } from './terminal.ts';
 
 const USAGE = formatShellUsage('demo');
 const SCENARIO = 'downgraded-all';
+/** The verification waits for two heartbeats, which a real leader sends every 10 s. */
+const HEARTBEAT_MS = 2_000;
 
 export async function demoCommand(args: readonly string[]): Promise<number> {
   const parsed = parseOptionsOnly(args, { data: 'string' } as const, USAGE);
@@ -56,21 +59,22 @@ export async function demoCommand(args: readonly string[]): Promise<number> {
   if (!base.ok) return base.exitCode;
   const stamp = new Date().toISOString().slice(0, 19).replace(/[:T]/g, '-');
   const dir = join(base.setup.dataDir, 'demo', stamp);
-  const { ensureSimulator, stopSimulator } = await import('../simulator/ensure.ts');
+  const { runSimulator } = await import('../simulator/run.ts');
   const created = makeDirectory(dir);
   if (!created.ok) return reportUsageError(created.error);
   // Handle signals, so that interrupting the demo also stops its simulated cluster.
   const stop = createShutdownSignal({ interrupts: true });
+  let simulator: Simulator | undefined;
   try {
-    const { config } = await ensureSimulator({ dir: join(dir, 'rehearsal'), scenario: SCENARIO });
-    const opened = openConfigured({ config, data: join(dir, 'data') });
+    simulator = await runSimulator({ dir: join(dir, 'rehearsal'), scenario: SCENARIO, heartbeatMs: HEARTBEAT_MS });
+    const opened = openConfigured({ config: simulator.config, data: join(dir, 'data') });
     if (!opened.ok) return opened.exitCode;
     return await runDemo({ ...opened.setup, rehearsal: { scenario: SCENARIO, dir } }, stop);
   } catch (error) {
     reportUsageError(formatDemoFailed(error instanceof Error ? error.message : String(error)));
     return 1;
   } finally {
-    await stopSimulator(join(dir, 'rehearsal'));
+    await simulator?.close();
   }
 }
 

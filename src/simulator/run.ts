@@ -55,7 +55,7 @@ export interface SimulatorOptions {
   readonly fresh?: boolean | undefined;
   /** The random seed. The same seed gives the same history. */
   readonly seed?: number;
-  /** The time between heartbeats. Tests shorten it, because every verification waits for a new heartbeat. */
+  /** The time between heartbeats. Tests and the demo shorten it, because every verification waits for a new heartbeat. */
   readonly heartbeatMs?: number;
   /** Called with every script or command line that a member is about to run. For tests. */
   readonly onText?: (member: string, text: string) => void;

@@ -42,7 +42,7 @@ export const DEMO_CHAPTERS: readonly DemoChapter[] = [
   {
     title: 'Bob approves and the plan runs',
     narration:
-      'Bob reviews the plan first. Lockstep confirms that the cluster has not changed since planning, then verifies each step.',
+      'Bob reviews the plan first. Lockstep confirms that the cluster has not changed since planning, then verifies each step. The verification waits for two heartbeats, which come five times as often here as in a real cluster.',
     person: 'bob',
     lines: ['approve'],
   },
