@@ -41,8 +41,8 @@ const LOST = {
 const SSH_TIMEOUT_MS = 10_000;
 
 /** A cluster whose snaps are held, and which can be upgraded once its newer build is released. */
-function createSite(size: number, hasCeph: boolean) {
-  const simulation = simulate({ size, pair: 'fixed', from: 'lower' });
+function createSite({ members, hasCeph = false, builds = { pair: 'fixed', from: 'lower' } }) {
+  const simulation = simulate({ size: members.length, ...builds });
   for (const member of simulation.world.state.members) member.held = true;
   bootCluster(simulation);
   simulation.release(simulation.builds.lower.revision);
@@ -165,7 +165,7 @@ function createMemberPorts(sites, { clock, sleep, advanceTo }) {
   };
 }
 
-/** Each spec has a `name`, and may have a `size`, `hasCeph`, and any setting of a cluster. */
+/** Each spec has a `name`, and may have a `size`, `hasCeph`, `builds` (see `SimulationOptions`), and any setting of a cluster. */
 export function buildFleetClusters(specs) {
   return specs.map(({ size = 3, ...spec }) => ({
     ...aCluster(),
@@ -181,9 +181,7 @@ export function buildFleetClusters(specs) {
 
 /** `onTurn` is awaited whenever time has passed. */
 export function startFleet(clusters, { slack, discord, webhook, outbox, onTurn = async () => undefined }) {
-  const sites = Object.fromEntries(
-    clusters.map((one) => [one.name, createSite(one.members.length, one.hasCeph === true)]),
-  );
+  const sites = Object.fromEntries(clusters.map((one) => [one.name, createSite(one)]));
   const time = createTime(Object.values(sites));
   const { clock } = time;
   const { probe, exec, maintenance, raftLogs, offers, stager } = createMemberPorts(sites, time);
