@@ -31,7 +31,7 @@ describe('chat commands', () => {
     );
 
   test.each([...inline, ...inBlocks].filter(({ text }) => !text.startsWith('/as ')))('$where: $text', ({ text }) => {
-    const parsed = parseLine(fillPlaceholders(text).replace(/ …$/, ''), COMMANDS, ['prod', 'rehearsal'], {
+    const parsed = parseLine(fillPlaceholders(text).replace(/ …$/, ''), COMMANDS, ['prod', 'staging', 'rehearsal'], {
       listMembers: (cluster) => (cluster === 'prod' ? ['m1', 'm2', 'm3'] : []),
     });
     // A command that has a form opens the form when it is given no arguments.

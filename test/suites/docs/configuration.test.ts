@@ -5,11 +5,16 @@
 import { describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { VARIABLES } from '../../../src/config/variables.ts';
-import { load, requireConfig } from '../../config/support.ts';
+import { load, PRIVATE_KEY, requireConfig } from '../../config/support.ts';
 import { requirePage, PAGES } from './pages.ts';
 import { listFirstColumnCodes, findTableRows } from './tables.ts';
 
 const PAGE = requirePage('configuration.md');
+/** The keys that `init` writes. */
+const INIT_FILES = {
+  '/etc/lockstep/prod.key': { text: PRIVATE_KEY },
+  '/etc/lockstep/staging.key': { text: PRIVATE_KEY },
+};
 const samples = PAGES.flatMap(({ blocks }) => blocks).filter(
   ({ language, marks }) => language === 'yaml' && !marks.some((mark) => mark.startsWith('for=')),
 );
@@ -17,8 +22,9 @@ const samples = PAGES.flatMap(({ blocks }) => blocks).filter(
 test.each(samples.map((sample) => [`${sample.page}:${sample.line}`, sample]))(
   '%s is a valid configuration',
   (_, { marks, text }) => {
-    const config = requireConfig({ yaml: marks.includes('part=cluster') ? withCluster(parse(text)) : text });
-    expect(config.clusters).toHaveLength(1);
+    const yaml = marks.includes('part=cluster') ? withCluster(parse(text)) : text;
+    const config = requireConfig({ yaml, files: INIT_FILES });
+    expect(config.clusters.map(({ name }) => name)).toContain('prod');
   },
 );
 

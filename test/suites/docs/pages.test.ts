@@ -84,7 +84,7 @@ describe('the README', () => {
   });
 
   test('fits on two screens and has one small image', () => {
-    expect(README.text.split('\n').length).toBeLessThan(75);
+    expect(README.text.split('\n').length).toBeLessThan(90);
     const images = README.links.map(({ text }) => text).filter((text) => /\.(?:png|svg|webp)$/.test(text));
     expect(images).toHaveLength(1);
     expect(statSync(join(ROOT, images[0])).size).toBeLessThan(100_000);

@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { COMMANDS } from '../../../commands/index.ts';
 import { buildCommandDocs } from '../../../src/app/parser/help.ts';
+import type { CommandDoc } from '../../../src/chat/views/help.ts';
 import { SNAP_LXD } from '../../../src/domain/observation/packaging.ts';
 import { OUTPUT_SCHEMA } from '../../../src/json/documents.ts';
 import { releaseTable } from '../../../src/lxd/data/index.ts';
@@ -9,6 +10,7 @@ import { MEMBER_COMMANDS } from '../../../src/lxd/member-commands.ts';
 import { findMissingCommandEffect } from '../../../src/messages/answers/doctor.ts';
 import { HELP_GROUPS } from '../../../src/messages/cards/answers.ts';
 import { REPORT_SCHEMA } from '../../../src/report/schema.ts';
+import { buildExamples } from './examples.ts';
 import { formatManPage } from './man-page.ts';
 
 function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
@@ -24,11 +26,29 @@ function commandRows(): readonly (readonly string[])[] {
       .filter(({ group }) => group === id)
       .map(({ name, summary, who }, index) => [
         index === 0 ? title : '',
-        `\`${name}\``,
+        `[\`${name}\`](#${name})`,
         summary.split(/[.:](?: |$)|, after approval/)[0],
         who.replaceAll('-', ' '),
       ]),
   );
+}
+
+function formatCommandSection({ name, usage, summary, params, examples }: CommandDoc): string {
+  const rows = params.map(({ shown, help }) => [`\`${shown}\``, help]);
+  return [
+    `## ${name}`,
+    summary,
+    ['```text', usage, '```'].join('\n'),
+    ...(rows.length === 0 ? [] : [table(['Argument or option', 'Meaning'], rows)]),
+    ...(examples.length === 0 ? [] : [['```lxd needs=cluster', ...examples, '```'].join('\n')]),
+  ].join('\n\n');
+}
+
+function formatCommandReference(): string {
+  const docs = buildCommandDocs(COMMANDS);
+  const sections = Object.keys(HELP_GROUPS).flatMap((id) => docs.filter(({ group }) => group === id));
+  const index = table(['Group', 'Command', 'Purpose', 'Role'], commandRows());
+  return [index, ...sections.map(formatCommandSection)].join('\n\n');
 }
 
 /**
@@ -51,7 +71,8 @@ function releaseRows(): readonly (readonly string[])[] {
 }
 
 export const GENERATED_PARTS: Readonly<Record<string, string>> = {
-  commands: table(['Group', 'Command', 'Purpose', 'Role'], commandRows()),
+  ...(await buildExamples()),
+  commands: formatCommandReference(),
   members: table(
     ['Command', 'If missing'],
     MEMBER_COMMANDS.filter(({ isNeeded }) => !isNeeded).map(({ name }) => [
