@@ -36,7 +36,8 @@ describe.for(PLATFORMS)('on %s', (platform) => {
   test('each outage calls the person on call until someone reacts, each plan its approver, and a stopped rollout its requester', () => {
     expect(listDays(mentions('Cleo'))).toEqual([12, 15, 17, 22, 27, 27, 27]);
     expect(listDays(mentions('Ben'))).toEqual([12, 12, 12, 12, 13, 13, 27]);
-    expect(listDays(mentions('Ada'))).toEqual([12]);
+    // Ada requests in Slack, and is mentioned only there.
+    expect(listDays(mentions('Ada'))).toEqual(platform === 'slack' ? [12] : []);
   });
 
   test('a day without news has no message', () => {

@@ -36,6 +36,10 @@ const listProdWork = (at: string) => [
 /** Ada requests all of it, and then Ben approves it. */
 async function schedule(team: Team, lines: readonly string[]): Promise<void> {
   for (const line of lines) await team.adaTypes(line);
+  await approveAll(team);
+}
+
+async function approveAll(team: Team): Promise<void> {
   for (const { id, plan } of await team.fleet.store.listRuns({ states: ['awaiting-approval'] }))
     await team.benTypes('approve', {
       run: id,
@@ -71,7 +75,7 @@ const NEWS: Readonly<Record<number, (team: Team) => Promise<unknown>>> = {
     await team.adaPresses('Acknowledge');
     await team.watch(5);
     await team.adaPresses('Plan recovery');
-    await team.benTypes('approve');
+    await approveAll(team);
   },
   async 13(team) {
     await schedule(team, listProdWork('in 10m'));
