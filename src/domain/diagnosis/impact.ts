@@ -23,7 +23,12 @@ export function findAffectedInstances(
   const fates = new Map<string, Fate>(diagnosis.members.map((one) => [one.member, getFate(one, diagnosis)]));
   const affected = new Map<string, ShownInstance>();
 
-  for (const { name, member, isCertain } of listExpected(observation, diagnosis, placement)) {
+  for (const { name, member, isCertain } of listExpected(
+    observation,
+    diagnosis,
+    placement,
+    (name) => fates.get(name) != null,
+  )) {
     const fate = fates.get(member) ?? null;
     if (fate === null || copies.has(name) || (fate === 'changing' && placement.stopped === null)) continue;
     affected.set(name, { member, condition: isCertain ? fate : 'unknown' });
@@ -41,6 +46,7 @@ export function findAffectedInstances(
     ),
   );
   const duplicated = new Set(listDuplicated(copies, diagnosis));
+  if (duplicated.size + offline.size + unusable.size === 0) return affected;
   for (const [name, all] of copies) {
     const copy = all.find(({ member }) => duplicated.has(name) || offline.has(member) || unusable.has(member));
     if (copy !== undefined)
@@ -98,9 +104,15 @@ function listExpected(
   { members }: ClusterObservation,
   { rows }: Diagnosis,
   { locations, stopped }: Placement,
+  isInTrouble: (member: string) => boolean,
 ): readonly ExpectedInstance[] {
-  if (stopped !== null)
-    return [...locations].flatMap(([name, member]) => (stopped.has(name) ? [] : { name, member, isCertain: true }));
+  if (stopped !== null) {
+    const expected: ExpectedInstance[] = [];
+    locations.forEach((member, name) => {
+      if (isInTrouble(member) && !stopped.has(name)) expected.push({ name, member, isCertain: true });
+    });
+    return expected;
+  }
   const autostart = members.find(({ member }) => member === rows?.member)?.facts?.autostart ?? null;
   const listed = autostart?.rows ?? [];
   const ids = new Map(rows?.rows.map(({ name, id }) => [name, id]));
@@ -120,6 +132,7 @@ function listDuplicated(copies: Copies, diagnosis: Diagnosis): readonly string[]
   );
   const named = new Set(reported.map(({ subject }) => subject));
   const returned = listMembers(diagnosis, 'dead-member-running');
+  if (named.size + returned.size === 0) return [];
   return [...copies].flatMap(([name, all]) =>
     all.length > 1 && (named.has(name) || all.some(({ member }) => returned.has(member))) ? [name] : [],
   );

@@ -1,12 +1,14 @@
 /** Remembers which instances have run, because the recorded power state also comes with an import or a snapshot. */
-import { groupCopies, readPlacement } from '../cluster/instances.ts';
+import { readPlacement } from '../cluster/instances.ts';
 import { isOnline } from '../cluster/liveness.ts';
 import { type DiagnosisContext, isStandalone } from '../diagnosis/diagnosis-context.ts';
 
 export function advanceSeenRunning({ reached }: DiagnosisContext, before: readonly string[] = []): readonly string[] {
+  const running = new Set(reached.flatMap(({ facts }) => facts.instances?.running.map(({ name }) => name) ?? []));
+  const missing = before.filter((name) => !running.has(name));
+  if (missing.length === 0) return before.length === running.size ? before : [...running];
   const { isComplete, locations, stopped } = readPlacement(
     reached.filter((node) => isOnline(node) && !isStandalone(node)),
   );
-  const kept = before.filter((name) => !isComplete || (locations.has(name) && stopped?.has(name) !== true));
-  return [...new Set([...kept, ...groupCopies(reached).keys()])].toSorted();
+  return [...running, ...missing.filter((name) => !isComplete || (locations.has(name) && stopped?.has(name) !== true))];
 }

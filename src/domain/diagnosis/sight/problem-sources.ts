@@ -62,13 +62,20 @@ export function createEndFinder(
   const removed = listStaleEntries(diagnosis);
   const byName = <T extends MemberContext>(nodes: readonly T[]): ReadonlyMap<string, T> =>
     new Map(nodes.filter(({ member }) => !removed.includes(member)).map((node) => [node.member, node]));
+  let placement: Readings['placement'] | undefined;
+  let running: Readings['running'] | undefined;
   const readings: Readings = {
     context,
     diagnosis,
     members: byName(context.members),
     probed: byName(context.reached.filter((node) => !isUnprivileged(node))),
-    placement: readPlacement(context.reached.filter((node) => isOnline(node) && !isStandalone(node))),
-    running: groupCopies(context.reached),
+    // Both are large, and only a problem about an instance needs them.
+    get placement() {
+      return (placement ??= readPlacement(context.reached.filter((node) => isOnline(node) && !isStandalone(node))));
+    },
+    get running() {
+      return (running ??= groupCopies(context.reached));
+    },
     interrupted: new Set(context.observation.interrupted?.map(({ name }) => name)),
   };
   return (problem) => {
