@@ -35,6 +35,16 @@ test.each(DENIALS)('an approved run ends as stale if %s', async (_name, access, 
   expect([fixture.world.sent, fixture.locks.asked]).toEqual([[], []]);
 });
 
+test("a plan of another version is stale for that reason, and not for the members' program", async () => {
+  const fixture = await createEngineFixture();
+  const runner = fixture.restart({
+    codeVersion: '9.0.0',
+    findCluster: () => aCluster({ access: 'restricted' }),
+    prober: { probe: async () => withProgram(fixture.world.observe(), { isCurrent: false }) },
+  });
+  expect((await runner.start(RUN)).explanation[0]).toMatchObject({ code: 'other-version' });
+});
+
 test.each(DENIALS)('a paused run cannot be resumed while %s', async (_name, access, m2, fix) => {
   const fixture = await createEngineFixture();
   fixture.world.injectFault('await-ready', 'm1', { kind: 'exit', code: 1 });

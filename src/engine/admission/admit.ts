@@ -24,7 +24,7 @@ import { acquireLease, confirmLease, grantLease, releaseUnlessRunning, revokeLea
 import { reprobeForPlan, buildPlanInput, type RunSnapshot } from '../reprobe.ts';
 import type { LeaseHeld } from '../lease/client.ts';
 import { checkMemberAccess } from './member-access.ts';
-import { checkDigest, checkPermission, checkStart } from './permission.ts';
+import { checkDigest, checkPermission, checkStart, checkVersion } from './permission.ts';
 import {
   checkPlan,
   createDifferenceFilter,
@@ -81,6 +81,9 @@ export async function admit(context: RunContext, run: Run, { entry, onPassed }: 
 }
 
 async function checkFirstStart(context: RunContext, run: Run): Promise<AdmissionCheck> {
+  // After an update of Lockstep, the members' unchanged program would look replaced.
+  const updated = checkVersion(context, run);
+  if (updated !== null) return deny('new-plan', updated);
   const forbidden = await checkMemberAccess(context, run);
   if (forbidden !== null) return forbidden;
   const held = await checkRollout(context, run);

@@ -35,7 +35,7 @@ export async function checkPermission(
 
 /** Returns null if the approved run may start, either now or at its scheduled time if that is in the future. */
 export async function checkStart(context: RunContext, run: Run, scope: 'start' | 'all'): Promise<RunEvent | null> {
-  const { codeVersion, clock, store } = context.deps;
+  const { clock, store } = context.deps;
   const { startsAt, follows } = run.plan;
   const now = clock.nowMs();
   const failure = await checkPrecedingUpgrade(context, run);
@@ -45,14 +45,17 @@ export async function checkStart(context: RunContext, run: Run, scope: 'start' |
   if (startsAt !== undefined && now - Math.max(startsAt, readyAt) > MAX_START_DELAY_MS)
     return { code: 'start-missed', at: startsAt };
   if (startsAt === undefined && now - run.expiresAt > MAX_START_DELAY_MS) return { code: 'approval-expired' };
-  if (run.codeVersion !== codeVersion) {
-    return { code: 'other-version', did: 'drafted', by: run.codeVersion, now: codeVersion };
-  }
   return (
+    checkVersion(context, run) ??
     checkDigest(context, run) ??
     checkAccessMode(context, run) ??
     checkPermission(context, run, { scope, at: Math.max(now, startsAt ?? now) })
   );
+}
+
+export function checkVersion({ deps }: RunContext, { codeVersion }: Run): RunEvent | null {
+  if (codeVersion === deps.codeVersion) return null;
+  return { code: 'other-version', did: 'drafted', by: codeVersion, now: deps.codeVersion };
 }
 
 /**

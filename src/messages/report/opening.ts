@@ -293,11 +293,19 @@ function listDurationClauses(
 const MAX_KEY_EVENTS = 12;
 /** Most important first. Any other kind ranks last, as does a warning. */
 const KEY_KINDS: readonly (readonly TimelineKind[])[] = [
-  ['incident-opened', 'incident-reopened', 'incident-resolved', 'approval-given', 'run-paused', 'run-ended'],
+  [
+    'incident-opened',
+    'incident-reopened',
+    'incident-resolved',
+    'approval-given',
+    'run-paused',
+    'run-stale',
+    'run-ended',
+  ],
   ['watch-said', 'incident-lead'],
   ['incident-acknowledged', 'approval-asked', 'run-resumed'],
   ['note'],
-  ['incident-mitigated', 'incident-worsened', 'rejected', 'expired', 'run-stale', 'revision-changed'],
+  ['incident-mitigated', 'incident-worsened', 'rejected', 'expired', 'revision-changed'],
   ['finding-appeared', 'member-state'],
 ];
 
