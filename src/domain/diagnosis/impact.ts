@@ -27,7 +27,7 @@ export function findAffectedInstances(
     observation,
     diagnosis,
     placement,
-    (name) => fates.get(name) != null,
+    (host) => fates.get(host) != null,
   )) {
     const fate = fates.get(member) ?? null;
     if (fate === null || copies.has(name) || (fate === 'changing' && placement.stopped === null)) continue;
