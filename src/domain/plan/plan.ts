@@ -17,7 +17,7 @@ import { type PlannedOperation, type PlannedProcedure, buildRequest } from '../m
 import type { DowngradeWarning } from '../message-params/plan.ts';
 import type { HasPackaging } from '../observation/packaging.ts';
 
-export interface MemberProgram {
+interface MemberProgram {
   readonly member: MemberName;
   readonly release: string;
   /** The SHA-256 (hex) of its code. */
