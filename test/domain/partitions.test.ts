@@ -109,6 +109,21 @@ describe('the finding', () => {
     expect(advanceBy(withProgram(observe([])), record).ended).toMatchObject([{ kind: 'peer-unreachable' }]);
   });
 
+  test('stays one problem when its member regains the database', () => {
+    const cuts = ['m2>m3', 'm3>m2'];
+    const { record } = advanceBy(withProgram(observe(cuts, { m3: WITHOUT_DATABASE })));
+    const later = advanceBy(withProgram(observe(cuts)), record);
+    expect(later.record.problems).toMatchObject([{ kind: 'peer-unreachable', member: 'm3', lastSeenAt: null }]);
+  });
+
+  test('does not end when the blame moves to the other end of the link', () => {
+    const cuts = ['m2>m3', 'm3>m2'];
+    const { record } = advanceBy(withProgram(observe(cuts)));
+    const moved = advanceBy(withProgram(observe(cuts, { m3: WITHOUT_DATABASE })), record);
+    expect(moved.ended).toEqual([]);
+    expect(advanceBy(withProgram(observe([])), moved.record).record.problems).toEqual([]);
+  });
+
   test('is explained by a table of who reaches whom', () => {
     const { blocks } = explanationMessage('prod', diagnose(observe(['m3>m2']), RELEASES), FULL_DEPTH);
     expect(blocks.find(({ kind }) => kind === 'table').rows).toEqual([

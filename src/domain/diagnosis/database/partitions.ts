@@ -5,6 +5,7 @@ import { groupBy } from '../../common/group-by.ts';
 import { memberNames } from '../../common/ids.ts';
 import { createFinding, type Finding } from '../../finding/finding.ts';
 import type { FindingData } from '../../message-params/finding-params.ts';
+import { findKnownProblem } from '../../observation/known-problems.ts';
 import { type BrokenLink, getClusterView } from '../cluster-view.ts';
 import { type DiagnosisContext, getDaemonAgeMs, isStandalone, type ReachableMember } from '../diagnosis-context.ts';
 import { selectTellingLink } from '../facts/dial-errors.ts';
@@ -53,9 +54,14 @@ function mayPredateStart({ to, trouble }: BrokenLink): boolean {
   return trouble === 'nobody' && (getDaemonAgeMs(to) ?? Infinity) < JUST_STARTED_MS;
 }
 
-/** Takes the members that are cut off first, then those with the most peers, those that suffer, and those that cannot dial out. */
+/**
+ * Takes the members that are cut off first, then those with the most peers, those that suffer, and those that cannot dial out.
+ * In a tie, the blame stays where it was, so that a link remains one problem.
+ */
 function assignBlame(context: DiagnosisContext, links: readonly BrokenLink[]): readonly Cut[] {
   const countOutbound = (cut: Cut): number => cut.links.filter(({ from }) => from === cut.node).length;
+  const wasBlamed = ({ node: { member } }: Cut): boolean =>
+    findKnownProblem(context.observation.known, { kind: 'peer-unreachable', member, subject: null }) !== undefined;
   const [worst] = context.reached
     .map((node) => buildCut(context, node, links))
     .filter(({ peers }) => peers.length > 0)
@@ -64,7 +70,8 @@ function assignBlame(context: DiagnosisContext, links: readonly BrokenLink[]): r
         Number(b.isCutOff) - Number(a.isCutOff) ||
         b.peers.length - a.peers.length ||
         Number(b.suffers) - Number(a.suffers) ||
-        countOutbound(b) - countOutbound(a),
+        countOutbound(b) - countOutbound(a) ||
+        Number(wasBlamed(b)) - Number(wasBlamed(a)),
     );
   if (worst === undefined) return [];
   const others = links.filter(({ from, to }) => from !== worst.node && to !== worst.node);

@@ -148,6 +148,11 @@ function provesInboundLinks(node: ReachableMember, readings: Readings, problem: 
   return isReached || proves('heartbeat')(node, readings, problem);
 }
 
+/** The blame for a link can move to its other end, which repairs nothing. */
+function hasNoBrokenLink({ member }: ReachableMember, { diagnosis }: Readings): boolean {
+  return !diagnosis.findings.some(({ kind, says }) => kind === 'peer-unreachable' && says.peers.includes(member));
+}
+
 function hasBuild({ installed, version }: ReachableMember): boolean {
   return installed !== null && version !== null;
 }
@@ -346,7 +351,7 @@ const SOURCES: Readonly<Record<FindingKind, Source>> = {
   'certificate-mismatch': acrossMembers(has('clusterCertificate'), has('api')),
   'certificate-expiring': VALIDITY,
   'certificate-expired': VALIDITY,
-  'peer-unreachable': acrossMembers(hasTestedLinks, proves('peers'), provesInboundLinks),
+  'peer-unreachable': acrossMembers(hasTestedLinks, proves('peers'), provesInboundLinks, hasNoBrokenLink),
   'quorum-lost': onAnyMember((node) => node.history === 'current', proves('quorum')),
   'heartbeat-stale': onMember(proves('heartbeat')),
   'database-silent': DATABASE,
