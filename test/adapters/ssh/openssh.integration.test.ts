@@ -3,6 +3,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { buildConfig } from '../../../src/adapters/ssh/openssh/arguments.ts';
 import { trustHostKeys } from '../../../src/adapters/ssh/trust.ts';
@@ -251,6 +252,8 @@ suite('jump hosts', () => {
     const target = harness.world().target(server, { jump: `127.0.0.1:${bastion.port}`, timeoutMs: 3000 });
     const pending = harness.transport({ timers }).exec(target, request);
     await bastion.until(() => bastion.acceptedSockets() === 1);
+    // ssh has logged the jump by now, but the event loop can deliver that after the connection.
+    await setImmediate();
     timers.elapse(3000);
     expect(await pending).toEqual({ kind: 'unreachable', reason: expect.stringContaining('a jump host of m1') });
   });
