@@ -124,6 +124,11 @@ describe('the finding', () => {
     expect(advanceBy(withProgram(observe([])), moved.record).record.problems).toEqual([]);
   });
 
+  test('has both ends of the link inspected', () => {
+    const [step] = diagnose(observe(['m2>m3', 'm3>m2']), RELEASES).remediation;
+    expect(step.commands.map(({ member }) => member)).toEqual(['m2', 'm3']);
+  });
+
   test('is explained by a table of who reaches whom', () => {
     const { blocks } = explanationMessage('prod', diagnose(observe(['m3>m2']), RELEASES), FULL_DEPTH);
     expect(blocks.find(({ kind }) => kind === 'table').rows).toEqual([

@@ -14,7 +14,7 @@ import { type MemberName, memberNames } from '../../../domain/common/ids.ts';
 import type { FindingKind } from '../../../domain/finding/finding-kinds.ts';
 import type { DialErrorKind, FindingData } from '../../../domain/message-params/finding-params.ts';
 import { buildRequest } from '../../../domain/message-params/operations.ts';
-import type { MemberCommand } from '../../../domain/message-params/shell-command.ts';
+import type { Inspection, MemberCommand } from '../../../domain/message-params/shell-command.ts';
 import { findHealingThreshold, isHealingUnknown, listHealingRisks } from '../../../procedures/shared/healing.ts';
 import { inPhase, type PlannerContext } from '../../../procedures/shared/planner-context.ts';
 import {
@@ -26,6 +26,7 @@ import {
   draftStart,
   draftSymptom,
   draftWait,
+  inspectOn,
   isQuorumRecoveryHalfDone,
   type StepDraft,
   type StepRules,
@@ -225,6 +226,13 @@ function draftForDialError(context: PlannerContext, members: Members, trouble: D
   }
   const restart = `After you replace a file, restart ${product} there (instances keep running)`;
   const choices = [{ text: restart, commands: buildRestartCommands(context, members) }];
+  // The fault can be at either end, whichever member is blamed.
+  const isEnd = (member: MemberName): boolean =>
+    members.includes(member) || (link !== null && (link[0].includes(member) || link[1].includes(member)));
+  const draftOpenPort = (text: string, ...inspections: readonly Inspection[]): StepDraft => ({
+    ...draftManual('open-cluster-port', members, text),
+    commands: inspectOn(memberNames(context.reached).filter(isEnd), ...inspections),
+  });
   switch (trouble) {
     case 'expired': {
       const text =
@@ -246,17 +254,17 @@ function draftForDialError(context: PlannerContext, members: Members, trouble: D
       return draftAddressRepair(context, members);
     case 'network': {
       const text = `Make ${formatClusterPort(context, link?.[1] ?? members)} reachable ${path}: check the firewall, routes, VLAN and MTU`;
-      return draftManual('open-cluster-port', members, text, 'firewall');
+      return draftOpenPort(text, 'firewall');
     }
     case 'large-packets': {
       const text = `Make full-size packets pass ${path}: compare the MTU of the interfaces, bridges, tunnels and switches`;
-      return draftManual('open-cluster-port', members, text, 'addresses', 'firewall');
+      return draftOpenPort(text, 'addresses', 'firewall');
     }
     case 'nobody': {
       const text = `Check that ${product} on ${to} listens on its cluster address, and that no firewall rejects the connection`;
       const { text: action, commands } = draftRestart(context, link?.[1] ?? members);
       const otherwise = { text: `If it does not listen, ${lowercaseFirst(action)}`, commands };
-      return { ...draftManual('open-cluster-port', members, text, 'listeners', 'firewall'), choices: [otherwise] };
+      return { ...draftOpenPort(text, 'listeners', 'firewall'), choices: [otherwise] };
     }
     default:
       return assertNever(trouble);
