@@ -1,6 +1,9 @@
 /** `lockstep help`, and the answer to a command that does not exist. */
+import { COMMANDS } from '../../commands/index.ts';
 import { suggest } from '../app/parser/suggest.ts';
+import { findSynonym } from '../app/parser/synonyms.ts';
 import { ARGUMENT_ERRORS } from '../messages/cli/arguments.ts';
+import { toShellName } from '../messages/cli/manual.ts';
 import { ALL_COMMANDS } from './service-syntax.ts';
 import { outputLayout } from './terminal.ts';
 import { reportUsageError } from './usage-error.ts';
@@ -18,5 +21,8 @@ export function helpCommand(name: string | undefined, exitCode = 0): number {
 export function reportUnknownCommand(name: string): number {
   if (name.startsWith('-')) return reportUsageError(ARGUMENT_ERRORS.optionBeforeCommand(name));
   const names = [...ALL_COMMANDS.map((command) => command.name), 'help'];
-  return reportUsageError(ARGUMENT_ERRORS.unknownCommand(name, suggest(name, names)));
+  // The meaning counts before the spelling, or `report` would suggest `reboot`.
+  const [synonym] = findSynonym([name], COMMANDS)?.replacement.split(' ') ?? [];
+  const suggestion = synonym === undefined ? suggest(name, names) : toShellName(synonym);
+  return reportUsageError(ARGUMENT_ERRORS.unknownCommand(name, suggestion));
 }

@@ -22,6 +22,7 @@ describe('the CLI', () => {
     [['frobnicate'], 'Unknown command'],
     [['console', '--jsno'], 'Did you mean --json?'],
     [['console', '--config', 'absent.yaml'], 'File not found'],
+    [['report', 'i4k2x9a'], 'Did you mean timeline?'],
     [['consle'], 'Did you mean console?'],
     [['console', '--as', 'a b'], 'Invalid name "a b" for --as'],
     [['console', 'extra'], 'Unexpected argument "extra"'],
