@@ -9,7 +9,6 @@ import type { StuckRefresh, WatchNotification } from '../domain/watch/decide.ts'
 import { formatFindingCause, formatFindingTitle, formatPlainFindingTitle } from './findings/index.ts';
 import {
   capitalize,
-  quoteOutput,
   inflect,
   joinSentences,
   listAll,
@@ -24,7 +23,7 @@ import { formatRunName } from './actions.ts';
 import type { Packaging } from '../domain/observation/packaging.ts';
 import { FLAPPING_HOLD_MS, FLAPPING_STARTS } from '../domain/watch/notice-lifecycle.ts';
 import { formatInstanceNames } from './impact.ts';
-import { formatRowTitle } from './report/problems.ts';
+import { formatFixed } from './report/problems.ts';
 import { runNoun } from './cards/values.ts';
 import type { ProblemRow } from '../domain/incident/problem-rows.ts';
 import type { Incident } from '../domain/incident/incident.ts';
@@ -135,7 +134,7 @@ export function formatRepair(rows: readonly ProblemRow[]): string | null {
   const formatRun = (run: Run): string =>
     `the ${run.state === 'succeeded' || run.state === 'accepted' ? '' : 'unfinished '}${runNoun(run)}`;
   const formatPart = (run: Run): string =>
-    `${capitalize(formatRun(run))} fixed ${quoteOutput(repaired.filter((row) => row.run === run).map(formatRowTitle)[0] ?? '')}.`;
+    `${capitalize(formatRun(run))} fixed ${formatFixed(repaired.filter((row) => row.run === run))}.`;
   const sentences = joinSentences(
     ...(others.length === 0 && runs.length > 0
       ? [`The alert ended after ${listAll(runs.map(formatRun))}.`]

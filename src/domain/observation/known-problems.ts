@@ -85,7 +85,7 @@ export interface KnownProblems<Problem extends KnownProblem = KnownProblem> {
   readonly sources: readonly OptionalSource[];
   /** The last time at which a member is known to have been without the database. Absent if that is over a day ago. */
   readonly lastOutageAt?: number | undefined;
-  /** The instances that a probe has seen running, and none has seen stopped or deleted since. Sorted. */
+  /** The instances that a probe has seen running, and none has seen stopped or deleted since. */
   readonly seenRunning?: readonly string[] | undefined;
   readonly operations?: readonly KnownOperation[] | undefined;
 }

@@ -50,7 +50,7 @@ function formatEffect(names: string, { effect, trouble }: LinkParams, { product 
   const { reason } = DIAL_ERRORS[trouble];
   switch (effect) {
     case 'cut-off':
-      return `${product} is running on ${names}, but it is cut off from the rest of the cluster: ${reason}. The other members have a leader and keep working.`;
+      return `${product} is running on ${names}, but it is cut off from the rest of the cluster: ${reason}. The other members have a leader, but their requests that involve ${names} can hang.`;
     case 'no-leader':
       return `${product} is running on ${names}, but it is cut off from other members: ${reason}. The cluster has no leader at the moment.`;
     case 'none':

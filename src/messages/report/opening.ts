@@ -24,7 +24,7 @@ import { clockTime, runNoun, shortTime } from '../cards/values.ts';
 import { formatImpact, formatInstanceFate, formatStillDown } from '../impact.ts';
 import { listStoryEvents, type StoryEvent } from '../story/events.ts';
 import { formatDurationRange, STATE_LABELS } from './common.ts';
-import { formatRowTitle, listDowntimeClauses } from './problems.ts';
+import { formatFixed, listDowntimeClauses } from './problems.ts';
 import type { LabeledValue } from './sections.ts';
 import { toSingleLine } from '../../domain/common/truncate.ts';
 
@@ -237,17 +237,9 @@ function hasFixedNothing({ problems, record }: ReportSubject, run: Run): boolean
 }
 
 function formatCredit(subject: ReportSubject, run: Run): string {
-  const fixed = [
-    ...new Set(
-      listWorstProblems(subject)
-        .filter((row) => row.run === run)
-        .map(formatRowTitle),
-    ),
-  ];
-  const [worst] = fixed;
-  if (worst === undefined)
-    return isCompleted(run) && hasFixedNothing(subject, run) ? ', but fixed none of the problems' : '';
-  return `, and fixed ${quoteOutput(worst)}${fixed.length > 1 ? ` and ${plural(fixed.length - 1, 'more problem')}` : ''}`;
+  const fixed = listWorstProblems(subject).filter((row) => row.run === run);
+  if (fixed.length > 0) return `, and fixed ${formatFixed(fixed)}`;
+  return isCompleted(run) && hasFixedNothing(subject, run) ? ', but fixed none of the problems' : '';
 }
 
 function formatRunOutcome(subject: ReportSubject, run: Run): string {
