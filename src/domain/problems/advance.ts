@@ -3,6 +3,7 @@
  *
  * Invariants: a problem that the probe cannot see keeps its state, and an older probe never overwrites a newer one.
  */
+import { groupCopies } from '../cluster/instances.ts';
 import { isDown, servesDatabase } from '../cluster/liveness.ts';
 import { memberNames } from '../common/ids.ts';
 import type { DiagnosisContext } from '../diagnosis/diagnosis-context.ts';
@@ -59,12 +60,13 @@ export function advanceRecord(before: ProblemRecord, probe: RecordedProbe, now: 
   const { problems, appeared, ended } = advanceProblems(before, probe);
   const isClear = problems.every(({ severity }) => severity === 'info');
   const allClear = isClear ? diagnosis.findings.find(({ kind }) => kind === 'in-step') : undefined;
+  const copies = groupCopies(context.observation.members);
   const record: ProblemRecord = {
     probe: { startedAt, endedAt },
     problems,
-    instances: dateInstances(before, problems, advanceInstances(before, context.observation, diagnosis)),
+    instances: dateInstances(before, problems, advanceInstances(before, context.observation, diagnosis, copies)),
     sources: listAnsweredSources(context, before.sources),
-    seenRunning: advanceSeenRunning(context, before.seenRunning),
+    seenRunning: advanceSeenRunning(context, copies, before.seenRunning),
     operations: advanceOperations(context, before, probe.maxGapMs),
     allClear: allClear === undefined ? null : probe.formatTitle(allClear),
     ended: Object.fromEntries([

@@ -38,8 +38,9 @@ export function advanceInstances(
   before: KnownProblems,
   observation: ClusterObservation,
   diagnosis: Diagnosis,
+  copies: Survey['copies'] = groupCopies(observation.members),
 ): readonly AffectedInstance[] {
-  const survey = buildSurvey(before, observation, diagnosis);
+  const survey = buildSurvey(before, observation, diagnosis, copies);
   const busy = new Set<string>(memberNames(observation.members.filter(({ reach }) => reach.kind === 'busy')));
   const evacuated = new Set<string | null>(
     before.problems.flatMap(({ kind, member }) => (kind === 'member-evacuated' ? [member] : [])),
@@ -90,6 +91,7 @@ function buildSurvey(
   before: KnownProblems,
   { members, interrupted = [] }: ClusterObservation,
   diagnosis: Diagnosis,
+  copies: Survey['copies'],
 ): Survey {
   const answered = members.filter(({ reach }) => reach.kind === 'answered');
   const reading = memberNames(answered.filter(hasLiveRead));
@@ -98,7 +100,7 @@ function buildSurvey(
   const reader = answered.filter(({ member }) => member === diagnosis.rows?.member);
   const placement = readPlacement(reader);
   return {
-    copies: groupCopies(answered),
+    copies,
     placement,
     online: new Set(memberNames(ready).filter((member) => reading.includes(member))),
     unstarted: new Set([...interrupted.map(({ name }) => name), ...failed.map(({ subject }) => subject)]),
