@@ -41,7 +41,11 @@ start_cluster() {
   await_cluster
   # After a restart, a daemon is listed as online before it has its event connections, which forwarded requests need.
   for member in $(members); do wait_for 300 "$member to forward requests" can_forward "$member"; done
+  wait_for 180 "Ceph's monitor to keep its manager" has_outlived_beacon_grace
 }
+
+# The leading monitor drops the manager every few seconds while its host has been up for less than mon_mgr_beacon_grace.
+has_outlived_beacon_grace() { [ "$(on "$NATIVE" cut -d. -f1 /proc/uptime)" -gt 125 ]; }
 
 can_forward() {
   local target
