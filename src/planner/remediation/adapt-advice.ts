@@ -59,9 +59,9 @@ export function toManualStep<T extends Advice>(context: PlannerContext, step: T)
 function applyAccess(context: PlannerContext, cluster: ClusterAccess, step: RemediationStep): RemediationStep {
   const request = findRequest(step);
   if (request === null) return step;
-  // An outdated program and a disk have steps of their own.
-  const denied = findRequestAccessProblems(context, cluster, request).filter(
-    ({ of }) => !of.startsWith('program-') && of !== 'disk-unwritable',
+  // An outdated program and a disk have steps of their own, for which a later step waits.
+  const denied = findRequestAccessProblems(context, cluster, request).filter(({ of }) =>
+    of === 'disk-unwritable' ? step.isReady : !of.startsWith('program-'),
   );
   if (denied.length === 0) return step;
   if (isRoutine(step)) return toManualStep(context, step);

@@ -958,4 +958,39 @@ export const REGRESSIONS: readonly Regression[] = [
       ],
     },
   },
+  {
+    name: 'no restart is offered while most members cannot write its lock',
+    reaches: ['daemon-down', 'disk-low', 'restart succeeded', 'end: healthy'],
+    story: {
+      seed: 3798556,
+      size: 5,
+      series: '5.21',
+      hasHealing: false,
+      watchEveryS: null,
+      yieldsToOldLeader: true,
+      neverReturning: ['m2', 'm3', 'm4'],
+      actions: [
+        { kind: 'fault', fault: 'partition', members: ['m2', 'm3', 'm4'], waitS: 5 },
+        { kind: 'fault', fault: 'full disk', members: ['m2', 'm3', 'm4'], waitS: 90 },
+        { kind: 'follow status', usesShell: false, steps: 4 },
+      ],
+    },
+  },
+  {
+    name: 'no restart is offered for a frozen daemon on a full disk',
+    reaches: ['daemon-hung', 'disk-low', 'restart succeeded', 'end: healthy'],
+    story: {
+      seed: 3798810,
+      size: 3,
+      series: '5.21',
+      hasHealing: true,
+      watchEveryS: null,
+      yieldsToOldLeader: false,
+      neverReturning: ['m1', 'm2', 'm3'],
+      actions: [
+        { kind: 'fault', fault: 'full disk', members: ['m3'], waitS: 5 },
+        { kind: 'fault', fault: 'hang', members: ['m3'], waitS: 0 },
+      ],
+    },
+  },
 ];
