@@ -90,6 +90,15 @@ describe('an instance that is recorded as running and has no process', () => {
   test('is no finding if it was never seen running and does not start at boot', () => {
     expect(listKinds(advanceBy(withoutAutostart))).toEqual(['in-step']);
   });
+
+  test("is judged by another member's autostart list if its own is unread", () => {
+    const unread = ({ members: [first, ...others], ...rest }) => ({
+      ...rest,
+      members: [{ ...first, facts: { ...first.facts, autostart: null } }, ...others],
+    });
+    expect(listKinds(advanceBy(unread(withoutAutostart)))).toEqual(['in-step']);
+    expect(listKinds(advanceBy(unread(withMissingInstance())))).toEqual(['instance-down']);
+  });
 });
 
 test('a dead host with 2,000 instances is one finding, and all of them are followed', () => {

@@ -78,7 +78,7 @@ const LOSSES = [
     .map(({ name, lost }) => ({ name, apply: (one) => ({ ...one, facts: one.facts && withLoss(one.facts, lost) }) })),
 ];
 
-const { program, certificates, warnings, networks, ceph, ovn, ovnServers } = ALL_FACTS;
+const { program, poolSpace, certificates, warnings, networks, ceph, ovn, ovnServers } = ALL_FACTS;
 
 function buildRepaired({ configured }) {
   const records = configured.map(({ name }) => ({ member: name, names: [], stopped: [], isMoving: false }));
@@ -87,6 +87,8 @@ function buildRepaired({ configured }) {
     certificates,
     warnings,
     pools: [],
+    poolSpace,
+    disk: { freeBytes: 2 ** 35, totalBytes: 2 ** 36 },
     networks,
     ceph,
     ovn,

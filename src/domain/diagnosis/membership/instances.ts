@@ -12,7 +12,6 @@ import { isStandalone, type DiagnosisContext, type ReachableMember } from '../di
 import { createFinding, risksSecondCopy, type Finding, type FindingSubject } from '../../finding/finding.ts';
 import { memberNames, type MemberName } from '../../common/ids.ts';
 import type { FindingData } from '../../message-params/finding-params.ts';
-import type { MemberFacts } from '../../observation/observation.ts';
 import { isDown, isOnline } from '../../cluster/liveness.ts';
 import { findSilenceMs } from '../../cluster/freshness.ts';
 import { toSingleLine } from '../../common/truncate.ts';
@@ -238,6 +237,7 @@ function checkDown(survey: Survey): readonly Finding[] {
   const leftStopped = new Set(interrupted.map(({ name }) => name));
   const earlier = new Map(known?.instances.map((one) => [one.name, one]));
   const seenRunning = new Set(known?.seenRunning);
+  const startsAtBoot = buildAutostartTest(hosts);
   const down = hosts.flatMap((node) => {
     const { member, facts, liveRow } = node;
     const own = facts.records?.find((one) => one.member === member);
@@ -246,7 +246,6 @@ function checkDown(survey: Survey): readonly Finding[] {
     const hasOperation = moving.size > 0 || own.isChanging === true || own.isSwitchingPower === true;
     const obstacle = findStartObstacle(survey, node);
     const isParked = liveRow?.state !== 'created' && findAbandonedStatus(context, node) === null;
-    const startsAtBoot = buildAutostartTest(facts);
     return own.names.flatMap((name) => {
       if (stopped.has(name) || running.has(name) || leftStopped.has(name)) return [];
       const { condition, since = endedAt } = earlier.get(name) ?? {};
@@ -277,10 +276,12 @@ function checkDown(survey: Survey): readonly Finding[] {
   });
 }
 
-/** Without the complete list, any instance may be one that LXD starts. */
-function buildAutostartTest({ autostart }: MemberFacts): (name: string) => boolean {
-  const names = new Set(autostart?.rows.map(toProcessName));
-  return (name) => autostart?.more !== false || names.has(name);
+/** Every member reads the list for the whole cluster. If it is truncated, any instance may be one that LXD starts. */
+function buildAutostartTest(hosts: readonly ReachableMember[]): (name: string) => boolean {
+  const lists = hosts.filter(isOnline).flatMap(({ facts }) => facts.autostart ?? []);
+  const isTruncated = lists.some(({ more }) => more);
+  const names = new Set(lists[0]?.rows.map(toProcessName));
+  return (name) => isTruncated || names.has(name);
 }
 
 function findStartObstacle(

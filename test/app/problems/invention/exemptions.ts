@@ -48,7 +48,7 @@ const SYMPTOMS = [
   },
   {
     reason: 'It says only that no count is known to be wrong.',
-    parts: ['ssh', 'snap', 'unit', 'packaging', ...DAEMON_REQUESTS],
+    parts: ['ssh', 'snap', 'unit', 'unit-later', 'packaging', ...DAEMON_REQUESTS],
     conclusions: ['no-row-wrong'],
   },
   {
@@ -89,6 +89,8 @@ const LESS_SPECIFIC: Readonly<Record<string, readonly string[]>> = {
   'dead-row-blocks': ['upgrade-waiting'],
   'refresh-blocked-by-lxd': ['refresh-in-progress moving'],
   'self-healing-version': ['daemon-down starting'],
+  'row-ahead': ['crash-loop-other-cause'],
+  'evacuation-unfinished': ['member-evacuated'],
   'address-missing': ['member-unresponsive'],
   'name-outdated': ['inventory-mismatch'],
   'member-removed': ['inventory-mismatch', 'own-row-missing', 'stale-entry'],

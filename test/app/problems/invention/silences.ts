@@ -49,20 +49,12 @@ const pick = (...names: readonly string[]) => names.map((name) => [name, MODEL_P
 
 /** The parts that the model and the recordings lack. */
 const HOST_PARTS = new Map([
-  ...pick('cluster.crt', 'server.crt', 'program'),
+  ...pick('cluster.crt', 'server.crt', 'program', 'pools', 'pool-space'),
   ...toParts({
     certificate: '',
     connectivity: 'own 10.0.0.1:8443 90 0.1 0.2',
     installed: '1700000000',
     'no-lxcfs': '',
-    pools: JSON.stringify({
-      metadata: {
-        Results: [
-          { type: 'select', columns: ['pool', 'member', 'count', 'instances'], rows: [['dir/local', '', 0, '']] },
-        ],
-      },
-    }),
-    'pool-space': 'local stat 50 4096000 0 0 100',
     staged: `revision=1\nbytes=1\nsha256=${'0'.repeat(64)}`,
     uptime: '5000.00 1.00',
     versions: '',
