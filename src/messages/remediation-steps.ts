@@ -5,7 +5,15 @@ import type { Advice, Choice, NeedResult, RemediationStep } from '../domain/find
 import { formatNextCommand } from '../domain/finding/remediation.ts';
 import type { ManualStep, MemberCommand } from '../domain/message-params/shell-command.ts';
 import type { Packaging } from '../domain/observation/packaging.ts';
-import { inflect, joinSentences, listAll, listTruncated, lowercaseFirst, plural } from '../text/grammar.ts';
+import {
+  inflect,
+  joinSentences,
+  listAll,
+  listTruncated,
+  lowercaseFirst,
+  plural,
+  splitSentences,
+} from '../text/grammar.ts';
 import { formatShellCommand } from '../text/shell-commands.ts';
 import { formatActiveRun } from './actions.ts';
 import { formatAccessFixes, formatAccessProblem } from './member-access.ts';
@@ -86,6 +94,13 @@ export function formatStepTitle(
   if (specific !== undefined) return specific;
   const names = members.length === 0 ? 'the members' : listTruncated(members);
   return STEP_TITLES[action](members.length === 0 ? '' : ` on ${names}`, names, pkg);
+}
+
+/** A step without commands consists of its sentence, which the title would leave out. */
+export function formatBriefStep(step: RemediationStep, pkg: Packaging): string {
+  const isSentence = step.isManual && step.commands.length === 0 && step.choices === undefined;
+  const sentence = isSentence ? splitSentences(step.text)[0] : undefined;
+  return sentence?.replace(/\.$/, '') ?? formatStepTitle(step, pkg);
 }
 
 export interface CommandGroup {

@@ -19,7 +19,7 @@ import { buildOwnEntry, type NewTimelineEntry, type TimelineEntry } from '../../
 import type { WatchNotification } from '../../domain/watch/decide.ts';
 import { formatEvidence, formatEvidenceSource } from '../../messages/evidence.ts';
 import { formatFindingCause, formatPlainFindingTitle } from '../../messages/findings/index.ts';
-import { formatStepTitle } from '../../messages/remediation-steps.ts';
+import { formatBriefStep } from '../../messages/remediation-steps.ts';
 import {
   formatAlert,
   formatAlertResolved,
@@ -291,7 +291,7 @@ function buildWarningCard({ name }: ClusterConfig, { finding, next }: Alert, pkg
     card: {
       headline: `${name}: ${formatPlainFindingTitle(finding, pkg)}`,
       cause: splitSentences(formatFindingCause(finding, pkg))[0] ?? '',
-      step: formatStepTitle(next, pkg),
+      step: formatBriefStep(next, pkg),
       command: command === null ? `explain ${name}` : formatNextCommand(command),
     },
   };
