@@ -125,13 +125,17 @@ test.for(['prod', 'ci', 'lab'])(
   },
 );
 
-test('a flapping link stops calling after the fourth cut', async () => {
+test('a flapping link stops alerting after the fourth cut, and is then left to the reminder', async () => {
   const team = await startTeam('prod', 'ci', 'lab');
   for (const state of Array(7).fill(['down', 'up']).flat()) {
     team.setLink(state);
     await team.watch();
   }
-  expect(listCalls(team.messages)).toHaveLength(4);
+  expect(listCalls(team.messages)).toMatchObject([
+    saying(/No member is reachable/),
+    ...Array(3).fill(saying(/The incident is reopened/)),
+    saying(/has not been acknowledged/),
+  ]);
   expect(await team.store.listIncidents({})).toHaveLength(3);
 });
 
