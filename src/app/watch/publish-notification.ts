@@ -36,6 +36,8 @@ import type { Store } from '../../ports/store.ts';
 import type { ClusterName } from '../../domain/common/ids.ts';
 import { takeProblems } from '../../domain/incident/incident-record.ts';
 import { listProblemRows } from '../../domain/incident/problem-rows.ts';
+import type { Run } from '../../domain/run/run.ts';
+import { isStoppedForPausedRun } from '../../domain/watch/run-scope.ts';
 import type { SharedOutage } from '../../domain/watch/shared-outage.ts';
 import { loadIncidentRecord, updateIncidentRecord } from '../problems/stored-incident-record.ts';
 import {
@@ -143,6 +145,7 @@ async function publishAlert(
   // An incident that opens, reopens or escalates mentions people itself.
   const isUnchanged = incident !== null && incident.state === before?.state && incident.severity === before.severity;
   const interval = { at: notification.badSince, since: notification.lastGood };
+  const run = await deps.store.findActiveRun(cluster.name);
   const entries = notification.alerts.map((alert, index): NewTimelineEntry => {
     const { finding } = alert;
     const lead = index === 0 ? notification : { ...notification, isFlapping: false };
@@ -151,7 +154,7 @@ async function publishAlert(
       since: notification.badSince,
       ...(getFindingTraits(alert.kind).watch !== 'urgent' && { brief: formatBriefAlert(alert, lead, pkg) }),
       ...(index === 0 && notification.isNew && isUnchanged && { mentions: true }),
-      ...(index > 0 && isImpliedBy(alert, notification.alerts[0]) && { isImplied: true }),
+      ...(isImplied(alert, notification, run) && { isImplied: true }),
     };
     return {
       ...buildEntry(cluster, incident, payload, formatAlert(alert, { ...lead, shared: undefined }, pkg)),
@@ -186,9 +189,16 @@ async function inheritAcknowledgment(
   await deps.store.changeIncident({ incident: id, change: { kind: 'acknowledge' }, attribution });
 }
 
-/** The step of the first alert, such as a lost quorum, is to bring these very hosts back. */
-function isImpliedBy({ kind, next }: Alert, first: Alert | undefined): boolean {
-  return kind === 'member-unreachable' && next !== null && next === first?.next;
+/** Whether the first alert or the message of a paused run already says what this alert would. */
+function isImplied(alert: Alert, { alerts: [first], isNew }: NotificationOfKind<'trouble'>, run: Run | null): boolean {
+  if (!isNew && isStoppedForPausedRun(alert.finding, run)) return true;
+  if (first === undefined || alert === first) return false;
+  const { kind, members, next } = alert;
+  // The step of the first alert, such as a lost quorum, is to bring these very hosts back.
+  if (kind === 'member-unreachable') return next !== null && next === first.next;
+  // A member that is known to be down cannot be read.
+  const isUnread = !isNew && getFindingTraits(kind).inconclusive === true;
+  return isUnread && members.every((member) => first.members.includes(member));
 }
 
 /** Posts at the top level, even while the cluster has an incident. */

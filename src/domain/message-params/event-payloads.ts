@@ -390,7 +390,7 @@ export interface WatchEvent {
   readonly since?: number;
   /** The message mentions the cluster's `notify` list. */
   readonly mentions?: true;
-  /** The alert before it says the same, so a chat thread leaves this one out. */
+  /** An earlier message says the same, so a chat thread leaves this one out. */
   readonly isImplied?: true;
   /** The finding does not count for the cluster's health. */
   readonly isInformational?: true;

@@ -26,14 +26,17 @@ export interface RunScope {
 export function getRunScope(runs: readonly Run[]): RunScope | null {
   const executing = runs.filter((run) => isRunInProgress(run) && run.state !== 'paused');
   if (executing.length === 0) return null;
-  const effects = executing
-    .flatMap(listEffects)
-    .toSorted(([, a], [, b]) => RUN_EFFECTS.indexOf(a) - RUN_EFFECTS.indexOf(b));
   return {
-    members: new Map(effects),
+    members: mapEffects(executing),
     changesVersions: executing.some(({ plan }) => plan.operation === undefined),
     onlyRestarts: executing.every(({ strategy }) => strategy === 'restart' || strategy === 'reboot'),
   };
+}
+
+/** Returns the greatest effect on each member. */
+function mapEffects(runs: readonly Run[]): ReadonlyMap<MemberName, RunEffect> {
+  const effects = runs.flatMap(listEffects);
+  return new Map(effects.toSorted(([, a], [, b]) => RUN_EFFECTS.indexOf(a) - RUN_EFFECTS.indexOf(b)));
 }
 
 /**
@@ -66,6 +69,13 @@ function listEffects(run: Run): readonly (readonly [MemberName, RunEffect])[] {
       (member) => [member, 'host'] as const,
     ),
   ];
+}
+
+/** Whether the finding says only that LXD is stopped on members whose daemon the run was working on when it paused. */
+export function isStoppedForPausedRun(finding: Finding, run: Run | null): boolean {
+  if (run?.state !== 'paused' || finding.kind !== 'daemon-down' || finding.says.of !== 'stopped') return false;
+  const effects = mapEffects([run]);
+  return finding.members.every((member) => effects.get(member) === 'daemon');
 }
 
 /** `down` are all members that are not working. */

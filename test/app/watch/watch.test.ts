@@ -15,6 +15,7 @@ import {
 } from '../../../src/app/watch/watch-settings.ts';
 import { requireClusterName } from '../../../src/domain/common/ids.ts';
 import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';
+import { isPostedInThread } from '../../../src/domain/timeline/thread.ts';
 import { diagnose } from '../../../src/planner/triage.ts';
 import { INITIAL_WATCH_STATE } from '../../../src/domain/watch/watch-state.ts';
 import type { ChatPort } from '../../../src/ports/chat.ts';
@@ -326,6 +327,22 @@ test.for([
   const [{ text }] = await fixture.store.listTimeline({ kind: 'watch-said' });
   expect(text).toMatch(advice);
   expect(text.includes('sudo')).toBe(state === 'paused');
+});
+
+test.for([
+  ['its daemon', ['reload m2'], true],
+  ['its host', REBOOT, false],
+  ['another member', ['reload m1'], false],
+])('a stopped daemon in a known outage, after a pause in the work on %s', async ([, steps, isImplied]) => {
+  const fixture = createFixture();
+  fixture.observation = off('m2');
+  for (let probeIndex = 0; probeIndex < 3; probeIndex += 1) await fixture.probe();
+  fixture.store.findActiveRun = async () => buildRun('restart', steps, Number(steps === REBOOT), 'paused');
+  fixture.observation = stopped('m2');
+  for (let probeIndex = 0; probeIndex < 3; probeIndex += 1) await fixture.probe();
+  const entries = await fixture.store.listTimeline({ kind: 'watch-said' });
+  const entry = entries.find(({ finding }) => finding === 'daemon-down');
+  expect(isPostedInThread(entry, 'slack')).toBe(!isImplied);
 });
 
 test('reminds the channel of a paused run at growing intervals, and starts again with the next pause', async () => {
