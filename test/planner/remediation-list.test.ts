@@ -1,6 +1,6 @@
 /** The order of the remediation list where several faults meet, and the commands of its steps. */
 import { failedStart, journal } from '../support/observation/member-logs.ts';
-import { withLastingProblems } from '../support/decisions/problem-record.ts';
+import { advanceBy, withLastingProblems } from '../support/decisions/problem-record.ts';
 import { draftAbortChanges } from '../../src/planner/remediation/step-drafts.ts';
 import { buildStatusContext } from '../support/decisions/by-hand.ts';
 import { findPerformingCommand } from '../../src/domain/finding/remediation-step.ts';
@@ -20,7 +20,7 @@ import {
   SILENT_DATABASE,
 } from '../support/observation/faulty-observation.ts';
 import type { MemberSpec, ObservationSpec } from '../support/observation/observation-spec.ts';
-import { buildObservation, NOW, threeMemberSpecs } from '../support/observation/observation.ts';
+import { buildObservation, logLine, NOW, threeMemberSpecs } from '../support/observation/observation.ts';
 import { downgradedAll, downgradedOne, getPlannedRefusalCodes, planAndFormat } from '../support/decisions/planning.ts';
 import { RELEASES } from '../support/observation/releases.ts';
 import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
@@ -223,6 +223,27 @@ test.for([
   const log = journal(...failedStart(30, `Failed applying patch "db_json_columns": ${error}`));
   const members = threeMemberSpecs({}, { m1: { daemon: 'failed', facts: { log } } });
   expect(diagnoseWithText(buildObservation({ members })).remediation[0].action).toBe(action);
+});
+
+describe('a member that version skew has left failed is started once the counts are right', () => {
+  const log = [logLine('behind_fatal', 'fatal', "this node's version is behind, please upgrade")];
+  const failed = { m3: { daemon: 'failed', facts: { log } } } as const;
+  const start = { action: 'start-daemon', members: ['m3'], isReady: true };
+
+  test('although the end of the skew cannot be verified before', () => {
+    const members = threeMemberSpecs({}, failed);
+    const { record } = advanceBy(buildObservation({ members, rows: 333 }));
+    const corrected = { ...buildObservation({ members }), startedAt: NOW + 1, endedAt: NOW + 2 };
+    expect(advanceBy(corrected, record).diagnosis.remediation[0]).toMatchObject(start);
+  });
+
+  test('although another member is short of space', () => {
+    const disk = { freeBytes: 2 ** 30, totalBytes: 2 ** 36 };
+    const members = threeMemberSpecs({}, { ...failed, m1: { facts: { disk } } });
+    const { findings, remediation } = diagnoseWithText(buildObservation({ members }));
+    expect(findings.map(({ kind }) => kind)).toContain('space-low');
+    expect(remediation[0]).toMatchObject(start);
+  });
 });
 
 test('version skew is diagnosed, and its repair refused, while snapd answers on no member', () => {

@@ -9,7 +9,7 @@ import { memberNames } from '../../domain/common/ids.ts';
 import type { RefusalCode } from '../../domain/enums/refusal-codes.ts';
 import type { RemediationAction } from '../../domain/enums/remediation-actions.ts';
 import type { Strategy } from '../../domain/enums/strategy-names.ts';
-import type { FindingKind } from '../../domain/finding/finding-kinds.ts';
+import { type FindingKind, isAdvisory } from '../../domain/finding/finding-kinds.ts';
 import type { Finding } from '../../domain/finding/finding.ts';
 import { buildNextCommand } from '../../domain/finding/remediation.ts';
 import type { NextCommand } from '../../domain/message-params/actions.ts';
@@ -64,7 +64,10 @@ function isAboutCluster({ code }: Reason): boolean {
 
 function draftFor(context: PlannerContext, { code }: Reason): GuardStep | null {
   // A finding that leads to the recovery again would be a circle.
-  const finding = listExplainingFindings(context, code).find((one) => !suggestsRecovery(one));
+  const causes = listExplainingFindings(context, code).filter((one) => !suggestsRecovery(one));
+  // Once the counts are right, no advisory keeps a stopped member from starting.
+  const mustStart = code === 'in-step' && inPhase(context, 'stopped').length > 0;
+  const finding = causes.find(({ kind }) => !mustStart || !isAdvisory(kind));
   return deferTo(finding) ?? STEP_RULES[code]?.(context) ?? null;
 }
 
