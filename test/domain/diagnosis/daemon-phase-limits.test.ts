@@ -26,6 +26,16 @@ test.each(['auto-restart', 'auto-restart-queued'])('treats the unit substate %s 
   expect(getDaemonPhase(facts('waiting', { unit: { subState } }), NOW)).toBe('crash-looping');
 });
 
+test.each([
+  ['reload', 120_000, 'unknown'],
+  ['reload', 900, 'crash-looping'],
+  ['', 120_000, 'crash-looping'],
+])('a restart with the state file "%s" and a process of %i ms is %s', (stateFile, ageMs, phase) => {
+  const process = { ...facts('waiting').process, ageMs };
+  const unit = { restarts: 0, restartsLater: 1 };
+  expect(getDaemonPhase(facts('waiting', { unit, facts: { stateFile, process } }), NOW)).toBe(phase);
+});
+
 test.each<readonly [number | null, number | null, string]>([
   [3, 4, 'crash-looping'],
   [3, 3, 'unknown'],

@@ -26,7 +26,7 @@ export function getDaemonPhase(facts: MemberFacts, now: number | null = null): D
   if (facts.process?.state === 'suspended') return 'unknown';
   const unit = facts.unit;
   if (unit === null) return facts.ready === 'not-ready' ? getNotReadyPhase(facts, null, now) : 'unknown';
-  if (isRestarting(unit)) return 'crash-looping';
+  if (isRestarting(unit)) return isReloading(facts) ? 'unknown' : 'crash-looping';
   switch (unit.activeState) {
     case 'failed':
     case 'inactive':
@@ -45,6 +45,11 @@ export function getDaemonPhase(facts: MemberFacts, now: number | null = null): D
 function isRestarting(unit: UnitFacts): boolean {
   if (unit.subState === 'auto-restart' || unit.subState === 'auto-restart-queued') return true;
   return unit.restarts !== null && unit.restartsLater !== null && unit.restartsLater > unit.restarts;
+}
+
+/** A reload ends a daemon that has worked, and has systemd restart it once. */
+function isReloading({ stateFile, process }: MemberFacts): boolean {
+  return stateFile === 'reload' && (process?.ageMs ?? 0) > CRASH_LOOP_ITERATION_MS;
 }
 
 /**
