@@ -67,13 +67,18 @@ function formatProcessPatterns({ dataDir, hasSnapd, product }: Packaging): strin
 /**
  * Sets `$f` to 0 on success. The daemon (`$q`) runs outside its unit's cgroup. With `crashed` in the state file, the stop
  * script neither waits for it nor ends the containers' LXCFS. snapd refuses the stop while one of its changes waits for
- * the daemon, and the kill ends that change. A snapd that hangs is not asked again.
+ * the daemon, and the kill ends that change. A snapd that hangs is not asked again. Soon after a boot, snapd can accept the
+ * stop and not get to it, so systemd then does the same.
  */
 function formatSnapShutoff(pkg: Packaging): string {
-  const stop = `echo crashed >${pkg.commonDir}/state; systemctl stop --no-block ${listActivators(pkg)} ${pkg.service}`;
+  const stop = `echo crashed >${pkg.commonDir}/state; systemctl stop --no-block $a $u`;
   const kill = 'sleep 1; kill -9 $(l "$q") 2>&-';
-  const disable = 'timeout 20 snap stop --disable lxd; f=$?; case $f in 0|124) break; esac';
-  return String.raw`q="^\S{0,}lxd\S{0,} --logfile $d/"; for t in $(seq 15); do ${stop}; ${kill}; ${disable}; done`;
+  const disable = 'n=$(timeout 20 snap stop --disable lxd --no-wait); f=$?; case $f in 0|124) break; esac';
+  return [
+    String.raw`a="${listActivators(pkg)}"; u=${pkg.service}; q="^\S{0,}lxd\S{0,} --logfile $d/"`,
+    `for t in $(seq 15); do ${stop}; ${kill}; ${disable}; done`,
+    'r=$(timeout 5 snap watch $n 2>&1) || { systemctl -q disable $a && timeout 20 systemctl stop $a $u; } || f=1',
+  ].join('; ');
 }
 
 /**
