@@ -69,7 +69,7 @@ describe.for(['snap', 'incus'] as const)('%s', (packaging) => {
   test('a host that returns without a container leaves its incident mitigated until that runs', async () => {
     await client('config set c3 boot.autostart=false');
     await lab.powerOff('m3');
-    await operator.awaitPost(/m3 is down.*c3 is down/);
+    await operator.awaitPost(/m3 is down.*c3 may be down/);
     await lab.powerOn('m3');
     await operator.awaitPost(/c3 is still down/);
     await operator.awaitIncidents('mitigated');
