@@ -215,6 +215,17 @@ class Trial {
     return times.slice(1).map((at, index) => (at - times[index]) / 1000);
   }
 
+  /** Adds up the times in which a member worked between two failed writes, and too briefly for a probe to be due. */
+  #measureRespitesS(member: string): number {
+    const failures = this.#bed.writes.filter((one) => one.member === member && !one.isOk && one.at > this.#startedAt);
+    const successes = this.#bed.writes.filter((one) => one.member === member && one.isOk);
+    return failures.slice(1).reduce((sumS, { at }, index) => {
+      const from = failures[index].at;
+      const isRespite = at - from <= PROBE_INTERVAL_S * 1000 && successes.some((one) => one.at > from && one.at < at);
+      return isRespite ? sumS + (at - from) / 1000 : sumS;
+    }, 0);
+  }
+
   async #checkNoticed(): Promise<void> {
     const listSilent = () => this.#names.filter((name) => this.#secondsSince(this.#findLastWrite(name)) > NOTICE_S);
     const before = listSilent();
@@ -374,6 +385,7 @@ class Trial {
       this.#measureGapsS(name, this.#startedAt, this.#bed.now()).filter((gapS) => gapS > 2);
     const errors = listReportErrors(reports, {
       gapsS: Object.fromEntries(this.#names.map((name) => [name, listGaps(name)])),
+      respitesS: Object.fromEntries(this.#names.map((name) => [name, this.#measureRespitesS(name)])),
       noticeS: NOTICE_S,
       findDowntimeS: (name) =>
         new RegExp(`\\b${name}\\b`).test(survivors)

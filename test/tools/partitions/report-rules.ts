@@ -3,6 +3,8 @@
 export interface Measured {
   /** For each member, the times in which it took no write. */
   readonly gapsS: Readonly<Record<string, readonly number[]>>;
+  /** For each member, the time in which it worked between two gaps and two probes, which no report can know. */
+  readonly respitesS?: Readonly<Record<string, number>>;
   /** A gap of this length must be in a report. Shorter ones can fall between two probes. */
   readonly noticeS: number;
   /** Returns the bounds for the time in which the instance had no process. */
@@ -30,12 +32,17 @@ export function listReportErrors(reports: readonly string[], measured: Measured)
   ];
 }
 
-function checkMember(member: string, rows: readonly string[][], { gapsS, noticeS }: Measured): readonly string[] {
+function checkMember(
+  member: string,
+  rows: readonly string[][],
+  { gapsS, respitesS, noticeS }: Measured,
+): readonly string[] {
   const texts = rows.filter(([name]) => name === member).map(([, downtime]) => downtime);
   const [least, most] = [0, 1].map((bound) => sum(texts.map((text) => parseRange(text)[bound])));
   const gaps = gapsS[member];
   const isTrue =
-    least <= sum(gaps) + SLACK_S && most >= sum(gaps.filter((gap) => gap > noticeS).map((gap) => gap - SLACK_S));
+    least <= sum(gaps) + (respitesS?.[member] ?? 0) + SLACK_S &&
+    most >= sum(gaps.filter((gap) => gap > noticeS).map((gap) => gap - SLACK_S));
   return isTrue
     ? []
     : [`${member} took no write for ${gaps.map(Math.round).join(' + ')} s, not "${texts.join(' + ')}"`];

@@ -35,14 +35,17 @@ function startSimulatedTestbed(simulation: Simulation): Testbed & { close(): Pro
   const { state } = world;
   const writes: WriteAttempt[] = [];
   const advanceSeconds = simulation.advanceSeconds.bind(simulation);
+  function sampleWrites(): void {
+    for (const member of state.members) {
+      const isOk = servesDatabase(world, member);
+      writes.push({ member: member.name, at: state.now, isOk, daemon: member.daemon && String(member.daemon.pid) });
+    }
+  }
   // Lockstep's service also advances the clock, so the writes are sampled there.
   simulation.advanceSeconds = (seconds) => {
     for (let left = seconds; left > 0; left -= 1) {
       advanceSeconds(Math.min(1, left));
-      for (const member of state.members) {
-        const isOk = servesDatabase(world, member);
-        writes.push({ member: member.name, at: state.now, isOk, daemon: member.daemon && String(member.daemon.pid) });
-      }
+      sampleWrites();
     }
   };
   const truth = { check: () => undefined, listRunningCopies: () => [], watchStep: (_member, _call, send) => send() };
@@ -70,7 +73,11 @@ function startSimulatedTestbed(simulation: Simulation): Testbed & { close(): Pro
         .member(name)
         .instances.map((one) => `${one.pid} ${one.name}`)
         .join(),
-    setCuts: async (links) => setCuts(simulation, links),
+    async setCuts(links) {
+      setCuts(simulation, links);
+      // A probe can fall on this very instant, before the model has elected a leader.
+      sampleWrites();
+    },
     async inject(fault) {
       inject(simulation, fault);
       await service.wait(1);
