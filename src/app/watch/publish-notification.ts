@@ -146,6 +146,8 @@ async function publishAlert(
   const isUnchanged = incident !== null && incident.state === before?.state && incident.severity === before.severity;
   const interval = { at: notification.badSince, since: notification.lastGood };
   const run = await deps.store.findActiveRun(cluster.name);
+  const ownRun = isUnchanged && run?.incident === incident.id ? run : null;
+  const implied = notification.alerts.map((alert) => isImplied(alert, notification, ownRun));
   const entries = notification.alerts.map((alert, index): NewTimelineEntry => {
     const { finding } = alert;
     const lead = index === 0 ? notification : { ...notification, isFlapping: false };
@@ -153,8 +155,8 @@ async function publishAlert(
       ...buildPayload('trouble', alert),
       since: notification.badSince,
       ...(getFindingTraits(alert.kind).watch !== 'urgent' && { brief: formatBriefAlert(alert, lead, pkg) }),
-      ...(index === 0 && notification.isNew && isUnchanged && { mentions: true }),
-      ...(isImplied(alert, notification, run) && { isImplied: true }),
+      ...(index === implied.indexOf(false) && notification.isNew && isUnchanged && { mentions: true }),
+      ...(implied[index] === true && { isImplied: true }),
     };
     return {
       ...buildEntry(cluster, incident, payload, formatAlert(alert, { ...lead, shared: undefined }, pkg)),
@@ -189,15 +191,17 @@ async function inheritAcknowledgment(
   await deps.store.changeIncident({ incident: id, change: { kind: 'acknowledge' }, attribution });
 }
 
-/** Whether the first alert or the message of a paused run already says what this alert would. */
+/** Whether the first alert, or the pause of the incident's run, already says what this alert would. */
 function isImplied(alert: Alert, { alerts: [first], isNew }: NotificationOfKind<'trouble'>, run: Run | null): boolean {
-  if (!isNew && isStoppedForPausedRun(alert.finding, run)) return true;
+  // A pause mentions nobody, so a member that worked before must still call people. None did before a quorum recovery.
+  const wasOut = !isNew || run?.strategy === 'recover-quorum';
+  if (wasOut && isStoppedForPausedRun(alert.finding, run)) return true;
   if (first === undefined || alert === first) return false;
   const { kind, members, next } = alert;
   // The step of the first alert, such as a lost quorum, is to bring these very hosts back.
   if (kind === 'member-unreachable') return next !== null && next === first.next;
   // A member that is known to be down cannot be read.
-  const isUnread = !isNew && getFindingTraits(kind).inconclusive === true;
+  const isUnread = getFindingTraits(kind).inconclusive === true && first.kind === 'daemon-down';
   return isUnread && members.every((member) => first.members.includes(member));
 }
 

@@ -330,19 +330,38 @@ test.for([
 });
 
 test.for([
-  ['its daemon', ['reload m2'], true],
-  ['its host', REBOOT, false],
-  ['another member', ['reload m1'], false],
-])('a stopped daemon in a known outage, after a pause in the work on %s', async ([, steps, isImplied]) => {
+  ['its daemon', ['reload m2'], true, true],
+  ['its daemon, for another incident', ['reload m2'], false, false],
+  ['its host', REBOOT, true, false],
+  ['another member', ['reload m1'], true, false],
+])('a stopped daemon, after a pause in the work on %s', async ([, steps, isOwn, isImplied]) => {
   const fixture = createFixture();
   fixture.observation = off('m2');
   for (let probeIndex = 0; probeIndex < 3; probeIndex += 1) await fixture.probe();
-  fixture.store.findActiveRun = async () => buildRun('restart', steps, Number(steps === REBOOT), 'paused');
+  const { id } = await fixture.store.findOpenIncident(CLUSTER.name);
+  const run = buildRun('restart', steps, Number(steps === REBOOT), 'paused');
+  fixture.store.findActiveRun = async () => ({ ...run, incident: isOwn ? id : null });
   fixture.observation = stopped('m2');
   for (let probeIndex = 0; probeIndex < 3; probeIndex += 1) await fixture.probe();
   const entries = await fixture.store.listTimeline({ kind: 'watch-said' });
   const entry = entries.find(({ finding }) => finding === 'daemon-down');
   expect(isPostedInThread(entry, 'slack')).toBe(!isImplied);
+});
+
+test.for([
+  ['restart', true],
+  ['recover-quorum', false],
+])('whether a paused %s that has stopped another member calls people is %s', async ([strategy, calls]) => {
+  const fixture = createFixture();
+  fixture.observation = off('m2');
+  for (let probeIndex = 0; probeIndex < 3; probeIndex += 1) await fixture.probe();
+  const { id } = await fixture.store.findOpenIncident(CLUSTER.name);
+  fixture.store.findActiveRun = async () => ({ ...buildRun(strategy, ['reload m1'], 0, 'paused'), incident: id });
+  fixture.observation = stopped('m1');
+  for (let probeIndex = 0; probeIndex < 3; probeIndex += 1) await fixture.probe();
+  const entries = await fixture.store.listTimeline({ kind: 'watch-said' });
+  const entry = entries.find(({ finding }) => finding === 'daemon-down');
+  expect([isPostedInThread(entry, 'slack'), entry.says[0].mentions === true]).toEqual([calls, calls]);
 });
 
 test('reminds the channel of a paused run at growing intervals, and starts again with the next pause', async () => {

@@ -99,6 +99,9 @@ export const LOST_QUORUM: Conversation = {
     team.beforeStep('back-up', () => team.setFreeBytes('m1', 1024 ** 2));
     await run('recover-quorum prod m2 m3', 'the rack was flooded', 'm2,m3');
     team.setFreeBytes('m1', freeBytes);
+    await team.until('a probe during the pause', async () =>
+      (await team.lockstep.store.listTimeline({ kind: 'watch-said' })).some(({ finding }) => finding === 'daemon-down'),
+    );
     await ada.press(/^Retry/);
     await run('remove prod m2', 'm2 is beyond repair', 'm2');
     await run('remove prod m3', 'm3 is beyond repair', 'm3');
