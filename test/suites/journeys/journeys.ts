@@ -176,6 +176,7 @@ const SNAP_SCENARIOS = [
   'stale-while-serving',
   'stopped-all',
   'broken-release',
+  'schema-newer',
   'bad-patch',
   'mixed-binaries',
   'auto-refresh-not-held',
