@@ -191,10 +191,10 @@ describe('Incus 7', () => {
   /** Moves the first sighting of every operation back by three hours. */
   function backdateOperations(): void {
     const database = openDatabase(`${data}/lockstep.db`, { timeout: 5000 });
-    const path = "'$.record.operations[0].since'";
-    database.exec(
-      `UPDATE meta SET value = json_set(value, ${path}, json_extract(value, ${path}) - 10800000) WHERE json_valid(value) AND json_extract(value, ${path}) IS NOT NULL`,
-    );
+    const { key, value } = database.prepare("SELECT key, value FROM meta WHERE key LIKE 'problems:%'").get();
+    const stored = JSON.parse(value);
+    for (const operation of stored.record.operations) operation.since -= 3 * 3_600_000;
+    database.prepare('UPDATE meta SET value = ? WHERE key = ?').run(JSON.stringify(stored), key);
     database.close();
   }
 });
