@@ -9,7 +9,9 @@ test('is a warning that can be accepted, then an incident that names its instanc
   poolFreeGib.m2 = 90;
   const [warning] = await team.watch();
   expect(warning).toMatchObject(
-    saying(/running out on m2 for storage pool local \(90 GiB of 1000 GiB free.*Now: Free up/s, { mentions: [] }),
+    saying(/running out on m2 for storage pool local \(90 GiB of 1000 GiB free.*Now: Delete snapshots/s, {
+      mentions: [],
+    }),
   );
   await team.press('Ada', warning, 'Accept warning', 'a disk is ordered');
   poolFreeGib.m2 = 60;
