@@ -10,6 +10,7 @@ const OLDER_PROGRAMS: ReadonlyMap<string, OlderProgram> = new Map([
     // It takes a logind that does not answer for one without inhibitors.
     { release: '0.5.0', faultySteps: ['reboot'] },
   ],
+  ['5580be4cf40c987d4acfb8adc684433f19963b2fff89321169655e59bc98dd8f', { release: '0.6.0', faultySteps: [] }],
 ]);
 
 export function findOlderProgram(codeHash: string): OlderProgram | undefined {

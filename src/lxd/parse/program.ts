@@ -20,11 +20,12 @@ export function parseProgram(parts: ProbeParts): ProgramFacts | null {
   const code = findLineValue(lines, 'code') ?? '';
   if (uid === null || !CODE_HASH.test(code)) return null;
   const groups = findLineValue(lines, 'groups');
-  const older = findOlderProgram(code);
+  const isCurrent = code === getCodeHash();
+  const older = isCurrent ? undefined : findOlderProgram(code);
   return {
     uid,
     code,
-    isCurrent: code === getCodeHash(),
+    isCurrent,
     ...(older && { older }),
     groups: groups === null ? null : [...new Set(groups.split(',').filter((name) => GROUP_NAME.test(name)))],
     isForced: findLineValue(lines, 'forced') === 'yes',

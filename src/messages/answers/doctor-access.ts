@@ -107,13 +107,17 @@ export function describeUnknownUser(): CheckText {
   return { detail: 'The probe did not report which user it ran as.', next: 'Run doctor again.' };
 }
 
+function formatFaultySteps({ faultySteps }: OlderProgram): string {
+  return faultySteps.length === 0 ? '' : ` except ${listAll(faultySteps.map((step) => `"${step}"`))}`;
+}
+
 export function describeOutdatedProgram({ member }: CheckedMember, older?: OlderProgram): CheckText {
   const port = member.port === 22 ? '' : `-p ${member.port} `;
   return {
     detail:
       older === undefined
         ? 'lockstep-member is outdated. It answers the probe, but refuses every step.'
-        : `lockstep-member is from Lockstep ${older.release}. It runs every step except ${listAll(older.faultySteps.map((step) => `"${step}"`))}.`,
+        : `lockstep-member is from Lockstep ${older.release}. It runs every step${formatFaultySteps(older)}.`,
     next: 'To update it, run this with your own login in place of ADMIN:',
     command: formatProgramUpdate(`ssh ${port}ADMIN@${member.host}`),
   };

@@ -8,7 +8,7 @@ import { describe, expect, test } from 'vitest';
 import { getCodeHash, PROGRAM_PATH } from '../../../src/lxd/program.ts';
 import { only } from '../../app/world.ts';
 import { findLastData, MEMBERS, openSimulatedConsole } from '../../support/e2e/simulated-console.ts';
-import { PREVIOUS_CODE, replaceWithPrevious } from '../../support/member/previous-program.ts';
+import { PREVIOUS_CODE, readReleasedProgram, replaceWithPrevious } from '../../support/member/previous-program.ts';
 
 /** Returns a function that puts the current program back. */
 function replaceProgram(cluster, member: string, replace = replaceWithPrevious): () => void {
@@ -36,7 +36,7 @@ describe.skipIf(process.platform !== 'linux')('with an older program', () => {
 
   test('a reboot of its member is refused for a known fault', async () => {
     const cluster = await openSimulatedConsole('restricted', 'healthy');
-    replaceProgram(cluster, 'm2');
+    replaceProgram(cluster, 'm2', (program) => replaceWithPrevious(program, readReleasedProgram('0.5.0')));
     const { reasons } = only(await cluster.type('alice', 'reboot rehearsal m2'), 'refusal');
     expect(reasons).toMatchObject([{ code: 'program-outdated', text: expect.stringMatching(/m2.*"reboot"/) }]);
     expect(only(await cluster.type('alice', 'reboot rehearsal m1 --dry-run'), 'plan').strategy).toBe('reboot');

@@ -1,16 +1,20 @@
-/** `lockstep-member` as the previous release has installed it. */
+/** `lockstep-member` as earlier releases have installed it. */
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 
-export const PREVIOUS_RELEASE = '0.5.0';
+export function readReleasedProgram(release: string): string {
+  return gunzipSync(readFileSync(new URL(`../../fixtures/lockstep-member-${release}.gz`, import.meta.url))).toString();
+}
 
-const FILE = new URL(`../../fixtures/lockstep-member-${PREVIOUS_RELEASE}.gz`, import.meta.url);
+export function readCodeHash(program: string): string {
+  return /^CODE_HASH=(.*)$/m.exec(program)[1];
+}
 
-export const PREVIOUS_PROGRAM = gunzipSync(readFileSync(FILE)).toString();
-export const PREVIOUS_CODE = /^CODE_HASH=(.*)$/m.exec(PREVIOUS_PROGRAM)[1];
+export const PREVIOUS_PROGRAM = readReleasedProgram('0.6.0');
+export const PREVIOUS_CODE = readCodeHash(PREVIOUS_PROGRAM);
 
-/** Returns the previous program with the root directory and PATH of `installed`, as a simulated member needs them. */
-export function replaceWithPrevious(installed: string): string {
+/** Returns an earlier program with the root directory and PATH of `installed`, as a simulated member needs them. */
+export function replaceWithPrevious(installed: string, previous: string = PREVIOUS_PROGRAM): string {
   const paths = /^PROGRAM=.*\nLOCKSTEP_ROOT=.*$/m;
-  return PREVIOUS_PROGRAM.replace(paths, () => paths.exec(installed)[0]);
+  return previous.replace(paths, () => paths.exec(installed)[0]);
 }
