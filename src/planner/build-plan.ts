@@ -11,6 +11,7 @@ import {
   type StrategyInput,
   buildPlannerContext,
 } from '../procedures/shared/planner-context.ts';
+import { buildLinkWarnings } from '../procedures/shared/plan-stops.ts';
 import type { StageDraft } from '../procedures/shared/stage-drafts.ts';
 import { captureLxcfs } from '../domain/verification/lxcfs.ts';
 import type { PlanEffects } from '../domain/plan/effects.ts';
@@ -37,7 +38,9 @@ export function buildPlan(context: PlannerContext, request: ProcedureRequest, st
   const { input } = context;
   const rules = getRules(request);
   const stored = storeRequest(context, request);
-  const stages = numberStages(stepTypes, rules.stages(context, request));
+  const drafts = rules.stages(context, request);
+  const stages = numberStages(stepTypes, drafts);
+  const effects = { ...NO_EFFECTS, ...rules.effects?.(context, request) };
   const { instancesPolicy = 'keep', ...fields } = rules.fields?.(context, request) ?? {};
   const { keep, olderThanMs } = input.cluster.backups;
   return {
@@ -54,8 +57,8 @@ export function buildPlan(context: PlannerContext, request: ProcedureRequest, st
     stages,
     baseline: buildBaseline(context, request),
     starts: predictAutostarts(context, rules.startedMembers?.(context, request) ?? []),
-    ...NO_EFFECTS,
-    ...rules.effects?.(context, request),
+    ...effects,
+    warnings: [...effects.warnings, ...buildLinkWarnings(context, drafts)],
     around: { keep, olderThanMs },
     facts: collectFactsOf(stored, input),
   };

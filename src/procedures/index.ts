@@ -35,6 +35,7 @@ import type { RunType } from '../domain/enums/operation-names.ts';
 import { UPGRADE_MESSAGES, UPGRADE_REFUSALS } from './upgrade/messages.ts';
 import { readProcedure } from '../domain/plan/plan.ts';
 import { upgrade } from './upgrade/rules.ts';
+import { guardStops } from './shared/plan-stops.ts';
 import type { PlannerContext } from './shared/planner-context.ts';
 import type { ProcedureRequest } from '../domain/message-params/operations.ts';
 import type { Reason } from './shared/reasons.ts';
@@ -97,6 +98,7 @@ export function getRules<N extends RunType>({ name }: { readonly name: N }): Pro
   return PROCEDURES[name].rules;
 }
 
+/** Every plan passes here, when it is requested and again when its run starts. */
 export function findBlockers<N extends RunType>(
   context: PlannerContext,
   request: ProcedureRequest<N>,
@@ -106,9 +108,9 @@ export function findBlockers<N extends RunType>(
   if (unknown !== undefined) return [{ code: 'not-a-snap', says: { of: 'not-the-snap', members: unknown.members } }];
   const rules = getRules(request);
   const trait = rules.requires?.(request).find((one) => !context.pkg[one]);
-  return trait === undefined
-    ? rules.findBlockers(context, request)
-    : [{ code: 'not-a-snap', says: { of: 'packaging-lacks', trait } }];
+  if (trait !== undefined) return [{ code: 'not-a-snap', says: { of: 'packaging-lacks', trait } }];
+  const blockers = rules.findBlockers(context, request);
+  return blockers.length > 0 ? blockers : guardStops(context, rules.stages(context, request), rules.declaresOutage);
 }
 
 /** A run from a newer Lockstep must still be readable. Only an operation has details. */

@@ -6,6 +6,7 @@ import type { ManualStep } from '../domain/message-params/shell-command.ts';
 import type { MemberName } from '../domain/common/ids.ts';
 import type { StageGate, PlanStage, PlanStep } from '../domain/plan/step.ts';
 import type { Run, StepRecord } from '../domain/run/run.ts';
+import type { OutageDeclaration } from './shared/plan-stops.ts';
 import type { PlannerContext, ReachedMember } from './shared/planner-context.ts';
 import type { Reason } from './shared/reasons.ts';
 import type { StageDraft } from './shared/stage-drafts.ts';
@@ -51,6 +52,8 @@ export interface ProcedureRules<N extends RunType> {
    * leader, must therefore be taken from `context.input.approved` if that is set.
    */
   readonly stages: PlanPart<N, readonly StageDraft[]>;
+  /** A plan whose stages end database writes is refused, unless this accepts the outage. The card must then state it. */
+  readonly declaresOutage?: OutageDeclaration;
   readonly details: PlanPart<N, PlannedProcedure<N>['details']>;
   /** Returns the members that must be ready at the end, with their versions. By default there are none. */
   readonly targets?: PlanPart<N, PlannedTargets>;

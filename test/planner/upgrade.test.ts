@@ -12,6 +12,9 @@ import {
   requirePlan,
   type FormattedAnswer,
 } from '../support/decisions/planning.ts';
+import { NO_DATABASE } from '../support/decisions/fault-table.ts';
+import { withTestedLinks } from '../support/observation/links.ts';
+import { buildRaft } from '../support/observation/maintenance.ts';
 import { stagedMemberSpec } from '../support/observation/staged.ts';
 import { expectedDowntime, measuredDowntime, predictDowntime } from '../../src/domain/run/downtime.ts';
 import { STEP_TYPES } from '../../src/lxd/steps.ts';
@@ -382,5 +385,27 @@ describe('a cluster that is down because of its release', () => {
     const inUse = 'Bind network address: listen tcp 10.0.0.1:8443: bind: address already in use';
     expect(getPlannedRefusalCodes(planUpgrade(failing([])))).toContain('recover-first');
     expect(getPlannedRefusalCodes(planUpgrade(failing(REFRESHED, inUse)))).toContain('recover-first');
+  });
+});
+
+describe('the stop check', () => {
+  const UNAVAILABLE_POOL = { name: 'local', project: null, driver: 'zfs', state: 'unavailable', error: null };
+  const voters = { raft: buildRaft('voter', 'voter', 'voter') };
+  const observe = (facts, from = '5.21.3', to = '5.21.4') => {
+    const spec = (own) => ({ facts: { ...stagedMemberSpec(to).facts, ...voters, ...own } });
+    return stagedCluster(from, to, { m1: spec({}), m2: spec({}), m3: spec(facts) });
+  };
+
+  test.for([
+    ['a voter without a database', NO_DATABASE, 'member-unresponsive'],
+    ['an unavailable pool', { pools: [UNAVAILABLE_POOL] }, 'pool-unavailable'],
+  ])('refuses %s, as `check` does', ([, facts, kind]) => {
+    const { reasons } = planRecovery(aPlanInput(observe(facts), { strategy: 'upgrade' }), STEP_TYPES);
+    expect(reasons).toMatchObject([{ code: 'not-ok-to-stop', says: { finding: { kind } } }]);
+  });
+
+  test('warns if the links were not tested', () => {
+    expect(storedPlan(observe({})).warnings).toContainEqual({ code: 'links-untested', members: ['m1', 'm2', 'm3'] });
+    expect(storedPlan(withTestedLinks(observe({}))).warnings.map(({ code }) => code)).not.toContain('links-untested');
   });
 });

@@ -10,7 +10,7 @@ import { requireBuild } from '../../src/simulator/model/world.ts';
 import { callMember } from './model-steps.ts';
 import { SNAP_HASH } from '../support/engine/staging.ts';
 import { withRunHistory } from '../../src/app/status/run-history.ts';
-import { readMaintenanceFacts, readRaftLog } from './model-readers.ts';
+import { readMaintenanceFacts, readRaftLog, readRemovalFacts } from './model-readers.ts';
 import { createFailpoints } from '../../src/engine/failpoints.ts';
 import { processPendingApprovals } from '../../src/app/run/pending-approvals.ts';
 import { startWatch } from '../../src/app/watch/start-watch.ts';
@@ -132,11 +132,14 @@ function createMemberPorts(sites, { clock, sleep, advanceTo }) {
       return isReachable(site, member) ? outcome : LOST;
     },
     maintenance: {
-      read: async ({ name }, members = sites[name].names) =>
-        members.map((member) => ({
-          member,
-          facts: ok(readMaintenanceFacts(sites[name].world, sites[name].member(member))),
-        })),
+      async read({ name }, members = sites[name].names, request?) {
+        const { world, member: find } = sites[name];
+        return members.map((member) =>
+          request?.name === 'remove'
+            ? { member, removal: readRemovalFacts(world, find(member), request.members[0]) }
+            : { member, facts: ok(readMaintenanceFacts(world, find(member))) },
+        );
+      },
     },
     raftLogs: {
       read: async ({ name }, members) =>

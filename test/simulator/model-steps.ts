@@ -36,6 +36,7 @@ import {
   requireMember,
   type World,
 } from '../../src/simulator/model/world.ts';
+import { createScenarioActions } from '../../src/simulator/scenario-actions.ts';
 import { setConfig } from '../../src/simulator/tools/cluster-api.ts';
 import { evaluateShell } from '../support/member/probe.ts';
 import { callTool, createContext, getUnitState } from './model-probe.ts';
@@ -158,6 +159,16 @@ function setHealing(call: Call, seconds: string): Outcome {
 function restartPackage(world: World, member: SimulatedMember): void {
   callTool(world, member, ['systemctl', 'restart', '--no-block', getPackaging(member).service]);
 }
+
+async function changeRevision({ world, member, args, until }: Call): Promise<Outcome> {
+  const steps = buildRefreshSteps(args.revision);
+  addChange(world, member, { kind: 'refresh-snap', summary: 'Refresh "lxd" snap', steps });
+  const isInstalled = await until(() => member.daemon?.revision === args.revision, Number(args.wait));
+  return isInstalled ? undefined : 'waiting reason=not-ready';
+}
+
+const formatNodesUpdate = ({ target, schema, rows, old }): string =>
+  `UPDATE nodes SET api_extensions=${target} WHERE schema=${schema} AND id IN (${rows}) AND api_extensions IN (${old})`;
 
 const readPair = ({ disk, directory }: Call) => JSON.parse(disk.read(`${directory}/transfer-certificate`));
 const getFingerprint = (call: Call): string =>
@@ -317,20 +328,24 @@ const STEPS: Readonly<Record<string, Step>> = {
     isDone: (call) => isOnline(call) && servesDatabase(call.world, requireMember(call.world.state, call.args.member)),
   },
   settle: NO_EFFECT,
-  'check-staged': NO_EFFECT,
-  'prepare-upgrade': { run: ({ member }) => void (member.host.settings['store.access'] = 'offline') },
-  'install-staged': {
-    async run({ world, member, args, until }) {
-      addChange(world, member, {
-        kind: 'refresh-snap',
-        summary: 'Refresh "lxd" snap',
-        steps: buildRefreshSteps(args.revision),
-      });
-      return (await until(() => member.daemon?.revision === args.revision, Number(args.wait)))
-        ? undefined
-        : 'waiting reason=not-ready';
+  'run-sql': {
+    run({ world, args }) {
+      for (const [target, schema, rows, old] of args.updates.split('/').map((update) => update.split(':')))
+        createScenarioActions(world, null).sql(formatNodesUpdate({ target, schema, rows, old }));
     },
   },
+  'write-patch': {
+    writesFiles: true,
+    run: ({ disk, args }) => disk.write(disk.paths.patch, `-- lockstep ${args.run}\n${formatNodesUpdate(args)};\n`),
+  },
+  'await-patch-consumed': { isDone: ({ disk }) => disk.read(disk.paths.patch) === null },
+  'remove-patch': { run: ({ disk }) => disk.remove(disk.paths.patch) },
+  'ask-snapd': NO_EFFECT,
+  refresh: { run: changeRevision },
+  'check-refreshed': NO_EFFECT,
+  'check-staged': NO_EFFECT,
+  'prepare-upgrade': { run: ({ member }) => void (member.host.settings['store.access'] = 'offline') },
+  'install-staged': { run: changeRevision },
   'check-upgraded': { isDone: ({ member, args }) => member.daemon?.revision === args.revision },
   'check-resources': { isDone: isOnline },
   'tidy-upgrade': { run: ({ member }) => void (member.host.settings['store.access'] = '') },

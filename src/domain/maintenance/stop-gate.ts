@@ -143,7 +143,7 @@ function listQuorumNotes({ untested, unwritable }: StopForecast): readonly StopN
 }
 
 /** Returns null if the stop loses no write. */
-function toQuorumBlocker(forecast: StopForecast): StopBlocker | null {
+export function toQuorumBlocker(forecast: StopForecast): StopBlocker | null {
   const { outage, voters, remaining, needed, offline, cutOff, brokenLinks: links } = forecast;
   if (outage === 'only-voter') return { kind: 'only-voter' };
   if (outage === 'partial') return { kind: 'links', members: cutOff, links };

@@ -13,7 +13,10 @@ interface FindingRefusals {
    * A finding is itself the reason for the refusal, and `as` selects its wording. `what-is-wrong` is used when the
    * recorded API extension counts are correct and the finding is the actual problem.
    */
-  finding: { readonly finding: FindingTitleData; readonly as: 'title' | 'sentence' | 'what-is-wrong' };
+  finding: {
+    readonly finding: FindingTitleData;
+    readonly as: 'title' | 'sentence' | 'what-is-wrong' | 'before-version-change';
+  };
 }
 
 interface StopGateRefusals {

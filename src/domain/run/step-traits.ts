@@ -1,4 +1,4 @@
-/** What each kind of step means for the problems of its member. */
+/** What each kind of step means for the daemon and the problems of its member. */
 import type { StepKind } from '../enums/step-kinds.ts';
 import type { Repair, RunEffect } from '../finding/problem-traits.ts';
 
@@ -6,26 +6,31 @@ interface StepTraits {
   /** What it disrupts. */
   readonly effect: RunEffect | null;
   readonly repair: Repair | null;
+  /** The daemon ends during the step. The stop check of a plan follows from this trait. */
+  readonly stopsDaemon?: true;
+  /** A new daemon starts during the step, or by itself afterward. */
+  readonly startsDaemon?: true;
 }
 
 const NEUTRAL: StepTraits = { effect: null, repair: null };
+const RESTARTS = { stopsDaemon: true, startsDaemon: true } as const;
 
 const STEP_TRAITS: Readonly<Record<StepKind, StepTraits>> = {
-  'stop-serving': { effect: 'daemon', repair: null },
-  'stop-not-ready': { effect: 'daemon', repair: null },
-  'stop-plain': { effect: 'daemon', repair: null },
+  'stop-serving': { effect: 'daemon', repair: null, stopsDaemon: true },
+  'stop-not-ready': { effect: 'daemon', repair: null, stopsDaemon: true },
+  'stop-plain': { effect: 'daemon', repair: null, stopsDaemon: true },
   'write-patch': { effect: null, repair: 'version-change' },
   'remove-patch': { effect: null, repair: 'version-change' },
   'run-sql': { effect: null, repair: 'version-change' },
-  'end-change': { effect: 'daemon', repair: 'version-change' },
-  refresh: { effect: 'daemon', repair: 'version-change' },
-  'install-staged': { effect: 'daemon', repair: 'version-change' },
+  'end-change': { effect: 'daemon', repair: 'version-change', ...RESTARTS },
+  refresh: { effect: 'daemon', repair: 'version-change', ...RESTARTS },
+  'install-staged': { effect: 'daemon', repair: 'version-change', ...RESTARTS },
   evacuate: { effect: 'instances', repair: null },
   restore: { effect: 'instances', repair: 'restore' },
-  reboot: { effect: 'host', repair: 'restart' },
-  reload: { effect: 'daemon', repair: 'restart' },
+  reboot: { effect: 'host', repair: 'restart', ...RESTARTS },
+  reload: { effect: 'daemon', repair: 'restart', ...RESTARTS },
   'restart-snapd': { effect: 'daemon', repair: null },
-  start: { effect: 'daemon', repair: 'restart' },
+  start: { effect: 'daemon', repair: 'restart', startsDaemon: true },
   'update-certificate': { effect: 'daemon', repair: 'certificate' },
   'install-certificate': { effect: 'daemon', repair: 'certificate' },
   'remove-member': { effect: null, repair: 'removal' },

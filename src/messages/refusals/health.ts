@@ -14,7 +14,7 @@ export const HEALTH_REFUSALS: RefusalMessages<keyof HealthRefusals> = {
   'snapd-at-work': ({ members }) => `A snap change of LXD is in progress on ${listAll(members)}.`,
   'store-needed': ({ members }) =>
     `The target revision is not on the disk of ${listAll(members)}, and snapd cannot download it there, because store.access is set to offline.`,
-  'voters-unreached': () => 'Lockstep cannot reach a majority of the database voters.',
+  'voters-unreached': () => 'Lockstep cannot reach a majority of the database voters, or they cannot reach each other.',
   'voters-unread': () => 'The list of database voters could not be read on any member, so the quorum is unknown.',
   'voters-stopped': ({ stopped, voters }, pkg) =>
     `${pkg.product} is stopped on ${stopped} of ${voters} database voters, so there is no quorum and no leader.`,

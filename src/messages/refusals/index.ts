@@ -20,6 +20,8 @@ const REFUSAL_MESSAGES: RefusalMessages<RefusalParams['of']> = {
         return title;
       case 'sentence':
         return `${title}.`;
+      case 'before-version-change':
+        return `${title}. Resolve this first, because a member that cannot finish a version change takes the API down on all members.`;
       case 'what-is-wrong':
         return `${title}. A recovery corrects recorded API extension counts, and none is known to be wrong.`;
       default:

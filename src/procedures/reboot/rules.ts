@@ -39,7 +39,8 @@ import {
   verifyMemberState,
 } from '../shared/evacuation.ts';
 import type { ProcedureRules } from '../procedure.ts';
-import { buildLinkWarnings, toStopReason } from '../shared/stop-reasons.ts';
+import { isOnlyVoter } from '../shared/plan-stops.ts';
+import { toStopReason } from '../shared/stop-reasons.ts';
 import { guardStart } from '../shared/start.ts';
 import type { StepParams } from '../../domain/enums/step-kinds.ts';
 import { findLeaderName, MAX_MEMBERS_WITH_ONE_VOTER } from '../../domain/cluster/raft.ts';
@@ -57,11 +58,12 @@ export const reboot: ProcedureRules<'reboot'> = {
     };
   },
   stages: buildStages,
+  declaresOutage: isOnlyVoter,
   details: describeReboot,
   targets: (context) => buildInstalledTargets(context, context.reached),
   effects: (context, request) => ({
     instancesStopped: countInstances(context, request),
-    warnings: [...buildHealingWarnings(context), ...buildLinkWarnings(context, selectHosts(context, request))],
+    warnings: buildHealingWarnings(context),
   }),
   checkGate(context, { member }, { details, options }) {
     const unhealthy = guardCluster(context);

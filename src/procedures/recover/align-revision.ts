@@ -10,6 +10,7 @@ import { buildVersionChangeStages } from '../shared/version-change-stages.ts';
 import { buildVersionChangeTargets, requireVersionChange, resolveVersionChange } from '../shared/version-change.ts';
 import { notApplicable, refuseIf, dedupeReasons, type Reason } from '../shared/reasons.ts';
 import type { PlannerContext } from '../shared/planner-context.ts';
+import { isAnyOutage } from '../shared/plan-stops.ts';
 import type { ProcedureRules } from '../procedure.ts';
 import { STRATEGY_DEFAULTS } from '../shared/targets.ts';
 import { alignRevisionByHand } from './by-hand.ts';
@@ -22,6 +23,7 @@ export const alignRevision: ProcedureRules<'align-revision'> = {
   acceptsTarget: true,
   byHand: alignRevisionByHand,
   stages: (context) => buildVersionChangeStages(context, requireVersionChange(context)),
+  declaresOutage: isAnyOutage,
   targets: (context) => buildVersionChangeTargets(context, requireVersionChange(context)),
   effects: (context) => buildVersionChangeEffects(context, requireVersionChange(context)),
 };

@@ -33,7 +33,7 @@ export const RECOVERY_MESSAGES: ProcedureMessages<RunType> = {
     const downgrade = findDowngradeWarning(plan);
     return {
       action: formatAction(plan, steps),
-      downtime: formatRecoveryDowntime(steps),
+      downtime: formatRecoveryDowntime(plan, steps),
       instances: formatInstanceImpact(plan, pkg),
       rollback: formatRecoveryRollback(plan, steps),
       warnings: downgrade === undefined ? [] : [formatHoldAdvice(plan.cluster, downgrade)],
@@ -135,13 +135,15 @@ function formatMembers(members: readonly string[], { baseline }: Plan): string {
   return members.length <= 3 ? members.join(', ') : `${members.length} members`;
 }
 
-function formatRecoveryDowntime(steps: readonly PlanStep[]): string {
+function formatRecoveryDowntime({ outage }: Plan, steps: readonly PlanStep[]): string {
   const serving = listStepMembers(steps, 'stop-serving', 'stop-plain');
   const refreshed = listStepMembers(steps, 'refresh');
-  if (serving.length > 0) return `LXD is down on ${plural(serving.length, 'member')} for about a minute.`;
+  if (serving.length > 0) return 'The whole API is down for about a minute.';
   const isPatched = listStepMembers(steps, 'write-patch').length > 0;
   if (refreshed.length > 0) {
-    return `LXD is down on ${plural(refreshed.length, 'member')}, ${isPatched ? `for ${PATCHED_DOWNTIME}` : 'usually for less than a minute'}.`;
+    const isTotal = typeof outage !== 'string' && outage.code === 'moved' && outage.serving.length === 0;
+    const scope = isTotal ? 'The whole API is down' : `LXD is down on ${plural(refreshed.length, 'member')}`;
+    return `${scope}, ${isPatched ? `for ${PATCHED_DOWNTIME}` : 'usually for less than a minute'}.`;
   }
   if (listStepMembers(steps, 'stop-not-ready').length > 0)
     return 'No additional downtime. The API should be back within a minute.';

@@ -12,6 +12,7 @@ import {
 } from '../shared/version-change.ts';
 import { notApplicable, refuseIf, dedupeReasons, type Reason } from '../shared/reasons.ts';
 import type { PlannerContext } from '../shared/planner-context.ts';
+import { isAnyOutage } from '../shared/plan-stops.ts';
 import type { ProcedureRules } from '../procedure.ts';
 import { STRATEGY_DEFAULTS } from '../shared/targets.ts';
 
@@ -21,6 +22,7 @@ export const plannedDowngrade: ProcedureRules<'planned-downgrade'> = {
   findBlockers: findPlannedDowngradeBlockers,
   acceptsTarget: true,
   stages: (context) => buildVersionChangeStages(context, requireVersionChange(context), { hold: true }),
+  declaresOutage: isAnyOutage,
   targets: (context) => buildVersionChangeTargets(context, requireVersionChange(context)),
   effects: (context) => buildVersionChangeEffects(context, requireVersionChange(context)),
 };

@@ -22,6 +22,7 @@ import { notApplicable, refuseIf, dedupeReasons, type Reason } from '../shared/r
 import { resolveTargetByCount } from '../shared/target-build.ts';
 import { withCurrentSchema, type PlannedTargets, STRATEGY_DEFAULTS } from '../shared/targets.ts';
 import type { PlannerContext, ReachedMember } from '../shared/planner-context.ts';
+import { isAnyOutage } from '../shared/plan-stops.ts';
 import type { ProcedureRules } from '../procedure.ts';
 
 export const rollback: ProcedureRules<'rollback'> = {
@@ -29,6 +30,7 @@ export const rollback: ProcedureRules<'rollback'> = {
   requires: () => ['hasSnapd'],
   findBlockers: findRollbackBlockers,
   stages: buildRollbackStages,
+  declaresOutage: isAnyOutage,
   targets: buildRollbackTargets,
   effects: buildRollbackEffects,
   fields(context) {

@@ -24,6 +24,7 @@ import {
   type StageDraft,
 } from '../shared/stage-drafts.ts';
 import { buildCommonBinaryTargets, STRATEGY_DEFAULTS } from '../shared/targets.ts';
+import { isAnyOutage } from '../shared/plan-stops.ts';
 import type { ProcedureRules } from '../procedure.ts';
 import { memberNames } from '../../domain/common/ids.ts';
 import { stopPatchStartByHand } from './by-hand.ts';
@@ -77,6 +78,7 @@ export const stopPatchStart: ProcedureRules<'stop-patch-start'> = {
   canAutoSelect: (context) => !context.pkg.crashLoops || inPhase(context, 'stopped').length === context.members.length,
   fields: ({ input }) => ({ instancesPolicy: input.instances }),
   stages: buildStopPatchStartStages,
+  declaresOutage: isAnyOutage,
   targets: buildCommonBinaryTargets,
   effects: buildStopPatchStartEffects,
   byHand: (context) => stopPatchStartByHand(context, listMembersToStop(context)),

@@ -12,6 +12,8 @@ import type {
 import { findClusterTrack, isOffTrack } from '../shared/builds.ts';
 import { buildUntouchedInstances, buildCommonWarnings } from '../shared/effects.ts';
 import { listStuckMembers, type VersionChange, includesDowngrade } from '../shared/version-change.ts';
+import { buildVersionChangeStages } from '../shared/version-change-stages.ts';
+import { causesOutage } from '../shared/plan-stops.ts';
 import { inPhase, type PlannerContext, type ReachedMember } from '../shared/planner-context.ts';
 import { memberNames } from '../../domain/common/ids.ts';
 
@@ -34,9 +36,11 @@ export function buildVersionChangeEffects(context: PlannerContext, change: Versi
   };
 }
 
-function buildDowntime(context: PlannerContext, { changing, rowFix }: VersionChange, to: PlanBuild): DowntimeParams {
+function buildDowntime(context: PlannerContext, change: VersionChange, to: PlanBuild): DowntimeParams {
+  const { changing, rowFix } = change;
   const members = changing.map(({ member }) => member);
-  const stays = inPhase(context, 'serving').filter((member) => !members.includes(member));
+  const hasOutage = causesOutage(context, buildVersionChangeStages(context, change));
+  const stays = hasOutage ? [] : inPhase(context, 'serving').filter((member) => !members.includes(member));
   return {
     code: 'moved',
     members: memberNames(members),

@@ -3,8 +3,9 @@
  * the operation repairs that instead, so requesting it again also resolves a run that was aborted halfway.
  */
 import { memberNames } from '../../domain/common/ids.ts';
+import { causesOutage, isAnyOutage } from '../shared/plan-stops.ts';
 import type { Suggestion, ProcedureRules } from '../procedure.ts';
-import { predictStop } from '../../domain/maintenance/predict-stop.ts';
+import { hasDatabase } from '../../domain/cluster/liveness.ts';
 import { buildNextCommand } from '../../domain/finding/remediation.ts';
 import type { CertificateDetails } from '../../domain/message-params/certificate.ts';
 import type { OperationRequest, PlannedOperation } from '../../domain/message-params/operations.ts';
@@ -25,6 +26,7 @@ export const renewCertificate: ProcedureRules<'renew-certificate'> = {
   findBlockers: findCertificateBlockers,
   suggest,
   stages: (context, request) => buildCertificateStages(context, selectRenewal(context, request)),
+  declaresOutage: isAnyOutage,
   details: buildDetails,
   targets: (context, request) => buildStartTargets(context, selectRenewal(context, request).members),
   startedMembers: (context, request) => listRestarted(selectRenewal(context, request)),
@@ -73,7 +75,7 @@ function buildDetails(context: PlannerContext, request: OperationRequest): Certi
     members: memberNames(members),
     certificate: findNewCertificate(renewal),
     interrupted: memberNames(listRestarted(renewal).filter(({ phase }) => phase === 'serving')),
-    outage: method === 'api' ? 'none' : describeOutage(context, members),
+    outage: method === 'api' ? 'none' : describeOutage(context, renewal),
     healingS: method === 'api' ? null : findHealingThreshold(context),
     ...(method !== 'repair' && findLinks(context, source)),
   };
@@ -88,9 +90,9 @@ function findLinks(
   return links.length === 0 ? {} : { links };
 }
 
-function describeOutage(context: PlannerContext, restarted: readonly ReachedMember[]): CertificateDetails['outage'] {
-  const { outage } = predictStop(context, { stopped: memberNames(restarted) });
-  return outage === 'none' || outage === 'already-down' ? outage : 'brief';
+function describeOutage(context: PlannerContext, renewal: Renewal): CertificateDetails['outage'] {
+  if (!hasDatabase(context)) return 'already-down';
+  return causesOutage(context, buildCertificateStages(context, renewal)) ? 'brief' : 'none';
 }
 
 /** Each member must have the source's certificate on disk and in its daemon, and it must be the planned or a new one. */

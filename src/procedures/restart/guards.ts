@@ -5,12 +5,14 @@ import type { StopBlocker } from '../../domain/message-params/stop-gate.ts';
 import type { RunningOperation } from '../../domain/observation/maintenance-facts.ts';
 import type { StageGate } from '../../domain/plan/step.ts';
 import { guardHealing } from '../shared/healing.ts';
-import { inPhase, type PlannerContext, type ReachedMember } from '../shared/planner-context.ts';
+import { causesOutage } from '../shared/plan-stops.ts';
+import { inPhase, type PlannerContext } from '../shared/planner-context.ts';
 import { type Reason, refuseIf, refuseMembersIf } from '../shared/reasons.ts';
 import { assessMemberStop, toStopReason } from '../shared/stop-reasons.ts';
 import { isDeadlocked, listRevived, type RestartSelection, selectDaemons } from './selection.ts';
+import { buildRestartStages } from './stages.ts';
 import { isRewritten, listLiving } from '../../domain/cluster/history.ts';
-import { losesWrites, predictStop, type StopForecast } from '../../domain/maintenance/predict-stop.ts';
+import { predictStop } from '../../domain/maintenance/predict-stop.ts';
 import { getBlockerCheck } from '../../domain/maintenance/stop-gate.ts';
 import { hasFinding, guardRequestedHosts, guardStart } from '../shared/start.ts';
 import { hasDatabase, isOnline } from '../../domain/cluster/liveness.ts';
@@ -88,26 +90,20 @@ function guardMajority(context: PlannerContext, selection: RestartSelection): re
   return revived.length > 0 ? [] : selection.online.flatMap(({ member }) => listStopReasons(context, member));
 }
 
-/** Predicts the gate of each reload, on the assumption that the members that are restarted first are online by then. */
+/** Predicts the gate of each reload, apart from the quorum, which `guardStops` checks for the whole plan. */
 function guardReloads(
   context: PlannerContext,
   request: OperationRequest,
   selection: RestartSelection,
 ): readonly Reason[] {
-  const unasked = causesOutage(context, selection) ? guardUnasked(context.reached) : [];
+  const unasked = causesOutage(context, buildRestartStages(context, selection)) ? guardUnasked(context.reached) : [];
   if (unasked.length > 0) return unasked;
-  const started = memberNames(listRevived(selection));
   const ended = listEndedOperations(context, request, selection);
-  const reasons = selection.online.flatMap(({ member }) => {
-    const { outage } = predictStop(context, { stopped: [member], started });
-    const isBearable = outage === 'none' || outage === 'only-voter';
-    return listStopReasons(
-      context,
-      member,
-      (blocker) => (isBearable && isAboutDatabase(blocker)) || isOnlyAbout(ended, blocker),
-    );
-  });
-  return [...reasons, ...(selection.online.length > 0 && started.length === 0 ? guardHealing(context) : [])];
+  const reasons = selection.online.flatMap(({ member }) =>
+    listStopReasons(context, member, (blocker) => isAboutDatabase(blocker) || isOnlyAbout(ended, blocker)),
+  );
+  const onlyReloads = selection.online.length > 0 && listRevived(selection).length === 0;
+  return [...reasons, ...(onlyReloads ? guardHealing(context) : [])];
 }
 
 /** Only a restart ends an operation that is stuck. A request for all members is routine, and ends none. */
@@ -139,19 +135,6 @@ function listStopReasons(
   return assessMemberStop(context, member, 'daemon')
     .blockers.filter((blocker) => !isAccepted(blocker))
     .map((blocker) => toStopReason(member, blocker));
-}
-
-/**
- * Whether the cluster loses its quorum for a moment, which the card announces. A daemon that is not online can still be
- * a voter that the quorum depends on, and cannot be fixed without a restart.
- */
-export function causesOutage(context: PlannerContext, selection: RestartSelection): boolean {
-  const started = memberNames(selection.stopped);
-  const predict = ({ member }: ReachedMember): StopForecast => predictStop(context, { stopped: [member], started });
-  return (
-    [...selection.hung, ...selection['not-ready']].map(predict).some(losesWrites) ||
-    selection.online.some((node) => predict(node).outage === 'only-voter')
-  );
 }
 
 /** The gates are `ok-to-start`, `ok-to-replace` for a daemon that is not online, and `ok-to-stop` for one that is. */

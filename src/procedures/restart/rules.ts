@@ -9,8 +9,9 @@ import type { PlannerContext, ReachedMember } from '../shared/planner-context.ts
 import { getPlanRunId } from '../shared/stage-drafts.ts';
 import type { UnmetCondition, VerificationInput } from '../../domain/verification/index.ts';
 import type { ProcedureRules } from '../procedure.ts';
-import { assessMemberStop, buildLinkWarnings } from '../shared/stop-reasons.ts';
-import { causesOutage, checkRestartGate, findRestartBlockers, listEndedOperations } from './guards.ts';
+import { causesOutage, isOnlyVoter } from '../shared/plan-stops.ts';
+import { assessMemberStop } from '../shared/stop-reasons.ts';
+import { checkRestartGate, findRestartBlockers, listEndedOperations } from './guards.ts';
 import { selectDaemons } from './selection.ts';
 import { buildRestartStages, listRestartedMembers } from './stages.ts';
 import {
@@ -38,6 +39,7 @@ export const restart: ProcedureRules<'restart'> = {
     const params = { kind: 'restart-snapd', run: getPlanRunId(context), waitS: SNAPD_WAIT_S } as const;
     return [{ members: listRequestedMembers(context, request), paramsFor: () => params }];
   },
+  declaresOutage: isOnlyVoter,
   details: buildDetails,
   targets: (context, request) => buildStartTargets(context, listRestarted(context, request)),
   startedMembers: listRestarted,
@@ -47,7 +49,7 @@ export const restart: ProcedureRules<'restart'> = {
     const { online } = selectDaemons(context, request);
     const thresholdS = online.length === 0 ? null : findHealingThreshold(context);
     const healing = thresholdS === null ? [] : [{ code: 'healing', thresholdS, isFirst: true } as const];
-    return { warnings: [{ code: 'starts' }, ...healing, ...buildLinkWarnings(context, online)] };
+    return { warnings: [{ code: 'starts' }, ...healing] };
   },
   checkGate: checkRestartGate,
   verify: (input, operation) => (isSnapd(operation) ? verifySnapd(input, operation) : verifyDaemons(input)),
@@ -68,6 +70,7 @@ function buildDetails(context: PlannerContext, request: RestartRequest): Restart
   }
   const selection = selectDaemons(context, request);
   const notes = selection.online.flatMap(({ member }) => assessMemberStop(context, member, 'daemon').notes);
+  const hasOutage = causesOutage(context, buildRestartStages(context, selection));
   const ended = listEndedOperations(context, request, selection);
   return {
     started: memberNames(selection.stopped),
@@ -75,7 +78,7 @@ function buildDetails(context: PlannerContext, request: RestartRequest): Restart
     notReady: memberNames(selection['not-ready']),
     reloaded: memberNames(selection.online),
     snapd: [],
-    outage: !hasDatabase(context) ? 'already-down' : causesOutage(context, selection) ? 'brief' : 'none',
+    outage: !hasDatabase(context) ? 'already-down' : hasOutage ? 'brief' : 'none',
     sessions: notes.flatMap((note) => (note.kind === 'sessions' ? note.operations : [])).length,
     ...(ended.length > 0 && { ended }),
   };

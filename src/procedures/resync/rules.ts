@@ -10,6 +10,7 @@ import { guardDisk, guardStopScript, guardUnasked } from '../shared/guard-health
 import type { PlannerContext, ReachedMember } from '../shared/planner-context.ts';
 import { type Reason, refuseIf, refuseMembersIf } from '../shared/reasons.ts';
 import { getPlanRunId, READY_AFTER_START_TIMEOUT_S, type StageDraft } from '../shared/stage-drafts.ts';
+import { isOnlyVoter } from '../shared/plan-stops.ts';
 import type { ProcedureRules } from '../procedure.ts';
 import { assessMemberStop, toStopReason } from '../shared/stop-reasons.ts';
 import {
@@ -33,6 +34,7 @@ export const resync: ProcedureRules<'resync'> = {
   needsRaftLogs: true,
   findBlockers,
   stages: buildStages,
+  declaresOutage: isOnlyVoter,
   details: (context, { members }) => ({
     online: memberNames(listOnline(context)),
     isDamaged: members.some((member) => hasFinding(context, member, 'raft-damaged')),

@@ -89,7 +89,7 @@ function formatVersionChangeDowntime({
     ? 'usually within 30 s after the database patch that follows'
     : 'a few seconds after the last member is refreshed';
   const others = serving.length === 0 ? '' : ` ${formatStaysOnline(serving)}.`;
-  return `LXD on ${listAll(members)} is replaced by ${formatTargetBuild(to)}${together}. The API there is down during the snap refresh (less than a minute, or up to 6 minutes if the daemon does not exit by itself). It comes back ${back}.${others}`;
+  return `LXD on ${listAll(members)} is replaced by ${formatTargetBuild(to)}${together}. ${serving.length === 0 ? 'The whole API' : 'The API there'} is down during the snap refresh (less than a minute, or up to 6 minutes if the daemon does not exit by itself). It comes back ${back}.${others}`;
 }
 
 function formatStaysOnline(members: readonly string[]): string {

@@ -9,8 +9,10 @@ import { isSupported, type MemberFacts, type SnapChange } from '../../domain/obs
 import { guardHealing } from './healing.ts';
 import { refuseMembersIf, refuseIf, type Reason } from './reasons.ts';
 import { inPhase, type PlannerContext, type ReachedMember } from './planner-context.ts';
-import { selectVoters } from '../../domain/cluster/raft.ts';
-import { findClusterVoters, listLiving } from '../../domain/cluster/history.ts';
+import { memberNames } from '../../domain/common/ids.ts';
+import { isStandalone } from '../../domain/diagnosis/diagnosis-context.ts';
+import { predictStop, type StopForecast } from '../../domain/maintenance/predict-stop.ts';
+import { listLiving } from '../../domain/cluster/history.ts';
 import { getClockSpreadMs, MAX_CLOCK_SKEW_MS } from '../../domain/cluster/freshness.ts';
 import { isUnasked } from '../../domain/cluster/host-state.ts';
 
@@ -127,26 +129,22 @@ function isUnsettled(change: SnapChange): boolean {
 
 /** SQL needs a database leader, so LXD must be running, or be started by the plan, on a majority of the voters. */
 function guardQuorum(context: PlannerContext): readonly Reason[] {
-  const voters = findClusterVoters(context.members);
-  const reachableVoters = selectVoters(voters, listLiving(context.reached));
-  const { needed } = voters;
-  if (reachableVoters.length < needed) return [{ code: 'quorum-lost', says: { of: 'voters-unreached' } }];
+  const living = listLiving(context.reached).filter((node) => !isStandalone(node));
+  const predictWithout = (members: readonly ReachedMember[]): StopForecast =>
+    predictStop(context, { stopped: memberNames(members), started: memberNames(living) });
+  const { areVotersKnown, remaining, needed } = predictWithout([]);
+  if (remaining < needed) return [{ code: 'quorum-lost', says: { of: 'voters-unreached' } }];
   // A change to the database needs each voter to have confirmed its own address.
-  const confirmed = reachableVoters.filter(({ facts }) => voters.raft === null || facts.clusterAddress !== null);
-  if (confirmed.length < needed) {
-    return refuseMembersIf(
-      reachableVoters,
-      (voter) => !confirmed.includes(voter),
-      'probe-incomplete',
-      'address-unread',
-    );
-  }
-  const down = confirmed.filter(({ phase }) => phase === 'stopped').length;
-  const nothingToPatch = context.stale.length === 0;
-  return refuseIf(nothingToPatch && down < context.reached.length && confirmed.length - down < needed, 'quorum-lost', {
+  const unconfirmed = living.filter(({ facts }) => areVotersKnown && facts.clusterAddress === null);
+  const confirmed = predictWithout(unconfirmed).remaining;
+  if (confirmed < needed) return refuseMembersIf(unconfirmed, () => true, 'probe-incomplete', 'address-unread');
+  const stopped = living.filter(({ phase }) => phase === 'stopped');
+  const running = predictWithout([...unconfirmed, ...stopped]).remaining;
+  const staysStopped = context.stale.length === 0 && stopped.length < context.reached.length;
+  return refuseIf(staysStopped && running < needed, 'quorum-lost', {
     of: 'voters-stopped',
-    stopped: down,
-    voters: confirmed.length,
+    stopped: confirmed - running,
+    voters: confirmed,
   });
 }
 

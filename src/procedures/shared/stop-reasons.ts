@@ -1,10 +1,8 @@
 /** Asks the stop gate from within an operation, and turns its blockers into refusal reasons. */
 import type { MemberName } from '../../domain/common/ids.ts';
-import { predictStop } from '../../domain/maintenance/predict-stop.ts';
-import type { PlanWarningParams } from '../../domain/message-params/plan.ts';
 import { assessStop, type StopGateInput } from '../../domain/maintenance/stop-gate.ts';
 import type { StopAssessment, StopBlocker } from '../../domain/message-params/stop-gate.ts';
-import type { PlannerContext, ReachedMember } from './planner-context.ts';
+import type { PlannerContext } from './planner-context.ts';
 import type { Reason } from './reasons.ts';
 
 export function assessMemberStop(
@@ -18,13 +16,4 @@ export function assessMemberStop(
 
 export function toStopReason(member: MemberName, blocker: StopBlocker): Reason {
   return { code: 'not-ok-to-stop', says: { of: 'stop-blocked', member, blocker } };
-}
-
-/** Warns if a plan that stops these members, one at a time, relies on links that were not tested. */
-export function buildLinkWarnings(
-  context: PlannerContext,
-  stopped: readonly ReachedMember[],
-): readonly PlanWarningParams[] {
-  const untested = stopped.flatMap(({ member }) => predictStop(context, { stopped: [member] }).untested);
-  return untested.length === 0 ? [] : [{ code: 'links-untested', members: [...new Set(untested)].toSorted() }];
 }

@@ -6,7 +6,8 @@ import type { DowntimeCause, IrreversibleParams, PlanWarningParams } from '../..
 import { buildCommonWarnings, listRunningInstanceCounts } from '../shared/effects.ts';
 import { getLocalSchema, includesDowngrade, listStuckMembers, type VersionChange } from '../shared/version-change.ts';
 import type { PlannerContext } from '../shared/planner-context.ts';
-import { planBatches, listVoters } from './order.ts';
+import { causesOutage } from '../shared/plan-stops.ts';
+import { planBatches } from './order.ts';
 import {
   buildHostWarnings,
   leavesHealingOn,
@@ -14,6 +15,7 @@ import {
   listRemovedExtensions,
   listRemovedFeatures,
 } from './preflight.ts';
+import { buildUpgradeStages } from './stages.ts';
 import { isReleaseBroken, needsHold, requireStaged, requireStagedChange, listMembersToHold } from './target.ts';
 import { type MemberName, memberNames } from '../../domain/common/ids.ts';
 
@@ -127,7 +129,7 @@ function classifyDowntime(context: PlannerContext, { target, changing, rowFix }:
       (daemon.extensions === target.extensions || !context.pkg.comparesExtensionCount)
     );
   });
-  if (staysOnline && listVoters(context).length >= 3) return 'none';
+  if (staysOnline && !causesOutage(context, buildUpgradeStages(context))) return 'none';
   return changing.length === context.reached.length ? 'restart' : 'partial';
 }
 

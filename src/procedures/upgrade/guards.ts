@@ -3,6 +3,7 @@
  * changes. Checks that need the staged snap come last, so that users do not wait for a download when the upgrade is
  * already known to be blocked.
  */
+import { isReady } from '../../domain/cluster/liveness.ts';
 import { findNewestFatal, isSkewFailure } from '../../domain/diagnosis/facts/log-analysis.ts';
 import type { RefusalCode } from '../../domain/enums/refusal-codes.ts';
 import type { FindingKind } from '../../domain/finding/finding-kinds.ts';
@@ -11,6 +12,7 @@ import { guardFindings, guardHealth } from '../shared/guard-health.ts';
 import { guardMembers } from '../shared/guard-members.ts';
 import { guardSnapd, guardTargetSchema } from '../shared/guard-version-change.ts';
 import { guardCounts, guardLatentSkew, guardRunning } from '../shared/guard-versions.ts';
+import { guardVersionFindings } from '../shared/plan-stops.ts';
 import { inPhase, type PlannerContext, type ReachedMember } from '../shared/planner-context.ts';
 import { refuseMembersIf, refuseIf, dedupeReasons, type Reason } from '../shared/reasons.ts';
 import type { VersionChange } from '../shared/version-change.ts';
@@ -94,6 +96,8 @@ export function findGeneralBlockers(context: PlannerContext): readonly Reason[] 
       'same-count-different-version',
       ...(isAptRepair ? [...REPAIRED_WITH_APT, 'running-differs-from-installed' as const] : []),
     ]),
+    // The stop check would refuse too, but only after the download.
+    ...(context.reached.every(isReady) ? guardVersionFindings(context) : []),
   ];
   const areRepaired = isAptRepair && down.length > 0 && down.every(isRepairedByInstallation);
   if (isReleaseBroken(context) || areRepaired) return reasons.filter((reason) => !followsFromBrokenRelease(reason));

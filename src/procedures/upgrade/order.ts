@@ -7,7 +7,9 @@ import type { VersionChange } from '../shared/version-change.ts';
 import { listApprovedMembers, type PlannerContext, type ReachedMember } from '../shared/planner-context.ts';
 import type { RaftNode } from '../../domain/observation/observation.ts';
 import { isReleaseBroken } from './target.ts';
-import { findLeaderName, findRaftEntry, isVoter, countMajority } from '../../domain/cluster/raft.ts';
+import { findLeaderName, findRaftEntry } from '../../domain/cluster/raft.ts';
+import { memberNames } from '../../domain/common/ids.ts';
+import { predictStop } from '../../domain/maintenance/predict-stop.ts';
 import { isReady } from '../../domain/cluster/liveness.ts';
 import { isBinaryReplaced } from '../../domain/diagnosis/facts/installed-binary.ts';
 import { findClusterVoters } from '../../domain/cluster/history.ts';
@@ -28,31 +30,44 @@ export type UpgradeBatch = readonly ReachedMember[];
 export function planBatches(context: PlannerContext, { changing, rowFix }: VersionChange): readonly UpgradeBatch[] {
   const members = changing.map(({ member }) => member);
   if (rowFix === 'patch' || isReleaseBroken(context) || members.length < 2) return [members];
-  const voters = listVoters(context);
-  const total = getRaftNodes(context).filter(isVoter).length;
-  const spare = total - countMajority(total);
-  const size = Math.max(1, spare);
+  const voters = members.filter(({ member }) => predictStop(context, { stopped: [member] }).stopsVoter);
   // Keep the approved order if it is still safe. A leader change while the plan awaits approval should not require a
   // new approval.
   const approved = listApprovedMembers(context, 'install-staged');
   const isSame = approved.flat().length === members.length && approved.flat().every((one) => members.includes(one));
-  if (isSame && approved.every((batch) => batch.filter((one) => voters.includes(one)).length <= size)) return approved;
+  if (isSame && approved.every((batch) => batch.length === 1 || canSpare(context, batch))) return approved;
 
   const leader = members.filter((member) => isWorking(member) && isLeader(context, member)).slice(0, 1);
   const others = members
     .filter((member) => !leader.includes(member))
     .toSorted((a, b) => compareUpgradeOrder(context, voters, a, b));
   // If the quorum cannot spare a voter, the API is down while the leader restarts, so the leader is upgraded last.
-  const last = spare < 1 && leader.length > 0 ? [] : others.slice(-1);
+  const last = leader.length > 0 && !canSpare(context, leader) ? [] : others.slice(-1);
   const before = others.filter((member) => !last.includes(member));
   const first = members.length === context.reached.length ? before.slice(0, 1) : [];
   const middle = before.slice(first.length);
   const voting = middle.filter((member) => voters.includes(member));
-  const groups = Array.from({ length: Math.ceil(voting.length / size) }, (_, at) =>
-    voting.slice(at * size, (at + 1) * size),
-  );
+  const groups = groupVoters(context, voting);
   const batches = [first, middle.filter((member) => !voting.includes(member)), ...groups, leader, last];
   return batches.filter((batch) => batch.length > 0);
+}
+
+/** Splits the voters, in their order, into the largest groups that the quorum can spare. */
+function groupVoters(context: PlannerContext, voters: readonly ReachedMember[]): readonly UpgradeBatch[] {
+  const groups: ReachedMember[][] = [];
+  for (const voter of voters) {
+    const last = groups.at(-1);
+    if (last !== undefined && canSpare(context, [...last, voter])) last.push(voter);
+    else groups.push([voter]);
+  }
+  return groups;
+}
+
+/** Whether the other members keep the quorum if they all vote, as they do while they wait for the upgrade to end. */
+function canSpare(context: PlannerContext, batch: UpgradeBatch): boolean {
+  const change = { stopped: memberNames(batch), started: memberNames(context.reached) };
+  const { areVotersKnown, remaining, needed } = predictStop(context, change);
+  return areVotersKnown && remaining >= needed;
 }
 
 /** A daemon whose binary was replaced may be unable to start instances. */
@@ -72,14 +87,6 @@ function compareUpgradeOrder(
     getRank(a) - getRank(b) ||
     (findRaftEntry(a, getRaftNodes(context))?.id ?? 0) - (findRaftEntry(b, getRaftNodes(context))?.id ?? 0)
   );
-}
-
-/** Lists the voters. A member with an unknown role counts as a voter. */
-export function listVoters(context: PlannerContext): readonly ReachedMember[] {
-  return context.reached.filter((member) => {
-    const role = findRaftEntry(member, getRaftNodes(context))?.role;
-    return role !== 'stand-by' && role !== 'spare';
-  });
 }
 
 function getRaftNodes({ members }: PlannerContext): readonly RaftNode[] {

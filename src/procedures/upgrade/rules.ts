@@ -13,6 +13,8 @@ export const upgrade: ProcedureRules<'upgrade'> = {
   findBlockers: findUpgradeBlockers,
   acceptsTarget: true,
   stages: buildUpgradeStages,
+  // With fewer than three voters, or if all members change at once, the outage needs no fault.
+  declaresOutage: ({ offline, brokenLinks }) => offline.length + brokenLinks.length === 0,
   targets: (context) => buildVersionChangeTargets(context, requireStagedChange(context)),
   effects: buildUpgradeEffects,
   fields: (context) => ({ upgrade: buildUpgradeFacts(context) }),
