@@ -12,6 +12,7 @@ import {
   buildPlannerContext,
 } from '../procedures/shared/planner-context.ts';
 import { buildLinkWarnings } from '../procedures/shared/plan-stops.ts';
+import { predictShutdownWait } from '../procedures/shared/shutdown.ts';
 import type { StageDraft } from '../procedures/shared/stage-drafts.ts';
 import { captureLxcfs } from '../domain/verification/lxcfs.ts';
 import type { PlanEffects } from '../domain/plan/effects.ts';
@@ -51,6 +52,7 @@ export function buildPlan(context: PlannerContext, request: ProcedureRequest, st
     ...stored,
     ...fields,
     ...findHealingChange(stages),
+    ...predictShutdownWait(context, drafts),
     ...findStaleEntries(context, request.members),
     ...findOlderPrograms(context, stages),
     instancesPolicy,

@@ -83,5 +83,5 @@ export function checkStageGate(
 ): readonly Reason[] {
   const { checkGate } = getRules(procedure);
   if (checkGate === undefined) throw new Error(`${procedure.name} has no gates`);
-  return checkGate(buildPlannerContext(input), gate, procedure, stepMember);
+  return checkGate(buildPlannerContext({ gateWaitedMs: 0, ...input }), gate, procedure, stepMember);
 }

@@ -152,6 +152,8 @@ export function formatStopNote(member: string, note: StopNote, pkg: Packaging): 
   switch (note.kind) {
     case 'sessions':
       return `${plural(note.operations.length, 'open session')} on ${member} will end: ${listOperations(note.operations)}.`;
+    case 'tasks':
+      return `${member} has ${plural(note.operations.length, 'running operation')}, for which the run will wait: ${listOperations(note.operations)}.`;
     case 'not-covered':
       return note.service === 'ceph'
         ? `Ceph was not checked: ${pkg.product} has a Ceph pool, but no member runs an OSD or a monitor on its host.`
@@ -254,11 +256,14 @@ function formatOverdue(member: string, { overdue = [] }: Extract<StopBlocker, { 
   const ages = listTruncated(
     overdue.map(({ id, ageMs }) => `${formatReported(id)} has run for ${formatDuration(ageMs)}`),
   );
-  return ` Operation ${ages}. Once no other task runs there, a restart that names ${member} ends ${inflect(overdue.length, 'it', 'them')}.`;
+  return ` Operation ${ages}. A restart that names ${member} ends ${inflect(overdue.length, 'it', 'them')}.`;
 }
 
-function listOperations(operations: readonly RunningOperation[]): string {
-  return listTruncated([...new Set(operations.map(({ description }) => quoteOutput(description)))]);
+export function listOperations(operations: readonly RunningOperation[]): string {
+  const names = operations.map(
+    ({ description, instance }) => `${quoteOutput(description)}${instance === undefined ? '' : ` (${instance})`}`,
+  );
+  return listTruncated([...new Set(names)]);
 }
 
 export function formatProcessName(name: string): string {

@@ -104,7 +104,12 @@ test("lists this member's unfinished tasks and sessions, and sends no secret", (
   respond(root, ALL_OPERATIONS, {
     running: [
       buildOperation('task'),
-      buildOperation('session', { class: 'websocket', description: 'Executing "x"' }),
+      buildOperation('newer', { metadata: { entity_url: '/1.0/instances/db1/snapshots/a', secret: 'SECRET' } }),
+      buildOperation('session', {
+        class: 'websocket',
+        description: 'Executing "x"',
+        resources: { instances: ['/1.0/instances/web1?project=shop'] },
+      }),
       buildOperation('token', { class: 'token' }),
       buildOperation('elsewhere', { location: 'm2' }),
     ],
@@ -115,7 +120,8 @@ test("lists this member's unfinished tasks and sessions, and sends no secret", (
     ok: true,
     value: [
       { id: 'task', class: 'task', description: 'Creating instance', createdAt },
-      { id: 'session', class: 'websocket', description: 'Executing "x"', createdAt },
+      { id: 'newer', class: 'task', description: 'Creating instance', createdAt, instance: 'db1' },
+      { id: 'session', class: 'websocket', description: 'Executing "x"', createdAt, instance: 'shop/web1' },
     ],
   });
   expect(root.call(MAINTENANCE_CALL).stdout.toString()).not.toContain('SECRET');

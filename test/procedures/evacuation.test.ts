@@ -4,7 +4,7 @@ import { requireMemberName } from '../../src/domain/common/ids.ts';
 import { err, ok } from '../../src/domain/common/result.ts';
 import type { MaintenanceFacts, MemberInstance } from '../../src/domain/observation/maintenance-facts.ts';
 import type { MemberFacts } from '../../src/domain/observation/observation.ts';
-import { planOperation } from '../../src/planner/plan-operation.ts';
+import { checkStageGate, planOperation } from '../../src/planner/plan-operation.ts';
 import { listRefusalCodes, type PlannerResult } from '../../src/planner/planner-result.ts';
 import { revalidatePlan } from '../../src/planner/revalidate.ts';
 import { STEP_TYPES } from '../../src/lxd/steps.ts';
@@ -18,7 +18,7 @@ import {
 import { withTestedLinks } from '../support/observation/links.ts';
 import { aSnap, NO_LEFTOVERS } from '../support/observation/member-facts.ts';
 import type { MemberSpec } from '../support/observation/observation-spec.ts';
-import { buildObservation, UNREACHABLE } from '../support/observation/observation.ts';
+import { buildObservation, NOW, UNREACHABLE } from '../support/observation/observation.ts';
 import { aPlanInput, requirePlan } from '../support/decisions/planning.ts';
 import { getMessages, getRules } from '../../src/procedures/index.ts';
 import { buildPlannerContext } from '../../src/procedures/shared/planner-context.ts';
@@ -111,7 +111,9 @@ const DISPLACED = {
 };
 const POOL_DOWN = { facts: { pools: [{ name: 'local', project: null, state: 'unavailable', error: null }] } };
 const M3_DOWN = { m3: { reach: UNREACHABLE } };
-const BUSY = { operations: ok([{ id: 'a', class: 'task', description: 'Backing up instance', createdAt: null }]) };
+const withOperation = (ageMs: number) => ({
+  operations: ok([{ id: 'a', class: 'task', description: 'Backing up instance', createdAt: NOW - ageMs }]),
+});
 
 describe.each(['evacuate m2', 'reboot m2'])('%s', (line) => {
   test.each([
@@ -141,10 +143,21 @@ describe.each(['evacuate m2', 'reboot m2'])('%s', (line) => {
       'ephemeral',
     ],
     ['a running instance that may not be started', withInstances({ isStartProtected: true }), 'start-protected'],
-    ['a running operation', BUSY, 'operations'],
+    ['an operation that may be stuck', withOperation(3 * 3_600_000), 'operations'],
     ['instances that could not be read', { workload: err('no answer') }, 'unknown'],
   ])('refuses %s', (_, m2, reason) => {
     expect(listReasons(plan(line, { hosts: { m2 } }))).toEqual([reason]);
+  });
+
+  test('is planned during a short operation, and its gate waits for that', () => {
+    const state = { hosts: { m2: withOperation(2000) } };
+    const result = plan(line, state);
+    expect(describeImpact(result).warnings.join()).toMatch(/the run will wait: “Backing up instance”/);
+    const { operation, stages } = requirePlan(result);
+    const { gate } = stages.find((stage) => stage.gate !== undefined);
+    expect(checkStageGate(buildInput(state), operation, gate, gate.member)).toMatchObject([
+      { says: { blocker: { kind: 'operations' } } },
+    ]);
   });
 
   test('accepts backups and protection on an instance that stays, and protection in a later LXD', () => {

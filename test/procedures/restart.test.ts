@@ -209,10 +209,20 @@ describe('refusals', () => {
     expect(listRefusalCodes(plan(observation, members))).toContain(code);
   });
 
-  test('a running operation blocks only its own member', () => {
-    const busy = buildMaintenance({ m2: { operations: ok([task]) } });
-    expect(listRefusalCodes(plan(observe([ONLINE, ONLINE, ONLINE]), ['m2'], busy))).toEqual(['not-ok-to-stop']);
-    expect(plan(observe([ONLINE, ONLINE, ONLINE]), ['m3'], busy).kind).toBe('plan');
+  test('a running operation refuses no plan, and the card names it and the sessions', () => {
+    const session = { ...task, id: 'b', class: 'websocket', description: 'Executing command', instance: 'shop/web1' };
+    const busy = buildMaintenance({ m2: { operations: ok([task, session]) } });
+    const { warnings } = formatPlan(requirePlan(plan(observe([ONLINE, ONLINE, ONLINE]), [], busy)));
+    expect(warnings.join()).toMatch(/m2.*will wait: “Creating instance”.*m2.*“Executing command” \(shop\/web1\)/);
+  });
+
+  test.for([
+    ['5.0.2', /adds up to 5 min/],
+    ['5.21.3', /adds up to 5 min/],
+    ['5.21.4', /are cut off/],
+  ] as const)('the downtime says what LXD %s does with operations and sessions', ([build, sentence]) => {
+    const observation = observe([{ build }, { build }, { build }]);
+    expect(formatPlan(requirePlan(plan(observation))).outage).toMatch(sentence);
   });
 
   test('an operation that has run for hours is ended only by a plan that names its member and announces it', () => {
@@ -220,8 +230,7 @@ describe('refusals', () => {
     const stuck = { ...task, id: 'f00d', createdAt: NOW - 3 * 86_400_000 };
     const withTasks = (...tasks: readonly RunningOperation[]) => buildMaintenance({ m2: { operations: ok(tasks) } });
     expect(JSON.stringify(formatPlannerResult(plan(healthy, [], withTasks(stuck))))).toContain('f00d has run for 3 d');
-    expect(listRefusalCodes(plan(healthy, ['m2'], withTasks(stuck, task)))).toEqual(['not-ok-to-stop']);
-    const approved = requirePlan(plan(healthy, ['m2'], withTasks(stuck)));
+    const approved = requirePlan(plan(healthy, ['m2'], withTasks(stuck, task)));
     expect(formatPlan(approved).warnings.join()).toMatch(/ends “Creating instance” \(f00d/);
     const askGate = (operation: RunningOperation) =>
       checkStageGate(

@@ -39,6 +39,8 @@ const FIRST_RELEASES = {
   /** The daemon rejects an evacuation, in any mode, until all of the member's pools and networks have started. */
   needsResourcesToEvacuate: { LXD: ['5.21.4', '6.5'], Incus: [] },
   evacuationEndsVote: { LXD: ['6.9'], Incus: [] },
+  /** Before, a daemon that gets SIGTERM waits `core.shutdown_timeout` for its operations and sessions. */
+  cutsOffOperations: { LXD: ['5.21.4', '6.4'], Incus: [] },
   linksClusters: { LXD: ['6.8'], Incus: [] },
 };
 

@@ -34,8 +34,8 @@ import { hasCurrentHeartbeat, predictStop, type StopForecast } from './predict-s
 import { getClusterView, listConnected } from '../diagnosis/cluster-view.ts';
 import { countMajority } from '../cluster/raft.ts';
 import { isDown, isReady, lacksDatabase } from '../cluster/liveness.ts';
-import { findLiveRow, getMemberTime, hasLiveRead } from '../cluster/freshness.ts';
-import { MAX_OPERATION_MS } from '../cluster/operations.ts';
+import { findLiveRow, hasLiveRead } from '../cluster/freshness.ts';
+import { assessOperations, type StopTime } from './running-operations.ts';
 import { isDisabledAtBoot, isUnasked } from '../cluster/host-state.ts';
 
 export interface StopGateInput {
@@ -48,6 +48,8 @@ export interface StopGateInput {
   readonly stopsInPlace?: boolean;
   /** The caller evacuates the member even if no instance runs on it. */
   readonly alwaysEvacuates?: boolean;
+  /** By default, the member would stop now. */
+  readonly time?: StopTime;
 }
 
 /** One check's share of the assessment. */
@@ -164,18 +166,7 @@ function checkOperations(context: DiagnosisContext, input: StopGateInput): Check
   if (context.members.some(({ member, phase }) => member === input.member && phase === 'stopped')) return {};
   const reading = readOwn(input, ({ operations }) => operations);
   if (!reading.ok) return { blockers: [{ kind: 'unknown', check: 'operations', text: reading.error }] };
-  const tasks = reading.value.filter((operation) => operation.class === 'task');
-  const sessions = reading.value.filter((operation) => operation.class === 'websocket');
-  const own = context.members.find(({ member }) => member === input.member);
-  const now = own === undefined ? context.observation.endedAt : getMemberTime(own.observation);
-  const overdue = tasks
-    .map(({ id, createdAt }) => ({ id, ageMs: now - (createdAt ?? now) }))
-    .filter(({ ageMs }) => ageMs >= MAX_OPERATION_MS);
-  return {
-    blockers:
-      tasks.length === 0 ? [] : [{ kind: 'operations', operations: tasks, ...(overdue.length > 0 && { overdue }) }],
-    notes: sessions.length === 0 ? [] : [{ kind: 'sessions', operations: sessions }],
-  };
+  return assessOperations(context, input.member, reading.value, input.time ?? { kind: 'now' });
 }
 
 /** Such a member may be unable to start an instance that is moved to it, or that is stopped on it. */

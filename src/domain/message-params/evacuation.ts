@@ -14,7 +14,7 @@ export interface EvacuateTypes {
     readonly fates: readonly InstanceFate[];
     /** Why the host could not be stopped now. They do not prevent the evacuation, which leaves LXD running. */
     readonly hostBlockers: readonly StopBlocker[];
-    /** The stop gate's notes about the targets. */
+    /** The stop gate's notes about the targets and the running operations. */
     readonly notes?: readonly StopNote[];
   };
 }

@@ -1,6 +1,7 @@
 /** Message params of the operation `restart`. */
 import type { MemberName } from '../common/ids.ts';
 import type { RunningOperation } from '../observation/maintenance-facts.ts';
+import type { StopNote } from './stop-gate.ts';
 
 type Members = readonly MemberName[];
 
@@ -24,6 +25,8 @@ export interface RestartDetails {
   readonly outage: 'none' | 'brief' | 'already-down';
   /** The number of open `exec` and console sessions on the reloaded members. */
   readonly sessions: number;
+  /** The sessions and operations on each of those members that has any. Lockstep 0.6.0 has stored only the number. */
+  readonly work?: readonly { readonly member: MemberName; readonly note: StopNote }[];
   /** The operations that may be stuck, and that the approval allows the restart to end. Absent if there are none. */
   readonly ended?: readonly RunningOperation[];
 }

@@ -81,8 +81,8 @@ export type StopBlocker =
 
 /** Facts that do not block a stop, but that the approver should know. */
 export type StopNote =
-  /** `exec` and console sessions, which end. */
-  | { readonly kind: 'sessions'; readonly operations: readonly RunningOperation[] }
+  /** `exec` and console sessions, which end, and the tasks for which a run will wait. */
+  | { readonly kind: 'sessions' | 'tasks'; readonly operations: readonly RunningOperation[] }
   /** LXD uses Ceph or OVN, but no member runs its daemons, so the gate did not check it. */
   | { readonly kind: 'not-covered'; readonly service: 'ceph' | 'ovn' }
   | { readonly kind: 'noout-set' }

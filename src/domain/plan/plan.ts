@@ -37,6 +37,11 @@ export interface Plan extends PlanEffects, HasPackaging {
    * afterward if `restoresHealing` is true.
    */
   readonly healingS?: number;
+  /**
+   * How long a daemon that the plan stops may wait for its operations and sessions, in seconds. It is 0 if they are cut
+   * off, and absent if the plan stops no online daemon.
+   */
+  readonly shutdownWaitS?: number;
   /** Set only for a rollback: the run to undo. */
   readonly undoes?: RollbackTarget;
   /** The excluded dead member. Set only for `unblock-dead-row` and for the rollback of such a run. */

@@ -11,7 +11,7 @@ import { recordIntent, recordSent, recordOutcome } from './step-record.ts';
 import { reconcileStep } from './reconcile-step.ts';
 import { isStillOpen, pollStep } from './poll-step.ts';
 import { findPollLimitMs } from '../../lxd/steps.ts';
-import { awaitGate, type ClosedGate } from './gate.ts';
+import { awaitGate, type ClosedGate, showWait } from './gate.ts';
 
 /**
  * Maximum number of times a step is sent. For a read-only step, the limit applies to consecutive attempts by one
@@ -87,6 +87,7 @@ async function attemptStep(
     const sentAt = clock.monotonicMs();
     const sent = await sendStep(context, run, step, approvers);
     await context.deps.failpoints.hit('after-exec', step);
+    if (gate.kind === 'open' && gate.isExplained) await showWait(context, null);
     const pollLimitMs = findPollLimitMs(step);
     if (pollLimitMs !== null && isStillOpen(sent)) {
       const polled = await pollStep(context, intended, step, pollLimitMs);

@@ -4,10 +4,15 @@
  */
 import { canonicalJson } from '../../domain/common/canonical-json.ts';
 import { risksSecondCopy } from '../../domain/finding/finding.ts';
+import { OPERATION_WAIT_MS } from '../../domain/maintenance/running-operations.ts';
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import { checkStageGate } from '../../planner/plan-operation.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { mayHaveRun, requireStepRecord, type Step } from '../../domain/run/steps.ts';
+import { buildPlannerContext, type StrategyInput } from '../../procedures/shared/planner-context.ts';
+import { findShutdownDelay } from '../../procedures/shared/shutdown.ts';
+import { isWorkInProgress } from '../../procedures/shared/stop-reasons.ts';
+import { formatShutdownDelay } from '../../messages/plans/shutdown.ts';
 import { formatStageTitle } from '../../messages/plans/stages.ts';
 import { formatRefusalReason } from '../../messages/refusals/index.ts';
 import { checkPermission } from '../admission/permission.ts';
@@ -25,8 +30,12 @@ export interface ClosedGate {
   readonly why: RunEvent<'gate-closed' | 'approvals-lapsed' | 'outside-window'>;
 }
 
-/** `interrupted` means that an abort was requested or the process is shutting down. */
-type GateResult = { readonly kind: 'open' | 'interrupted' } | ClosedGate;
+type GateResult =
+  /** With `isExplained`, the card says what the step will wait for, until the caller clears that. */
+  | { readonly kind: 'open'; readonly isExplained: boolean }
+  /** An abort was requested, or the process is shutting down. */
+  | { readonly kind: 'interrupted' }
+  | ClosedGate;
 
 const PROBES_IN_PROGRESS = new WeakMap<RunContext, Promise<RunSnapshot>>();
 
@@ -43,44 +52,58 @@ function joinProbe(context: RunContext, run: Run): Promise<RunSnapshot> {
 
 /**
  * Probes until the gate of the step's stage is open, or its time is up. The time counts from the end of the first probe,
- * because a probe that waits for a dead host could use all of it.
+ * because a probe that waits for a dead host could use all of it. Users' operations have a longer limit of their own.
  */
 export async function awaitGate(context: RunContext, run: Run, step: Step): Promise<GateResult> {
   const { gate } = step.stage;
-  if (gate === undefined) return { kind: 'open' };
+  if (gate === undefined) return { kind: 'open', isExplained: false };
   const { deps, draining, journal } = context;
   if (gate.isCheckpoint && !mayHaveRun(requireStepRecord(run, step))) {
     const why = await checkPermission(context, run, { scope: 'all', at: deps.clock.nowMs() });
     if (why !== null) return { kind: 'closed', why };
   }
   const startedAt = deps.clock.monotonicMs();
-  let deadline: number | undefined;
+  let closedAt: number | undefined;
+  let faultySince: number | undefined;
   for (;;) {
-    const input = { ...buildPlanInput(context, run, await joinProbe(context, run)), approved: run.plan };
+    const snapshot = await joinProbe(context, run);
+    const now = deps.clock.monotonicMs();
     if (draining.aborted || (await journal.read()).abortRequestedBy !== null) return { kind: 'interrupted' };
+    const waitedMs = now - (closedAt ?? now);
+    const input = { ...buildPlanInput(context, run, snapshot), approved: run.plan, gateWaitedMs: waitedMs };
     const blockers = checkStageGate(input, readProcedure(run.plan), gate, step.member);
     if (blockers.length === 0) {
-      if (deadline !== undefined) await showWait(context, null);
-      return { kind: 'open' };
+      const delay = explainShutdownDelay(input, step);
+      if (delay !== null || closedAt !== undefined) await showWait(context, delay);
+      return { kind: 'open', isExplained: delay !== null };
     }
     const pkg = getPackaging(input.diagnosis);
     // Like a planner refusal, the reasons are stored as text, so that their params may change between versions.
     const reasons = blockers.map(({ code, says }) => ({ code, text: formatRefusalReason(says, pkg) }));
     const title = formatStageTitle(run.plan, step.stage, pkg);
-    const isFirst = deadline === undefined;
-    deadline ??= deps.clock.monotonicMs() + gate.waitS * 1000;
+    const isFirst = closedAt === undefined;
+    closedAt ??= now;
+    faultySince = blockers.every(isWorkInProgress) ? undefined : (faultySince ?? now);
+    const [since, limitMs] =
+      faultySince === undefined ? [closedAt, OPERATION_WAIT_MS] : [faultySince, gate.waitS * 1000];
     // Only an operator can end a stray copy.
     const isLasting = blockers.some(({ says }) => says.of === 'finding' && risksSecondCopy(says.finding));
-    if (isLasting || deps.clock.monotonicMs() >= deadline)
-      return { kind: 'closed', why: { code: 'gate-closed', title, reasons } };
-    if (!isFirst || deps.clock.monotonicMs() - startedAt >= SHOW_AFTER_MS)
-      await showWait(context, [{ code: 'gate-waits', title, reasons, waitS: gate.waitS }]);
+    if (isLasting || now - since >= limitMs) return { kind: 'closed', why: { code: 'gate-closed', title, reasons } };
+    if (!isFirst || now - startedAt >= SHOW_AFTER_MS)
+      await showWait(context, [{ code: 'gate-waits', title, reasons, waitS: limitMs / 1000 }]);
     if ((await deps.timers.sleep(PROBE_INTERVAL_MS, draining)) === 'aborted') return { kind: 'interrupted' };
   }
 }
 
-/** Shows on the run's card what the gate is waiting for. Whatever ends the run, or pauses it, replaces that. */
-async function showWait({ journal }: RunContext, explanation: readonly RunEvent[] | null): Promise<void> {
+/** Says why the step may take minutes, if its daemon will wait for a session or an operation. */
+function explainShutdownDelay(input: StrategyInput, { member, call }: Step): readonly RunEvent[] | null {
+  const planning = buildPlannerContext(input);
+  const delay = findShutdownDelay(planning, member, call);
+  return delay === null ? null : [{ code: 'text', text: formatShutdownDelay(member, delay, planning.pkg) }];
+}
+
+/** Shows on the run's card what it is waiting for. Whatever ends the run, or pauses it, replaces that. */
+export async function showWait({ journal }: RunContext, explanation: readonly RunEvent[] | null): Promise<void> {
   const shown = (await journal.read()).explanation;
   if (canonicalJson(shown) !== canonicalJson(explanation)) await journal.explainProgress(explanation);
 }

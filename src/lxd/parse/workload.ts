@@ -8,7 +8,7 @@ import type {
   RunningOperation,
   Workload,
 } from '../../domain/observation/maintenance-facts.ts';
-import { MAINTENANCE_READ_ERRORS } from '../../text/stop-gate.ts';
+import { formatInstance, MAINTENANCE_READ_ERRORS } from '../../text/stop-gate.ts';
 import { clipText, splitLines } from './bytes.ts';
 import { parseSqlJson, type ResultTable } from './tables.ts';
 import { toProcessName } from '../../domain/cluster/instances.ts';
@@ -41,9 +41,18 @@ export function parseRunningOperations(text: string, server: string): Reading<re
       class: fields['class'] === 'websocket' ? 'websocket' : 'task',
       description: clipText(String(description)),
       createdAt: Date.parse(String(createdAt)) || null,
+      ...findInstance([fields['entity_url'], fields['instances']].flat()),
     });
   }
   return ok([...operations.values()]);
+}
+
+/** An operation names its instance by a URL, such as `/1.0/instances/web1?project=shop`. */
+function findInstance(urls: readonly unknown[]): Pick<RunningOperation, 'instance'> {
+  const url = urls.find((candidate) => typeof candidate === 'string') ?? '';
+  const name = /^\/1\.0\/instances\/([\w.-]{1,63})(?:[/?]|$)/.exec(url)?.[1];
+  const project = /[?&]project=([\w.-]{1,63})/.exec(url)?.[1] ?? 'default';
+  return name === undefined ? {} : { instance: formatInstance({ project, name }) };
 }
 
 /** A row by column name. NULL and a missing column read as an empty string. */

@@ -4,6 +4,8 @@ import type { RichText } from '../../domain/common/rich-text.ts';
 import { getMessages } from '../../procedures/index.ts';
 import type { Impact, UpgradeCardContext } from '../../procedures/procedure.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
+import { joinSentences } from '../../text/grammar.ts';
+import { formatShutdownWait } from '../plans/shutdown.ts';
 import { formatUntested } from '../../text/packaging.ts';
 
 export type SummaryLine = readonly [label: string, text: RichText];
@@ -37,7 +39,7 @@ export function summarizePlan(plan: Plan, context?: UpgradeCardContext): readonl
         ' ',
       ),
     ],
-    ['Downtime', impact.downtime],
+    ['Downtime', joinSentences(impact.downtime, formatShutdownWait(plan))],
     ['Instances', impact.instances],
     ['Sessions to close', impact.sessions ?? ''],
     ['Rollback', impact.consequences === undefined ? impact.rollback : ''],

@@ -1,9 +1,10 @@
 /** Formats the effects of a plan in full, for an approver to read in the Details view. */
 import { groupBy } from '../../domain/common/group-by.ts';
 import { memberNames } from '../../domain/common/ids.ts';
-import { listTruncated } from '../../text/grammar.ts';
+import { joinSentences, listTruncated } from '../../text/grammar.ts';
 import { type Plan, readProcedure } from '../../domain/plan/plan.ts';
 import { DAY_MS } from '../../domain/time/units.ts';
+import { formatShutdownWait } from './shutdown.ts';
 import { formatPlanWarning } from './warnings.ts';
 import { getMessages } from '../../procedures/index.ts';
 import type { EffectsText } from '../../procedures/procedure.ts';
@@ -18,6 +19,7 @@ export function formatPlan(plan: Plan): PlanText {
   const warnings = plan.warnings.map((one) => (typeof one === 'string' ? one : formatPlanWarning(plan, one)));
   return {
     ...effects,
+    outage: joinSentences(effects.outage, formatShutdownWait(plan)),
     warnings: [...effects.warnings, ...warnings, ...formatOlderPrograms(plan)],
     around: formatLockAndBackupNotes(plan),
   };

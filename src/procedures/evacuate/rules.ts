@@ -51,11 +51,11 @@ export const evacuate: ProcedureRules<'evacuate'> = {
   details(context, request) {
     const { member, fates, blockers, notes } = assessHost(context, requireOnlyMember(request), request.options);
     const own = requireReached(context, member);
-    const targetNotes = notes.filter(({ kind }) => kind === 'targets-unchecked');
+    const shown = notes.filter(({ kind }) => kind === 'targets-unchecked' || kind === 'tasks');
     return {
       fates: fates ?? [],
       hostBlockers: blockers.filter((blocker) => !preventsEvacuation(blocker, own)),
-      ...(targetNotes.length === 0 ? {} : { notes: targetNotes }),
+      ...(shown.length === 0 ? {} : { notes: shown }),
     };
   },
   targets: (context, request) => buildInstalledTargets(context, [requireReached(context, requireOnlyMember(request))]),

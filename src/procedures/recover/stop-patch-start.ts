@@ -23,15 +23,13 @@ import {
   buildWritePatchStage,
   type StageDraft,
 } from '../shared/stage-drafts.ts';
+import { getExitTimeoutS } from '../shared/shutdown.ts';
 import { buildCommonBinaryTargets, STRATEGY_DEFAULTS } from '../shared/targets.ts';
 import { isAnyOutage } from '../shared/plan-stops.ts';
 import type { ProcedureRules } from '../procedure.ts';
 import { memberNames } from '../../domain/common/ids.ts';
 import { stopPatchStartByHand } from './by-hand.ts';
 
-/** LXD's default `core.shutdown_timeout`, in minutes. */
-const DEFAULT_SHUTDOWN_MIN = 5;
-const SHUTDOWN_MARGIN_S = 120;
 /** The systemd unit's `TimeoutStopSec` of 600 s, plus time to stop the sockets. */
 const STOP_PLAIN_TIMEOUT_S = 620;
 
@@ -63,11 +61,10 @@ function listMembersToStop(context: PlannerContext): readonly ReachedMember[] {
   return context.reached.filter(({ phase, facts }) => phase !== 'stopped' || facts.stopKnowsCrashed === true);
 }
 
-function buildStopParams(context: PlannerContext, { phase, facts }: ReachedMember): StepParams {
-  if (phase !== 'serving') return { kind: 'stop-not-ready' };
+function buildStopParams(context: PlannerContext, node: ReachedMember): StepParams {
+  if (node.phase !== 'serving') return { kind: 'stop-not-ready' };
   if (context.input.instances === 'stop') return { kind: 'stop-plain', waitS: STOP_PLAIN_TIMEOUT_S };
-  const minutes = facts.settings?.shutdownTimeoutMin ?? DEFAULT_SHUTDOWN_MIN;
-  return { kind: 'stop-serving', waitS: minutes * 60 + SHUTDOWN_MARGIN_S };
+  return { kind: 'stop-serving', waitS: getExitTimeoutS(node) };
 }
 
 export const stopPatchStart: ProcedureRules<'stop-patch-start'> = {

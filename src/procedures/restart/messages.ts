@@ -4,6 +4,7 @@ import type { RestartDetails, RestartRefusals } from '../../domain/message-param
 import type { Plan } from '../../domain/plan/plan.ts';
 import type { PlanStage } from '../../domain/plan/step.ts';
 import { formatReported, inflect, listTruncated, plural, quoteOutput } from '../../text/grammar.ts';
+import { formatStopNote } from '../../text/stop-gate.ts';
 import { formatScheduledTime } from '../../text/time.ts';
 import type { RunningOperation } from '../../domain/observation/maintenance-facts.ts';
 import type { RefusalMessages } from '../../text/refusal-messages.ts';
@@ -57,7 +58,7 @@ function describeSnapd(operation: Restart): Impact {
 
 function describeDaemons(plan: Plan, { details, skipped = [] }: Restart): Impact {
   const pkg = getPackaging(plan);
-  const { sessions, ended = [] } = details;
+  const { sessions, work, ended = [] } = details;
   return {
     action: formatAction(details, pkg),
     downtime: formatDowntime(details),
@@ -65,7 +66,8 @@ function describeDaemons(plan: Plan, { details, skipped = [] }: Restart): Impact
     rollback: 'Not needed.',
     warnings: [
       ...ended.map(formatEndedOperation),
-      ...(sessions === 0 ? [] : [`${plural(sessions, 'exec or console session')} will be disconnected.`]),
+      ...(work ?? []).map(({ member, note }) => formatStopNote(member, note, pkg)),
+      ...(sessions === 0 || work !== undefined ? [] : [`${plural(sessions, 'exec or console session')} will end.`]),
       ...(details.hung.length === 0 ? [] : [`Any operation in progress on ${listTruncated(details.hung)} is lost.`]),
       ...(skipped.length === 0
         ? []
@@ -78,7 +80,7 @@ function describeDaemons(plan: Plan, { details, skipped = [] }: Restart): Impact
 
 function formatEndedOperation({ id, description, createdAt }: RunningOperation): string {
   const since = createdAt === null ? '' : `, running since ${formatScheduledTime(createdAt)}`;
-  return `The restart ends ${quoteOutput(description)} (${formatReported(id)}${since}), and its work is lost. The daemon first waits for it, by default for 5 min.`;
+  return `The restart ends ${quoteOutput(description)} (${formatReported(id)}${since}), and its work is lost.`;
 }
 
 function formatAction({ started, hung, notReady, reloaded }: RestartDetails, pkg: Packaging): string {

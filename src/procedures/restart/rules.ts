@@ -69,7 +69,11 @@ function buildDetails(context: PlannerContext, request: RestartRequest): Restart
     return { started: [], hung: [], notReady: [], reloaded: [], snapd, outage: 'none', sessions: 0 };
   }
   const selection = selectDaemons(context, request);
-  const notes = selection.online.flatMap(({ member }) => assessMemberStop(context, member, 'daemon').notes);
+  const work = selection.online.flatMap(({ member }) =>
+    assessMemberStop(context, member, 'daemon')
+      .notes.filter((note) => 'operations' in note)
+      .map((note) => ({ member, note })),
+  );
   const hasOutage = causesOutage(context, buildRestartStages(context, selection));
   const ended = listEndedOperations(context, request, selection);
   return {
@@ -79,7 +83,8 @@ function buildDetails(context: PlannerContext, request: RestartRequest): Restart
     reloaded: memberNames(selection.online),
     snapd: [],
     outage: !hasDatabase(context) ? 'already-down' : hasOutage ? 'brief' : 'none',
-    sessions: notes.flatMap((note) => (note.kind === 'sessions' ? note.operations : [])).length,
+    sessions: work.flatMap(({ note }) => (note.kind === 'sessions' ? note.operations : [])).length,
+    ...(work.length > 0 && { work }),
     ...(ended.length > 0 && { ended }),
   };
 }

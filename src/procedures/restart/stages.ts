@@ -9,14 +9,12 @@ import {
   READY_AFTER_START_TIMEOUT_S,
   type StageDraft,
 } from '../shared/stage-drafts.ts';
+import { getExitTimeoutS } from '../shared/shutdown.ts';
 import { listRevived, type RestartSelection } from './selection.ts';
 import { hasDatabase } from '../../domain/cluster/liveness.ts';
 
 /** Long enough for a restarted member's next heartbeat and for LXD's own background tasks. */
 const GATE_WAIT_S = 90;
-/** LXD's default `core.shutdown_timeout`, in minutes. */
-const DEFAULT_SHUTDOWN_MIN = 5;
-const SHUTDOWN_MARGIN_S = 120;
 const MAX_WAIT_S = 7200;
 /** How long a hung daemon gets to exit before it is killed. A suspended one cannot handle the signal at all. */
 const KILL_AFTER_S = 30;
@@ -65,7 +63,11 @@ function buildRevival(
 function buildReloads(context: PlannerContext, online: readonly ReachedMember[]): readonly StageDraft[] {
   const run = getPlanRunId(context);
   const reloads = online.flatMap((member) => [
-    buildGatedStage([member], 'ok-to-stop', () => ({ kind: 'reload', run, waitS: getShutdownWaitS(member) })),
+    buildGatedStage([member], 'ok-to-stop', () => ({
+      kind: 'reload',
+      run,
+      waitS: Math.min(MAX_WAIT_S, getExitTimeoutS(member)),
+    })),
     buildAwaitReadyStage([member], READY_AFTER_START_TIMEOUT_S),
   ]);
   const thresholdS = findHealingThreshold(context);
@@ -76,10 +78,6 @@ function buildReloads(context: PlannerContext, online: readonly ReachedMember[])
     ...reloads,
     { members, paramsFor: () => ({ kind: 'healing-back', thresholdS }), after: 'verify' },
   ];
-}
-
-function getShutdownWaitS({ facts }: ReachedMember): number {
-  return Math.min(MAX_WAIT_S, (facts.settings?.shutdownTimeoutMin ?? DEFAULT_SHUTDOWN_MIN) * 60 + SHUTDOWN_MARGIN_S);
 }
 
 function buildGatedStage(

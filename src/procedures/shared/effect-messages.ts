@@ -58,7 +58,7 @@ function formatPlanDowntime(outage: DowntimeParams, product: string): string {
     case 'restarted': {
       const running = `The API on ${listAll(outage.all)} should be back about 10 s after all members are started together.`;
       if (outage.serving.length === 0) return `No member is online now. ${running}`;
-      return `The API on ${listAll(outage.serving)} is online now and will be down for about a minute, plus the time that running operations need to finish. ${running}`;
+      return `The API on ${listAll(outage.serving)} is online now and will be down for about a minute. ${running}`;
     }
     case 'live': {
       const stays = `No service is stopped. ${formatStaysOnline(outage.serving)}, and the SQL statement runs on ${outage.writer}.`;

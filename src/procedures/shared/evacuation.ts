@@ -13,7 +13,7 @@ import { type Reason, refuseIf, refuseMembersIf } from './reasons.ts';
 import { getPlanRunId, type StageDraft } from './stage-drafts.ts';
 import { checkMember } from '../../domain/verification/member.ts';
 import type { UnmetCondition, VerificationInput } from '../../domain/verification/types.ts';
-import { assessMemberStop } from './stop-reasons.ts';
+import { assessMemberStop, isWorkInProgress } from './stop-reasons.ts';
 import { parseReleaseVersion } from '../../domain/observation/release.ts';
 import { getDaemonRules } from '../../domain/maintenance/daemon-rules.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
@@ -72,7 +72,8 @@ export function guardCopies({ input, reached }: PlannerContext): readonly Reason
     .filter((one) => risksSecondCopy(one) || one.kind === 'instance-unverified')
     .map((finding): Reason => ({ code: 'recover-first', says: { of: 'finding', finding, as: 'sentence' } }));
   return [
-    ...copies,
+    // A move in progress refuses no plan, because the gate waits for it.
+    ...copies.filter((reason) => input.gateWaitedMs !== undefined || !isWorkInProgress(reason)),
     ...refuseMembersIf(reached, ({ facts }) => facts.instances === null, 'probe-incomplete', 'processes-unread'),
   ];
 }

@@ -57,6 +57,8 @@ export interface StrategyInput {
    * will be asked to confirm it.
    */
   readonly confirmStop: number | 'at-approval' | null;
+  /** How long the gate that is being evaluated has been closed. Absent at planning and at the start of a run. */
+  readonly gateWaitedMs?: number;
   /** Null for a dry run. */
   readonly run: RunId | null;
   /**

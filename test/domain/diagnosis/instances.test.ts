@@ -187,7 +187,10 @@ test('the root volume of a second copy is unmapped before the kill, which would 
 test('a member is not restored while a move may hide a second copy', () => {
   const state = { ...TWICE, moving: 'm1', row: { m3: { state: 'evacuated' } } };
   expect(listSteps(state)).toEqual(['wait m1,m3', 'restore-member m3 later']);
-  expect(guardCopies({ input: { diagnosis: diagnoseState(state) }, reached: [] })).toMatchObject([
+  const diagnosis = diagnoseState(state);
+  // The plan is made, and its gate waits for the move.
+  expect(guardCopies({ input: { diagnosis }, reached: [] })).toEqual([]);
+  expect(guardCopies({ input: { diagnosis, gateWaitedMs: 60_000 }, reached: [] })).toMatchObject([
     { code: 'recover-first' },
   ]);
 });

@@ -103,7 +103,7 @@ export async function createEngineFixture(options: EngineFixtureOptions = {}): P
     store,
     transport: world.transport,
     prober: world.prober,
-    maintenance: { read: async () => buildMaintenance() },
+    maintenance: { read: async () => world.readMaintenance?.() ?? buildMaintenance() },
     catalog: world.catalogue,
     leaseClient: locks.of('here'),
     releases: RELEASES,

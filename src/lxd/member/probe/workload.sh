@@ -82,7 +82,8 @@ print_operation_lists() {
 # print_operation_list QUERY_PARAMETER: LXD groups the operations by their status.
 print_operation_list() {
   request_lxd "/1.0/operations?recursion=1&$1" |
-    select_json 'metadata/*/*' id class description created_at status_code location
+    select_json 'metadata/*/*' id class description created_at status_code location \
+      resources/instances metadata/entity_url
 }
 
 # print_setting_sql KEY: a column with the instance's value of the key, or else that of its profiles or of the server.
