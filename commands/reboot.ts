@@ -13,18 +13,29 @@ export const reboot = defineCommand({
     members: argument({ kind: 'members' }, 'The members to reboot. Default: all.'),
     needed: option({ kind: 'flag' }, 'Reboot only hosts that have a new kernel or /var/run/reboot-required.'),
     'stop-instances': STOP_INSTANCES_OPTION,
+    'include-new-instances': option(
+      { kind: 'flag' },
+      'Also reboot if more instances run by then. The approver confirms that.',
+    ),
     ...OPERATION_OPTIONS,
   },
   help: { group: 'maintain', brief: 'Reboot one member at a time' },
   discordCommand: 'lxd-ops',
   role: 'operate',
   isReadOnly: (values) => values['dry-run'] === true,
-  examples: ['reboot prod', 'reboot prod --needed --at window', 'reboot prod m2 m3 --stop-instances'],
+  examples: [
+    'reboot prod',
+    'reboot prod --needed --at window --include-new-instances',
+    'reboot prod m2 m3 --stop-instances',
+  ],
   synonyms: ['rolling reboot'],
   handle(ctx, values) {
     const members = (values.members ?? []).map(requireMemberName);
-    const stop = values['stop-instances'] ? ({ 'stop-instances': true } as const) : {};
-    const options = values.needed ? ({ needed: true, ...stop } as const) : stop;
+    const options = {
+      ...(values.needed && ({ needed: true } as const)),
+      ...(values['stop-instances'] && ({ 'stop-instances': true } as const)),
+      ...(values['include-new-instances'] && ({ 'include-new-instances': true } as const)),
+    };
     return requestOperation(
       ctx,
       requireCluster(ctx.deps, values.cluster),

@@ -99,8 +99,9 @@ function dispatchRunButton(
     case 'approve':
       // The plan decides what the entered text means, so that a normal approval can never become a break-glass approval.
       return approve(ctx, run, {
-        // The button's label has this number, and a stored plan never changes.
+        // The button's label says what is stopped, and a stored plan never changes.
         confirmStop: run.plan.instancesStopped,
+        confirmsNewInstances: true,
         confirmDead: listDeadMembers(run.plan).length > 0 && !requiresBreakGlass(run.plan) ? text : null,
         breakGlass: requiresBreakGlass(run.plan) ? text : null,
         wait: true,

@@ -3,7 +3,7 @@
  * window and what the approver must type: the number of instances that the run stops, and its dead members.
  */
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
-import { listDeadMembers, requiresBreakGlass } from '../../domain/plan/plan.ts';
+import { includesNewInstances, listDeadMembers, requiresBreakGlass } from '../../domain/plan/plan.ts';
 import type { RefusalReason } from '../../domain/plan/refusal.ts';
 import {
   getApprovalAction,
@@ -28,6 +28,7 @@ import type { CommandContext } from '../context/command-context.ts';
 /** The options that an approver can give with an approval. */
 export interface ApprovalOptions {
   readonly confirmStop: number | null;
+  readonly confirmsNewInstances: boolean;
   /** The names of the dead members as typed. */
   readonly confirmDead: string | null;
   readonly breakGlass: string | null;
@@ -57,7 +58,7 @@ export function findApprovalBlockers(
     action === 'break-glass' || renewal?.isLeaseLost === false ? null : checkChangeWindow(cluster, start, run.plan);
   const refused = checkBreakGlassReason(run.plan, request.breakGlass) ?? window;
   if (refused !== null) return [toAccessRefusalReason(refused)];
-  return [checkStopConfirmation(run, request.confirmStop), checkDeadConfirmation(run, request.confirmDead)].filter(
+  return [checkStopConfirmation(run, request), checkDeadConfirmation(run, request.confirmDead)].filter(
     (reason) => reason !== null,
   );
 }
@@ -73,9 +74,9 @@ function findSelfApprovalReason(
   return [{ code: 'own-approval', text: formatSelfApprovalDenied() }];
 }
 
-function checkStopConfirmation(run: Run, confirmed: number | null): RefusalReason | null {
-  const stops = run.plan.instancesStopped;
-  if (confirmed === stops || (stops === 0 && confirmed === null)) return null;
+function checkStopConfirmation(run: Run, { confirmStop, confirmsNewInstances }: ApprovalOptions): RefusalReason | null {
+  const isCountConfirmed = (confirmStop ?? 0) === run.plan.instancesStopped;
+  if (isCountConfirmed && (confirmsNewInstances || !includesNewInstances(run.plan))) return null;
   return { code: 'confirm-stop', text: formatConfirmStopRequired(run) };
 }
 

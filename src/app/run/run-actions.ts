@@ -30,6 +30,7 @@ import {
   abortConfirm,
   abortLabel,
 } from '../../messages/answers/buttons.ts';
+import { listStopConfirmations } from '../../messages/cards/plan.ts';
 import { buildCommandActions, type CommandButton } from '../button-tokens/command-button.ts';
 import { deriveActionToken, type ButtonAction } from '../button-tokens/action-token.ts';
 import { declaresDead } from '../../domain/enums/operation-names.ts';
@@ -109,8 +110,8 @@ function approvalButtons(run: Run): readonly RunButton[] {
 
 /** The label names the instances that the plan stops, so a click confirms their number. */
 function approveButton(run: Run): RunButton {
-  const stops = run.plan.instancesStopped;
-  const command = `approve ${run.id}${stops === 0 ? '' : ` --confirm-stop ${stops}`}`;
+  const confirmations = listStopConfirmations(run.plan);
+  const command = ['approve', run.id, ...confirmations].join(' ');
   const button = { label: approveLabel(run.plan), meaning: runAction(run, 'approve') };
   // The form replaces the confirmation dialog. It opens empty, so a click alone is refused.
   const withForm = (prompt: Omit<InputPrompt, 'required'>, option: string): RunButton => ({
@@ -122,7 +123,7 @@ function approveButton(run: Run): RunButton {
   });
   if (requiresBreakGlass(run.plan)) return withForm(breakGlassPrompt(run), '--break-glass');
   if (declaresDead(run.strategy)) return withForm(confirmDeadPrompt(run), '--confirm-dead');
-  return { ...button, style: stops === 0 ? 'primary' : 'danger', confirm: approveConfirm(run), command };
+  return { ...button, style: confirmations.length === 0 ? 'primary' : 'danger', confirm: approveConfirm(run), command };
 }
 
 /** The button for approving a paused run again has a new token, because the original one has been consumed. */

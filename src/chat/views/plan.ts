@@ -25,6 +25,7 @@ import {
   formatApprovalsNeeded,
   formatNoApprovers,
   formatRequester,
+  listStopConfirmations,
   PLAN_CARD,
 } from '../../messages/cards/plan.ts';
 import { clockTime, isoTime, formatStrategySummary } from '../../messages/cards/values.ts';
@@ -344,7 +345,8 @@ function requestBlocks(view: PlanView): readonly Block[] {
 function approveCommandBlocks({ run, plan, windowOpensAt, approvers }: PlanView): readonly Block[] {
   const hasDead = listDeadMembers(plan).length > 0;
   const needsBreakGlass = windowOpensAt !== undefined;
-  if (run === null || (needsBreakGlass ? approvers.length === 0 : !hasDead && plan.instancesStopped === 0)) return [];
+  const needsConfirmation = hasDead || listStopConfirmations(plan).length > 0;
+  if (run === null || (needsBreakGlass ? approvers.length === 0 : !needsConfirmation)) return [];
   return [
     text(
       ...(hasDead ? [PLAN_CARD.typeNames()] : []),

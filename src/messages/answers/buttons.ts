@@ -1,9 +1,10 @@
 /** Labels of the buttons on a run card, and the text of their confirmation dialogs. */
-import { requiresBreakGlass, type Plan } from '../../domain/plan/plan.ts';
+import { includesNewInstances, requiresBreakGlass, type Plan } from '../../domain/plan/plan.ts';
 import type { Run, StepRecord } from '../../domain/run/run.ts';
 import { formatScheduledTime } from '../../text/time.ts';
 import { formatRequestCommand } from '../../domain/message-params/operations.ts';
 import { richTextToString } from '../../domain/common/rich-text.ts';
+import { formatStoppedInstances, listStopConfirmations } from '../cards/plan.ts';
 import { summarizePlan } from '../cards/plan-summary.ts';
 import { plural } from '../../text/grammar.ts';
 import { declaresDead } from '../../domain/enums/operation-names.ts';
@@ -18,7 +19,8 @@ export function planAgainLabel(): string {
 }
 
 export function approveLabel(plan: Plan): string {
-  const stops = plan.instancesStopped === 0 ? '' : `, stop ${plural(plan.instancesStopped, 'instance')}`;
+  const counted = plan.instancesStopped === 0 ? '' : `, stop ${plural(plan.instancesStopped, 'instance')}`;
+  const stops = includesNewInstances(plan) ? `, stop ${plan.instancesStopped} or more instances` : counted;
   if (requiresBreakGlass(plan)) return `Break glass${stops}`;
   return `${declaresDead(plan.strategy) ? 'Confirm dead members' : 'Approve'}${stops}`;
 }
@@ -29,7 +31,7 @@ export function approveConfirm({ id, strategy, cluster, plan, state }: Run): Con
     plan.operation === undefined
       ? [`strategy ${strategy}`, ` on ${cluster}`, ` ${richTextToString(summarizePlan(plan)[0]?.[1] ?? '')}`]
       : [`"${formatRequestCommand(cluster, plan.operation)}"`, '', ''];
-  const stops = plan.instancesStopped === 0 ? '' : ` It stops ${plural(plan.instancesStopped, 'running instance')}.`;
+  const stops = listStopConfirmations(plan).length === 0 ? '' : ` It stops ${formatStoppedInstances(plan)}.`;
   if (state === 'paused') {
     return {
       title: `Approve run ${id} again?`,

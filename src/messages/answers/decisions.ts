@@ -4,6 +4,7 @@ import type { Run } from '../../domain/run/run.ts';
 import { inflect, listAll } from '../../text/grammar.ts';
 import { formatScheduledTime } from '../../text/time.ts';
 import { truncate } from '../../domain/common/truncate.ts';
+import { formatStoppedInstances, listStopConfirmations } from '../cards/plan.ts';
 import { runNoun } from '../cards/values.ts';
 
 /** Names a run with its action and cluster, so that a confirmation shows what was decided. */
@@ -53,8 +54,10 @@ export function formatSelfApprovalDenied(): string {
 }
 
 export function formatConfirmStopRequired(run: Run): string {
-  const stops = run.plan.instancesStopped;
-  return `The ${runNoun(run)} on ${run.cluster} stops ${stops} running instance${stops === 1 ? '' : 's'}. To approve it, confirm that number with --confirm-stop ${stops}.`;
+  const confirmations = listStopConfirmations(run.plan);
+  const remedy =
+    confirmations.length === 0 ? 'leave out --confirm-stop' : `confirm that with ${confirmations.join(' ')}`;
+  return `The ${runNoun(run)} on ${run.cluster} stops ${formatStoppedInstances(run.plan)}. To approve it, ${remedy}.`;
 }
 
 export function formatConfirmDeadRequired(dead: readonly string[], typed: string | null): string {

@@ -1,7 +1,13 @@
 /** Text of the approval card and its Details view. */
 import type { PatchParams } from '../../domain/enums/step-kinds.ts';
-import { listDeadMembers, requiresBreakGlass, type Plan, readProcedure } from '../../domain/plan/plan.ts';
-import { inflect, listAll } from '../../text/grammar.ts';
+import {
+  includesNewInstances,
+  listDeadMembers,
+  requiresBreakGlass,
+  type Plan,
+  readProcedure,
+} from '../../domain/plan/plan.ts';
+import { inflect, listAll, plural } from '../../text/grammar.ts';
 import { isOperation } from '../../domain/enums/operation-names.ts';
 import { getMessages } from '../../procedures/index.ts';
 import { formatPlanLabel, runNoun } from './values.ts';
@@ -46,10 +52,22 @@ export function formatApproveCommand(
 ): string {
   return [
     `approve ${run}`,
-    ...(plan.instancesStopped === 0 ? [] : [`--confirm-stop ${plan.instancesStopped}`]),
+    ...listStopConfirmations(plan),
     ...(listDeadMembers(plan).length === 0 ? [] : ['--confirm-dead NAMES']),
     ...(needsBreakGlass || requiresBreakGlass(plan) ? ['--break-glass "reason"'] : []),
   ].join(' ');
+}
+
+/** Lists the options with which an approver confirms the instances that the plan stops. */
+export function listStopConfirmations(plan: Plan): readonly string[] {
+  return [
+    ...(plan.instancesStopped === 0 ? [] : [`--confirm-stop ${plan.instancesStopped}`]),
+    ...(includesNewInstances(plan) ? ['--confirm-new-instances'] : []),
+  ];
+}
+
+export function formatStoppedInstances(plan: Plan): string {
+  return `${plural(plan.instancesStopped, 'running instance')}${includesNewInstances(plan) ? ', and any that start later' : ''}`;
 }
 
 export function formatNoApprovers(plan: Plan): string {

@@ -2,10 +2,10 @@
 import type { StepKind } from '../../domain/enums/step-kinds.ts';
 import type { RebootTypes } from '../../domain/message-params/evacuation.ts';
 import type { Fate } from '../../domain/message-params/stop-gate.ts';
-import type { Plan } from '../../domain/plan/plan.ts';
+import { includesNewInstances, type Plan } from '../../domain/plan/plan.ts';
 import type { HostProgress } from '../../domain/run/host-progress.ts';
 import type { RunState } from '../../domain/run/run.ts';
-import { inflect, listTruncated, plural } from '../../text/grammar.ts';
+import { inflect, joinSentences, listTruncated, plural } from '../../text/grammar.ts';
 import { formatInstance, formatStopNote } from '../../text/stop-gate.ts';
 import { formatDuration } from '../../text/time.ts';
 import {
@@ -31,7 +31,10 @@ export const REBOOT_MESSAGES: ProcedureMessages<'reboot'> = {
     downtime: details.hasOutage
       ? `The ${getPackaging(plan).product} API is down on all members while the only database voter reboots.`
       : `None for the ${getPackaging(plan).product} API: the other members keep quorum.`,
-    instances: `${formatStopCount(plan, options)}${formatInstances(details)}`,
+    instances: joinSentences(
+      `${formatStopCount(plan, options)}${formatInstances(details)}`,
+      formatLaterInstances(plan),
+    ),
     rollback: `None. If a host is not back after ${formatDuration(details.returnTimeoutS * 1000)}, the run pauses and starts no other member.`,
     warnings: [
       ...new Set(
@@ -104,6 +107,15 @@ function formatInstances({ hosts }: RebootDetails): string {
     return names.length === 0 ? [] : `${listTruncated(names)}: ${outcome}.`;
   });
   return lines.length === 0 ? 'No running instance is affected.' : lines.join(' ');
+}
+
+/** A scheduled run is days away, so by then other instances may run. */
+function formatLaterInstances(plan: Plan): string | null {
+  if (includesNewInstances(plan))
+    return 'Any instance that starts later is interrupted too. If one would be lost, the run stops instead.';
+  return plan.startsAt === undefined
+    ? null
+    : 'If more instances run by then, the reboot does not start. To cover them, request it with --include-new-instances.';
 }
 
 function getActivities(pkg: Packaging): Readonly<Partial<Record<StepKind, string>>> {

@@ -87,7 +87,9 @@ function findBlockers(context: PlannerContext, request: RebootRequest): readonly
     ...refuseMembersIf(hosts, (one) => findFacts(context, one)?.bootId === null, 'probe-incomplete', 'boot-unread'),
     ...refuseMembersIf(hosts, (one) => findRevision(one) === null, 'probe-incomplete', 'version-unread'),
     ...hosts.flatMap(({ member }) => guardHost(context, member, { allowsOutage, options })),
-    ...guardConfirmedCount(context, countInstances(context, request)),
+    ...(options['include-new-instances']
+      ? []
+      : guardConfirmedCount(context, countInstances(context, request), { canIncludeNew: true })),
   ];
 }
 

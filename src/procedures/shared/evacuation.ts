@@ -125,9 +125,13 @@ export function suggestStopInPlace<R extends OperationRequest<'evacuate' | 'rebo
 }
 
 /** Refuses to start a run that would interrupt more instances than its approver confirmed. */
-export function guardConfirmedCount({ input: { confirmStop } }: PlannerContext, now: number): readonly Reason[] {
+export function guardConfirmedCount(
+  { input: { confirmStop } }: PlannerContext,
+  now: number,
+  wayOut: { readonly canIncludeNew?: true } = {},
+): readonly Reason[] {
   if (typeof confirmStop !== 'number') return [];
-  return refuseIf(now > confirmStop, 'confirm-stop', { of: 'more-interrupted', approved: confirmStop, now });
+  return refuseIf(now > confirmStop, 'confirm-stop', { of: 'more-interrupted', approved: confirmStop, now, ...wayOut });
 }
 
 export function isEvacuated({ liveRow }: ReachedMember): boolean {

@@ -75,8 +75,8 @@ export const EVACUATION_REFUSALS: RefusalMessages<keyof EvacuationRefusals> = {
     instance === null
       ? `Lockstep itself runs on ${member}, so it cannot supervise that reboot. Name only the other members.`
       : `Lockstep's host name is that of the instance ${instance}, which the plan for ${member} would stop. Move that instance, or run Lockstep elsewhere.`,
-  'more-interrupted': ({ approved, now }) =>
-    `The run would now interrupt ${plural(now, 'instance')}, but the approval covers ${approved}.`,
+  'more-interrupted': ({ approved, now, canIncludeNew }) =>
+    `The run would now interrupt ${plural(now, 'instance')}, but the approval covers ${approved}.${canIncludeNew ? ' To cover instances that start later, add --include-new-instances to the request.' : ''}`,
   'version-unread': ({ members }, pkg) =>
     `The installed version of ${pkg.product} on ${listTruncated(members)} could not be read, so Lockstep could not verify that it is the same after a reboot.`,
   'boot-unread': ({ members }) =>
