@@ -9,7 +9,6 @@ import { STEP_TYPES } from '../lxd/steps.ts';
 import { formatStepTitle } from '../messages/plans/stages.ts';
 import { listRunSteps, type RunStep } from '../domain/run/steps.ts';
 import type { UnmetCondition } from '../domain/verification/index.ts';
-import type { Baseline } from '../domain/plan/baseline.ts';
 import type { RunSnapshot } from './reprobe.ts';
 import { hasSentChange } from '../domain/run/admission.ts';
 import type { LeaseLost, LeaseRefused } from './lease/client.ts';
@@ -46,8 +45,6 @@ export type RunOutcome =
 export interface VerifiedOutcome {
   readonly kind: 'verified';
   readonly run: Run;
-  /** The state of the members when the run started. */
-  readonly baseline: Baseline;
   readonly snapshot: RunSnapshot;
 }
 

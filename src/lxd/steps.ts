@@ -178,7 +178,7 @@ export const STEP_TYPES: { readonly [K in StepKind]: StepType<StepParamsOf<K>> }
       settles: settles === true ? 'yes' : undefined,
     }),
   },
-  /** Verifies that the new LXD stays up and the instances are still running. */
+  /** Verifies that the new LXD stays up. */
   'check-upgraded': {
     effect: 'read',
     timeoutMs: (params) => waitTimeoutMs(params) + SNAPD_REQUEST_MS,

@@ -38,9 +38,14 @@ function remove(after: string) {
 }
 
 /** `recorded` and `running` are the members that have the instance's record and its process. */
-function observe(recorded: string | null, running: string | null, { unreachable = '' } = {}) {
+function observe(recorded: string | null, running: string | null, { unreachable = '', power = {} } = {}) {
   const name = 'shop_web';
-  const records = MEMBERS.map((member) => ({ member, names: member === recorded ? [name] : [], isMoving: false }));
+  const records = MEMBERS.map((member) => ({
+    member,
+    names: member === recorded ? [name] : [],
+    isMoving: false,
+    ...power,
+  }));
   const members = MEMBERS.map((member) =>
     member === unreachable
       ? { name: member, reach: UNREACHABLE }
@@ -96,6 +101,28 @@ test.for([STOPPED, { kind: 'unknown', isRunning: true }])(
     ]);
   },
 );
+
+describe("with the cluster's power states", () => {
+  const [ON, OFF] = [{ power: { stopped: [] } }, { power: { stopped: ['shop_web'] } }];
+
+  test.for([
+    ['stopped it', reboot(LIVE), observe('m2', null, OFF)],
+    ['deleted it', reboot(LIVE), observe(null, null, ON)],
+    ['moved it', reboot(LIVE), observe('m3', 'm3', ON)],
+    ['started it', restore('stopped'), observe('m2', 'm2', ON)],
+  ])('a run is as planned if a user has %s', ([, run, observation]) => {
+    expect(compareInstances(run, observation)).toEqual([]);
+  });
+
+  test.for([
+    ['is recorded as running without a process', reboot(LIVE), observe('m2', null, ON)],
+    ['runs where it is not recorded', reboot(LIVE), observe('m2', 'm1', ON)],
+    ['was moved although it should have stayed', evacuate(STOPPED), observe('m1', 'm1', ON)],
+    ['was not started by its rescue', remove('started'), observe('m1', null, OFF)],
+  ])('a run is not as planned if the instance %s', ([, run, observation]) => {
+    expect(compareInstances(run, observation)).toMatchObject([{ differing: [{ name: 'shop_web' }] }]);
+  });
+});
 
 test('names an instance that was created after the plan only if the evacuation stopped it', () => {
   const run = (values) => buildRun('evacuate', { fates: [] }, { note: { code: 'answer', status: 'done', values } });

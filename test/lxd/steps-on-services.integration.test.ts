@@ -201,6 +201,29 @@ echo $(($(grep -c tick "$LOCKSTEP_ROOT/clock") * ${tickMs}000000))
       });
     });
 
+    test('reports when the daemon was ready, and the instances that users were starting', () => {
+      const root = members.serving();
+      const about = (description: string, name: string) => ({
+        description,
+        resources: { instances: [`/1.0/instances/${name}?project=shop`] },
+      });
+      const metadata = {
+        running: [about('Restarting instance', 'web1'), about('Executing command', 'db1')],
+        success: [
+          { description: 'Starting instance', resources: null, metadata: { entity_url: '/1.0/instances/ci-7' } },
+        ],
+      };
+      root.standIn(
+        'curl',
+        `#!/bin/sh\ncase "$*" in *operations*) echo '${JSON.stringify({ metadata })}' ;; *) printf 200 ;; esac\n`,
+      );
+      root.put('proc/uptime', '812.34 5.00\n');
+      expect(runStep(root, { kind: 'await-ready', waitS: 1 }).values).toEqual({
+        'ready-at': '812.34',
+        requested: 'web1,ci-7',
+      });
+    });
+
     test('keeps waiting if systemd does not answer the first poll', () => {
       const root = members.serving();
       root.answer('systemctl.show.sh', '[ -e "$LOCKSTEP_ROOT/polled" ] || { : >"$LOCKSTEP_ROOT/polled"; exit 124; }\n');

@@ -172,7 +172,6 @@ describe('install-staged step', () => {
     expect(runPostconditionCheck(root, INSTALL)).toBe('done');
     expect(runStep(root, INSTALL)).toMatchObject({ status: 'already' });
     expect(callsContaining(root, 'snap install').length).toBe(1);
-    expect(root.read(`${UPGRADE}/prepared`)).toContain('instances=2\n');
   });
 
   test('blocks snap store access again if the timer has unblocked it', () => {
@@ -218,15 +217,18 @@ describe('install-staged step', () => {
 });
 
 describe('check-upgraded step', () => {
-  test('passes only if LXD stays up and the same number of instances is running', () => {
+  test('passes if LXD stays up, and says when it was ready unless it waits for the others', () => {
     const root = createStagedMember();
     runStep(root, PREPARE);
     runStep(root, INSTALL);
     root.standIn('date', FAST_DATE);
-    expect(runStep(root, VERIFY)).toMatchObject({ status: 'done', values: { instances: '2' } });
-    root.remove('proc/4300');
-    root.remove('proc/4301');
-    expect(runStep(root, VERIFY)).toMatchObject({ status: 'failed', values: { reason: 'instances' } });
+    root.put('proc/uptime', '812.34 5.00\n');
+    expect(runStep(root, VERIFY)).toMatchObject({ status: 'done', values: { 'ready-at': '812.34' } });
+    root.answer('curl.ready.code', '503');
+    expect(runStep(root, VERIFY)).toMatchObject({
+      status: 'done',
+      values: expect.not.objectContaining({ 'ready-at': '812.34' }),
+    });
   });
 });
 
@@ -321,12 +323,11 @@ describe('failing closed on command errors', () => {
     });
   });
 
-  test('does not install if sessions and running instances cannot be listed', () => {
+  test('refuses the upgrade if sessions cannot be listed', () => {
     const root = createStagedMember();
     runStep(root, PREPARE);
     root.standIn('grep', '#!/bin/sh\nexit 124\n');
     expect(runStep(root, CHECK)).toMatchObject({ status: 'refused', values: { reason: 'processes' } });
-    expect(runStep(root, INSTALL)).toMatchObject({ status: 'failed', values: { reason: 'processes' } });
     expect(callsContaining(root, 'snap install')).toEqual([]);
   });
 });

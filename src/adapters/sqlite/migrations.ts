@@ -286,6 +286,9 @@ CREATE UNIQUE INDEX run_exclusive ON run (cluster) WHERE state IN ('running','pa
   OR (state IN ('drafted','awaiting-approval') AND json_extract(plan, '$.startsAt') IS NULL);
 `;
 
+/** Changes no table. It locks out Lockstep 0.6.0, which knows neither an upgrade's gates nor a reboot's new option. */
+const VERSION_12 = '';
+
 export const MIGRATIONS: readonly string[] = [
   VERSION_1,
   VERSION_2,
@@ -298,6 +301,7 @@ export const MIGRATIONS: readonly string[] = [
   VERSION_9,
   VERSION_10,
   VERSION_11,
+  VERSION_12,
 ];
 
 /** The file's `application_id`, ASCII "LkSt". It prevents Lockstep from migrating another application's database. */

@@ -16,6 +16,7 @@ import type {
   PlanChangeParams,
   Rejection,
   UnmetCheckParams,
+  ChangedInstances,
   StartedInstances,
   StepMismatchParams,
   StepNote,
@@ -291,6 +292,7 @@ interface OutcomeEvents {
   };
   'healing-back': { readonly thresholdS: number };
   'instances-started': { readonly started: readonly StartedInstances[] };
+  'instances-changed': { readonly changes: readonly ChangedInstances[] };
   /** `stopped` have no process on any member that was read, and `unread` are the other members. */
   instances: { readonly differing: readonly InstanceDifference[] } & Record<'stopped' | 'unread', readonly string[]>;
   'not-in-step': {

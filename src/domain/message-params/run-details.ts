@@ -52,7 +52,13 @@ type UnmetMemberCheck = { readonly member: MemberName } & (
   | { readonly code: 'left-over'; readonly isRead: boolean }
   /** `changes` holds snapd change ids. */
   | { readonly code: 'snap-change'; readonly changes: readonly string[] }
-  | { readonly code: 'instances-ended'; readonly ended: number; readonly all: number }
+  | {
+      readonly code: 'instances-ended';
+      readonly ended: number;
+      readonly all: number;
+      /** What happened to them, with the first few names. Absent in a run that Lockstep 0.6.0 or earlier began. */
+      readonly fate?: { readonly of: 'died' | 'unknown' | 'shut-down'; readonly names: readonly string[] };
+    }
   /** The number of containers that lost their LXCFS. Null if LXCFS is not running at all. */
   | { readonly code: 'lxcfs-ended'; readonly containers: number | null }
 );
@@ -65,6 +71,18 @@ interface UnmetOperationCheck {
 }
 
 export type UnmetCheckParams = UnmetClusterCheck | UnmetMemberCheck | UnmetOperationCheck;
+
+/** What users can do to an instance during a run. LXD records a shutdown from inside as a stop too. */
+export const INSTANCE_CHANGES = ['started', 'stopped', 'restarted', 'moved', 'deleted'] as const;
+
+export type InstanceChange = (typeof INSTANCE_CHANGES)[number];
+
+/** The instances with one kind of change: the first few names and the total count. */
+export interface ChangedInstances {
+  readonly change: InstanceChange;
+  readonly names: readonly string[];
+  readonly all: number;
+}
 
 /** The instances started on one member: the first few names and the total count. */
 export interface StartedInstances {

@@ -15,7 +15,7 @@ export interface MemberTarget {
 export interface Baseline {
   readonly targets: readonly MemberTarget[];
   readonly databaseSchema: number;
-  /** Instance PIDs per member before the run. Each must survive unless the plan stops instances. */
+  /** Instance PIDs per member before the run. The run's start record has their names. */
   readonly instances: readonly { readonly member: MemberName; readonly pids: readonly number[] }[];
   /**
    * LXCFS processes. `serves` lists the PIDs of the containers that use the process, and is absent if unknown, as in

@@ -38,6 +38,8 @@ export interface StageGate {
    * maintenance window has closed.
    */
   readonly isCheckpoint?: true;
+  /** The instances must be intact on the members whose daemon the run has stopped, so that a faulty stop harms only one. */
+  readonly checksInstances?: true;
 }
 
 export interface PlanStage {

@@ -31,7 +31,7 @@ export function compareInstances(run: Run, { members }: ClusterObservation): rea
   for (const [name, { isWanted }] of planned) if (isWanted) wanted.add(name);
   // The daemon may still be moving instances for a step whose outcome is unknown.
   if (planned.size + wanted.size === 0 || listOpenSteps(run).some(({ state }) => state !== 'failed')) return [];
-  const [copies, { locations, isComplete }] = [groupCopies(members), readPlacement(hosts)];
+  const [copies, { locations, isComplete, stopped: poweredOff }] = [groupCopies(members), readPlacement(hosts)];
   // The daemon can move instances to a member that the plan skips. A removal skips only members that are dead.
   const holders = new Set(
     run.strategy === 'remove' ? [] : [...planned.keys(), ...wanted].map((name) => locations.get(name)),
@@ -40,13 +40,26 @@ export function compareInstances(run: Run, { members }: ClusterObservation): rea
   const unread: Members = memberNames(involved.filter(({ facts }) => !isComplete || facts?.instances == null));
   const isRead = (name: string): boolean => isComplete && !unread.includes(locations.get(name) ?? '');
   const isFinal = run.steps.every(({ state }) => state === 'done');
+  // The steps have checked each instance, so whatever the cluster has recorded since then is a user's change.
+  const isChangedByUser = (name: string): boolean => {
+    if (!isFinal || poweredOff === null || run.strategy === 'remove') return false;
+    const [recordedOn, { isWanted = false, isRunning = false, on = [] }] = [
+      locations.get(name),
+      planned.get(name) ?? {},
+    ];
+    if (recordedOn === undefined) return true;
+    if (!copies.has(name)) return poweredOff.has(name) && (isRunning || !isWanted);
+    return run.strategy !== 'evacuate' || on.includes(recordedOn);
+  };
   const differing = [...planned].flatMap(([name, { isRunning, on }]) => {
     const [recordedOn, runsOn] = [locations.get(name) ?? null, memberNames(copies.get(name) ?? [])];
-    const isMet = on.includes(recordedOn ?? '') && isRunning === runsOn.length > 0;
+    const isMet = (on.includes(recordedOn ?? '') && isRunning === runsOn.length > 0) || isChangedByUser(name);
     const differs = on.length > 0 && isRead(name) && (runsOn.some((one) => one !== recordedOn) || (isFinal && !isMet));
     return differs ? [{ name, planned: { isRunning, on }, recordedOn, runsOn }] : [];
   });
-  const stopped = [...wanted].filter((name) => locations.has(name) && isRead(name) && !copies.has(name));
+  const stopped = [...wanted].filter(
+    (name) => locations.has(name) && isRead(name) && !copies.has(name) && !isChangedByUser(name),
+  );
   return [differing, stopped, unread].flat().length === 0 ? [] : [{ code: 'instances', differing, stopped, unread }];
 }
 

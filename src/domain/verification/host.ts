@@ -1,9 +1,10 @@
 /**
- * Host-level verification of one member: there is no refresh that Lockstep did not start, every previously running
- * instance and its LXCFS process are still alive, and no patch file remains.
+ * Host-level verification of one member: there is no refresh that Lockstep did not start, the run has harmed no
+ * instance and no LXCFS process, and no patch file remains.
  */
 import type { MemberName } from '../common/ids.ts';
 import type { MemberFacts, SnapChange } from '../observation/observation.ts';
+import { checkInstances } from './instances.ts';
 import { checkLxcfs } from './lxcfs.ts';
 import type { VerificationInput, UnmetCondition } from './types.ts';
 
@@ -83,22 +84,10 @@ function stopsInstances({ plan }: VerificationInput, member: MemberName): boolea
 }
 
 function checkInstancesAlive(
-  { plan }: VerificationInput,
+  { plan: { baseline }, observation, history, readiness = [] }: VerificationInput,
   member: MemberName,
   facts: MemberFacts,
 ): readonly UnmetCondition[] {
-  const pids = plan.baseline.instances.find((one) => one.member === member)?.pids ?? [];
-  if (pids.length > 0 && facts.instances === null) {
-    return [{ code: 'instances-unknown', member, lasting: false }];
-  }
-  const alive = new Set(facts.instances?.running.map(({ pid }) => pid));
-  const dead = pids.filter((pid) => !alive.has(pid));
-  const ended: UnmetCondition = {
-    code: 'instances-ended',
-    member,
-    ended: dead.length,
-    all: pids.length,
-    lasting: true,
-  };
-  return [...checkLxcfs(plan.baseline, member, facts), ...(dead.length === 0 ? [] : [ended])];
+  const instances = checkInstances({ start: history.start, baseline, readiness, observation }, member);
+  return facts.instances === null ? instances : [...checkLxcfs(baseline, member, facts), ...instances];
 }

@@ -12,6 +12,7 @@ import type { DaemonPhase, ClusterObservation, MemberObservation } from '../obse
 import type { MemberTarget } from '../plan/baseline.ts';
 import { checkCluster } from './cluster.ts';
 import { checkHost } from './host.ts';
+import { listInstancesAtStart } from './instances.ts';
 import { checkMember } from './member.ts';
 import type { VerificationInput, StartRecord, UnmetCondition, VerifyHistory } from './types.ts';
 import { isLive } from '../cluster/freshness.ts';
@@ -31,6 +32,7 @@ export function buildStartRecord(observation: ClusterObservation, diagnosis: Dia
   return {
     heartbeats: getHeartbeats(diagnosis),
     pids: perMember(observation.members, ({ facts }) => facts?.process?.pid ?? null),
+    instances: listInstancesAtStart(observation),
   };
 }
 

@@ -1,6 +1,8 @@
 /** Types for verifying the final state of a run: the input, the observation history and the unmet conditions. */
+import type { MemberName } from '../common/ids.ts';
 import type { Diagnosis } from '../diagnosis/types.ts';
 import type { ClusterObservation } from '../observation/observation.ts';
+import type { Baseline } from '../plan/baseline.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { UnmetCheckParams } from '../message-params/run-details.ts';
 import type { StepTraitsByKind } from '../plan/step-type.ts';
@@ -11,6 +13,33 @@ export interface StartRecord {
   readonly heartbeats: Readonly<Record<string, number | null>>;
   /** The PID of each member's daemon, or null if it was not running. */
   readonly pids: Readonly<Record<string, number | null>>;
+  /** Absent in a run that Lockstep 0.6.0 or earlier began. */
+  readonly instances?: readonly InstanceAtStart[];
+}
+
+export interface InstanceAtStart {
+  readonly member: MemberName;
+  readonly pid: number;
+  /** The process name. */
+  readonly name: string;
+  /** The cluster was known to have a record of it. Only then does a missing record show that it was deleted. */
+  readonly isRecorded: boolean;
+}
+
+/** A step has seen a member's daemon ready. */
+export interface DaemonReadiness {
+  readonly member: MemberName;
+  /** The host's uptime at that moment. */
+  readonly afterBootMs: number;
+  /** The instances that users had just asked to start or restart, without their projects. */
+  readonly requested: readonly string[];
+}
+
+export interface InstanceEvidence {
+  readonly start: StartRecord;
+  readonly baseline: Baseline;
+  readonly readiness: readonly DaemonReadiness[];
+  readonly observation: ClusterObservation;
 }
 
 /** Data accumulated from all probes since the run's last step. */
@@ -39,6 +68,7 @@ export interface VerificationInput {
   readonly diagnosis: Diagnosis;
   /** The history, already updated with `observation`. */
   readonly history: VerifyHistory;
+  readonly readiness?: readonly DaemonReadiness[];
   /** The settings that the run changed temporarily have been restored, so they are verified too. */
   readonly areSettingsRestored?: boolean;
 }

@@ -4,6 +4,9 @@
  */
 import * as z from 'zod';
 import type { Baseline } from '../../domain/plan/baseline.ts';
+import type { ClusterObservation } from '../../domain/observation/observation.ts';
+import { listReadiness } from '../../domain/verification/instance-changes.ts';
+import type { InstanceEvidence } from '../../domain/verification/types.ts';
 import type { Run } from '../../domain/run/run.ts';
 import type { StartRecord } from '../../domain/verification/index.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
@@ -31,6 +34,16 @@ export async function loadRunStart(store: Store, run: Run): Promise<RunStart> {
   return start.data;
 }
 
+/** Returns what the instance check needs to judge this probe. */
+export async function loadInstanceEvidence(
+  store: Store,
+  run: Run,
+  observation: ClusterObservation,
+): Promise<InstanceEvidence> {
+  const start = await loadRunStart(store, run);
+  return { start, baseline: start.baseline, readiness: listReadiness(run), observation };
+}
+
 const member = z.string().transform(requireMemberName);
 const PIDS = z.array(z.number());
 const BY_MEMBER = z.record(z.string(), z.number().nullable());
@@ -46,4 +59,5 @@ const RUN_START_SCHEMA = z.looseObject({
   }),
   heartbeats: BY_MEMBER,
   pids: BY_MEMBER,
+  instances: z.array(z.object({ member, pid: z.number(), name: z.string(), isRecorded: z.boolean() })).exactOptional(),
 });

@@ -8,11 +8,12 @@ import { compareInstances, readAchievedProcedure } from '../../domain/run/instan
 import { listUnrevertedChanges } from '../../domain/run/unreverted-changes.ts';
 import { listManualOverrides } from '../../domain/run/manual-override.ts';
 import type { Run } from '../../domain/run/run.ts';
-import { listStartedInstances } from '../../domain/verification/started-instances.ts';
+import { reportInstanceChanges } from '../../domain/verification/instance-changes.ts';
 import { STEP_TYPES } from '../../lxd/steps.ts';
 import { formatFindingTitle } from '../../messages/findings/index.ts';
 import { formatMitigationReason } from '../../messages/runs/verification.ts';
 import type { RolledBackRun } from '../../ports/store.ts';
+import { loadInstanceEvidence } from '../admission/start-record.ts';
 import { createJournal } from '../journal.ts';
 import type { VerifiedOutcome } from '../outcome.ts';
 import type { RunSnapshot } from '../reprobe.ts';
@@ -33,10 +34,7 @@ import { isUnverified } from '../../domain/problems/unverified.ts';
  * The run ends as `accepted` instead of `succeeded` if a significant step was marked as done manually. The final state
  * was verified, but Lockstep did not observe every step.
  */
-export async function completeVerifiedRun(
-  context: RunContext,
-  { run, baseline, snapshot }: VerifiedOutcome,
-): Promise<Run> {
+export async function completeVerifiedRun(context: RunContext, { run, snapshot }: VerifiedOutcome): Promise<Run> {
   const { diagnosis } = snapshot;
   const { journal, deps, id } = context;
   await deps.failpoints.hit('before-end');
@@ -49,11 +47,13 @@ export async function completeVerifiedRun(
   const overrides = listManualOverrides(STEP_TYPES, run);
   const state = overrides.length === 0 ? 'succeeded' : 'accepted';
   const instances = compareInstances(run, snapshot.observation);
+  const changes = reportInstanceChanges(run.plan, await loadInstanceEvidence(deps.store, run, snapshot.observation));
   const remaining = reportRemainingProblem(run.plan, diagnosis);
   const summary = [
     ...buildVerifiedSummary(context, { ...run, explanation: instances }, holdsRefreshes),
     ...instances,
-    ...buildSideNotes({ ...run.plan, baseline }, snapshot),
+    ...reportHealing(run.plan),
+    ...changes,
     ...remaining,
     ...remainingSettings,
   ];
@@ -63,10 +63,11 @@ export async function completeVerifiedRun(
   const leftovers = await releaseMembers(context, run);
   const undone = run.plan.undoes === undefined ? null : await deps.store.findRun(run.plan.undoes.run);
   const found = overrides.length === 0 ? remaining : [summarizeFindings(diagnosis.findings, getPackaging(diagnosis))];
+  const notes = [...found, ...instances, ...changes];
   const transition = await journal.transition({
     from: ['running'],
     to: state,
-    explanation: found.length + instances.length === 0 ? null : [...overrides, ...found, ...instances],
+    explanation: notes.length === 0 ? null : [...overrides, ...notes],
     // Mark the incident as mitigated only. An operator or monitoring decides when it is resolved.
     mitigates: verdict === null || verdict.state === 'open' ? null : formatMitigationReason(id, state),
     undoes: undone === null ? null : buildRolledBackChange(context, undone),
@@ -95,15 +96,10 @@ function buildVerifiedSummary({ cluster }: RunContext, run: Run, holdsRefreshes:
   return givenUp === undefined ? [summary] : [summary, { code: 'text', text: formatExcludedFollowUp(givenUp) }];
 }
 
-/** Builds informational notes that do not affect the run's result. */
-function buildSideNotes(plan: Plan, { observation }: RunSnapshot): readonly RunEvent[] {
-  const started = listStartedInstances(plan, observation);
-  return [
-    ...(plan.healingS === undefined || !restoresHealing(plan)
-      ? []
-      : [{ code: 'healing-back', thresholdS: plan.healingS } as const]),
-    ...(started.length === 0 ? [] : [{ code: 'instances-started', started } as const]),
-  ];
+function reportHealing(plan: Plan): readonly RunEvent[] {
+  return plan.healingS === undefined || !restoresHealing(plan)
+    ? []
+    : [{ code: 'healing-back', thresholdS: plan.healingS }];
 }
 
 /**

@@ -53,7 +53,7 @@ export async function pauseRun(
   const { journal, id } = context;
   const run = await context.journal.read();
   const patches = await removeOwnPatch(context, run);
-  const [instances, advice = buildDecisionPrompt(run)] = await inspectInstances(context, run);
+  const [instances, advice = adviseAfterPause(run, why)] = await inspectInstances(context, run);
   const leftovers = [...instances, ...patches, ...listUnrevertedChanges(run, { isEnding: false })];
   const explanation = [...why, ...leftovers, ...(await readLeaseNotice(context)), next ?? advice];
   await context.deps.failpoints.hit('before-end');
@@ -66,6 +66,14 @@ export async function pauseRun(
   // An abort may have been requested while the run was pausing. A paused run has no worker that would handle it later.
   const isAborted = transition.hasChanged && transition.run.abortRequestedBy !== null;
   return isAborted ? abortRun(context, transition.run, 'paused', [...why, ...patches]) : transition.run;
+}
+
+/** No retry changes that a step has shut instances down, so the advice is to end the run. */
+function adviseAfterPause(run: Run, why: readonly RunEvent[]): RunEvent {
+  const hasShutDown = why.some(
+    (event) => event.code === 'unmet' && event.unmet.code === 'instances-ended' && event.unmet.fate?.of === 'shut-down',
+  );
+  return hasShutDown ? { code: 'abort-and-plan', run: run.id, cluster: run.cluster } : buildDecisionPrompt(run);
 }
 
 /** Returns what the members show, and the next step if an instance may run twice, which no retry can change. */

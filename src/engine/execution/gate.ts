@@ -3,12 +3,17 @@
  * for the gate, because the step itself may have closed it.
  */
 import { canonicalJson } from '../../domain/common/canonical-json.ts';
+import { memberNames } from '../../domain/common/ids.ts';
 import { risksSecondCopy } from '../../domain/finding/finding.ts';
 import { OPERATION_WAIT_MS } from '../../domain/maintenance/running-operations.ts';
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import { checkStageGate } from '../../planner/plan-operation.ts';
 import type { Run } from '../../domain/run/run.ts';
-import { mayHaveRun, requireStepRecord, type Step } from '../../domain/run/steps.ts';
+import { getStepTraits } from '../../domain/run/step-traits.ts';
+import { checkInstances } from '../../domain/verification/instances.ts';
+import type { UnmetCondition } from '../../domain/verification/types.ts';
+import type { Reason } from '../../procedures/shared/reasons.ts';
+import { listRunSteps, mayHaveRun, requireStepRecord, type Step } from '../../domain/run/steps.ts';
 import { buildPlannerContext, type StrategyInput } from '../../procedures/shared/planner-context.ts';
 import { findShutdownDelay } from '../../procedures/shared/shutdown.ts';
 import { isWorkInProgress } from '../../procedures/shared/stop-reasons.ts';
@@ -16,6 +21,8 @@ import { formatShutdownDelay } from '../../messages/plans/shutdown.ts';
 import { formatStageTitle } from '../../messages/plans/stages.ts';
 import { formatRefusalReason } from '../../messages/refusals/index.ts';
 import { checkPermission } from '../admission/permission.ts';
+import { loadInstanceEvidence } from '../admission/start-record.ts';
+import { computeStageLeaseMs, extendLease } from '../lease/run-lease.ts';
 import { buildPlanInput, reprobeForPlan, type RunSnapshot } from '../reprobe.ts';
 import type { RunContext } from '../run-context.ts';
 import { readProcedure } from '../../domain/plan/plan.ts';
@@ -27,7 +34,7 @@ const SHOW_AFTER_MS = 3_000;
 
 export interface ClosedGate {
   readonly kind: 'closed';
-  readonly why: RunEvent<'gate-closed' | 'approvals-lapsed' | 'outside-window'>;
+  readonly why: readonly RunEvent[];
 }
 
 type GateResult =
@@ -60,7 +67,7 @@ export async function awaitGate(context: RunContext, run: Run, step: Step): Prom
   const { deps, draining, journal } = context;
   if (gate.isCheckpoint && !mayHaveRun(requireStepRecord(run, step))) {
     const why = await checkPermission(context, run, { scope: 'all', at: deps.clock.nowMs() });
-    if (why !== null) return { kind: 'closed', why };
+    if (why !== null) return { kind: 'closed', why: [why] };
   }
   const startedAt = deps.clock.monotonicMs();
   let closedAt: number | undefined;
@@ -72,7 +79,8 @@ export async function awaitGate(context: RunContext, run: Run, step: Step): Prom
     const waitedMs = now - (closedAt ?? now);
     const input = { ...buildPlanInput(context, run, snapshot), approved: run.plan, gateWaitedMs: waitedMs };
     const blockers = checkStageGate(input, readProcedure(run.plan), gate, step.member);
-    if (blockers.length === 0) {
+    const unmet = gate.checksInstances ? await checkStoppedMembers(context, snapshot) : [];
+    if (blockers.length + unmet.length === 0) {
       const delay = explainShutdownDelay(input, step);
       if (delay !== null || closedAt !== undefined) await showWait(context, delay);
       return { kind: 'open', isExplained: delay !== null };
@@ -83,16 +91,38 @@ export async function awaitGate(context: RunContext, run: Run, step: Step): Prom
     const title = formatStageTitle(run.plan, step.stage, pkg);
     const isFirst = closedAt === undefined;
     closedAt ??= now;
-    faultySince = blockers.every(isWorkInProgress) ? undefined : (faultySince ?? now);
+    faultySince = unmet.length === 0 && blockers.every(isWorkInProgress) ? undefined : (faultySince ?? now);
     const [since, limitMs] =
       faultySince === undefined ? [closedAt, OPERATION_WAIT_MS] : [faultySince, gate.waitS * 1000];
-    // Only an operator can end a stray copy.
-    const isLasting = blockers.some(({ says }) => says.of === 'finding' && risksSecondCopy(says.finding));
-    if (isLasting || now - since >= limitMs) return { kind: 'closed', why: { code: 'gate-closed', title, reasons } };
+    if (isLasting(blockers, unmet) || now - since >= limitMs) {
+      const failures = unmet.map((condition) => ({ code: 'unmet', unmet: condition }) as const);
+      return { kind: 'closed', why: [{ code: 'gate-closed', title, reasons }, ...failures] };
+    }
     if (!isFirst || now - startedAt >= SHOW_AFTER_MS)
       await showWait(context, [{ code: 'gate-waits', title, reasons, waitS: limitMs / 1000 }]);
+    // The stage's lease covers only `gate.waitS`. If it cannot be extended, it expires and the step is not sent.
+    if (waitedMs > gate.waitS * 1000) await extendLease(context, run, computeStageLeaseMs(context, step.stage));
     if ((await deps.timers.sleep(PROBE_INTERVAL_MS, draining)) === 'aborted') return { kind: 'interrupted' };
   }
+}
+
+/** Checks the instances of the members whose daemon the run has already stopped. */
+async function checkStoppedMembers(
+  context: RunContext,
+  { observation }: RunSnapshot,
+): Promise<readonly UnmetCondition[]> {
+  const run = await context.journal.read();
+  const stops = listRunSteps(run).filter(
+    ({ call, record }) => getStepTraits(call.kind).stopsDaemon && record.state === 'done',
+  );
+  const evidence = await loadInstanceEvidence(context.deps.store, run, observation);
+  return [...new Set(memberNames(stops))].flatMap((member) => checkInstances(evidence, member));
+}
+
+/** Whether waiting is of no use. Only an operator can end a stray copy. */
+function isLasting(blockers: readonly Reason[], unmet: readonly UnmetCondition[]): boolean {
+  const hasCopy = blockers.some(({ says }) => says.of === 'finding' && risksSecondCopy(says.finding));
+  return hasCopy || unmet.some(({ lasting }) => lasting);
 }
 
 /** Says why the step may take minutes, if its daemon will wait for a session or an operation. */

@@ -3,6 +3,7 @@
  * permanently, or the timeout expires. Successful steps alone never count as a successful run.
  */
 import { listUnmetConditions } from '../../procedures/index.ts';
+import { listReadiness } from '../../domain/verification/instance-changes.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { createVerifyHistory, updateVerifyHistory, computeVerifyTimeoutMs } from '../../domain/verification/index.ts';
 import { STEP_TYPES } from '../../lxd/steps.ts';
@@ -51,6 +52,7 @@ export async function verifyRun(context: RunContext, run: Run): Promise<RunOutco
       plan,
       ...snapshot,
       history,
+      readiness: listReadiness(current),
       areSettingsRestored: due.length === 0,
     });
     const met = unmet.length === 0;
@@ -58,7 +60,7 @@ export async function verifyRun(context: RunContext, run: Run): Promise<RunOutco
       // Confirm the lease, because the run must not claim a result that was reached while it did not hold the locks.
       const failure = await renewLease(context, current);
       if (failure !== null) return buildLeaseFailureOutcome(current, failure);
-      return { kind: 'verified', run: current, baseline: start.baseline, snapshot };
+      return { kind: 'verified', run: current, snapshot };
     }
     if (met) {
       const failure = await extendLease(context, run, VERIFY_LEASE_MS);
@@ -67,7 +69,7 @@ export async function verifyRun(context: RunContext, run: Run): Promise<RunOutco
       // settings that they restore.
       const result = await runSteps(context, current, due);
       if (result.kind === 'done') continue;
-      if (result.kind === 'closed') return { kind: 'paused', why: [result.why] };
+      if (result.kind === 'closed') return { kind: 'paused', why: result.why };
       const after = await context.journal.read();
       if (draining.aborted || after.abortRequestedBy !== null || !hasLease(context)) continue;
       return buildStepFailureOutcome(after, due);

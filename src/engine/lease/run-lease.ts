@@ -9,7 +9,6 @@
 import { mayLeaveUnlocked } from '../../domain/policy/member-access.ts';
 import { formatUnlocked } from '../../messages/member-access.ts';
 import { memberNames, requireRunId, type MemberName, type RunId } from '../../domain/common/ids.ts';
-import { OPERATION_WAIT_MS } from '../../domain/maintenance/running-operations.ts';
 import { listSkippedMembers } from '../../domain/plan/plan.ts';
 import type { PlanStage } from '../../domain/plan/step.ts';
 import { isEnded, type Run } from '../../domain/run/run.ts';
@@ -32,7 +31,7 @@ const ADMISSION_LEASE_MS = 300_000;
 
 /** Returns the lease duration that the stage needs, in ms. */
 export function computeStageLeaseMs(context: RunContext, { steps, gate }: PlanStage): number {
-  const gateMs = gate === undefined ? 0 : gate.waitS * 1000 + OPERATION_WAIT_MS;
+  const gateMs = (gate?.waitS ?? 0) * 1000;
   // Other polled steps renew the lease as they go.
   const downMs = steps.map((step) =>
     findStepType(STEP_TYPES, step)?.interruptsHost ? (findPollLimitMs(step) ?? 0) : 0,

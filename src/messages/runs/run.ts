@@ -24,10 +24,15 @@ import { formatAccessDenied, formatValidApprovalCount } from '../access.ts';
 import { clockTime, shortTime, formatStrategyName } from '../cards/values.ts';
 import { formatUnfinishedRecovery } from '../../procedures/recover-quorum/messages.ts';
 import { formatPlanChange, formatPlanMismatch } from '../plan-changes.ts';
-import { listTruncated, plural, quoteOutput } from '../../text/grammar.ts';
+import { listTruncated, plural, quoteOutput, joinSentences } from '../../text/grammar.ts';
 import { formatUnknownCode } from '../../text/unknown-code.ts';
 import { formatDuration, formatScheduledTime } from '../../text/time.ts';
-import { formatAutoStarted, formatInstanceOutcome, formatVerificationFailure } from './verification.ts';
+import {
+  formatAutoStarted,
+  formatInstanceChanges,
+  formatInstanceOutcome,
+  formatVerificationFailure,
+} from './verification.ts';
 import { formatRejection, formatStepSummary, formatStepNote } from './step.ts';
 import { isOperation } from '../../domain/enums/operation-names.ts';
 import { formatRequestCommand } from '../../domain/message-params/operations.ts';
@@ -322,9 +327,13 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
   },
   // The title comes first for the reader. The step ID follows because commands refer to a step by its ID.
   'step-open': (step, pkg) => `${formatStepOutcome(step, step.member)} (step ${step.id}): ${formatNote(step, pkg)}.`,
-  'gate-closed': ({ title, reasons }) => `"${title}" was not started. ${reasons.map(({ text }) => text).join(' ')}`,
+  'gate-closed': ({ title, reasons }) =>
+    joinSentences(`"${title}" was not started.`, ...reasons.map(({ text }) => text)),
   'gate-waits': ({ title, reasons, waitS }) =>
-    `Waiting up to ${formatDuration(waitS * 1000)} before "${title}". ${reasons.map(({ text }) => text).join(' ')}`,
+    joinSentences(
+      `Waiting up to ${formatDuration(waitS * 1000)} before "${title}".`,
+      ...reasons.map(({ text }) => text),
+    ),
   'patch-spent': ({ run, cluster }) =>
     richText`The patch file is gone, but the cluster database is still unchanged. This run will not write the patch again, so a retry only repeats the wait. For a new plan, run ${lxdCommand(`abort ${run}`)} and then ${lxdCommand(`recover ${cluster}`)}.`,
   'end-missed': () => 'All steps completed, but the final verification failed.',
@@ -405,6 +414,7 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
   verified: formatVerified,
   'healing-back': ({ thresholdS }) => `cluster.healing_threshold was restored to ${thresholdS} s.`,
   'instances-started': ({ started }, pkg) => formatAutoStarted(started, pkg),
+  'instances-changed': ({ changes }) => formatInstanceChanges(changes),
   instances: formatInstanceOutcome,
   'not-in-step': ({ title, next, command, isHealthy }) =>
     richText`${isHealthy ? '' : 'The cluster is not healthy yet: '}${title}. ${command === undefined ? next : richText`${next}: ${lxdCommand(formatNextCommand(command))}`}.`,

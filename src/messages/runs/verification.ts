@@ -1,12 +1,13 @@
-/** Describes the result of a run's final verification: failed checks, and instances that LXD auto-started. */
+/** Describes the result of a run's final verification: failed checks, and the instances that have changed. */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { RunId } from '../../domain/common/ids.ts';
 import type {
+  ChangedInstances,
   InstanceDifference,
   UnmetCheckParams,
   StartedInstances,
 } from '../../domain/message-params/run-details.ts';
-import { formatReported, inflect, joinSentences, listTruncated } from '../../text/grammar.ts';
+import { formatReported, inflect, joinSentences, listAll, listTruncated } from '../../text/grammar.ts';
 import { formatProcessName } from '../../text/stop-gate.ts';
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import { formatRefusalReason } from '../refusals/index.ts';
@@ -43,7 +44,7 @@ export function formatVerificationFailure(unmet: UnmetCheckParams, pkg: Packagin
     case 'instances-unknown':
       return `The instances on ${member} could not be listed.`;
     case 'instances-ended':
-      return `${unmet.ended} of ${unmet.all} instances on ${member} stopped during the run.`;
+      return formatEndedInstances(unmet, pkg);
     case 'lxcfs-ended':
       return unmet.containers === null
         ? `LXCFS was running on ${member} before the run and is not running now.`
@@ -75,6 +76,32 @@ export function formatVerificationFailure(unmet: UnmetCheckParams, pkg: Packagin
     default:
       return assertNever(unmet);
   }
+}
+
+function formatEndedInstances(
+  { member, ended, all, fate }: Extract<UnmetCheckParams, { readonly code: 'instances-ended' }>,
+  { product }: Packaging,
+): string {
+  if (fate === undefined) return `${ended} of ${all} instances on ${member} stopped during the run.`;
+  const [names, them] = [formatNames(fate.names, ended), inflect(ended, 'it', 'them')];
+  if (fate.of === 'died')
+    return `${names} on ${member} died during the run: ${product} has no record that anyone stopped ${them}.`;
+  if (fate.of === 'unknown')
+    return `${names} on ${member} stopped during the run, and the cluster's records could not be read to see why.`;
+  return `${names} went down when ${product} stopped on ${member}, and ${product} started ${them} again. Unless the host rebooted, check what its service does when it stops, before you restart another member.`;
+}
+
+/** `all` is the number of instances, of which `names` has the first. */
+function formatNames(names: readonly string[], all: number): string {
+  const labels = names.map(formatProcessName);
+  return listAll(all > labels.length ? [...labels, `${all - labels.length} more`] : labels);
+}
+
+export function formatInstanceChanges(changes: readonly ChangedInstances[]): string {
+  const clauses = changes.map(
+    ({ change, names, all }) => `${formatNames(names, all)} ${inflect(all, 'was', 'were')} ${change}`,
+  );
+  return `Changes during the run: ${clauses.join('; ')}.`;
 }
 
 function formatContainers(count: number): string {

@@ -26,7 +26,7 @@ export const RESTART_MESSAGES: ProcedureMessages<'restart'> = {
   verified: (operation, pkg) =>
     operation.options.snapd
       ? `snapd responds on ${formatMembers(operation)}.`
-      : `${pkg.product} is online on ${formatMembers(operation)} and has sent new heartbeats. The instances that were running there are still running.`,
+      : `${pkg.product} is online on ${formatMembers(operation)} and has sent new heartbeats. The restart interrupted no instance.`,
   stageTitle: (_operation, stage, pkg) => formatStageTitle(stage, pkg),
 };
 

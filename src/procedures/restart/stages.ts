@@ -86,9 +86,11 @@ function buildGatedStage(
   paramsFor: StageDraft['paramsFor'],
 ): StageDraft {
   const [first] = members;
+  // A daemon that is down must be started whatever has happened to the instances elsewhere.
+  const instances = check === 'ok-to-stop' ? ({ checksInstances: true } as const) : {};
   return {
     members,
     paramsFor,
-    ...(first === undefined ? {} : { gate: { check, member: first.member, waitS: GATE_WAIT_S } }),
+    ...(first === undefined ? {} : { gate: { check, member: first.member, waitS: GATE_WAIT_S, ...instances } }),
   };
 }

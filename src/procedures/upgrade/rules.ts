@@ -15,6 +15,8 @@ export const upgrade: ProcedureRules<'upgrade'> = {
   stages: buildUpgradeStages,
   // With fewer than three voters, or if all members change at once, the outage needs no fault.
   declaresOutage: ({ offline, brokenLinks }) => offline.length + brokenLinks.length === 0,
+  // The gates between the batches have only the engine's check of the instances.
+  checkGate: () => [],
   targets: (context) => buildVersionChangeTargets(context, requireStagedChange(context)),
   effects: buildUpgradeEffects,
   fields: (context) => ({ upgrade: buildUpgradeFacts(context) }),

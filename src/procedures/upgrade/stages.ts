@@ -26,6 +26,8 @@ const UPGRADE_READY_TIMEOUT_S = 600;
 /** LXD retries an unavailable pool or network once a minute. */
 const RESOURCES_TIMEOUT_S = 75;
 const CLEANUP_TIMEOUT_S = 300;
+/** The upgraded members are waiting meanwhile, so this only allows for a user's operation to be recorded. */
+const GATE_WAIT_S = 30;
 
 export function buildUpgradeStages(context: PlannerContext): readonly StageDraft[] {
   const change = requireStagedChange(context);
@@ -92,7 +94,7 @@ function buildBatchStages(batches: readonly UpgradeBatch[], change: VersionChang
   return batches.flatMap((members, index) => {
     const rest = batches.slice(index + 1).flat();
     return [
-      buildInstallStage(members, change),
+      { ...buildInstallStage(members, change), ...(index > 0 && buildInstanceGate(members)) },
       {
         members: rest.length === 0 ? [] : members,
         paramsFor: (member) => ({
@@ -104,6 +106,11 @@ function buildBatchStages(batches: readonly UpgradeBatch[], change: VersionChang
       buildCheckStagedStage(index === 0 && rest.length > 1 ? rest : []),
     ];
   });
+}
+
+function buildInstanceGate([first]: UpgradeBatch): Pick<StageDraft, 'gate'> {
+  if (first === undefined) return {};
+  return { gate: { check: 'instances', member: first.member, waitS: GATE_WAIT_S, checksInstances: true } };
 }
 
 function buildCheckStagedStage(members: readonly ReachedMember[]): StageDraft {

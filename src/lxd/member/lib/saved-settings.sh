@@ -11,10 +11,9 @@ SAVED_SETTINGS_FILE="$STAGING_DIR/prepared"
 #   $saved_channel      the tracked channel
 #   $saved_cohort       the cohort key, `+` if the key is unknown, or `no`
 #   $saved_hold         `yes` if refreshes were held, otherwise `no`
-#   $saved_instances    the number of running instances, which install-staged adds
 #   $saved_unavailable  the storage pools and networks that were unavailable
 load_saved_settings() {
-  saved_store=ours saved_channel='' saved_cohort=no saved_hold=yes saved_instances='' saved_unavailable=''
+  saved_store=ours saved_channel='' saved_cohort=no saved_hold=yes saved_unavailable=''
   [ -f "$SAVED_SETTINGS_FILE" ] || return 1
   while IFS= read -r line; do
     value=${line#*=}
@@ -23,7 +22,6 @@ load_saved_settings() {
       channel) saved_channel=$value ;;
       cohort) saved_cohort=$value ;;
       hold) saved_hold=$value ;;
-      instances) saved_instances=$value ;;
       unavailable) saved_unavailable=$value ;;
     esac
   done <"$SAVED_SETTINGS_FILE" || failed reason=notes

@@ -1,6 +1,5 @@
-# Checks on a member whose LXD is being replaced: whether the daemon responds, and how many instances are running.
+# Checks on a member whose LXD is being replaced: whether the daemon responds.
 . lib/daemon.sh
-. lib/saved-settings.sh
 
 # Tests that LXD is running and responds to the readiness request, so a daemon that waits for other members counts as
 # alive. Without curl, a running process is enough. Sets $pid, which keeps changing if the daemon is crash-looping.
@@ -12,23 +11,7 @@ is_daemon_responding() {
   case $http_status in 200 | 503) ;; *) return 1 ;; esac
 }
 
-# Sets $instance_count to the number of instances running on this host, excluding those of a nested LXD.
-count_running_instances() {
-  list_own_processes
-  instance_pattern='^\[lxc monitor\] |/(common/lxd/(logs|run)|(log|run)/(lxd|incus))/[^/]+/qemu\.pid$'
-  # shellcheck disable=SC2086 # The list is split on purpose.
-  found=$(cd "$PROC" || exit 3; grep -lsazE "$instance_pattern" $own_cmdlines)
-  [ $? -le 2 ] || failed reason=processes
-  instance_count=0
-  for _ in $found; do instance_count=$((instance_count + 1)); done
-}
-
-# Call it just before the installation, after load_saved_settings. It saves the number of running instances, unless an
-# earlier attempt has, and sets $was_online to `yes`, `no` or `unknown`.
+# Call it just before the installation. It sets $was_online to `yes`, `no` or `unknown`.
 record_member_state() {
-  if [ -z "$saved_instances" ]; then
-    count_running_instances
-    echo "instances=$instance_count" >>"$SAVED_SETTINGS_FILE" || failed reason=write
-  fi
   if is_ready; then was_online=yes; elif is_not_ready; then was_online=no; else was_online=unknown; fi
 }

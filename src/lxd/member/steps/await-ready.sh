@@ -1,5 +1,6 @@
 # Waits until LXD reports that it is ready. With timed=yes, it also reports when the API first answered.
 . lib/daemon.sh
+. lib/readiness.sh
 
 define_await_ready() {
   describe any read
@@ -19,7 +20,8 @@ run_await_ready() {
       record_first_api_response
       is_ready && finish_with_api_timing
     else
-      is_ready && finish_done
+      # shellcheck disable=SC2046 # The values have no spaces and no wildcards.
+      is_ready && finish_done $(print_readiness_values)
     fi
     has_start_failed && fail_start
     rounds=$((rounds + 1))
@@ -59,8 +61,9 @@ record_first_api_response() {
 # A starting LXD holds a request until it can answer, so the time is exact unless the very first request was answered
 # immediately (waited=no).
 finish_with_api_timing() {
+  first_response_ns=${first_response_ns:-$(date +%s%N)} readiness_values=$(print_readiness_values)
   now_ns=$(date +%s%N) waited=yes
-  first_response_ns=${first_response_ns:-$now_ns}
   [ $((first_response_ns - first_request_ns)) -gt 1000000000 ] || waited=no
-  finish_done "answered-ms-ago=$(((now_ns - first_response_ns) / 1000000))" "waited=$waited"
+  # shellcheck disable=SC2086 # The values have no spaces and no wildcards.
+  finish_done "answered-ms-ago=$(((now_ns - first_response_ns) / 1000000))" "waited=$waited" $readiness_values
 }

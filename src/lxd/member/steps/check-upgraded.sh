@@ -1,6 +1,7 @@
-# Verifies that the new LXD stays up and the instances are still running. The step runs before the next member stops,
-# while that member is still online, because quorum then depends on this member's vote.
+# Verifies that the new LXD stays up. The step runs before the next member stops, while that member is still online,
+# because quorum then depends on this member's vote.
 . lib/apt.sh
+. lib/readiness.sh
 . lib/snapd.sh
 . lib/saved-settings.sh
 . lib/upgrade-health.sh
@@ -14,17 +15,19 @@ define_check_upgraded() {
   required wait is_wait_seconds; wait_s=$value
 }
 
+# Sets $readiness_values, unless the daemon is still waiting for the other members.
 await_stable_daemon() {
-  deadline=$(($(date +%s) + wait_s)) stable_pid='' stable_since=0
+  deadline=$(($(date +%s) + wait_s)) stable_pid='' stable_since=0 readiness_values=''
   while :; do
     now=$(date +%s)
     if ! is_daemon_responding; then
       stable_pid=
     elif [ "$pid" != "$stable_pid" ]; then
-      stable_pid=$pid stable_since=$now
+      stable_pid=$pid stable_since=$now readiness_values=''
     elif [ $((now - stable_since)) -ge "$MIN_STABLE_S" ]; then
       return
     fi
+    [ -z "$stable_pid" ] || [ -n "$readiness_values" ] || ! query_readiness || readiness_values=$(print_readiness_values)
     [ "$now" -lt "$deadline" ] || failed reason=not-steady "state=${state:-unknown}"
     sleep 1
   done
@@ -35,10 +38,8 @@ run_check_upgraded() {
   if is_snap; then read_snap_state || failed reason=snapd; else are_packages_installed; fi
   is_target_installed || failed reason=revision "revision=$installed_revision"
   load_saved_settings || refused reason=not-prepared
-  count_running_instances
-  [ "$instance_count" -ge "${saved_instances:-0}" ] ||
-    failed reason=instances "before=$saved_instances" "now=$instance_count"
-  finish_done "revision=$installed_revision" "instances=$instance_count"
+  # shellcheck disable=SC2086 # The values have no spaces and no wildcards.
+  finish_done "revision=$installed_revision" $readiness_values
 }
 
 # The step changes nothing, so it is sent again if its result was lost.

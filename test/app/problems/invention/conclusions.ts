@@ -12,7 +12,7 @@ import {
   createVerifyHistory,
   updateVerifyHistory,
 } from '../../../../src/domain/verification/index.ts';
-import { listStartedInstances } from '../../../../src/domain/verification/started-instances.ts';
+import { reportInstanceChanges } from '../../../../src/domain/verification/instance-changes.ts';
 import { STEP_TYPES } from '../../../../src/lxd/steps.ts';
 import { buildPlan } from '../../../../src/planner/build-plan.ts';
 import { findBlockers, listUnmetConditions } from '../../../../src/procedures/index.ts';
@@ -90,5 +90,6 @@ export function verifyRun(plan: Plan, start: Conclusions, { scene: { observation
   const before = createVerifyHistory(buildStartRecord(start.scene.observation, start.diagnosis));
   const history = updateVerifyHistory(before, observation, diagnosis, plan.baseline.targets);
   const input = { stepTypes: STEP_TYPES, plan, observation, diagnosis, history, areSettingsRestored: true };
-  return { unmet: listUnmetConditions(input), started: listStartedInstances(plan, observation) };
+  const evidence = { start: history.start, baseline: plan.baseline, readiness: [], observation };
+  return { unmet: listUnmetConditions(input), started: reportInstanceChanges(plan, evidence) };
 }

@@ -1,0 +1,61 @@
+/** What a run's steps report about the instances, and which of them its result names as changed meanwhile. */
+import { groupBy } from '../common/group-by.ts';
+import type { StepKind } from '../enums/step-kinds.ts';
+import type { RunEvent } from '../message-params/event-payloads.ts';
+import { INSTANCE_CHANGES, type InstanceChange } from '../message-params/run-details.ts';
+import type { Plan } from '../plan/plan.ts';
+import type { Run } from '../run/run.ts';
+import { type InstanceOutcome, traceInstances } from './instances.ts';
+import type { DaemonReadiness, InstanceEvidence } from './types.ts';
+
+const MAX_NAMES = 10;
+/** LXD's limit on the names of a project and an instance. It is enforced here because they come from the process table. */
+const MAX_NAME_LENGTH = 127;
+
+/** The changes that a step makes itself. The first kind that the plan has applies. */
+const OWN_CHANGES: readonly (readonly [StepKind, readonly InstanceChange[]])[] = [
+  ['reboot', ['restarted']],
+  ['evacuate', ['restarted', 'moved', 'started']],
+  ['restore', ['restarted', 'moved', 'started']],
+  ['rescue-instances', ['moved', 'started']],
+  ['stop-plain', ['restarted', 'stopped']],
+];
+
+/** Lists when the steps saw a daemon ready, in the order of the plan. */
+export function listReadiness({ steps }: Pick<Run, 'steps'>): readonly DaemonReadiness[] {
+  return steps.flatMap(({ member, note }) => {
+    const values = note?.code === 'answer' ? note.values : {};
+    const uptimeS = /^\d{1,12}(?:\.\d+)?$/.exec(values['ready-at'] ?? '')?.[0];
+    const requested = values['requested']?.split(',') ?? [];
+    return uptimeS === undefined ? [] : [{ member, afterBootMs: Math.round(Number(uptimeS) * 1000), requested }];
+  });
+}
+
+/** Returns the events that name the instances which the daemons started, and those which others changed. */
+export function reportInstanceChanges(plan: Plan, evidence: InstanceEvidence): readonly RunEvent[] {
+  const kinds = new Set(plan.stages.flatMap(({ steps }) => steps.map(({ call }) => call.kind)));
+  const own = OWN_CHANGES.find(([kind]) => kinds.has(kind))?.[1] ?? [];
+  // After a reboot, no step has seen when the daemon became ready.
+  const outcomes = traceInstances(evidence).map(
+    (one): InstanceOutcome => (one.outcome === 'autostarted' && own.length > 0 ? { ...one, outcome: 'started' } : one),
+  );
+  const changes = INSTANCE_CHANGES.filter((change) => !own.includes(change)).flatMap((change) => {
+    const matching = outcomes.filter(({ outcome }) => outcome === change);
+    return matching.length === 0 ? [] : [{ change, ...summarize(matching) }];
+  });
+  const started = groupBy(
+    outcomes.filter(({ outcome }) => outcome === 'autostarted'),
+    ({ member }) => member,
+  ).flatMap((group) => (group[0] === undefined ? [] : [{ member: group[0].member, ...summarize(group) }]));
+  return [
+    ...(started.length === 0 ? [] : [{ code: 'instances-started', started } as const]),
+    ...(changes.length === 0 ? [] : [{ code: 'instances-changed', changes } as const]),
+  ];
+}
+
+function summarize(outcomes: readonly InstanceOutcome[]): { readonly names: readonly string[]; readonly all: number } {
+  return {
+    names: outcomes.slice(0, MAX_NAMES).map(({ name }) => name.slice(0, MAX_NAME_LENGTH)),
+    all: outcomes.length,
+  };
+}

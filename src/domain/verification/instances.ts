@@ -1,0 +1,114 @@
+/**
+ * Follows the instances from the start of a run to a later probe. Users may stop, restart, move and delete them
+ * meanwhile, which the cluster records. An instance that has died, or that the run's own step shut down, fails the run.
+ */
+import { groupCopies, fromProcessName, readPlacement, toProcessName } from '../cluster/instances.ts';
+import type { MemberName } from '../common/ids.ts';
+import type { InstanceChange } from '../message-params/run-details.ts';
+import type { ClusterObservation, MemberFacts, RunningInstance } from '../observation/observation.ts';
+import type { InstanceAtStart, InstanceEvidence, UnmetCondition } from './types.ts';
+
+/**
+ * - `died`: it has no process, and no record shows that it was stopped or deleted.
+ * - `unknown`: it has no process, and the records could not be read.
+ * - `shut-down`: the daemon started it again by itself, so the step that stopped the daemon had ended it.
+ */
+type Outcome = InstanceChange | 'unchanged' | 'died' | 'unknown' | 'shut-down';
+
+export interface InstanceOutcome {
+  readonly name: string;
+  /** Where it ran at the start, or where it was started. */
+  readonly member: MemberName;
+  readonly outcome: Outcome | 'autostarted';
+}
+
+/** A card names only the first few. */
+const MAX_NAMES = 10;
+
+export function listInstancesAtStart({ members }: ClusterObservation): readonly InstanceAtStart[] {
+  // Without a database, the last dump still lists the instances that were running.
+  const dumped = members.flatMap(({ facts }) => facts?.autostart?.rows.map(toProcessName) ?? []);
+  const recorded = new Set([...readPlacement(members).locations.keys(), ...dumped]);
+  return members.flatMap(({ member, facts }) =>
+    (facts?.instances?.running ?? []).map(({ pid, name }) => ({ member, pid, name, isRecorded: recorded.has(name) })),
+  );
+}
+
+/** Returns what has become of each instance on the members whose processes were read, both at the start and now. */
+export function traceInstances(evidence: InstanceEvidence): readonly InstanceOutcome[] {
+  const { start, baseline, observation } = evidence;
+  if (start.instances === undefined) return [];
+  const copies = groupCopies(observation.members);
+  const { locations, stopped } = readPlacement(observation.members);
+  const known = new Set(start.instances.map(({ name }) => name));
+  const before = start.instances;
+  return observation.members.flatMap(({ member, facts }) => {
+    if (facts?.instances == null || !baseline.instances.some((entry) => entry.member === member)) return [];
+    const running = new Map(facts.instances.running.map((instance) => [instance.name, instance]));
+    const trace = ({ name, pid, isRecorded }: InstanceAtStart): Outcome => {
+      const current = running.get(name);
+      if (current?.pid === pid) return 'unchanged';
+      if (current !== undefined) return isAutostarted(evidence, member, facts, current) ? 'shut-down' : 'restarted';
+      if (stopped === null) return 'unknown';
+      if (copies.has(name)) return 'moved';
+      if (stopped.has(name)) return 'stopped';
+      return isRecorded && !locations.has(name) ? 'deleted' : 'died';
+    };
+    const added = [...running.values()].filter(({ name }) => !known.has(name));
+    return [
+      ...before.filter((one) => one.member === member).map((one) => ({ name: one.name, member, outcome: trace(one) })),
+      ...added.map((instance): InstanceOutcome => {
+        const outcome = isAutostarted(evidence, member, facts, instance) ? 'autostarted' : 'started';
+        return { name: instance.name, member, outcome };
+      }),
+    ];
+  });
+}
+
+/**
+ * A daemon starts instances by itself only before it reports that it is ready. Requests that waited for it run at the
+ * same time, but each of them has an operation. A time that is unknown counts against the run.
+ */
+function isAutostarted(
+  { start, readiness }: InstanceEvidence,
+  member: MemberName,
+  { process }: MemberFacts,
+  { name, ageMs, afterBootMs }: RunningInstance,
+): boolean {
+  if (process !== null && process.pid === start.pids[member]) return false;
+  if (process?.ageMs === undefined || ageMs === undefined || afterBootMs === undefined) return true;
+  if (ageMs > process.ageMs) return false;
+  const daemonStartMs = afterBootMs + ageMs - process.ageMs;
+  const ready = readiness.find((one) => one.member === member && one.afterBootMs >= daemonStartMs);
+  return (
+    ready === undefined || (afterBootMs <= ready.afterBootMs && !ready.requested.includes(fromProcessName(name).name))
+  );
+}
+
+/** Returns the conditions that the member's instances do not meet. */
+export function checkInstances(evidence: InstanceEvidence, member: MemberName): readonly UnmetCondition[] {
+  const { start, baseline, observation } = evidence;
+  const pids = baseline.instances.find((entry) => entry.member === member)?.pids ?? [];
+  if (pids.length === 0) return [];
+  const running = observation.members.find((one) => one.member === member)?.facts?.instances?.running;
+  if (running === undefined) return [{ code: 'instances-unknown', member, lasting: false }];
+  const alive = new Set(running.map(({ pid }) => pid));
+  const ended = pids.filter((pid) => !alive.has(pid)).length;
+  if (ended === 0) return [];
+  const condition = { code: 'instances-ended', member, ended, all: pids.length } as const;
+  // Lockstep 0.6.0 has saved only the PIDs, so in a run that it began, every instance must keep its process.
+  if (start.instances === undefined) return [{ ...condition, lasting: true }];
+  const outcomes = traceInstances(evidence).filter((one) => one.member === member);
+  const report = (of: 'died' | 'unknown' | 'shut-down', lasting: boolean): readonly UnmetCondition[] => {
+    const names = outcomes.filter(({ outcome }) => outcome === of).map(({ name }) => name);
+    const fate = { of, names: names.slice(0, MAX_NAMES) };
+    return names.length === 0 ? [] : [{ ...condition, ended: names.length, fate, lasting }];
+  };
+  return [...report('shut-down', true), ...report('died', !hasOperation(observation)), ...report('unknown', false)];
+}
+
+/** An operation may be about to start an instance that has no process, or to record its end. */
+function hasOperation({ members }: ClusterObservation): boolean {
+  const records = members.flatMap(({ facts }) => facts?.records ?? []);
+  return records.some(({ isMoving, isChanging, isSwitchingPower }) => isMoving || isChanging || isSwitchingPower);
+}
