@@ -76,6 +76,9 @@ const CLOCK = String.raw`(?:\d\d?(?::\d\d)?\s*[ap]m|\d\d?:\d\d|noon|midnight)`;
 /** A time with seconds or after the `T` of ISO 8601 never starts a range. */
 const RANGE = new RegExp(String.raw`^((?:.*[\s,])?${CLOCK})(\s*[-\u2013\u2014]\s*)(${CLOCK}|\d\d?)(z|\s.*)?$`, 'i');
 
+/** The digits of a negative UTC offset that is in use. */
+const OFFSET = /^(?:0?\d|1[0-2])(?::[03]0)?$/;
+
 export interface TimeRange {
   readonly start: string;
   readonly end: string;
@@ -87,7 +90,9 @@ export interface TimeRange {
 export function findTimeRange(text: string): TimeRange | null {
   const [, start, dash = '', end = '', suffix = ''] = RANGE.exec(text.normalize('NFKC').trim()) ?? [];
   if (start === undefined) return null;
-  const isOffset = dash.endsWith('-') && suffix === '' && /^(?:0?\d|1[0-2])(?::[03]0)?$/.test(end);
+  // A hyphen with a space only before it is a sign, as in `02:00 -04:00`. The zone's name may follow in parentheses.
+  if (/^\s+-$/.test(dash) && OFFSET.test(end) && /^(?:\s+\([^)]*\))?$/.test(suffix)) return null;
+  const isOffset = dash.endsWith('-') && OFFSET.test(end + suffix);
   return {
     start,
     end: end.replace(TWELVE_HOUR_TIME, toTwentyFourHours) + suffix,
