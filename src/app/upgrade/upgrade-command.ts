@@ -343,7 +343,8 @@ async function stageAndPlan(
       direction,
     );
   }
-  const plan = startsAt === null ? markRepair(planned.plan, inspection.diagnosis) : { ...planned.plan, startsAt };
+  const plan =
+    startsAt === null ? markRepair(planned.plan, inspection.diagnosis, request.to) : { ...planned.plan, startsAt };
   const sessions = (await deps.stager?.sessions(cluster)) ?? [];
   const earlier = await deps.store.listRuns({ cluster: cluster.name, states: ['succeeded'], limit: MAX_HISTORY_RUNS });
   const rollout = await loadRolloutContext(ctx, configured, plan);
