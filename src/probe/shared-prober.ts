@@ -34,11 +34,16 @@ interface Depth {
 
 type MemberListener = (member: MemberObservation) => void;
 
+interface SharedResult {
+  readonly observation: ClusterObservation;
+  readonly isDuringRun: boolean;
+}
+
 interface ActiveProbe {
   readonly depth: Depth;
   readonly answered: MemberObservation[];
   readonly listeners: Set<MemberListener>;
-  readonly result: Promise<ClusterObservation>;
+  readonly result: Promise<SharedResult>;
 }
 
 /** How long a probe result is reused during a run. A probe occupies each member for a second or two. */
@@ -50,17 +55,16 @@ export function createSharedProber({ prober, clock, loadRunStartTime }: SharedPr
   const overtakers = new Map<ClusterName, (observation: ClusterObservation, offered: Depth) => void>();
   const lastResults = new Map<ClusterName, { readonly seen: ClusterObservation; readonly depth: Depth }>();
 
-  async function findReusableResult(cluster: ClusterConfig, depth: Depth): Promise<ClusterObservation | null> {
+  function findReusableResult(cluster: ClusterConfig, depth: Depth, runStartedAt: number): ClusterObservation | null {
     const cached = lastResults.get(cluster.name);
-    if (cached === undefined || !covers(cached.depth, depth)) return null;
-    if (clock.nowMs() - cached.seen.endedAt > REUSE_DURING_RUN_MS) return null;
-    const since = await loadRunStartTime(cluster.name);
-    return since !== null && cached.seen.startedAt >= since ? cached.seen : null;
+    if (cached === undefined || !covers(cached.depth, depth) || isOutdated(cached.seen, clock.nowMs())) return null;
+    return cached.seen.startedAt >= runStartedAt ? cached.seen : null;
   }
 
-  async function runProbe(cluster: ClusterConfig, depth: Depth, onMember: MemberListener): Promise<ClusterObservation> {
-    const reused = await findReusableResult(cluster, depth);
-    if (reused !== null) return reused;
+  async function runProbe(cluster: ClusterConfig, depth: Depth, onMember: MemberListener): Promise<SharedResult> {
+    const runStartedAt = await loadRunStartTime(cluster.name);
+    const reused = runStartedAt === null ? null : findReusableResult(cluster, depth, runStartedAt);
+    if (reused !== null) return { observation: reused, isDuringRun: true };
     const { timeoutMs, skipsLinkTests, isMonitoring } = depth;
     const observation = await new Promise<ClusterObservation>((resolve, reject) => {
       overtakers.set(cluster.name, (seen, offered) => {
@@ -69,7 +73,7 @@ export function createSharedProber({ prober, clock, loadRunStartTime }: SharedPr
       prober.probe(cluster, { timeoutMs, skipsLinkTests, isMonitoring, onMember, yields: true }).then(resolve, reject);
     });
     lastResults.set(cluster.name, { seen: observation, depth });
-    return observation;
+    return { observation, isDuringRun: runStartedAt !== null };
   }
 
   function startProbe(cluster: ClusterConfig, depth: Depth): ActiveProbe {
@@ -88,21 +92,29 @@ export function createSharedProber({ prober, clock, loadRunStartTime }: SharedPr
     return active;
   }
 
+  async function shareProbe(cluster: ClusterConfig, options: ProbeOptions): Promise<SharedResult> {
+    const { onMember } = options;
+    const depth = getDepth(cluster, options);
+    let active = inProgress.get(cluster.name);
+    while (active !== undefined && !covers(active.depth, depth)) {
+      await active.result;
+      active = inProgress.get(cluster.name);
+    }
+    active ??= startProbe(cluster, depth);
+    if (onMember !== undefined) {
+      for (const member of active.answered) onMember(member);
+      active.listeners.add(onMember);
+    }
+    return active.result;
+  }
+
   return {
     async probe(cluster: ClusterConfig, options: ProbeOptions = {}): Promise<ClusterObservation> {
-      const { onMember } = options;
-      const depth = getDepth(cluster, options);
-      let active = inProgress.get(cluster.name);
-      while (active !== undefined && !covers(active.depth, depth)) {
-        await active.result;
-        active = inProgress.get(cluster.name);
-      }
-      active ??= startProbe(cluster, depth);
-      if (onMember !== undefined) {
-        for (const member of active.answered) onMember(member);
-        active.listeners.add(onMember);
-      }
-      return active.result;
+      const requestedAt = clock.nowMs();
+      const { observation, isDuringRun } = await shareProbe(cluster, options);
+      if (!isDuringRun || !isOutdated(observation, requestedAt)) return observation;
+      // The caller has joined a slow probe, and the run may have changed the members that answered it early.
+      return (await shareProbe(cluster, options)).observation;
     },
     forRuns: {
       async probe(cluster: ClusterConfig, options: ProbeOptions = {}): Promise<ClusterObservation> {
@@ -112,6 +124,11 @@ export function createSharedProber({ prober, clock, loadRunStartTime }: SharedPr
       },
     },
   };
+}
+
+/** The age counts from the probe's start, because it ends only when its slowest member has answered or timed out. */
+function isOutdated({ startedAt }: ClusterObservation, requestedAt: number): boolean {
+  return requestedAt - startedAt > REUSE_DURING_RUN_MS;
 }
 
 function getDepth(

@@ -137,4 +137,35 @@ describe('shared probes for user requests', () => {
     await probeOnce();
     expect(asked).toHaveLength(4);
   });
+
+  test('does not reuse a slow probe that has just ended, because its first readings are old', async () => {
+    const { asked, world, shared } = setUp();
+    world.runSince = world.now;
+    const slow = shared.probe(CLUSTER);
+    await settle();
+    world.now += 20_000;
+    asked[0].end();
+    await slow;
+    const next = shared.probe(CLUSTER);
+    await settle();
+    asked.at(-1).end();
+    expect((await next).startedAt).toBe(world.now);
+  });
+
+  test.for([
+    ['during a run gets a new one', true, 2],
+    ['without a run gets its result', false, 1],
+  ])('a caller that joins a probe after 20 s %s', async ([, hasRun, probes]) => {
+    const { asked, world, shared } = setUp();
+    world.runSince = hasRun ? world.now : null;
+    const slow = shared.probe(CLUSTER);
+    await settle();
+    world.now += 20_000;
+    const late = shared.probe(CLUSTER);
+    world.runSince = null;
+    asked[0].end();
+    await settle();
+    asked.at(-1).end();
+    expect([asked.length, (await late) === (await slow)]).toEqual([probes, !hasRun]);
+  });
 });
