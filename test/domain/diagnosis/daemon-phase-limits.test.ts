@@ -30,10 +30,31 @@ test.each([
   ['reload', 120_000, 'unknown'],
   ['reload', 900, 'crash-looping'],
   ['', 120_000, 'crash-looping'],
-])('a restart with the state file "%s" and a process of %i ms is %s', (stateFile, ageMs, phase) => {
+])('a third restart in a minute with the state file "%s" and a process of %i ms is %s', (stateFile, ageMs, phase) => {
   const process = { ...facts('waiting').process, ageMs };
   const unit = { restarts: 0, restartsLater: 1 };
-  expect(getDaemonPhase(facts('waiting', { unit, facts: { stateFile, process } }), NOW)).toBe(phase);
+  const log = [4_000, 2_000].map((ago) => logLine('systemd_restart', 'info', 'Scheduled restart job', ago));
+  expect(getDaemonPhase(facts('waiting', { unit, log, facts: { stateFile, process } }), NOW)).toBe(phase);
+});
+
+test.each([
+  ['', 1, 'unknown'],
+  ['', 2, 'crash-looping'],
+  ['crashed', 1, 'crash-looping'],
+])('a reloading unit with the state file "%s" and %i restarts during the probe is %s', (stateFile, count, phase) => {
+  const unit = { activeState: 'reloading', subState: 'reload', restarts: 4, restartsLater: 4 + count };
+  expect(getDaemonPhase(facts('waiting', { unit, facts: { stateFile, process: null } }), NOW)).toBe(phase);
+});
+
+test.each([
+  [[], 'unknown'],
+  [[600_000, 100], 'unknown'],
+  [[3_000, 100], 'crash-looping'],
+])('without a process after a reload, and with restarts %j ms ago, the phase is %s', (ages, phase) => {
+  const unit = { activeState: 'activating', subState: 'auto-restart', restarts: 4, restartsLater: 5 };
+  const log = ages.map((ago) => logLine('systemd_restart', 'info', 'Scheduled restart job', ago));
+  const overrides = { unit, log, facts: { stateFile: 'reload', process: null } };
+  expect(getDaemonPhase(facts('waiting', overrides), NOW)).toBe(phase);
 });
 
 test.each<readonly [number | null, number | null, string]>([

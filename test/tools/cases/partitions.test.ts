@@ -49,3 +49,7 @@ test('a daemon that crashes for lack of a leader is not the first finding', () =
 test('a stopped daemon is started after the link that it needs is repaired', () => {
   expect(explain('stopped-and-cut').steps.slice(0, 2)).toEqual(['open-cluster-port m4', 'start-daemon m4']);
 });
+
+test('a daemon that systemd restarts once for a reload is not crash-looping', () => {
+  expect(explain('one-reload')).toEqual({ findings: ['warning probe-incomplete m2'], steps: ['follow-run m2'] });
+});

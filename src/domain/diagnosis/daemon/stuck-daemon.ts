@@ -10,6 +10,9 @@ import { isStarved, isUnprivileged } from '../../cluster/host-state.ts';
 /** On a busy host, a new daemon can take this long to answer on its socket. */
 const FIRST_RESPONSE_MS = 120_000;
 
+/** A new daemon that does not answer for less than this is starting as usual. */
+const FIRST_LISTEN_MS = 10_000;
+
 export function stuckDaemonRules(context: DiagnosisContext): readonly Finding[] {
   // A user other than root may simply lack the permission to connect to the socket.
   const unclear = context.reached.filter((one) => one.phase === 'unknown' && !isUnprivileged(one) && !isStarved(one));
@@ -22,7 +25,7 @@ export function stuckDaemonRules(context: DiagnosisContext): readonly Finding[] 
     ...reportStopping(context, stopping),
     ...reportSocket(
       context,
-      silent.filter((node) => !hung.includes(node) && !mayBeSuspended(node)),
+      silent.filter((node) => !hung.includes(node) && !mayBeSuspended(node) && !mayNotListenYet(node)),
     ),
   ];
 }
@@ -53,6 +56,10 @@ function isHung(context: DiagnosisContext, node: ReachableMember): boolean {
 /** Only the state of its process tells a frozen daemon from one that is not listening yet. */
 function mayBeSuspended({ facts }: ReachableMember): boolean {
   return facts.process?.state === undefined && facts.notReadyReason === 'timed-out';
+}
+
+function mayNotListenYet(node: ReachableMember): boolean {
+  return (getDaemonAgeMs(node) ?? Infinity) < FIRST_LISTEN_MS;
 }
 
 function reportHung(context: DiagnosisContext, node: ReachableMember): Finding {

@@ -26,7 +26,7 @@ export function getDaemonPhase(facts: MemberFacts, now: number | null = null): D
   if (facts.process?.state === 'suspended') return 'unknown';
   const unit = facts.unit;
   if (unit === null) return facts.ready === 'not-ready' ? getNotReadyPhase(facts, null, now) : 'unknown';
-  if (isRestarting(unit)) return isReloading(facts) ? 'unknown' : 'crash-looping';
+  if (isRestarting(unit)) return isReloading(facts, unit, now) ? 'unknown' : 'crash-looping';
   switch (unit.activeState) {
     case 'failed':
     case 'inactive':
@@ -47,9 +47,23 @@ function isRestarting(unit: UnitFacts): boolean {
   return unit.restarts !== null && unit.restartsLater !== null && unit.restartsLater > unit.restarts;
 }
 
-/** A reload ends a daemon that has worked, and has systemd restart it once. */
-function isReloading({ stateFile, process }: MemberFacts): boolean {
-  return stateFile === 'reload' && (process?.ageMs ?? 0) > CRASH_LOOP_ITERATION_MS;
+/**
+ * A reload ends a daemon that has worked, and has systemd restart it once. The state file says so until the new daemon's
+ * script empties it, after which the unit's first sample may be the only sign of the reload.
+ */
+function isReloading(facts: MemberFacts, unit: UnitFacts, now: number | null): boolean {
+  const { stateFile, process } = facts;
+  if (stateFile === 'crashed' || (unit.restartsLater ?? 0) - (unit.restarts ?? Infinity) > 1) return false;
+  if (unit.activeState === 'reloading') return true;
+  if (stateFile !== 'reload') return false;
+  // A crash loop can have this state file too, if it was reloaded or its script fails before emptying the file.
+  return (process?.ageMs ?? 0) > CRASH_LOOP_ITERATION_MS || !hasRestartedRepeatedly(facts, now);
+}
+
+/** Returns whether the journal shows more than one restart in the last minute. */
+function hasRestartedRepeatedly({ log }: MemberFacts, now: number | null): boolean {
+  const restarts = log.filter(({ pattern }) => pattern === 'systemd_restart');
+  return restarts.filter(({ at }) => at === null || now === null || now - at <= CRASH_LOOP_ITERATION_MS).length > 1;
 }
 
 /**
