@@ -177,7 +177,7 @@ describe('the advice to restart a daemon without a database', () => {
   const hung = observe([], { m2: WITHOUT_DATABASE });
 
   test('waits for a minute', () => {
-    expect(listSteps(hung)).toEqual(['wait']);
+    expect(listSteps({ ...hung, known: advanceBy(observe([])).record })).toEqual(['wait']);
     expect(listSteps({ ...hung, known: advanceBy(hung).record })).toEqual(['wait']);
     expect(listSteps(withLastingProblems(hung))).toEqual(['reload-daemon']);
   });

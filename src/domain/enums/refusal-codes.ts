@@ -80,5 +80,6 @@ export const REFUSAL_CODES = [
   'quorum-not-lost',
   'no-survivor',
   'confirm-dead',
+  'member-unresponsive',
 ] as const;
 export type RefusalCode = (typeof REFUSAL_CODES)[number];

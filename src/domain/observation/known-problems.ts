@@ -80,6 +80,8 @@ export interface KnownOperation {
 
 export interface KnownProblems<Problem extends KnownProblem = KnownProblem> {
   readonly problems: readonly Problem[];
+  /** The end of the last recorded probe. Absent in answers that Lockstep 0.6.0 or earlier has saved. */
+  readonly probedAt?: number | undefined;
   readonly instances: readonly AffectedInstance[];
   /** The optional sources that have answered before. */
   readonly sources: readonly OptionalSource[];

@@ -69,6 +69,7 @@ export function toKnownProblems(record: ProblemRecord): KnownProblems {
     sources,
     seenRunning,
     operations,
+    ...(probe !== null && { probedAt: probe.endedAt }),
     ...(times.length > 0 && { lastOutageAt: Math.max(...times) }),
   };
 }

@@ -1,11 +1,11 @@
 /** What applies to every step that takes a daemon down: it waits until its finding has lasted, and states its downtime. */
-import { hasLasted } from '../../domain/diagnosis/sight/symptom-age.ts';
+import { findFindingAgeMs, hasLasted } from '../../domain/diagnosis/sight/symptom-age.ts';
 import type { Finding } from '../../domain/finding/finding.ts';
 import { listSubjects } from '../../domain/finding/subjects.ts';
 import { losesWrites } from '../../domain/maintenance/predict-stop.ts';
 import type { ManualStep } from '../../domain/message-params/shell-command.ts';
 import type { PlannerContext } from '../../procedures/shared/planner-context.ts';
-import { listTruncated } from '../../text/grammar.ts';
+import { listTruncated, lowercaseFirst } from '../../text/grammar.ts';
 import { draftWait, type StepDraft } from './step-drafts.ts';
 import { predictAdvice } from './stop-commands.ts';
 
@@ -13,6 +13,9 @@ export function deferUntilSettled(context: PlannerContext, finding: Finding, dra
   const problems = listSubjects(finding, []).map(({ member, subject }) => ({ kind: finding.kind, member, subject }));
   if (draft.maySettle !== true || problems.every((problem) => hasLasted(context, problem))) return draft;
   const { members, text, commands, isSymptom } = draft;
+  // No later probe would end the wait. Like a wait, the step yields to one that acts on a cause.
+  if (findFindingAgeMs(context, finding) === null)
+    return { ...draft, text: `If this has lasted for over a minute, ${lowercaseFirst(text)}`, isSymptom: true };
   return {
     ...draftWait(members, `Wait a minute, because ${context.pkg.product} usually reconnects by itself`, {
       instead: draft,

@@ -18,7 +18,7 @@ import { findEquivalentRequest } from './equivalent-requests.ts';
 import { findFirstStepOperation } from './first-step.ts';
 import type { StepDraft } from './step-drafts.ts';
 import { listStoppedMembers } from './stop-commands.ts';
-import { hasWaitedFor } from './wait-limits.ts';
+import { hasWaitedFor, withRefusalLimit } from './wait-limits.ts';
 
 export type ListedStep = RemediationStep & Pick<StepDraft, 'operations'>;
 
@@ -91,7 +91,8 @@ function withRefusal(context: PlannerContext, step: RemediationStep, request: Op
   if (isRenewal) return { ...step, refused };
   const isOverdue = step.findings.some((finding) => hasWaitedFor(context, finding));
   const isDue = !isOverdue && getRules(request).suggest?.(context, request, reasons)?.hint === 'wait';
-  return { ...step, action: isDue ? 'wait' : 'investigate', commands: [], refused, isManual: !isDue };
+  if (isDue) return withRefusalLimit(context, { ...step, action: 'wait', commands: [], refused, isManual: false });
+  return { ...step, action: 'investigate', commands: [], refused, isManual: true };
 }
 
 /** Whether the reason is that a stop would do harm, which the step's own commands would then do too. */

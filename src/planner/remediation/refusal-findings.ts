@@ -13,12 +13,14 @@ import { diagnose } from '../triage.ts';
  * skew, the reasons start with the finding behind the first remediation step, and name each finding once.
  */
 export function withFindingMessages(context: PlannerContext, reasons: readonly Reason[]): readonly Reason[] {
+  const databaseReason = findDatabaseReason(context);
   const worded = reasons.map((reason): Reason => {
     const { code } = reason;
     const finding = listExplainingFindings(context, code).find(
       (one) => !suggestsRecovery(one) || getFindingTraits(one.kind).check === 'daemon',
     );
     if (finding === undefined) return reason;
+    if (reason.says.of === 'nothing-to-repair' && databaseReason !== null) return databaseReason;
     return { code, says: { of: 'finding', finding, as: code === 'in-step' ? 'what-is-wrong' : 'sentence' } };
   });
   const cause = findLeadingCause(context);
@@ -34,6 +36,17 @@ export function withFindingMessages(context: PlannerContext, reasons: readonly R
     (reason, index, all) =>
       getFinding(reason) === null || all.findIndex((other) => getFinding(other) === getFinding(reason)) === index,
   );
+}
+
+/** `in-step` stands for a healthy cluster, so a refusal must not have that code while a member has no database. */
+function findDatabaseReason({ input: { diagnosis } }: PlannerContext): Reason | null {
+  const affected = diagnosis.members.filter(({ lacksDatabase }) => lacksDatabase).map(({ member }) => member);
+  const finding = diagnosis.findings.find(
+    ({ kind, members }) => kind === 'member-unresponsive' || members.some((member) => affected.includes(member)),
+  );
+  if (finding === undefined) return null;
+  const code = finding.kind === 'quorum-lost' ? 'quorum-lost' : 'member-unresponsive';
+  return { code, says: { of: 'finding', finding, as: 'sentence' } };
 }
 
 /** Refusals that describe no problem with the cluster. */

@@ -1,7 +1,11 @@
-/** Every step that says to wait has a limit. Once its finding has lasted longer than that, the advice changes. */
+/**
+ * Every step that says to wait has a limit. Once its finding has lasted longer than that, the advice changes. If the
+ * finding's age is unknown, the step states the limit and leaves the decision to the reader.
+ */
 import { hasJustStarted } from '../../domain/diagnosis/diagnosis-context.ts';
-import { getFindingAgeMs } from '../../domain/diagnosis/sight/symptom-age.ts';
+import { findFindingAgeMs } from '../../domain/diagnosis/sight/symptom-age.ts';
 import type { Finding } from '../../domain/finding/finding.ts';
+import type { RemediationStep } from '../../domain/finding/remediation-step.ts';
 import type { PlannerContext } from '../../procedures/shared/planner-context.ts';
 import { listTruncated, lowercaseFirst } from '../../text/grammar.ts';
 import { formatDuration } from '../../text/time.ts';
@@ -13,18 +17,40 @@ export function applyWaitLimit(context: PlannerContext, finding: Finding, draft:
   const { limit, members, isSymptom } = draft;
   if (limit === undefined) return draft;
   const { afterMs = DEFAULT_LIMIT_MS, instead = draftLogReading(draft) } = limit;
-  if (!hasWaitedFor(context, finding, afterMs)) return draft;
   // However old the finding is, a daemon that has just been started needs its first minute.
   const isStarting = context.reached.some(
     (node) => members.includes(node.member) && node.phase !== 'crash-looping' && hasJustStarted(node),
   );
   if (isStarting) return draft;
+  const ageMs = findFindingAgeMs(context, finding);
+  if (ageMs === null) return stateLimit(draft, afterMs, instead);
+  if (ageMs <= afterMs) return draft;
   const text = `This has lasted for over ${formatDuration(afterMs)}, so ${lowercaseFirst(instead.text)}`;
   return { ...instead, text, ...(isSymptom && { isSymptom }) };
 }
 
-export function hasWaitedFor(context: PlannerContext, finding: Finding, limitMs: number = DEFAULT_LIMIT_MS): boolean {
-  return getFindingAgeMs(context, finding) > limitMs;
+/** Adds what to do after the limit to a wait. Commands that change something belong in the wait's choices. */
+function stateLimit(draft: StepDraft, afterMs: number, instead: StepDraft): StepDraft {
+  const advice = draft.text.startsWith(instead.text) ? 'waiting will not help' : lowercaseFirst(instead.text);
+  const inspections = instead.commands.filter(({ run }) => run.of === 'inspect');
+  const choices = draft.choices ?? instead.choices;
+  return {
+    ...draft,
+    text: `${draft.text}. If this has lasted for over ${formatDuration(afterMs)}, ${advice}`,
+    commands: draft.commands.length > 0 ? draft.commands : inspections,
+    ...(choices && { choices }),
+  };
+}
+
+export function hasWaitedFor(context: PlannerContext, finding: Finding): boolean {
+  return (findFindingAgeMs(context, finding) ?? 0) > DEFAULT_LIMIT_MS;
+}
+
+/** States the limit of a step that waits until an operation is no longer refused, if the age of its findings is unknown. */
+export function withRefusalLimit(context: PlannerContext, step: RemediationStep): RemediationStep {
+  if (step.findings.some((finding) => findFindingAgeMs(context, finding) !== null)) return step;
+  const text = `If this has lasted for over ${formatDuration(DEFAULT_LIMIT_MS)}, waiting will not help`;
+  return { ...step, choices: [...(step.choices ?? []), { text, commands: [] }] };
 }
 
 /** Like the wait that it replaces, it yields to a step that acts on a cause. */

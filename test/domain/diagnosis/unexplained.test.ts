@@ -39,7 +39,7 @@ describe('member that is down without an explanation', () => {
         members: ['m2', 'm3'],
         title: 'The state of LXD on m2 and m3 is unknown',
         cause: expect.stringContaining('m2 and m3 responded'),
-        next: expect.stringMatching(/a minute\. Then run: status prod$/),
+        next: expect.stringMatching(/^Wait a minute\. If this has lasted for over 10 min, .*status prod$/),
       },
     ]);
     const notASnap = { ...unresponsive, facts: { ...unresponsive.facts, install: 'not-a-snap' } } as const;

@@ -1,4 +1,4 @@
-/** How long a symptom has lasted, according to the record of problems. Without a record, every symptom is new. */
+/** How long a symptom has lasted, according to the record of problems. */
 import { isOnline } from '../../cluster/liveness.ts';
 import type { Finding } from '../../finding/finding.ts';
 import { listSubjects } from '../../finding/subjects.ts';
@@ -14,10 +14,21 @@ export function hasLasted({ observation: { known, endedAt } }: DiagnosisContext,
   return problem?.lastSeenAt === null && endedAt - (problem.shownAgainAt ?? problem.since) >= SETTLING_MS;
 }
 
-/** Returns the time since a probe first showed the oldest of the finding's problems. */
-export function getFindingAgeMs({ observation: { known, endedAt } }: DiagnosisContext, finding: Finding): number {
+/** A record without a probe for this long is not being kept, as when the service is stopped and `status` runs at a shell. */
+const MAX_RECORD_GAP_MS = 3 * 60_000;
+
+/**
+ * Returns the time since a probe first showed the oldest of the finding's problems. Null if that is unknown, because no
+ * record has them and no recent probe was recorded without them.
+ */
+export function findFindingAgeMs(
+  { observation: { known, endedAt } }: DiagnosisContext,
+  finding: Finding,
+): number | null {
+  if (known === undefined) return null;
   const keys = new Set(listSubjects(finding, []).map((subject) => toProblemKey({ ...subject, kind: finding.kind })));
-  const problems = known?.problems.filter((problem) => keys.has(toProblemKey(problem))) ?? [];
+  const problems = known.problems.filter((problem) => keys.has(toProblemKey(problem)));
+  if (problems.length === 0 && endedAt - (known.probedAt ?? endedAt) > MAX_RECORD_GAP_MS) return null;
   return problems.reduce((ageMs, { since }) => Math.max(ageMs, endedAt - since), 0);
 }
 

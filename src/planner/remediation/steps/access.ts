@@ -18,8 +18,6 @@ import {
 } from '../step-drafts.ts';
 import { deferRestart } from './daemon.ts';
 import { listTruncated } from '../../../text/grammar.ts';
-import { formatDuration } from '../../../text/time.ts';
-import type { FindingKind } from '../../../domain/finding/finding-kinds.ts';
 
 const THEN_DOCTOR = { role: 'follows', command: buildNextCommand('doctor') } as const;
 
@@ -53,12 +51,12 @@ export const ACCESS_STEPS = {
     if (says.of === 'nobody') return draftManual('edit-configuration', members, 'Add the members to clusters.yaml');
     const restart = says.of === 'parts' ? draftSilentSnapd(context, members, says.parts) : null;
     if (restart !== null) return restart;
-    if (says.of !== 'slow') return draftRecheck(context, 'probe-incomplete', members);
+    if (says.of !== 'slow') return draftRecheck(members);
     const text = `Reduce the load on ${names}, or raise ssh.timeout in clusters.yaml to give the probe more time`;
     const isProbed = members.every((member) => memberNames(context.reached).includes(member));
     return (isProbed ? deferRestart(context, members) : null) ?? draftManual('reach-host', members, text);
   },
-  'check-incomplete': ({ members }, context) => draftRecheck(context, 'check-incomplete', members),
+  'check-incomplete': ({ members }) => draftRecheck(members),
   'source-unreadable': ({ members, says }) => {
     const text = {
       ceph: 'Make "ceph health" work as root on at least one member',
@@ -69,23 +67,10 @@ export const ACCESS_STEPS = {
   },
 } satisfies Partial<StepRules<FindingData['kind']>>;
 
-const LASTING_MS = 10 * 60_000;
-
 /** One incomplete probe is usually followed by a complete one. */
-function draftRecheck(
-  { input: { observation } }: PlannerContext,
-  kind: FindingKind,
-  members: readonly MemberName[],
-): StepDraft {
-  const isLasting = observation.known?.problems.some(
-    (one) =>
-      one.kind === kind &&
-      members.some((member) => member === one.member) &&
-      observation.endedAt - one.since > LASTING_MS,
-  );
-  if (isLasting !== true) return draftWait(members);
-  const text = `Find out what Lockstep cannot read on ${listTruncated(members)}, because this began more than ${formatDuration(LASTING_MS)} ago`;
-  return { ...draftSymptom(members, text), lockstep: THEN_DOCTOR };
+function draftRecheck(members: readonly MemberName[]): StepDraft {
+  const text = `Find out what Lockstep cannot read on ${listTruncated(members)}`;
+  return draftWait(members, undefined, { instead: { ...draftSymptom(members, text), lockstep: THEN_DOCTOR } });
 }
 
 function draftAccess(members: readonly MemberName[], text: string, commands: readonly MemberCommand[] = []): StepDraft {
