@@ -149,6 +149,7 @@ describe('a stop', () => {
     ['the member that is cut off', observe(['m3>m1'], { m3: WITHOUT_DATABASE }), 'm3', 'none'],
     ['a member that could not connect to the leader again', observe(['m4>m1'], {}, 5), 'm4', 'partial'],
     ['the leader, if a stand-by cannot reach a successor', observe(['m4>m2'], {}, 5), 'm1', 'partial'],
+    ['the leader, if a successor cannot reach a stand-by', observe(['m2>m4'], {}, 5), 'm1', 'partial'],
     ['the leader, with the stand-bys cut from each other', observe(['m4>m5', 'm5>m4'], {}, 5), 'm1', 'none'],
   ])('of %s', ([, observation, member, outage]) => {
     expect(predict(observation, member).outage).toBe(outage);
