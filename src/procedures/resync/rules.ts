@@ -10,7 +10,7 @@ import { guardDisk, guardStopScript, guardUnasked } from '../shared/guard-health
 import type { PlannerContext, ReachedMember } from '../shared/planner-context.ts';
 import { type Reason, refuseIf, refuseMembersIf } from '../shared/reasons.ts';
 import { getPlanRunId, READY_AFTER_START_TIMEOUT_S, type StageDraft } from '../shared/stage-drafts.ts';
-import { isOnlyVoter } from '../shared/plan-stops.ts';
+import { isAnyOutage } from '../shared/plan-stops.ts';
 import type { ProcedureRules } from '../procedure.ts';
 import { assessMemberStop, toStopReason } from '../shared/stop-reasons.ts';
 import {
@@ -34,7 +34,8 @@ export const resync: ProcedureRules<'resync'> = {
   needsRaftLogs: true,
   findBlockers,
   stages: buildStages,
-  declaresOutage: isOnlyVoter,
+  // Incus refills the copy only after its leader has restarted, even if the quorum depends on that leader.
+  declaresOutage: isAnyOutage,
   details: (context, { members }) => ({
     online: memberNames(listOnline(context)),
     isDamaged: members.some((member) => hasFinding(context, member, 'raft-damaged')),

@@ -25,7 +25,7 @@ interface PlannedStop {
 /** Whether a procedure accepts this loss of writes, which its card must then state. */
 export type OutageDeclaration = (forecast: StopForecast) => boolean;
 
-/** Declares the outage of a procedure that stops members together on purpose. */
+/** Declares the outage of a procedure that cannot do its work otherwise. */
 export function isAnyOutage(): boolean {
   return true;
 }
