@@ -100,6 +100,7 @@ const FAILURE = { type: 'error', error: 'No leader', metadata: null };
 const OPERATIONS = sync(new Map([['running', [OPERATION]]]));
 const PROJECTS = sync(['/1.0/projects/default']);
 const RUNNING = `{"id":"${ID}","class":"task","description":"Evacuating cluster member","status_code":103,"location":"m1"}`;
+const RUNNING_WITH_INSTANCE = RUNNING.replace('}', ',"instances":["/1.0/instances/web1"]}');
 
 /** Answers from the file that is named after the last part of the URL's path. */
 const FAKE_CURL = `#!/bin/sh
@@ -128,13 +129,19 @@ const READERS: [string, string, Record<string, unknown>, string][] = [
     'probe/workload.sh',
     'read_server_name; print_operation_lists',
     { '1.0': sync(SERVER), operations: OPERATIONS },
-    RUNNING,
+    RUNNING_WITH_INSTANCE,
+  ],
+  [
+    'lib/readiness.sh',
+    'echo 7.50 1.00 >"$PROC/uptime"; print_readiness_values',
+    { operations: sync(new Map([['running', [{ ...OPERATION, description: 'Restarting instance' }]]])) },
+    'ready-at=7.50 requested=web1',
   ],
   [
     'probe/workload.sh',
     'parts_dir=..; read_server_name; print_operation_lists; cat ../projects',
     { '1.0': sync({ ...SERVER, api_extensions: [] }), projects: PROJECTS, operations: OPERATIONS },
-    `${RUNNING}\n/1.0/projects/default`,
+    `${RUNNING_WITH_INSTANCE}\n/1.0/projects/default`,
   ],
   [
     'commands/list-operations.sh',
