@@ -96,7 +96,9 @@ export async function awaitGate(context: RunContext, run: Run, step: Step): Prom
       faultySince === undefined ? [closedAt, OPERATION_WAIT_MS] : [faultySince, gate.waitS * 1000];
     if (isLasting(blockers, unmet) || now - since >= limitMs) {
       const failures = unmet.map((condition) => ({ code: 'unmet', unmet: condition }) as const);
-      return { kind: 'closed', why: [{ code: 'gate-closed', title, reasons }, ...failures] };
+      // Harmed instances are the cause. The other reasons of the same probe would have passed.
+      const closed = { code: 'gate-closed', title, reasons: failures.length > 0 ? [] : reasons } as const;
+      return { kind: 'closed', why: [...failures, closed] };
     }
     if (!isFirst || now - startedAt >= SHOW_AFTER_MS)
       await showWait(context, [{ code: 'gate-waits', title, reasons, waitS: limitMs / 1000 }]);
