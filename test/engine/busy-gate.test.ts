@@ -64,6 +64,11 @@ test('interrupts no long operation, even one that began while it waited', async 
   expect(result).toMatchObject({ reloadedAfterS: 300, run: { state: 'succeeded' } });
 });
 
+test('never gets its turn during a move, however short', async () => {
+  const result = await restartBusyMember((now) => [{ sinceS: now - 2, ...(now < 45 && { isMove: true }) }]);
+  expect(result.reloadedAfterS).toBe(45);
+});
+
 test('pauses the run if an operation outlasts the wait', async () => {
   const { reloadedAfterS, run } = await restartBusyMember(() => [{ sinceS: 0 }]);
   expect([reloadedAfterS, run.state, run.explanation[0].code]).toEqual([null, 'paused', 'gate-closed']);

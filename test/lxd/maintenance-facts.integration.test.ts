@@ -110,6 +110,7 @@ test("lists this member's unfinished tasks and sessions, and sends no secret", (
         description: 'Executing "x"',
         resources: { instances: ['/1.0/instances/web1?project=shop'] },
       }),
+      buildOperation('move', { description: 'Migrating instance' }),
       buildOperation('token', { class: 'token' }),
       buildOperation('elsewhere', { location: 'm2' }),
     ],
@@ -122,6 +123,7 @@ test("lists this member's unfinished tasks and sessions, and sends no secret", (
       { id: 'task', class: 'task', description: 'Creating instance', createdAt },
       { id: 'newer', class: 'task', description: 'Creating instance', createdAt, instance: 'db1' },
       { id: 'session', class: 'websocket', description: 'Executing "x"', createdAt, instance: 'shop/web1' },
+      { id: 'move', class: 'task', description: 'Migrating instance', createdAt, isMove: true },
     ],
   });
   expect(root.call(MAINTENANCE_CALL).stdout.toString()).not.toContain('SECRET');

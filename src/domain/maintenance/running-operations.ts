@@ -53,6 +53,8 @@ function isBlocking(operation: RunningOperation, ageMs: number | null, time: Sto
   const isTask = operation.class === 'task';
   if (time.kind === 'now') return isTask;
   if (time.kind === 'planned') return isTask && ageMs !== null && ageMs >= MAX_OPERATION_MS;
+  // A move that is cut off, or that meets an evacuation, can cost an instance its disk.
+  if (operation.isMove === true) return true;
   const isShort = ageMs !== null && ageMs < SHORT_OPERATION_MS;
   // A session that has just begun is often a single command, whereas an old one may never end.
   if (time.waitedMs < IDLE_WAIT_MS) return isTask || isShort;

@@ -17,6 +17,8 @@ export interface RunningOperation {
   readonly description: string;
   /** On the member's clock. */
   readonly createdAt: number | null;
+  /** It moves instances or volumes between members. */
+  readonly isMove?: true;
   /** The instance that it is about, as `NAME` or `PROJECT/NAME`. The member program of 0.6.0 does not report it. */
   readonly instance?: string;
 }

@@ -16,6 +16,9 @@ import { toProcessName } from '../../domain/cluster/instances.ts';
 /** LXD's status codes below this one mean that an operation has not ended. */
 const FIRST_FINAL_STATUS = 200;
 
+/** The API gives an operation's type only as this text (`lxd/db/operationtype`). */
+const MOVE_DESCRIPTION = /^(?:Migrating|Live-migrating|Moving) |^(?:Evacuating|Restoring) cluster member/;
+
 /** There is one operation per line. The member program of 0.2 sends each as two halves that end with NUL. */
 function splitOperations(text: string): readonly string[] {
   return splitLines(text.includes('\0') ? joinHalves(text.replaceAll('\n', '').split('\0').slice(0, -1)) : text);
@@ -41,6 +44,7 @@ export function parseRunningOperations(text: string, server: string): Reading<re
       class: fields['class'] === 'websocket' ? 'websocket' : 'task',
       description: clipText(String(description)),
       createdAt: Date.parse(String(createdAt)) || null,
+      ...(MOVE_DESCRIPTION.test(String(description)) && { isMove: true }),
       ...findInstance([fields['entity_url'], fields['instances']].flat()),
     });
   }
