@@ -9,17 +9,18 @@ import type { ClusterObservation, MemberFacts, RunningInstance } from '../observ
 import type { InstanceAtStart, InstanceEvidence, UnmetCondition } from './types.ts';
 
 /**
+ * - `autostarted`: it was not running, and the new daemon started it by itself.
  * - `died`: it has no process, and no record shows that it was stopped or deleted.
  * - `unknown`: it has no process, and the records could not be read.
  * - `shut-down`: the daemon started it again by itself, so the step that stopped the daemon had ended it.
  */
-type Outcome = InstanceChange | 'unchanged' | 'died' | 'unknown' | 'shut-down';
+type Outcome = InstanceChange | 'unchanged' | 'autostarted' | 'died' | 'unknown' | 'shut-down';
 
 export interface InstanceOutcome {
   readonly name: string;
   /** Where it ran at the start, or where it was started. */
   readonly member: MemberName;
-  readonly outcome: Outcome | 'autostarted';
+  readonly outcome: Outcome;
 }
 
 /** A card names only the first few. */
@@ -34,6 +35,17 @@ export function listInstancesAtStart({ members }: ClusterObservation): readonly 
   );
 }
 
+/**
+ * Returns the start record with a mark on the instances that are stopped now, or null if none is new. A new daemon starts
+ * such an instance if it has `boot.autostart`, which would otherwise look as if the run had shut it down.
+ */
+export function markStoppedInstances(evidence: InstanceEvidence): readonly InstanceAtStart[] | null {
+  const stopped = new Set(traceInstances(evidence).flatMap(({ name, outcome }) => (outcome === 'stopped' ? name : [])));
+  const isNew = ({ name, wasStopped }: InstanceAtStart): boolean => stopped.has(name) && wasStopped !== true;
+  const { instances = [] } = evidence.start;
+  return instances.some(isNew) ? instances.map((one) => (isNew(one) ? { ...one, wasStopped: true } : one)) : null;
+}
+
 /** Returns what has become of each instance on the members whose processes were read, both at the start and now. */
 export function traceInstances(evidence: InstanceEvidence): readonly InstanceOutcome[] {
   const { start, baseline, observation } = evidence;
@@ -45,10 +57,13 @@ export function traceInstances(evidence: InstanceEvidence): readonly InstanceOut
   return observation.members.flatMap(({ member, facts }) => {
     if (facts?.instances == null || !baseline.instances.some((entry) => entry.member === member)) return [];
     const running = new Map(facts.instances.running.map((instance) => [instance.name, instance]));
-    const trace = ({ name, pid, isRecorded }: InstanceAtStart): Outcome => {
+    const trace = ({ name, pid, isRecorded, wasStopped }: InstanceAtStart): Outcome => {
       const current = running.get(name);
       if (current?.pid === pid) return 'unchanged';
-      if (current !== undefined) return isAutostarted(evidence, member, facts, current) ? 'shut-down' : 'restarted';
+      if (current !== undefined) {
+        if (!isAutostarted(evidence, member, facts, current)) return 'restarted';
+        return wasStopped ? 'autostarted' : 'shut-down';
+      }
       if (stopped === null) return 'unknown';
       if (copies.has(name)) return 'moved';
       if (stopped.has(name)) return 'stopped';

@@ -24,6 +24,8 @@ export interface InstanceAtStart {
   readonly name: string;
   /** The cluster was known to have a record of it. Only then does a missing record show that it was deleted. */
   readonly isRecorded: boolean;
+  /** A gate has since found it recorded as stopped, so no later step has shut it down. */
+  readonly wasStopped?: true;
 }
 
 /** A step has seen a member's daemon ready. */

@@ -6,6 +6,7 @@ import * as z from 'zod';
 import type { Baseline } from '../../domain/plan/baseline.ts';
 import type { ClusterObservation } from '../../domain/observation/observation.ts';
 import { listReadiness } from '../../domain/verification/instance-changes.ts';
+import { markStoppedInstances } from '../../domain/verification/instances.ts';
 import type { InstanceEvidence } from '../../domain/verification/types.ts';
 import type { Run } from '../../domain/run/run.ts';
 import type { StartRecord } from '../../domain/verification/index.ts';
@@ -44,6 +45,12 @@ export async function loadInstanceEvidence(
   return { start, baseline: start.baseline, readiness: listReadiness(run), observation };
 }
 
+/** Saves which of the instances users have stopped so far. */
+export async function recordStoppedInstances(store: Store, run: Run, evidence: InstanceEvidence): Promise<void> {
+  const instances = markStoppedInstances(evidence);
+  if (instances !== null) await saveRunStart(store, run, { ...evidence.start, baseline: evidence.baseline, instances });
+}
+
 const member = z.string().transform(requireMemberName);
 const PIDS = z.array(z.number());
 const BY_MEMBER = z.record(z.string(), z.number().nullable());
@@ -59,5 +66,15 @@ const RUN_START_SCHEMA = z.looseObject({
   }),
   heartbeats: BY_MEMBER,
   pids: BY_MEMBER,
-  instances: z.array(z.object({ member, pid: z.number(), name: z.string(), isRecorded: z.boolean() })).exactOptional(),
+  instances: z
+    .array(
+      z.object({
+        member,
+        pid: z.number(),
+        name: z.string(),
+        isRecorded: z.boolean(),
+        wasStopped: z.literal(true).exactOptional(),
+      }),
+    )
+    .exactOptional(),
 });

@@ -21,7 +21,7 @@ import { formatShutdownDelay } from '../../messages/plans/shutdown.ts';
 import { formatStageTitle } from '../../messages/plans/stages.ts';
 import { formatRefusalReason } from '../../messages/refusals/index.ts';
 import { checkPermission } from '../admission/permission.ts';
-import { loadInstanceEvidence } from '../admission/start-record.ts';
+import { loadInstanceEvidence, recordStoppedInstances } from '../admission/start-record.ts';
 import { computeStageLeaseMs, extendLease } from '../lease/run-lease.ts';
 import { buildPlanInput, reprobeForPlan, type RunSnapshot } from '../reprobe.ts';
 import type { RunContext } from '../run-context.ts';
@@ -118,6 +118,7 @@ async function checkStoppedMembers(
     ({ call, record }) => getStepTraits(call.kind).stopsDaemon && record.state === 'done',
   );
   const evidence = await loadInstanceEvidence(context.deps.store, run, observation);
+  await recordStoppedInstances(context.deps.store, run, evidence);
   return [...new Set(memberNames(stops))].flatMap((member) => checkInstances(evidence, member));
 }
 

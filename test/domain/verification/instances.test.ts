@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { listReadiness, reportInstanceChanges } from '../../../src/domain/verification/instance-changes.ts';
 import { buildStartRecord } from '../../../src/domain/verification/index.ts';
-import { checkInstances, traceInstances } from '../../../src/domain/verification/instances.ts';
+import { checkInstances, markStoppedInstances, traceInstances } from '../../../src/domain/verification/instances.ts';
 import { formatInstanceChanges } from '../../../src/messages/runs/verification.ts';
 import { diagnose } from '../../../src/planner/triage.ts';
 import { buildFinalObservation } from '../../support/decisions/verification.ts';
@@ -59,6 +59,15 @@ describe('a run goes on if its instance', () => {
     expect(traceInstances(evidence)).toEqual([{ name: 'web1', member: 'm1', outcome }]);
     expect(checkInstances(evidence, 'm1')).toEqual([]);
   });
+});
+
+test('an instance that a user had stopped before, and that the daemon starts, was not shut down by the run', () => {
+  const instances = markStoppedInstances(buildEvidence({ records: { stopped: ['web1'] }, daemonS: 5 }));
+  const evidence = buildEvidence(restartedAt(1004));
+  expect(traceInstances({ ...evidence, start: { ...evidence.start, instances } })).toMatchObject([
+    { outcome: 'autostarted' },
+  ]);
+  expect(markStoppedInstances(buildEvidence({ m1: [WEB1] }))).toBeNull();
 });
 
 describe('a run pauses if its instance', () => {
