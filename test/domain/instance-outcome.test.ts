@@ -60,6 +60,16 @@ test('wants an instance with an unknown fate to run only if it ran before', () =
   expect([listWanted(true), listWanted(false)]).toEqual([['shop_web'], []]);
 });
 
+test('does not want an instance to run that a user stopped between the plan and the run', () => {
+  const paused = { ...reboot(LIVE), state: 'paused' };
+  expect(listInterruptedInstances(paused, { instances: [{ name: 'shop_web' }] })).toEqual(['shop_web']);
+  expect(listInterruptedInstances(paused, { instances: [] })).toEqual([]);
+  expect(compareInstances(paused, observe('m2', null), { instances: [] })).toEqual([]);
+  expect(listInterruptedInstances({ ...restore('restarted'), state: 'paused' }, { instances: [] })).toEqual([
+    'shop_web',
+  ]);
+});
+
 function describeOutcome(run, observation): string {
   return compareInstances(run, observation).map(formatInstanceOutcome).join();
 }

@@ -11,6 +11,8 @@ import { withDeclaredDead } from './declared-dead.ts';
 import { PACKAGING_IDS, type ClusterObservation } from '../../domain/observation/observation.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import { parseJson } from '../../domain/common/json.ts';
+import type { Run } from '../../domain/run/run.ts';
+import { loadRunStart } from '../../engine/admission/start-record.ts';
 import { listInterruptedInstances } from '../../domain/run/instance-outcome.ts';
 import { groupCopies } from '../../domain/cluster/instances.ts';
 import { isTransientStoreError, type Store } from '../../ports/store.ts';
@@ -65,6 +67,12 @@ async function addPackaging(deps: Deps, observation: ClusterObservation): Promis
   return { ...observation, ...now };
 }
 
+/** Most runs move no instance, so their start record is not loaded. */
+async function loadInterrupted({ store }: Deps, run: Run): Promise<readonly string[]> {
+  if (listInterruptedInstances(run).length === 0) return [];
+  return listInterruptedInstances(run, await loadRunStart(store, run));
+}
+
 /** Every plan starts with a probe, so each run is the newest one during some probe after its end. */
 async function addInterrupted(deps: Deps, observation: ClusterObservation): Promise<ClusterObservation> {
   const key = META_KEYS.interruptedInstances(observation.cluster);
@@ -72,9 +80,10 @@ async function addInterrupted(deps: Deps, observation: ClusterObservation): Prom
   const [run] = await deps.store.listRuns({ cluster: observation.cluster, limit: 1 });
   const at = run?.endedAt ?? Infinity;
   const isNew = run !== undefined && run.id !== before.lastRun && at <= observation.startedAt;
-  const added = isNew ? listInterruptedInstances(run).map((name) => ({ name, run: run.id, at })) : [];
+  const names = run !== undefined && (isNew || run.state === 'paused') ? await loadInterrupted(deps, run) : [];
+  const added = isNew ? names.map((name) => ({ name, run: run.id, at })) : [];
   // A paused run may still start its instances, so they are not stored.
-  const paused = run?.state === 'paused' ? listInterruptedInstances(run).map((name) => ({ name, run: run.id })) : [];
+  const paused = run?.state === 'paused' ? names.map((name) => ({ name, run: run.id })) : [];
   if (before.instances.length + added.length + paused.length === 0) return observation;
   const running = groupCopies(observation.members);
   const instances = [...new Map([...before.instances, ...added].map((one) => [one.name, one])).values()].filter(

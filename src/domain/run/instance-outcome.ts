@@ -14,17 +14,26 @@ type Members = readonly string[];
 /** `isWanted`: it ran before or is to be started. `on` is empty if the plan promises nothing. */
 type Planned = InstanceRef & { readonly isWanted: boolean; readonly isRunning: boolean; readonly on: Members };
 
+/** The process names of the instances that ran when the run started, if they were saved. */
+interface RunningAtStart {
+  readonly instances?: readonly { readonly name: string }[];
+}
+
 /** Returns the process names of the instances that an evacuation or restore may have stopped before the run halted. */
-export function listInterruptedInstances(run: Run): readonly string[] {
+export function listInterruptedInstances(run: Run, start: RunningAtStart = {}): readonly string[] {
   const isHalted = run.state === 'paused' || (isEnded(run.state) && run.state !== 'succeeded');
-  const planned = isHalted && run.strategy !== 'remove' ? listPlanned(run, []) : [];
+  const planned = isHalted && run.strategy !== 'remove' ? listPlanned(run, start, []) : [];
   return planned.filter(({ isWanted }) => isWanted).map(toProcessName);
 }
 
 /** Until all steps are done, only an instance that runs where it is not recorded differs from the plan. */
-export function compareInstances(run: Run, { members }: ClusterObservation): readonly RunEvent<'instances'>[] {
+export function compareInstances(
+  run: Run,
+  { members }: ClusterObservation,
+  start: RunningAtStart = {},
+): readonly RunEvent<'instances'>[] {
   const hosts = members.filter(({ member }) => !listSkippedMembers(run.plan).includes(member));
-  const planned = new Map(listPlanned(run, memberNames(members)).map((one) => [toProcessName(one), one]));
+  const planned = new Map(listPlanned(run, start, memberNames(members)).map((one) => [toProcessName(one), one]));
   // A step also knows the instances that were created after the plan, and names them `PROJECT/NAME`.
   const labels = run.steps.flatMap(({ note }) => (note?.code === 'answer' && note.values['stopped']?.split(',')) || []);
   const wanted = new Set(labels.map((label) => label.replace('/', '_')));
@@ -75,8 +84,17 @@ export function readAchievedProcedure(run: Run): PlannedProcedure {
   return { ...procedure, details: { ...procedure.details, rescued } };
 }
 
+/** A plan can be days old, so it promises nothing for an instance that a user stopped before the run started. */
+function listPlanned(run: Run, { instances }: RunningAtStart, all: Members): readonly Planned[] {
+  const planned = listFinalStates(run, all);
+  // These two start instances that were not running.
+  if (instances === undefined || run.strategy === 'restore' || run.strategy === 'remove') return planned;
+  const running = new Set(instances.map(({ name }) => name));
+  return planned.filter((instance) => !instance.isWanted || running.has(toProcessName(instance)));
+}
+
 /** Lists the final state of the instances that the run has begun to move. A later entry overrides an earlier one. */
-function listPlanned(run: Run, all: Members): readonly Planned[] {
+function listFinalStates(run: Run, all: Members): readonly Planned[] {
   const touched = listAffectedMembers(run, 'evacuate', 'restore', 'rescue-instances');
   if (run.plan.operation === undefined || touched.length === 0) return [];
   const { details, members: home } = run.plan.operation;

@@ -46,8 +46,9 @@ export async function completeVerifiedRun(context: RunContext, { run, snapshot }
   const holdsRefreshes = remainingSettings.some(({ code }) => code === 'refreshes-held');
   const overrides = listManualOverrides(STEP_TYPES, run);
   const state = overrides.length === 0 ? 'succeeded' : 'accepted';
-  const instances = compareInstances(run, snapshot.observation);
-  const changes = reportInstanceChanges(run.plan, await loadInstanceEvidence(deps.store, run, snapshot.observation));
+  const evidence = await loadInstanceEvidence(deps.store, run, snapshot.observation);
+  const instances = compareInstances(run, snapshot.observation, evidence.start);
+  const changes = reportInstanceChanges(run.plan, evidence);
   const remaining = reportRemainingProblem(run.plan, diagnosis);
   const summary = [
     ...buildVerifiedSummary(context, { ...run, explanation: instances }, holdsRefreshes),

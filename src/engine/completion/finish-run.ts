@@ -14,6 +14,7 @@ import { STEP_TYPES } from '../../lxd/steps.ts';
 import { readLeaseNotice } from '../lease/run-lease.ts';
 import type { AdmissionDenial, RunOutcome } from '../outcome.ts';
 import { reprobeCluster } from '../reprobe.ts';
+import { loadRunStart } from '../admission/start-record.ts';
 import type { RunContext } from '../run-context.ts';
 import { removeOwnPatch, releaseMembers } from './clean-up.ts';
 import { completeVerifiedRun } from './complete-verified.ts';
@@ -80,7 +81,7 @@ function adviseAfterPause(run: Run, why: readonly RunEvent[]): RunEvent {
 async function inspectInstances(context: RunContext, run: Run): Promise<readonly [readonly RunEvent[], RunEvent?]> {
   if (!['evacuate', 'restore', 'reboot', 'remove'].includes(run.strategy)) return [[]];
   const { observation, diagnosis } = await reprobeCluster(context);
-  const instances = compareInstances(run, observation);
+  const instances = compareInstances(run, observation, await loadRunStart(context.deps.store, run));
   const hasCopy = diagnosis.findings.some((one) => risksSecondCopy(one) || one.kind === 'instance-unverified');
   return hasCopy ? [instances, { code: 'explain', cluster: run.cluster }] : [instances];
 }
