@@ -155,7 +155,7 @@ describe('verification', () => {
     [
       'an instance stopped',
       ({ world }) => void (world.member('m1').facts = { instances: { running: [] } }),
-      'instances on m1 stopped',
+      'c1 on m1 stopped during the run',
     ],
     [
       'the LXCFS process of a container exited',
@@ -201,16 +201,17 @@ describe('verification', () => {
   });
 
   test('reports permanent failures and omits checks that only needed more time', async () => {
+    const records = [{ member: 'm1', names: ['c1'], stopped: [], isMoving: false }];
     const fixture = await createEngineFixture({
       prepare: (world) => {
         world.member('m1').facts = { instances: { running: [{ pid: 4711, name: 'c1' }] } };
       },
     });
     fixture.world.onExec = (sent) => {
-      if (sent === 'remove-patch@m3') fixture.world.member('m1').facts = { instances: { running: [] } };
+      if (sent === 'remove-patch@m3') fixture.world.member('m1').facts = { instances: { running: [] }, records };
     };
     const run = await fixture.runner.start(RUN);
-    expect(formatExplanation(run)).toContain('instances on m1 stopped');
+    expect(formatExplanation(run)).toContain('c1 on m1 died');
     expect(formatExplanation(run)).not.toContain('heartbeat');
   });
 
