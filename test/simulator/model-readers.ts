@@ -4,15 +4,17 @@ import type { MaintenanceFacts, Reading } from '../../src/domain/observation/mai
 import type { RaftLog } from '../../src/domain/observation/raft-log.ts';
 import type { PortState, RemovalFacts } from '../../src/domain/observation/removal-facts.ts';
 import { parseWorkload } from '../../src/lxd/parse/workload.ts';
-import { getRootPool, listMemberOperations } from '../../src/simulator/model/evacuation.ts';
+import { getRootPool } from '../../src/simulator/model/evacuation.ts';
 import { createMemoryDisk } from '../../src/simulator/model/memory-disk.ts';
 import { connect } from '../../src/simulator/model/network.ts';
+import { listRunningOperations } from '../../src/simulator/model/operations.ts';
 import { canWrite } from '../../src/simulator/model/raft.ts';
 import { loadLog, readCurrentTerm } from '../../src/simulator/model/raft-log.ts';
 import { listNodeRows } from '../../src/simulator/model/tables.ts';
 import type { SimulatedMember } from '../../src/simulator/model/types.ts';
 import { getGroup, listRecordedInstances, requireMember, type World } from '../../src/simulator/model/world.ts';
 import { sendApiRequest } from '../../src/simulator/tools/api.ts';
+import { DESCRIPTIONS } from '../../src/simulator/tools/evacuation-api.ts';
 import { evaluateShell } from '../support/member/probe.ts';
 import { createContext } from './model-probe.ts';
 import { getBootId } from '../../src/simulator/model/reboot.ts';
@@ -59,12 +61,17 @@ export function readMaintenanceFacts(world: World, member: SimulatedMember): Mai
   const host = { bootId: getBootId(world, member), ceph: ok(null), ovn: ok([]) };
   if (!servesDatabase(world, member)) return { ...host, operations: err('no answer'), workload: err('no answer') };
   const running = new Set(member.instances.filter(({ pid }) => pid !== null).map(({ name }) => name));
-  const operations = listMemberOperations(world).filter((one) => one.member === member.name && one.endedAt === null);
+  const operations = listRunningOperations(world, member);
   let workload: MaintenanceFacts['workload'] | undefined;
   return {
     ...host,
     operations: ok(
-      operations.map(({ id, action, createdAt }) => ({ id, class: 'task', description: action, createdAt })),
+      operations.map(({ id, action, createdAt }) => ({
+        id,
+        class: action === 'exec' ? 'websocket' : 'task',
+        description: DESCRIPTIONS[action],
+        createdAt,
+      })),
     ),
     // The query is slow, and a restart does not use it.
     get workload() {
@@ -75,7 +82,8 @@ export function readMaintenanceFacts(world: World, member: SimulatedMember): Mai
 }
 
 export function getInstanceId(name: string): number {
-  return Number(name.at(-1)) + (name.startsWith('web') ? 10 : 0);
+  const [, prefix, number] = /^(\D+)(\d+)$/.exec(name);
+  return Number(number) + ({ db: 0, web: 10 }[prefix] ?? 100);
 }
 
 function testPort(from: SimulatedMember, to: SimulatedMember): PortState {

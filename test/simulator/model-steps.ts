@@ -8,15 +8,11 @@ import { getPackaging } from '../../src/domain/observation/packaging.ts';
 import type { ExecOutcome, ExecRequest } from '../../src/ports/transport.ts';
 import { killDaemon } from '../../src/simulator/model/advance.ts';
 import { updateClusterCertificate, writeKeyPair } from '../../src/simulator/model/certificates.ts';
-import {
-  beginStateChange,
-  listMemberOperations,
-  runInstanceStart,
-  runOfflineMove,
-} from '../../src/simulator/model/evacuation.ts';
+import { beginStateChange, runInstanceStart, runOfflineMove } from '../../src/simulator/model/evacuation.ts';
 import { createKeyPair } from '../../src/simulator/model/key-pair.ts';
 import { listRaftNodes, loadLocalDatabase } from '../../src/simulator/model/local-database.ts';
 import { removeMember } from '../../src/simulator/model/membership.ts';
+import { listRunningOperations } from '../../src/simulator/model/operations.ts';
 import { getBootId, requestReboot } from '../../src/simulator/model/reboot.ts';
 import { recoverFromQuorumLoss } from '../../src/simulator/model/recovery.ts';
 import { isEvacuated, listNodeRows } from '../../src/simulator/model/tables.ts';
@@ -128,7 +124,6 @@ function findSignOfLife(call: Call, { mayRefuse }): Outcome {
 }
 
 function changeMemberState(action: 'evacuate' | 'restore'): Step {
-  const isSettled = ({ world }: Call): boolean => listMemberOperations(world).every(({ endedAt }) => endedAt !== null);
   const hasState = (call: Call, one: typeof action): boolean =>
     isEvacuated(getGroup(call.world.state, call.member).database, call.member.name) === (one === 'evacuate');
   return {
@@ -139,7 +134,7 @@ function changeMemberState(action: 'evacuate' | 'restore'): Step {
         if (!isOnline(call)) return 'refused reason=not-serving';
         if (hasState(call, one)) continue;
         const operation = beginStateChange(call.world, call.member, one);
-        await call.until(() => isSettled(call), 60);
+        await call.until(() => !listRunningOperations(call.world, call.member).includes(operation), 60);
         if (operation.endedAt === null || operation.error !== null) return `failed reason=${action}-failed`;
       }
       return undefined;

@@ -3,15 +3,17 @@
  * signal to a daemon's process, and the exit of that process.
  */
 import { assertNever } from '../../domain/common/assert-never.ts';
-import { onCommit, onConnect, onListen, onReady, runPeriodicTasks, signalDaemon } from './daemon.ts';
-import { onOperation } from './evacuation.ts';
+import { onCommit, onConnect, onDrain, onListen, onReady, runPeriodicTasks, signalDaemon } from './daemon.ts';
+import { continueStateChange } from './evacuation.ts';
 import { runHeartbeat } from './heartbeat.ts';
+import { deleteOperations, listMemberOperations } from './operations.ts';
 import { closeLog } from './raft-log.ts';
-import { electLeader, replicateChanges, updateLeader } from './raft.ts';
+import { canWrite, electLeader, replicateChanges, updateLeader } from './raft.ts';
 import { onPower } from './reboot.ts';
 import { addChange, findChangeInProgress, onChange, buildRefreshSteps, formatRunningAppsError } from './snapd.ts';
 import type { Daemon, DaemonSignal, SimulationEvent, SimulatedMember } from './types.ts';
 import { onDaemonExit, onRestart, onStopDeadline } from './unit.ts';
+import { continueRequest } from './user-requests.ts';
 import { findDaemonByPid, getChannelHead, requireMember, schedule, takeNextEvent } from './world.ts';
 import type { World } from './world.ts';
 import { runHealing } from './healing.ts';
@@ -41,9 +43,13 @@ function handleEvent(world: World, event: SimulationEvent): void {
     case 'ready':
       withDaemon(world, event, (_, member, daemon) => onReady(world, member, daemon, runHealing));
       return;
+    case 'drain':
+      withDaemon(world, event, onDrain);
+      return;
     case 'exit':
       withDaemon(world, event, (_, member, daemon) => {
         if (daemon.dqliteUp) closeLog(world.disk(member));
+        if (canWrite(world.state, member)) deleteOperations(world, member);
         world.processes.endDaemon(member, daemon.pid, event.code);
         onDaemonExit(world, member, event.code);
       });
@@ -99,6 +105,18 @@ function withDaemon(
   if (daemon === null) return;
   if (daemon.frozen === true) schedule(world, FROZEN_RETRY_MS, event);
   else handler(world, member, daemon);
+}
+
+/** How long an operation of a frozen daemon is postponed, in ms. */
+const FROZEN_OPERATION_MS = 1000;
+
+function onOperation(world: World, id: string): void {
+  const operation = listMemberOperations(world).find((one) => one.id === id && one.endedAt === null);
+  if (operation === undefined) return;
+  const { action, member } = operation;
+  if (action === 'evacuate' || action === 'restore') continueStateChange(world, operation);
+  else if (requireMember(world.state, member).daemon?.frozen !== true) continueRequest(world, operation);
+  else schedule(world, FROZEN_OPERATION_MS, { kind: 'operation', id });
 }
 
 /**

@@ -4,16 +4,18 @@
  * How systemd reacts to an exit is modeled in `unit.ts`.
  */
 import { getPackaging } from '../../domain/observation/packaging.ts';
+import { isAtLeast } from '../../domain/observation/release.ts';
 import { instanceCmdline } from '../processes.ts';
 import { loadCertificate } from './certificates.ts';
 import { runHeartbeat } from './heartbeat.ts';
 import { copyTrustStore, getRole, listRaftNodes, loadLocalDatabase } from './local-database.ts';
 import { changeLxcfs } from './lxcfs.ts';
 import { findConnectionError, isConnected, isRejected } from './network.ts';
+import { deleteOperations, endOperation, listRunningOperations } from './operations.ts';
 import { canWrite, updateLeader } from './raft.ts';
 import { openDatabaseFiles } from './recovery.ts';
 import { runStartupCheck } from './startup-check.ts';
-import { getSchemaVersion, isEvacuated, VOTER } from './tables.ts';
+import { getConfigValue, getSchemaVersion, isEvacuated, VOTER } from './tables.ts';
 import type { Daemon, DaemonSignal, Instance, SimulatedMember } from './types.ts';
 import { mountPool, retryPool } from './warnings.ts';
 import {
@@ -235,6 +237,7 @@ export function onReady(
   if (daemon.phase !== 'aligned') return;
   daemon.phase = 'serving';
   if (member.unit.sub === 'start-post') Object.assign(member.unit, { active: 'active', sub: 'running' });
+  deleteOperations(world, member);
   mountPool(world, member);
   const { database, leader } = getGroup(world.state, member);
   for (const instance of isEvacuated(database, member.name) ? [] : member.instances) {
@@ -277,6 +280,10 @@ export function endInstances(
       instance.pid = null;
     }
   });
+  for (const operation of listRunningOperations(world, member)) {
+    const isAffected = running.some(({ name }) => name === operation.request?.instance);
+    if (operation.action === 'exec' && isAffected) endOperation(world, operation, 'The instance has stopped');
+  }
   member.instances = member.instances.filter(({ isStray, pid }) => isStray !== true || pid !== null);
   return running;
 }
@@ -308,6 +315,33 @@ export function signalDaemon(world: World, member: SimulatedMember, signal: Daem
     beginExit(world, member, daemon, 0, timing.cleanExitMs);
     return;
   }
+  const minutes = getConfigValue(getGroup(state, member).database, 'core.shutdown_timeout') ?? SHUTDOWN_TIMEOUT_MIN;
+  const waitMs = waitsForOperations(world, member, daemon) ? Number(minutes) * 60_000 : 0;
+  daemon.phase = 'stopping';
+  daemon.drain = { signal: member.faults.stopEndsInstances === true ? 'PWR' : signal, deadline: state.now + waitMs };
+  onDrain(world, member, daemon);
+}
+
+const SHUTDOWN_TIMEOUT_MIN = 5;
+const DRAIN_POLL_MS = 1000;
+
+/** LXD 5.21.4 and 6.4 have dropped `waitForOperations`, so their exit cuts the operations off. */
+function waitsForOperations({ state }: World, member: SimulatedMember, { revision }: Daemon): boolean {
+  if (getPackaging(member).product === 'Incus') return true;
+  const { release } = requireBuild(state, revision);
+  return !isAtLeast(release, release.startsWith('6.') ? '6.4' : '5.21.4');
+}
+
+/** Continues the shutdown once no task or session is running, or `core.shutdown_timeout` has passed. */
+export function onDrain(world: World, member: SimulatedMember, daemon: Daemon): void {
+  if (daemon.drain === undefined) return;
+  const { timing, state } = world;
+  const { signal, deadline } = daemon.drain;
+  if (state.now < deadline && listRunningOperations(world, member).length > 0) {
+    schedule(world, DRAIN_POLL_MS, { kind: 'drain', member: member.name, pid: daemon.pid });
+    return;
+  }
+  delete daemon.drain;
   if (signal === 'PWR') stopInstances(world, member);
   beginExit(world, member, daemon, 0, timing.cleanExitMs + (signal === 'PWR' ? timing.instanceStopMs : 0));
 }

@@ -3,6 +3,7 @@
  * instances are handled one at a time, and a failure resets the state but undoes no move.
  */
 import { endInstances, startInstance } from './daemon.ts';
+import { addOperation, endOperation } from './operations.ts';
 import { isEvacuated, listNodeRows, mapNodes } from './tables.ts';
 import type { Instance, MemberOperation, SimulatedMember } from './types.ts';
 import { listRecordedInstances, getGroup, recordImpact, requireMember, schedule, type World } from './world.ts';
@@ -12,8 +13,6 @@ export const POWER_KEY = 'volatile.last_state.power';
 
 /** The time that LXD needs for each instance, in ms. */
 const INSTANCE_MS = 400;
-/** LXD forgets an operation this long after its end. */
-const RETENTION_MS = 5_000;
 
 export function beginStateChange(
   world: World,
@@ -45,7 +44,7 @@ export function beginStateChange(
 export function runInstanceStart(world: World, member: SimulatedMember, instance: Instance): MemberOperation {
   const operation = addOperation(world, member, 'start', []);
   const isRefused = isEvacuated(getGroup(world.state, member).database, member.name);
-  if (!isRefused && instance.pid === null) start(world, member, instance);
+  if (!isRefused && instance.pid === null) startAndRecord(world, member, instance);
   endOperation(world, operation, isRefused ? 'Cluster member is evacuated' : null);
   return operation;
 }
@@ -75,7 +74,7 @@ export function runOfflineMove(
 
 /** If the instance is running, it goes on running where it was. */
 function moveRecord(from: SimulatedMember, to: SimulatedMember, instance: Instance): string | null {
-  const error = move(from, to, instance);
+  const error = moveInstance(from, to, instance);
   if (error !== null || instance.pid === null) return error;
   from.instances.push({ ...instance, config: {}, isStray: true });
   instance.pid = null;
@@ -102,17 +101,8 @@ export function healMember(world: World, leader: SimulatedMember, member: Simula
     }
     if (moveRecord(member, target, instance) !== null) return;
     instance.config = { [ORIGIN_KEY]: member.name, ...instance.config };
-    if (instance.autostart) start(world, target, instance);
+    if (instance.autostart) startAndRecord(world, target, instance);
   }
-}
-
-/** Lists the operations that LXD still knows. Those of a daemon that has exited are gone. */
-export function listMemberOperations({ state }: World): readonly MemberOperation[] {
-  return (state.operations ?? []).filter(
-    ({ member, daemonStartedAt, endedAt }) =>
-      requireMember(state, member).daemon?.startedAt === daemonStartedAt &&
-      (endedAt === null || state.now - endedAt < RETENTION_MS),
-  );
 }
 
 interface LocatedInstance {
@@ -128,15 +118,13 @@ export function findInstance({ state }: World, name: string): LocatedInstance | 
   return null;
 }
 
-/** Handles the next instance of an operation. */
-export function onOperation(world: World, id: string): void {
-  const operation = listMemberOperations(world).find((one) => one.id === id);
-  if (operation === undefined) return;
+/** Handles the next instance of an evacuation or a restore. */
+export function continueStateChange(world: World, operation: MemberOperation): void {
   const member = requireMember(world.state, operation.member);
   const found = findInstance(world, operation.pending.shift() ?? '');
   const isEvacuation = operation.action === 'evacuate';
   let error: string | null = null;
-  if (found !== null) {
+  if (found !== null && (!isEvacuation || found.member === member)) {
     error = isEvacuation
       ? evacuateInstance(world, member, found.instance, operation)
       : restoreInstance(world, member, found);
@@ -144,7 +132,7 @@ export function onOperation(world: World, id: string): void {
   if (error !== null)
     setMemberState(world, member, isEvacuation && member.staysEvacuated !== true ? 'created' : 'evacuated');
   if (error !== null || operation.pending.length === 0) endOperation(world, operation, error);
-  else schedule(world, INSTANCE_MS, { kind: 'operation', id });
+  else schedule(world, INSTANCE_MS, { kind: 'operation', id: operation.id });
 }
 
 /** Returns LXD's error, or null on success. */
@@ -170,23 +158,23 @@ function evacuateInstance(
     .sort((a, b) => a.instances.length - b.instances.length);
   if (mode === 'stop' || !canMigrate(instance) || target === undefined) return null;
   instance.config = { [ORIGIN_KEY]: member.name, ...instance.config };
-  const error = move(member, target, instance);
-  if (error === null && (wasRunning || instance.autostart)) start(world, target, instance);
+  const error = moveInstance(member, target, instance);
+  if (error === null && (wasRunning || instance.autostart)) startAndRecord(world, target, instance);
   return error;
 }
 
 function restoreInstance(world: World, origin: SimulatedMember, { member, instance }: LocatedInstance): string | null {
   if (member === origin) {
-    if (instance.pid === null && instance.config?.[POWER_KEY] === 'RUNNING') start(world, origin, instance);
+    if (instance.pid === null && instance.config?.[POWER_KEY] === 'RUNNING') startAndRecord(world, origin, instance);
     return null;
   }
   if (!isOnline(member)) return `Failed getting instance "${instance.name}": Unable to connect to: ${member.address}`;
   const wasRunning = instance.pid !== null;
   if (wasRunning) stop(world, member, instance);
-  const error = move(member, origin, instance);
+  const error = moveInstance(member, origin, instance);
   if (error !== null) return error;
   instance.config = withoutKey(instance, ORIGIN_KEY);
-  if (wasRunning) start(world, origin, instance);
+  if (wasRunning) startAndRecord(world, origin, instance);
   return null;
 }
 
@@ -199,7 +187,7 @@ function canMigrate({ config, devices = {} }: Instance): boolean {
   );
 }
 
-function move(from: SimulatedMember, to: SimulatedMember, instance: Instance): string | null {
+export function moveInstance(from: SimulatedMember, to: SimulatedMember, instance: Instance): string | null {
   if (instance.failedMoves !== undefined && instance.failedMoves > 0) {
     instance.failedMoves -= 1;
     return `Failed migrating instance "${instance.name}" in project "default": no space left on device`;
@@ -209,7 +197,7 @@ function move(from: SimulatedMember, to: SimulatedMember, instance: Instance): s
   return null;
 }
 
-function start(world: World, member: SimulatedMember, instance: Instance): void {
+export function startAndRecord(world: World, member: SimulatedMember, instance: Instance): void {
   // LXD finds a stray copy running.
   const stray = member.instances.find(({ name, isStray }) => isStray === true && name === instance.name);
   member.instances = member.instances.filter((one) => one !== stray);
@@ -226,7 +214,7 @@ function stop(world: World, member: SimulatedMember, instance: Instance): void {
   recordImpact(world, member, `instances-stopped ${instance.name}`);
 }
 
-function withoutKey({ config = {} }: Instance, key: string): Readonly<Record<string, string>> {
+export function withoutKey({ config = {} }: Instance, key: string): Readonly<Record<string, string>> {
   return Object.fromEntries(Object.entries(config).filter(([name]) => name !== key));
 }
 
@@ -239,31 +227,4 @@ function setMemberState({ state }: World, member: SimulatedMember, to: 'evacuate
   group.database = mapNodes(group.database, (row) =>
     row['name'] === member.name ? { ...row, state: to === 'evacuated' ? 2 : 0 } : row,
   );
-}
-
-function addOperation(
-  world: World,
-  member: SimulatedMember,
-  action: MemberOperation['action'],
-  pending: string[],
-): MemberOperation {
-  const { state } = world;
-  state.order += 1;
-  const operation: MemberOperation = {
-    id: `00000000-0000-4000-8000-${String(state.order).padStart(12, '0')}`,
-    action,
-    member: member.name,
-    daemonStartedAt: member.daemon?.startedAt ?? 0,
-    createdAt: state.now,
-    endedAt: null,
-    error: null,
-    pending,
-  };
-  state.operations = [...listMemberOperations(world), operation];
-  return operation;
-}
-
-function endOperation({ state }: World, operation: MemberOperation, error: string | null): void {
-  operation.endedAt = state.now;
-  operation.error = error;
 }

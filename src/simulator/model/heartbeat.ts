@@ -29,7 +29,9 @@ export function runHeartbeat(world: World): void {
 function runRound(world: World, group: RaftGroup): void {
   const { state } = world;
   const leader = findLeader(state, group);
-  if (leader === null || !answersHeartbeats(leader) || state.transaction !== null) return;
+  if (leader === null || state.transaction !== null) return;
+  // A real leader hands over before it waits for its operations. The model has it send its successor's heartbeats.
+  if (!answersHeartbeats(leader) && leader.daemon?.drain === undefined) return;
   const rows = listNodeRows(group.database);
   // A heartbeat needs only the link from the leader, so a member answers it even if it cannot use the database.
   const answering = state.members.filter(

@@ -45,6 +45,8 @@ export function onPower(world: World, member: SimulatedMember): void {
     stopSockets(member);
     stopUnit(world, member, null);
     schedule(world, SHUTDOWN_MS, { kind: 'power', member: member.name });
+  } else if (member.power === 'stopping' && member.daemon?.drain !== undefined) {
+    schedule(world, SHUTDOWN_MS, { kind: 'power', member: member.name });
   } else if (member.power === 'stopping') {
     powerOff(world, member);
     if (member.faults.failsToBoot !== true) schedule(world, OFF_MS, { kind: 'power', member: member.name });

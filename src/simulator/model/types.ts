@@ -59,6 +59,8 @@ export interface Daemon {
   usesOldLeader?: true;
   /** Until then, its requests wait on a database connection whose leader has vanished. */
   stalledUntil?: number;
+  /** It is `stopping`, but waits for its operations until the deadline. Meanwhile it answers only requests that read. */
+  drain?: { readonly signal: DaemonSignal; readonly deadline: number };
 }
 
 export interface LoadedCertificate {
@@ -148,10 +150,17 @@ export interface Instance {
   failedMoves?: number;
 }
 
-/** An LXD operation that evacuates or restores a member, or starts or moves an instance. */
+/** A user's request about an instance. `exec` is a session, which stays open for the duration. */
+export type UserRequest = { readonly instance: string; readonly durationMs: number } & (
+  | { readonly kind: 'create'; readonly target: string; readonly pool: string }
+  | { readonly kind: 'move'; readonly target: string }
+  | { readonly kind: 'start' | 'stop' | 'restart' | 'snapshot' | 'delete' | 'exec' }
+);
+
+/** An LXD operation that evacuates or restores a member, or acts on an instance. */
 export interface MemberOperation {
   readonly id: string;
-  readonly action: 'evacuate' | 'restore' | 'start' | 'move';
+  readonly action: 'evacuate' | 'restore' | UserRequest['kind'];
   /** Overrides the instances' `cluster.evacuate`. */
   readonly mode?: string | undefined;
   readonly member: string;
@@ -162,6 +171,10 @@ export interface MemberOperation {
   error: string | null;
   /** The names of the instances that it has not handled yet. */
   readonly pending: string[];
+  /** What is left to do of a user's request. */
+  request?: UserRequest;
+  /** Its row could not be deleted, and stays until the daemon restarts. */
+  keepsRow?: true;
 }
 
 export type ChangeStep =
@@ -264,6 +277,8 @@ interface InjectedFaults {
   addressLost?: boolean;
   /** The source directory of the storage pool is missing. LXD notices this only when it starts. */
   poolMissing?: boolean;
+  /** A faulty stop script shuts the instances down whenever the daemon is told to exit. They start again with it. */
+  stopEndsInstances?: boolean;
   /** The host stays off after a reboot. */
   failsToBoot?: boolean;
   /**
@@ -322,6 +337,7 @@ export type SimulationEvent =
   | { readonly kind: 'connect'; readonly member: string; readonly pid: number }
   | { readonly kind: 'commit'; readonly member: string; readonly pid: number }
   | { readonly kind: 'ready'; readonly member: string; readonly pid: number }
+  | { readonly kind: 'drain'; readonly member: string; readonly pid: number }
   | { readonly kind: 'exit'; readonly member: string; readonly pid: number; readonly code: number }
   | { readonly kind: 'restart'; readonly member: string }
   | { readonly kind: 'stop-deadline'; readonly member: string; readonly deadline: number }

@@ -67,7 +67,7 @@ export function sendApiRequest(context: ToolContext, apiRequest: ApiRequest): Pe
     const { daemon } = member;
     if (pid === null) pid = daemon?.pid ?? null;
     if (pid === null) return null;
-    if (daemon?.pid !== pid || daemon.phase === 'stopping') return { kind: 'eof' };
+    if (daemon?.pid !== pid || (daemon.phase === 'stopping' && daemon.drain === undefined)) return { kind: 'eof' };
     if (!daemon.listening || daemon.frozen === true) return null;
     return serve(context, apiRequest, daemon, startedAt);
   };
@@ -75,6 +75,11 @@ export function sendApiRequest(context: ToolContext, apiRequest: ApiRequest): Pe
 
 function serve(context: ToolContext, apiRequest: ApiRequest, daemon: Daemon, startedAt: number): ApiResult | null {
   const [path = ''] = apiRequest.path.split('?');
+  if (daemon.drain !== undefined && path !== '/internal/sql') {
+    const { daemon: name } = getWording(context.member);
+    const isRead = apiRequest.method === 'GET' && path !== '/internal/ready';
+    return isRead ? servePublic(context, apiRequest, path, startedAt) : failure(503, `${name} is shutting down`);
+  }
   if (path === '/internal/ready') {
     return daemon.phase === 'serving'
       ? success({})
@@ -108,7 +113,7 @@ function servePublic(context: ToolContext, apiRequest: ApiRequest, path: string,
     (one) => decodeURI(path) === `/1.0/cluster/members/${one.server_name}`,
   );
   if (listed !== undefined) return success(listed);
-  const listing = findListing(context, path);
+  const listing = findListing(context, apiRequest.path);
   if (listing !== null) return success(listing);
   return serveResource(apiRequest.path) ?? failure(404, 'Not Found');
 }
@@ -134,7 +139,10 @@ function serveSql(context: ToolContext, body: string, daemon: Daemon, startedAt:
   }
   const build = requireBuild(world.state, daemon.revision);
   const hasHandle =
-    daemon.phase === 'serving' || daemon.phase === 'aligned' || (daemon.phase === 'waiting' && !build.hasFix);
+    daemon.drain !== undefined ||
+    daemon.phase === 'serving' ||
+    daemon.phase === 'aligned' ||
+    (daemon.phase === 'waiting' && !build.hasFix);
   if (!hasHandle) {
     logFromDaemon(world, member, PANIC);
     return { kind: 'eof' };

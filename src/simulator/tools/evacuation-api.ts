@@ -1,6 +1,6 @@
 /** The part of the simulated API that evacuates and restores a member, and reports on the instances that it moves. */
-import { beginStateChange, findInstance, listMemberOperations, runInstanceStart } from '../model/evacuation.ts';
-import { runOfflineMove } from '../model/evacuation.ts';
+import { beginStateChange, findInstance, runInstanceStart, runOfflineMove } from '../model/evacuation.ts';
+import { listMemberOperations } from '../model/operations.ts';
 import type { MemberOperation, SimulatedMember } from '../model/types.ts';
 import type { World } from '../model/world.ts';
 
@@ -12,11 +12,17 @@ export type ApiAnswer =
   /** The request waits for an operation that is still running. */
   | { readonly kind: 'pending' };
 
-const DESCRIPTIONS = {
+export const DESCRIPTIONS = {
   evacuate: 'Evacuating cluster member',
   restore: 'Restoring cluster member',
   start: 'Starting instance',
   move: 'Migrating instance',
+  create: 'Creating instance',
+  stop: 'Stopping instance',
+  restart: 'Restarting instance',
+  snapshot: 'Snapshotting instance',
+  delete: 'Deleting instance',
+  exec: 'Executing command',
 } as const;
 
 const NO_EVENT_CONNECTION = 'Missing event connection with target cluster member';
@@ -37,20 +43,24 @@ export function serveEvacuation(world: World, { method, path, body }: ApiCall): 
     : null;
 }
 
-/** Describes an operation as the API does. */
-function describeOperation({ id, action, member, createdAt, endedAt, error }: MemberOperation): {
+export interface OperationBody {
+  readonly id: string;
   readonly status: string;
+  readonly location: string;
   readonly [field: string]: unknown;
-} {
+}
+
+/** Describes an operation as the API does. */
+function describeOperation({ id, action, member, createdAt, endedAt, error, request }: MemberOperation): OperationBody {
   const ended = error === null ? { status: 'Success', status_code: 200 } : { status: 'Failure', status_code: 400 };
   return {
     id,
-    class: 'task',
+    class: action === 'exec' ? 'websocket' : 'task',
     description: DESCRIPTIONS[action],
     created_at: new Date(createdAt).toISOString(),
     updated_at: new Date(endedAt ?? createdAt).toISOString(),
     ...(endedAt === null ? { status: 'Running', status_code: 103 } : ended),
-    resources: null,
+    resources: request === undefined ? null : { instances: [`/1.0/instances/${request.instance}`] },
     metadata: null,
     may_cancel: false,
     err: error ?? '',
@@ -59,8 +69,8 @@ function describeOperation({ id, action, member, createdAt, endedAt, error }: Me
 }
 
 /** Groups the operations by status, as `GET /1.0/operations?recursion=1` does. */
-export function listOperationsByStatus(world: World): Readonly<Record<string, readonly unknown[]>> {
-  const groups: Record<string, unknown[]> = {};
+export function listOperationsByStatus(world: World): Readonly<Record<string, readonly OperationBody[]>> {
+  const groups: Record<string, OperationBody[]> = {};
   for (const operation of listMemberOperations(world).map(describeOperation)) {
     (groups[operation.status.toLowerCase()] ??= []).push(operation);
   }

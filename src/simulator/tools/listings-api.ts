@@ -3,14 +3,20 @@ import { listNodeRows } from '../model/tables.ts';
 import { OFFLINE_MEMBER } from '../model/warnings.ts';
 import type { RaftGroup } from '../model/types.ts';
 import { getGroup, type World } from '../model/world.ts';
-import { listOperationsByStatus } from './evacuation-api.ts';
+import { listOperationsByStatus, type OperationBody } from './evacuation-api.ts';
 import type { ToolContext } from './tool.ts';
 
 /** Returns the response's `metadata`, or null if the path is not one of these lists. */
-export function findListing({ world, member }: ToolContext, path: string): object | null {
+export function findListing({ world, member }: ToolContext, url: string): object | null {
+  const [path, query = ''] = url.split('?');
   if (path === '/1.0/projects') return ['/1.0/projects/default'];
   if (path === '/1.0/warnings') return listWarnings(getGroup(world.state, member));
-  return path === '/1.0/operations' ? listOperations(world) : null;
+  if (path !== '/1.0/operations') return null;
+  const byStatus = listOperations(world);
+  if (query.includes('recursion=1')) return byStatus;
+  const toUrls = (operations: readonly OperationBody[]): readonly string[] =>
+    operations.map(({ id }) => `/1.0/operations/${id}`);
+  return Object.fromEntries(Object.entries(byStatus).map(([status, operations]) => [status, toUrls(operations)]));
 }
 
 const WARNING_STATUSES = ['', 'new', 'acknowledged', 'resolved'];
@@ -40,7 +46,7 @@ function listWarnings({ database }: RaftGroup): readonly object[] {
 }
 
 /** Besides evacuations, each open `lxc` session on an online member is an `exec` operation, which has secrets in its `metadata`. */
-function listOperations(world: World): object {
+function listOperations(world: World): Readonly<Record<string, readonly OperationBody[]>> {
   const sessions = world.state.members.flatMap(({ name, daemon, host, instances }) => {
     if (daemon?.phase !== 'serving') return [];
     const startedAt = new Date(daemon.startedAt).toISOString();

@@ -3,9 +3,10 @@
  * tables are generated for each query that reads them.
  */
 import { getRootPool, POWER_KEY } from '../model/evacuation.ts';
+import { hasRow } from '../model/operations.ts';
 import type { SqlDatabase, SqlRow } from '../model/sql.ts';
 import { listNodeRows } from '../model/tables.ts';
-import type { Instance, SimulatedCluster } from '../model/types.ts';
+import type { Instance, MemberOperation, SimulatedCluster } from '../model/types.ts';
 import { listRecordedInstances, requireBuild, requireMember } from '../model/world.ts';
 import { isAtLeast } from '../../domain/observation/release.ts';
 
@@ -37,7 +38,7 @@ const COLUMNS = {
   profiles_config: 'profile_id key value',
   profiles_devices: 'id profile_id name type',
   profiles_devices_config: 'profile_device_id key value',
-  operations: 'id uuid node_id type',
+  operations: 'id uuid node_id type project_id',
   instances_snapshots: 'instance_id name',
   instances_backups: 'instance_id name',
   storage_pools: 'id name driver state',
@@ -77,6 +78,22 @@ export function buildWorkloadDatabase(rows: WorkloadRows): SqlDatabase {
 function getEvacuationType(release: string): number {
   if (isAtLeast(release, '6.7')) return 57;
   return isAtLeast(release, '5.15') ? 55 : 54;
+}
+
+const INSTANCE_OPERATION_TYPES = {
+  create: 8,
+  move: 11,
+  delete: 15,
+  start: 16,
+  stop: 17,
+  restart: 18,
+  exec: 19,
+  snapshot: 20,
+};
+
+function getOperationType(action: MemberOperation['action'], release: string): number {
+  if (action !== 'evacuate' && action !== 'restore') return INSTANCE_OPERATION_TYPES[action];
+  return getEvacuationType(release) + Number(action === 'restore');
 }
 
 function listRows(state: SimulatedCluster, database: SqlDatabase): WorkloadRows {
@@ -127,16 +144,13 @@ function listRows(state: SimulatedCluster, database: SqlDatabase): WorkloadRows 
     instances_devices_config: devices.flatMap(({ id, config }) =>
       Object.entries(config).map(([key, value]) => ({ instance_device_id: id, key, value })),
     ),
-    operations: operations
-      .filter(({ endedAt }) => endedAt === null)
-      .map(({ id, member, action }, index) => ({
-        id: index + 1,
-        uuid: id,
-        node_id: nodeIds.get(member) ?? null,
-        type:
-          getEvacuationType(requireBuild(state, requireMember(state, member).revision).release) +
-          Number(action === 'restore'),
-      })),
+    operations: operations.filter(hasRow).map(({ id, member, action }, index) => ({
+      id: index + 1,
+      uuid: id,
+      node_id: nodeIds.get(member) ?? null,
+      type: getOperationType(action, requireBuild(state, requireMember(state, member).revision).release),
+      project_id: 1,
+    })),
     storage_volumes: [...(stored['storage_volumes'] ?? []), ...rootVolumes],
     networks: (stored['networks'] ?? []).map((row) => ({ ...row, type: 0 })),
   };
