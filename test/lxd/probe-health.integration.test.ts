@@ -34,20 +34,27 @@ function formatSqlResponse(...results: readonly unknown[]): string {
 }
 
 describe('the records of the instances', () => {
-  function readRecords(setup: string, version = '5.21.3') {
+  function readRecords(
+    setup: string,
+    version = '5.21.3',
+    known?: string,
+    extensions = ['operations_get_query_all_projects'],
+  ) {
     const database = openDatabase(':memory:').exec(`
 CREATE TABLE nodes (id, name);
 CREATE TABLE projects (id, name);
 CREATE TABLE instances (node_id, project_id, name, id AS (project_id));
 CREATE TABLE instances_config (instance_id, key, value);
-CREATE TABLE operations (id INTEGER PRIMARY KEY, uuid DEFAULT 'f00d', node_id, type);
+CREATE TABLE operations (id INTEGER PRIMARY KEY, uuid DEFAULT 'f00d', node_id, type, project_id);
 INSERT INTO nodes VALUES (1, 'm1'), (2, 'm2');
 INSERT INTO projects VALUES (1, 'default'), (2, 'shop');
 ${setup}`);
     const statement = database.prepare(RECORDS_SQL);
     const columns = statement.columns().map(({ name }) => name);
     const bytes = Buffer.from(formatSqlResponse({ columns, rows: statement.raw().all() }));
-    return parseInstanceRecords(new Map([['records', { name: 'records', code: 0, bytes }]]), version);
+    const parts = new Map([['records', { code: 0, bytes }]]);
+    if (known !== undefined) parts.set('own-operations', { code: 0, bytes: Buffer.from(known) });
+    return parseInstanceRecords(parts, version, { serverName: 'm1', extensions });
   }
   const RECORDS_SQL = readShellConstant('RECORDS_SQL');
 
@@ -92,6 +99,55 @@ ${setup}`);
     const rows = "('a', 1, 8), ('b', 1, 8), ('c', 1, 11), ('d', 2, 20)";
     const records = readRecords(`INSERT INTO operations (uuid, node_id, type) VALUES ${rows}`);
     expect(records.map((one) => one.operationIds)).toEqual([['a', 'c'], undefined]);
+  });
+
+  describe('with rows that the daemon of m1 may not know', () => {
+    const ROWS = `INSERT INTO operations (uuid, node_id, type, project_id)
+      VALUES ('a', 1, 11, 1), ('b', 1, 8, 1), ('c', 1, 8, 1), ('d', 1, 16, 2), ('e', 2, 11, 1)`;
+    const KNOWS_C = '{"metadata":{"running":["/1.0/operations/c"]}}';
+
+    test('leaves out only its own', () => {
+      expect(readRecords(ROWS, '5.21.3', KNOWS_C)).toEqual([
+        {
+          member: 'm1',
+          names: [],
+          stopped: [],
+          isMoving: false,
+          isChanging: true,
+          operationIds: ['c'],
+          hasLeftoverOperations: true,
+        },
+        { member: 'm2', names: [], stopped: [], isMoving: true, operationIds: ['e'] },
+      ]);
+    });
+
+    test('keeps those of other projects if the daemon lists only the default one', () => {
+      expect(readRecords(ROWS, '5.0.2', KNOWS_C, [])[0].operationIds).toEqual(['c', 'd']);
+    });
+
+    test.each([
+      ['is an error', '5.21.3', '{"type":"error","metadata":null}'],
+      ['is cut off', '5.21.3', '{"metadata":{"running":["/1.0/op'],
+      ['has another format', '5.21.3', '{"metadata":{"running":[{"id":"c"}]}}'],
+      ['comes from the table itself', '6.8', KNOWS_C],
+    ])('keeps all if the answer %s', (_, version, answer) => {
+      expect(readRecords(ROWS, version, answer)).toEqual(readRecords(ROWS, version));
+    });
+  });
+
+  test('the probe asks the daemon for its own operations after it has read the rows', () => {
+    const root = createMember();
+    const rows = [
+      ['instances', 'm1', ''],
+      ['operations', 'm1', '11'],
+      ['oldest', 'm1', '11:a'],
+      ['unfinished', 'm1', '1:11:a:0'],
+    ];
+    root.answer('curl.records', formatSqlResponse({ columns: ['kind', 'member', 'list'], rows }));
+    expect(probe(root).records).toEqual([{ member: 'm1', names: [], isMoving: false, hasLeftoverOperations: true }]);
+    expect(root.read('calls')).toMatch(
+      /\/records .* User-Agent: lxd-cluster-notifier http:\/\/lxd\/1\.0\/operations\?/s,
+    );
   });
 
   test('is unknown beyond 20,000 instances, because those cut off would look unrecorded', () => {

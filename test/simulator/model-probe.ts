@@ -11,6 +11,7 @@ import type { ProbeOptions } from '../../src/probe/prober.ts';
 import { listExtensionNames } from '../../src/simulator/builds.ts';
 import { binaryPath } from '../../src/simulator/host/disk.ts';
 import { connect } from '../../src/simulator/model/network.ts';
+import { hasRow } from '../../src/simulator/model/operations.ts';
 import { getBootId } from '../../src/simulator/model/reboot.ts';
 import type { SimulatedMember } from '../../src/simulator/model/types.ts';
 import { getGroup, getPaths, requireMember, requireBuild, type World } from '../../src/simulator/model/world.ts';
@@ -41,6 +42,7 @@ const REQUESTS: readonly (readonly [part: string, path: string, body?: string])[
   ['autostart', SQL, readShellConstant('AUTOSTART_BODY')],
   ['resources', SQL, readShellConstant('RESOURCES_BODY')],
   ['records', SQL, readShellConstant('RECORDS_BODY')],
+  ['own-operations', readShellConstant('OWN_OPERATIONS_PATH')],
 ];
 const DISK_QUERIES = Object.entries({
   'global/db.bin': { nodes: 'NODES', schema: 'SCHEMA', settings: 'SETTINGS', autostart: 'AUTOSTART' },
@@ -111,7 +113,7 @@ function describeQueryInput({ world: { state }, member }: ToolContext, part: str
   if (part !== 'autostart' && part !== 'records') return null;
   return [
     rows,
-    state.operations?.filter(({ endedAt }) => endedAt === null),
+    part === 'records' && state.operations?.filter(hasRow).map(({ id, member, action }) => [id, member, action]),
     state.members.map(({ instances }) =>
       instances.map((one) => [one.name, one.autostart, one.isStray, one.pid === null, one.config]),
     ),

@@ -66,12 +66,13 @@ export function readPlacement(hosts: readonly Host[]): Placement {
   const withPower = readers.find((facts) => facts.records?.some(({ stopped }) => stopped !== undefined) === true);
   const records = (withPower ?? readers.find((facts) => facts.records !== undefined))?.records;
   const autostart = readers.find((facts) => facts.autostart !== null)?.autostart?.rows ?? [];
-  // The members are read at slightly different times, so an operation that any of them saw counts.
-  const seen = readers.flatMap((facts) => facts.records ?? []);
-  // For the same reason, each member's own row counts most: it was read together with that member's processes.
+  // The members are read at slightly different times. Each one's own row counts most: it was read with its processes.
   const own = hosts.flatMap(
     ({ member, facts }) => (isLive(facts?.nodes) && facts.records?.find((one) => one.member === member)) || [],
   );
+  // An operation that any member saw counts, unless the others cannot tell it from a leftover row.
+  const corrected = new Map(own.filter((one) => one.hasLeftoverOperations === true).map((one) => [one.member, one]));
+  const seen = readers.flatMap((facts) => facts.records ?? []).map((one) => corrected.get(one.member) ?? one);
   const locations = new Map(records === undefined ? autostart.map((row) => [toProcessName(row), row.member]) : []);
   for (const { member, names } of records?.concat(own) ?? []) {
     for (const name of names) locations.set(name, member);

@@ -339,6 +339,11 @@ export interface InstanceRecords {
   readonly isSwitchingPower?: true;
   /** The UUID of the oldest operation of each of those types. Absent if there is none, and with an older member program. */
   readonly operationIds?: readonly string[];
+  /**
+   * The table also has rows that the member's daemon no longer knows, and the fields above leave them out. Only the
+   * member's own reading can show this.
+   */
+  readonly hasLeftoverOperations?: true;
   /** Those of `names` that are not recorded as running. An older member program does not report them. */
   readonly stopped?: readonly string[];
 }

@@ -1,7 +1,8 @@
 /** Parses where the cluster database records its instances, and which members are changing that. */
+import { isRecord, parseJson } from '../../domain/common/json.ts';
 import { isAtLeast } from '../../domain/observation/release.ts';
 import { failedPart, getPartText, type ProbeParts } from './part.ts';
-import type { FailedPart, InstanceRecords } from '../../domain/observation/observation.ts';
+import type { ApiFacts, FailedPart, InstanceRecords } from '../../domain/observation/observation.ts';
 import { parseAsciiTables, parseSqlJson } from './tables.ts';
 
 const MAX_INSTANCES = 20_000;
@@ -27,20 +28,76 @@ export function findRecordsFailure(parts: ProbeParts): FailedPart | null {
   return text?.ok === false ? text.error : null;
 }
 
-/** The table does not tell a task from a session or a token, which may last for days, so only known types count. */
-function parseOperationIds(
-  entries: readonly string[],
-  types: readonly number[],
-): Pick<InstanceRecords, 'operationIds'> {
-  const operationIds = entries.flatMap((entry) => {
-    const [, type, id] = /^(\d+):([\w-]{1,36})$/.exec(entry) ?? [];
-    return id !== undefined && types.includes(Number(type)) ? [id] : [];
-  });
-  return operationIds.length === 0 ? {} : { operationIds };
+/** What the table `operations` says about one member. */
+interface OperationRows {
+  readonly types: readonly number[];
+  readonly oldest: readonly { readonly type: number; readonly id: string }[];
+  readonly hasLeftovers?: true;
 }
 
-/** Returns null if the records were not read in full. */
-export function parseInstanceRecords(parts: ProbeParts, version: string | null): readonly InstanceRecords[] | null {
+function parseOldest(entries: readonly string[]): OperationRows['oldest'] {
+  return entries.flatMap((entry) => {
+    const [, type, id] = /^(\d+):([\w-]{1,36})$/.exec(entry) ?? [];
+    return id === undefined ? [] : [{ type: Number(type), id }];
+  });
+}
+
+/**
+ * Returns the IDs of the operations that the daemon has in its memory, or null if that is unknown. From 6.8 on, LXD
+ * answers from the table itself, and leaves out the operations that are part of another.
+ */
+function parseKnownIds(parts: ProbeParts, version: string | null): ReadonlySet<string> | null {
+  const text = getPartText(parts, 'own-operations');
+  if (!text.ok || version === null || isAtLeast(version, '6.8')) return null;
+  const response = parseJson(text.value);
+  const byStatus = isRecord(response) ? response['metadata'] : undefined;
+  if (!isRecord(byStatus)) return null;
+  const urls: readonly unknown[] = Object.values(byStatus).flat();
+  const ids = urls.map((url) => (typeof url === 'string' ? /\/operations\/([\w-]+)/.exec(url)?.[1] : undefined));
+  return ids.every((id) => id !== undefined) ? new Set(ids) : null;
+}
+
+/**
+ * The daemon tries only once to delete the row of a finished operation, so a row can stay until it restarts. Returns the
+ * rows without such leftovers, or null if there are none or that is unknown. LXD before 5.0.3 lists only the default project.
+ */
+function dropLeftovers(entries: readonly string[], known: ReadonlySet<string>, api: ApiFacts): OperationRows | null {
+  const listsAllProjects = api.extensions.includes('operations_get_query_all_projects');
+  const matches = entries.map((entry) => /^(\d+):(\d+):([\w-]{1,36}):([01])$/.exec(entry));
+  if (!matches.every((match) => match !== null)) return null;
+  const rows = matches
+    .filter(([, , , id = '', isInOtherProject]) => known.has(id) || (isInOtherProject === '1' && !listsAllProjects))
+    .map(([, order, type, id = '']) => ({ order: Number(order), type: Number(type), id }))
+    .toSorted((a, b) => a.order - b.order);
+  if (rows.length === entries.length) return null;
+  const types = [...new Set(rows.map(({ type }) => type))];
+  return { types, oldest: types.flatMap((type) => rows.find((row) => row.type === type) ?? []), hasLeftovers: true };
+}
+
+/** The table does not tell a task from a session or a token, which may last for days, so only known types count. */
+function describeOperations(
+  { types, oldest, hasLeftovers }: OperationRows,
+  version: string | null,
+): Omit<InstanceRecords, 'member' | 'names' | 'stopped'> {
+  const hasAny = (wanted: readonly number[]): boolean => types.some((type) => wanted.includes(type));
+  const moves = [...MIGRATIONS, ...listMemberOperations(version)];
+  const tasks = [...moves, ...RECORD_CHANGES, ...POWER_CHANGES];
+  const operationIds = oldest.filter(({ type }) => tasks.includes(type)).map(({ id }) => id);
+  return {
+    isMoving: hasAny(moves),
+    ...(hasAny(RECORD_CHANGES) && { isChanging: true }),
+    ...(hasAny(POWER_CHANGES) && { isSwitchingPower: true }),
+    ...(operationIds.length > 0 && { operationIds }),
+    ...(hasLeftovers === true && { hasLeftoverOperations: true }),
+  };
+}
+
+/** Returns null if the records were not read in full. `api` is the answer of the daemon that read them. */
+export function parseInstanceRecords(
+  parts: ProbeParts,
+  version: string | null,
+  api: ApiFacts | null,
+): readonly InstanceRecords[] | null {
   const text = getPartText(parts, parts.has('records') ? 'records' : 'records-text');
   const [table] = (text.ok && (parts.has('records') ? parseSqlJson : parseAsciiTables)(text.value)) || [];
   if (table?.columns.join() !== 'kind,member,list') return null;
@@ -57,17 +114,18 @@ export function parseInstanceRecords(parts: ProbeParts, version: string | null):
     );
   const operations = readLists('operations', ',');
   const stopped = readLists('stopped', '/');
-  const hasOperation = (member: string, types: readonly number[]): boolean =>
-    operations.get(member)?.some((type) => types.includes(Number(type))) === true;
   const oldest = readLists('oldest', ',');
-  const tasks = [...MIGRATIONS, ...listMemberOperations(version), ...RECORD_CHANGES, ...POWER_CHANGES];
+  const known = parseKnownIds(parts, version);
+  const ownEntries = readLists('unfinished', ',').get(api?.serverName ?? '') ?? [];
+  const ownRows = known === null || api === null ? null : dropLeftovers(ownEntries, known, api);
+  const readRows = (member: string): OperationRows => {
+    if (member === api?.serverName && ownRows !== null) return ownRows;
+    return { types: operations.get(member)?.map(Number) ?? [], oldest: parseOldest(oldest.get(member) ?? []) };
+  };
   const records = [...readLists('instances', '/')].map(([member, names]) => ({
     member,
     names,
-    isMoving: hasOperation(member, [...MIGRATIONS, ...listMemberOperations(version)]),
-    ...(hasOperation(member, RECORD_CHANGES) && { isChanging: true as const }),
-    ...(hasOperation(member, POWER_CHANGES) && { isSwitchingPower: true as const }),
-    ...parseOperationIds(oldest.get(member) ?? [], tasks),
+    ...describeOperations(readRows(member), version),
     ...(stopped.has(member) && { stopped: stopped.get(member) ?? [] }),
   }));
   return records.reduce((sum, { names }) => sum + names.length, 0) > MAX_INSTANCES ? null : records;

@@ -164,7 +164,7 @@ function addOptionalFacts(facts: MemberFacts, parts: ProbeParts, nowMs: number):
   const notReadyReason = parseNotReadyReason(parts);
   const certificates = parseCertificates(parts);
   const connectivity = parseConnectivity(parts, facts.raft, facts.clusterAddress);
-  const records = parseInstanceRecords(parts, getPackaging(facts).forkedFrom ?? facts.api?.version ?? null);
+  const records = parseInstanceRecords(parts, getPackaging(facts).forkedFrom ?? facts.api?.version ?? null, facts.api);
   const resources = facts.nodes?.source === 'live' ? parseResources(parts, findOwnName(facts)) : null;
   const poolSpace = parsePoolSpace(parts, findOwnName(facts));
   return {

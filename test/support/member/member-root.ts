@@ -280,6 +280,7 @@ export function answerAsOnline(root: FakeMemberRoot): void {
       },
     ]),
   );
+  root.answer('curl.own-operations', '{"type":"sync","status":"Success","status_code":200,"metadata":{}}');
   root.answer(
     'curl.members',
     JSON.stringify({

@@ -25,6 +25,10 @@ RECORDS_BODY="{\"database\":\"global\",\"query\":\"$RECORDS_SQL\"}"
 RESOURCES_BODY="{\"database\":\"global\",\"query\":\"$RESOURCES_SQL\"}"
 # Costs one indexed lookup, and is canceled when the client disconnects. The answer does not matter, and is usually 404.
 DATABASE_TEST_PATH=/1.0/images/aliases/lockstep-probe
+# Lists the IDs of the operations that the daemon knows. It must follow the records, because the daemon knows an operation
+# before it writes the row. With the user agent of a cluster notification, the daemon asks no other member, and logs nothing
+# about one that is offline. A request for a single ID would not do: the daemon forwards that of a leftover row to itself.
+OWN_OPERATIONS_PATH='/1.0/operations?all-projects=true'
 
 # A snap command starts in about 0.25 s, and takes ten times as long on a busy host.
 PROBE_CLI_TIMEOUT_S=5
@@ -174,6 +178,8 @@ collect_api_with_curl() {
     --next -sS -m "$request_s" --unix-socket "$LXD_SOCKET" -o "$parts_dir/resources" -w 'resources %{http_code}\n' \
     -d "$RESOURCES_BODY" http://lxd/internal/sql \
     --next "$@" -o "$parts_dir/records" -w 'records %{http_code}\n' -d "$RECORDS_BODY" http://lxd/internal/sql \
+    --next "$@" -o "$parts_dir/own-operations" -w 'own-operations %{http_code}\n' \
+    -H "User-Agent: ${ADMIN%% *}-cluster-notifier" "http://lxd$OWN_OPERATIONS_PATH" \
     >"$parts_dir/http" 2>"$parts_dir/http.err" </dev/null
   curl_code=$?
   add_part http "$curl_code"
@@ -181,7 +187,7 @@ collect_api_with_curl() {
     [ "$name" = ready ] && ready_code=$http_code
   done <"$parts_dir/http"
   if [ "$ready_code" = 503 ]; then collect_tables_before_ready "$@"; fi
-  for part in api local global members autostart records not-ready; do
+  for part in api local global members autostart records own-operations not-ready; do
     [ -s "$parts_dir/$part" ] && add_part "$part" 0
   done
   if [ "$ready_code" = 200 ] && has_live_tables global; then add_part resources 0; fi

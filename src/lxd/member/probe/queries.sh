@@ -76,9 +76,9 @@ FROM nodes LEFT JOIN (SELECT node_id, CASE projects.name WHEN 'default' THEN '' 
 || instances.name AS name FROM instances JOIN projects ON projects.id = instances.project_id"
 PER_MEMBER_SQL='LIMIT 20001) AS recorded ON recorded.node_id = nodes.id GROUP BY nodes.id'
 
-# Four rows per member: its instances, those that are not recorded as running, the types of its operations in progress,
-# and the oldest operation of each type as TYPE:UUID. Newer releases keep finished operations and have the column
-# status_code. In older ones, that name resolves to the constant in the outer query.
+# Five rows per member: its instances, those that are not recorded as running, the types of its operations in progress,
+# the oldest operation of each type as TYPE:UUID, and all of them as ID:TYPE:UUID:IS_IN_OTHER_PROJECT. Newer releases keep
+# finished operations and have the column status_code. In older ones, that name resolves to the constant in the outer query.
 MEMBERS_SQL='(SELECT id, name, 100 AS status_code FROM nodes) AS members'
 IN_PROGRESS_SQL='FROM operations WHERE node_id = members.id AND status_code < 200'
 RECORDS_SQL="SELECT 'instances' AS kind, $NAMES_SQL $PER_MEMBER_SQL \
@@ -87,7 +87,10 @@ WHERE ($INSTANCE_VALUE_SQL 'volatile.last_state.power') IS NOT 'RUNNING' $PER_ME
 UNION ALL SELECT 'operations', name, COALESCE((SELECT GROUP_CONCAT(DISTINCT type) $IN_PROGRESS_SQL), '') \
 FROM $MEMBERS_SQL \
 UNION ALL SELECT 'oldest', name, COALESCE((SELECT GROUP_CONCAT(type || ':' || uuid) FROM operations \
-WHERE id IN (SELECT MIN(id) $IN_PROGRESS_SQL GROUP BY type)), '') FROM $MEMBERS_SQL"
+WHERE id IN (SELECT MIN(id) $IN_PROGRESS_SQL GROUP BY type)), '') FROM $MEMBERS_SQL \
+UNION ALL SELECT 'unfinished', name, COALESCE((SELECT GROUP_CONCAT(id || ':' || type || ':' || uuid || ':' || \
+EXISTS (SELECT 1 FROM projects WHERE projects.id = project_id AND projects.name != 'default')) $IN_PROGRESS_SQL), '') \
+FROM $MEMBERS_SQL"
 
 # One row for each local pool that can run out of space, as DRIVER/NAME, and one for its instances on each member. Without
 # a thin pool, LVM reserves the whole of each volume, so a full volume group harms no instance.

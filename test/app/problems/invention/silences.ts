@@ -16,7 +16,17 @@ export interface Break {
   readonly how: keyof typeof EXIT_CODES;
 }
 
-const DAEMON_ANSWERS = ['not-ready', 'api', 'local', 'global', 'members', 'autostart', 'resources', 'records'];
+const DAEMON_ANSWERS = [
+  'not-ready',
+  'api',
+  'local',
+  'global',
+  'members',
+  'autostart',
+  'resources',
+  'records',
+  'own-operations',
+];
 
 export function toParts(texts: Readonly<Record<string, string>>): Map<string, ProbePart> {
   return new Map(Object.entries(texts).map(([name, text]) => [name, { code: 0, bytes: Buffer.from(text) }]));
