@@ -87,7 +87,10 @@ export async function awaitGate(context: RunContext, run: Run, step: Step): Prom
     }
     const pkg = getPackaging(input.diagnosis);
     // Like a planner refusal, the reasons are stored as text, so that their params may change between versions.
-    const reasons = blockers.map(({ code, says }) => ({ code, text: formatRefusalReason(says, pkg) }));
+    const reasons = selectReasons(blockers, unmet).map(({ code, says }) => ({
+      code,
+      text: formatRefusalReason(says, pkg),
+    }));
     const title = formatStageTitle(run.plan, step.stage, pkg);
     const isFirst = closedAt === undefined;
     closedAt ??= now;
@@ -124,8 +127,19 @@ async function checkStoppedMembers(
 
 /** Whether waiting is of no use. Only an operator can end a stray copy. */
 function isLasting(blockers: readonly Reason[], unmet: readonly UnmetCondition[]): boolean {
-  const hasCopy = blockers.some(({ says }) => says.of === 'finding' && risksSecondCopy(says.finding));
-  return hasCopy || unmet.some(({ lasting }) => lasting);
+  return blockers.some(isStrayCopy) || unmet.some(({ lasting }) => lasting);
+}
+
+function isStrayCopy({ says }: Reason): boolean {
+  return says.of === 'finding' && risksSecondCopy(says.finding);
+}
+
+/** If an instance has ended, the reasons that might have passed by themselves would only push it off the card. */
+function selectReasons(blockers: readonly Reason[], unmet: readonly UnmetCondition[]): readonly Reason[] {
+  const hasEnded = unmet.some(({ lasting }) => lasting);
+  return blockers.filter((reason) =>
+    hasEnded ? isStrayCopy(reason) : unmet.length === 0 || !isWorkInProgress(reason),
+  );
 }
 
 /** Says why the step may take minutes, if its daemon will wait for a session or an operation. */
