@@ -223,6 +223,7 @@ function measureDirectly(
   member: SimulatedMember,
   facts: MemberFacts,
   testsLinks: boolean,
+  at: number,
 ): Partial<MemberFacts> {
   const describe = (revision: string) => {
     const build = requireBuild(world.state, revision);
@@ -242,7 +243,7 @@ function measureDirectly(
     process: facts.process &&
       running && {
         ...facts.process,
-        ageMs: world.state.now - member.daemon.startedAt,
+        ageMs: at - member.daemon.startedAt,
         exe: running.path,
         extensions: running.extensions,
       },
@@ -283,7 +284,7 @@ function startModelProbe(
       patterns: logPatterns,
     };
     const { facts } = parseMember({ memberMs: at, elapsedMs: 0, parts }, parsing);
-    return { ...facts, ...readCertificates(context), ...measureDirectly(world, measured, facts, testsLinks) };
+    return { ...facts, ...readCertificates(context), ...measureDirectly(world, measured, facts, testsLinks, at) };
   };
 }
 

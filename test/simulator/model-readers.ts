@@ -66,10 +66,11 @@ export function readMaintenanceFacts(world: World, member: SimulatedMember): Mai
   return {
     ...host,
     operations: ok(
-      operations.map(({ id, action, createdAt }) => ({
+      operations.map(({ id, action, createdAt, request }) => ({
         id,
         class: action === 'exec' ? 'websocket' : 'task',
         description: DESCRIPTIONS[action],
+        ...(request !== undefined && { instance: request.instance }),
         createdAt,
       })),
     ),

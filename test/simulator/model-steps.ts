@@ -12,7 +12,7 @@ import { beginStateChange, runInstanceStart, runOfflineMove } from '../../src/si
 import { createKeyPair } from '../../src/simulator/model/key-pair.ts';
 import { listRaftNodes, loadLocalDatabase } from '../../src/simulator/model/local-database.ts';
 import { removeMember } from '../../src/simulator/model/membership.ts';
-import { listRunningOperations } from '../../src/simulator/model/operations.ts';
+import { listMemberOperations, listRunningOperations } from '../../src/simulator/model/operations.ts';
 import { getBootId, requestReboot } from '../../src/simulator/model/reboot.ts';
 import { recoverFromQuorumLoss } from '../../src/simulator/model/recovery.ts';
 import { isEvacuated, listNodeRows } from '../../src/simulator/model/tables.ts';
@@ -37,6 +37,7 @@ import { setConfig } from '../../src/simulator/tools/cluster-api.ts';
 import { evaluateShell } from '../support/member/probe.ts';
 import { callTool, createContext, getUnitState } from './model-probe.ts';
 import { getInstanceId, isReady, readRemovalFacts, servesDatabase } from './model-readers.ts';
+import { getUptimeS } from './simulation.ts';
 import { addChange, buildRefreshSteps } from '../../src/simulator/model/snapd.ts';
 
 interface Call {
@@ -58,6 +59,8 @@ interface Step {
   run?(call: Call): Outcome | Promise<Outcome>;
   /** By default, a step is done once it has succeeded in this run. */
   isDone?(call: Call): boolean;
+  /** The values that a step without `run` adds to its result. */
+  report?(call: Call): readonly string[];
   /** Its work outlasts the call. */
   readonly isPolled?: true;
   readonly writesFiles?: true;
@@ -172,6 +175,17 @@ const getFingerprint = (call: Call): string =>
     .digest('hex');
 const NO_EFFECT: Step = { run: () => undefined };
 
+/** Mirrors `print_readiness_values`. */
+function reportReadiness({ world, member }: Call): readonly string[] {
+  if (!isReady(member)) return [];
+  const starts = listMemberOperations(world).filter(({ action }) => action === 'start' || action === 'restart');
+  const names = [...new Set(starts.flatMap(({ request }) => request?.instance ?? []))];
+  return [
+    `ready-at=${getUptimeS(world, member).toFixed(2)}`,
+    ...(names.length === 0 ? [] : [`requested=${names.join()}`]),
+  ];
+}
+
 const STEPS: Readonly<Record<string, Step>> = {
   'stop-not-ready': {
     writesFiles: true,
@@ -209,7 +223,7 @@ const STEPS: Readonly<Record<string, Step>> = {
       return args.kill === 'yes' ? killDaemon(world, member, 'KILL') : 'waiting reason=still-ending';
     },
   },
-  'await-ready': { isDone: ({ member }) => isReady(member) },
+  'await-ready': { isDone: ({ member }) => isReady(member), report: reportReadiness },
   'back-up': {
     writesFiles: true,
     run: (call) =>
@@ -341,7 +355,10 @@ const STEPS: Readonly<Record<string, Step>> = {
   'check-staged': NO_EFFECT,
   'prepare-upgrade': { run: ({ member }) => void (member.host.settings['store.access'] = 'offline') },
   'install-staged': { run: changeRevision },
-  'check-upgraded': { isDone: ({ member, args }) => member.daemon?.revision === args.revision },
+  'check-upgraded': {
+    isDone: ({ member, args }) => member.daemon?.revision === args.revision,
+    report: reportReadiness,
+  },
   'check-resources': { isDone: isOnline },
   'tidy-upgrade': { run: ({ member }) => void (member.host.settings['store.access'] = '') },
   'stage-certificate': {
@@ -392,9 +409,12 @@ async function runStep(command: string, call: Call): Promise<string> {
     const isUnderWay = step.isPolled && (step.run === undefined || disk.read(record) !== null);
     return isDone() ? 'done' : isUnderWay ? 'cannot-tell reason=not-ready' : 'not-done';
   }
-  if (isDone()) return 'already';
+  const withValues = (status: string): string => [status, ...(step.report?.(call) ?? [])].join(' ');
+  if (isDone()) return withValues('already');
   if (step.run === undefined)
-    return (await call.until(isDone, step.isPolled ? 10 : Number(args.wait))) ? 'done' : 'waiting reason=not-ready';
+    return (await call.until(isDone, step.isPolled ? 10 : Number(args.wait)))
+      ? withValues('done')
+      : 'waiting reason=not-ready';
   if (step.writesFiles && member.faults.freeBytes === 0) return 'failed reason=write';
   const outcome = (await step.run(call)) ?? 'done';
   if (outcome.startsWith('done')) disk.write(record, '');

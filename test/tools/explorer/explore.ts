@@ -2,9 +2,11 @@
 import { AdviceTruth } from './advice-truth.ts';
 import { createHosts, injectFault, repairNetwork } from './hosts.ts';
 import { Operator } from './operator.ts';
+import { playPlannedWork } from './planned-work.ts';
 import { startService } from './service.ts';
 import { type Action, formatStory, shortenStory, type Story } from './story.ts';
 import { Truth, Violation } from './truth.ts';
+import { Users } from './users.ts';
 
 export interface Exploration {
   /** The invariant that was violated, or null. */
@@ -20,11 +22,13 @@ export async function explore(story: Story): Promise<Exploration> {
   ];
   const log = (line: string): void => void transcript.push(line);
   const simulation = createHosts(story);
-  const truth = new Truth(simulation, log);
+  const users = new Users(simulation, story.seed, story.users, log);
+  const truth = new Truth(simulation, log, () => users.check());
   const service = startService(simulation, truth, story);
   const advice = new AdviceTruth(simulation, service, log);
   const operator = new Operator(simulation, service, truth, advice, log);
   const players: Record<Action['kind'], (action) => unknown> = {
+    'planned work': (work) => playPlannedWork({ simulation, service, truth, users, operator, log }, work),
     fault({ fault, members, waitS }) {
       log(`${fault}: ${members.join(' ')}, then ${waitS} s pass`);
       truth.noteFault();
@@ -60,14 +64,14 @@ export async function explore(story: Story): Promise<Exploration> {
     return {
       violation: advice.violations[0]?.invariant ?? null,
       transcript,
-      reached: [...operator.seen, `end: ${end}`],
+      reached: [...operator.seen, ...users.seen, `end: ${end}`],
     };
   } catch (error) {
     log(error instanceof Violation ? `VIOLATION ${error.message}` : error.stack);
     return {
       violation: error instanceof Violation ? error.invariant : 'exception',
       transcript,
-      reached: [...operator.seen],
+      reached: [...operator.seen, ...users.seen],
     };
   } finally {
     await service.close();

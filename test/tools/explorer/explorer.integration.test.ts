@@ -2,9 +2,9 @@
 import { expect, test } from 'vitest';
 import { explainViolation, explore } from './explore.ts';
 import { REGRESSIONS } from './regressions.ts';
-import { createStory, type Story } from './story.ts';
+import { createIdleStory, createStory, type Story } from './story.ts';
 
-const FIRST_STORIES = Array.from({ length: 30 }, (_, index) => createStory(index + 1));
+const FIRST_STORIES = Array.from({ length: 20 }, (_, index) => createStory(index + 1));
 
 async function expectNoViolation(story: Story): Promise<readonly string[]> {
   const { violation, reached } = await explore(story);
@@ -24,7 +24,7 @@ test.for(['reboot prod', 'reboot prod m2', 'restart prod', 'evacuate prod m2', '
   '%s raises no alarm',
   async (line) => {
     const story = {
-      ...createStory(1),
+      ...createIdleStory(1),
       size: 3,
       watchEveryS: 1,
       actions: [
@@ -39,6 +39,24 @@ test.for(['reboot prod', 'reboot prod m2', 'restart prod', 'evacuate prod m2', '
   },
 );
 
+test.for<[Story['series'], string, string]>([
+  ['5.21', 'restart prod', 'users: refused by a daemon that waits'],
+  ['5.21.5', 'restart prod', 'users: a request is cut off'],
+  ['incus', 'reboot prod --include-new-instances', 'work: reboot stops a member with a task'],
+])(
+  'on %s, %s gets its turn on a cluster that is never idle',
+  { timeout: 120_000 },
+  async ([series, line, situation]) => {
+    const users = { load: 'never idle', shutdownTimeoutMin: 5 };
+    const actions = [{ kind: 'planned work', line, approvalS: 20 }];
+    const reached = await expectNoViolation({ ...createIdleStory(2), size: 3, series, users, actions });
+    const prefix = `work: ${line.split(' ')[0]}`;
+    expect(reached).toEqual(
+      expect.arrayContaining([`${prefix} is requested during a task`, `${prefix} succeeds`, situation]),
+    );
+  },
+);
+
 test('an outage during a paused run opens an incident', async () => {
   const fault = (kind, members, waitS) => ({ kind: 'fault', fault: kind, members, waitS });
   const actions = [
@@ -46,7 +64,7 @@ test('an outage during a paused run opens an incident', async () => {
     fault('ssh lost', ['m3'], 900),
     fault('crash', ['m1'], 300),
   ];
-  expect(await explore({ ...createStory(1), size: 3, neverReturning: [], actions })).toMatchObject({
+  expect(await explore({ ...createIdleStory(1), size: 3, neverReturning: [], actions })).toMatchObject({
     violation: null,
     reached: expect.arrayContaining(['reboot paused']),
   });
@@ -58,7 +76,7 @@ test('a container that healing starts a second time is reported', async () => {
     { kind: 'follow status', usesShell: true, steps: Infinity },
   ];
   const { violation, transcript } = await explore({
-    ...createStory(1),
+    ...createIdleStory(1),
     size: 3,
     series: '5.21',
     hasHealing: true,

@@ -14,7 +14,7 @@ const withoutSsh = new WeakSet<SimulatedMember>();
 
 /** Each member has one instance on shared storage and one on its own disk. */
 export function createHosts({ seed, size, series, hasHealing, yieldsToOldLeader }: Story): Simulation {
-  const product = series === 'incus' ? { packaging: 'deb-incus' } : { series };
+  const product = { incus: { packaging: 'deb-incus' }, '5.21.5': { pair: 'fixed' } }[series] ?? { series };
   const simulation = simulate({ seed, size, ...product, timing: { stopShutdownMs: 540_000 } });
   for (const { instances, faults } of simulation.world.state.members) {
     instances[0].devices = { root: { type: 'disk', path: '/', pool: 'remote' } };

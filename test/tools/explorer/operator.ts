@@ -106,7 +106,7 @@ export class Operator {
   }
 
   /** Returns the codes of a refusal. */
-  async request(typed: string, steps: number): Promise<readonly string[]> {
+  async request(typed: string, steps: number, beforeApproval?: () => Promise<void>): Promise<readonly string[]> {
     const silent = this.#simulation.names.filter((name) => isSilent(this.#simulation.member(name)));
     const line = typed.replace('SILENT', silent.join(','));
     const cards = await this.#type(line);
@@ -126,15 +126,27 @@ export class Operator {
       'false statement',
       `a plan declares ${dead.join()} dead`,
     );
-    const stops = /stop (\d+) instance/.exec(plan.message.actions[0].label)?.[1];
-    const confirmation =
-      dead.length > 0 ? ` --confirm-dead ${dead.join()}` : stops === undefined ? '' : ` --confirm-stop ${stops}`;
+    const [, stops, orMore] = /stop (\d+) (or more )?instance/.exec(plan.message.actions[0].label) ?? [];
+    const confirmation = [
+      dead.length > 0 ? ` --confirm-dead ${dead.join()}` : Number(stops) > 0 ? ` --confirm-stop ${stops}` : '',
+      orMore === undefined ? '' : ' --confirm-new-instances',
+    ].join('');
     this.#truth.noteApproval(dead, { stopsInstances: stops !== undefined });
+    await beforeApproval?.();
     this.#card = { run: plan.data.run, state: '', text: '', requests: [] };
     const answers = await this.#type(`approve ${plan.data.run}${confirmation} --no-wait`, 'bob');
     if (this.#card.state === '') throw new Error(answers.map(readText).join('\n'));
     await this.#proceed(steps - 1);
     return [];
+  }
+
+  get card() {
+    return this.#card;
+  }
+
+  /** Waits until the run has ended or paused. */
+  awaitRun(): Promise<void> {
+    return this.#proceed(Infinity);
   }
 
   async abort(): Promise<void> {

@@ -993,4 +993,68 @@ export const REGRESSIONS: readonly Regression[] = [
       ],
     },
   },
+  {
+    name: 'the card names the instances that a stop has ended, although the member is not back yet',
+    reaches: ['work: restart pauses because a stop ends the instances'],
+    story: {
+      seed: 1155,
+      size: 3,
+      series: 'incus',
+      hasHealing: false,
+      watchEveryS: null,
+      yieldsToOldLeader: true,
+      neverReturning: [],
+      users: { load: 'light', shutdownTimeoutMin: 5 },
+      actions: [
+        {
+          kind: 'planned work',
+          line: 'restart prod',
+          approvalS: 20,
+          fault: { kind: 'a stop ends the instances', member: 'm3' },
+        },
+      ],
+    },
+  },
+  {
+    name: 'the card names the instance that has died, although the member is not back yet',
+    reaches: ['work: restart pauses because an instance dies'],
+    story: {
+      seed: 46,
+      size: 3,
+      series: '5.21',
+      hasHealing: false,
+      watchEveryS: null,
+      yieldsToOldLeader: false,
+      neverReturning: [],
+      users: { load: 'never idle', shutdownTimeoutMin: 5 },
+      actions: [
+        {
+          kind: 'planned work',
+          line: 'restart prod',
+          approvalS: 120,
+          fault: { kind: 'an instance dies', member: 'm2' },
+        },
+      ],
+    },
+  },
+  {
+    name: 'a restart succeeds while users stop, restart and delete instances',
+    reaches: [
+      'work: restart succeeds',
+      'work: restart names an instance as stopped',
+      'work: restart names an instance as restarted',
+      'work: restart names an instance as deleted',
+    ],
+    story: {
+      seed: 8,
+      size: 3,
+      series: '5.21',
+      hasHealing: false,
+      watchEveryS: null,
+      yieldsToOldLeader: false,
+      neverReturning: [],
+      users: { load: 'never idle', shutdownTimeoutMin: 5 },
+      actions: [{ kind: 'planned work', line: 'restart prod', approvalS: 20 }],
+    },
+  },
 ];

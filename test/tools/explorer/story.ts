@@ -19,8 +19,24 @@ const REQUESTS = [
   'unhold prod',
 ];
 
+export interface Workload {
+  /** On a cluster that is never idle, every member always has a running task. */
+  readonly load: 'light' | 'never idle';
+  /** `core.shutdown_timeout`. With 0, every daemon cuts operations off, as LXD does from 5.21.4 on. */
+  readonly shutdownTimeoutMin: number;
+}
+
+/** A rolling run that is approved after `approvalS`. The cluster must be healthy, so it can only be a story's first action. */
+export interface PlannedWork {
+  readonly kind: 'planned work';
+  readonly line: string;
+  readonly approvalS: number;
+  readonly fault?: { readonly kind: 'a stop ends the instances' | 'an instance dies'; readonly member: string };
+}
+
 /** A run that an action starts or continues goes on for `steps` steps before the next action. */
 export type Action =
+  | PlannedWork
   | { readonly kind: 'fault'; readonly fault: HostFault; readonly members: readonly string[]; readonly waitS: number }
   | { readonly kind: 'write'; readonly member: string }
   | { readonly kind: 'wait'; readonly waitS: number }
@@ -33,19 +49,21 @@ export interface Story {
   /** Seeds the simulator's own random choices, such as the winner of an election. */
   readonly seed: number;
   readonly size: number;
-  /** An LXD series from the snap, or Debian's Incus. */
-  readonly series: '5.0' | '5.21' | 'incus';
+  /** An LXD series from the snap, or Debian's Incus. `5.21` is 5.21.3. */
+  readonly series: '5.0' | '5.21' | '5.21.5' | 'incus';
   readonly hasHealing: boolean;
   /** Monitoring's interval, or null without monitoring, which makes a story several times faster. */
   readonly watchEveryS: number | null;
   readonly yieldsToOldLeader: boolean;
   /** The hosts that stay off if they are off when the faults end. */
   readonly neverReturning: readonly string[];
+  /** Without this, the cluster has no users. */
+  readonly users?: Workload;
   readonly actions: readonly Action[];
 }
 
 /** Returns a function that draws integers below its argument. */
-export function createRandom(seed: number): (below: number) => number {
+export function createRandom(seed: number | string): (below: number) => number {
   let draws = 0;
   return (below) => hash('sha256', `${seed}:${(draws += 1)}`, 'buffer').readUInt32LE() % below;
 }
@@ -53,8 +71,24 @@ export function createRandom(seed: number): (below: number) => number {
 /** A `mixed` story draws single actions. An `aftermath` starts with a lost quorum, and draws related actions together. */
 type Genre = 'mixed' | 'aftermath';
 
-/** Faults are correlated, as in a rack: most of them hit the same hosts. Each story uses only some kinds. */
+/** Adds users to the story of this seed, and in every second one, planned work before its first action. */
 export function createStory(seed: number): Story {
+  const story = createIdleStory(seed);
+  const random = createRandom(`workload ${seed}`);
+  const pick = <T>(values: readonly T[]): T => values[random(values.length)];
+  const users: Workload = { load: pick(['light', 'light', 'never idle']), shutdownTimeoutMin: pick([5, 5, 1, 0]) };
+  const restart = { kind: 'planned work', line: 'restart prod', approvalS: pick([0, 20, 120]) } as const;
+  const reboot = { ...restart, line: 'reboot prod --include-new-instances' };
+  const fault = {
+    kind: pick(['a stop ends the instances', 'an instance dies'] as const),
+    member: `m${1 + random(story.size)}`,
+  };
+  const work = random(2) === 0 ? [pick([restart, reboot, { ...restart, fault }])] : [];
+  return { ...story, users, actions: [...work, ...story.actions] };
+}
+
+/** Faults are correlated, as in a rack: most of them hit the same hosts. Each story uses only some kinds. */
+export function createIdleStory(seed: number): Story {
   const genre: Genre = seed % 3 === 0 ? 'aftermath' : 'mixed';
   const random = createRandom(seed);
   const pick = <T>(values: readonly T[]): T => values[random(values.length)];

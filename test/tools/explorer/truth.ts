@@ -5,6 +5,7 @@
 import type { StatusData } from '../../../src/json/data.ts';
 import type { MemberCall } from '../../../src/domain/plan/member-call.ts';
 import type { ExecOutcome } from '../../../src/ports/transport.ts';
+import { listRunningOperations } from '../../../src/simulator/model/operations.ts';
 import { findLeader, listGroups, replicateChanges } from '../../../src/simulator/model/raft.ts';
 import { listNodeRows } from '../../../src/simulator/model/tables.ts';
 import type { RaftLog, SimulatedMember } from '../../../src/simulator/model/types.ts';
@@ -83,10 +84,14 @@ export class Truth {
   readonly #takenDown = new Set<string>();
   /** For how many consecutive monitoring probes each member has been out. */
   readonly #outages = new Map<string, number>();
+  /** What the users were doing on the members that the newest run has stopped. */
+  readonly #stopSituations = new Set<string>();
+  readonly #checkUsers?: () => void;
 
-  constructor(simulation: Simulation, log: (line: string) => void) {
+  constructor(simulation: Simulation, log: (line: string) => void, checkUsers?: () => void) {
     this.#simulation = simulation;
     this.#log = log;
+    this.#checkUsers = checkUsers;
   }
 
   get #world() {
@@ -129,6 +134,7 @@ export class Truth {
   noteApproval(dead: readonly string[], { stopsInstances }): void {
     this.#plan = { dead, done: new Set() };
     this.#takenDown.clear();
+    this.#stopSituations.clear();
     this.#mayStopInstances = stopsInstances;
   }
 
@@ -144,6 +150,10 @@ export class Truth {
     if (['rewrite-raft', 'rescue-instances', 'remove-member'].includes(command))
       for (const name of dead) this.#givenUp.add(name);
     if (/^(?:stop-|start|reload|reboot)/.test(command)) this.#takenDown.add(member.name);
+    if (['reload', 'evacuate', 'reboot'].includes(command)) {
+      for (const { action } of listRunningOperations(this.#world, member))
+        this.#stopSituations.add(action === 'exec' ? 'stops a member with a session' : 'stops a member with a task');
+    }
     const hadCopy = ['reset-database', 'replace-raft-log'].includes(command) && this.#hasCopy();
     const outcome = await send();
     this.#log(`    ${command} on ${member.name}: ${outcome.stdout.toString().trim().split('status=')[1]}`);
@@ -158,6 +168,10 @@ export class Truth {
       );
     }
     return outcome;
+  }
+
+  listStopSituations(): readonly string[] {
+    return [...this.#stopSituations];
   }
 
   #hasCopy(): boolean {
@@ -223,8 +237,11 @@ export class Truth {
     );
     this.#duplicates = duplicates;
 
-    const stop = impacts.find(({ event }) => /^instances-stopped \w/.test(event));
+    const stop = impacts.find(
+      ({ member, event }) => /^instances-stopped \w/.test(event) && member.faults.stopEndsInstances !== true,
+    );
     demand(stop === undefined || this.#mayStopInstances, 'instance stopped unannounced', stop?.event);
+    this.#checkUsers?.();
     for (const member of state.members) this.#noteRecovery(member);
     for (const member of state.members) if (servesDatabase(this.#world, member)) this.#checkHistory(member);
   }
