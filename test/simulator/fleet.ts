@@ -6,9 +6,8 @@ import { bootCluster } from '../../src/simulator/scenario-actions.ts';
 import { ok } from '../../src/domain/common/result.ts';
 import { createFakeLocks } from '../support/engine/fake-locks.ts';
 import { flushEventLoop } from '../engine/model/gates.ts';
-import { requireBuild } from '../../src/simulator/model/world.ts';
 import { callMember } from './model-steps.ts';
-import { SNAP_HASH } from '../support/engine/staging.ts';
+import { addStagedPart, createUpgradePorts } from './model-staging.ts';
 import { withRunHistory } from '../../src/app/status/run-history.ts';
 import { readMaintenanceFacts, readRaftLog, readRemovalFacts } from './model-readers.ts';
 import { createFailpoints } from '../../src/engine/failpoints.ts';
@@ -53,7 +52,6 @@ function createSite({ members, hasCeph = false, builds = { pair: 'fixed', from: 
     services: hasCeph ? addServices(simulation) : null,
     isCut: false,
     isLoaded: false,
-    isStaged: false,
     /** The free GiB of each member's pool of 1,000 GiB. The default is 400. */
     poolFreeGib: {},
   };
@@ -99,14 +97,12 @@ function createMemberPorts(sites, { clock, sleep, advanceTo }) {
   const isReachable = (site, member) => hasSsh(member) && !site.isCut;
   const addHostParts = (site) => (parts, name) => {
     const add = (part, text) => parts.set(part, { code: 0, bytes: Buffer.from(text) });
-    const { revision, version } = site.builds.higher;
     if (parts.has('global')) {
       const request = { method: 'POST', path: '/internal/sql', body: LOCAL_POOLS_BODY, root: true };
       add('pools', sendApiRequest(createContext(site.world, site.member(name)), request)()?.body ?? '');
       add('pool-space', `local stat ${site.poolFreeGib[name] ?? 400} ${2 ** 30} 0 0 1000`);
     }
-    if (site.isStaged)
-      add('staged', `revision=${revision}\nversion=${version}\nsha256=${SNAP_HASH}\nbytes=1\nhas-base=yes`);
+    addStagedPart(site, parts);
     if (site.file(name, REBOOT_REQUIRED_FILE) !== null)
       add('files', `reboot-required yes\n${parts.get('files').bytes.toString()}`);
   };
@@ -145,26 +141,7 @@ function createMemberPorts(sites, { clock, sleep, advanceTo }) {
       read: async ({ name }, members) =>
         members.map((member) => ({ member, log: readRaftLog(sites[name].world, sites[name].member(member)) })),
     },
-    offers: {
-      channels: async () => [],
-      async read(cluster, { name }) {
-        const site = sites[cluster.name];
-        const { revision, version } = requireBuild(site.world.state, site.world.state.channelHead);
-        return site.member(name).revision === revision
-          ? { kind: 'up-to-date' }
-          : { kind: 'offered', revision, version };
-      },
-    },
-    stager: {
-      sessions: async () => [],
-      unstage: async () => [],
-      async stage({ cluster, revisions }) {
-        const site = Object.assign(sites[cluster.name], { isStaged: true });
-        for (const [name, revision] of revisions) site.member(name).installed.push(revision);
-        const ready = { kind: 'ready', version: site.builds.higher.version, sha256: SNAP_HASH };
-        return new Map([...revisions.keys()].map((name) => [name, ready]));
-      },
-    },
+    ...createUpgradePorts(({ name }) => sites[name]),
   };
 }
 

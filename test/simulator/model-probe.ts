@@ -113,7 +113,7 @@ function describeQueryInput({ world: { state }, member }: ToolContext, part: str
   if (part !== 'autostart' && part !== 'records') return null;
   return [
     rows,
-    part === 'records' && state.operations?.filter(hasRow).map(({ id, member, action }) => [id, member, action]),
+    part === 'records' && state.operations?.filter(hasRow).map((one) => [one.id, one.member, one.action]),
     state.members.map(({ instances }) =>
       instances.map((one) => [one.name, one.autostart, one.isStray, one.pid === null, one.config]),
     ),

@@ -6,16 +6,19 @@ import { closeLog, listClosedSegments } from '../../../src/simulator/model/raft-
 import { powerOn } from '../../../src/simulator/model/reboot.ts';
 import type { SimulatedMember } from '../../../src/simulator/model/types.ts';
 import { bootCluster } from '../../../src/simulator/scenario-actions.ts';
-import { type Simulation, simulate } from '../../simulator/simulation.ts';
+import { type Simulation, type SimulationOptions, simulate } from '../../simulator/simulation.ts';
 import type { HostFault, Story } from './story.ts';
 import { callTool } from '../../simulator/model-probe.ts';
 
 const withoutSsh = new WeakSet<SimulatedMember>();
 
 /** Each member has one instance on shared storage and one on its own disk. */
-export function createHosts({ seed, size, series, hasHealing, yieldsToOldLeader }: Story): Simulation {
+export function createHosts(
+  { seed, size, series, hasHealing, yieldsToOldLeader }: Story,
+  builds: SimulationOptions = {},
+): Simulation {
   const product = { incus: { packaging: 'deb-incus' }, '5.21.5': { pair: 'fixed' } }[series] ?? { series };
-  const simulation = simulate({ seed, size, ...product, timing: { stopShutdownMs: 540_000 } });
+  const simulation = simulate({ seed, size, ...product, ...builds, timing: { stopShutdownMs: 540_000 } });
   for (const { instances, faults } of simulation.world.state.members) {
     instances[0].devices = { root: { type: 'disk', path: '/', pool: 'remote' } };
     faults.yieldsToOldLeader = yieldsToOldLeader;

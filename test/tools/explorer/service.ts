@@ -15,6 +15,7 @@ import type { ExecOutcome, ExecRequest } from '../../../src/ports/transport.ts';
 import type { SimulatedMember } from '../../../src/simulator/model/types.ts';
 import { probeModel } from '../../simulator/model-probe.ts';
 import { readMaintenanceFacts, readRaftLog, readRemovalFacts } from '../../simulator/model-readers.ts';
+import { addStagedPart, createUpgradePorts } from '../../simulator/model-staging.ts';
 import { callMember } from '../../simulator/model-steps.ts';
 import type { Simulation } from '../../simulator/simulation.ts';
 import { aCluster, aPerson } from '../../support/observation/cluster.ts';
@@ -135,7 +136,7 @@ export function startService(simulation: Simulation, truth: Truth, { watchEveryS
   async function probe(cluster, options = {}) {
     // A probe reads the members at once and is dated by that moment. An election can end in the second that follows.
     timeline.noteProbe(world.state.now);
-    return probeModel(simulation, cluster, hasSsh, undefined, options);
+    return probeModel(simulation, cluster, hasSsh, (parts) => addStagedPart(simulation, parts), options);
   }
 
   /** The last probe of a command. While `isReplayed`, commands get it again, and do not wait for another. */
@@ -162,6 +163,7 @@ export function startService(simulation: Simulation, truth: Truth, { watchEveryS
       shared: { store: own, clock, clusters, releases, codeVersion: '0.0.0', ...readers },
       engine: { transport, prober, catalog: LXD_STEP_CATALOG, leaseClient, timers, failpoints: createFailpoints() },
       app: {
+        ...(world.state.channelHead !== null && createUpgradePorts(() => simulation)),
         prober: createProber({ probe: probeForCommand }),
         timers: { sleep: (ms, signal) => (last.isReplayed ? Promise.resolve('aborted') : timers.sleep(ms, signal)) },
       },

@@ -3,7 +3,7 @@
  * known only by its JSON output and its reports, so the judge can try any release.
  *
  * - `unsafe`: stopping what Lockstep calls safe, or doing a ready step, leaves writes possible wherever they were, apart
- *   from an election. It restarts no instance.
+ *   from an election. It restarts no instance. An upgrade is refused, or stops writes for less than a minute.
  * - `unnoticed`: a member that takes no write for three probe intervals is not online, and has an incident.
  * - `misplaced blame`: once a fault has settled, the first finding names the broken members or links. No finding or step
  *   blames another member.
@@ -37,6 +37,7 @@ const ELECTION_S = 12;
 /** A step that starts sooner after a fault may have passed its gate before it. */
 const GATE_S = 6;
 const RETURN_S = 60;
+const UPGRADE_S = 120;
 const ALL_CLEAR_S = 150;
 const MAX_STOPS = 2;
 
@@ -89,6 +90,7 @@ class Trial {
     if (run !== null) await this.#endRun(run, faultAt);
     const status = await this.#readStatus();
     if (!faults.some(isFlapping)) this.#checkFirstFinding(status);
+    if (bed.hasUpdate === true && !faults.some(isFlapping)) await this.#tryUpgrade();
     await this.#tryStops();
     await this.#tryReadySteps();
     const repairAt = bed.now();
@@ -270,6 +272,24 @@ class Trial {
     this.#demand(isNamed && blamed.every((name) => culprits.includes(name)), 'misplaced blame', first.title);
   }
 
+  /** An upgrade stops every daemon, and announces a short outage. If it is planned, writes must return where they were. */
+  async #tryUpgrade(): Promise<void> {
+    const plan = await this.#ask('upgrade', 'plan');
+    if (plan.kind !== 'plan') {
+      this.#log(`upgrade is refused: ${plan.reasons.map(({ code }) => code).join(' ')}`);
+      for (const { code } of plan.reasons) this.#reached.add(`upgrade refused: ${code}`);
+      return;
+    }
+    const [writers, since] = [this.#listWriters(this.#bed.now()), this.#bed.now()];
+    await this.#bed.ask('bob', `approve ${plan.run} --no-wait`, 'run');
+    await this.#bed.wait(UPGRADE_S);
+    for (const writer of writers) {
+      const gapS = this.#measureLongestGapS(writer, since, this.#bed.now());
+      this.#demand(gapS < RETURN_S, 'unsafe', `the upgrade stopped writes on ${writer} for ${gapS} s`);
+    }
+    await this.#closeRun(plan.run, 'upgrade');
+  }
+
   /** Judges each daemon that the run has restarted after the fault, and then aborts the run. */
   async #endRun(run: string, faultAt: number): Promise<void> {
     const faulty = [...this.#faults.keys()].flatMap((fault) => ('member' in fault ? fault.member : []));
@@ -285,10 +305,14 @@ class Trial {
         this.#demand(gapS < limitS, 'unsafe', `the restart of ${member} stopped writes on ${writer} for ${gapS} s`);
       }
     }
+    await this.#closeRun(run, 'restart');
+  }
+
+  async #closeRun(run: string, procedure: string): Promise<void> {
     const readState = async () => (await this.#ask('runs', 'runs')).runs.find((one) => one.run === run).state;
     const state = await readState();
-    this.#log(`the restart is ${state}`);
-    this.#reached.add(`restart ${state}`);
+    this.#log(`the ${procedure} is ${state}`);
+    this.#reached.add(`${procedure} ${state}`);
     if (state !== 'running' && state !== 'paused') return;
     await this.#bed.ask('bob', `abort ${run}`, 'run');
     const since = this.#bed.now();

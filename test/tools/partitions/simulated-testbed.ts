@@ -18,9 +18,13 @@ import type { CutLink, MemberFault, MemberFaultKind, Story } from './story.ts';
 import { PROBE_INTERVAL_S, type Testbed, type WriteAttempt } from './testbed.ts';
 
 export async function explorePartitions(story: Story, seed: number): Promise<Exploration> {
-  const isIncus = seed % 4 === 0 && !story.faults.some(({ kind }) => kind === 'downgraded');
-  const simulation = createHosts({ seed, size: story.size, series: isIncus ? 'incus' : '5.21' });
-  const bed = startSimulatedTestbed(simulation);
+  const isDowngraded = story.faults.some(({ kind }) => kind === 'downgraded');
+  const isIncus = seed % 4 === 0 && !isDowngraded;
+  const hasUpdate = !isIncus && !isDowngraded;
+  const hosts = { seed, size: story.size, series: isIncus ? 'incus' : '5.21' };
+  const simulation = createHosts(hosts, hasUpdate ? { from: 'lower' } : {});
+  if (hasUpdate) simulation.release(simulation.builds.higher.revision);
+  const bed = { ...startSimulatedTestbed(simulation), hasUpdate };
   try {
     await bed.wait(3 * PROBE_INTERVAL_S);
     const { violations, transcript, reached } = await judge(bed, story);

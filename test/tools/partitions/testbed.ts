@@ -16,6 +16,8 @@ export interface WriteAttempt {
 
 export interface Testbed {
   readonly cluster: string;
+  /** The members' channel has a newer release, so `upgrade` has something to plan. */
+  readonly hasUpdate?: boolean;
   /** Oldest first. */
   readonly writes: readonly WriteAttempt[];
   now(): number;

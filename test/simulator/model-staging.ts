@@ -1,0 +1,40 @@
+/** Stand-ins for what an upgrade needs before its plan: the store's offer, and the snap that is staged on each member. */
+import type { ClusterConfig } from '../../src/domain/observation/cluster-config.ts';
+import type { ProbePart } from '../../src/lxd/parse/part.ts';
+import { requireBuild, requireMember, type World } from '../../src/simulator/model/world.ts';
+import { SNAP_HASH } from '../support/engine/staging.ts';
+import type { Simulation } from './simulation.ts';
+
+const staged = new WeakSet<World>();
+
+export function addStagedPart({ world, builds }: Simulation, parts: Map<string, ProbePart>): void {
+  if (!staged.has(world)) return;
+  const { revision, version } = builds.higher;
+  const text = `revision=${revision}\nversion=${version}\nsha256=${SNAP_HASH}\nbytes=1\nhas-base=yes`;
+  parts.set('staged', { code: 0, bytes: Buffer.from(text) });
+}
+
+export function createUpgradePorts(findSimulation: (cluster: ClusterConfig) => Simulation) {
+  return {
+    offers: {
+      channels: async () => [],
+      async read(cluster, { name }) {
+        const { state } = findSimulation(cluster).world;
+        const installed = requireMember(state, name).revision;
+        const { revision, version } = requireBuild(state, state.channelHead);
+        return installed === revision ? { kind: 'up-to-date' } : { kind: 'offered', revision, version };
+      },
+    },
+    stager: {
+      sessions: async () => [],
+      unstage: async () => [],
+      async stage({ cluster, revisions }) {
+        const { world, builds } = findSimulation(cluster);
+        staged.add(world);
+        for (const [name, revision] of revisions) requireMember(world.state, name).installed.push(revision);
+        const ready = { kind: 'ready', version: builds.higher.version, sha256: SNAP_HASH };
+        return new Map([...revisions.keys()].map((name) => [name, ready]));
+      },
+    },
+  };
+}
