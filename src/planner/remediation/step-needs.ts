@@ -8,6 +8,7 @@ import type { Need, RemediationAction } from '../../domain/enums/remediation-act
 import type { FindingKind } from '../../domain/finding/finding-kinds.ts';
 import type { NeedResult } from '../../domain/finding/remediation-step.ts';
 import type { MemberFacts, SnapChange } from '../../domain/observation/observation.ts';
+import { isUnwritable } from '../../domain/policy/member-access.ts';
 import type { PlannerContext } from '../../procedures/shared/planner-context.ts';
 import { predictStop } from '../../domain/maintenance/predict-stop.ts';
 import { findAvoidableOutage, listStoppedMembers } from './stop-commands.ts';
@@ -177,6 +178,8 @@ function areOthersReady(context: PlannerContext, step: StepOutline): boolean {
   return context.members.every((one) => {
     if (isDeclaredDead(one)) return one.liveRow === null;
     if (step.members.includes(one.member) || one.liveRow?.state === 'evacuated') return true;
+    // A run also writes its lock on each member from which it fetches instances.
+    if (isUnwritable(one)) return false;
     return isReady(one) && !listChecks(context, one.member, 'failed').some((check) => CONNECTION_CHECKS.has(check));
   });
 }

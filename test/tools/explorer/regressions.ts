@@ -1057,4 +1057,23 @@ export const REGRESSIONS: readonly Regression[] = [
       actions: [{ kind: 'planned work', line: 'restart prod', approvalS: 20 }],
     },
   },
+  {
+    name: 'no restore is offered while the disk of another member is full',
+    reaches: ['disk-low', 'member-evacuated', 'restore succeeded'],
+    story: {
+      seed: 1177,
+      size: 3,
+      series: '5.0',
+      hasHealing: false,
+      watchEveryS: null,
+      yieldsToOldLeader: false,
+      neverReturning: [],
+      actions: [
+        { kind: 'fault', fault: 'power loss', members: ['m1'], waitS: 0 },
+        { kind: 'fault', fault: 'return', members: ['m1'], waitS: 90 },
+        { kind: 'request', line: 'evacuate prod m3', steps: 4 },
+        { kind: 'fault', fault: 'full disk', members: ['m1'], waitS: 90 },
+      ],
+    },
+  },
 ];
