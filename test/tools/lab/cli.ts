@@ -2,9 +2,12 @@
  * `npm run lab COMMAND` manages a real LXD cluster by hand. This file parses the commands and prints their output; the
  * logic is in lab.ts and scenarios.ts.
  */
+import { setTimeout as pause } from 'node:timers/promises';
 import { attachLab, fetchPair, Lab } from './lab.ts';
 import { isScenarioName, SCENARIO_NAMES } from './scenarios.ts';
 import { getDefaultKind, getDefaultSlot, type LabPackaging, type MemberKind } from './shell.ts';
+import { formatViolation } from './users-judge.ts';
+import { formatRequest, startUsers } from './users.ts';
 
 const HELP = `Run a real LXD cluster on this machine to try Lockstep. Requires root on Debian 12, and says which packages are missing.
 
@@ -19,6 +22,7 @@ const HELP = `Run a real LXD cluster on this machine to try Lockstep. Requires r
   npm run lab rev MEMBER|all REV     run snap refresh to a revision (omit REV to list them)
   npm run lab power-cycle MEMBER     power a member off and on
   npm run lab partition|heal MEMBER  disconnect a member from the network, or reconnect it
+  npm run lab users SECONDS [SEED]   let three users work on real members, print their requests, and check their instances
   npm run lab impact                 list events that affected instances or LXCFS
   npm run lab ssh-config             print a configuration for ssh -F
   npm run lab clusters-yaml          print the Lockstep configuration
@@ -59,6 +63,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   'power-cycle': (args) => onMember(args, (lab, member) => lab.powerCycle(member), 'was power-cycled'),
   partition: (args) => onMember(args, (lab, member) => lab.partition(member), 'is disconnected'),
   heal: (args) => onMember(args, (lab, member) => lab.heal(member), 'is connected again'),
+  users,
   impact,
   'ssh-config': async () => sshConfig(attach()),
   'clusters-yaml': async () => attach().clustersYaml.trimEnd(),
@@ -151,6 +156,27 @@ async function revision([target, wanted]: readonly string[]): Promise<string> {
   }
   await lab.refresh(members, wanted);
   return `${members.join(', ')}: refreshing to ${wanted}; see: npm run lab show`;
+}
+
+/** The users' instances are deleted at the end, unless one of them is not as it should be. */
+async function users([seconds = '', seed = '1']: readonly string[]): Promise<string> {
+  if (!/^[1-9]\d*$/.test(seconds) || !/^\d+$/.test(seed)) {
+    throw new UsageError('specify the duration in seconds, and optionally a number as the seed');
+  }
+  const workload = await startUsers(attach(), {
+    seed: Number(seed),
+    onRequest: (request) => console.log(formatRequest(request)),
+  });
+  await pause(Number(seconds) * 1000);
+  const violations = await workload.judge();
+  const failed = workload.requests.filter(({ error }) => error !== null);
+  const summary = `${failed.length} of ${workload.requests.length} requests failed`;
+  if (violations.length > 0) {
+    process.exitCode = 1;
+    return [summary, ...violations.map(formatViolation)].join('\n');
+  }
+  await workload.deleteInstances();
+  return `${summary}, and every instance was as its user left it`;
 }
 
 async function impact(): Promise<string> {

@@ -1,0 +1,23 @@
+import { expect, test } from 'vitest';
+import { judgeInstances, type Power } from './users-judge.ts';
+
+test.each<[string, Power[], string[], string[], string[]]>([
+  ['runs as it should', ['running'], ['m1'], ['m1'], []],
+  ['may be stopped after a failed request', ['running', 'stopped'], ['m1'], [], []],
+  ['is deleted', ['absent'], [], [], []],
+  ['has lost its record', ['stopped'], [], [], ['lost']],
+  ['was left stopped', ['running'], ['m1'], [], ['wrong-state']],
+  ['was started after its stop', ['stopped'], ['m1'], ['m1'], ['wrong-state']],
+  ['is back after its deletion', ['absent'], ['m1'], [], ['wrong-state']],
+  ['runs on another member than recorded', ['running'], ['m1'], ['m2'], ['runs-without-record']],
+  ['runs on two members', ['running'], ['m1'], ['m1', 'm2'], ['runs-twice', 'runs-without-record']],
+])('an instance that %s', (_, allowed, recordedOn, runningOn, kinds) => {
+  const records = recordedOn.map((member) => ({ name: 'web', member }));
+  const processes = runningOn.map((member) => ({ name: 'web', member, pid: 100 }));
+  expect(judgeInstances(new Map([['web', allowed]]), records, processes).map(({ kind }) => kind)).toEqual(kinds);
+});
+
+test('a record that no user has made is reported', () => {
+  const violations = judgeInstances(new Map(), [{ name: 'lxd-move-of-1', member: 'm1' }], []);
+  expect(violations).toMatchObject([{ kind: 'wrong-state', instance: 'lxd-move-of-1' }]);
+});

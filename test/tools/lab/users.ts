@@ -1,0 +1,316 @@
+/**
+ * A seeded workload of users on real members. Each user works on a few instances of their own, one request at a time and
+ * through any member, and leaves `exec` sessions open in the instances that ran before. A failed request is recorded and
+ * not repeated. The seed fixes each user's pauses, members and choices, but what a choice means depends on earlier results.
+ */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { createRandom } from '../matrix/cases.ts';
+import type { Machines } from './machines.ts';
+import {
+  findDisks,
+  findSecondCopies,
+  judgeInstances,
+  type Power,
+  readInstanceProcesses,
+  readInstanceRecords,
+  type Violation,
+} from './users-judge.ts';
+
+const USERS = ['ada', 'ben', 'cleo'];
+const MAX_INSTANCES_PER_USER = 2;
+const MIN_PAUSE_MS = 1000;
+const MAX_PAUSE_MS = 6000;
+const MIN_SESSION_S = 4;
+const MAX_SESSION_S = 15;
+const REQUEST_TIMEOUT_S = 90;
+const SAMPLE_INTERVAL_MS = 250;
+
+type Action = 'launch' | 'start' | 'stop' | 'restart' | 'snapshot' | 'move' | 'delete' | 'exec' | 'list' | 'cluster';
+
+/** What a user does next with an instance in this state. An action that is listed twice is twice as likely. */
+const CHOICES: Readonly<Record<Power, readonly Action[]>> = {
+  absent: ['launch'],
+  running: ['stop', 'stop', 'stop', 'restart', 'restart', 'snapshot', 'exec', 'delete'],
+  stopped: ['start', 'start', 'start', 'move', 'move', 'snapshot', 'exec', 'delete'],
+};
+
+/** The state after a successful request, and those that a failed one can leave besides the earlier state. */
+const EFFECTS: Readonly<Partial<Record<Action, { readonly done: Power; readonly failed: readonly Power[] }>>> = {
+  launch: { done: 'running', failed: ['running', 'stopped'] },
+  start: { done: 'running', failed: ['running'] },
+  stop: { done: 'stopped', failed: ['stopped'] },
+  restart: { done: 'running', failed: ['stopped'] },
+  delete: { done: 'absent', failed: ['stopped', 'absent'] },
+};
+
+/** These change nothing, so they must not excuse an instance that something else has stopped or started. */
+const REJECTED = /is switched off|already (?:stopped|running)|(?:isn't|is not) running/;
+
+export interface UsersOptions {
+  readonly seed: number;
+  /**
+   * `shell`, the default, runs the member's client on its Unix socket. `remote` connects over HTTPS with a client that is
+   * no part of the snap, as from a workstation.
+   */
+  readonly connection?: 'shell' | 'remote';
+  /**
+   * Users then start and restart no instance that a restore is going to move back. Incus 6.0 can move an instance that is
+   * just starting, and then leaves its process behind.
+   */
+  readonly sparesDisplaced?: boolean;
+  readonly onRequest?: (request: UserRequest) => void;
+}
+
+export interface UserRequest {
+  /** When it was sent, in milliseconds since the epoch. */
+  readonly at: number;
+  readonly durationMs: number;
+  readonly user: string;
+  readonly member: string;
+  readonly action: Action;
+  readonly command: string;
+  /** Null if the request succeeded. */
+  readonly error: string | null;
+}
+
+interface Tools {
+  readonly client: readonly string[];
+  readonly admin: string;
+}
+
+export async function startUsers(lab: Machines, options: UsersOptions): Promise<Users> {
+  if (lab.kind !== 'real') throw new Error('users need real members; start them with: npm run lab real');
+  const tools = await setUpTools(lab, options);
+  const running = readInstanceProcesses(lab).map(({ name }) => name);
+  const records = await readInstanceRecords(lab, tools.admin);
+  const existing = records.map(({ name }): [string, Power[]] => [
+    name,
+    [running.includes(name) ? 'running' : 'stopped'],
+  ]);
+  return new Users(lab, tools, new Map(existing), options);
+}
+
+async function setUpTools(lab: Machines, { connection }: UsersOptions): Promise<Tools> {
+  const packaging = readFileSync(join(lab.place.dir, 'packaging'), 'utf8').trim();
+  const isIncus = packaging.startsWith('incus') || packaging === 'zabbly';
+  const [client, admin] = isIncus ? ['incus', 'incus admin'] : ['lxc', 'lxd'];
+  if (connection !== 'remote') return { client: [client], admin };
+  const binary = ['snap', 'signed'].includes(packaging) ? '/snap/core22/current/usr/bin/lxc' : client;
+  const remote = ['env', 'LXD_CONF=/root/workstation', 'INCUS_CONF=/root/workstation', binary];
+  for (const { name } of lab.members) {
+    await lab.must(
+      name,
+      `set -e; [ ! -e /root/workstation ] || exit 0
+      token=$(${client} config trust add ${isIncus ? '' : '--name'} users-${name} | tail -n 1)
+      ${remote.join(' ')} remote add lab "$token" && ${remote.join(' ')} remote switch lab`,
+    );
+  }
+  return { client: remote, admin };
+}
+
+export class Users {
+  /** In the order in which they ended. */
+  readonly requests: UserRequest[] = [];
+  readonly #lab: Machines;
+  readonly #tools: Tools;
+  readonly #options: UsersOptions;
+  readonly #expectations: Map<string, readonly Power[]>;
+  /** The instances that ran before, which no user changes. */
+  readonly #shared: readonly string[];
+  readonly #owned: string[] = [];
+  readonly #secondCopies = new Map<string, Violation>();
+  readonly #lostDisks: Violation[] = [];
+  readonly #stopping = new AbortController();
+  readonly #work: Promise<unknown>;
+
+  constructor(lab: Machines, tools: Tools, existing: Map<string, readonly Power[]>, options: UsersOptions) {
+    this.#lab = lab;
+    this.#tools = tools;
+    this.#options = options;
+    this.#expectations = existing;
+    this.#shared = [...existing].filter(([, [power]]) => power === 'running').map(([name]) => name);
+    const sampler = setInterval(() => this.#sample(), SAMPLE_INTERVAL_MS);
+    this.#work = Promise.all(USERS.map((user) => this.#play(user))).finally(() => clearInterval(sampler));
+  }
+
+  /** Resolves when every request and session has ended. */
+  async stop(): Promise<void> {
+    this.#stopping.abort();
+    await this.#work;
+  }
+
+  /** Stops the users. The cluster must be online, and no member may be evacuated. */
+  async judge(): Promise<readonly Violation[]> {
+    await this.stop();
+    const records = await readInstanceRecords(this.#lab, this.#tools.admin);
+    const violations = judgeInstances(this.#expectations, records, readInstanceProcesses(this.#lab));
+    const withoutDisk = records.filter(({ name, member }) => !findDisks(this.#lab, name).includes(member));
+    return [
+      ...this.#secondCopies.values(),
+      ...this.#lostDisks,
+      ...withoutDisk.map(({ name }) => describeLostDisk(name)),
+      ...violations,
+    ];
+  }
+
+  async deleteInstances(): Promise<void> {
+    await this.stop();
+    const records = await readInstanceRecords(this.#lab, this.#tools.admin);
+    for (const { name, member } of records.filter((record) => this.#owned.includes(record.name))) {
+      await this.#lab.must(member, `${this.#tools.client.join(' ')} delete --force ${name}`);
+    }
+  }
+
+  /** The members are not read at the same instant, so both processes must still be there in a second reading. */
+  #sample(): void {
+    const first = readInstanceProcesses(this.#lab);
+    if (findSecondCopies(first).length === 0) return;
+    const lasting = readInstanceProcesses(this.#lab).filter(({ member, pid }) =>
+      first.some((process) => process.member === member && process.pid === pid),
+    );
+    for (const copy of findSecondCopies(lasting)) {
+      if (this.#secondCopies.has(copy.instance)) continue;
+      this.#secondCopies.set(copy.instance, { ...copy, detail: `${copy.detail} at ${new Date().toISOString()}` });
+    }
+  }
+
+  async #play(user: string): Promise<void> {
+    const random = createRandom(this.#options.seed * USERS.length + USERS.indexOf(user));
+    const slots = Array.from({ length: MAX_INSTANCES_PER_USER }, () => this.#reserveName(user));
+    const sessions: Promise<unknown>[] = [];
+    const { members } = this.#lab;
+    for (;;) {
+      // Every turn draws the same numbers, so that a failed request does not shift the later ones.
+      const pauseMs = MIN_PAUSE_MS + random(MAX_PAUSE_MS - MIN_PAUSE_MS);
+      const [slot, choice, detail] = [random(slots.length), random(1000), random(1000)];
+      const turn = { user, member: members[random(members.length)].name, instance: slots[slot] };
+      await pause(pauseMs, undefined, { signal: this.#stopping.signal }).catch(() => undefined);
+      if (this.#stopping.signal.aborted) break;
+
+      const power = await this.#findPower(turn);
+      if (power === null) continue;
+      const action = CHOICES[power][choice % CHOICES[power].length];
+      if (action === 'exec') sessions.push(this.#openSession(turn, detail));
+      else if (action === 'move') await this.#move(turn, detail);
+      else if (await this.#mayChange(turn, action)) await this.#change(turn, action);
+      if (this.#expectations.get(turn.instance).join() === 'absent') slots[slot] = this.#reserveName(user);
+    }
+    await Promise.all(sessions);
+  }
+
+  #reserveName(user: string): string {
+    let number = 1;
+    while (this.#expectations.has(`${user}-${number}`)) number += 1;
+    const name = `${user}-${number}`;
+    this.#expectations.set(name, ['absent']);
+    this.#owned.push(name);
+    return name;
+  }
+
+  /** After a failed request, the user looks at the instance. What they see guides them, but changes no expectation. */
+  async #findPower(turn: Turn): Promise<Power | null> {
+    const allowed = this.#expectations.get(turn.instance);
+    return allowed.length === 1 ? allowed[0] : ((await this.#look(turn))?.power ?? null);
+  }
+
+  async #look(turn: Turn): Promise<Sighting | null> {
+    const { error, stdout } = await this.#send(turn, 'list', ['-f', 'csv', '-c', 'nsL,volatile.evacuate.origin']);
+    if (error !== null) return null;
+    const row = stdout.split('\n').find((line) => line.startsWith(`${turn.instance},`));
+    const [, status, location, origin] = (row ?? ',ABSENT,,').split(',');
+    const power = (['running', 'stopped', 'absent'] as const).find((word) => word === status.toLowerCase());
+    return power === undefined ? null : { power, location, isDisplaced: origin !== '' };
+  }
+
+  async #mayChange(turn: Turn, action: Action): Promise<boolean> {
+    if (this.#options.sparesDisplaced !== true || !['start', 'restart'].includes(action)) return true;
+    return (await this.#look(turn))?.isDisplaced === false;
+  }
+
+  async #change(turn: Turn, action: Action): Promise<void> {
+    const { instance } = turn;
+    const args: Partial<Record<Action, readonly string[]>> = {
+      launch: ['busybox', instance],
+      stop: [instance, '--timeout', '10'],
+      restart: [instance, '--timeout', '10'],
+      delete: [instance, '--force'],
+    };
+    // A deletion would hide that the instance was already lost.
+    const isLost = action === 'delete' && findDisks(this.#lab, instance, { orMoving: true }).length === 0;
+    const { error } = await this.#send(turn, action, args[action] ?? [instance]);
+    if (isLost && error === null) this.#lostDisks.push(describeLostDisk(instance));
+    const effect = EFFECTS[action];
+    if (effect === undefined) return;
+    if (error === null) this.#expectations.set(instance, [effect.done]);
+    else if (action === 'launch' || !REJECTED.test(error)) {
+      this.#expectations.set(instance, [...new Set([...this.#expectations.get(instance), ...effect.failed])]);
+    }
+  }
+
+  /**
+   * The daemons do not lock an instance while they move it, and a second move can hang a restore or destroy the disk. So a user moves
+   * no instance that an evacuation or a restore is about to move.
+   */
+  async #move(turn: Turn, detail: number): Promise<void> {
+    const seen = await this.#look(turn);
+    if (seen?.power !== 'stopped' || seen.isDisplaced) return;
+    const { error, stdout } = await this.#send(turn, 'cluster', ['list', '-f', 'json']);
+    const listed: { server_name: string; status: string }[] = error === null ? JSON.parse(stdout) : [];
+    const online = listed.filter(({ status }) => status === 'Online').map((member) => member.server_name);
+    const targets = online.filter((name) => name !== seen.location);
+    if (!online.includes(seen.location) || targets.length === 0) return;
+    await this.#send(turn, 'move', [turn.instance, '--target', targets[detail % targets.length]]);
+  }
+
+  async #openSession(turn: Turn, detail: number): Promise<void> {
+    if (this.#shared.length === 0) return;
+    const seconds = MIN_SESSION_S + (detail % (MAX_SESSION_S - MIN_SESSION_S + 1));
+    const instance = this.#shared[Math.floor(detail / 100) % this.#shared.length];
+    await this.#send(turn, 'exec', [instance, '--', 'sleep', String(seconds)]);
+  }
+
+  async #send({ user, member }: Turn, action: Action, args: readonly string[]): Promise<Answer> {
+    const at = Date.now();
+    // The client of Incus has a subcommand for it.
+    const words =
+      action === 'snapshot' && this.#tools.admin !== 'lxd' ? [action, 'create', ...args] : [action, ...args];
+    const limit = ['timeout', '-k', '1', String(REQUEST_TIMEOUT_S)];
+    const { code, stdout, stderr } = await this.#lab.exec(member, [...limit, ...this.#tools.client, ...words]);
+    const message = /(?:Error|lab): .*/s.exec(stderr)?.[0] ?? `exit code ${code} ${stderr}`;
+    const error = code === 0 ? null : message.replaceAll(/\s+/g, ' ').trim();
+    const request = { at, durationMs: Date.now() - at, user, member, action, command: words.join(' '), error };
+    this.requests.push(request);
+    this.#options.onRequest?.(request);
+    return { error, stdout };
+  }
+}
+
+function describeLostDisk(instance: string): Violation {
+  return { kind: 'lost', instance, detail: 'has a record, but no files' };
+}
+
+interface Turn {
+  readonly user: string;
+  /** The member that gets the request. */
+  readonly member: string;
+  readonly instance: string;
+}
+
+interface Sighting {
+  readonly power: Power;
+  readonly location: string;
+  /** An evacuation has moved it, and a restore will move it back. */
+  readonly isDisplaced: boolean;
+}
+
+interface Answer {
+  readonly error: string | null;
+  readonly stdout: string;
+}
+
+export function formatRequest({ at, durationMs, user, member, command, error }: UserRequest): string {
+  const time = new Date(at).toISOString().slice(11, 21);
+  return `${time} ${user.padEnd(4)} ${member} ${command} (${(durationMs / 1000).toFixed(1)} s): ${error ?? 'ok'}`;
+}
