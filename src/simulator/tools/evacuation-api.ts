@@ -1,5 +1,5 @@
 /** The part of the simulated API that evacuates and restores a member, and reports on the instances that it moves. */
-import { beginStateChange, findInstance, runInstanceStart, runOfflineMove } from '../model/evacuation.ts';
+import { beginStateChange, findInstance, POWER_KEY, runInstanceStart, runOfflineMove } from '../model/evacuation.ts';
 import { listMemberOperations } from '../model/operations.ts';
 import type { MemberOperation, SimulatedMember } from '../model/types.ts';
 import type { World } from '../model/world.ts';
@@ -37,7 +37,7 @@ export function serveEvacuation(world: World, { method, path, body }: ApiCall): 
   }
   if (collection === 'operations' && second === 'wait') return awaitOperation(world, first);
   const target = world.state.members.find(({ name }) => name === url.searchParams.get('target'));
-  if (collection === 'instances' && first !== '') return serveInstance(world, first, method, target);
+  if (collection === 'instances' && first !== '') return serveInstance(world, first, { method, body }, target);
   return collection === undefined && target !== undefined && !isOnline(target)
     ? refuse(500, NO_EVENT_CONNECTION)
     : null;
@@ -96,7 +96,12 @@ function awaitOperation(world: World, id: string): ApiAnswer {
     : refuse(500, operation.error);
 }
 
-function serveInstance(world: World, name: string, method: string, target?: SimulatedMember): ApiAnswer {
+function serveInstance(
+  world: World,
+  name: string,
+  { method, body }: Omit<ApiCall, 'path'>,
+  target?: SimulatedMember,
+): ApiAnswer {
   const found = findInstance(world, name);
   if (found === null) return refuse(404, 'Instance not found');
   const { member, instance } = found;
@@ -104,6 +109,11 @@ function serveInstance(world: World, name: string, method: string, target?: Simu
     return { kind: 'metadata', metadata: describeOperation(runOfflineMove(world, found, target)) };
   }
   if (!isOnline(member)) return refuse(500, NO_EVENT_CONNECTION);
+  // The member program patches only this key.
+  if (method === 'PATCH') {
+    instance.config = { ...instance.config, [POWER_KEY]: body.includes('RUNNING') ? 'RUNNING' : 'STOPPED' };
+    return { kind: 'metadata', metadata: {} };
+  }
   if (method === 'PUT') {
     return { kind: 'metadata', metadata: describeOperation(runInstanceStart(world, member, instance)) };
   }
