@@ -200,6 +200,18 @@ const READERS: [string, string, Record<string, unknown>, string][] = [
     `${ID} No space`,
   ],
   [
+    'lib/concurrent-work.sh',
+    'list_instance_operations && echo "$instance_operations"',
+    { operations: sync(new Map([['running', [{ ...OPERATION, description: 'Starting instance' }]]])) },
+    ID,
+  ],
+  [
+    'lib/concurrent-work.sh',
+    'instance_key=web1 instance_path=/web1 instance_query=; read_instance_status && is_instance_ephemeral && print_instance_start',
+    { web1: sync({ status_code: 103, ephemeral: true, last_used_at: '2027-01-04T15:00:00Z' }) },
+    'web1@2027-01-04T15:00:00Z',
+  ],
+  [
     'lib/loaded-certificate.sh',
     'read_loaded_fingerprint && echo $loaded_fingerprint',
     { '1.0': sync(SERVER) },

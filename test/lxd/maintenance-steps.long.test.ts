@@ -14,6 +14,7 @@ import { buildCheckCall, buildStepCall } from '../../src/lxd/compile.ts';
 import { buildCallScript } from '../../src/lxd/program.ts';
 import { buildLayout } from '../../src/simulator/host/layout.ts';
 import { spawnScript } from '../../src/simulator/host/run-script.ts';
+import { POWER_KEY } from '../../src/simulator/model/evacuation.ts';
 import { requireMember } from '../../src/simulator/model/world.ts';
 import { runSimulator } from '../../src/simulator/run.ts';
 import { RUN } from '../support/member/step-members.ts';
@@ -82,7 +83,7 @@ describe.skipIf(process.platform !== 'linux')('on a simulated member', () => {
     expect(await cluster.finish('m3', RESTORE)).toBe('done');
     expect(cluster.running('m3')).toEqual(['db3', 'web3']);
     expect(await cluster.finish('m3', { kind: 'settle', run: RUN, settleS: 1 })).toBe('done');
-    m3.instances[0].pid = null;
+    Object.assign(m3.instances[0], { pid: null, config: { ...m3.instances[0].config, [POWER_KEY]: 'RUNNING' } });
     expect(await cluster.finish('m3', { kind: 'settle', run: RUN, settleS: 1 })).toBe(
       'failed reason=not-running stopped=db3',
     );
@@ -93,12 +94,12 @@ describe.skipIf(process.platform !== 'linux')('on a simulated member', () => {
     const failure = 'error=Failed~migrating~instance~"db2"~in~project~"default":~no~space~left~on~device stopped=db2';
     expect(await cluster.finish('m2', EVACUATE)).toBe(`failed reason=evacuate-failed ${failure}`);
     expect(await cluster.check('m2', EVACUATE)).toBe(`failed reason=evacuate-failed ${failure}`);
-    expect(await cluster.finish('m2', EVACUATE)).toBe('done');
+    expect(await cluster.finish('m2', EVACUATE)).toBe('done started=db2');
     expect(cluster.running('m3')).toEqual(['db2', 'db3', 'web3']);
 
     cluster.member('m3').instances.at(-1).failedMoves = 1;
     expect(await cluster.finish('m2', RESTORE)).toBe(`failed reason=restore-failed ${failure}`);
-    expect(await cluster.finish('m2', RESTORE)).toBe('done');
+    expect(await cluster.finish('m2', RESTORE)).toBe('done started=db2');
     expect(cluster.running('m2')).toEqual(['db2', 'web2']);
   });
 

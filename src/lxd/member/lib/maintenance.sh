@@ -10,6 +10,7 @@
 
 MAINTENANCE_DIR="$LOCKSTEP_DIR/maintenance"
 POLL_WAIT_SECONDS=10
+STATUS_WAIT_SECONDS=5
 
 # still_pending [key=value...]: ends a step or its check while the awaited condition does not hold yet.
 still_pending() {
@@ -34,6 +35,26 @@ call_lxd_api() {
   lxd_error=$(select_json_in "$lxd_response" error)
   case $lxd_error:$3 in :/1.0/operations/*/wait*) lxd_error=$(select_json_in "$lxd_response" metadata/err) ;; esac
   [ -z "$lxd_error" ]
+}
+
+# run_lxd_operation METHOD PATH BODY: sends a request and waits for its operation. It succeeds if LXD has already
+# forgotten the operation, because the caller checks the effect. $is_confirmed says whether LXD reported the success.
+run_lxd_operation() {
+  is_confirmed=no
+  call_lxd_api 60 "$@" || return 1
+  operation_id=$(select_json_in "$lxd_response" metadata/id | grep -xE '[0-9a-f-]{36}')
+  [ -n "$operation_id" ] || { lxd_error='LXD did not start an operation'; return 1; }
+  missed_answers=0
+  while [ "$missed_answers" -lt 3 ]; do
+    call_lxd_api 30 GET "/1.0/operations/$operation_id/wait?timeout=-1"
+    case $?:$lxd_error in
+      0:*) is_confirmed=yes; return 0 ;;
+      '1:Operation not found' | '1:not found' | '1:Not Found') lxd_error=; return 0 ;;
+      1:*) return 1 ;;
+    esac
+    if is_ready; then missed_answers=0; else missed_answers=$((missed_answers + 1)); fi
+  done
+  return 1
 }
 
 # percent_encode_hex HEX: sets $percent_encoded to the bytes in URL encoding.
@@ -88,15 +109,32 @@ select_instance() {
   instance_query="?project=$percent_encoded"
 }
 
-# Sets $instance_status to `running` or `stopped` for the selected instance, as reported by the member that has it. A
-# frozen instance counts as running. Fails if the status is unknown.
+# Sets $instance_status to `running` or `stopped` for the selected instance, as reported by the member that has it, or to
+# `gone` if it has been deleted or moved since it was listed. A frozen instance counts as running. A start or a stop in
+# progress is awaited. Fails if the status is unknown.
 read_instance_status() {
-  call_lxd_api 15 GET "$instance_path$instance_query" || return 1
-  case $(select_json_in "$lxd_response" metadata/status_code) in
-    102) instance_status=stopped ;;
-    103 | 110 | 113) instance_status=running ;;
-    *) lxd_error="the status of $instance_label is unknown"; return 1 ;;
-  esac
+  status_deadline=$(($(date +%s) + STATUS_WAIT_SECONDS))
+  while :; do
+    if call_lxd_api 15 GET "$instance_path$instance_query"; then
+      case $(select_json_in "$lxd_response" metadata/status_code) in
+        102) instance_status=stopped; return 0 ;;
+        103 | 110 | 113) instance_status=running; return 0 ;;
+      esac
+      lxd_error="the status of $instance_label is unknown"
+    else
+      case $lxd_error in *[Nn]ot\ [Ff]ound*) ;; *) return 1 ;; esac
+      current_power=$(print_current_power) || return 1
+      [ -n "$current_power" ] || { instance_status=gone lxd_error=''; return 0; }
+    fi
+    [ "$(date +%s)" -lt "$status_deadline" ] || return 1
+    sleep 0.3
+  done
+}
+
+# Prints the POWER that the selected instance has now, or nothing if it is no longer listed. Call it in a subshell.
+print_current_power() {
+  list_instance_entries || return 1
+  printf '%s\n' "$instance_entries" | awk -F : -v key="$instance_key" '$3 ":" $4 == key { print $2 }'
 }
 
 # Sets $running_here to the labels of the instances that run on this member, each preceded by a comma.
@@ -106,14 +144,15 @@ list_running_here() {
   for instance_entry in $instance_entries; do
     case $instance_entry in here:*) select_instance "$instance_entry" ;; *) continue ;; esac
     read_instance_status || return 1
-    [ "$instance_status" = stopped ] || running_here="$running_here,$instance_label"
+    [ "$instance_status" != running ] || running_here="$running_here,$instance_label"
   done
 }
 
 # list_stopped_instances FILE PLACES: sets $stopped_entries and $stopped_labels to the instances that are stopped
-# although their keys are in FILE. Only those whose place is among the words in PLACES count.
+# although their keys are in FILE and LXD has recorded that they should run. Sets $changed_labels to those that it has
+# recorded as stopped, as it does after a user's stop. Only those whose place is among the words in PLACES count.
 list_stopped_instances() {
-  stopped_entries='' stopped_labels=''
+  stopped_entries='' stopped_labels='' changed_labels=''
   expected_keys=" $(first_line "$1") "
   list_instance_entries || return 1
   for instance_entry in $instance_entries; do
@@ -121,8 +160,13 @@ list_stopped_instances() {
     case " $2 " in *" $instance_place "*) ;; *) continue ;; esac
     case $expected_keys in *" $instance_key "*) ;; *) continue ;; esac
     read_instance_status || return 1
-    [ "$instance_status" = running ] ||
-      stopped_entries="$stopped_entries $instance_entry" stopped_labels="$stopped_labels,$instance_label"
+    [ "$instance_status" = stopped ] || continue
+    # LXD records a stop before the status changes, so the record must be read after the status.
+    current_power=$(print_current_power) || return 1
+    case $current_power in
+      on | moving) stopped_entries="$stopped_entries $instance_entry" stopped_labels="$stopped_labels,$instance_label" ;;
+      off) changed_labels="$changed_labels,$instance_label" ;;
+    esac
   done
 }
 

@@ -5,13 +5,21 @@
 #   ACTION.run        the run that requested it last
 #   ACTION.instances  the instances that must run afterward, collected over all attempts of that run
 #   ACTION.stuck      the run whose request failed although the member's state changed
+#   ACTION.unclear    the run whose request may have stopped instances without a record of which ones
 #   ACTION.result     the status and the values of the last attempt
-. lib/maintenance.sh
+#
+# If a user's work makes the request fail, it is sent again, at most $MAX_STATE_REQUESTS times in all. The result then has
+# `requests` and the last `conflict`. `changed` names the instances that users have stopped or moved meanwhile,
+# and `started`, `stopped-again`, `late` and `deleted` those that the step itself has started, stopped or deleted.
+. lib/concurrent-work.sh
+
+MAX_STATE_REQUESTS=5
 
 select_state_files() {
   state_run_file="$MAINTENANCE_DIR/$state_action.run"
   state_instances_file="$MAINTENANCE_DIR/$state_action.instances"
   state_stuck_file="$MAINTENANCE_DIR/$state_action.stuck"
+  state_unclear_file="$MAINTENANCE_DIR/$state_action.unclear"
   state_result_file="$MAINTENANCE_DIR/$state_action.result"
 }
 
@@ -59,15 +67,20 @@ report_state_change() {
 
 # save_state_result STATUS [key=value...]: ends the background process.
 save_state_result() {
+  [ "$request_count" -le 1 ] || set -- "$@" "requests=$request_count" "conflict=$last_conflict"
+  [ -z "$started_labels" ] || set -- "$@" "$(print_label_value started "$started_labels")"
+  [ -z "$stopped_again_labels" ] || set -- "$@" "$(print_label_value stopped-again "$stopped_again_labels")"
+  [ -z "$late_labels" ] || set -- "$@" "$(print_label_value late "$late_labels")"
+  [ -z "$deleted_labels" ] || set -- "$@" "$(print_label_value deleted "$deleted_labels")"
   printf '%s\n' "$*" >"$state_result_file.new" && mv -f "$state_result_file.new" "$state_result_file"
   exit
 }
 
-# fail_state_change REASON: saves a failure with LXD's error, and names the instances that it has left stopped.
+# fail_state_change REASON: saves a failure with LXD's error, and names the instances that no longer run.
 fail_state_change() {
   set -- "reason=$1" ${lxd_error:+"$(print_error_values "$lxd_error")"}
-  if list_stopped_instances "$state_instances_file" 'here away other' && [ -n "$stopped_labels" ]; then
-    set -- "$@" "$(print_label_value stopped "$stopped_labels")"
+  if list_stopped_instances "$state_instances_file" 'here away other' && [ -n "$stopped_labels$changed_labels" ]; then
+    set -- "$@" "$(print_label_value stopped "$stopped_labels$changed_labels")"
   fi
   save_state_result failed "$@"
 }
@@ -82,25 +95,77 @@ read_state_operations() {
 }
 
 change_member_state() {
-  # LXD before 5.21.4 would start a restore during an evacuation.
-  read_state_operations || fail_state_change no-answer
-  [ -z "$state_operations" ] || save_state_result failed reason=maintenance-running
-  collect_expected_instances || fail_state_change no-answer
-  case $state_action:$is_evacuated in
-    evacuate:no | restore:yes)
-      rm -f "$state_stuck_file"
-      percent_encode_hex "$own_name_hex"
-      run_lxd_operation POST "/1.0/cluster/members/$percent_encoded/state" \
-        "{\"action\":\"$state_action\"${state_mode:+,\"mode\":\"$state_mode\"}}" || fail_request
-      ;;
-  esac
+  request_count=0 is_moved=no started_labels='' stopped_again_labels='' late_labels='' deleted_labels=''
+  if [ "$(first_line "$state_unclear_file")" = "$run_id" ]; then was_unclear=yes; else was_unclear=no; fi
+  while :; do
+    # LXD before 5.21.4 would start a restore during an evacuation.
+    read_state_operations || fail_state_change no-answer
+    [ -z "$state_operations" ] || save_state_result failed reason=maintenance-running
+    collect_expected_instances || fail_state_change no-answer
+    case $state_action:$is_evacuated in evacuate:no | restore:yes) ;; *) break ;; esac
+    request_state_change && break
+    prepare_next_request
+  done
   read_own_member || fail_state_change no-answer
   if [ "$state_action" = evacuate ]; then judge_evacuation; else judge_restore; fi
 }
 
+# Sets $request_error and $events. When it returns, the operations that overlapped with the request have ended too.
+request_state_change() {
+  rm -f "$state_stuck_file"
+  list_move_copies || fail_state_change no-answer
+  copies_before=$move_copies
+  echo "$run_id" >"$state_unclear_file" && start_event_recording || save_state_result failed reason=write
+  await_instance_operations
+  request_count=$((request_count + 1))
+  percent_encode_hex "$own_name_hex"
+  run_lxd_operation POST "/1.0/cluster/members/$percent_encoded/state" \
+    "{\"action\":\"$state_action\"${state_mode:+,\"mode\":\"$state_mode\"}}"
+  state_request_status=$? request_error=$lxd_error is_moved=$is_confirmed
+  await_instance_operations
+  end_event_recording
+  if ! { find_stray_instances && uphold_user_stops; }; then
+    [ "$state_request_status" = 0 ] || fail_request
+    fail_state_change no-answer
+  fi
+  if [ "$state_request_status" = 0 ]; then mark_stops_clear; else account_for_stops; fi
+  [ -z "$stray_labels" ] || save_state_result failed reason=may-run-elsewhere "$(print_label_value stopped "$stray_labels")"
+  lxd_error=
+  return "$state_request_status"
+}
+
+# Without events, an instance that the failed request has left stopped could pass for one that a user has stopped.
+account_for_stops() {
+  record_left_stopped || fail_request
+  case $events in
+    *' begin '*) ;;
+    *) list_stopped_instances "$state_instances_file" 'here away' && [ -z "$changed_labels" ] || fail_request ;;
+  esac
+  mark_stops_clear
+}
+
+mark_stops_clear() { [ "$was_unclear" = yes ] || rm -f "$state_unclear_file"; }
+
+# Ends with a failure, unless users explain the failed request and the member is in its earlier state again.
+prepare_next_request() {
+  state_before=$is_evacuated
+  list_move_copies || fail_request
+  for copy_entry in $move_copies; do
+    case $copies_before in *"${copy_entry##*:}"*) continue ;; esac
+    delete_needless_copy "$copy_entry" || { lxd_error=$request_error; fail_state_change copy-left; }
+    deleted_labels="$deleted_labels,${copy_entry##*:}"
+  done
+  # The request itself deletes an ephemeral instance, and then misses it.
+  is_user_conflict && [ "$has_ephemeral" = no ] && [ "$request_count" -lt "$MAX_STATE_REQUESTS" ] || fail_request
+  read_own_member && [ "$is_evacuated" = "$state_before" ] || fail_request
+  last_conflict=$(print_error_values "$request_error")
+  last_conflict=${last_conflict%% *}
+  last_conflict=${last_conflict#error=}
+}
+
 # From LXD 6.9 on, a member stays evacuated after a failure, and LXD rejects a second evacuation.
 fail_request() {
-  request_error=$lxd_error failure_reason=$state_action-failed
+  failure_reason=$state_action-failed
   if [ "$state_action" = evacuate ] && read_own_member && [ "$is_evacuated" = yes ]; then
     failure_reason=evacuate-stuck
     echo "$run_id" >"$state_stuck_file"
@@ -109,64 +174,73 @@ fail_request() {
   fail_state_change "$failure_reason"
 }
 
-# Adds the instances that must run afterward to the run's list, and sets $running_before to those that run now.
+# Adds the instances that must run afterward to the run's list, and describes the present in $running_before,
+# $places_before, $starts_before and $has_ephemeral.
 collect_expected_instances() {
-  expected_keys=$(first_line "$state_instances_file") running_before=' '
+  expected_keys=$(first_line "$state_instances_file")
+  running_before=' ' places_before=' ' starts_before=' ' has_ephemeral=no
   list_instance_entries || return 1
   for instance_entry in $instance_entries; do
     select_instance "$instance_entry"
     case $state_action:$instance_place in *:here | restore:away) ;; *) continue ;; esac
     read_instance_status || return 1
-    [ "$instance_status" = stopped ] || running_before="$running_before$instance_key "
+    [ "$instance_status" != gone ] || continue
+    places_before="$places_before$instance_key@$instance_place " starts_before="$starts_before$(print_instance_start) "
+    if [ "$instance_status" = running ]; then
+      running_before="$running_before$instance_key "
+      if is_instance_ephemeral; then has_ephemeral=yes; fi
+    fi
+    case $instance_label in *lxd-move-of-*) continue ;; esac
     case $instance_status:$instance_place:$instance_power:$state_action:$is_evacuated in
       # Running, left stopped by a failed move, or stopped by the evacuation until now.
-      running:* | *:here:moving:* | *:here:on:restore:yes) expected_keys="$expected_keys $instance_key" ;;
+      running:* | *:moving:* | *:here:on:restore:yes) expected_keys="$expected_keys $instance_key" ;;
     esac
   done
   printf '%s\n' "$expected_keys" >"$state_instances_file"
 }
 
-# run_lxd_operation METHOD PATH BODY: sends a request and waits for its operation. It succeeds if LXD has already
-# forgotten the operation, because the caller checks the effect.
-run_lxd_operation() {
-  call_lxd_api 60 "$@" || return 1
-  operation_id=$(select_json_in "$lxd_response" metadata/id | grep -xE '[0-9a-f-]{36}')
-  [ -n "$operation_id" ] || { lxd_error='LXD did not start an operation'; return 1; }
-  missed_answers=0
-  while [ "$missed_answers" -lt 3 ]; do
-    call_lxd_api 30 GET "/1.0/operations/$operation_id/wait?timeout=-1"
-    case $?:$lxd_error in
-      0:* | '1:Operation not found' | '1:not found' | '1:Not Found') lxd_error=; return 0 ;;
-      1:*) return 1 ;;
-    esac
-    if is_ready; then missed_answers=0; else missed_answers=$((missed_answers + 1)); fi
-  done
-  return 1
+# LXD records an instance whose start has failed as stopped, and the next attempt would take that for a user's stop.
+fail_instance_start() {
+  record_power RUNNING
+  lxd_error=$request_error
+  fail_state_change not-running
 }
 
 # require_instances_running PLACES: fails unless the expected instances in these places run. LXD starts only instances
 # that ran when its operation began, so those that an earlier attempt left stopped are started here.
 require_instances_running() {
   list_stopped_instances "$state_instances_file" "$1" || fail_state_change no-answer
-  [ -n "$stopped_entries" ] || return 0
+  [ -n "$stopped_entries" ] || [ "$was_unclear" = yes ] || return 0
   for stopped_entry in $stopped_entries; do
     select_instance "$stopped_entry"
     case $running_before in *" $instance_key "*) continue ;; esac
-    run_lxd_operation PUT "$instance_path/state$instance_query" '{"action":"start"}' || fail_state_change not-running
+    # A user may have started and stopped it while the earlier ones were starting.
+    current_power=$(print_current_power) || fail_state_change no-answer
+    case $current_power in '' | off) continue ;; esac
+    run_lxd_operation PUT "$instance_path/state$instance_query" '{"action":"start"}' &&
+      started_labels="$started_labels,$instance_label" && continue
+    request_error=$lxd_error events='' places_before=''
+    is_user_conflict || fail_instance_start
+    await_instance_operations
   done
   list_stopped_instances "$state_instances_file" "$1" || fail_state_change no-answer
+  # Those that an earlier attempt or a user may have stopped are neither started nor accepted.
+  [ "$was_unclear" = no ] || stopped_labels=$stopped_labels$changed_labels
   [ -z "$stopped_labels" ] || save_state_result failed reason=not-running "$(print_label_value stopped "$stopped_labels")"
 }
 
 # An instance that cannot be moved stays on this member, stopped. After a failed request, it may be one that should have moved.
 judge_evacuation() {
   [ "$is_evacuated" = yes ] || fail_state_change evacuate-failed
-  list_running_here || fail_state_change no-answer
+  stop_late_instances && list_running_here || fail_state_change no-answer
   [ -z "$running_here" ] || save_state_result failed reason=still-running "$(print_label_value running "$running_here")"
   require_instances_running 'away other'
+  changed_elsewhere=$changed_labels
   list_stopped_instances "$state_instances_file" here || fail_state_change no-answer
   [ -z "$stopped_labels" ] || [ "$(first_line "$state_stuck_file")" != "$run_id" ] || fail_state_change evacuate-stuck
-  save_state_result 'done' ${stopped_labels:+"$(print_label_value stopped "$stopped_labels")"}
+  changed_labels=$changed_labels$changed_elsewhere
+  save_state_result 'done' ${stopped_labels:+"$(print_label_value stopped "$stopped_labels")"} \
+    ${changed_labels:+"$(print_label_value changed "$changed_labels")"}
 }
 
 judge_restore() {
@@ -176,7 +250,10 @@ judge_restore() {
   for instance_entry in $instance_entries; do
     case $instance_entry in away:*) away_labels="$away_labels,${instance_entry##*:}" ;; esac
   done
-  [ -z "$away_labels" ] || save_state_result failed reason=still-away "$(print_label_value away "$away_labels")"
+  # If LXD has confirmed that it moved them all, a user has since moved one that still had the mark of its origin.
+  [ -z "$away_labels" ] || [ "$is_moved" = yes ] ||
+    save_state_result failed reason=still-away "$(print_label_value away "$away_labels")"
   require_instances_running here
-  save_state_result 'done'
+  changed_labels=$changed_labels$away_labels
+  save_state_result 'done' ${changed_labels:+"$(print_label_value changed "$changed_labels")"}
 }

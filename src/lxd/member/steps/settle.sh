@@ -1,5 +1,5 @@
-# Waits until the given time has passed since this run restored the member, and checks that its instances still run. If
-# LXD restarts in the meantime, the time starts again.
+# Waits until the given time has passed since this run restored the member, and checks that its instances still run,
+# except those that LXD has recorded as stopped. If LXD restarts in the meantime, the time starts again.
 . lib/member-state.sh
 
 define_settle() {
@@ -28,7 +28,7 @@ run_settle() {
   is_own_state_change || finish_done
   list_stopped_instances "$state_instances_file" here || still_pending reason=no-answer
   [ -z "$stopped_labels" ] || failed reason=not-running "$(print_label_value stopped "$stopped_labels")"
-  finish_done
+  finish_done ${changed_labels:+"$(print_label_value changed "$changed_labels")"}
 }
 
 check_settle() { run_settle; }
