@@ -68,7 +68,7 @@ function readHostPid(lab: Lab, member: string, process: 'init' | 'hardware'): st
 }
 
 /** The rules are on the receiving side, in a network namespace that outlasts a power loss. */
-async function setCuts(lab: Lab, links: readonly CutLink[]): Promise<void> {
+export async function setCuts(lab: Lab, links: readonly CutLink[]): Promise<void> {
   const getHost = (member: string): string => lab.members.find(({ name }) => name === member).host;
   for (const { name } of lab.members) {
     const rules = links

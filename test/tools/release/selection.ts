@@ -56,6 +56,11 @@ const DAEMONS: Selection = {
     ],
     'test/suites/lab/problems.lab.test.ts': WHOLE,
     'test/suites/lab/store.lab.test.ts': WHOLE,
+    'test/suites/lab/users.lab.test.ts': [
+      'snap a rolling reboot',
+      'snap a stop that shuts the instances down',
+      'incus three rolling restarts',
+    ],
     'test/suites/qualification/apt-upgrade.qualification.test.ts': [
       "Debian's Incus 6.0 to 7.0, which changes the schema",
       "Debian's Incus 6.0 an upgrade that was aborted after the first member",
