@@ -20,7 +20,7 @@ export function findHealingThreshold({ reached }: PlannerContext): number | null
 }
 
 /** Whether no member could report `cluster.healing_threshold`. */
-export function isHealingUnknown(context: PlannerContext): boolean {
+function isHealingUnknown(context: PlannerContext): boolean {
   return context.reached.every(({ facts }) => facts.settings === null);
 }
 

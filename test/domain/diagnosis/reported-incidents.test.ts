@@ -532,7 +532,7 @@ test('detects the upstream fix from the log of a release that is newer than the 
     source: 'disk',
   });
   expect(kinds).toEqual(['critical daemon-down m3', 'warning self-healing-version m1,m2,m3']);
-  expect(planned).toMatch(/^Start LXD on m3: /);
+  expect(planned).toMatch(/^Start LXD on m3\. Delay automatic healing.*Start LXD on m3: /);
 });
 
 test("merges a member's two logs in chronological order", () => {

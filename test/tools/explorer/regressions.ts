@@ -1076,4 +1076,23 @@ export const REGRESSIONS: readonly Regression[] = [
       ],
     },
   },
+  {
+    name: 'a start by hand delays healing although the dumps of a rolling run show it as off',
+    reaches: ['reboot succeeded', 'quorum-lost'],
+    story: {
+      seed: 1033,
+      size: 5,
+      series: '5.21',
+      hasHealing: true,
+      watchEveryS: 30,
+      yieldsToOldLeader: false,
+      neverReturning: [],
+      users: { load: 'light', shutdownTimeoutMin: 0 },
+      actions: [
+        { kind: 'planned work', line: 'reboot prod --include-new-instances', approvalS: 0 },
+        { kind: 'fault', fault: 'crash', members: ['m1', 'm2', 'm3'], waitS: 90 },
+        { kind: 'follow status', usesShell: true, steps: 1 },
+      ],
+    },
+  },
 ];

@@ -15,7 +15,7 @@ import type { FindingKind } from '../../../domain/finding/finding-kinds.ts';
 import type { DialErrorKind, FindingData } from '../../../domain/message-params/finding-params.ts';
 import { buildRequest } from '../../../domain/message-params/operations.ts';
 import type { Inspection, MemberCommand } from '../../../domain/message-params/shell-command.ts';
-import { findHealingThreshold, isHealingUnknown, listHealingRisks } from '../../../procedures/shared/healing.ts';
+import { listHealingRisks } from '../../../procedures/shared/healing.ts';
 import { inPhase, type PlannerContext } from '../../../procedures/shared/planner-context.ts';
 import {
   buildPart,
@@ -182,9 +182,8 @@ export function withoutUnsafeStart(context: PlannerContext, draft: StepDraft): S
   return isHalfDone ? draftQuorumRecovery(context, draft.members, []) : withHealingDeferred(context, draft);
 }
 
-/** A run always defers healing. The manual commands spare the operator that if a dump shows it to be off. */
+/** A dump cannot show that healing is off: a daemon writes it when it stops, and rolling runs turn healing off for that. */
 function withHealingDeferred(context: PlannerContext, draft: StepDraft): StepDraft {
-  if (findHealingThreshold(context) === null && !isHealingUnknown(context)) return draft;
   const starts = draft.commands.filter(({ run }) => ['start', 'reload', 'kill'].includes(run.of));
   const risks = listHealingRisks(
     context,
