@@ -87,10 +87,8 @@ export async function awaitGate(context: RunContext, run: Run, step: Step): Prom
     }
     const pkg = getPackaging(input.diagnosis);
     // Like a planner refusal, the reasons are stored as text, so that their params may change between versions.
-    const reasons = selectReasons(blockers, unmet).map(({ code, says }) => ({
-      code,
-      text: formatRefusalReason(says, pkg),
-    }));
+    const formatReason = ({ code, says }: Reason) => ({ code, text: formatRefusalReason(says, pkg) });
+    const reasons = blockers.map(formatReason);
     const title = formatStageTitle(run.plan, step.stage, pkg);
     const isFirst = closedAt === undefined;
     closedAt ??= now;
@@ -99,9 +97,9 @@ export async function awaitGate(context: RunContext, run: Run, step: Step): Prom
       faultySince === undefined ? [closedAt, OPERATION_WAIT_MS] : [faultySince, gate.waitS * 1000];
     if (isLasting(blockers, unmet) || now - since >= limitMs) {
       const failures = unmet.map((condition) => ({ code: 'unmet', unmet: condition }) as const);
-      // Harmed instances are the cause. The other reasons of the same probe would have passed.
-      const closed = { code: 'gate-closed', title, reasons: failures.length > 0 ? [] : reasons } as const;
-      return { kind: 'closed', why: [...failures, closed] };
+      // Harmed instances and stray copies are the cause. The other reasons of the same probe might have passed.
+      const causes = failures.length > 0 ? blockers.filter(isStrayCopy).map(formatReason) : reasons;
+      return { kind: 'closed', why: [...failures, { code: 'gate-closed', title, reasons: causes }] };
     }
     if (!isFirst || now - startedAt >= SHOW_AFTER_MS)
       await showWait(context, [{ code: 'gate-waits', title, reasons, waitS: limitMs / 1000 }]);
@@ -132,14 +130,6 @@ function isLasting(blockers: readonly Reason[], unmet: readonly UnmetCondition[]
 
 function isStrayCopy({ says }: Reason): boolean {
   return says.of === 'finding' && risksSecondCopy(says.finding);
-}
-
-/** If an instance has ended, the reasons that might have passed by themselves would only push it off the card. */
-function selectReasons(blockers: readonly Reason[], unmet: readonly UnmetCondition[]): readonly Reason[] {
-  const hasEnded = unmet.some(({ lasting }) => lasting);
-  return blockers.filter((reason) =>
-    hasEnded ? isStrayCopy(reason) : unmet.length === 0 || !isWorkInProgress(reason),
-  );
 }
 
 /** Says why the step may take minutes, if its daemon will wait for a session or an operation. */
