@@ -14,8 +14,10 @@ export function deferUntilSettled(context: PlannerContext, finding: Finding, dra
   if (draft.maySettle !== true || problems.every((problem) => hasLasted(context, problem))) return draft;
   const { members, text, commands, isSymptom } = draft;
   // No later probe would end the wait. Like a wait, the step yields to one that acts on a cause.
-  if (findFindingAgeMs(context, finding) === null)
-    return { ...draft, text: `If this has lasted for over a minute, ${lowercaseFirst(text)}`, isSymptom: true };
+  if (findFindingAgeMs(context, finding) === null) {
+    const condition = `If this has lasted for over a minute, ${lowercaseFirst(text)}`;
+    return { ...draft, text: condition, isSymptom: true, isConditional: true };
+  }
   return {
     ...draftWait(members, `Wait a minute, because ${context.pkg.product} usually reconnects by itself`, {
       instead: draft,

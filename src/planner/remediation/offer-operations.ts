@@ -20,7 +20,7 @@ import type { StepDraft } from './step-drafts.ts';
 import { listStoppedMembers } from './stop-commands.ts';
 import { hasWaitedFor, withRefusalLimit } from './wait-limits.ts';
 
-export type ListedStep = RemediationStep & Pick<StepDraft, 'operations'>;
+export type ListedStep = RemediationStep & Pick<StepDraft, 'operations' | 'isConditional'>;
 
 export function offerOperations(context: PlannerContext, steps: readonly ListedStep[]): readonly RemediationStep[] {
   const offered = steps.map((step) =>
@@ -44,7 +44,8 @@ export function offerOperations(context: PlannerContext, steps: readonly ListedS
 function offerOperation(context: PlannerContext, step: ListedStep, steps: readonly ListedStep[]): RemediationStep {
   if (findRequest(step) !== null) return step;
   // `recover` plans the operation for the first step by itself.
-  const viaRecover = step === findRequiredStep(steps) ? findFirstStepOperation(steps) : null;
+  const isForRecover = step === findRequiredStep(steps) && step.isConditional !== true;
+  const viaRecover = isForRecover ? findFirstStepOperation(steps) : null;
   const routine = viaRecover ?? findFirstStepOperation([{ ...step, isOptional: false }]);
   const equivalent = findEquivalentRequest(step.commands);
   const candidates =

@@ -28,6 +28,8 @@ export interface StepDraft
   readonly isSymptom?: true;
   /** LXD often gets over the finding by itself, so the step is advised only once the finding has lasted. */
   readonly maySettle?: boolean;
+  /** Only the reader knows whether the finding has lasted. `recover` would not take that decision, so the step names its operation. */
+  readonly isConditional?: true;
   /** Set on a step that says to wait. See `wait-limits.ts`. */
   readonly limit?: WaitLimit;
   /** The cluster works without the step. By default, that is so if the finding is informational. */

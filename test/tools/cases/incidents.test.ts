@@ -105,7 +105,7 @@ const ANSWERS: Readonly<Record<string, Answer>> = {
   '15035-one-member-finds-no-leader': {
     findings: ['warning member-unresponsive m2'],
     says: [/lxc cluster list/, /m1 and m3 respond/],
-    next: /^If this has lasted for over a minute, restart LXD on m2 .*: recover prod$/,
+    next: /^If this has lasted for over a minute, restart LXD on m2 .*: restart prod m2$/,
   },
   '15115-evacuated-and-down': {
     findings: ['warning daemon-down m2', 'warning member-evacuated m2'],

@@ -1095,4 +1095,23 @@ export const REGRESSIONS: readonly Regression[] = [
       ],
     },
   },
+  {
+    name: 'the first status of a member without a database offers a command that is then accepted',
+    reaches: ['member-unresponsive', 'end: healthy'],
+    story: {
+      seed: 1346,
+      size: 3,
+      series: 'incus',
+      hasHealing: false,
+      watchEveryS: null,
+      yieldsToOldLeader: false,
+      neverReturning: [],
+      users: { load: 'never idle', shutdownTimeoutMin: 5 },
+      actions: [
+        { kind: 'fault', fault: 'partition', members: ['m2'], waitS: 0 },
+        { kind: 'fault', fault: 'return', members: ['m2'], waitS: 30 },
+        { kind: 'follow status', usesShell: false, steps: 5 },
+      ],
+    },
+  },
 ];
