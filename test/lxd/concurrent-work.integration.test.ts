@@ -336,4 +336,13 @@ describeEachPackaging(({ members, pkg }) => {
     root.put('lxd/instances/db', 'here on 102\n');
     expect(run(SETTLE)).toEqual({ status: 'failed', reason: 'not-running', stopped: 'db', changes: [] });
   });
+
+  test('the settle time fails if all of several instances have stopped, because LXD records a crash as a stop', () => {
+    const instances = { app: 'here on 103', db: 'here on 103', web: 'here on 103' };
+    const { root, run } = play({ step: RESTORE, instances, requests: [['']] });
+    for (const name of ['db', 'web']) root.put(`lxd/instances/${name}`, 'here off 102\n');
+    expect(run(SETTLE)).toEqual({ status: 'done', changed: 'db,web', changes: [] });
+    root.put('lxd/instances/app', 'here off 102\n');
+    expect(run(SETTLE)).toEqual({ status: 'failed', reason: 'none-running', stopped: 'app,db,web', changes: [] });
+  });
 });

@@ -28,6 +28,13 @@ run_settle() {
   is_own_state_change || finish_done
   list_stopped_instances "$state_instances_file" here || still_pending reason=no-answer
   [ -z "$stopped_labels" ] || failed reason=not-running "$(print_label_value stopped "$stopped_labels")"
+  # LXD also records a crash as a stop. If several have stopped and none runs, the host may be unable to run instances.
+  case $changed_labels in
+    ,*,*)
+      list_running_here || still_pending reason=no-answer
+      [ -n "$running_here" ] || failed reason=none-running "$(print_label_value stopped "$changed_labels")"
+      ;;
+  esac
   finish_done ${changed_labels:+"$(print_label_value changed "$changed_labels")"}
 }
 
