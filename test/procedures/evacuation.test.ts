@@ -211,7 +211,7 @@ describe('evacuate', () => {
     expect(listStages(result)).toEqual(['evacuate m2 if ok-to-evacuate']);
     expect(requirePlan(result).instancesStopped).toBe(2);
     expect(describeImpact(result).instances).toMatch(
-      /^db: stopped until .* web1: stopped, copied .* vm: moved live\.$/,
+      /^db: stopped until .* web1: stopped, copied .* vm: moved live\. Users must not move them meanwhile\.$/,
     );
   });
 

@@ -1,9 +1,17 @@
 /** Text of the operations `evacuate` and `restore`. */
 import type { RestoreTypes, ReturningInstance } from '../../domain/message-params/evacuation.ts';
 import type { InstanceRef } from '../../domain/observation/maintenance-facts.ts';
+import { joinSentences } from '../../text/grammar.ts';
 import { formatFates, formatInstance, formatStopBlocker, formatStopNote, listInstances } from '../../text/stop-gate.ts';
 import { lxdCommand } from '../../domain/common/rich-text.ts';
-import { formatEveryFate, formatHostStageTitle, formatStopCount, formatTargetChoice } from '../shared/messages.ts';
+import {
+  formatEveryFate,
+  formatHostStageTitle,
+  MOVE_WARNING,
+  formatStopCount,
+  formatTargetChoice,
+  movesAny,
+} from '../shared/messages.ts';
 import type { ProcedureMessages } from '../procedure.ts';
 import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
 
@@ -26,7 +34,10 @@ export const EVACUATE_MESSAGES: ProcedureMessages<'evacuate'> = {
       instances:
         fates.length === 0
           ? `${member} has no instances.`
-          : `${formatStopCount(plan, options)}${formatFates(fates).join(' ')}`,
+          : joinSentences(
+              `${formatStopCount(plan, options)}${formatFates(fates).join(' ')}`,
+              movesAny(fates) ? MOVE_WARNING : null,
+            ),
       rollback: lxdCommand(`restore ${cluster} ${member}`),
       warnings: [
         ...notes.map((note) => formatStopNote(member, note, pkg)),
@@ -84,5 +95,6 @@ function formatRestoredInstances({ returning, starting, evacuatesFirst = [] }: R
   return [
     ...groups.flatMap(([instances, text]) => (instances.length === 0 ? [] : `${listInstances(instances)}: ${text}.`)),
     ...(running.length === 0 ? [] : [`Evacuated first: ${formatFates(running).join(' ')}`]),
+    ...(returning.length > 0 || movesAny(running) ? [MOVE_WARNING] : []),
   ].join(' ');
 }

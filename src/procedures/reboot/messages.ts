@@ -14,6 +14,8 @@ import {
   formatStopCount,
   formatTargetChoice,
   formatUnknownRebootNeed,
+  MOVE_WARNING,
+  movesAny,
 } from '../shared/messages.ts';
 import type { ProcedureMessages } from '../procedure.ts';
 import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
@@ -33,9 +35,10 @@ export const REBOOT_MESSAGES: ProcedureMessages<'reboot'> = {
       : `None for the ${getPackaging(plan).product} API: the other members keep quorum.`,
     instances: joinSentences(
       `${formatStopCount(plan, options)}${formatInstances(details)}`,
+      details.hosts.some(({ fates }) => movesAny(fates)) ? MOVE_WARNING : null,
       formatLaterInstances(plan),
     ),
-    rollback: `None. If a host is not back after ${formatDuration(details.returnTimeoutS * 1000)}, the run pauses and starts no other member.`,
+    rollback: `None. If a host is not back after ${formatDuration(details.returnTimeoutS * 1000)}, the run pauses.`,
     warnings: [
       ...new Set(
         details.hosts.flatMap(({ member, notes }) =>

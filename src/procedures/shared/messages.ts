@@ -25,6 +25,13 @@ export function formatTargetChoice(pkg: Packaging): string {
   return `${pkg.product} moves one instance at a time to the member with the fewest instances, regardless of free memory. It forces a stop after boot.host_shutdown_timeout (default: 30 s).`;
 }
 
+/** The daemons reserve no instance for an evacuation or a restore. Two moves of one can hang, or destroy its disk. */
+export const MOVE_WARNING = 'Users must not move them meanwhile.';
+
+export function movesAny(fates: readonly InstanceFate[]): boolean {
+  return fates.some(({ fate }) => fate.kind === 'migrated' || fate.kind === 'live-migrated' || fate.kind === 'moved');
+}
+
 /** Returns one paragraph for each outcome, with all names. */
 export function formatEveryFate(member: string, fates: readonly InstanceFate[]): readonly string[] {
   return [...new Set(fates.map(({ fate }) => formatFate(fate)))].map((outcome) => {
