@@ -28,3 +28,9 @@ test('a paused run has a button to continue if no step needs an operator decisio
   const action = findButtonAction('key', run, actions[0]!.token);
   expect(action).toEqual({ kind: 'resume-retry', run: run.id, step: null, member: null });
 });
+
+test('a paused run that no retry can continue offers only to abort', () => {
+  const run = pausedRun('done');
+  const explanation = [{ code: 'abort-and-plan', run: run.id, cluster: run.cluster }];
+  expect(buildRunActions('key', { ...run, explanation }).map(({ label }) => label)).toEqual(['Abort', 'Details']);
+});

@@ -2,7 +2,7 @@
 import type { Action, InputPrompt } from '../../chat/message.ts';
 import { buildReplanCommand } from '../../messages/cards/values.ts';
 import { requiresBreakGlass } from '../../domain/plan/plan.ts';
-import { findApprovalRequest } from '../../domain/run/admission.ts';
+import { canRetry, findApprovalRequest } from '../../domain/run/admission.ts';
 import {
   isScheduled,
   isEnded,
@@ -75,7 +75,7 @@ function listButtons(run: Run): readonly RunButton[] {
   if (REPLANNABLE_STATES.has(run.state)) return declaresDead(run.strategy) ? [] : [planAgainButton(run)];
   if (run.state !== 'paused') return [];
   if (findApprovalRequest(run) !== undefined) return [reapprovalButton(run), abortButton(run)];
-  if (run.explanation?.at(-1)?.code === 'explain') return [abortButton(run)];
+  if (!canRetry(run)) return [abortButton(run)];
   const open = listOpenSteps(run);
   const resumeButtons =
     open.length === 0 ? [resumeButton(run), ...acceptButtons(run)] : open.flatMap((step) => stepButtons(run, step));

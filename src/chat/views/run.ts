@@ -7,7 +7,7 @@ import { joinRichText, richTextToString, truncateRichText } from '../../domain/c
 import type { RunData, RunsData } from '../../json/data.ts';
 import { requiresBreakGlass, readProcedure } from '../../domain/plan/plan.ts';
 import { formatApproveCommand } from '../../messages/cards/plan.ts';
-import { findApprovalRequest } from '../../domain/run/admission.ts';
+import { canRetry, findApprovalRequest } from '../../domain/run/admission.ts';
 import { listHostProgress } from '../../domain/run/host-progress.ts';
 import { findInstanceOutcome, readAchievedProcedure } from '../../domain/run/instance-outcome.ts';
 import { isScheduled, isEnded, isReplanRefused, type Run, type RunState } from '../../domain/run/run.ts';
@@ -335,7 +335,7 @@ function commandsAfterRun(run: Run): readonly string[] {
 function commandsToContinue(run: Run): readonly string[] {
   if (findApprovalRequest(run) !== undefined) return [formatApproveCommand(run.id, run.plan)];
   if (run.explanation?.at(-1)?.code === 'explain') return [`explain ${run.cluster}`];
-  return run.explanation?.some((event) => event.code === 'abort-and-plan') === true ? [] : [`resume ${run.id} retry`];
+  return canRetry(run) ? [`resume ${run.id} retry`] : [];
 }
 
 /**

@@ -34,6 +34,12 @@ export function findApprovalRequest(run: Pick<Run, 'state' | 'explanation'>): Ru
   return run.state === 'paused' ? run.explanation?.find((event) => event.code === 'approve-again') : undefined;
 }
 
+/** Whether a retry can continue the paused run. If not, its explanation says what to do instead. */
+export function canRetry({ explanation }: Pick<Run, 'explanation'>): boolean {
+  const codes = (explanation ?? []).map(({ code }) => code);
+  return codes.at(-1) !== 'explain' && !codes.includes('abort-and-plan');
+}
+
 /** Parts of a paused run's explanation that each resume attempt replaces. */
 const REPLACED_ON_RESUME: ReadonlySet<RunEvent['code']> = new Set([
   'not-resumed',
