@@ -24,7 +24,7 @@ import { ok, type Result } from './domain/common/result.ts';
 import { richTextToString } from './domain/common/rich-text.ts';
 import type { ClusterConfig } from './domain/observation/cluster-config.ts';
 import type { Platform } from './domain/common/person.ts';
-import type { Run } from './domain/run/run.ts';
+import { getLastStepTime, type Run } from './domain/run/run.ts';
 import { createFailpoints, type Failpoints } from './engine/failpoints.ts';
 import { createLeaseClient } from './engine/lease/client.ts';
 import { createRunner, type Runner } from './engine/runner.ts';
@@ -111,7 +111,7 @@ export async function createLockstep(options: LockstepOptions): Promise<Result<L
   const prober = createSharedProber({
     prober: withRunHistory(createProber({ transport, clock, ids, log, ...probeOptions }), deadDeps),
     clock,
-    loadRunStartTime: (name) => findRunStartTime(store, name),
+    loadRunChangeTime: (name) => findRunChangeTime(store, name),
   });
   const chats = new Map<Platform, ChatPort>(options.chats.map((chat) => [chat.platform, chat]));
   const { clusters } = options;
@@ -196,9 +196,9 @@ function withStepMetrics(store: SqliteStore, metrics: Metrics): SqliteStore {
   };
 }
 
-async function findRunStartTime(store: SqliteStore, name: ClusterName): Promise<number | null> {
+async function findRunChangeTime(store: SqliteStore, name: ClusterName): Promise<number | null> {
   const run = await store.findActiveRun(name);
-  return run?.state === 'running' ? run.startedAt : null;
+  return run?.state === 'running' ? getLastStepTime(run) : null;
 }
 
 interface Components {

@@ -12,8 +12,8 @@ import { PROBE_TIMEOUT_MS, type ProbeOptions, type Prober } from './prober.ts';
 export interface SharedProberDeps {
   readonly prober: Prober;
   readonly clock: Pick<Clock, 'nowMs'>;
-  /** Returns the start time (epoch ms) of the run that is executing on the cluster, or null if there is none. */
-  readonly loadRunStartTime: (cluster: ClusterName) => Promise<number | null>;
+  /** Returns when the cluster's executing run last began or ended a step (epoch ms), or null if there is no such run. */
+  readonly loadRunChangeTime: (cluster: ClusterName) => Promise<number | null>;
 }
 
 export interface SharedProber extends Prober {
@@ -49,21 +49,21 @@ interface ActiveProbe {
 /** How long a probe result is reused during a run. A probe occupies each member for a second or two. */
 const REUSE_DURING_RUN_MS = 15_000;
 
-export function createSharedProber({ prober, clock, loadRunStartTime }: SharedProberDeps): SharedProber {
+export function createSharedProber({ prober, clock, loadRunChangeTime }: SharedProberDeps): SharedProber {
   const inProgress = new Map<ClusterName, ActiveProbe>();
   /** A run's probes go first on the members, so a run that keeps probing would starve the others. */
   const overtakers = new Map<ClusterName, (observation: ClusterObservation, offered: Depth) => void>();
   const lastResults = new Map<ClusterName, { readonly seen: ClusterObservation; readonly depth: Depth }>();
 
-  function findReusableResult(cluster: ClusterConfig, depth: Depth, runStartedAt: number): ClusterObservation | null {
+  function findReusableResult(cluster: ClusterConfig, depth: Depth, runChangedAt: number): ClusterObservation | null {
     const cached = lastResults.get(cluster.name);
     if (cached === undefined || !covers(cached.depth, depth) || isOutdated(cached.seen, clock.nowMs())) return null;
-    return cached.seen.startedAt >= runStartedAt ? cached.seen : null;
+    return cached.seen.startedAt >= runChangedAt ? cached.seen : null;
   }
 
   async function runProbe(cluster: ClusterConfig, depth: Depth, onMember: MemberListener): Promise<SharedResult> {
-    const runStartedAt = await loadRunStartTime(cluster.name);
-    const reused = runStartedAt === null ? null : findReusableResult(cluster, depth, runStartedAt);
+    const runChangedAt = await loadRunChangeTime(cluster.name);
+    const reused = runChangedAt === null ? null : findReusableResult(cluster, depth, runChangedAt);
     if (reused !== null) return { observation: reused, isDuringRun: true };
     const { timeoutMs, skipsLinkTests, isMonitoring } = depth;
     const observation = await new Promise<ClusterObservation>((resolve, reject) => {
@@ -73,7 +73,7 @@ export function createSharedProber({ prober, clock, loadRunStartTime }: SharedPr
       prober.probe(cluster, { timeoutMs, skipsLinkTests, isMonitoring, onMember, yields: true }).then(resolve, reject);
     });
     lastResults.set(cluster.name, { seen: observation, depth });
-    return { observation, isDuringRun: runStartedAt !== null };
+    return { observation, isDuringRun: runChangedAt !== null };
   }
 
   function startProbe(cluster: ClusterConfig, depth: Depth): ActiveProbe {

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { ClusterObservation, MemberObservation } from '../../src/domain/observation/observation.ts';
+import { getLastStepTime } from '../../src/domain/run/run.ts';
 import type { ProbeOptions, Prober } from '../../src/probe/prober.ts';
 import { createSharedProber } from '../../src/probe/shared-prober.ts';
 import { aCluster } from '../support/observation/cluster.ts';
@@ -26,7 +27,7 @@ function setUp() {
   const shared = createSharedProber({
     prober,
     clock: { nowMs: () => world.now },
-    loadRunStartTime: () => Promise.resolve(world.runSince),
+    loadRunChangeTime: () => Promise.resolve(world.runSince),
   });
   return { asked, world, shared };
 }
@@ -116,7 +117,7 @@ describe('shared probes for user requests', () => {
     await longProbe;
   });
 
-  test('reuses a snapshot for 15 s during a run if it was taken after the run started', async () => {
+  test('reuses a snapshot for 15 s during a run if no step has begun or ended since', async () => {
     const { asked, world, shared } = setUp();
     const probeOnce = async (): Promise<ClusterObservation> => {
       const pending = shared.probe(CLUSTER);
@@ -136,6 +137,20 @@ describe('shared probes for user requests', () => {
     world.runSince = null;
     await probeOnce();
     expect(asked).toHaveLength(4);
+  });
+
+  test('does not reuse a snapshot from before the last step began or ended', async () => {
+    const { asked, world, shared } = setUp();
+    const run = { startedAt: world.now, steps: [{ startedAt: world.now, endedAt: null }] };
+    for (const endedAt of [null, null, world.now + 2500]) {
+      world.now += 1000;
+      world.runSince = getLastStepTime({ ...run, steps: [{ ...run.steps[0], endedAt }] });
+      const pending = shared.probe(CLUSTER);
+      await settle();
+      asked.at(-1).end();
+      await pending;
+    }
+    expect(asked).toHaveLength(2);
   });
 
   test('does not reuse a slow probe that has just ended, because its first readings are old', async () => {

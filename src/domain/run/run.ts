@@ -98,6 +98,11 @@ export function isRunInProgress(run: RunStateFields): boolean {
   return !isEnded(run.state) && !isPending(run) && !isScheduled(run);
 }
 
+/** Returns when a step of the run last began or ended, or else when the run started. */
+export function getLastStepTime({ startedAt, steps }: Pick<Run, 'startedAt' | 'steps'>): number {
+  return steps.reduce((last, step) => Math.max(last, step.startedAt ?? 0, step.endedAt ?? 0), startedAt ?? 0);
+}
+
 interface RunStateFields {
   readonly state: RunState;
   readonly plan?: Pick<Plan, 'startsAt'>;
