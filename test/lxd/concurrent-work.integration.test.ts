@@ -327,6 +327,15 @@ describeEachPackaging(({ members, pkg }) => {
     expect(run(RESTORE)).toEqual({ status: 'done', changed: 'db', changes: ['clear db'] });
   });
 
+  test('a failed restore names the instance that a user has frozen', () => {
+    const { result } = play({
+      step: RESTORE,
+      instances: { db: 'away moving 110', web: 'away moving 103' },
+      requests: [['', 'Instance must be stopped to be moved statelessly']],
+    });
+    expect(result).toMatchObject({ status: 'failed', reason: 'frozen-away', frozen: 'db', changes: [] });
+  });
+
   test('the settle time accepts a stop and a deletion, but not a death', () => {
     const instances = { db: 'here on 103', gone: 'here on 103', web: 'here on 103' };
     const { root, run } = play({ step: RESTORE, instances, requests: [['']] });

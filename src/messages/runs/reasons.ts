@@ -37,6 +37,7 @@ function getReasonMessages(pkg: Packaging): Readonly<Record<string, string>> {
     'may-run-elsewhere': `an instance was started while ${pkg.product} moved it and may still run on its old member, so run "status" before you start it`,
     'no-heartbeat': `the leader has not recorded a heartbeat of the member since ${pkg.product} started`,
     'not-evacuated': 'the member is not evacuated, so its host was not rebooted',
+    'frozen-away': `${pkg.product} cannot move a frozen instance back, so unfreeze it with "${pkg.client} start" and retry`,
     'none-running':
       'all instances on this member have stopped since its restore, so unless users stopped them, read their logs before another host reboots',
     'not-running': 'an instance that ran before is not running',

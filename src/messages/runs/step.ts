@@ -134,6 +134,7 @@ function summarizeAnswer({ status, values }: ScriptAnswer, pkg: Packaging): stri
 const LIST_LABELS: ReadonlyMap<string, string> = new Map([
   ['running', 'Running'],
   ['away', 'Not moved back'],
+  ['frozen', 'Frozen'],
   ['unmoved', 'Not moved'],
   ['resources', 'Unavailable'],
   ['packages', 'Packages'],

@@ -237,7 +237,9 @@ stop_late_instances() {
   done
 }
 
-# These two read the response that read_instance_status has left.
+# These three read the response that read_instance_status has left.
+is_instance_frozen() { [ "$(select_json_in "$lxd_response" metadata/status_code)" = 110 ]; }
+
 is_instance_ephemeral() { [ "$(select_json_in "$lxd_response" metadata/ephemeral)" = true ]; }
 
 # Prints a word that changes whenever the selected instance is started.

@@ -76,9 +76,9 @@ save_state_result() {
   exit
 }
 
-# fail_state_change REASON: saves a failure with LXD's error, and names the instances that no longer run.
+# fail_state_change REASON [key=value]: saves a failure with LXD's error, and names the instances that no longer run.
 fail_state_change() {
-  set -- "reason=$1" ${lxd_error:+"$(print_error_values "$lxd_error")"}
+  set -- "reason=$1" ${2:+"$2"} ${lxd_error:+"$(print_error_values "$lxd_error")"}
   if list_stopped_instances "$state_instances_file" 'here away other' && [ -n "$stopped_labels$changed_labels" ]; then
     set -- "$@" "$(print_label_value stopped "$stopped_labels$changed_labels")"
   fi
@@ -171,14 +171,16 @@ fail_request() {
     echo "$run_id" >"$state_stuck_file"
   fi
   lxd_error=$request_error
+  [ "$state_action" != restore ] || [ -z "$frozen_away" ] ||
+    fail_state_change frozen-away "$(print_label_value frozen "$frozen_away")"
   fail_state_change "$failure_reason"
 }
 
 # Adds the instances that must run afterward to the run's list, and describes the present in $running_before,
-# $places_before, $starts_before and $has_ephemeral.
+# $places_before, $starts_before, $has_ephemeral and $frozen_away.
 collect_expected_instances() {
   expected_keys=$(first_line "$state_instances_file")
-  running_before=' ' places_before=' ' starts_before=' ' has_ephemeral=no
+  running_before=' ' places_before=' ' starts_before=' ' has_ephemeral=no frozen_away=''
   list_instance_entries || return 1
   for instance_entry in $instance_entries; do
     select_instance "$instance_entry"
@@ -189,6 +191,7 @@ collect_expected_instances() {
     if [ "$instance_status" = running ]; then
       running_before="$running_before$instance_key "
       if is_instance_ephemeral; then has_ephemeral=yes; fi
+      if [ "$instance_place" = away ] && is_instance_frozen; then frozen_away="$frozen_away,$instance_label"; fi
     fi
     case $instance_label in *lxd-move-of-*) continue ;; esac
     case $instance_status:$instance_place:$instance_power:$state_action:$is_evacuated in
