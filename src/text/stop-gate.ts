@@ -74,7 +74,7 @@ export function formatStopBlocker(member: string, blocker: StopBlocker, pkg: Pac
     case 'operations':
       return `Stopping ${member} would interrupt ${plural(blocker.operations.length, 'running operation')}: ${listOperations(blocker.operations)}.${formatOverdue(member, blocker)}`;
     case 'ephemeral':
-      return `${listInstances(blocker.instances)} ${inflect(blocker.instances.length, 'is', 'are')} ephemeral, and ${pkg.product} deletes an ephemeral instance when it stops.`;
+      return `${listInstances(blocker.instances)} ${inflect(blocker.instances.length, 'is', 'are')} ephemeral, and ${pkg.product} deletes an ephemeral instance when it stops. Ask the owner to stop it, or to make it permanent.`;
     case 'evacuation-crash':
       return (
         `An evacuation would crash this version of ${pkg.product} on ${member}, because ${formatOwners(blocker)} a disk without a storage pool, such as a host path. ` +

@@ -85,7 +85,7 @@ function formatEndedInstances(
   if (fate === undefined) return `${ended} of ${all} instances on ${member} stopped during the run.`;
   const [names, them] = [formatNames(fate.names, ended), inflect(ended, 'it', 'them')];
   if (fate.of === 'died')
-    return `${names} on ${member} died during the run: ${product} has no record that anyone stopped ${them}.`;
+    return `${names} on ${member} died during the run: ${product} has no record that anyone stopped ${them}. Find out why, start ${them}, and resume.`;
   if (fate.of === 'unknown')
     return `${names} on ${member} stopped during the run, and the cluster's records could not be read to see why.`;
   return `${names} went down when ${product} stopped on ${member}, and ${product} started ${them} again. Unless the host rebooted, check what its service does when it stops, before you restart another member.`;
