@@ -61,6 +61,7 @@ const BENCHES: Readonly<Record<string, Bench>> = {
     needs: [ROOT, SSHD, LXD],
     run: async (rounds) => (await import('./reboot-bench.ts')).benchReboot(rounds ?? 3),
   },
+  users: { needs: [ROOT], run: async (rounds) => (await import('./users-bench.ts')).benchUsers(rounds ?? 5) },
 };
 const DEFAULT = ['probe', 'memory'];
 
@@ -80,7 +81,7 @@ async function main(args: string[]): Promise<number> {
   const missing = new Set(chosen.flatMap(({ needs }) => needs.filter(({ there }) => !there())));
   if (missing.has(ROOT))
     return printUsageError(
-      'the probe-cost, status, recovery, upgrade, alert and reboot benchmarks use the lab, which requires root on Debian',
+      'the probe-cost, status, recovery, upgrade, alert, reboot and users benchmarks use the lab, which requires root on Debian',
     );
   if (missing.size > 0) {
     const what = [...missing].map((need) => need.what).join(' and ');
