@@ -3,7 +3,6 @@ import { groupBy } from '../common/group-by.ts';
 import type { StepKind } from '../enums/step-kinds.ts';
 import type { RunEvent } from '../message-params/event-payloads.ts';
 import { INSTANCE_CHANGES, type InstanceChange } from '../message-params/run-details.ts';
-import type { Plan } from '../plan/plan.ts';
 import type { Run } from '../run/run.ts';
 import { type InstanceOutcome, traceInstances } from './instances.ts';
 import type { DaemonReadiness, InstanceEvidence } from './types.ts';
@@ -32,15 +31,22 @@ export function listReadiness({ steps }: Pick<Run, 'steps'>): readonly DaemonRea
 }
 
 /** Returns the events that name the instances which the daemons started, and those which others changed. */
-export function reportInstanceChanges(plan: Plan, evidence: InstanceEvidence): readonly RunEvent[] {
-  const kinds = new Set(plan.stages.flatMap(({ steps }) => steps.map(({ call }) => call.kind)));
+export function reportInstanceChanges(
+  { plan, steps }: Pick<Run, 'plan' | 'steps'>,
+  evidence: InstanceEvidence,
+): readonly RunEvent[] {
+  const kinds = new Set(plan.stages.flatMap((stage) => stage.steps.map(({ call }) => call.kind)));
   const own = OWN_CHANGES.find(([kind]) => kinds.has(kind))?.[1] ?? [];
   // After a reboot, no step has seen when the daemon became ready.
   const outcomes = traceInstances(evidence).map(
     (one): InstanceOutcome => (one.outcome === 'autostarted' && own.length > 0 ? { ...one, outcome: 'started' } : one),
   );
-  const changes = INSTANCE_CHANGES.filter((change) => !own.includes(change)).flatMap((change) => {
-    const matching = outcomes.filter(({ outcome }) => outcome === change);
+  const unplanned = [
+    ...listStartsBySteps(steps),
+    ...outcomes.filter(({ outcome }) => !own.some((one) => one === outcome)),
+  ];
+  const changes = INSTANCE_CHANGES.flatMap((change) => {
+    const matching = unplanned.filter(({ outcome }) => outcome === change);
     return matching.length === 0 ? [] : [{ change, ...summarize(matching) }];
   });
   const started = groupBy(
@@ -53,9 +59,15 @@ export function reportInstanceChanges(plan: Plan, evidence: InstanceEvidence): r
   ];
 }
 
+/** An evacuation or a restore starts an instance that should run and does not, such as one that died while it was away. */
+function listStartsBySteps(steps: Run['steps']): readonly InstanceOutcome[] {
+  return steps.flatMap(({ member, note }) => {
+    const labels = (note?.code === 'answer' && note.values['started']?.split(',')) || [];
+    return labels.map((label) => ({ name: label.replace('/', '_'), member, outcome: 'started' }) as const);
+  });
+}
+
 function summarize(outcomes: readonly InstanceOutcome[]): { readonly names: readonly string[]; readonly all: number } {
-  return {
-    names: outcomes.slice(0, MAX_NAMES).map(({ name }) => name.slice(0, MAX_NAME_LENGTH)),
-    all: outcomes.length,
-  };
+  const names = [...new Set(outcomes.map(({ name }) => name))];
+  return { names: names.slice(0, MAX_NAMES).map((name) => name.slice(0, MAX_NAME_LENGTH)), all: names.length };
 }

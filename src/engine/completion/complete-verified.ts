@@ -48,7 +48,7 @@ export async function completeVerifiedRun(context: RunContext, { run, snapshot }
   const state = overrides.length === 0 ? 'succeeded' : 'accepted';
   const evidence = await loadInstanceEvidence(deps.store, run, snapshot.observation);
   const instances = compareInstances(run, snapshot.observation, evidence.start);
-  const changes = reportInstanceChanges(run.plan, evidence);
+  const changes = reportInstanceChanges(run, evidence);
   const remaining = reportRemainingProblem(run.plan, diagnosis);
   const summary = [
     ...buildVerifiedSummary(context, { ...run, explanation: instances }, holdsRefreshes),

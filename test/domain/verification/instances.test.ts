@@ -100,11 +100,11 @@ describe('a run pauses if its instance', () => {
 });
 
 describe('the result', () => {
-  const planWith = (kind: string) => ({ stages: [{ steps: [{ call: { kind } }] }] });
+  const runWith = (kind: string, steps = []) => ({ plan: { stages: [{ steps: [{ call: { kind } }] }] }, steps });
   const evidence = buildEvidence({ m1: [started('web1', 1050), started('db1', 1003), started('shop_ci', 1060)] });
 
   test('tells the instances that the daemon started from those that users changed', () => {
-    const [autostarted, { changes }] = reportInstanceChanges(planWith('reload'), evidence);
+    const [autostarted, { changes }] = reportInstanceChanges(runWith('reload'), evidence);
     expect(autostarted).toEqual({ code: 'instances-started', started: [{ member: 'm1', names: ['db1'], all: 1 }] });
     expect(formatInstanceChanges(changes)).toBe('Changes during the run: “shop/ci” was started; web1 was restarted.');
   });
@@ -113,12 +113,18 @@ describe('the result', () => {
     ['reboot', [{ code: 'instances-changed', changes: [{ change: 'started', names: ['db1', 'shop_ci'], all: 2 }] }]],
     ['evacuate', []],
   ])('of a run with the step %s leaves out what that step does', ([kind, events]) => {
-    expect(reportInstanceChanges(planWith(kind), evidence)).toEqual(events);
+    expect(reportInstanceChanges(runWith(kind), evidence)).toEqual(events);
+  });
+
+  test('names an instance that a restore had to start, as after it died on another member', () => {
+    const steps = [{ member: 'm1', note: { code: 'answer', values: { started: 'web1,shop/ci' } } }];
+    const [{ changes }] = reportInstanceChanges(runWith('restore', steps), evidence);
+    expect(changes).toEqual([{ change: 'started', names: ['web1', 'shop_ci'], all: 2 }]);
   });
 
   test('names ten instances, and counts the others', () => {
     const many = Array.from({ length: 13 }, (_, index) => started(`c${index}`, 1010 + index));
-    const [{ changes }] = reportInstanceChanges(planWith('reload'), buildEvidence({ m1: [WEB1, ...many] }));
+    const [{ changes }] = reportInstanceChanges(runWith('reload'), buildEvidence({ m1: [WEB1, ...many] }));
     expect(formatInstanceChanges(changes)).toMatch(/c9 and 3 more were started/);
   });
 });

@@ -91,5 +91,5 @@ export function verifyRun(plan: Plan, start: Conclusions, { scene: { observation
   const history = updateVerifyHistory(before, observation, diagnosis, plan.baseline.targets);
   const input = { stepTypes: STEP_TYPES, plan, observation, diagnosis, history, areSettingsRestored: true };
   const evidence = { start: history.start, baseline: plan.baseline, readiness: [], observation };
-  return { unmet: listUnmetConditions(input), started: reportInstanceChanges(plan, evidence) };
+  return { unmet: listUnmetConditions(input), started: reportInstanceChanges({ plan, steps: [] }, evidence) };
 }
