@@ -2,18 +2,20 @@
  * Runs on real members that people are using, with the signed snap and with Incus, in `restricted` mode. What became of
  * the instances is read on the members.
  *
- * @covers src/domain/maintenance src/domain/verification src/lxd/member/lib/concurrent-work.sh
+ * @covers src/domain/maintenance src/domain/verification src/lxd/member/lib/concurrent-work.sh src/lxd/parse/instance-records.ts
  * @covers src/lxd/member/lib/maintenance.sh src/lxd/member/lib/member-state.sh src/procedures/shared/plan-stops.ts
  * @covers src/procedures/reboot src/procedures/restart src/procedures/upgrade test/tools/lab/users*.ts
  */
 import { readFile } from 'node:fs/promises';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { readPlacement } from '../../../src/domain/cluster/instances.ts';
 import { setUpAccess } from '../../support/lab/access.ts';
 import { offerIncus7 } from '../../support/lab/apt.ts';
 import { expectSucceeded, readPlan } from '../../support/lab/assertions.ts';
 import { cleanUpTest, newDirectory, readMemberPids, writeConfig } from '../../support/lab/cluster.ts';
 import { type ConsoleResult, getRunCardJson, requireLastData, runConsole } from '../../support/lab/console.ts';
 import { LAB_PACKAGINGS } from '../../support/lab/packagings.ts';
+import { probeLab } from '../../support/lab/probe.ts';
 import { COLD_BUILD_MS, type Lab, preparePackaging, startLab } from '../../tools/lab/lab.ts';
 import { formatViolation } from '../../tools/lab/users-judge.ts';
 import { formatRequest, startUsers, type UsersOptions } from '../../tools/lab/users.ts';
@@ -157,6 +159,23 @@ describe.each([
       { member: 'm2', note: { kind: 'sessions', operations: [session] } },
     ]);
     expect(JSON.stringify(planned.lines.map(({ message }) => message))).toMatch(/Executing command\W+c2/);
+  });
+
+  test('a restore names the frozen instance that makes it fail, and succeeds after the advice', async () => {
+    expectSucceeded(await run('evacuate lab m2'));
+    await lab.must('m1', `${pkg.client} pause c2`);
+    expect(getRunCardJson(await run('restore lab m2'))).toContain('Frozen: c2');
+    await lab.must('m1', `${pkg.client} start c2`);
+    expectSucceeded(await type('resume retry'));
+    expect(await lab.must('m1', `${pkg.client} list -f csv -c nsL`)).toMatch(/^c2,RUNNING,m2$/m);
+  });
+
+  test('the leftover row of a move does not count as an operation', async () => {
+    const row = "SELECT '0f0e0d0c-0000-4000-8000-000000000001', id, 11 FROM nodes WHERE name = 'm2'";
+    await lab.must('m1', `${pkg.admin} sql global "INSERT INTO operations (uuid, node_id, type) ${row}"`);
+    const { members } = await probeLab(lab);
+    const seenByOthers = members.filter(({ member }) => member !== 'm2');
+    expect([seenByOthers, members].map((hosts) => [...readPlacement(hosts).moving])).toEqual([['m2'], []]);
   });
 
   test('an upgrade is refused while a member is cut off, also if the cut begins after a scheduled approval', async () => {

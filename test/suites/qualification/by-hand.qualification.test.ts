@@ -12,25 +12,19 @@ import { findHealing } from '../../../src/domain/cluster/freshness.ts';
 import { findPerformingCommand, findRequest } from '../../../src/domain/finding/remediation-step.ts';
 import { execFile } from 'node:child_process';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { createSshTransport } from '../../../src/adapters/ssh/transport.ts';
-import { createClock } from '../../../src/adapters/system/clock.ts';
-import { createIds } from '../../../src/adapters/system/ids.ts';
-import { createTimers } from '../../../src/adapters/system/timers.ts';
 import type { RunType } from '../../../src/domain/enums/operation-names.ts';
 import type { Packaging } from '../../../src/domain/observation/packaging.ts';
 import { DAY_MS } from '../../../src/domain/time/units.ts';
-import { logPatterns, releaseTable } from '../../../src/lxd/data/index.ts';
-import { createProber } from '../../../src/probe/prober.ts';
+import { releaseTable } from '../../../src/lxd/data/index.ts';
 import { formatShellCommand } from '../../../src/text/shell-commands.ts';
-import { requireCluster } from '../../support/contract/cluster.ts';
 import { buildStatusContext, findStepsByHand } from '../../support/decisions/by-hand.ts';
 import { type CertificatePair, computeFingerprint, createPair } from '../../support/system/certificate-pair.ts';
-import { SILENT_LOG } from '../../support/system/silent-log.ts';
 import { COLD_BUILD_MS, type Lab, preparePackaging, startLab } from '../../tools/lab/lab.ts';
 import { reachScenario } from '../../tools/lab/scenarios.ts';
 import type { LabPackaging } from '../../tools/lab/shell.ts';
 import { areCrashLooping, killMember, readHealingThreshold, readNodeRows, setHealing } from '../../tools/lab/state.ts';
 import { readMemberPids, type WorkloadPids } from '../../support/lab/cluster.ts';
+import { probeLab } from '../../support/lab/probe.ts';
 import { LAB_PACKAGINGS } from '../../support/lab/packagings.ts';
 
 interface Line {
@@ -76,12 +70,7 @@ function useMembers(packaging: LabPackaging): void {
 }
 
 async function probe() {
-  const deps = { clock: createClock(), timers: createTimers(), log: SILENT_LOG };
-  const transport = createSshTransport(deps);
-  const prober = createProber({ ...deps, transport, ids: createIds(), releases: releaseTable, patterns: logPatterns });
-  const observation = await prober.probe(requireCluster(lab.configPath));
-  await transport.close();
-  const context = buildStatusContext(observation, releaseTable);
+  const context = buildStatusContext(await probeLab(lab), releaseTable);
   return { context, findings: context.input.diagnosis.findings.map(({ kind }) => kind) };
 }
 
