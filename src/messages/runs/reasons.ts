@@ -39,7 +39,7 @@ function getReasonMessages(pkg: Packaging): Readonly<Record<string, string>> {
     'not-evacuated': 'the member is not evacuated, so its host was not rebooted',
     'frozen-away': `${pkg.product} cannot move a frozen instance back, so unfreeze it with "${pkg.client} start" and retry`,
     'none-running':
-      'all instances on this member have stopped since its restore, so unless users stopped them, read their logs before another host reboots',
+      'all instances on this member have stopped since its restore, so find out why, and mark the step as done only if users stopped them',
     'not-running': 'an instance that ran before is not running',
     'operation-running': `${pkg.product} is still moving instances`,
     'peer-unreachable': `${pkg.product} cannot reach the other member`,
