@@ -60,6 +60,17 @@ test('wants an instance with an unknown fate to run only if it ran before', () =
   expect([listWanted(true), listWanted(false)]).toEqual([['shop_web'], []]);
 });
 
+test.for([
+  ['ran then', {}, observe('m1', 'm1'), []],
+  ['was stopped then', {}, observe('m1', null), ['shop_web']],
+  ['could not be read then', {}, observe('m1', 'm1', { unreachable: 'm1' }), ['shop_web']],
+  ['may still have been moving', { state: 'unknown' }, observe('m1', 'm1'), ['shop_web']],
+])('an abort is blamed only for what it may have stopped: an instance that %s', ([, step, seen, names]) => {
+  const run = evacuate(LIVE, step);
+  const explanation = [{ code: 'aborted', by: 'alice', when: 'under-way' }, ...compareInstances(run, seen)];
+  expect(listInterruptedInstances({ ...run, state: 'aborted', explanation })).toEqual(names);
+});
+
 test('does not want an instance to run that a user stopped between the plan and the run', () => {
   const paused = { ...reboot(LIVE), state: 'paused' };
   expect(listInterruptedInstances(paused, { instances: [{ name: 'shop_web' }] })).toEqual(['shop_web']);

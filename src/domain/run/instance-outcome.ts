@@ -23,7 +23,24 @@ interface RunningAtStart {
 export function listInterruptedInstances(run: Run, start: RunningAtStart = {}): readonly string[] {
   const isHalted = run.state === 'paused' || (isEnded(run.state) && run.state !== 'succeeded');
   const planned = isHalted && run.strategy !== 'remove' ? listPlanned(run, start, []) : [];
-  return planned.filter(({ isWanted }) => isWanted).map(toProcessName);
+  const wanted = planned.filter(({ isWanted }) => isWanted).map(toProcessName);
+  const stopped = findStoppedAtHalt(run);
+  return stopped === null ? wanted : wanted.filter((name) => stopped.includes(name));
+}
+
+/** Returns the instances that were stopped when the run halted, or null if that is unknown. A later stop is not the run's. */
+function findStoppedAtHalt(run: Run): readonly string[] | null {
+  if (hasUnknownOutcome(run)) return null;
+  const outcome = findInstanceOutcome(run);
+  if (outcome !== undefined) return outcome.unread.length === 0 ? outcome.stopped : null;
+  // Such an abort always reads the members, and records nothing if all is well.
+  const wasRead = run.explanation?.some((event) => event.code === 'aborted' && event.when === 'under-way') === true;
+  return wasRead ? [] : null;
+}
+
+/** The daemon may still be moving instances for a step whose outcome is unknown. */
+function hasUnknownOutcome(run: Run): boolean {
+  return listOpenSteps(run).some(({ state }) => state !== 'failed');
 }
 
 /** Until all steps are done, only an instance that runs where it is not recorded differs from the plan. */
@@ -38,8 +55,7 @@ export function compareInstances(
   const labels = run.steps.flatMap(({ note }) => (note?.code === 'answer' && note.values['stopped']?.split(',')) || []);
   const wanted = new Set(labels.map((label) => label.replace('/', '_')));
   for (const [name, { isWanted }] of planned) if (isWanted) wanted.add(name);
-  // The daemon may still be moving instances for a step whose outcome is unknown.
-  if (planned.size + wanted.size === 0 || listOpenSteps(run).some(({ state }) => state !== 'failed')) return [];
+  if (planned.size + wanted.size === 0 || hasUnknownOutcome(run)) return [];
   const [copies, { locations, isComplete, stopped: poweredOff }] = [groupCopies(members), readPlacement(hosts)];
   // The daemon can move instances to a member that the plan skips. A removal skips only members that are dead.
   const holders = new Set(

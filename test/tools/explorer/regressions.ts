@@ -1114,4 +1114,28 @@ export const REGRESSIONS: readonly Regression[] = [
       ],
     },
   },
+  {
+    name: 'status advises no start of an instance that a user stops after an aborted reboot',
+    reaches: ['reboot aborted', 'member-evacuated'],
+    story: {
+      seed: 1744,
+      size: 3,
+      series: '5.21',
+      hasHealing: false,
+      watchEveryS: null,
+      yieldsToOldLeader: false,
+      neverReturning: [],
+      users: { load: 'light', shutdownTimeoutMin: 0 },
+      actions: [
+        { kind: 'fault', fault: 'power loss', members: ['m2'], waitS: 30 },
+        { kind: 'follow status', usesShell: false, steps: Infinity },
+        { kind: 'wait', waitS: 30 },
+        { kind: 'follow status', usesShell: true, steps: Infinity },
+        { kind: 'wait', waitS: 30 },
+        { kind: 'wait', waitS: 30 },
+        { kind: 'request', line: 'reboot prod m1', steps: 4 },
+        { kind: 'abort' },
+      ],
+    },
+  },
 ];
