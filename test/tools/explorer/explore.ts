@@ -23,7 +23,7 @@ export async function explore(story: Story): Promise<Exploration> {
   const log = (line: string): void => void transcript.push(line);
   const simulation = createHosts(story);
   const users = new Users(simulation, story.seed, story.users, log);
-  const truth = new Truth(simulation, log, () => users.check());
+  const truth = new Truth(simulation, log, users);
   const service = startService(simulation, truth, story);
   const advice = new AdviceTruth(simulation, service, log);
   const operator = new Operator(simulation, service, truth, advice, log);

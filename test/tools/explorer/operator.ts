@@ -131,7 +131,10 @@ export class Operator {
       dead.length > 0 ? ` --confirm-dead ${dead.join()}` : Number(stops) > 0 ? ` --confirm-stop ${stops}` : '',
       orMore === undefined ? '' : ' --confirm-new-instances',
     ].join('');
-    this.#truth.noteApproval(dead, { stopsInstances: stops !== undefined });
+    this.#truth.noteApproval(dead, {
+      stopsInstances: stops !== undefined,
+      evacuates: /^(?:evacuate|reboot) /.test(line),
+    });
     await beforeApproval?.();
     this.#card = { run: plan.data.run, state: '', text: '', requests: [] };
     const answers = await this.#type(`approve ${plan.data.run}${confirmation} --no-wait`, 'bob');

@@ -17,6 +17,7 @@ import type { Simulation } from '../../simulator/simulation.ts';
 import { hasSsh, isNoticeable } from './hosts.ts';
 import type { RunState } from '../../../src/domain/run/run.ts';
 import type { Incident } from '../../../src/domain/incident/incident.ts';
+import type { Users } from './users.ts';
 
 export class Violation extends Error {
   readonly invariant: string;
@@ -86,12 +87,14 @@ export class Truth {
   readonly #outages = new Map<string, number>();
   /** What the users were doing on the members that the newest run has stopped. */
   readonly #stopSituations = new Set<string>();
-  readonly #checkUsers?: () => void;
+  readonly #users: Users;
+  /** When the newest run was approved, if it evacuates members. */
+  #evacuatesSince = Infinity;
 
-  constructor(simulation: Simulation, log: (line: string) => void, checkUsers?: () => void) {
+  constructor(simulation: Simulation, log: (line: string) => void, users: Users) {
     this.#simulation = simulation;
     this.#log = log;
-    this.#checkUsers = checkUsers;
+    this.#users = users;
   }
 
   get #world() {
@@ -131,11 +134,12 @@ export class Truth {
     this.#wasDisturbed = true;
   }
 
-  noteApproval(dead: readonly string[], { stopsInstances }): void {
+  noteApproval(dead: readonly string[], { stopsInstances, evacuates }): void {
     this.#plan = { dead, done: new Set() };
     this.#takenDown.clear();
     this.#stopSituations.clear();
     this.#mayStopInstances = stopsInstances;
+    this.#evacuatesSince = evacuates ? this.#world.state.now : Infinity;
   }
 
   async watchStep(
@@ -237,11 +241,16 @@ export class Truth {
     );
     this.#duplicates = duplicates;
 
+    // An evacuation also takes an instance that a user starts during the run, which no card could announce.
+    const isLate = (name: string): boolean => this.#users.hasStarted(name, this.#evacuatesSince);
     const stop = impacts.find(
-      ({ member, event }) => /^instances-stopped \w/.test(event) && member.faults.stopEndsInstances !== true,
+      ({ member, event }) =>
+        /^instances-stopped \w/.test(event) &&
+        member.faults.stopEndsInstances !== true &&
+        !event.split(' ').slice(1).every(isLate),
     );
     demand(stop === undefined || this.#mayStopInstances, 'instance stopped unannounced', stop?.event);
-    this.#checkUsers?.();
+    this.#users.check();
     for (const member of state.members) this.#noteRecovery(member);
     for (const member of state.members) if (servesDatabase(this.#world, member)) this.#checkHistory(member);
   }

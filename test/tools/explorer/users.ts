@@ -97,6 +97,10 @@ export class Users {
     return this.#world.state.members.flatMap(listRecordedInstances).map(({ name }) => name);
   }
 
+  hasStarted(name: string, since: number): boolean {
+    return this.changes.some(({ instance, kind, endedAt }) => instance === name && kind === 'start' && endedAt > since);
+  }
+
   /** Keeps the users away from an instance. Returns the function that ends this, or null if a user is working on it. */
   reserve(name: string): (() => void) | null {
     if (this.#reserved.has(name)) return null;
