@@ -29,16 +29,14 @@ export function applyWaitLimit(context: PlannerContext, finding: Finding, draft:
   return { ...instead, text, ...(isSymptom && { isSymptom }) };
 }
 
-/** Adds what to do after the limit to a wait. Commands that change something belong in the wait's choices. */
+/** Adds what to do after the limit to a wait. It adds no command that changes something, because the wait may be seconds old. */
 function stateLimit(draft: StepDraft, afterMs: number, instead: StepDraft): StepDraft {
   const advice = draft.text.startsWith(instead.text) ? 'waiting will not help' : lowercaseFirst(instead.text);
   const inspections = instead.commands.filter(({ run }) => run.of === 'inspect');
-  const choices = draft.choices ?? instead.choices;
   return {
     ...draft,
     text: `${draft.text}. If this has lasted for over ${formatDuration(afterMs)}, ${advice}`,
     commands: draft.commands.length > 0 ? draft.commands : inspections,
-    ...(choices && { choices }),
   };
 }
 
