@@ -13,7 +13,7 @@ import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import type { AccessMode } from '../../../src/domain/observation/cluster-config.ts';
 import type { HoldPoint } from '../../tools/matrix/child.ts';
 import { type Lab, startLab } from '../../tools/lab/lab.ts';
-import { allDaemonsReady } from '../../tools/lab/state.ts';
+import { allDaemonsReady, waitForHeartbeats } from '../../tools/lab/state.ts';
 import { type AccessOptions, setUpAccess } from '../../support/lab/access.ts';
 import { expectExplained } from '../../support/lab/assertions.ts';
 import { cleanUpTest, newDirectory, writeConfig } from '../../support/lab/cluster.ts';
@@ -47,6 +47,8 @@ afterAll(async () => {
 async function prepare(mode: AccessMode, access: AccessOptions = {}) {
   await lab.reset();
   await lab.removeFakeInstances();
+  // The members connect to each other's events at a heartbeat, and cannot forward a request before that.
+  await waitForHeartbeats(lab, MEMBERS);
   for (const member of MEMBERS) await lab.must('m1', `lxc storage create local dir --target ${member}`);
   await lab.must('m1', 'lxc storage create local dir');
   for (const [name, member] of AT_HOME.split(' ').map((pair) => pair.split(','))) {
