@@ -32,6 +32,7 @@ export function buildStartRecord(observation: ClusterObservation, diagnosis: Dia
   return {
     heartbeats: getHeartbeats(diagnosis),
     pids: perMember(observation.members, ({ facts }) => facts?.process?.pid ?? null),
+    bootIds: perMember(observation.members, ({ facts }) => facts?.bootId ?? null),
     instances: listInstancesAtStart(observation),
   };
 }

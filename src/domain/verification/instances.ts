@@ -12,7 +12,7 @@ import type { InstanceAtStart, InstanceEvidence, UnmetCondition } from './types.
  * - `autostarted`: it was not running, and the new daemon started it by itself.
  * - `died`: it has no process, and no record shows that it was stopped or deleted.
  * - `unknown`: it has no process, and the records could not be read.
- * - `shut-down`: the daemon started it again by itself, so the step that stopped the daemon had ended it.
+ * - `shut-down`: the daemon started it again by itself, so the step that stopped the daemon had ended it, or a reboot.
  */
 type Outcome = InstanceChange | 'unchanged' | 'autostarted' | 'died' | 'unknown' | 'shut-down';
 
@@ -61,7 +61,8 @@ export function traceInstances(evidence: InstanceEvidence): readonly InstanceOut
       const current = running.get(name);
       if (current?.pid === pid) return 'unchanged';
       if (current !== undefined) {
-        if (!isAutostarted(evidence, member, facts, current)) return 'restarted';
+        if (!hasRebooted(evidence, member, facts) && !isAutostarted(evidence, member, facts, current))
+          return 'restarted';
         return wasStopped ? 'autostarted' : 'shut-down';
       }
       if (stopped === null) return 'unknown';
@@ -78,6 +79,11 @@ export function traceInstances(evidence: InstanceEvidence): readonly InstanceOut
       }),
     ];
   });
+}
+
+function hasRebooted({ start }: InstanceEvidence, member: MemberName, { bootId }: MemberFacts): boolean {
+  const before = start.bootIds?.[member] ?? null;
+  return before !== null && bootId !== undefined && bootId !== before;
 }
 
 /**

@@ -66,6 +66,7 @@ const RUN_START_SCHEMA = z.looseObject({
   }),
   heartbeats: BY_MEMBER,
   pids: BY_MEMBER,
+  bootIds: z.record(z.string(), z.string().nullable()).exactOptional(),
   instances: z
     .array(
       z.object({

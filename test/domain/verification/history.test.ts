@@ -44,6 +44,7 @@ describe('the start record of a run', () => {
     expect(buildStartRecord(observed, diagnose(observed, RELEASES))).toEqual({
       heartbeats: { m1: 5, m3: NOW - 4_000 },
       pids: { m1: 1000, m2: null, m3: null },
+      bootIds: { m1: null, m2: null, m3: null },
       instances: [],
     });
   });
@@ -53,6 +54,7 @@ describe('the start record of a run', () => {
     expect(buildStartRecord(observed, diagnose(observed, RELEASES))).toEqual({
       heartbeats: {},
       pids: { m1: 1000, m2: 1001, m3: 1002 },
+      bootIds: { m1: null, m2: null, m3: null },
       instances: [],
     });
   });

@@ -16,12 +16,12 @@ const started = (name: string, startS: number) => ({ name, pid: startS, ...since
 const WEB1 = started('web1', 10);
 
 /** `records` overrides the cluster's row of m1, and is null if the records could not be read. */
-function observe({ m1 = [], m2 = [], records = {}, daemonS = DAEMON_S }) {
+function observe({ m1 = [], m2 = [], records = {}, daemonS = DAEMON_S, bootId = 'first' }) {
   const rows = records && [{ member: 'm1', names: ['web1'], stopped: [], isMoving: false, ...records }];
   const shared = rows === null ? {} : { records: rows };
   const process = { pid: daemonS, exe: null, extensions: null, ageMs: since(daemonS).ageMs };
   return buildFinalObservation({
-    m1: { facts: { ...shared, process, instances: { running: m1 } } },
+    m1: { facts: { ...shared, process, bootId, instances: { running: m1 } } },
     m2: { facts: { ...shared, instances: { running: m2 } } },
   });
 }
@@ -87,6 +87,13 @@ describe('a run pauses if its instance', () => {
     [
       'was started by a later daemon, as after a reboot',
       { ...restartedAt(1051), daemonS: 1050 },
+      {},
+      'shut-down',
+      true,
+    ],
+    [
+      'went down with its host before the daemon was replaced',
+      { ...restartedAt(999), bootId: 'second' },
       {},
       'shut-down',
       true,
