@@ -346,6 +346,14 @@ describeEachPackaging(({ members, pkg }) => {
     expect(run(SETTLE)).toEqual({ status: 'failed', reason: 'not-running', stopped: 'db', changes: [] });
   });
 
+  test('the settle time accepts a stop that LXD has not recorded yet', () => {
+    const instances = { db: 'here on 103', web: 'here on 103' };
+    const { root, run } = play({ step: RESTORE, instances, requests: [['']] });
+    root.put('lxd/instances/web', 'here on 102\n');
+    root.put('lxd/reading.web', '[ ! -e seen ] || put web here off 102; touch seen');
+    expect(run(SETTLE)).toEqual({ status: 'done', changed: 'web', changes: [] });
+  });
+
   test('the settle time fails if all of several instances have stopped, because LXD records a crash as a stop', () => {
     const instances = { app: 'here on 103', db: 'here on 103', web: 'here on 103' };
     const { root, run } = play({ step: RESTORE, instances, requests: [['']] });

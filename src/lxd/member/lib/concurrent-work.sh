@@ -25,6 +25,15 @@ await_instance_operations() {
   done
 }
 
+# Like scan_stopped_instances. During a user's stop or restart, an instance can be stopped and still recorded as running,
+# so such a result counts only if it outlasts the running operations.
+list_stopped_instances() {
+  scan_stopped_instances "$@" || return 1
+  [ -n "$stopped_entries" ] || return 0
+  await_instance_operations
+  scan_stopped_instances "$@"
+}
+
 # A restore stops an instance exactly as a user does, and only its progress messages show which ones it has stopped.
 # This records them in $EVENTS_FILE until descriptor 8 is closed, which also happens if this process is killed.
 start_event_recording() {

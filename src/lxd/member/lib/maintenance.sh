@@ -148,10 +148,10 @@ list_running_here() {
   done
 }
 
-# list_stopped_instances FILE PLACES: sets $stopped_entries and $stopped_labels to the instances that are stopped
+# scan_stopped_instances FILE PLACES: sets $stopped_entries and $stopped_labels to the instances that are stopped
 # although their keys are in FILE and LXD has recorded that they should run. Sets $changed_labels to those that it has
 # recorded as stopped, as it does after a user's stop. Only those whose place is among the words in PLACES count.
-list_stopped_instances() {
+scan_stopped_instances() {
   stopped_entries='' stopped_labels='' changed_labels=''
   expected_keys=" $(first_line "$1") "
   list_instance_entries || return 1
@@ -161,7 +161,7 @@ list_stopped_instances() {
     case $expected_keys in *" $instance_key "*) ;; *) continue ;; esac
     read_instance_status || return 1
     [ "$instance_status" = stopped ] || continue
-    # LXD records a stop before the status changes, so the record must be read after the status.
+    # The list is older than the status, so the record is read again.
     current_power=$(print_current_power) || return 1
     case $current_power in
       on | moving) stopped_entries="$stopped_entries $instance_entry" stopped_labels="$stopped_labels,$instance_label" ;;

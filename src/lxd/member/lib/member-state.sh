@@ -171,8 +171,9 @@ fail_request() {
     echo "$run_id" >"$state_stuck_file"
   fi
   lxd_error=$request_error
-  [ "$state_action" != restore ] || [ -z "$frozen_away" ] ||
-    fail_state_change frozen-away "$(print_label_value frozen "$frozen_away")"
+  case $state_action:$frozen_away:$request_error in
+    restore:,*'must be stopped to be moved'*) fail_state_change frozen-away "$(print_label_value frozen "$frozen_away")" ;;
+  esac
   fail_state_change "$failure_reason"
 }
 
