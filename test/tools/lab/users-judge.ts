@@ -1,5 +1,5 @@
 /** Judges what became of the users' instances, from the members' processes and disks, and the cluster database. */
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Machines } from './machines.ts';
 
@@ -70,9 +70,16 @@ export function readInstanceProcesses(lab: Machines): readonly InstanceProcess[]
       .flatMap((pid) => {
         const title = readOr('', () => readFileSync(join(proc, pid, 'cmdline'), 'utf8'));
         const name = /^\[lxc monitor\] \S+ ([^\s\0]+)/.exec(title)?.[1];
-        return name === undefined ? [] : [{ name, member, pid: Number(pid) }];
+        return name === undefined || !hasInit(proc, pid) ? [] : [{ name, member, pid: Number(pid) }];
       });
   });
+}
+
+/** A monitor outlives its container while the stop hooks run. Only the container's init is in another PID namespace. */
+function hasInit(proc: string, monitor: string): boolean {
+  const readNamespace = (pid: string): string => readOr('', () => readlinkSync(join(proc, pid, 'ns/pid')));
+  const children = readOr('', () => readFileSync(join(proc, monitor, 'task', monitor, 'children'), 'utf8'));
+  return (children.match(/\d+/g) ?? []).some((child) => !['', readNamespace(monitor)].includes(readNamespace(child)));
 }
 
 /**
