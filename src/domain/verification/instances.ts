@@ -3,7 +3,7 @@
  * meanwhile, which the cluster records. An instance that has died, or that the run's own step shut down, fails the run.
  */
 import { groupCopies, fromProcessName, readPlacement, toProcessName } from '../cluster/instances.ts';
-import type { MemberName } from '../common/ids.ts';
+import { type MemberName, memberNames } from '../common/ids.ts';
 import type { InstanceChange } from '../message-params/run-details.ts';
 import type { ClusterObservation, MemberFacts, RunningInstance } from '../observation/observation.ts';
 import type { InstanceAtStart, InstanceEvidence, UnmetCondition } from './types.ts';
@@ -40,7 +40,10 @@ export function listInstancesAtStart({ members }: ClusterObservation): readonly 
  * such an instance if it has `boot.autostart`, which would otherwise look as if the run had shut it down.
  */
 export function markStoppedInstances(evidence: InstanceEvidence): readonly InstanceAtStart[] | null {
-  const stopped = new Set(traceInstances(evidence).flatMap(({ name, outcome }) => (outcome === 'stopped' ? name : [])));
+  // After a reboot, the record does not show that the instance was stopped before the host went down.
+  const rebooted = evidence.observation.members.filter(({ member, facts }) => hasRebooted(evidence, member, facts));
+  const outcomes = traceInstances(evidence).filter(({ member }) => !memberNames(rebooted).includes(member));
+  const stopped = new Set(outcomes.flatMap(({ name, outcome }) => (outcome === 'stopped' ? name : [])));
   const isNew = ({ name, wasStopped }: InstanceAtStart): boolean => stopped.has(name) && wasStopped !== true;
   const { instances = [] } = evidence.start;
   return instances.some(isNew) ? instances.map((one) => (isNew(one) ? { ...one, wasStopped: true } : one)) : null;
@@ -81,9 +84,9 @@ export function traceInstances(evidence: InstanceEvidence): readonly InstanceOut
   });
 }
 
-function hasRebooted({ start }: InstanceEvidence, member: MemberName, { bootId }: MemberFacts): boolean {
+function hasRebooted({ start }: InstanceEvidence, member: MemberName, facts: MemberFacts | null): boolean {
   const before = start.bootIds?.[member] ?? null;
-  return before !== null && bootId !== undefined && bootId !== before;
+  return before !== null && facts?.bootId !== undefined && facts.bootId !== before;
 }
 
 /**

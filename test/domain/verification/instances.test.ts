@@ -68,6 +68,7 @@ test('an instance that a user had stopped before, and that the daemon starts, wa
     { outcome: 'autostarted' },
   ]);
   expect(markStoppedInstances(buildEvidence({ m1: [WEB1] }))).toBeNull();
+  expect(markStoppedInstances(buildEvidence({ records: { stopped: ['web1'] }, bootId: 'second' }))).toBeNull();
 });
 
 describe('a run pauses if its instance', () => {
