@@ -116,6 +116,15 @@ describeEachPackaging(({ members, pkg }) => {
     expect(result).toEqual({ status: 'done', changed: 'web', changes: [] });
   });
 
+  test("a user's stop counts although the evacuation has moved the record from before it", () => {
+    const { result } = play({
+      step: EVACUATE,
+      instances: { web: 'here on 103' },
+      requests: [['operation Stopping web; progress Migrating web; put web away moving 102']],
+    });
+    expect(result).toEqual({ status: 'done', changed: 'web', changes: ['clear web'] });
+  });
+
   test('an instance that is deleted or stopping while it is read fails nothing', () => {
     const { result } = play(
       { step: EVACUATE, instances: { gone: 'here on 103', web: 'here on 107' }, requests: [['']] },

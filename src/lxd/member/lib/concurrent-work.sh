@@ -66,6 +66,7 @@ end_event_recording() {
 #   Stopping:LABEL, Migrating:LABEL, Starting:LABEL  its progress
 #   conflict                                         an instance that it handled had an operation that it never makes
 #   user-stop:LABEL                                  a user stopped such an instance first, and has not started it since
+#   stop:LABEL                                       an operation stopped such an instance at any time
 #
 # LXD announces its own stop or start before it creates an operation for it, so an earlier operation is a user's.
 filter_events() {
@@ -96,10 +97,12 @@ filter_events() {
       if (status == "Pending" && !(label in announced)) stop_id[label] = read_field("id")
       if (status == "Pending" && phase[label] == "Starting") stop_id[label] = stopped[label] = ""
       if (status == "Success" && stop_id[label] == read_field("id")) stopped[label] = 1
+      if (status == "Success") has_stop[label] = 1
     }
     END {
       for (label in used) if (label in handled) print "conflict"
       for (label in stopped) if (stopped[label] && label in announced) print "user-stop:" label
+      for (label in has_stop) if (label in handled) print "stop:" label
     }'
 }
 
@@ -148,6 +151,7 @@ is_failed_start() {
   [ "$is_named" = no ] || return 0
   last_event=${events%% conflict *}
   last_event=${last_event%% user-stop:*}
+  last_event=${last_event%% stop:*}
   last_event=${last_event% }
   [ "$state_action:${last_event##* }" = "evacuate:Starting:$instance_label" ]
 }
@@ -176,6 +180,19 @@ uphold_user_stops() {
         ;;
       stopped:on:* | stopped:moving:*) record_power STOPPED || return 1 ;;
     esac
+  done
+}
+
+# A move can keep the record from before a user's stop. An evacuation's own stops have no operation, and after its success
+# it has started all that it moved, so a moved instance that had such an operation and is stopped was stopped by a user.
+record_lost_stops() {
+  case $state_action:$events in evacuate:*' stop:'*) ;; *) return 0 ;; esac
+  list_instance_entries || return 1
+  for instance_entry in $instance_entries; do
+    select_instance "$instance_entry"
+    case $instance_place:$instance_power:$events in away:moving:*" stop:$instance_label "*) ;; *) continue ;; esac
+    read_instance_status || return 1
+    [ "$instance_status" != stopped ] || record_power STOPPED || return 1
   done
 }
 

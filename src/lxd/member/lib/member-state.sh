@@ -128,7 +128,12 @@ request_state_change() {
     [ "$state_request_status" = 0 ] || fail_request
     fail_state_change no-answer
   fi
-  if [ "$state_request_status" = 0 ]; then mark_stops_clear; else account_for_stops; fi
+  if [ "$state_request_status" = 0 ]; then
+    record_lost_stops || fail_state_change no-answer
+    mark_stops_clear
+  else
+    account_for_stops
+  fi
   [ -z "$stray_labels" ] || save_state_result failed reason=may-run-elsewhere "$(print_label_value stopped "$stray_labels")"
   lxd_error=
   return "$state_request_status"
