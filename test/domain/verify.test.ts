@@ -201,6 +201,7 @@ test('the start record contains the heartbeats and PIDs from before the run', ()
   expect(buildStartRecord(observation, diagnose(observation, RELEASES))).toEqual({
     heartbeats: { m1: NOW, m2: NOW, m3: NOW },
     pids: { m1: 1000, m2: 1001, m3: 1002 },
+    bootIds: { m1: null, m2: null, m3: null },
     instances: [],
   });
 });
