@@ -14,6 +14,7 @@ const HELP = `Run a real LXD cluster on this machine to try Lockstep. Requires r
   npm run lab up [N]                 start a cluster of N members (default: 3) on revision 502
   npm run lab real [N]               the same with the real systemd and snapd, and a running container on each member
   npm run lab production [lxd]       three members, two of them emulated, with Incus or LXD, Ceph, OVN, AppArmor and a virtual machine
+  npm run lab storage [lxd] [N]      emulated members (default: 1) with Incus or LXD, ZFS, LVM, Btrfs and spare disks that can fail
   npm run lab pair                   download Debian 13's LXD, which the next lab offers as revision 503
   npm run lab scenario NAME          reset the cluster and apply a scenario (omit NAME to list them)
   npm run lab reset                  restore every member to its state after "up"
@@ -32,6 +33,13 @@ Location: LOCKSTEP_LAB_DIR, LOCKSTEP_LAB_NET (such as 10.77.0), LOCKSTEP_LAB_TAG
 Custom builds: set LOCKSTEP_LAB_BUILDS=DIR for "up". Each DIR/REVISION holds the files lxd and version, and the libraries.
 `;
 
+const FIRST_COMMANDS: Readonly<Record<MemberKind, string>> = {
+  'stand-in': 'scenario downgraded-all',
+  real: 'scenario downgraded-all',
+  emulated: 'sh m2 ceph status',
+  storage: 'sh m1 lsblk',
+};
+
 class UsageError extends Error {}
 
 type Command = (args: readonly string[]) => Promise<string>;
@@ -40,10 +48,8 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   help: async () => HELP,
   up: (args) => up(args, getDefaultKind()),
   real: (args) => up(args, 'real'),
-  production: async ([packaging = 'incus']) => {
-    if (packaging !== 'incus' && packaging !== 'lxd') throw new UsageError(`specify incus or lxd, not ${packaging}`);
-    return up([], 'emulated', packaging);
-  },
+  production: async ([packaging]) => up([], 'emulated', requireGuestPackaging(packaging)),
+  storage: async ([packaging, count = '1']) => up([count], 'storage', requireGuestPackaging(packaging)),
   down: async () => {
     await new Lab(getDefaultSlot(), 1).down();
     return 'the lab was removed';
@@ -81,6 +87,11 @@ function requireMember(lab: Lab, arg: string | undefined): string {
   return arg;
 }
 
+function requireGuestPackaging(packaging = 'incus'): LabPackaging {
+  if (packaging !== 'incus' && packaging !== 'lxd') throw new UsageError(`specify incus or lxd, not ${packaging}`);
+  return packaging;
+}
+
 async function onMember(
   args: readonly string[],
   action: (lab: Lab, member: string) => Promise<void>,
@@ -103,7 +114,7 @@ async function up([count = '3']: readonly string[], kind: MemberKind, packaging?
   return `up in ${((Date.now() - started) / 1000).toFixed(1)} s: ${hosts}
 
   configuration for Lockstep: ${lab.configPath}
-  npm run lab ${kind === 'emulated' ? 'sh m2 ceph status' : 'scenario downgraded-all'}
+  npm run lab ${FIRST_COMMANDS[kind]}
   npm run console -- --config ${lab.configPath} --data ${lab.place.dir}/data --as alice
   npm run lab down`;
 }

@@ -25,7 +25,7 @@ ${members.join('\n')}
       ${login}
       key: ${JSON.stringify(access.key)}
       knownHosts: ${JSON.stringify(access.knownHosts)}
-      timeout: ${access.kind === 'emulated' ? 60 : 10}s
+      timeout: ${access.kind === 'emulated' || access.kind === 'storage' ? 60 : 10}s
     roles:
       viewers: ["*"]
       operators: [console:alice]

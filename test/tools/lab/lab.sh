@@ -1,6 +1,6 @@
 #!/bin/bash
 # A real LXD cluster on this machine: N members, each with its own namespaces, root directory, sshd and LXD daemon. Their systemd and
-# snapd are stand-ins, or with LOCKSTEP_LAB_KIND=real the real programs. Kind `emulated` is the production lab. See also `npm run lab`.
+# snapd are stand-ins, or with LOCKSTEP_LAB_KIND=real the real programs. Kind `emulated` is the production lab, and `storage` the storage lab.
 #   lab.sh up [N]             members m1..mN, clustered, all on revision 502 (LXD 5.0.2, 318 API extensions)
 #   lab.sh on MEMBER CMD...   run a command on a member as root
 #   lab.sh disk MEMBER CMD... run a command in a member's file system only; also works when it is powered off
@@ -16,7 +16,7 @@
 # Environment: LOCKSTEP_LAB_DIR, LOCKSTEP_LAB_NET (first three octets of a /24), LOCKSTEP_LAB_TAG (part of network link names).
 # Two labs can run concurrently if all three differ. LOCKSTEP_LAB_OWNER: PID of a process that the lab must not outlive.
 # LOCKSTEP_LAB_PACKAGING, for real members: snap (default), signed (the snap from the lab's own store), Debian's packages incus (6.0),
-# incus-7, incus-next (the newest) or lxd, or zabbly, which imitates Zabbly's packages of Incus 6.0. Emulated: incus or lxd.
+# incus-7, incus-next (the newest) or lxd, or zabbly, which imitates Zabbly's packages of Incus 6.0. Emulated and storage: incus or lxd.
 # LOCKSTEP_LAB_STANDBYS: cluster.max_standby, set before the members join, because lowering it demotes no online member.
 # LOCKSTEP_LAB_BARE=yes, for real members: the daemons are left as installed, without a cluster or an instance.
 # For stand-in members only:
@@ -34,6 +34,7 @@ done
 # finish_cluster, reset, release_member, on and in_hardware. One that replaces start_cluster needs no finish_cluster.
 case $KIND:$PACKAGING in
   stand-in:snap | real:snap | real:signed | real:incus | real:incus-7 | real:incus-next | real:lxd | real:zabbly | emulated:incus | emulated:lxd) ;;
+  storage:incus | storage:lxd) ;;
   *) fail "LOCKSTEP_LAB_KIND=$KIND and LOCKSTEP_LAB_PACKAGING=$PACKAGING are no known combination: see the top of $0" ;;
 esac
 # shellcheck source=/dev/null

@@ -82,6 +82,11 @@ export function startProductionLab(packaging: 'incus' | 'lxd'): Promise<Lab> {
   return startLab({ kind: 'emulated', packaging, places: [buildSlot(`lockstep-lab-${process.pid}-0`, 0)] });
 }
 
+/** Starts the storage lab: guests with ZFS, LVM, Btrfs and spare disks, in a cluster that has no pool yet. */
+export function startStorageLab(packaging: 'incus' | 'lxd', members = 1): Promise<Lab> {
+  return startLab({ kind: 'storage', packaging, members });
+}
+
 /** Downloads and caches Debian 13's LXD. Labs that start afterward can install it as revision 503. */
 export async function fetchPair(): Promise<void> {
   await requireLabScript(getDefaultSlot(), ['pair']);

@@ -30,9 +30,9 @@ build_once() { # DIRECTORY DESCRIPTION BUILD ARGUMENT...
   ) 9> "$target.lock"
 }
 
-bootstrap() { # DIRECTORY SUITE PACKAGES
+bootstrap() { # DIRECTORY SUITE PACKAGES [COMPONENT]
   local source
-  source=$(source_of "$2")
+  source="$(source_of "$2") ${4:-}"
   # In its own namespaces, so that an interrupted build leaves no mount and no process.
   unshare --mount --propagation private --pid --fork --kill-child --mount-proc \
     mmdebstrap --quiet --mode=root --variant=apt --include="$3" --dpkgopt=force-unsafe-io \
