@@ -2,7 +2,8 @@
  * Bundles the CLI's larger commands in place. Most of their startup time otherwise goes to resolving and reading several
  * hundred small modules. `bundle.js FOLDER FILE…` bundles other programs that use Lockstep's source into FOLDER.
  */
-import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { hash } from 'node:crypto';
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
@@ -15,6 +16,8 @@ const [FOLDER = `${ROOT}dist/src/cli`, ...PROGRAMS] = process.argv.slice(2);
  * parts are dropped only if every file imports it with `import * as z`.
  */
 const BUNDLED_PACKAGES = ['yaml', 'zod'];
+/** `status` needs these too, and a CommonJS script cannot load the first two on every supported Node.js. */
+const QUERY_PACKAGES = ['fast-string-width', 'p-limit', 'node-ssh', 'ssh2'];
 const { dependencies, optionalDependencies } = JSON.parse(readFileSync(`${ROOT}package.json`, 'utf8'));
 
 /** Keeps `import.meta.url` pointing at each module's own compiled file, next to which it looks for other files. */
@@ -30,21 +33,22 @@ const keepModuleUrls = {
   },
 };
 
-async function bundle(chunkPrefix, entryPoints) {
+const listExternal = (bundled) =>
+  Object.keys({ ...dependencies, ...optionalDependencies }).filter((name) => !bundled.includes(name));
+
+async function bundle(entryPoints) {
   mkdirSync(FOLDER, { recursive: true });
-  for (const name of readdirSync(FOLDER)) if (name.startsWith(chunkPrefix)) rmSync(join(FOLDER, name));
+  for (const name of readdirSync(FOLDER)) if (/^(?:query-)?chunk-/.test(name)) rmSync(join(FOLDER, name));
   await build({
     entryPoints,
     outdir: FOLDER,
     allowOverwrite: true,
-    chunkNames: `${chunkPrefix}[hash]`,
+    chunkNames: 'chunk-[hash]',
     bundle: true,
     splitting: true,
     format: 'esm',
     platform: 'node',
-    external: Object.keys({ ...dependencies, ...optionalDependencies }).filter(
-      (name) => !BUNDLED_PACKAGES.includes(name),
-    ),
+    external: listExternal(BUNDLED_PACKAGES),
     // `yaml` is CommonJS, and requires built-in modules.
     banner: {
       js: "import { createRequire as bundleRequire } from 'node:module';\nconst require = bundleRequire(import.meta.url);",
@@ -54,11 +58,56 @@ async function bundle(chunkPrefix, entryPoints) {
   });
 }
 
+/** ssh2 looks for its optional native modules next to its own files. */
+const keepNativeModules = {
+  name: 'keep-native-modules',
+  setup(bundler) {
+    bundler.onResolve({ filter: /\.node$/ }, ({ resolveDir, path }) => ({
+      path: join(resolveDir, path).split('/node_modules/').at(-1),
+      external: true,
+    }));
+  },
+};
+
+/**
+ * `status` and the other read-only commands are one CommonJS script, whose bytecode `src/cli/compile-cache.ts` can keep.
+ * A module in it is still evaluated only when it is first needed.
+ */
+async function bundleQueries() {
+  const [entry, script] = [join(FOLDER, 'query-command.js'), join(FOLDER, 'queries.cjs')];
+  await build({
+    entryPoints: [entry],
+    outfile: script,
+    bundle: true,
+    format: 'cjs',
+    platform: 'node',
+    mainFields: ['module', 'main'],
+    external: [...listExternal([...BUNDLED_PACKAGES, ...QUERY_PACKAGES]), 'cpu-features'],
+    define: { 'import.meta.url': 'bundleUrl' },
+    supported: { 'dynamic-import': false },
+    plugins: [keepModuleUrls, keepNativeModules],
+    logLevel: 'warning',
+  });
+  const loader = `import { loadBundle } from './compile-cache.js';
+
+const bundle = loadBundle(new URL('queries.cjs', import.meta.url), '${hash('sha256', readFileSync(script))}');
+
+export const { runStatus } = bundle.exports;
+
+export async function queryCommand(name, args) {
+  const exitCode = await bundle.exports.queryCommand(name, args);
+  // With code 3, it may have ended before most of its code was compiled.
+  if (name === 'status' && exitCode !== 3) bundle.saveCache();
+  return exitCode;
+}
+`;
+  writeFileSync(entry, loader);
+}
+
 const listEntries = (...commands) => commands.map((name) => join(FOLDER, `${name}-command.js`));
 
-if (PROGRAMS.length > 0) await bundle('chunk-', PROGRAMS);
+if (PROGRAMS.length > 0) await bundle(PROGRAMS);
 else {
-  await bundle('chunk-', listEntries('console', 'start', 'service', 'help', 'completion', 'demo', 'doctor', 'init', 'rehearsal'));
-  // `status` and the other read-only commands start faster if their chunks are not split for the commands above.
-  await bundle('query-chunk-', listEntries('query'));
+  await bundle(listEntries('console', 'start', 'service', 'help', 'completion', 'demo', 'doctor', 'init', 'rehearsal'));
+  await bundleQueries();
 }

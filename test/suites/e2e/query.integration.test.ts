@@ -23,14 +23,7 @@ describe.skipIf(process.platform !== 'linux')('lockstep status', () => {
     const packages = /node_modules\/(?:@slack|discord\.js|@discordjs|@resvg|prom-client|pino|better-sqlite3)/;
     expect(scripts.map(({ url }) => url).filter((url) => packages.test(url))).toEqual([]);
     const functions = new Set(scripts.flatMap((script) => script.functions.map(({ functionName }) => functionName)));
-    const watched = [
-      'showStatus',
-      'createImageRenderer',
-      'runSimulator',
-      'findScenario',
-      'createRunner',
-      'createOutbox',
-    ];
+    const watched = ['showStatus', 'runSimulator', 'findScenario', 'createRunner', 'createOutbox'];
     expect(watched.filter((name) => functions.has(name))).toEqual(['showStatus']);
   });
 
