@@ -54,7 +54,7 @@ const SUITES = {
   unit: {
     ...WITHOUT_ROOT,
     include: ['test/**/*.test.ts'],
-    exclude: ['test/**/*.{integration,long,smoke,lab,qualification,production,vm,root}.test.ts'],
+    exclude: ['test/**/*.{integration,long,smoke,lab,qualification,production,vm,storage,root}.test.ts'],
     maxWorkers: CORES + 1,
   },
   integration: WITHOUT_ROOT,
@@ -70,6 +70,7 @@ const SUITES = {
   qualification: ON_REAL_DAEMONS,
   production: ON_EMULATED_MEMBERS,
   vm: ON_EMULATED_MEMBERS,
+  storage: ON_EMULATED_MEMBERS,
   root: { ...timeOutAfter(15), maxWorkers: 1 },
 };
 
@@ -90,7 +91,7 @@ export default defineConfig({
     })),
     // Most tests wait half of their time for a child process, a socket or a heartbeat.
     maxWorkers: 2 * CORES,
-    reporters: [new SummaryReporter(['smoke', 'lab', 'qualification', 'production', 'vm', 'root'])],
+    reporters: [new SummaryReporter(['smoke', 'lab', 'qualification', 'production', 'vm', 'storage', 'root'])],
     sequence: { sequencer: runFirst(SLOW_FILES) },
     coverage: {
       provider: 'v8',

@@ -109,7 +109,7 @@ const status = z.strictObject({
   checks,
   remediation,
   unchecked: z
-    .array(z.enum(['ceph', 'ovn', 'instances']))
+    .array(z.enum(['ceph', 'ovn', 'instances', 'pools']))
     .optional()
     .describe('What the cluster uses and Lockstep could not check. Absent if there is nothing.'),
 });
@@ -194,6 +194,8 @@ const okToStop = z.strictObject({
         'ceph-unclean',
         'ovn',
         'inhibitor',
+        'pool-failed',
+        'zfs-module-missing',
       ]),
       text,
     }),

@@ -28,7 +28,7 @@ const MAX_KNOWN_BINARIES = 64;
 
 /** A probe whose nonce starts with this tests the member's links to its peers. An older program only echoes it. */
 export const LINK_TEST_PREFIX = 'links-';
-/** Alone or after `LINK_TEST_PREFIX`, this requests the free space of the member's storage pools. */
+/** Alone or after `LINK_TEST_PREFIX`, this requests the state and the free space of the member's storage pools. */
 export const POOL_SPACE_PREFIX = 'pools-';
 
 export function buildProbeCall({ nonce, knownBinaries = [] }: ProbeCallOptions): MemberCall {

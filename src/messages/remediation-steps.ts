@@ -79,6 +79,8 @@ const TITLES_BY_FINDING: Partial<Record<RemediationAction, Partial<Record<Findin
   'remove-member': { 'raft-node-left-over': 'Remove the stale raft node' },
   investigate: {
     'space-low': 'Free up space',
+    'pool-degraded': 'Replace the failed disk',
+    'zfs-module-missing': 'Give the next kernel the ZFS module',
     'ceph-unhealthy': 'Repair Ceph',
     'ovn-degraded': "Repair OVN's databases",
     'source-unreadable': 'Find out why a check gets no answer',
@@ -90,6 +92,8 @@ export function formatStepTitle(
   { action, members, findings: [finding] }: Pick<RemediationStep, 'action' | 'members' | 'findings'>,
   pkg: Packaging,
 ): string {
+  // Deleting data fails in a thin pool that is full.
+  if (finding?.kind === 'space-low' && finding.says.thin !== undefined) return 'Enlarge the storage pool';
   const specific = finding && TITLES_BY_FINDING[action]?.[finding.kind];
   if (specific !== undefined) return specific;
   const names = members.length === 0 ? 'the members' : listTruncated(members);

@@ -1,6 +1,8 @@
 /** Decides which probes measure a member's storage pools, and carries the last measurement over to the others. */
-import { isLow } from '../domain/diagnosis/host/space.ts';
-import type { MemberObservation, PoolSpace } from '../domain/observation/observation.ts';
+import { assessPool } from '../domain/diagnosis/storage/pool-state.ts';
+import { isLow, listFileSystems } from '../domain/diagnosis/storage/space.ts';
+import type { MemberFacts, MemberObservation } from '../domain/observation/observation.ts';
+import type { LocalPool } from '../domain/observation/storage-facts.ts';
 
 const INTERVAL_MS = 4 * 60_000;
 /** An operator's `status` must not repeat an old measurement, but a run probes every few seconds. */
@@ -11,17 +13,36 @@ export interface PoolReadings {
   complete(key: string, observation: MemberObservation, probe: { readonly wasAsked: boolean }): MemberObservation;
 }
 
+interface Reading {
+  readonly at: number;
+  readonly pools: readonly LocalPool[] | undefined;
+  readonly isLow: boolean;
+  /** A pool has failed or is unknown. Monitoring confirms that with its next probe, which must measure it again. */
+  readonly isBroken: boolean;
+}
+
+function toReading(at: number, facts: MemberFacts): Reading {
+  const pools = facts.poolSpace;
+  return {
+    at,
+    pools,
+    isLow: listFileSystems(facts).some(isLow),
+    isBroken: pools?.some((pool) => assessPool(pool, facts).kind !== 'working') === true,
+  };
+}
+
 export function createPoolReadings(): PoolReadings {
-  const readings = new Map<string, { readonly at: number; readonly pools: readonly PoolSpace[] | undefined }>();
-  const findCurrent = (key: string, now: number, maxAgeMs: number) => {
+  const readings = new Map<string, Reading>();
+  const findCurrent = (key: string, now: number, maxAgeMs: number): Reading | undefined => {
     const last = readings.get(key);
     return last !== undefined && Math.abs(now - last.at) < maxAgeMs ? last : undefined;
   };
   return {
     isDue(key, now, { isMonitoring, testsLinks }) {
-      const wasLow = readings.get(key)?.pools?.some(({ space }) => space !== null && isLow(space)) === true;
+      const last = readings.get(key);
+      if (last === undefined || last.isBroken) return true;
       // Monitoring tests the links in every probe during an alert, whose end it should see as soon.
-      const isUrgent = !isMonitoring || (wasLow && testsLinks);
+      const isUrgent = !isMonitoring || (last.isLow && testsLinks);
       return findCurrent(key, now, isUrgent ? SHORT_INTERVAL_MS : INTERVAL_MS) === undefined;
     },
     complete(key, observation, { wasAsked }) {
@@ -31,7 +52,8 @@ export function createPoolReadings(): PoolReadings {
         readings.delete(key);
         return observation;
       }
-      if (wasAsked) readings.set(key, { at, pools: facts.poolSpace });
+      // A member with a suspended zpool reports its pools without being asked.
+      if (wasAsked || facts.poolSpace !== undefined) readings.set(key, toReading(at, facts));
       const pools = findCurrent(key, at, 2 * INTERVAL_MS)?.pools;
       return pools === undefined ? observation : { ...observation, facts: { ...facts, poolSpace: pools } };
     },

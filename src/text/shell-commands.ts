@@ -11,7 +11,16 @@ import type {
 } from '../domain/message-params/shell-command.ts';
 import { type Packaging, SNAP_LXD } from '../domain/observation/packaging.ts';
 import { formatCephRemoval, formatFenceCommand } from './dead-host-commands.ts';
-import { formatPackageStop, listActivators, listUnits, quote } from './shell-fragments.ts';
+import {
+  formatAdmin,
+  formatClient,
+  formatPackageStop,
+  listActivators,
+  listUnits,
+  locate,
+  quote,
+} from './shell-fragments.ts';
+import { STORAGE_COMMAND_LINES } from './storage-commands.ts';
 
 export const INSPECTION_LINES: Readonly<Record<Inspection, (pkg: Packaging) => string>> = {
   disk: (pkg) => `df -h ${pkg.commonDir}`,
@@ -32,9 +41,11 @@ export const INSPECTION_LINES: Readonly<Record<Inspection, (pkg: Packaging) => s
   'trust-store': (pkg) => `${formatAdmin(pkg)} sql local "SELECT name, fingerprint FROM certificates"`,
   'raft-members': (pkg) => `sudo ${locate('daemon', pkg)} cluster show`,
   warnings: (pkg) => `${formatClient(pkg)} warning list`,
-  zfs: () => 'sudo zpool status; zfs version',
+  'kernel-log': () => 'sudo dmesg | tail -n 50',
+  'kernel-modules': () => 'uname -r; grep -c /zfs.ko /lib/modules/*/modules.dep',
+  zfs: () => 'sudo zpool status; sudo zfs version',
   ceph: () => 'sudo ceph -s',
-  lvm: () => 'sudo vgs',
+  lvm: () => 'sudo vgs; sudo lvs',
   linstor: () => 'systemctl status --no-pager linstor-satellite; sudo linstor node list',
   ovn: () => 'sudo ovs-vsctl show',
 };
@@ -153,6 +164,8 @@ export const COMMAND_LINES: { readonly [K in CommandKind]: (command: CommandOf<K
     return `${formatClient(pkg)} info --show-log ${quote(name)} --project ${quote(project)}`;
   },
   'import-instances': (_, pkg) => `${formatAdmin(pkg)} recover`,
+
+  ...STORAGE_COMMAND_LINES,
 
   'remove-lock': (_, pkg) => `sudo rm ${formatLockPath(pkg)}`,
   'remove-transfers': ({ run }, pkg) => `sudo find ${pkg.commonDir}/lockstep/${run} -regex '.+/transfer-[^/]+' -delete`,
@@ -396,19 +409,6 @@ function formatPurgeCommand(pkg: Packaging): string {
   const mounts = `$d/shmounts $d/devices $d/${pkg.product === 'LXD' ? 'devlxd' : 'guestapi'}`;
   const erase = `d=${pkg.dataDir}; umount -l ${mounts} 2>/dev/null; rm -rf --one-file-system $d`;
   return `sudo apt-get purge -y ${owner} && sudo sh -c '${erase}' && sudo ${formatUnmask(pkg)}`;
-}
-
-/** On Debian, sudo does not have the snaps in its PATH. */
-function locate(program: 'client' | 'admin' | 'daemon', pkg: Packaging): string {
-  return `${pkg.hasSnapd ? '/snap/bin/' : ''}${pkg[program]}`;
-}
-
-function formatAdmin(pkg: Packaging): string {
-  return `sudo ${locate('admin', pkg)}`;
-}
-
-function formatClient(pkg: Packaging): string {
-  return `sudo ${locate('client', pkg)}`;
 }
 
 export function formatLockPath({ commonDir }: Packaging): string {

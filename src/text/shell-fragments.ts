@@ -20,3 +20,16 @@ export function formatPackageStop({ socket, userSocket, service }: Packaging): s
   const stopSockets = `systemctl stop --job-mode=ignore-requirements ${listUnits(socket, userSocket)}`;
   return `u=${service}; ${stopSockets} && systemctl stop --no-block $u; systemctl kill --kill-who=main -s KILL $u; systemctl stop $u`;
 }
+
+/** On Debian, sudo does not have the snaps in its PATH. */
+export function locate(program: 'client' | 'admin' | 'daemon', pkg: Packaging): string {
+  return `${pkg.hasSnapd ? '/snap/bin/' : ''}${pkg[program]}`;
+}
+
+export function formatAdmin(pkg: Packaging): string {
+  return `sudo ${locate('admin', pkg)}`;
+}
+
+export function formatClient(pkg: Packaging): string {
+  return `sudo ${locate('client', pkg)}`;
+}

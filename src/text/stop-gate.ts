@@ -37,11 +37,11 @@ export function formatStopBlockers(
   blockers: readonly StopBlocker[],
   pkg: Packaging,
 ): readonly string[] {
-  const unknown = blockers.flatMap((blocker) =>
-    blocker.kind === 'unknown' && blocker.check !== 'quorum' ? [blocker] : [],
-  );
+  const isUnread = (blocker: StopBlocker): blocker is Extract<StopBlocker, { kind: 'unknown' }> =>
+    blocker.kind === 'unknown' && blocker.check !== 'quorum' && blocker.silent === undefined;
+  const unknown = blockers.filter(isUnread);
   const sentences = blockers.map((blocker) => {
-    if (blocker.kind !== 'unknown' || blocker.check === 'quorum') return formatStopBlocker(member, blocker, pkg);
+    if (!isUnread(blocker)) return formatStopBlocker(member, blocker, pkg);
     const checks = unknown.filter(({ text }) => text === blocker.text).map(({ check }) => check);
     return formatUnread(checks, member, blocker.text);
   });
@@ -56,6 +56,7 @@ function formatUnread(checks: readonly StopCheck[], source: string, error: strin
 export function formatStopBlocker(member: string, blocker: StopBlocker, pkg: Packaging): string {
   switch (blocker.kind) {
     case 'unknown':
+      if (blocker.silent !== undefined) return formatSilentPools(member, blocker.silent);
       return formatUnread([blocker.check], blocker.check === 'quorum' ? 'any online member' : member, blocker.text);
     case 'quorum': {
       const { voters, remaining, needed, offline, links = [] } = blocker;
@@ -108,6 +109,16 @@ export function formatStopBlocker(member: string, blocker: StopBlocker, pkg: Pac
       );
     case 'disabled-at-boot':
       return `${pkg.product} and the instances on ${member} would not start after a reboot, because a unit is disabled. Run there: ${formatEnableCommand(pkg)}`;
+    case 'zfs-module-missing':
+      return (
+        `${member} would boot kernel ${blocker.kernel}, which has no ZFS module, so its ZFS pools would not load. ` +
+        `Build the module${blocker.isRunning ? '' : ' or remove that kernel'} first. The explain command has the commands.`
+      );
+    case 'pool-failed':
+      return (
+        `Storage ${inflect(blocker.pools.length, 'pool', 'pools')} ${listTruncated(blocker.pools.map(formatReported))} on ${member} ${inflect(blocker.pools.length, 'has', 'have')} failed, ` +
+        `so stopping or moving the instances there can hang or leave them stopped. Repair that first, as the explain command shows.`
+      );
     case 'left-running':
       return `No evacuation would move or stop ${listInstances(blocker.instances)}, so ${inflect(blocker.instances.length, 'it', 'they')} would go down with ${member}. Move or stop ${inflect(blocker.instances.length, 'it', 'them')} first.`;
     case 'target-unavailable':
@@ -133,6 +144,14 @@ export function formatStopBlocker(member: string, blocker: StopBlocker, pkg: Pac
     default:
       return assertNever(blocker);
   }
+}
+
+function formatSilentPools(
+  member: string,
+  { members, pools }: Readonly<Record<'members' | 'pools', readonly string[]>>,
+): string {
+  const subject = `Storage ${inflect(pools.length, 'pool', 'pools')} ${listTruncated(pools.map(formatReported))}`;
+  return `${subject} ${inflect(pools.length, 'gives', 'give')} no answer on ${listTruncated(members)}, so it is unknown whether the instances of ${member} can be stopped or moved.`;
 }
 
 function formatOwners({ instances }: { readonly instances: readonly InstanceRef[] }): string {
@@ -165,6 +184,10 @@ export function formatStopNote(member: string, note: StopNote, pkg: Packaging): 
         `${pkg.product} may move instances of ${member} to ${listTruncated(note.members)}, which could not be probed. ` +
         `Until that is fixed, Lockstep cannot check the pools, networks and instances there, or move the instances back.`
       );
+    case 'target-pools-unchecked':
+      return `${pkg.product} may move instances to ${listTruncated(note.members)}, whose storage pools were not checked.`;
+    case 'zfs-module-unknown':
+      return `Lockstep could not read whether the next kernel of ${listTruncated(note.members)} has the ZFS module, without which no ZFS pool loads.`;
     case 'links-untested':
       return formatUntestedLinks(note.members);
     case 'voter-disk':

@@ -1,6 +1,8 @@
 /** Observations that together have every kind of finding, for the tests that go through all kinds. */
 import { readdirSync, readFileSync } from 'node:fs';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
+import { parseLocalPools } from '../../src/lxd/parse/pools.ts';
+import { listRecordings, readRecording, toPoolParts } from '../support/member/storage-recordings.ts';
 import { buildRaft, buildRecovered, buildSecondCluster, withDeclared } from '../support/observation/dead-members.ts';
 import { ACTIVE, DAY_MS, NO_DATABASE, onM2, PROCESS, silentM2 } from '../support/decisions/fault-table.ts';
 import { NO_LEFTOVERS, aSnap } from '../support/observation/member-facts.ts';
@@ -126,11 +128,22 @@ const STUCK_OPERATION: ClusterObservation = {
   known: { problems: [], instances: [], sources: [], operations: [{ member: 'm2', id: 'a', since: 0 }] },
 };
 
+const ZFS_POOL = { name: 'mirror', project: null, state: 'created', error: null, driver: 'zfs' };
+const KERNEL_WITHOUT_ZFS = { running: '6.1.0', installed: [{ version: '6.1.0', installedAt: 0, hasZfs: false }] };
+
+const STORAGE_FAULTS: readonly ClusterObservation[] = [
+  ...listRecordings()
+    .filter((name) => name.startsWith('incus-'))
+    .map((name) => ({ poolSpace: parseLocalPools(toPoolParts(readRecording(name)), 'm1', []) })),
+  { pools: [ZFS_POOL], kernels: KERNEL_WITHOUT_ZFS },
+].map((facts) => buildObservation(onM2({ facts })));
+
 export const FAULT_CORPUS: readonly ClusterObservation[] = [
   TROUBLED,
   STUCK_OPERATION,
   buildObservation(onM2({ facts: { isDiskReadOnly: true } })),
   buildObservation(onM2({ facts: { disk: { databaseBytes: 1e7, freeBytes: 1e9, totalBytes: 1e11 } } })),
+  ...STORAGE_FAULTS,
   ...OTHER_FAULTS,
   ...SCENARIOS.map(({ observation }) => observation),
   ...INCIDENTS,

@@ -161,7 +161,7 @@ const READERS: [string, string, Record<string, unknown>, string][] = [
   ['lib/listing.sh', 'fetch_selection /1.0 metadata || cat error', { '1.0': FAILURE }, '"error":"No leader"'],
   [
     'probe/pools.sh',
-    'pool_name=fast; print_reported_space',
+    'pool_name=fast pool_device=; print_reported_space',
     { resources: sync({ inodes: { total: 0, used: 0 }, space: { total: 100, used: 95 } }) },
     'fast api {"total":100,"used":95}',
   ],

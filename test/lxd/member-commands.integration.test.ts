@@ -22,6 +22,7 @@ const UNLISTED = [
   'apt-cache',
   'apt-config',
   'apt-get',
+  'dmsetup',
   'dpkg',
   'dpkg-deb',
   'dpkg-query',
@@ -32,6 +33,7 @@ const UNLISTED = [
   'ss',
   'sudo',
   'unsquashfs',
+  'zpool',
 ];
 const LISTED = MEMBER_COMMANDS.map(({ name }) => name);
 
@@ -40,7 +42,7 @@ const SHELL_BUILTIN =
   /^(?:case|esac|fi|for|done|break|continue|return|exit|exec|echo|printf|read|set|unset|shift|trap|umask|export|wait|command|cd|in|true|false|kill|test)$/;
 const KEYWORD = '(?:then|do|else|if|elif|while|until)';
 /** The words of a command or function that runs the rest of its arguments as a command. */
-const WRAPPER = String.raw`(?:(?:capture_part \S+ \S+|print_store_frame \S+|timeout (?:-k \S+ )?\S+|env|exec) +)`;
+const WRAPPER = String.raw`(?:(?:capture_part \S+ \S+|print_store_frame \S+|run_storage_tool \S+|timeout (?:-k \S+ )?\S+|env|exec) +)`;
 const ASSIGNMENT = String.raw`[A-Za-z_]+=(?:"[^"$]*"|[^\s"$();]*)[ \t]+`;
 const COMMAND = new RegExp(
   String.raw`(?:^|[\n;&|(){])\s*(?:${KEYWORD}\s+|!\s+|${ASSIGNMENT})*(${WRAPPER}*)(?!${KEYWORD}\b)([a-z][a-z0-9_-]*)(?=[\s;)"&|]|$)`,

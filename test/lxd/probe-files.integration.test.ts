@@ -350,13 +350,16 @@ test('no pattern in the probe has a large bound, which costs GNU grep up to a se
 
 test.for([
   ['zfs\0get\0-H\0available,used\0tank\0', ''],
-  ['/usr/sbin/lvs\0--noheadings\0', ''],
+  ['/usr/sbin/lvs\0/dev/tank/LXDThinPool\0--noheadings\0', ''],
+  ['zfs\0get\0-H\0used\0tank/containers/c1\0', 'asked'],
   ['zfs\0send\0tank/c1@backup\0', 'asked'],
 ])('while the daemon runs %j, it is %j about a pool', ([command, expected]) => {
   const root = createMember();
   root.put('/proc/70/task/71/children', '90 91 ');
   root.put('/proc/91/cmdline', command);
   const prelude = `cd '${MEMBER_DIR}'; . core/environment.sh; . probe/pools.sh`;
-  const { stdout } = root.run(`${prelude}; pid=70; has_pending_measurement 2>/dev/null || printf asked`);
+  const { stdout } = root.run(
+    `${prelude}; pid=70 pool_device=tank; has_pending_measurement 2>/dev/null || printf asked`,
+  );
   expect(stdout.toString()).toBe(expected);
 });

@@ -471,6 +471,40 @@ test('only reboot is refused for a member whose LXD would not start at boot', ()
   expect(plan('evacuate m2', { members }).kind).toBe('plan');
 });
 
+describe('a reboot of a member with a ZFS pool', () => {
+  const pools = [{ name: 'local', project: null, state: 'created', error: null, driver: 'zfs' }];
+
+  /** The newer kernel was installed that many days ago, and the host was booted two days ago. */
+  function withKernels(running: boolean | undefined, newer: boolean | undefined, days = 1): Partial<MemberFacts> {
+    const installed = [
+      { version: '6.1.0-9-amd64', installedAt: 0, hasZfs: running },
+      { version: '6.1.0-10-amd64', installedAt: NOW - days * 86_400_000, hasZfs: newer },
+    ];
+    return { pools, uptimeMs: 2 * 86_400_000, kernels: { running: '6.1.0-9-amd64', installed } };
+  }
+
+  test('is refused, and not advised, if the next kernel has no module', () => {
+    const members = { m2: { facts: withKernels(true, false) } };
+    expect(listReasons(plan('reboot --needed', { members }))).toEqual(['zfs-module-missing']);
+    expect(plan('evacuate m2', { members }).kind).toBe('plan');
+    const { findings, remediation } = buildInput({ members }).diagnosis;
+    expect(findings).toMatchObject([{ kind: 'zfs-module-missing', severity: 'warning', members: ['m2'] }]);
+    expect(remediation.flatMap(({ commands }) => commands.map(({ run }) => run.of))).toEqual([
+      'install-packages',
+      'build-modules',
+    ]);
+  });
+
+  test.for([
+    ['the next kernel has the module', withKernels(false, true), 0],
+    ['its modules were not read', withKernels(true, undefined), 1],
+    ['the last boot passed over a kernel without the module', withKernels(true, false, 3), 1],
+  ] as const)('is planned if %s', ([, facts, warnings]) => {
+    const shown = describeImpact(plan('reboot', { facts })).warnings;
+    expect(shown.filter((text) => text.includes('next kernel of m1, m2 and m3'))).toHaveLength(warnings);
+  });
+});
+
 test("reboot is refused if a package's version could not be read", () => {
   const facts = { install: 'package', packaging: 'deb-incus', snap: null };
   expect(listRefusalCodes(plan('reboot m2', { facts }))).toContain('probe-incomplete');

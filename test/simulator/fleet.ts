@@ -23,11 +23,8 @@ import { advance } from '../../src/simulator/model/advance.ts';
 import { SILENT_LOG } from '../support/system/silent-log.ts';
 import { createMemoryStore } from '../support/sqlite/memory-store.ts';
 import { LXD_STEP_CATALOG } from '../../src/engine/step-catalog.ts';
-import { createContext, probeModel, withOverload } from './model-probe.ts';
-import { sendApiRequest } from '../../src/simulator/tools/api.ts';
-import { readShellConstant } from '../support/member/probe.ts';
-
-const LOCAL_POOLS_BODY = readShellConstant('LOCAL_POOLS_BODY');
+import { formatPoolReadings, probeModel, withOverload } from './model-probe.ts';
+import { replaceLocalPool } from '../support/member/storage-recordings.ts';
 
 const LOST = {
   kind: 'lost',
@@ -54,6 +51,8 @@ function createSite({ members, hasCeph = false, builds = { pair: 'fixed', from: 
     isLoaded: false,
     /** The free GiB of each member's pool of 1,000 GiB. The default is 400. */
     poolFreeGib: {},
+    /** The members whose pool answers as one has in the storage lab. See `replaceLocalPool`. */
+    recordedPools: {},
   };
 }
 
@@ -97,10 +96,9 @@ function createMemberPorts(sites, { clock, sleep, advanceTo }) {
   const isReachable = (site, member) => hasSsh(member) && !site.isCut;
   const addHostParts = (site) => (parts, name) => {
     const add = (part, text) => parts.set(part, { code: 0, bytes: Buffer.from(text) });
-    if (parts.has('global')) {
-      const request = { method: 'POST', path: '/internal/sql', body: LOCAL_POOLS_BODY, root: true };
-      add('pools', sendApiRequest(createContext(site.world, site.member(name)), request)()?.body ?? '');
-      add('pool-space', `local stat ${site.poolFreeGib[name] ?? 400} ${2 ** 30} 0 0 1000`);
+    if (parts.has('pools')) {
+      add('pool-space', formatPoolReadings(site.poolFreeGib[name] ?? 400));
+      if (site.recordedPools[name] !== undefined) replaceLocalPool(parts, site.recordedPools[name]);
     }
     addStagedPart(site, parts);
     if (site.file(name, REBOOT_REQUIRED_FILE) !== null)

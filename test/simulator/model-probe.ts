@@ -43,6 +43,7 @@ const REQUESTS: readonly (readonly [part: string, path: string, body?: string])[
   ['resources', SQL, readShellConstant('RESOURCES_BODY')],
   ['records', SQL, readShellConstant('RECORDS_BODY')],
   ['own-operations', readShellConstant('OWN_OPERATIONS_PATH')],
+  ['pools', SQL, readShellConstant('LOCAL_POOLS_BODY')],
 ];
 const DISK_QUERIES = Object.entries({
   'global/db.bin': { nodes: 'NODES', schema: 'SCHEMA', settings: 'SETTINGS', autostart: 'AUTOSTART' },
@@ -54,6 +55,11 @@ const DISK_QUERIES = Object.entries({
     .join(''),
 }));
 const CURL_TIMED_OUT = 28;
+
+/** The readings of the pool `local`, which has 1,000 GiB. */
+export function formatPoolReadings(freeGib: number): string {
+  return `local stat ${freeGib} ${2 ** 30} 0 0 1000 a1 ef53\nlocal mount rw,noatime,rw`;
+}
 
 export function createContext(world: World, member: SimulatedMember, parts: Parts = new Map()): ToolContext {
   return {
@@ -102,6 +108,8 @@ function cached<T>(key: string, compute: () => T): T {
   return cache.get(key);
 }
 
+const describeVolume = ({ name, isStray, devices }) => [name, isStray, devices?.root];
+
 /** SQLite is most of a probe's cost. Returns all that the part's query depends on, or null if it must be sent. */
 function describeQueryInput({ world: { state }, member }: ToolContext, part: string): unknown {
   if (part === 'local') return member.local;
@@ -110,6 +118,7 @@ function describeQueryInput({ world: { state }, member }: ToolContext, part: str
   const rows = nodes.rows.map((row) => [row.id, row.name, row.state]);
   if (part === 'global') return [nodes.rows, config.rows, schema.rows];
   if (part === 'resources') return [rows, warnings.rows, pools.rows];
+  if (part === 'pools') return [rows, pools.rows, state.members.map(({ instances }) => instances.map(describeVolume))];
   if (part !== 'autostart' && part !== 'records') return null;
   return [
     rows,
@@ -149,6 +158,7 @@ function collectApi(context: ToolContext, parts: Parts): boolean {
     }
     addPart(parts, part, result.body);
   }
+  if (parts.has('pools')) addPart(parts, 'pool-space', formatPoolReadings(400));
   return isReady;
 }
 

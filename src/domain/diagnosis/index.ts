@@ -28,7 +28,9 @@ import { evaluateChecks } from './ladder.ts';
 import { latentSkewRules } from './versions/latent-skew.ts';
 import { leftoverRules } from './host/leftovers.ts';
 import { lockRules } from './host/lock-files.ts';
-import { spaceRules } from './host/space.ts';
+import { poolRules } from './storage/pools.ts';
+import { spaceRules } from './storage/space.ts';
+import { checkZfsModule } from './storage/zfs-module.ts';
 import { programRules } from './access/member-program.ts';
 import { membershipRules } from './membership/membership.ts';
 import { unfinishedWorkRules } from './membership/unfinished-work.ts';
@@ -89,6 +91,8 @@ const RULES: readonly Rule[] = [
   stuckDaemonRules,
   failingReleaseRules,
   resourceRules,
+  poolRules,
+  checkZfsModule,
   leftoverRules,
   lockRules,
   snapChangeRules,

@@ -10,6 +10,7 @@ import type { RemediationStep } from '../finding/remediation-step.ts';
 import type { HasPackaging } from '../observation/packaging.ts';
 import type { InstanceGroup } from '../message-params/impact.ts';
 import type { ProblemId, KnownProblem } from '../observation/known-problems.ts';
+import type { PoolGap } from './storage/pool-state.ts';
 
 /**
  * The source of an installed binary's API extension count, most reliable first: measured in the binary, reported by its
@@ -70,9 +71,19 @@ export type LinkState = 'working' | 'broken' | 'untested';
  */
 export type ChosenNodesTable = NodesTable & { readonly member: MemberName };
 
+export interface UncheckedPools {
+  readonly source: 'pools';
+  readonly gaps: readonly {
+    readonly gap: PoolGap;
+    readonly pools: readonly string[];
+    readonly members: readonly string[];
+  }[];
+}
+
 /** Something that the cluster uses and the probe has not checked. `notRunning` are instances that LXD would start. */
 export type UncheckedSource =
   | { readonly source: 'ceph' | 'ovn' }
+  | UncheckedPools
   | { readonly source: 'instances'; readonly notRunning: InstanceGroup; readonly members: readonly string[] };
 
 export interface Diagnosis extends HasPackaging {

@@ -46,6 +46,8 @@ const DEAD_HOST_CHECKS: Readonly<Record<DeadHostState, CheckId>> = {
 export function getFindingCheck(finding: FindingData): CheckId | null {
   if (finding.kind === 'probe-incomplete') return INCOMPLETE_PROBE_CHECKS[finding.says.of];
   if (finding.kind === 'check-incomplete') return finding.says.check;
+  if (finding.kind === 'source-unreadable' && finding.says.of === 'pool') return 'storage';
+  if (finding.kind === 'space-low' && finding.says.isFull) return 'storage';
   if (finding.kind === 'declared-dead' || finding.kind === 'stale-entry') return DEAD_HOST_CHECKS[finding.says.host];
   if (finding.kind === 'unit-failed-or-disabled' && finding.says.of === 'broken') return 'snap';
   return getFindingTraits(finding.kind).check;

@@ -494,6 +494,8 @@ const FINDING_TRAITS = {
   'ovn-degraded': { check: null, role: 'advisory', startHazard: null, recoverable: false },
   'microcloud-skew': { check: null, role: 'advisory', startHazard: null, recoverable: false },
   'space-low': { check: null, role: 'advisory', startHazard: null, recoverable: false },
+  'pool-degraded': { check: null, role: 'advisory', startHazard: null, recoverable: false },
+  'zfs-module-missing': { check: null, role: 'advisory', startHazard: null, recoverable: false },
   'evacuation-unfinished': { check: null, role: 'advisory', startHazard: null },
   'operation-stuck': { check: null, role: 'advisory', startHazard: null },
   'instance-down': { check: null, role: 'advisory', startHazard: null, recoverable: false },

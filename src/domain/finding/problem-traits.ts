@@ -77,6 +77,8 @@ const PROBLEM_TRAITS: Readonly<Record<FindingKind, ProblemTraits>> = {
   'refresh-in-progress': RISK,
   'auto-refresh-not-held': { ...RISK, isClusterWide: true },
   'space-low': { ...RISK, causedBy: null },
+  'pool-degraded': { ...RISK, causedBy: null },
+  'zfs-module-missing': { ...RISK, causedBy: null },
   'disk-low': { ...RISK, causedBy: null },
   'disk-read-only': { ...FAULT, causedBy: null },
   'probe-incomplete': { ...FAULT, followsAbsence: true },

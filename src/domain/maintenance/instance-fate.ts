@@ -1,7 +1,7 @@
 /** Predicts what an evacuation does to each instance, as the daemons' `evacuateInstances` and `CanMigrate` decide it. */
 import type { Fate, StopCause } from '../message-params/stop-gate.ts';
 import type { InstanceDevice, MemberInstance, SchedulerMember, Workload } from '../observation/maintenance-facts.ts';
-import { type DaemonRules, LOCAL_DRIVERS, REFRESHABLE_DRIVERS } from './daemon-rules.ts';
+import { type DaemonRules, LOCAL_DRIVERS, REFRESHABLE_DRIVERS } from '../observation/daemon-rules.ts';
 
 export interface EvacuationContext {
   readonly workload: Workload;

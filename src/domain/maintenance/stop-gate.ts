@@ -5,7 +5,8 @@
 import { memberNames, type MemberName } from '../common/ids.ts';
 import { err } from '../common/result.ts';
 import type { DiagnosisContext, MemberContext } from '../diagnosis/diagnosis-context.ts';
-import { listFullPools } from '../diagnosis/host/space.ts';
+import { checkOwnPools, checkSilentPools, checkZfsAtBoot, noteUnaskedPools } from './storage-gate.ts';
+import { listUnusablePools } from '../diagnosis/storage/pools.ts';
 import type { Fate, StopAssessment, StopBlocker, StopCheck, StopNote } from '../message-params/stop-gate.ts';
 import type {
   InstanceRef,
@@ -17,7 +18,7 @@ import type {
 } from '../observation/maintenance-facts.ts';
 import type { MemberFacts } from '../observation/observation.ts';
 import { isReplacedByOtherRelease } from '../diagnosis/facts/installed-binary.ts';
-import { getDaemonRules } from './daemon-rules.ts';
+import { getDaemonRules } from '../observation/daemon-rules.ts';
 import {
   crashesEvacuation,
   failsOnProtection,
@@ -56,9 +57,15 @@ export interface StopGateInput {
 type CheckResult = Partial<Omit<StopAssessment, 'member'>>;
 
 export function assessStop(context: DiagnosisContext, input: StopGateInput): StopAssessment {
-  const hostChecks =
+  const hostChecks: readonly CheckResult[] =
     input.scope === 'host'
-      ? [checkInstances(context, input), checkCeph(input), checkOvn(input), checkHost(context, input)]
+      ? [
+          checkInstances(context, input),
+          checkCeph(input),
+          checkOvn(input),
+          checkHost(context, input),
+          checkZfsAtBoot(context, input.member),
+        ]
       : [];
   const results = [
     checkQuorum(context, input.member),
@@ -78,7 +85,8 @@ export function assessStop(context: DiagnosisContext, input: StopGateInput): Sto
 /** Whether the blocker can end without anyone changing the cluster, so that asking again is useful. */
 export function canClear(blocker: StopBlocker): boolean {
   if (blocker.kind === 'ovn') return blocker.servers > blocker.needed;
-  if (blocker.kind === 'only-voter' || blocker.kind === 'disabled-at-boot') return false;
+  if (blocker.kind === 'only-voter' || blocker.kind === 'disabled-at-boot' || blocker.kind === 'zfs-module-missing')
+    return false;
   return !('instances' in blocker);
 }
 
@@ -88,6 +96,8 @@ const BLOCKER_CHECKS: Record<Exclude<StopBlocker, { instances: unknown } | { kin
   'only-voter': 'quorum',
   operations: 'operations',
   'disabled-at-boot': 'host',
+  'zfs-module-missing': 'host',
+  'pool-failed': 'instances',
   'target-unavailable': 'instances',
   'resources-unavailable': 'instances',
   'half-upgraded': 'instances',
@@ -222,17 +232,25 @@ function checkInstances(context: DiagnosisContext, input: StopGateInput): CheckR
   const blockers = affected.flatMap(([kind, list]): readonly StopBlocker[] =>
     list.length === 0 ? [] : [{ kind, instances: list.map(toRef) }],
   );
+  const touched = [...moved, ...instances.filter(({ isRunning }) => isRunning)];
+  const listArrivals = (member: MemberName): readonly MemberInstance[] =>
+    moved.filter((instance) => listTargets(instance, evacuation).includes(member));
   const needsEvacuation = !isEvacuated && (input.alwaysEvacuates === true || instances.some((one) => one.isRunning));
   return {
     fates: instances.map(({ project, name, fate }) => ({ project, name, fate })),
     blockers: [
       ...(needsEvacuation ? checkOwnResources(own.facts, evacuation) : []),
+      ...checkOwnPools(own, touched),
+      ...checkSilentPools(context, (member) => (member === own.member ? touched : listArrivals(member))),
       ...blockers,
       ...checkMoves(moved, evacuation),
       ...checkTargets(context, evacuation, moved),
       ...checkTargetLinks(context, own, listPossibleTargets(evacuation, moved)),
     ],
-    notes: noteUncheckedTargets(context, evacuation, moved),
+    notes: [
+      ...noteUncheckedTargets(context, evacuation, moved),
+      ...noteUnaskedPools(context, listPossibleTargets(evacuation, moved)),
+    ],
   };
 }
 
@@ -265,7 +283,7 @@ function checkTargets(
   moved: readonly MemberInstance[],
 ): readonly StopBlocker[] {
   const unfit = reached.filter(({ member, facts }) => {
-    const pools = new Set<string | null>([...listUnavailable(facts.pools), ...listFullPools(facts)]);
+    const pools = new Set<string | null>(listUnusablePools(facts));
     const networks = new Set<string | null>(listUnavailable(facts.networks));
     const isAffected = (instance: MemberInstance): boolean =>
       instance.devices.some(({ pool, network }) => pools.has(pool) || networks.has(network)) &&

@@ -8,6 +8,7 @@ import type { CheckId } from '../enums/check-ids.ts';
 import type { LockFacts, PackagingId, Reachability } from '../observation/observation.ts';
 import type { SchemaFindingParams, UpdateFindingParams, NoParams, VersionFindingParams } from './version-findings.ts';
 import type { MemberFence } from './fence.ts';
+import type { FailedPool, PoolUsers, SilentPool, StorageFindingParams } from './storage-findings.ts';
 
 type FindingParamsByKind = VersionFindingParams &
   SchemaFindingParams &
@@ -22,6 +23,7 @@ type FindingParamsByKind = VersionFindingParams &
   HostFindingParams &
   CertificateFindingParams &
   ResourceFindingParams &
+  StorageFindingParams &
   InstanceFindingParams &
   IncompleteProbeParams &
   UpdateFindingParams;
@@ -210,6 +212,8 @@ export interface ResourceFailure {
   readonly createdOn?: readonly MemberName[];
   /** Set once retrying has not helped for a while. `isEverywhere`: on any of several online members. */
   readonly lasting?: { readonly attempts: number; readonly isEverywhere: boolean };
+  /** Set if local pools have instances on those members. */
+  readonly users?: PoolUsers;
 }
 
 interface ResourceFindingParams {
@@ -233,7 +237,8 @@ interface ResourceFindingParams {
     readonly snap: string;
     readonly versions: readonly { readonly version: string; readonly members: readonly MemberName[] }[];
   };
-  'pool-unavailable': ResourceFailure;
+  /** The daemon has failed to bring the pools up, or a reading shows that one has failed. */
+  'pool-unavailable': ResourceFailure | FailedPool;
   'network-unavailable': ResourceFailure;
   /** `entities` and `said` are untrusted member output. */
   'lxd-warning': {
@@ -414,17 +419,6 @@ interface HostFindingParams {
     readonly factor: number;
   };
   'disk-read-only': NoParams;
-  /** One file system, with the `pools` on it and some of their `instances`. The names are untrusted member output. */
-  'space-low': {
-    readonly pools: readonly string[];
-    readonly hasDatabase: boolean;
-    readonly freeBytes: number;
-    readonly totalBytes: number;
-    readonly lacksInodes: boolean;
-    readonly isFull: boolean;
-    readonly instances: readonly string[];
-    readonly instanceCount: number;
-  };
   /** `address` is the member's cluster address. Untrusted member output. */
   'address-missing': { readonly of: 'missing' | 'unresolved'; readonly address: string };
   'lxcfs-dead': NoParams;
@@ -450,6 +444,7 @@ interface IncompleteProbeParams {
   'source-unreadable':
     | { readonly of: 'ceph' }
     | { readonly of: 'load'; readonly service: 'ceph' | 'ovn' }
+    | ({ readonly of: 'pool' } & SilentPool)
     | { readonly of: 'problem'; readonly title: string };
   'check-incomplete': { readonly check: CheckId };
 }

@@ -1,6 +1,7 @@
 /** The shell commands that Lockstep can print for a person to run. `src/text/shell-commands.ts` has their lines. */
 import type { MemberName } from '../common/ids.ts';
 import type { Fence } from './fence.ts';
+import type { ThinPoolName } from './storage-findings.ts';
 
 /** Read-only commands that show a problem which only a person can fix. */
 export type Inspection =
@@ -22,13 +23,34 @@ export type Inspection =
   | 'trust-store'
   | 'raft-members'
   | 'warnings'
+  | 'kernel-log'
+  | 'kernel-modules'
   | 'zfs'
   | 'ceph'
   | 'lvm'
   | 'linstor'
   | 'ovn';
 
+/** A command of ZFS's or LVM's tools. */
+export type StorageToolCommand =
+  | { readonly of: 'show-zpool' | 'clear-zpool' | 'scrub-zpool'; readonly zpool: string }
+  | { readonly of: 'show-volume-group'; readonly group: string }
+  | ({ readonly of: 'extend-thin-data' } & ThinPoolName)
+  | ({ readonly of: 'extend-thin-metadata'; readonly mebibytes: number } & ThinPoolName);
+
+export type StorageCommand =
+  | StorageToolCommand
+  /** For a host that lacks the tools, as with the snap. */
+  | { readonly of: 'with-daemon-tools'; readonly command: StorageToolCommand }
+  | { readonly of: 'resize-loop-pool'; readonly pool: string; readonly member: MemberName; readonly mebibytes: number }
+  /** `name` is the container's name in the process table. */
+  | { readonly of: 'detach-volume'; readonly pool: string; readonly name: string }
+  | { readonly of: 'force-restart-instance'; readonly name: string }
+  /** `remove-kernel` asks for a confirmation. */
+  | { readonly of: 'build-modules' | 'remove-kernel'; readonly kernel: string };
+
 export type ShellCommand =
+  | StorageCommand
   | { readonly of: 'inspect'; readonly what: Inspection }
   /** `isReset`: the unit has failed, and systemd will not start it until its failure count is reset. */
   | { readonly of: 'start'; readonly isReset: boolean }

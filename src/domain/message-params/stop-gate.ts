@@ -12,7 +12,13 @@ export interface LinkEnds {
 
 export type StopBlocker =
   /** The check could not be made. `text` is untrusted member output. */
-  | { readonly kind: 'unknown'; readonly check: StopCheck; readonly text: string | null }
+  | {
+      readonly kind: 'unknown';
+      readonly check: StopCheck;
+      readonly text: string | null;
+      /** Set if the instances were read, but these pools that they use or may move to give no answer. */
+      readonly silent?: { readonly members: readonly MemberName[]; readonly pools: readonly string[] };
+    }
   /** `offline` names the other voters that are not online with a current heartbeat. */
   | {
       readonly kind: 'quorum';
@@ -56,6 +62,10 @@ export type StopBlocker =
   | { readonly kind: 'no-target'; readonly instances: readonly InstanceRef[] }
   /** The daemon would not start after a reboot. */
   | { readonly kind: 'disabled-at-boot' }
+  /** The host would boot this kernel, which has no ZFS module. */
+  | { readonly kind: 'zfs-module-missing'; readonly kernel: string; readonly isRunning: boolean }
+  /** These pools of the member have failed, so stopping or copying their instances can hang or fail. */
+  | { readonly kind: 'pool-failed'; readonly pools: readonly string[] }
   /** No evacuation moves or stops these instances, so they would stop with the host. */
   | { readonly kind: 'left-running'; readonly instances: readonly InstanceRef[] }
   /**
@@ -92,6 +102,10 @@ export type StopNote =
   | { readonly kind: 'voter-disk'; readonly members: readonly MemberName[] }
   /** The daemon may move instances to these members, which answer heartbeats but could not be probed. */
   | { readonly kind: 'targets-unchecked'; readonly members: readonly string[] }
+  /** The daemon may move instances to these members, whose local pools were not read. */
+  | { readonly kind: 'target-pools-unchecked'; readonly members: readonly MemberName[] }
+  /** These members have a ZFS pool, and it is unknown whether their next kernel has the module. */
+  | { readonly kind: 'zfs-module-unknown'; readonly members: readonly MemberName[] }
   /** These MicroCloud snaps may refresh themselves on some member. */
   | { readonly kind: 'companions-not-held'; readonly snaps: readonly string[] };
 

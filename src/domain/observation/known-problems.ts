@@ -13,6 +13,9 @@ export interface ProblemId<Kind extends string = string> {
   readonly subject: string | null;
 }
 
+/** Only `cleared` means that it was repaired. `obsolete`: its subject exists, but the rule no longer applies to it. */
+export type ProblemEnd = 'cleared' | 'member-removed' | 'deleted' | 'stopped' | 'obsolete';
+
 /** An operator's decision to live with a warning. See `problems/acceptance.ts`. */
 export interface Acceptance {
   readonly by: string;

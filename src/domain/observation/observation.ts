@@ -7,6 +7,7 @@ import type { ClusterName, MemberName } from '../common/ids.ts';
 import type { Member } from './cluster-config.ts';
 import type { ServiceFacts } from './service-facts.ts';
 import type { KnownProblems } from './known-problems.ts';
+import type { FreeSpace, LocalPool } from './storage-facts.ts';
 
 /**
  * Whether a member responded to the probe, and if not, why. Only `answered` comes with facts. `garbled` means that the
@@ -380,24 +381,6 @@ export interface DiskFacts extends Omit<FreeSpace, 'totalBytes'> {
   readonly totalBytes?: number;
 }
 
-export interface FreeSpace {
-  readonly freeBytes: number;
-  readonly totalBytes: number;
-  /** Absent if the file system has no fixed number of inodes. */
-  readonly freeInodes?: number;
-}
-
-/** A local storage pool. The names are untrusted member output. */
-export interface PoolSpace {
-  readonly name: string;
-  readonly driver: string;
-  /** Null if it could not be measured. */
-  readonly space: FreeSpace | null;
-  /** The first few of the member's instances in the pool. */
-  readonly instances: readonly string[];
-  readonly instanceCount: number;
-}
-
 /** Cluster settings from the live database. An unset key is null, which means that LXD's default applies. */
 export interface ClusterSettings {
   readonly offlineThresholdS: number | null;
@@ -601,6 +584,13 @@ export interface ConnectivityFacts {
 export const PACKAGING_IDS = ['snap-lxd', 'deb-lxd', 'deb-incus', 'zabbly-incus'] as const;
 export type PackagingId = (typeof PACKAGING_IDS)[number];
 
+export interface InstalledKernel {
+  readonly version: string;
+  readonly installedAt: number;
+  /** Absent unless ZFS is loaded and the kernel's list of modules was read. */
+  readonly hasZfs?: boolean;
+}
+
 /** An installed Debian package. */
 export interface PackageFacts {
   /** Such as `6.0.4-2+deb13u1`. */
@@ -632,7 +622,7 @@ export interface MemberFacts extends ServiceFacts {
   /** The running kernel and those in `/boot`, with times on the member's clock. Absent if either could not be read. */
   readonly kernels?: {
     readonly running: string;
-    readonly installed: readonly { readonly version: string; readonly installedAt: number }[];
+    readonly installed: readonly InstalledKernel[];
   };
   /** The member's clock minus Lockstep's clock, corrected by half the round-trip time. */
   readonly clockOffsetMs: number | null;
@@ -724,9 +714,9 @@ export interface MemberFacts extends ServiceFacts {
   readonly leftovers: Leftovers | null;
   readonly disk: DiskFacts | null;
   /** May be from a probe a few minutes ago. Absent if the pools were not listed. */
-  readonly poolSpace?: readonly PoolSpace[];
+  readonly poolSpace?: readonly LocalPool[];
   /**
-   * Whether the file system of the database directory refuses writes, according to its mount options. Absent if they
+   * Whether the file system of the database directory refuses writes, according to its mount. Absent if that
    * could not be read, and with an older member program.
    */
   readonly isDiskReadOnly?: boolean;

@@ -10,13 +10,18 @@ import type { DiagnosisContext } from '../diagnosis/diagnosis-context.ts';
 import { listStaleEntries } from '../diagnosis/health.ts';
 import { listUnlistedHosts } from '../diagnosis/impact.ts';
 import { isLoadExcuse } from '../diagnosis/sight/load-excuse.ts';
-import type { ProblemEnd } from '../diagnosis/sight/problem-sources.ts';
 import { listAnsweredSources } from '../diagnosis/sight/unread-sources.ts';
 import type { Diagnosis } from '../diagnosis/types.ts';
 import { getFindingTraits } from '../finding/finding-kinds.ts';
 import type { Finding } from '../finding/finding.ts';
 import { getProblemTraits } from '../finding/problem-traits.ts';
-import { mayBeStopped, toProblemKey, type Acceptance, type AffectedInstance } from '../observation/known-problems.ts';
+import {
+  mayBeStopped,
+  toProblemKey,
+  type Acceptance,
+  type AffectedInstance,
+  type ProblemEnd,
+} from '../observation/known-problems.ts';
 import { DAY_MS } from '../time/units.ts';
 import { hasExpired } from './acceptance.ts';
 import { advanceInstances } from './instances.ts';

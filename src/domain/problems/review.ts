@@ -3,10 +3,10 @@
  * and the acceptances are all derived from this one comparison.
  */
 import type { DiagnosisContext } from '../diagnosis/diagnosis-context.ts';
-import { createEndFinder, type ProblemEnd } from '../diagnosis/sight/problem-sources.ts';
+import { createEndFinder } from '../diagnosis/sight/problem-sources.ts';
 import type { Diagnosis } from '../diagnosis/types.ts';
 import { HOST_DOWN } from '../finding/subjects.ts';
-import { toProblemKey, type KnownProblem, type KnownProblems } from '../observation/known-problems.ts';
+import { toProblemKey, type KnownProblem, type KnownProblems, type ProblemEnd } from '../observation/known-problems.ts';
 import { advanceAcceptance } from './acceptance.ts';
 import { countNewStops } from './instances.ts';
 import { listOutages, listSightings, type Sighting } from './sightings.ts';

@@ -1,10 +1,11 @@
 /** Parses what the probe found on the member's disk: leftover files, LXD's state file, and sizes. */
-import type { DiskFacts, Leftovers, MemberFacts } from '../../domain/observation/observation.ts';
+import type { DiskFacts, InstalledKernel, Leftovers, MemberFacts } from '../../domain/observation/observation.ts';
 import { err, ok } from '../../domain/common/result.ts';
 import { MEMBER_COMMANDS } from '../member-commands.ts';
 import { parseClusterFingerprint } from './certificates.ts';
 import { decodeText, findLineValue, parseCount, splitLines } from './bytes.ts';
 import { parseLockLine, type LockLine } from './lease.ts';
+import { parseIsReadOnly } from './mounts.ts';
 import { failedPart, getPartText, unparsable, type Parsed, type ProbeParts } from './part.ts';
 import { PROBE_READ_ERRORS } from '../../messages/probe-errors.ts';
 
@@ -61,13 +62,24 @@ function parseMissingCommands(text: string | null): readonly string[] | null {
 /** Like GRUB, it ignores the files that dpkg and administrators leave next to a kernel. */
 const KERNEL_VERSION = /^(?!.*\.(?:dpkg-\w+|old|bak|sig)$)\d+\.\d[\w.+~-]{0,80}$/;
 
+/** Only `modules.dep` proves that a kernel lacks the module, because `modules.builtin` is there before any is built. */
+function parseZfsModule(lines: readonly string[], version: string): Pick<InstalledKernel, 'hasZfs'> {
+  const [loadable, builtIn] = ['dep', 'builtin'].map((list) => {
+    const line = lines.find((one) => one.startsWith('zfs-module ') && one.includes(`/${version}/modules.${list}:`));
+    return parseCount(line?.split(':').at(-1));
+  });
+  if ((builtIn ?? 0) > 0) return { hasZfs: true };
+  return typeof loadable === 'number' ? { hasZfs: loadable > 0 } : {};
+}
+
 function parseBoot(lines: readonly string[]): FileFacts['boot'] {
   const bootId = findLineValue(lines, 'boot-id') ?? '';
   const rebootRequired = findLineValue(lines, 'reboot-required');
   const running = findLineValue(lines, 'kernel-running') ?? '';
   const installed = lines.flatMap((line) => {
     const [, changedS, version = ''] = /^kernel (\d{1,12}) .*\/vmlinu[xz]-(.*)$/.exec(line) ?? [];
-    return KERNEL_VERSION.test(version) ? [{ version, installedAt: Number(changedS) * 1000 }] : [];
+    if (!KERNEL_VERSION.test(version)) return [];
+    return [{ version, installedAt: Number(changedS) * 1000, ...parseZfsModule(lines, version) }];
   });
   return {
     ...(KERNEL_VERSION.test(running) && installed.length > 0 && { kernels: { running, installed } }),
@@ -76,13 +88,9 @@ function parseBoot(lines: readonly string[]): FileFacts['boot'] {
   };
 }
 
-/** Since Linux 6.15, ext4 stays `rw` after an error or a forced shutdown, and adds one of the last two. */
-const READ_ONLY_OPTIONS: ReadonlySet<string> = new Set(['ro', 'emergency_ro', 'shutdown']);
-
 function parseMountOptions(text: string | null): FileFacts['mount'] {
-  const options = text?.split(',') ?? [];
-  if (options.some((option) => READ_ONLY_OPTIONS.has(option))) return { isDiskReadOnly: true };
-  return options.includes('rw') ? { isDiskReadOnly: false } : {};
+  const isDiskReadOnly = parseIsReadOnly(text ?? '');
+  return isDiskReadOnly === null ? {} : { isDiskReadOnly };
 }
 
 export function parseFiles(parts: ProbeParts): Parsed<FileFacts> {
@@ -119,14 +127,17 @@ export function parseDisk(parts: ProbeParts): Parsed<DiskFacts> {
     : ok({ databaseBytes, ...space });
 }
 
-/** Parses a file system's available blocks, block size, free inodes, total inodes and total blocks. */
+/** Parses a file system's available blocks, block size, free inodes, total inodes, total blocks and ID. */
 export function parseFreeSpace(text: string): Omit<DiskFacts, 'databaseBytes'> | null {
-  const [blocks, blockSize, freeInodes, inodes, total] = text.trim().split(/\s+/).map(parseCount);
+  const words = text.trim().split(/\s+/);
+  const [blocks, blockSize, freeInodes, inodes, total] = words.map(parseCount);
+  const id = words[5] ?? '';
   if (typeof blocks !== 'number' || typeof blockSize !== 'number') return null;
   return {
     freeBytes: blocks * blockSize,
     ...(typeof freeInodes === 'number' && (inodes ?? 0) > 0 && { freeInodes }),
     ...(typeof total === 'number' && total > 0 && { totalBytes: total * blockSize }),
+    ...(/^0*[1-9a-f][0-9a-f]{0,15}$/.test(id) && { fileSystemId: id }),
   };
 }
 

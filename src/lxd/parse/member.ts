@@ -24,7 +24,7 @@ import { parseLogs } from './log-history.ts';
 import type { LogMatcher } from './log.ts';
 import { getPartText, type Parsed, type ProbeParts } from './part.ts';
 import { parseProcesses, parseProcessStatus, type ProcessTable } from './processes.ts';
-import { parsePoolSpace } from './pool-space.ts';
+import { parseLocalPools } from './pools.ts';
 import { parseProgram } from './program.ts';
 import { parseResources } from './resources.ts';
 import { parseServices } from './services.ts';
@@ -166,7 +166,8 @@ function addOptionalFacts(facts: MemberFacts, parts: ProbeParts, nowMs: number):
   const connectivity = parseConnectivity(parts, facts.raft, facts.clusterAddress);
   const records = parseInstanceRecords(parts, getPackaging(facts).forkedFrom ?? facts.api?.version ?? null, facts.api);
   const resources = facts.nodes?.source === 'live' ? parseResources(parts, findOwnName(facts)) : null;
-  const poolSpace = parsePoolSpace(parts, findOwnName(facts));
+  const knownPools = resources?.ok === true ? (resources.value?.pools ?? []) : [];
+  const poolSpace = parseLocalPools(parts, findOwnName(facts), knownPools);
   return {
     ...facts,
     ...(poolSpace === null ? {} : { poolSpace }),

@@ -80,5 +80,7 @@ export function formatSnapStoreBlockedHint(member: string, opensAt: number | nul
 export const UNCHECKED_HINTS: Readonly<Record<UncheckedSource['source'], string>> = {
   ceph: `Make "ceph health" work as root on at least one member. It needs Ceph's client and an administrator's key.`,
   ovn: "If OVN's database servers run on the members, make sure that root can run ovn-appctl there. Otherwise, monitor them separately.",
+  pools:
+    'Update lockstep-member if it is outdated, and install curl. An inactive thin pool is checked once an instance on it starts.',
   instances: 'Update lockstep-member if it is outdated. A cluster with more than 20,000 instances is not checked.',
 };

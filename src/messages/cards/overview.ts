@@ -36,7 +36,7 @@ export const OVERVIEW_CARD = {
   reboot: (members: readonly string[]) => `reboot due on ${listTruncated(members)}`,
   accepted: (count: number) => plural(count, 'accepted warning'),
   unchecked: (source: UncheckedSource['source']) =>
-    `${{ ceph: 'Ceph', ovn: 'OVN', instances: 'instances' }[source]} not checked`,
+    `${{ ceph: 'Ceph', ovn: 'OVN', instances: 'instances', pools: 'some storage' }[source]} not checked`,
   alerts: (state: 'off' | 'muted') => (state === 'off' ? 'not monitored' : 'alerts are muted'),
   failed: () => 'Lockstep could not check it',
   folded: (count: number, health: Health, hasRows: boolean) =>

@@ -4,11 +4,12 @@ import type { CheckId } from '../../domain/enums/check-ids.ts';
 import type { CheckResult } from '../../domain/finding/checks.ts';
 import { computeAvailability, type AvailabilityHistory } from '../../domain/watch/availability.ts';
 import { formatDuration } from '../../text/time.ts';
-import { listAll, plural, inflect, listTruncated } from '../../text/grammar.ts';
+import { formatReported, listAll, plural, inflect, listTruncated } from '../../text/grammar.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 import { formatPackageKind } from '../../text/packaging.ts';
 import { formatInstanceNames } from '../impact.ts';
-import type { UncheckedSource } from '../../domain/diagnosis/types.ts';
+import type { PoolGap } from '../../domain/diagnosis/storage/pool-state.ts';
+import type { UncheckedPools, UncheckedSource } from '../../domain/diagnosis/types.ts';
 
 export function formatAvailability(history: AvailabilityHistory): string {
   const { healthyMs, unhealthyMs, unverifiedMs, unknownMs } = history;
@@ -30,7 +31,24 @@ function formatPercent(share: number): string {
   return `${(Math.floor(share * 10_000) / 100).toString()}%`;
 }
 
+/** `pools` is such as `storage pool local on m1`. */
+const POOL_GAP_SENTENCES: Readonly<Record<PoolGap, (pools: string) => string>> = {
+  everything: (pools) => `Lockstep could not check ${pools}.`,
+  inactive: (pools) => `The free space of ${pools} is not checked, because its thin pool is not active.`,
+  writes: (pools) => `Lockstep could check only the free space of ${pools}.`,
+  disks: (pools) => `The disks of ${pools} are not checked, because "zpool status" did not work.`,
+  'loop-disk': (pools) => `The disk under ${pools} could not be measured.`,
+};
+
+function formatPoolGap({ gap, pools, members }: UncheckedPools['gaps'][number]): string {
+  const names = listTruncated(pools.map(formatReported));
+  return POOL_GAP_SENTENCES[gap](
+    `storage ${inflect(pools.length, 'pool', 'pools')} ${names} on ${listTruncated(members)}`,
+  );
+}
+
 export function formatUnchecked(unchecked: UncheckedSource): string {
+  if (unchecked.source === 'pools') return unchecked.gaps.map(formatPoolGap).join(' ');
   if (unchecked.source !== 'instances') {
     return unchecked.source === 'ceph'
       ? 'Ceph is not checked, because "ceph health" worked on none of the members that were asked.'

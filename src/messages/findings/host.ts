@@ -1,10 +1,10 @@
 /** Messages for findings about the hosts: clocks, disks, addresses and LXCFS. */
-import { formatMebibytes, formatReported, inflect, joinSentences, listAll, listTruncated } from '../../text/grammar.ts';
+import { formatMebibytes, formatReported, listTruncated } from '../../text/grammar.ts';
 import { formatDuration } from '../../text/time.ts';
 import type { FindingMessages } from './types.ts';
 
 export const HOST_FINDING_MESSAGES: FindingMessages<
-  'clock-skew' | 'disk-low' | 'disk-read-only' | 'space-low' | 'address-missing' | 'lxcfs-dead'
+  'clock-skew' | 'disk-low' | 'disk-read-only' | 'address-missing' | 'lxcfs-dead'
 > = {
   'clock-skew': ({ members, says }, pkg) => {
     if (says.of === 'logged') {
@@ -47,29 +47,6 @@ export const HOST_FINDING_MESSAGES: FindingMessages<
     };
   },
 
-  'space-low': ({ members, says }, pkg) => {
-    const { pools, freeBytes, totalBytes, isFull, instanceCount } = says;
-    const where = `on ${listTruncated(members)}`;
-    const free = says.lacksInodes ? 'no inodes left' : `${formatSize(freeBytes)} of ${formatSize(totalBytes)} free`;
-    const names = `${inflect(pools.length, 'pool', 'pools')} ${listTruncated(pools.map(formatReported))}`;
-    const instances = formatPoolInstances(says.instances, instanceCount);
-    if (isFull) {
-      return {
-        title: `Storage ${names} ${inflect(pools.length, 'is', 'are')} full ${where}${instanceCount === 0 ? '' : `, so ${instances} cannot write`}`,
-        cause: `There ${says.lacksInodes ? 'are' : 'is'} ${free}. Writes fail, which can damage the data of a running instance, and a stopped one may not start.`,
-      };
-    }
-    return {
-      title: `Space is running out ${where} for ${pools.length === 0 ? `the ${pkg.product} database` : `storage ${names}`} (${free})`,
-      cause: joinSentences(
-        `Less than a tenth is free${instanceCount === 0 ? '' : `, and ${instances} cannot write once it is full`}.`,
-        says.hasDatabase
-          ? `The ${pkg.product} database is on this file system, and ${pkg.product} fails if it fills up.`
-          : null,
-      ),
-    };
-  },
-
   'disk-read-only': ({ members }, pkg) => ({
     title: `The file system of the ${pkg.product} database is read-only on ${listTruncated(members)}`,
     cause:
@@ -109,16 +86,4 @@ function formatClockOffset(offsetMs: number): string {
 export function formatClockDistance(offsetMs: number): string {
   const distanceMs = Math.abs(offsetMs);
   return distanceMs < 60_000 ? `${(distanceMs / 1000).toFixed(1)} s` : formatDuration(distanceMs);
-}
-
-function formatSize(bytes: number): string {
-  const gibibytes = bytes / 1024 ** 3;
-  return gibibytes < 1 ? formatMebibytes(bytes) : `${gibibytes.toFixed(gibibytes < 10 ? 1 : 0)} GiB`;
-}
-
-const MAX_NAMED_INSTANCES = 3;
-
-function formatPoolInstances(names: readonly string[], count: number): string {
-  const shown = names.slice(0, MAX_NAMED_INSTANCES).map(formatReported);
-  return listAll(count > shown.length ? [...shown, `${count - shown.length} more`] : shown);
 }

@@ -5,6 +5,7 @@ import { assertNever } from '../../domain/common/assert-never.ts';
 import type { CheckId } from '../../domain/enums/check-ids.ts';
 import type { EssentialPart, SlowHost } from '../../domain/message-params/finding-params.ts';
 import { listTruncated, inflect, joinSentences } from '../../text/grammar.ts';
+import { formatSilentPool } from './storage.ts';
 import type { FindingMessages } from './types.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 import { formatPackaging } from '../../text/packaging.ts';
@@ -121,7 +122,7 @@ export const INCOMPLETE_FINDING_MESSAGES: FindingMessages<
       `No fault was found in this check. The evidence lists any parts of the probe that failed.`,
   }),
 
-  'source-unreadable': ({ says }) => {
+  'source-unreadable': ({ members, says }, pkg) => {
     switch (says.of) {
       case 'ceph':
         return {
@@ -133,6 +134,8 @@ export const INCOMPLETE_FINDING_MESSAGES: FindingMessages<
           title: `${says.service === 'ceph' ? 'Ceph' : 'OVN'} did not answer in time, but the hosts that asked are overloaded`,
           cause: `The load may be the cause of the timeout, or its result. If there is no answer for ${formatDuration(LOAD_EXCUSE_MS)}, Lockstep reports an outage.`,
         };
+      case 'pool':
+        return formatSilentPool(listTruncated(members), says, pkg);
       case 'problem':
         return {
           title: `Could not verify that this has ended: ${says.title}`,

@@ -20,6 +20,7 @@ import { QUORUM_FINDING_MESSAGES } from './quorum.ts';
 import { CONNECTIVITY_FINDING_MESSAGES } from './connectivity.ts';
 import { SCHEMA_FINDING_MESSAGES } from './schema.ts';
 import { SNAP_FINDING_MESSAGES } from './snap.ts';
+import { STORAGE_FINDING_MESSAGES } from './storage.ts';
 import { STALE_COUNT_FINDING_MESSAGES } from './stale-count.ts';
 import { VERSION_FINDING_MESSAGES } from './mixed-versions.ts';
 import { STUCK_DAEMON_MESSAGES } from './stuck-daemon.ts';
@@ -58,6 +59,7 @@ const FINDING_MESSAGES: FindingMessages<FindingData['kind']> = {
   ...HOST_FINDING_MESSAGES,
   ...CERTIFICATE_FINDING_MESSAGES,
   ...RESOURCE_FINDING_MESSAGES,
+  ...STORAGE_FINDING_MESSAGES,
   ...SERVICE_FINDING_MESSAGES,
   ...INSTANCE_FINDING_MESSAGES,
   ...INCOMPLETE_FINDING_MESSAGES,

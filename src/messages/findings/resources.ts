@@ -2,11 +2,15 @@
 import type { ResourceFailure, UnavailableResource } from '../../domain/message-params/finding-params.ts';
 import { formatReported, inflect, joinSentences, listTruncated, quoteOutput } from '../../text/grammar.ts';
 import { formatDuration } from '../../text/time.ts';
+import { formatFailedPool, formatPoolUsers } from './storage.ts';
 import type { FindingMessages, FindingText } from './types.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 
 export const RESOURCE_FINDING_MESSAGES: FindingMessages<'pool-unavailable' | 'network-unavailable' | 'lxd-warning'> = {
-  'pool-unavailable': ({ members, says }, pkg) => formatUnavailable(members, says, 'Storage pool', pkg),
+  'pool-unavailable': ({ members, says }, pkg) =>
+    'failure' in says
+      ? formatFailedPool(listTruncated(members), says, pkg)
+      : formatUnavailable(members, says, 'Storage pool', pkg),
 
   'network-unavailable': ({ members, says }, pkg) => formatUnavailable(members, says, 'Network', pkg),
 
@@ -28,7 +32,7 @@ export const RESOURCE_FINDING_MESSAGES: FindingMessages<'pool-unavailable' | 'ne
 
 function formatUnavailable(
   members: readonly string[],
-  { resources, createdOn, lasting }: ResourceFailure,
+  { resources, createdOn, lasting, users }: ResourceFailure,
   noun: string,
   pkg: Packaging,
 ): FindingText {
@@ -55,6 +59,7 @@ function formatUnavailable(
     title: `${subject} ${inflect(count, 'is', 'are')} unavailable on ${names}${said === null ? '' : `: ${quoteOutput(said)}`}`,
     cause: joinSentences(
       `${pkg.product} is online on ${names}, but no instance that uses ${them} can start there.`,
+      users === undefined ? null : `That affects ${formatPoolUsers(users)}.`,
       retried.length === 0
         ? `${pkg.product} failed to create ${them} and does not try again.`
         : (history ??

@@ -15,6 +15,7 @@ import { INSTANCE_STEPS } from './steps/instances.ts';
 import { MEMBERSHIP_STEPS } from './steps/membership.ts';
 import { PACKAGING_STEPS } from './steps/packaging.ts';
 import { SCHEMA_STEPS } from './steps/schema.ts';
+import { STORAGE_STEPS } from './steps/storage.ts';
 import { VERSION_STEPS } from './steps/versions.ts';
 
 const STEP_RULES: StepRules<FindingKind> = {
@@ -24,6 +25,7 @@ const STEP_RULES: StepRules<FindingKind> = {
       : draftManual('investigate', members, 'Find out whether these instances were stopped on purpose'),
   ...ACCESS_STEPS,
   ...HOST_STEPS,
+  ...STORAGE_STEPS,
   ...PACKAGING_STEPS,
   ...DAEMON_STEPS,
   ...MEMBERSHIP_STEPS,

@@ -1,6 +1,7 @@
 /**
  * The operation `evacuate` moves or stops all instances of one member, on which LXD keeps running. `restore` returns them.
  */
+import { listAffectedChecks } from '../../domain/finding/checks.ts';
 import type { MemberName } from '../../domain/common/ids.ts';
 import type { FindingData } from '../../domain/message-params/finding-params.ts';
 import type { OperationRequest } from '../../domain/message-params/operations.ts';
@@ -29,7 +30,7 @@ import {
 } from '../shared/evacuation.ts';
 import type { ProcedureRules } from '../procedure.ts';
 import { toStopReason } from '../shared/stop-reasons.ts';
-import { getDaemonRules } from '../../domain/maintenance/daemon-rules.ts';
+import { getDaemonRules } from '../../domain/observation/daemon-rules.ts';
 import {
   checkHalfUpgraded,
   checkMoves,
@@ -51,7 +52,9 @@ export const evacuate: ProcedureRules<'evacuate'> = {
   details(context, request) {
     const { member, fates, blockers, notes } = assessHost(context, requireOnlyMember(request), request.options);
     const own = requireReached(context, member);
-    const shown = notes.filter(({ kind }) => kind === 'targets-unchecked' || kind === 'tasks');
+    const shown = notes.filter(
+      ({ kind }) => kind === 'targets-unchecked' || kind === 'target-pools-unchecked' || kind === 'tasks',
+    );
     return {
       fates: fates ?? [],
       hostBlockers: blockers.filter((blocker) => !preventsEvacuation(blocker, own)),
@@ -179,7 +182,7 @@ function findRestoreBlockers(context: PlannerContext, member: MemberName): reado
   );
   return [
     ...checkHalfUpgraded(context).map((blocker) => toStopReason(member, blocker)),
-    ...(locations.length === 0 ? [] : guardSpace(context, member)),
+    ...(locations.length === 0 ? [] : guardTargetPools(context, member)),
     ...refuseIf(offline.length > 0, 'recover-first', { of: 'instances-stranded', member, locations: offline }),
     ...sources.flatMap((source) => guardInstances(context, source.member, workload.displaced)),
     ...sources.flatMap((source) => guardMoves(context, source, workload.displaced)),
@@ -198,9 +201,9 @@ function guardResources({ input }: PlannerContext, member: MemberName): readonly
 }
 
 /** An instance is stopped before it is copied, and stays so if the copy fails. */
-function guardSpace({ input }: PlannerContext, member: MemberName): readonly Reason[] {
+function guardTargetPools({ input }: PlannerContext, member: MemberName): readonly Reason[] {
   return input.diagnosis.findings
-    .filter((finding) => finding.kind === 'space-low' && finding.says.isFull && finding.members.includes(member))
+    .filter((finding) => finding.members.includes(member) && listAffectedChecks(finding).includes('storage'))
     .map((finding) => ({ code: 'recover-first', says: { of: 'finding', finding, as: 'sentence' } }));
 }
 
@@ -208,6 +211,7 @@ function guardSpace({ input }: PlannerContext, member: MemberName): readonly Rea
 function guardInstances(context: PlannerContext, source: MemberName, moved: readonly InstanceRef[]): readonly Reason[] {
   return assessHost(context, source).blockers.flatMap((blocker) => {
     if (blocker.kind === 'unknown' && blocker.check === 'instances') return [toStopReason(source, blocker)];
+    if (blocker.kind === 'pool-failed') return moved.length === 0 ? [] : [toStopReason(source, blocker)];
     if (!('instances' in blocker) || !RESTORE_BLOCKERS.includes(blocker.kind)) return [];
     const instances = blocker.instances.filter((one) => moved.some((other) => isSameInstance(one, other)));
     return instances.length === 0 ? [] : [toStopReason(source, { ...blocker, instances })];

@@ -1,7 +1,7 @@
 /** Text of the operation `reboot`. */
 import type { StepKind } from '../../domain/enums/step-kinds.ts';
 import type { RebootTypes } from '../../domain/message-params/evacuation.ts';
-import type { Fate } from '../../domain/message-params/stop-gate.ts';
+import type { Fate, StopNote } from '../../domain/message-params/stop-gate.ts';
 import { includesNewInstances, type Plan } from '../../domain/plan/plan.ts';
 import type { HostProgress } from '../../domain/run/host-progress.ts';
 import type { RunState } from '../../domain/run/run.ts';
@@ -40,11 +40,7 @@ export const REBOOT_MESSAGES: ProcedureMessages<'reboot'> = {
     ),
     rollback: `None. If a host is not back after ${formatDuration(details.returnTimeoutS * 1000)}, the run pauses.`,
     warnings: [
-      ...new Set(
-        details.hosts.flatMap(({ member, notes }) =>
-          notes.map((note) => formatStopNote(member, note, getPackaging(plan))),
-        ),
-      ),
+      ...formatNotes(details, getPackaging(plan)),
       ...formatGuests(details),
       ...(details.needUnknown === undefined ? [] : [`Left out: ${formatUnknownRebootNeed(details.needUnknown)}`]),
     ],
@@ -84,6 +80,18 @@ function formatAction(details: RebootDetails): string {
     ...(evacuated.length === 0 ? [] : [`Already evacuated, and not restored: ${listTruncated(evacuated)}.`]),
     ...(notNeeded.length === 0 ? [] : [`No reboot needed on ${listTruncated(notNeeded)}.`]),
   ].join(' ');
+}
+
+/** A note about storage that was not read stands once, with the members of all hosts' notes. */
+function formatNotes({ hosts }: RebootDetails, pkg: Packaging): readonly string[] {
+  const all = hosts.flatMap(({ notes }) => notes);
+  const widen = (note: StopNote): StopNote => {
+    if (note.kind !== 'zfs-module-unknown' && note.kind !== 'target-pools-unchecked') return note;
+    const members = all.flatMap((other) => (other.kind === note.kind ? other.members : []));
+    return { ...note, members: [...new Set(members)].toSorted() };
+  };
+  const sentences = hosts.flatMap(({ member, notes }) => notes.map((note) => formatStopNote(member, widen(note), pkg)));
+  return [...new Set(sentences)];
 }
 
 function formatGuests({ hosts }: RebootDetails): readonly string[] {

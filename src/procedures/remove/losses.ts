@@ -1,7 +1,7 @@
 /** Decides which instances of a dead member are moved and where to, and lists the records that are then deleted. */
 import { sha256 } from '../../domain/common/canonical-json.ts';
 import type { MemberName } from '../../domain/common/ids.ts';
-import { getDaemonRules } from '../../domain/maintenance/daemon-rules.ts';
+import { getDaemonRules } from '../../domain/observation/daemon-rules.ts';
 import { canHost } from '../../domain/maintenance/instance-fate.ts';
 import type { AbandonedInstance, RemoveTypes, RescuedInstance } from '../../domain/message-params/removal.ts';
 import { parseReleaseVersion } from '../../domain/observation/release.ts';

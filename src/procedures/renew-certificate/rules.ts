@@ -18,7 +18,7 @@ import { findNewCertificate, type Renewal, selectRenewal } from './selection.ts'
 import { buildCertificateStages } from './stages.ts';
 import { buildStartTargets, verifyDaemons } from '../shared/start.ts';
 import { findMaintenanceFacts } from '../../domain/maintenance/stop-gate.ts';
-import { getDaemonRules } from '../../domain/maintenance/daemon-rules.ts';
+import { getDaemonRules } from '../../domain/observation/daemon-rules.ts';
 import { renewByHand } from './by-hand.ts';
 
 export const renewCertificate: ProcedureRules<'renew-certificate'> = {

@@ -15,7 +15,7 @@ import { checkMember } from '../../domain/verification/member.ts';
 import type { UnmetCondition, VerificationInput } from '../../domain/verification/types.ts';
 import { assessMemberStop, isWorkInProgress } from './stop-reasons.ts';
 import { parseReleaseVersion } from '../../domain/observation/release.ts';
-import { getDaemonRules } from '../../domain/maintenance/daemon-rules.ts';
+import { getDaemonRules } from '../../domain/observation/daemon-rules.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
 import { isOnline } from '../../domain/cluster/liveness.ts';
 import { findLiveRow } from '../../domain/cluster/freshness.ts';

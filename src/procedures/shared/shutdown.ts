@@ -2,7 +2,7 @@
 import { isOnline } from '../../domain/cluster/liveness.ts';
 import type { MemberName } from '../../domain/common/ids.ts';
 import type { StepParams } from '../../domain/enums/step-kinds.ts';
-import { getDaemonRules } from '../../domain/maintenance/daemon-rules.ts';
+import { getDaemonRules } from '../../domain/observation/daemon-rules.ts';
 import { findMaintenanceFacts } from '../../domain/maintenance/stop-gate.ts';
 import type { RunningOperation } from '../../domain/observation/maintenance-facts.ts';
 import type { Plan } from '../../domain/plan/plan.ts';

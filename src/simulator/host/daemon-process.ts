@@ -68,6 +68,18 @@ export function createProcesses(layout: SimulatorLayout, events: ProcessEvents):
     if (comm === 'lxc') writeFileSync(join(entry, 'cgroup'), `0::${SESSION_SCOPE}-${String(pid)}.scope\n`);
     return entry;
   }
+
+  /** The daemon sees the member's files, among them its pool, on one file system that accepts writes. */
+  function writeMounts(member: SimulatedMember, entry: string): void {
+    const root = layout.rootOf(member.name);
+    const openFiles = join(procDir(member), 'self', 'fdinfo');
+    mkdirSync(join(root, getPackaging(member).dataDir, 'storage-pools', 'local'), { recursive: true });
+    mkdirSync(openFiles, { recursive: true });
+    writeFileSync(join(openFiles, '3'), 'mnt_id:\t24\n');
+    writeFileSync(join(entry, 'mountinfo'), '24 1 254:0 / / rw,noatime shared:1 - ext4 /dev/vda rw\n');
+    symlinkSync(root, join(entry, 'root'));
+  }
+
   const removeProcEntry = (member: SimulatedMember, pid: number): void =>
     rmSync(join(procDir(member), String(pid)), { recursive: true, force: true });
 
@@ -89,6 +101,7 @@ export function createProcesses(layout: SimulatorLayout, events: ProcessEvents):
       });
       const entry = writeProcEntry(member, pid, daemonCmdline(member));
       symlinkSync(join(layout.rootOf(member.name), binaryPath(build, member)), join(entry, 'exe'));
+      writeMounts(member, entry);
       return pid;
     },
     endDaemon(member, pid, code) {

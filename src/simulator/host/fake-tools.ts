@@ -84,8 +84,8 @@ const STAT = `#!/bin/sh
 if [ "\${1-}" = -f ]; then
   read -r blocks <"$LOCKSTEP_ROOT.io/free-blocks"
   case "\${2-} \${3-}" in
-    "-c %a %S %d %c %b") echo "$blocks 4096 6000000 6553600 ${DISK_BYTES / 4096}"; exit 0 ;;
-    "-c "*" stat %a %S %d %c %b") echo "\${3%% *} stat 100000000 4096 6000000 6553600 200000000"; exit 0 ;;
+    "-c %a %S %d %c %b"*) echo "$blocks 4096 6000000 6553600 ${DISK_BYTES / 4096}"; exit 0 ;;
+    "-c "*" stat %a %S %d %c %b"*) echo "\${3%% *} stat 100000000 4096 6000000 6553600 200000000"; exit 0 ;;
     "-c %a %S %d %c") echo "$blocks 4096 6000000 6553600"; exit 0 ;;
     "-c %a %S") echo "$blocks 4096"; exit 0 ;;
   esac

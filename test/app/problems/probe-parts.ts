@@ -46,14 +46,6 @@ export function collectParts() {
     companions: 'microceph 19.2.0 1 squid/stable canonical** held',
     patch: 'SELECT 1;',
     store: 'offline',
-    pools: JSON.stringify({
-      metadata: {
-        Results: [
-          { type: 'select', columns: ['pool', 'member', 'count', 'instances'], rows: [['dir/local', '', 0, '']] },
-        ],
-      },
-    }),
-    'pool-space': 'local stat 50 4096000 0 0 100',
     log: 'time="2026-11-23T04:00:00Z" level=error msg="Failed" err="sour"\n'.repeat(9),
     journal: [
       'lxd.daemon[1]: => LXD is ready',

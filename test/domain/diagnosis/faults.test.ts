@@ -524,7 +524,7 @@ testFaults("pools, networks and LXD's warnings", [
     'a logged pool',
     onM2({ facts: { log: lxdLog([40, 'error', POOL_ERROR]) } }),
     ['warning pool-unavailable m2'],
-    /tank is unavailable.*ZFS module/s,
+    /tank is unavailable.*install ZFS's tools/s,
   ],
   ['a logged pool that LXD no longer retries', onM2({ facts: { log: lxdLog([900, 'error', POOL_ERROR]) } }), HEALTHY],
   [

@@ -90,6 +90,7 @@ describe('an incident', () => {
       'operation-stuck',
       'ovn-degraded',
       'patch-left-over',
+      'pool-degraded',
       'program-outdated',
       'reboot-due',
       'recovery-tarball',
@@ -101,6 +102,7 @@ describe('an incident', () => {
       'space-low',
       'stale-entry',
       'store-closed',
+      'zfs-module-missing',
     ]);
     // A refresh that keeps a member down for longer than its grace period is an outage.
     expect(filterKinds((kind) => isAdvisory(kind) && kind !== 'refresh-in-progress')).toEqual(advisories);

@@ -1,7 +1,7 @@
 /**
  * A storage pool on a small file system of its own fills up and is cleared, while a console monitors real members.
  *
- * @covers src/domain/diagnosis/host/space.ts src/lxd/member/probe/pools.sh src/probe/pool-readings.ts
+ * @covers src/domain/diagnosis/storage src/lxd/member/probe/pools.sh src/probe/pool-readings.ts
  */
 import { spawn } from 'node:child_process';
 import { appendFile } from 'node:fs/promises';

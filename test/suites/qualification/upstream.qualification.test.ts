@@ -1,7 +1,7 @@
 /**
  * Runs `npm run upstream` against newly installed daemons, including the newest Incus that Debian packages.
  *
- * @covers src/domain/maintenance/daemon-rules.ts src/lxd/data
+ * @covers src/domain/observation/daemon-rules.ts src/lxd/data
  */
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';

@@ -73,6 +73,22 @@ const ANSWERS: Readonly<Record<string, Answer>> = {
     says: [/m2 alone was refreshed 5 min ago/, /revision 39555.*m1 and m3 work with .*revision 39480/],
     next: /logs prod m2/,
   },
+  '18150-thin-pool-with-280-gib-free': {
+    findings: ['warning space-low m2'],
+    says: [/adds the used share of the thin pool's metadata/, /^(?!.*cannot write)/],
+    next: /with lvs/,
+  },
+  '4689-zpool-is-suspended': {
+    findings: ['warning source-unreadable m2'],
+    says: [/local gives no answer on m2/, /whether web2 and db2 can write/],
+    next: /look for disk errors/,
+    posted: /gives no answer/,
+  },
+  'ceph-pool-has-no-placeholder': {
+    findings: ['warning pool-unavailable m1,m2,m3'],
+    says: [/^(?!.*Ceph is reachable)/],
+    next: /lacks its placeholder volume/,
+  },
   '8111-pool-creation-failed-on-one-member': {
     findings: ['warning pool-unavailable m3'],
     says: [/succeeded on m1 and m2 and is still pending on m3/],

@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path/posix';
 
 /** The test files that the gate does not run. */
-const SLOW_TESTS = ['long', 'root', 'lab', 'qualification', 'production', 'vm'].map(
+const SLOW_TESTS = ['long', 'root', 'lab', 'qualification', 'production', 'vm', 'storage'].map(
   (suite) => `test/*.${suite}.test.ts`,
 );
 

@@ -5,7 +5,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseDocument } from 'yaml';
-import { getDaemonRules } from '../../../src/domain/maintenance/daemon-rules.ts';
+import { getDaemonRules } from '../../../src/domain/observation/daemon-rules.ts';
 import { listMissingMessages, parseEvacuationModes } from './assumptions.ts';
 import { CONTAINER, createCluster, type Host, MEMBER, queryApi, readDaemonText, readPids } from './host.ts';
 
@@ -72,7 +72,7 @@ function checkEvacuationModes(trial: Trial): string | void {
   assert.ok(modes.includes('auto'), "The daemon's description of cluster.evacuate has no list of modes.");
   const known = getDaemonRules(trial.pkg, trial.version, null).modes;
   const unknown = modes.filter((mode) => !known.includes(mode)).join(', ');
-  assert.ok(unknown === '', `Lockstep does not know ${unknown}. See src/domain/maintenance/daemon-rules.ts.`);
+  assert.ok(unknown === '', `Lockstep does not know ${unknown}. See src/domain/observation/daemon-rules.ts.`);
 }
 
 function checkInit(trial: Trial): void {

@@ -1,26 +1,30 @@
 /** Decides whether a host needs a reboot, for the finding `reboot-due` and for `reboot --needed`. */
-import { getMemberTime } from '../../cluster/freshness.ts';
 import type { Finding } from '../../finding/finding.ts';
 import type { MemberObservation, SnapChange } from '../../observation/observation.ts';
 import type { DiagnosisContext } from '../diagnosis-context.ts';
+import { findPendingKernel } from '../facts/kernels.ts';
 import { affectsLxd, changeEvidence } from '../packaging/snap-changes.ts';
 import { hostEvidence, reportIfAny } from '../rule-helpers.ts';
+import { assessZfsAtBoot } from '../storage/zfs-module.ts';
 
 /** Null if nothing asks for a reboot but the running kernel is not among the installed ones, or they are unknown. */
 export function needsReboot(observation: MemberObservation): boolean | null {
   const { isRebootRequired, kernels } = observation.facts ?? {};
   if (
     isRebootRequired === true ||
-    findPendingKernel(observation) !== null ||
+    findPendingKernel(observation) !== undefined ||
     listWaitingChanges(observation).length > 0
   )
     return true;
   return kernels?.installed.some(({ version }) => version === kernels.running) === true ? false : null;
 }
 
+/** A host that would lose its ZFS pools has a finding of its own instead. */
 export function checkRebootDue({ reached }: DiagnosisContext): readonly Finding[] {
-  const affected = reached.filter(({ observation }) => needsReboot(observation) === true);
-  const kernels = affected.flatMap(({ observation }) => findPendingKernel(observation) ?? []);
+  const affected = reached.filter(
+    ({ observation }) => needsReboot(observation) === true && assessZfsAtBoot(observation).kind !== 'missing',
+  );
+  const kernels = affected.flatMap(({ observation }) => findPendingKernel(observation)?.version ?? []);
   const isFlagged = affected.some(({ facts }) => facts.isRebootRequired === true);
   return reportIfAny(affected, {
     kind: 'reboot-due',
@@ -33,27 +37,6 @@ export function checkRebootDue({ reached }: DiagnosisContext): readonly Finding[
       ...listWaitingChanges(node.observation).map((change) => changeEvidence(node, change)),
     ]),
   });
-}
-
-/**
- * Returns the newest kernel that was installed since the boot and is not older than the running one. A kernel that was
- * already there at the boot does not count: the boot loader passed it over, so the host is pinned to an older one.
- */
-function findPendingKernel(observation: MemberObservation): string | null {
-  const { kernels, uptimeMs } = observation.facts ?? {};
-  if (kernels === undefined) return null;
-  const compare = (a: string, b: string): number => a.localeCompare(b, 'en', { numeric: true });
-  const pending = kernels.installed.filter(({ version, installedAt }) =>
-    uptimeMs === undefined
-      ? compare(version, kernels.running) > 0
-      : compare(version, kernels.running) >= 0 && installedAt > getMemberTime(observation) - uptimeMs,
-  );
-  return (
-    pending
-      .map(({ version }) => version)
-      .toSorted(compare)
-      .at(-1) ?? null
-  );
 }
 
 function listWaitingChanges({ facts }: MemberObservation): readonly SnapChange[] {

@@ -14,6 +14,9 @@ import { type MemberName, memberNames } from '../../common/ids.ts';
 import { toSingleLine } from '../../common/truncate.ts';
 import { groupBy } from '../../common/group-by.ts';
 import { toProcessName } from '../../cluster/instances.ts';
+import type { LocalPool } from '../../observation/storage-facts.ts';
+import { listPoolUsers } from '../storage/pool-state.ts';
+import { listFailedPools } from '../storage/pools.ts';
 
 export function resourceRules(context: DiagnosisContext): readonly Finding[] {
   return [...checkResources(context, POOLS), ...checkResources(context, NETWORKS), ...checkWarnings(context)];
@@ -36,6 +39,8 @@ interface Failure {
   readonly isPending: boolean;
   readonly attempts: number;
   readonly evidence: Evidence;
+  /** Set for a local pool that has instances on the member. */
+  readonly used?: LocalPool | undefined;
 }
 
 /** Each pool or network is in one finding, which it shares with those that fail in the same way on the same members. */
@@ -62,18 +67,24 @@ function checkResources(context: DiagnosisContext, type: ResourceType): readonly
   ).map((group) => {
     const { affected = [], createdOn = [], attempts = 0 } = group[0] ?? {};
     const isEverywhere = online.length > 1 && affected.length === online.length;
+    const used = group.flatMap((one) => one.affected.flatMap((failure) => failure.used ?? []));
     const says = {
       resources: group.flatMap((one) => one.affected[0]?.resource ?? []),
       ...(createdOn.length > 0 && { createdOn }),
       ...(attempts >= LASTING_ATTEMPTS && { lasting: { attempts, isEverywhere } }),
+      ...(used.length > 0 && { users: listPoolUsers(used) }),
     };
     const evidence = group.flatMap((one) => one.affected.map((failure) => failure.evidence));
     const subjects = group.flatMap((one) =>
-      one.affected.map(({ member, resource }) => ({ member, subject: getResourceKey(resource) })),
+      one.affected.map((failure) => ({
+        member: failure.member,
+        subject: getResourceKey(failure.resource),
+        severity: failure.used === undefined ? ('warning' as const) : ('critical' as const),
+      })),
     );
     return createFinding(
       { kind: type.kind, members: memberNames(affected), says },
-      { severity: 'warning', subjects, evidence },
+      { severity: used.length > 0 ? 'critical' : 'warning', subjects, evidence },
     );
   });
 }
@@ -93,8 +104,11 @@ function listMeasuredFailures(
   const counts = new Map(
     warnings.map(({ project, entity, count }) => [getResourceKey({ project, name: entity ?? '' }), count]),
   );
+  const isPool = kind === 'pool-unavailable';
+  const reported = isPool ? listFailedPools(node.facts).map(({ pool }) => pool.name) : [];
+  const usedPools = isPool ? (node.facts.poolSpace ?? []).filter(({ instanceCount }) => instanceCount > 0) : [];
   return resources
-    .filter((one) => one.state === 'unavailable' || errored.has(getResourceKey(one)))
+    .filter((one) => (one.state === 'unavailable' || errored.has(getResourceKey(one))) && !reported.includes(one.name))
     .map(({ name, project, state, error, driver, source, isOvn }) => ({
       member: node.member,
       resource: {
@@ -113,6 +127,7 @@ function listMeasuredFailures(
         Math.ceil((getDaemonAgeMs(node) ?? Infinity) / 60_000),
       ),
       evidence: apiEvidence(node, { shows: 'resource', name, state, text: error }),
+      used: usedPools.find((pool) => pool.name === name),
     }));
 }
 

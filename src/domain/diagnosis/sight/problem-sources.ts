@@ -5,7 +5,7 @@
  */
 import { type CheckId, CHECK_IDS } from '../../enums/check-ids.ts';
 import { getResourceKey } from '../host/resources.ts';
-import { DATABASE_SUBJECT, isLow, listFileSystems, toSpaceSubject } from '../host/space.ts';
+import { findDegradedEnd, findPoolEnd, findSilenceEnd, findSpaceEnd, findZfsModuleEnd } from './storage-sources.ts';
 import { hasLiveRead } from '../../cluster/freshness.ts';
 import { isUnprivileged } from '../../cluster/host-state.ts';
 import { isOnline, servesDatabase, isReady } from '../../cluster/liveness.ts';
@@ -27,16 +27,13 @@ import {
 } from '../diagnosis-context.ts';
 import type { MemberFacts } from '../../observation/observation.ts';
 import type { Diagnosis } from '../types.ts';
-import type { KnownProblem } from '../../observation/known-problems.ts';
+import type { KnownProblem, ProblemEnd } from '../../observation/known-problems.ts';
 import { getProblemTraits } from '../../finding/problem-traits.ts';
 import { findExcusedService } from './load-excuse.ts';
 import { hasRootCause } from '../rule-helpers.ts';
 
 /** `outage` lasts while a member does not work, whatever its symptoms are. */
 export type ProblemKind = FindingKind | 'outage';
-
-/** Only `cleared` means that it was repaired. `obsolete`: its subject exists, but the rule no longer applies to it. */
-export type ProblemEnd = 'cleared' | 'member-removed' | 'deleted' | 'stopped' | 'obsolete';
 
 /** What one probe has read. */
 interface Readings {
@@ -199,19 +196,18 @@ function readResource(fact: 'pools' | 'networks'): Source {
   };
 }
 
-/** A pool whose file system is still short of space has joined another problem, and so has a database with `disk-low`. */
-function readSpace({ member, subject }: KnownProblem, { probed }: Readings): ProblemEnd | null {
-  const node = probed.get(member ?? '');
-  if (node === undefined) return null;
-  const isSubject = (name: string): boolean => toSpaceSubject(node.member, name) === subject;
-  const own = listFileSystems(node).find(
-    (one) => isSubject(one.subject) || one.pools.some(({ name }) => isSubject(name)),
-  );
-  const { poolSpace } = node.facts;
-  if (own !== undefined) return !isLow(own.space) ? 'cleared' : poolSpace === undefined ? null : 'obsolete';
-  const isDeleted =
-    poolSpace !== undefined && !isSubject(DATABASE_SUBJECT) && !poolSpace.some(({ name }) => isSubject(name));
-  return isDeleted ? 'deleted' : null;
+/** The source is the storage of the problem's member. */
+function onStorage(findEnd: (problem: KnownProblem, node: ReachableMember) => ProblemEnd | null): Source {
+  return (problem, { probed }) => {
+    const node = probed.get(problem.member ?? '');
+    return node === undefined ? null : findEnd(problem, node);
+  };
+}
+
+/** The daemon must have the pool, and its readings must not speak against that. */
+function readPool(problem: KnownProblem, readings: Readings): ProblemEnd | null {
+  const end = readResource('pools')(problem, readings);
+  return end === 'cleared' ? onStorage(findPoolEnd)(problem, readings) : end;
 }
 
 function readStoppedInstance({ kind, member, subject }: KnownProblem, readings: Readings): ProblemEnd | null {
@@ -249,6 +245,7 @@ function readOvn({ subject }: KnownProblem, { members }: Readings): ProblemEnd |
 /** An excuse ends with an answer, or with the outage that replaces it. Lockstep 0.5.0 has stored other subjects too. */
 function readLostSource(problem: KnownProblem, readings: Readings): ProblemEnd | null {
   if (problem.subject === 'ceph') return readCeph(problem, readings);
+  if (problem.subject?.startsWith(`${problem.member}/`) === true) return onStorage(findSilenceEnd)(problem, readings);
   const service = findExcusedService(problem);
   if (service === undefined) return 'obsolete';
   if (readings.diagnosis.findings.some(({ kind }) => getProblemTraits(kind).service === service)) return 'obsolete';
@@ -289,7 +286,7 @@ const SOURCES: Readonly<Record<FindingKind, Source>> = {
 
   'clock-skew': acrossMembers(has('clockOffsetMs')),
   'disk-low': onMember(has('disk')),
-  'space-low': readSpace,
+  'space-low': onStorage(findSpaceEnd),
   'disk-read-only': onMember(has('isDiskReadOnly')),
   'address-missing': onMember((node) => node.facts.connectivity?.ownAddress === 'present' || hasLiveRead(node)),
   'lxcfs-dead': PROCESSES,
@@ -378,7 +375,9 @@ const SOURCES: Readonly<Record<FindingKind, Source>> = {
   'unknown-version': onMember(hasBuild),
   'dead-row-blocks': onAnyMember(isOnline, hasBuild),
 
-  'pool-unavailable': readResource('pools'),
+  'pool-unavailable': readPool,
+  'pool-degraded': onStorage(findDegradedEnd),
+  'zfs-module-missing': onStorage(findZfsModuleEnd),
   'network-unavailable': readResource('networks'),
   'healing-stopped-networks': onMember(isOnline, hasBuild, has('clusterList', 'settings')),
   'lxd-warning': onMember(has('warnings')),

@@ -8,6 +8,7 @@ import type { FindingKind } from '../../finding/finding-kinds.ts';
 import { createFinding, type Finding } from '../../finding/finding.ts';
 import { memberNames } from '../../common/ids.ts';
 import type { MemberContext, DiagnosisContext } from '../diagnosis-context.ts';
+import { listUncheckedPools } from '../storage/pools.ts';
 import type { UncheckedSource } from '../types.ts';
 
 /** Returns the optional sources that have answered this probe or, unless they were removed since, one in `before`. */
@@ -40,6 +41,8 @@ export function listUncheckedSources(
   const usesOvn = reached.some(({ facts }) => facts.networks?.some(({ isOvn }) => isOvn) === true);
   const isOvnRead = OVN_DATABASES.every((name) => reached.some((node) => hasOvnAnswer(node, name)));
   if (usesOvn && !isOvnRead && !hasFinding('ovn-degraded')) unchecked.push({ source: 'ovn' });
+  const gaps = listUncheckedPools(context);
+  if (gaps.length > 0) unchecked.push({ source: 'pools', gaps });
   return [...unchecked, ...listUncheckedInstances(context)];
 }
 

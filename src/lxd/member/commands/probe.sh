@@ -1,7 +1,7 @@
 # Reports the state of this member. It writes only to a temporary directory of its own, which it removes.
 #
 #   nonce=TEXT        echoed in the first and last line of the output. The prefix `links-` requests the connection tests,
-#                     and `pools-`, alone or after it, the free space of the storage pools
+#                     and `pools-`, alone or after it, the state of the storage pools
 #   binaries=KEY,...  the lxd binaries that Lockstep has already measured, which are not read again
 #
 # Lockstep also probes members whose installed program is older, and a program refuses arguments that it does not know.

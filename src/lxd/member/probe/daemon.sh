@@ -60,7 +60,7 @@ collect_daemon() {
   if [ "$ready_code" = 200 ] && has_live_tables global; then
     if was_restarted_within 3600; then collect_journal crashes & fi
     if has_ceph_client; then collect_ceph_health_on_leader & fi
-    if wants_pool_space; then collect_pool_space & fi
+    if wants_pools; then collect_pools & fi
     if lists_offline_member; then
       collect_connectivity
     elif wants_link_tests; then

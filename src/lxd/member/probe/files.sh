@@ -2,6 +2,7 @@
 # commands. Shell builtins are used where possible, to avoid starting processes.
 . probe/frame.sh
 . probe/database-files.sh
+. probe/mounts.sh
 
 # The commands that this program calls, apart from sudo and those that come with snapd and LXD.
 EXPECTED_COMMANDS="base64 cat chgrp chmod cksum cp cut date dd du env head id ln ls mkdir mktemp mv od readlink rm \
@@ -77,7 +78,7 @@ print_file_facts() {
   echo
   if [ -e "$ROOT/var/run/reboot-required" ]; then echo 'reboot-required yes'; else echo 'reboot-required no'; fi
   print_kernel_facts
-  print_mount_options
+  print_mount mount-options "$DATABASE_DIR" self
   print_lock_fact
   print_installation_facts
   print_missing_commands
@@ -90,14 +91,13 @@ print_kernel_facts() {
   echo
   set -- "$ROOT"/boot/vmlinu[xz]-*
   [ ! -e "$1" ] || stat -c 'kernel %Z %n' "$@"
+  [ ! -d "$ROOT/sys/module/zfs" ] || print_zfs_modules
 }
 
-# Prints the options of the database's mount and of its file system. The ID of an open directory's mount is exact, even
-# with symbolic links and stacked mounts.
-print_mount_options() {
-  [ -d "$DATABASE_DIR" ] && [ -r "$PROC/self/mountinfo" ] || return 0
-  awk '$1 == "mnt_id:" { id = $2 } $1 == id { print "mount-options " $6 "," $NF }' \
-    "$PROC/self/fdinfo/3" "$PROC/self/mountinfo" 3<"$DATABASE_DIR"
+# Prints `zfs-module FILE:COUNT` for each kernel's lists of modules, with the number of lines that name ZFS's.
+print_zfs_modules() {
+  grep -sHc '/zfs[.]ko' "$ROOT"/lib/modules/*/modules.dep "$ROOT"/lib/modules/*/modules.builtin |
+    while IFS= read -r line; do printf 'zfs-module %s\n' "$line"; done
 }
 
 # collect_certificate DIRECTORY NAME: adds the first certificate in that PEM file, as Base64. Anything else in the

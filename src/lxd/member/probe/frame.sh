@@ -11,8 +11,9 @@
 # here-documents, because some shells write them to the disk, which may be full.
 . probe/load.sh
 
-# For `stat -f`: the blocks that are available to users, the block size, the free and total inodes, and the total blocks.
-FREE_SPACE_FORMAT='%a %S %d %c %b'
+# For `stat -f`: the blocks that are available to users, the block size, the free and total inodes, the total blocks, and the
+# file system's ID.
+FREE_SPACE_FORMAT='%a %S %d %c %b %i'
 
 is_nonce() {
   case $value in *[!A-Za-z0-9_-]*) return 1 ;; esac

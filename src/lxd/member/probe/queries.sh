@@ -92,11 +92,27 @@ UNION ALL SELECT 'unfinished', name, COALESCE((SELECT GROUP_CONCAT(id || ':' || 
 EXISTS (SELECT 1 FROM projects WHERE projects.id = project_id AND projects.name != 'default')) $IN_PROGRESS_SQL), '') \
 FROM $MEMBERS_SQL"
 
-# One row for each local pool that can run out of space, as DRIVER/NAME, and one for its instances on each member. Without
-# a thin pool, LVM reserves the whole of each volume, so a full volume group harms no instance.
-LOCAL_POOLS_SQL="SELECT driver || '/' || name AS pool, '' AS member, 0 AS count, '' AS instances FROM storage_pools \
-WHERE state = 1 AND driver IN ('dir', 'btrfs', 'zfs', 'lvm') AND id NOT IN (SELECT storage_pool_id \
-FROM storage_pools_config WHERE key = 'lvm.use_thinpool' AND LOWER(value) NOT IN $TRUE_VALUES_SQL) \
-UNION ALL SELECT pools.name, nodes.name, COUNT(*), SUBSTR(GROUP_CONCAT(volumes.name, '/'), 1, 400) \
-FROM storage_volumes AS volumes JOIN storage_pools AS pools ON pools.id = volumes.storage_pool_id \
-JOIN nodes ON nodes.id = volumes.node_id WHERE volumes.type IN (0, 3) GROUP BY pools.id, nodes.id LIMIT 2000"
+LOCAL_POOLS_TABLE_SQL="(SELECT id, name, driver FROM storage_pools \
+WHERE state = 1 AND driver IN ('dir', 'btrfs', 'zfs', 'lvm')) AS pools"
+POOL_VALUE_SQL="SELECT value FROM storage_pools_config WHERE storage_pool_id = pools.id \
+AND COALESCE(node_id, nodes.id) = nodes.id AND key"
+POOL_INSTANCES_SQL="SELECT storage_pool_id, node_id, COUNT(*) AS count, \
+SUBSTR(GROUP_CONCAT(CASE projects.name WHEN 'default' THEN '' ELSE projects.name || '_' END || volumes.name, '/'), 1, 700) \
+AS names FROM storage_volumes AS volumes JOIN projects ON projects.id = volumes.project_id WHERE volumes.type IN (0, 3) \
+GROUP BY storage_pool_id, node_id"
+# A pool's device is its ZFS dataset or its volume group. `thin` is the name of its thin pool, if it has one.
+MEMBER_POOLS_SQL="SELECT pools.name AS pool, driver, nodes.name AS member, address, COALESCE(own.count, 0) AS count, \
+COALESCE(own.names, '') AS instances, COALESCE(($POOL_VALUE_SQL = 'source'), '') AS source, \
+COALESCE(($POOL_VALUE_SQL IN ('zfs.pool_name', 'lvm.vg_name')), '') AS device, \
+CASE WHEN driver = 'lvm' AND LOWER(COALESCE(($POOL_VALUE_SQL = 'lvm.use_thinpool'), 'true')) IN $TRUE_VALUES_SQL \
+THEN COALESCE(($POOL_VALUE_SQL = 'lvm.thinpool_name'), 'LXDThinPool') ELSE '' END AS thin \
+FROM $LOCAL_POOLS_TABLE_SQL CROSS JOIN nodes \
+LEFT JOIN ($POOL_INSTANCES_SQL) AS own ON own.storage_pool_id = pools.id AND own.node_id = nodes.id"
+
+# One row for each local pool, as DRIVER/NAME, and one for that pool on each member. The last column is for
+# probe/pools.sh. The device mapper doubles the hyphens in LVM's names.
+LOCAL_POOLS_SQL="SELECT driver || '/' || name AS pool, '' AS member, 0 AS count, '' AS instances, '' AS source, \
+'' AS device, '' AS thin, '' AS request FROM $LOCAL_POOLS_TABLE_SQL \
+UNION ALL SELECT pool, member, count, instances, source, device, thin, address || ' ' || driver || ' ' || pool \
+|| CASE WHEN source LIKE '/%/disks/%.img' THEN ' loop ' ELSE ' other ' END \
+|| REPLACE(device, '-', '--') || '-' || REPLACE(thin, '-', '--') || ' ' || device FROM ($MEMBER_POOLS_SQL) LIMIT 20000"

@@ -57,7 +57,11 @@ export const ACCESS_STEPS = {
     return (isProbed ? deferRestart(context, members) : null) ?? draftManual('reach-host', members, text);
   },
   'check-incomplete': ({ members }) => draftRecheck(members),
-  'source-unreadable': ({ members, says }) => {
+  'source-unreadable': ({ members, names, says }) => {
+    if (says.of === 'pool') {
+      const check = `On ${names}, look for disk errors and hanging processes, and check that an instance in the pool can write`;
+      return draftManual('investigate', members, check, 'kernel-log', 'blocked-processes');
+    }
     const text = {
       ceph: 'Make "ceph health" work as root on at least one member',
       load: 'Find out what loads the hosts, and check the service by hand',

@@ -27,7 +27,8 @@ import {
   type Subject,
   withTypedCommand,
 } from '../step-drafts.ts';
-import { advisePool, draftFreeSpace, draftInstanceLog } from './host.ts';
+import { draftFreeSpace, draftInstanceLog } from './host.ts';
+import { advisePool } from './pool-hints.ts';
 import { formatProcessName } from '../../../text/stop-gate.ts';
 
 type Members = readonly MemberName[];

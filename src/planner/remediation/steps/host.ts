@@ -1,23 +1,21 @@
-/** The steps for a host's disk, clock, address, storage and networks, and for what was left behind on it. */
+/** The steps for a host's disk, clock, address and networks, and for what was left behind on it. */
 import { formatLockPath } from '../../../text/shell-commands.ts';
 import type { MemberName } from '../../../domain/common/ids.ts';
 import { buildNextCommand } from '../../../domain/finding/remediation.ts';
-import type { FindingData, UnavailableResource } from '../../../domain/message-params/finding-params.ts';
+import type {
+  FindingData,
+  ResourceFailure,
+  UnavailableResource,
+} from '../../../domain/message-params/finding-params.ts';
 import type { Inspection } from '../../../domain/message-params/shell-command.ts';
 import { listForeignLocks } from '../../../procedures/shared/guard-members.ts';
 import type { PlannerContext } from '../../../procedures/shared/planner-context.ts';
-import { inflect, listTruncated, quoteOutput, formatReported } from '../../../text/grammar.ts';
+import { inflect, listTruncated, formatReported } from '../../../text/grammar.ts';
 import { formatScheduledTime } from '../../../text/time.ts';
 import { buildPart, draftManual, draftSymptom, type StepDraft, type StepRules, type Subject } from '../step-drafts.ts';
 import { runOn } from '../../../procedures/shared/manual-commands.ts';
 
 export const HOST_STEPS = {
-  // It is no `free-disk-space`, for which other steps wait.
-  'space-low': ({ members, names, says: { pools } }, context) => {
-    if (pools.length === 0) return { ...draftFreeSpace(context, members), action: 'investigate' };
-    const text = `Delete snapshots, images or data that you no longer need on ${names}, or enlarge ${listTruncated(pools.map(formatReported))}`;
-    return draftManual('investigate', members, text);
-  },
   'disk-low': ({ members }, context) => draftFreeSpace(context, members),
   'disk-read-only': ({ members, names }) =>
     draftManual(
@@ -33,8 +31,7 @@ export const HOST_STEPS = {
   'lxcfs-dead': ({ members, names }) =>
     draftManual('restart-containers', members, `Schedule a restart of the containers on ${names}`),
 
-  'pool-unavailable': (finding) => draftResourceRepair(finding, 'fix-storage-pool', advisePool),
-  'network-unavailable': (finding) => draftResourceRepair(finding, 'fix-network', adviseNetwork),
+  'network-unavailable': (finding) => draftResourceRepair(finding, finding.says, 'fix-network', adviseNetwork),
   'ceph-unhealthy': draftCephRepair,
   'ovn-degraded': ({ says: { via, databases } }) =>
     draftManual(
@@ -175,10 +172,11 @@ export function draftInstanceLog(
 }
 
 /** What to check, as a clause that follows "On m1,", and the command that shows it. */
-type Hint = readonly [clause: string, inspection: Inspection];
+export type Hint = readonly [clause: string, inspection: Inspection];
 
-function draftResourceRepair(
-  { members, names, product, says }: Subject<'pool-unavailable' | 'network-unavailable'>,
+export function draftResourceRepair(
+  { members, names, product }: Pick<Subject, 'members' | 'names' | 'product'>,
+  says: ResourceFailure,
   action: 'fix-storage-pool' | 'fix-network',
   advise: (resource: UnavailableResource) => Hint,
 ): StepDraft {
@@ -201,27 +199,6 @@ function draftResourceRepair(
   const repair = draftManual(action, members, `${checks}${recreate}`, ...new Set(hints.values()));
   if (says.lasting !== undefined) return repair;
   return { ...repair, text: `${checks}, and wait a minute for ${product} to retry`, limit: { instead: repair } };
-}
-
-/** Each hint is selected by the pool's driver or, if that was not measured, by the tool that the error names. */
-const POOL_HINTS: readonly (readonly [RegExp, Hint])[] = [
-  [/\bz(?:fs|pool)\b/i, ['check that the ZFS module is loaded and the zpool can be imported', 'zfs']],
-  [/\bceph|\brbd\b|placeholder volume/i, ['check that Ceph is reachable and has the pool', 'ceph']],
-  [/linstor|drbd/i, ['check that linstor-satellite is running and connected to the LINSTOR controller', 'linstor']],
-  [
-    /^(?:truenas|powerflex|powerstore|pure|alletra)$/,
-    ['check that the storage array and its API can be reached', 'log'],
-  ],
-  [
-    /lvmcluster|lvmlockd/i,
-    ['check that lvmlockd and its lock manager are running and the volume group is active', 'lvm'],
-  ],
-  [/\blvm\b|volume group|thin ?pool/i, ['check that the volume group is present and active', 'lvm']],
-];
-
-export function advisePool({ driver, source, said }: Pick<UnavailableResource, 'driver' | 'source' | 'said'>): Hint {
-  const what = source === null ? 'disk, directory or server behind the pool' : `pool's source, ${quoteOutput(source)}`;
-  return POOL_HINTS.find(([pattern]) => pattern.test(driver ?? said ?? ''))?.[1] ?? [`check the ${what}`, 'storage'];
 }
 
 const NAMES_OVN = /\bov[ns]\b|openvswitch/i;

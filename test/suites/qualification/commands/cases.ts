@@ -54,14 +54,39 @@ export const RUN_IN_PRODUCTION: Entry = {
 /** `ceph-ovn.qualification.test.ts` runs these lines, which are the same for every packaging. */
 export const RUN_WITH_CEPH: Entry = { variants: ['mute-ceph-check', 'remove-from-ceph'] };
 
+/** `pools.storage.test.ts` follows these commands. */
+export const RUN_WITH_STORAGE: Entry = {
+  variants: [
+    'inspect:zfs',
+    'inspect:lvm',
+    'inspect:kernel-log',
+    'inspect:kernel-modules',
+    'show-zpool',
+    'clear-zpool',
+    'scrub-zpool',
+    'show-volume-group',
+    'extend-thin-data',
+    'extend-thin-metadata',
+    'with-daemon-tools',
+    'resize-loop-pool',
+    'detach-volume',
+    'force-restart-instance',
+    'remove-kernel',
+  ],
+  on: ['incus', 'lxd'],
+};
+
 export const CANNOT_RUN: readonly (Entry & { readonly reason: string })[] = [
   { variants: ['install-snap', 'install-base', 'refresh-snapd'], reason: 'There is no snap store.' },
   { variants: ['refresh'], reason: "The lab's snap is unsigned, so only the form with --devmode applies to it." },
   { variants: ['debug', 'debug+isOn'], on: ['snap'], reason: "The lab's snap has no settings." },
   { variants: ['remove-from-microcloud', 'remove-from-microceph'], reason: 'MicroCloud comes from the snap store.' },
+  { variants: ['inspect:linstor'], reason: 'No lab has LINSTOR.' },
+  { variants: ['use-host-zfs'], reason: 'The storage lab has no snap.' },
+  { ...RUN_WITH_STORAGE, on: ['snap'], reason: 'The storage lab has no snap.' },
   {
-    variants: ['inspect:zfs', 'use-host-zfs', 'inspect:lvm', 'inspect:linstor'],
-    reason: 'No lab has ZFS, LVM or LINSTOR.',
+    variants: ['build-modules'],
+    reason: "A guest is too slow to compile ZFS, but this line builds the storage lab's module.",
   },
   { ...RUN_IN_PRODUCTION, on: ['snap', 'lxd'], reason: 'The production lab runs the same line with Incus.' },
   { variants: ['set-healing'], on: ['snap', 'lxd'], reason: "The lab's LXD 5.0 does not have this setting." },

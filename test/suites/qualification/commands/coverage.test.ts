@@ -13,6 +13,7 @@ import {
   RUN_BY_HAND,
   RUN_IN_PRODUCTION,
   RUN_WITH_CEPH,
+  RUN_WITH_STORAGE,
 } from './cases.ts';
 import { type CommandPackaging, isPrinted, PACKAGINGS, SWITCHES, VARIANTS } from './variants.ts';
 
@@ -23,7 +24,9 @@ function classify(packaging: CommandPackaging) {
     printed: VARIANTS.filter((variant) => isPrinted(variant, packaging)),
     run: new Set([
       ...CASES.flatMap((one) => listRunnable(one, packaging)),
-      ...[RUN_BY_HAND, RUN_IN_PRODUCTION, RUN_WITH_CEPH].flatMap((entry) => listVariants(entry, packaging)),
+      ...[RUN_BY_HAND, RUN_IN_PRODUCTION, RUN_WITH_CEPH, RUN_WITH_STORAGE].flatMap((entry) =>
+        listVariants(entry, packaging),
+      ),
     ]),
     cannotRun: CANNOT_RUN.flatMap((entry) => listVariants(entry, packaging)),
   };
@@ -47,10 +50,10 @@ test('the numbers of commands', () => {
     ...rows,
   ]).toMatchInlineSnapshot(`
     [
-      "74 commands with 109 lines",
-      "snap: 103 printed, 84 run, 19 cannot run",
-      "incus: 82 printed, 79 run, 3 cannot run",
-      "lxd: 83 printed, 73 run, 10 cannot run",
+      "86 commands with 123 lines",
+      "snap: 117 printed, 84 run, 33 cannot run",
+      "incus: 96 printed, 94 run, 2 cannot run",
+      "lxd: 97 printed, 88 run, 9 cannot run",
     ]
   `);
 });
@@ -64,7 +67,8 @@ test('every flag that a command reads counts as a variant', () => {
         get(_, field) {
           if (/^(?:is|has)[A-Z]/.test(String(field)) && SWITCHES[of]?.includes(String(field)) !== true)
             unlisted.push(`${of}+${String(field)}`);
-          return 'value';
+          if (field === 'of') return of;
+          return field === 'command' ? { of: 'show-zpool', zpool: 'value' } : 'value';
         },
       },
     );
@@ -97,6 +101,8 @@ describe('a command line with sudo', () => {
   const EXEMPT = [
     'text/shell-commands.ts',
     'text/dead-host-commands.ts',
+    'text/storage-commands.ts',
+    'text/shell-fragments.ts',
     // Lockstep runs these itself.
     'lxd/envelope.ts',
     'simulator/',

@@ -46,6 +46,11 @@ export class Session {
     return output;
   }
 
+  /** Like `paste`, for a line that Lockstep has printed. It may fail. */
+  pasteLine(member: string, line: string): Promise<{ readonly code: unknown; readonly output: string }> {
+    return this.#logIn(member, line, '');
+  }
+
   /** Like `paste`, for a line that must decline to do its work. */
   async pasteRefused(member: string, command: ShellCommand): Promise<string> {
     const line = this.#print(command);

@@ -13,7 +13,7 @@ mount -t overlay -o "lowerdir=$layers,upperdir=$dir/upper,workdir=$dir/work,redi
 # The disk is this machine's, so it reports its free space as its size. Otherwise a test could get a warning about it.
 cat > "$dir/root/usr/local/bin/stat" << 'EOF'
 #!/bin/sh
-case "$1 $3" in '-f '*'%c %b') [ "$(/usr/bin/stat -f -c %T "$4")" != overlayfs ] || set -- -f -c "${3%b}a" "$4" ;; esac
+case "$1 $3" in '-f '*'%c %b'*) [ "$(/usr/bin/stat -f -c %T "$4")" != overlayfs ] || set -- -f -c "${3%\%b*}%a${3##*\%b}" "$4" ;; esac
 exec /usr/bin/stat "$@"
 EOF
 chmod +x "$dir/root/usr/local/bin/stat"

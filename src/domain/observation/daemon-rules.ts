@@ -1,6 +1,6 @@
 /** What each product and version does. `test/suites/qualification/forecast` compares the rules for moves with real daemons. */
-import type { Packaging } from '../observation/packaging.ts';
-import { isAtLeast } from '../observation/release.ts';
+import type { Packaging } from './packaging.ts';
+import { isAtLeast } from './release.ts';
 
 const LXD_MODES = ['auto', 'stop', 'migrate', 'live-migrate'];
 const CEPH_DRIVERS = ['ceph', 'cephfs', 'cephobject'];
@@ -41,6 +41,8 @@ const FIRST_RELEASES = {
   evacuationEndsVote: { LXD: ['6.9'], Incus: [] },
   /** Before, a daemon that gets SIGTERM waits `core.shutdown_timeout` for its operations and sessions. */
   cutsOffOperations: { LXD: ['5.21.4', '6.4'], Incus: [] },
+  /** Before, the daemon's figure for a thin pool adds the used share of its metadata to that of its data. */
+  reportsThinDataAlone: { LXD: ['6.9'], Incus: ['6.0.3', '6.8'] },
   linksClusters: { LXD: ['6.8'], Incus: [] },
 };
 

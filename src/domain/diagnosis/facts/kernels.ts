@@ -1,0 +1,38 @@
+/** Which of a host's installed kernels it will boot next. */
+import { getMemberTime } from '../../cluster/freshness.ts';
+import type { InstalledKernel, MemberObservation } from '../../observation/observation.ts';
+
+function compareVersions(a: string, b: string): number {
+  return a.localeCompare(b, 'en', { numeric: true });
+}
+
+function findNewest(kernels: readonly InstalledKernel[]): InstalledKernel | undefined {
+  return kernels.toSorted((a, b) => compareVersions(a.version, b.version)).at(-1);
+}
+
+/**
+ * Returns the newest kernel that was installed since the boot and is not older than the running one. A kernel that was
+ * already there at the boot does not count: the boot loader passed it over, so the host is pinned to an older one.
+ */
+export function findPendingKernel(observation: MemberObservation): InstalledKernel | undefined {
+  const { kernels, uptimeMs } = observation.facts ?? {};
+  if (kernels === undefined) return undefined;
+  const pending = kernels.installed.filter(({ version, installedAt }) =>
+    uptimeMs === undefined
+      ? compareVersions(version, kernels.running) > 0
+      : compareVersions(version, kernels.running) >= 0 && installedAt > getMemberTime(observation) - uptimeMs,
+  );
+  return findNewest(pending);
+}
+
+/**
+ * Lists the kernels that the host may boot next. Without a pending one, that is the running kernel, or the newest if the
+ * running one was chosen in the boot menu only once.
+ */
+export function listNextKernels(observation: MemberObservation): readonly InstalledKernel[] {
+  const pending = findPendingKernel(observation);
+  if (pending !== undefined) return [pending];
+  const { running, installed = [] } = observation.facts?.kernels ?? {};
+  const newest = findNewest(installed);
+  return installed.filter((kernel) => kernel.version === running || kernel === newest);
+}

@@ -1,0 +1,49 @@
+/** The stop gate's checks of local storage. */
+import { memberNames, type MemberName } from '../common/ids.ts';
+import type { DiagnosisContext, ReachableMember } from '../diagnosis/diagnosis-context.ts';
+import { listPoolsInState, listUnaskedPools } from '../diagnosis/storage/pools.ts';
+import { assessZfsAtBoot } from '../diagnosis/storage/zfs-module.ts';
+import type { StopAssessment, StopBlocker, StopNote } from '../message-params/stop-gate.ts';
+import type { MemberInstance } from '../observation/maintenance-facts.ts';
+
+/** `affected` are the instances that would be stopped or moved. */
+export function checkOwnPools({ facts }: ReachableMember, affected: readonly MemberInstance[]): readonly StopBlocker[] {
+  const pools = selectUsed(listPoolsInState(facts, 'failed'), affected);
+  return pools.length === 0 ? [] : [{ kind: 'pool-failed', pools }];
+}
+
+/** `listInstances` returns the instances that would stop on a member, leave it, or may move to it. */
+export function checkSilentPools(
+  { reached }: DiagnosisContext,
+  listInstances: (member: MemberName) => readonly MemberInstance[],
+): readonly StopBlocker[] {
+  const silent = reached.flatMap(({ member, facts }) => {
+    const unknown = listPoolsInState(facts, 'unknown');
+    return unknown.length === 0 ? [] : selectUsed(unknown, listInstances(member)).map((pool) => ({ member, pool }));
+  });
+  if (silent.length === 0) return [];
+  const [members, pools] = [[...new Set(memberNames(silent))], [...new Set(silent.map(({ pool }) => pool))]];
+  return [{ kind: 'unknown', check: 'instances', text: null, silent: { members, pools } }];
+}
+
+function selectUsed(pools: readonly string[], instances: readonly MemberInstance[]): readonly string[] {
+  return pools.filter((name) => instances.some(({ devices }) => devices.some(({ pool }) => pool === name)));
+}
+
+export function noteUnaskedPools({ reached }: DiagnosisContext, targets: readonly string[]): readonly StopNote[] {
+  const unasked = reached.filter((node) => targets.includes(node.member) && listUnaskedPools(node).length > 0);
+  return unasked.length === 0 ? [] : [{ kind: 'target-pools-unchecked', members: memberNames(unasked) }];
+}
+
+export function checkZfsAtBoot(
+  { reached }: DiagnosisContext,
+  member: MemberName,
+): Partial<Pick<StopAssessment, 'blockers' | 'notes'>> {
+  const own = reached.find((node) => node.member === member);
+  // A member whose pools are unknown is not online, which other checks report.
+  if (own?.facts.pools == null) return {};
+  const outlook = assessZfsAtBoot(own.observation);
+  if (outlook.kind === 'unknown') return { notes: [{ kind: 'zfs-module-unknown', members: [member] }] };
+  if (outlook.kind !== 'missing') return {};
+  return { blockers: [{ kind: 'zfs-module-missing', kernel: outlook.kernel, isRunning: outlook.isRunning }] };
+}

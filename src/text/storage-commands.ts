@@ -1,0 +1,63 @@
+/** The lines of the shell commands that repair local storage. Lockstep prints them, and runs none. */
+import { fromProcessName } from '../domain/cluster/instances.ts';
+import { assertNever } from '../domain/common/assert-never.ts';
+import type { StorageCommand, StorageToolCommand } from '../domain/message-params/shell-command.ts';
+import type { Packaging } from '../domain/observation/packaging.ts';
+import { formatClient, quote } from './shell-fragments.ts';
+
+type Lines = {
+  readonly [K in StorageCommand['of']]: (command: StorageCommand & { readonly of: K }, pkg: Packaging) => string;
+};
+
+export const STORAGE_COMMAND_LINES: Lines = {
+  'show-zpool': formatOnHost,
+  'clear-zpool': formatOnHost,
+  'scrub-zpool': formatOnHost,
+  'show-volume-group': formatOnHost,
+  'extend-thin-data': formatOnHost,
+  'extend-thin-metadata': formatOnHost,
+  'with-daemon-tools': ({ command }, pkg) =>
+    `p=${formatDaemonPid(pkg)}; sudo nsenter -t $p -m env $(sudo grep -zE '^(PATH|LD_LIBRARY_PATH)=' /proc/$p/environ | xargs -0) ${formatTool(command)}`,
+  'resize-loop-pool': ({ pool, member, mebibytes }, pkg) =>
+    `${formatClient(pkg)} storage set ${quote(pool)} size=${mebibytes}MiB --target ${quote(member)}`,
+  // The daemon changes the owner of the volume's directory when the container stops. If that fails, it leaves the volume
+  // mounted, and the container cannot start again. The container keeps a mount of its own until it stops. The snap's
+  // mounts exist only in its own namespace.
+  'detach-volume': ({ pool, name }, pkg) =>
+    `sudo nsenter -t ${formatDaemonPid(pkg)} -m umount -l ${quote(`${pkg.dataDir}/storage-pools/${pool}/containers/${name}`)}`,
+  'force-restart-instance': ({ name }, pkg) => `${formatClient(pkg)} restart --force ${formatInstance(name)}`,
+  'build-modules': ({ kernel }) => `sudo dkms autoinstall -k ${quote(kernel)}`,
+  'remove-kernel': ({ kernel }) => `sudo apt-get remove ${quote(`linux-image-${kernel}`)}`,
+};
+
+function formatOnHost(command: StorageToolCommand): string {
+  return `sudo ${formatTool(command)}`;
+}
+
+function formatTool(command: StorageToolCommand): string {
+  switch (command.of) {
+    case 'show-zpool':
+      return `zpool status ${quote(command.zpool)}`;
+    case 'clear-zpool':
+      return `zpool clear ${quote(command.zpool)}`;
+    case 'scrub-zpool':
+      return `zpool scrub ${quote(command.zpool)}`;
+    case 'show-volume-group':
+      return `lvs -o +vg_free ${quote(command.group)}`;
+    case 'extend-thin-data':
+      return `lvextend -l +25%LV ${quote(`${command.group}/${command.name}`)}`;
+    case 'extend-thin-metadata':
+      return `lvextend --poolmetadatasize +${command.mebibytes}m ${quote(`${command.group}/${command.name}`)}`;
+    default:
+      return assertNever(command);
+  }
+}
+
+function formatDaemonPid({ hasSnapd, commonDir, service }: Packaging): string {
+  return hasSnapd ? `$(sudo cat ${commonDir}/lxd.pid)` : `$(systemctl show --value -p MainPID ${service})`;
+}
+
+function formatInstance(processName: string): string {
+  const { project, name } = fromProcessName(processName);
+  return `${quote(name)} --project ${quote(project)}`;
+}
