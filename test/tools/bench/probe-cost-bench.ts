@@ -1,5 +1,5 @@
 /**
- * Measures the CPU time that monitoring's probes cost a real member, and compares it with the probe of 0.5.0 on the same
+ * Measures the CPU time that monitoring's probes cost a real member, and compares it with the probe of 0.6.0 on the same
  * members. The time is that of the members' cgroups, so it includes sshd, sudo, snapd and the daemon. It is averaged over
  * the members, because the leader answers the queries of all.
  */
@@ -25,8 +25,8 @@ import { formatRatio, measureInTurns, printComparison } from './stats.ts';
 import { createPoolReadings } from '../../../src/probe/pool-readings.ts';
 import { createStatus, startService } from './status-bench.ts';
 
-const MAX_RATIO = 1.15;
-const RELEASE_COMMIT = '4da3337f';
+const MAX_RATIO = 1.05;
+const RELEASE_COMMIT = '3e62f5a3';
 /** At the default interval of 60 s, one of this many probes tests the links, and one measures the pools. */
 const CYCLE = 4;
 
@@ -59,7 +59,7 @@ async function compareOn(packaging: 'snap' | 'incus', releasedCli: string, round
   try {
     const config = await setUpAccess(lab, 'restricted');
     const tested = await startVersion(lab, config, 'this version, with link tests', CLI);
-    const released = await startVersion(lab, config, '0.5.0', releasedCli);
+    const released = await startVersion(lab, config, '0.6.0', releasedCli);
     const plain = { ...tested, ...createPlainProbe(config, false), name: 'this version, without link tests' };
     const pools = { ...tested, ...createPlainProbe(config, true), name: 'this version, with the pools' };
     const contestants = [tested, plain, pools, released];
@@ -76,7 +76,7 @@ async function compareOn(packaging: 'snap' | 'incus', releasedCli: string, round
     );
     const average = { name: 'this version, on average', ms };
     const title = `CPU time of one probe per member: ${packaging}, restricted access, open connections, ${rounds} rounds`;
-    const ratio = formatRatio('this version / 0.5.0', average, getSeries(released), MAX_RATIO);
+    const ratio = formatRatio('this version / 0.6.0', average, getSeries(released), MAX_RATIO);
     return printComparison(title, [...contestants.map(getSeries), average], [ratio]);
   } finally {
     await lab.down();
