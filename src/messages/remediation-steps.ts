@@ -6,6 +6,7 @@ import { formatNextCommand } from '../domain/finding/remediation.ts';
 import type { ManualStep, MemberCommand } from '../domain/message-params/shell-command.ts';
 import type { Packaging } from '../domain/observation/packaging.ts';
 import {
+  formatReported,
   inflect,
   joinSentences,
   listAll,
@@ -18,6 +19,7 @@ import { formatShellCommand } from '../text/shell-commands.ts';
 import { formatActiveRun } from './actions.ts';
 import { formatAccessFixes, formatAccessProblem } from './member-access.ts';
 import { formatRefusalReason } from './refusals/index.ts';
+import type { Finding } from '../domain/finding/finding.ts';
 import type { FindingKind } from '../domain/finding/finding-kinds.ts';
 
 /** `on` is ` on m1 and m2`, or empty for a step without members. */
@@ -87,14 +89,23 @@ const TITLES_BY_FINDING: Partial<Record<RemediationAction, Partial<Record<Findin
   },
 };
 
+/** A member can have several pools with different faults, so these titles name the pool. */
+function findStorageTitle({ kind, says, members }: Finding): string | undefined {
+  const on = `on ${listTruncated(members)}`;
+  // Deleting data fails in a thin pool that is full.
+  if (kind === 'space-low' && says.thin !== undefined)
+    return `Enlarge storage pool ${listTruncated(says.pools.map(formatReported))} ${on}`;
+  if (kind !== 'pool-unavailable' || !('failure' in says)) return undefined;
+  const pool = `storage pool ${formatReported(says.pool)} ${on}`;
+  return says.failure.of === 'volumes' ? `Repair the read-only volumes in ${pool}` : `Repair ${pool}`;
+}
+
 /** A few words for a step that is only named. */
 export function formatStepTitle(
   { action, members, findings: [finding] }: Pick<RemediationStep, 'action' | 'members' | 'findings'>,
   pkg: Packaging,
 ): string {
-  // Deleting data fails in a thin pool that is full.
-  if (finding?.kind === 'space-low' && finding.says.thin !== undefined) return 'Enlarge the storage pool';
-  const specific = finding && TITLES_BY_FINDING[action]?.[finding.kind];
+  const specific = finding && (findStorageTitle(finding) ?? TITLES_BY_FINDING[action]?.[finding.kind]);
   if (specific !== undefined) return specific;
   const names = members.length === 0 ? 'the members' : listTruncated(members);
   return STEP_TITLES[action](members.length === 0 ? '' : ` on ${names}`, names, pkg);

@@ -185,7 +185,7 @@ export function formatStopNote(member: string, note: StopNote, pkg: Packaging): 
         `Until that is fixed, Lockstep cannot check the pools, networks and instances there, or move the instances back.`
       );
     case 'target-pools-unchecked':
-      return `${pkg.product} may move instances to ${listTruncated(note.members)}, whose storage pools were not checked.`;
+      return `${pkg.product} may move instances to ${listTruncated(note.members)}, where Lockstep could not measure their storage pool. If that is full, they are left stopped.`;
     case 'zfs-module-unknown':
       return `Lockstep could not read whether the next kernel of ${listTruncated(note.members)} has the ZFS module, without which no ZFS pool loads.`;
     case 'links-untested':

@@ -113,6 +113,21 @@ test.for([
   expect(probe(root).isDiskReadOnly).toBe(expected);
 });
 
+test.for([
+  [['mounted filesystem a r/w', 'abort'], true],
+  [['abort', 'mounted filesystem a r/w'], false],
+] as const)('an idle volume after the kernel messages %j has aborted: %s', ([events, expected]) => {
+  const root = createMember('lvm a other a-Thin a');
+  const toLine = (event: string): string =>
+    event === 'abort' ? 'Aborting journal on device dm-14-8.' : `EXT4-fs (dm-14): ${event}`;
+  root.standIn('dmesg', FAKE_COMMAND);
+  root.answer('dmesg', `${[...events.map(toLine), 'Aborting journal on device dm-1-8.'].join('\n')}\n`);
+  root.put('sys/dev/block/253:14/uevent', 'DEVNAME=dm-14\n');
+  root.put('proc/4242/mountinfo', '89 24 253:14 / /lxd/storage-pools/a/containers/web rw - ext4 /dev/a/web rw\n');
+  const volumes = readPools(root).filter((line) => line.startsWith('a volume '));
+  expect(volumes.map((line) => parseIsReadOnly(line.split(' ')[3]))).toEqual(expected ? [true] : []);
+});
+
 test('text that describes no mount is unknown', () => {
   expect(parseIsReadOnly('awk: cannot open')).toBeNull();
 });

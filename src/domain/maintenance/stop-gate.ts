@@ -5,7 +5,7 @@
 import { memberNames, type MemberName } from '../common/ids.ts';
 import { err } from '../common/result.ts';
 import type { DiagnosisContext, MemberContext } from '../diagnosis/diagnosis-context.ts';
-import { checkOwnPools, checkSilentPools, checkZfsAtBoot, noteUnaskedPools } from './storage-gate.ts';
+import { checkOwnPools, checkSilentPools, checkZfsAtBoot, noteUnmeasuredPools } from './storage-gate.ts';
 import { listUnusablePools } from '../diagnosis/storage/pools.ts';
 import type { Fate, StopAssessment, StopBlocker, StopCheck, StopNote } from '../message-params/stop-gate.ts';
 import type {
@@ -247,10 +247,7 @@ function checkInstances(context: DiagnosisContext, input: StopGateInput): CheckR
       ...checkTargets(context, evacuation, moved),
       ...checkTargetLinks(context, own, listPossibleTargets(evacuation, moved)),
     ],
-    notes: [
-      ...noteUncheckedTargets(context, evacuation, moved),
-      ...noteUnaskedPools(context, listPossibleTargets(evacuation, moved)),
-    ],
+    notes: [...noteUncheckedTargets(context, evacuation, moved), ...noteUnmeasuredPools(context, listArrivals)],
   };
 }
 

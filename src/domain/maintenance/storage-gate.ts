@@ -1,7 +1,7 @@
 /** The stop gate's checks of local storage. */
 import { memberNames, type MemberName } from '../common/ids.ts';
 import type { DiagnosisContext, ReachableMember } from '../diagnosis/diagnosis-context.ts';
-import { listPoolsInState, listUnaskedPools } from '../diagnosis/storage/pools.ts';
+import { listPoolsInState, listUnmeasuredPools } from '../diagnosis/storage/pools.ts';
 import { assessZfsAtBoot } from '../diagnosis/storage/zfs-module.ts';
 import type { StopAssessment, StopBlocker, StopNote } from '../message-params/stop-gate.ts';
 import type { MemberInstance } from '../observation/maintenance-facts.ts';
@@ -30,9 +30,16 @@ function selectUsed(pools: readonly string[], instances: readonly MemberInstance
   return pools.filter((name) => instances.some(({ devices }) => devices.some(({ pool }) => pool === name)));
 }
 
-export function noteUnaskedPools({ reached }: DiagnosisContext, targets: readonly string[]): readonly StopNote[] {
-  const unasked = reached.filter((node) => targets.includes(node.member) && listUnaskedPools(node).length > 0);
-  return unasked.length === 0 ? [] : [{ kind: 'target-pools-unchecked', members: memberNames(unasked) }];
+/** `listArrivals` returns the instances that may move to a member. */
+export function noteUnmeasuredPools(
+  { reached }: DiagnosisContext,
+  listArrivals: (member: MemberName) => readonly MemberInstance[],
+): readonly StopNote[] {
+  const unmeasured = reached.filter((node) => {
+    const pools = listUnmeasuredPools(node);
+    return pools.length > 0 && selectUsed(pools, listArrivals(node.member)).length > 0;
+  });
+  return unmeasured.length === 0 ? [] : [{ kind: 'target-pools-unchecked', members: memberNames(unmeasured) }];
 }
 
 export function checkZfsAtBoot(

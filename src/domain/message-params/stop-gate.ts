@@ -102,7 +102,7 @@ export type StopNote =
   | { readonly kind: 'voter-disk'; readonly members: readonly MemberName[] }
   /** The daemon may move instances to these members, which answer heartbeats but could not be probed. */
   | { readonly kind: 'targets-unchecked'; readonly members: readonly string[] }
-  /** The daemon may move instances to these members, whose local pools were not read. */
+  /** The daemon may move instances to these members, where the free space of their pool is unknown. */
   | { readonly kind: 'target-pools-unchecked'; readonly members: readonly MemberName[] }
   /** These members have a ZFS pool, and it is unknown whether their next kernel has the module. */
   | { readonly kind: 'zfs-module-unknown'; readonly members: readonly MemberName[] }

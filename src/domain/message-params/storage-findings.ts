@@ -50,6 +50,8 @@ export interface LowSpace extends PoolUsers {
   readonly lacksInodes: boolean;
   readonly isFull: boolean;
   readonly thin?: LowThinPool;
+  /** The ZFS dataset of the first pool. */
+  readonly dataset?: string;
   /** The figure is the daemon's sum of a thin pool's data and metadata. */
   readonly isSum?: true;
 }

@@ -18,7 +18,7 @@ export type ThinStatus =
     }
   | { readonly mode: 'failed' };
 
-/** A volume with a file system of its own that accepts no writes. `name` includes a project other than the default. */
+/** A volume with a file system of its own that accepts no writes. `name` is that of its directory, with the project. */
 export interface FailedVolume {
   readonly type: 'container' | 'custom';
   readonly name: string;

@@ -1,7 +1,7 @@
 /** Parses the description of a mount that `member/probe/mounts.sh` prints. */
 
-/** Since Linux 6.15, ext4 stays `rw` after an error or a forced shutdown, and adds one of the last two. */
-const READ_ONLY_OPTIONS: ReadonlySet<string> = new Set(['ro', 'emergency_ro', 'shutdown']);
+/** Since Linux 6.15, ext4 stays `rw` after an error or a forced shutdown, and adds `emergency_ro` or `shutdown`. The probe adds `aborted`. */
+const READ_ONLY_OPTIONS: ReadonlySet<string> = new Set(['ro', 'emergency_ro', 'shutdown', 'aborted']);
 
 /** The function in which ext4 finds, at the next attempt to write, that its journal has aborted. */
 const ABORT_FUNCTION = 'ext4_journal_check_start';

@@ -127,8 +127,7 @@ function parseError(escaped: string): string {
 function parseFailedVolume(line: string): readonly FailedVolume[] {
   const [, folder, name = '', mount = ''] = /^volume (containers|custom)\/(\S+) (.*)$/.exec(line) ?? [];
   if (parseIsReadOnly(mount) !== true) return [];
-  if (folder === 'containers') return [{ type: 'container', name: clipText(name) }];
-  return [{ type: 'custom', name: clipText(name.replace(/^default_/, '')) }];
+  return [{ type: folder === 'containers' ? 'container' : 'custom', name: clipText(name) }];
 }
 
 /** `START SECTORS thin-pool TRANSACTION USED/TOTAL USED/TOTAL ROOT MODE FLAGS…`, with the metadata before the data. */

@@ -1,5 +1,4 @@
 /** Messages for findings about local storage pools and the space under them. */
-import { toInstanceLabel } from '../../domain/cluster/instances.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { FailedPool, LowSpace, PoolUsers, SilentPool } from '../../domain/message-params/storage-findings.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
@@ -12,6 +11,7 @@ import {
   listTruncated,
   quoteOutput,
 } from '../../text/grammar.ts';
+import { formatProjectName } from '../../text/storage-names.ts';
 import type { FindingMessages, FindingText } from './types.ts';
 
 export const STORAGE_FINDING_MESSAGES: FindingMessages<'space-low' | 'pool-degraded' | 'zfs-module-missing'> = {
@@ -136,7 +136,7 @@ export function formatFailedPool(member: string, says: FailedPool, { product }: 
     case 'volumes': {
       const count = failure.volumes.length;
       const names = failure.volumes.map(({ type, name }) =>
-        type === 'custom' ? `volume ${formatReported(name)}` : formatInstance(name),
+        type === 'custom' ? `volume ${formatProjectName(name)}` : formatProjectName(name),
       );
       return {
         title: `The file ${inflect(count, 'system', 'systems')} of ${listTruncated(names)} in storage pool ${formatReported(says.pool)} ${inflect(count, 'is', 'are')} read-only on ${member}`,
@@ -180,13 +180,9 @@ function formatSize(bytes: number): string {
   return gibibytes < 1 ? formatMebibytes(bytes) : `${gibibytes.toFixed(gibibytes < 10 ? 1 : 0)} GiB`;
 }
 
-function formatInstance(processName: string): string {
-  return formatReported(processName) === processName ? toInstanceLabel(processName) : quoteOutput(processName);
-}
-
 const MAX_NAMED_INSTANCES = 3;
 
 export function formatPoolUsers({ instances, instanceCount }: PoolUsers): string {
-  const shown = instances.slice(0, MAX_NAMED_INSTANCES).map(formatInstance);
+  const shown = instances.slice(0, MAX_NAMED_INSTANCES).map(formatProjectName);
   return listAll(instanceCount > shown.length ? [...shown, `${instanceCount - shown.length} more`] : shown);
 }

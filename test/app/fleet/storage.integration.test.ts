@@ -57,6 +57,14 @@ test('a pool that keeps giving no answer is a warning that cannot be accepted, a
   expect(await team.store.listRuns({})).toMatchObject([{ strategy: 'evacuate', state: 'succeeded' }]);
 });
 
+test('an inactive thin pool takes instances, with a warning', async () => {
+  const { pools, answer } = await startWithPools('thin');
+  pools.m1 = 'incus-healthy/thin error Not supported';
+  const warning = saying(/to m1, where Lockstep could not\s+measure their storage pool/);
+  expect(await answer('ok-to-stop prod m2')).toMatchObject(warning);
+  expect(await answer('evacuate prod m2')).toMatchObject(warning);
+});
+
 test('a degraded zpool can be accepted, and blocks no reboot', async () => {
   const { team, pools, answer } = await startWithPools('mirror');
   pools.m2 = 'incus-mirror-degraded/mirror';

@@ -30,9 +30,10 @@ export function toPoolParts({ rows, readings }: Pick<Recording, 'rows' | 'readin
   ]);
 }
 
-/** Makes a simulated member's pool `local` answer like a recorded one, such as `incus-healthy/mirror`. It keeps its instances. */
+/** Makes a simulated member's pool `local` answer like a recorded one, such as `incus-healthy/mirror`. It keeps its
+ * instances. Any text after that name is the pool's only reading instead. */
 export function replaceLocalPool(parts: Map<string, ProbePart>, path: string): void {
-  const [name, pool] = path.split('/');
+  const [, name, pool, instead] = /^(\S+)\/(\S+) ?(.*)$/.exec(path);
   const recording = readRecording(name);
   const [listed] = recording.rows.find(([key]) => String(key).endsWith(`/${pool}`));
   const details = recording.rows.find(([key]) => key === pool).slice(4);
@@ -41,6 +42,6 @@ export function replaceLocalPool(parts: Map<string, ProbePart>, path: string): v
     row[1] === '' ? row.with(0, String(listed).replace(/\/.*/, '/local')) : [...row.slice(0, 4), ...details],
   );
   const readings = recording.readings.filter((line) => line.startsWith(`${pool} `));
-  const renamed = readings.map((line) => line.replace(pool, 'local'));
+  const renamed = instead === '' ? readings.map((line) => line.replace(pool, 'local')) : [`local ${instead}`];
   for (const [part, content] of toPoolParts({ rows, readings: renamed })) parts.set(part, content);
 }

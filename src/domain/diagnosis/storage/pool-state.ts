@@ -2,7 +2,7 @@
  * Decides whether a local pool works, has failed, or is unknown. The findings, the end of their problems and the stop gate
  * all ask here.
  *
- * Invariant: a pool works only if a reading has answered, and `listPoolGaps` names whatever else could not be read.
+ * Invariant: a pool that was asked works only if a reading has answered, and `listPoolGaps` names whatever else could not be read.
  */
 import { toSingleLine } from '../../common/truncate.ts';
 import type { PoolFailure, PoolUsers, ThinPoolName } from '../../message-params/storage-findings.ts';

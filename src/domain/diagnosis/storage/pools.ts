@@ -3,7 +3,7 @@ import { servesDatabase } from '../../cluster/liveness.ts';
 import { groupBy } from '../../common/group-by.ts';
 import { memberNames } from '../../common/ids.ts';
 import { toSingleLine } from '../../common/truncate.ts';
-import { createFinding, type Finding } from '../../finding/finding.ts';
+import { createFinding, type Evidence, type Finding } from '../../finding/finding.ts';
 import type { PoolFailure } from '../../message-params/storage-findings.ts';
 import { LOCAL_DRIVERS } from '../../observation/daemon-rules.ts';
 import type { MemberFacts } from '../../observation/observation.ts';
@@ -78,19 +78,17 @@ function reportFailure(node: ReachableMember, pool: LocalPool, failure: PoolFail
     lacksTools: pool.lacksTools === true,
     ...listPoolUsers([pool]),
   };
-  const evidence =
-    failure.of === 'error'
-      ? apiEvidence(node, { shows: 'quote', text: failure.said })
-      : hostEvidence(node, {
-          shows: 'resource',
-          name,
-          state: failure.of === 'zpool' ? failure.state : failure.of,
-          text: null,
-        });
   return createFinding(
     { kind: 'pool-unavailable', members: [member], says },
-    { severity: 'critical', subjects: [{ member, subject: pool.name }], evidence: [evidence] },
+    { severity: 'critical', subjects: [{ member, subject: pool.name }], evidence: listEvidence(node, name, failure) },
   );
+}
+
+function listEvidence(node: ReachableMember, name: string, failure: PoolFailure): readonly Evidence[] {
+  if (failure.of === 'error') return [apiEvidence(node, { shows: 'quote', text: failure.said })];
+  return failure.of === 'zpool'
+    ? [hostEvidence(node, { shows: 'resource', name, state: failure.state, text: null })]
+    : [];
 }
 
 function reportSilence(node: ReachableMember, pool: LocalPool): Finding {
@@ -129,12 +127,19 @@ function checkRedundancy({ member, facts }: ReachableMember): readonly Finding[]
 }
 
 /** Lists the local pools of an online member that its probe has not asked about. */
-export function listUnaskedPools(node: ReachableMember): readonly string[] {
+function listUnaskedPools(node: ReachableMember): readonly string[] {
   const { pools, poolSpace } = node.facts;
   if (poolSpace !== undefined || !servesDatabase(node)) return [];
   return (pools ?? [])
     .filter(({ state, driver = '' }) => state === 'created' && LOCAL_DRIVERS.includes(driver))
     .map(({ name }) => name);
+}
+
+/** Lists the pools that count as working although their free space is unknown. */
+export function listUnmeasuredPools(node: ReachableMember): readonly string[] {
+  return listGaps(node)
+    .filter(({ gap }) => gap === 'everything' || gap === 'inactive')
+    .map(({ pool }) => pool);
 }
 
 /** Lists what was not read of the pools that have no finding about their state. */

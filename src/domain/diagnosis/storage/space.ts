@@ -134,6 +134,7 @@ export function spaceRules({ reached }: DiagnosisContext): readonly Finding[] {
 function reportLowSpace({ member, facts }: ReachableMember, fileSystem: FileSystem): Finding {
   const { subject, space, pools, loopPools } = fileSystem;
   const thin = describeThinPool(fileSystem, facts);
+  const dataset = pools.find(({ driver }) => driver === 'zfs')?.device;
   const says: LowSpace = {
     pools: pools.map(({ name }) => toSingleLine(name)),
     ...(loopPools.length > 0 && { loopPools: loopPools.map(({ name }) => toSingleLine(name)) }),
@@ -144,6 +145,7 @@ function reportLowSpace({ member, facts }: ReachableMember, fileSystem: FileSyst
     isFull: isFull(fileSystem),
     ...listPoolUsers([...pools, ...loopPools]),
     ...(thin !== null && { thin }),
+    ...(dataset !== undefined && { dataset: toSingleLine(dataset) }),
     ...(fileSystem.isSum === true && { isSum: true }),
   };
   return createFinding(

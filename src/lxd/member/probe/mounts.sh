@@ -17,8 +17,11 @@ MOUNT_FUNCTIONS='
     close(file)
     return value
   }
+  function read_device_name() {
+    return read_value(root "/sys/dev/block/" $3 "/uevent", "DEVNAME=")
+  }
   function describe_ext4_error(    name, folder, thread) {
-    name = read_value(root "/sys/dev/block/" $3 "/uevent", "DEVNAME=")
+    name = read_device_name()
     folder = root "/sys/fs/ext4/" name "/"
     if (read_first(folder "errors_count") + 0 == 0) return ""
     split(read_first(root "/proc/" read_first(folder "journal_task") "/stat"), thread, " ")
@@ -42,14 +45,26 @@ print_mount() {
 
 # print_volume_mounts POOL PID: prints `POOL volume TYPE/NAME DESCRIPTION` for each volume of a container, and each custom
 # volume, that has a file system of its own which may have stopped writing. It ends with `POOL volumes-read`.
+#
+# ext4 records an aborted journal only at the next write, which an idle container does not make. So a volume also gets the
+# option `aborted` if the kernel has logged that since its last mount.
 # shellcheck disable=SC2016
 print_volume_mounts() {
   awk -v root="$ROOT" -v pool="$1" "$MOUNT_FUNCTIONS"'
+    function is_logged_as_aborted(    line, words) {
+      while (!is_log_read && ("dmesg -t" | getline line) > 0) {
+        split(line, words, /[ ():]+/)
+        if (line ~ /^Aborting journal on device /) is_aborted[substr(words[5], 1, match(words[5], /-[0-9]+[.]$/) - 1)] = 1
+        if (line ~ /^EXT4-fs [(][^)]+[)]: (mounted|unmounting) filesystem/) is_aborted[words[2]] = 0
+      }
+      is_log_read = 1
+      return is_aborted[read_device_name()]
+    }
     $(NF - 2) != "zfs" && match($5, "/storage-pools/[^/]+/(containers|custom)/[^/]+$") {
       split(substr($5, RSTART), path, "/")
       if (path[3] != pool) next
-      description = describe_mount()
-      if (description ~ /,(ro|emergency_ro|shutdown)(,|$)| /) print pool " volume " path[4] "/" path[5] " " description
+      description = ($(NF - 2) == "ext4" && is_logged_as_aborted() ? "aborted," : "") describe_mount()
+      if (description ~ /^aborted|,(ro|emergency_ro|shutdown)(,|$)| /) print pool " volume " path[4] "/" path[5] " " description
     }
     END { if (NR > 0) print pool " volumes-read" }' "$PROC/$2/mountinfo"
 }

@@ -12,7 +12,7 @@ const ERROR_HINTS: Readonly<Record<PoolError, Hint>> = {
   ],
   'zfs-tools': ["install ZFS's tools in a version that matches the kernel's module", 'zfs'],
   'zpool-missing': [
-    "check that the zpool's disks are present, and that it is imported and has the pool's dataset",
+    "bring the zpool back with zpool import if it is not listed, and check that it has the pool's dataset",
     'zfs',
   ],
   'volume-group-missing': ["check that the volume group's disks are present, and that it is active", 'lvm'],

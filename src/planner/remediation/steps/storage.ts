@@ -17,6 +17,7 @@ import type {
 import { runOn } from '../../../procedures/shared/manual-commands.ts';
 import type { PlannerContext } from '../../../procedures/shared/planner-context.ts';
 import { formatReported, inflect, listTruncated } from '../../../text/grammar.ts';
+import { formatProjectName } from '../../../text/storage-names.ts';
 import { buildPart, draftManual, inspectOn, type StepDraft, type StepRules, type Subject } from '../step-drafts.ts';
 import { draftFreeSpace, draftResourceRepair } from './host.ts';
 import { advisePool } from './pool-hints.ts';
@@ -95,7 +96,11 @@ function draftSpaceRepair(finding: Subject<'space-low'>, context: PlannerContext
     );
   if (says.thin !== undefined) return draftThinExtension(finding, says.thin);
   const text = `Delete snapshots, images or data that you no longer need on ${names}, or enlarge ${pools}`;
-  return draftManual('investigate', members, text);
+  const quota =
+    says.dataset === undefined
+      ? ''
+      : `. If dataset ${formatReported(says.dataset)} has a quota, raising that may be enough`;
+  return draftManual('investigate', members, `${text}${quota}`);
 }
 
 /** The metadata comes first, because the daemon gives all free space of a loop file's volume group to the data. */
@@ -176,7 +181,7 @@ function draftPoolRepair(place: Place, says: FailedPool): StepDraft {
       return draftVolumeRepair(place, says.pool, failure);
     case 'error': {
       const [clause, inspection] = advisePool({ driver: says.driver, source: null, said: failure.said });
-      return draft(`On ${names}, ${clause}`, inspectOn(members, inspection));
+      return draft(`For storage pool ${pool} on ${names}, ${clause}`, inspectOn(members, inspection));
     }
     default:
       return assertNever(failure);
@@ -210,7 +215,7 @@ function draftVolumeRepair(
   { volumes }: Extract<PoolFailure, { of: 'volumes' }>,
 ): StepDraft {
   const containers = volumes.filter(({ type }) => type === 'container');
-  const custom = volumes.filter(({ type }) => type === 'custom').map(({ name }) => formatReported(name));
+  const custom = volumes.filter(({ type }) => type === 'custom').map(({ name }) => formatProjectName(name));
   const stopped = containers.filter(({ isRunning }) => !isRunning);
   const parts = [
     ...(containers.length === 0
@@ -220,7 +225,7 @@ function draftVolumeRepair(
         ]),
     ...(custom.length === 0
       ? []
-      : [`stop all instances that use volume ${listTruncated(custom)}, and start them again`]),
+      : [`stop all instances that use volume ${listTruncated(custom)} (its used_by), and start them again`]),
   ];
   const commands = containers.flatMap(({ name, isRunning }): readonly ShellCommand[] => [
     { of: 'detach-volume', pool, name },
@@ -228,7 +233,7 @@ function draftVolumeRepair(
   ]);
   const check = `Check in the kernel log on ${names} that the pool's disks report no new errors`;
   const starts: readonly ManualStep[] = stopped.map(({ name }) =>
-    buildPart(`If ${formatReported(name)} should run, start it`, members, { of: 'start-instance', name }),
+    buildPart(`If ${formatProjectName(name)} should run, start it`, members, { of: 'start-instance', name }),
   );
   return {
     ...draftManual('fix-storage-pool', members, `${check}. Then ${parts.join('. Also ')}. The last writes may be lost`),
