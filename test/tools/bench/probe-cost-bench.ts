@@ -4,15 +4,11 @@
  * the members, because the leader answers the queries of all.
  */
 import { execFileSync } from 'node:child_process';
-import { once } from 'node:events';
 import { readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { createSshTransport } from '../../../src/adapters/ssh/transport.ts';
 import { createClock } from '../../../src/adapters/system/clock.ts';
 import { createIds } from '../../../src/adapters/system/ids.ts';
 import { createTimers } from '../../../src/adapters/system/timers.ts';
-import { logPatterns, releaseTable } from '../../../src/lxd/data/index.ts';
-import { createProber } from '../../../src/probe/prober.ts';
 import { requireCluster } from '../../support/contract/cluster.ts';
 import { SILENT_LOG } from '../../support/system/silent-log.ts';
 import { type Lab, preparePackaging, startLab } from '../lab/lab.ts';
@@ -22,22 +18,24 @@ import { CLI, ensureBuilt, ROOT } from '../../support/runner/build.ts';
 import { makeTemporaryDirectory } from '../../support/system/temporary-directory.ts';
 import { runProcess } from './baselines.ts';
 import { formatRatio, measureInTurns, printComparison } from './stats.ts';
-import { createPoolReadings } from '../../../src/probe/pool-readings.ts';
-import { createStatus, startService } from './status-bench.ts';
 
 const MAX_RATIO = 1.05;
 const RELEASE_COMMIT = '3e62f5a3';
-/** At the default interval of 60 s, one of this many probes tests the links, and one measures the pools. */
-const CYCLE = 4;
+/** What monitoring asks in four probes at the default interval of 60 s. */
+const CYCLE = [
+  { skipsLinkTests: false, measuresPools: false },
+  { skipsLinkTests: true, measuresPools: false },
+  { skipsLinkTests: true, measuresPools: true },
+  { skipsLinkTests: true, measuresPools: false },
+];
 
 export async function benchProbeCost(rounds: number): Promise<boolean> {
   ensureBuilt();
   const release = extractRelease();
   try {
     await runProcess('npm', ['run', 'build'], release.path);
-    const releasedCli = CLI.replace(join(ROOT, '/'), join(release.path, '/'));
-    const isMetWithSnap = await compareOn('snap', releasedCli, rounds);
-    return (await compareOn('incus', releasedCli, rounds)) && isMetWithSnap;
+    const isMetWithSnap = await compareOn('snap', release.path, rounds);
+    return (await compareOn('incus', release.path, rounds)) && isMetWithSnap;
   } finally {
     release.remove();
     removeDirectories();
@@ -53,63 +51,54 @@ function extractRelease(): ReturnType<typeof makeTemporaryDirectory> {
   return folder;
 }
 
-async function compareOn(packaging: 'snap' | 'incus', releasedCli: string, rounds: number): Promise<boolean> {
+async function compareOn(packaging: 'snap' | 'incus', releaseRoot: string, rounds: number): Promise<boolean> {
   await preparePackaging(packaging);
   const lab = await startLab({ kind: 'real', packaging });
   try {
     const config = await setUpAccess(lab, 'restricted');
-    const tested = await startVersion(lab, config, 'this version, with link tests', CLI);
-    const released = await startVersion(lab, config, '0.6.0', releasedCli);
-    const plain = { ...tested, ...createPlainProbe(config, false), name: 'this version, without link tests' };
-    const pools = { ...tested, ...createPlainProbe(config, true), name: 'this version, with the pools' };
-    const contestants = [tested, plain, pools, released];
-    const getSeries = await measureInTurns(contestants, rounds, () => readMeanCpuMs(lab)).finally(() => {
-      for (const { service } of [tested, released]) service.kill();
-    });
-    await Promise.all([
-      plain.close(),
-      pools.close(),
-      ...[tested, released].map(({ service }) => once(service, 'close')),
-    ]);
-    const ms = getSeries(plain).ms.map(
-      (one, round) => (one * (CYCLE - 2) + getSeries(tested).ms[round] + getSeries(pools).ms[round]) / CYCLE,
-    );
-    const average = { name: 'this version, on average', ms };
+    const tested = await loadVersion(lab, config, 'this version', ROOT);
+    const released = await loadVersion(lab, config, '0.6.0', releaseRoot);
+    const getSeries = await measureInTurns([tested, released], rounds, () => readMeanCpuMs(lab) / CYCLE.length);
+    await Promise.all([tested.close(), released.close()]);
     const title = `CPU time of one probe per member: ${packaging}, restricted access, open connections, ${rounds} rounds`;
-    const ratio = formatRatio('this version / 0.6.0', average, getSeries(released), MAX_RATIO);
-    return printComparison(title, [...contestants.map(getSeries), average], [ratio]);
+    const ratio = formatRatio('this version / 0.6.0', getSeries(tested), getSeries(released), MAX_RATIO);
+    return printComparison(title, [tested, released].map(getSeries), [ratio]);
   } finally {
     await lab.down();
   }
 }
 
-/** Only monitoring skips the link tests, so this probe runs in the benchmark's process. */
-function createPlainProbe(config: string, measuresPools: boolean) {
+/**
+ * Loads the prober of the source tree at `root` into this process, because only monitoring skips the link tests. A member
+ * has one `lockstep-member`, so each version installs its own before its turn.
+ */
+async function loadVersion(lab: Lab, config: string, name: string, root: string) {
+  const load = (path: string) => import(join(root, 'src', path));
+  const { createSshTransport } = await load('adapters/ssh/transport.ts');
+  const { logPatterns: patterns, releaseTable: releases } = await load('lxd/data/index.ts');
+  const { createPoolReadings } = await load('probe/pool-readings.ts');
+  const { createProber } = await load('probe/prober.ts');
+
   const deps = { clock: createClock(), timers: createTimers(), log: SILENT_LOG };
   const transport = createSshTransport(deps);
-  const poolReadings = { ...createPoolReadings(), isDue: () => measuresPools };
-  const prober = createProber({
-    ...deps,
-    poolReadings,
-    transport,
-    ids: createIds(),
-    releases: releaseTable,
-    patterns: logPatterns,
-  });
+  let current = CYCLE[0];
+  const poolReadings = { ...createPoolReadings(), isDue: () => current.measuresPools };
+  const prober = createProber({ ...deps, poolReadings, transport, ids: createIds(), releases, patterns });
   const cluster = requireCluster(config);
-  return { run: () => prober.probe(cluster, { skipsLinkTests: true }), close: () => transport.close() };
-}
-
-/** A member has one `lockstep-member`, so each version installs its own before its turn. */
-async function startVersion(lab: Lab, config: string, name: string, cli: string) {
-  const status = createStatus(config, 'node-ssh', cli);
+  const cli = CLI.replace(join(ROOT, '/'), join(root, '/'));
   const script = await runProcess(process.execPath, [cli, 'member-setup', '--config', config]);
-  const service = await startService(status.directory, cli);
   return {
-    ...status,
     name,
     prepare: () => Promise.all(lab.members.map((member) => lab.runOnDisk(member.name, script))),
-    service,
+    async run(): Promise<void> {
+      for (const probe of CYCLE) {
+        current = probe;
+        const { members } = await prober.probe(cluster, { skipsLinkTests: probe.skipsLinkTests });
+        if (members.some(({ facts }) => facts === null))
+          throw new Error(`a member did not answer the probe of ${name}`);
+      }
+    },
+    close: () => transport.close(),
   };
 }
 

@@ -55,11 +55,7 @@ export async function benchStatus(rounds: number): Promise<boolean> {
 }
 
 /** `lockstep status` exits with code 0 only for a healthy cluster, so a run that fails early cannot be counted. */
-export function createStatus(
-  labConfigPath: string,
-  client: SshClient,
-  cli = CLI,
-): Contestant & { readonly directory: string } {
+function createStatus(labConfigPath: string, client: SshClient): Contestant & { readonly directory: string } {
   const directory = newDirectory();
   const config = parseDocument(readFileSync(labConfigPath, 'utf8'));
   config.setIn(['clusters', 'lab', 'ssh', 'client'], client);
@@ -73,7 +69,7 @@ export function createStatus(
   const args = [
     `XDG_CACHE_HOME=${directory}`,
     process.execPath,
-    cli,
+    CLI,
     'status',
     '--config',
     'clusters.yaml',
@@ -83,8 +79,8 @@ export function createStatus(
   return { directory, name: `lockstep status with ${client}`, run: () => runProcess('env', args, directory) };
 }
 
-export async function startService(directory: string, cli = CLI): Promise<ChildProcess> {
-  const service = spawn(process.execPath, [cli, 'start', '--config', 'clusters.yaml', '--data', 'data'], {
+async function startService(directory: string): Promise<ChildProcess> {
+  const service = spawn(process.execPath, [CLI, 'start', '--config', 'clusters.yaml', '--data', 'data'], {
     cwd: directory,
     stdio: 'ignore',
   });
